@@ -112,7 +112,10 @@ test('F36_short_answers_that_grow_by_restored_values_wait_for_memory', async () 
     const before = flood.seen.asked;
     flood.provider = Promise.withResolvers();
     const calls = times(SIZE.budget / 6, () => flood.ask(keys.plain, 'placeholders', 0));
-    await until('all calls at the provider', () => flood.seen.asked === before + calls.length, LONG);
+    await until('all calls at the provider', () => {
+        assert.equal(flood.seen.asked - before, calls.length, `${flood.seen.asked - before} came; ${flood.edge.story()}`);
+        return true;
+    }, LONG);
     flood.provider.resolve();
     await until('answers that wait for memory', async () => await flood.metric('calls_waiting_for_memory') >= calls.length / 2, LONG);
     for (const { status, bytes } of await Promise.all(calls.map((read) => read()))) {

@@ -201,9 +201,11 @@ test('F41_a_decline_is_tried_three_more_times_and_a_need_to_authenticate_never',
         assert.match(payment.note, note);
         assert.equal(payer.charges(false).length, declines);
         assert.equal(stripe.objects.get(payment.intent)?.status, declines ? 'canceled' : undefined);
-        const told = await refusedWith(payer, 'failed');
+        const told = await until('a 402 without a next try', async () => { // the edge remembers the state for a moment
+            const topup = await refusedWith(payer, 'failed');
+            return !topup.retry_at && topup;
+        }, { everyMs: 200 });
         assert.equal(told.url, `${cluster.made.web}/#/billing`);
-        assert.ok(!told.retry_at);
         assert.equal((await payer.payments()).length, 2);
     }
 

@@ -3,9 +3,10 @@
 // from the time when a call was due. The ledger's files are in memory, because a disk's delays would hide the edge's.
 // The large bodies go to a second mock. So the row of the provider shows what sharing the machine costs by itself.
 // In the last row, the sender and the receiver of the large bodies get only idle CPU time, as if they ran elsewhere.
-import { statfsSync } from 'node:fs';
+import { readFileSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { run as runProgram } from '../../e2e/lib/process.mjs';
+import { until } from '../../e2e/lib/wait.mjs';
 import { largeChat } from '../lib/bodies.mjs';
 import { calls, endOf, startLoad, warmUp, WHOLE } from '../lib/calls.mjs';
 import { quiet } from '../lib/machine.mjs';
@@ -29,11 +30,16 @@ async function setStageIn(folder, ctx, options) {
     return setStage(ctx, options).finally(() => Object.assign(process.env, { TMPDIR: before }));
 }
 
-const toIdlePriority = (pid) => runProgram('chrt', ['--idle', '--all-tasks', '--pid', '0', String(pid)]);
+/** A quick run shares its machine with other tests, which would leave an idle process no time at all. */
+const toIdlePriority = (ctx, pid) => ctx.quick || runProgram('chrt', ['--idle', '--all-tasks', '--pid', '0', String(pid)]);
+
+const SIGTERM_BIT = 1 << 14;
+const handlesSigterm = (pid) => parseInt(/^SigCgt:.*(.{4})$/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))[1], 16) & SIGTERM_BIT;
 
 async function beside(ctx, target, neighbour, { small, large }) {
     const load = startLoad(neighbour, 'http', [...large, '--warmup', 0, '--seconds', 3600, '--watch', 0]);
-    const run = await Promise.resolve(neighbour.idle && toIdlePriority(load.pid))
+    const run = await until('the neighbour to start', () => handlesSigterm(load.pid))
+        .then(() => neighbour.idle && toIdlePriority(ctx, load.pid))
         .then(() => calls(ctx, target, small)).finally(() => load.signal('SIGTERM'));
     const { json, failed } = await endOf(load);
     const disturbed = failed === 0 && json.per_second >= LARGE_A_SECOND - 1; // refused or late bodies disturb less
@@ -62,7 +68,7 @@ export default {
         const inMemory = hasMemory();
         const stageWith = (peers) => setStageIn(inMemory ? MEMORY : tmpdir(), ctx, { asIf: {}, peers, providers: 2 });
         const [stage, apart] = [await stageWith([OLD]), await stageWith([])];
-        await toIdlePriority(apart.providers[1].pid);
+        await toIdlePriority(ctx, apart.providers[1].pid);
         const targets = [...stage.targets,
             { ...apart.targets.find(({ id }) => id === HOLDFAST), id: 'idle', name: 'Holdfast, neighbour at idle priority', idle: true }];
         const loads = {

@@ -33,7 +33,9 @@ export class Batches {
         cluster.mockArgs = ['--bill', join(cluster.dir, 'bill.jsonl'), '--price-in-nanos', String(INPUT), '--price-out-nanos', String(OUTPUT)];
         await cluster.startMock();
         rig.mock = new URL(cluster.providerUrl);
-        const relay = createServer((from, response) => rig.#relay(from, response).catch(() => response.destroy())).listen(0, '127.0.0.1');
+        // The relay keeps idle connections. To close one just as the edge uses it again would fail that call.
+        const relay = createServer({ keepAliveTimeout: 0 }, (from, response) => rig.#relay(from, response).catch(() => response.destroy()))
+            .listen(0, '127.0.0.1');
         await once(relay, 'listening');
         t.after(() => relay.close().closeAllConnections());
         cluster.providerUrl = `http://127.0.0.1:${relay.address().port}/v1`;
