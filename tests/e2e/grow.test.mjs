@@ -19,7 +19,7 @@ const SUDO = `sudo() {
     case $2 in grow | setup) "$@" --dir "$HOLDFAST_CTL_CONF" ;; *) "$@" ;; esac
 }`;
 
-/** Runs a line of a page on machine `at`. `holdfastctl run` stands in for systemd, and its home for /etc, /root and /backup. */
+/** Runs a line of a page on machine `at`. `holdfastctl run` stands in for systemd, and its home for /etc, ~root and /backup. */
 async function type(machines, line, at = machines[0]) {
     const copy = /^scp -r (\S+) 10\.0\.0\.(\d):$/.exec(line), remote = /^ssh -t 10\.0\.0\.(\d) '(.*)'$/.exec(line);
     if (copy) {
@@ -34,7 +34,7 @@ async function type(machines, line, at = machines[0]) {
         return '';
     }
     const here = line.replaceAll('10.0.0.', '127.0.0.').replace(':7406', () => `:${new URL(at.stands.url).port}`)
-        .replaceAll(/ \/(etc|root)\b/g, ` ${at.home}`).replace(' /backup', ` ${at.home}/backup`).replace('-o holdfast ', '')
+        .replaceAll(/ (\/etc|~root)\b/g, ` ${at.home}`).replace(' /backup', ` ${at.home}/backup`).replace('-o holdfast ', '')
         .replace('chown -R holdfast', `chown -R ${process.getuid()}`);
     const said = await at.shell(`${SUDO}\n${here}`, { HOLDFAST_CTL_CONF: at.dir, KEY: at.key ?? '', TAR_OPTIONS: '--exclude=data' });
     if (line.startsWith('sudo holdfastctl setup')) {

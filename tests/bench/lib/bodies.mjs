@@ -70,7 +70,7 @@ const history = (step, prose) => repeat(3, (i) => `Author: Zoë Müller <zoe.mue
 
 /** One step: what the model says, the tool that it calls, and the tool's result. */
 function stepOf(step, code, prose) {
-    const path = `/home/dev/project/src/part_${step}.c`;
+    const path = `/srv/shop/project/src/part_${step}.c`;
     const read = () => ['read', { path }, code(4000, (line, n) => `${String(n).padStart(6)}\t${line}`)];
     const edit = () => ['edit', { path, old_text: code(400), new_text: code(600) }, `The file ${path} has been updated.`];
     const grep = () => ['grep', { path: 'src', text: '\\bhold_\\w+\\(' }, code(1500, (line, n) => `src/part_${n}.c:${n * 7}:${line}`)];

@@ -52,7 +52,7 @@ for (const release of ['12', '13']) {
         const fresh = await installed(t, release, 'new', 'useradd --system other');
         await run('cp', ['-r', old.machine.path('/backup'), fresh.machine.path('/')]);
         await run('sh', ['-ec', 'tar -C "$1" --owner=1000 --group=1000 --mode=a+rwX -czf "$2" holdfast', 'sh',
-            old.machine.path('/etc'), fresh.machine.path('/root/holdfast-config.tar.gz')]);
+            old.machine.path('/etc'), fresh.machine.path(await fresh.machine.sh('echo ~root/holdfast-config.tar.gz'))]);
         await follow(fresh.machine, BACKUP, 'Restore');
         Object.assign(fresh.holdfast, { url: old.holdfast.url, key: old.holdfast.key });
         assert.deepEqual((await fresh.holdfast.ctl('usage')).usage, usage);
