@@ -2,12 +2,12 @@
 // Sets up a scenario of calls: the mock as the provider, and Holdfast and the chosen peers in front of it.
 // There is TLS on both sides of each gateway.
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { freePorts, program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
-import { HOLDFAST, NO_PROVIDER } from './ledger.mjs';
+import { HOLDFAST, NO_PROVIDER, NODES } from './ledger.mjs';
 import { installed, OLD, PEERS, startPeer } from './peers.mjs';
 import { MODEL, Web } from './web.mjs';
 
@@ -56,11 +56,12 @@ const holdfastTarget = (id, name, web, provider) => ({ id, name, web, url: web.c
 /**
  * Returns {targets, providers, file}. targets (calls.mjs): the provider directly, Holdfast, and the peers.
  * file(name, body) writes a request's body and returns its path.
- * @param {{asIf?: object, peers?: string[], providers?: number}} options peers: those that suit the scenario.
- *   providers: with 2, OTHER_MODEL has a mock of its own
+ * @param {{asIf?: object, peers?: string[], providers?: number, nodeConf?: string}} options peers: those that suit the scenario.
+ *   providers: with 2, OTHER_MODEL has a mock of its own. nodeConf: more settings for this release's nodes
  */
-export async function setStage(ctx, { asIf, peers = PEERS, providers: count = 1 } = {}) {
+export async function setStage(ctx, { asIf, peers = PEERS, providers: count = 1, nodeConf = '' } = {}) {
     const web = await Web.make(ctx, { providerUrl: NO_PROVIDER });
+    NODES.forEach((n) => appendFileSync(join(web.cluster.dir, `node-${n}.conf`), nodeConf));
     const providers = await Promise.all(Array.from({ length: count }, () => startProvider(ctx, web.tls, asIf)));
     const [provider] = providers;
     await web.start(providers);

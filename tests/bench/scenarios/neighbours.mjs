@@ -16,6 +16,7 @@ import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { OTHER_MODEL } from '../lib/web.mjs';
 
 const LARGE_A_SECOND = 4;
+const NO_GATHERING = '\n[raft]\ngather_ms = 0\n'; // that wait would hide the edge's delays, as a disk does
 const [MEMORY, MEMORY_BYTES] = ['/dev/shm', 2 ** 31]; // a container often has only 64 MiB there
 
 function hasMemory() {
@@ -66,7 +67,7 @@ export default {
         const { result, quick } = ctx;
         const [rate, mb] = quick ? [50, 1] : [1000, 10];
         const inMemory = hasMemory();
-        const stageWith = (peers) => setStageIn(inMemory ? MEMORY : tmpdir(), ctx, { asIf: {}, peers, providers: 2 });
+        const stageWith = (peers) => setStageIn(inMemory ? MEMORY : tmpdir(), ctx, { asIf: {}, peers, providers: 2, nodeConf: NO_GATHERING });
         const [stage, apart] = [await stageWith([OLD]), await stageWith([])];
         await toIdlePriority(ctx, apart.providers[1].pid);
         const targets = [...stage.targets,
@@ -92,6 +93,7 @@ export default {
         result.rows = await alternating(ctx, cases);
         noteRuns(result);
         result.notes.push(inMemory ? "The ledger's files are in memory" : `${MEMORY} has less than 2 GiB free, so the ledger's files are on disk`);
+        result.notes.push('The nodes have `gather_ms = 0`. With the default, the p99 alone is higher, and the ratio looks better than it is');
         result.notes.push('At idle priority, the programs that send and receive the large bodies take no core from the others');
         judge(result, `p99 of small calls beside bodies of ${mb} MB, with the ledger's files in memory: at most 3 times that without`,
             inMemory ? series(result, HOLDFAST, 'times') : [], { most: 3 });
