@@ -70,7 +70,7 @@ static ssize_t count_write(int fd, ssize_t n, off64_t at)
 }
 
 #define REAL(name)                                                                                 \
-    static __typeof__(&(name)) real;                                                                 \
+    static __typeof__(&(name)) real;                                                               \
     if (!real)                                                                                     \
     *(void **)&real = dlsym(RTLD_NEXT, #name)
 
