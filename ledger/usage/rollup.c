@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/rollup.h"
 
+#include <stdlib.h>
+#include <sys/param.h>
+
 #define COMMON (PROTO_BY(team) | PROTO_BY(model) | PROTO_BY(provider))
 static const unsigned cuts[] = {COMMON,
                                 COMMON | PROTO_BY(key),
@@ -31,6 +34,13 @@ struct row_key {
     uint8_t who[USAGE_WHO_MAX];
 };
 enum { WAITING_HEAD = offsetof(struct waiting_key, who), ROW_HEAD = offsetof(struct row_key, who) };
+
+/* Locates a struct waiting_key in usage_rollup.packed. Its packed sum follows it there. */
+struct place {
+    int64_t book; /* This is the book's number. It is set just before the sums are written. */
+    uint32_t at;
+    uint16_t key_n, sum_n;
+};
 
 static int64_t series_of(int64_t book, unsigned cut, unsigned step)
 {
@@ -81,9 +91,13 @@ void usage_rollup_init(struct usage_rollup *r, struct usage_db *db)
 void usage_rollup_close(struct usage_rollup *r)
 {
     usage_table_close(&r->waiting);
+    base_buf_close(&r->packed);
+    base_buf_close(&r->places);
 }
 
 /* ---- writing ---- */
+
+enum { SMALL_TABLE = 1024 }; /* entries */
 
 struct writing {
     struct usage_rollup *rollup;
@@ -137,10 +151,11 @@ static bool has_place(struct writing *w, const struct row_key *k, uint32_t who_n
 }
 
 /* Adds a waiting sum to its day, hour and minute in one cut. */
-static void spread(struct writing *w, unsigned cut, struct proto_str key, struct proto_str packed)
+static void spread(struct writing *w, unsigned cut, const struct place *p)
 {
+    const struct proto_str key = {w->rollup->packed.base + p->at, p->key_n};
+    const struct proto_str packed = {key.p + key.n, p->sum_n};
     const struct waiting_key *from = (const void *)key.p;
-    const int64_t book = number_of(w, &from->book);
     const struct usage_days days = usage_days_of(from->book.days);
     const int64_t most =
         w->rollup->day_rows / (usage_sum_only_refusals(packed) ? USAGE_REFUSED_SHARE : 1);
@@ -150,7 +165,7 @@ static void spread(struct writing *w, unsigned cut, struct proto_str key, struct
     uint32_t n = usage_who_pack(&who, cuts[cut], k.who);
     for (unsigned step = PROTO_STEP_DAY;
          step > 0 && from->minute_us >= kept_from(w->rollup, step, days); step--) {
-        k.series = series_of(book, cut, step);
+        k.series = series_of(p->book, cut, step);
         k.time_us = row_at(from->minute_us, step, days).start_us;
         if (step == PROTO_STEP_DAY && !has_place(w, &k, n, most)) {
             for (unsigned i = 0; i < USAGE_NAMES; i++)
@@ -163,13 +178,11 @@ static void spread(struct writing *w, unsigned cut, struct proto_str key, struct
     }
 }
 
-static void write_cut(struct writing *w, unsigned cut)
+static void write_cut(struct writing *w, unsigned cut, const struct place *places, size_t n)
 {
-    const struct usage_table *waiting = &w->rollup->waiting;
     uint8_t bytes[USAGE_SUM_MAX];
-    for (uint32_t i = 0; i < waiting->n; i++)
-        spread(w, cut, usage_table_key(waiting, i),
-               usage_sum_pack(usage_table_value(waiting, i), bytes));
+    for (size_t i = 0; i < n; i++)
+        spread(w, cut, &places[i]);
     for (uint32_t i = 0; i < w->rows.n; i++) {
         const struct proto_str key = usage_table_key(&w->rows, i);
         const struct proto_str sum = usage_sum_pack(usage_table_value(&w->rows, i), bytes);
@@ -183,18 +196,60 @@ static void write_cut(struct writing *w, unsigned cut)
     usage_table_clear(&w->rows);
 }
 
+/* Moves the sums of r->waiting to r->packed, where they take about a tenth of the memory. */
+static void pack(struct usage_rollup *r)
+{
+    for (uint32_t i = 0; i < r->waiting.n && !r->db->failed; i++) {
+        uint8_t bytes[USAGE_SUM_MAX + sizeof(int64_t)] = {0};
+        const struct proto_str key = usage_table_key(&r->waiting, i);
+        const struct proto_str sum = usage_sum_pack(usage_table_value(&r->waiting, i), bytes);
+        const struct place p = {0, (uint32_t)r->packed.end, (uint16_t)key.n, (uint16_t)sum.n};
+        const size_t aligned = roundup(key.n + sum.n, sizeof(int64_t));
+        if (base_buf_add(&r->packed, key.p, key.n) != 0 ||
+            base_buf_add(&r->packed, sum.p, aligned - key.n) != 0 ||
+            base_buf_add(&r->places, &p, sizeof p) != 0)
+            usage_db_fail(r->db, "out of memory");
+    }
+    usage_table_clear(&r->waiting);
+}
+
+/* A book's sums keep their order, because the earliest names get the rows of a day. */
+static int by_book(const void *a, const void *b)
+{
+    const struct place *x = a, *y = b;
+    const int64_t order = x->book != y->book ? x->book - y->book : (int64_t)x->at - y->at;
+    return (order > 0) - (order < 0);
+}
+
+/* A book's rows are neighbours in the file. In this order, SQLite reads and writes a page once. */
+static void write_books(struct writing *w, struct place *p, size_t all)
+{
+    for (size_t i = 0; i < all; i++)
+        p[i].book = number_of(w, (const void *)(w->rollup->packed.base + p[i].at));
+    qsort(p, all, sizeof *p, by_book);
+    for (size_t n; all > 0 && !w->db->failed; p += n, all -= n) {
+        for (n = 1; n < MIN(all, USAGE_WAITING_MAX) && p[n].book == p->book;)
+            n++;
+        for (unsigned cut = 0; cut < CUTS; cut++)
+            write_cut(w, cut, p, n);
+        if (w->rows.room > SMALL_TABLE) /* Clearing it for each later book would take long. */
+            usage_table_close(&w->rows);
+    }
+}
+
 void usage_rollup_write(struct usage_rollup *r)
 {
     struct writing w = {.rollup = r, .db = r->db};
     usage_table_init(&w.books, sizeof(int64_t));
     usage_table_init(&w.days, sizeof(int64_t));
     usage_table_init(&w.rows, sizeof(struct usage_sum));
-    for (unsigned cut = 0; cut < CUTS && !r->db->failed; cut++)
-        write_cut(&w, cut);
+    pack(r);
+    if (r->places.end > 0)
+        write_books(&w, (void *)r->places.base, r->places.end / sizeof(struct place));
     usage_table_close(&w.rows);
     usage_table_close(&w.books);
     usage_table_close(&w.days);
-    usage_table_close(&r->waiting);
+    usage_rollup_close(r);
 }
 
 void usage_rollup_add(struct usage_rollup *r, const struct usage_fact *f)
@@ -208,6 +263,8 @@ void usage_rollup_add(struct usage_rollup *r, const struct usage_fact *f)
     if (sum)
         usage_sum_count(sum, f);
     if (r->waiting.n == USAGE_WAITING_MAX)
+        pack(r);
+    if (r->packed.end >= USAGE_PACKED_BYTES)
         usage_rollup_write(r);
 }
 

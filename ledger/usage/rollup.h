@@ -25,7 +25,8 @@
 enum {
     USAGE_DAY_ROWS = 100000,
     USAGE_REFUSED_SHARE = 10,  /* refused calls are free: they make only the first tenth of these */
-    USAGE_WAITING_MAX = 16384, /* sums in memory; then they are written */
+    USAGE_WAITING_MAX = 16384, /* sums in memory; then they are packed */
+    USAGE_PACKED_BYTES = 24 << 20, /* of packed sums in memory; then they are written */
 };
 #define USAGE_FOLDED "(too many names)"
 #define USAGE_MINUTES_KEPT_US (6 * USAGE_HOUR_US)
@@ -35,13 +36,14 @@ enum {
 struct usage_rollup {
     struct usage_db *db;
     struct usage_table waiting;
+    struct base_buf packed, places; /* `packed` has more waiting sums, and `places` locates them. */
     int64_t day_rows; /* USAGE_DAY_ROWS, but in tests */
     int64_t tidied_us;
     int64_t aged_us; /* the whole hour from which ages are counted; it never goes back */
 };
 
 void usage_rollup_init(struct usage_rollup *r, struct usage_db *db);
-void usage_rollup_close(struct usage_rollup *r);
+void usage_rollup_close(struct usage_rollup *r); /* It can be used again afterwards. */
 void usage_rollup_add(struct usage_rollup *r, const struct usage_fact *f);
 void usage_rollup_write(struct usage_rollup *r);
 /* Sets the present. Rows that are too old then are neither written nor read. */
