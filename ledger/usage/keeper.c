@@ -233,7 +233,10 @@ void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
             complete(k, j, &(struct usage_page){.code = PROTO_USAGE_BUSY});
     }
     const bool lull = now_ms >= k->applied_ms + USAGE_LULL_MS;
-    if (now_ms - k->drain_ms >= (lull ? USAGE_DRAIN_MS : USAGE_STEADY_MS)) {
+    /* Waiting must neither fill the backlog, nor leave more than a query has time to store. */
+    const bool much = k->spool.bytes >= USAGE_BATCH_BYTES ||
+                      k->spool.bytes >= k->config.spool.backlog_bytes / 8;
+    if (now_ms - k->drain_ms >= (lull || much ? USAGE_DRAIN_MS : USAGE_STEADY_MS)) {
         k->drain_ms = now_ms;
         wake(k, true);
     }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The thread that owns the usage store. It drains the spool every USAGE_DRAIN_MS, or every
- * USAGE_STEADY_MS while entries keep coming, and before a query that needs it. So an answer has every
- * call that had ended when the query came.
+ * USAGE_STEADY_MS while entries keep coming and the spool is small. It also drains it before a query
+ * that needs it. So an answer has every call that had ended when the query came.
  *
  * All functions are for the loop thread, but usage_keeper_save. None of them waits for the store.
  *

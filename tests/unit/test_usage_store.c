@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The usage store alone, with times and amounts of names that no test of whole programs reaches.
  */
+#include "ledger/usage/keeper.h"
 #include "ledger/usage/page.h"
 #include "ledger/usage/search.h"
 #include "ledger/usage/spool.h"
+#include "proto/base/clock.h"
 
+#include <sched.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -230,6 +233,62 @@ static void F40_made_up_names_are_folded_and_the_total_stays(void **state)
     assert_int_equal(ask(&QUERY(usage, .customer = proto_str_of("c70"))), PROTO_USAGE_INCOMPLETE);
 }
 
+/* One org has more sums than are written at once, and the calls of 100 others lie between them. */
+static void F40_many_sums_of_many_orgs_keep_their_org_and_their_order(void **state)
+{
+    enum { NAMES = USAGE_WAITING_MAX + 1000, ROWS = NAMES - 10, OTHERS = 100 };
+    struct proto_uuid other = theirs;
+    (void)state;
+    store->rollup.day_rows = ROWS;
+    for (unsigned i = 0; i < 2 * NAMES; i++) {
+        call.org = &ours;
+        make_call(i % NAMES, i % NAMES < ROWS ? 1 : 100);
+        other.b[1] = (uint8_t)(i % OTHERS);
+        call.org = &other;
+        make_call(0, 1000 + i % OTHERS);
+    }
+    commit();
+    assert_int_equal(spent(QUERY(usage, .by = PROTO_BY_customer, .top = 1)), 2 * ROWS + 2000);
+    assert_true(proto_str_eq(row[0].customer, proto_str_of(USAGE_FOLDED)));
+    assert_int_equal(row[0].spent, 2000); /* Exactly the last ten names were folded. */
+    for (unsigned i = 0; i < OTHERS; i++) {
+        struct proto_query q = QUERY(usage, .step = PROTO_STEP_MINUTE);
+        q.head.org = theirs;
+        q.head.org.b[1] = (uint8_t)i;
+        assert_int_equal(spent(q), (1000 + i) * ((2 * NAMES - i + OTHERS - 1) / OTHERS));
+    }
+}
+
+/* Checkpoints move the facts to files, so the spool's memory never fills. */
+static void F40_under_steady_load_the_backlog_is_stored_before_it_is_full(void **state)
+{
+    enum { BACKLOG = 1 << 20, PATIENCE_MS = 20000 };
+    const struct usage_keeper_config config = {.spool = {store_tmp_root, BACKLOG, 0},
+                                               .calls_bytes = INT64_MAX};
+    struct store_why why;
+    (void)state;
+    usage_store_free(store);
+    store = NULL;
+    struct usage_keeper *k = usage_keeper_start(&config, &why);
+    assert_non_null(k);
+    while (usage_keeper_health(k).backlog_bytes < BACKLOG / 4) {
+        for (unsigned i = 0; i < 500; i++) {
+            tell(PROTO_EVENT_SETTLED, &settle, 1);
+            usage_keeper_note(k, &call);
+        }
+        usage_keeper_applied(k, (struct usage_mark){call.index, call.time_us});
+        usage_keeper_save(k);
+    }
+    usage_keeper_collect(k, USAGE_DRAIN_MS);
+    const uint64_t until_ms = base_mono_ms() + PATIENCE_MS;
+    while (usage_keeper_health(k).lag > 0 && base_mono_ms() < until_ms)
+        (void)sched_yield();
+    const struct usage_health health = usage_keeper_health(k);
+    usage_keeper_stop(k);
+    assert_int_equal(health.lag, 0);
+    assert_int_equal(health.gaps, 0);
+}
+
 static void F40_refused_calls_cannot_take_the_names_of_paid_ones(void **state)
 {
     char name[16];
@@ -446,6 +505,8 @@ int main(void)
         TEST(F40_late_changes_belong_to_the_customer_of_their_call),
         TEST(F36_F40_ranks_percentiles_and_pages_of_one_moment),
         TEST(F40_made_up_names_are_folded_and_the_total_stays),
+        TEST(F40_many_sums_of_many_orgs_keep_their_org_and_their_order),
+        TEST(F40_under_steady_load_the_backlog_is_stored_before_it_is_full),
         TEST(F40_refused_calls_cannot_take_the_names_of_paid_ones),
         TEST(F36_F40_an_org_cannot_break_the_download_of_another),
         TEST(F40_an_export_tells_that_old_calls_are_gone),
