@@ -13,6 +13,7 @@ import { chart } from '../bench/lib/chart.mjs';
 import { family } from '../bench/lib/machine.mjs';
 import { writePages } from '../bench/lib/pages.mjs';
 import { alternating, judge, ratios } from '../bench/lib/pairs.mjs';
+import { divide } from '../bench/lib/profile.mjs';
 import { makeAuthority } from './lib/authority.mjs';
 import { program, root, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
@@ -130,6 +131,13 @@ test('the_pages_have_only_figures_of_the_newest_programs', (t) => {
     assert.match(tables, /\| fast cycles \| 8800; earlier, missed: 6600 \| met \|/);
     assert.doesNotMatch(buyers + tables, /7,?700|NaN|fast small|performance\.svg\)/);
     assert.ok(!existsSync(join(docs, 'reference/performance.svg')));
+});
+
+test('a_profile_gives_each_sample_to_one_part', () => {
+    const stacks = ['ksys_write SSL_write curl_multi_socket_action', 'ksys_write uv_run', 'edge_to_chat_request exchange_bound', 'uv_run'];
+    const text = stacks.map((stack) => `\n${stack.split(' ').map((name) => `\t 4f ${name}\n`).join('')}\n`).join('');
+    assert.deepEqual(divide(text, 100),
+        { libcurl: 25, parsing: 0, 'guardrails, translation': 25, 'bounding the cost': 0, 'other I/O and TLS': 25, 'the rest': 25 });
 });
 
 test('writes_are_counted_in_whole_pages_of_regular_files', async (t) => {

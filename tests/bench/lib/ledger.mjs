@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Cluster } from '../../e2e/lib/cluster.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
 import { nodesAgree } from '../../e2e/lib/tenant.mjs';
-import { memory, OTHERS_MAX, quiet, watch } from './machine.mjs';
+import { cpuSeconds, memory, OTHERS_MAX, quiet, watch } from './machine.mjs';
 import { installed, OLD } from './peers.mjs';
 
 export const NO_PROVIDER = 'http://127.0.0.1:9/v1'; // nothing is forwarded
@@ -22,6 +22,10 @@ export const CYCLES = [
     { key: 'reserve_p99', head: 'p99, ms', digits: 1, single: true },
     { key: 'nodes_us', head: 'CPU of three nodes a cycle, µs', digits: 1, single: true },
 ];
+
+/** Further columns: the parts of that CPU time. Each key is the name of a thread. */
+export const THREADS = [['holdfast-ledger', 'of it: loop'], ['log', 'log'], ['checkpoint', 'checkpoints'], ['usage', 'usage']]
+    .map(([key, head]) => ({ key, head, digits: 1, single: true }));
 
 export const NODES = [1, 2, 3];
 
@@ -102,6 +106,8 @@ export class Ledger {
     async cycles(population, { seconds = this.ctx.seconds, warmup = this.ctx.warmup, drain, ...load } = {}) {
         const { ctx, cluster } = this;
         const meanwhile = watch(this.pids());
+        const ofThread = ({ key }) => Object.values(this.pids()).reduce((sum, pid) => sum + cpuSeconds(pid, key), 0);
+        const before = THREADS.map(ofThread);
         const once = () => run(cluster.program('holdfast-bench'), this.#loadArgs(population, { ...load, seconds, warmup }),
             { deadlineMs: Math.ceil(seconds + warmup + 60) * 1000, env: cluster.env }).finally(() => this.#checkRunning());
         const { json } = await (ctx.quick ? once().catch(once) : once()); // one stall of a busy machine can take a whole quick run
@@ -119,6 +125,7 @@ export class Ledger {
             longest: reserve.max / 1000,
             settle_p50: settle.p50 / 1000, settle_p99: settle.p99 / 1000,
             nodes_us: us(Object.values(cpu).reduce((a, b) => a + b, 0)),
+            ...Object.fromEntries(THREADS.map((thread, i) => [thread.key, us(ofThread(thread) - before[i])])),
             cores: us(Math.max(...Object.values(cpu))) * json.per_second / 1e6, // of the busiest node
             load_us: us(json.cpu_seconds),
             others, failed: failures(json.counts),

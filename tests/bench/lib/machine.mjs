@@ -42,13 +42,14 @@ export function versions() {
     };
 }
 
-/** CPU seconds up to now, of a process and those it has started. Threads that have ended do not count. */
-export function cpuSeconds(pid) {
+/** CPU seconds up to now, of a process and those it has started. Threads that have ended do not count. thread: only those of this name. */
+export function cpuSeconds(pid, thread) {
     let sum = 0;
     for (const one of family(pid)) {
         try {
             for (const task of readdirSync(`/proc/${one}/task`)) {
-                sum += parseInt(readFileSync(`/proc/${one}/task/${task}/schedstat`, 'latin1')) / 1e9;
+                const read = (file) => readFileSync(`/proc/${one}/task/${task}/${file}`, 'latin1').trim();
+                sum += !thread || read('comm') === thread ? parseInt(read('schedstat')) / 1e9 : 0;
             }
         } catch {
             // it has ended

@@ -33,6 +33,8 @@ options:
                      same programs and machine as the newest run are used
   --long             also run 'keys' and 'old', which take minutes each and
                      need 20 GB of disk
+  --profile          small, agent: also show where the edge spends its CPU time;
+                     needs perf, and the right to sample the kernel
   --keys N           keys: how many are made, up to 5000000 (default: 1000000)
   --memory MIB       old: the memory that a node may use (default: 512)
   --streams N        streams: how many are open at once (default: 500)
@@ -59,7 +61,7 @@ export function options(scenarios) {
     const types = {
         only: 'string', list: 'boolean', runs: 'string', seconds: 'string', warmup: 'string', quick: 'boolean',
         into: 'string', markdown: 'boolean', report: 'boolean', peers: 'boolean', with: 'string', keys: 'string',
-        long: 'boolean', memory: 'string', streams: 'string', soak: 'string', 'no-build': 'boolean', keep: 'boolean', help: 'boolean',
+        profile: 'boolean', long: 'boolean', memory: 'string', streams: 'string', soak: 'string', 'no-build': 'boolean', keep: 'boolean', help: 'boolean',
     };
     let values;
     try {
@@ -108,7 +110,7 @@ export function options(scenarios) {
         keys: number('keys', 1_000_000, 100_000, 5_000_000),
         memoryMib: number('memory', 512, 256),
         soakMinutes: number('soak', quick ? 0.05 : 60, 0.01),
-        into: values.into, list: values.list, markdown: values.markdown, report: values.report, keep: values.keep,
+        profile: values.profile, into: values.into, list: values.list, markdown: values.markdown, report: values.report, keep: values.keep,
         commandFor: (name) => commandFor(values, types, name),
     };
 }

@@ -2,6 +2,7 @@
 // Prints the figures of several runs as tables. The result of a scenario is
 //   {name, title, about, columns: [{key, head, digits, single, most}], rows: [{name, runs: [{key: number}]}],
 //    notes: [], verdicts: [{goal, measured, met}]}
+// Its `profile`, if any, is a second table: {corner, columns, rows}.
 // met is null for a target that was not measured.
 // single: the table shows the median without its range. most: it shows only the highest figure.
 
@@ -35,7 +36,7 @@ function cell(row, { key, digits = 0, single, most }) {
 }
 
 function cells(result) {
-    return [['', ...result.columns.map((column) => column.head)],
+    return [[result.corner ?? '', ...result.columns.map((column) => column.head)],
         ...result.rows.map((row) => [row.name, ...result.columns.map((column) => cell(row, column))])];
 }
 
@@ -46,18 +47,28 @@ function tail(result, mark) {
     return [...lines, ...result.verdicts.map((verdict) => mark + verdictLine(verdict))];
 }
 
-export function plain(result) {
+function plainTable(result) {
     const lines = cells(result);
     const widths = lines[0].map((_, column) => Math.max(...lines.map((line) => line[column].length)));
-    const text = lines.map((line) => line.map((value, column) =>
+    return lines.map((line) => line.map((value, column) =>
         (column ? value.padStart(widths[column]) : value.padEnd(widths[column]))).join('  '));
+}
+
+const tables = (result, print) => [...print(result), ...result.profile ? ['', ...print(result.profile)] : []];
+
+export function plain(result) {
+    const text = tables(result, plainTable);
     return [`== ${result.name}: ${result.title}`, ...(result.about ? [result.about] : []), ...text, ...tail(result, '  ')].join('\n');
 }
 
-export function markdown(result) {
+function markdownTable(result) {
     const [head, ...lines] = cells(result).map((line) => `| ${line.join(' | ')} |`);
-    const text = [`### ${result.title}`, '', `\`${result.command}\` (${result.settings.runs} run${result.settings.runs > 1 ? 's' : ''})`, '', ...(result.about ? [result.about, ''] : []), head.replace('|  |', '| |'),
-        `|${'---|'.repeat(result.columns.length + 1)}`, ...lines];
+    return [head.replace('|  |', '| |'), `|${'---|'.repeat(result.columns.length + 1)}`, ...lines];
+}
+
+export function markdown(result) {
+    const text = [`### ${result.title}`, '', `\`${result.command}\` (${result.settings.runs} run${result.settings.runs > 1 ? 's' : ''})`, '', ...(result.about ? [result.about, ''] : []),
+        ...tables(result, markdownTable)];
     const more = tail(result, '- ');
     return [...text, ...(more.length ? ['', ...more] : [])].join('\n');
 }

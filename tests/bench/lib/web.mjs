@@ -7,6 +7,7 @@ import { edgesReady, importPrices, priced, Tenant } from '../../e2e/lib/tenant.m
 
 export const MODEL = 'bench-model';
 export const OTHER_MODEL = 'other-model';
+const KEEP_ALIVE_MS = 600_000; // as nginx has, so that no run begins with new connections to the provider
 
 export class Web {
     /** Writes the configuration and the certificates. options: as for a Cluster. */
@@ -20,7 +21,7 @@ export class Web {
     /** providers: {url, ca} for MODEL, and one for OTHER_MODEL. Without them, the cluster's own mock serves. */
     async start(providers = []) {
         const file = join(this.cluster.dir, 'edge-1.conf');
-        const [first, other] = providers.map(({ url, ca }) => `base_url = ${url}/v1\nca = ${ca}`);
+        const [first, other] = providers.map(({ url, ca }) => `base_url = ${url}/v1\nca = ${ca}\nkeep_alive_ms = ${KEEP_ALIVE_MS}`);
         const more = `\n[provider other]\n${other}\napi_key_env = HOLDFAST_E2E_PROVIDER_KEY\n`
             + `[route ${OTHER_MODEL}]\nprovider = other\n`;
         writeFileSync(file, readFileSync(file, 'utf8').replace(/^base_url = .*/m, first ?? '$&') + (other ? more : ''));

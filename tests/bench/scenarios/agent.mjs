@@ -6,6 +6,7 @@ import { post } from '../../e2e/lib/tenant.mjs';
 import { agentTurn, conversation, STREAMED } from '../lib/bodies.mjs';
 import { calls, reconfigure, warmUp, WHOLE_MESSAGE_STREAM, WHOLE_STREAM } from '../lib/calls.mjs';
 import { alternating, judge, judgeGateways, noteRuns, ratios } from '../lib/pairs.mjs';
+import { profile } from '../lib/profile.mjs';
 import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
 import { OTHER_MODEL } from '../lib/web.mjs';
 
@@ -60,6 +61,8 @@ export default {
         noteRuns(result);
         for (const [how, id, least] of [['plain', HOLDFAST, 0.7], ['redacted', `${HOLDFAST}, redacted`, 0.5], ['translated', `${HOLDFAST}, translated`, 0.4]]) {
             judge(result, `${how} turns for each CPU second: at least ${least} of nginx's`, ratios(result, id, 'nginx', 'per_cpu_second'), { least });
+            const target = targets.find((one) => one.id === id);
+            await profile(ctx, target, target.args ?? chat, least);
         }
         judgeGateways(result, HOLDFAST, 'agent turns');
     },

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whether the number of keys matters. Two clusters get the same load, in which each cycle uses a random key. Each key
 // has a budget.
-import { CYCLES, Ledger } from '../lib/ledger.mjs';
+import { CYCLES, Ledger, THREADS } from '../lib/ledger.mjs';
 import { memory } from '../lib/machine.mjs';
 import { alternating, judge, judgeFigure, noteRuns, series, soundRatios } from '../lib/pairs.mjs';
 import { figure } from '../lib/table.mjs';
@@ -48,7 +48,7 @@ export default {
         const [few, many] = quick ? [[10, 1], [10, 10]] : [[1000, 1], [Math.ceil(ctx.keys / KEYS_OF_AN_ORG), KEYS_OF_AN_ORG]];
         const cases = await Promise.all([caseOf(ctx, 'few', ...few), caseOf(ctx, 'many', ...many)]);
         result.about = `Each cycle uses a random key. The many keys are ${KEYS_OF_AN_ORG} in each org.`;
-        result.columns = [...CYCLES, { key: 'made', head: 'made in, s', single: true }, { key: 'own', head: 'own MiB', most: true },
+        result.columns = [...CYCLES, ...THREADS, { key: 'made', head: 'made in, s', single: true }, { key: 'own', head: 'own MiB', most: true },
             { key: 'resident', head: 'resident MiB', most: true }];
         result.rows = await alternating(ctx, cases);
         await cases[1].ledger.checkSettled();

@@ -2,22 +2,20 @@
 // Latency at a fixed rate: a cycle is due at its time, even if earlier ones have no answer yet, and its
 // latency counts from then.
 //
-// A run is as long as the period in which the nodes sum up usage. A rarer checkpoint falls into only some runs. So
-// the table has the range of the p99, and the longest reserve of all runs.
+// Each run is long enough for a checkpoint. The work that it leaves behind ends before the next run begins.
 import { CYCLES, HOLDFAST, Ledger, releases } from '../lib/ledger.mjs';
 import { alternating, judge, noteRuns, soundRatios } from '../lib/pairs.mjs';
 import { OLD } from '../lib/peers.mjs';
 import { figure } from '../lib/table.mjs';
 
 const RATES = [1000, 10_000];
-const LONGER = 10 / 3; // 5 s by default
+const LONGER = { 1000: 10, 10_000: 20 / 3 }; // 15 s and 10 s by default
 
 export default {
     name: 'offered',
     title: 'Reserve and settle cycles, open loop',
     async run(ctx) {
         const { result, quick } = ctx;
-        const seconds = quick ? ctx.seconds : ctx.seconds * LONGER;
         const ledgers = [];
         for (const release of releases(ctx)) {
             const ledger = await Ledger.start(ctx, { bin: release.bin });
@@ -29,7 +27,7 @@ export default {
             result.rows.push(...await alternating(ctx, ledgers.map(({ id, name, ledger, many }) => ({
                 id: `${id}, ${rate}`,
                 name: `${name}, ${figure(rate)}/s`,
-                measure: () => ledger.cycles(many, { rate, seconds }),
+                measure: () => ledger.cycles(many, quick ? { rate } : { rate, seconds: ctx.seconds * LONGER[rate], drain: true }),
             }))));
         }
         await ledgers[0].ledger.checkSettled();

@@ -2,6 +2,7 @@
 // Small calls as fast as possible, through each gateway and to the provider directly.
 import { calls, warmUp, WHOLE } from '../lib/calls.mjs';
 import { alternating, judge, judgeGateways, noteRuns, ratios } from '../lib/pairs.mjs';
+import { profile } from '../lib/profile.mjs';
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
 
 export default {
@@ -24,6 +25,7 @@ export default {
         result.notes.push(...targets.flatMap((target) => target.note ?? []));
         noteRuns(result);
         judge(result, "small calls for each CPU second: at least 0.5 of nginx's", ratios(result, HOLDFAST, 'nginx', 'per_cpu_second'), { least: 0.5 });
+        await profile(ctx, targets.find(({ id }) => id === HOLDFAST), args, 0.5);
         judgeGateways(result, HOLDFAST, 'small calls');
     },
 };
