@@ -34,6 +34,7 @@ nav:
   - Guides:
       - guides/budgets.md
       - guides/developers.md
+      - guides/agents.md
       - guides/rate-limits.md
       - guides/alerts.md
       - guides/webhooks.md
