@@ -165,6 +165,14 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
     if (s->keeper.lock > 0 && !args_given(s->a, "run") && setup_joins(s))
         add_line(c, notices,
                  "The cluster counts on this node. With two nodes, it serves only while both run.");
+    if (args_given(s->a, "restore")) {
+        add_line(
+            c, notices,
+            "Keys, tokens and members that were revoked after the backup work: revoke them again.");
+        add_line(c, notices,
+                 "Alerts and card payments wait. Enter any payments since the backup, then run: %s",
+                 place_command(&s->place, "outbox resume").text);
+    }
     if (t->forwarded)
         add_line(c, notices,
                  "API and dashboard have no TLS. Publish their ports on 127.0.0.1 only.");
