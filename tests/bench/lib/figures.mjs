@@ -40,11 +40,11 @@ function headlines({ result, at, atRate, most, ratio }) {
     const beside = (peer) => ['small', 'agent', 'streams'].map((name) => about(ratio(name, HOLDFAST, peer, 'per_cpu_second')));
     const reserve = (key) => about(atRate('offered', 1000, key));
     return list([
-        `**Small calls:** ${about(at('small', HOLDFAST, 'per_second'))} a second. The money for each is held and then charged, both on disk.`,
+        `**Small calls:** ${about(at('small', HOLDFAST, 'per_second'))} a second, with answers of 16 words. The money for each is held and then charged, both on disk.`,
         `**Coding agents:** one second of an edge's CPU serves ${turns(HOLDFAST)} turns of 200 KB. It serves ${turns(`${HOLDFAST}, redacted`)} `
             + `with redaction, and ${turns(`${HOLDFAST}, translated`)} with translation to another API.`,
         `**Streams:** one second of CPU relays ${about(at('streams', HOLDFAST, 'per_cpu_second'))} events.`,
-        `**Delay:** a stream's first byte comes ${later('small')} ms later than without a gateway, or ${later('large')} ms for a turn of 200 KB.`,
+        `**Delay:** without other load, a stream's first byte comes ${later('small')} ms later than without a gateway, or ${later('large')} ms for a turn of 200 KB.`,
         ...[['nginx', 'nginx'], ['portkey', 'Portkey'], ['litellm', 'LiteLLM']].map(([id, name]) => {
             const [small, agent, streams] = beside(id);
             return `**Beside ${name},** which holds no money here, an edge serves ${small} times the small calls, ${agent} times the turns `
@@ -53,7 +53,7 @@ function headlines({ result, at, atRate, most, ratio }) {
         `**The ledger alone** holds and charges ${about(at('cycles', HOLDFAST, 'per_second'))} calls a second.`,
         `**A hold** takes ${reserve('reserve_p50')} ms at 1,000 calls a second. The p99 is ${reserve('reserve_p99')} ms.`,
         `**With ${figure(at('keys', 'many', 'keys'))} keys,** the ledger has ${about(100 * ratio('keys', 'many', 'few', 'per_second'))} % `
-            + 'of its speed with 1,000.',
+            + `of its speed with 1,000: ${about(at('keys', 'many', 'per_second'))} calls a second, each with a random key.`,
         `**An old ledger** whose state is four times its memory has ${about(result('old').settings.aged ? 100 * ratio('old', 'old', 'new', 'per_second') : NaN)} % `
             + "of a new one's speed.",
         `**If the leader dies,** calls go on after ${about(at('failover', 'kills', 'gap') / 1000)} s.`,
@@ -63,26 +63,27 @@ function headlines({ result, at, atRate, most, ratio }) {
 
 function sizing({ at, atRate, most }) {
     const served = (name, id) => about(USED * at(name, id, 'per_cpu_second'));
-    const cores = (rate) => [`${figure(rate)} calls a second`, `${about(atRate('offered', rate, 'cores') / USED)} cores of each ledger node`];
+    const cores = (rate) => [`up to ${figure(rate)} calls a second`, `${about(atRate('offered', rate, 'cores') / USED)} cores of each ledger node`];
     return table(['for', 'plan'], [
         [`${served('small', HOLDFAST)} small calls a second`, 'one core of an edge'],
         [`${served('agent', HOLDFAST)} agent turns a second, or ${served('agent', `${HOLDFAST}, redacted`)} with redaction`, 'one core of an edge'],
-        [`${served('streams', HOLDFAST)} events a second in fast streams`, 'one core of an edge'],
+        [`${served('streams', HOLDFAST)} events a second, at 20 a second in each stream`, 'one core of an edge'],
         ['1,000 open streams', `${about(at('streams', HOLDFAST, 'kib') * 1000 / 1024)} MiB at an edge`],
         cores(1000),
         cores(10_000),
-        [`${figure(at('keys', 'many', 'keys'))} keys with budgets`, `${about(most('keys', ['many'], 'own') / 1024)} GiB on each ledger node`],
+        ...['few', 'many'].map((id) => [`${figure(at('keys', id, 'keys'))} keys with budgets`, `${about(most('keys', [id], 'own') / 1024)} GiB on each ledger node`]),
     ]);
 }
 
 const disk = ({ atRate }) => table(['calls a second', 'written for each call', 'a day', 'a year', 'writes a second (IOPS)', 'flushes a second'],
-    [20, 1000].map((rate) => {
+    [20, 200, 1000].map((rate) => {
         const [kb, gb, requests, flushes] = ['kb', 'gb_a_day', 'requests', 'flushes'].map((key) => atRate('writes', rate, key));
         return [figure(rate), `${about(kb)} KB`, `${about(gb)} GB`, `${about(gb * 365 / 1000)} TB`, about(requests), about(flushes)];
     }));
 
-const overhead = ({ result }) => measuredOnly(["With the file system's own writes, the disk got "
-    + `${about(result('writes').settings.disk_share ?? NaN)} times these bytes.`]).join('');
+const overhead = ({ result, at }) => measuredOnly(["With the file system's own writes, the disk got "
+    + `${about(result('writes').settings.disk_share ?? NaN)} times these bytes.`,
+`On the test machine's virtual disk, a lone hold takes ${about(at('first-byte', HOLDFAST, 'commit'))} ms.`]).join(' ');
 
 const ceiling = ({ at }) => measuredOnly([`The test machine reaches ${about(at('cycles', HOLDFAST, 'per_second'))} calls a second `
     + `over 1,000 organisations, and ${about(at('cycles', 'hot', 'per_second'))} for a single one.`]).join('');
