@@ -2,13 +2,13 @@
 // The log's archive and its trimming (F45) on a cluster under load: what is trimmed stands in the
 // archive, replay reads both as one log, trimmed nodes start again and go on, backups of them restore.
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, readdirSync, rmSync } from 'node:fs';
+import { appendFileSync, copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { program, temporary } from './lib/place.mjs';
 import { files } from './lib/programs.mjs';
-import { run } from './lib/process.mjs';
+import { Program, run } from './lib/process.mjs';
 import { until } from './lib/wait.mjs';
 import { nodesAgree } from './lib/tenant.mjs';
 
@@ -20,7 +20,7 @@ const names = (dir, suffix) => readdirSync(dir).filter((name) => name.endsWith(s
 const begins = (n) => Number(names(join(cluster.dataDir(n), 'log'), '').filter((name) => name.length === 20)[0]);
 const ledger = (command, of, n, ...args) => run(program('holdfast-ledger'),
     [command, '--config', join(of.dir, `node-${n}.conf`), '--json', ...args], { check: false, deadlineMs: 60_000 });
-const bench = (seconds) => run(program('holdfast-bench'), ['ledger', '--config', join(cluster.dir, 'ctl.conf'),
+const bench = (seconds, of = cluster) => run(program('holdfast-bench'), ['ledger', '--config', join(of.dir, 'ctl.conf'),
     '--clients', '64', '--seconds', String(seconds), '--warmup', '0', '--json'], { deadlineMs: 60_000 });
 
 await cluster.init();
@@ -76,6 +76,25 @@ test('F45_F43_a_trimmed_node_starts_again_and_catches_up', async () => {
     assert.equal(status, 0, stderr);
 });
 
+test('F45_replay_waits_while_a_segment_is_being_deleted', async (t) => {
+    await cluster.endNode(3);
+    const log = join(cluster.dataDir(3), 'log'), half = join(log, '1'.padStart(20, '0'));
+    mkdirSync(half); // its files are gone already
+    const trimmer = new Program('flock', ['--no-fork', join(log, 'HOLD'), 'sh', '-c', 'echo locked; exec tail -f /dev/null']);
+    t.after(() => trimmer.end());
+    await trimmer.waitLine(/^locked/);
+    let ended = false;
+    const replay = cluster.replay(3, '--archive', archive(3)).finally(() => ended = true);
+    const waits = new RegExp(`-> FLOCK .*:${statSync(join(log, 'HOLD')).ino} `);
+    await until('replay to wait for the lock', () => ended || waits.test(readFileSync('/proc/locks', 'latin1')));
+    rmSync(half, { recursive: true });
+    await trimmer.end();
+    const { status, stderr } = await replay;
+    await cluster.startNode(3);
+    await nodesAgree(cluster);
+    assert.equal(status, 0, stderr);
+});
+
 const wereSeeded = new Set();
 
 test('F43_a_node_that_lost_its_disk_is_seeded_where_no_log_reaches_back', async () => {
@@ -119,6 +138,11 @@ test('F45_a_backup_of_a_trimmed_node_and_its_archive_are_the_whole_history', asy
     const taken = await ledger('backup', cluster, 1, '--to', to);
     assert.equal(taken.status, 0, taken.stderr);
     assert.ok(taken.json.log_first > 1);
+    // The old cluster goes on, so its archive ends with entries that the restored one never had.
+    const archived = await until('an archive that reaches beyond the backup', async () => {
+        const { json } = await run(program('holdfast-ledger'), ['archive', '--from', archive(1), '--json']);
+        return json.last > taken.json.index ? json.last : !await bench(1);
+    }, { deadlineMs: 60_000 });
     const renewed = new Cluster(join(place, 'renewed'), { nodes: 3, edges: 0, providerUrl: cluster.providerUrl });
     after(() => renewed.stop());
     await renewed.init();
@@ -131,11 +155,12 @@ test('F45_a_backup_of_a_trimmed_node_and_its_archive_are_the_whole_history', asy
     await renewed.startAll();
     await nodesAgree(renewed);
     await renewed.ctl('org', 'create', '--name', 'later');
-    await nodesAgree(renewed);
+    await until('a log that is longer than the old archive', async () =>
+        (await nodesAgree(renewed)).nodes[0].applied_index > archived || !await bench(1, renewed), { deadlineMs: 60_000 });
     await Promise.all(numbers.map((n) => renewed.endNode(n)));
     const { status, json, stderr } = await renewed.replay(2, '--archive', archive(1),
         '--expect-head', `${taken.json.index}:${taken.json.chain}`);
-    assert.equal(status, 0, stderr);
+    assert.equal(status, 0, `${stderr}${JSON.stringify(json)}`);
     assert.equal(json.result, 'proven');
     assert.ok(json.orgs.some((org) => org.name === 'later'));
 });

@@ -36,16 +36,19 @@ static int check_file(const char *dir, const char *part, struct replay_verdict *
     return 0;
 }
 
-static int check_log(const char *dir, struct replay_verdict *v)
+/* From here on, a running node does not trim its log. */
+static int check_log(struct replay_source *s, const char *dir, struct replay_verdict *v)
 {
     char path[PATH_MAX];
+    struct store_why why = {{0}};
     if (snprintf(path, sizeof path, "%s/log", dir) >= (int)sizeof path)
         return replay_fail(v, REPLAY_UNUSABLE, 0, "path too long: %s", dir);
     DIR *d = opendir(path);
     if (!d)
         return replay_fail(v, REPLAY_UNUSABLE, 0, "%s is not a node's directory: open %s: %s", dir,
                            path, strerror(errno));
-    int rv = 0;
+    int rv = s->live ? log_store_hold(path, &s->hold, &why) : 0;
+    rv = rv ? replay_fail_store(v, rv, &why) : 0;
     unsigned found = 0;
     struct dirent *e;
     while (rv == 0 && (e = readdir(d)) != NULL) {
@@ -83,7 +86,8 @@ static int read_vote(struct replay_source *s, const char *dir, struct replay_ver
 
 /* ---- the archive ---- */
 
-/* The log must continue where the archive ends, with the same terms. */
+/* The log must continue where the archive ends, with the same terms. But after a restore, the old
+ * cluster's archive may end with entries that this cluster never had. They are not read. */
 static int check_archive(struct replay_source *s, const char *dir, struct replay_verdict *v)
 {
     unsigned n = archive_files(s->archive);
@@ -95,7 +99,8 @@ static int check_archive(struct replay_source *s, const char *dir, struct replay
         return replay_fail(v, REPLAY_UNUSABLE, 0,
                            "the archive ends at entry %" PRIu64 ", the log begins at %" PRIu64,
                            end->last, first);
-    if (term != 0 && term != end->last_term)
+    const bool own = s->has_identity && proto_uuid_eq(&end->cluster, &s->identity.cluster);
+    if (own && term != 0 && term != end->last_term)
         return replay_fail(v, REPLAY_MISMATCH, end->last,
                            "entry %" PRIu64 " has term %" PRIu64 " in the archive, %" PRIu64
                            " in the log",
@@ -108,13 +113,8 @@ static int open_parts(struct replay_source *s, const struct replay_options *o,
 {
     char path[PATH_MAX];
     struct store_why why = {{0}};
-    /* Next to a running node, LMDB readers must write into its reader table. */
-    s->live = !o->copy && access(o->dir, W_OK) == 0;
-    (void)files_path(o->dir, "log", path);
-    /* A running node must not trim its log while it is read. */
-    int rv = s->live ? log_store_hold(path, &s->hold, &why) : 0;
-    if (rv == 0)
-        rv = log_store_open(&s->log, path, s->live ? LOG_STORE_LIVE : LOG_STORE_COPY, NULL, &why);
+    int rv = log_store_open(&s->log, files_path(o->dir, "log", path),
+                            s->live ? LOG_STORE_LIVE : LOG_STORE_COPY, NULL, &why);
     if (rv == 0)
         rv = state_store_open(&s->state, files_path(o->dir, "state", path),
                               s->live ? STATE_STORE_LIVE : STATE_STORE_COPY, NULL, &why);
@@ -189,9 +189,11 @@ int source_open(struct replay_source *s, const struct replay_options *o, struct 
         return replay_fail(v, REPLAY_UNUSABLE, 0, "open %s: %s", o->dir, strerror(errno));
     if (o->has_prove && is_backup(o->dir))
         return open_backup(s, o, v);
+    /* Next to a running node, LMDB readers must write into its reader table. */
+    s->live = !o->copy && access(o->dir, W_OK) == 0;
     int rv = check_formats(o, v);
     if (rv == 0)
-        rv = check_log(o->dir, v);
+        rv = check_log(s, o->dir, v);
     if (rv == 0)
         rv = check_file(o->dir, "state", v);
     if (rv == 0)
