@@ -69,6 +69,18 @@ async function tellAlerts(org) {
         ['the relay\'s password', environment.SMTP_PASSWORD]];
 }
 
+/** Returns null for a folder, and for a file that is gone. A running node deletes the files of its usage backlog. */
+function contentOf(path) {
+    try {
+        return readFileSync(path);
+    } catch (error) {
+        if (['EISDIR', 'ENOENT'].includes(error.code)) {
+            return null;
+        }
+        throw error;
+    }
+}
+
 test('F20_F32_F38_F56_no_secret_is_written_anywhere_or_told_to_a_client', async () => {
     await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
     const org = await Tenant.create(cluster, 'secretive', { deposit: '0.004' });
@@ -146,9 +158,9 @@ test('F20_F32_F38_F56_no_secret_is_written_anywhere_or_told_to_a_client', async 
     // The logs of all programs, the files of all nodes, all configuration: but the token's own file.
     let searched = 0, data = 0;
     for (const name of readdirSync(cluster.dir, { recursive: true })) {
-        const path = join(cluster.dir, name);
-        if (statSync(path).isFile() && !['operator.token', 'vault.key', 'courier.token'].includes(name)) {
-            clean(name, readFileSync(path));
+        const content = !['operator.token', 'vault.key', 'courier.token'].includes(name) && contentOf(join(cluster.dir, name));
+        if (content) {
+            clean(name, content);
             searched++;
             data += name.startsWith('data/') ? 1 : 0;
         }
