@@ -182,11 +182,10 @@ uint64_t pump_transferee(const struct pump *p);
 const char *pump_error(const struct pump *p); /* why an event returned -EIO; "" before */
 
 /* The newest configuration in the log: its index; whether it is not applied yet; its members, this
- * node included (addresses are valid until the next event); whether this node has a vote in it. */
+ * node included (addresses are valid until the next event). */
 uint64_t pump_last_change(const struct pump *p);
 bool pump_changing(const struct pump *p);
 unsigned pump_members(const struct pump *p, struct pump_member out[PUMP_SERVERS_MAX]);
-bool pump_votes(const struct pump *p);
 /* The configuration applied last, for the checkpoint. */
 const struct log_conf *pump_applied_conf(const struct pump *p);
 

@@ -146,15 +146,6 @@ unsigned pump_members(const struct pump *p, struct pump_member out[PUMP_SERVERS_
     return n;
 }
 
-bool pump_votes(const struct pump *p)
-{
-    const struct raft_configuration *c = &p->raft.configuration;
-    for (unsigned i = 0; i < c->n; i++)
-        if (c->servers[i].id == p->config.id)
-            return c->servers[i].role == RAFT_VOTER;
-    return false;
-}
-
 void pump_stats(const struct pump *p, struct pump_stats *out)
 {
     *out = p->stats;

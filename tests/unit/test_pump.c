@@ -245,6 +245,17 @@ static void F45_the_trail_follows_what_is_kept(void **state)
     hosts_stop(3);
 }
 
+/* Whether this node has a vote in the newest configuration of its own log. */
+static bool votes(unsigned id)
+{
+    struct pump_member members[PUMP_SERVERS_MAX];
+    const unsigned n = pump_members(hosts[id].pump, members);
+    for (unsigned i = 0; i < n; i++)
+        if (members[i].id == id)
+            return !members[i].joining;
+    return false;
+}
+
 static void F43_members_change_one_at_a_time(void **state)
 {
     (void)state;
@@ -263,8 +274,8 @@ static void F43_members_change_one_at_a_time(void **state)
     assert_false(pump_changing(hosts[1].pump));
     assert_int_equal(pump_last_change(hosts[3].pump), 3);
     assert_true(host_third_joins(&hosts[1]) && host_third_joins(&hosts[3]));
-    assert_true(pump_votes(hosts[1].pump));
-    assert_false(pump_votes(hosts[3].pump));
+    assert_true(votes(1));
+    assert_false(votes(3));
     hosts[2].cut_off = 1; /* both votes are needed */
     host_submit(&hosts[1], "abc", 3);
     hosts_settle(3);
@@ -274,7 +285,7 @@ static void F43_members_change_one_at_a_time(void **state)
     assert_int_equal(host_change(&hosts[1], false, &index), 0);
     host_beat(&hosts[1]);
     assert_false(host_third_joins(&hosts[3]));
-    assert_true(pump_votes(hosts[3].pump));
+    assert_true(votes(3));
     hosts_stop(3);
 }
 
