@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # What is shipped, and where `cmake --install` puts it. tools/package packs the same files.
 # The folders below the prefix are fixed, because the programs find lib/ and share/ from bin/.
-set(shipped holdfastctl holdfast-ledger holdfast-edge holdfast-replay holdfast-hold holdfast-mock
-            holdfast-bench)
+set(shipped holdfastctl holdfast-ledger holdfast-edge holdfast-replay holdfast-hold holdfast-run
+            holdfast-mock holdfast-bench)
 set(packaging ${CMAKE_SOURCE_DIR}/tools/packaging)
 
 # Only the shipped programs know the commit. A new one compiles one line and links these again.

@@ -5,7 +5,7 @@ add_test(NAME cli.programs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/programs.sh
                                    $<TARGET_FILE:holdfast-ledger> $<TARGET_FILE:holdfast-edge>
                                    $<TARGET_FILE:holdfastctl> $<TARGET_FILE:holdfast-replay>
                                    $<TARGET_FILE:holdfast-bench> $<TARGET_FILE:holdfast-mock>
-                                   $<TARGET_FILE:holdfast-hold>)
+                                   $<TARGET_FILE:holdfast-hold> $<TARGET_FILE:holdfast-run>)
 set_tests_properties(cli.programs PROPERTIES TIMEOUT 60)
 
 add_executable(holdfast-solo solo.c ${CMAKE_SOURCE_DIR}/edge/cmd_scan.c ${CMAKE_SOURCE_DIR}/edge/main.c)

@@ -70,7 +70,7 @@ for program in "$@"; do
         fail "$name --version says: $out"
     [ "${version:=${out#* }}" = "${out#* }" ] || fail "$name is another version: $out"
     wrong --frobnicate "$program" --frobnicate
-    [ "$name" = holdfast-hold ] || wrong frobnicate "$program" frobnicate # it runs any command
+    [[ $name =~ ^holdfast-(hold|run)$ ]] || wrong frobnicate "$program" frobnicate # these run any command
     case $name in
     holdfast-ledger)
         wrong '--config FILE is missing' "$program"
@@ -119,6 +119,11 @@ for program in "$@"; do
         wrong 'expected dollars' "$program" --max much -- true
         wrong '--max is given twice' "$program" --max 1 --max 2 -- true
         ;;
+    holdfast-run)
+        wrong '--budget DOLLARS is missing' "$program"
+        wrong 'must stand after --' "$program" --budget 1 true
+        wrong 'expected dollars' "$program" --budget much -- true
+        ;;
     holdfast-mock)
         wrong '--port N: the value is missing' "$program" --port
         wrong '--port N: expected a number from 0 to 65535' "$program" --port http
@@ -135,5 +140,5 @@ for program in "$@"; do
         ;;
     esac
 done
-[ $# = 7 ] || fail "seven programs, not $#"
+[ $# = 8 ] || fail "eight programs, not $#"
 finish

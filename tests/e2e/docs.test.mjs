@@ -7,7 +7,6 @@ import test from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { program, root, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
-import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -192,7 +191,7 @@ test('F47_every_flag_in_the_documents_exists', async () => {
     let checked = 0;
     for (const name of documents) {
         for (const line of commandLines(name)) {
-            for (const [, command, rest] of line.matchAll(/(?:^|[;&|] *|do |\s)(holdfast(?:ctl|-(?:ledger|edge|replay|hold|mock|bench|container))) ([^;&|#]*)/g)) {
+            for (const [, command, rest] of line.matchAll(/(?:^|[;&|] *|do |\s)(holdfast(?:ctl|-(?:ledger|edge|replay|hold|run|mock|bench|container))) ((?:(?!-- )[^;&|#])*)/g)) {
                 const words = rest.trim().split(/\s+/);
                 const first = words.findIndex((word) => !/^[a-z]+(-[a-z]+)*$/.test(word));
                 const known = await helpOf(command, words.slice(0, first < 0 ? words.length : first));
@@ -233,21 +232,4 @@ test('F47_check_reads_the_files_that_a_configuration_names', async (t) => {
         assert.ok(stderr.includes(file) && /No such file/.test(stderr), stderr);
         renameSync(join(folder, 'away'), join(folder, file));
     }
-});
-
-test('F49_an_agent_run_as_written_stops_below_five_dollars', async (t) => {
-    const machine = new Machine(t, await startMock(t), { ANTHROPIC_API_KEY: PROVIDER_KEY });
-    const { url, model } = await machine.setup(...FREE_PORTS);
-    await machine.run();
-    const body = { model, max_tokens: 60_000, messages: [{ role: 'user', content: 'Go on.' }], metadata: { mock_tokens: 60_000 } };
-    const agent = `claude() { for _ in $(seq 100); do
-        curl -s --fail-with-body -o answer "$ANTHROPIC_BASE_URL/v1/messages" -H "Authorization: Bearer $ANTHROPIC_AUTH_TOKEN" \\
-            -H 'anthropic-version: 2023-06-01' --json "$BODY" || break
-        done; head -c 999 answer; }`;
-    const [make, start, end] = blocks('docs/guides/agents.md', 'sh').map((block) => block.replace('http://127.0.0.1:7406', url));
-    const said = await machine.shell([agent, make, start, end, start].join('\n'),
-        { BODY: JSON.stringify(body), HOLDFAST_CTL_CONF: machine.file('ctl.conf') });
-    const { spent } = (await machine.ctl('budget', 'list')).budgets.find(({ scope }) => scope === 'key');
-    assert.ok(spent > 4 && spent <= 5, `${spent}: ${said}`);
-    assert.match(said, new RegExp(`budget of \\$5.00 exceeded[^]*SPENT[^]*${spent}[^]*revoked`));
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The README alone leads to a first call and a refusal. Its lines run as written, but without sudo, in a folder, and on free ports.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { program, root, temporary } from './lib/place.mjs';
@@ -42,4 +42,9 @@ test('F49_F67_the_readme_leads_to_a_call_and_a_refusal', async (t) => {
     assert.match(await call(), /^HTTP\/1.1 402 /);
     await type(line('--limit 100'));
     assert.match(await call(), /^HTTP\/1.1 200 /);
+
+    const agent = line('Bearer $KEY').replace('http://127.0.0.1:7406/v1', '$OPENAI_BASE_URL').replace('$KEY', '$OPENAI_API_KEY');
+    writeFileSync(join(folder, 'claude'), `#!/bin/sh\n${agent}\n`, { mode: 0o755 });
+    assert.match(await type(`PATH=${folder}:$PATH HOLDFAST_URL=${edge} ${line('-- claude').replace('--sudo', '')} 2>&1`),
+        /HTTP\/1.1 200 .*holdfast-run: run-\w+ spent \$0\.0*[1-9]\d* of \$5\.00; calls: 1, refused: 0\n$/s);
 });

@@ -11,7 +11,7 @@ import { noMkdocs } from '../e2e/lib/site.mjs';
 import { Machine } from './lib/machine.mjs';
 import { Holdfast } from './lib/use.mjs';
 
-const SHIPPED = ['holdfast-bench', 'holdfast-edge', 'holdfast-hold', 'holdfast-ledger', 'holdfast-mock', 'holdfast-replay', 'holdfastctl'];
+const SHIPPED = ['holdfast-bench', 'holdfast-edge', 'holdfast-hold', 'holdfast-ledger', 'holdfast-mock', 'holdfast-replay', 'holdfast-run', 'holdfastctl'];
 const SLOW = { deadlineMs: 280e3 };
 const build = dirname(dirname(program('holdfastctl')));
 const text = (...path) => readFileSync(join(...path), 'utf8');

@@ -6,7 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdbool.h>
+#include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -14,32 +14,46 @@ static const int signals[] = {SIGCHLD, SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1
 static sigset_t ours, before;
 static pid_t job;
 
-void job_prepare(void)
+int job_main(const struct args_program *program, int argc, char **argv)
 {
     (void)sigemptyset(&ours);
     for (unsigned i = 0; i < sizeof signals / sizeof signals[0]; i++)
         (void)sigaddset(&ours, signals[i]);
     (void)sigprocmask(SIG_BLOCK, &ours, &before);
+    int own = 1; /* the number of arguments before the -- */
+    while (own < argc && strcmp(argv[own], "--") != 0)
+        own++;
+    struct args args;
+    const int n = own + 1 < argc ? own + 2 : argc; /* with the command, but not its arguments */
+    char *const next = argv[n];
+    argv[n] = NULL;
+    const int status = args_read(&args, program, n, argv);
+    argv[n] = next;
+    if (status != ARGS_RUN)
+        return status;
+    return own + 1 < argc ? program->command.run((void *)(argv + own + 1), &args)
+                          : args_refuse(&args, "the command must stand after --");
 }
 
 /* In the new process: becomes the command, or tells the errno through the pipe. */
-static void become(char *const argv[], int tell)
+static void become(char *const argv[], int out, int tell)
 {
     (void)sigprocmask(SIG_SETMASK, &before, NULL);
-    (void)execvp(argv[0], argv);
+    if (out == STDOUT_FILENO || dup2(out, STDOUT_FILENO) >= 0)
+        (void)execvp(argv[0], argv);
     int error = errno;
     (void)!write(tell, &error, sizeof error);
     _exit(127);
 }
 
-int job_start(char *const argv[])
+int job_start(char *const argv[], int out)
 {
     int pipe_ends[2], error = 0;
     if (pipe2(pipe_ends, O_CLOEXEC) != 0)
         return errno;
     job = fork();
     if (job == 0)
-        become(argv, pipe_ends[1]);
+        become(argv, out, pipe_ends[1]);
     if (job < 0)
         error = errno;
     (void)close(pipe_ends[1]);
@@ -68,7 +82,8 @@ int job_wait(unsigned every_ms, void (*work)(void *ctx), void *ctx)
         if (has_ended(&status))
             return status;
         if (now_ms >= due_ms) {
-            work(ctx);
+            if (work)
+                work(ctx);
             due_ms = base_mono_ms() + every_ms;
             continue;
         }

@@ -1,16 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The command that runs while its money is held. Signals that this program gets are passed on to
- * it. One job a process, on the main thread.
+ * The command that holdfast-hold or holdfast-run starts. Signals that the program gets are passed
+ * on to it. One job at a time, on the main thread.
  */
 #ifndef HOLDFAST_TOOLS_HOLD_JOB_H
 #define HOLDFAST_TOOLS_HOLD_JOB_H
 
-/* Call before any other thread exists: they inherit which signals are blocked. */
-void job_prepare(void);
-/* 0, or an errno: the command could not be started. */
-__attribute__((warn_unused_result)) int job_start(char *const argv[]);
-/* Waits for its end and calls `work` every so many milliseconds. Returns its exit status; 128 and
- * the signal's number if a signal ended it. */
+#include "proto/args/args.h"
+
+/* Exit statuses, as `env` and `timeout` have them. */
+enum { JOB_NOT_STARTED = 125, JOB_NOT_EXECUTABLE = 126, JOB_NOT_FOUND = 127 };
+
+/* Reads the command line and runs the program, whose ctx is the argv behind the "--". Returns the
+ * exit status. No other thread may exist yet, because threads inherit the blocked signals. */
+int job_main(const struct args_program *program, int argc, char **argv);
+/* `out` becomes the command's stdout. Returns 0, or an errno if it could not be started. */
+__attribute__((warn_unused_result)) int job_start(char *const argv[], int out);
+/* Waits for its end and calls `work`, if any, every so many milliseconds. Returns its exit status;
+ * 128 and the signal's number if a signal ended it. */
 int job_wait(unsigned every_ms, void (*work)(void *ctx), void *ctx);
 
 #endif

@@ -8,7 +8,6 @@
 #include "tools/hold/direct.h"
 #include "tools/hold/job.h"
 
-#include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/typed.h"
@@ -17,17 +16,14 @@
 #include "proto/money.h"
 #include "proto/printed.h"
 
+#include <err.h>
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 enum {
-    NOT_HELD = 125, /* exit statuses, as `env` and `timeout` have them */
-    NOT_EXECUTABLE = 126,
-    NOT_FOUND = 127,
     EXTEND_MS = 60 * 1000,
     EXTEND_TRY_MS = 20 * 1000,
     LATE_MS = 10 * 1000, /* after our time-out the ledger does not take a reserve any more */
@@ -49,25 +45,14 @@ struct hold {
     char *const *command;
 };
 
-static void say(const char *format, ...) __attribute__((format(printf, 1, 2)));
-static void say(const char *format, ...)
-{
-    va_list list;
-    (void)fputs("holdfast-hold: ", stderr);
-    va_start(list, format);
-    (void)vfprintf(stderr, format, list);
-    va_end(list);
-    (void)fputc('\n', stderr);
-}
-
 /* ---- commands to the ledger ---- */
 
 /* What an operator does if the ledger could not be told how the job ended. */
 static void say_how_to_end(const struct hold *h, const char *charge)
 {
-    say("the money stays held until an operator decides: holdfastctl hold end --hold %s --charge "
-        "%s",
-        proto_uuid_string(&h->id).text, charge);
+    warnx("the money stays held until an operator decides: holdfastctl hold end --hold %s --charge "
+          "%s",
+          proto_uuid_string(&h->id).text, charge);
 }
 
 static bool reserve(struct hold *h)
@@ -84,18 +69,19 @@ static bool reserve(struct hold *h)
     enum direct_outcome outcome = direct_ask(h->ledger, &c, h->timeout_ms, &r, why);
     h->id = c.head.id;
     if (outcome != DIRECT_ANSWERED) {
-        say("no money is held, and the command is not started: %s", why);
+        warnx("no money is held, and the command is not started: %s", why);
         if (outcome == DIRECT_UNKNOWN)
             say_how_to_end(h, "0");
         return false;
     }
     if (r.code != PROTO_OK || r.shape != PROTO_SHAPE_reserved) {
-        say("$%s cannot be held, and the command is not started: %s (%s)",
-            proto_dollars(h->max_nanos).text, proto_code_text(r.code), proto_code_name(r.code));
+        warnx("$%s cannot be held, and the command is not started: %s (%s)",
+              proto_dollars(h->max_nanos).text, proto_code_text(r.code), proto_code_name(r.code));
         if (r.shape == PROTO_SHAPE_refused)
-            say("budget %u allows $%s: spent $%s, held $%s", (unsigned)r.body.refused.budget,
-                proto_dollars(r.body.refused.limit).text, proto_dollars(r.body.refused.spent).text,
-                proto_dollars(r.body.refused.held).text);
+            warnx("budget %u allows $%s: spent $%s, held $%s", (unsigned)r.body.refused.budget,
+                  proto_dollars(r.body.refused.limit).text,
+                  proto_dollars(r.body.refused.spent).text,
+                  proto_dollars(r.body.refused.held).text);
         return false;
     }
     h->org = r.body.reserved.org;
@@ -111,9 +97,10 @@ static void extend(void *ctx)
     struct proto_result r;
     char why[DIRECT_WHY];
     if (direct_ask(h->ledger, &c, EXTEND_TRY_MS, &r, why) != DIRECT_ANSWERED)
-        say("the hold is not extended yet: %s", why);
+        warnx("the hold is not extended yet: %s", why);
     else if (r.code != PROTO_OK)
-        say("the hold is not extended: %s (%s)", proto_code_text(r.code), proto_code_name(r.code));
+        warnx("the hold is not extended: %s (%s)", proto_code_text(r.code),
+              proto_code_name(r.code));
 }
 
 /* The command was never started. */
@@ -124,7 +111,7 @@ static void release(struct hold *h)
     struct proto_result r;
     char why[DIRECT_WHY];
     if (direct_ask(h->ledger, &c, h->settle_ms, &r, why) != DIRECT_ANSWERED) {
-        say("the hold is not released: %s", why);
+        warnx("the hold is not released: %s", why);
         say_how_to_end(h, "0");
     }
 }
@@ -138,15 +125,15 @@ static void settle(struct hold *h, int64_t cost)
     struct proto_result r;
     char why[DIRECT_WHY];
     if (direct_ask(h->ledger, &c, h->settle_ms, &r, why) != DIRECT_ANSWERED) {
-        say("the ledger does not know what the command cost: %s", why);
+        warnx("the ledger does not know what the command cost: %s", why);
         say_how_to_end(h, proto_dollars(cost).text);
     } else if (r.code != PROTO_OK || r.shape != PROTO_SHAPE_settled) {
-        say("the ledger does not take the cost of $%s: %s (%s)", proto_dollars(cost).text,
-            proto_code_text(r.code), proto_code_name(r.code));
+        warnx("the ledger does not take the cost of $%s: %s (%s)", proto_dollars(cost).text,
+              proto_code_text(r.code), proto_code_name(r.code));
     } else if (!h->quiet) {
-        say("charged $%s, released $%s (hold %s)",
-            proto_dollars(r.body.settled.cost + r.body.settled.fee).text,
-            proto_dollars(r.body.settled.released).text, proto_uuid_string(&h->id).text);
+        warnx("charged $%s, released $%s (hold %s)",
+              proto_dollars(r.body.settled.cost + r.body.settled.fee).text,
+              proto_dollars(r.body.settled.released).text, proto_uuid_string(&h->id).text);
     }
 }
 
@@ -171,16 +158,17 @@ static int64_t reported_cost(const struct hold *h)
     char why[BASE_TYPED_WHY], *text = base_typed_read_loose(h->cost_file, COST_FILE_MAX, &n, why);
     const struct proto_str line = text ? last_line(text, n) : (struct proto_str){0};
     if (line.n == 0) {
-        say("the command did not say what it cost: the whole $%s is charged",
-            proto_dollars(h->max_nanos).text);
+        warnx("the command did not say what it cost: the whole $%s is charged",
+              proto_dollars(h->max_nanos).text);
         cost = h->max_nanos;
     } else if (proto_money_parse(line, &cost) != 0 || cost < 0) {
-        say("the command said that it cost '%.*s', which are no dollars: the whole $%s is charged",
+        warnx(
+            "the command said that it cost '%.*s', which are no dollars: the whole $%s is charged",
             (int)(line.n < 60 ? line.n : 60), line.p, proto_dollars(h->max_nanos).text);
         cost = h->max_nanos;
     } else if (cost > h->max_nanos) {
-        say("the command cost $%s, more than was held: $%s is charged", proto_dollars(cost).text,
-            proto_dollars(h->max_nanos).text);
+        warnx("the command cost $%s, more than was held: $%s is charged", proto_dollars(cost).text,
+              proto_dollars(h->max_nanos).text);
         cost = h->max_nanos;
     }
     free(text);
@@ -192,7 +180,7 @@ static bool make_cost_file(struct hold *h)
     (void)snprintf(h->cost_file, sizeof h->cost_file, "/tmp/holdfast-hold-XXXXXX");
     int fd = mkstemp(h->cost_file);
     if (fd < 0 || setenv("HOLDFAST_COST_FILE", h->cost_file, 1) != 0) {
-        say("%s: %s", h->cost_file, strerror(errno));
+        warnx("%s: %s", h->cost_file, strerror(errno));
         return false;
     }
     (void)close(fd);
@@ -204,12 +192,12 @@ static bool make_cost_file(struct hold *h)
 static int run_job(struct hold *h)
 {
     if (!make_cost_file(h) || !reserve(h))
-        return NOT_HELD;
-    int error = job_start(h->command);
+        return JOB_NOT_STARTED;
+    int error = job_start(h->command, STDOUT_FILENO);
     if (error != 0) {
         release(h);
-        say("%s: %s; nothing is charged", h->command[0], strerror(error));
-        return error == ENOENT ? NOT_FOUND : NOT_EXECUTABLE;
+        warnx("%s: %s; nothing is charged", h->command[0], strerror(error));
+        return error == ENOENT ? JOB_NOT_FOUND : JOB_NOT_EXECUTABLE;
     }
     int status = job_wait(EXTEND_MS, extend, h);
     settle(h, reported_cost(h));
@@ -223,9 +211,9 @@ static bool read_key(struct hold *h, const struct args *a)
     char *key = path ? base_typed_key_file(path, KEY_MAX, why)
                      : base_typed_key(getenv("HOLDFAST_API_KEY"), why);
     if (!key)
-        say("%s: %s", path ? path : "$HOLDFAST_API_KEY", why);
+        warnx("%s: %s", path ? path : "$HOLDFAST_API_KEY", why);
     else if (!key[0])
-        say("no API key: --key-file FILE or $HOLDFAST_API_KEY names it");
+        warnx("no API key: --key-file FILE or $HOLDFAST_API_KEY names it");
     else
         proto_key_hash(proto_str_of(key), &h->key);
     const bool good = key && key[0];
@@ -239,26 +227,26 @@ static bool read_config(struct hold *h, const struct args *a)
     char why[BASE_CONF_ERROR];
     const int rv = ctl_conf_load(&h->conf, args_text(a, "config"), CTL_CONF_REFUSE_OTHERS, why);
     if (rv != 0)
-        say("%s", why);
+        warnx("%s", why);
     return rv == 0;
 }
 
-static int hold_and_run(void *ctx, const struct args *a)
+static int hold_and_run(void *command, const struct args *a)
 {
-    struct hold *h = ctx;
+    static struct hold hold;
+    struct hold *h = &hold;
+    h->command = command;
     h->max_nanos = args_number(a, "max");
     h->timeout_ms = (unsigned)args_number(a, "timeout");
     h->settle_ms = (unsigned)args_number(a, "settle-timeout");
     h->quiet = args_given(a, "quiet");
-    if (!h->command)
-        return args_refuse(a, "the command must stand after --");
-    int status = NOT_HELD;
+    int status = JOB_NOT_STARTED;
     if (read_key(h, a) && read_config(h, a)) {
         h->ledger = direct_open(&h->conf.ledger);
         if (h->ledger)
             status = run_job(h);
         else
-            say("out of memory");
+            warnx("out of memory");
     }
     if (h->cost_file[0])
         (void)unlink(h->cost_file);
@@ -285,9 +273,9 @@ static const struct args_option options[] = {
 static const struct args_exit exits[] = {
     {0, "the command ended with 0"},
     {2, "the command line is wrong"},
-    {NOT_HELD, "no money was held; the command was not started"},
-    {NOT_EXECUTABLE, "the command cannot be executed; nothing is charged"},
-    {NOT_FOUND, "the command was not found; nothing is charged"},
+    {JOB_NOT_STARTED, "no money was held; the command was not started"},
+    {JOB_NOT_EXECUTABLE, "the command cannot be executed; nothing is charged"},
+    {JOB_NOT_FOUND, "the command was not found; nothing is charged"},
     {0}};
 
 static const struct args_program program = {
@@ -308,23 +296,6 @@ static const struct args_program program = {
 
 int main(int argc, char **argv)
 {
-    static struct hold hold;
-    struct args args;
-    int own = 1; /* arguments: those before the -- */
-    char **ours = calloc((size_t)argc + 1, sizeof *ours);
-    job_prepare();
     base_log_open("holdfast-hold", BASE_LOG_ERROR);
-    while (own < argc && strcmp(argv[own], "--") != 0)
-        own++;
-    if (!ours)
-        return NOT_HELD;
-    if (own + 1 < argc) {
-        hold.command = argv + own + 1;
-        argc = own + 2; /* the command, without its arguments */
-    }
-    memcpy(ours, argv, (size_t)argc * sizeof *ours);
-    int status = args_read(&args, &program, argc, ours);
-    status = status == ARGS_RUN ? hold_and_run(&hold, &args) : status;
-    free(ours);
-    return status;
+    return job_main(&program, argc, argv);
 }

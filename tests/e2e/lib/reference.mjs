@@ -45,7 +45,7 @@ export function limits(page) {
 
 // --- commands ---
 
-const PROGRAMS = ['holdfast-ledger', 'holdfast-edge', 'holdfast-replay', 'holdfast-hold', 'holdfast-bench', 'holdfast-mock'];
+const PROGRAMS = ['holdfast-ledger', 'holdfast-edge', 'holdfast-replay', 'holdfast-run', 'holdfast-hold', 'holdfast-bench', 'holdfast-mock'];
 
 /** The summary of a program, and [usage, summary] of each command that runs. Its man page has them all. */
 async function manOf(name) {

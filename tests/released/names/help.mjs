@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { run } from '../../e2e/lib/process.mjs';
 
-const PROGRAMS = ['holdfastctl', 'holdfast-ledger', 'holdfast-edge', 'holdfast-replay', 'holdfast-hold', 'holdfast-bench', 'holdfast-mock'];
+const PROGRAMS = ['holdfastctl', 'holdfast-ledger', 'holdfast-edge', 'holdfast-replay', 'holdfast-hold', 'holdfast-run', 'holdfast-bench', 'holdfast-mock'];
 
 const all = (text, pattern) => [...text.matchAll(pattern)].map(([, first]) => first);
 

@@ -4,7 +4,7 @@
 name: holdfast
 
 x-common: &common
-  image: ${HOLDFAST_IMAGE:-holdfast:0.11.1}
+  image: ${HOLDFAST_IMAGE:-holdfast:0.12.0}
   entrypoint: [holdfast-container]
   read_only: true
   cap_drop: [ALL]

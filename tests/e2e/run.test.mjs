@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// holdfast-run after `setup`: a command spends only its own budget, and the printed cost is the ledger's.
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import { program, root } from './lib/place.mjs';
+import { Program, run } from './lib/process.mjs';
+import { FREE_PORTS, Machine, PROVIDER_KEY } from './lib/set-up.mjs';
+import { nanos } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const mock = new Program(program('holdfast-mock'), ['--port', '0']);
+after(() => mock.end());
+const [, mockUrl] = await mock.waitLine(/^holdfast-mock listening on (\S+)/);
+const machine = new Machine({ after }, mockUrl, { ANTHROPIC_API_KEY: PROVIDER_KEY });
+const { url, model } = await machine.setup(...FREE_PORTS);
+await machine.run();
+const bin = join(machine.home, 'bin');
+mkdirSync(bin);
+const env = { ...machine.env, PATH: `${bin}:${machine.env.PATH}`, HOLDFAST_CTL_CONF: machine.dir, HOLDFAST_URL: url };
+
+const script = (name, text) => writeFileSync(join(bin, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
+const bodyWith = (metadata) => JSON.stringify({ model, max_tokens: 60_000, messages: [{ role: 'user', content: 'Go on.' }], metadata });
+const capped = (words, more = {}) => run(program('holdfast-run'), words, { env: { ...env, ...more }, check: false, deadlineMs: 60_000 });
+const keyOf = async (stderr) => (await machine.ctl('key', 'list')).keys.find(({ label }) => label === /run-[0-9a-f]{12}/.exec(stderr)[0]);
+const budgetOf = async ({ key }) => (await machine.ctl('budget', 'list')).budgets.find(({ scope, subject }) => scope === 'key' && subject === key);
+
+script('call', `exec curl -sN --fail-with-body "$ANTHROPIC_BASE_URL/v1/messages" -H "Authorization: Bearer $ANTHROPIC_AUTH_TOKEN" \\
+    -H 'anthropic-version: 2023-06-01' --json "$1"`);
+
+test('F49_an_agent_run_as_written_stops_below_five_dollars', async () => {
+    script('claude', `while call '${bodyWith({ mock_tokens: 60_000 })}' >answer; do :; done; cat answer; exit 3`);
+    const [, line] = /```sh\n(.*)/.exec(readFileSync(join(root, 'docs/guides/agents.md'), 'utf8'));
+    const { status, stdout, stderr } = await run('bash', ['-c', line], { env, cwd: machine.home, check: false, deadlineMs: 60_000 });
+    const key = await keyOf(stderr);
+    assert.equal(status, 3);
+    assert.ok(key.revoked && key.spent > 4 && key.spent <= 5, key.spent);
+    assert.match(stdout, new RegExp(`'${key.label}' budget of \\$5.00 exceeded`));
+    const { usage: [{ calls }] } = await machine.ctl('usage', '--key', key.label);
+    assert.equal(stderr, `holdfast-run: ${key.label} spent $${key.spent} of $5.00; calls: ${calls}, refused: 1\n`);
+    assert.ok((await budgetOf(key))?.deleted ?? true, 'the budget no longer counts for the limit of budgets');
+});
+
+test('F49_with_an_admin_token_the_official_sdks_call_and_see_no_other_credential', async () => {
+    const none = join(machine.home, 'none.conf');
+    const { admin_token: token } = await machine.ctl('token', 'create', '--role', 'admin', '--label', 'ci');
+    const sdks = `import Anthropic from '@anthropic-ai/sdk'; import OpenAI from 'openai';
+        const asked = { model: '${model}', max_tokens: 20, messages: [{ role: 'user', content: 'Hello' }] };
+        await new Anthropic().messages.create(asked);
+        await new OpenAI().chat.completions.create(asked);
+        console.log(JSON.stringify(process.env));`;
+    const { status, stdout, stderr } = await run(program('holdfast-run'),
+        ['--budget', '1', '--url', `${url}/v1/`, '--', process.execPath, '--input-type=module', '-e', sdks], {
+            cwd: import.meta.dirname, check: false, deadlineMs: 60_000,
+            env: { ...env, HOLDFAST_CTL_CONF: none, HOLDFAST_URL: 'http://127.0.0.1:9', GOOGLE_API_KEY: PROVIDER_KEY, HOLDFAST_TOKEN: token,
+                HOLDFAST_ADMIN_URL: new URL((await machine.ctl('web')).link).origin },
+        });
+    assert.equal(status, 0, stderr);
+    assert.match(stderr, /calls: 2, refused: 0\n$/);
+    assert.ok(!stdout.includes(token) && !stdout.includes(PROVIDER_KEY));
+    const seen = JSON.parse(stdout), key = await keyOf(stderr);
+    assert.deepEqual([seen.HOLDFAST_URL, seen.GOOGLE_GEMINI_BASE_URL, seen.GEMINI_API_KEY], [url, url, seen.HOLDFAST_API_KEY]);
+    assert.ok(key.revoked && seen.HOLDFAST_API_KEY.includes(key.public));
+});
+
+/** Starts holdfast-run with a command that waits. Returns the program, and the key that the command got. */
+async function waiting(t) {
+    const job = new Program(program('holdfast-run'), ['--budget', '5', '--', 'sh', '-c', 'echo "$HOLDFAST_API_KEY"; exec tail -f /dev/null'], { env });
+    t.after(() => job.end());
+    const [secret] = await job.waitLine(/^sk-hf-.*/);
+    return { job, secret, key: async () => (await machine.ctl('key', 'list')).keys.find((one) => secret.includes(one.public)) };
+}
+
+test('F49_a_signal_reaches_the_command_and_the_key_still_ends', async (t) => {
+    const { job, key } = await waiting(t);
+    assert.equal((await job.end({ deadlineMs: 60_000 })).code, 143);
+    assert.ok((await key()).revoked);
+    assert.match(job.story(), /no call used the key/);
+});
+
+test('F49_without_a_key_nothing_runs_and_a_command_that_fails_to_start_leaves_no_key', async () => {
+    const ran = join(machine.home, 'ran');
+    const refused = await capped(['--budget', '1', '--member', 'nobody@example.com', '--', 'touch', ran]);
+    assert.deepEqual([refused.status, existsSync(ran)], [125, false]);
+    assert.match(refused.stderr, /^holdfastctl: .*member.*\nholdfast-run: no key was made/);
+    for (const [command, status] of [['/no/such/program', 127], [machine.home, 126]]) {
+        const failed = await capped(['--budget', '1', '--', command]);
+        assert.equal(failed.status, status);
+        assert.ok((await keyOf(failed.stderr)).revoked);
+    }
+});
+
+test('F49_only_holdfastctl_runs_under_sudo', async () => {
+    script('sudo', 'echo "sudo ${1##*/} $2" >&2; exec "$@"');
+    const { status, stderr } = await capped(['--sudo', '--budget', '1', '--', 'true']);
+    assert.equal(status, 0, stderr);
+    assert.deepEqual(stderr.match(/(?<=^sudo ).*/gm), ['key', 'key', 'budget', 'usage', 'budget'].map((noun) => `holdfastctl ${noun}`));
+});
+
+/** metadata: for the mock. */
+const send = (secret, metadata, more) => fetch(`${url}/v1/messages`, {
+    method: 'POST', body: JSON.stringify({ ...JSON.parse(bodyWith(metadata)), ...more }),
+    headers: { authorization: `Bearer ${secret}`, 'anthropic-version': '2023-06-01', 'content-type': 'application/json' },
+});
+
+// This test comes last, because it ends the provider.
+test('F49_a_call_that_outlives_the_command_is_waited_for_or_named', async (t) => {
+    const [waited, named] = [await waiting(t), await waiting(t)];
+    const endless = send(named.secret, { mock_hang: '1' });
+    await until('a hold', async () => (await budgetOf(await named.key())).held_nanos > 0);
+    const slow = await send(waited.secret, { mock_tokens: 20, mock_interval_ms: 100 }, { stream: true });
+    await Promise.all([slow.text(), ...[waited, named].map(({ job }) => job.end({ deadlineMs: 60_000 }))]);
+    const { spent } = await waited.key(), budget = await budgetOf(await named.key());
+    assert.ok(nanos(spent) > 0 && waited.job.story().includes(`spent $${spent} of $5.00; calls: 1,`), waited.job.story());
+    assert.ok(named.job.story().includes(`$${budget.held} more is held for calls that have not ended`) && !budget.deleted, named.job.story());
+    await mock.end({ signal: 'SIGKILL' });
+    assert.equal((await endless).ok, false);
+});
