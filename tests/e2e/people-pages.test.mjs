@@ -74,6 +74,7 @@ async function look(page, name) {
 /** The page of a new user. */
 async function accept(link, password = '') {
     const page = await open(link);
+    assert.match(await page.locator('section.card').innerText(), /^Join /);
     await submit(page, { 'Choose a password': password }, 'Accept the invitation');
     await page.locator('nav').waitFor();
     return page;
