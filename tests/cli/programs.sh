@@ -123,6 +123,7 @@ for program in "$@"; do
         wrong '--budget DOLLARS is missing' "$program"
         wrong 'must stand after --' "$program" --budget 1 true
         wrong 'expected dollars' "$program" --budget much -- true
+        wrong 'expected http://HOST' "$program" --budget 1 --url 127.0.0.1:7406 -- true
         ;;
     holdfast-mock)
         wrong '--port N: the value is missing' "$program" --port

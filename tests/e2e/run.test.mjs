@@ -83,10 +83,11 @@ test('F49_without_a_key_nothing_runs_and_a_command_that_fails_to_start_leaves_no
     const ran = join(machine.home, 'ran');
     const refused = await capped(['--budget', '1', '--member', 'nobody@example.com', '--', 'touch', ran]);
     assert.deepEqual([refused.status, existsSync(ran)], [125, false]);
-    assert.match(refused.stderr, /^holdfastctl: .*member.*\nholdfast-run: no key was made/);
+    assert.match(refused.stderr, /^holdfastctl: .*member.*\nholdfast-run: nothing was run.* --sudo/);
     for (const [command, status] of [['/no/such/program', 127], [machine.home, 126]]) {
         const failed = await capped(['--budget', '1', '--', command]);
         assert.equal(failed.status, status);
+        assert.ok(failed.stderr.trim().split('\n').at(-1).startsWith(`holdfast-run: ${command}: `), failed.stderr);
         assert.ok((await keyOf(failed.stderr)).revoked);
     }
 });
@@ -113,7 +114,7 @@ test('F49_a_call_that_outlives_the_command_is_waited_for_or_named', async (t) =>
     await Promise.all([slow.text(), ...[waited, named].map(({ job }) => job.end({ deadlineMs: 60_000 }))]);
     const { spent } = await waited.key(), budget = await budgetOf(await named.key());
     assert.ok(nanos(spent) > 0 && waited.job.story().includes(`spent $${spent} of $5.00; calls: 1,`), waited.job.story());
-    assert.ok(named.job.story().includes(`$${budget.held} more is held for calls that have not ended`) && !budget.deleted, named.job.story());
+    assert.ok(named.job.story().includes(`$${budget.held} more is held for open calls`) && !budget.deleted, named.job.story());
     await mock.end({ signal: 'SIGKILL' });
     assert.equal((await endless).ok, false);
 });

@@ -65,8 +65,8 @@ static int start(char *const command[], const char *given, const char *key)
     const char *old = getenv("HOLDFAST_TOKEN");
     (void)snprintf(token, sizeof token, "%s", old ? old : "");
     size_t n = strlen(given);
-    n -= n > 0 && given[n - 1] == '/';
-    n -= n > 3 && strncmp(given + n - 3, "/v1", 3) == 0 ? 3 : 0;
+    n -= given[n - 1] == '/';
+    n -= strncmp(given + n - 3, "/v1", 3) == 0 ? 3 : 0;
     (void)snprintf(url, sizeof url, "%.*s", (int)n, given);
     (void)snprintf(v1, sizeof v1, "%s/v1", url);
     if (setenv("HOLDFAST_URL", url, 1) || setenv("HOLDFAST_API_KEY", key, 1) ||
@@ -91,9 +91,10 @@ static void report(const struct run *r, yyjson_doc *budget)
     warnx("%s spent $%s of $%s%s", r->label, TEXT(budget, "/spent"), TEXT(budget, "/limit"),
           counts);
     if (NUMBER(budget, "/held_nanos") > 0)
-        warnx("$%s more is held for calls that have not ended", TEXT(budget, "/held"));
+        warnx("$%s more is held for open calls; later, see 'holdfastctl usage --key %s'",
+              TEXT(budget, "/held"), r->label);
     else if (usage && calls + no == 0)
-        warnx("no call used the key: check --url, and the command's own settings");
+        warnx("no call used the key: check --url, its CA, and the command's own settings");
     yyjson_doc_free(usage);
 }
 
@@ -121,6 +122,10 @@ static int run(void *ctx, const struct args *a)
     char *const *command = (char *const *)ctx;
     char self[PATH_MAX] = "";
     struct run r = {.args = a};
+    const char *url = getenv("HOLDFAST_URL");
+    url = url && *url && !args_given(a, "url") ? url : args_text(a, "url");
+    if (strncmp(url, "http://", 7) != 0 && strncmp(url, "https://", 8) != 0)
+        return args_refuse(a, "--url or $HOLDFAST_URL: expected http://HOST or https://HOST");
     uint64_t id;
     base_random(&id, sizeof id);
     (void)snprintf(r.label, sizeof r.label, "run-%012" PRIx64, id >> 16);
@@ -129,17 +134,16 @@ static int run(void *ctx, const struct args *a)
     yyjson_doc *made = ASK(&r, sizeof passed / sizeof *passed, "key", "create", "--label", r.label,
                            "--window", "absolute");
     if (!made)
-        errx(JOB_NOT_STARTED, "no key was made, and the command is not started");
-    const char *url = args_given(a, "url") ? NULL : getenv("HOLDFAST_URL");
-    const int error =
-        start(command, url && *url ? url : args_text(a, "url"), TEXT(made, "/api_key"));
+        errx(JOB_NOT_STARTED, "nothing was run. If holdfastctl lacks rights or a ctl.conf, add "
+                              "--sudo, or set $HOLDFAST_ADMIN_URL and $HOLDFAST_TOKEN");
+    const int error = start(command, url, TEXT(made, "/api_key"));
     yyjson_doc_free(made);
-    if (error != 0)
-        warnx("%s: %s", command[0], strerror(error));
     const int status = error == 0        ? job_wait(UINT_MAX, NULL, NULL)
                        : error == ENOENT ? JOB_NOT_FOUND
                                          : JOB_NOT_EXECUTABLE;
     finish(&r);
+    if (error != 0)
+        warnx("%s: %s", command[0], strerror(error));
     return status;
 }
 
