@@ -36,7 +36,7 @@ for (const release of ['12', '13']) {
     test(`F65_the_deb_in_a_bare_debian_${release}`, async (t) => {
         const system = await Root.make(t, release);
         cpSync(packageOf(release), join(system.dir, 'srv/holdfast.deb'));
-        await system.online('apt-get -q update && apt-get -qy install --no-install-recommends --download-only /srv/holdfast.deb');
+        await system.online('apt-get -q update && apt-get -qy install --no-install-recommends --download-only /srv/holdfast.deb sudo');
         const machine = await system.boot(), holdfast = new Holdfast(machine);
         const install = () => machine.sh('apt-get -qy install --no-install-recommends /srv/holdfast.deb', SLOW);
         assert.match(await install(), /run: sudo holdfastctl setup/);
@@ -45,6 +45,14 @@ for (const release of ['12', '13']) {
         await holdfast.startMock();
         await holdfast.setUpAndRun();
         await holdfast.callRefusalReplay();
+
+        await machine.sh(`apt-get -qy install --no-install-recommends sudo && useradd --uid 1000 user
+            echo 'user ALL=NOPASSWD: /usr/bin/holdfastctl' >/etc/sudoers.d/user`, SLOW);
+        const capped = (...words) => machine.run([...AS_USER, 'holdfast-run', ...words, '--budget', '5', '--', 'id', '-un'], { check: false });
+        assert.equal((await capped()).status, 125);
+        const { stdout, stderr } = await capped('--sudo');
+        assert.match(stdout + stderr, /^user\n.* spent \$0\.00 of \$5\.00/s, 'the command runs as the user');
+
         await oldData(holdfast, '/srv');
         await dataStay(holdfast, async () => {
             assert.match(await machine.sh('apt-get -qy purge holdfast'), /Kept: the data in \/var\/lib\/holdfast/);
@@ -66,6 +74,7 @@ for (const release of ['12', '13']) {
         await holdfast.startMock('--tls-cert', '/srv/user/provider/edge-1-web.crt', '--tls-key', '/srv/user/provider/edge-1-web.key');
         await holdfast.setUpAndRun();
         await holdfast.callRefusalReplay();
+        await asUser('HOLDFAST_CTL_CONF="my holdfast" bin/holdfast-run --budget 5 -- printenv HOLDFAST_API_KEY');
         await holdfast.ctl('org', 'set', '--org', 'main', '--time-zone', 'Europe/Amsterdam');
         const update = await machine.run(holdfast.line('holdfastctl', 'price', 'update', '--config', holdfast.dir, '--from', `${holdfast.provider}/none`), { check: false });
         assert.match(update.stderr, /HTTP status 4/, 'holdfastctl trusts that list, too');
