@@ -76,7 +76,7 @@ function sizing({ at, atRate, most }) {
 }
 
 const disk = ({ atRate }) => table(['calls a second', 'written for each call', 'a day', 'a year', 'writes a second (IOPS)', 'flushes a second'],
-    [20, 200, 1000].map((rate) => {
+    [20, 200, 400, 1000].map((rate) => {
         const [kb, gb, requests, flushes] = ['kb', 'gb_a_day', 'requests', 'flushes'].map((key) => atRate('writes', rate, key));
         return [figure(rate), `${about(kb)} KB`, `${about(gb)} GB`, `${about(gb * 365 / 1000)} TB`, about(requests), about(flushes)];
     }));

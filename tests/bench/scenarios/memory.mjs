@@ -4,6 +4,7 @@
 import { post } from '../../e2e/lib/tenant.mjs';
 import { until } from '../../e2e/lib/wait.mjs';
 import { largeChat, smallChat } from '../lib/bodies.mjs';
+import { reconfigure } from '../lib/calls.mjs';
 import { peak } from '../lib/machine.mjs';
 import { alternating, judge, series } from '../lib/pairs.mjs';
 import { OLD } from '../lib/peers.mjs';
@@ -11,6 +12,7 @@ import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { figure } from '../lib/table.mjs';
 
 const MIB = 2 ** 20;
+const BUDGET = 4096 * MIB; // One key sends all bodies, and its share of the default budget is too small for them.
 
 async function served(target, body) {
     const answer = await post(target.url, target.key, body);
@@ -51,6 +53,7 @@ export default {
         const { result, quick } = ctx;
         const [count, mib, choices, words] = quick ? [2, 2, 1, 500_000] : [40, 7.5, 14, 940_000];
         const stage = await setStage(ctx, { peers: [OLD] });
+        await reconfigure(stage.targets.find(({ id }) => id === HOLDFAST), 'workers = 1', `workers = 1\nmemory = ${BUDGET}`);
         const body = Buffer.from(JSON.stringify(largeChat(mib * MIB, { metadata: { mock_hang: '1' } })));
         const long = smallChat({ n: choices, max_tokens: words + 1, metadata: { mock_tokens: String(words) } });
         let answerBytes;

@@ -16,7 +16,8 @@ import { judge, noteRuns, soundRatios, spread } from '../lib/pairs.mjs';
 import { OLD } from '../lib/peers.mjs';
 import { figure, median } from '../lib/table.mjs';
 
-const [SLOW, BETWEEN, FAST] = [20, 200, 1000]; // calls a second; the second rate is only for sizing
+const [SLOW, FAST] = [20, 1000]; // calls a second
+const BETWEEN = [200, 400]; // only for sizing: these calls rarely overlap, so they share few commits
 const LONGER = 8; // 12 s by default for a fast run, and twice that for a slow one
 const COUNTS = ['bytes', 'requests', 'flushes']; // as in struct counts
 const SECTOR = 512;
@@ -79,7 +80,7 @@ export default {
         const { result, quick } = ctx;
         const seconds = quick ? ctx.seconds : ctx.seconds * LONGER;
         const [slow, fast] = await Promise.all([SLOW, FAST].map((rate) => Promise.all(releases(ctx).map((one) => rowOf(ctx, one, rate)))));
-        fast.unshift(...quick ? [] : [await rowOf(ctx, releases(ctx)[0], BETWEEN)]);
+        fast.unshift(...quick ? [] : await Promise.all(BETWEEN.map((rate) => rowOf(ctx, releases(ctx)[0], rate))));
         const rows = [...slow, ...fast];
         await Promise.all(rows.map(({ ledger }) => ledger.stop()));
         const shares = [];
