@@ -85,7 +85,7 @@ const overhead = ({ result, at }) => measuredOnly(["With the file system's own w
     + `${about(result('writes').settings.disk_share ?? NaN)} times these bytes.`,
 `On the test machine's virtual disk, a lone hold takes ${about(at('first-byte', HOLDFAST, 'commit'))} ms.`]).join(' ');
 
-const ceiling = ({ at }) => measuredOnly([`The test machine reaches ${about(at('cycles', HOLDFAST, 'per_second'))} calls a second `
+const ceiling = ({ at }) => measuredOnly([`With 1,024 clients, the ledger alone reaches ${about(at('cycles', HOLDFAST, 'per_second'))} calls a second `
     + `over 1,000 organisations, and ${about(at('cycles', 'hot', 'per_second'))} for a single one.`]).join('');
 
 function far({ at }) {
