@@ -5,6 +5,7 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import { Cluster } from './cluster.mjs';
 import { importPrices, priced } from './tenant.mjs';
+import { until } from './wait.mjs';
 
 /** The value of a key in an INI section, put in behind the section's head. */
 function configure(file, section, line) {
@@ -29,6 +30,11 @@ export async function startMetered(t) {
     appendFileSync(join(cluster.dir, 'edge-1.conf'), '[batches]\ntoken_file = stripe.key\n');
     await cluster.startAll();
     await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.001' }) });
+    // A node copies its figures only from time to time, so they can be older than its election.
+    await until("the leader's figures", async () => {
+        const { text } = await scrape(await portOf(cluster.nodes.get(await cluster.leader())));
+        return text.includes('\nholdfast_ledger_peer_lag_entries{');
+    });
     return cluster;
 }
 
