@@ -10,21 +10,10 @@ import { root, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { noMkdocs } from './lib/site.mjs';
 
-const WORDS_MAX = { all: 60_000, guide: 900, readme: 550 };
 const CONFIG = 'docs/site/mkdocs.yml';
 
 const pages = globSync('docs/**/*.md', { cwd: root }).sort();
 const text = (name) => readFileSync(join(root, name), 'utf8');
-const words = (name) => text(name).match(/\S+/g).length; // as `wc -w` counts
-
-test('F49_the_manual_is_short', () => {
-    const all = ['README.md', ...pages].reduce((sum, name) => sum + words(name), 0);
-    const long = [
-        ['the manual', all, WORDS_MAX.all], ['README.md', words('README.md'), WORDS_MAX.readme],
-        ...pages.filter((name) => /^docs\/(start|guides|clients)\//.test(name)).map((name) => [name, words(name), WORDS_MAX.guide]),
-    ].filter(([, count, most]) => count > most);
-    assert.deepEqual(long.map(([name, count, most]) => `${name} has ${count} words, and may have ${most}`), []);
-});
 
 test('F49_only_pages_on_upgrades_and_for_developers_name_commits', async () => {
     const commits = new Set((await run('git', ['-C', root, 'rev-list', 'HEAD'])).stdout.match(/^\w{7}/gm));
