@@ -7,7 +7,12 @@
  *   bytes 16..23  what statvfs says is free, bytes (int64); 0: the truth
  *   bytes 24..27  microseconds that every flush takes longer: fsync, fdatasync, msync with MS_SYNC,
  *                 and writes to files opened with O_DSYNC or O_SYNC (uint32); for measurements
+ *   bytes 32..47  two values (int64) to add to the monotonic and the real time, microseconds
+ *   byte  48      which of them counts; the test writes the other, so no reader sees half a value
  * Without the variable everything passes through.
+ *
+ * HOLDFAST_SHIM_LOOPS names a folder of tests/e2e/lib/fast-clock.mjs. A process with an event loop
+ * creates a file there that is named after its pid. A byte in the FIFO `wake` wakes every loop.
  *
  * HOLDFAST_SHIM_DIE=disk:N ends the process by SIGKILL in its N-th call that changes a file or
  * makes it durable (the ones above, and names: rename, unlink, rmdir, remove), =names:N in the N-th
@@ -16,6 +21,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdbool.h>
@@ -23,6 +29,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -37,6 +44,8 @@ struct control {
     volatile int32_t write_errno;
     volatile int64_t free_bytes;
     volatile uint32_t flush_us;
+    volatile int64_t passed_us[2];
+    volatile uint8_t passed_slot;
 };
 static struct control none;
 static struct control *control = &none;
@@ -217,14 +226,72 @@ int statvfs(const char *restrict path, struct statvfs *restrict v)
     return rv;
 }
 
+/* ---- clocks ---- */
+
+static int64_t passed_us(void)
+{
+    return control->passed_us[control->passed_slot];
+}
+
+static int64_t offset_us(clockid_t id)
+{
+    switch (id) {
+    case CLOCK_REALTIME:
+        return control->clock_us + passed_us();
+    case CLOCK_REALTIME_COARSE:
+    case CLOCK_MONOTONIC:
+    case CLOCK_MONOTONIC_COARSE:
+    case CLOCK_MONOTONIC_RAW:
+    case CLOCK_BOOTTIME:
+        return passed_us();
+    default:
+        return 0;
+    }
+}
+
 int clock_gettime(clockid_t id, struct timespec *t)
 {
     REAL(clock_gettime);
     const int rv = real(id, t);
-    if (rv == 0 && id == CLOCK_REALTIME && control->clock_us) {
-        int64_t us = t->tv_sec * INT64_C(1000000) + t->tv_nsec / 1000 + control->clock_us;
+    const int64_t offset = offset_us(id);
+    if (rv == 0 && offset != 0) {
+        int64_t us = t->tv_sec * INT64_C(1000000) + t->tv_nsec / 1000 + offset;
         t->tv_sec = us / 1000000;
         t->tv_nsec = us % 1000000 * 1000;
     }
     return rv;
+}
+
+time_t time(time_t *out)
+{
+    REAL(time);
+    const time_t now = real(NULL) + passed_us() / 1000000;
+    if (out != NULL)
+        *out = now;
+    return now;
+}
+
+/* libuv skips an event whose descriptor is -1, reads the clock, and runs the timers that are due. */
+static void join_fast_clock(int epoll, const char *folder)
+{
+    char path[PATH_MAX];
+    struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data.fd = -1};
+    (void)snprintf(path, sizeof path, "%s/wake", folder);
+    const int wake = open(path, O_RDWR | O_CLOEXEC); /* It stays open until the process ends. */
+    if (wake < 0 || epoll_ctl(epoll, EPOLL_CTL_ADD, wake, &event) != 0) {
+        perror(path);
+        abort();
+    }
+    (void)snprintf(path, sizeof path, "%s/%d", folder, (int)getpid());
+    (void)close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+}
+
+int epoll_create1(int flags)
+{
+    REAL(epoll_create1);
+    const int epoll = real(flags);
+    const char *folder = getenv("HOLDFAST_SHIM_LOOPS");
+    if (epoll >= 0 && folder != NULL)
+        join_fast_clock(epoll, folder);
+    return epoll;
 }

@@ -5,13 +5,19 @@ import { join } from 'node:path';
 import { program } from '../../e2e/lib/place.mjs';
 
 export const ERRNO = { EIO: 5, ENOSPC: 28 };
-const BYTES = 28;
+const FAULT_BYTES = 32;
+const BYTES = 56;
+
+/** The value of LD_PRELOAD: the shim comes before the libraries that this process has inherited. */
+export const preload = () => [program('holdfast-shim.so'), process.env.LD_PRELOAD].filter(Boolean).join(':');
 
 export class Shim {
+    #slot = 0;
+
     constructor(folder, name) {
         this.file = join(folder, `${name}.shim`);
         writeFileSync(this.file, Buffer.alloc(BYTES));
-        this.env = { LD_PRELOAD: program('holdfast-shim.so'), HOLDFAST_SHIM: this.file };
+        this.env = { LD_PRELOAD: preload(), HOLDFAST_SHIM: this.file };
     }
 
     #put(bytes, at) {
@@ -24,6 +30,15 @@ export class Shim {
         const bytes = Buffer.alloc(8);
         bytes.writeBigInt64LE(BigInt(Math.round(offsetMs * 1000)));
         this.#put(bytes, 0);
+    }
+
+    /** Sets how far all clocks are ahead, also the monotonic one. Tests use ../../e2e/lib/fast-clock.mjs. */
+    passed(ms) {
+        const bytes = Buffer.alloc(8);
+        bytes.writeBigInt64LE(BigInt(Math.round(ms * 1000)));
+        this.#slot = 1 - this.#slot;
+        this.#put(bytes, 32 + 8 * this.#slot);
+        this.#put(Buffer.of(this.#slot), 48);
     }
 
     #errno(code, at) {
@@ -56,6 +71,6 @@ export class Shim {
     }
 
     mend() {
-        this.#put(Buffer.alloc(BYTES), 0);
+        this.#put(Buffer.alloc(FAULT_BYTES), 0);
     }
 }
