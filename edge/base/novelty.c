@@ -21,6 +21,9 @@ static const struct family {
                               "Calls from which a translation has left something out."},
     [EDGE_NOVELTY_UNCOUNTED] = {"holdfast_edge_uncounted_total", "provider", "name",
                                 "Answers that report a count of usage that has no price here."},
+    [EDGE_NOVELTY_PREFIX_OFF] = {"holdfast_edge_prefix_off_total", "provider", "field",
+                                 "Calls in which a field keeps earlier bills from lowering the "
+                                 "hold."},
 };
 
 struct counter {

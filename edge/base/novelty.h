@@ -23,6 +23,8 @@ enum edge_novelty {
     EDGE_NOVELTY_DROPPED,
     /* The labels are the provider, and the unpriced field of its usage report. */
     EDGE_NOVELTY_UNCOUNTED,
+    /* The labels are the provider, and the field that keeps a billed prefix from counting. */
+    EDGE_NOVELTY_PREFIX_OFF,
     EDGE_NOVELTY_KINDS,
 };
 

@@ -16,7 +16,7 @@ enum {
 
 struct entry {
     _Atomic uint64_t tag;
-    _Atomic uint32_t tokens; /* 0: the entry is free */
+    _Atomic uint32_t tokens; /* of the prefix with all its thinking; 0: the entry is free */
     uint32_t used;           /* when, by edge_billed.clock */
 };
 
@@ -132,55 +132,98 @@ static int64_t find(const struct edge_billed *t, uint64_t tag)
     }
 }
 
-/* Keeps the first tags, and of the others the last ones. */
-static void keep(struct edge_billed_call *c, uint64_t tag)
+/* Keeps the first prefixes, and of the others the last ones. A message can hide what stands before
+ * it. The call's bill then says less, or nothing, about the shorter prefixes. */
+static void keep(struct edge_billed_call *c, const struct edge_prefix *p, bool lossy)
 {
     enum { ALL = EDGE_BILLED_FIRST + EDGE_BILLED_LAST };
+    if (p->last.replaces)
+        c->n = 0;
+    if (p->unsteady > 0 && !p->last.only_results)
+        for (unsigned i = 0; i < c->n; i++)
+            c->prefixes[i].shown = 0;
     if (c->n == ALL)
-        memmove(&c->tags[EDGE_BILLED_FIRST], &c->tags[EDGE_BILLED_FIRST + 1],
-                (EDGE_BILLED_LAST - 1) * sizeof *c->tags);
+        memmove(&c->prefixes[EDGE_BILLED_FIRST], &c->prefixes[EDGE_BILLED_FIRST + 1],
+                (EDGE_BILLED_LAST - 1) * sizeof *c->prefixes);
     else
         c->n++;
-    c->tags[c->n - 1] = tag;
+    c->prefixes[c->n - 1] = (struct edge_billed_prefix){p->tag, p->unsteady, lossy ? 0 : p->shown};
+}
+
+/* A bill counts only for calls that the edge changes in the same way. */
+static void add_edits(struct edge_prefix *p, const struct edge_amends *amends,
+                      const struct edge_cloud_terms *terms)
+{
+    const unsigned changes[] = {amends->no_hints, amends->blank_reasoning};
+    edge_prefix_add_setting(p, changes, sizeof changes);
+    edge_prefix_add_setting(p, terms->betas, strlen(terms->betas));
+    for (unsigned i = 0; i < terms->n_removed; i++)
+        edge_prefix_add_setting(p, terms->removed[i], strlen(terms->removed[i]));
+}
+
+/* The client's text reaches metrics and the log only if it looks like a name in an API. */
+static void name_obstacle(const struct edge_obstacle *o, struct edge_billed_call *out)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
+    if (o->place == NULL)
+        return;
+    const struct proto_str name = edge_json_str(o->name);
+    const bool plain =
+        name.n > 0 && name.n <= EDGE_BILLED_NAME_MAX && strspn(name.p, letters) == name.n;
+    struct proto_text text = proto_text_over(out->obstacle, sizeof out->obstacle);
+    proto_text_put(&text, o->place);
+    proto_text_put(&text, plain ? name.p : "other");
+}
+
+/* Goes from the first prefix to the last one, and sets out->bound by the best that is known. */
+static void read_prefixes(const struct edge_billed *t, const struct edge_call *call,
+                          struct edge_prefix *p, bool lossy, struct edge_billed_call *out)
+{
+    int64_t best = INT64_MAX; /* what is known of a prefix, less the size of that prefix */
+    int64_t known = 0;
+    for (bool more = true; more;) {
+        const uint64_t tag = p->tag;
+        const int64_t size = p->size + p->unsteady;
+        if (p->last.opaque) /* only what came with its data tells what that costs */
+            best = INT64_MAX;
+        keep(out, p, lossy);
+        /* The entry is seldom in the processor's cache. It comes while the next message is read. */
+        __builtin_prefetch(&t->entries[set_of(tag)]);
+        more = edge_prefix_next(p);
+        const int64_t tokens = find(t, tag);
+        if (tokens > 0 && tokens - size < best) {
+            best = tokens - size;
+            known = tokens;
+        }
+    }
+    out->least = p->size / TOKEN_BYTES_MAX;
+    if (p->last.outside) {
+        out->n = 0;
+    } else if (best != INT64_MAX) {
+        out->known = known;
+        out->bound = best + p->size + p->unsteady + call->parts.longer + EDGE_OVERHEAD_TOKENS;
+    }
 }
 
 int64_t edge_billed_bound(const struct edge_billed *t, const struct edge_call *call,
-                          const struct proto_hash *cred, size_t route, uint64_t now_ms,
-                          struct edge_billed_call *out)
+                          const struct proto_hash *cred, const struct edge_billed_target *target,
+                          uint64_t now_ms, struct edge_billed_call *out)
 {
     struct edge_prefix p;
-    const uint32_t place = caller_of(cred, route);
+    const uint32_t place = caller_of(cred, target->route);
     const struct caller *caller = &t->callers[place];
     const uint32_t drops = caller->drops;
-    const struct proto_hash key = key_of(t, call, cred, route, drops);
-    int64_t best = INT64_MAX; /* what is known of a prefix, less the size of that prefix */
-    int64_t known = 0;
+    const struct proto_hash key = key_of(t, call, cred, target->route, drops);
     *out = (struct edge_billed_call){.caller = place, .drops = drops};
     take_mix(call, &key, out);
-    if (now_ms < caller->paused_until_ms || !edge_prefix_first(&p, call, &key))
+    if (now_ms < caller->paused_until_ms)
         return INT64_MAX;
-    for (bool more = true; more;) {
-        /* The entry is seldom in the processor's cache. It comes while the next message is read. */
-        const struct edge_prefix one = p;
-        __builtin_prefetch(&t->entries[set_of(one.tag)]);
-        more = edge_prefix_next(&p);
-        const int64_t tokens = find(t, one.tag);
-        if (one.opaque) /* only what came with its data tells what that costs */
-            best = INT64_MAX;
-        if (tokens > 0 && tokens - one.size < best) {
-            best = tokens - one.size;
-            known = tokens;
-        }
-        keep(out, one.tag);
+    if (edge_prefix_first(&p, call, &key)) {
+        add_edits(&p, &call->amends, target->terms);
+        read_prefixes(t, call, &p, target->lossy, out);
     }
-    out->least = p.size / TOKEN_BYTES_MAX;
-    if (p.outside)
-        out->n = 0;
-    if (p.outside || best == INT64_MAX)
-        return INT64_MAX;
-    out->known = known;
-    out->bound = best + p.size + p.unsteady + call->parts.longer + EDGE_OVERHEAD_TOKENS;
-    return out->bound;
+    name_obstacle(&p.obstacle, out);
+    return out->bound > 0 ? out->bound : INT64_MAX;
 }
 
 /* ---- the bill ---- */
@@ -212,8 +255,11 @@ bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, 
     t->clock++;
     tokens = tokens > c->least ? tokens : c->least;
     t->version++;
-    for (unsigned i = 0; i < c->n && tokens <= UINT32_MAX; i++)
-        put(t, c->tags[i], (uint32_t)tokens);
+    for (const struct edge_billed_prefix *p = c->prefixes; p < c->prefixes + c->n; p++) {
+        const int64_t unbilled = p->unsteady - p->shown;
+        if (tokens <= UINT32_MAX - unbilled)
+            put(t, p->tag, (uint32_t)(tokens + unbilled));
+    }
     t->version++;
     return true;
 }

@@ -12,14 +12,22 @@
 #define HOLDFAST_EDGE_COST_BILLED_H
 
 #include "edge/cost/density.h"
-#include "edge/dialect/dialect.h"
+#include "edge/dialect/cloud.h"
 
 enum {
     EDGE_BILLED_ENTRIES = 1 << 18, /* of 16 bytes */
     EDGE_BILLED_DENSITIES = 4096,  /* of 528 bytes: one for a credential, API, route and model */
     EDGE_BILLED_FIRST = 4,         /* prefixes of a call that are learnt: so many of the first, */
     EDGE_BILLED_LAST = 2,          /* ... and of the last */
+    EDGE_BILLED_NAME_MAX = 48,     /* bytes of a client's name in `obstacle` */
     EDGE_BILLED_PAUSE_MS = 3600000 /* after a call that was billed more than its bound */
+};
+
+/* Where and how a call is forwarded. */
+struct edge_billed_target {
+    size_t route;
+    const struct edge_cloud_terms *terms;
+    bool lossy; /* The edge may leave out thinking, or the setting that keeps it. */
 };
 
 /* Of one call, until its bill is known. */
@@ -27,7 +35,12 @@ struct edge_billed_call {
     uint32_t caller; /* place in the table */
     uint32_t drops;  /* of that caller, when the call was bounded */
     unsigned n;      /* 0: nothing can be learnt of the call */
-    uint64_t tags[EDGE_BILLED_FIRST + EDGE_BILLED_LAST];
+    struct edge_billed_prefix {
+        uint64_t tag;
+        int64_t unsteady, shown; /* as in struct edge_prefix */
+    } prefixes[EDGE_BILLED_FIRST + EDGE_BILLED_LAST];
+    /* The field or type that prevents the saving, for the call or for a message; "": none. */
+    char obstacle[sizeof "message." + EDGE_BILLED_NAME_MAX];
     int64_t least; /* tokens; a report of fewer is not believed */
     int64_t bound; /* 0: nothing was known */
     int64_t known; /* part of it: tokens of an earlier call, which the provider may have cached */
@@ -43,8 +56,8 @@ void edge_billed_free(struct edge_billed *t);
 /* The most input tokens that the call can cost by what is known; INT64_MAX: nothing is. The call
  * must be open. cred: the hash of the caller's key. Only this function may run on other threads. */
 int64_t edge_billed_bound(const struct edge_billed *t, const struct edge_call *call,
-                          const struct proto_hash *cred, size_t route, uint64_t now_ms,
-                          struct edge_billed_call *out);
+                          const struct proto_hash *cred, const struct edge_billed_target *target,
+                          uint64_t now_ms, struct edge_billed_call *out);
 /* The input tokens that the call's body probably has, rather too many, by the bills for this
  * credential's texts. INT64_MAX: nothing is known. */
 int64_t edge_billed_estimate(const struct edge_billed *t, const struct edge_billed_call *call);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a call can cost at most.
  */
-#include "edge/dialect/block.h"
+#include "edge/dialect/cache_mark.h"
 #include "edge/dialect/body.h"
 #include "edge/dialect/data.h"
 #include "edge/dialect/image.h"
@@ -131,36 +131,6 @@ int64_t edge_call_hosted_input(const struct edge_call *call, int64_t input, int6
     return most;
 }
 
-/* A 1 behind a quote or a 3, and behind few other bytes. */
-static inline edge_lanes may_be_hour(const char *p, const void *arg)
-{
-    (void)arg;
-    return (edge_lanes)(((edge_bytes_at(p) | ('"' ^ '3')) == '3') & (edge_bytes_at(p + 1) == '1'));
-}
-
-static inline bool has_at(const struct edge_call *call, size_t at, const char *word)
-{
-    return call->body_len - at >= strlen(word) && memcmp(call->body + at, word, strlen(word)) == 0;
-}
-
-/* Whether "1h" is among the strings of the body, perhaps escaped: `"ttl":"1h"` asks for a cache
- * that keeps text for an hour. */
-static bool asks_hour_cache(const struct edge_call *call)
-{
-    const size_t n = call->body_len;
-    for (size_t i = 0; i < n; i += EDGE_BLOCK) {
-        i = edge_block_skip(call->body, n, i, may_be_hour, NULL);
-        uint64_t bits = edge_block_bits(call->body + i, n - i, may_be_hour, NULL);
-        for (; bits != 0; bits &= bits - 1) {
-            const size_t at = i + edge_block_first(bits);
-            if (has_at(call, at, "\"1h\"") || has_at(call, at, "\"1\\u0068") ||
-                (at >= 4 && has_at(call, at - 4, "\\u0031")))
-                return true;
-        }
-    }
-    return false;
-}
-
 bool edge_grounds_once(const char *model)
 {
     return strstr(model, "gemini-1.") != NULL || strstr(model, "gemini-2.") != NULL;
@@ -192,7 +162,7 @@ void edge_call_fit(struct edge_call *call, const struct edge_route *route, const
     call->unbounded = parts->unbounded;
     if (call->unbounded == NULL && window == 0)
         call->unbounded = parts->found == EDGE_FOUND_ANY ? "web_fetch" : parts->windowed;
-    call->hour_cache = asks_hour_cache(call);
+    call->hour_cache = edge_asks_hour_cache(call);
     call->priority = call->tier.class == PROTO_CLASS_priority || call->tier.unknown[0] != '\0' ||
                      route->provider->priority_tier;
 }

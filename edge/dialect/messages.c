@@ -23,7 +23,7 @@ static const struct edge_cost_member members[] = {
     {"compaction", EDGE_COST_READ},
     {"speed", EDGE_COST_OPTION},
     {"inference_geo", EDGE_COST_OPTION},
-    {"cache_control", EDGE_COST_FREE}, /* its price is that of "1h", wherever that stands */
+    {"cache_control", EDGE_COST_FREE}, /* cache_mark.h finds its price */
     {"diagnostics", EDGE_COST_FREE},
     {"fallback_credit_token", EDGE_COST_FREE}, /* makes a call cheaper */
     {"output_config", EDGE_COST_FREE},

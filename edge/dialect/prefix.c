@@ -2,8 +2,6 @@
 #include "edge/dialect/prefix.h"
 
 #include "edge/dialect/body.h"
-#include "edge/dialect/data.h"
-#include "edge/dialect/find.h"
 #include "proto/each.h"
 
 enum { VALUE_TOKENS = 2 }; /* quotes and commas, should the provider show them to the model */
@@ -31,6 +29,9 @@ static const char *const free_members[] = {"model",
                                            "service_tier",
                                            "cache_control",
                                            "prompt_cache_key",
+                                           "prompt_cache_options",
+                                           "prompt_cache_retention",
+                                           "diagnostics",
                                            "safety_identifier",
                                            "max_completion_tokens",
                                            "max_output_tokens",
@@ -65,26 +66,10 @@ static const char *const fixed_members[] = {"tools",
                                             "toolConfig",
                                             "generationConfig",
                                             "safetySettings",
+                                            "speed",
+                                            "inference_geo",
+                                            "personality",
                                             NULL};
-/* Of a message: those that count in every later turn, too. */
-static const char *const steady_members[] = {"role",
-                                             "content",
-                                             "name",
-                                             "tool_calls",
-                                             "tool_call_id",
-                                             "function_call",
-                                             "refusal",
-                                             "cache_control",
-                                             "type",
-                                             "id",
-                                             "status",
-                                             "call_id",
-                                             "arguments",
-                                             "input",
-                                             "output",
-                                             "parts",
-                                             "internal_chat_message_metadata_passthrough",
-                                             /* Codex's */ NULL};
 
 /* ---- the tag ---- */
 
@@ -162,6 +147,20 @@ static bool is_cache_mark(yyjson_val *name, yyjson_val *value)
     return true;
 }
 
+/* In Anthropic's API, a string is short for one text block. Claude Code writes the block only while
+ * it carries the cache mark. Returns the text of such a block, or else `content`. */
+static yyjson_val *shortest_form(yyjson_val *content)
+{
+    yyjson_val *block = yyjson_arr_get_first(content);
+    if (yyjson_arr_size(content) != 1 || !yyjson_equals_str(yyjson_obj_get(block, "type"), "text"))
+        return content;
+    yyjson_val *text = yyjson_obj_get(block, "text");
+    JSON_EACH_FIELD (name, value, block)
+        if (value != text && !yyjson_equals_str(name, "type") && !is_cache_mark(name, value))
+            return content;
+    return yyjson_is_str(text) ? text : content;
+}
+
 /* marks: the provider takes cache marks here: in a message, and in its content. They are left out.
  * Anywhere else, as in a tool's schema, the model may read them. The body is nested
  * EDGE_JSON_DEPTH_MAX deep at most. */
@@ -173,7 +172,11 @@ static void add_value(struct edge_prefix *p, yyjson_val *value, bool marks)
             if (marks && is_cache_mark(name, item))
                 continue;
             add_text(p, 'k', yyjson_get_str(name), yyjson_get_len(name));
-            add_value(p, item, marks && yyjson_equals_str(name, "content"));
+            const bool is_content = marks && yyjson_equals_str(name, "content");
+            if (is_content && p->schema == EDGE_SCHEMA_MESSAGES)
+                add_value(p, shortest_form(item), true);
+            else
+                add_value(p, item, is_content);
         }
         add_word(p, '}');
     } else if (yyjson_is_arr(value)) {
@@ -195,154 +198,43 @@ static void add_value(struct edge_prefix *p, yyjson_val *value, bool marks)
 
 /* ---- the messages ---- */
 
-/* A data URL, or base64 alone. Providers also take a URL there, and fetch what it names now. */
-static bool is_data(yyjson_val *text)
+/* Providers show a model its thinking while it works with tools. They drop it when the user writes
+ * again, unless the request keeps all thinking. `bytes` is the thinking of the last message. */
+static void follow_thinking(struct edge_prefix *p, int64_t bytes)
 {
-    struct proto_str s = edge_json_str(text);
-    return s.n > 0 && (edge_data_url(s).n > 0 || edge_text_is_base64(s.p, s.n));
-}
-
-/* Whether the object has members of `data`, which all pass the test, and else only those of `about`.
- * Any member that is not known may refer to content elsewhere, as `file_id` does. */
-static bool has_only(yyjson_val *object, const char *const *data, const char *const *about,
-                     bool (*test)(yyjson_val *value))
-{
-    bool found = false;
-    JSON_EACH_FIELD (name, item, object) {
-        if (edge_json_among(name, about))
-            continue;
-        if (!edge_json_among(name, data) || !test(item))
-            return false;
-        found = true;
+    p->unanswered += bytes;
+    if (p->keeps_thinking || p->last.only_results) {
+        p->shown += p->unanswered;
+        p->unanswered = 0;
+    } else if (!p->last.by_model) {
+        p->shown = p->unanswered = 0;
     }
-    return found;
-}
-
-/* The value of `image_url`, `input_audio`, `file` or `source`. */
-static bool holds_data(yyjson_val *value)
-{
-    static const char *const data[] = {"url", "data", "file_data", NULL};
-    static const char *const about[] = {"detail", "format", "filename", "type", "media_type", NULL};
-    return yyjson_is_str(value) ? is_data(value) : has_only(value, data, about, is_data);
-}
-
-/* All content of the part stands in it. */
-static bool has_data(yyjson_val *part)
-{
-    static const char *const data[] = {"image_url", "input_audio", "file", "source", NULL};
-    static const char *const about[] = {"type", "cache_control", "detail", NULL};
-    return has_only(part, data, about, holds_data);
-}
-
-/* Some templates leave out the thinking that is marked in an earlier answer's text. */
-static bool has_thinking(yyjson_val *text)
-{
-    struct proto_str s = edge_json_str(text);
-    return edge_text_has(s.p, s.n, "</think");
-}
-
-/* These return whether what they read counts in every later turn, too. */
-
-static bool read_content(struct edge_prefix *p, yyjson_val *content);
-
-static bool read_part(struct edge_prefix *p, yyjson_val *part)
-{
-    static const char *const texts[] = {"text", "refusal", "input_text", "output_text", NULL};
-    static const char *const thinking[] = {"thinking", "redacted_thinking", NULL};
-    yyjson_val *type = yyjson_obj_get(part, "type");
-    if (yyjson_is_str(part))
-        return !has_thinking(part);
-    if (edge_json_among(type, texts))
-        return !has_thinking(yyjson_obj_get(part, "text"));
-    if (edge_json_among(type, thinking))
-        return false;
-    if (yyjson_equals_str(type, "tool_use"))
-        return true;
-    if (yyjson_equals_str(type, "tool_result"))
-        return read_content(p, yyjson_obj_get(part, "content"));
-    if (has_data(part))
-        p->opaque = true;
-    else
-        p->outside = true;
-    return true;
-}
-
-/* The body is nested EDGE_JSON_DEPTH_MAX deep at most. */
-static bool read_content(struct edge_prefix *p, yyjson_val *content)
-{
-    bool steady = true;
-    if (yyjson_is_obj(content) || yyjson_is_str(content))
-        return read_part(p, content);
-    JSON_EACH_ITEM (part, content)
-        steady = read_part(p, part) && steady;
-    return steady;
-}
-
-/* Gemini's parts have no type: their members tell what they are. */
-static bool read_gemini_parts(struct edge_prefix *p, yyjson_val *parts)
-{
-    static const char *const whole[] = {"text", "functionCall", "functionResponse", NULL};
-    static const char *const thinking[] = {"thought", "thoughtSignature", NULL};
-    bool steady = true;
-    p->outside |= parts != NULL && !yyjson_is_arr(parts);
-    JSON_EACH_ITEM (part, parts) {
-        JSON_EACH_FIELD (name, value, part) {
-            if (edge_json_among(name, thinking))
-                steady = false;
-            else if (yyjson_equals_str(name, "inlineData"))
-                p->opaque = true;
-            else if (!edge_json_among(name, whole) || yyjson_obj_get(value, "parts") != NULL)
-                p->outside = true;
-        }
-    }
-    return steady;
-}
-
-/* An item of OpenAI's responses has a type, which other messages have not. */
-static bool read_type(struct edge_prefix *p, yyjson_val *item)
-{
-    static const char *const whole[] = {"message",
-                                        "function_call",
-                                        "custom_tool_call",
-                                        "function_call_output",
-                                        "local_shell_call",
-                                        "custom_tool_call_output",
-                                        NULL};
-    yyjson_val *type = yyjson_obj_get(item, "type");
-    bool known = type == NULL || edge_json_among(type, whole);
-    /* Without its content, the provider keeps it. */
-    p->outside =
-        p->outside || (!known && (!yyjson_equals_str(type, "reasoning") ||
-                                  !yyjson_is_str(yyjson_obj_get(item, "encrypted_content"))));
-    return known;
-}
-
-static bool read_message(struct edge_prefix *p, yyjson_val *message)
-{
-    p->opaque = false;
-    bool steady = read_type(p, message);
-    JSON_EACH_FIELD (name, value, message)
-        steady = steady && edge_json_among(name, steady_members);
-    steady = read_gemini_parts(p, yyjson_obj_get(message, "parts")) && steady;
-    steady = read_content(p, yyjson_obj_get(message, "content")) && steady;
-    return read_content(p, yyjson_obj_get(message, "output")) && steady;
 }
 
 bool edge_prefix_next(struct edge_prefix *p)
 {
     yyjson_val *message = yyjson_arr_iter_next(&p->messages);
-    if (message == NULL || p->outside)
+    if (message == NULL || p->last.outside)
         return false;
-    int64_t before = p->size;
-    bool steady = read_message(p, message);
+    const int64_t before = p->size;
+    p->last = edge_turn_read(message, p->schema);
+    if (p->last.obstacle.place != NULL)
+        p->obstacle = p->last.obstacle;
     add_value(p, message, true);
     p->size += EDGE_MESSAGE_OVERHEAD_TOKENS;
+    if (p->last.adds_tools)
+        p->size += EDGE_TOOLS_OVERHEAD_TOKENS;
+    const int64_t bytes = p->size - before;
+    const bool steady = !p->last.thinking && !p->last.unsteady;
     if (!steady)
-        p->unsteady += p->size - before;
-    if (!steady || p->opaque)
+        p->unsteady += bytes;
+    if (!steady || p->last.opaque)
         p->size = before;
+    follow_thinking(p, steady || p->last.unsteady ? 0 : bytes);
     return true;
 }
+
+/* ---- the settings ---- */
 
 /* Anthropic may leave out text that is too much. It then counts in one turn, and not in another. Only
  * thinking is added to what is known in any case. */
@@ -358,13 +250,44 @@ static bool clears_thinking_only(yyjson_val *management)
     return true;
 }
 
+static bool keeps_all_thinking(yyjson_val *management)
+{
+    yyjson_val *edits = yyjson_obj_get(management, "edits");
+    yyjson_val *keep = yyjson_obj_get(yyjson_arr_get_first(edits), "keep");
+    if (yyjson_is_obj(keep))
+        keep = yyjson_obj_get(keep, "type");
+    return yyjson_arr_size(edits) == 1 && yyjson_equals_str(keep, "all");
+}
+
+/* Returns whether the effect of this field of the request is known. If not, sets p->obstacle. */
+static bool read_setting(struct edge_prefix *p, yyjson_val *name, yyjson_val *value)
+{
+    bool known = edge_json_among(name, fixed_members);
+    if (yyjson_equals_str(name, "context_management")) {
+        known = clears_thinking_only(value);
+        p->keeps_thinking = p->schema == EDGE_SCHEMA_MESSAGES && keeps_all_thinking(value);
+    } else if (yyjson_equals_str(name, "systemInstruction")) {
+        known = !edge_turn_read(value, p->schema).outside;
+    }
+    if (!known)
+        p->obstacle = (struct edge_obstacle){"", name};
+    return known;
+}
+
+void edge_prefix_add_setting(struct edge_prefix *p, const void *bytes, size_t n)
+{
+    const int64_t size = p->size;
+    add_text(p, 'e', bytes, n);
+    p->size = size;
+}
+
 bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
                        const struct proto_hash *key)
 {
     uint64_t point;
     const char *turns = call->dialect->turns;
     yyjson_val *messages = turns != NULL ? yyjson_obj_get(call->root, turns) : NULL;
-    *p = (struct edge_prefix){0};
+    *p = (struct edge_prefix){.schema = call->dialect->schema, .keeps_thinking = call->all_turns};
     if (!yyjson_arr_iter_init(messages, &p->messages) || call->parts.unbounded != NULL ||
         call->kept_item[0] != '\0')
         return false;
@@ -375,13 +298,10 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
     JSON_EACH_FIELD (name, value, call->root) {
         if (value == messages || edge_json_among(name, free_members))
             continue;
-        if (!edge_json_among(name, fixed_members) &&
-            (!yyjson_equals_str(name, "context_management") || !clears_thinking_only(value)))
+        if (!read_setting(p, name, value))
             return false;
         add_text(p, 'k', yyjson_get_str(name), yyjson_get_len(name));
         add_value(p, value, yyjson_equals_str(name, "system"));
     }
-    (void)read_gemini_parts(
-        p, yyjson_obj_get(yyjson_obj_get(call->root, "systemInstruction"), "parts"));
-    return !p->outside;
+    return true;
 }

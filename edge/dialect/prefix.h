@@ -10,19 +10,23 @@
 #ifndef HOLDFAST_EDGE_DIALECT_PREFIX_H
 #define HOLDFAST_EDGE_DIALECT_PREFIX_H
 
-#include "edge/dialect/dialect.h"
+#include "edge/dialect/turn.h"
 
 enum { EDGE_PREFIX_POWERS = 16 };
 
 struct edge_prefix {
     uint64_t tag; /* stands for the prefix; nobody without the key can make two that are alike */
     int64_t size; /* a token a byte of its text, and what providers add to each message */
-    /* Bytes of messages that may count now and not later, or the other way: a model's thinking. They
-     * are to be added to whatever is known of the prefix. */
+    /* Bytes of messages that may count in one call and not in another, such as a model's thinking.
+     * They are not part of `size`. */
     int64_t unsteady;
-    bool opaque;  /* its last message has data that `size` does not bound: an image, a file */
-    bool outside; /* its last message refers to content elsewhere: the request has no prefixes */
+    int64_t shown; /* The part of `unsteady` that is billed if the request ends with this prefix. */
+    struct edge_turn last; /* Its last message. If that is `outside`, the request has no prefixes. */
+    struct edge_obstacle obstacle; /* The last one so far. */
     /* private */
+    enum edge_schema schema;
+    bool keeps_thinking;
+    int64_t unanswered; /* Bytes of thinking that no tool result has followed yet. */
     uint64_t powers[EDGE_PREFIX_POWERS]; /* of a point; the tag is a polynomial there: prefix.c */
     yyjson_arr_iter messages;
 };
@@ -32,7 +36,9 @@ struct edge_prefix {
  * the request has no prefixes. */
 bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
                        const struct proto_hash *key);
-/* Goes on to the prefix with one more message. False: there is none, or `outside` is set. */
+/* Adds to the first prefix a setting that is not in the body, such as a header. */
+void edge_prefix_add_setting(struct edge_prefix *p, const void *bytes, size_t n);
+/* Goes on to the prefix with one more message. False: there is none, or last.outside is set. */
 bool edge_prefix_next(struct edge_prefix *p);
 
 #endif

@@ -135,6 +135,14 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
     return true;
 }
 
+static bool may_lose_thinking(const struct edge_exchange *x)
+{
+    for (unsigned i = 0; i < x->betas.terms.n_removed; i++)
+        if (strcmp(x->betas.terms.removed[i], "context_management") == 0)
+            return true;
+    return x->upstream != x->request.call.dialect || edge_losses_any(&x->losses);
+}
+
 static bool measure_body(struct edge_exchange *x)
 {
     struct edge_request *r = &x->request;
@@ -155,11 +163,12 @@ static bool measure_body(struct edge_exchange *x)
                       x->bound.max_output);
     if (x->losses.told) { /* earlier bills go by the client's bytes */
         x->estimate.known_input = INT64_MAX;
-        x->bound.billed = (struct edge_billed_call){0};
+        x->bound.billed = (struct edge_billed_call){.obstacle = "translation"};
     } else if (!x->estimate.free) {
-        x->estimate.known_input =
-            edge_billed_bound(x->ctx->billed, &r->call, &r->cred, r->route->serial,
-                              x->estimate.now_ms, &x->bound.billed);
+        const struct edge_billed_target target = {r->route->serial, &x->betas.terms,
+                                                  may_lose_thinking(x)};
+        x->estimate.known_input = edge_billed_bound(x->ctx->billed, &r->call, &r->cred, &target,
+                                                    x->estimate.now_ms, &x->bound.billed);
     }
     return true;
 }

@@ -3,6 +3,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/base/novelty.h"
 #include "proto/base/log.h"
 
 bool exchange_was_amended(const struct edge_exchange *x)
@@ -44,6 +45,16 @@ struct edge_amends exchange_amends(const struct edge_exchange *x)
     return amends;
 }
 
+/* Only calls that a provider has served are counted, so a stranger cannot use up the labels. */
+static void tell_obstacle(const struct edge_exchange *x)
+{
+    const char *provider = x->request.route->provider->name;
+    const char *field = x->bound.billed.obstacle;
+    if (*field != '\0' && edge_novelty_count(EDGE_NOVELTY_PREFIX_OFF, provider, field))
+        base_log(BASE_LOG_INFO, "prefix_off", BASE_S("provider", provider), BASE_S("field", field),
+                 BASE_S("hint", "earlier turns are held at a token a byte"), NULL);
+}
+
 /* A report tells what to hold for the next calls, and how to estimate. Returns the answer's tokens. */
 static int64_t learn_report(struct edge_exchange *x)
 {
@@ -65,6 +76,7 @@ static int64_t learn_report(struct edge_exchange *x)
     const struct edge_usage *u = &meter->usage;
     if (u->fallback.ran || u->waived) /* it shows nothing about this model's answers */
         return answer.tokens;
+    tell_obstacle(x);
     const bool hosted = u->searches + u->fetches + u->images + u->maps > 0;
     if (!hosted && !edge_billed_learn(x->ctx->billed, &x->bound.billed, input, now_ms))
         base_log_seldom(BASE_LOG_WARN, "input_above_bound", x->request.route->model,

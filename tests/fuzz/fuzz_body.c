@@ -33,7 +33,7 @@ static void prefixes(const struct edge_call *call)
     if (!edge_prefix_first(&p, call, &key))
         return;
     while (edge_prefix_next(&p)) {
-        FUZZ_HOLDS(p.size >= size && p.unsteady >= 0);
+        FUZZ_HOLDS(p.size >= size && p.shown >= 0 && p.shown <= p.unsteady);
         size = p.size;
     }
 }

@@ -21,6 +21,7 @@
 enum { NOTHING = -1, MOST_NEW = 400 };
 
 static const struct proto_hash alice = {{1}}, bob = {{2}};
+static const struct edge_cloud_terms no_terms;
 static struct edge_billed *t;
 static const struct edge_dialect *dialect; /* of the requests */
 
@@ -45,7 +46,8 @@ static int64_t bound_of(const char *body, const struct proto_hash *cred, size_t 
     struct edge_error error;
     struct edge_call call = {.dialect = dialect};
     assert_true(edge_call_read(&call, body, strlen(body), &error));
-    int64_t bound = edge_billed_bound(t, &call, cred, route, now_ms, out);
+    const struct edge_billed_target target = {.route = route, .terms = &no_terms};
+    int64_t bound = edge_billed_bound(t, &call, cred, &target, now_ms, out);
     edge_call_close(&call);
     return bound == INT64_MAX ? NOTHING : bound;
 }
@@ -160,7 +162,8 @@ static void F1_what_may_count_otherwise_the_next_time_is_not_known(void **state)
     struct edge_billed_call other;
     struct edge_call call = {.dialect = &edge_dialect_completions};
     assert_true(edge_call_read(&call, FIRST, strlen(FIRST), &error));
-    (void)edge_billed_bound(t, &call, &alice, 0, 0, &other);
+    const struct edge_billed_target target = {.terms = &no_terms};
+    (void)edge_billed_bound(t, &call, &alice, &target, 0, &other);
     edge_call_close(&call);
     edge_billed_learn(t, &other, 1, 0);
     assert_int_equal(bound(FIRST), NOTHING);
