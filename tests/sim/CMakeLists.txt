@@ -6,10 +6,11 @@ if(HOLDFAST_SANITIZE)
 else()
     set(sim_seeds 1000)
 endif()
+set(run_seeds ${CMAKE_CURRENT_SOURCE_DIR}/seeds.sh)
 add_executable(pump-sim campaign.c command.c consensus.c engine.c events.c links.c pump_check.c
                         pump_disk.c pump_faults.c pump_main.c pump_node.c pump_sim.c writes.c)
 target_link_libraries(pump-sim PRIVATE holdfast_raft)
-add_test(NAME sim.pump COMMAND pump-sim --seeds ${sim_seeds})
+add_test(NAME sim.pump COMMAND ${run_seeds} $<TARGET_FILE:pump-sim> ${sim_seeds})
 set_tests_properties(sim.pump PROPERTIES TIMEOUT 300)
 # With each of the pump's guards switched off, it must notice within the stated number of seeds.
 add_test(NAME sim.mutants_of_pump COMMAND pump-sim --all-mutations)
@@ -49,7 +50,7 @@ foreach(name core_execute core_people_get core_login_valid core_invite_refusal c
              core_batch_of_id core_batch_restore core_batch_due_us core_batch_end proto_price_cost_at)
     target_link_options(core-shadow PRIVATE -Wl,--wrap=${name})
 endforeach()
-add_test(NAME sim.core_shadow COMMAND core-shadow --seeds 80 --reach 1)
+add_test(NAME sim.core_shadow COMMAND ${run_seeds} $<TARGET_FILE:core-shadow> 80 --reach 1)
 add_test(NAME sim.mutants_of_people COMMAND core-shadow --seeds 40 --mutants 1)
 add_test(NAME sim.mutants_of_billing COMMAND core-shadow --seeds 40 --mutants 2)
 add_test(NAME sim.mutants_of_batches COMMAND core-shadow --seeds 40 --mutants 3)
@@ -61,7 +62,7 @@ add_executable(billing-sim billing_sim.c billing_sim_check.c billing_sim_ledger.
                            events.c secrets.c)
 target_link_libraries(billing-sim PRIVATE holdfast_core)
 math(EXPR billing_seeds "${sim_seeds} / 10")
-add_test(NAME sim.billing COMMAND billing-sim --seeds ${billing_seeds})
+add_test(NAME sim.billing COMMAND ${run_seeds} $<TARGET_FILE:billing-sim> ${billing_seeds})
 add_test(NAME sim.billing_fails_at_level_8 COMMAND billing-sim --all-mutations)
 set_tests_properties(sim.billing sim.billing_fails_at_level_8 PROPERTIES TIMEOUT 300)
 
@@ -82,13 +83,10 @@ foreach(name core_dedup_find core_closed_get core_transfer core_budget_end core_
              malloc calloc realloc engine_heap_use)
     target_link_options(holdfast-sim PRIVATE -Wl,--wrap=${name})
 endforeach()
-add_test(NAME sim.node COMMAND holdfast-sim --seeds ${sim_seeds})
+add_test(NAME sim.node COMMAND ${run_seeds} $<TARGET_FILE:holdfast-sim> ${sim_seeds})
 set_tests_properties(sim.node PROPERTIES TIMEOUT 600)
-# A wrong state shows only with the last entry of the run. About a third of the seeds that end in 74
-# do that (diverge_late): take another one if a change moves this one.
-add_test(NAME sim.late_divergence COMMAND holdfast-sim --seed 274)
-set_tests_properties(sim.late_divergence PROPERTIES PASS_REGULAR_EXPRESSION
-                     "\"failed\":0,.*\"states_parted_late\":1,\"nodes_diverged\":1,")
+add_test(NAME sim.late_divergence
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/late_divergence.sh $<TARGET_FILE:holdfast-sim>)
 # Every mutant must be caught within the number of seeds that --list-mutations states.
 add_test(NAME sim.mutants_of_node COMMAND holdfast-sim --all-mutations)
 set_tests_properties(sim.mutants_of_node PROPERTIES TIMEOUT 600)
