@@ -63,20 +63,22 @@ hf_library(sqlite sqlite3.h sqlite3)
 hf_library(nng nng/nng.h nng)
 hf_library(mbedtls mbedtls/x509_crt.h mbedtls mbedx509 mbedcrypto)
 
-# edge/dialect/lift.c writes private fields of yyjson's document, which any release may change.
-# Debian 12 gets the package of Debian 13.
-set(yyjson_tested 0.10.0)
+# edge/dialect/lift.c writes the private fields str_pool and alc of yyjson's document, which any
+# release may change. So it is switched off for untested versions. Before you raise yyjson_untested,
+# check that yyjson_doc_free still frees str_pool through alc, and run test_long_texts.
+set(yyjson_least 0.10.0)
+set(yyjson_untested 0.13.0)
 set(yyjson_header ${HF_yyjson_INCLUDE}/yyjson.h)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${yyjson_header})
 file(STRINGS ${yyjson_header} yyjson_version REGEX "^#define YYJSON_VERSION_STRING ")
 string(REGEX MATCH "[0-9][^\"]*" yyjson_version "${yyjson_version}")
-if(NOT yyjson_version IN_LIST yyjson_tested)
+if(yyjson_version VERSION_LESS yyjson_least)
     message(FATAL_ERROR
-        "${yyjson_header} is yyjson '${yyjson_version}', but edge/dialect/lift.c was tested only "
-        "with ${yyjson_tested}, which Debian 13 has. It writes the private fields str_pool and alc "
-        "of yyjson_doc. To use another version, check that yyjson_doc_free still frees str_pool "
-        "through alc, add the version to yyjson_tested in cmake/Dependencies.cmake, and run "
-        "tests/run.")
+        "yyjson >= ${yyjson_least} is required, but ${yyjson_header} is '${yyjson_version}': "
+        "run tools/setup")
+elseif(yyjson_version VERSION_GREATER_EQUAL yyjson_untested)
+    message(STATUS "yyjson ${yyjson_version} is untested: long strings take its plain, slower reader")
+    target_compile_definitions(hf::yyjson INTERFACE HOLDFAST_YYJSON_UNTESTED)
 endif()
 
 # msgpack-c is header-only for packing; its library's name differs between Debian 12 and 13.

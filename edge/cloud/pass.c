@@ -3,6 +3,7 @@
 
 #include "proto/plain.h"
 
+#include <malloc.h>
 #include <sodium.h>
 #include <time.h>
 
@@ -34,15 +35,37 @@ bool cloud_time(struct proto_str text, int64_t *ms)
     return true;
 }
 
+static void *secret_malloc(void *ctx, size_t size)
+{
+    (void)ctx;
+    return malloc(size);
+}
+
+/* Only the list of values grows. The strings are in a block of their own. */
+static void *secret_realloc(void *ctx, void *p, size_t old_size, size_t size)
+{
+    (void)ctx;
+    (void)old_size;
+    return realloc(p, size);
+}
+
+static void secret_free(void *ctx, void *p)
+{
+    (void)ctx;
+    if (p != NULL)
+        sodium_memzero(p, malloc_usable_size(p));
+    free(p);
+}
+
 yyjson_doc *cloud_json_read(struct proto_str text)
 {
-    return yyjson_read(text.p, text.n, 0);
+    static const yyjson_alc wiping = {secret_malloc, secret_realloc, secret_free, NULL};
+    /* yyjson takes a char *, but writes there only if it is told to parse in place. */
+    return yyjson_read_opts((char *)text.p, text.n, 0, &wiping, NULL);
 }
 
 void cloud_json_free(yyjson_doc *doc)
 {
-    if (doc != NULL && doc->str_pool != NULL)
-        sodium_memzero(doc->str_pool, yyjson_doc_get_read_size(doc));
     yyjson_doc_free(doc);
 }
 

@@ -49,11 +49,38 @@ static size_t find_string(const char *text, size_t n, size_t at)
     return n;
 }
 
+/* Only lifted_of and give_to touch private fields of yyjson's document. Its public API cannot attach
+ * memory to a document. cmake/Dependencies.cmake has the versions with which they were tested. */
+#ifndef HOLDFAST_YYJSON_UNTESTED
+const bool edge_lift_enabled = true;
+
 /* NULL: the document is not one of edge_lift_read. */
 static const struct lifted *lifted_of(const yyjson_doc *doc)
 {
     return doc != NULL && doc->alc.ctx == doc->str_pool ? doc->alc.ctx : NULL;
 }
+
+static void give_to(yyjson_doc *doc, struct lifted *l)
+{
+    doc->str_pool = (char *)l; /* for yyjson_doc_free */
+    doc->alc.ctx = l;          /* marks the document as ours */
+}
+#else
+const bool edge_lift_enabled = false;
+
+static const struct lifted *lifted_of(const yyjson_doc *doc)
+{
+    (void)doc;
+    return NULL;
+}
+
+static void give_to(yyjson_doc *doc, struct lifted *l)
+{
+    (void)doc;
+    (void)l;
+    abort(); /* edge_lift_read makes no document */
+}
+#endif
 
 /* The lifted strings of an earlier text that have not come again so far. */
 struct earlier {
@@ -137,6 +164,8 @@ static bool put_back(const struct lifted *l, yyjson_doc *doc)
 yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory,
                            const struct edge_parsed *like)
 {
+    if (!edge_lift_enabled)
+        return NULL;
     const size_t places = (n / LONG_BYTES + 1) * (sizeof(struct place) + 1);
     struct lifted *l =
         n <= UINT32_MAX ? malloc(sizeof *l + n + places + EDGE_UNESCAPE_SLACK) : NULL;
@@ -150,8 +179,7 @@ yyjson_doc *edge_lift_read(const char *text, size_t n, const yyjson_alc *memory,
         doc = yyjson_read_opts(l->end, write_rest(l, text, n),
                                YYJSON_READ_NUMBER_AS_RAW | YYJSON_READ_INSITU, memory, NULL);
     if (doc != NULL && put_back(l, doc)) {
-        doc->str_pool = (char *)l; /* for yyjson_doc_free */
-        doc->alc.ctx = l;          /* marks the document as ours */
+        give_to(doc, l);
         return doc;
     }
     yyjson_doc_free(doc);

@@ -16,6 +16,9 @@
 
 #include "edge/dialect/json.h"
 
+/* False in a build with an untested version of yyjson. edge_lift_read then always returns NULL. */
+extern const bool edge_lift_enabled;
+
 /* Returns the same document as yyjson_read_opts with YYJSON_READ_NUMBER_AS_RAW. Returns NULL if the
  * text has no long string or is not JSON, or if memory ran out; the caller then falls back to
  * yyjson. `memory` is NULL, or an allocator whose blocks free() can release. `like` is NULL, or a

@@ -10,6 +10,7 @@
 #include "edge/dialect/unescape.h"
 #include "edge/translate/writer.h"
 
+#include <ctype.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -199,7 +200,7 @@ static void lifted_strings_are_those_of_yyjson(void **state)
         yyjson_doc *fast = edge_lift_read(json, length, NULL, NULL);
         yyjson_doc *whole = edge_json_read_bounded(json, length, &why, &at);
         const size_t longest = assert_same(plain, whole);
-        if (fast != NULL || longest > 64)
+        if (fast != NULL || (edge_lift_enabled && longest > 64))
             (void)assert_same(plain, fast);
         if (plain == NULL) {
             assert_string_equal(why, err.msg);
@@ -211,7 +212,11 @@ static void lifted_strings_are_those_of_yyjson(void **state)
         yyjson_doc_free(fast);
         yyjson_doc_free(whole);
     }
-    assert_true(refused > ROUNDS / 2 && lifted > ROUNDS / 2);
+    assert_true(refused > ROUNDS / 2);
+    if (edge_lift_enabled)
+        assert_true(lifted > ROUNDS / 2);
+    else
+        assert_int_equal(lifted, 0);
 }
 
 static void values_are_limited_beside_a_long_string(void **state)
@@ -367,6 +372,17 @@ static void all_that_needs_it_is_escaped(void **state)
 }
 
 /* Only the case of hex digits may differ. */
+/* yyjson writes the four digits after a backslash and a "u" in upper case, and we in lower case. */
+static void lower_hex_escapes(char *json)
+{
+    for (char *p = json; (p = strchr(p, '\\')) != NULL; p += 2) {
+        if (p[1] != 'u')
+            continue;
+        for (char *digit = p + 2; digit < p + 6; digit++)
+            *digit = (char)tolower((unsigned char)*digit);
+    }
+}
+
 static void strings_are_written_as_by_yyjson(void **state)
 {
     static const char *const pieces[] = {"word ", "\"",   "\\",   "\n",   "\b\f",
@@ -385,7 +401,11 @@ static void strings_are_written_as_by_yyjson(void **state)
         size_t n = 0;
         char *expected = yyjson_val_write(&value, 0, &n);
         assert_int_equal(w.failed, expected == NULL);
-        assert_true(w.failed || (out.end == n && strncasecmp(out.base, expected, n) == 0));
+        if (expected != NULL) {
+            lower_hex_escapes(expected);
+            assert_int_equal(out.end, n);
+            assert_memory_equal(out.base, expected, n);
+        }
         free(expected);
         base_buf_close(&out);
     }
