@@ -19,7 +19,7 @@ const player = createServer((request, response) => {
 await once(player, 'listening');
 
 const cluster = Cluster.make({ after }, {
-    nodes: 1, edges: 1, env: { PROVIDER_KEY: 'sk-of-the-provider' }, mockArgs: ['--tokens', '4', '--tool', 'add={"a":2,"b":3}', '--tool-calls', '2'],
+    nodes: 1, edges: 1, env: { PROVIDER_KEY: 'sk-of-the-provider' }, mockArgs: ['--keep-last', '--tokens', '4', '--tool', 'add={"a":2,"b":3}', '--tool-calls', '2'],
 });
 await cluster.init();
 appendFileSync(join(cluster.dir, 'edge-1.conf'), `
@@ -60,6 +60,10 @@ test('F27_a_stored_response_is_read_compacted_and_deleted', async () => {
     const compacted = await openai.responses.compact({ model: 'gpt', input: 'more', previous_response_id: id });
     assert.equal(compacted.output[0].type, 'compaction');
     await openai.responses.delete(id);
+    const { method, path } = await (await fetch(new URL('/mock/last', cluster.providerUrl))).json();
+    assert.equal(method, 'DELETE');
+    const [, providersId] = /^\/v1\/responses\/(resp.+)$/.exec(path);
+    assert.ok(id.startsWith(providersId), `${path} is not the response ${id}`);
 });
 
 test('F27_the_client_runs_tools_through_the_translation', async () => {

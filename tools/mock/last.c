@@ -24,6 +24,7 @@ void mock_last_keep(struct http_request *req)
     yyjson_mut_val *root = yyjson_mut_obj(doc);
     yyjson_mut_val *headers = yyjson_mut_obj(doc);
     yyjson_mut_doc_set_root(doc, root);
+    yyjson_mut_obj_add_str(doc, root, "method", http_request_method_name(req));
     yyjson_mut_obj_add_str(doc, root, "path", http_request_path(req));
     yyjson_mut_obj_add_str(doc, root, "query", http_request_query(req));
     for (size_t i = 0; i < http_request_header_count(req); i++) {
