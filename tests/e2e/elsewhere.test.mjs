@@ -57,7 +57,7 @@ test('F68_the_quickstart_runs_in_the_engine_that_works', async (t) => {
         'podman info',
         `podman build -f ${DOCKERFILE} --target demo -t holdfast-demo ${root}`,
         'podman rm -f -v holdfast-demo',
-        'podman run -d --rm --name holdfast-demo -p 127.0.0.1:7480:7480 holdfast-demo sleep infinity',
+        'podman run -d --rm --name holdfast-demo -p 127.0.0.1:7406:7406 -p 127.0.0.1:7480:7480 holdfast-demo sleep infinity',
         'podman exec -e HOLDFAST_ENGINE=podman holdfast-demo sh -c tools/quickstart --seconds 3 --keep',
     ]);
     assert.deepEqual((await on(['tools/quickstart', '--stop'])).calls.slice(2), ['podman rm -f -v holdfast-demo']);

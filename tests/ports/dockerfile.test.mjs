@@ -39,7 +39,7 @@ test('F68_the_dockerfile_makes_the_demo_from_a_shallow_clone', async (t) => {
     const clone = join(temporary(t), 'clone');
     await run('git', ['clone', '-q', '--depth=1', `file://${root}`, clone], SLOW);
     writeFileSync(join(clone, 'tools/packaging/containers/compose/.env'), 'OPENAI_API_KEY=sk-secret\n');
-    assert.match(await build(clone, 'demo'), /^This clone lacks the git history/m);
+    assert.match(await build(clone, 'demo'), /^package: note: .* lacks the git history/m);
 
     await build(clone, 'package');
     const builder = await buildah('from', '--pull-never', 'holdfast-package');
@@ -64,6 +64,8 @@ test('F68_the_dockerfile_makes_the_demo_from_a_shallow_clone', async (t) => {
         '--connect-to', '127.0.0.1:7480:127.0.0.2:7480', '-H', `Origin: ${origin}`, ...args, origin + path])).stdout;
     assert.match(await curl('/'), /<title>Holdfast/);
     await curl('/admin/v1/session/start', '--json', JSON.stringify({ token: /\w\w-hf-[\w-]+/.exec(hash)[0] }));
+    const api = await run('nsenter', ['-t', String(demo.pid), '--net', 'curl', '-sSki', '--noproxy', '*', 'https://127.0.0.2:7406/readyz']);
+    assert.match(api.stdout, /^HTTP\/1.1 200/);
 
     const commit = (await run('git', ['-C', clone, 'rev-parse', '--short=12', 'HEAD'])).stdout.trim();
     assert.match(await buildah('run', container, 'sh', '-c', 'id -un && holdfastctl --version && ! command -v gcc'),

@@ -20,7 +20,7 @@ pack_begin() {
     read -r _ version commit <<<"$said"
     arch=${HOLDFAST_CROSS:-$(dpkg --print-architecture)}
     mapfile -t linked_in <"$1/linked-in.txt"
-    : "${SOURCE_DATE_EPOCH:=$(git -C "$root" log -1 --format=%ct 2>/dev/null || date +%s)}"
+    : "${SOURCE_DATE_EPOCH:=$(git --git-dir "$root/.git" log -1 --format=%ct 2>/dev/null || date +%s)}"
     export SOURCE_DATE_EPOCH
 }
 

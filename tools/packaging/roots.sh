@@ -45,13 +45,22 @@ in_root() {
         LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive ${http_proxy:+"http_proxy=$http_proxy"} "$@"
 }
 
+# copy_into NAME: /src of that root becomes a copy of a source tree that is not a clone. It keeps its
+# build folder.
+copy_into() {
+    local src=$roots/$1/src
+    mkdir -p "$src" && find "$src" -mindepth 1 -maxdepth 1 ! -name build -exec rm -rf {} + || return
+    tar -c -C "$root" --exclude=./build --exclude=node_modules --exclude=.env --exclude=./holdfast . |
+        tar -x -C "$src" --no-same-owner
+}
+
 # clone_into NAME: /src of that root becomes a clone of the source tree, with the changes that are
 # not committed. Files that have not changed keep their times, so a second build is quick.
 clone_into() {
     local src=$roots/$1/src files=$roots/$1/src.files
     [ -d "$src/.git" ] || git init -q "$src" || return
     git -c safe.directory='*' -C "$root" ls-files -z --cached --others --exclude-standard >"$files" &&
-        git -C "$src" fetch -q --upload-pack "git -c safe.directory='*' upload-pack" "$root" HEAD &&
+        git -C "$src" fetch -q --update-shallow --upload-pack "git -c safe.directory='*' upload-pack" "$root" HEAD &&
         git -C "$src" reset -q --hard FETCH_HEAD && git -C "$src" clean -q -fd || return
     local file
     while IFS= read -r -d '' file; do

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Builds Holdfast from a clone, which is the build context. The targets are image, demo and tests.
+# Builds Holdfast from its source tree, which is the build context. The targets are image, demo and tests.
 # docs/operate/containers.md describes them. Docker's old builder must be able to read this file.
 ARG BASE=docker.io/library/debian:13-slim
 
@@ -11,11 +11,7 @@ RUN tools/setup --package
 FROM tools AS package
 ARG CFLAGS=-O2
 COPY . .
-RUN rm -rf build && if git cat-file -e b675346 2>/dev/null; then tools/package; else \
-        echo 'This clone lacks the git history, so the image cannot migrate the data of the first release.' \
-            'If you have such data, run "git fetch --unshallow", and build again.' && \
-        tools/package --without-migrate; \
-    fi && dpkg-deb --raw-extract build/packages/*.deb /package
+RUN rm -rf build && tools/package && dpkg-deb --raw-extract build/packages/*.deb /package
 
 FROM $BASE AS system
 COPY --from=package /package/DEBIAN/control /tmp/

@@ -5,4 +5,4 @@ services:
   demo:
     build: {context: ../../.., dockerfile: tools/packaging/containers/Dockerfile, target: demo}
     container_name: holdfast-demo
-    ports: ["127.0.0.1:7480:7480"]
+    ports: ["127.0.0.1:7406:7406", "127.0.0.1:7480:7480"]
