@@ -231,6 +231,8 @@ static void explain(struct batch_job *j, struct creation *c, const struct ledger
 {
     const struct proto_result *r = a->result;
     struct edge_error *e = &j->error;
+    if (!j->ctx->config->nm_budget_errors)
+        edge_error_word_left(e, r->code, "");
     edge_error_advise(e, "", "Send fewer requests, lower max_tokens", true);
     edge_reserve_explain(&c->reserve, a, c->terms.model, c->target.bound.known_as, e);
     c->repeats = r->code == PROTO_IDEMPOTENT_REPEAT;

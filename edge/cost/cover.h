@@ -20,6 +20,8 @@ struct edge_cover {
 
 /* What a hold for so many tokens of output must be. */
 int64_t edge_cover_nanos(const struct edge_cover *c, int64_t tokens);
+/* The most tokens of output that a hold of this amount covers. */
+int64_t edge_cover_tokens(const struct edge_cover *c, int64_t nanos);
 static inline bool edge_cover_is_whole(const struct edge_cover *c)
 {
     return c->tokens >= c->most;

@@ -73,6 +73,11 @@ void edge_error_of_answer(struct edge_error *e, const struct proto_answer *answe
 /* Words the refusal of a stopped key by its one cause, if the ledger has told that. web_url: of the
  * dashboard, or "". */
 void edge_error_word_stop(struct edge_error *e, const char *web_url);
+/* If the refusal with this code calls a budget exceeded that has money left, words it by that money.
+ * why: follows "This call needs $0.75", or "". Call it before edge_error_advise. */
+void edge_error_word_left(struct edge_error *e, unsigned code, const char *why);
+/* Words a budget's or the balance's refusal to extend a hold that other calls are not to blame for. */
+void edge_error_word_outgrown(struct edge_error *e, int64_t held_nanos);
 /* Words a refusal for lack of money or tokens for this call. smaller: stands for "Lower max_tokens";
  * "": no smaller call would fit; NULL: the words stay. cause: sentences that come before it, or "".
  * batches: they may be among the calls under way. */

@@ -110,8 +110,8 @@ static void put_scope(struct proto_text *t, unsigned scope)
     proto_text_printf(t, "%c%s", toupper((unsigned char)name[0]), name + 1);
 }
 
-/* "Team 'research' monthly budget of $15.00" */
-static void name_budget(struct proto_text *t, const struct edge_error *e)
+/* "Team 'research' monthly budget" */
+static void put_owner(struct proto_text *t, const struct edge_error *e)
 {
     const struct proto_refused *r = &e->budget;
     put_scope(t, r->scope);
@@ -126,9 +126,21 @@ static void name_budget(struct proto_text *t, const struct edge_error *e)
         proto_text_printf(t, " %u", r->subject);
     if (r->window != PROTO_WINDOW_absolute)
         proto_text_printf(t, " %s", proto_window_name(r->window));
-    put_dollars(t, " budget of ", r->limit);
+    proto_text_put(t, " budget");
+}
+
+static void put_extent(struct proto_text *t, const struct proto_refused *r)
+{
     proto_text_put(t, r->shared ? " (shared by new names)" : "");
     proto_text_put(t, r->narrowed ? " for certain models" : "");
+}
+
+/* "Team 'research' monthly budget of $15.00" */
+static void name_budget(struct proto_text *t, const struct edge_error *e)
+{
+    put_owner(t, e);
+    put_dollars(t, " of ", e->budget.limit);
+    put_extent(t, &e->budget);
 }
 
 /* " Lower max_tokens, wait until ..., or ask an administrator to raise the limit." */
@@ -142,6 +154,12 @@ static void put_remedies(struct proto_text *t, bool smaller, int64_t reset_us)
     }
     proto_text_put(t, smaller || reset_us != 0 ? ", or ask" : " Ask");
     proto_text_put(t, " an administrator to raise the limit.");
+}
+
+static void put_other_models(struct proto_text *t, const struct proto_refused *r)
+{
+    if (r->narrowed)
+        proto_text_put(t, " Other models do not count towards this budget.");
 }
 
 static void refuse_budget(struct edge_error *e, unsigned code, const struct proto_refused *r)
@@ -173,10 +191,30 @@ static void refuse_budget(struct edge_error *e, unsigned code, const struct prot
         proto_text_put(&t, ".");
         put_remedies(&t, left >= EDGE_NOTHING_NANOS, r->reset_us);
     }
-    if (r->narrowed)
-        proto_text_put(&t, " Other models do not count towards this budget.");
+    put_other_models(&t, r);
     if (r->status == 402 || r->status == 429)
         e->status = r->status;
+}
+
+void edge_error_word_left(struct edge_error *e, unsigned code, const char *why)
+{
+    const struct proto_refused *r = &e->budget;
+    if (!e->has_budget || code != PROTO_BUDGET_EXCEEDED || r->limit - r->spent < EDGE_NOTHING_NANOS)
+        return;
+    const int64_t left = edge_error_left(e);
+    struct proto_text t = proto_text_over(e->message, sizeof e->message);
+    put_owner(&t, e);
+    put_extent(&t, r);
+    put_about(&t, " has ", left);
+    put_dollars(&t, " of ", r->limit);
+    put_needed(&t, " left. This call needs ", r->needed);
+    proto_text_printf(&t, "%s.", why);
+    if (r->held > 0) {
+        put_needed(&t, " Other calls hold ", r->held);
+        proto_text_put(&t, ", but it would not fit without them either.");
+    }
+    put_remedies(&t, left >= EDGE_NOTHING_NANOS, r->reset_us);
+    put_other_models(&t, r);
 }
 
 void edge_error_as_nm(struct edge_error *e, const char *agent, bool exact)
@@ -215,6 +253,29 @@ static void refuse_credit(struct edge_error *e, unsigned code, const struct prot
     put_needed(&t, ". This call can cost up to ", s->needed);
     proto_text_put(&t, ". ");
     proto_text_put(&t, remedy);
+}
+
+void edge_error_word_outgrown(struct edge_error *e, int64_t held_nanos)
+{
+    const struct proto_refused *r = &e->budget;
+    struct proto_text t = proto_text_over(e->message, sizeof e->message);
+    if (e->has_budget) {
+        name_budget(&t, e);
+        put_about(&t, " does not cover the rest of this call: ", edge_error_left(e));
+        proto_text_put(&t, " is left");
+    } else {
+        proto_text_put(&t, "The organisation's balance does not cover the rest of this call");
+    }
+    put_about(&t, ". The call holds ", held_nanos);
+    put_needed(&t, ", and needs ", e->has_budget ? r->needed : e->needed_nanos);
+    proto_text_put(&t, " more.");
+    if (e->has_budget) {
+        const bool fits_next_window = held_nanos <= r->limit - r->needed;
+        put_remedies(&t, false, fits_next_window ? r->reset_us : 0);
+        put_other_models(&t, r);
+    } else {
+        proto_text_put(&t, PAY_IN);
+    }
 }
 
 /* The SDKs wait so long, and then repeat the call. So a payment that works fails no call. */

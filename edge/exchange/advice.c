@@ -4,10 +4,15 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "proto/printed.h"
+
 #include <stdio.h>
 #include <sys/param.h>
 
-enum { CAUSE_BYTES = 256 };
+enum {
+    CAUSE_BYTES = 256,
+    SHORTEST_TOKENS = 160, /* that are held for the input of a call with one short message */
+};
 
 /* Ends a sentence about the input with what makes it large. Returns the remedy. */
 static const char *blame_input(const struct edge_exchange *x, struct proto_text *t)
@@ -80,6 +85,12 @@ static const char *blame_others(const struct edge_parts *parts, struct proto_tex
     return "Leave grounding out";
 }
 
+static void begin_sentence(struct proto_text *t)
+{
+    if (t->n > 0)
+        proto_text_put(t, " ");
+}
+
 static const char *spend_less(const struct edge_exchange *x, int64_t room, const char *lower,
                               struct proto_text *cause)
 {
@@ -99,9 +110,79 @@ static const char *spend_less(const struct edge_exchange *x, int64_t room, const
     if (call->bounds_output && least - input + with_fee(x, price_of_call(x)) > room)
         return "";
     const bool others = call->parts.n_others > 0 || call->parts.queries > 0;
+    begin_sentence(cause);
     proto_text_put(cause, others ? "It holds $" : "Its input alone can cost up to $");
     proto_text_money(cause, input + (EDGE_NOTHING_NANOS - 1 - (input - 1) % EDGE_NOTHING_NANOS));
     return others ? blame_others(&call->parts, cause) : blame_input(x, cause);
+}
+
+int64_t exchange_affordable_output(const struct edge_exchange *x, int64_t nanos)
+{
+    const struct edge_cover *c = &x->bound.cover;
+    const int64_t needed = with_fee(x, x->bound.amount_nanos);
+    if (nanos <= 0 || nanos >= needed || c->most == 0 ||
+        (x->bound.flags & PROTO_RESERVE_UNPRICED) != 0)
+        return 0;
+    const int64_t without_fee = (int64_t)((__int128)nanos * x->bound.amount_nanos / needed);
+    const __int128 tokens = edge_cover_tokens(c, without_fee); /* of all choices and rounds */
+    return MAX((int64_t)(tokens * x->bound.most_output / c->most) - beyond_bound(x), 0);
+}
+
+/* What the smallest call to this model holds. */
+static int64_t smallest_hold(const struct edge_exchange *x)
+{
+    const struct edge_call *call = &x->request.call;
+    const struct edge_price *p = edge_prices_find(x->ctx->prices, x->bound.price_model);
+    if (call->by_piece && call->pieces > 0)
+        return with_fee(x, x->bound.amount_nanos / call->pieces);
+    const int64_t each = p != NULL ? MAX(edge_unit_price(p, PROTO_UNIT_input), 0) : 0;
+    const int64_t tokens = MIN(x->bound.input_tokens, SHORTEST_TOKENS);
+    return with_fee(x, price_of_call(x) + each / EDGE_PRICE_UNITS * tokens);
+}
+
+/* Says what is left, and why the call needs more. Returns a remedy that helps with what is left. */
+static const char *explain_money(struct edge_exchange *x, const struct proto_result *r,
+                                 const char *lower, struct proto_text *cause)
+{
+    struct edge_error *e = &x->error;
+    const struct edge_call *call = &x->request.call;
+    const int64_t room = e->has_budget ? edge_error_left(e) : room_of(e, r);
+    const bool may_cache = call->dialect->turns != NULL &&
+                           (x->bound.flags & PROTO_RESERVE_UNPRICED) == 0 &&
+                           x->bound.cover.input_nanos > price_of_call(x);
+    edge_error_word_left(e, r->code, may_cache ? ", in case the provider's cache misses" : "");
+    if (r->code == PROTO_REQUEST_EXCEEDS_BUDGET && room < e->budget.limit)
+        proto_text_printf(cause, "$%s of the budget is left.",
+                          proto_dollars(room - room % EDGE_NOTHING_NANOS).text);
+    if (room < smallest_hold(x))
+        return "";
+    /* The figure would show the balance. With hosted tools or fallbacks, it is not exact. */
+    const bool names_bound = e->has_budget && call->parts.hosted == 0 && call->parts.n_others == 0;
+    const int64_t fits = names_bound ? exchange_affordable_output(x, room) : 0;
+    const char *remedy = spend_less(x, room, lower, cause);
+    if (remedy == lower && fits > 0) {
+        begin_sentence(cause);
+        proto_text_printf(cause, "It holds %lld tokens of output, and a bound of %lld fits.",
+                          (long long)x->bound.cover.tokens, (long long)fits);
+    }
+    return remedy;
+}
+
+void exchange_explain_extend(struct edge_exchange *x, const struct proto_result *r)
+{
+    struct edge_error *e = &x->error;
+    const struct proto_short_of *s = &r->body.short_of;
+    if (x->ctx->config->nm_budget_errors || (!e->has_budget && !e->has_credit))
+        return;
+    const __int128 own = (__int128)x->bound.amount_nanos * x->hold.first_with_fee_nanos /
+                         MAX(x->hold.first_nanos, 1);
+    __int128 spare; /* after the extension, if nothing were held */
+    if (e->has_budget)
+        spare = (__int128)e->budget.limit - e->budget.spent - e->budget.needed;
+    else
+        spare = (__int128)room_of(e, r) + s->held - s->needed;
+    if (own > spare)
+        edge_error_word_outgrown(e, (int64_t)own);
 }
 
 static void name_allowance(struct edge_exchange *x)
@@ -207,8 +288,12 @@ void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
     } else if (r->code == PROTO_REQUEST_EXCEEDS_LIMIT) {
         edge_error_advise(e, text, need_less(x, lower, &cause), false);
     } else if (e->has_budget || e->has_credit) {
-        edge_error_advise(e, text, spend_less(x, room_of(e, r), lower, &cause),
-                          x->ctx->config->batches.enabled);
+        const char *remedy;
+        if (e->has_budget && x->ctx->config->nm_budget_errors) /* Its clients know the text. */
+            remedy = spend_less(x, room_of(e, r), lower, &cause);
+        else
+            remedy = explain_money(x, r, lower, &cause);
+        edge_error_advise(e, text, remedy, x->ctx->config->batches.enabled);
         name_allowance(x);
     }
     e->ledger_index = index; /* A new message has reset it. */

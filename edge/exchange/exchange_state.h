@@ -130,6 +130,7 @@ struct exchange_guard {
 struct exchange_hold {
     bool open; /* the ledger holds money, and no settlement has taken it over */
     char downgraded_from[PROTO_NAME_MAX + 1]; /* the model that the client named; "": it runs */
+    int64_t first_nanos, first_with_fee_nanos; /* what the reserve has asked for, and has got */
     int64_t held_nanos;                       /* what the ledger holds now */
     uint64_t held_ms, amount_ms;        /* since when it holds anything, and since when so much */
     int64_t held_area;                  /* micro-dollars x ms, up to amount_ms */
@@ -485,6 +486,10 @@ enum exchange_state exchange_topup(struct edge_exchange *x, void (*on_told)(void
 
 /* advice.c. x->error tells this refusal of a reserve. Adds the cause, and keeps only what can help. */
 void exchange_advise(struct edge_exchange *x, const struct proto_result *r);
+/* x->error tells this refusal of an extend. Words it anew if other calls are not to blame. */
+void exchange_explain_extend(struct edge_exchange *x, const struct proto_result *r);
+/* x->error refuses a reserve for money. Returns the output bound that `nanos` would pay for, or 0. */
+int64_t exchange_affordable_output(const struct edge_exchange *x, int64_t nanos);
 
 /* limits.c */
 /* Input and output that the call is likely to need. */

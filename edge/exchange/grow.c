@@ -89,6 +89,7 @@ static void explain(struct edge_exchange *x, const struct ledger_answer *a)
     } else {
         edge_error_of_result(&x->error, a->result, a->index);
         advise(x, a->result);
+        exchange_explain_extend(x, a->result);
         x->short_org = x->org;
         /* Only the exact shape changes how a running stream ends. */
         const struct edge_config *config = x->ctx->config;

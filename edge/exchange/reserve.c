@@ -126,6 +126,8 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     x->budget = (struct exchange_budget){r->budget != 0, r->limit, r->left, r->reset_us};
     x->hold.index = a->index;
     const bool taken = exchange_take_model(x, r->candidate);
+    x->hold.first_nanos = x->bound.amount_nanos;
+    x->hold.first_with_fee_nanos = r->amount;
     exchange_count_held(x, x->bound.amount_nanos);
     if (r->price_version != x->price_version)
         edge_prices_refresh(x->ctx->prices);

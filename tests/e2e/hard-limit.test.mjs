@@ -62,6 +62,13 @@ test('F17_exact_puts_the_word_into_type_and_no_client_tries_again', async () => 
     }
 });
 
+test('F17_the_message_calls_a_budget_exceeded_although_money_is_left', async () => {
+    const { apiKey } = await limited('half', '0.201');
+    await apis.chat({ model: 'tiny', metadata: { mock_tokens: '1000' } }, 2, apiKey);
+    await assert.rejects(apis.chat({ model: 'tiny' }, 2, apiKey),
+        /budget of \$0\.201 exceeded\. \$0\.19\d+ of it is left, and this call can cost up to \$0\.2\d+\. Lower max_tokens, wait until /);
+});
+
 test('F17_F53_a_stream_that_a_budget_stops_ends_with_that_error', async () => {
     async function stopped(api, edge) {
         const { org, budget, apiKey } = await limited(`${api} ${edge}`, '5');

@@ -34,7 +34,7 @@ const clients = {
 const refusals = [
     ['insufficient_credit', 402, /^The organisation's balance does not cover this call\. .* Ask an administrator to top up\.$/,
         { needed_nanos: 1_000_000 }, (org) => org.ctl('refund', '--amount', '0.9995')],
-    ['budget_exceeded', 402, /^Key 'bot' daily budget of \$0\.0015 exceeded\. \$0\.0005 of it is left, and .*\. Wait until /,
+    ['budget_exceeded', 402, /^Key 'bot' daily budget has \$0\.0005 of \$0\.0015 left\. This call needs \$0\.001\. Wait until /,
         { scope: 'key', label: 'bot', period: 'daily', spent: '0.001', limit: '0.0015', left: '0.0005', needed: '0.001' },
         async (org, key) => {
             await org.budget('key', key.key, '0.0015', '--label', 'bot', '--window', 'daily');

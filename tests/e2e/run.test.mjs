@@ -29,6 +29,14 @@ const budgetOf = async ({ key }) => (await machine.ctl('budget', 'list')).budget
 script('call', `exec curl -sN --fail-with-body "$ANTHROPIC_BASE_URL/v1/messages" -H "Authorization: Bearer $ANTHROPIC_AUTH_TOKEN" \\
     -H 'anthropic-version: 2023-06-01' --json "$1"`);
 
+// This test comes first, because the long answers of the next one raise a stream's first hold.
+test('F84_a_stream_that_the_budget_has_cut_is_reported', async () => {
+    const body = { ...JSON.parse(bodyWith({ mock_tokens: 60_000, mock_interval_ms: 1 })), stream: true };
+    const { stdout, stderr } = await capped(['--budget', '0.02', '--', 'call', JSON.stringify(body)]);
+    assert.match(stdout, /does not cover the rest of this call/);
+    assert.match(stderr, /^holdfast-run: streams that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
+});
+
 test('F49_an_agent_run_as_written_stops_below_five_dollars', async () => {
     script('claude', `while call '${bodyWith({ mock_tokens: 60_000 })}' >answer; do :; done; cat answer; exit 3`);
     const [, line] = /```sh\n(.*)/.exec(readFileSync(join(root, 'docs/guides/agents.md'), 'utf8'));
@@ -36,7 +44,7 @@ test('F49_an_agent_run_as_written_stops_below_five_dollars', async () => {
     const key = await keyOf(stderr);
     assert.equal(status, 3);
     assert.ok(key.revoked && key.spent > 4 && key.spent <= 5, key.spent);
-    assert.match(stdout, new RegExp(`'${key.label}' budget of \\$5.00 exceeded`));
+    assert.match(stdout, new RegExp(`'${key.label}' budget has \\$0\\.\\d+ of \\$5.00 left`));
     const { usage: [{ calls }] } = await machine.ctl('usage', '--key', key.label);
     assert.equal(stderr, `holdfast-run: ${key.label} spent $${key.spent} of $5.00; calls: ${calls}, refused: 1\n`);
     assert.ok((await budgetOf(key))?.deleted ?? true, 'the budget no longer counts for the limit of budgets');

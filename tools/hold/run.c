@@ -8,6 +8,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
+#include "proto/each.h"
 
 #include <err.h>
 #include <errno.h>
@@ -81,6 +82,21 @@ static int start(char *const command[], const char *given, const char *key)
     return error;
 }
 
+/* A stream that the gateway has ended is charged, and has the status of a refusal. */
+static void report_cuts(const struct run *r)
+{
+    yyjson_doc *failed = ASK(r, 1, "calls", "--key", r->label, "--event", "settled", "--failed");
+    unsigned cut = 0;
+    JSON_EACH_ITEM (call, yyjson_doc_ptr_get(failed, "/calls")) {
+        const int status = yyjson_get_int(yyjson_obj_get(call, "status"));
+        if (status == 402 || status == 429)
+            cut++;
+    }
+    if (cut > 0)
+        warnx("streams that a budget or limit has cut short: %u", cut);
+    yyjson_doc_free(failed);
+}
+
 static void report(const struct run *r, yyjson_doc *budget)
 {
     yyjson_doc *usage = ASK(r, 1, "usage", "--key", r->label);
@@ -88,6 +104,8 @@ static void report(const struct run *r, yyjson_doc *budget)
     char counts[80] = "";
     if (usage) /* A node may keep no usage reports. */
         (void)snprintf(counts, sizeof counts, "; calls: %" PRIu64 ", refused: %" PRIu64, calls, no);
+    if (calls > 0)
+        report_cuts(r);
     warnx("%s spent $%s of $%s%s", r->label, TEXT(budget, "/spent"), TEXT(budget, "/limit"),
           counts);
     if (NUMBER(budget, "/held_nanos") > 0)
