@@ -210,6 +210,9 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
         rc = base_conf_bool(conf, "edge", "share_port", &c->share_port, error);
     if (rc == 0)
         rc = base_conf_bool(conf, "edge", "debug_log", &c->debug_log, error);
+    c->client_retries = true;
+    if (rc == 0)
+        rc = base_conf_bool(conf, "edge", "client_retries", &c->client_retries, error);
     if (rc == 0)
         rc = read_nm_errors(conf, c, error);
     if (rc == 0)

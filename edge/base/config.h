@@ -81,6 +81,7 @@ struct edge_config {
     int64_t spool_max;
     int64_t linger_cost_nanos; /* a stream whose rest costs no more is read without its client */
     unsigned connections;      /* of clients, for each worker; set by main */
+    bool client_retries;       /* a client may repeat a failed call that may be billed */
     bool share_port;           /* another process may listen on the same port */
     char *state_dir;           /* of the journal; NULL: nothing is noted */
     struct address_list trusted_proxies; /* whose X-Forwarded-For counts */

@@ -69,6 +69,14 @@ static void meter_refusal(struct edge_meter *meter, yyjson_val *end, yyjson_val 
                               edge_refusal_is_waived(yyjson_obj_get(end, "stop_details"));
 }
 
+/* end: a message, or a delta of it. */
+static void meter_stop(struct edge_meter *meter, yyjson_val *end)
+{
+    yyjson_val *reason = yyjson_obj_get(end, "stop_reason");
+    edge_meter_choice(meter, 0, edge_json_given(reason));
+    meter->off_schema |= yyjson_equals_str(reason, EDGE_OFF_SCHEMA_REASON);
+}
+
 /* The provider may send a request straight to its fallback model. */
 static void meter_model(const struct edge_call *call, struct edge_meter *meter, yyjson_val *message)
 {
@@ -113,6 +121,7 @@ bool edge_anthropic_event(const struct edge_call *call, struct edge_meter *meter
         meter_block(meter, yyjson_obj_get(root, "delta"));
     } else if (yyjson_equals_str(type, "message_delta")) {
         meter_totals(call, meter, yyjson_obj_get(root, "usage"));
+        meter_stop(meter, yyjson_obj_get(root, "delta"));
         meter_refusal(meter, yyjson_obj_get(root, "delta"), yyjson_obj_get(root, "usage"));
     } else if (yyjson_equals_str(type, "message_stop")) {
         meter->done = true;
@@ -133,6 +142,7 @@ void edge_anthropic_answer(const struct edge_call *call, struct edge_meter *mete
     yyjson_val *content = yyjson_obj_get(root, "content");
     JSON_EACH_ITEM (block, content)
         meter_new_block(meter, block);
+    meter_stop(meter, root);
     meter_refusal(meter, root, yyjson_obj_get(root, "usage"));
     meter->failed = meter->failed || yyjson_equals_str(yyjson_obj_get(root, "type"), "error");
     yyjson_doc_free(doc);

@@ -195,8 +195,9 @@ struct edge_cut {
     const char *id; /* of the hold */
     int64_t created_s;
     const struct edge_error *error;
-    bool broken; /* the provider's stream broke off */
-    bool first;  /* the client has had no event */
+    bool broken;    /* the provider's stream broke off */
+    bool may_retry; /* the client may repeat the call */
+    bool first;     /* the client has had no event */
 };
 
 /* What is not billed as text. A model has a price for its pieces, or for their tokens. */

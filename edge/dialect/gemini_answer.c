@@ -165,9 +165,8 @@ static void meter_candidates(const struct edge_call *call, struct edge_meter *me
         yyjson_val *grounding = edge_gemini_get(candidate, "groundingMetadata");
         if (grounding != NULL)
             add_queries(call, answer, grounding, &queries);
-        if (edge_json_str(edge_gemini_get(candidate, "finishReason")).n > 0 &&
-            index < EDGE_GEMINI_CANDIDATES_MAX)
-            meter->ended |= UINT64_C(1) << index;
+        edge_meter_choice(meter, (uint64_t)index,
+                          edge_json_str(edge_gemini_get(candidate, "finishReason")).n > 0);
     }
     meter->usage.searches = MAX(meter->usage.searches, queries.web);
     meter->usage.maps = MAX(meter->usage.maps, queries.maps);

@@ -75,6 +75,7 @@ bool edge_media_event(const struct edge_call *call, struct edge_meter *meter, co
                       size_t n)
 {
     meter->done |= meter_json(call, meter, data, n);
+    edge_meter_choice(meter, 0, edge_is_done_mark(data, n));
     return false;
 }
 

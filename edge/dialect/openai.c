@@ -195,6 +195,9 @@ static void meter_choices(struct edge_meter *meter, yyjson_val *choices, const c
         for (size_t k = 0; k < sizeof names / sizeof *names && !edge_json_given(text); k++)
             text = yyjson_obj_get(choice, names[k]);
         edge_meter_strings(meter, text);
+        int64_t index = 0;
+        (void)edge_json_count(yyjson_obj_get(choice, "index"), &index);
+        edge_meter_choice(meter, (uint64_t)index, edge_json_text(choice, "finish_reason").n > 0);
     }
 }
 
@@ -224,7 +227,7 @@ static yyjson_doc *meter_json(struct edge_meter *meter, const char *text, size_t
 bool edge_openai_event(const struct edge_call *call, struct edge_meter *meter, const char *data,
                        size_t n)
 {
-    if (n == 6 && memcmp(data, "[DONE]", 6) == 0) {
+    if (edge_is_done_mark(data, n)) {
         meter->done = true;
         return false;
     }

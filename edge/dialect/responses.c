@@ -396,6 +396,9 @@ static bool event_responses(const struct edge_call *call, struct edge_meter *met
 {
     static const char *const last[] = {"response.completed", "response.incomplete",
                                        "response.failed", "error", NULL};
+    /* A relay may add this mark to half a response. The SDKs would not read our error after it. */
+    if (edge_is_done_mark(data, n))
+        return !edge_meter_has_end(meter);
     yyjson_doc *doc = parse(call, meter, data, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *type = yyjson_obj_get(root, "type");
@@ -406,6 +409,8 @@ static bool event_responses(const struct edge_call *call, struct edge_meter *met
         meter_item(meter, yyjson_obj_get(root, "item"), true);
     else if (yyjson_equals_str(type, "response.image_generation_call.partial_image"))
         meter->usage.images = MAX(meter->usage.images, meter->pieces + 1);
+    else if (yyjson_equals_str(type, "response.done")) /* OpenRouter's last event */
+        edge_meter_choice(meter, 0, true);
     if (edge_json_begins(type, last)) {
         meter->done = true;
         meter->failed = yyjson_equals_str(type, "error");
@@ -423,28 +428,32 @@ static void answer_responses(const struct edge_call *call, struct edge_meter *me
     yyjson_doc_free(doc);
 }
 
-/* After any other code, Codex repeats the call up to five times, and each is billed. */
-static const char *code_of(const struct edge_error *error)
+/* Codex repeats a call up to five times after server_error, and never after the other two codes. */
+static const char *code_of(const struct edge_cut *cut)
 {
+    const struct edge_error *error = cut->error;
+    if (cut->may_retry)
+        return "server_error";
     return error->status == 402 || error->status == 429 ? "insufficient_quota" : "invalid_prompt";
 }
 
-static void put_reason(struct proto_text *t, const struct edge_error *error)
+static void put_reason(struct proto_text *t, const struct edge_cut *cut)
 {
-    proto_text_printf(t, "\"code\":\"%s\",\"message\":", code_of(error));
-    proto_text_json(t, proto_str_of(error->message));
+    proto_text_printf(t, "\"code\":\"%s\",\"message\":", code_of(cut));
+    proto_text_json(t, proto_str_of(cut->error->message));
 }
 
 /* Codex reads only response.failed. LangChain ignores that event, and would return the short answer
  * as a whole one. The API's types have the reason at the top of an error event, but its SDKs throw
  * only at a member `error`. */
-static void put_error_event(struct proto_text *t, const struct edge_error *error)
+static void put_error_event(struct proto_text *t, const struct edge_cut *cut)
 {
+    const struct edge_error *error = cut->error;
     proto_text_put(t,
                    "event: error\ndata: {\"type\":\"error\",\"sequence_number\":0,\"param\":null,");
-    put_reason(t, error);
+    put_reason(t, cut);
     proto_text_put(t, ",\"error\":{");
-    put_reason(t, error);
+    put_reason(t, cut);
     edge_error_put_text(t, "type", error->nm_exact ? error->code : error->type);
     if (error->nm_exact)
         edge_error_put_fields(t, error);
@@ -455,7 +464,7 @@ static size_t cut_responses(const struct edge_call *call, const struct edge_cut 
                             size_t cap)
 {
     struct proto_text t = proto_text_over(out, cap);
-    put_error_event(&t, cut->error);
+    put_error_event(&t, cut);
     proto_text_put(&t, "event: response.failed\ndata: {\"type\":\"response.failed\","
                        "\"sequence_number\":0,\"response\":{\"id\":\"resp_");
     proto_text_printf(&t,
@@ -464,7 +473,7 @@ static size_t cut_responses(const struct edge_call *call, const struct edge_cut 
     proto_text_json(&t, proto_str_of(call->model));
     proto_text_put(&t, ",\"status\":\"failed\",\"output\":[],\"usage\":null,"
                        "\"incomplete_details\":null,\"error\":{");
-    put_reason(&t, cut->error);
+    put_reason(&t, cut);
     proto_text_put(&t, "}}}\n\n");
     return t.full ? 0 : t.n;
 }

@@ -207,6 +207,7 @@ static bool meter_json(struct edge_meter *meter, const char *text, size_t n)
         edge_meter_strings(meter, yyjson_obj_get(root, "text"));
     meter->failed |= edge_json_given(yyjson_obj_get(root, "error"));
     meter->done |= ends;
+    edge_meter_choice(meter, 0, edge_json_is(root, "transcription.done")); /* Mistral's */
     yyjson_doc_free(doc);
     return is_json;
 }
@@ -215,7 +216,7 @@ static bool meter_event(const struct edge_call *call, struct edge_meter *meter, 
                         size_t n)
 {
     (void)call;
-    if (!meter_json(meter, data, n) && n == strlen("[DONE]") && memcmp(data, "[DONE]", n) == 0)
+    if (!meter_json(meter, data, n) && edge_is_done_mark(data, n))
         meter->done = true;
     return false;
 }

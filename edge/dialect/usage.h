@@ -102,7 +102,9 @@ struct edge_meter {
     int64_t odd_bytes;   /* part of plain_bytes: letters that seldom follow the one before */
     int64_t words;       /* blanks in it that do not follow a blank: each begins a token */
     int64_t pieces;      /* images in the answer; 0: it does not list them */
-    uint64_t ended;      /* a bit for each choice that is complete, where no event ends a stream */
+    uint64_t begun;      /* a bit for each choice of a stream */
+    uint64_t ended;      /* ... and for each one that is complete */
+    bool off_schema;     /* the provider says that the answer breaks its schema */
     bool opens;          /* the report is that of an answer's beginning; another one follows */
     bool done;           /* the event that ends the stream has come */
     bool failed;         /* the body says that the provider failed, whatever the status is */
@@ -124,6 +126,19 @@ void edge_tier_name(struct edge_tier *tier, yyjson_val *value); /* the same for 
 /* A number of dollars. False, and nothing is written: it is not one, or exceeds
  * EDGE_COST_MAX_NANOS. */
 bool edge_usage_cost(struct proto_str text, int64_t *cost_nanos);
+
+/* After this stop reason of Anthropic, the answer must be dropped, and its tools must not run. */
+#define EDGE_OFF_SCHEMA_REASON "schema_enforcement_failed"
+#define EDGE_OFF_SCHEMA_MESSAGE                                                                    \
+    "The model's answer does not match its schema (" EDGE_OFF_SCHEMA_REASON ")."
+
+/* stream_end.c */
+/* Notes an event of the choice with this index. ends: the event says why the choice has ended. */
+void edge_meter_choice(struct edge_meter *meter, uint64_t index, bool ends);
+/* Returns whether the events so far tell the client how its answer has ended, well or badly. */
+bool edge_meter_has_end(const struct edge_meter *meter);
+/* Returns whether an event's data is OpenAI's [DONE]. */
+bool edge_is_done_mark(const char *data, size_t n);
 
 /* units.c */
 void edge_usage_units(const struct edge_usage *usage, struct proto_units *units);

@@ -4,8 +4,8 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/dialect/transcription.h"
+#include "edge/exchange/client_retry.h"
 #include "proto/base/clock.h"
-#include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/money.h"
 
@@ -73,6 +73,11 @@ static void add_limits(const struct edge_exchange *x, struct head *h)
         add(h, h->limits.e[i].name, h->limits.e[i].value);
 }
 
+static bool forbids_retry(const struct edge_exchange *x)
+{
+    return x->plan.may_be_billed && !exchange_client_may_retry(x);
+}
+
 /* The SDKs show the request id of an error. */
 static void answer_error(struct edge_exchange *x, struct head *h)
 {
@@ -83,7 +88,7 @@ static void answer_error(struct edge_exchange *x, struct head *h)
         proto_uuid_print(&id, request_id);
     add(h, "content-type", "application/json");
     add(h, x->request.call.dialect->request_id, request_id);
-    add(h, "x-should-retry", x->plan.may_be_billed ? "false" : edge_error_should_retry(e));
+    add(h, "x-should-retry", forbids_retry(x) ? "false" : edge_error_should_retry(e));
     if (e->retry_after_s > 0)
         snprintf(h->retry_after, sizeof h->retry_after, "%u", e->retry_after_s);
     add(h, "retry-after", h->retry_after);
@@ -103,7 +108,7 @@ static void answer_whole(struct edge_exchange *x, struct head *h)
     add(h, x->request.call.dialect->request_id, x->reply.request_id);
     add(h, "retry-after", x->reply.retry_after);
     if (x->reply.mode == RELAY_ERROR)
-        add(h, "x-should-retry", x->plan.may_be_billed ? "false" : NULL);
+        add(h, "x-should-retry", forbids_retry(x) ? "false" : NULL);
     else
         add(h, x->ctx->config->fields.max_output, exchange_own_bound(x, h->max_output));
     add_charge(x, h);
@@ -121,9 +126,12 @@ static void write_cut(const struct edge_exchange *x)
                                  .created_s = base_wall_us() / 1000000,
                                  .error = &x->error,
                                  .broken = x->finish == FINISH_BROKEN,
+                                 .may_retry = exchange_client_may_retry(x),
                                  .first = !x->reply.passed};
     size_t n = call->dialect->cut(call, &cut, out, sizeof out);
     http_write(x->request.http, out, n);
+    if (exchange_signal_of(x) == SIGNAL_BARE_ERROR)
+        http_write(x->request.http, out, call->dialect->error(&x->error, out, sizeof out));
     if (call->dialect->no_comments)
         return;
     struct proto_text t = proto_text_over(line, sizeof line);
@@ -135,23 +143,12 @@ static void write_cut(const struct edge_exchange *x)
     http_write(x->request.http, line, t.n);
 }
 
-/* Cline repeats a call three times after any error event, but not if the connection is cut after some
- * text. It names only its library. opencode does the opposite, and puts its own name first. */
-static bool repeats_after_event(const struct edge_exchange *x)
-{
-    static const char library[] = "ai-sdk-openai-compatible/";
-    if (x->finish != FINISH_BROKEN || x->reply.meter.text_bytes == 0)
-        return false;
-    const char *agent = http_request_header(x->request.http, "user-agent");
-    return agent != NULL && strncmp(agent, library, sizeof library - 1) == 0;
-}
-
 /* If text and cut come together, Cline can miss the text. Then it repeats the call. */
 enum exchange_state exchange_delay(struct edge_exchange *x)
 {
     if (x->request.http == NULL || x->client_gone || x->plan.ended)
         return EX_DONE;
-    if (!repeats_after_event(x))
+    if (exchange_signal_of(x) != SIGNAL_ABORT)
         return x->error.has_credit ? EX_TOPUP : EX_DONE;
     x->until_ms = uv_now(x->ctx->loop) + CUT_DELAY_MS;
     return EX_DELAY;
@@ -161,10 +158,10 @@ enum exchange_state exchange_delay(struct edge_exchange *x)
  * ignore, and in trailers. */
 static void end_stream(struct edge_exchange *x, struct head *h)
 {
-    /* Most agents repeat a call whose connection was cut. But no event can follow half an event. */
+    /* An event tells the client the cause. But no event can follow half an event. */
     bool early = x->finish == FINISH_BROKEN || x->finish == FINISH_CUT;
     bool aborts = early && (x->request.call.dialect->cut == NULL || x->reply.sse.passing ||
-                            x->error.status == 0 || repeats_after_event(x));
+                            x->error.status == 0 || exchange_signal_of(x) == SIGNAL_ABORT);
     if (early && !aborts) {
         edge_error_word_stop(&x->error, edge_config_dashboard(x->ctx->config));
         write_cut(x);

@@ -125,7 +125,8 @@ int64_t exchange_estimate_output(const struct edge_exchange *x)
     const int64_t allowed =
         exchange_is_past_bound(x) ? x->bound.most_output : x->bound.allowed_output;
     const int64_t most = call->choices * allowed + call->extra_output;
-    const bool runs_to_end = x->request.route->provider->bills_all || (r->left && !call->stream);
+    const bool runs_to_end =
+        x->request.route->provider->bills_all || (r->left && !call->stream && !r->cancelled);
     if (r->past_bound || (!r->whole && runs_to_end))
         return most;
     int64_t tokens =

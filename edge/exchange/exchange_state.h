@@ -159,6 +159,7 @@ struct exchange_reply {
     bool began;      /* the client has the head of a stream */
     bool left;       /* we have ended the call; the provider may go on */
     bool deserted;   /* the client has left while the call ran */
+    bool cancelled;  /* ... and closing the non-streaming call has stopped the provider */
     bool whole;      /* the provider's answer is complete, and so is its report of usage */
     bool past_bound; /* the stream was ended at its hold */
     struct {
@@ -178,6 +179,7 @@ struct exchange_reply {
     bool framed; /* The provider sends its stream in the frames of Bedrock. */
     struct edge_frames frames;
     struct edge_sse sse;
+    size_t unjudged_before; /* sse.unjudged at the last event that was read and passed on */
     struct base_buf out;    /* the part of a stream that is being passed on */
     struct base_buf answer; /* a buffered answer, with the header fields that go with it: */
     char content_type[128], request_id[128], retry_after[32];

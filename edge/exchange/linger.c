@@ -88,13 +88,24 @@ void exchange_blame_client(struct edge_exchange *x)
     edge_error_set(&x->error, 502, "provider_error", "provider_stopped", "The client has left.");
 }
 
+/* Once the answer arrives, the work is done, and its report is better than an estimate. */
+static bool can_cancel(const struct edge_exchange *x)
+{
+    const struct edge_call *call = &x->request.call;
+    const struct edge_provider *provider = x->request.route->provider;
+    const bool works = x->state == EX_FORWARD || x->reply.mode == RELAY_UNSURE;
+    return works && !call->stream && call->bounds_output && provider->kind->stops_at_close &&
+           !provider->bills_all;
+}
+
 enum exchange_state exchange_left(struct edge_exchange *x)
 {
     if (x->reply.lingers || x->reply.meter.done)
         return x->state;
     x->reply.deserted = true;
-    if (!fetch_was_sent(x->reply.fetch) || (x->request.call.stream && !plan_reading(x)) ||
-        !linger(x))
+    x->reply.cancelled = can_cancel(x);
+    if (x->reply.cancelled || !fetch_was_sent(x->reply.fetch) ||
+        (x->request.call.stream && !plan_reading(x)) || !linger(x))
         return exchange_stop(x);
     exchange_blame_client(x);
     if (fetch_body_sent(x->reply.fetch))

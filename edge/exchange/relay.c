@@ -192,26 +192,45 @@ static bool withhold(struct edge_exchange *x, struct base_buf *bytes)
     return true;
 }
 
+/* An event that was too long to be read may have been the last one. */
+static bool has_end(const struct exchange_reply *r)
+{
+    const bool ends_unread = r->sse.unjudged > r->unjudged_before && !r->sse.passing;
+    return r->chat_reader != NULL || ends_unread || edge_meter_has_end(&r->meter);
+}
+
+/* Passes on an event that lacks its blank line. False: it is lost or withheld. */
+static bool pass_rest(struct edge_exchange *x)
+{
+    struct exchange_reply *r = &x->reply;
+    const bool has_data = edge_sse_unfinished(&r->sse).n > 0;
+    int rc = edge_sse_finish(&r->sse, &r->out);
+    if (rc == 0 && base_buf_len(&r->out) > 0)
+        rc = base_buf_add(&r->out, "\n\n", 2); /* our closing comment must not join it */
+    const bool ok = rc == 0 && !withhold(x, &r->out);
+    /* A client that fails at half an event would not read the error behind it. */
+    if (has_data && !has_end(r))
+        base_buf_clear(&r->out);
+    if (ok)
+        pass_out(x, true);
+    base_buf_clear(&r->out);
+    return ok;
+}
+
 static enum exchange_state end_stream(struct edge_exchange *x)
 {
-    bool complete = x->reply.fetch->end == FETCH_COMPLETE &&
-                    (x->reply.chat_reader == NULL || edge_chat_reader_ended(x->reply.chat_reader));
-    if (complete) {
-        int rc = edge_sse_finish(&x->reply.sse, &x->reply.out);
-        bool cut = base_buf_len(&x->reply.out) > 0; /* an event without its blank line */
-        if (rc == 0 && cut)
-            rc = base_buf_add(&x->reply.out, "\n\n", 2); /* our closing comment must not join it */
-        if (rc < 0 || withhold(x, &x->reply.out))
-            complete = false;
-        else
-            pass_out(x, true);
-        base_buf_clear(&x->reply.out);
-    } else {
+    struct exchange_reply *r = &x->reply;
+    const bool in_order = r->fetch->end == FETCH_COMPLETE &&
+                          (r->chat_reader == NULL || edge_chat_reader_ended(r->chat_reader));
+    const bool passed = in_order && pass_rest(x);
+    if (!in_order || (passed && !has_end(r)))
         fail(x, "provider_stream_broken", "The provider's stream broke off.");
-    }
     count_rest(x);
-    bool whole = complete || x->reply.meter.done;
-    return settle(x, whole, whole ? FINISH_STREAM : FINISH_BROKEN);
+    if (r->meter.done || (passed && has_end(r)))
+        return settle(x, true, FINISH_STREAM);
+    /* A report that follows all the text still counts. */
+    const bool reported = r->reported_bytes > 0 && r->reported_bytes == r->meter.text_bytes;
+    return settle(x, passed && reported, FINISH_BROKEN);
 }
 
 /* Some providers answer with an error status and bill all the same: Groq's 400 json_validate_failed
@@ -264,7 +283,9 @@ static bool read_answer(struct edge_exchange *x, struct edge_scanner *scanner)
 static enum exchange_state pass_answer(struct edge_exchange *x, bool readable)
 {
     const bool complete = x->reply.fetch->end == FETCH_COMPLETE;
-    if (complete && !readable)
+    if (complete && !readable && x->reply.meter.off_schema)
+        fail(x, "provider_answer_broken", EDGE_OFF_SCHEMA_MESSAGE);
+    else if (complete && !readable)
         fail(x, "provider_answer_broken", "The provider's answer cannot be translated.");
     const bool locked = readable && shows_nothing(x) && exchange_blames_account(x);
     if (locked)
@@ -317,6 +338,8 @@ static bool meter_event(void *arg, const char *data, size_t n)
         call, &x->reply.meter, data, n);
     (void)exchange_meter_error(x, (struct proto_str){data, (uint32_t)n});
     exchange_sign_event(x, data, n);
+    if (!hidden)
+        x->reply.unjudged_before = x->reply.sse.unjudged;
     uint64_t now_ms = uv_now(x->ctx->loop);
     if (x->reply.meter.usage.reports != reports)
         x->reply.reported_bytes = x->reply.meter.text_bytes;

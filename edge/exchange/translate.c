@@ -192,7 +192,9 @@ bool exchange_translate_answer(struct edge_exchange *x)
         const struct edge_chat_source source = source_of(x);
         return edge_chat_answer(&source, x->reply.status, &x->reply.answer);
     }
-    return !translates(x) ||
+    if (!translates(x))
+        return true;
+    return !x->reply.meter.off_schema &&
            edge_translate_answer(&x->reply.answer, &x->reply.meter.usage, base_wall_us() / 1000000);
 }
 

@@ -56,8 +56,8 @@ static const struct edge_provider_kind kinds[] = {
      .refuses_metadata = true, .least_seconds = 10},
     {"openrouter", "openrouter.ai", .bound_member = EDGE_BOUND_AS_SENT, .cache_marks = true},
     {"ollama", "ollama.com *:11434", .bound_member = EDGE_BOUND_MAX_TOKENS, .guesses_input = true},
-    {"vllm", "", .bound_member = EDGE_BOUND_AS_SENT},
-    {"llamacpp", "", .bound_member = EDGE_BOUND_MAX_TOKENS},
+    {"vllm", "", .bound_member = EDGE_BOUND_AS_SENT, .stops_at_close = true},
+    {"llamacpp", "", .bound_member = EDGE_BOUND_MAX_TOKENS, .stops_at_close = true},
     {"other", "*", .bound_member = EDGE_BOUND_AS_SENT, .may_speak_gemini = true, .generic = true},
 };
 enum { KINDS = sizeof kinds / sizeof *kinds, HOST_BYTES = 264 };

@@ -75,6 +75,7 @@ struct edge_provider_kind {
         *billed_errors;      /* It bills an error with one of these texts. NULL ends them. */
     int64_t error_fee_nanos; /* In the Responses API, such an error costs at least this. */
     bool bills_timeouts;     /* The provider bills a call that it answers with status 408. */
+    bool stops_at_close;     /* It stops a non-streaming call when the connection closes. */
     bool regions_cost_more;  /* Claude costs more at the provider's regional endpoints. */
     unsigned least_seconds;  /* The provider bills at least this many seconds per transcription. */
 };

@@ -14,14 +14,18 @@ enum { HEAD_MAX = 1024 }; /* bytes that begin each chunk: the answer's id and mo
 
 /* ---- parts of both answers and streams ---- */
 
+/* Only a known success becomes one. After any other reason, the answer may be incomplete. Some
+ * compatible servers use the reasons of a chat. */
 static struct proto_str finish_of(yyjson_val *object)
 {
-    static const char *const full[] = {"max_tokens", "model_context_window_exceeded", NULL};
+    static const char *const stops[] = {"end_turn", "stop_sequence", "stop", NULL};
+    static const char *const calls[] = {"tool_use", "tool_calls", NULL};
     yyjson_val *reason = yyjson_obj_get(object, "stop_reason");
-    return proto_str_of(edge_json_among(reason, full)           ? "length"
-                        : yyjson_equals_str(reason, "tool_use") ? "tool_calls"
-                        : yyjson_equals_str(reason, "refusal")  ? "content_filter"
-                                                                : "stop");
+    if (edge_json_str(reason).n == 0 || edge_json_among(reason, stops))
+        return proto_str_of("stop");
+    if (edge_json_among(reason, calls))
+        return proto_str_of("tool_calls");
+    return proto_str_of(yyjson_equals_str(reason, "refusal") ? "content_filter" : "length");
 }
 
 static void put_head(struct edge_writer *w, yyjson_val *message, const char *object,
@@ -258,6 +262,14 @@ static void finish_message(struct edge_translator *t, yyjson_val *delta)
 {
     if (!edge_json_given(yyjson_obj_get(delta, "stop_reason")))
         return;
+    if (t->meter->off_schema) { /* Agents run a tool call whatever the finish_reason is. */
+        edge_write(&t->w,
+                   "data: {'error':{'message':%s,'type':'provider_error','param':null,"
+                   "'code':'provider_stream_broken'}}\n\n",
+                   proto_str_of(EDGE_OFF_SCHEMA_MESSAGE));
+        t->ended = true;
+        return;
+    }
     begin_chunk(t);
     if (base_buf_len(&t->thoughts) > 0)
         edge_write(&t->w, "'thinking_blocks':[%r]", edge_buf_str(&t->thoughts));
@@ -320,7 +332,7 @@ bool edge_translated_event(const struct edge_call *call, struct edge_meter *mete
     static const char error[] = "{\"error\"";
     (void)call;
     meter->failed |= n >= sizeof error && memcmp(data, error, sizeof error - 1) == 0;
-    meter->done |= n == 6 && memcmp(data, "[DONE]", n) == 0;
+    meter->done |= edge_is_done_mark(data, n);
     return false;
 }
 

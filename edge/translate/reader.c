@@ -227,15 +227,29 @@ static void read_content(struct edge_chat_reader *r, enum item_kind kind, yyjson
     }
 }
 
+/* Providers of chats have many words for a success, so the other reasons are listed. */
 static void read_finish(struct edge_chat_reader *r, yyjson_val *choice)
 {
+    static const char *const failures[] = {"error",
+                                           "abort",
+                                           "network_error",
+                                           "insufficient_system_resource",
+                                           "function_call_filter: MALFORMED_FUNCTION_CALL",
+                                           EDGE_OFF_SCHEMA_REASON,
+                                           NULL};
+    static const char *const lengths[] = {
+        "length", "model_length", "max_tokens", "model_context_window_exceeded", "repetition", NULL};
+    static const char *const filters[] = {"content_filter", "sensitive", NULL};
     yyjson_val *reason = yyjson_obj_get(choice, "finish_reason");
     if (edge_json_str(reason).n == 0)
         return;
-    r->failed |= yyjson_equals_str(reason, "error");
-    r->stop = edge_json_among(reason, DRAFT_NAMES("length", "model_length")) ? STOP_LENGTH
-              : yyjson_equals_str(reason, "content_filter")                  ? STOP_FILTER
-                                                                             : STOP_DONE;
+    r->failed |= edge_json_among(reason, failures);
+    if (edge_json_among(reason, lengths))
+        r->stop = STOP_LENGTH;
+    else if (edge_json_begins(reason, filters))
+        r->stop = STOP_FILTER;
+    else
+        r->stop = STOP_DONE;
     base_buf_clear(&r->stop_sequence);
     keep(r, &r->stop_sequence, edge_json_text(choice, "stop_reason")); /* vLLM tells it */
 }

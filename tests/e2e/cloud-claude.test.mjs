@@ -143,6 +143,7 @@ test('F66_a_stream_of_frames_is_guarded_and_charged_however_it_ends', async () =
     damaged[damaged.length - 9] ^= 1;
     for (const [rest, error] of [
         [[exception('modelStreamErrorException', 'It broke.')], /^It broke/],
+        [[], /broke off/],
         [[damaged, ...END], /damaged frame/],
         [[END[0].subarray(0, 30)], /damaged frame/],
     ]) {

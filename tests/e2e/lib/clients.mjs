@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What every client is tried with: seven turns with tools, a refusal, a broken stream, and a stream
 // that is stopped for want of money. The name of the model chooses one of three mocks, which keep
-// one bill.
+// one bill. The edge tells clients not to retry; differential.mjs has the default.
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from './cluster.mjs';
 import { program, root, temporary } from './place.mjs';
@@ -47,6 +47,8 @@ export class Trial {
         const route = (model, url, more = '') => appendFileSync(join(cluster.dir, 'edge-1.conf'),
             `[provider ${model}]\nbase_url = ${url}\n${keys}\n${more}\n[route ${model}]\nprovider = ${model}\n`);
         await cluster.init();
+        const config = join(cluster.dir, 'edge-1.conf');
+        writeFileSync(config, readFileSync(config, 'utf8').replace('[edge]\n', '[edge]\nclient_retries = false\n'));
         const mocks = [cluster];
         if (keys) { // else it has the cluster's provider, whose key signs the ids of stored responses
             route('model', cluster.providerUrl);
