@@ -229,7 +229,7 @@ static enum exchange_state end_stream(struct edge_exchange *x)
     if (r->meter.done || (passed && has_end(r)))
         return settle(x, true, FINISH_STREAM);
     /* A report that follows all the text still counts. */
-    const bool reported = r->reported_bytes > 0 && r->reported_bytes == r->meter.text_bytes;
+    const bool reported = r->meter.usage.completion > 0 && r->reported_bytes == r->meter.text_bytes;
     return settle(x, passed && reported, FINISH_BROKEN);
 }
 

@@ -29,6 +29,6 @@ async function talk(t, { cluster }, model, key) {
 
 test('F27_gemini_cli', { skip }, async (t) => {
     const trial = await Trial.start(t, TOOL);
-    // Its copy of the SDK does not know error events.
-    await trial.run(t, (model, key) => talk(t, trial, model, key), { broken: 4, whenBroken: /ended without a finish reason/ });
+    // Its copy of the SDK reads an error only if that arrives by itself.
+    await trial.run(t, (model, key) => talk(t, trial, model, key), { broken: 4, whenBroken: /broke off|Incomplete JSON/, failsWhenStopped: true });
 });

@@ -120,7 +120,7 @@ export class Trial {
      * @param {object} habits refused, broken: the most calls that the client makes then; when...: what it tells;
      *   only: a pattern for the names of the trials to run
      */
-    async run(t, talk, { refused = 1, broken = 1, whenBroken = /broke off/, whenStopped = /budget of|length/, only = /./ } = {}) {
+    async run(t, talk, { refused = 1, broken = 1, whenBroken = /broke off/, whenStopped = /budget of|length/, failsWhenStopped = false, only = /./ } = {}) {
         const trial = (name, model, key, check) => only.test(name)
             && t.test(name, async (sub) => check({ ...await talk(model, key), ...await this.outcome(sub) }));
         await trial('F27_F61_seven_turns_with_tools', 'model', this.key, (o) => {
@@ -138,6 +138,7 @@ export class Trial {
         });
         await trial('F28_F53_a_stop_for_money_is_billed_once', 'endless', await this.keyWith(ROOM_FOR_ONE), (o) => {
             assert.match(o.told, whenStopped);
+            assert.ok(o.failed || !failsWhenStopped, 'the client has reported a success');
             assert.equal(o.calls, 1);
         });
     }

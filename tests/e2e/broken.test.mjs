@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+// What broken connections cost: clients that retry, and clients that leave a server of one's own.
+// ../cases/broken.case has what the clients are told.
+import assert from 'node:assert/strict';
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import OpenAI from 'openai';
+import { readBill, readCalls } from '../chaos/lib/bill.mjs';
+import { APIS } from '../chaos/lib/callers.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { FastClock } from './lib/fast-clock.mjs';
+import { temporary } from './lib/place.mjs';
+import { Tenant, chat, dollars, importPrices, mockStats, post, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const [INPUT, OUTPUT] = [1000, 10_000]; // nano-dollars of a token
+const ASSUMED_PACE = 150; // tokens a second on a new route
+const SERVERS = { vllm: 'kind = vllm', llamacpp: 'kind = llamacpp', 'bills-all': 'kind = vllm\nbills_all = true', other: '' };
+
+const billFile = join(temporary({ after }), 'bill');
+const clock = new FastClock({ after });
+const cluster = Cluster.make({ after }, { nodes: 1, edges: 1, env: clock.env, mockArgs: ['--bill', billFile] });
+await cluster.init();
+for (const [name, lines] of Object.entries(SERVERS)) {
+    appendFileSync(join(cluster.dir, 'edge-1.conf'),
+        `[provider ${name}]\nbase_url = ${cluster.providerUrl}\n${lines}\n[route ${name}]\nprovider = ${name}\nupstream_model = m\n`);
+}
+await cluster.startAll();
+await importPrices(cluster, { m: priced({ input_cost_per_token: dollars(INPUT), output_cost_per_token: dollars(OUTPUT) }) });
+const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
+
+async function keyWith(label, limit) {
+    const { key, api_key: apiKey } = await tenant.key(label);
+    await tenant.budget('key', key, dollars(limit));
+    return apiKey;
+}
+
+/** What each of a customer's holds was charged. */
+async function chargesOf(customer) {
+    await until('the holds to end', async () => (await tenant.show()).held_nanos === 0);
+    const calls = await readCalls(cluster, 1, (name, model, hold) => `${name} ${hold}`);
+    return [...calls].filter(([key]) => key.startsWith(`${customer} `)).map(([, call]) => call.charged);
+}
+
+test('F83_an_sdk_that_retries_for_ever_stops_at_its_budget', async () => {
+    const tokens = 200;
+    const client = new OpenAI({ baseURL: `${cluster.edgeUrl(1)}/v1`, apiKey: await keyWith('sdk', 2.9 * tokens * OUTPUT), maxRetries: 1e9 });
+    await assert.rejects(client.chat.completions.create(chat('m', { max_tokens: tokens, user: 'sdk', metadata: { mock_cut_after: 0 } })), { status: 402 });
+    assert.equal((await chargesOf('sdk')).length, 2);
+});
+
+for (const [name, { path, request }] of Object.entries(APIS)) {
+    test(`F61_F83_a_client_that_repeats_every_broken_stream_stops_at_its_budget_in_${name}`, async () => {
+        const limit = 5000 * OUTPUT;
+        const key = await keyWith(name, limit);
+        const body = request('m', 'Say it.', true, name, { mock_tokens: 500, mock_cut_after: 200 });
+        const statuses = [];
+        do {
+            statuses.push((await post(cluster.edgeUrl(1), key, body, { path: typeof path === 'function' ? path('m', true) : path })).status);
+        } while (statuses.at(-1) === 200);
+        const charges = await chargesOf(name);
+        assert.deepEqual(statuses, [...charges.map(() => 200), 402]);
+        const charged = charges.reduce((a, b) => a + b);
+        const billed = readBill(billFile, { m: [INPUT, OUTPUT] }).get(name);
+        assert.ok(charges.length > 1 && billed <= charged && charged <= limit, `billed ${billed}, charged ${charges}`);
+    });
+}
+
+test('F83_gemini_cli_gets_an_error_when_money_ends_its_stream', async () => {
+    const { path, request } = APIS.gemini;
+    const ask = async (agent) => String((await post(cluster.edgeUrl(1), await keyWith(agent, 1200 * OUTPUT),
+        request('m', 'Say it.', true, agent, { mock_tokens: 2000, mock_hang_after: 900 }), { path: path('m', true), headers: { 'user-agent': agent } })).body);
+    assert.match(await ask('GeminiCLI'), /"MAX_TOKENS".*\n\n\{"error":\{"code":402,.*\}$/);
+    assert.match(await ask('curl'), /"MAX_TOKENS".*\n\n$/);
+});
+
+for (const [model, closes] of Object.entries({ vllm: true, llamacpp: true, 'bills-all': false, other: false })) {
+    test(`F83_a_non_streaming_call_without_a_client_${closes ? 'is_closed' : 'goes_on'}_at_${model}`, async () => {
+        const [seconds, bound] = [10, 16_000];
+        const running = async () => (await mockStats(cluster)).in_flight;
+        const { api_key: key } = await tenant.key(model);
+        const before = await running();
+        const leave = new AbortController();
+        const call = post(cluster.edgeUrl(1), key, chat(model, { max_tokens: bound, user: model, metadata: { mock_hang: 1 } }), { signal: leave.signal });
+        await until('the call to reach the server', async () => await running() > before);
+        await clock.pass(seconds * 1000);
+        leave.abort();
+        await assert.rejects(call);
+        await clock.pass(1000);
+        if (closes) {
+            await until('the server to stop', async () => await running() === before);
+            const [charged] = await chargesOf(model);
+            assert.ok(charged > seconds * ASSUMED_PACE * OUTPUT && charged < bound * OUTPUT, `charged ${charged}`);
+        } else {
+            assert.equal(await running(), before + 1);
+        }
+    });
+}
