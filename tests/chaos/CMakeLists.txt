@@ -6,6 +6,11 @@ target_link_libraries(holdfast-shim PRIVATE ${CMAKE_DL_LIBS})
 set_target_properties(holdfast-shim PROPERTIES PREFIX "" OUTPUT_NAME holdfast-shim
                       LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
+# Records what a node has flushed, for the power cuts.
+add_library(holdfast-flushed SHARED flushed.c)
+target_link_libraries(holdfast-flushed PRIVATE Threads::Threads)
+set_target_properties(holdfast-flushed PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+
 # Makes a node's state lie, for the tests of divergence.
 add_executable(spoil-state spoil.c)
 target_link_libraries(spoil-state PRIVATE holdfast_core hf::lmdb)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// kill -9, SIGSTOP, power cuts of everything, in a loop and under load. HOLDFAST_CHAOS_HOURS makes it
+// kill -9, SIGSTOP, kills of everything, in a loop and under load. HOLDFAST_CHAOS_HOURS makes it
 // long; HOLDFAST_CHAOS_SEED repeats an order of events.
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';

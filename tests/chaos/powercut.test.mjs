@@ -1,31 +1,151 @@
 // SPDX-License-Identifier: Apache-2.0
-// All nodes lose power at once, under load, three times: nothing acknowledged is lost.
+// All nodes lose power at once, under load, in the middle of each kind of flush. What they had not
+// flushed is lost or torn (lib/power.mjs). Nothing acknowledged may be missing afterwards.
+// HOLDFAST_CHAOS_SEED chooses other sectors.
 import assert from 'node:assert/strict';
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import { Cluster } from '../e2e/lib/cluster.mjs';
 import { Load, compareWithLog } from '../e2e/lib/load.mjs';
 import { Tenant, dollars, importPrices, mockStats, nodesAgree, priced } from '../e2e/lib/tenant.mjs';
+import { until, within } from '../e2e/lib/wait.mjs';
+import { fixedChance } from './lib/chance.mjs';
+import { Power } from './lib/power.mjs';
 
 const PRICE = 1_000_003;
+const NODES = [1, 2, 3];
+const FILL_SEGMENT_MS = 180_000;
+
+// The flushes in which the power fails. tears: a file that has several unflushed sectors then.
+// elect: only an election makes that flush.
+const FLUSHES = [
+    { pattern: 'sync */log/*[0-9]/data.mdb', tears: /^log\/\d+\/data\.mdb$/ },
+    { pattern: 'write */log/*/data.mdb' },
+    { pattern: 'sync */vote/data.mdb', tears: /^vote\/data\.mdb$/, elect: true },
+    { pattern: 'write */vote/data.mdb', elect: true },
+    { pattern: 'sync */state/data.mdb', tears: /^state\/data\.mdb$/ },
+    { pattern: 'write */state/data.mdb' },
+    { pattern: 'sync */usage/*' },
+    { pattern: 'sync */log' }, // the name of a new segment
+];
+
+async function startUnderLoad(t, limits) {
+    let load = null;
+    t.after(() => load?.stop());
+    const cluster = Cluster.make(t, { nodes: 3, edges: 2, mockArgs: ['--latency-ms', '3'] });
+    const power = new Power(cluster);
+    await cluster.init();
+    for (const n of NODES) {
+        appendFileSync(join(cluster.dir, `node-${n}.conf`), `\n[limits]\n${limits}\n`);
+    }
+    await cluster.startAll();
+    await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });
+    const tenant = await Tenant.create(cluster, 'cut', { deposit: '100' });
+    load = new Load(cluster, [{ apiKey: (await tenant.key('k')).api_key, clients: 8 }]);
+    return { cluster, power, tenant, load };
+}
+
+/** Waits for a new receipt, and returns the status of the nodes after it. */
+async function acknowledgeMore({ cluster, load }) {
+    const since = performance.now();
+    await load.servedMore(20, since);
+    await until('a receipt', () => load.served.some((call) => call.started > since && call.receipt));
+    return until('the status of all nodes', async () => {
+        const { nodes } = await cluster.ctl('status');
+        return nodes.every((node) => node.reachable) && nodes;
+    });
+}
+
+/** Kills the leader, unless a node has already died in an election that came by itself. */
+async function causeElection(cluster) {
+    const hasDied = () => [...cluster.nodes.values()].some((node) => node.exit);
+    const leader = await until('a leader', async () => hasDied() || (await cluster.ctl('status')).leader);
+    if (!hasDied()) {
+        await cluster.killNode(leader);
+    }
+}
+
+async function dieInFlush({ cluster, power }, { pattern, elect }) {
+    power.failIn(pattern);
+    if (elect) {
+        await causeElection(cluster);
+    }
+    const deaths = [...cluster.nodes.values()].map(async (node) => ({ node, exit: await node.exited }));
+    const { node, exit } = await within(`a flush "${pattern}"`, Promise.race(deaths), FILL_SEGMENT_MS);
+    assert.equal(exit.signal, 'SIGKILL', node.story());
+}
+
+/** Reads the disks before the nodes start, because a node could repair its own from the others. */
+async function checkDisks({ cluster, load }, before) {
+    // The chain of the latest receipt covers all earlier entries.
+    const receipts = load.served.filter((call) => call.receipt).map((call) => call.receipt.split(':'));
+    const [index, , chain] = receipts.sort((a, b) => a[0] - b[0]).at(-1);
+    const replays = await Promise.all(NODES.map((n) => cluster.replay(n, '--expect-head', `${index}:${chain}`)));
+    const copies = replays.filter((replay) => replay.status === 0).length;
+    assert.ok(copies >= 2, `the acknowledged entry ${index} is on ${copies} disks: ${replays.map((replay) => replay.stdout)}`);
+    for (const n of NODES) {
+        let replay = replays[n - 1];
+        if (replay.status !== 0) {
+            replay = await cluster.replay(n); // A log that is behind must still be intact.
+        }
+        assert.equal(replay.status, 0, `node ${n} is damaged: ${replay.stdout}${replay.stderr}`);
+        assert.ok(replay.json.applied.index >= before[n - 1].checkpoint_index, `node ${n} has lost a checkpoint`);
+    }
+}
+
+async function restart({ cluster }, before) {
+    await Promise.all(NODES.map((n) => cluster.startNode(n)));
+    for (const n of NODES) {
+        const [, term] = await cluster.nodes.get(n).waitLine(/"event":"role".*"term":(\d+)/);
+        assert.ok(Number(term) >= before[n - 1].term, `node ${n} has lost its vote`);
+    }
+}
 
 test('F43_F51_a_power_cut_of_all_nodes_under_load_loses_nothing_acknowledged', async (t) => {
-    const fresh = await Cluster.start(t, { nodes: 3, edges: 2, mockArgs: ['--latency-ms', '3'] });
-    await importPrices(fresh, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });
-    const tenant = await Tenant.create(fresh, 'cut', { deposit: '100' });
-    const key = await tenant.key('k');
-    const load = new Load(fresh, [{ apiKey: key.api_key, clients: 8 }]);
-    for (let cut = 0; cut < 3; cut++) {
-        await load.servedMore(60);
-        await Promise.all([1, 2, 3].map((n) => fresh.killNode(n)));
-        await Promise.all([1, 2, 3].map((n) => fresh.startNode(n)));
+    const random = fixedChance(55);
+    t.diagnostic(`seed ${random.seed}`);
+    const scene = await startUnderLoad(t, 'segment_mb = 1\ncheckpoint_ms = 100');
+    const { cluster, power, tenant, load } = scene;
+
+    const loseAllUnflushed = async () => {
+        const before = await acknowledgeMore(scene);
+        await power.cut();
+        await checkDisks(scene, before);
+        await restart(scene, before);
+    };
+    await loseAllUnflushed(); // of a new directory
+    for (const flush of FLUSHES) {
+        const before = await acknowledgeMore(scene);
+        await dieInFlush(scene, flush);
+        const files = await power.cut(random);
+        const torn = files.filter((file) => file.lost > 0 && file.kept > 0).map((file) => file.path);
+        t.diagnostic(`${flush.pattern}: torn ${torn.join(' ')}`);
+        assert.ok(!flush.tears || torn.some((path) => flush.tears.test(path)), `${flush.tears} was not torn`);
+        await checkDisks(scene, before);
+        await restart(scene, before);
     }
+    await loseAllUnflushed(); // of a new segment
+
     await load.servedMore(20);
     await load.stop();
     t.diagnostic(`answers: ${JSON.stringify(load.answers())}`);
     assert.deepEqual(load.records.filter((record) => record.error || record.broken), []);
     const org = await tenant.quiet({ deadlineMs: 60_000 });
-    await nodesAgree(fresh);
-    const sum = await compareWithLog(fresh, tenant.org, load.records);
+    await nodesAgree(cluster);
+    const sum = await compareWithLog(cluster, tenant.org, load.records);
     assert.equal(org.usage_nanos, sum);
-    assert.equal((await mockStats(fresh)).completed, load.served.length);
+    assert.equal((await mockStats(cluster)).completed, load.served.length);
+    const { usage } = await tenant.ctl('usage', '--by', 'model');
+    assert.equal(usage.find((row) => row.model === 'flat').cost_nanos, sum);
+});
+
+test('F51_nodes_that_skip_the_flush_of_their_log_fail_that_test', async (t) => {
+    // Without checkpoints, the disks are intact and only lack the last entries.
+    const scene = await startUnderLoad(t, 'checkpoint_ms = 3600000');
+    scene.power.skip('*/log/*/data.mdb');
+    const before = await acknowledgeMore(scene);
+    await scene.load.stop();
+    await scene.power.cut();
+    await assert.rejects(checkDisks(scene, before), /the acknowledged entry \d+ is on 0 disks/);
 });
