@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// Today's programs on the clusters that de8a761 and dafd1f6 have stored (tests/released). For b675346, see migrate.test.mjs.
+// Today's programs on the clusters that earlier releases have stored (tests/released). For b675346, see migrate.test.mjs.
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { Direct } from '../released/direct.mjs';
-import { units } from '../released/holds.mjs';
+import { release as releaseOf, units } from '../released/holds.mjs';
 import { Admin } from './lib/admin.mjs';
 import { signedIn, stranger } from './lib/people.mjs';
 import { run } from './lib/process.mjs';
 import { differences, openFixture } from './lib/released.mjs';
+import { Scim } from './lib/scim.mjs';
 import { startStripe } from './lib/stripe.mjs';
 import { chat, edgesReady, nanos, nodesAgree, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const LEVELS = { de8a761: 1, dafd1f6: 7 };
+const LEVELS = { 'de8a761': 1, 'dafd1f6': 7, '671ea86': 9 };
 const NODES = [1, 2, 3];
 /** These change while the test runs: a forecast, and the state of a channel whose courier has gone. */
 const BY_THE_CLOCK = /\.forecast(_nanos)?: was "?[\d.]+"?, is "?[\d.]+"?$|\.state: was "(failing|given_up)", is "unserved"$/;
@@ -50,12 +51,14 @@ function withRebatesNetted(answer) {
     return answer.currency ? { ...answer, lines } : answer;
 }
 
+const asInRelease = (old, today) => (old.currency && old.lines.some((line) => line.rebate) ? today : withRebatesNetted(today));
+
 /** What the release answered, and today's programs answer otherwise. */
 async function changedAnswers(cluster, answers) {
     const found = [];
     for (let i = 0; i < answers.length; i += 8) {
         found.push(...await Promise.all(answers.slice(i, i + 8).map(async ({ args, json }) =>
-            differences(json, withRebatesNetted(await cluster.ctl(...args)), `${args.join(' ')} `))));
+            differences(json, asInRelease(json, await cluster.ctl(...args)), `${args.join(' ')} `))));
     }
     return found.flat().filter((line) => !BY_THE_CLOCK.test(line));
 }
@@ -201,8 +204,8 @@ async function storedStripe(t, { cluster, stored, clock }) {
     return Object.assign(stripe, { secretKey: secret('stripe.key'), webhookSecret: secret('stripe.whsec'), webhookUrl: `${cluster.made.web}/stripe/webhook` });
 }
 
-test('F43_the_people_payments_and_batches_of_dafd1f6_go_on_at_the_highest_level', async (t) => {
-    const opened = await openFixture(t, 'dafd1f6'), { cluster, stored, clock } = opened, { service, keys, holds } = stored, { web } = cluster.made;
+async function serviceGoesOn(t, release) {
+    const opened = await openFixture(t, release), { cluster, stored, clock } = opened, { service, keys, holds } = stored, { web } = cluster.made;
     const stripe = await storedStripe(t, opened);
     const hooli = (...words) => cluster.ctl(...words, '--org', stored.orgs.hooli);
     const balance = async () => (await hooli('org', 'show')).balance_nanos;
@@ -230,7 +233,7 @@ test('F43_the_people_payments_and_batches_of_dafd1f6_go_on_at_the_highest_level'
     });
 
     await t.test('the running batch is settled at its stored prices', async () => {
-        const direct = await Direct.make('dafd1f6', cluster, clock), before = await balance();
+        const direct = await Direct.make(release, cluster, clock), before = await balance();
         const { org, hold } = holds.batch, cred = readFileSync(join(cluster.dir, 'batches.token'), 'utf8').trim();
         const groups = direct.encode('batch_group', { input: 1000, units: units({ 0: 1000 }) });
         await direct.connect();
@@ -247,5 +250,33 @@ test('F43_the_people_payments_and_batches_of_dafd1f6_go_on_at_the_highest_level'
         const { heads } = await cluster.ctl('heads');
         await run(cluster.program('holdfast-replay'), ['--check-proof', join(cluster.dir, 'charge.proof'), '--head', heads.at(-1).hash]);
     });
+    await proveAll(cluster, stored);
+}
+
+for (const release of ['dafd1f6', '671ea86']) {
+    test(`F43_the_people_payments_and_batches_of_${release}_go_on_at_the_highest_level`, (t) => serviceGoesOn(t, release));
+}
+
+test('F43_the_access_rules_provisional_prices_and_debts_of_671ea86_go_on_at_the_highest_level', async (t) => {
+    const { cluster, stored, clock } = await openFixture(t, '671ea86'), { keys, tokens, holds, orgs } = stored;
+    await start(cluster);
+    await cluster.ctl('cluster', 'upgrade');
+    await startEdge(cluster);
+
+    const statusOf = async (key, model) => (await call(cluster, key, undefined, chat(model))).status;
+    assert.deepEqual([await statusOf(keys.narrow, 'small'), await statusOf(keys.narrow, 'large'), await statusOf(keys.blocked, 'small')], [200, 403, 401]);
+
+    const scim = new Scim({ scim_url: `${cluster.made.web}/scim/v2`, admin_token: tokens.directory });
+    assert.deepEqual((await scim.gets(200, 'GET', '/Users')).Resources.map(({ userName, active }) => [userName, active]),
+        [['gus@example.com', true], ['hal@example.com', false]]);
+
+    await cluster.ctl('price', 'set', 'large-3', '--like', 'small');
+    assert.ok((await cluster.ctl('price', 'rebate')).given_back_nanos > 0);
+
+    const direct = await Direct.make('671ea86', cluster, clock);
+    await direct.connect();
+    const [{ code }] = await direct.send([releaseOf(holds.owed)]);
+    await direct.close();
+    assert.deepEqual([code, (await cluster.ctl('org', 'show', '--org', orgs.indebted)).balance_nanos], ['OK', 0], 'the hold pays the debt');
     await proveAll(cluster, stored);
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The programs of the last release are replaced by today's, one at a time, while clients keep calling:
-// nobody is refused, nothing is lost. The tests share one cluster and build on each other. The last one
-// but one begins anew, with the oldest release that has levels.
+// nobody is refused, nothing is lost. The tests share one cluster and build on each other. Those that skip
+// releases begin anew.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
@@ -39,7 +39,7 @@ async function beginWith(t, release, initArgs = []) {
     cluster.bin = NEW;
     oldLevel = (await status()).level;
 }
-await beginWith({ after }, 'dafd1f6', ['--web-port', '0']); // an invitation needs the dashboard's address
+await beginWith({ after }, '671ea86', ['--web-port', '0']); // an invitation needs the dashboard's address
 
 let drained = null; // an edge that gets no new calls
 const balancer = { size: { edges: 2 }, edgeUrl: (n) => cluster.edgeUrl(n === drained ? 3 - n : n) };
@@ -180,7 +180,6 @@ test('F43_new_edges_and_tools_work_with_old_nodes', async (t) => {
     });
     await cluster.ctl('plan', 'create', '--name', 'basic', '--fee-ppm', '900');
     earlier = await administer(NEW, 'new-tools');
-    assert.match((await earlier.tryCtl('org', 'set', '--provisional-prices', 'yes')).json.error.message, /feature level 8/);
 });
 
 test('F43_a_new_node_follows_and_leads_and_goes_back', async (t) => {
@@ -223,7 +222,6 @@ test('F43_an_upgrade_node_by_node_refuses_nobody', async (t) => {
 });
 
 test('F43_old_edges_and_tools_work_at_the_new_level', async (t) => {
-    await earlier.ctl('org', 'set', '--provisional-prices', 'yes');
     await administer(OLD, 'old-tools');
     await earlier.ctl('budget', 'put', '--scope', 'agent', '--subject', 'later', '--limit', '1', '--label', 'later');
     assert.deepEqual((await budgetsOf(earlier.org)).sort(), ['all', 'later', 'of-revoked']);
@@ -270,11 +268,7 @@ async function oldNodeRefuses() {
 
 test('F43_an_older_program_refuses_what_a_newer_one_has_begun', oldNodeRefuses);
 
-test('F43_an_upgrade_from_de8a761_skips_the_releases_between', async (t) => {
-    await beginWith(t, 'de8a761');
-    const tenant = await administer(NEW, 'new-tools');
-    const credit = () => tenant.tryCtl('org', 'set', '--credit-line', 'unlimited');
-    assert.match((await credit()).json.error.message, /a credit line needs feature level 4/);
+async function upgradeUnderLoad(t) {
     await underLoad(t, 'upgraded', async (load) => {
         await restartEdge(load, 1, NEW); // edge 2 stays old
         await restartNode(load, 1, NEW);
@@ -284,6 +278,26 @@ test('F43_an_upgrade_from_de8a761_skips_the_releases_between', async (t) => {
         }
         assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, true);
     });
+}
+
+test('F43_an_upgrade_from_dafd1f6_skips_the_releases_between', async (t) => {
+    await beginWith(t, 'dafd1f6', ['--web-port', '0']);
+    await cluster.ctl('plan', 'create', '--name', 'basic', '--fee-ppm', '900');
+    const tenant = await administer(NEW, 'new-tools');
+    const provisional = () => tenant.tryCtl('org', 'set', '--provisional-prices', 'yes');
+    assert.match((await provisional()).json.error.message, /feature level 8/);
+    await upgradeUnderLoad(t);
+    assert.equal((await provisional()).status, 0);
+    await administer(OLD, 'old-tools');
+    await oldNodeRefuses();
+});
+
+test('F43_an_upgrade_from_de8a761_skips_the_releases_between', async (t) => {
+    await beginWith(t, 'de8a761');
+    const tenant = await administer(NEW, 'new-tools');
+    const credit = () => tenant.tryCtl('org', 'set', '--credit-line', 'unlimited');
+    assert.match((await credit()).json.error.message, /a credit line needs feature level 4/);
+    await upgradeUnderLoad(t);
     assert.equal((await credit()).status, 0);
     await administer(OLD, 'old-tools');
     // The channels without a courier did not stop the upgrade. At the new level they are a fault.

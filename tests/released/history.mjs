@@ -366,7 +366,7 @@ export async function history(w) {
         const names = readdirSync(join(w.cluster.dataDir(3), 'log'));
         assert.ok(!names.includes('1'.padStart(20, '0')), names.join());
         return true;
-    }, { everyMs: 300, deadlineMs: 10_000 });
+    }, { everyMs: 1000, deadlineMs: 90_000 }); // it waits for a checkpoint
     await hold(w, 'just expired', 'web', { ttl_us: 30 * SECOND_US, agent: 'coder' });
     await w.send(settle(await hold(w, 'written off', 'initech', { model: 'large' }), { units: units({ 1: 300001 }) }));
     await w.ctl('initech', 'chargeback --amount 1');

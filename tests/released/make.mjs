@@ -12,6 +12,7 @@ import { FLAG, nodesAgree, readLog } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { Direct } from './direct.mjs';
 import { history } from './history.mjs';
+import { LATER_READS } from './later.mjs';
 import { SERVICE_READS } from './service.mjs';
 
 const NODES = [1, 2, 3];
@@ -181,7 +182,7 @@ async function answers(w) {
         ...'team key customer user agent session env model provider'.split(' ').map((by) => `usage ${span} --by ${by}`)]) {
         await ask('acme', words);
     }
-    for (const [org, words] of w.service ? SERVICE_READS : []) {
+    for (const [org, words] of [...w.service ? SERVICE_READS : [], ...w.has('scim_put') ? LATER_READS : []]) {
         await ask(org, words.replaceAll('YEAR', YEAR));
     }
     return asked;

@@ -15,6 +15,7 @@ import { CARDS, startStripe } from '../e2e/lib/stripe.mjs';
 import { chat } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { CENT, HOUR_US, about, hold, release, settle, units } from './holds.mjs';
+import { laterService } from './later.mjs';
 
 const PASSWORD = 'a password for tests only';
 
@@ -194,6 +195,9 @@ export async function paidService(w) {
     await payments(w, owner, stripe);
     await batchOfEdge(w);
     await notes(w, web);
+    if (w.has('scim_put')) {
+        await laterService(w);
+    }
     await cluster.endEdge(1);
     writeFileSync(conf, kept.replace(/^api_url = .*\nca = .*$/m, 'api_url = http://127.0.0.1:9'));
     w.service.stripe = [...stripe.objects.values()];

@@ -12,6 +12,7 @@ import { linkIn, secretOf } from '../../e2e/lib/people.mjs';
 import { freePorts } from '../../e2e/lib/place.mjs';
 import { addCourier, startReceivers } from '../../e2e/lib/receivers.mjs';
 import { Clock } from '../../e2e/lib/released.mjs';
+import { CORE } from '../../e2e/lib/scim.mjs';
 import { FREE_PORTS } from '../../e2e/lib/set-up.mjs';
 import { startStripe } from '../../e2e/lib/stripe.mjs';
 import { edgesReady, priced } from '../../e2e/lib/tenant.mjs';
@@ -156,6 +157,18 @@ export class ServiceTour {
         await org('statement --customer ann --markup 20%', ' --customer');
     }
 
+    /** What feature levels 8 and 9 have brought. */
+    async later({ org, send, name }) {
+        await each(['team set --team lab --models small', 'batch set --shared-list yes', 'batch quota'], org);
+        await send('statement all');
+        const { scim_url: url, admin_token: token } = await org('token create --label directory --role scim', ' --role scim');
+        const headers = { authorization: `Bearer ${token}` }, user = { schemas: [CORE], userName: `gus@${name}.example.com`, externalId: 'gus' };
+        for (const [path, body] of [['/Users', user], ['/Users'], ['/Users/999'], ['/ServiceProviderConfig'], ['/ResourceTypes'], ['/Schemas']]) {
+            const place = `SCIM ${body ? 'POST' : 'GET'} ${path}`;
+            addAnswer(this.names, place, (await ask(this.names, place, url + path, { headers, body })).text);
+        }
+    }
+
     async tenants() {
         const { commands, cluster } = this;
         const orgs = await Promise.all([this.makeOrg(this.ctl, 'globex'), this.makeOrg(commands.admin.bind(commands), 'acme')]);
@@ -164,6 +177,10 @@ export class ServiceTour {
         await each(orgs, (one) => this.reports(one));
         this.proven = orgs[1].uuid;
         await gatherLitellm(this.names, cluster, (await cluster.ctl('token', 'create', '--org', 'acme', '--label', 'scripts')).admin_token);
+        if (this.names.has('commands', 'holdfastctl team set')) {
+            await each(orgs, (one) => this.later(one));
+            await this.ctl('price rebate');
+        }
         for (const { send, name } of orgs) {
             await cluster.ctl('org', 'create', '--name', `${name}-gone`);
             await send(`org delete --org ${name}-gone --confirm ${name}-gone`);
