@@ -11,6 +11,7 @@ add_custom_target(threaded)
 add_dependencies(threaded holdfastctl holdfast-ledger holdfast-edge holdfast-mock holdfast-replay
                           holdfast-bench holdfast-shim)
 
+add_subdirectory(preload)
 add_subdirectory(unit)
 add_subdirectory(lint)
 add_subdirectory(http)

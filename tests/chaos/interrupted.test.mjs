@@ -7,11 +7,10 @@ import { existsSync, appendFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from '../e2e/lib/cluster.mjs';
-import { program, temporary } from '../e2e/lib/place.mjs';
+import { preloading, program, temporary } from '../e2e/lib/place.mjs';
 import { Program, run } from '../e2e/lib/process.mjs';
 import { nodesAgree } from '../e2e/lib/tenant.mjs';
 import { until, within } from '../e2e/lib/wait.mjs';
-import { preload } from './lib/shim.mjs';
 
 const POINTS = process.env.HOLDFAST_CHAOS_HOURS ? 1000 : 8; // of each kind at most, spread over all calls
 const skip = (() => {
@@ -25,7 +24,7 @@ const nodes = [1, 2, 3];
 const place = temporary({ after });
 const dying = new Map(); // node -> names:N
 const cluster = Cluster.make({ after }, { nodes: 3, edges: 0,
-    launch: (n) => (dying.has(n) ? { env: { LD_PRELOAD: preload(), HOLDFAST_SHIM_DIE: dying.get(n) } } : {}) });
+    launch: (n) => (dying.has(n) ? { env: { ...preloading('holdfast-shim.so'), HOLDFAST_SHIM_DIE: dying.get(n) } } : {}) });
 const archive = (n) => join(cluster.dir, `archive-${n}`);
 if (!skip) {
     await cluster.init();
@@ -45,7 +44,7 @@ function work(seconds) {
 /** A command of holdfast-ledger; at: the call that it dies in, 0: none. {status, signal, said, calls}. */
 async function ledger(at, ...args) {
     const child = new Program(program('holdfast-ledger'), args, { name: args[0],
-        env: at === null ? {} : { LD_PRELOAD: preload(), HOLDFAST_SHIM_DIE: `disk:${at}` } });
+        env: at === null ? {} : { ...preloading('holdfast-shim.so'), HOLDFAST_SHIM_DIE: `disk:${at}` } });
     const { code, signal } = await within(`${args.join(' ')} to end`, child.exited, 60_000);
     const said = child.story(1000);
     return { status: code, signal, said, calls: Number(/shim: (\d+) calls/.exec(said)?.[1] ?? 0) };

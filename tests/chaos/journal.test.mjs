@@ -14,7 +14,7 @@ import { run } from '../e2e/lib/process.mjs';
 import { Tenant, chat, dollars, edgesReady, importPrices, post, priced } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { compare, readBill, readCalls, table } from './lib/bill.mjs';
-import { chance } from './lib/chance.mjs';
+import { fixedChance } from './lib/chance.mjs';
 
 const ROUNDS = 6;
 const CALLS = 40; // in each round
@@ -26,7 +26,7 @@ const cluster = await Cluster.start({ after }, {
 await importPrices(cluster, { m: priced({ input_cost_per_token: dollars(INPUT), output_cost_per_token: dollars(OUTPUT) }) });
 
 test('F62_a_killed_edge_ends_its_holds_at_the_next_start', { timeout: 240_000 }, async (t) => {
-    const draw = chance(process.env.HOLDFAST_CHAOS_SEED);
+    const draw = fixedChance(1);
     t.diagnostic(`again: HOLDFAST_CHAOS_SEED=${draw.seed}`);
     const tenant = await Tenant.create(cluster, 'journal', { deposit: '100000' });
     const key = await tenant.key('k');

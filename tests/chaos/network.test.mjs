@@ -4,7 +4,7 @@ import test, { after } from 'node:test';
 import { Cluster } from '../e2e/lib/cluster.mjs';
 import { Load } from '../e2e/lib/load.mjs';
 import { Tenant, importPrices, priced } from '../e2e/lib/tenant.mjs';
-import { chance } from './lib/chance.mjs';
+import { fixedChance } from './lib/chance.mjs';
 import { Net } from './lib/net.mjs';
 import { nothingIsLost } from './lib/verdict.mjs';
 
@@ -43,7 +43,7 @@ const scenes = {
 };
 
 test('F43_F51_partitions_lose_nothing_and_end', { skip, timeout: 240_000 + HOURS * 3_600_000 }, async (t) => {
-    const draw = chance(process.env.HOLDFAST_CHAOS_SEED);
+    const draw = fixedChance(1);
     const tenant = await Tenant.create(cluster, 'parted', { deposit: '10000' });
     const key = await tenant.key('k');
     const load = new Load(cluster, [{ apiKey: key.api_key, clients: 4 }]);

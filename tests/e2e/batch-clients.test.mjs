@@ -14,12 +14,13 @@ import Anthropic from '@anthropic-ai/sdk';
 import { toFile } from 'openai';
 import { Cluster } from './lib/cluster.mjs';
 import { WITH_DASHBOARD, assertAccessible, launchBrowser } from './lib/dashboard.mjs';
+import { inspectable } from './lib/place.mjs';
 import { Tenant, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const LARGE_MB = Number(process.env.HOLDFAST_BATCH_MB ?? 12);
 const CHAT = '/v1/chat/completions';
-const cluster = Cluster.make({ after }, { ...WITH_DASHBOARD, edges: 2 });
+const cluster = Cluster.make({ after }, { ...WITH_DASHBOARD, edges: 2, env: inspectable() });
 await cluster.startMock();
 const mock = new URL(cluster.providerUrl);
 

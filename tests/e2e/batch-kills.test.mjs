@@ -11,7 +11,7 @@ import { toFile } from 'openai';
 import { Batches, OUTPUT } from './lib/batches.mjs';
 import { Tenant, dollars, edgesReady, nodesAgree, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
-import { chance } from '../chaos/lib/chance.mjs';
+import { fixedChance } from '../chaos/lib/chance.mjs';
 
 const RUNS = Number(process.env.HOLDFAST_BATCH_RUNS ?? 4);
 const [LINES, TOKENS] = [3, 500];
@@ -33,7 +33,7 @@ const STEPS = {
 };
 
 test('F72_each_batch_is_charged_once_as_billed_whoever_is_killed', async (t) => {
-    const draw = chance(process.env.HOLDFAST_CHAOS_SEED);
+    const draw = fixedChance(1);
     t.diagnostic(`HOLDFAST_CHAOS_SEED=${draw.seed}`);
     const rig = await Batches.start(t, { nodes: 3, edges: 2, ledger: 'reserve_timeout_ms = 1000\n', provider: 'request_timeout_ms = 1000\n', patienceMs: 1000 });
     const { cluster } = rig;

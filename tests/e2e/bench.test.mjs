@@ -15,7 +15,7 @@ import { writePages } from '../bench/lib/pages.mjs';
 import { alternating, judge, ratios } from '../bench/lib/pairs.mjs';
 import { divide } from '../bench/lib/profile.mjs';
 import { makeAuthority } from './lib/authority.mjs';
-import { program, root, temporary } from './lib/place.mjs';
+import { preloading, program, root, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -144,7 +144,7 @@ test('writes_are_counted_in_whole_pages_of_regular_files', async (t) => {
     const [counts, file] = ['counts', 'file'].map((name) => join(temporary(t), name));
     writeFileSync(counts, Buffer.alloc(24));
     const dd = (...args) => run('dd', ['if=/dev/zero', 'status=none', ...args],
-        { env: { LD_PRELOAD: program('bench-writes.so'), HOLDFAST_WRITES: counts } });
+        { env: { ...preloading('bench-writes.so'), HOLDFAST_WRITES: counts } });
     await dd(`of=${file}`, 'bs=1000', 'count=9', 'conv=fdatasync'); // three pages in one piece
     await dd(`of=${file}`, 'bs=100', 'count=2', 'oflag=dsync'); // one page twice
     await dd('of=/dev/null', 'count=5');

@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
+import { inspectable } from './lib/place.mjs';
 import { Tenant, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -29,7 +30,7 @@ const provider = createServer(async (request, response) => {
 }).listen(0, '127.0.0.1');
 await once(provider, 'listening');
 const { port } = /** @type {import('node:net').AddressInfo} */ (provider.address());
-const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, providerUrl: `http://127.0.0.1:${port}/v1` });
+const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, env: inspectable(), providerUrl: `http://127.0.0.1:${port}/v1` });
 after(() => provider.close());
 await importPrices(cluster, { m: priced({ input_cost_per_token: '0.000000001', output_cost_per_token: '0.000000001' }) });
 const key = (await (await Tenant.create(cluster, 'long', { deposit: '100' })).key('long')).api_key;

@@ -9,6 +9,7 @@ import { connect } from 'node:net';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
+import { fixedChance } from '../chaos/lib/chance.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { pauseProvider } from './lib/paused.mjs';
 import { program } from './lib/place.mjs';
@@ -232,11 +233,12 @@ test('F51_malformed_frames_are_answered_and_stop_nobody', async () => {
     const good = request(cluster.made.cluster, REQUEST.commands, [command('deposit', { amount: 1 })]);
     const [[, foreign]] = await wire.ask(request('018f3c2e-7a10-7cc2-9a51-0a1b2c3d4e5f', REQUEST.status));
     assert.equal(foreign, STATUS.wrong_cluster);
+    const draw = fixedChance(1);
     let bad = 0;
     for (let i = 0; i < 2000; i++) {
-        const bytes = Buffer.from(i % 4 === 0 ? randomBytes(1 + (i % 300)) : good);
+        const bytes = Buffer.from(i % 4 === 0 ? Array.from({ length: 1 + (i % 300) }, () => draw.below(256)) : good);
         for (let edits = 1 + (i % 5); i % 4 !== 0 && edits > 0; edits--) {
-            bytes[Math.floor(Math.random() * bytes.length)] = Math.floor(Math.random() * 256);
+            bytes[draw.below(bytes.length)] = draw.below(256);
         }
         const [[, status]] = await wire.ask(i % 7 === 0 ? bytes.subarray(0, bytes.length / 2) : bytes);
         bad += status === STATUS.bad_frame ? 1 : 0;

@@ -6,7 +6,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, renam
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { secretOf, signedIn, stranger } from './lib/people.mjs';
-import { program, root } from './lib/place.mjs';
+import { inspectable, program, root } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, childrenOf, isAlive, startMock } from './lib/set-up.mjs';
 import { chat } from './lib/tenant.mjs';
@@ -292,7 +292,7 @@ test('F67_the_questions_on_a_terminal', async (t) => {
 });
 
 test('F67_run_keeps_the_programs_running', async (t) => {
-    const mock = await startMock(t), m = new Machine(t, mock, { OPENAI_API_KEY: PROVIDER_KEY, HOLDFAST_TOKEN: 'of-an-admin' });
+    const mock = await startMock(t), m = new Machine(t, mock, { OPENAI_API_KEY: PROVIDER_KEY, HOLDFAST_TOKEN: 'of-an-admin', ...inspectable() });
     const early = m.start('run');
     await early.waitLine(/not set up in .*: run 'holdfastctl setup --dir/);
     await m.setup(...FREE_PORTS);

@@ -6,14 +6,15 @@
 // At a kill, each step of a payment has one organisation that stands there: before or after
 // one of the edge's requests to Stripe.
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import test from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { fixedChance } from '../chaos/lib/chance.mjs';
 import { DAY, DOLLAR, MINUTE, startShop } from './lib/payments.mjs';
 import { nodesAgree } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const RUNS = Number(process.env.HOLDFAST_PAYMENT_RUNS ?? 1);
+const draw = fixedChance(1);
 const around = (...names) => names.flatMap((name) => [['before', name], ['after', name]]);
 const BY_HAND = around('customers.create', 'checkout.sessions.create', 'checkout.sessions.retrieve', 'paymentIntents.retrieve', 'customers.update');
 const AUTOMATIC = around('customers.retrieve', 'paymentIntents.create', 'paymentIntents.retrieve', 'paymentIntents.confirm');
@@ -23,16 +24,16 @@ const TAKEN_BACK = around('paymentIntents.retrieve', 'refunds.list', 'disputes.l
 const ORDERS = {
     async 'Stripe answers nobody'({ leader, edges, go }) {
         await Promise.all([leader(), edges()]);
-        go(() => [undefined, 500, 'drop'][randomInt(3)]);
+        go(() => [undefined, 500, 'drop'][draw.below(3)]);
     },
     async 'the reports are on their way'({ leader, edges, go }) {
         go(() => undefined);
-        await pause(randomInt(40)); // this chooses the moment of the kill; it waits for nothing
+        await pause(draw.below(40)); // this chooses the moment of the kill; it waits for nothing
         await Promise.all([leader(), edges()]);
     },
     async 'the edges outlive the leader'({ leader, edges, go, cluster }) {
         await leader();
-        go(() => [undefined, 500][randomInt(2)]);
+        go(() => [undefined, 500][draw.below(2)]);
         await cluster.leader();
         await edges();
     },
@@ -143,7 +144,7 @@ async function run(shop, number) {
 test('F41_one_charge_and_one_credit_with_leader_and_edges_killed_at_each_step', async (t) => {
     const shop = await startShop(t, { nodes: 3, edges: 2 });
     const expected = [];
-    const first = RUNS === 1 ? randomInt(8) : 0; // eight runs have each order with each fault of Stripe
+    const first = RUNS === 1 ? draw.below(8) : 0; // eight runs have each order with each fault of Stripe
     for (let number = first; number < first + RUNS; number++) {
         expected.push(...await run(shop, number));
     }

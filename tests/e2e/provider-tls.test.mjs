@@ -12,7 +12,7 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { fullBundle, makeAuthority, skipWithoutMounts, withStore } from './lib/authority.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { skipWithoutNginx, startNginx } from './lib/nginx.mjs';
-import { freePorts, program, temporary } from './lib/place.mjs';
+import { freePorts, inspectable, program, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { skipWithoutTinyproxy, startRefuser, startSocks, startTinyproxy, startTlsFront } from './lib/proxy.mjs';
 import { Tenant, chat, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
@@ -23,7 +23,7 @@ const JSON_TYPE = { 'content-type': 'application/json' };
 const SERVED = '200 0.01'; // see `story`
 const FREE_FAILURE = '502 free';
 
-const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1 });
+const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, env: inspectable() });
 await importPrices(cluster, { flat: priced({ input_cost_per_request: '0.01' }) });
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '1000' });
 const { api_key: apiKey } = await tenant.key('any');

@@ -49,7 +49,8 @@ async function bySso(account, { name = 'corp', ...claims } = {}) {
 const signIn = async (...args) => signedIn(url, await bySso(...args));
 const call = (key) => cluster.openai(1, key, { maxRetries: 0 }).chat.completions
     .create({ model: 'flat', max_tokens: 5, messages: [{ role: 'user', content: 'hi' }] }).then(() => 200, (error) => error.status);
-const keyOf = async (browser) => (await browser.ok('key/create', { label: `k${Math.random()}`, personal: true })).api_key;
+let keys = 0;
+const keyOf = async (browser) => (await browser.ok('key/create', { label: `k${++keys}`, personal: true })).api_key;
 const shown = (id, org = acme) => org.ctl('member', 'show', '--member', `#${id}`);
 const work = (value) => ({ emails: [{ primary: true, type: 'work', value }] });
 const invite = (email, org = 'acme') => cluster.ctl('member', 'invite', '--org', org, '--email', email, '--mail', 'no');

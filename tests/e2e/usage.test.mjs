@@ -2,13 +2,15 @@
 // Who spent what (F40): reports are equal to the books, whatever happens to the nodes. The tests go on from each other.
 // HOLDFAST_USAGE_KILLS=100 makes the long proof.
 import assert from 'node:assert/strict';
-import { appendFileSync, chmodSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import test, { after } from 'node:test';
+import { fixedChance } from '../chaos/lib/chance.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
-import { program, root, temporary } from './lib/place.mjs';
+import { program, root } from './lib/place.mjs';
+import { skipWithoutPostgres, startPostgres } from './lib/postgres.mjs';
 import { Program, run } from './lib/process.mjs';
 import { Tenant, chat, importPrices, nanos, nodesAgree, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
@@ -42,6 +44,8 @@ const rebuildNode1 = documented('holdfast-replay').replaceAll(/ \/\S*\/node\b/g,
 assert.doesNotMatch(rebuildNode1, / \//, 'it removes nothing outside the folder of the cluster');
 const shell = async (script, env) => (await run('bash', ['-e', '-c', script], { cwd: cluster.dir, deadlineMs: 120_000,
     env: { PATH: `${dirname(program('holdfastctl'))}:${process.env.PATH}`, HOLDFAST_CTL_CONF: '', ...env } })).stdout;
+
+const draw = fixedChance(1);
 
 async function lead(n) {
     await until(`node ${n} leads`, async () => await cluster.leader() === n
@@ -129,10 +133,10 @@ test('F40_every_node_equals_the_books_after_kill_9', async (t) => {
     const load = new Load(cluster, [{ apiKey: key.api_key, clients: 4 }]);
     t.after(() => load.stop());
     for (let i = 0; i < Number(process.env.HOLDFAST_USAGE_KILLS ?? 3); i++) {
-        await load.servedMore(90 + Math.floor(Math.random() * 30));
+        await load.servedMore(90 + draw.below(30));
         const victims = i % 3 === 2 ? NODES : [1 + (await cluster.leader() + i % 3 - 1) % 3];
         const asking = acme.tryCtl('usage'); // the leader's store is being written
-        await load.servedMore(1 + Math.floor(Math.random() * 20));
+        await load.servedMore(1 + draw.below(20));
         await Promise.all(victims.map((n) => cluster.killNode(n)));
         await Promise.all([asking, ...victims.map((n) => cluster.startNode(n))]);
     }
@@ -145,16 +149,9 @@ test('F40_every_node_equals_the_books_after_kill_9', async (t) => {
     assert.deepEqual((await usage('--by', 'model')).filter((row) => row.calls).map((row) => row.model), ['flat']);
 });
 
-test('F40_facts_are_loaded_into_postgresql_as_documented', async (t) => {
-    let server;
-    t.after(() => server?.end({ signal: 'SIGINT' }));
-    const place = temporary(t);
-    const bin = join('/usr/lib/postgresql', readdirSync('/usr/lib/postgresql').sort().at(-1), 'bin');
-    const [as, ...who] = process.getuid() === 0 ? ['setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups'] : ['env'];
-    chmodSync(place, 0o777);
-    await run(as, [...who, join(bin, 'initdb'), '--no-sync', '--no-locale', '-E', 'UTF8', '-U', 'postgres', 'data'], { cwd: place, deadlineMs: 120_000 });
-    server = new Program(as, [...who, join(bin, 'postgres'), '-F', '-D', 'data', '-h', '', '-k', place], { cwd: place });
-    const env = { PGHOST: place, PGUSER: 'postgres', ORG: acme.org };
+test('F40_facts_are_loaded_into_postgresql_as_documented', { skip: skipWithoutPostgres }, async (t) => {
+    const { bin, socket } = await startPostgres(t);
+    const env = { PGHOST: socket, PGUSER: 'postgres', ORG: acme.org, PATH: `${dirname(program('holdfastctl'))}:${bin}:${process.env.PATH}` };
     const sql = async (SQL) => (await shell('psql -Atc "$SQL"', { ...env, SQL })).trim();
     await until('PostgreSQL', () => sql('SELECT 1').catch(() => false));
     await sql(documented('CREATE TABLE'));

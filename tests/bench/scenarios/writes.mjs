@@ -9,7 +9,7 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { program, temporary } from '../../e2e/lib/place.mjs';
+import { preloading, temporary } from '../../e2e/lib/place.mjs';
 import { HOLDFAST, Ledger, NODES, releases } from '../lib/ledger.mjs';
 import { quiet } from '../lib/machine.mjs';
 import { judge, noteRuns, soundRatios, spread } from '../lib/pairs.mjs';
@@ -36,7 +36,7 @@ function diskBytes() {
 async function rowOf(ctx, { id, name, bin }, rate) {
     const file = join(temporary(ctx.t, 'holdfast-bench-'), 'counts');
     writeFileSync(file, Buffer.alloc(8 * COUNTS.length));
-    const env = { LD_PRELOAD: program('bench-writes.so'), HOLDFAST_WRITES: file };
+    const env = { ...preloading('bench-writes.so'), HOLDFAST_WRITES: file };
     const ledger = await Ledger.start(ctx, { bin, launch: () => ({ env }) });
     const population = await ledger.prepare('many', ctx.quick ? 20 : 1000);
     const counts = () => [...new BigUint64Array(new Uint8Array(readFileSync(file)).buffer)].map(Number);

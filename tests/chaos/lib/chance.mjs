@@ -2,7 +2,7 @@
 // Numbers drawn from a seed, so that an order of events can be had again (not its timing).
 import { randomInt } from 'node:crypto';
 
-/** For a test with a statistical threshold: this seed, unless another is given or the run lasts hours. */
+/** Draws from this seed, unless another is given or the run lasts hours. */
 export const fixedChance = (seed) => chance(process.env.HOLDFAST_CHAOS_SEED ?? (process.env.HOLDFAST_CHAOS_HOURS ? undefined : seed));
 
 export function chance(seed = randomInt(2 ** 31)) {

@@ -4,7 +4,9 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { parentPort, workerData } from 'node:worker_threads';
+import { fixedChance } from './chance.mjs';
 
+const draw = fixedChance(1);
 const QUEUE_BYTES = 4 << 20;
 const SMOOTH = Object.freeze({ delayMs: 0, jitterMs: 0, bytesPerSecond: 0, stalled: false, deaf: false });
 
@@ -40,7 +42,7 @@ class Pipe {
         const { delayMs, jitterMs, bytesPerSecond } = this.line.rules;
         const now = performance.now();
         this.freeAt = bytesPerSecond ? Math.max(now, this.freeAt) + n * 1000 / bytesPerSecond : now;
-        const at = Math.max(this.freeAt, now) + delayMs + jitterMs * Math.random();
+        const at = Math.max(this.freeAt, now) + delayMs + jitterMs * draw.below(1000) / 1000;
         this.lastAt = Math.max(this.lastAt, at);
         this.queue.push({ at: this.lastAt, chunk });
         this.bytes += n;

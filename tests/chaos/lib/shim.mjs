@@ -2,14 +2,11 @@
 // A node's disk and clock in the test's hands: see ../shim.c.
 import { closeSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { program } from '../../e2e/lib/place.mjs';
+import { preloading } from '../../e2e/lib/place.mjs';
 
 export const ERRNO = { EIO: 5, ENOSPC: 28 };
 const FAULT_BYTES = 32;
 const BYTES = 56;
-
-/** The value of LD_PRELOAD: the shim comes before the libraries that this process has inherited. */
-export const preload = () => [program('holdfast-shim.so'), process.env.LD_PRELOAD].filter(Boolean).join(':');
 
 export class Shim {
     #slot = 0;
@@ -17,7 +14,7 @@ export class Shim {
     constructor(folder, name) {
         this.file = join(folder, `${name}.shim`);
         writeFileSync(this.file, Buffer.alloc(BYTES));
-        this.env = { LD_PRELOAD: preload(), HOLDFAST_SHIM: this.file };
+        this.env = { ...preloading('holdfast-shim.so'), HOLDFAST_SHIM: this.file };
     }
 
     #put(bytes, at) {

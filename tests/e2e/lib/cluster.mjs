@@ -6,7 +6,7 @@
 //   const org = await cluster.ctl('org', 'create', 'acme');
 //   const openai = cluster.openai(1, apiKey);
 //   await cluster.killNode(await cluster.leader());
-import { readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,6 +14,9 @@ import { environment, files, programs } from './programs.mjs';
 import { program, temporary, trust } from './place.mjs';
 import { Program, run } from './process.mjs';
 import { until } from './wait.mjs';
+
+/** tests/run sets the variable for a file that shares the cores. A leader that waits for a core then causes no election. */
+const CROWDED = process.env.HOLDFAST_CROWDED ? '\n[raft]\nelection_timeout_ms = 1000\n' : '';
 
 export class Cluster {
     /**
@@ -94,6 +97,9 @@ export class Cluster {
         }
         const { command, args } = programs.init(this);
         this.made = (await run(this.program(command), args, { env: this.env })).json;
+        for (let n = 1; n <= this.size.nodes && this.size.nodes > 1; n++) {
+            appendFileSync(join(this.dir, `node-${n}.conf`), CROWDED);
+        }
         trust(join(this.dir, files.webCa));
     }
 

@@ -24,6 +24,12 @@ export function program(name) {
     return found;
 }
 
+/** The variable that preloads a library of the build, before those that this process has. */
+export const preloading = (name) => ({ LD_PRELOAD: `${program(name)} ${process.env.LD_PRELOAD ?? ''}`.trim() });
+
+/** The variable with which a normal user can read all of an edge's /proc. */
+export const inspectable = () => preloading('holdfast-dumpable.so');
+
 const folders = new Set();
 const remove = (folder) => {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });

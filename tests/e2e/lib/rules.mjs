@@ -21,7 +21,7 @@ export function serveMetrics(cluster, n) {
  */
 export async function firing(node, expected) {
     if (!promtool) {
-        console.log('# the alert rules are not checked: no promtool. Run tools/setup --tests');
+        console.log('skipped: the check of the alert rules, because there is no promtool. Run tools/setup --tests');
         return;
     }
     const [, port] = await node.waitLine(/metrics_listening.*"port":(\d+)/);

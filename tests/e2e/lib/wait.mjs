@@ -7,7 +7,7 @@ export const DEADLINE_MS = 30_000;
 
 /**
  * Asks `condition` until it returns something truthy, and returns that. An exception it throws is
- * an answer like any other: not yet.
+ * an answer like any other: not yet. Only a ReferenceError ends the wait, as a fault of the test.
  * @param {string} what for the error: "node 2 to be leader"
  * @param {() => any} condition may be async
  */
@@ -22,11 +22,14 @@ export async function until(what, condition, { deadlineMs = DEADLINE_MS, everyMs
                 return last;
             }
         } catch (error) {
+            if (error instanceof ReferenceError) {
+                throw error;
+            }
             last = error;
         }
         if (performance.now() >= end) {
             const answer = last instanceof Error ? last.message : JSON.stringify(last);
-            throw new Error(`waited ${deadlineMs} ms for ${what}; the last answer was: ${answer}`);
+            throw new Error(`waited ${deadlineMs} ms for ${what}; the last answer was: ${answer}`, { cause: last });
         }
         // A question often starts a program, so a long wait asks less often.
         await pause(everyMs ?? Math.min(20 + (performance.now() - start) / 10, 250));
