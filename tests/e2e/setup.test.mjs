@@ -11,7 +11,7 @@ import { root, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 
 const setup = join(root, 'tools/setup');
-const packages = /missing: (?!Node.js|promtool|nginx).*/.exec(spawnSync(setup, ['--tests', '--no-install'], { encoding: 'utf8' }).stdout);
+const packages = /missing: (?!Node.js|promtool|nginx|postgresql).*/.exec(spawnSync(setup, ['--tests', '--no-install'], { encoding: 'utf8' }).stdout);
 const skip = packages !== null && `run tools/setup --tests: ${packages[0]}`;
 
 /** A package registry that has any version of any package, all with the same content. */
@@ -46,6 +46,7 @@ function checkout(t) {
     copyFileSync(setup, join(place, 'tools/setup'));
     program(join(place, 'bin/promtool'), '');
     program(join(place, 'bin/nginx'), '');
+    program(join(place, 'bin/postgres'), '');
     program(join(place, 'bin/micromamba'), 'exit 1'); // conda-forge does not answer
     return place;
 }

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// What tests/run promises: no skip goes unnoticed, the schedule is true, and the date is fixed.
+import assert from 'node:assert/strict';
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import test from 'node:test';
+import { program, root, temporary } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { until } from './lib/wait.mjs';
+
+const text = (path) => readFileSync(join(root, 'tests', path), 'utf8');
+const marksOf = new Map(text('schedule.txt').match(/^[^#\n].*/gm).map((line) => line.split(/ +/))
+    .map(([name, , , ...marks]) => [`${name}.test.mjs`, marks]));
+
+/** The npm packages that a file loads when it starts. */
+function packagesOf(path, seen = new Set()) {
+    if (seen.has(path)) {
+        return [];
+    }
+    seen.add(path);
+    return [...text(path).matchAll(/^import [^;]*'(?!node:)([^']+)';/gm)]
+        .flatMap(([, name]) => (name.startsWith('.') ? packagesOf(join(dirname(path), name), seen) : /^(@[^/]+\/)?[^/]+/.exec(name)[0]));
+}
+
+test('the schedule names what each file needs', () => {
+    assert.deepEqual([...marksOf.keys()].filter((path) => !existsSync(join(root, 'tests', path))), []);
+    const sdks = JSON.parse(text('e2e/package.json')).dependencies;
+    for (const path of globSync('{e2e,chaos}/*.test.mjs', { cwd: join(root, 'tests') })) {
+        const marks = marksOf.get(path) ?? [], source = text(path);
+        assert.ok(marks.includes('history') || !/oldPrograms\(/.test(source), `${path} needs the mark history`);
+        assert.ok(marks.includes('browser') || !/launchBrowser\(/.test(source) || /existsSync\(BROWSER/.test(source), `${path} needs the mark browser`);
+        if (marks.includes('main')) {
+            assert.deepEqual([marks, packagesOf(path).filter((name) => !(name in sdks))], [['main'], []], path);
+        }
+    }
+});
+
+test('a skip of any kind fails the run unless it is expected', async (t) => {
+    const dir = temporary(t);
+    writeFileSync(join(dir, 'one.mjs'), "(await import('node:test')).test('a case', { skip: 'no tool' }, () => {});");
+    writeFileSync(join(dir, 'CTestTestfile.cmake'), `
+        add_test(spec "${process.execPath}" --test-reporter=spec one.mjs)
+        add_test(tap "${process.execPath}" --test-reporter=tap one.mjs)
+        add_test(cmocka echo "[  SKIPPED ] a_case")
+        add_test(part echo "skipped: a part")
+        add_test(whole sh -c "exit 77")
+        set_tests_properties(whole PROPERTIES SKIP_RETURN_CODE 77)`);
+    writeFileSync(join(dir, 'expected'), '# A comment.\n\npart: a part\n');
+    const { stdout } = await run('bash', ['-c', `. "$0"; logs=. stage=one expected_skips=expected
+        count() { failed=$((failed + $2)); }
+        env -u NODE_TEST_CONTEXT ctest -V >out; judge_skips < <(list_skips out); echo $failed`, join(root, 'tests/runner/ctest.sh')], { cwd: dir });
+    assert.deepEqual(stdout.trim().replaceAll('expected does not expect the skip ', '').split(/\n */), [
+        'FAILED: spec: a case # no tool', 'FAILED: tap: a case # no tool', 'FAILED: cmocka: a_case', 'skipped: part: a part',
+        'FAILED: whole: the whole test', '4']);
+});
+
+test('under at-noon it is noon in the middle of a month', async () => {
+    const { stdout } = await run(join(root, 'tests/at-noon'), [process.execPath, '-p', 'new Date()'],
+        { env: { LD_PRELOAD: '', HOLDFAST_BIN: dirname(program('holdfastctl')) } });
+    assert.match(stdout, /-15T12:00/);
+});
+
+test('a wait ends at a mistyped name, and keeps the cause of other errors', async () => {
+    await assert.rejects(until('a name', () => Promise.reject(new ReferenceError('mistyped'))), ReferenceError);
+    const cause = new Error('not yet');
+    await assert.rejects(until('an answer', () => Promise.reject(cause), { deadlineMs: 1 }), { cause });
+});
