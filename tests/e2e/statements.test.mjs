@@ -87,6 +87,13 @@ async function equalsReplay(tenant, months) {
         assert.equal(statement.lines.reduce((total, line) => total + line.amount_nanos, 0), expected.spend + expected.fee - expected.given_back);
         assert.equal(statement.period.since, all[i - 1]?.period.until ?? statement.period.since);
     });
+    const charges = (one) => [one.spend_nanos, one.fee_nanos, one.given_back_nanos];
+    for (const statement of all) {
+        const last = new Date(Date.parse(statement.period.until) - 1).toISOString().replace('Z', '999Z');
+        const { json } = await run(cluster.program('holdfast-replay'),
+            ['--data', join(cluster.dir, 'data/node-1'), '--org', tenant.org, '--since', statement.period.since, '--at', last, '--json']);
+        assert.deepEqual(charges(json.orgs[0]), charges(statement), statement.month);
+    }
     return Object.fromEntries(all.map((statement, i) => [months[i], statement]));
 }
 

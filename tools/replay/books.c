@@ -63,6 +63,31 @@ static const char *move(struct replay_tally *y, const struct core_transfer *t)
     return ok ? NULL : "the transfers do not fit 64 bits";
 }
 
+static void add_capped(int64_t *sum, int64_t amount)
+{
+    if (!proto_add(*sum, amount, sum))
+        *sum = INT64_MAX;
+}
+
+void replay_charges_add(struct replay_charges *sum, struct replay_charges more)
+{
+    add_capped(&sum->spend, more.spend);
+    add_capped(&sum->fee, more.fee);
+    add_capped(&sum->given_back, more.given_back);
+}
+
+static struct replay_charges charges_of(const struct core_transfer *t)
+{
+    struct replay_charges charges = {0};
+    if (t->to == CORE_USAGE && t->from != CORE_WRITEOFF)
+        charges.spend = t->amount;
+    else if (t->to == CORE_FEES)
+        charges.fee = t->amount;
+    else if (t->from == CORE_USAGE || t->from == CORE_FEES)
+        charges.given_back = t->amount;
+    return charges;
+}
+
 void replay_books_transfer(struct replay_books *b, const struct core_transfer *t)
 {
     struct replay_book *k = find_or_make(b, &t->org);
@@ -71,6 +96,8 @@ void replay_books_transfer(struct replay_books *b, const struct core_transfer *t
     b->error = move(&k->tally[REPLAY_NOW], t);
     if (b->error)
         b->error_index = t->index;
+    else if (t->time_us >= b->since_us && t->time_us <= b->until_us)
+        replay_charges_add(&k->tally[REPLAY_NOW].charges, charges_of(t));
 }
 
 void replay_books_name(struct replay_books *b, const struct proto_uuid *org, struct proto_str name)

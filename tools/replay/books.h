@@ -8,10 +8,18 @@
 
 #include "ledger/core/core.h"
 
+/* What calls have cost an org. The fields mean the same as those of a statement. */
+struct replay_charges {
+    int64_t spend;      /* Provider cost that the org has paid, so without write-offs. */
+    int64_t fee;        /* Platform fees. */
+    int64_t given_back; /* Corrections, adjustments and rebates of both. */
+};
+
 struct replay_tally {
     uint64_t transactions;
     int64_t sum; /* of the transactions: what came into available + promo + held, minus what left */
     int64_t account[CORE_ACCOUNTS];
+    struct replay_charges charges;
 };
 
 /* The books as they are now, as they were at the index of the node's state, and at --at. */
@@ -31,6 +39,8 @@ struct replay_books {
     void *tree;                       /* of the same books, by their org (search.h) */
     const char *error; /* NULL, or why the transfers cannot be right (static text) */
     uint64_t error_index;
+    /* The tallies' charges count only the transfers of this period, which includes both ends. */
+    int64_t since_us, until_us;
 };
 
 void replay_books_close(struct replay_books *b);
@@ -40,6 +50,9 @@ struct replay_book *replay_books_find(const struct replay_books *b,
                                       const struct proto_uuid *org); /* NULL: none */
 /* Copies the current tallies of all orgs to `moment`, and the machine's balances with them. */
 void replay_books_keep(struct replay_books *b, struct core_machine *m, enum replay_moment moment);
+
+/* Adds `more` to `sum`. A field that would overflow stays at INT64_MAX. */
+void replay_charges_add(struct replay_charges *sum, struct replay_charges more);
 
 /* available + promo + held. */
 int64_t replay_tally_balance(const struct replay_tally *t);

@@ -94,6 +94,9 @@ int replay_options_check(const struct args *a)
         if (!checks && !proves && is_among(" from-backup head out ", o->name))
             return args_refuse(a, "--%s needs --prove", o->name);
     }
+    if (args_given(a, "since") && args_given(a, "at") &&
+        args_number(a, "since") > args_number(a, "at"))
+        return args_refuse(a, "--since is later than --at");
     if (checks && !args_given(a, "head"))
         return args_refuse(a, "--head HASH is missing: the hash of a head that you have saved");
     if (proves && !args_given(a, "org")) /* a changed receipt can be another org's */
@@ -132,6 +135,8 @@ const struct args_option replay_options_table[] = {
     {"json", .help = "print one JSON object instead of the table"},
     {"org", "UUID", .help = "only this organisation; for --prove: the one that asks", ARGS_UUID},
     {"at", "TIME", .help = "the balances at that time, as 2026-11-22T10:00:00Z", ARGS_DATE},
+    {"spend", .help = "the table shows spend, fee and given_back, as a statement does"},
+    {"since", "TIME", .help = "count spend, fee and given_back only from that time on", ARGS_DATE},
     {"transactions", .help = "print every transfer, one a line"},
     {"rates", .help = "count the calls of each minute again, and compare them with their limits"},
     {"usage", "DIR", .help = "make a usage store there; a node has its own in DATA/usage"},
@@ -172,6 +177,8 @@ void replay_options_read(struct replay_options *o, const struct args *a)
                                  .progress = args_given(a, "progress"),
                                  .allow_empty = args_given(a, "allow-empty"),
                                  .copy = args_given(a, "copy"),
+                                 .spend = args_given(a, "spend"),
+                                 .since_us = args_number(a, "since"),
                                  .has_at = args_given(a, "at"),
                                  .at_us = args_number(a, "at")};
     const char *org = args_text(a, "org"), *head = args_text(a, "expect-head"),

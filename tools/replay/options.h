@@ -23,7 +23,8 @@ struct replay_options {
     const char *archive; /* NULL: the log is whole */
     const char *usage;   /* NULL: no usage store is made */
     uint64_t memory_mib;
-    bool json, transactions, rates, log, progress, allow_empty, copy;
+    bool json, transactions, rates, log, progress, allow_empty, copy, spend;
+    int64_t since_us; /* 0: from the beginning */
     bool has_org;
     struct proto_uuid org;
     bool has_at;

@@ -14,6 +14,14 @@ static enum replay_moment moment_of(const struct replay *r)
     return r->facts.compared ? REPLAY_APPLIED : REPLAY_NOW;
 }
 
+/* The ledger's time can be set back, so a period's charges can follow entries with later times. */
+static const struct replay_charges *charges_of(const struct replay *r, const struct replay_book *k)
+{
+    if (r->o->has_at)
+        return &k->tally[REPLAY_NOW].charges;
+    return &k->tally[moment_of(r)].charges;
+}
+
 static int64_t balance_of(const struct core_balances *b)
 {
     return b->account[CORE_AVAILABLE] + b->account[CORE_PROMO] + b->account[CORE_HELD];
@@ -60,25 +68,71 @@ static const char *result_word(const struct replay *r)
 
 /* ---- text ---- */
 
-static void print_table(const struct replay *r)
+static struct proto_printed drift_text(const struct row *w)
 {
-    enum replay_moment moment = moment_of(r);
-    if (r->o->has_at)
-        (void)printf("balances as of %s\n", proto_timestamp(r->o->at_us).text);
+    if (w->drift == 0)
+        return (struct proto_printed){"0"};
+    return proto_dollars(w->drift);
+}
+
+static const char *status_word(const struct row *w)
+{
+    return w->drift == 0 && w->zero == 0 ? "ok" : "MISMATCH";
+}
+
+/* Scripts count these columns from both ends of a line, so this table can get no further one. */
+static void print_balance_table(const struct replay *r)
+{
     (void)printf("%-36s  %-20s %12s %18s %18s %8s %16s  %s\n", "org", "name", "transactions", "sum",
                  "balance", "drift", "held", "status");
     for (const struct replay_book *k = r->books.first; k; k = k->next) {
         if (!shown(r, k))
             continue;
-        struct row w = row_of(k, moment);
-        const struct proto_printed drift = proto_dollars(w.drift);
+        const struct row w = row_of(k, moment_of(r));
         (void)printf("%s  %-20s %12" PRIu64 " %18s %18s %8s %16s  %s\n",
                      proto_uuid_string(&k->org).text, k->name, w.tally->transactions,
                      proto_dollars(w.tally->sum).text, proto_dollars(w.balance).text,
-                     w.drift == 0 ? "0" : drift.text,
-                     proto_dollars(w.ledger->account[CORE_HELD]).text,
-                     w.drift == 0 && w.zero == 0 ? "ok" : "MISMATCH");
+                     drift_text(&w).text, proto_dollars(w.ledger->account[CORE_HELD]).text,
+                     status_word(&w));
     }
+}
+
+static void print_spend_table(const struct replay *r)
+{
+    static const char format[] = "%-36s  %-20s %16s %14s %14s %6s  %s\n";
+    (void)printf(format, "org", "name", "spend", "fee", "given_back", "drift", "status");
+    for (const struct replay_book *k = r->books.first; k; k = k->next) {
+        if (!shown(r, k))
+            continue;
+        const struct row w = row_of(k, moment_of(r));
+        const struct replay_charges *charges = charges_of(r, k);
+        (void)printf(format, proto_uuid_string(&k->org).text, k->name,
+                     proto_dollars(charges->spend).text, proto_dollars(charges->fee).text,
+                     proto_dollars(charges->given_back).text, drift_text(&w).text, status_word(&w));
+    }
+}
+
+static void print_table(const struct replay *r)
+{
+    if (r->o->has_at)
+        (void)printf("balances as of %s\n", proto_timestamp(r->o->at_us).text);
+    if (r->o->spend)
+        print_spend_table(r);
+    else
+        print_balance_table(r);
+    (void)putchar('\n');
+}
+
+static void print_total_spend(const struct replay *r)
+{
+    struct replay_charges total = {0};
+    for (const struct replay_book *k = r->books.first; k; k = k->next)
+        if (shown(r, k))
+            replay_charges_add(&total, *charges_of(r, k));
+    (void)printf("spend    %s, fee %s, given back %s", proto_dollars(total.spend).text,
+                 proto_dollars(total.fee).text, proto_dollars(total.given_back).text);
+    if (r->o->since_us != 0)
+        (void)printf(", since %s", proto_timestamp(r->o->since_us).text);
     (void)putchar('\n');
 }
 
@@ -181,6 +235,8 @@ void report_text(const struct replay *r)
                      f->applied.index, proto_timestamp(f->applied.clock_us).text, f->records,
                      f->records_dead, f->open_holds, f->applied.index,
                      proto_hash_print(&f->applied.chain, hash));
+    if (r->verdict.exit == REPLAY_PROVEN)
+        print_total_spend(r);
     if (r->o->rates)
         (void)printf("rates    %" PRIu64 " calls under limits; the fullest minute had %" PRIu32
                      " of %" PRIu32 "\n",
@@ -247,6 +303,7 @@ static void put_leaders(const struct replay *r)
 static void put_org(const struct replay *r, const struct replay_book *k, bool first)
 {
     struct row w = row_of(k, moment_of(r)), end = row_of(k, REPLAY_NOW);
+    const struct replay_charges *charges = charges_of(r, k);
     (void)printf("%s{\"org\":\"%s\"", first ? "" : ",", proto_uuid_string(&k->org).text);
     put_string("name", k->name);
     (void)printf(",\"transactions\":%" PRIu64 ",\"sum_nanos\":%" PRId64
@@ -254,6 +311,9 @@ static void put_org(const struct replay *r, const struct replay_book *k, bool fi
                  ",\"held_nanos\":%" PRId64 ",\"sum_of_accounts_nanos\":%" PRId64,
                  w.tally->transactions, w.tally->sum, w.balance, w.drift,
                  w.ledger->account[CORE_HELD], w.zero);
+    (void)printf(",\"spend_nanos\":%" PRId64 ",\"fee_nanos\":%" PRId64
+                 ",\"given_back_nanos\":%" PRId64,
+                 charges->spend, charges->fee, charges->given_back);
     put_accounts("accounts_nanos", w.ledger);
     if (r->facts.last.index > 0 && !r->facts.tail_replaced)
         put_accounts("accounts_with_tail_nanos", end.ledger);

@@ -209,6 +209,8 @@ static bool begin(struct replay *r)
 int replay_run(struct replay *r, const struct replay_options *o, struct replay_trace *trace)
 {
     *r = (struct replay){.o = o, .trace = trace, .started_ns = base_mono_ns()};
+    r->books.since_us = o->since_us;
+    r->books.until_us = o->has_at ? o->at_us : INT64_MAX;
     r->progress = o->progress || (isatty(STDERR_FILENO) && !o->log);
     r->progress_ns = r->started_ns;
     r->facts.marked = diverged_read(o->dir, r->facts.mark);
