@@ -39,7 +39,7 @@ describes() {
         [[ $out == *"$part"* ]] || fail "$path --help has no '$part'"
     done
     [ "$(wc -L <<<"$out")" -le 80 ] || fail "$path --help is wider than 80 columns"
-    below=$(sed -n '/^commands:/,/COMMAND/s/^  \([a-z][a-z]*\) .*/\1/p' <<<"$out")
+    below=$(sed -n '/^commands:/,/COMMAND/s/^  \([a-z][a-z-]*\) .*/\1/p' <<<"$out")
     for command in $below; do
         describes "$@" "$command"
     done
@@ -49,11 +49,11 @@ describes() {
 fits_one_screen() {
     local all usual others
     try 0 "$1" help all
-    all=$(sed -n '/^commands:/,/COMMAND/s/^  \([a-z][a-z]*\) .*/\1/p' <<<"$out" | sort)
+    all=$(sed -n '/^commands:/,/COMMAND/s/^  \([a-z][a-z-]*\) .*/\1/p' <<<"$out" | sort)
     try 0 "$1" --help
     [ "$(wc -l <<<"$out")" -lt 24 ] || fail "--help and the prompt need more than 24 lines"
     [ "$(wc -L <<<"$out")" -le 80 ] || fail "--help is wider than 80 columns"
-    usual=$(sed -n 's/^  \([a-z][a-z]*\) .*/\1/p' <<<"$out")
+    usual=$(sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p' <<<"$out")
     others=$(sed -n 's/^  [A-Z][a-z]*: *//p' <<<"$out" | sed 's/, /\n/g')
     [ "$(wc -l <<<"$usual")" = 10 ] || fail "--help does not begin with ten commands: $usual"
     [ "$(sort <<<"$usual"$'\n'"$others")" = "$all" ] || fail "--help and 'help all' name different commands"

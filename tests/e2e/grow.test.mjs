@@ -6,6 +6,7 @@ import { appendFileSync, cpSync, existsSync, readFileSync, readdirSync } from 'n
 import { join } from 'node:path';
 import test from 'node:test';
 import { linesUnder } from './lib/manual.mjs';
+import { follow, type } from './lib/pages.mjs';
 import { program, trust } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
@@ -14,42 +15,6 @@ import { until } from './lib/wait.mjs';
 
 const PAGE = 'operate/three-machines.md', BACKUP = 'operate/backup.md';
 const HOSTS = '127.0.0.1,127.0.0.2,127.0.0.3';
-const SUDO = `sudo() {
-    if [ "$1" = -u ]; then shift 2; fi
-    case $2 in grow | setup) "$@" --dir "$HOLDFAST_CTL_CONF" ;; *) "$@" ;; esac
-}`;
-
-/** Runs a line of a page on machine `at`. `holdfastctl run` stands in for systemd, and its home for /etc, ~root and /backup. */
-async function type(machines, line, at = machines[0]) {
-    const copy = /^scp -r (\S+) 10\.0\.0\.(\d):$/.exec(line), remote = /^ssh -t 10\.0\.0\.(\d) '(.*)'$/.exec(line);
-    if (copy) {
-        return at.shell(`cp -r ${copy[1]} ${machines[copy[2] - 1].home}`);
-    }
-    if (remote) {
-        return type(machines, remote[2], machines[remote[1] - 1]);
-    }
-    if (line === 'sudo systemctl restart holdfast-ledger.service holdfast-edge.service') {
-        await at.started.at(-1).end();
-        await at.start('run').waitLine(/prices_loaded/);
-        return '';
-    }
-    const here = line.replaceAll('10.0.0.', '127.0.0.').replace(':7406', () => `:${new URL(at.stands.url).port}`)
-        .replaceAll(/ (\/etc|~root)\b/g, ` ${at.home}`).replace(' /backup', ` ${at.home}/backup`).replace('-o holdfast ', '')
-        .replace('chown -R holdfast', `chown -R ${process.getuid()}`);
-    const said = await at.shell(`${SUDO}\n${here}`, { HOLDFAST_CTL_CONF: at.dir, KEY: at.key ?? '', TAR_OPTIONS: '--exclude=data' });
-    if (line.startsWith('sudo holdfastctl setup')) {
-        await at.start('run').waitLine(/prices_loaded/);
-    }
-    return said;
-}
-
-async function follow(page, heading, machines, at) {
-    let said = '';
-    for (const line of linesUnder(page, heading)) {
-        said += await type(machines, line, at);
-    }
-    return said;
-}
 
 /** A backup stands at the node's last checkpoint, so this repeats it until it has all that is committed. */
 async function backUp(machine) {

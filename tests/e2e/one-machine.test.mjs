@@ -445,6 +445,7 @@ test('F45_an_unreadable_backup_is_refused_with_the_commands_that_mend_it', { ski
 
 test('F45_the_keys_of_other_machines_stay_with_root', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
     const said = await afterALoss(t, `cd /run/home && holdfastctl grow --hosts 127.0.0.1,127.0.0.2,127.0.0.3 >/dev/null
+        holdfastctl add-edge --host 127.0.0.4 >/dev/null
         owners() { find /etc/holdfast/certs -printf '%f %u %m\\n' | sort; }
         owners >/run/before && chown -R holdfast /etc/holdfast
         holdfastctl setup --restore /run/backup --uuid 11111111-2222-4333-8444-555555555555 >/dev/null
@@ -483,4 +484,19 @@ test('F67_units_name_the_programs_of_any_prefix', { skip: !hasOwnSystem && 'need
     assert.match(stdout, /holdfast-ledger.service is missing.*\nls: .*No such file.*\n.*other users cannot run them[^]*systemd runs Holdfast, and starts/);
     assert.match(stdout, /^ExecStart="\/run\/my prefix\/bin\/holdfast-edge" --config [^]*^ExecStart="\/run\/my prefix\/bin\/holdfastctl" price update.*\n# mine$/m);
     assert.match(stdout, /--now holdfast-ledger.service\n.*--now holdfast-edge.service\n.*--now holdfast-prices.timer\n.*systemd runs Holdfast already/);
+});
+
+test('F67_systemd_runs_no_node_beside_an_added_edge', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const m = new Machine(t, await startMock(t));
+    const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}
+        mkdir -p /run/systemd/system /etc/systemd/system /run/path /run/lib/systemd/system
+        echo "$SYSTEMCTL" >/run/path/systemctl && chmod 755 /run/path/systemctl && PATH=/run/path:$PATH
+        rm -f /etc/systemd/system/holdfast-* && cp "$UNITS"/*.{service,timer} /run/lib/systemd/system
+        cd /run/home && holdfastctl setup --dir first ${FREE_PORTS.join(' ')} >/dev/null
+        holdfastctl add-edge --dir first --host 127.0.0.4 >/dev/null
+        holdfastctl run --dir first >/dev/null 2>&1 &
+        holdfastctl status --config first --wait 30 >/dev/null && holdfastctl setup --join edge-10 >/dev/null
+        grep enable /run/asked && cd /etc/holdfast && stat -c '%n %U %a' edge.conf certs/edge-10.pem`],
+    { env: { ...m.env, SYSTEMCTL, BIN: dirname(program('holdfastctl')), UNITS: join(root, 'tools/packaging') }, deadlineMs: 90_000 });
+    assert.equal(stdout, 'enable --now holdfast-edge.service\nedge.conf root 644\ncerts/edge-10.pem holdfast 600\n');
 });

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -48,7 +49,10 @@ int certs_keys_find(const char *dir, const char *what, struct certs_keys *keys,
         memcpy(keys->one[keys->n++].key, what, CERTS_KEY_TEXT);
         return 0;
     }
-    if (strchr(what, '/') || access(what, R_OK) == 0)
+    /* `add-edge` makes a folder that has the name of its certificate. */
+    struct stat st;
+    const bool is_folder = stat(what, &st) == 0 && S_ISDIR(st.st_mode);
+    if (strchr(what, '/') || (!is_folder && access(what, R_OK) == 0))
         return add_file(keys, what, error);
     for (unsigned i = 0; rc == 0 && i < 2; i++) {
         if (snprintf(path, sizeof path, "%s/%s%s", dir, what, ends[i]) >= (int)sizeof path)

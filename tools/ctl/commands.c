@@ -30,9 +30,9 @@ static const struct args_option common[] = {
 
 /* The table of operations makes the others. */
 static const struct args_command *const by_hand[] = {
-    &cmd_setup,   &cmd_run,       &cmd_grow,  &cmd_init,   &cmd_certs, &cmd_status,
-    &cmd_cluster, &cmd_price,     &cmd_web,   &cmd_uuid,   &cmd_vault, &cmd_login,
-    &cmd_logout,  &cmd_reconcile, &cmd_heads, &cmd_import, NULL};
+    &cmd_setup,  &cmd_run,     &cmd_grow,      &cmd_add_edge, &cmd_init,   &cmd_certs,
+    &cmd_status, &cmd_cluster, &cmd_price,     &cmd_web,      &cmd_uuid,   &cmd_vault,
+    &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import, NULL};
 
 static const struct args_exit exits[] = {
     {CTL_OK, "done"},
@@ -50,6 +50,7 @@ static const struct args_elsewhere elsewhere[] = {
     {"backup", "see 'holdfast-ledger backup --help'"},
     {"restore", "see 'holdfast-ledger restore --help'"},
     {"provider", "providers are sections of edge.conf: edit it, and reload the edge"},
+    {"edge", "see 'holdfastctl add-edge --help'"},
     {"version", "use --version"},
     {"--dir", "here --config names the folder of a setup"},
     {0}};
@@ -75,7 +76,7 @@ static const char overview[] =
     "  Access:    invite, login, logout, whoami, account, token, service\n"
     "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
     "  Selling:   billing, payment, topup, plan\n"
-    "  Machines:  run, grow, init, cluster, certs, vault, import, uuid\n"
+    "  Machines:  run, grow, add-edge, init, cluster, certs, vault, import, uuid\n"
     "See 'holdfastctl COMMAND --help', or 'holdfastctl help all' for the full list.\n";
 
 const struct args_program *ctl_program(void)

@@ -199,7 +199,7 @@ extern const struct args_command cmd_payment_start, cmd_payment_portal;
 extern const struct args_command cmd_init, cmd_certs, cmd_status, cmd_cluster, cmd_hold_release,
     cmd_price, cmd_token_rotate, cmd_uuid, cmd_service_make, cmd_web, cmd_outbox_resume,
     cmd_member_import, cmd_setup, cmd_reconcile, cmd_login, cmd_logout, cmd_account_password,
-    cmd_vault, cmd_run, cmd_heads, cmd_grow, cmd_import;
+    cmd_vault, cmd_run, cmd_heads, cmd_grow, cmd_add_edge, cmd_import;
 
 /* ---- operations.c: the commands that proto/admin describes ---- */
 /* Puts them into the list, at most ADMIN_NOUNS_MAX. */

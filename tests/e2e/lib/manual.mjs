@@ -4,9 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './place.mjs';
 
-/** The shell lines of a page of the manual, from that heading to the next one. */
-export function linesUnder(page, heading) {
+/** The lines in the code blocks of a page of the manual, from that heading to the next one. */
+export function linesUnder(page, heading, language = 'sh') {
     const section = readFileSync(join(root, 'docs', page), 'utf8').split(/^#+ /m).find((text) => text.startsWith(`${heading}\n`));
     assert.ok(section, `${page} has no heading "${heading}"`);
-    return [...section.matchAll(/^ *```sh\n([\s\S]*?)^ *```$/gm)].flatMap((match) => match[1].trim().split(/\n */));
+    const blocks = [...section.matchAll(/^ *```(\w*)\n([\s\S]*?)^ *```$/gm)].filter((match) => match[1] === language);
+    return blocks.flatMap((match) => match[2].trim().split(/\n */));
 }

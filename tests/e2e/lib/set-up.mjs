@@ -83,8 +83,8 @@ export class Machine {
         return until('the edge to serve', async () => (await fetch(`${this.stands.url}/readyz`)).ok);
     }
 
-    call(model = this.stands.model, more = {}) {
-        return fetch(`${this.stands.base_url}/chat/completions`, { method: 'POST', body: JSON.stringify(chat(model, more)),
+    call(model = this.stands.model, more = {}, baseUrl = this.stands.base_url) {
+        return fetch(`${baseUrl}/chat/completions`, { method: 'POST', body: JSON.stringify(chat(model, more)),
             headers: { authorization: `Bearer ${this.key}`, 'content-type': 'application/json', connection: 'close' } });
     }
 

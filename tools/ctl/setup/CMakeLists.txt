@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# The commands setup, run and grow.
+# The commands setup, run, grow and add-edge.
 target_sources(holdfast_ctl PRIVATE
-    answers.c ask.c child.c cmd_grow.c cmd_run.c cmd_setup.c contents.c disk.c files.c ini.c join.c
-    keeper.c owner.c place.c providers.c reach.c record.c recover.c report.c stands.c unapplied.c units.c)
+    answers.c ask.c child.c cmd_add_edge.c cmd_grow.c cmd_run.c cmd_setup.c contents.c disk.c
+    edge_folder.c files.c handover.c ini.c join.c keeper.c owner.c place.c providers.c reach.c
+    record.c recover.c report.c stands.c unapplied.c units.c)

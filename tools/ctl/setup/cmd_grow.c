@@ -5,15 +5,12 @@
  * The log keeps naming node 1 by its address on loopback. That does no harm: a node takes an
  * address from the log only if its cluster.conf lacks it.
  */
+#include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
-#include "tools/ctl/setup/units.h"
 
-#include <arpa/inet.h>
-#include <ftw.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 struct grow {
     struct ctl *c;
@@ -121,10 +118,8 @@ static int issue(struct grow *g, enum certs_kind kind, const char *prefix, unsig
 /* Lets the edge of machine n serve API and dashboard to other machines, with TLS. */
 static int open_edge(struct grow *g, const char *dir, unsigned n)
 {
-    struct in6_addr ip;
     const char *host = g->plan.node_host[n - 1];
-    const bool numeric = inet_pton(AF_INET, host, &ip) == 1 || inet_pton(AF_INET6, host, &ip) == 1;
-    const char *listen = numeric ? host : "0.0.0.0";
+    const char *listen = handover_listen_host(host);
     const struct disk_path cert = disk_format("certs/edge-%u-web.crt", n);
     const struct disk_path key = disk_format("certs/edge-%u-web.key", n);
     const struct disk_path url = reach_address("https://", host, g->plan.web_port);
@@ -184,14 +179,6 @@ static int write_record(struct grow *g, const char *dir, unsigned n)
     return setup_write_record(g->c, dir, record);
 }
 
-/* The folder is for the user who has called sudo, to copy it. */
-static int give_to_caller(const char *path, const struct stat *st, int kind, struct FTW *at)
-{
-    const char *uid = getenv("SUDO_UID");
-    (void)st, (void)kind, (void)at;
-    return uid && geteuid() == 0 ? lchown(path, (uid_t)strtoul(uid, NULL, 10), (gid_t)-1) : 0;
-}
-
 static int write_machine(struct grow *g, const char *dir, unsigned n)
 {
     static const char *const confs[] = {"node.conf", "edge.conf", "ctl.conf", "cluster.conf"};
@@ -211,8 +198,8 @@ static int write_machine(struct grow *g, const char *dir, unsigned n)
         rv = disk_copy(g->c, g->place.dir, dir, others[i]);
     if (rv == CTL_OK)
         rv = write_record(g, dir, n);
-    if (rv == CTL_OK && nftw(dir, give_to_caller, 8, FTW_DEPTH | FTW_PHYS) != 0)
-        rv = disk_fail(g->c, "set the owner of", dir);
+    if (rv == CTL_OK)
+        rv = handover_give(g->c, dir);
     return rv;
 }
 
@@ -225,10 +212,8 @@ static int write_machines(struct grow *g)
     for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++)
         if (n != g->own && disk_has(out, disk_format("machine-%u", n).text))
             rv = ctl_fail(c, CTL_USAGE, "exists", "%s/machine-%u exists: remove it first", out, n);
-    if (rv == CTL_OK && !disk_has(out, ".")) {
-        rv = disk_folders(c, out);
-        (void)give_to_caller(out, NULL, 0, NULL);
-    }
+    if (rv == CTL_OK)
+        rv = handover_make_out(c, out);
     for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++) {
         if (n == g->own)
             continue;
@@ -250,34 +235,20 @@ static void report(struct grow *g, bool opens)
             yyjson_mut_arr_add_strcpy(
                 c->doc, edges,
                 reach_address("https://", g->plan.node_host[i], g->plan.edge_port[0]).text);
-    yyjson_mut_arr_add_str(c->doc, next,
-                           units_active(&g->place)
-                               ? "1. Here: sudo systemctl restart holdfast-ledger holdfast-edge"
-                               : "1. Here: stop 'holdfastctl run', and start it again");
-    yyjson_mut_arr_add_str(c->doc, next, "2. Copy each folder to its machine. It has secrets");
-    yyjson_mut_arr_add_str(c->doc, next,
-                           "3. There, one machine at a time: sudo holdfastctl setup --join FOLDER");
+    handover_step_restart(c, next, &g->place);
+    if (handover_next_edge(&g->place) > HANDOVER_FIRST_EDGE)
+        handover_step_update_edges(c, next, &g->place);
+    handover_step(c, next, "Copy each folder to its machine. It has secrets");
+    handover_step(c, next, "There, one machine at a time: sudo holdfastctl setup --join FOLDER");
 }
 
 static int run(void *ctx, const struct args *a)
 {
     static struct grow g;
     struct ctl *c = ctx;
-    int lock = -1;
     g = (struct grow){.c = c, .a = a};
-    int rv = place_find(c, args_text(a, "dir"), &g.place);
-    if (rv == CTL_OK)
-        rv = place_need_installed(c, &g.place);
-    if (rv == CTL_OK && !disk_has(g.place.dir, "certs/peer-ca.key"))
-        rv = ctl_fail(c, CTL_USAGE, "files",
-                      "%s/certs lacks the keys of the authorities. Copy the three *-ca.key there "
-                      "for this command, from the first machine or from your safe copy",
-                      g.place.dir);
-    if (rv == CTL_OK)
-        rv = setup_read_record(c, g.place.dir, &g.record);
+    int rv = handover_open(c, a, &g.place, &g.record);
     g.own = MAX(1, (unsigned)strtoul(setup_text(g.record, "node"), NULL, 10));
-    if (rv == CTL_OK)
-        rv = place_lock(c, &g.place, &lock);
     if (rv == CTL_OK)
         rv = read_hosts(&g);
     if (rv == CTL_OK)

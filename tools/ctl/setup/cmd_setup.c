@@ -96,14 +96,23 @@ static int start(struct setup *s, enum keeper_part part, const char *unit)
     return s->systemd ? units_enable(s->c, unit) : CTL_OK;
 }
 
+static int check_node(struct setup *s)
+{
+    if (!s->systemd)
+        return CTL_OK;
+    return owner_run(s->c, &s->place, "holdfast-ledger", "--check", "node.conf", NULL);
+}
+
+static int place_units(struct setup *s)
+{
+    if (!s->systemd)
+        return CTL_OK;
+    return units_place(s->c, &s->place);
+}
+
 static int start_node(struct setup *s)
 {
-    int rv = s->systemd
-                 ? owner_run(s->c, &s->place, "holdfast-ledger", "--check", "node.conf", NULL)
-                 : CTL_OK;
-    if (rv == CTL_OK && s->systemd)
-        rv = units_place(s->c, &s->place);
-    return rv == CTL_OK ? start(s, KEEPER_NODE, UNITS_NODE) : rv;
+    return start(s, KEEPER_NODE, UNITS_NODE);
 }
 
 static int await_leader(struct setup *s)
@@ -206,10 +215,12 @@ enum when {
     NEW,       /* nothing was there */
     OPEN,      /* new, or not finished */
     FOUNDS,    /* open, and this is the first machine of its cluster */
-    JOINS,     /* open, and it is a further one */
+    JOINS,     /* open, and it has a further node */
     INSTALLED, /* finished before */
     HAD_DATA,  /* installed, or an earlier run has made the node's data */
     LACKS_DATA,
+    HAS_NODE,
+    EDGE_ONLY,
 };
 
 static const struct {
@@ -224,10 +235,13 @@ static const struct {
     {setup_place_files, OPEN},
     {read_record, ALWAYS},
     {setup_check_join, ALWAYS},
+    {setup_check_edge_flags, EDGE_ONLY},
     {setup_check_data, HAD_DATA},
     {open_keeper, ALWAYS},
     {setup_make_data, LACKS_DATA},
-    {start_node, ALWAYS},
+    {check_node, HAS_NODE},
+    {place_units, ALWAYS},
+    {start_node, HAS_NODE},
     {await_leader, FOUNDS},
     {setup_load_prices, FOUNDS},
     {setup_make_services, FOUNDS},
@@ -249,15 +263,18 @@ static bool is_due(const struct setup *s, enum when when)
 {
     const bool installed = s->found == PLACE_INSTALLED;
     const bool made_data = yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "has_data"));
+    const bool has_node = !setup_is_edge_only(s);
     const bool due[] = {
         [ALWAYS] = true,
         [NEW] = s->found == PLACE_NOTHING,
         [OPEN] = !installed,
-        [FOUNDS] = !installed && !setup_joins(s),
+        [FOUNDS] = has_node && !installed && !setup_joins(s),
         [JOINS] = !installed && setup_joins(s),
         [INSTALLED] = installed,
-        [HAD_DATA] = installed || made_data,
-        [LACKS_DATA] = !installed && !made_data,
+        [HAD_DATA] = has_node && (installed || made_data),
+        [LACKS_DATA] = has_node && !installed && !made_data,
+        [HAS_NODE] = has_node,
+        [EDGE_ONLY] = !has_node,
     };
     return due[when];
 }
@@ -312,7 +329,7 @@ static const struct args_option options[] = {
     {"ledger-port", "N", .help = "the node takes this port and the next; 0: free ones", PORT,
      .preset = "7400"},
     {"price-timer", .help = "let systemd run 'price update' regularly"},
-    {"join", "DIR", .help = "join a cluster, with this machine's folder from 'holdfastctl grow'"},
+    {"join", "DIR", .help = "join a cluster, with a folder from 'holdfastctl grow' or 'add-edge'"},
     {"restore", "DIR", .help = "make the data from this backup, for a configuration that is there"},
     {"uuid", "UUID", .help = "with --restore on several machines: the same new one", ARGS_UUID},
     {"seed", .help = "copy the data from the other nodes, for a machine that has lost its own"},

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * setup --join: the files of this machine come from a folder that `holdfastctl grow` has made.
+ * setup --join: the files of this machine come from a folder that `grow` or `add-edge` has made.
  */
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/owner.h"
@@ -35,17 +35,15 @@ static int check_address(struct setup *s, const char *address)
                     address, why, args_text(s->a, "join"));
 }
 
-static int check_addresses(struct setup *s, const char *dir, const struct cluster_node *node)
+static int check_edge_addresses(struct setup *s, const char *dir)
 {
     struct base_conf *edge = NULL;
     char why[BASE_CONF_ERROR];
     if (base_conf_load(&edge, disk_path(dir, "edge.conf").text, why) != 0)
         return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
-    const char *addresses[] = {node->peer, node->client, base_conf_get(edge, "edge", "listen"),
-                               base_conf_get(edge, "web", "listen")};
-    int rv = CTL_OK;
-    for (size_t i = 0; rv == CTL_OK && i < sizeof addresses / sizeof *addresses; i++)
-        rv = check_address(s, addresses[i]);
+    int rv = check_address(s, base_conf_get(edge, "edge", "listen"));
+    if (rv == CTL_OK)
+        rv = check_address(s, base_conf_get(edge, "web", "listen"));
     base_conf_free(edge);
     return rv;
 }
@@ -94,6 +92,41 @@ static int check_cluster(struct setup *s, const char *dir, yyjson_mut_val **stat
                     "node %u is a member already. If its machine was lost, add --seed", own_id(s));
 }
 
+int setup_check_edge_flags(struct setup *s)
+{
+    static const char *const of_nodes[] = {"seed", "restore", "price-timer"};
+    for (size_t i = 0; i < sizeof of_nodes / sizeof *of_nodes; i++)
+        if (args_given(s->a, of_nodes[i]))
+            return ctl_fail(s->c, CTL_USAGE, "usage", "--%s needs a node, and %s has none",
+                            of_nodes[i], setup_text(s->record, "edge"));
+    return CTL_OK;
+}
+
+/* An edge has no operator token, and `status` needs none. */
+static int check_ledger_answers(struct setup *s, const char *dir)
+{
+    const char *const words[] = {"status", "--wait", args_text(s->a, "timeout"), NULL};
+    yyjson_mut_val *status = NULL;
+    const int rv = setup_call_at(s, dir, &status, words);
+    if (rv != CTL_UNAVAILABLE)
+        return rv;
+    yyjson_mut_val *node = yyjson_mut_arr_get_first(yyjson_mut_obj_get(status, "nodes"));
+    return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
+                    "the cluster does not answer. Does it run, was it restarted after 'add-edge "
+                    "--node-host', and does its firewall let this machine in? (%s: %s)",
+                    setup_text(node, "address"), setup_text(node, "detail"));
+}
+
+static int check_edge_folder(struct setup *s, const char *dir)
+{
+    int rv = setup_check_edge_flags(s);
+    if (rv == CTL_OK)
+        rv = check_edge_addresses(s, dir);
+    if (rv == CTL_OK)
+        rv = check_ledger_answers(s, dir);
+    return rv;
+}
+
 int setup_read_join(struct setup *s)
 {
     struct cluster_conf cluster;
@@ -104,6 +137,8 @@ int setup_read_join(struct setup *s)
         rv = setup_read_record(s->c, dir, &s->record);
     if (rv != CTL_OK)
         return rv;
+    if (setup_is_edge_only(s) && disk_has(dir, PLACE_PENDING))
+        return check_edge_folder(s, dir);
     const struct cluster_node *node =
         cluster_conf_load(&cluster, disk_path(dir, "cluster.conf").text, why) == 0
             ? cluster_conf_node(&cluster, own_id(s))
@@ -112,7 +147,11 @@ int setup_read_join(struct setup *s)
         return ctl_fail(s->c, CTL_USAGE, "usage",
                         "--join: %s is not a machine's folder from 'holdfastctl grow' (%s)", dir,
                         why);
-    rv = check_addresses(s, dir, node);
+    rv = check_address(s, node->peer);
+    if (rv == CTL_OK)
+        rv = check_address(s, node->client);
+    if (rv == CTL_OK)
+        rv = check_edge_addresses(s, dir);
     return rv == CTL_OK ? check_cluster(s, dir, &(yyjson_mut_val *){NULL}) : rv;
 }
 
@@ -123,16 +162,28 @@ int setup_check_join(struct setup *s)
     char why[BASE_CONF_ERROR];
     yyjson_mut_val *record;
     const char *dir = args_text(s->a, "join");
+    /* A record gets its flags when a setup installs it. */
+    if (setup_is_edge_only(s) && !yyjson_mut_obj_get(s->record, "flags"))
+        return ctl_fail(s->c, CTL_USAGE, "usage",
+                        "%s is a folder from 'add-edge'. Name it with --join, and a new folder "
+                        "with --dir",
+                        s->place.dir);
     if (!dir || s->found == PLACE_NOTHING)
         return CTL_OK;
-    bool same = own_id(s) != 0;
+    bool same = own_id(s) != 0 || setup_is_edge_only(s);
     if (same && cluster_conf_load(&wanted, disk_path(dir, "cluster.conf").text, why) == 0)
         same = cluster_conf_load(&own, disk_path(s->place.dir, "cluster.conf").text, why) == 0 &&
                proto_uuid_eq(&own.uuid, &wanted.uuid) &&
                setup_read_record(s->c, dir, &record) == CTL_OK &&
-               strcmp(setup_text(record, "node"), setup_text(s->record, "node")) == 0;
+               strcmp(setup_text(record, "node"), setup_text(s->record, "node")) == 0 &&
+               strcmp(setup_text(record, "edge"), setup_text(s->record, "edge")) == 0;
     if (same)
         return CTL_OK;
+    if (setup_is_edge_only(s) || disk_has(dir, PLACE_EDGE_ONLY))
+        return ctl_fail(s->c, CTL_USAGE, "exists",
+                        "--join: %s has another installation. To run %s beside it, name a new "
+                        "folder with --dir",
+                        s->place.dir, dir);
     return ctl_fail(s->c, CTL_USAGE, "exists",
                     "--join: %s has another node than that of %s, so this machine has not joined. "
                     "If nothing needs that node, stop it, and move its configuration and %s away",
@@ -150,7 +201,9 @@ int setup_copy_join(struct setup *s, const char *draft)
             rv = disk_copy(s->c, dir, draft, e->d_name);
     if (d)
         (void)closedir(d);
-    if (rv == CTL_OK)
+    if (rv == CTL_OK) /* A key can lie in a deeper folder than disk_copy() reaches. */
+        rv = ini_copy_named(s->c, dir, draft, "edge.conf");
+    if (rv == CTL_OK && !setup_is_edge_only(s))
         rv = INI_SET(s->c, draft, "node.conf",
                      {"node", "data", system ? PLACE_SYSTEM_DATA "/node" : "data/node"});
     if (rv == CTL_OK)

@@ -118,7 +118,7 @@ int owner_give_certificate(struct ctl *c, const char *dir, const char *name)
     return rv == CTL_OK ? owner_give_file(c, &p, disk_path(dir, name).text) : rv;
 }
 
-/* `grow` leaves the keys of other machines in certs/. No configuration here names them. */
+/* `grow` and `add-edge` leave other machines' keys in certs/. No configuration here names them. */
 static bool is_foreign_key(const char *dir, const char *name, const char *path)
 {
     char why[BASE_TYPED_WHY];
@@ -126,7 +126,9 @@ static bool is_foreign_key(const char *dir, const char *name, const char *path)
         return false;
     char *conf = base_typed_read_loose(disk_format("%s/../%.4s.conf", dir, name).text,
                                        DISK_FILE_MAX, NULL, why);
-    const bool own = conf && strstr(conf, disk_format("certs/%.6s", name).text);
+    const size_t prefix = strlen("edge-"), digits = strspn(name + prefix, "0123456789");
+    const bool own =
+        conf && strstr(conf, disk_format("certs/%.*s", (int)(prefix + digits), name).text);
     base_typed_free(conf);
     return !own;
 }

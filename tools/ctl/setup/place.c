@@ -130,7 +130,8 @@ int place_inspect(struct ctl *c, const struct place *p, enum place_holds *holds)
                    : disk_fail(c, "use the folder", p->dir);
     if (disk_has(p->dir, PLACE_WRITTEN) || disk_has(p->dir, PLACE_PENDING))
         *holds = PLACE_UNFINISHED;
-    else if (disk_has(p->dir, "cluster.conf") && disk_has(p->dir, "node.conf"))
+    else if (disk_has(p->dir, "cluster.conf") &&
+             (disk_has(p->dir, "node.conf") || disk_has(p->dir, PLACE_EDGE_ONLY)))
         *holds = PLACE_INSTALLED;
     else
         *holds = PLACE_NOTHING;

@@ -22,6 +22,8 @@
  * PLACE_PENDING while the setup runs, and PLACE_DONE afterwards. */
 #define PLACE_PENDING "setup.pending"
 #define PLACE_DONE "setup.done"
+/* An installation from `add-edge` has this file. Any other one without node.conf is damaged. */
+#define PLACE_EDGE_ONLY "setup.edge"
 /* A setup writes its files into the folder PLACE_DRAFT. When all files are complete, it renames the
  * folder to PLACE_WRITTEN. Then it moves the files to their final paths. */
 #define PLACE_DRAFT ".setup-draft"

@@ -156,7 +156,9 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "Local models cost $%s for a million tokens of input, and $%s for "
                  "output.",
                  setup_text(s->record, "input"), setup_text(s->record, "output"));
-    if (setup_text(c->out, "ca")[0])
+    if (setup_is_edge_only(s))
+        add_line(c, notices, "Manage keys and budgets on a machine with a node.");
+    else if (setup_text(c->out, "ca")[0])
         add_line(c, notices,
                  "%s a certificate of this installation's own authority. A browser "
                  "warns of it until you trust %s.",
@@ -183,7 +185,7 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
     if (timer && !s->systemd)
         add_line(c, notices, "--price-timer needs systemd. Let cron run this instead: %s",
                  place_command(&s->place, "price update --yes").text);
-    if (strstr(place_command(&s->place, "status").text, " --config "))
+    if (!setup_is_edge_only(s) && strstr(place_command(&s->place, "status").text, " --config "))
         add_line(c, notices, "For commands without --config: export HOLDFAST_CTL_CONF=%s",
                  place_quoted(s->place.dir).text);
 }
@@ -210,7 +212,10 @@ static void say_facts(const struct setup *s, yyjson_mut_val *out)
     if (s->found != PLACE_INSTALLED && setup_joins(s))
         say("  Node          %s has joined the cluster, and votes\n",
             setup_text(s->record, "node"));
-    if (s->key[0])
+    if (setup_is_edge_only(s))
+        say("  Edge          %s has joined the cluster, and accepts all its keys\n",
+            setup_text(out, "edge"));
+    else if (s->key[0])
         say("  Key           %s\n                Keep it: it is shown only this once.\n", s->key);
     else
         say("  Key           Your keys work as before. For a new one:\n                %s\n",
@@ -265,7 +270,8 @@ static void say_all(const struct setup *s, yyjson_mut_val *out)
     say_facts(s, out);
     if (setup_text(out, "curl")[0])
         say_clients(out);
-    say_dashboard(s, out);
+    if (!setup_is_edge_only(s))
+        say_dashboard(s, out);
     yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "notices"));
     while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
         say("%s%s\n", rows.idx == 1 ? "\n" : "", yyjson_mut_get_str(row));
@@ -302,6 +308,9 @@ int setup_report(struct setup *s)
     out_bool(c, c->out, "existed", s->found == PLACE_INSTALLED);
     if (s->key[0]) {
         out_text(c, c->out, "api_key", s->key);
+    } else if (setup_is_edge_only(s)) {
+        out_null(c, c->out, "api_key");
+        out_text(c, c->out, "edge", setup_text(s->record, "edge"));
     } else {
         out_null(c, c->out, "api_key");
         out_text(c, c->out, "new_key", place_command(&s->place, "key create --label NAME").text);

@@ -45,7 +45,7 @@ struct setup {
      * updates the prices. `flags` holds the command line. If the user runs a local model server,
      * `models` lists its models, and `input` and `output` are its token prices. If this machine
      * joins a cluster, `node` is its node id. `has_data` is set once the node's data directory
-     * exists. */
+     * exists. An installation without a node has `edge`, the name of its edge. */
     yyjson_mut_val *record;
     /* This is the new API key to show to the user, or "" if there is none. */
     char key[PROTO_KEY_TEXT_LEN + 1];
@@ -59,7 +59,13 @@ static inline const char *setup_text(yyjson_mut_val *object, const char *key)
     return admin_text_of(object, key).p;
 }
 
-/* Returns whether this machine joins an existing cluster. */
+/* Returns whether this installation has an edge from `add-edge`, and no node. */
+static inline bool setup_is_edge_only(const struct setup *s)
+{
+    return setup_text(s->record, "edge")[0] != '\0';
+}
+
+/* Returns whether this machine's node joins an existing cluster. */
 static inline bool setup_joins(const struct setup *s)
 {
     return setup_text(s->record, "node")[0] != '\0';
@@ -97,8 +103,10 @@ int setup_run_ledger(struct setup *s, const char *verb, const char *conf, const 
 
 /* ---- join.c: adds this machine to an existing cluster ---- */
 setup_step setup_read_join, setup_add_node;
-/* Fails if --join is given, but this machine is already set up as a different node. */
+/* Fails if --join is given, but this machine is already set up as a different node or edge. */
 setup_step setup_check_join;
+/* Fails if an installation without a node is given a flag that needs one. */
+setup_step setup_check_edge_flags;
 /* Makes the data directory for a node that joins an existing cluster. */
 setup_step setup_make_joining_data;
 /* Copies the files that the existing cluster has prepared for this machine into the folder `draft`.

@@ -95,6 +95,8 @@ static bool is_as_before(const struct setup *s, const char *flag)
 {
     const char *budget = setup_text(s->c->out, "budget");
     int64_t nanos = 0;
+    if (strcmp(flag, "join") == 0 && setup_is_edge_only(s))
+        return true; /* setup_check_join() has compared the folders. */
     if (strcmp(flag, "budget") == 0)
         return proto_money_parse(proto_str_of(budget), &nanos) == 0 &&
                nanos == args_number(s->a, flag);
