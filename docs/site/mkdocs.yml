@@ -45,6 +45,7 @@ nav:
       - guides/export.md
       - guides/statements.md
       - guides/reconcile.md
+      - guides/audit.md
       - guides/proofs.md
       - guides/selling-access.md
       - guides/payments.md
@@ -82,6 +83,7 @@ nav:
       - clients/open-webui.md
   - Operate:
       - operate/three-machines.md
+      - operate/add-edge.md
       - operate/containers.md
       - operate/tls.md
       - operate/reload.md

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// F44: the commands of docs/guides/audit.md print what that page shows. statements.test.mjs compares replay's spend
+// with statements that have fees, corrections and several months.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { linesUnder } from './lib/manual.mjs';
+import { assertShows, checkpointed, follow, type } from './lib/pages.mjs';
+import { program } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
+import { until } from './lib/wait.mjs';
+
+const PAGE = 'guides/audit.md';
+
+test('F44_the_guide_audits_the_books', async (t) => {
+    const mock = await startMock(t), machine = new Machine(t, mock, {});
+    await machine.setup(...FREE_PORTS, '--local-url', `${mock}/v1`);
+    await machine.run();
+    await machine.ctl('limit', 'put', '--scope', 'org', '--rpm', '600');
+    [, machine.env.RECEIPT] = /^x-holdfast-receipt: (\S+)/m.exec(await machine.shell(`${machine.stands.curl} -si`));
+    await checkpointed(machine);
+    for (const heading of ['Check the balances', 'Follow one call', 'Detect a rewritten log', 'Check the rate limits']) {
+        await t.test(heading, () => follow(PAGE, heading, [machine]));
+    }
+
+    await t.test('Compare with a statement', async ({ name: heading }) => {
+        const call = await until('the call in the reports', async () => (await machine.ctl('calls')).calls[0]);
+        const { month, period } = await machine.ctl('statement', '--month', call.time.slice(0, 7));
+        let said = '';
+        for (const line of linesUnder(PAGE, heading)) {
+            said += await type([machine], line.replace('2026-12-31', period.last_day).replaceAll('2026-12', month));
+        }
+        assertShows(said, linesUnder(PAGE, heading, 'text'));
+    });
+
+    await t.test('exit codes', async () => {
+        const replay = (...args) => run(program('holdfast-replay'), ['--data', machine.file('data/node'), ...args], { check: false });
+        assert.equal((await replay('--expect-head', `5:${'0'.repeat(64)}`)).status, 1);
+        const { status, stderr } = await replay('--since', '2026-12-02', '--at', '2026-12-01');
+        assert.equal(status, 2);
+        assert.match(stderr, /--since is later than --at/);
+    });
+});
