@@ -74,6 +74,15 @@ static bool read_end(yyjson_val *root, int64_t asked_ms, int64_t *ends_ms)
     return *ends_ms > asked_ms;
 }
 
+static void check_end(yyjson_val *root, int64_t asked_ms, struct cloud_pass *pass,
+                      struct cloud_fault *fault)
+{
+    if (read_end(root, asked_ms, &pass->ends_ms))
+        return;
+    cloud_fail(fault, CLOUD_NO_TOKEN, "the token server's token has no end in the future");
+    fault->is_stale = cloud_pass_has_ended(pass, asked_ms);
+}
+
 bool cloud_answer_read(bool of_aws, int status, struct proto_str body, int64_t asked_ms,
                        struct cloud_pass *out, struct cloud_fault *fault)
 {
@@ -81,7 +90,7 @@ bool cloud_answer_read(bool of_aws, int status, struct proto_str body, int64_t a
     yyjson_val *root = yyjson_doc_get_root(doc);
     const char *name = yyjson_obj_get(root, "accessToken") != NULL ? "accessToken" : "access_token";
     memset(out, 0, sizeof *out);
-    fault->cause = CLOUD_FINE;
+    *fault = (struct cloud_fault){0};
     if (status != 200)
         read_refusal(status, root, body, fault);
     else if (of_aws && (cloud_keys_of_aws(body, doc, NULL, out) != NULL || out->ends_ms == 0))
@@ -90,8 +99,8 @@ bool cloud_answer_read(bool of_aws, int status, struct proto_str body, int64_t a
         cloud_fail(fault, CLOUD_NO_TOKEN,
                    "the token server's answer has no token of 1 to %d visible ASCII characters",
                    CLOUD_TOKEN_MAX);
-    else if (!read_end(root, asked_ms, &out->ends_ms))
-        cloud_fail(fault, CLOUD_NO_TOKEN, "the token server's token has no end in the future");
+    else
+        check_end(root, asked_ms, out, fault);
     cloud_json_free(doc);
     return fault->cause == CLOUD_FINE;
 }

@@ -22,6 +22,7 @@ struct cloud_fault {
         CLOUD_NOT_IMPERSONATED,
         CLOUD_NO_TOKEN,
     } cause;
+    bool is_stale;  /* The response has a pass, whose only fault is that it has expired. */
     char text[192]; /* This message contains no secret. */
 };
 
@@ -29,7 +30,8 @@ __attribute__((format(printf, 3, 4))) void cloud_fail(struct cloud_fault *f, enu
                                                       const char *format, ...);
 
 /* Parses the response to a request that was sent at the wall-clock time asked_ms. Returns true
- * with an unexpired token (if of_aws: AWS keys) in *out, or false with the cause in *fault. */
+ * with an unexpired token (if of_aws: AWS keys) in *out, or false with the cause in *fault.
+ * If fault->is_stale is set, *out has the expired pass. */
 bool cloud_answer_read(bool of_aws, int status, struct proto_str body, int64_t asked_ms,
                        struct cloud_pass *out, struct cloud_fault *fault);
 

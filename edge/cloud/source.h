@@ -68,6 +68,12 @@ static inline bool cloud_source_asks_metadata(const struct cloud_source *s)
     return s->identity >= CLOUD_AWS_CONTAINER;
 }
 
+/* While AWS cannot renew an instance's keys, it accepts them after their Expiration. */
+static inline bool cloud_source_outlasts_end(const struct cloud_source *s)
+{
+    return s->identity == CLOUD_AWS_INSTANCE;
+}
+
 /* Returns true if both sources yield interchangeable tokens. */
 bool cloud_source_same(const struct cloud_source *a, const struct cloud_source *b);
 void cloud_source_close(struct cloud_source *s); /* Wipes and frees the source's strings. */

@@ -110,13 +110,15 @@ bool edge_credential_lasts(struct edge_credential *c)
 {
     const struct edge_credential_state s = edge_credential_state(c);
     const uint64_t margin_ms = MIN((s.ends_ms - s.got_ms) / 10, EDGE_TOKEN_MARGIN_MS);
-    return s.has_pass && base_mono_ms() + margin_ms < s.ends_ms;
+    return s.has_pass &&
+           (base_mono_ms() + margin_ms < s.ends_ms || cloud_source_outlasts_end(&c->source));
 }
 
 bool edge_credential_get(struct edge_credential *c, struct cloud_pass *out)
 {
     pthread_rwlock_rdlock(&c->lock);
-    const bool valid = c->state.has_pass && base_mono_ms() < c->state.ends_ms;
+    const bool valid = c->state.has_pass &&
+                       (base_mono_ms() < c->state.ends_ms || cloud_source_outlasts_end(&c->source));
     if (valid)
         *out = c->pass;
     pthread_rwlock_unlock(&c->lock);

@@ -79,7 +79,8 @@ struct edge_credential_state edge_credential_state(struct edge_credential *c);
 bool edge_credential_is_pending(struct edge_credential *c);
 /* Returns whether there is a pass that stays valid long enough to send a call. */
 bool edge_credential_lasts(struct edge_credential *c);
-/* Copies the current pass to *out. Returns false if there is none, or if it has expired. */
+/* Copies the current pass to *out. Returns false if there is none, or if it has expired (but see
+ * cloud_source_outlasts_end). */
 bool edge_credential_get(struct edge_credential *c, struct cloud_pass *out);
 
 /* Returns the part of an API key or token that the edge searches for in responses, to detect a

@@ -183,6 +183,8 @@ static void on_fetched(void *arg, struct fetch_call *call)
     else
         cloud_fail(&fault, CLOUD_UNREACHABLE, "the token server failed: %s", call->why);
     end_request(r);
+    if (fault.is_stale && cloud_source_outlasts_end(&r->credential->source))
+        fault.cause = CLOUD_FINE;
     if (is_second && fault.cause == CLOUD_REFUSED)
         fault.cause = CLOUD_NOT_IMPERSONATED;
     if (fault.cause != CLOUD_FINE)
@@ -209,7 +211,8 @@ static bool wants_token(struct edge_renewal *r, uint64_t now_ms)
             r->pause_ms = 0;
         return false;
     }
-    const bool again = r->pause_ms > 0 && (refused || s.fault.cause != CLOUD_FINE);
+    const bool came_stale = s.has_pass && s.ends_ms == s.got_ms;
+    const bool again = r->pause_ms > 0 && (refused || came_stale || s.fault.cause != CLOUD_FINE);
     r->pause_ms = again ? MIN(2 * r->pause_ms, EDGE_RENEWAL_PAUSE_MAX_MS) : EDGE_RENEWAL_PAUSE_MS;
     return true;
 }
