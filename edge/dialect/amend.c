@@ -10,9 +10,9 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 enum {
-    WORDS_BYTES = 4096, /* of an error; the rest is not read */
     WORDS_DEPTH = 8,
     BOUND_LEAST = 512, /* a lower number in an error is not taken for a limit */
 };
@@ -54,7 +54,8 @@ static void put_words(struct proto_text *t, yyjson_val *value, unsigned depth)
 {
     static const char *const quotes[] = {"input", "body", "request", NULL};
     if (yyjson_is_str(value)) {
-        proto_text_raw(t, yyjson_get_str(value), strnlen(yyjson_get_str(value), WORDS_BYTES / 4));
+        proto_text_raw(t, yyjson_get_str(value),
+                       strnlen(yyjson_get_str(value), EDGE_WORDS_BYTES / 4));
         proto_text_put(t, "\n");
     } else if (yyjson_is_arr(value) && depth < WORDS_DEPTH) {
         JSON_EACH_ITEM (item, value)
@@ -67,14 +68,18 @@ static void put_words(struct proto_text *t, yyjson_val *value, unsigned depth)
     }
 }
 
-static void words_of(const char *error, char out[WORDS_BYTES])
+void edge_error_words(struct proto_str error, char out[EDGE_WORDS_BYTES])
 {
-    struct proto_text t = proto_text_over(out, WORDS_BYTES);
-    yyjson_doc *doc = edge_json_read_answer(error, strlen(error));
-    if (doc != NULL)
+    struct proto_text t = proto_text_over(out, EDGE_WORDS_BYTES);
+    yyjson_doc *doc = edge_json_read_answer(error.p, error.n);
+    /* A failed response repeats the request's instructions and settings beside its error. */
+    yyjson_val *of_response = yyjson_doc_ptr_get(doc, "/response/error");
+    if (of_response != NULL)
+        put_words(&t, of_response, 0);
+    else if (doc != NULL)
         put_words(&t, yyjson_doc_get_root(doc), 0);
     else
-        proto_text_raw(&t, error, strnlen(error, WORDS_BYTES - 1));
+        proto_text_raw(&t, error.p, MIN(error.n, EDGE_WORDS_BYTES - 1));
     yyjson_doc_free(doc);
 }
 
@@ -268,10 +273,10 @@ static bool may_amend(int status)
 bool edge_amend_reads_body(int status, const char *error)
 {
     static const char *const members[] = {"max_tokens", "max_completion_tokens", "metadata", NULL};
-    char words[WORDS_BYTES];
+    char words[EDGE_WORDS_BYTES];
     if (!may_amend(status))
         return false;
-    words_of(error, words);
+    edge_error_words(proto_str_of(error), words);
     return edge_text_mentions(words, members);
 }
 
@@ -279,11 +284,11 @@ const char *edge_call_amend(const struct edge_call *call, const struct edge_rout
                             int64_t max_output, int status, const char *error,
                             struct edge_amends *amends)
 {
-    char words[WORDS_BYTES];
+    char words[EDGE_WORDS_BYTES];
     *amends = call->amends;
     if (!may_amend(status))
         return NULL;
-    words_of(error, words);
+    edge_error_words(proto_str_of(error), words);
     if ((amends->no_report && strstr(words, "stream_options") != NULL) ||
         (amends->refuses_metadata && strstr(words, "metadata") != NULL))
         amends->in_vain = true;

@@ -38,6 +38,11 @@ static inline bool edge_hint_is_refused(const struct edge_call *call, enum edge_
  * before edge_call_close, which frees the parsed request body. */
 bool edge_call_hides_customer(const struct edge_call *call, const struct edge_route *route);
 
+/* Writes the strings of a provider's error, except those that quote the request. An error that is
+ * not JSON is copied. What does not fit is left out. */
+enum { EDGE_WORDS_BYTES = 4096 };
+void edge_error_words(struct proto_str error, char out[EDGE_WORDS_BYTES]);
+
 /* Decides how to retry a call that the provider has refused with `status` and the body `error`.
  * `max_output` is the limit on output tokens that was sent. Sets *amends for the next try, and
  * returns a static description of the change for the log. Returns NULL if the refusal is not about

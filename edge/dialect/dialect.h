@@ -89,13 +89,30 @@ struct edge_refused {
     unsigned added;
 };
 
+/* What is changed of the client's own request for one target (edge/exchange/repair.h). */
+enum { EDGE_SEALS_MAX = 1024 };
+struct edge_repairs {
+    uint8_t seals[EDGE_SEALS_MAX / 8]; /* A bit for each seal that is removed. */
+    bool any_seal;
+    bool guessed;            /* The target has refused a seal in this call. */
+    unsigned history, hints; /* The bits of edge/translate/history.h and hints.h. */
+};
+
+static inline bool edge_repairs_any(const struct edge_repairs *r)
+{
+    return r->any_seal || r->history != 0 || r->hints != 0;
+}
+
 /* How a request is changed, because its provider has refused it (amend.h). All zeros: not at all. */
 struct edge_amends {
     /* Habits of the model, which count for later calls, too. */
     enum edge_bound_member bound_member;
     bool refuses_metadata; /* as in struct edge_provider_kind */
     bool no_report;        /* the edge adds no stream_options */
-    struct edge_refused refused; /* This counts for later calls of the same key. */
+    /* These count for later calls of the same key. */
+    struct edge_refused refused;
+    struct edge_repairs repairs;
+    unsigned no_hints; /* that a translation leaves out: a bit for each enum edge_hint */
     /* Of this call alone. */
     bool switched;       /* bound_member was changed */
     bool no_customer;    /* metadata.customer_id is removed, although the answer is stored */
@@ -104,7 +121,6 @@ struct edge_amends {
     bool endless;        /* ... and no refusal has shown that the window is a tighter one */
     unsigned lowered;    /* how often it has lowered its bound */
     int64_t lower_bound; /* it adds this one; 0: its usual one */
-    unsigned no_hints;   /* that a translation leaves out: a bit for each enum edge_hint */
     bool blank_reasoning; /* A translation gives each assistant's message a reasoning_content. */
     bool in_vain;        /* a refusal came again after its change, so nothing is remembered */
 };

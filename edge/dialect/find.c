@@ -4,6 +4,9 @@
 #include "edge/dialect/block.h"
 #include "proto/base/check.h"
 
+#include <ctype.h>
+#include <strings.h>
+
 struct ends {
     edge_bytes first, last;
     size_t apart;
@@ -63,4 +66,18 @@ bool edge_text_mentions(const char *text, const char *const *words)
     while (*words != NULL && strcasestr(text, *words) == NULL)
         words++;
     return *words != NULL;
+}
+
+bool edge_is_in_name(char c)
+{
+    return isalnum((unsigned char)c) || c == '-' || c == '_';
+}
+
+bool edge_text_names(const char *text, const char *name, size_t n)
+{
+    for (const char *at = text; *at != '\0'; at++)
+        if ((at == text || !edge_is_in_name(at[-1])) && strncasecmp(at, name, n) == 0 &&
+            !edge_is_in_name(at[n]))
+            return true;
+    return false;
 }

@@ -16,5 +16,10 @@ bool edge_text_is_base64(const char *text, size_t n);
 /* Returns whether the text contains at least one of `words`, ignoring case. `words` is a
  * NULL-terminated array. */
 bool edge_text_mentions(const char *text, const char *const *words);
+/* Returns whether the text contains the n bytes of `name`, ignoring case, and not as a part of a
+ * longer name. */
+bool edge_text_names(const char *text, const char *name, size_t n);
+/* Returns whether the character can be a part of the name of a field or beta. */
+bool edge_is_in_name(char c);
 
 #endif

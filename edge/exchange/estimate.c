@@ -69,14 +69,14 @@ bool exchange_with_parameters(struct edge_exchange *x, bool (*work)(struct edge_
     struct edge_call *call = &x->request.call;
     const struct edge_route *route = x->request.route;
     if (!call->has_parameters && !edge_call_takes_parameters(call, route))
-        return work == NULL || work(x);
+        return work == NULL || exchange_with_repairs(x, work);
     const struct edge_call sent = *call;
     struct base_buf body = {0};
     bool ok = edge_call_add_parameters(call, route, "", &body, &x->error);
     call->body = base_buf_at(&body);
     call->body_len = base_buf_len(&body);
     call->doc = NULL;
-    ok = ok && (work != NULL ? edge_call_reopen(call, &x->error) && work(x)
+    ok = ok && (work != NULL ? edge_call_reopen(call, &x->error) && exchange_with_repairs(x, work)
                              : edge_call_read_again(call, edge_buf_str(&body), &x->error));
     edge_call_close(call);
     if (!ok && work == NULL) { /* The next target may take the call. */

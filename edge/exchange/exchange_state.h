@@ -15,6 +15,7 @@
 #include "edge/dialect/sse.h"
 #include "edge/exchange/exchange.h"
 #include "edge/exchange/notice.h"
+#include "edge/exchange/repair.h"
 #include "edge/guard/stream.h"
 #include "edge/hold/refusal.h"
 #include "edge/translate/betas.h"
@@ -86,10 +87,18 @@ struct exchange_plan {
     unsigned n_amended; /* tries that followed such a refusal */
     uint64_t amended;   /* that target, as in `passed` */
     struct edge_amends amends;
+    unsigned n_repaired; /* Of n_amended, the tries that followed a repair or a refused beta. */
+    struct exchange_lessons lessons;
+    unsigned n_limited; /* Unbilled tries that met a limit of capacity or a full window. */
+    struct {
+        char model[PROTO_NAME_MAX + 1]; /* It has refused the input as too long; "": none has. */
+        uint32_t window;                /* Its context window; 0: unknown. */
+    } full;
     bool again;            /* it is not passed over */
     int64_t fitted_output; /* the edge's own bound, as a strict limit allows it; 0: none has asked */
     bool lossy;  /* A translation drops something of the call, or refuses it. */
     bool failed; /* A target has failed. */
+    bool outage; /* One has failed for a reason that may pass. */
     bool not_provisional; /* The ledger has said that the org has no provisional prices. */
     unsigned tries_before;      /* There were so many tries before the present target was chosen. */
     struct edge_losses dropped; /* These are the losses of the last try. */
@@ -357,6 +366,9 @@ uint64_t exchange_caller(const struct edge_exchange *x);
 enum exchange_state exchange_plan(struct edge_exchange *x);
 /* Whether EX_PLAN may be entered again. */
 bool exchange_has_other_target(const struct edge_exchange *x);
+/* The input does not fit the present model. From here on, only an alias's models with a larger or
+ * unknown window are chosen. Returns whether there is one. */
+bool exchange_seek_larger_model(struct edge_exchange *x);
 /* Returns whether the body that was written has losses, and a better target has none. */
 bool exchange_has_lossless_target(const struct edge_exchange *x);
 /* Notes x->error as the reason why the present target is skipped, unless it has had a try. */

@@ -42,6 +42,7 @@ struct edge_amends exchange_amends(const struct edge_exchange *x)
     struct edge_amends amends =
         edge_habits_amends(&exchange_profile(x)->habits, uv_now(x->ctx->loop));
     amends.refused = recall_betas(x);
+    exchange_recall_repairs(x, &amends);
     return amends;
 }
 
@@ -115,8 +116,10 @@ void exchange_learn(struct edge_exchange *x)
 {
     check_tier(x);
     tell_uncounted(x);
-    if (exchange_was_amended(x) && x->reply.status / 100 == 2)
+    if (exchange_was_amended(x) && x->reply.status / 100 == 2) {
         remember_betas(x);
+        exchange_remember_repairs(x);
+    }
     if (x->reply.mode == RELAY_ERROR || x->request.call.unbounded != NULL)
         return;
     if (exchange_was_amended(x) && x->reply.status != 0 && !x->reply.meter.failed)

@@ -136,8 +136,10 @@ void exchange_notices(const struct edge_exchange *x, const char *guardrail,
 {
     const struct edge_field_names *names = &x->ctx->config->fields;
     notices->n = 0;
-    notices->tries[0] = (char)(x->plan.tries > 0 ? '0' + x->plan.tries : 0);
-    notices->tries[1] = '\0';
+    notices->tries[0] = '\0';
+    struct proto_text tries = proto_text_over(notices->tries, sizeof notices->tries);
+    if (x->plan.tries > 0)
+        proto_text_int(&tries, x->plan.tries);
     name_skips(x, &notices->skipped);
     add(notices, names->guardrail, guardrail);
     add(notices, names->downgraded_from, x->hold.downgraded_from);

@@ -41,7 +41,7 @@ struct exchange_skips {
 struct exchange_notices {
     struct http_header e[EXCHANGE_NOTICES_MAX];
     size_t n;
-    char tries[2];
+    char tries[sizeof "4294967295"];
     struct edge_losses skipped;
 };
 

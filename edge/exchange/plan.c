@@ -3,7 +3,7 @@
  * taken. These decide, in this order:
  *
  *   1. of an alias: the model has room for the call
- *   2. the target's breaker does not pause, and it lacks no token
+ *   2. the target's breaker neither pauses nor rests it, and it lacks no token
  *   3. the target loses nothing of the call in a translation
  *   4. of an alias: the cheaper model, or the earlier one
  *   5. the lower priority
@@ -16,6 +16,8 @@
 #include "edge/target/request.h"
 #include "proto/base/bytes.h"
 #include "proto/hash.h"
+
+#include <sys/param.h>
 
 /* ---- targets that have had the call ---- */
 
@@ -61,6 +63,7 @@ uint64_t exchange_caller(const struct edge_exchange *x)
 static bool pauses(const struct edge_exchange *x, const struct edge_route *route)
 {
     return edge_breaker_pauses(route->breaker, exchange_caller(x), uv_now(x->ctx->loop)) ||
+           edge_breaker_rests(route->breaker, exchange_caller(x), uv_now(x->ctx->loop)) ||
            edge_provider_lacks_token(route->provider, NULL);
 }
 
@@ -144,6 +147,14 @@ static bool is_too_small(const struct edge_call *call, const struct edge_price *
                          (p->max_output > 0 && call->max_output > (int64_t)p->max_output));
 }
 
+/* Returns whether a model is no larger than one that has refused the input. */
+static bool is_full(const struct edge_exchange *x, const char *model, const struct edge_price *p)
+{
+    if (p != NULL && p->max_input > 0)
+        return p->max_input <= x->plan.full.window;
+    return strcmp(model, x->plan.full.model) == 0;
+}
+
 static bool is_better_model(const struct edge_exchange *x, const struct choice *a,
                             const struct choice *b)
 {
@@ -168,10 +179,12 @@ static struct choice choose(const struct edge_exchange *x, bool other)
             continue;
         if (r->alias != NULL) {
             const struct edge_price *price = edge_prices_of(x->ctx->prices, c.route, c.model);
+            if (is_full(x, c.model, price))
+                continue;
             c.too_small = is_too_small(&r->call, price);
             c.price = r->alias->by_cost ? edge_price_blended(price) : 0;
         }
-        if (c.too_small && x->plan.tries > 0)
+        if (c.too_small && x->plan.failed && x->plan.full.model[0] == '\0')
             continue; /* its refusal would hide the provider's failure */
         if (best.route == NULL || is_better_model(x, &c, &best))
             best = c;
@@ -190,6 +203,15 @@ bool exchange_has_other_target(const struct edge_exchange *x)
         x->hold.downgraded_from[0] != '\0') /* the budget does not want the dearer model */
         return best_target(x, r->call.model, x->hold.downgraded_from, r->route) != NULL;
     return choose(x, true).route != NULL;
+}
+
+bool exchange_seek_larger_model(struct edge_exchange *x)
+{
+    if (x->request.alias == NULL || x->hold.downgraded_from[0] != '\0')
+        return false;
+    memcpy(x->plan.full.model, x->request.call.model, sizeof x->plan.full.model);
+    x->plan.full.window = MAX(x->plan.full.window, x->estimate.window);
+    return exchange_has_other_target(x);
 }
 
 bool exchange_has_lossless_target(const struct edge_exchange *x)

@@ -3,6 +3,7 @@
  * does only if the client has seen nothing, and nothing can have been billed (but see retry_unknown).
  *
  * A target that refuses what the edge has added to the request, or a beta, gets the call again, amended.
+ * So does one that refuses another target's reasoning, or a hint (repair.h).
  *
  * Each try has its own hold, by its own prices. The next one is reserved after the ledger has ended
  * the last one, so a call never has two. If that reserve is refused, the client gets the failure of
@@ -11,21 +12,25 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/dialect/amend.h"
+#include "edge/target/errors.h"
+#include "edge/target/obstacle.h"
+#include "edge/translate/seals.h"
 #include "proto/base/check.h"
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
 
 enum {
-    TRIES_MAX = 3,
+    TRIES_MAX = 3,    /* Amended tries, and those that met a limit, do not count. */
     RETRY_MS = 30000, /* a target that refuses the call so long after its start is the last one */
 };
 
 enum verdict {
     VERDICT_NONE, /* it says nothing of the target: the request was wrong, or we stopped the call */
     VERDICT_GOOD,
-    VERDICT_NOT_HERE, /* It lacks the model. Clients can cause that, so the breaker ignores it. */
+    VERDICT_NOT_HERE, /* It cannot take this call. Clients can cause that, so no breaker opens. */
     VERDICT_FAILED,
     VERDICT_UNKNOWN, /* the target has failed, and may bill the call */
 };
@@ -45,7 +50,7 @@ static bool blames_request(struct base_buf *answer)
 static enum verdict verdict_of_status(struct edge_exchange *x)
 {
     const int s = x->reply.status;
-    if (s == 402 || s == 408 || s == 429 || s >= 500 || exchange_blames_gateway(x))
+    if (s == 402 || s == 408 || s == 429 || s == 498 || s >= 500 || exchange_blames_gateway(x))
         return VERDICT_FAILED;
     return s == 404 ? VERDICT_NOT_HERE : VERDICT_NONE;
 }
@@ -82,6 +87,17 @@ static bool tests_target(const struct edge_exchange *x)
     return !x->request.call.dialect->by_id;
 }
 
+static bool is_failure(enum verdict verdict)
+{
+    return verdict != VERDICT_NONE && verdict != VERDICT_GOOD;
+}
+
+static uint64_t asked_wait_ms(const struct edge_exchange *x)
+{
+    return edge_retry_after_ms(exchange_field(x, "retry-after"), exchange_field(x, "retry-after-ms"),
+                               base_wall_us() / 1000000);
+}
+
 /* Once for each try. */
 static void tell_breaker(struct edge_exchange *x, enum verdict verdict)
 {
@@ -94,20 +110,22 @@ static void tell_breaker(struct edge_exchange *x, enum verdict verdict)
     /* Only an answer is the caller's own. Nobody else should wait for a target that is silent. */
     const bool answered = x->reply.status != 0 && verdict != VERDICT_UNKNOWN;
     const uint64_t caller = answered ? exchange_caller(x) : EDGE_BREAKER_EVERYBODY;
+    const uint64_t wait_ms = answered && is_failure(verdict) ? asked_wait_ms(x) : 0;
+    if (wait_ms > 0)
+        edge_breaker_rest(route->breaker, caller, uv_now(x->ctx->loop) + wait_ms);
     if (verdict != VERDICT_FAILED && verdict != VERDICT_UNKNOWN) {
         edge_breaker_answered(route->breaker, caller, x->reply.output.sent_ms);
         return;
     }
-    const uint64_t wait_s = strtoull(x->reply.retry_after, NULL, 10);
     edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_FAILED);
     if (edge_breaker_failed(route->breaker, caller, x->reply.output.sent_ms, uv_now(x->ctx->loop),
-                            MIN(wait_s, UINT32_MAX) * 1000))
+                            wait_ms))
         log_target(route, BASE_LOG_WARN, "target_down");
 }
 
 bool exchange_may_retry(const struct edge_exchange *x)
 {
-    return !x->reply.began && x->plan.tries - x->plan.n_amended < TRIES_MAX &&
+    return !x->reply.began && x->plan.tries - x->plan.n_amended - x->plan.n_limited < TRIES_MAX &&
            exchange_has_other_target(x);
 }
 
@@ -119,7 +137,7 @@ static bool may_pay_twice(const struct edge_exchange *x)
 
 static bool wants_retry(const struct edge_exchange *x, enum verdict verdict, bool charged)
 {
-    if (verdict == VERDICT_NONE || verdict == VERDICT_GOOD)
+    if (!is_failure(verdict))
         return false;
     if (charged)
         return (verdict == VERDICT_UNKNOWN || x->reply.status == 408) && may_pay_twice(x);
@@ -150,25 +168,80 @@ bool exchange_try_is_late(struct edge_exchange *x)
     return wants_retry(x, verdict, true) && exchange_may_retry(x);
 }
 
+/* Returns whether the try has ended with an error of the provider that the client has not seen. */
+static bool is_refused(const struct edge_exchange *x)
+{
+    const struct exchange_reply *r = &x->reply;
+    return (r->mode == RELAY_ERROR || (r->meter.failed && !r->began)) && !x->client_gone &&
+           !x->plan.ended;
+}
+
+struct refusal {
+    int status; /* An error that came with status 200 counts as 400. */
+    bool charged;
+    char words[EDGE_WORDS_BYTES];
+};
+
+/* Returns the error's body, or the data of the stream's event that has the error. */
+static struct proto_str error_body(struct edge_exchange *x)
+{
+    const char *text = exchange_error_text(x);
+    if (x->reply.mode != RELAY_STREAM)
+        return proto_str_of(text);
+    const char *line = text + edge_error_find(text, strlen(text));
+    while (line > text && line[-1] != '\n')
+        line--;
+    line += strcspn(line, "{");
+    return (struct proto_str){line, (uint32_t)strcspn(line, "\n")};
+}
+
+/* Changes what the edge has added. Returns a text for the log, or NULL if that cannot help. */
+static const char *change_additions(struct edge_exchange *x, const struct refusal *r,
+                                    struct edge_amends *amends)
+{
+    struct edge_call *call = &x->request.call;
+    const char *text = x->reply.mode == RELAY_STREAM ? r->words : exchange_error_text(x);
+    struct edge_error error;
+    if (x->plan.n_amended - x->plan.n_repaired == EDGE_AMENDS_MAX ||
+        (edge_amend_reads_body(r->status, text) && !edge_call_reopen(call, &error)))
+        return NULL;
+    const char *change =
+        edge_call_amend(call, x->request.route, x->bound.max_output, r->status, text, amends);
+    if (change != NULL)
+        exchange_note_chat_hints(x, r->words, amends);
+    return change;
+}
+
+static const char *find_change(struct edge_exchange *x, const struct refusal *r,
+                               struct edge_amends *amends)
+{
+    const bool may_repair = !r->charged && x->plan.n_repaired < EXCHANGE_REPAIRS_MAX;
+    const char *change = NULL;
+    if (may_repair && r->status == 400 &&
+        edge_betas_learn(&x->betas, exchange_error_text(x), &amends->refused))
+        change = "without a beta or its field";
+    else if (may_repair)
+        change = exchange_repair_reasoning(x, r->words, amends);
+    if (change == NULL) {
+        change = change_additions(x, r, amends);
+        if (change != NULL || !may_repair)
+            return change;
+        change = exchange_repair_hint(x, r->words, amends);
+    }
+    if (change != NULL)
+        x->plan.n_repaired++;
+    return change;
+}
+
 /* Whether the same target is to get an amended request. */
-static bool amend(struct edge_exchange *x)
+static bool amend(struct edge_exchange *x, const struct refusal *r)
 {
     struct edge_call *call = &x->request.call;
     struct exchange_plan *plan = &x->plan;
     struct edge_amends amends = call->amends;
-    struct edge_error error;
-    const bool in_body = x->reply.mode == RELAY_ANSWER && x->reply.meter.failed && !x->reply.began;
-    const bool refused = x->reply.mode == RELAY_ERROR || in_body;
-    if (!refused || x->client_gone || plan->ended || plan->n_amended == EDGE_AMENDS_MAX)
-        return false;
-    const int status = in_body ? 400 : x->reply.status;
-    if (edge_amend_reads_body(status, exchange_error_text(x)) && !edge_call_reopen(call, &error))
-        return false;
-    const char *change =
-        status == 400 && edge_betas_learn(&x->betas, exchange_error_text(x), &amends.refused)
-            ? "without a beta or its field"
-            : edge_call_amend(call, x->request.route, x->bound.max_output, status,
-                              exchange_error_text(x), &amends);
+    if (!exchange_was_amended(x))
+        plan->lessons.n = 0;
+    const char *change = find_change(x, r, &amends);
     edge_call_close(call);
     if (change == NULL)
         return false;
@@ -180,6 +253,43 @@ static bool amend(struct edge_exchange *x)
     plan->n_amended++;
     plan->again = true;
     return true;
+}
+
+/* The target cannot read something that must stay, such as an encrypted compaction. If the one that
+ * can has failed, the client must learn that a retry can help. */
+static void blame_failed_target(struct edge_exchange *x)
+{
+    edge_error_set(&x->error, 502, "provider_error", "provider_unreachable",
+                   "A provider has failed, and the next one cannot read the encrypted content of "
+                   "this conversation. Try again.");
+    x->finish = FINISH_ERROR;
+}
+
+/* Corrects the verdict by the words of the provider's error. Returns whether the call is amended. */
+static bool weigh_refusal(struct edge_exchange *x, bool charged, enum verdict *verdict)
+{
+    struct refusal r = {.status = 400, .charged = charged};
+    if (x->reply.mode == RELAY_ERROR)
+        r.status = x->reply.status;
+    edge_error_words(error_body(x), r.words);
+    if (charged)
+        return *verdict == VERDICT_NONE && x->reply.meter.billed_error && amend(x, &r);
+    const enum edge_obstacle obstacle = edge_obstacle_of(r.status, r.words);
+    const bool sealed = (r.status == 400 || r.status == 404) && edge_seals_are_refused(r.words);
+    const bool elsewhere = obstacle == EDGE_OBSTACLE_CAPACITY || obstacle == EDGE_OBSTACLE_RETIRED;
+    if (sealed)
+        *verdict = VERDICT_NONE;
+    else if (*verdict == VERDICT_NONE && elsewhere && exchange_has_other_target(x))
+        *verdict = VERDICT_NOT_HERE;
+    if (*verdict == VERDICT_NONE && amend(x, &r))
+        return true;
+    if (sealed || (obstacle == EDGE_OBSTACLE_WINDOW && exchange_seek_larger_model(x)))
+        *verdict = VERDICT_NOT_HERE;
+    if (sealed && x->plan.outage)
+        blame_failed_target(x);
+    if (obstacle == EDGE_OBSTACLE_CAPACITY || obstacle == EDGE_OBSTACLE_WINDOW)
+        x->plan.n_limited++;
+    return false;
 }
 
 /* The target has failed, and no other one gets the call. A model with one target skips nothing. */
@@ -200,16 +310,16 @@ static void skip_failover(struct edge_exchange *x, enum verdict verdict, bool ch
 
 void exchange_try_ends(struct edge_exchange *x, bool charged)
 {
-    const enum verdict verdict = verdict_of(x);
+    enum verdict verdict = verdict_of(x);
+    const bool again = is_refused(x) && weigh_refusal(x, charged, &verdict);
     tell_breaker(x, verdict);
     /* A proxy in front of the provider has given up on an answer that may still be made. */
     const bool given_up = x->reply.status == 504 || x->reply.status == 524;
     if ((charged || given_up) && !exchange_is_free(x))
         x->plan.may_be_billed = true;
-    const bool again =
-        verdict == VERDICT_NONE && (!charged || x->reply.meter.billed_error) && amend(x);
-    const bool failed = verdict != VERDICT_NONE && verdict != VERDICT_GOOD;
+    const bool failed = is_failure(verdict);
     x->plan.failed |= failed;
+    x->plan.outage |= failed && verdict != VERDICT_NOT_HERE;
     if (!again && (!wants_retry(x, verdict, charged) || !exchange_may_retry(x))) {
         if (failed)
             skip_failover(x, verdict, charged);

@@ -89,7 +89,9 @@ static size_t to_prepare(const struct edge_exchange *x)
     const bool drafted = rules->n > 0 || edge_cloud_edits(&r->call, r->route) ||
                          edge_call_takes_parameters(&r->call, r->route) ||
                          edge_dialect_upstream(r->call.dialect, r->route) != r->call.dialect;
-    const int copies = (rules->policy != NULL ? GUARD_COPIES : 0) + (drafted ? DRAFT_COPIES : 0);
+    int copies = (rules->policy != NULL ? GUARD_COPIES : 0) + (drafted ? DRAFT_COPIES : 0);
+    if (edge_repairs_any(&x->plan.amends.repairs) || exchange_knows_repairs(x))
+        copies += DRAFT_COPIES;
     return kept(x) + parsed + (size_t)copies * parsed;
 }
 

@@ -5,6 +5,19 @@
 
 #define LAST(n) ((1u << (n)) - 1)
 
+void edge_breaker_rest(struct edge_breaker *b, uint64_t caller, uint64_t until_ms)
+{
+    pthread_mutex_lock(&b->lock);
+    const uint64_t both_until_ms = MIN(until_ms, b->rest_until_ms);
+    if (caller != b->rest_caller && both_until_ms > b->all_rest_until_ms)
+        b->all_rest_until_ms = both_until_ms;
+    if (until_ms > b->rest_until_ms) {
+        b->rest_caller = caller;
+        b->rest_until_ms = until_ms;
+    }
+    pthread_mutex_unlock(&b->lock);
+}
+
 void edge_breaker_sent(struct edge_breaker *b, uint64_t now_ms)
 {
     if (!edge_breaker_is_open(b))

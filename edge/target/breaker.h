@@ -9,6 +9,9 @@
  * A client can make a provider answer 429 or 500. So while one caller has had all the errors, only
  * that caller pauses. A caller is a number for an API key.
  *
+ * Apart from that, a target rests for as long as its Retry-After asks. It rests for all callers only
+ * while it has asked two of them to wait.
+ *
  * Times are of the monotonic clock.
  */
 #ifndef HOLDFAST_EDGE_TARGET_BREAKER_H
@@ -34,6 +37,8 @@ struct edge_breaker {
     _Atomic uint64_t whom;     /* the caller who pauses */
     uint64_t opened_ms, pause_ms;
     bool probing; /* a call was let through after the pause */
+    /* The longest rest and its caller; and the longest rest of any other caller. */
+    _Atomic uint64_t rest_until_ms, rest_caller, all_rest_until_ms;
 };
 
 #define EDGE_BREAKER_CLOSED ((struct edge_breaker){.lock = PTHREAD_MUTEX_INITIALIZER})
@@ -50,6 +55,13 @@ static inline bool edge_breaker_pauses(const struct edge_breaker *b, uint64_t ca
     return now_ms < b->until_ms && (b->whom == EDGE_BREAKER_EVERYBODY || b->whom == caller);
 }
 
+static inline bool edge_breaker_rests(const struct edge_breaker *b, uint64_t caller, uint64_t now_ms)
+{
+    return now_ms < b->rest_until_ms && (b->rest_caller == caller || now_ms < b->all_rest_until_ms);
+}
+
+/* The target has asked this caller to wait until then. */
+void edge_breaker_rest(struct edge_breaker *b, uint64_t caller, uint64_t until_ms);
 /* A call leaves for the target. If it is the first one after a pause, another pause begins. */
 void edge_breaker_sent(struct edge_breaker *b, uint64_t now_ms);
 /* How a call ended. Both return whether that has closed or opened the breaker. A call that was sent

@@ -6,7 +6,6 @@
 #include "proto/base/str.h"
 #include "proto/each.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -16,6 +15,12 @@ static const char documented[] =
     "context-management-2025-06-27 dev-full-thinking-2025-05-14 effort-2025-11-24 "
     "fine-grained-tool-streaming-2025-05-14 interleaved-thinking-2025-05-14 output-128k-2025-02-19 "
     "token-efficient-tools-2025-02-19 tool-examples-2025-10-29 tool-search-tool-2025-10-19";
+/* Other gateways report that Bedrock serves these too, at least with newer models. */
+static const char reported[] =
+    "computer-use-2024-10-22 dangerous-tool-use-2026-09-03 "
+    "mid-conversation-output-config-2026-07-01 mid-conversation-tool-changes-2026-07-01 "
+    "structured-outputs-2025-12-15 thinking-binding-controls-2026-08-01 "
+    "thinking-display-updates-2026-08-18";
 
 /* Each row has the start of a beta's name, and a field that needs the beta. No call costs more
  * without one of these fields. The provider's errors tell the fields of newer betas. */
@@ -156,31 +161,26 @@ void edge_betas_choose(struct edge_betas *b, const struct edge_call *call,
 
 /* ---- an error ---- */
 
-static bool is_in_name(char c)
-{
-    return isalnum((unsigned char)c) || c == '-' || c == '_';
-}
-
-static bool names(const char *error, const char *beta, size_t n)
-{
-    const char *end = error + strlen(error);
-    for (const char *at = error; (at = memmem(at, (size_t)(end - at), beta, n)) != NULL; at++)
-        if ((at == error || !is_in_name(at[-1])) && !is_in_name(at[n]))
-            return true;
-    return false;
-}
-
 /* Each pass blames more betas. The first one that finds any ends the search. */
+enum pass { NAMED, UNKNOWN, UNDOCUMENTED, ALL };
+
+static bool blames(enum pass pass, const char *error, const char *beta, size_t n)
+{
+    if (pass == NAMED)
+        return edge_text_names(error, beta, n);
+    if (edge_extras_lists(documented, beta, n))
+        return pass == ALL;
+    return pass != UNKNOWN || !edge_extras_lists(reported, beta, n);
+}
+
 static void learn_betas(const char *sent, const char *error, struct edge_refused *refused)
 {
-    enum { NAMED, UNDOCUMENTED, ALL };
     const unsigned before = refused->added;
-    const int last = strcasestr(error, "invalid beta flag") != NULL ? ALL : NAMED;
-    for (int pass = NAMED; pass <= last && refused->added == before; pass++) {
+    const enum pass last = strcasestr(error, "invalid beta flag") != NULL ? ALL : NAMED;
+    for (enum pass pass = NAMED; pass <= last && refused->added == before; pass++) {
         const char *beta = sent;
         for (size_t n; (n = edge_extras_next_beta(&beta)) > 0; beta += n)
-            if (pass == NAMED ? names(error, beta, n)
-                              : pass == ALL || !edge_extras_lists(documented, beta, n))
+            if (blames(pass, error, beta, n))
                 refuse(refused, (struct proto_str){beta, (uint32_t)n});
     }
 }
@@ -191,7 +191,7 @@ static void learn_field(const char *error, struct edge_refused *refused)
     const char *end = strstr(error, ": Extra inputs are not permitted"), *at = end;
     if (end == NULL)
         return;
-    while (at > error && is_in_name(at[-1]))
+    while (at > error && edge_is_in_name(at[-1]))
         at--;
     const struct proto_str field = {at, (uint32_t)(end - at)};
     if (field.n > 0 && at > error && at[-1] != '.' && may_remove(field))

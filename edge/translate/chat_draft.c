@@ -257,7 +257,7 @@ void chat_text_of(struct chat_draft *c, yyjson_val *object, const char *place, c
 void chat_reasoning(struct chat_draft *c, struct proto_str text, yyjson_val *signature)
 {
     if (yyjson_equals_str(signature, EDGE_UNSIGNED) && !c->exact_chat &&
-        !edge_hint_is_refused(c->call, EDGE_HINT_REASONING))
+        chat_takes_hint(c, EDGE_HINT_REASONING))
         add_paragraph(c, &c->reasoning, text);
 }
 
@@ -403,8 +403,16 @@ void chat_put_tools(struct chat_draft *c, const char *choice, const struct tool 
 
 /* ---- settings ---- */
 
-void chat_put_hint(struct chat_draft *c, enum edge_hint hint, yyjson_val *value)
+bool chat_takes_hint(const struct chat_draft *c, enum edge_hint hint)
 {
     if (!edge_hint_is_refused(c->call, hint))
+        return true;
+    c->d.losses->hints |= 1U << hint;
+    return false;
+}
+
+void chat_put_hint(struct chat_draft *c, enum edge_hint hint, yyjson_val *value)
+{
+    if (edge_json_given(value) && chat_takes_hint(c, hint))
         edge_write_member(&c->d.w, edge_hint_names[hint], value);
 }

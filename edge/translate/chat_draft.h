@@ -113,9 +113,10 @@ void chat_put_tools(struct chat_draft *c, const char *choice, const struct tool 
 
 /* ---- settings ---- */
 
+/* Returns whether the provider gets a hint that the request has. If not, the loss is noted. */
+bool chat_takes_hint(const struct chat_draft *c, enum edge_hint hint);
 /* Writes an optional request field, such as the reasoning effort; `hint` says which field. Writes
- * nothing if the provider has refused the field in an earlier attempt at this call
- * (edge/dialect/amend.h). */
+ * nothing if the provider has refused the field (edge/dialect/amend.h). */
 void chat_put_hint(struct chat_draft *c, enum edge_hint hint, yyjson_val *value);
 
 /* Translates a request of Anthropic's Messages API. It writes all fields except the model, the

@@ -31,6 +31,19 @@ static bool has_entry(const char *list, const char *entry, size_t n)
     return false;
 }
 
+static void add_entry(struct edge_losses *losses, const char *entry)
+{
+    const size_t n = strlen(entry);
+    if (losses->full || has_entry(losses->names, entry, n))
+        return;
+    const size_t used = strlen(losses->names);
+    const size_t rest = sizeof(EDGE_LOSSES_SEPARATOR EDGE_LOSSES_SEPARATOR EDGE_LOSSES_MORE);
+    struct proto_text list = proto_text_over(losses->names + used, sizeof losses->names - used);
+    losses->full = used + n + rest > sizeof losses->names;
+    proto_text_put(&list, used > 0 ? EDGE_LOSSES_SEPARATOR : "");
+    proto_text_put(&list, losses->full ? EDGE_LOSSES_MORE : entry);
+}
+
 void edge_losses_add(struct edge_losses *losses, const char *path, struct proto_str name)
 {
     char entry[2 * EDGE_LOSS_BYTES];
@@ -39,12 +52,14 @@ void edge_losses_add(struct edge_losses *losses, const char *path, struct proto_
         return;
     proto_text_put(&t, path);
     put_encoded(&t, name.n > 0 ? name : proto_str_of("none"));
-    if (has_entry(losses->names, entry, t.n))
-        return;
-    const size_t used = strlen(losses->names);
-    const size_t rest = sizeof(EDGE_LOSSES_SEPARATOR EDGE_LOSSES_SEPARATOR EDGE_LOSSES_MORE);
-    struct proto_text list = proto_text_over(losses->names + used, sizeof losses->names - used);
-    losses->full = used + t.n + rest > sizeof losses->names;
-    proto_text_put(&list, used > 0 ? EDGE_LOSSES_SEPARATOR : "");
-    proto_text_put(&list, losses->full ? EDGE_LOSSES_MORE : entry);
+    add_entry(losses, entry);
+}
+
+void edge_losses_merge(struct edge_losses *losses, const struct edge_losses *more)
+{
+    char names[EDGE_LOSSES_BYTES], *rest;
+    memcpy(names, more->names, sizeof names);
+    for (const char *entry = strtok_r(names, EDGE_LOSSES_SEPARATOR, &rest); entry != NULL;
+         entry = strtok_r(NULL, EDGE_LOSSES_SEPARATOR, &rest))
+        add_entry(losses, entry);
 }

@@ -30,11 +30,16 @@ struct edge_losses {
     /* Some content was replaced by a plain-text description, which can be longer than the
      * original. */
     bool told;
+    /* A bit for each enum edge_hint that was left out because the provider refuses it. These are not
+     * in `names`, because they say nothing about other targets with the same translation. */
+    unsigned hints;
 };
 
 /* Adds an entry that is `path` followed by `name`. Only `name`, which comes from the client, is
  * percent-encoded. */
 void edge_losses_add(struct edge_losses *losses, const char *path, struct proto_str name);
+/* Adds all entries of another list. */
+void edge_losses_merge(struct edge_losses *losses, const struct edge_losses *more);
 
 static inline bool edge_losses_any(const struct edge_losses *losses)
 {

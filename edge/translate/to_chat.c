@@ -3,6 +3,7 @@
  */
 #include "edge/dialect/body.h"
 #include "edge/translate/chat_draft.h"
+#include "edge/translate/history.h"
 #include "proto/each.h"
 
 static bool is_of_messages(const struct edge_call *call)
@@ -22,11 +23,11 @@ static void put_metadata(struct chat_draft *c, const struct edge_route *route)
 {
     yyjson_val *metadata = yyjson_obj_get(c->call->root, "metadata");
     bool any = false;
-    if (metadata == NULL || route->provider->kind->refuses_metadata ||
-        edge_hint_is_refused(c->call, EDGE_HINT_METADATA))
+    if (metadata == NULL || route->provider->kind->refuses_metadata)
         return;
     JSON_EACH_FIELD (name, value, metadata) {
-        if (edge_json_among(name, DRAFT_NAMES("customer_id", "user_id")))
+        if (edge_json_among(name, DRAFT_NAMES("customer_id", "user_id")) ||
+            !chat_takes_hint(c, EDGE_HINT_METADATA))
             continue;
         edge_write(&c->d.w, any ? ",%v:%v" : ",'metadata':{%v:%v", name, value);
         any = true;
@@ -41,9 +42,9 @@ static const char *mark_of(const struct chat_draft *c, const struct edge_route *
     const enum edge_hint hint = messages ? EDGE_HINT_CACHE_CONTROL : EDGE_HINT_CACHE_BREAKPOINT;
     const char *name = edge_hint_names[hint];
     const bool taken = messages ? route->provider->cache_marks : c->exact_chat;
-    if (!taken || edge_hint_is_refused(c->call, hint))
+    if (!taken || memmem(c->call->body, c->call->body_len, name, strlen(name)) == NULL)
         return NULL;
-    return memmem(c->call->body, c->call->body_len, name, strlen(name)) != NULL ? name : NULL;
+    return chat_takes_hint(c, hint) ? name : NULL;
 }
 
 static bool close_draft(struct chat_draft *c)
@@ -74,7 +75,8 @@ bool edge_to_chat_request(const struct edge_call *call, const struct edge_route 
         .tools = tools,
         .exact_chat = route->provider->kind->exact_chat,
         .wants_signatures =
-            route->provider->kind->wants_signatures && strstr(model, "gemini") != NULL,
+            (route->provider->kind->wants_signatures && strstr(model, "gemini") != NULL) ||
+            (call->amends.repairs.history & EDGE_HISTORY_SIGN_CALLS) != 0,
         .wants_reasoning = route->provider->kind->wants_reasoning || call->amends.blank_reasoning,
     };
     c.mark = mark_of(&c, route);

@@ -182,6 +182,19 @@ test('F66_a_beta_passes_until_the_provider_refuses_it_to_that_key', async () => 
     assert.deepEqual([alone.status, alone.tries], [400, 1]);
 });
 
+test('F83_bedrock_keeps_the_betas_that_it_is_known_to_serve', async () => {
+    const served = ['effort-2025-11-24', AUTO_MODE];
+    for (const [n, tries] of [[2, 2], [1, 3], [0, 4]]) {
+        const accepted = served.slice(0, n);
+        account('odd').onCall = (res, { body }) => {
+            const valid = (JSON.parse(body).anthropic_beta ?? []).every((beta) => accepted.includes(beta));
+            return valid ? reply(res, 200, { type: 'message', content: [], usage: { input_tokens: 1, output_tokens: 1 } }) : reply(res, 400, { message: 'invalid beta flag' });
+        };
+        const got = await ask('odd', { key: await newKey(`betas-${n}`), betas: `unheard-2027-01-01,${served}`, safeguards });
+        assert.deepEqual([got.status, got.tries, sent('odd').anthropic_beta ?? [], 'safeguards' in sent('odd')], [200, tries, accepted, n === 2]);
+    }
+});
+
 test('F66_the_operators_betas_bind_also_those_in_the_body', async () => {
     const got = await ask('listed', { betas: AUTO_MODE, safeguards, anthropic_beta: ['effort-2025-11-24', 'context-1m-2025-08-07'] });
     assert.deepEqual([got.tries, got.dropped, sent('listed').anthropic_beta],

@@ -82,9 +82,9 @@ test('F29_the_next_target_is_tried_if_nothing_can_have_been_billed', async () =>
         assert.deepEqual([answer.story, answer.tries, answer.headers['retry-after']], ['200 a,b $0.05', '2', undefined], `${status}`);
     }
     assert.equal(await story('away'), '200 b $0.05');
-    const all = await call('four', { a: acts.status(500), b: acts.status(503), c: acts.status(429, { 'retry-after': '7' }) });
-    assert.deepEqual([all.story, all.tries, all.headers['retry-after']], ['429 a,b,c $0', '3', '7']);
-    assert.equal(JSON.parse(all.text).error.message, 'c says 429');
+    const all = await call('four', { a: acts.status(500), b: acts.status(503), c: acts.status(529, { 'retry-after': '7' }) });
+    assert.deepEqual([all.story, all.tries, all.headers['retry-after']], ['529 a,b,c $0', '3', '7']);
+    assert.equal(JSON.parse(all.text).error.message, 'c says 529');
     await tenant.quiet();
 });
 
