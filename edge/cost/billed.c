@@ -111,8 +111,6 @@ static struct proto_hash key_of(const struct edge_billed *t, const struct edge_c
     proto_sha256_add(&h, cred, sizeof *cred);
     proto_sha256_add(&h, &route, sizeof route);
     proto_sha256_add(&h, &drops, sizeof drops);
-    /* A bill says nothing about the hints that a translation has left out. */
-    proto_sha256_add(&h, &call->amends.no_hints, sizeof call->amends.no_hints);
     proto_sha256_add(&h, call->dialect->path, strlen(call->dialect->path) + 1);
     proto_sha256_add(&h, call->model, strlen(call->model));
     proto_sha256_out(&h, &key);

@@ -154,6 +154,7 @@ void exchange_find_mode(struct edge_exchange *x)
     }
     if (r->mode == RELAY_STREAM && !r->began && r->head_due_ms == 0)
         r->head_due_ms = uv_now(x->ctx->loop) + WAIT_MS;
-    if ((r->mode == RELAY_STREAM || typed) && !exchange_may_retry(x))
+    /* After a failover, even the last target may refuse something that a repair can remove. */
+    if ((r->mode == RELAY_STREAM || typed) && !exchange_may_retry(x) && !x->plan.failed)
         exchange_open_stream(x);
 }

@@ -13,7 +13,7 @@
 
 #include "edge/dialect/amend.h"
 #include "edge/target/errors.h"
-#include "edge/target/obstacle.h"
+#include "edge/target/cause.h"
 #include "edge/translate/seals.h"
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
@@ -24,7 +24,7 @@
 
 enum {
     TRIES_MAX = 3,    /* Amended tries, and those that met a limit, do not count. */
-    RETRY_MS = 30000, /* a target that refuses the call so long after its start is the last one */
+    RETRY_MS = 30000, /* A proxy's timeout so long after the call's start ends the call. */
 };
 
 enum verdict {
@@ -135,13 +135,19 @@ static bool may_pay_twice(const struct edge_exchange *x)
     return x->request.route->provider->retry_unknown && proto_hash_none(&x->request.idempotency);
 }
 
+/* A proxy in front of the provider has given up on an answer that may still be made. */
+static bool is_given_up(const struct edge_exchange *x)
+{
+    return x->reply.status == 504 || x->reply.status == 524;
+}
+
 static bool wants_retry(const struct edge_exchange *x, enum verdict verdict, bool charged)
 {
     if (!is_failure(verdict))
         return false;
     if (charged)
         return (verdict == VERDICT_UNKNOWN || x->reply.status == 408) && may_pay_twice(x);
-    return uv_now(x->ctx->loop) - x->started_ms < RETRY_MS;
+    return !is_given_up(x) || uv_now(x->ctx->loop) - x->started_ms < RETRY_MS;
 }
 
 void exchange_try_begins(struct edge_exchange *x)
@@ -274,20 +280,20 @@ static bool weigh_refusal(struct edge_exchange *x, bool charged, enum verdict *v
     edge_error_words(error_body(x), r.words);
     if (charged)
         return *verdict == VERDICT_NONE && x->reply.meter.billed_error && amend(x, &r);
-    const enum edge_obstacle obstacle = edge_obstacle_of(r.status, r.words);
+    const enum edge_cause cause = edge_cause_of(r.status, r.words);
     const bool sealed = (r.status == 400 || r.status == 404) && edge_seals_are_refused(r.words);
-    const bool elsewhere = obstacle == EDGE_OBSTACLE_CAPACITY || obstacle == EDGE_OBSTACLE_RETIRED;
+    const bool elsewhere = cause == EDGE_CAUSE_CAPACITY || cause == EDGE_CAUSE_RETIRED;
     if (sealed)
         *verdict = VERDICT_NONE;
     else if (*verdict == VERDICT_NONE && elsewhere && exchange_has_other_target(x))
         *verdict = VERDICT_NOT_HERE;
     if (*verdict == VERDICT_NONE && amend(x, &r))
         return true;
-    if (sealed || (obstacle == EDGE_OBSTACLE_WINDOW && exchange_seek_larger_model(x)))
+    if (sealed || (cause == EDGE_CAUSE_WINDOW && exchange_seek_larger_model(x)))
         *verdict = VERDICT_NOT_HERE;
     if (sealed && x->plan.outage)
         blame_failed_target(x);
-    if (obstacle == EDGE_OBSTACLE_CAPACITY || obstacle == EDGE_OBSTACLE_WINDOW)
+    if (cause == EDGE_CAUSE_CAPACITY || cause == EDGE_CAUSE_WINDOW)
         x->plan.n_limited++;
     return false;
 }
@@ -313,9 +319,7 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
     enum verdict verdict = verdict_of(x);
     const bool again = is_refused(x) && weigh_refusal(x, charged, &verdict);
     tell_breaker(x, verdict);
-    /* A proxy in front of the provider has given up on an answer that may still be made. */
-    const bool given_up = x->reply.status == 504 || x->reply.status == 524;
-    if ((charged || given_up) && !exchange_is_free(x))
+    if ((charged || is_given_up(x)) && !exchange_is_free(x))
         x->plan.may_be_billed = true;
     const bool failed = is_failure(verdict);
     x->plan.failed |= failed;

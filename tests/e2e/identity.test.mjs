@@ -204,6 +204,18 @@ test('F82_the_probe_names_each_fault_and_no_redirect_is_followed', async () => {
     assert.deepEqual([elsewhere.asked, platforms.v1only.asked.filter(({ method }) => method !== 'PUT')], [[], []]);
 });
 
+test('F83_an_instance_signs_with_expired_keys_and_lets_aws_decide', async () => {
+    const platform = await platformFor('outage');
+    const { id, secret, token } = platform.pass();
+    const keys = { Code: 'Success', AccessKeyId: id, SecretAccessKey: secret, Token: token, Expiration: '2020-01-01T00:00:00Z' };
+    platform.meddle = ({ url }) => (url.endsWith('role@1') ? [200, keys] : undefined);
+    appendFileSync(file('edge-1.conf'), bySettings('outage', platform, 'aws-instance'));
+    await reload(cluster.edges.get(1));
+    assert.deepEqual([(await call('outage')).status, platform.shown], [200, 0]);
+    platform.meddle = null;
+    await until('a call with fresh keys', async () => (await call('outage')).status === 200 && platform.shown > 0, { everyMs: 200 });
+});
+
 test('F82_fixed_keys_carry_a_session_token', async () => {
     const platform = await platformFor('fixed');
     const { id, secret, token } = platform.pass();

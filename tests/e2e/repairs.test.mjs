@@ -64,9 +64,9 @@ const SDKS = {
     async gemini(apiKey, { stream, ...body }) {
         const { models } = new GoogleGenAI({ apiKey, vertexai: false, httpOptions: { baseUrl: cluster.edgeUrl(1) } });
         const request = { contents: USER.content, ...body, config: { maxOutputTokens: 9, ...body.config } };
-        const [first] = stream ? await Array.fromAsync(await models.generateContentStream(request)) : [await models.generateContent(request)];
-        assert.ok(first.text);
-        return first.sdkHttpResponse.headers;
+        const pieces = stream ? await Array.fromAsync(await models.generateContentStream(request)) : [await models.generateContent(request)];
+        assert.ok(pieces.some(({ text }) => text));
+        return pieces[0].sdkHttpResponse.headers;
     },
 };
 

@@ -2,20 +2,20 @@
  * Some errors look like a wrong request, although another target can serve the same request. This
  * file tells them apart, and reads how long a provider asks the edge to wait. It does no I/O.
  */
-#ifndef HOLDFAST_EDGE_TARGET_OBSTACLE_H
-#define HOLDFAST_EDGE_TARGET_OBSTACLE_H
+#ifndef HOLDFAST_EDGE_TARGET_CAUSE_H
+#define HOLDFAST_EDGE_TARGET_CAUSE_H
 
 #include <stdint.h>
 
-enum edge_obstacle {
-    EDGE_OBSTACLE_NONE,
-    EDGE_OBSTACLE_CAPACITY, /* The account is limited, or the provider is busy. */
-    EDGE_OBSTACLE_RETIRED,  /* The provider serves the model no longer. */
-    EDGE_OBSTACLE_WINDOW,   /* The input does not fit the model's context window. */
+enum edge_cause {
+    EDGE_CAUSE_NONE,
+    EDGE_CAUSE_CAPACITY, /* The account is limited, or the provider is busy. */
+    EDGE_CAUSE_RETIRED,  /* The provider serves the model no longer. */
+    EDGE_CAUSE_WINDOW,   /* The input does not fit the model's context window. */
 };
 
 /* `words` are the error's strings, without those that quote the request. */
-enum edge_obstacle edge_obstacle_of(int status, const char *words);
+enum edge_cause edge_cause_of(int status, const char *words);
 
 /* Reads the headers Retry-After and retry-after-ms; either may be NULL. Returns milliseconds, at
  * most EDGE_BREAKER_PAUSE_MAX_MS, or 0 if neither names a wait. now_s is the wall clock. */

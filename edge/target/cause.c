@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/target/cause.h"
+
+#include "edge/target/breaker.h"
+
+#include <curl/curl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+/* The first row whose text is in the error counts. */
+static const struct {
+    enum edge_cause cause;
+    const char *text;
+} signs[] = {
+    {EDGE_CAUSE_CAPACITY, "rate_limit_e"}, /* OpenAI's "exceeded", and Anthropic's "error" */
+    {EDGE_CAUSE_CAPACITY, "tokens per minute"},
+    {EDGE_CAUSE_CAPACITY, "capacity_exceeded"},
+    {EDGE_CAUSE_CAPACITY, "too_many_requests"},
+    {EDGE_CAUSE_RETIRED, "decommissioned"},
+    {EDGE_CAUSE_RETIRED, "model_deprecated"},
+    {EDGE_CAUSE_RETIRED, "ModelDeprecated"},
+    {EDGE_CAUSE_RETIRED, "model has been deprecated"},
+    {EDGE_CAUSE_RETIRED, "model is deprecated"},
+    {EDGE_CAUSE_RETIRED, "model is no longer"},
+    {EDGE_CAUSE_RETIRED, "has been retired"},
+    {EDGE_CAUSE_RETIRED, "end of its life"},
+    {EDGE_CAUSE_RETIRED, "model_not_available"},
+    {EDGE_CAUSE_RETIRED, "invalid_model"},
+    {EDGE_CAUSE_RETIRED, "not a valid model ID"},
+    {EDGE_CAUSE_WINDOW, "context_length_exceeded"},
+    {EDGE_CAUSE_WINDOW, "context length"},
+    {EDGE_CAUSE_WINDOW, "context window"},
+    {EDGE_CAUSE_WINDOW, "context size"},
+    {EDGE_CAUSE_WINDOW, "context limit"},
+    {EDGE_CAUSE_WINDOW, "prompt is too long"},
+    {EDGE_CAUSE_WINDOW, "input is too long"},
+    {EDGE_CAUSE_WINDOW, "input token count"},
+    {EDGE_CAUSE_WINDOW, "maximum prompt length"},
+    {EDGE_CAUSE_WINDOW, "maximum model length"},
+    {EDGE_CAUSE_WINDOW, "reduce the length of the messages"},
+};
+
+enum edge_cause edge_cause_of(int status, const char *words)
+{
+    if (status == 429 || status == 498) /* Groq's 498 says that its flex tier is full. */
+        return EDGE_CAUSE_CAPACITY;
+    if (status == 410)
+        return EDGE_CAUSE_RETIRED;
+    for (size_t i = 0; status < 500 && i < sizeof signs / sizeof *signs; i++)
+        if (strcasestr(words, signs[i].text) != NULL)
+            return signs[i].cause;
+    return EDGE_CAUSE_NONE;
+}
+
+uint64_t edge_retry_after_ms(const char *retry_after, const char *retry_after_ms, int64_t now_s)
+{
+    double ms = 0;
+    if (retry_after_ms != NULL)
+        ms = strtod(retry_after_ms, NULL);
+    if (ms <= 0 && retry_after != NULL) {
+        char *end;
+        ms = 1000 * strtod(retry_after, &end);
+        if (end == retry_after) /* It may be a date: RFC 9110, section 10.2.3. */
+            ms = 1000 * (double)(curl_getdate(retry_after, NULL) - now_s);
+    }
+    return ms > 0 ? (uint64_t)MIN(ms, EDGE_BREAKER_PAUSE_MAX_MS) : 0;
+}
