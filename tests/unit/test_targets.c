@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Circuit breakers, and how targets share conversations. tests/e2e/targets.test.mjs has the rest.
  */
+#include "edge/target/cause.h"
 #include "edge/target/targets.h"
 
 #include <setjmp.h>
@@ -71,6 +72,31 @@ static void F29_one_caller_cannot_pause_a_target_for_others(void **state)
     assert_false(edge_breaker_pauses(&b, CAT, 20000));
 }
 
+static void F83_all_rest_only_as_long_as_two_callers_were_asked_to(void **state)
+{
+    struct edge_breaker b = EDGE_BREAKER_CLOSED;
+    (void)state;
+    edge_breaker_rest(&b, ANN, 50000);
+    edge_breaker_rest(&b, ANN, 60000);
+    assert_false(edge_breaker_rests(&b, CAT, 1));
+    edge_breaker_rest(&b, BOB, 2000);
+    assert_true(edge_breaker_rests(&b, CAT, 1999));
+    assert_false(edge_breaker_rests(&b, CAT, 2000));
+    assert_true(edge_breaker_rests(&b, ANN, 59999));
+    assert_false(edge_breaker_rests(&b, ANN, 60000));
+}
+
+static void F83_a_rest_lasts_at_most_a_minute(void **state)
+{
+    (void)state;
+    assert_int_equal(edge_retry_after_ms("1.5", NULL, 100), 1500);
+    assert_int_equal(edge_retry_after_ms("1", "250", 100), 250);
+    assert_int_equal(edge_retry_after_ms("Thu, 01 Jan 1970 00:02:00 GMT", NULL, 100), 20000);
+    assert_int_equal(edge_retry_after_ms("1e999", NULL, 100), 60000);
+    assert_int_equal(edge_retry_after_ms("soon", "-1", 100), 0);
+    assert_int_equal(edge_retry_after_ms("nan", NULL, 100), 0);
+}
+
 static void F29_targets_share_by_weight(void **state)
 {
     static const struct edge_provider providers[] = {
@@ -98,6 +124,8 @@ int main(void)
         cmocka_unit_test(F29_what_opens_a_breaker),
         cmocka_unit_test(F29_a_pause_doubles_after_each_failed_probe),
         cmocka_unit_test(F29_one_caller_cannot_pause_a_target_for_others),
+        cmocka_unit_test(F83_all_rest_only_as_long_as_two_callers_were_asked_to),
+        cmocka_unit_test(F83_a_rest_lasts_at_most_a_minute),
         cmocka_unit_test(F29_targets_share_by_weight),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
