@@ -248,6 +248,7 @@ static void publish(struct edge_worker *w)
     struct http_stats http = {0};
     set(&g->exchanges, w->ctx.n_exchanges);
     set(&g->lingering, w->ctx.n_lingering);
+    set(&g->queued, w->ctx.n_queued);
     set(&g->checks, edge_checker_count(w->ctx.checker) + edge_checker_count(w->ctx.aside));
     set(&g->settlements, edge_settlements_count(w->ctx.settlements));
     set(&g->ledger_queue, w->ctx.ledger != NULL ? ledger_client_queued(w->ctx.ledger) : 0);
@@ -293,6 +294,7 @@ static void on_stop(uv_async_t *async)
     struct edge_worker *w = async->data;
     if (w->phase != PHASE_SERVE)
         return; /* the next tick sees the new value of `stops` */
+    w->ctx.draining = true;
     enter(w, PHASE_DRAIN, w->config->drain_timeout_ms);
     http_server_drain(w->server, on_drained, w);
     edge_admin_drain(&w->admin);

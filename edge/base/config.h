@@ -72,6 +72,7 @@ struct edge_config {
     int64_t workers; /* 0: one for each core */
     struct edge_field_names fields;
     int64_t settle_wait_ms;
+    int64_t hold_wait_ms;
     int64_t drain_timeout_ms;
     int64_t default_max_output;
     int64_t hosted_calls; /* set in requests that do not limit the provider's own tools */

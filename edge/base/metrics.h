@@ -70,7 +70,7 @@ struct edge_provider_metrics {
 /* The worker sets these on every tick. */
 struct edge_gauges {
     _Atomic int64_t exchanges, lingering, checks, settlements, ledger_queue, connections,
-        body_bytes, price_version, ledger_answers, draining;
+        body_bytes, price_version, ledger_answers, draining, queued;
     _Atomic int64_t memory_limit, memory_used, memory_rules, memory_waiting, memory_waits,
         memory_refusals;
     _Atomic uint64_t accepted, overloaded, displaced, http_refused,

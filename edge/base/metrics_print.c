@@ -329,6 +329,8 @@ static void put_gauges(const struct page *p)
     metrics_one(t, "holdfast_edge_memory_rules_bytes", METRICS_GAUGE,
                 "The part of it that holds compiled guardrails and prompts.",
                 SUM(p, gauges.memory_rules));
+    metrics_one(t, "holdfast_edge_calls_waiting_for_holds", METRICS_GAUGE,
+                "Calls that wait for open holds to end.", SUM(p, gauges.queued));
     metrics_one(t, "holdfast_edge_calls_waiting_for_memory", METRICS_GAUGE,
                 "Calls that wait for room in a memory budget.", SUM(p, gauges.memory_waiting));
     metrics_one(t, "holdfast_edge_memory_waits_total", METRICS_COUNTER,

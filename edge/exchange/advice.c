@@ -55,6 +55,11 @@ static int64_t room_of(const struct edge_error *e, const struct proto_result *r)
     return r->code == PROTO_REQUEST_EXCEEDS_BUDGET ? e->budget.limit : edge_error_left(e);
 }
 
+int64_t exchange_money_left(const struct edge_exchange *x, const struct proto_result *r)
+{
+    return x->error.has_budget ? edge_error_left(&x->error) : room_of(&x->error, r);
+}
+
 /* A part of the hold, with its share of the fee. */
 static int64_t with_fee(const struct edge_exchange *x, int64_t nanos)
 {
@@ -146,7 +151,7 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
 {
     struct edge_error *e = &x->error;
     const struct edge_call *call = &x->request.call;
-    const int64_t room = e->has_budget ? edge_error_left(e) : room_of(e, r);
+    const int64_t room = exchange_money_left(x, r);
     const bool may_cache = call->dialect->turns != NULL &&
                            (x->bound.flags & PROTO_RESERVE_UNPRICED) == 0 &&
                            x->bound.cover.input_nanos > price_of_call(x);

@@ -27,6 +27,9 @@ enum { EDGE_PERMITS = 4096, EDGE_BETA_MEMORIES = 1024 };
 
 struct edge_exchange;
 
+enum { EDGE_WAIT_LISTS = 256 };
+LIST_HEAD(edge_wait_list, edge_wait_queue);
+
 struct edge_context {
     const struct edge_config *config; /* of the start. Its targets and guard are in the views */
     struct edge_view *view;           /* the newest; only for calls that begin */
@@ -49,6 +52,9 @@ struct edge_context {
     unsigned n_exchanges;
     unsigned n_lingering;         /* of them, those whose calls go on without a client */
     unsigned n_waiting;           /* of them, those that wait for memory */
+    unsigned n_queued;            /* of them, those that wait for open holds */
+    struct edge_wait_list wait_lists[EDGE_WAIT_LISTS]; /* their queues (wait.h) */
+    bool draining; /* The edge shuts down, so no call waits for open holds. */
     struct http_memory *memory;   /* the worker's budget */
     struct edge_policies *policies;
     struct edge_billed *billed;

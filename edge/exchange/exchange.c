@@ -14,6 +14,7 @@
  *   ESTIMATE   finds what the call can cost at most
  *   RESERVE    waits for the ledger to hold that amount
  *   REPRICE    waits for newer prices, at most once, or for newer rules of the org
+ *   WAIT       between RESERVE and GUARD, if only open holds keep the call out: waits for its turn
  *   TOPUP      before DONE, if a reserve or an extend lacked credit: waits to hear how auto-topup stands
  *   MODERATE   between RESERVE and FORWARD, if there are guardrails: waits for their moderators
  *   FORWARD    waits for the head of the provider's answer
@@ -36,6 +37,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/wait.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
 #include "proto/http/request.h"
@@ -52,8 +54,9 @@ static const uint32_t moves[EX_STATES] = {
     [EX_GUARD] = TO(EX_ESTIMATE) | TO(EX_DONE),
     [EX_ESTIMATE] = TO(EX_RESERVE) | TO(EX_PLAN) | TO(EX_DONE),
     [EX_RESERVE] = TO(EX_PLAN) | TO(EX_REPRICE) | TO(EX_MODERATE) | TO(EX_FORWARD) |
-                   TO(EX_ESTIMATE) | TO(EX_RELEASE) | TO(EX_TOPUP) | TO(EX_DONE),
+                   TO(EX_ESTIMATE) | TO(EX_RELEASE) | TO(EX_WAIT) | TO(EX_TOPUP) | TO(EX_DONE),
     [EX_REPRICE] = TO(EX_GUARD) | TO(EX_DONE),
+    [EX_WAIT] = TO(EX_GUARD) | TO(EX_TOPUP) | TO(EX_DONE),
     [EX_TOPUP] = TO(EX_DONE),
     [EX_MODERATE] = TO(EX_FORWARD) | TO(EX_RELEASE),
     [EX_FORWARD] = TO(EX_RELAY) | TO(EX_SETTLE) | TO(EX_RELEASE),
@@ -90,10 +93,25 @@ static enum exchange_state guard_opened(struct edge_exchange *x, bool ok)
     return ok ? exchange_guard(x, on_checked) : EX_DONE;
 }
 
+/* Lets one waiting call ask the ledger again. False: none is due. */
+static bool wake(struct edge_wait_list *list, uint64_t by_ms)
+{
+    struct edge_exchange *x = exchange_next_asker(list, by_ms);
+    if (x == NULL)
+        return false;
+    run(x, EX_GUARD);
+    return true;
+}
+
 static void on_reserved(void *arg, const struct ledger_answer *a)
 {
     struct edge_exchange *x = arg;
+    struct edge_wait_list *list = NULL;
+    if (x->wait.queue != NULL)
+        list = exchange_wait_list(x->ctx, &x->short_org);
     run(x, exchange_reserved(x, a));
+    if (list != NULL)
+        (void)wake(list, 0);
 }
 
 static void on_news(void *arg, bool ok)
@@ -135,6 +153,11 @@ static void on_progress(void *arg, struct fetch_call *call)
 static void on_settled(void *arg, const struct edge_settled *settled)
 {
     struct edge_exchange *x = arg;
+    /* A waiting call asks before this client can send its next one. A failover keeps its money. */
+    if (x->ctx->n_queued > 0 && x->plan.failure == NULL && settled->result != NULL) {
+        exchange_alert_queues(x);
+        (void)wake(exchange_wait_list(x->ctx, &x->org), uv_now(x->ctx->loop));
+    }
     run(x, exchange_settled(x, settled));
 }
 
@@ -195,6 +218,8 @@ static void move(struct edge_exchange *x, enum exchange_state next)
     exchange_forget_question(x);
     if (x->state == EX_MODERATE)
         exchange_forget_extend(x);
+    if (next > EX_WAIT)
+        exchange_leave_queue(x);
     x->state = next;
     x->until_ms = 0;
 }
@@ -215,6 +240,8 @@ static enum exchange_state enter(struct edge_exchange *x)
         return exchange_reserve(x, on_reserved);
     case EX_REPRICE:
         return exchange_reprice(x, on_news);
+    case EX_WAIT:
+        return exchange_wait(x);
     case EX_TOPUP:
         return exchange_topup(x, on_told);
     case EX_MODERATE:
@@ -335,6 +362,9 @@ void edge_exchange_client_gone(struct edge_exchange *x)
     } else if (x->state == EX_ADMIT || x->state == EX_GUARD) {
         exchange_blame_client(x);
         run(x, x->room.since_ms != 0 ? EX_DONE : exchange_guard_left(x));
+    } else if (x->state == EX_WAIT) {
+        exchange_blame_client(x);
+        run(x, EX_DONE);
     } else if (x->state == EX_REPRICE || x->state == EX_DELAY) {
         run(x, EX_DONE);
     } else if (x->state == EX_FORWARD || x->state == EX_RELAY) {
@@ -373,7 +403,17 @@ static enum exchange_state time_is_up(struct edge_exchange *x)
 {
     if (x->state == EX_DELAY)
         return EX_DONE;
+    if (x->state == EX_WAIT)
+        return x->error.has_credit ? EX_TOPUP : EX_DONE;
     return x->state == EX_RELAY ? exchange_stop(x) : exchange_settle_late(x);
+}
+
+static void sweep_queues(struct edge_context *ctx)
+{
+    for (unsigned i = 0; ctx->n_queued > 0 && i < EDGE_WAIT_LISTS; i++)
+        for (unsigned asks = 0; asks < EXCHANGE_WAIT_SWEEP_ASKS; asks++)
+            if (!wake(&ctx->wait_lists[i], uv_now(ctx->loop)))
+                break;
 }
 
 void edge_exchange_sweep(struct edge_context *ctx)
@@ -385,7 +425,7 @@ void edge_exchange_sweep(struct edge_context *ctx)
         if (x->aside.busy)
             continue;
         exchange_note_time(x);
-        if (x->until_ms != 0 && now_ms >= x->until_ms)
+        if ((x->until_ms != 0 && now_ms >= x->until_ms) || (x->state == EX_WAIT && ctx->draining))
             run(x, time_is_up(x));
         else if (x->room.since_ms != 0)
             look_for_room(x);
@@ -394,6 +434,7 @@ void edge_exchange_sweep(struct edge_context *ctx)
         else if (x->state == EX_REVIEW)
             exchange_keep_stream(x);
     }
+    sweep_queues(ctx);
 }
 
 void edge_exchange_cut_all(struct edge_context *ctx)
@@ -415,7 +456,7 @@ void edge_exchange_cut_all(struct edge_context *ctx)
         } else if (x->state == EX_REPRICE) {
             edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
             run(x, EX_DONE);
-        } else if (x->state == EX_TOPUP || x->state == EX_DELAY) {
+        } else if (x->state == EX_WAIT || x->state == EX_TOPUP || x->state == EX_DELAY) {
             run(x, EX_DONE);
         }
     }

@@ -35,6 +35,7 @@ enum exchange_state {
     EX_ESTIMATE,
     EX_RESERVE,
     EX_REPRICE,
+    EX_WAIT,
     EX_TOPUP,
     EX_MODERATE,
     EX_FORWARD,
@@ -263,6 +264,12 @@ struct edge_exchange {
     struct proto_versions stale; /* that the ledger has instead; no org: ours are good */
     struct edge_rules_waiter rules_waiter;
     struct proto_uuid short_org; /* whose balance has refused the call */
+    struct {
+        struct edge_wait_queue *queue; /* NULL: it is in none */
+        TAILQ_ENTRY(edge_exchange) entry;
+        uint64_t since_ms;  /* in that queue */
+        uint64_t waited_ms; /* in queues that it has left */
+    } wait;                 /* for open holds (wait.h) */
     uint16_t refusal;    /* the ledger's code for the last reserve */
     bool refusal_logged; /* the ledger has counted it */
     struct {
@@ -502,6 +509,8 @@ enum exchange_state exchange_topup(struct edge_exchange *x, void (*on_told)(void
 void exchange_advise(struct edge_exchange *x, const struct proto_result *r);
 /* x->error tells this refusal of an extend. Words it anew if other calls are not to blame. */
 void exchange_explain_extend(struct edge_exchange *x, const struct proto_result *r);
+/* x->error tells this refusal for money. Returns what is neither spent nor held. */
+int64_t exchange_money_left(const struct edge_exchange *x, const struct proto_result *r);
 /* x->error refuses a reserve for money. Returns the output bound that `nanos` would pay for, or 0. */
 int64_t exchange_affordable_output(const struct edge_exchange *x, int64_t nanos);
 

@@ -3,6 +3,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/wait.h"
 #include "proto/http/request.h"
 
 enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_reserved)
@@ -49,7 +50,9 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     }
     if (x->client_gone)
         return EX_DONE;
-    if (a->result->shape == PROTO_SHAPE_short_of && x->plan.failure == NULL) {
+    if (exchange_join_queue(x, a->result))
+        return EX_WAIT;
+    if (x->error.has_credit && x->plan.failure == NULL) {
         x->short_org = a->result->body.short_of.org;
         return EX_TOPUP;
     }

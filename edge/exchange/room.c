@@ -71,7 +71,8 @@ static size_t kept(const struct edge_exchange *x)
     if (x->guard != NULL && (x->state == EX_RELAY || x->state == EX_REVIEW))
         bytes += to_restore(&x->guard->is, answer + came);
     /* Questions to moderators, and the body for a cheaper model, are written after the reserve. */
-    if (x->state >= EX_RESERVE && x->state <= EX_MODERATE && (x->guard != NULL || x->n_options > 0))
+    if (x->state >= EX_RESERVE && x->state <= EX_MODERATE && x->state != EX_WAIT &&
+        (x->guard != NULL || x->n_options > 0))
         bytes += 2 * x->room.bytes;
     return bytes;
 }
@@ -117,7 +118,9 @@ static size_t rounded(size_t bytes)
 
 void exchange_count_room(struct edge_exchange *x)
 {
-    http_claim_set(&x->room.claim, rounded(kept(x)), 0);
+    /* A call that waits for money has no buffers of libcurl. */
+    const bool bare = x->state == EX_WAIT && x->guard == NULL && x->options == NULL;
+    http_claim_set(&x->room.claim, bare ? sizeof *x + kept(x) : rounded(kept(x)), 0);
 }
 
 /* ---- waiting ---- */

@@ -145,6 +145,8 @@ void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const c
             "; makes this folder. It holds secrets.\n"
             "state_dir = %s\n",
             state_dir);
+    if (p->waits_for_holds)
+        fprintf(f, "; how long a call waits for money that other calls hold\nhold_wait_ms = 30000\n");
     if (p->spool_dir)
         fprintf(f, "; where the uploads of batches wait\nspool_dir = %s\n", p->spool_dir);
     put_metrics(f);

@@ -16,8 +16,9 @@ export const PRICE = { input: 5000, output: 20_000 };
  * @param {{after: (end: () => unknown) => void}} t
  * @param {(body: any) => object | Promise<object>} answer makes the provider's answer to a request
  * @param {string[]} settings for each edge, more lines of [edge]
+ * @param {string[]} initArgs
  */
-export async function startScripted(t, answer, settings = ['']) {
+export async function startScripted(t, answer, settings = [''], initArgs = []) {
     const provider = createServer(async (request, response) => {
         const text = JSON.stringify(await answer(await json(request)));
         response.setHeader('content-type', 'application/json').end(text);
@@ -25,7 +26,7 @@ export async function startScripted(t, answer, settings = ['']) {
     provider.keepAliveTimeout = 0;
     await once(provider.listen(0, '127.0.0.1'), 'listening');
     t.after(() => provider.close().closeAllConnections());
-    const cluster = Cluster.make(t, { nodes: 1, edges: settings.length, providerUrl: `http://127.0.0.1:${provider.address().port}/v1` });
+    const cluster = Cluster.make(t, { nodes: 1, edges: settings.length, initArgs, providerUrl: `http://127.0.0.1:${provider.address().port}/v1` });
     await cluster.init();
     for (const [i, lines] of settings.entries()) {
         const conf = join(cluster.dir, `edge-${i + 1}.conf`);

@@ -19,7 +19,9 @@ static void print_web_url(FILE *f, const struct setup *s)
 
 static void print_edge(FILE *f, const struct setup *s)
 {
-    init_text_edge_head(f, &s->plan, 1, s->place.system ? PLACE_SYSTEM_STATE : "data/edge");
+    struct init_plan plan = s->plan;
+    plan.waits_for_holds = true;
+    init_text_edge_head(f, &plan, 1, s->place.system ? PLACE_SYSTEM_STATE : "data/edge");
     print_web_url(f, s);
     disk_print(f, "listen = %s\n", reach_address("", s->listen, s->plan.web_port).text);
     if (s->forwarded)

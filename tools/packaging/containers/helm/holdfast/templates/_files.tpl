@@ -40,6 +40,11 @@ edge.conf: |
   workers = {{ $edge.workers }}
   state_dir = /run/holdfast/journal
   drain_timeout_ms = {{ mul $edge.drainSeconds 1000 }}
+  {{- /* A new installation waits for open holds. An upgrade keeps what the installation has. */}}
+  {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-edge" .Release.Name) | dig "data" "edge.conf" "" }}
+  {{- if and (not (hasKey ($edge.settings | default dict) "hold_wait_ms")) (or (not $installed) (contains "hold_wait_ms" $installed)) }}
+  hold_wait_ms = 30000
+  {{- end }}
   {{- with $edge.trustedProxies }}
   trusted_proxies = {{ join ", " . }}
   {{- end }}
