@@ -25,6 +25,7 @@
  *   DELAY      between those two and DONE: lets a client read its text before its connection is cut
  *   DONE       answers the client
  *
+ * RESERVE and TOPUP go back to ESTIMATE if a lower output bound can help (fit.h).
  * With a long body or answer, the states that read it also wait for another thread (aside.c).
  * ADMIT, GUARD and RELAY may also wait for memory (room.c).
  *
@@ -37,6 +38,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/fit.h"
 #include "edge/exchange/wait.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
@@ -57,7 +59,7 @@ static const uint32_t moves[EX_STATES] = {
                    TO(EX_ESTIMATE) | TO(EX_RELEASE) | TO(EX_WAIT) | TO(EX_TOPUP) | TO(EX_DONE),
     [EX_REPRICE] = TO(EX_GUARD) | TO(EX_DONE),
     [EX_WAIT] = TO(EX_GUARD) | TO(EX_TOPUP) | TO(EX_DONE),
-    [EX_TOPUP] = TO(EX_DONE),
+    [EX_TOPUP] = TO(EX_ESTIMATE) | TO(EX_DONE),
     [EX_MODERATE] = TO(EX_FORWARD) | TO(EX_RELEASE),
     [EX_FORWARD] = TO(EX_RELAY) | TO(EX_SETTLE) | TO(EX_RELEASE),
     [EX_RELAY] = TO(EX_REVIEW) | TO(EX_SETTLE) | TO(EX_RELEASE),
@@ -122,7 +124,7 @@ static void on_news(void *arg, bool ok)
 
 static void on_told(void *arg)
 {
-    run(arg, EX_DONE);
+    run(arg, exchange_take_fit(arg));
 }
 
 static void on_moderator(void *arg, struct fetch_call *call);
@@ -218,7 +220,7 @@ static void move(struct edge_exchange *x, enum exchange_state next)
     exchange_forget_question(x);
     if (x->state == EX_MODERATE)
         exchange_forget_extend(x);
-    if (next > EX_WAIT)
+    if (next > EX_TOPUP)
         exchange_leave_queue(x);
     x->state = next;
     x->until_ms = 0;
@@ -243,7 +245,7 @@ static enum exchange_state enter(struct edge_exchange *x)
     case EX_WAIT:
         return exchange_wait(x);
     case EX_TOPUP:
-        return exchange_topup(x, on_told);
+        return exchange_topup(x, on_told) == EX_TOPUP ? EX_TOPUP : exchange_take_fit(x);
     case EX_MODERATE:
         return exchange_moderate(x, on_moderator, on_covered);
     case EX_FORWARD:
@@ -403,8 +405,10 @@ static enum exchange_state time_is_up(struct edge_exchange *x)
 {
     if (x->state == EX_DELAY)
         return EX_DONE;
-    if (x->state == EX_WAIT)
+    if (x->state == EX_WAIT) {
+        exchange_leave_queue(x);
         return x->error.has_credit ? EX_TOPUP : EX_DONE;
+    }
     return x->state == EX_RELAY ? exchange_stop(x) : exchange_settle_late(x);
 }
 

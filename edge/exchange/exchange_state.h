@@ -96,7 +96,7 @@ struct exchange_plan {
         uint32_t window;                /* Its context window; 0: unknown. */
     } full;
     bool again;            /* it is not passed over */
-    int64_t fitted_output; /* the edge's own bound, as a strict limit allows it; 0: none has asked */
+    int64_t fitted_output; /* the edge's own bound, lowered for a strict limit or money; 0: not */
     bool lossy;  /* A translation drops something of the call, or refuses it. */
     bool failed; /* A target has failed. */
     bool outage; /* One has failed for a reason that may pass. */
@@ -270,6 +270,11 @@ struct edge_exchange {
         uint64_t since_ms;  /* in that queue */
         uint64_t waited_ms; /* in queues that it has left */
     } wait;                 /* for open holds (wait.h) */
+    struct {
+        int64_t tokens;    /* of the bound that is noted; 0: none */
+        bool lowered;      /* the money has lowered the bound */
+        unsigned in_a_row; /* so often since the call's last wait */
+    } fit;                 /* fit.h */
     uint16_t refusal;    /* the ledger's code for the last reserve */
     bool refusal_logged; /* the ledger has counted it */
     struct {
@@ -499,6 +504,7 @@ bool exchange_take_model(struct edge_exchange *x, unsigned chosen);
 /* reserve.c */
 enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_reserved);
 enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledger_answer *a);
+void exchange_withdraw_refusal(struct edge_exchange *x); /* The call will ask again. */
 enum exchange_state exchange_reprice(struct edge_exchange *x, void (*on_news)(void *arg, bool ok));
 enum exchange_state exchange_repriced(struct edge_exchange *x, bool ok);
 

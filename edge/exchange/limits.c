@@ -2,7 +2,7 @@
  * The limits on calls and tokens that count this call (F23). The ledger decides. The edge tells the
  * client what is left, and repeats a refusal for a moment (edge/mirror/refusals.h).
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/fit.h"
 
 #include "proto/budget.h"
 
@@ -12,7 +12,6 @@ enum {
     WHOLE_S = 61,              /* after its last call a limit is whole again */
     USUAL_TOKEN_BYTES = 4,     /* of a request */
     LONG_TOKEN_BYTES = 6,      /* hardly any request has more */
-    FITTED_OUTPUT_LEAST = 1024 /* a lower bound would cut too many answers short */
 };
 
 /* Of each of the call's answers so many. */
@@ -87,9 +86,9 @@ bool exchange_fit_limit(struct edge_exchange *x, unsigned code)
     const int64_t choices = x->request.call.choices;
     const int64_t over = ((int64_t)l->needed - l->limit + choices - 1) / choices;
     const int64_t room = x->bound.max_output - over;
-    if (room < FITTED_OUTPUT_LEAST || over <= 0)
+    if (room < EXCHANGE_FITTED_LEAST || over <= 0)
         return false;
-    x->plan.fitted_output = MAX(room / 2, FITTED_OUTPUT_LEAST);
+    x->plan.fitted_output = MAX(room / 2, EXCHANGE_FITTED_LEAST);
     x->error = (struct edge_error){0};
     x->refusal = PROTO_OK;
     return true;

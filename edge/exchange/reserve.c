@@ -3,6 +3,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/fit.h"
 #include "edge/exchange/wait.h"
 #include "proto/http/request.h"
 
@@ -31,6 +32,13 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
 
 /* ---- the ledger's answer ---- */
 
+void exchange_withdraw_refusal(struct edge_exchange *x)
+{
+    x->error = (struct edge_error){0};
+    x->refusal = PROTO_OK;
+    x->refusal_logged = false;
+}
+
 /* Another target may have another row in the catalogue. */
 static bool is_about_target(unsigned code)
 {
@@ -50,12 +58,15 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     }
     if (x->client_gone)
         return EX_DONE;
-    if (exchange_join_queue(x, a->result))
+    const bool fits = exchange_find_fit(x, a->result);
+    if (!fits && exchange_join_queue(x, a->result))
         return EX_WAIT;
     if (x->error.has_credit && x->plan.failure == NULL) {
         x->short_org = a->result->body.short_of.org;
         return EX_TOPUP;
     }
+    if (fits)
+        return exchange_take_fit(x);
     if (exchange_fit_limit(x, code))
         return EX_ESTIMATE;
     const bool not_provisional =

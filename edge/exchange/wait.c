@@ -170,9 +170,8 @@ void exchange_alert_queues(const struct edge_exchange *x)
 /* Rules, prices and bills may have changed, so the call is checked and bounded again. */
 static void forget_refusal(struct edge_exchange *x)
 {
-    x->error = (struct edge_error){0};
-    x->refusal = PROTO_OK;
-    x->refusal_logged = false;
+    exchange_withdraw_refusal(x);
+    x->fit.in_a_row = 0;
     x->barred = PROTO_OK;
     x->repriced = false;
     x->reserve.stale_until_ms = 0;

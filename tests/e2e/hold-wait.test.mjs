@@ -19,12 +19,12 @@ const cluster = await startScripted({ after }, async ({ messages: [{ content }] 
 
 const metric = async (name) => Number(new RegExp(`^holdfast_edge_${name} (\\d+)`, 'm').exec(await metricsOf(cluster, 1))?.[1] ?? 0);
 const waiting = (n) => until(`${n} waiting calls`, async () => await metric('calls_waiting_for_holds') === n);
-const bodyOf = (text, holds) => JSON.stringify(chat('big', { text, max_tokens: nanos(holds) / PRICE.output }));
+const bodyOf = (text, holds) => JSON.stringify(chat('big', { text, max_tokens: holds ? nanos(holds) / PRICE.output : undefined }));
 
-/** An org with $1, in a budget or as its balance. A call holds $0.70 by default, and returns its error's code or 200. */
-async function orgWith(ceiling, name) {
-    const org = await Tenant.create(cluster, name, { deposit: ceiling === 'credit' ? '1' : '100' });
-    const budget = ceiling === 'budget' && await org.budget('org', null, '1');
+/** An org with money, in a budget or as its balance. A call holds $0.70 by default, and returns its error's code or 200. */
+async function orgWith(ceiling, name, money = '1') {
+    const org = await Tenant.create(cluster, name, { deposit: ceiling === 'credit' ? money : '100' });
+    const budget = ceiling === 'budget' && await org.budget('org', null, money);
     const key = (await org.key('agent')).api_key;
     async function call(text, { holds = '0.70', edge = 1, signal } = {}) {
         const answer = await fetch(`${cluster.edgeUrl(edge)}/v1/chat/completions`, {
@@ -59,6 +59,17 @@ for (const ceiling of ['budget', 'credit']) {
         assert.deepEqual(seen.slice(-4), texts);
         assert.equal((await org.quiet()).usage_nanos, 5 * COST);
         assert.doesNotMatch(await metricsOf(cluster, 1), /"(budget|credit)_in_flight"/);
+        await waiting(0);
+    });
+
+    test(`F84_calls_without_a_bound_get_the_rest_of_the_${ceiling}_in_turn`, async () => {
+        const { org, call, block } = await orgWith(ceiling, `rest-${ceiling}`, '0.25');
+        const end = await block({ holds: null });
+        const answers = ['a', 'b', 'c'].map((text) => call(text, { holds: null }));
+        await waiting(3);
+        await end();
+        assert.deepEqual(await Promise.all(answers), [200, 200, 200]);
+        assert.equal((await org.quiet()).usage_nanos, 4 * COST);
         await waiting(0);
     });
 }

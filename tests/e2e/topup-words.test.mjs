@@ -22,7 +22,10 @@ const DOLLAR = 1e9, WAITING = 2, PAID = 3, DECLINED = 4, REJECTED = 5;
 let clock;
 const { cluster, url, relay } = await startWithPeople({ after }, { prepare: (made) => { clock = new Clock(made); } });
 const web = await WebReceiver.start({ after }, cluster);
-await importPrices(cluster, { dear: priced({ input_cost_per_token: '0', output_cost_per_token: '0', input_cost_per_request: '7' }) });
+await importPrices(cluster, {
+    dear: priced({ input_cost_per_token: '0', output_cost_per_token: '0', input_cost_per_request: '7' }),
+    wordy: priced({ input_cost_per_token: '0', output_cost_per_token: '0.0005' }),
+});
 const port = await Port.open({ after }, cluster, clock);
 const operator = cluster.operatorToken(), service = credential('sv'), here = bytesOf(cluster.made.cluster);
 await port.all([['service_make', { cred: operator }, { name: 'billing', rights: 6, secret: sha256(service) }]]);
@@ -73,6 +76,8 @@ test('F41_the_SDK_waits_for_a_pending_payment_and_then_the_cap_is_told', async (
     const { message, topup } = await acme.refusal('pending');
     assert.match(message, /up to \$7.00. An automatic top-up is under way. Try again in 5 s.$/);
     assert.equal(topup.url, BILLING);
+    const unbounded = await post(cluster.edgeUrl(1), acme.apiKey, chat('wordy', { max_tokens: undefined }));
+    assert.equal(JSON.parse(unbounded.body).error?.topup.state, 'pending', 'the payment comes before a lower bound');
     const statuses = [];
     const sdk = cluster.openai(1, acme.apiKey, { maxRetries: 1, async fetch(...request) {
         const answer = await fetch(...request);
