@@ -24,7 +24,7 @@ const { cluster, url, relay } = await startWithPeople({ after }, { prepare: (mad
 const web = await WebReceiver.start({ after }, cluster);
 await importPrices(cluster, {
     dear: priced({ input_cost_per_token: '0', output_cost_per_token: '0', input_cost_per_request: '7' }),
-    wordy: priced({ input_cost_per_token: '0', output_cost_per_token: '0.0005' }),
+    wordy: priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.0005' }),
 });
 const port = await Port.open({ after }, cluster, clock);
 const operator = cluster.operatorToken(), service = credential('sv'), here = bytesOf(cluster.made.cluster);
@@ -77,7 +77,7 @@ test('F41_the_SDK_waits_for_a_pending_payment_and_then_the_cap_is_told', async (
     assert.match(message, /up to \$7.00. An automatic top-up is under way. Try again in 5 s.$/);
     assert.equal(topup.url, BILLING);
     const unbounded = await post(cluster.edgeUrl(1), acme.apiKey, chat('wordy', { max_tokens: undefined }));
-    assert.equal(JSON.parse(unbounded.body).error?.topup.state, 'pending', 'the payment comes before a lower bound');
+    assert.equal(JSON.parse(unbounded.body).error?.topup?.state, 'pending', `the payment comes before a lower bound: ${unbounded.body}`);
     const statuses = [];
     const sdk = cluster.openai(1, acme.apiKey, { maxRetries: 1, async fetch(...request) {
         const answer = await fetch(...request);
