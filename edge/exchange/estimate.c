@@ -152,15 +152,15 @@ static bool measure_body(struct edge_exchange *x)
         r->call.stores && yyjson_equals_str(yyjson_obj_get(r->call.root, "truncation"), "auto");
     edge_call_fit(&r->call, r->route, x->estimate.priced_as, x->estimate.window,
                   x->bound.max_output);
-    r->call.input_tokens += x->bound.stored_tokens;
     if (!exchange_write_body(x))
         return false;
     const bool widened = x->estimate.window > 0 && x->betas.window > x->estimate.window;
     if (widened)
         x->estimate.window = x->betas.window;
-    if (widened || r->call.own.kept) /* own.kept: the translation has dropped something */
+    if (widened || r->call.own.kept) /* own.kept: a translation or repair dropped something */
         edge_call_fit(&r->call, r->route, x->estimate.priced_as, x->estimate.window,
                       x->bound.max_output);
+    r->call.input_tokens += x->bound.stored_tokens;
     if (x->losses.told) { /* earlier bills go by the client's bytes */
         x->estimate.known_input = INT64_MAX;
         x->bound.billed = (struct edge_billed_call){.obstacle = "translation"};

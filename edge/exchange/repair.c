@@ -239,5 +239,6 @@ void exchange_recall_repairs(const struct edge_exchange *x, struct edge_amends *
     repairs->history = recall(x, HISTORY, ALWAYS);
     amends->no_hints = recall(x, CHAT_HINTS, ALWAYS) | recall(x, CHAT_HINTS, values);
     if (may_drop_hints(x))
-        repairs->hints = (recall(x, HINTS, ALWAYS) | recall(x, HINTS, values)) & edge_hints_of(call);
+        repairs->hints =
+            (recall(x, HINTS, ALWAYS) | recall(x, HINTS, values)) & edge_hints_of(call);
 }

@@ -188,13 +188,16 @@ struct refusal {
     char words[EDGE_WORDS_BYTES];
 };
 
-/* Returns the error's body, or the data of the stream's event that has the error. */
+/* Returns the error's body, or the data of the stream's last event that names an error. */
 static struct proto_str error_body(struct edge_exchange *x)
 {
     const char *text = exchange_error_text(x);
     if (x->reply.mode != RELAY_STREAM)
         return proto_str_of(text);
-    const char *line = text + edge_error_find(text, strlen(text));
+    const size_t n = strlen(text);
+    const char *line = text + n;
+    for (size_t at = 0; (at += edge_error_find(text + at, n - at)) < n; at++)
+        line = text + at;
     while (line > text && line[-1] != '\n')
         line--;
     line += strcspn(line, "{");

@@ -67,7 +67,8 @@ unsigned edge_hints_named(const char *words)
 bool edge_hints_depend_on_values(const char *words)
 {
     static const char *const of_field[] = {
-        "not support", "unsupported", "deprecated", "unrecognized", "not permitted", "unknown", NULL};
+        "not support",   "unsupported", "deprecated", "unrecognized",
+        "not permitted", "unknown",     NULL};
     static const char *const of_value[] = {"value", "level", "variant",  "both", "when",
                                            "tools", "only",  "thinking", NULL};
     return !edge_text_mentions(words, of_field) || edge_text_mentions(words, of_value);

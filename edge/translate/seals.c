@@ -187,15 +187,11 @@ bool edge_seals_are_refused(const char *words)
 {
     /* An error has both texts of a row. */
     static const char *const refusals[][2] = {
-        {"invalid_encrypted_content", ""},
-        {"encrypted content", "could not be"},
-        {"encrypted_content", "decrypt"},
-        {"Item with id 'rs_", "not found"},
+        {"invalid_encrypted_content", ""},  {"encrypted content", "could not be"},
+        {"encrypted_content", "decrypt"},   {"Item with id 'rs_", "not found"},
         {"].content'", "maximum length 0"}, /* OpenAI refuses reasoning in plain text. */
-        {"signature", "thinking"},
-        {"invalid `data`", "redacted_thinking"},
-        {"thought signature", ""},
-        {"thought_signature", "invalid value"},
+        {"signature", "thinking"},          {"invalid `data`", "redacted_thinking"},
+        {"thought signature", ""},          {"thought_signature", "invalid value"},
     };
     for (size_t i = 0; i < sizeof refusals / sizeof *refusals; i++)
         if (strcasestr(words, refusals[i][0]) != NULL && strcasestr(words, refusals[i][1]) != NULL)
@@ -212,7 +208,8 @@ bool edge_seal_is_named(const struct edge_seal *seal, const char *words)
         return seal->turn >= strtoull(index + strlen("messages."), NULL, 10);
     const char *dots = strstr(words, "...");
     if (dots != NULL && seal->text.n >= END_BYTES)
-        return strncmp(dots + strlen("..."), seal->text.p + seal->text.n - END_BYTES, END_BYTES) == 0;
+        return strncmp(dots + strlen("..."), seal->text.p + seal->text.n - END_BYTES, END_BYTES) ==
+               0;
     size_t n = seal->id.n;
     if (edge_id_tail(seal->id) != NULL)
         n -= EDGE_STORED_TAIL;

@@ -22,7 +22,7 @@ const urlOf = await startFronts({ after }, new URL(cluster.providerUrl).origin, 
 
 const POOL = Array.from({ length: 11 }, (_, i) => `k${i}`);
 const PROVIDERS = {
-    ...Object.fromEntries(['a', 'b', ...POOL].map((name) => [name, ''])),
+    ...Object.fromEntries(['a', 'b', ...POOL].map((name) => [name, 'api_key_file = provider.key'])),
     claude: 'dialects = messages', strict: 'dialects = messages\ntranslate_strict = true', local: 'dialects = chat',
 };
 const unused = Array.from({ length: 40 }, (_, i) => `m${i}`); // Their breakers have seen nothing.
@@ -30,6 +30,7 @@ const MODELS = {
     ...Object.fromEntries(unused.map((model) => [model, ['a', 'b']])),
     pool: POOL, claude: ['claude'], strict: ['strict'], local: ['local'], gem: ['ga', 'gb'], small: ['a', 'b'], equal: ['a'], large: ['b'],
 };
+writeFileSync(join(cluster.dir, 'provider.key'), 'the-secret-that-signs-stored-ids', { mode: 0o600 });
 const conf = join(cluster.dir, 'edge-1.conf');
 writeFileSync(conf, [
     readFileSync(conf, 'utf8').replace(/^workers = .*\n/m, '').replace('[edge]\n', '[edge]\nworkers = 1\n'),
@@ -227,6 +228,15 @@ test('F83_a_removed_image_does_not_lower_the_hold', async () => {
     const content = [{ type: 'input_image', image_url: `data:image/png;base64,${'A'.repeat(200_000)}` }];
     const input = [{ type: 'reasoning', encrypted_content: seal, content }, { role: 'user', content: 'word '.repeat(40_000) }];
     assert.equal(await story('responses', { model, input }, openAiRule, key), '402 ');
+});
+
+test('F83_a_repaired_call_holds_its_stored_context', async () => {
+    const [key, model, seal] = [await newKey(), unused.pop(), sealOf('b')];
+    await tenant.budget('key', key.key, '0.01');
+    const body = { model, ...TALKS.responses[1]([seal]) };
+    assert.equal(await story('responses', body, openAiRule, key), '200 a,a');
+    const { id } = await openai(KEY.api_key).responses.create({ model, max_output_tokens: 16, input: [{ role: 'user', content: 'word '.repeat(40_000) }] });
+    assert.equal(await story('responses', { ...body, previous_response_id: id }, openAiRule, key), '402 ');
 });
 
 test('F83_a_hint_that_a_translation_or_failover_brought_is_dropped_for_that_key', async () => {
