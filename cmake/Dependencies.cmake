@@ -53,6 +53,7 @@ hf_library(yyjson yyjson.h yyjson)
 hf_library(curl curl/curl.h curl)
 hf_library(openssl openssl/ssl.h ssl crypto) # the TLS library of libcurl4-openssl-dev
 hf_library(inih ini.h inih)
+hf_library(zlib zlib.h z)
 hf_library(zstd zstd.h zstd)
 hf_library(vectorscan hs/hs.h hs)
 hf_library(pcre2 pcre2.h pcre2-8)

@@ -92,8 +92,11 @@ bool batch_desk_admit(struct batch_desk *d, struct http_request *req)
     const struct route *r = find(req, &id);
     if (r == NULL)
         return false;
+    const bool is_compressed = http_request_decode_body(req);
     if (r->step != batch_upload) {
         http_request_limit_body(req, EDGE_DOOR_BYTES);
+        if (is_compressed)
+            edge_door_ask(d->ctx, req);
     } else if (is_served(d, req)) {
         http_request_hold_body(req);
         start(d, req, r, id);

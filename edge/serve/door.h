@@ -2,6 +2,7 @@
  * What is read of a call before its key is known: EDGE_DOOR_BYTES of its body. For a longer one the
  * ledger is asked first whose key it is, unless it has accepted the key lately. So a stranger can
  * neither fill the memory for bodies nor keep the worker busy with one. On the worker's loop thread.
+ * A compressed body counts as a long one, so nothing is decoded for a stranger.
  */
 #ifndef HOLDFAST_EDGE_SERVE_DOOR_H
 #define HOLDFAST_EDGE_SERVE_DOOR_H

@@ -161,12 +161,15 @@ void edge_paths_admit(struct edge_context *ctx, struct http_request *req)
 {
     char plain[EDGE_PATH_BYTES];
     const char *path = path_of(ctx, req, plain);
-    if (http_request_body_announced(req) <= EDGE_DOOR_BYTES)
+    const bool is_long = http_request_body_announced(req) > EDGE_DOOR_BYTES;
+    if (!is_long && http_request_coding(req) == HTTP_CODING_NONE)
         return;
-    if (edge_dialect_find(path) != NULL)
-        edge_door_ask(ctx, req);
-    else
+    if (edge_dialect_find(path) != NULL) {
+        if (http_request_decode_body(req) || is_long)
+            edge_door_ask(ctx, req);
+    } else if (is_long) {
         refuse_path(ctx, req, path); /* no other path takes a body */
+    }
 }
 
 void edge_paths_serve(struct edge_context *ctx, struct http_request *req)

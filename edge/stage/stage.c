@@ -4,15 +4,13 @@
 #include "edge/dialect/path.h"
 #include "proto/http/request.h"
 
-#include <strings.h>
-
 static bool check_encoding(struct edge_request *r, struct edge_error *error)
 {
-    const char *encoding = http_request_header(r->http, "content-encoding");
-    if (encoding == NULL || strcasecmp(encoding, "identity") == 0)
+    if (http_request_coding(r->http) != HTTP_CODING_OTHER)
         return true;
     edge_error_set(error, 415, "invalid_request_error", "unsupported_encoding",
-                   "The body must not be compressed: send it without Content-Encoding.");
+                   "This Content-Encoding is not served: send the body in gzip, in zstd, or "
+                   "without Content-Encoding.");
     return false;
 }
 

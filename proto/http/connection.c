@@ -28,6 +28,7 @@
  *
  * In IDLE, HEAD_IN and BODY_IN no input is left unread: the parser takes all of it at once.
  * In HELD nothing more is read from the socket, nor while a piece of a streamed body waits.
+ * A compressed body stays in BODY_IN until it is decoded; a request behind it is left unread.
  */
 #include "proto/http/connection.h"
 
@@ -389,6 +390,7 @@ void http_request_take_body(struct http_request *req, struct base_buf *out)
     *out = req->body;
     req->body = empty;
     req->body_limit -= base_buf_len(out);
+    req->body_taken += base_buf_len(out);
     http_request_count_body(req);
     if (c->state != CONN_BODY_IN)
         return;
@@ -475,7 +477,7 @@ static void bound_bodies(struct http_connection *c)
 {
     const struct http_server *server = c->server;
     while (server->stats.body_bytes > server->config.limits.body_total_bytes &&
-           c->state == CONN_BODY_IN && base_buf_len(&c->req.body) > 0)
+           c->state == CONN_BODY_IN && (base_buf_len(&c->req.body) > 0 || c->req.decoder != NULL))
         refuse(dearest_body(c), 503, "server holds too many request bodies");
     while (c->req.body_counted > SHORT_BODY_BYTES && c->state == CONN_BODY_IN) {
         count(c);
@@ -494,7 +496,7 @@ static size_t read_request(struct http_connection *c, const char *p, size_t n,
                            enum http_parsed parsed)
 {
     size_t used = 0;
-    while (wants_request(c) && (used < n || parsed == HTTP_PARSED_HEAD)) {
+    while (wants_request(c) && !c->req.body_arrived && (used < n || parsed == HTTP_PARSED_HEAD)) {
         if (c->state == CONN_IDLE) {
             if (p[used] == '\r' || p[used] == '\n') { /* RFC 9112 2.2: empty lines before */
                 used++;
@@ -504,10 +506,14 @@ static size_t read_request(struct http_connection *c, const char *p, size_t n,
             http_connection_set_state(c, CONN_HEAD_IN);
         }
         used += http_parser_feed(&c->parser, p + used, n - used, &parsed);
-        if (parsed == HTTP_PARSED_PART || parsed == HTTP_PARSED_REQUEST)
+        if (c->req.decoder != NULL)
+            http_connection_mark(c); /* decode_piece goes on, and bounds the memory */
+        else if (parsed == HTTP_PARSED_PART || parsed == HTTP_PARSED_REQUEST)
             bound_bodies(c); /* may refuse it */
         if (parsed == HTTP_PARSED_HEAD)
             take_head(c);
+        else if (parsed == HTTP_PARSED_REQUEST && c->req.decoder != NULL)
+            c->req.body_arrived = true;
         else if (parsed == HTTP_PARSED_REQUEST && c->state == CONN_BODY_IN)
             deliver(c);
         else if (parsed == HTTP_PARSED_REFUSED)
@@ -529,7 +535,7 @@ static size_t on_input(struct http_transport *t, const char *p, size_t n)
     size_t used = wants_request(c) ? read_request(c, p, n, HTTP_PARSED_PART) : 0;
     if (used < n || wants_request(c)) /* The bytes stay in memory, so they must be counted. */
         http_connection_mark(c);
-    return c->after == HTTP_AFTER_KEEP || c->state == CONN_HELD ? used : n;
+    return c->after == HTTP_AFTER_KEEP || c->state == CONN_HELD || c->req.body_arrived ? used : n;
 }
 
 static void read_unread(struct http_connection *c, enum http_parsed parsed)
@@ -594,6 +600,13 @@ static void on_pacer(uv_idle_t *handle)
     uv_idle_stop(handle);
 }
 
+static void wait_one_turn(struct http_connection *c)
+{
+    c->is_paced = true;
+    TAILQ_INSERT_TAIL(&c->server->paced, c, paced);
+    (void)uv_idle_start(&c->server->pacer, on_pacer); /* cannot fail */
+}
+
 /* A long answer leaves in pieces, one in each turn of the loop. */
 static void add_piece(struct http_connection *c)
 {
@@ -604,9 +617,35 @@ static void add_piece(struct http_connection *c)
         base_buf_close(&c->rest);
         return;
     }
-    c->is_paced = true;
-    TAILQ_INSERT_TAIL(&c->server->paced, c, paced);
-    (void)uv_idle_start(&c->server->pacer, on_pacer); /* cannot fail */
+    wait_one_turn(c);
+}
+
+/* A compressed body is decoded in pieces, one in each turn of the loop. So it delays other clients
+ * no more than a plain one. Nothing is read from the socket while the decoder has work left. */
+static void decode_piece(struct http_connection *c)
+{
+    struct http_request *req = &c->req;
+    const bool is_offered =
+        req->on_body_news != NULL && base_buf_len(&req->body) >= HTTP_BODY_PIECE;
+    c->transport.paused = c->is_paced || is_offered;
+    if (c->transport.paused)
+        return;
+    const struct http_decoded decoded = http_request_decode_piece(req);
+    if (decoded.status != 0)
+        refuse(c, decoded.status, decoded.reason);
+    else
+        bound_bodies(c);
+    if (c->state != CONN_BODY_IN)
+        return;
+    if (req->decoder == NULL) {
+        deliver(c);
+        return;
+    }
+    offer_piece(c);
+    if (decoded.more && c->state == CONN_BODY_IN) {
+        c->transport.paused = true;
+        wait_one_turn(c);
+    }
 }
 
 static void tell_writable(struct http_connection *c)
@@ -631,6 +670,8 @@ void http_connection_advance(struct http_connection *c)
         if (c->state == CONN_BODY_IN)
             read_unread(c, HTTP_PARSED_HEAD);
     }
+    if (c->state == CONN_BODY_IN && c->req.decoder != NULL)
+        decode_piece(c);
     do {
         /* Pipelined requests that are answered at once share a write. */
         while (may_start_next(c) && base_buf_len(&c->transport.unread))

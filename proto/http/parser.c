@@ -158,10 +158,18 @@ static int on_head_complete(llhttp_t *ll)
     return HPE_PAUSED;
 }
 
+/* Returns how many more bytes of the body the client may send. */
+static size_t body_room(const struct http_request *req)
+{
+    if (req->compressed)
+        return req->body_limit + req->body_taken - req->compressed_bytes;
+    return req->body_limit - base_buf_len(&req->body);
+}
+
 static int on_chunk_header(llhttp_t *ll)
 {
     struct http_parser *p = ll->data;
-    if (ll->content_length > p->req->body_limit - base_buf_len(&p->req->body))
+    if (ll->content_length > body_room(p->req))
         return refuse(p, 413, "request body too large");
     return 0;
 }
@@ -176,7 +184,7 @@ static int on_body(llhttp_t *ll, const char *bytes, size_t n)
 {
     struct http_parser *p = ll->data;
     struct http_request *req = p->req;
-    if (n > req->body_limit - base_buf_len(&req->body))
+    if (n > body_room(req))
         return refuse(p, 413, "request body too large");
     if (http_request_add_body(req, bytes, n) != 0)
         return no_memory(p);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/http/request_state.h"
 
+#include "proto/http/decoder.h"
+
 #include <llhttp.h>
 #include <string.h>
 #include <strings.h>
@@ -141,7 +143,9 @@ size_t http_request_body_memory(const struct http_request *req)
 /* Room far behind the bytes takes no memory: its pages have not been touched. */
 void http_request_count_body(struct http_request *req)
 {
-    const size_t bytes = MIN(req->body.cap, MAX(2 * req->body.end, HTTP_BUFFER_KEPT));
+    size_t bytes = MIN(req->body.cap, MAX(2 * req->body.end, HTTP_BUFFER_KEPT));
+    if (req->decoder != NULL)
+        bytes += http_decoder_memory(req->decoder);
     *req->body_total += bytes - req->body_counted;
     req->body_counted = bytes;
 }
@@ -150,6 +154,8 @@ void http_request_count_body(struct http_request *req)
  * moves, and a client that only announces a long body gets no room for it. */
 int http_request_add_body(struct http_request *req, const char *bytes, size_t n)
 {
+    if (req->compressed)
+        return http_request_add_compressed(req, bytes, n);
     const size_t needed = req->body.end + n;
     int rc = 0;
     if (needed > req->body.cap && req->on_body_news == NULL &&
@@ -168,6 +174,7 @@ int http_request_add_body(struct http_request *req, const char *bytes, size_t n)
 void http_request_drop_body(struct http_request *req)
 {
     base_buf_close(&req->body);
+    http_request_drop_decoder(req);
     http_request_count_body(req);
 }
 
@@ -182,6 +189,7 @@ void http_request_clear(struct http_request *req)
 {
     reuse(&req->head);
     reuse(&req->body);
+    http_request_drop_decoder(req);
     http_request_count_body(req);
     memset(&req->fields_count, 0, sizeof *req - offsetof(struct http_request, fields_count));
 }

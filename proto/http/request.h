@@ -64,6 +64,17 @@ void http_request_hold_body(struct http_request *req);
  * the request is completed. Never calls back. */
 void http_request_read_body(struct http_request *req);
 
+/* ---- a compressed body ---- */
+
+enum http_coding { HTTP_CODING_NONE, HTTP_CODING_GZIP, HTTP_CODING_ZSTD, HTTP_CODING_OTHER };
+
+/* Returns what the header Content-Encoding names. */
+enum http_coding http_request_coding(const struct http_request *req);
+/* For on_head: a body in gzip or zstd reaches the handler decoded, also if it is streamed. Its limit
+ * and its memory count the decoded bytes. Invalid data gets 400. Returns whether the body has such a
+ * coding; the announced length then says nothing about its size. */
+bool http_request_decode_body(struct http_request *req);
+
 /* ---- a body that does not stand in memory ---- */
 
 enum { HTTP_BODY_PIECE = 256 * 1024 };

@@ -42,6 +42,11 @@ struct http_request {
     http_body_news *on_body_news; /* NULL: the body is not streamed */
     void *body_arg;
     uint64_t body_announced; /* HTTP_BODY_UNTOLD: it comes in chunks */
+    size_t body_taken;       /* by the handler of a streamed body */
+    struct http_decoder *decoder; /* from a compressed body's first byte until all is decoded */
+    size_t compressed_bytes;      /* received so far */
+    bool compressed;              /* the body is to be decoded */
+    bool body_arrived;            /* the decoder has been given the last byte */
     void *user;
     const char *noted_name; /* of http_request_note_field; NULL: none */
     uint8_t method; /* llhttp's number */
@@ -65,5 +70,19 @@ int http_request_add_body(struct http_request *req, const char *bytes, size_t n)
 void http_request_drop_body(struct http_request *req);
 /* Brings *body_total up to date after the body has grown. */
 void http_request_count_body(struct http_request *req);
+
+/* ---- compressed.c ---- */
+
+struct http_decoded {
+    int status;         /* of the refusal; 0: none */
+    const char *reason; /* static text */
+    bool more;          /* Another piece can be decoded without more input. */
+};
+
+/* Gives bytes to the decoder. Returns 0 or a negative errno. */
+int http_request_add_compressed(struct http_request *req, const char *bytes, size_t n);
+/* Decodes at most HTTP_BODY_PIECE bytes into the body. Drops the decoder after the last of them. */
+struct http_decoded http_request_decode_piece(struct http_request *req);
+void http_request_drop_decoder(struct http_request *req);
 
 #endif

@@ -210,7 +210,7 @@ test('F17_errors_of_requests_are_as_documented', async () => {
     await expect(404, 'unknown_url', chats, 'post', call('POST', '/v1/nothing'));
     await expect(404, 'not_served', chats, 'post', call('POST', '/v1/files'));
     await expect(404, 'response_not_found', '/v1/responses/{id}', 'get', call('GET', '/v1/responses/resp_1'));
-    await refused(415, 'unsupported_encoding', chat('flat'), { fields: ['Content-Encoding: gzip'] });
+    await refused(415, 'unsupported_encoding', chat('flat'), { fields: ['Content-Encoding: br'] });
     await expect(405, 'method_not_allowed', chats, 'post', call('GET', chats));
     await expect(426, 'websocket_not_served', '/v1/responses', 'post', call('GET', '/v1/responses',
         { fields: ['Upgrade: websocket', 'Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=='] }));
