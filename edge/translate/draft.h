@@ -27,12 +27,13 @@ struct draft {
     bool strict;     /* The provider has translate_strict. */
     bool guarded;    /* Guardrails check the request. */
     bool lacks_tool; /* A hosted tool was dropped. */
+    bool wants_json; /* The system prompt must ask for a JSON object. */
     struct edge_losses *losses;
+    struct base_buf words; /* A text while it is put together. */
     /* These belong to words.c. */
     yyjson_val *root;
     struct edge_text *texts;
     size_t n_texts;
-    struct base_buf words;
 };
 
 /* `place` and `name` together are the member's path below the item, or below the request. */
@@ -71,6 +72,15 @@ struct proto_str draft_tell(struct draft *d, const char *place, yyjson_val *obje
 bool draft_is_checked(struct draft *d, yyjson_val *string);
 /* Frees the draft's memory. False: the request is refused or memory ran out; the error is set. */
 bool draft_close(struct draft *d);
+
+struct draft_schema {
+    const char *place; /* The losses name its keywords below this path. */
+    yyjson_val *schema;
+    struct proto_str purpose; /* This text begins its description. It may be empty. */
+    bool is_arguments;        /* It describes a tool's arguments, which are always an object. */
+};
+/* schema.c: writes the schema in the form that Claude can enforce. */
+void draft_schema(struct draft *d, const struct draft_schema *s);
 
 /* turns.c: writes `system` and `messages`. */
 void draft_turns(struct draft *d, yyjson_val *messages);

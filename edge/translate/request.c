@@ -33,11 +33,10 @@ static const char *const known[] = {"model",
                                     NULL};
 
 /* These fields of OpenAI's API ask for something that the provider cannot do. */
-static const char *const refused[] = {"n",          "logprobs",      "top_logprobs",
-                                      "logit_bias", "seed",          "frequency_penalty",
-                                      "audio",      "modalities",    "presence_penalty",
-                                      "store",      "prediction",    "verbosity",
-                                      "functions",  "function_call", NULL};
+static const char *const refused[] = {
+    "n",         "logprobs",   "top_logprobs",     "logit_bias", "frequency_penalty",
+    "audio",     "modalities", "presence_penalty", "store",      "prediction",
+    "verbosity", "functions",  "function_call",    NULL};
 
 /* Many clients send these with the value that asks for nothing. */
 static bool is_neutral(yyjson_val *name, yyjson_val *value)
@@ -72,14 +71,22 @@ static void put_same(struct draft *d, yyjson_val *root)
 /* ---- tools ---- */
 
 /* The provider wants to read that the arguments are an object, also where the schema is silent. */
-static void put_schema(struct draft *d, yyjson_val *schema)
+static void put_schema(struct draft *d, yyjson_val *schema, bool is_enforced)
 {
+    if (!yyjson_is_obj(schema) && yyjson_get_len(schema) > 0)
+        draft_refuse(d, "function.", "parameters");
+    if (is_enforced) {
+        const struct draft_schema arguments = {
+            .place = "function.parameters.", .schema = schema, .is_arguments = true};
+        edge_write(&d->w, ",'input_schema':");
+        draft_schema(d, &arguments);
+        edge_write(&d->w, ",'strict':true");
+        return;
+    }
     if (edge_json_given(yyjson_obj_get(schema, "type"))) {
         edge_write(&d->w, ",'input_schema':%v", schema);
         return;
     }
-    if (!yyjson_is_obj(schema) && yyjson_get_len(schema) > 0)
-        draft_refuse(d, "function.", "parameters");
     edge_write(&d->w, ",'input_schema':{'type':'object'");
     JSON_EACH_FIELD (name, value, schema)
         if (!yyjson_equals_str(name, "type"))
@@ -112,9 +119,8 @@ static void put_tool(struct draft *d, yyjson_val *tool)
                 DRAFT_NAMES("name", "description", "parameters", "strict"));
     edge_write(&d->w, ",{'name':%v", yyjson_obj_get(function, "name"));
     edge_write_copy(&d->w, function, "description");
-    put_schema(d, yyjson_obj_get(function, "parameters"));
-    if (yyjson_is_true(yyjson_obj_get(function, "strict")))
-        edge_write(&d->w, ",'strict':true");
+    put_schema(d, yyjson_obj_get(function, "parameters"),
+               yyjson_is_true(yyjson_obj_get(function, "strict")));
     edge_write_copy(&d->w, tool, "cache_control");
     edge_write(&d->w, "}");
 }
@@ -160,7 +166,7 @@ static void put_tools(struct draft *d, yyjson_val *root)
 
 /* ---- settings ---- */
 
-/* NULL: the answer is plain text. */
+/* NULL: the answer has no schema. Claude has no mode for JSON without one, so it is told in words. */
 static yyjson_val *schema_of(struct draft *d, yyjson_val *format)
 {
     yyjson_val *type = yyjson_obj_get(format, "type");
@@ -168,11 +174,27 @@ static yyjson_val *schema_of(struct draft *d, yyjson_val *format)
     yyjson_val *schema = yyjson_obj_get(named, "schema");
     if (!edge_json_given(format) || yyjson_equals_str(type, "text"))
         return NULL;
+    if (yyjson_equals_str(type, "json_object")) {
+        draft_drop(d, "", proto_str_of("response_format"));
+        d->wants_json = true;
+        return NULL;
+    }
     if (!yyjson_equals_str(type, "json_schema") || !yyjson_is_obj(schema))
         draft_refuse(d, "", "response_format");
-    draft_forbid(d, named, "response_format.json_schema.", DRAFT_NAMES("description"));
-    draft_allow(d, named, "response_format.json_schema.", DRAFT_NAMES("name", "schema", "strict"));
+    draft_allow(d, named, "response_format.json_schema.",
+                DRAFT_NAMES("name", "description", "schema", "strict"));
     return schema;
+}
+
+static void put_format(struct draft *d, yyjson_val *format)
+{
+    yyjson_val *named = yyjson_obj_get(format, "json_schema");
+    const struct draft_schema answer = {.place = "response_format.json_schema.schema.",
+                                        .schema = yyjson_obj_get(named, "schema"),
+                                        .purpose = edge_json_text(named, "description")};
+    edge_write(&d->w, ",'format':{'type':'json_schema','schema':");
+    draft_schema(d, &answer);
+    edge_write(&d->w, "}");
 }
 
 static void put_output(struct draft *d, yyjson_val *root)
@@ -191,7 +213,7 @@ static void put_output(struct draft *d, yyjson_val *root)
     if (has_effort)
         edge_write(&d->w, "'effort':%v", effort);
     if (schema != NULL)
-        edge_write(&d->w, ",'format':{'type':'json_schema','schema':%v}", schema);
+        put_format(d, yyjson_obj_get(root, "response_format"));
     edge_write(&d->w, "}");
 }
 

@@ -17,6 +17,9 @@ enum role { NOBODY, PREAMBLE, SYSTEM, USER, ASSISTANT };
  * call's bill (edge/cost/billed.h). So they must fit in that hold's margin. More stay as they are. */
 enum { TRIM_MAX = EDGE_OVERHEAD_TOKENS };
 
+static const char JSON_ONLY[] =
+    "Answer with one valid JSON object and nothing else. Do not put it in a Markdown code block.";
+
 struct turns {
     struct draft *d;
     struct edge_writer *w;
@@ -27,11 +30,23 @@ struct turns {
     const uint32_t *numbers; /* of the calls and results that are still to come: call_ids.h */
     yyjson_val *last_text;   /* of the last block; NULL: that is no text */
     yyjson_val *to_trim;     /* the text that is written without the white space at its end */
+    struct proto_str speaker; /* the message's `name`, until its first text is written */
 };
+
+/* The words follow the client's system prompt, so a cached prompt stays valid. */
+static void ask_for_json(struct turns *t)
+{
+    if (t->open == NOBODY)
+        edge_write(t->w, ",'system':[");
+    edge_write(t->w, ",{'type':'text','text':%s}", proto_str_of(JSON_ONLY));
+    t->open = PREAMBLE;
+}
 
 /* Ends the open turn, or what stands before the first one. */
 static void end_turn(struct turns *t)
 {
+    if (t->open <= PREAMBLE && t->d->wants_json)
+        ask_for_json(t);
     edge_write(t->w, t->open == NOBODY     ? ",'messages':["
                      : t->open == PREAMBLE ? "],'messages':["
                                            : "]}");
@@ -74,6 +89,19 @@ static void end_block(struct turns *t, yyjson_val *from)
 
 /* ---- content ---- */
 
+/* Anthropic's turns have no names, so a message's first text begins with "NAME: ". */
+static struct proto_str with_speaker(struct turns *t, struct proto_str text)
+{
+    struct edge_writer words = {.out = &t->d->words};
+    if (t->speaker.n == 0)
+        return text;
+    base_buf_clear(words.out);
+    edge_write(&words, "%r: %r", t->speaker, text);
+    t->w->failed |= words.failed;
+    t->speaker.n = 0;
+    return edge_buf_str(words.out);
+}
+
 static void put_text(struct turns *t, yyjson_val *text, yyjson_val *part)
 {
     if (edge_json_given(text) && !yyjson_is_str(text))
@@ -82,7 +110,8 @@ static void put_text(struct turns *t, yyjson_val *text, yyjson_val *part)
     if (trimmed.n == 0)
         return;
     begin_block(t, "text");
-    edge_write(t->w, ",'text':%s", text == t->to_trim ? trimmed : edge_json_str(text));
+    edge_write(t->w, ",'text':%s",
+               with_speaker(t, text == t->to_trim ? trimmed : edge_json_str(text)));
     end_block(t, part);
     t->last_text = text;
 }
@@ -252,7 +281,8 @@ static void put_call(struct turns *t, yyjson_val *call)
 }
 
 /* `parsed` and `annotations` only describe the content. Thinking counts only in `thinking_blocks`:
- * the provider takes none without its own signature. */
+ * the provider takes none without its own signature. A `name` is dropped, because the model would
+ * imitate it in its answer. */
 static void put_assistant(struct turns *t, yyjson_val *message)
 {
     yyjson_val *thinking = draft_array(t->d, message, "thinking_blocks");
@@ -292,7 +322,7 @@ static void put_message(struct turns *t, yyjson_val *message)
     yyjson_val *role = yyjson_obj_get(message, "role");
     t->has_block = false;
     if (!yyjson_equals_str(role, "tool"))
-        draft_forbid(t->d, message, "", DRAFT_NAMES("name", "function_call"));
+        draft_forbid(t->d, message, "", DRAFT_NAMES("function_call"));
     if (yyjson_equals_str(role, "assistant")) {
         put_assistant(t, message);
     } else if (yyjson_equals_str(role, "tool")) {
@@ -300,7 +330,9 @@ static void put_message(struct turns *t, yyjson_val *message)
     } else if (edge_json_among(role, DRAFT_NAMES("user", "system", "developer"))) {
         draft_allow(t->d, message, "", DRAFT_NAMES("role", "content", "cache_control"));
         t->role = yyjson_equals_str(role, "user") ? USER : t->open <= PREAMBLE ? PREAMBLE : SYSTEM;
+        t->speaker = edge_json_text(message, "name");
         put_content(t, message);
+        t->speaker.n = 0;
         t->user_is_silent |= t->role == USER && t->open != USER;
     } else {
         draft_refuse(t->d, "", "role");
