@@ -68,6 +68,11 @@ test('the_built_in_prices_serve_calls_and_tell_their_date', async () => {
     assert.ok(Number((await call('gpt-4o-mini')).headers['x-holdfast-request-cost']) > 0);
     assert.match(String((await call('gpt-next')).body), /holdfastctl price set gpt-next .*holdfastctl price update"/);
 
+    for (const [model, cost] of [['tts-1', /^0\.000075$/], ['gpt-4o-mini-tts', /^0\.001\d*$/]]) {
+        const speech = await post(cluster.edgeUrl(1), key.api_key, { model, voice: 'ash', input: 'hello' }, { path: '/v1/audio/speech' });
+        assert.match(speech.headers['x-holdfast-request-cost'], cost);
+    }
+
     const opus = await pricesOf('claude-opus-5-5@fast+us');
     assert.deepEqual(opus, { input: 8.8, output: 44, cache_read: 0.44, cache_write: 11, cache_write_1h: 17.6, web_search: 10000 });
     const astra = await pricesOf('gpt-6.3-astra');
@@ -100,7 +105,8 @@ test('the_built_in_prices_have_the_models_that_agents_and_hosted_tools_choose', 
     const own = await rows();
     const chosen = `claude-opus-5-6 claude-sonnet-5-6 claude-sonnet-5 claude-haiku-5-5 claude-fable-5-2@fast claude-opus-5-6@fast
         gpt-6.3-astra gpt-6.2-sol gpt-6.1-terra gpt-6-luna gpt-5.6-luna gpt-image-1 gpt-image-2
-        gemini-3.1-pro-preview-customtools gemini-3-pro-preview gemini-3.8-flash gemini-3-flash-preview gemini-3.5-flash-lite gemini-2.5-pro`;
+        gemini-3.1-pro-preview-customtools gemini-3-pro-preview gemini-3.8-flash gemini-3-flash-preview gemini-3.5-flash-lite gemini-2.5-pro
+        gemini-4-carbon gemini-4-neon gemini-4-hydrogen gemini-3.6-flash gemini-3.7-flash gemini-flash-latest gemini-pro-latest`;
     assert.deepEqual(chosen.split(/\s+/).filter((model) => !own.has(model)), []);
     const { input, output, cache_read: cacheRead } = await pricesOf('claude-opus-5-6');
     assert.deepEqual([input, output, cacheRead], [4, 20, 0.2]);
@@ -159,6 +165,7 @@ test('the_built_in_prices_are_those_of_the_litellm_map', { skip: shared.skipWith
         // Prices have changed since.
         /^(deepseek-v4-\w+|gpt-5\.6|gpt-5\.6-sol) /,
         /^gpt-5\.5(-[-\d]+)? \w+ priority/,
+        /^gemini-\S+-latest/,
         // The map lacks the priority price of a dated name, so the import derives one.
         /^(gpt-4\.1|gpt-4\.1-mini|gpt-4o|gpt-4o-mini|o3|o4-mini)-20[-\d]+ \w+ priority$/,
         /^gemini-3\.1-(flash-lite-preview|pro-preview-customtools) \w+ priority/,
@@ -172,6 +179,7 @@ test('the_built_in_prices_are_those_of_the_litellm_map', { skip: shared.skipWith
         /^(gpt-5\.4\S*|o4-mini) cache_read flex/,
         /^gpt-4o-mini-2024-07-18 web_search$/,
         /^gpt-4o\S*-transcribe\S* audio_input/,
+        /^gpt-4o-mini-tts\S* (input|output|second)/,
         /^text-embedding-\S+ max_/,
     ]);
 });
