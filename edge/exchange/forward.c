@@ -13,6 +13,7 @@
 #include <errno.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <strings.h>
 
 enum { FIELDS_MAX = FETCH_FIELDS_MAX - EDGE_EXTRA_FIELDS - 2, FIELD_BYTES_MAX = 1024 };
 
@@ -29,25 +30,47 @@ static const char *path_of(const struct edge_exchange *x, char out[FETCH_URL_MAX
     return out;
 }
 
-/* Adds the client's header fields that may pass, behind the first field. */
-static void pass_fields(const struct edge_exchange *x, struct fetch_request *r,
-                        char lines[FIELDS_MAX][FIELD_BYTES_MAX])
+/* The client's headers that pass, each as "Name: value". */
+struct lines {
+    char text[FIELDS_MAX][FIELD_BYTES_MAX];
+    size_t n;
+};
+
+static void add_line(struct lines *lines, const char *name, const char *value)
 {
-    size_t n = 0;
-    for (const char *const *name = x->upstream->request_fields; *name != NULL && n < FIELDS_MAX;
-         name++) {
-        const bool betas = strcmp(*name, "anthropic-beta") == 0;
-        const char *value =
-            betas ? x->betas.terms.betas : http_request_header(x->request.http, *name);
-        if (value == NULL || strlen(value) > FIELD_BYTES_MAX - 64 || (betas && *value == '\0'))
-            continue;
-        snprintf(lines[n], FIELD_BYTES_MAX, "%s: %s", *name, value);
-        r->fields[1 + n] = lines[n];
-        n++;
+    const size_t length = strlen(name);
+    if (value == NULL || strlen(value) > EDGE_PASSED_VALUE_MAX || lines->n == FIELDS_MAX)
+        return;
+    for (size_t i = 0; i < lines->n; i++)
+        if (strncasecmp(lines->text[i], name, length) == 0 && lines->text[i][length] == ':')
+            return;
+    struct proto_text t = proto_text_over(lines->text[lines->n++], FIELD_BYTES_MAX);
+    proto_text_put(&t, name);
+    proto_text_put(&t, ": ");
+    proto_text_put(&t, value);
+}
+
+/* Adds the client's header fields that may pass, behind the first field. */
+static void pass_fields(const struct edge_exchange *x, struct fetch_request *r, struct lines *lines)
+{
+    const struct edge_passed *passed = &x->request.route->provider->passed;
+    lines->n = 0;
+    for (const char *const *name = x->upstream->request_fields; *name != NULL; name++) {
+        if (strcmp(*name, "anthropic-beta") != 0)
+            add_line(lines, *name, http_request_header(x->request.http, *name));
+        else if (x->betas.terms.betas[0] != '\0')
+            add_line(lines, *name, x->betas.terms.betas);
     }
+    for (unsigned i = 0; i < passed->n; i++) {
+        const char *value = http_request_header(x->request.http, passed->names[i]);
+        if (value != NULL && strstr(value, "sk-hf-") == NULL) /* No key leaves by any name. */
+            add_line(lines, passed->names[i], value);
+    }
+    for (size_t i = 0; i < lines->n; i++)
+        r->fields[1 + i] = lines->text[i];
     if (x->upstream != x->request.call.dialect && x->upstream->version_header != NULL &&
         http_request_header(x->request.http, "anthropic-version") == NULL)
-        r->fields[1 + n] = x->upstream->version_header;
+        r->fields[1 + lines->n] = x->upstream->version_header;
 }
 
 enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on_progress)
@@ -61,11 +84,11 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
                               .fields = {call->form != NULL ? call->form->content_type
                                                             : "Content-Type: application/json"},
                               .on_sending = exchange_is_free(x) ? NULL : exchange_note_sent};
-    char lines[FIELDS_MAX][FIELD_BYTES_MAX];
+    struct lines lines;
     struct edge_gemini_way way;
     if (exchange_count_here(x))
         return EX_RELEASE;
-    pass_fields(x, &r, lines);
+    pass_fields(x, &r, &lines);
     if (x->upstream->action != NULL)
         edge_gemini_aim(x->request.route, call->model, x->upstream->action, call->stream, &way, &r);
     r.path = edge_path_at(route->provider, r.path, edge_route_model(route, call->model),

@@ -34,7 +34,7 @@ enum {
     FETCH_HEAD_MAX = 64 * 1024,
     FETCH_URL_MAX = 4096,
     FETCH_POOL_MAX = 256,  /* idle curl handles kept; more are freed */
-    FETCH_FIELDS_MAX = 16, /* request fields of one call */
+    FETCH_FIELDS_MAX = 24, /* request fields of one call */
     FETCH_SWEEP_MS = 100,  /* how late a deadline can be noticed */
     FETCH_LATE_MS = 30000,
     FETCH_CONNECTS_MAX = 8, /* new TLS connections in one turn of the loop; other calls wait */

@@ -41,6 +41,9 @@ struct edge_provider_kind {
     const char *credential, *dialects;
     /* OpenTelemetry's conventions call the provider by this name. If it is NULL, `name` is used. */
     const char *trace_name;
+    /* By this request header, the provider sends a conversation to the server that has its prompt
+     * cached. NULL: it has no such header. */
+    const char *cache_header;
     enum edge_bound_member bound_member;
     /* The provider supports this layout of paths. The [provider] section decides whether the edge
      * uses it. */
@@ -60,7 +63,8 @@ struct edge_provider_kind {
     /* For calls in Gemini's native API, the edge removes a trailing /openai from base_url, and
      * sends the API key in the header x-goog-api-key. */
     bool gemini_apart;
-    bool hosts_claude; /* The provider serves Anthropic's API at a path with /anthropic/. */
+    bool chooses_hosts; /* The provider obeys `provider.max_price`: edge/dialect/hosts.h. */
+    bool hosts_claude;  /* The provider serves Anthropic's API at a path with /anthropic/. */
     /* The provider's chat API follows OpenAI's definition exactly. It accepts system messages at
      * any position, and the fields for caching and service tiers. It does not accept
      * reasoning_content. */

@@ -209,6 +209,8 @@ static int read_cloud(struct base_conf *conf, const char *section, struct edge_p
 {
     int rc = read_source(conf, section, p, error);
     if (rc == 0)
+        rc = edge_passed_read(&p->passed, p->kind, conf, section, error);
+    if (rc == 0)
         rc = read_id_secret(conf, section, p, error);
     p->signer = p->id_secret != NULL ? p->id_secret : own_secret(p);
     if (rc == 0 && !add_former(p, own_secret(p))) /* it has signed until id_secret was set */

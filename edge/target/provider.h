@@ -7,6 +7,7 @@
 #include "edge/target/credential.h"
 #include "edge/target/extras.h"
 #include "edge/target/kind.h"
+#include "edge/target/passed.h"
 #include "edge/target/secret.h"
 #include "proto/text.h"
 #include "proto/types.h"
@@ -24,6 +25,7 @@ struct edge_provider {
     const struct edge_provider_kind *kind;
     struct fetch_server server;
     struct edge_extras extras;
+    struct edge_passed passed;
     enum edge_layout layout;
     /* If set, requests show this in place of server.credential. */
     struct edge_credential *credential;
