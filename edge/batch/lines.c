@@ -127,7 +127,7 @@ static bool suits_batch(struct line *x)
     const struct edge_call *call = &x->call;
     if (call->stream)
         return edge_error_of_request(x->error, "stream", "not_served", "A batch has no streams.");
-    if (call->previous[0] != '\0' || call->kept_item[0] != '\0')
+    if (call->previous[0] != '\0' || call->kept_item[0] != '\0' || call->compared[0] != '\0')
         return edge_error_of_request(x->error, NULL, "not_served",
                                      "A batch cannot refer to a stored response or item.");
     if (call->parts.n_others > 0)

@@ -4,6 +4,7 @@
 #include "edge/dialect/cache_mark.h"
 #include "edge/dialect/body.h"
 #include "edge/dialect/data.h"
+#include "edge/dialect/hosts.h"
 #include "edge/dialect/image.h"
 
 #include <errno.h>
@@ -160,6 +161,8 @@ void edge_call_fit(struct edge_call *call, const struct edge_route *route, const
     call->input_tokens =
         parts->tokens + parts->longer + image_tokens(call, route, name) + parts->windows * window;
     call->unbounded = parts->unbounded;
+    if (call->unbounded == NULL && parts->hosts.given)
+        call->unbounded = edge_hosts_unbounded(call, route);
     if (call->unbounded == NULL && window == 0)
         call->unbounded = parts->found == EDGE_FOUND_ANY ? "web_fetch" : parts->windowed;
     call->hour_cache = edge_asks_hour_cache(call);

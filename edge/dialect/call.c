@@ -5,6 +5,7 @@
 #include "edge/dialect/amend.h"
 #include "edge/dialect/body.h"
 #include "edge/dialect/compat.h"
+#include "edge/dialect/hosts.h"
 #include "edge/dialect/unsigned.h"
 
 static bool parse(struct edge_call *call, const struct edge_parsed *like, struct edge_error *error)
@@ -99,6 +100,8 @@ static bool read_members(struct edge_call *call, struct edge_error *error)
             return edge_body_own(call->root, m->name, error);
         if (m->kind == EDGE_COST_WINDOW)
             edge_parts_window(&call->parts, m->name);
+        else if (strcmp(m->name, "provider") == 0)
+            edge_hosts_read(call, yyjson_obj_get(call->root, m->name));
         else if (m->kind == EDGE_COST_UNBOUNDED)
             call->parts.unbounded = m->name;
         else if (!read_option(call, m->name, error))
@@ -213,6 +216,8 @@ bool edge_call_find_edits(const struct edge_call *call, const struct edge_route 
     if (edge_call_hides_customer(call, route))
         hide_customer(call, &members, edits);
     edge_unsigned_remove(call, &members, edits);
+    if (call->parts.hosts.given)
+        edge_hosts_edit(call, route, &members, edits);
     if (call->dialect->edit != NULL)
         call->dialect->edit(call, route, max_output, &members, edits);
     return true;

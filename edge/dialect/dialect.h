@@ -31,6 +31,17 @@ struct edge_other {
     int64_t size;
 };
 
+/* What OpenRouter's field `provider` asks for: hosts.h. Prices are as in proto/price.h. */
+struct edge_host_choice {
+    bool given, needs_caps;
+    int64_t max_input, max_output; /* The client's caps on the prices; -1: none. */
+};
+/* The prices that such a call is charged. */
+struct edge_host_prices {
+    bool known, adds_caps;
+    int64_t input, output;
+};
+
 /* What of a request decides its input's bound and price, beside the length of its text. */
 struct edge_parts {
     /* What is added to one token for each byte of the body. Below 0 if the body contains data, such
@@ -44,6 +55,7 @@ struct edge_parts {
     const char *windowed;  /* static text: such a part; NULL: none */
     const char *unbounded; /* static text: a part whose cost nothing bounds; NULL: none */
     bool audio_in, audio_out;
+    struct edge_host_choice hosts;
     /* How often tools that the provider runs can be called. After each call the model reads all its
      * input again, and what the tool has found. */
     int64_t hosted;
@@ -151,6 +163,7 @@ struct edge_call {
     /* The stored response that the call refers to, as its id was told to the client; "": none */
     char previous[PROTO_NAME_MAX + 1];
     char kept_item[PROTO_NAME_MAX + 1]; /* the same for the last item that the provider looks up */
+    char compared[PROTO_NAME_MAX + 1];  /* the same for comparison_response_id */
     bool stores; /* the provider keeps the answer, so that later calls can go on from it */
     bool guarded;          /* guardrails check it */
     bool has_parameters;   /* It was read with its route's parameters, which `body` lacks. */
@@ -182,6 +195,7 @@ struct edge_call {
         int64_t choices, lifted_output;
     } own;
     struct edge_amends amends; /* set them before edge_call_max_output */
+    struct edge_host_prices host_prices; /* set them before edge_call_fit */
     /* set by edge_call_fit */
     bool priority;         /* the provider may bill the priority tier */
     bool hour_cache;       /* text may be cached for an hour */

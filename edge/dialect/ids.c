@@ -50,7 +50,9 @@ static const struct place in_response[] = {{"id", NULL}, {"output", in_output}, 
 static const struct place in_event[] = {
     {"item_id", NULL}, {"item", in_output}, {"response", in_response}, {0}};
 static const struct place in_input[] = {{"id", NULL}, {"approval_request_id", NULL}, {0}};
-static const struct place in_request[] = {{"previous_response_id", NULL}, {"input", in_input}, {0}};
+static const struct place in_cache[] = {{"comparison_response_id", NULL}, {0}};
+static const struct place in_request[] = {
+    {"previous_response_id", NULL}, {"prompt_cache_options", in_cache}, {"input", in_input}, {0}};
 
 struct walk {
     const char *text;
@@ -112,6 +114,14 @@ void edge_previous_of_answer(const char *text, size_t n, bool event, edge_id_fou
     static const struct place previous[] = {{"previous_response_id", NULL}, {0}};
     static const struct place response[] = {{"response", previous}, {0}};
     walk_object(&(struct walk){text, n, found, arg}, 0, event ? response : previous);
+}
+
+void edge_compared_of_answer(const char *text, size_t n, bool event, edge_id_found *found,
+                             void *arg)
+{
+    static const struct place options[] = {{"prompt_cache_options", in_cache}, {0}};
+    static const struct place response[] = {{"response", options}, {0}};
+    walk_object(&(struct walk){text, n, found, arg}, 0, event ? response : options);
 }
 
 static void strip(void *edits, const char *text, struct edge_span id)

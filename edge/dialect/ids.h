@@ -24,6 +24,9 @@ void edge_ids_of_answer(const char *text, size_t n, bool event, edge_id_found *f
 /* Finds there the id of the response that it goes on from. */
 void edge_previous_of_answer(const char *text, size_t n, bool event, edge_id_found *found,
                              void *arg);
+/* Finds there the id of the response with which its use of the cache was compared. */
+void edge_compared_of_answer(const char *text, size_t n, bool event, edge_id_found *found,
+                             void *arg);
 /* Adds the edits that take the tails off a request's ids. root: of the text's document. */
 void edge_ids_strip(yyjson_val *root, const char *text, size_t n, struct edge_edits *edits);
 

@@ -28,6 +28,8 @@ static const struct edge_cost_member members[] = {
     {"fallback_credit_token", EDGE_COST_FREE}, /* makes a call cheaper */
     {"output_config", EDGE_COST_FREE},
     {"output_format", EDGE_COST_FREE},
+    {"resumption", EDGE_COST_FREE}, /* its token carries the state: a token a byte */
+    {"server_timeout_minutes", EDGE_COST_FREE},
     {"stop_sequences", EDGE_COST_FREE},
     {"system", EDGE_COST_FREE},
     {"temperature", EDGE_COST_FREE},
@@ -47,6 +49,7 @@ static const struct edge_cost_member members[] = {
     {"file_id", EDGE_COST_READ},
     {"max_uses", EDGE_COST_READ},
     {"tool", EDGE_COST_READ},
+    {"tool_changes", EDGE_COST_READ},
     {"definition", EDGE_COST_READ},
     {"edits", EDGE_COST_READ},
     {NULL, EDGE_COST_READ},
@@ -107,7 +110,9 @@ static bool read_part(struct edge_call *call, yyjson_val *part, unsigned depth,
                                         "tool_",
                                         "server_tool_use",
                                         "web_search_tool_result",
-                                        "search_result",
+                                        "web_fetch_tool_result_error",
+                                        "advisor_tool_result",
+                                        "browser_state",
                                         "code_execution_tool_result",
                                         "bash_code_execution_tool_result",
                                         "text_editor_code_execution_tool_result",
@@ -115,6 +120,9 @@ static bool read_part(struct edge_call *call, yyjson_val *part, unsigned depth,
                                         "compaction",
                                         "fallback",
                                         NULL};
+    static const char *const containers[] = {"tool_result",      "mcp_tool_result",
+                                             "search_result",    "web_fetch_tool_result",
+                                             "web_fetch_result", NULL};
     yyjson_val *type = yyjson_obj_get(part, "type");
     bool image = yyjson_equals_str(type, "image");
     if (!edge_body_object(call, part, "messages", EDGE_PART_MEMBERS_MAX, error))
@@ -124,7 +132,9 @@ static bool read_part(struct edge_call *call, yyjson_val *part, unsigned depth,
     call->has_unsigned |= edge_is_unsigned(part);
     if (yyjson_equals_str(type, "tool_addition"))
         return read_addition(call, yyjson_obj_get(part, "tool"), error);
-    if (yyjson_equals_str(type, "tool_result"))
+    if (yyjson_equals_str(type, "compaction"))
+        return read_content(call, yyjson_obj_get(part, "tool_changes"), depth, error);
+    if (edge_json_among(type, containers))
         return read_content(call, yyjson_obj_get(part, "content"), depth, error);
     if (image || yyjson_equals_str(type, "document"))
         return read_source(call, part, image, depth, error);
@@ -133,7 +143,7 @@ static bool read_part(struct edge_call *call, yyjson_val *part, unsigned depth,
     return true;
 }
 
-/* A string, or a list of parts. */
+/* A string, a list of parts, or one part. */
 static bool read_content(struct edge_call *call, yyjson_val *content, unsigned depth,
                          struct edge_error *error)
 {
@@ -141,6 +151,8 @@ static bool read_content(struct edge_call *call, yyjson_val *content, unsigned d
         return edge_error_of_request(error, "messages", "invalid_type",
                                      "The content is nested too deep: the limit is %d levels.",
                                      EDGE_CONTENT_DEPTH_MAX);
+    if (yyjson_obj_get(content, "type") != NULL)
+        return read_part(call, content, depth + 1, error);
     JSON_EACH_ITEM (part, content)
         if (!read_part(call, part, depth + 1, error))
             return false;

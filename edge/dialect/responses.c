@@ -2,6 +2,7 @@
  * POST /v1/responses, OpenAI's newer API, with /compact and /input_tokens below it.
  */
 #include "edge/dialect/ids.h"
+#include "edge/dialect/input_media.h"
 #include "edge/dialect/openai.h"
 #include "edge/dialect/others.h"
 #include "edge/dialect/unsigned.h"
@@ -10,6 +11,8 @@
 
 #include <inttypes.h>
 #include <sys/param.h>
+
+enum { CLOCK_TOKENS = 128 }; /* what a call of the tool `clock` adds to the input */
 
 /* Every member of the official SDK's request type is here; a test compares the two. */
 static const struct edge_cost_member members[] = {
@@ -29,14 +32,16 @@ static const struct edge_cost_member members[] = {
     {"previous_response_id", EDGE_COST_READ}, /* the exchange bounds what it stands for */
     {"instructions", EDGE_COST_READ},
     {"reasoning", EDGE_COST_READ},
+    {"prompt_cache_options", EDGE_COST_READ},
+    {"background_options", EDGE_COST_FREE}, /* they need `background` */
     {"image", EDGE_COST_FREE},
     {"include", EDGE_COST_FREE},
     {"moderation", EDGE_COST_FREE},
     {"parallel_tool_calls", EDGE_COST_FREE},
     {"prompt_cache_key", EDGE_COST_FREE},
-    {"prompt_cache_options", EDGE_COST_FREE},
     {"prompt_cache_retention", EDGE_COST_FREE},
     {"safety_identifier", EDGE_COST_FREE},
+    {"storage_routing", EDGE_COST_FREE},
     {"temperature", EDGE_COST_FREE},
     {"text", EDGE_COST_FREE},
     {"tool_choice", EDGE_COST_FREE},
@@ -71,11 +76,23 @@ static const struct edge_cost_member members[] = {
     {"size", EDGE_COST_READ},
     {"quality", EDGE_COST_READ},
     {"input_image_mask", EDGE_COST_READ},
+    {"audio", EDGE_COST_READ},
+    {"audio_url", EDGE_COST_READ},
+    {"input_audio", EDGE_COST_READ},
+    {"data", EDGE_COST_READ},
+    {"format", EDGE_COST_READ},
+    {"frames", EDGE_COST_READ},
+    {"comparison_response_id", EDGE_COST_READ},
     {"mode", EDGE_COST_READ}, /* of the reasoning */
     {NULL, EDGE_COST_READ},
 };
 
 /* ---- the input ---- */
+
+static bool runs_in_client(yyjson_val *object)
+{
+    return yyjson_equals_str(yyjson_obj_get(object, "execution"), "client");
+}
 
 static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_error *error)
 {
@@ -88,6 +105,10 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
         return false;
     if (yyjson_equals_str(type, "input_image") || yyjson_equals_str(type, "computer_screenshot")) {
         edge_parts_image(parts, edge_json_str(yyjson_obj_get(part, "image_url")));
+    } else if (yyjson_equals_str(type, "input_audio")) {
+        return edge_input_audio_read(call, part, error);
+    } else if (yyjson_equals_str(type, "input_video_reference") && runs_in_client(part)) {
+        parts->tokens += EDGE_OVERHEAD_TOKENS; /* only its name; the frames come in other items */
     } else if (!yyjson_is_str(part) && !edge_json_begins(type, texts)) {
         parts->tokens -= edge_json_str(yyjson_obj_get(part, "file_data")).n;
         edge_parts_window(parts, "a content part that is neither text nor an image");
@@ -101,6 +122,17 @@ static bool read_content(struct edge_call *call, yyjson_val *content, struct edg
     return !yyjson_is_ctn(content) || edge_body_each(call, content, read_part, error);
 }
 
+static bool read_output(struct edge_call *call, yyjson_val *item, struct edge_error *error)
+{
+    yyjson_val *output = yyjson_obj_get(item, "output");
+    if (!yyjson_is_ctn(output) || edge_json_is(item, "shell_call_output")) /* texts without a type */
+        return true;
+    if (yyjson_is_obj(output) && (edge_json_is(item, "video_read_call_output") ||
+                                  edge_json_is(item, "video_metadata_call_output")))
+        return edge_input_video_read(call, output, error);
+    return read_content(call, output, error);
+}
+
 static bool read_tools(struct edge_call *call, yyjson_val *tools, bool in_item,
                        struct edge_error *error);
 
@@ -112,6 +144,7 @@ static void read_kind(struct edge_parts *parts, yyjson_val *item)
         "mcp_",      "shell_call",       "apply_patch_call",     "computer_call",
         "program",   "compaction",       "configuration_update", "tool_search_",
         "reasoning", "additional_tools", "web_search_call",      "agent_message",
+        "clock_call", "video_read_call", "video_metadata_call",  "current_time_reminder",
         NULL};
     yyjson_val *type = yyjson_obj_get(item, "type");
     if (yyjson_equals_str(type, "compaction_trigger"))
@@ -140,7 +173,6 @@ static bool read_kept(struct edge_call *call, yyjson_val *item, struct edge_erro
 
 static bool read_item(struct edge_call *call, yyjson_val *item, struct edge_error *error)
 {
-    yyjson_val *type = yyjson_obj_get(item, "type");
     const bool kept = edge_item_is_kept(item);
     if (!kept)
         read_kind(&call->parts, item);
@@ -148,8 +180,7 @@ static bool read_item(struct edge_call *call, yyjson_val *item, struct edge_erro
     return edge_body_object(call, item, "input", EDGE_PART_MEMBERS_MAX, error) &&
            (!kept || read_kept(call, item, error)) &&
            read_content(call, yyjson_obj_get(item, "content"), error) &&
-           (yyjson_equals_str(type, "shell_call_output") || /* texts without a type */
-            read_content(call, yyjson_obj_get(item, "output"), error)) &&
+           edge_body_own(item, "file_id", error) && read_output(call, item, error) &&
            read_tools(call, yyjson_obj_get(item, "tools"), true, error);
 }
 
@@ -174,12 +205,22 @@ static bool is_client_tool(yyjson_val *tool)
 {
     static const char *const clients[] = {"function", "custom",    "local_shell", "apply_patch",
                                           "computer", "namespace", NULL};
+    static const char *const either[] = {"tool_search", "video_read", NULL};
     yyjson_val *type = yyjson_obj_get(tool, "type");
     yyjson_val *place = yyjson_obj_get(yyjson_obj_get(tool, "environment"), "type");
     return edge_json_begins(type, clients) ||
-           (yyjson_equals_str(type, "tool_search") &&
-            yyjson_equals_str(yyjson_obj_get(tool, "execution"), "client")) ||
+           (edge_json_among(type, either) && runs_in_client(tool)) ||
            (yyjson_equals_str(type, "shell") && yyjson_equals_str(place, "local"));
+}
+
+static bool hosts_only_clock(yyjson_val *tools)
+{
+    JSON_EACH_ITEM (tool, tools) {
+        const bool finds_more = !is_client_tool(tool) && !edge_json_is(tool, "clock");
+        if (finds_more || !hosts_only_clock(yyjson_obj_get(tool, "tools")))
+            return false;
+    }
+    return true;
 }
 
 /* Of a tool, its environment or its container: it names nothing that the provider keeps. */
@@ -233,7 +274,7 @@ static bool read_tools(struct edge_call *call, yyjson_val *tools, bool in_item,
         const bool draws = yyjson_equals_str(type, "image_generation");
         if (draws && !edge_image_tool_read(call, tool, calls, error))
             return false;
-        if ((draws || edge_json_begins(type, hosted)) && !in_item)
+        if ((draws || edge_json_begins(type, hosted) || edge_json_is(tool, "clock")) && !in_item)
             parts->hosted = calls;
         else
             parts->unbounded = "a tool that the provider runs itself";
@@ -248,15 +289,24 @@ static bool read_tools(struct edge_call *call, yyjson_val *tools, bool in_item,
 
 /* ---- the request ---- */
 
-/* Whom the call is for, and the response that it goes on from. */
+static bool read_response_id(yyjson_val *object, const char *name, char out[PROTO_NAME_MAX + 1],
+                             struct edge_error *error)
+{
+    yyjson_val *id = yyjson_obj_get(object, name);
+    if (edge_json_given(id) && edge_json_str(id).n == 0)
+        return edge_error_of_request(error, name, "invalid_type",
+                                     "'%s' must be the id of a response.", name);
+    return edge_body_name(id, name, out, error);
+}
+
+/* Whom the call is for, and the responses that it names. */
 static bool read_refs(struct edge_call *call, struct edge_error *error)
 {
-    yyjson_val *previous = yyjson_obj_get(call->root, "previous_response_id");
-    if (edge_json_given(previous) && edge_json_str(previous).n == 0)
-        return edge_error_of_request(error, "previous_response_id", "invalid_type",
-                                     "'previous_response_id' must be the id of a response.");
-    return edge_openai_read(call, error) &&
-           edge_body_name(previous, "previous_response_id", call->previous, error);
+    yyjson_val *cache = yyjson_obj_get(call->root, "prompt_cache_options");
+    return read_response_id(call->root, "previous_response_id", call->previous, error) &&
+           edge_body_object(call, cache, "prompt_cache_options", EDGE_PART_MEMBERS_MAX, error) &&
+           read_response_id(cache, "comparison_response_id", call->compared, error) &&
+           edge_openai_read(call, error);
 }
 
 /* max_output_tokens counts the reasoning, but nobody says what the mode "pro" adds to it. */
@@ -291,6 +341,9 @@ static bool read_responses(struct edge_call *call, struct edge_error *error)
     /* The provider may summarize the conversation, which is one more call of the model. */
     if (edge_json_given(yyjson_obj_get(call->root, "context_management")))
         edge_parts_summaries(&call->parts, 1);
+    if (call->parts.hosted > 0 && call->parts.summaries == 0 &&
+        hosts_only_clock(yyjson_obj_get(call->root, "tools")))
+        call->parts.found = CLOCK_TOKENS;
     return true;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the call can cost at most, and the body that keeps to it.
  */
+#include "edge/dialect/hosts.h"
 #include "edge/exchange/others.h"
 #include "proto/each.h"
 
@@ -122,6 +123,9 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
     x->estimate.window = price != NULL ? price->max_input : 0;
     x->estimate.priced_as = price != NULL ? x->bound.price_model : NULL;
     x->estimate.free = is_free(call->dialect, price);
+    call->host_prices.known = false;
+    if (call->parts.hosts.given && price != NULL)
+        edge_hosts_set_prices(call, price->points, price->n_points, x->plan.caps_hosts);
     x->estimate.now_ms = uv_now(x->ctx->loop);
     x->bound.flags = price != NULL ? 0 : PROTO_RESERVE_UNPRICED; /* these two choose the profile */
     call->amends = exchange_amends(x);

@@ -100,6 +100,7 @@ struct exchange_plan {
     bool lossy;  /* A translation drops something of the call, or refuses it. */
     bool failed; /* A target has failed. */
     bool outage; /* One has failed for a reason that may pass. */
+    bool caps_hosts; /* The edge adds OpenRouter's max_price: edge/dialect/hosts.h. */
     bool not_provisional; /* The ledger has said that the org has no provisional prices. */
     unsigned tries_before;      /* There were so many tries before the present target was chosen. */
     struct edge_losses dropped; /* These are the losses of the last try. */

@@ -3,6 +3,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/hosts.h"
 #include "edge/exchange/fit.h"
 #include "edge/exchange/wait.h"
 #include "proto/http/request.h"
@@ -46,6 +47,18 @@ static bool is_about_target(unsigned code)
            code == PROTO_UNBOUNDED_REQUEST;
 }
 
+/* An org that allows unbounded calls may use any host. Only the ledger knows that, so the edge caps
+ * the hosts' prices after a refusal. Returns whether the call is to be bounded again. */
+static bool cap_hosts(struct edge_exchange *x, unsigned code)
+{
+    if (code != PROTO_UNBOUNDED_REQUEST || !edge_hosts_lack_caps(&x->request.call, x->request.route))
+        return false;
+    x->plan.caps_hosts = true;
+    x->error = (struct edge_error){0};
+    x->refusal = PROTO_OK;
+    return true;
+}
+
 static enum exchange_state refused(struct edge_exchange *x, const struct ledger_answer *a)
 {
     unsigned code = a->result->code;
@@ -67,7 +80,7 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     }
     if (fits)
         return exchange_take_fit(x);
-    if (exchange_fit_limit(x, code))
+    if (exchange_fit_limit(x, code) || cap_hosts(x, code))
         return EX_ESTIMATE;
     const bool not_provisional =
         a->result->shape == PROTO_SHAPE_versions && a->result->body.versions.not_provisional;

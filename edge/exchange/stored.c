@@ -208,6 +208,7 @@ bool exchange_finds_previous(const struct edge_exchange *x, const struct edge_ro
 {
     const struct edge_call *call = &x->request.call;
     return (call->previous[0] == '\0' || has_tag(call->previous, route->provider)) &&
+           (call->compared[0] == '\0' || has_tag(call->compared, route->provider)) &&
            (call->kept_item[0] == '\0' || has_tag(call->kept_item, route->provider));
 }
 
@@ -218,6 +219,26 @@ static bool miss_item(struct edge_exchange *x, const char *id)
         "The organisation has no stored item '%s' at this model's providers.", id);
 }
 
+static bool miss_response(struct edge_exchange *x, const char *param, const char *id)
+{
+    return edge_error_of_request(
+        &x->error, param, "previous_response_not_found",
+        "The organisation has no stored response '%s' at this model's providers.", id);
+}
+
+static bool miss_compared(struct edge_exchange *x)
+{
+    return miss_response(x, "comparison_response_id", x->request.call.compared);
+}
+
+/* Returns whether the compared id is the reason why no target fits the call. */
+static bool compares_elsewhere(const struct edge_call *call)
+{
+    const char *tail = edge_id_tail(proto_str_of(call->compared));
+    const bool names_others = call->previous[0] != '\0' || call->kept_item[0] != '\0';
+    return call->compared[0] != '\0' && (tail == NULL || !names_others);
+}
+
 /* Status and code are those of the provider. */
 enum exchange_state exchange_miss_previous(struct edge_exchange *x)
 {
@@ -225,13 +246,12 @@ enum exchange_state exchange_miss_previous(struct edge_exchange *x)
     if (call->dialect->by_id)
         edge_error_set(&x->error, 404, "invalid_request_error", "response_not_found",
                        "The organisation has no stored response '%s'.", call->previous);
+    else if (compares_elsewhere(call))
+        miss_compared(x);
     else if (call->previous[0] == '\0')
         miss_item(x, call->kept_item);
     else
-        edge_error_of_request(
-            &x->error, "previous_response_id", "previous_response_not_found",
-            "The organisation has no stored response '%s' at this model's providers.",
-            call->previous);
+        miss_response(x, PREVIOUS, call->previous);
     return EX_DONE;
 }
 
@@ -295,6 +315,8 @@ bool exchange_owns_previous(struct edge_exchange *x)
         exchange_miss_previous(x);
         return false;
     }
+    if (call->compared[0] != '\0' && !owns(x, proto_str_of(call->compared)))
+        return miss_compared(x);
     return call->kept_item[0] == '\0' || owns_items(x);
 }
 
@@ -385,6 +407,16 @@ static void sign_previous(void *arg, const char *text, struct edge_span id)
     add_tail(arg, text, id, 0);
 }
 
+/* The provider repeats any id here, so this one only gets back the tail that it came with. */
+static void restore_compared(void *arg, const char *text, struct edge_span at)
+{
+    struct signing *s = arg;
+    const struct proto_str id = {text + at.at, (uint32_t)(at.end - at.at)};
+    const char *tail = tail_in(proto_str_of(s->x->request.call.compared), id);
+    if (tail != NULL)
+        edge_edits_put(&s->edits, (struct edge_span){at.end, at.end}, tail);
+}
+
 /* Writes the text with its tails. `out` stays empty if there are none, or memory ran out. */
 static void sign(const struct edge_exchange *x, const char *text, size_t n, struct base_buf *out)
 {
@@ -394,6 +426,8 @@ static void sign(const struct edge_exchange *x, const char *text, size_t n, stru
     edge_ids_of_answer(text, n, event, sign_id, &s);
     if (x->request.call.previous[0] != '\0')
         edge_previous_of_answer(text, n, event, sign_previous, &s);
+    if (x->request.call.compared[0] != '\0')
+        edge_compared_of_answer(text, n, event, restore_compared, &s);
     if (edge_edits_apply(&s.edits, text, n) < 0)
         base_buf_clear(out);
 }

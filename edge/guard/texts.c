@@ -34,6 +34,7 @@ enum {
     OBJECT = 1 << 26,
     PART = 1 << 27, /* it is in the parts of one of Gemini's candidates */
     SEALED = 1 << 28, /* It is in a part with ciphertext, or with a chat model's text instead. */
+    RESUMPTION = 1 << 30, /* It is in Anthropic's `resumption`, whose token is ciphertext. */
 };
 
 /* A value with this name, all traits of `when` and none of `unless` gets these traits and this place
@@ -78,7 +79,8 @@ static const struct rule by_member[] = {
     ECHO("usage"), WORD("service_tier"), WORD("system_fingerprint"),
     RULE("annotations", .when = OBJECT, .traits = DATA), IS("annotations", 0),
     WORD("model"), WORD("status"), WORD("approval_request_id"), WORD("encrypted_stdout"),
-    WORD("previous_response_id"), WORD("obfuscation"),
+    WORD("previous_response_id"), WORD("comparison_response_id"), WORD("obfuscation"),
+    IS("resumption", RESUMPTION), RULE("token", .when = RESUMPTION | STRING, .traits = ID),
     WORD("stop_reason"), WORD("media_type"), WORD("b64_json"),
     WORD("tool_choice"), WORD("reasoning_effort"), WORD("effort"), WORD("voice"),
     WORD("signature"), WORD("thought_signature"), WORD("encrypted_content"), WORD("encrypted_index"),
@@ -87,7 +89,7 @@ static const struct rule by_member[] = {
     ECHO("embedding"), ECHO("instructions"), ECHO("tools"),
     ECHO("metadata"), ECHO("user"), ECHO("format"), ECHO("prompt"),
     BYTES("data"), BYTES("file_data"), BYTES("url"), BYTES("image_url"), BYTES("file_url"),
-    RULE("file_id", .when = ATTACHED | STRING, .traits = ID), BYTES("result"),
+    RULE("file_id", .when = ATTACHED | STRING, .traits = ID), BYTES("result"), BYTES("audio_url"),
     /* Some providers take these without a type. */
     ATTACHMENT("image_url"), ATTACHMENT("input_audio"), ATTACHMENT("audio_url"),
     ATTACHMENT("video_url"), ATTACHMENT("document_url"), ATTACHMENT("file_data"),

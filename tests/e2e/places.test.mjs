@@ -26,10 +26,10 @@ const EXEMPT = [
     // These settings have an open type, but their names are the API's or numbers of tokens.
     { kind: 'open', path: /\.(logit_bias|fallbacks|trigger)$|^\.tool_choice/ },
     // One word is taken for an ID, a signature, ciphertext or a word of the API.
-    { word: true, path: /\.(id|(call|tool_call|tool_use|item|approval_request|previous_response|file)_id|model|role|type|status|stop_reason|voice)$/ },
-    { word: true, path: /\.(signature|thoughtSignature|encrypted_(content|index|stdout)|mimeType|media_type|known_speaker_references)$/ },
+    { word: true, path: /\.(id|(call|tool_call|tool_use|item|approval_request|previous_response|comparison_response|file)_id|model|role|type|status|stop_reason|voice)$/ },
+    { word: true, path: /\.(signature|resumption\[enabled\]\.token|thoughtSignature|encrypted_(content|index|stdout)|mimeType|media_type|known_speaker_references)$/ },
     // One word is taken for the bytes or the address of an attachment.
-    { word: true, path: /(inlineData\.data|fileData\.fileUri|\[(base64|url|image)\]\.(data|url)|input_audio\.data|image_url(\.url)?|file_(data|url)|generation_call\]\.result)$/ },
+    { word: true, path: /(inlineData\.data|fileData\.fileUri|\[(base64|url|image)\]\.(data|url)|input_audio\.data|audio_url|image_url(\.url)?|file_(data|url)|generation_call\]\.result)$/ },
     // These numbers are settings.
     { kind: 'number', path: /^\.(\w+$|tools|text|output_config|generationConfig|toolConfig)/ },
 ];

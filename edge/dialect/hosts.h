@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * OpenRouter serves a model from several hosts, each at its own price. With the request field
+ * `provider`, a client chooses among them. Such a call has a bound only if `provider.max_price`
+ * excludes every host that costs more than the catalogue says. The edge can add that cap, but never
+ * changes one that the client has set. This code does no I/O.
+ */
+#ifndef HOLDFAST_EDGE_DIALECT_HOSTS_H
+#define HOLDFAST_EDGE_DIALECT_HOSTS_H
+
+#include "edge/dialect/dialect.h"
+
+/* Reads the field into call->parts. If it has anything unknown, the call has no bound. */
+void edge_hosts_read(struct edge_call *call, yyjson_val *provider);
+/* Tells the call the prices that it is charged, and whether the edge adds them as missing caps. */
+void edge_hosts_set_prices(struct edge_call *call, const struct proto_point *points,
+                           uint32_t n_points, bool adds_caps);
+/* Returns the static name of what makes the choice of hosts unbounded, or NULL. */
+const char *edge_hosts_unbounded(const struct edge_call *call, const struct edge_route *route);
+/* Returns whether the choice is unbounded only for lack of caps that the edge can add. */
+bool edge_hosts_lack_caps(const struct edge_call *call, const struct edge_route *route);
+/* Adds the edits that write those caps, if edge_hosts_set_prices has asked for them. */
+void edge_hosts_edit(const struct edge_call *call, const struct edge_route *route,
+                     const struct edge_members *members, struct edge_edits *edits);
+
+#endif
