@@ -334,6 +334,8 @@ static void read_object(yyjson_val *object, uint32_t depth, struct edge_text *t)
     const struct proto_str type = edge_json_str(yyjson_obj_get(object, "type"));
     if (type.n == 0 || proto_str_eq(type, proto_str_of("text")))
         return;
+    if (proto_str_eq(type, proto_str_of("reasoning_deadline")))
+        return; /* It is not signed thinking, though its name fits that rule. */
     apply_first(by_whole_type, type, t);
     for (const struct rule *r = by_type; r->name != NULL; r++)
         if (strstr(type.p, r->name) != NULL)
