@@ -4,8 +4,8 @@ add_executable(core-bench core_bench.c scenario.c)
 target_link_libraries(core-bench PRIVATE holdfast_core holdfast_store)
 add_executable(stage-bench stage_bench.c scenario.c)
 target_link_libraries(stage-bench PRIVATE holdfast_core holdfast_raft holdfast_store)
-add_executable(edge-bench edge_bench.c)
-target_link_libraries(edge-bench PRIVATE hf_edge_rig)
+add_executable(edge-bench edge_bench.c steady.c)
+target_link_libraries(edge-bench PRIVATE hf_edge_rig hf::llhttp)
 add_dependencies(edge-bench holdfast-mock)
 
 # But one: instructions are the same on a busy machine, too. Only what is released is held to figures.
@@ -19,6 +19,9 @@ if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND NOT HOLDFAST_SANITIZE)
     add_test(NAME bench.instructions
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/instructions.sh $<TARGET_FILE:core-bench> ${compiler})
     set_tests_properties(bench.instructions PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300)
+    add_custom_target(instructions-baseline USES_TERMINAL # for tests/bench/baseline
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/instructions.sh $<TARGET_FILE:core-bench> ${compiler} --write)
+    add_dependencies(instructions-baseline core-bench edge-bench)
 endif()
 # How long a node takes to start, by the length of its log.
 add_executable(start-bench scenario.c start_bench.c)

@@ -5,6 +5,7 @@
  */
 #include "proto/base/buf.h"
 #include "proto/base/check.h"
+#include "tests/bench/steady.h"
 #include "tests/unit/edge_rig.h"
 
 #include <stdio.h>
@@ -85,6 +86,7 @@ static void call(struct rig *rig, body_maker *make, unsigned turn)
         (void)fprintf(stderr, "edge-bench: status %d: %s\n", r.status, r.body);
         exit(1);
     }
+    steady_wait_idle();
     rig_wait_settled();
     reply_free(&r);
     base_buf_close(&body);
@@ -125,11 +127,14 @@ static void bind_guardrail(void)
 int main(void)
 {
     struct rig rig;
+    steady_begin();
     rig_open(&rig, NULL);
+    steady_wait_idle();
     run(&rig, small_call);
     run(&rig, agent_turn);
     bind_guardrail();
     run(&rig, agent_turn);
+    steady_end();
     rig_close(&rig);
     return 0;
 }

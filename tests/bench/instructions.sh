@@ -1,14 +1,14 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# usage: instructions.sh CORE_BENCH COMPILER [--print]
+# usage: instructions.sh CORE_BENCH COMPILER [--write]
 # Counts the instructions of the core's hot commands and of calls through an edge (callgrind), and
-# compares them with instructions.txt. edge-bench stands beside CORE_BENCH. The core's counts do not depend on
-# what else the machine does. Only the program's own code counts, because libc, Nettle and hash_many.c
-# run other code on other processors. --print: lines for instructions.txt.
+# compares them with instructions.txt. edge-bench stands beside CORE_BENCH. The counts do not depend on
+# what else the machine does (steady.h). Only the program's own code counts, because libc, Nettle and
+# hash_many.c run other code on other processors. --write replaces the baseline of COMPILER.
 set -euo pipefail
 
-bench=${1:?usage: instructions.sh CORE_BENCH COMPILER [--print]}
-compiler=${2:?usage: instructions.sh CORE_BENCH COMPILER [--print]}
+bench=${1:?usage: instructions.sh CORE_BENCH COMPILER [--write]}
+compiler=${2:?usage: instructions.sh CORE_BENCH COMPILER [--write]}
 baselines=$(dirname "$0")/instructions.txt
 skip=77
 
@@ -48,14 +48,11 @@ own_instructions() { # FUNCTION [FLAG of the bench]...: with all it calls
 # has the client and the ledger.
 declare -A edge_part=([edge_small_calls]=1 [edge_turns]=2 [edge_guarded_turns]=3)
 edge_bench=$(realpath "$(dirname "$bench")")/edge-bench
-run_edge() {
-    (cd "$(dirname "$0")/../.." && valgrind --tool=callgrind --callgrind-out-file="$work/edge" --compress-strings=no \
-        --dump-before=edge_bench_measured --dump-after=edge_bench_measured "$edge_bench") >"$work/log" 2>&1 || {
-        cat "$work/log"
-        exit 1
-    }
+(cd "$(dirname "$0")/../.." && valgrind --tool=callgrind --callgrind-out-file="$work/edge" --compress-strings=no \
+    --dump-before=edge_bench_measured --dump-after=edge_bench_measured "$edge_bench") >"$work/log" 2>&1 || {
+    cat "$work/log"
+    exit 1
 }
-run_edge
 
 count() { # NAME
     if [ -z "${edge_part[$1]:-}" ]; then
@@ -70,10 +67,14 @@ count() { # NAME
 }
 
 names=$(printf '%s\n' "${!calls[@]}" "${!edge_part[@]}" | sort)
-if [ "${3:-}" = --print ]; then
+if [ "${3:-}" = --write ]; then
+    grep '^#' "$baselines" >"$work/comments"
+    sed -e '/^#/d' -e "/^$compiler /d" "$baselines" >"$work/counts"
     for name in $names; do
-        echo "$compiler $name $(count "$name")"
+        got=$(count "$name")
+        echo "$compiler $name $got" | tee -a "$work/counts"
     done
+    LC_ALL=C sort "$work/counts" | cat "$work/comments" - >"$baselines"
     exit 0
 fi
 
@@ -92,14 +93,6 @@ for name in $names; do
         continue
     fi
     got=$(count "$name")
-    # The edge's counts vary, because it has random keys and real sockets. A real rise shows in every run.
-    for _ in 1 2 3; do
-        if [ -n "${edge_part[$name]:-}" ] && [ $((got * 100)) -gt $((wanted * (100 + tolerance))) ]; then
-            echo "$name: $got instructions; counting again"
-            run_edge
-            got=$(count "$name")
-        fi
-    done
     if [ "$got" = 0 ]; then
         echo "$name: no instruction was counted; was it renamed, moved or inlined?"
         status=1
@@ -108,11 +101,10 @@ for name in $names; do
     percent=$(awk -v g="$got" -v w="$wanted" 'BEGIN { printf "%+.1f", (g / w - 1) * 100 }')
     echo "$name: $got instructions, baseline $wanted ($percent %)"
     if awk -v p="$percent" -v t=$tolerance 'BEGIN { exit !(p > t) }'; then
-        echo "$name: more than $tolerance % above the baseline. If that is meant: instructions.sh" \
-            "CORE_BENCH $compiler --print, and say why in the commit"
+        echo "$name: more than $tolerance % above the baseline. If that is meant, run tests/bench/baseline"
         status=1
     elif awk -v p="$percent" -v t=$tolerance 'BEGIN { exit !(p < -t) }'; then
-        echo "$name: fewer than before; write the new figure into instructions.txt"
+        echo "$name: fewer than before; tests/bench/baseline writes the new figure"
     fi
 done
 

@@ -45,12 +45,12 @@ in_root() {
         LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive ${http_proxy:+"http_proxy=$http_proxy"} "$@"
 }
 
-# copy_into NAME: /src of that root becomes a copy of a source tree that is not a clone. It keeps its
+# copy_into NAME: /src of that root becomes a copy of the source tree, without git. It keeps its
 # build folder.
 copy_into() {
     local src=$roots/$1/src
     mkdir -p "$src" && find "$src" -mindepth 1 -maxdepth 1 ! -name build -exec rm -rf {} + || return
-    tar -c -C "$root" --exclude=./build --exclude=node_modules --exclude=.env --exclude=./holdfast . |
+    tar -c -C "$root" --exclude={./build,./.git,./holdfast,node_modules,.env} . |
         tar -x -C "$src" --no-same-owner
 }
 
