@@ -69,7 +69,8 @@ const readable = (body) => body + (body.match(/[\w+/]{16,}/g) ?? []).map((run) =
 
 // The provider refuses each call, so that nothing is charged. Its message tells what it has read.
 let last;
-const provider = createServer(async (request, response) => {
+// It keeps idle connections: to close one just as the edge uses it again would fail that call.
+const provider = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
     last = await text(request);
     if (request.headers['content-type'] === 'application/json') {
         JSON.parse(last);
