@@ -9,6 +9,7 @@
  *                 and writes to files opened with O_DSYNC or O_SYNC (uint32); for measurements
  *   bytes 32..47  two values (int64) to add to the monotonic and the real time, microseconds
  *   byte  48      which of them counts; the test writes the other, so no reader sees half a value
+ *   byte  49      1: the test is stepping that time
  * Without the variable everything passes through.
  *
  * HOLDFAST_SHIM_LOOPS names a folder of tests/e2e/lib/fast-clock.mjs. A process with an event loop
@@ -22,6 +23,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdbool.h>
@@ -46,6 +48,7 @@ struct control {
     volatile uint32_t flush_us;
     volatile int64_t passed_us[2];
     volatile uint8_t passed_slot;
+    volatile uint8_t stepping;
 };
 static struct control none;
 static struct control *control = &none;
@@ -294,4 +297,27 @@ int epoll_create1(int flags)
     if (epoll >= 0 && folder != NULL)
         join_fast_clock(epoll, folder);
     return epoll;
+}
+
+/* A node gathers commands for a few milliseconds. A loop that waits so briefly must not look idle,
+ * so it polls. libuv waits again for the time that is left. */
+static int wait_ms(int timeout_ms)
+{
+    enum { BRIEF_MS = 5 };
+    if (!control->stepping || timeout_ms <= 0 || timeout_ms > BRIEF_MS)
+        return timeout_ms;
+    (void)sched_yield();
+    return 0;
+}
+
+int epoll_wait(int epoll, struct epoll_event *events, int n, int timeout_ms)
+{
+    REAL(epoll_wait);
+    return real(epoll, events, n, wait_ms(timeout_ms));
+}
+
+int epoll_pwait(int epoll, struct epoll_event *events, int n, int timeout_ms, const sigset_t *mask)
+{
+    REAL(epoll_pwait);
+    return real(epoll, events, n, wait_ms(timeout_ms), mask);
 }

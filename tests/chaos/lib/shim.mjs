@@ -38,6 +38,11 @@ export class Shim {
         this.#put(Buffer.of(this.#slot), 48);
     }
 
+    /** While this is on, a loop that waits for a few milliseconds does not sleep. */
+    stepping(on) {
+        this.#put(Buffer.of(Number(on)), 49);
+    }
+
     #errno(code, at) {
         const bytes = Buffer.alloc(4);
         bytes.writeInt32LE(code);

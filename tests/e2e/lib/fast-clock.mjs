@@ -91,6 +91,7 @@ export class FastClock {
      * @param {{stepMs?: number, each?: () => any}} options each: runs after every step; may be async
      */
     async pass(ms, { stepMs = STEP_MS, each } = {}) {
+        this.#shim.stepping(true);
         await this.idle();
         for (let left = ms; left > 0; left -= stepMs) {
             this.passedMs += Math.min(left, stepMs);
@@ -100,5 +101,6 @@ export class FastClock {
             await each?.();
             await this.idle();
         }
+        this.#shim.stepping(false);
     }
 }
