@@ -16,12 +16,18 @@ struct edge_cover {
     int64_t first;       /* tokens that were covered at first */
     int64_t beside;      /* tokens of output that input_nanos covers */
     int64_t token_nanos; /* the most that one token of output adds; 0: each adds an equal part */
+    int64_t late_nanos;  /* a part of most_nanos that is needed only */
+    int64_t late_tokens; /* ... for more than so many tokens */
 };
 
 /* What a hold for so many tokens of output must be. */
 int64_t edge_cover_nanos(const struct edge_cover *c, int64_t tokens);
 /* The most tokens of output that a hold of this amount covers. */
 int64_t edge_cover_tokens(const struct edge_cover *c, int64_t nanos);
+/* Takes so much off the holds for up to so many tokens. Call it at most once. */
+void edge_cover_defer(struct edge_cover *c, int64_t tokens, int64_t nanos);
+/* The tokens to cover after the next step of growth. */
+int64_t edge_cover_next(const struct edge_cover *c);
 static inline bool edge_cover_is_whole(const struct edge_cover *c)
 {
     return c->tokens >= c->most;

@@ -175,6 +175,11 @@ static bool names_window(const char *words)
            (names_bound(words) || !edge_text_mentions(words, prompt));
 }
 
+bool edge_amend_is_about_bound(const char *words)
+{
+    return names_bound(words) || names_window(words);
+}
+
 /* ---- what to change: each returns that as text, or NULL ---- */
 
 static const char *switch_member(const struct edge_call *call, const struct edge_route *route,

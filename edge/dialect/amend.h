@@ -42,6 +42,8 @@ bool edge_call_hides_customer(const struct edge_call *call, const struct edge_ro
  * not JSON is copied. What does not fit is left out. */
 enum { EDGE_WORDS_BYTES = 4096 };
 void edge_error_words(struct proto_str error, char out[EDGE_WORDS_BYTES]);
+/* Returns whether those words speak of the limit on output tokens, or of the context window. */
+bool edge_amend_is_about_bound(const char *words);
 
 /* Decides how to retry a call that the provider has refused with `status` and the body `error`.
  * `max_output` is the limit on output tokens that was sent. Sets *amends for the next try, and

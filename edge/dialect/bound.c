@@ -24,6 +24,14 @@ static int64_t leave_room(const struct edge_call *call, const struct edge_route 
     return room < bound && room > bound / 2 ? room : bound;
 }
 
+int64_t edge_call_own_bound(const struct edge_call *call, const struct edge_route *route,
+                            int64_t most, uint32_t window)
+{
+    if (call->amends.lower_bound > 0)
+        return MIN(call->amends.lower_bound, most);
+    return leave_room(call, route, most, window);
+}
+
 int64_t edge_call_max_output(const struct edge_call *call, const struct edge_route *route,
                              const struct edge_config *config, uint32_t model_max, uint32_t window)
 {
@@ -34,8 +42,7 @@ int64_t edge_call_max_output(const struct edge_call *call, const struct edge_rou
     int64_t bound = route->max_output > 0 ? route->max_output : config->default_max_output;
     if (model_max > 0 && bound > (int64_t)model_max)
         bound = model_max;
-    return call->amends.lower_bound > 0 ? call->amends.lower_bound
-                                        : leave_room(call, route, bound, window);
+    return edge_call_own_bound(call, route, bound, window);
 }
 
 /* xAI's models have this habit at every host that passes calls on to xAI. */

@@ -377,6 +377,9 @@ bool edge_call_reopen(struct edge_call *call, struct edge_error *error);
  * configuration's. model_max and window are those of the price catalogue; 0: unknown. */
 int64_t edge_call_max_output(const struct edge_call *call, const struct edge_route *route,
                              const struct edge_config *config, uint32_t model_max, uint32_t window);
+/* Lowers `most`, a bound of the edge, to what the window and the provider's refusals leave. */
+int64_t edge_call_own_bound(const struct edge_call *call, const struct edge_route *route,
+                            int64_t most, uint32_t window);
 /* Tokens that each answer may have beyond its bound, because that leaves out the model's reasoning.
  * name: the catalogue's. */
 int64_t edge_call_allowance(const struct edge_call *call, const struct edge_route *route,

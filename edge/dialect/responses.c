@@ -481,12 +481,14 @@ static void answer_responses(const struct edge_call *call, struct edge_meter *me
     yyjson_doc_free(doc);
 }
 
-/* Codex repeats a call up to five times after server_error, and never after the other two codes. */
+/* Codex repeats a call up to five times after server_error, and never after the other codes. */
 static const char *code_of(const struct edge_cut *cut)
 {
     const struct edge_error *error = cut->error;
     if (cut->may_retry)
         return "server_error";
+    if (error->code != NULL && strcmp(error->code, "context_length_exceeded") == 0)
+        return error->code; /* An agent then compacts its conversation. */
     return error->status == 402 || error->status == 429 ? "insufficient_quota" : "invalid_prompt";
 }
 

@@ -5,6 +5,7 @@
 
 #include "edge/dialect/transcription.h"
 #include "edge/exchange/client_retry.h"
+#include "edge/exchange/late_answer.h"
 #include "proto/base/clock.h"
 #include "proto/http/response.h"
 #include "proto/money.h"
@@ -205,6 +206,7 @@ void exchange_answer(struct edge_exchange *x)
     if (x->request.http == NULL)
         return;
     count(x);
+    exchange_finish_in_stream(x);
     write_charge(x, &h);
     if (x->finish == FINISH_ERROR)
         answer_error(x, &h);

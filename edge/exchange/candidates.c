@@ -88,6 +88,10 @@ static enum exchange_state bounded(struct edge_exchange *x, bool ok)
         x->error = (struct edge_error){0};
         return exchange_estimate(x); /* new prices came while a long body was read */
     }
+    x->estimate.held_whole =
+        ok && x->estimate.raised && (x->bound.flags & PROTO_RESERVE_GROWS) == 0;
+    if (x->estimate.held_whole)
+        return exchange_estimate(x);
     if (!ok)
         return exchange_has_other_target(x) ? EX_PLAN : EX_DONE;
     x->plan.again = exchange_has_lossless_target(x);
@@ -172,6 +176,7 @@ static enum exchange_state opened(struct edge_exchange *x, bool ok)
     x->n_options = 0;
     exchange_forget_cheaper_skips(x);
     x->estimate.tried = 0;
+    x->estimate.raised = false;
     x->estimate.price_version = edge_prices_version(x->ctx->prices);
     return ok ? bound_next(x) : bounded(x, false);
 }

@@ -17,6 +17,8 @@ static bool is_permanent(const struct edge_error *e)
 
 bool exchange_client_may_retry(const struct edge_exchange *x)
 {
+    if (x->head.hides_status)
+        return x->head.may_retry;
     /* An Idempotency-Key promises that one call is billed at most. */
     if (!x->ctx->config->client_retries || !proto_hash_none(&x->request.idempotency))
         return false;

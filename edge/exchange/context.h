@@ -25,6 +25,8 @@
 
 enum { EDGE_PERMITS = 4096, EDGE_BETA_MEMORIES = 1024 };
 
+enum { EDGE_STRICT_MEMORIES = 4096 };
+
 struct edge_exchange;
 
 enum { EDGE_WAIT_LISTS = 256 };
@@ -69,6 +71,10 @@ struct edge_context {
         struct proto_uuid cred; /* the first half of the hash */
         uint64_t asked_ms;
     } permits[EDGE_PERMITS];
+    /* Keys under a strict limit (output_bound.h). One that loses its place repeats a reserve. */
+    struct edge_strict_memory {
+        uint64_t of, until_ms;
+    } strict[EDGE_STRICT_MEMORIES];
     /* Each entry has the betas that one target has refused to one key (learn.c). A key that loses
      * its place has one call repeated. No entry is valid after betas_until_ms. */
     struct edge_beta_memory {

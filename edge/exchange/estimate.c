@@ -3,8 +3,11 @@
  */
 #include "edge/dialect/hosts.h"
 #include "edge/exchange/others.h"
+
+#include "edge/exchange/output_bound.h"
 #include "proto/each.h"
 
+#include <stdio.h>
 #include <sys/param.h>
 
 /* Other models and an error's fee are held in full from the start. False: too much for a number. */
@@ -25,7 +28,8 @@ static bool is_free(const struct edge_dialect *dialect, const struct edge_price 
     return edge_unit_price(price, PROTO_UNIT_input) <= 0;
 }
 
-static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
+/* bytes: of the request, as far as they can be tokens. */
+static bool find_cover(struct edge_exchange *x, const struct edge_price *price, size_t bytes)
 {
     struct edge_call *call = &x->request.call;
     const struct edge_route *route = x->request.route;
@@ -35,8 +39,6 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
         x->bound.amount_nanos = 0;
         return true;
     }
-    /* A form's sound is no text. */
-    const size_t bytes = call->form == NULL ? exchange_body_bytes(x) : call->body_len;
     edge_bound_input(&x->bound, call, route, price, bytes, x->estimate.known_input);
     if (x->betas.window > 0) /* The catalogue's window is too small for the rounds of tools. */
         x->bound.input_tokens = edge_call_hosted_input(call, x->bound.round_input,
@@ -60,6 +62,39 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
     }
     edge_error_of_code(&x->error, PROTO_AMOUNT_OVERFLOW);
     return false;
+}
+
+static size_t digits_of(int64_t n)
+{
+    return (size_t)snprintf(NULL, 0, "%lld", (long long)n);
+}
+
+static void set_max_output(struct edge_exchange *x, int64_t tokens)
+{
+    struct edge_call *call = &x->request.call;
+    const int64_t rounds = call->bounds_round ? call->parts.hosted - call->parts.summaries : 0;
+    call->extra_output += rounds * (tokens - x->bound.max_output);
+    x->bound.max_output = tokens;
+}
+
+/* A call with a raised bound is priced twice, because it starts with the hold of the default one. */
+static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
+{
+    const struct edge_call *call = &x->request.call;
+    /* A form's sound is no text. */
+    size_t bytes = call->form == NULL ? exchange_body_bytes(x) : call->body_len;
+    if (x->bound.default_output == 0)
+        return find_cover(x, price, bytes);
+    const int64_t raised = x->bound.max_output;
+    bytes -= digits_of(raised) - digits_of(x->bound.default_output);
+    set_max_output(x, x->bound.default_output);
+    const bool ok = find_cover(x, price, bytes);
+    const struct edge_bound unraised = x->bound;
+    set_max_output(x, raised);
+    if (!ok || !exchange_find_price(x, &price) || !find_cover(x, price, bytes))
+        return false;
+    exchange_start_unraised(x, &unraised);
+    return true;
 }
 
 /* ---- the route's parameters ---- */
@@ -134,6 +169,7 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
                              price != NULL ? price->max_output : 0, x->estimate.window);
     if (x->plan.fitted_output > 0)
         x->bound.max_output = MIN(x->bound.max_output, x->plan.fitted_output);
+    exchange_raise_bound(x, price);
     x->bound.tells_context =
         call->stores && ledger_client_level(x->ctx->ledger) >= PROTO_LEVEL_TOKENS;
     return true;

@@ -38,6 +38,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/deadline.h"
 #include "edge/exchange/fit.h"
 #include "edge/exchange/wait.h"
 #include "proto/base/check.h"
@@ -200,6 +201,7 @@ static void end_call(struct edge_exchange *x, bool charged)
     fetch_free(x->reply.fetch);
     x->reply.fetch = NULL;
     exchange_end_translation(x);
+    exchange_forget_renewal(x);
     exchange_forget_extend(x);
     if (x->reply.lingers)
         x->ctx->n_lingering--;
@@ -435,7 +437,7 @@ void edge_exchange_sweep(struct edge_context *ctx)
             look_for_room(x);
         else if (x->state == EX_FORWARD || x->state == EX_RELAY)
             run(x, exchange_watch(x));
-        else if (x->state == EX_REVIEW)
+        else if (x->state == EX_WAIT || x->state == EX_MODERATE || x->plan.tries > 0)
             exchange_keep_stream(x);
     }
     sweep_queues(ctx);

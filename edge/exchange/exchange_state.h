@@ -97,6 +97,7 @@ struct exchange_plan {
     } full;
     bool again;            /* it is not passed over */
     int64_t fitted_output; /* the edge's own bound, lowered for a strict limit or money; 0: not */
+    bool strict; /* A strict limit on tokens counts the call. */
     bool lossy;  /* A translation drops something of the call, or refuses it. */
     bool failed; /* A target has failed. */
     bool outage; /* One has failed for a reason that may pass. */
@@ -149,6 +150,11 @@ struct exchange_hold {
     uint64_t extend_at_ms;              /* when the last one was sent */
     bool extend_failed, extend_refused; /* the last one: now, or for good. x->error tells why */
     uint64_t noted_ms;                  /* when its cost was noted; 0: it was not */
+    struct exchange_deadline {
+        uint64_t at_ms, asked_ms;         /* the deadline, and the last try to move it */
+        struct exchange_renewal *renewal; /* under way; NULL: none */
+        unsigned refusal;                 /* why it cannot be moved; PROTO_OK: it can */
+    } deadline;
     /* its end */
     struct edge_settlement *settlement;
     bool pending; /* the client is answered before the ledger has decided */
@@ -167,7 +173,7 @@ struct exchange_reply {
     struct edge_chat_reader *chat_reader; /* the same for a chat */
     enum relay_mode mode;
     int status;
-    bool began;      /* the client has the head of a stream */
+    bool began;      /* the client gets this stream, so no other try can follow */
     bool left;       /* we have ended the call; the provider may go on */
     bool deserted;   /* the client has left while the call ran */
     bool cancelled;  /* ... and closing the non-streaming call has stopped the provider */
@@ -178,7 +184,6 @@ struct exchange_reply {
         int64_t likely, at_most; /* tokens of output */
     } read_until; /* a stream without a client is closed when it has passed all three. ms 0: never */
     int64_t reported_bytes; /* of a stream's text, when its last report came */
-    uint64_t written_ms;    /* when the client of a stream last got bytes */
     uint64_t head_due_ms;   /* a stream waits in `answer` until then at most; 0: it does not wait */
     bool client_is_slow;    /* the provider is paused until edge_exchange_writable */
     bool lacked_memory;     /* the provider has been paused until there was memory */
@@ -205,6 +210,17 @@ struct exchange_reply {
     uint64_t sent_us, first_byte_us; /* for reports. sent_us 0: no provider was called */
 };
 
+enum { EXCHANGE_WORD_BYTES = 40 };
+
+/* The head of the client's stream. It can precede the try whose answer the client gets. */
+struct exchange_head {
+    bool sent;
+    uint64_t written_ms; /* when the client last got bytes */
+    bool hides_status;   /* x->error would have had a status of its own (late_answer.h), */
+    bool may_retry;      /* ... after which a client may repeat the call */
+    char type[EXCHANGE_WORD_BYTES], code[EXCHANGE_WORD_BYTES]; /* of a provider's error there */
+};
+
 struct edge_exchange {
     TAILQ_ENTRY(edge_exchange) entry;
     struct edge_context *ctx;
@@ -213,6 +229,7 @@ struct edge_exchange {
     enum exchange_state state;
     enum exchange_finish finish;
     bool client_gone;
+    struct exchange_head head;
     uint64_t started_ms;
     uint64_t asked_us; /* when the ledger, or the provider, was last asked; exchange_now_us */
     uint64_t until_ms; /* edge_exchange_sweep ends the state's wait then; 0: it does not */
@@ -247,6 +264,8 @@ struct edge_exchange {
         uint32_t window;        /* of the model that is being bounded */
         const char *priced_as;  /* its name in the catalogue; NULL: it has no price */
         bool free;
+        bool raised;         /* One of the models has a raised output bound (output_bound.h). */
+        bool held_whole;     /* The hold has turned out not to grow, so no bound is raised. */
         bool knew_loss;      /* plan.lossy was set when the cheaper model's target was chosen. */
         int64_t known_input; /* edge_billed_bound */
         uint64_t now_ms;
@@ -558,6 +577,12 @@ void exchange_count_held(struct edge_exchange *x, int64_t amount_nanos);
 void exchange_count_unspent(struct edge_exchange *x);
 
 /* grow.c */
+/* Returns whether the call's hold can grow, if the call has a price and an upper bound. */
+bool exchange_may_grow(const struct edge_exchange *x);
+/* Returns an extend of the call's hold that adds neither money nor time. */
+struct proto_command exchange_extend_command(const struct edge_exchange *x);
+/* Returns whether an extend that was refused with this code may be granted later. */
+bool exchange_refusal_may_pass(unsigned code);
 /* Lets the hold of a stream start small: sets x->bound.cover and x->bound.flags. */
 void exchange_start_small(struct edge_exchange *x);
 /* Extends the hold if the stream comes near its end; stops the call if that fails. */
@@ -592,7 +617,7 @@ void exchange_read_head(struct edge_exchange *x);
 void exchange_find_mode(struct edge_exchange *x);
 /* If a stream waits, sends the client its head and its events so far. */
 void exchange_open_stream(struct edge_exchange *x);
-/* Sends a comment if the client's stream has been silent for long. */
+/* Sends a keep-alive if the client of a stream has long had no byte, also before the head. */
 void exchange_keep_stream(struct edge_exchange *x);
 
 /* relay.c */

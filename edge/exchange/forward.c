@@ -81,6 +81,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
     struct fetch_request r = {.path = path_of(x, path),
                               .body = call->body,
                               .whole = !call->stream,
+                              .patient = true,
                               .fields = {call->form != NULL ? call->form->content_type
                                                             : "Content-Type: application/json"},
                               .on_sending = exchange_is_free(x) ? NULL : exchange_note_sent};

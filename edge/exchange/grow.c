@@ -29,13 +29,17 @@ struct exchange_extend {
     int64_t tokens, nanos;    /* what the hold covers afterwards */
 };
 
-void exchange_start_small(struct edge_exchange *x)
+bool exchange_may_grow(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
+    return call->stream && call->choices == 1 && !x->request.route->provider->bills_all;
+}
+
+void exchange_start_small(struct edge_exchange *x)
+{
     const struct edge_profile *p = exchange_profile(x);
     struct edge_cover *c = &x->bound.cover;
-    if (!call->stream || call->choices != 1 || x->bound.flags != 0 ||
-        x->request.route->provider->bills_all)
+    if (!exchange_may_grow(x) || x->bound.flags != 0)
         return;
     const int64_t usual = edge_profile_usual(p), soon = FIRST_S * edge_profile_pace(p);
     c->first = MAX(MAX(usual, soon), TOKENS_LEAST);
@@ -48,7 +52,7 @@ void exchange_start_small(struct edge_exchange *x)
 /* ---- the ledger's answer ---- */
 
 /* A refusal for money may pass; any other one stands. */
-static bool may_pass(unsigned code)
+bool exchange_refusal_may_pass(unsigned code)
 {
     return proto_code_http(code) == 402 || proto_code_http(code) == 503 ||
            code == PROTO_COMMAND_TOO_OLD;
@@ -95,8 +99,21 @@ static void explain(struct edge_exchange *x, const struct ledger_answer *a)
         const struct edge_config *config = x->ctx->config;
         if (config->nm_exact || (config->nm_budget_errors && x->reply.fetch == NULL))
             edge_error_as_nm(&x->error, x->request.agent, config->nm_exact);
-        x->hold.extend_refused = !may_pass(a->result->code);
+        x->hold.extend_refused = !exchange_refusal_may_pass(a->result->code);
     }
+}
+
+static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void *x));
+
+/* Returns whether the hold can grow, and the stream will use it up within this time. */
+static bool runs_out(const struct edge_exchange *x, int64_t ms)
+{
+    const uint64_t now_ms = uv_now(x->ctx->loop);
+    if ((x->bound.flags & PROTO_RESERVE_GROWS) == 0 || edge_cover_is_whole(&x->bound.cover) ||
+        x->reply.meter.done)
+        return false;
+    const int64_t left = x->bound.cover.tokens - edge_output_tokens(&x->reply.output, now_ms);
+    return left * 1000 < edge_output_pace(&x->reply.output, now_ms) * ms;
 }
 
 static void on_extended(void *arg, const struct ledger_answer *a)
@@ -112,12 +129,14 @@ static void on_extended(void *arg, const struct ledger_answer *a)
         if (good) {
             exchange_count_held(x, e->nanos);
             x->bound.amount_nanos = e->nanos;
-            x->bound.cover.tokens = e->tokens;
+            edge_bound_grow(&x->bound, e->tokens);
         }
         if (x->state != EX_SETTLE) /* there x->error tells how the stream has ended */
             explain(x, answered ? a : NULL);
         if (e->on_done != NULL)
             e->on_done(x);
+        else if (good && !x->aside.busy && runs_out(x, ASK_MS)) /* A burst needs several steps. */
+            extend(x, edge_cover_next(&x->bound.cover), NULL);
     }
     free(e);
 }
@@ -130,6 +149,16 @@ void exchange_forget_extend(struct edge_exchange *x)
 }
 
 /* ---- while the stream flows ---- */
+
+struct proto_command exchange_extend_command(const struct edge_exchange *x)
+{
+    struct proto_command command = {
+        .head = {.kind = PROTO_CMD_extend, .org = x->org, .cred = x->request.cred},
+        .body.extend = {.hold = x->reserve.id, .token = x->reserve.token, .ttl_us = 1}};
+    command.head.ip = (struct proto_str){(const char *)x->request.ip, x->request.ip_len};
+    ledger_new_id(&command.head.id);
+    return command;
+}
 
 static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void *x))
 {
@@ -144,18 +173,10 @@ static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void
     e->nanos = MAX(edge_cover_nanos(c, e->tokens), x->bound.amount_nanos);
     const int64_t tokens =
         x->state == EX_MODERATE ? exchange_likely_tokens(x) : x->bound.likely_input + e->tokens;
-    struct proto_command command = {.head = {.kind = PROTO_CMD_extend, .org = x->org}};
-    command.head.cred = x->request.cred;
-    command.head.ip = (struct proto_str){(const char *)x->request.ip, x->request.ip_len};
-    ledger_new_id(&command.head.id);
-    command.body.extend = (struct proto_extend){
-        .hold = x->reserve.id,
-        .token = x->reserve.token,
-        .amount = e->nanos - x->bound.amount_nanos,
-        .ttl_us = 1, /* the deadline stays */
-        .whole = e->tokens == c->most,
-        .tokens = tokens < UINT32_MAX ? (uint32_t)tokens : UINT32_MAX,
-    };
+    struct proto_command command = exchange_extend_command(x);
+    command.body.extend.amount = e->nanos - x->bound.amount_nanos;
+    command.body.extend.whole = e->tokens == c->most;
+    command.body.extend.tokens = tokens < UINT32_MAX ? (uint32_t)tokens : UINT32_MAX;
     const unsigned try_ms = x->state == EX_MODERATE ? FIRST_TRY_MS
                             : on_done != NULL       ? LAST_TRY_MS
                                                     : TRY_MS;
@@ -167,23 +188,17 @@ static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void
 
 enum exchange_state exchange_grow(struct edge_exchange *x)
 {
-    uint64_t now_ms = uv_now(x->ctx->loop);
-    if ((x->bound.flags & PROTO_RESERVE_GROWS) == 0 || edge_cover_is_whole(&x->bound.cover) ||
-        x->reply.meter.done)
+    if (!runs_out(x, ASK_MS))
         return x->state;
-    int64_t pace = edge_output_pace(&x->reply.output, now_ms);
-    int64_t left = x->bound.cover.tokens - edge_output_tokens(&x->reply.output, now_ms);
-    uint64_t waited_ms = now_ms - x->hold.extend_at_ms;
-    if (left * 1000 >= pace * ASK_MS)
-        return x->state;
+    uint64_t waited_ms = uv_now(x->ctx->loop) - x->hold.extend_at_ms;
     bool fails = x->hold.extend == NULL ? x->hold.extend_failed : waited_ms >= ANSWER_MS;
-    if (x->hold.extend_refused || (fails && left * 1000 < pace * CUT_MS)) {
+    if (x->hold.extend_refused || (fails && runs_out(x, CUT_MS))) {
         if (x->error.status == 0)
             explain_silence(x);
         return exchange_cut(x);
     }
     if (x->hold.extend == NULL && (!x->hold.extend_failed || waited_ms >= RETRY_MS))
-        extend(x, x->bound.cover.tokens + x->bound.cover.first, NULL);
+        extend(x, edge_cover_next(&x->bound.cover), NULL);
     return x->state;
 }
 

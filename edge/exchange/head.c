@@ -4,9 +4,13 @@
  * Providers mislabel streams and whole answers, so the first bytes decide. A stream may begin well and
  * then report an error. So while another target could take the call, the client gets nothing until the
  * stream shows text or usage.
+ *
+ * A client that has waited long gets a head and keep-alives in any case. They belong to no try, so the
+ * call can still be amended or fail over. An error then ends the stream (late_answer.h).
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "proto/http/request.h"
 #include "proto/http/response.h"
 
 #include <stdio.h>
@@ -18,6 +22,7 @@ enum {
     FIELDS_MAX = 8,       /* of a dialect's stream_fields */
     WAIT_MS = 5000,       /* a stream that has shown nothing is passed on after this time */
     SILENT_MS = 15000,    /* load balancers end a connection that is silent for 30 or 60 s */
+    EARLY_HEAD_MS = 45000, /* a stream gets its head by then, even if no provider has answered */
     BLANKS_MAX = 1 << 16, /* before the first other byte; with more, the type decides */
 };
 
@@ -28,7 +33,7 @@ static bool is_typed_stream(const struct edge_exchange *x)
 
 /* ---- to the client ---- */
 
-static void begin_stream(struct edge_exchange *x)
+static void send_head(struct edge_exchange *x, int status)
 {
     char hold[PROTO_UUID_TEXT], trailer[2 * EDGE_FIELD_NAME + 2];
     const struct edge_field_names *names = &x->ctx->config->fields;
@@ -36,14 +41,15 @@ static void begin_stream(struct edge_exchange *x)
     proto_uuid_print(&x->reserve.id, hold);
     struct exchange_limit_fields limits;
     struct exchange_notices notices;
-    struct http_header headers[FIELDS_MAX + 5 + EXCHANGE_NOTICES_MAX + EXCHANGE_LIMIT_FIELDS] = {
+    struct http_header headers[FIELDS_MAX + 6 + EXCHANGE_NOTICES_MAX + EXCHANGE_LIMIT_FIELDS] = {
         {"content-type", is_typed_stream(x) ? x->reply.content_type : STREAM_TYPE},
-        {"cache-control", "no-cache"}};
-    size_t n = 2;
+        {"cache-control", "no-cache"},
+        {"x-accel-buffering", "no"}}; /* nginx would collect the stream */
+    size_t n = 3;
     const char *const *name = x->request.call.dialect->stream_fields;
-    for (; *name != NULL && n < 2 + FIELDS_MAX; name++)
+    for (; x->state == EX_RELAY && *name != NULL && n < 3 + FIELDS_MAX; name++)
         headers[n++] = (struct http_header){*name, exchange_field(x, *name)};
-    headers[n++] = (struct http_header){names->hold, hold};
+    headers[n++] = (struct http_header){names->hold, x->hold.open ? hold : NULL};
     exchange_notices(x, exchange_guard_field(x), &notices);
     for (size_t i = 0; i < notices.n; i++)
         headers[n++] = notices.e[i];
@@ -55,9 +61,9 @@ static void begin_stream(struct edge_exchange *x)
     exchange_limit_fields(x, &limits);
     for (uint32_t i = 0; i < limits.n; i++)
         headers[n++] = (struct http_header){limits.e[i].name, limits.e[i].value};
-    x->reply.began = true;
-    x->reply.written_ms = uv_now(x->ctx->loop);
-    http_begin(x->request.http, x->reply.status, headers, n, HTTP_LENGTH_UNKNOWN, trailer);
+    x->head.sent = true;
+    x->head.written_ms = uv_now(x->ctx->loop);
+    http_begin(x->request.http, status, headers, n, HTTP_LENGTH_UNKNOWN, trailer);
 }
 
 void exchange_open_stream(struct edge_exchange *x)
@@ -66,22 +72,46 @@ void exchange_open_stream(struct edge_exchange *x)
     x->reply.head_due_ms = 0;
     if (!waits || x->request.http == NULL)
         return;
-    begin_stream(x);
+    x->reply.began = true;
+    if (!x->head.sent)
+        send_head(x, x->reply.status);
     if (base_buf_len(&x->reply.answer) > 0)
         http_write(x->request.http, base_buf_at(&x->reply.answer), base_buf_len(&x->reply.answer));
     base_buf_clear(&x->reply.answer);
 }
 
+/* Codex gives up after five minutes without an event, and a comment is none. It gets the event that
+ * OpenAI sends. Other clients may refuse that one before response.created. */
+static const char *keep_alive_of(const struct edge_exchange *x)
+{
+    static const char codex[] = "codex";
+    const struct edge_dialect *dialect = x->request.call.dialect;
+    const char *agent = http_request_header(x->request.http, "user-agent");
+    if (dialect->schema == EDGE_SCHEMA_RESPONSES && agent != NULL &&
+        strncasecmp(agent, codex, sizeof codex - 1) == 0)
+        return "event: keepalive\ndata: {\"type\":\"keepalive\"}\n\n";
+    return dialect->no_comments ? "\n\n" : ": keep-alive\n\n";
+}
+
+static bool needs_keep_alive(const struct edge_exchange *x, uint64_t now_ms)
+{
+    if (x->request.http == NULL || (x->reply.began && x->reply.sse.passing))
+        return false;
+    if (x->head.sent)
+        return now_ms - x->head.written_ms >= SILENT_MS;
+    return x->request.call.stream && now_ms - x->started_ms >= EARLY_HEAD_MS;
+}
+
 void exchange_keep_stream(struct edge_exchange *x)
 {
-    const char *comment = x->request.call.dialect->no_comments ? "\n\n" : ": keep-alive\n\n";
-    struct exchange_reply *r = &x->reply;
     const uint64_t now_ms = uv_now(x->ctx->loop);
-    if (!r->began || x->request.http == NULL || r->sse.passing ||
-        now_ms - r->written_ms < SILENT_MS)
+    if (!needs_keep_alive(x, now_ms))
         return;
-    http_write(x->request.http, comment, strlen(comment));
-    r->written_ms = now_ms;
+    if (!x->head.sent)
+        send_head(x, 200);
+    const char *text = keep_alive_of(x);
+    http_write(x->request.http, text, strlen(text));
+    x->head.written_ms = now_ms;
 }
 
 /* ---- from the provider ---- */

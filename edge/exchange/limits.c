@@ -4,6 +4,7 @@
  */
 #include "edge/exchange/fit.h"
 
+#include "edge/exchange/output_bound.h"
 #include "proto/budget.h"
 
 #include <sys/param.h>
@@ -62,6 +63,8 @@ struct proto_tokens exchange_tokens(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
     struct proto_tokens t = {.likely = exchange_likely_tokens(x), .most = exchange_most_tokens(x)};
+    if (x->estimate.raised) /* Every strict limit refuses this (output_bound.h). */
+        t.most = UINT32_MAX;
     if (ledger_client_level(x->ctx->ledger) < PROTO_LEVEL_TOKENS)
         return t;
     /* The client's own bound is no guess, if that is what counts. */
@@ -80,6 +83,8 @@ bool exchange_fit_limit(struct edge_exchange *x, unsigned code)
 {
     char text[EXCHANGE_NUMBER_TEXT];
     const struct proto_limited *l = &x->error.limit;
+    if (exchange_meets_strict_limit(x))
+        return true;
     if (code != PROTO_REQUEST_EXCEEDS_LIMIT || !l->strict || l->needed == UINT32_MAX ||
         exchange_own_bound(x, text) == NULL)
         return false;

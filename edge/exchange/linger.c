@@ -6,6 +6,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/deadline.h"
+
 enum {
     LINGERING_MAX = 1000, /* calls of one worker; any more are closed */
     SCARCE = 500,         /* from here on a key with many such calls gets no more */
@@ -155,5 +157,6 @@ enum exchange_state exchange_watch(struct edge_exchange *x)
         return exchange_stop(x);
     if (!x->reply.lingers)
         exchange_ask_permit(x);
-    return exchange_grow(x);
+    const enum exchange_state next = exchange_keep_deadline(x);
+    return next != x->state ? next : exchange_grow(x);
 }

@@ -42,7 +42,7 @@ static size_t pass_guarded(struct edge_exchange *x, bool last)
     if (x->request.http != NULL && base_buf_len(&x->reply.out) > 0) {
         queued =
             http_write(x->request.http, base_buf_at(&x->reply.out), base_buf_len(&x->reply.out));
-        x->reply.written_ms = uv_now(x->ctx->loop);
+        x->head.written_ms = uv_now(x->ctx->loop);
     }
     base_buf_close(&x->reply.out); /* the next event of any stream gets this warm memory */
     return queued;

@@ -5,6 +5,7 @@
 
 #include "edge/dialect/hosts.h"
 #include "edge/exchange/fit.h"
+#include "edge/exchange/output_bound.h"
 #include "edge/exchange/wait.h"
 #include "proto/http/request.h"
 
@@ -150,6 +151,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     x->plan.skips.above_soft = r->above_soft;
     x->rates.n = r->rates.n;
     memcpy(x->rates.e, r->rates.e, sizeof x->rates.e);
+    exchange_review_strict_limit(x);
     x->budget = (struct exchange_budget){r->budget != 0, r->limit, r->left, r->reset_us};
     x->hold.index = a->index;
     const bool taken = exchange_take_model(x, r->candidate);

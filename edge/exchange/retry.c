@@ -12,6 +12,8 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/dialect/amend.h"
+#include "edge/exchange/deadline.h"
+#include "edge/exchange/output_bound.h"
 #include "edge/target/errors.h"
 #include "edge/target/cause.h"
 #include "edge/translate/seals.h"
@@ -72,6 +74,8 @@ static enum verdict verdict_of(struct edge_exchange *x)
         return VERDICT_GOOD;
     if (x->reply.lacked_memory) /* Else one org could open a breaker by letting its answers wait. */
         return VERDICT_NONE;
+    if (exchange_left_in_silence(x))
+        return VERDICT_UNKNOWN;
     return up->timed_out || up->end == FETCH_UNKNOWN ? VERDICT_UNKNOWN : VERDICT_NONE;
 }
 
@@ -214,6 +218,11 @@ static const char *change_additions(struct edge_exchange *x, const struct refusa
     if (x->plan.n_amended - x->plan.n_repaired == EDGE_AMENDS_MAX ||
         (edge_amend_reads_body(r->status, text) && !edge_call_reopen(call, &error)))
         return NULL;
+    if (exchange_refuses_raised_bound(x, r->status, r->words)) {
+        amends->lower_bound = x->bound.default_output;
+        x->plan.n_repaired++; /* The default bound may need all the amendments that are left. */
+        return "the default output bound";
+    }
     const char *change =
         edge_call_amend(call, x->request.route, x->bound.max_output, r->status, text, amends);
     if (change != NULL)
@@ -283,6 +292,10 @@ static bool weigh_refusal(struct edge_exchange *x, bool charged, enum verdict *v
     edge_error_words(error_body(x), r.words);
     if (charged)
         return *verdict == VERDICT_NONE && x->reply.meter.billed_error && amend(x, &r);
+    if (exchange_refuses_raised_bound(x, r.status, r.words) && amend(x, &r)) {
+        *verdict = VERDICT_NONE;
+        return true;
+    }
     const enum edge_cause cause = edge_cause_of(r.status, r.words);
     const bool sealed = (r.status == 400 || r.status == 404) && edge_seals_are_refused(r.words);
     const bool elsewhere = cause == EDGE_CAUSE_CAPACITY || cause == EDGE_CAUSE_RETIRED;

@@ -198,7 +198,7 @@ bool exchange_lacks_room(struct edge_exchange *x)
                          (claim->borrowed == 0 || rounded(kept(x)) <= http_claim_bytes(claim));
     const uint64_t until_ms =
         patient ? x->reply.output.sent_ms +
-                      (uint64_t)x->request.route->provider->server.request_timeout_ms
+                      (uint64_t)x->request.route->provider->server.patient.request_ms
                 : x->room.since_ms + WAIT_MS;
     const bool in_the_way = has_client(x) && http_request_is_behind(x->request.http) &&
                             http_memory_is_full(x->ctx->memory) && !x->reply.meter.done;

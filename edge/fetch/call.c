@@ -219,15 +219,22 @@ void fetch_call_ended(struct fetch_call *call, CURLcode code)
                              : fault);
 }
 
+int64_t fetch_silent_ms(const struct fetch_call *call)
+{
+    if (call->pause_asked || call->paused)
+        return 0;
+    return (int64_t)(uv_now(call->fetcher->loop) - call->quiet_since_ms);
+}
+
 /* The deadline that the call has missed; NULL: none. */
 static const char *missed(const struct fetch_call *call, uint64_t now_ms)
 {
     const struct fetch_server *server = call->server;
     bool first = call->status == 0;
-    int64_t quiet_ms = first ? server->first_byte_timeout_ms : server->idle_timeout_ms;
-    if (now_ms - call->started_ms >= (uint64_t)server->request_timeout_ms)
+    int64_t quiet_ms = first ? call->timeouts.first_byte_ms : call->timeouts.idle_ms;
+    if (now_ms - call->started_ms >= (uint64_t)call->timeouts.request_ms)
         return "the answer took too long";
-    if (call->pause_asked || call->paused || now_ms - call->quiet_since_ms < (uint64_t)quiet_ms)
+    if (fetch_silent_ms(call) < quiet_ms)
         return NULL;
     bool for_whole = first ? server->first_byte_for_whole : server->idle_for_whole;
     if (call->whole && !for_whole && fetch_was_sent(call))
@@ -344,10 +351,20 @@ static void set_http(struct fetch_call *call, const struct fetch_request *r)
     curl_easy_setopt(e, CURLOPT_WRITEDATA, call);
 }
 
+static struct fetch_timeouts timeouts_of(const struct fetch_request *r)
+{
+    const struct fetch_server *s = r->server;
+    if (r->patient)
+        return s->patient;
+    return (struct fetch_timeouts){s->first_byte_timeout_ms, s->idle_timeout_ms,
+                                   s->request_timeout_ms};
+}
+
 int fetch_call_prepare(struct fetch_call *call, const struct fetch_request *r)
 {
     CURL *e = call->easy;
-    curl_easy_setopt(e, CURLOPT_TIMEOUT_MS, (long)r->server->request_timeout_ms + FETCH_LATE_MS);
+    call->timeouts = timeouts_of(r);
+    curl_easy_setopt(e, CURLOPT_TIMEOUT_MS, (long)call->timeouts.request_ms + FETCH_LATE_MS);
     curl_easy_setopt(e, CURLOPT_PRIVATE, call);
     curl_easy_setopt(e, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(e, CURLOPT_QUICK_EXIT, 1L); /* ending a call does not wait for a name server */

@@ -76,7 +76,10 @@ struct fetch_server {
     int64_t idle_timeout_ms;       /* without a byte of the body; not counted while paused */
     int64_t request_timeout_ms;    /* for the whole call */
     int64_t keep_alive_ms;         /* an idle connection is used again within this time; 0: never */
-    /* Whether these two deadlines hold for a whole answer too: see fetch_request.whole. */
+    struct fetch_timeouts {
+        int64_t first_byte_ms, idle_ms, request_ms;
+    } patient; /* They replace the three timeouts above for a request that is `patient`. */
+    /* Whether the first two deadlines hold for a whole answer too: see fetch_request.whole. */
     bool first_byte_for_whole, idle_for_whole;
     /* Whether it may connect to an address that the name has led to. NULL: to any. */
     bool (*may_connect)(void *arg, const struct sockaddr *address);
@@ -104,6 +107,7 @@ struct fetch_request {
     /* The server sends nothing until its whole answer is made. So once the request has been sent,
      * first_byte_timeout_ms and idle_timeout_ms do not apply, unless the server's fields say so. */
     bool whole;
+    bool patient; /* A model works on the answer: see fetch_server.patient. */
     /* Called before the first byte leaves, and again if the connection turned out to be dead before
      * that. NULL: nothing is called. */
     void (*on_sending)(void *arg);
@@ -124,6 +128,7 @@ struct fetch_call {
     void *easy; /* CURL */
     struct curl_slist *fields;
     const struct fetch_server *server;
+    struct fetch_timeouts timeouts;
     fetch_progress *on_progress;
     fetch_progress *done; /* Only fetch_collect sets this and most_bytes. */
     size_t most_bytes;
@@ -180,6 +185,8 @@ void fetch_pause(struct fetch_call *call, bool paused);
 
 /* The value of an answer's field (name in lower case), or NULL. */
 const char *fetch_field(const struct fetch_call *call, const char *name);
+/* For how long the server has sent nothing. 0 while the call is paused. */
+int64_t fetch_silent_ms(const struct fetch_call *call);
 /* Whether any part of the request has been sent. */
 bool fetch_was_sent(const struct fetch_call *call);
 /* Whether all of it has been sent: its body is not read again. */

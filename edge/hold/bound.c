@@ -92,12 +92,22 @@ bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
     return true;
 }
 
+void edge_bound_grow(struct edge_bound *b, int64_t tokens)
+{
+    b->cover.tokens = tokens;
+    if (tokens > b->cover.late_tokens) {
+        b->input_tokens += b->late_input;
+        b->late_input = 0;
+    }
+}
+
 int64_t edge_bound_cost(const struct edge_bound *b, const struct edge_call *call,
                         const struct edge_price *price)
 {
     int64_t nanos;
-    const int rc = edge_call_bound(call, b->input_tokens, b->max_output, price->points,
-                                   price->n_points, &nanos);
+    const int64_t output = b->default_output > 0 ? b->default_output : b->max_output;
+    const int rc =
+        edge_call_bound(call, b->input_tokens, output, price->points, price->n_points, &nanos);
     return rc < 0 ? INT64_MAX : nanos;
 }
 

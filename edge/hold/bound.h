@@ -22,6 +22,10 @@ struct edge_bound {
     /* The edge sends this output limit to the provider. It limits the tokens of each answer; a
      * request may ask for several answers (choices). */
     int64_t max_output;
+    /* If max_output was raised for a stream, this is what it was before. Otherwise it is 0. */
+    int64_t default_output;
+    /* input_tokens grows by this count when the hold grows beyond cover.late_tokens. */
+    int64_t late_input;
     /* This is max_output plus the reasoning tokens that the provider does not count against
      * max_output. */
     int64_t allowed_output;
@@ -81,6 +85,8 @@ void edge_bound_input(struct edge_bound *b, struct edge_call *call, const struct
 bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
                       const struct edge_route *route, const struct edge_price *price,
                       uint32_t window, int64_t learnt);
+/* Notes that the hold has grown to cover so many tokens of output. */
+void edge_bound_grow(struct edge_bound *b, int64_t tokens);
 /* Returns what the tokens of `b` cost at `price`, to compare prices. Overflow gives INT64_MAX. */
 int64_t edge_bound_cost(const struct edge_bound *b, const struct edge_call *call,
                         const struct edge_price *price);

@@ -5,8 +5,7 @@
 #include "proto/base/log.h"
 
 enum {
-    MARGIN_MS = 60000, /* A hold outlives its work's timeout by this time. */
-    STALE_MS = 2000,   /* If an org's rules change all the time, a request is tried this long. */
+    STALE_MS = 2000, /* If an org's rules change all the time, a request is tried this long. */
 };
 
 /* ---- the command ---- */
@@ -40,7 +39,7 @@ bool edge_reserve_send(struct edge_reserve *h, const struct edge_reserve_terms *
         .token = h->token,
         .price_version = terms->price_version,
         .rules_version = terms->rules_version,
-        .ttl_us = (terms->run_ms + MARGIN_MS) * 1000,
+        .ttl_us = (terms->run_ms + EDGE_HOLD_MARGIN_MS) * 1000,
         .flags = asked->flags | (asked->by_option ? PROTO_RESERVE_OPTION : 0),
         .tokens = terms->tokens.likely,
         .most_tokens = terms->tokens.most,

@@ -24,6 +24,8 @@
 #include "edge/stage/stage.h"
 #include "proto/tokens.h"
 
+enum { EDGE_HOLD_MARGIN_MS = 60000 }; /* A hold outlives its work's timeout by this time. */
+
 /* This is the state of a request's latest `reserve` command. The caller sets the first five fields,
  * and the objects they point to must outlive this struct. The other fields start as zero. */
 struct edge_reserve {

@@ -185,19 +185,29 @@ int edge_connection_read_proxy(struct fetch_proxy *proxy, struct base_conf *conf
 
 /* ---- the section ---- */
 
+/* The defaults for requests on which no model works, such as those for files and batches. A hold's
+ * first deadline also follows from SHORT_REQUEST_MS. */
+enum { SHORT_QUIET_MS = 120000, SHORT_REQUEST_MS = 600000 };
+
+/* Providers work for up to an hour, and their SDKs wait ten minutes for a byte. */
 static int read_timeouts(struct base_conf *conf, const char *section, struct fetch_server *s,
                          char *error)
 {
     const struct base_conf_number numbers[] = {
         {"connect_timeout_ms", &s->connect_timeout_ms, 5000, 1, TIMEOUT_MAX_MS},
-        {"first_byte_timeout_ms", &s->first_byte_timeout_ms, 120000, 1, TIMEOUT_MAX_MS},
-        {"idle_timeout_ms", &s->idle_timeout_ms, 120000, 1, TIMEOUT_MAX_MS},
-        {"request_timeout_ms", &s->request_timeout_ms, 600000, 1, TIMEOUT_MAX_MS},
+        {"first_byte_timeout_ms", &s->patient.first_byte_ms, 900000, 1, TIMEOUT_MAX_MS},
+        {"idle_timeout_ms", &s->patient.idle_ms, 900000, 1, TIMEOUT_MAX_MS},
+        {"request_timeout_ms", &s->patient.request_ms, 3900000, 1, TIMEOUT_MAX_MS},
         {"keep_alive_ms", &s->keep_alive_ms, 15000, 0, HOUR_MS},
     };
     s->first_byte_for_whole = base_conf_get(conf, section, "first_byte_timeout_ms") != NULL;
     s->idle_for_whole = base_conf_get(conf, section, "idle_timeout_ms") != NULL;
-    return base_conf_ints(conf, section, numbers, sizeof numbers / sizeof *numbers, error);
+    const bool sets_request = base_conf_get(conf, section, "request_timeout_ms") != NULL;
+    const int rc = base_conf_ints(conf, section, numbers, sizeof numbers / sizeof *numbers, error);
+    s->first_byte_timeout_ms = s->first_byte_for_whole ? s->patient.first_byte_ms : SHORT_QUIET_MS;
+    s->idle_timeout_ms = s->idle_for_whole ? s->patient.idle_ms : SHORT_QUIET_MS;
+    s->request_timeout_ms = sets_request ? s->patient.request_ms : SHORT_REQUEST_MS;
+    return rc;
 }
 
 int edge_connection_read_way(struct fetch_server *server, struct base_conf *conf,

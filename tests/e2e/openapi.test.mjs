@@ -106,7 +106,7 @@ function check(template, method, answer) {
         const validate = validatorOf(schema);
         assert.ok(validate(JSON.parse(answer.body)), `${answer.body}\n${ajv.errorsText(validate.errors)}`);
     }
-    const usual = /^(date|content-(type|length)|connection|transfer-encoding|trailer|cache-control|(x-)?request-id|server|openai-processing-ms|keep-alive)$/;
+    const usual = /^(date|content-(type|length)|connection|transfer-encoding|trailer|cache-control|x-accel-buffering|(x-)?request-id|server|openai-processing-ms|keep-alive)$/;
     for (const [name, value] of [...Object.entries(answer.headers), ...Object.entries(answer.trailers)]) {
         if (!usual.test(name)) {
             const header = resolve(said.headers?.[name]);

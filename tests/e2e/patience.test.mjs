@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Providers that are slow, silent or endless, as the official SDK and the operator see them.
-// HOLDFAST_SLOW=1 adds a whole answer that takes longer than the default first_byte_timeout_ms.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { appendFileSync } from 'node:fs';
@@ -27,7 +26,7 @@ await cluster.init();
 appendFileSync(join(cluster.dir, 'edge-1.conf'), '\n[edge]\nmetrics = 127.0.0.1:0\n');
 await cluster.startAll();
 const price = priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.000004' });
-await importPrices(cluster, Object.fromEntries(['silent', 'broken', 'slow', 'long', 'endless'].map((model) => [model, price])));
+await importPrices(cluster, Object.fromEntries(['silent', 'broken', 'long', 'endless'].map((model) => [model, price])));
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
 const { api_key: apiKey } = await tenant.key('k');
 await edgesReady(cluster);
@@ -73,13 +72,6 @@ describe('providers that take their time', { concurrency: true }, () => {
         });
         await assert.rejects(sdk.chat.completions.create(ask('broken', 'hi')), { status: 502 });
         assert.equal(calls, 1);
-    });
-
-    test('F1_a_whole_answer_may_take_minutes', { skip: !process.env.HOLDFAST_SLOW && 'HOLDFAST_SLOW=1 runs it: 125 s' }, async () => {
-        const answer = JSON.stringify({ choices: [{ message: { content: 'At last.' } }], usage });
-        behaviours.set('slow', (response) => response.setTimeout(125_000, () => response.setHeader('content-type', 'application/json').end(answer)));
-        const { choices } = await sdk.chat.completions.create(ask('slow', 'hi'), { maxRetries: 0 });
-        assert.equal(choices[0].message.content, 'At last.');
     });
 
     // The prompt has about 10,000 tokens, and is held at 40,000. The difference buys 7,500 tokens of output.

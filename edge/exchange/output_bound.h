@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Raises the output bound of a stream for which nobody has named one (F83). Its hold grows, so it
+ * may go as far as the model and the budget allow. Its first hold is that of the default bound.
+ *
+ * A strict limit on tokens counts a call's bound at once, so the default stays under such a limit.
+ * Only the ledger knows the limits. A reserve with a raised bound therefore claims unlimited tokens,
+ * which exactly the strict limits refuse. The call is then reserved again with the default, and the
+ * worker remembers that for the key.
+ */
+#ifndef HOLDFAST_EDGE_EXCHANGE_OUTPUT_BOUND_H
+#define HOLDFAST_EDGE_EXCHANGE_OUTPUT_BOUND_H
+
+#include "edge/exchange/exchange_state.h"
+
+/* Raises x->bound.max_output if that is safe, and sets x->bound.default_output. price may be NULL. */
+void exchange_raise_bound(struct edge_exchange *x, const struct edge_price *price);
+/* Makes the raised x->bound hold as much as `unraised` until the output passes the default bound. */
+void exchange_start_unraised(struct edge_exchange *x, const struct edge_bound *unraised);
+/* Returns whether x->error is a strict limit's refusal of a raised bound. If so, the error is
+ * cleared, and the call must be estimated again. */
+bool exchange_meets_strict_limit(struct edge_exchange *x);
+/* A reserve has been granted. Forgets the key's strict limit if no limit has counted tokens. */
+void exchange_review_strict_limit(struct edge_exchange *x);
+/* Returns whether the provider's error refuses the raised bound, where the default may pass. */
+bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, const char *words);
+
+#endif
