@@ -5,7 +5,7 @@
 // - Each directory has either its flushed entries or its last ones. Flushing a file does not save its name.
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { program } from '../../e2e/lib/place.mjs';
+import { preloading } from '../../e2e/lib/place.mjs';
 
 const SECTOR_BYTES = 512;
 const inodeOf = (path) => String(statSync(path, { bigint: true }).ino);
@@ -104,7 +104,7 @@ export class Power {
         mkdirSync(this.cluster.dataDir(n), { recursive: true, mode: 0o700 });
         return {
             env: {
-                LD_PRELOAD: [process.env.LD_PRELOAD, program('holdfast-flushed.so')].filter(Boolean).join(':'),
+                ...preloading('holdfast-flushed.so'),
                 HOLDFAST_FLUSHED_DATA: this.cluster.dataDir(n),
                 HOLDFAST_FLUSHED_RECORD: this.#record(n),
                 HOLDFAST_FLUSHED_CUT: this.cutLink,
