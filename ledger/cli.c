@@ -224,11 +224,21 @@ int cli_backup(void *config, const struct args *args)
     const struct copy_watch watch = {&job, on_progress};
     const char *to = args_text(args, "to");
     state_store_set_map(0); /* the setting is for the node's state, not for this copy of it */
-    int rv = backup_take(node->data, to, &id, &watch, &m, &why);
+    struct seed_client client;
+    if (seed_client_open_all(&client, node, &why) != 0)
+        seed_client_close(&client); /* A backup also works without certificates: it asks nobody. */
+    const struct committed_sources sources = {seed_client_link(&client), client.node, client.n};
+    int rv = backup_take(node->data, to, &id, &sources, &watch, &m, &why);
+    seed_client_close(&client);
     if (rv == -EEXIST) /* the directory that --to names */
         return fail(&job, NODE_EXIT_USAGE, why.text);
     if (rv)
         return failed(&job, rv, &why);
+    if (!m.current)
+        (void)fprintf(stderr,
+                      "%s: warning: the backup may lack the latest charges, because no leader has "
+                      "confirmed that this node is up to date\n",
+                      args->path);
     copied(
         &job, to, &m, "To use this backup, restore it, and then run migrate.",
         backup_usage_is_whole(&m) || m.log_first == 1,

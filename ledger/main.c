@@ -6,6 +6,7 @@
 #include "ledger/copy/format.h"
 #include "ledger/migrate/command.h"
 #include "ledger/prepare.h"
+#include "ledger/server/memory.h"
 #include "ledger/server/server.h"
 #include "proto/base/log.h"
 #include "proto/net/revoked.h"
@@ -93,9 +94,10 @@ static void warn_of_owner(const struct args *args, const char *data)
 
 static int run(void *ctx, const struct args *args)
 {
-    const struct node_config *config = ctx;
+    struct node_config *config = ctx;
     enum node_exit rv = NODE_EXIT_OK;
     sigset_t set;
+    server_fit_cache(config);
     node_config_warn_of_loopback(config);
     if (args_given(args, "check"))
         return check(config, args);

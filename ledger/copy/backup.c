@@ -7,6 +7,7 @@
 #include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
 #include "ledger/usage/snapshot.h"
+#include "ledger/usage/store.h"
 #include "proto/base/clock.h"
 
 #include <errno.h>
@@ -25,6 +26,9 @@ struct taking {
     struct state_store *state;
     struct log_store *log;
     struct archive *files; /* of the backup's log */
+    struct committed committed;
+    bool has_usage;
+    struct usage_snapshot usage;
 };
 
 /* ---- the state ---- */
@@ -68,7 +72,6 @@ static int copy_usage(struct taking *k, struct store_why *why)
 {
     char from[PATH_MAX], to[PATH_MAX];
     struct usage_snapshot usage;
-    struct state_copy state;
     if (!copy_watch_report(k->watch, "usage", 0, 0))
         return store_why_set(why, -ECANCELED, "interrupted");
     if ((access(files_path(k->data, "usage", from), F_OK) != 0 &&
@@ -80,16 +83,44 @@ static int copy_usage(struct taking *k, struct store_why *why)
         files_remove(to);
         return store_why_set(&k->m.no_usage, 0, "%s has entries that the log lacks", from);
     }
-    if (rv == 0 && usage.index > k->m.index) {
-        rv = state_copy_advance(&state, files_path(k->partial, "state", to), k->log, usage.index,
-                                why);
-        note_state(k, &state);
+    k->has_usage = true;
+    k->usage = usage;
+    return rv;
+}
+
+static int note_usage(struct taking *k, struct store_why *why)
+{
+    char path[PATH_MAX];
+    k->m.usage_index = k->usage.index;
+    k->m.usage_gaps = k->usage.gaps;
+    return state_copy_sum(files_path(k->partial, "usage/usage.sqlite", path), &k->m.usage_bytes,
+                          &k->m.usage_sum, why);
+}
+
+/* ---- the entries after the checkpoint ---- */
+
+static int advance(struct taking *k, struct store_why *why)
+{
+    char dir[PATH_MAX], usage_dir[PATH_MAX];
+    struct usage_store *usage = NULL;
+    struct state_copy state;
+    uint64_t last = k->committed.index;
+    if (last < k->usage.index) /* The usage store has only committed entries, and cannot go back. */
+        last = k->usage.index;
+    if (last <= k->m.index)
+        return 0;
+    if (k->usage.index >= k->m.index) {
+        usage = usage_store_new(files_path(k->partial, "usage", usage_dir), INT64_MAX, why);
+        if (!usage)
+            return -EIO;
     }
-    k->m.usage_index = usage.index;
-    k->m.usage_gaps = usage.gaps;
-    return rv ? rv
-              : state_copy_sum(files_path(k->partial, "usage/usage.sqlite", to), &k->m.usage_bytes,
-                               &k->m.usage_sum, why);
+    const int rv =
+        state_copy_advance(&state, files_path(k->partial, "state", dir), k->log, last, usage, why);
+    note_state(k, &state);
+    if (rv == 0 && usage)
+        return usage_snapshot_close(usage, usage_dir, &k->usage, why);
+    usage_store_free(usage);
+    return rv;
 }
 
 /* ---- the log ---- */
@@ -163,6 +194,10 @@ static int fill(struct taking *k, struct store_why *why)
     if (rv == 0)
         rv = copy_usage(k, why);
     if (rv == 0)
+        rv = advance(k, why);
+    if (rv == 0 && k->has_usage)
+        rv = note_usage(k, why);
+    if (rv == 0)
         rv = archive_open(&k->files, files_path(k->partial, "log", path), ARCHIVE_WRITE, why);
     if (rv == 0)
         rv = copy_log(k, why);
@@ -225,7 +260,8 @@ static int take(struct taking *k, const char *to, struct store_why *why)
 }
 
 int backup_take(const char *data, const char *to, const struct node_identity *want,
-                const struct copy_watch *watch, struct backup_manifest *out, struct store_why *why)
+                const struct committed_sources *sources, const struct copy_watch *watch,
+                struct backup_manifest *out, struct store_why *why)
 {
     struct taking k = {.data = data, .watch = watch, .m = {.taken_us = base_wall_us()}};
     int hold = -1;
@@ -244,6 +280,9 @@ int backup_take(const char *data, const char *to, const struct node_identity *wa
     int rv = log_store_hold(files_path(data, "log", log), &hold, why);
     if (rv == 0)
         rv = open_node(&k, want, why);
+    if (rv == 0 && sources && age == 0)
+        rv = committed_find(k.log, &k.m.taken_from, sources, &k.committed, why);
+    k.m.current = k.committed.current;
     if (rv == 0)
         rv = take(&k, to, why);
     log_store_close(k.log);

@@ -8,17 +8,19 @@
  * the node's disk. The log is read in short transactions. The manifest is written last, after state
  * and log were compared.
  *
- * The usage store is copied after the state, so it may have later entries. It cannot go back. So
- * these entries are applied to the copy of the state. Without a sound store the backup has none.
+ * The copies of the state and of the usage store are then advanced to the last committed entry
+ * (committed.h), so the node need not write a checkpoint. Without a sound store the backup has none.
  */
 #ifndef HOLDFAST_LEDGER_COPY_BACKUP_H
 #define HOLDFAST_LEDGER_COPY_BACKUP_H
 
+#include "ledger/copy/committed.h"
 #include "ledger/copy/manifest.h"
 #include "ledger/copy/watch.h"
 
 /* data: the node's directory. to: must not exist; it appears when the whole backup is durable.
  * want: the node that `data` must belong to; NULL: any. watch may be NULL.
+ * sources: NULL if the backup may end at the last checkpoint.
  * -EEXIST: `to` exists (nothing else gives this code). -EINVAL: the folder of `to` does not exist.
  * -ENODATA: there is nothing to back up yet. -EXDEV: `data` belongs to another node. -EUCLEAN: it
  * is damaged, or marked as diverged. A failed or interrupted backup leaves nothing behind.
@@ -26,6 +28,7 @@
  * version wrote it. */
 __attribute__((warn_unused_result)) int
 backup_take(const char *data, const char *to, const struct node_identity *want,
-            const struct copy_watch *watch, struct backup_manifest *out, struct store_why *why);
+            const struct committed_sources *sources, const struct copy_watch *watch,
+            struct backup_manifest *out, struct store_why *why);
 
 #endif

@@ -35,6 +35,7 @@ struct backup_manifest {
     uint64_t usage_index, usage_gaps; /* its last entry, at most `index` */
     struct proto_hash usage_sum;
     struct store_why no_usage; /* why the store was not copied; not in the file */
+    bool current;              /* as in struct committed; not in the file */
 };
 
 static inline bool backup_usage_is_whole(const struct backup_manifest *m)

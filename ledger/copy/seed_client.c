@@ -17,7 +17,10 @@ enum {
     PAUSE_MS = 200,
 };
 
-int seed_client_open(struct seed_client *c, const struct node_config *config, struct store_why *why)
+_Static_assert(SEED_OTHERS_MAX + 1 == LEDGER_NODES_MAX, "a seeding can ask every other node");
+
+static int open_without(struct seed_client *c, const struct node_config *config, uint32_t left_out,
+                        struct store_why *why)
 {
     char error[256];
     *c = (struct seed_client){0};
@@ -25,10 +28,8 @@ int seed_client_open(struct seed_client *c, const struct node_config *config, st
         return store_why_set(why, -EINVAL, "%s", error);
     for (unsigned i = 0; i < config->cluster.n_nodes; i++) {
         const struct cluster_node *node = &config->cluster.nodes[i];
-        if (node->id == config->id)
+        if (node->id == left_out)
             continue;
-        if (c->n == SEED_OTHERS_MAX)
-            return store_why_set(why, -EINVAL, "more than %d other nodes", SEED_OTHERS_MAX);
         const struct net_blocking_client_config client = {.address = node->peer,
                                                           .server_name = node->peer_name,
                                                           .tls = {.ca_file = config->peer_ca,
@@ -41,6 +42,17 @@ int seed_client_open(struct seed_client *c, const struct node_config *config, st
         c->node[c->n++] = node->id;
     }
     return 0;
+}
+
+int seed_client_open(struct seed_client *c, const struct node_config *config, struct store_why *why)
+{
+    return open_without(c, config, config->id, why);
+}
+
+int seed_client_open_all(struct seed_client *c, const struct node_config *config,
+                         struct store_why *why)
+{
+    return open_without(c, config, 0, why);
 }
 
 void seed_client_close(struct seed_client *c)

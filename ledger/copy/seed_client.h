@@ -12,8 +12,8 @@ struct net_blocking_client;
 
 struct seed_client {
     struct net_revoked *revoked;    /* NULL: not configured */
-    uint64_t node[SEED_OTHERS_MAX]; /* all nodes of cluster.conf but this one */
-    struct net_blocking_client *connection[SEED_OTHERS_MAX];
+    uint64_t node[LEDGER_NODES_MAX]; /* of cluster.conf */
+    struct net_blocking_client *connection[LEDGER_NODES_MAX];
     unsigned n;
     struct net_frame *reply; /* the last answer, whose views point into it */
 };
@@ -21,6 +21,10 @@ struct seed_client {
 /* Connects nowhere yet. Must be closed, also after a failure. */
 __attribute__((warn_unused_result)) int
 seed_client_open(struct seed_client *c, const struct node_config *config, struct store_why *why);
+/* The same for a backup, which also asks this node. */
+__attribute__((warn_unused_result)) int seed_client_open_all(struct seed_client *c,
+                                                             const struct node_config *config,
+                                                             struct store_why *why);
 void seed_client_close(struct seed_client *c);
 struct seed_link seed_client_link(struct seed_client *c);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a node that is being seeded asks the other nodes, on their peer port, and what they answer.
  *
- *   hello     who are you, who leads, how far is the log
+ *   hello     who are you, who leads, how far is the log; index_term is the term of `commit`
  *   open      make a copy of your state; answers its index, size and hash
  *   chunk     bytes of that copy, from offset `at`
  *   close     the copy is no longer needed

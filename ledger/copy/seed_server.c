@@ -234,6 +234,7 @@ void seed_server_answer(struct seed_server *s, const struct proto_seed_ask *ask,
     struct state_copy *named = ask->copy == SEED_USAGE_COPY ? &s->usage : &s->copy;
     switch (ask->kind) {
     case SEED_HELLO:
+        a->index_term = standing->commit_term;
         break;
     case SEED_OPEN:
         answer_open(s, a);

@@ -21,6 +21,7 @@ enum { SEED_WAITING_MAX = 8 };
 struct seed_standing {
     uint64_t term, leader, commit, last; /* as in seed_answer */
     bool firm;
+    uint64_t commit_term;
 };
 
 struct seed_server_config {

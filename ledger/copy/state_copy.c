@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/copy/state_copy.h"
 
-#include "ledger/copy/disk_machine.h"
-#include "ledger/copy/migrated.h"
+#include "ledger/copy/replayer.h"
 #include "ledger/core/record.h"
 #include "ledger/store/files.h"
 #include "proto/hash.h"
@@ -12,7 +11,7 @@
 #include <limits.h>
 #include <unistd.h>
 
-enum { READ_BYTES = 1 << 16, CHANGED_MAX = 65536 };
+enum { READ_BYTES = 1 << 16, CACHE_RECORDS = 65536 };
 
 int state_copy_sum(const char *path, uint64_t *bytes, struct proto_hash *sum, struct store_why *why)
 {
@@ -101,33 +100,18 @@ int state_copy_make(struct state_copy *out, struct state_store *from, const char
     return rv;
 }
 
-static int apply(void *machine, const struct log_entry *e, struct store_why *why)
-{
-    struct core_outcome outcome;
-    const int rv = disk_machine_apply(machine, e, &outcome, why);
-    return rv || disk_machine_changed(machine) < CHANGED_MAX
-               ? rv
-               : disk_machine_checkpoint(machine, why);
-}
-
 int state_copy_advance(struct state_copy *c, const char *dir, struct log_store *log, uint64_t last,
-                       struct store_why *why)
+                       struct usage_store *usage, struct store_why *why)
 {
     char path[PATH_MAX];
-    struct disk_machine machine;
-    struct disk_machine_config config = {0};
+    struct replayer replayer = {.log.log = log, .usage = usage, .cache_records = CACHE_RECORDS};
     *c = (struct state_copy){.fd = -1};
-    int rv = state_store_open(&config.store, dir, STATE_STORE_WRITE, NULL, why);
-    if (rv)
-        return rv;
-    rv = disk_machine_open(&machine, &config, why);
+    int rv = replayer_open(&replayer, dir, why);
     if (rv == 0)
-        rv = whole_log_each(&(struct whole_log){.log = log}, machine.at.index + 1, last, apply,
-                            &machine, why);
+        rv = replayer_run(&replayer, last, why);
     if (rv == 0)
-        rv = disk_machine_checkpoint(&machine, why);
-    disk_machine_close(&machine);
-    state_store_close(config.store);
+        rv = disk_machine_checkpoint(&replayer.machine, why);
+    replayer_close(&replayer);
     (void)unlink(files_path(dir, "lock.mdb", path));
     if (rv == 0)
         rv = state_copy_sum(files_path(dir, "data.mdb", path), &c->bytes, &c->sum, why);

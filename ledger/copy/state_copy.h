@@ -7,6 +7,8 @@
 #include "ledger/store/log_store.h"
 #include "ledger/store/state_store.h"
 
+struct usage_store;
+
 struct state_copy {
     int fd;                 /* of the file, to read it; the caller closes it */
     struct state_meta meta; /* the position of the copy */
@@ -24,9 +26,10 @@ __attribute__((warn_unused_result)) int state_copy_make(struct state_copy *out,
                                                         struct store_why *why);
 
 /* Applies the entries of `log` up to `last` to the copy in DIR, and describes it anew; fd is -1. They
- * must be committed. The file is synced. */
+ * must be committed. The file is synced. Their calls go into `usage`, unless it is NULL. */
 __attribute__((warn_unused_result)) int state_copy_advance(struct state_copy *c, const char *dir,
                                                            struct log_store *log, uint64_t last,
+                                                           struct usage_store *usage,
                                                            struct store_why *why);
 
 /* Length and SHA-256 of a file. */

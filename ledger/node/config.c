@@ -119,6 +119,7 @@ static int read_limits(struct base_conf *f, struct node_config *c, char error[BA
                               "at most half of election_timeout_ms (%u) expected",
                               c->election_timeout_ms);
     c->cache_records = (uint64_t)records;
+    c->cache_given = base_conf_get(f, "limits", "cache_records") != NULL;
     c->checkpoint_records = (uint64_t)changed;
     c->segment_bytes = (uint64_t)segment << 20;
     c->state_map_bytes = (uint64_t)map << 20;
@@ -151,6 +152,9 @@ static int read_report(struct base_conf *f, struct node_config *c, char error[BA
     if (!c->usage && strcmp(usage, "off") != 0)
         return base_conf_fail(f, "report", "usage", error, "expected on or off");
     int rv = read_number(f, "report", "calls_mb", 0, 1 << 24, 2048, &c->calls_mb, error);
+    c->close_gaps = true;
+    if (rv == 0)
+        rv = base_conf_bool(f, "report", "close_gaps", &c->close_gaps, error);
     if (rv != 0)
         return rv;
     return read_number(f, "report", "backlog_mb", 1, 1 << 24, 2048, &c->backlog_mb, error);

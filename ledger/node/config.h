@@ -28,6 +28,7 @@
  *   [report]  usage = on                 keep who spent what (ledger/usage)
  *             calls_mb = 2048            of single calls; the oldest are deleted
  *             backlog_mb = 2048          of facts that wait for the store; more are dropped
+ *             close_gaps = true          rebuild a store that has gaps from the log
  */
 #ifndef HOLDFAST_LEDGER_NODE_CONFIG_H
 #define HOLDFAST_LEDGER_NODE_CONFIG_H
@@ -48,6 +49,7 @@ struct node_config {
     unsigned election_timeout_ms, heartbeat_ms, gather_ms;
     unsigned in_flight;
     uint64_t cache_records;
+    bool cache_given; /* cache_records is in the file */
     unsigned checkpoint_ms, checkpoint_longest_ms;
     uint64_t checkpoint_records;
     unsigned clock_bound_ms;
@@ -57,6 +59,7 @@ struct node_config {
     bool trim_unarchived;
     uint64_t disk_free_bytes;
     unsigned disk_free_percent;
+    bool close_gaps;
     bool usage;
     int64_t calls_mb, backlog_mb;
 };

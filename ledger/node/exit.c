@@ -5,15 +5,29 @@
 #include "proto/base/log.h"
 
 #include <errno.h>
+#include <string.h>
+
+/* Other threads and libraft pass on only the text of an error. */
+static bool is_lack_of_memory(const char *why)
+{
+    return strstr(why, strerror(ENOMEM)) || strstr(why, "out of memory") ||
+           strstr(why, "no memory");
+}
 
 int node_fail(struct node *n, enum node_exit code, const char *what, const char *why)
 {
-    if (!n->failed) {
-        n->failed = true;
-        n->exit = code;
+    if (n->failed)
+        return -EIO;
+    n->failed = true;
+    n->exit = code;
+    if (is_lack_of_memory(why))
+        base_log(BASE_LOG_ERROR, "the node ends", BASE_S("what", "memory"), BASE_S("cause", why),
+                 BASE_I("exit", code), BASE_I("cache_records", n->config->cache_records),
+                 BASE_S("hint", "give the node more memory, or lower cache_records in [limits]"),
+                 NULL);
+    else
         base_log(BASE_LOG_ERROR, "the node ends", BASE_S("what", what), BASE_S("cause", why),
                  BASE_I("exit", code), NULL);
-    }
     return -EIO;
 }
 

@@ -291,6 +291,15 @@ void node_close(struct node *n)
 
 /* ---- checkpoints ---- */
 
+/* The machine has no text for a failure outside it. */
+static const char *cause_of(const struct node *n, int rv)
+{
+    const char *cause = core_machine_error(n->machine);
+    if (rv == -ENOMEM || cause[0] == '\0')
+        return strerror(-rv);
+    return cause;
+}
+
 /* A disputed state is not written to disk. */
 void node_start_checkpoint(struct node *n)
 {
@@ -298,7 +307,7 @@ void node_start_checkpoint(struct node *n)
         return;
     int rv = checkpoint_start(&n->checkpoint, n->view.now.mono_ms, pump_applied_conf(n->pump));
     if (rv != 0)
-        (void)node_fail(n, NODE_EXIT_FATAL, "checkpoint", core_machine_error(n->machine));
+        (void)node_fail(n, NODE_EXIT_FATAL, "checkpoint", cause_of(n, rv));
 }
 
 static void compare_drift(struct node *n)
@@ -306,8 +315,9 @@ static void compare_drift(struct node *n)
     int64_t found;
     struct proto_uuid org;
     char text[PROTO_UUID_TEXT];
-    if (drift_compare(&n->drift, n->machine, &found, &org) != 0) {
-        (void)node_fail(n, NODE_EXIT_FATAL, "drift", core_machine_error(n->machine));
+    const int rv = drift_compare(&n->drift, n->machine, &found, &org);
+    if (rv != 0) {
+        (void)node_fail(n, NODE_EXIT_FATAL, "drift", cause_of(n, rv));
         return;
     }
     if (found != 0) {

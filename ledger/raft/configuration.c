@@ -79,3 +79,10 @@ const char *configuration_check(const uint8_t *p, size_t n)
             return "configuration: bytes after its end";
     return NULL;
 }
+
+bool configuration_is_only(const uint8_t *p, size_t n, uint64_t id)
+{
+    enum { COUNT_AT = 1, FIRST_ID_AT = 9 };
+    return configuration_check(p, n) == NULL && base_get_le(p + COUNT_AT, 8) == 1 &&
+           base_get_le(p + FIRST_ID_AT, 8) == id;
+}

@@ -26,5 +26,7 @@ configuration_encode(const struct pump_member *members, unsigned n, uint8_t out[
 /* libraft's decoder trusts its input, so these bytes are checked first. Returns NULL, or what is
  * wrong with them. */
 const char *configuration_check(const uint8_t *p, size_t n);
+/* Whether the node `id` is the only member. */
+bool configuration_is_only(const uint8_t *p, size_t n, uint64_t id);
 
 #endif

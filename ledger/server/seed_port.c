@@ -19,11 +19,13 @@ static void refuse(struct server *s, struct net_frame *request, const char *text
 /* firm: this leader knows of everything that was committed. It does once an entry of its own term
  * is committed. On an idle night nobody proposes one after an election; then it is enough that its
  * whole log is committed. */
-static struct seed_standing standing_of(const struct view *v)
+static struct seed_standing standing_of(const struct node *n)
 {
+    const struct view *v = &n->view;
     return (struct seed_standing){.term = v->term,
                                   .leader = v->leader,
                                   .commit = v->commit,
+                                  .commit_term = pump_term_of(n->pump, v->commit),
                                   .last = v->last,
                                   .firm = v->leads_firmly ||
                                           (v->role == PUMP_LEADER && v->commit == v->last)};
@@ -32,7 +34,7 @@ static struct seed_standing standing_of(const struct view *v)
 void server_on_seed_request(void *ctx, struct net_frame *request)
 {
     struct server *s = ctx;
-    const struct seed_standing standing = standing_of(&s->node.view);
+    const struct seed_standing standing = standing_of(&s->node);
     /* A node that has gone back cannot vouch for what the asker has acknowledged. */
     const bool gone_back = pump_gone_back(s->node.pump)->phase != GONE_BACK_SOUND;
     bool gives =

@@ -21,6 +21,7 @@
 #include "ledger/server/mailbox.h"
 #include "ledger/server/metrics.h"
 #include "ledger/server/peers.h"
+#include "ledger/server/usage_repair.h"
 #include "ledger/store/archive_thread.h"
 #include "ledger/store/checkpoint_thread.h"
 #include "ledger/store/data_dir.h"
@@ -43,6 +44,7 @@ struct server {
     struct archive_thread *archiver; /* NULL: nothing to archive or trim */
     struct seed_server *seeds;
     struct usage_keeper *usage; /* NULL: off */
+    struct usage_repair repair;
     struct {
         enum usage_fault fault; /* not USAGE_SOUND: the store could not be opened */
         struct store_why why;

@@ -107,6 +107,7 @@ int server_open_threads(struct server *s)
 /* The archiver reads the log; the log thread writes entries that belong to the node. */
 void server_close_threads(struct server *s)
 {
+    usage_repair_stop(&s->repair);
     archive_thread_stop(s->archiver);
     if (s->log)
         log_thread_stop(s->log);

@@ -237,7 +237,15 @@ void server_open_usage(struct server *s)
         .wake = wake,
         .on_page = on_page};
     restore_usage_adopt(c->data);
-    if (!c->usage || (s->usage = usage_keeper_start(&config, &s->unopened.why)) != NULL)
+    usage_repair_clean(c);
+    if (!c->usage)
+        return;
+    s->usage = usage_keeper_start(&config, &s->unopened.why);
+    s->repair = (struct usage_repair){.config = c,
+                                      .log = s->dir.log,
+                                      .keeper = s->usage,
+                                      .leave_bytes = config.spool.leave_bytes};
+    if (s->usage)
         return;
     s->unopened.fault = errno == EUCLEAN ? USAGE_DAMAGED : USAGE_FAILING;
     base_log(BASE_LOG_ERROR, "the usage store cannot be opened: this node keeps no usage",

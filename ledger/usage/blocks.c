@@ -11,6 +11,7 @@ struct block {
 
 void usage_blocks_init(struct usage_blocks *b, struct usage_db *db, int64_t keep_bytes)
 {
+    memset(b, 0, sizeof *b);
     b->db = db;
     b->keep_bytes = keep_bytes;
     usage_table_init(&b->waiting, sizeof(struct block));

@@ -30,7 +30,7 @@ struct usage_keeper {
     /* A ring. Those from `done` up to `asked` belong to the thread. */
     struct job jobs[USAGE_QUERIES_MAX];
     _Atomic uint64_t asked, done;
-    _Atomic uint64_t stored, gaps; /* copies of the store's index and gaps */
+    _Atomic uint64_t stored, gaps, gaps_end; /* copies of the store's figures */
     bool called;                   /* to drain the spool; guarded by the thread's mutex */
     struct usage_inspector inspector;
     enum usage_fault fault; /* it and its cause are guarded by the thread's mutex */
@@ -39,6 +39,7 @@ struct usage_keeper {
     uint64_t collected, applied, applied_ms, drain_ms;
     struct usage_notes notes;
     /* of the thread */
+    pthread_mutex_t store_mutex; /* lends the store to usage_keeper_replace */
     struct usage_store *store;
     struct usage_reports reports;
 };
@@ -75,6 +76,7 @@ static void publish(struct usage_keeper *k)
               s->db.why.text);
     k->stored = k->store->at.index;
     k->gaps = k->store->gaps;
+    k->gaps_end = k->store->gaps_end;
 }
 
 static bool drain(struct usage_keeper *k)
@@ -131,8 +133,11 @@ static bool wait_for_work(struct usage_keeper *k, bool *due)
 static void run(void *arg)
 {
     struct usage_keeper *k = arg;
+    pthread_mutex_lock(&k->store_mutex);
     publish(k);
+    pthread_mutex_unlock(&k->store_mutex);
     for (bool due = false; wait_for_work(k, &due);) {
+        pthread_mutex_lock(&k->store_mutex);
         due = due && drain(k);
         if (k->done < k->asked) {
             answer(k, &k->jobs[k->done % USAGE_QUERIES_MAX]);
@@ -140,7 +145,21 @@ static void run(void *arg)
             k->done++;
             k->config.wake(k->config.ctx);
         }
+        pthread_mutex_unlock(&k->store_mutex);
     }
+}
+
+int usage_keeper_replace(struct usage_keeper *k, struct usage_store *rebuilt, struct store_why *why)
+{
+    int rv = 0;
+    pthread_mutex_lock(&k->store_mutex);
+    if (rebuilt->at.index < k->store->at.index)
+        rv = -EAGAIN;
+    else if (!usage_store_replace(k->store, rebuilt, k->config.calls_bytes))
+        rv = store_why_set(why, -EIO, "%s", k->store->db.why.text);
+    publish(k);
+    pthread_mutex_unlock(&k->store_mutex);
+    return rv;
 }
 
 /* ---- the loop ---- */
@@ -245,7 +264,7 @@ void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
 struct usage_health usage_keeper_health(const struct usage_keeper *k)
 {
     const int64_t lag = (int64_t)(k->applied - k->stored); /* after a crash the store is ahead */
-    return (struct usage_health){k->spool.bytes, (int64_t)k->gaps, lag > 0 ? lag : 0};
+    return (struct usage_health){k->spool.bytes, (int64_t)k->gaps, lag > 0 ? lag : 0, k->gaps_end};
 }
 
 enum usage_fault usage_keeper_fault(struct usage_keeper *k, struct store_why *why)
@@ -282,6 +301,7 @@ struct usage_keeper *usage_keeper_start(const struct usage_keeper_config *config
     if (!k)
         return NULL;
     (void)snprintf(k->dir, sizeof k->dir, "%s", config->spool.dir);
+    k->store_mutex = (pthread_mutex_t)PTHREAD_MUTEX_INITIALIZER;
     k->config = *config;
     k->config.spool.dir = k->dir;
     k->applied = config->at.index;

@@ -3,7 +3,7 @@
  * USAGE_STEADY_MS while entries keep coming and the spool is small. It also drains it before a query
  * that needs it. So an answer has every call that had ended when the query came.
  *
- * All functions are for the loop thread, but usage_keeper_save. None of them waits for the store.
+ * All functions are for the loop thread, and do not wait for the store, unless they say otherwise.
  *
  * Completion: usage_keeper_collect calls on_page once for each query that was accepted. After
  * USAGE_WAIT_MS the answer is USAGE_BUSY: clients take a node that is silent for longer for dead.
@@ -56,9 +56,15 @@ bool usage_keeper_ask(struct usage_keeper *k, struct proto_str query, const stru
 /* now_ms UINT64_MAX: ends all queries. */
 void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms);
 
+/* Replaces the store's contents by those of `rebuilt`. -EAGAIN: the store has later entries.
+ * It waits for the store, so it is not for the loop thread. */
+__attribute__((warn_unused_result)) int
+usage_keeper_replace(struct usage_keeper *k, struct usage_store *rebuilt, struct store_why *why);
+
 struct usage_health {
     int64_t backlog_bytes, gaps;
     int64_t lag; /* entries that are applied, and not yet in the store */
+    uint64_t gaps_end; /* as in struct usage_store */
 };
 struct usage_health usage_keeper_health(const struct usage_keeper *k);
 

@@ -56,7 +56,6 @@ static int copy_store(const char *from, const char *to, struct store_why *why)
 
 static int take_spool(const char *dir, struct usage_snapshot *out, struct store_why *why)
 {
-    char path[PATH_MAX];
     struct usage_spool spool;
     struct usage_store *store = usage_store_new(dir, INT64_MAX, why);
     if (!store)
@@ -65,6 +64,13 @@ static int take_spool(const char *dir, struct usage_snapshot *out, struct store_
     while (usage_spool_drain(&spool, store))
         continue;
     usage_spool_close(&spool);
+    return usage_snapshot_close(store, dir, out, why);
+}
+
+int usage_snapshot_close(struct usage_store *store, const char *dir, struct usage_snapshot *out,
+                         struct store_why *why)
+{
+    char path[PATH_MAX];
     const int rv = store->failing ? store_why_set(why, -EIO, "%s", store->db.why.text) : 0;
     *out = (struct usage_snapshot){store->at.index, store->gaps};
     usage_store_free(store);

@@ -22,4 +22,11 @@ __attribute__((warn_unused_result)) int usage_snapshot_make(const char *from, co
                                                             struct usage_snapshot *out,
                                                             struct store_why *why);
 
+struct usage_store;
+/* Frees a store that was opened on the snapshot in `dir`, and leaves the snapshot as one file. */
+__attribute__((warn_unused_result)) int usage_snapshot_close(struct usage_store *store,
+                                                             const char *dir,
+                                                             struct usage_snapshot *out,
+                                                             struct store_why *why);
+
 #endif

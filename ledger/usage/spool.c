@@ -114,14 +114,19 @@ size_t usage_spool_hand(struct usage_spool *s, struct usage_notes *notes, struct
 
 /* ---- into files ---- */
 
-/* Why there is no room for a file; NULL: there is. One without facts may use the last of the disk. */
-static const char *lack_of_room(const struct usage_spool *s, bool has_facts)
+static bool disk_is_short(const struct usage_spool *s)
 {
     struct statvfs disk;
+    return statvfs(s->config.dir, &disk) == 0 &&
+           (uint64_t)disk.f_bavail * disk.f_frsize < s->config.leave_bytes;
+}
+
+/* Why there is no room for a file; NULL: there is. One without facts may use the last of the disk. */
+static const char *lack_of_room(const struct usage_spool *s, bool needs_free_disk)
+{
     if (s->bytes >= s->config.backlog_bytes)
         return "the store is too far behind";
-    if (has_facts && statvfs(s->config.dir, &disk) == 0 &&
-        (uint64_t)disk.f_bavail * disk.f_frsize < s->config.leave_bytes)
+    if (needs_free_disk && disk_is_short(s))
         return "the disk is nearly full";
     return NULL;
 }
@@ -138,9 +143,6 @@ static const char *write_file(struct usage_spool *s, const struct usage_span *sp
                                   {&h, sizeof h},
                                   {s->writing.base, h.bytes}};
     struct store_why why;
-    const char *lack = lack_of_room(s, h.bytes > 0);
-    if (lack)
-        return lack;
     base_put_le(mempcpy(later, later_magic, sizeof later_magic), format, 4);
     h.checksum = checksum_of(&h, s->writing.base);
     (void)snprintf(name, sizeof name, "%016" PRIx64 "-%016" PRIx64 ".facts", span->after.index,
@@ -159,22 +161,64 @@ static const char *write_file(struct usage_spool *s, const struct usage_span *sp
     return files_sync_dir(dir, &why) == 0 ? NULL : "their folder cannot be synced";
 }
 
+static bool has_unwritten(const struct usage_spool *s)
+{
+    return s->unwritten.last.index > s->unwritten.after.index;
+}
+
+/* Moves the facts that were handed behind those that wait. If that fails, the latter are lost. */
+static void take_handed(struct usage_spool *s)
+{
+    pthread_mutex_lock(&s->memory);
+    if (has_unwritten(s) && s->unwritten.last.index == s->span.after.index &&
+        base_buf_add(&s->writing, s->facts.base, s->facts.end) == 0) {
+        s->unwritten.last = s->span.last;
+    } else {
+        const struct base_buf spare = s->writing;
+        s->writing = s->facts;
+        s->facts = spare;
+        s->unwritten = s->span;
+    }
+    base_buf_clear(&s->facts);
+    s->span.after = s->span.last;
+    pthread_mutex_unlock(&s->memory);
+}
+
+/* Returns why the facts were not written; NULL: they were. *may_wait: they are tried again. */
+static const char *write_unwritten(struct usage_spool *s, bool *may_wait)
+{
+    const size_t bytes = s->writing.end;
+    const bool in_reserve = bytes == 0 || s->reserve_used + bytes <= USAGE_SPOOL_RESERVE;
+    const char *why_not = lack_of_room(s, !in_reserve);
+    if (why_not)
+        return why_not;
+    why_not = write_file(s, &s->unwritten);
+    if (why_not)
+        *may_wait = bytes <= USAGE_SPOOL_RESERVE;
+    else if (disk_is_short(s))
+        s->reserve_used += bytes;
+    else
+        s->reserve_used = 0;
+    return why_not;
+}
+
 void usage_spool_write(struct usage_spool *s)
 {
+    const char *why_not = NULL;
+    bool may_wait = false;
     pthread_mutex_lock(&s->writer);
-    pthread_mutex_lock(&s->memory);
-    const struct base_buf empty = s->writing;
-    const struct usage_span span = s->span;
-    s->writing = s->facts;
-    s->facts = empty;
-    s->span.after = span.last;
-    pthread_mutex_unlock(&s->memory);
-    const char *why_not = span.last.index > span.after.index ? write_file(s, &span) : NULL;
+    take_handed(s);
+    if (has_unwritten(s))
+        why_not = write_unwritten(s, &may_wait);
     s->dropping = why_not ? why_not : lack_of_room(s, true);
-    s->written = span.last;
-    base_buf_clear(&s->writing);
+    if (!may_wait) {
+        s->written = s->unwritten.last;
+        s->unwritten.after = s->unwritten.last;
+    }
     pthread_mutex_unlock(&s->writer);
-    if (why_not)
+    if (may_wait)
+        base_log_seldom(BASE_LOG_WARN, "facts about usage wait in memory", why_not, NULL);
+    else if (why_not)
         base_log_seldom(BASE_LOG_ERROR, "facts about usage are dropped", why_not, NULL);
 }
 

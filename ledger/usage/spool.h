@@ -8,7 +8,8 @@
  * twice do no harm (store.h).
  *
  * Neither the loop nor a checkpoint ever waits for the store. Facts are dropped when memory or
- * files are at their bound, or the disk is nearly full. The store then finds a gap.
+ * files are at their bound. The store then finds a gap. A nearly full disk still takes
+ * USAGE_SPOOL_RESERVE bytes of facts. If a write fails, as many wait in memory for the next one.
  */
 #ifndef HOLDFAST_LEDGER_USAGE_SPOOL_H
 #define HOLDFAST_LEDGER_USAGE_SPOOL_H
@@ -18,7 +19,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
-enum { USAGE_SPOOL_MEMORY = 256 << 20 };
+enum { USAGE_SPOOL_MEMORY = 256 << 20, USAGE_SPOOL_RESERVE = 32 << 20 };
 
 struct usage_spool_config {
     const char *dir;       /* must outlive the spool */
@@ -33,8 +34,10 @@ struct usage_spool {
     pthread_mutex_t memory;       /* guards the next two; never held during I/O */
     struct base_buf facts;
     struct usage_span span; /* of these facts */
-    pthread_mutex_t writer; /* guards the next two, and keeps files in order */
+    pthread_mutex_t writer; /* guards the next four, and keeps files in order */
     struct base_buf writing;
+    struct usage_span unwritten; /* of those facts; empty: none wait */
+    size_t reserve_used;         /* bytes written since the disk became nearly full */
     struct usage_mark written; /* or dropped */
     struct base_buf reading;
 };

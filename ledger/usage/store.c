@@ -139,6 +139,7 @@ static void take_fact(struct usage_store *s, const struct usage_fact *f)
 static void note_gap(struct usage_store *s, const struct usage_mark *until)
 {
     usage_provisional_forget(&s->db);
+    s->gaps_end = until->index;
     USAGE_RUN(&s->db, "UPDATE gaps SET until = max(until, ?), last_entry = ? WHERE last_entry = ?",
               USAGE_INT(until->time_us), USAGE_INT(until->index), USAGE_INT(s->at.index));
     if (sqlite3_changes(s->db.sqlite) > 0) /* the last one goes on */
@@ -166,15 +167,18 @@ void usage_store_take(struct usage_store *s, const struct usage_span *span, stru
 
 static void read_position(struct usage_store *s)
 {
-    sqlite3_stmt *row = USAGE_SQL(
-        &s->db, "SELECT entry, time, aged, block_bytes, (SELECT count(*) FROM gaps) FROM position",
-        {0});
+    sqlite3_stmt *row = USAGE_SQL(&s->db,
+                                  "SELECT entry, time, aged, block_bytes,"
+                                  " (SELECT count(*) FROM gaps), (SELECT max(last_entry) FROM gaps)"
+                                  " FROM position",
+                                  {0});
     while (usage_db_row(&s->db, row)) {
         s->at.index = (uint64_t)sqlite3_column_int64(row, 0);
         s->at.time_us = sqlite3_column_int64(row, 1);
         s->rollup.aged_us = sqlite3_column_int64(row, 2);
         s->blocks.bytes = sqlite3_column_int64(row, 3);
         s->gaps = (uint64_t)sqlite3_column_int64(row, 4);
+        s->gaps_end = (uint64_t)sqlite3_column_int64(row, 5);
     }
 }
 
@@ -207,6 +211,26 @@ bool usage_store_commit(struct usage_store *s)
     read_position(s);
     (void)usage_db_end(&s->db);
     return false;
+}
+
+/* The file stays the same one, because a backup or the inspector may be reading it. */
+bool usage_store_replace(struct usage_store *s, struct usage_store *from, int64_t calls_bytes)
+{
+    sqlite3_backup *copy = sqlite3_backup_init(s->db.sqlite, "main", from->db.sqlite, "main");
+    int rv = sqlite3_errcode(s->db.sqlite);
+    if (copy)
+        rv = sqlite3_backup_step(copy, -1);
+    sqlite3_backup_finish(copy);
+    if (rv == SQLITE_DONE) {
+        usage_blocks_close(&s->blocks);
+        usage_rollup_close(&s->rollup);
+        usage_rollup_init(&s->rollup, &s->db);
+        usage_blocks_init(&s->blocks, &s->db, calls_bytes);
+        read_position(s);
+    } else {
+        usage_db_fail(&s->db, sqlite3_errstr(rv));
+    }
+    return usage_db_end(&s->db);
 }
 
 /* ---- life ---- */

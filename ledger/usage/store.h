@@ -33,6 +33,7 @@ struct usage_store {
     struct usage_blocks blocks;
     struct usage_mark at;
     uint64_t gaps;
+    uint64_t gaps_end;              /* the last entry that is missing; 0: none */
     bool failing;                   /* the last commit has failed */
     bool locked;                    /* that was because of another program's lock, which may end */
     struct base_buf opened, places; /* the calls that this transaction has opened; their index */
@@ -49,5 +50,8 @@ void usage_store_begin(struct usage_store *s, int64_t now_us);
 void usage_store_take(struct usage_store *s, const struct usage_span *span, struct proto_str facts);
 /* False: nothing was taken, and s->db.why has the cause. */
 __attribute__((warn_unused_result)) bool usage_store_commit(struct usage_store *s);
+/* Replaces all contents by those of `from`, in one transaction. Returns as usage_store_commit. */
+__attribute__((warn_unused_result)) bool
+usage_store_replace(struct usage_store *s, struct usage_store *from, int64_t calls_bytes);
 
 #endif

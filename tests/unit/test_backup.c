@@ -45,7 +45,7 @@ static int setup(void **state)
     int n = configuration_encode(servers, 3, conf);
     conf_len = n > 0 ? (size_t)n : 0;
     fixture_make(store_tmp_path("node"), &o, &fixture);
-    return backup_take(store_tmp_path("node"), store_tmp_path("backup"), NULL, NULL, &m, &why);
+    return backup_take(store_tmp_path("node"), store_tmp_path("backup"), NULL, NULL, NULL, &m, &why);
 }
 
 struct other {
@@ -147,7 +147,7 @@ static void F45_a_backup_of_a_restored_node_restores_as_well(void **state)
     struct restore_config config = target(store_tmp_path("again"));
     config.id.cluster.b[0] = 9;
     assert_int_equal(
-        backup_take(store_tmp_path("restored"), store_tmp_path("backup2"), NULL, NULL, &m, &why),
+        backup_take(store_tmp_path("restored"), store_tmp_path("backup2"), NULL, NULL, NULL, &m, &why),
         0);
     assert_int_equal(restore_make(store_tmp_path("backup2"), &config, NULL, &m, &why), 0);
     assert_same_records(store_tmp_path("node/state"), store_tmp_path("again/state"));
@@ -230,9 +230,9 @@ static void F45_what_a_restore_or_a_backup_would_overwrite_or_mix_is_refused(voi
     assert_int_equal(restore_make(backup, &config, NULL, &m, &why), -EEXIST);
 
     const struct node_identity stranger = {{{1}}, 0, 1};
-    assert_int_equal(backup_take(store_tmp_path("node"), backup, NULL, NULL, &m, &why), -EEXIST);
+    assert_int_equal(backup_take(store_tmp_path("node"), backup, NULL, NULL, NULL, &m, &why), -EEXIST);
     assert_int_equal(
-        backup_take(store_tmp_path("node"), store_tmp_path("b3"), &stranger, NULL, &m, &why),
+        backup_take(store_tmp_path("node"), store_tmp_path("b3"), &stranger, NULL, NULL, &m, &why),
         -EXDEV);
     assert_int_equal(access(store_tmp_path("b3"), F_OK), -1);
     assert_int_equal(access(store_tmp_path("b3.partial"), F_OK), -1);
@@ -337,7 +337,7 @@ static void F45_F50_a_state_that_has_diverged_is_not_backed_up(void **state)
     (void)snprintf(to, sizeof to, "%s", store_tmp_path("b7"));
     store_tmp_copy(store_tmp_path("node"), data);
     for (unsigned found = 0; found < 2; found++) { /* marked during the backup, then before it */
-        assert_int_equal(backup_take(data, to, NULL, found == 0 ? &watch : NULL, &m, &why),
+        assert_int_equal(backup_take(data, to, NULL, NULL, found == 0 ? &watch : NULL, &m, &why),
                          -EUCLEAN);
         assert_non_null(strstr(why.text, "it differs at index 9"));
         assert_int_not_equal(access(to, F_OK), 0);
@@ -351,7 +351,7 @@ static void F45_an_interrupted_backup_leaves_nothing(void **state)
     const struct copy_watch watch = {NULL, stop_at_once};
     (void)state;
     const char *to = store_tmp_path("b4");
-    assert_int_equal(backup_take(store_tmp_path("node"), to, NULL, &watch, &m, &why), -ECANCELED);
+    assert_int_equal(backup_take(store_tmp_path("node"), to, NULL, NULL, &watch, &m, &why), -ECANCELED);
     assert_int_equal(access(to, F_OK), -1);
     assert_int_equal(access(store_tmp_path("b4.partial"), F_OK), -1);
     const struct restore_config config = target(store_tmp_path("r4"));
@@ -372,7 +372,7 @@ static void F45_a_node_that_was_just_seeded_says_to_back_up_another(void **state
     assert_int_equal(log_store_open(&s, log, LOG_STORE_WRITE, NULL, &why), 0);
     log_store_close(s);
     assert_int_equal(
-        backup_take(store_tmp_path("seeded"), store_tmp_path("b6"), NULL, NULL, &m, &why),
+        backup_take(store_tmp_path("seeded"), store_tmp_path("b6"), NULL, NULL, NULL, &m, &why),
         -ENODATA);
     assert_int_equal(log_store_open(&s, log, LOG_STORE_WRITE, NULL, &why), 0);
     const struct log_entry e = {fixture.applied + 1, 1000, NULL, 0, ENTRY_BARRIER};
@@ -380,7 +380,7 @@ static void F45_a_node_that_was_just_seeded_says_to_back_up_another(void **state
     assert_int_equal(log_store_append(s, &append, 1, &why), 0);
     log_store_close(s);
     assert_int_equal(
-        backup_take(store_tmp_path("seeded"), store_tmp_path("b6"), NULL, NULL, &m, &why),
+        backup_take(store_tmp_path("seeded"), store_tmp_path("b6"), NULL, NULL, NULL, &m, &why),
         -ENODATA);
     assert_non_null(strstr(why.text, "seeded"));
     assert_int_equal(access(store_tmp_path("b6.partial"), F_OK), -1);
@@ -393,7 +393,7 @@ static void F45_an_empty_ledger_has_nothing_to_back_up(void **state)
     (void)state;
     const char *dir = store_tmp_path("empty");
     assert_int_equal(data_dir_create(dir, &id, conf, conf_len, &why), 0);
-    assert_int_equal(backup_take(dir, store_tmp_path("b5"), NULL, NULL, &m, &why), -ENODATA);
+    assert_int_equal(backup_take(dir, store_tmp_path("b5"), NULL, NULL, NULL, &m, &why), -ENODATA);
 }
 
 int main(void)
