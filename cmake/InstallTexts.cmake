@@ -29,7 +29,8 @@ endforeach()
 
 # The units in the source tree name /usr/local. systemd splits at blanks, and replaces %.
 string(REPLACE "%" "%%" in_unit "${prefix}")
-foreach(unit holdfast-ledger.service holdfast-edge.service holdfast-prices.service holdfast-prices.timer)
+foreach(unit holdfast-ledger.service holdfast-edge.service holdfast-prices.service holdfast-prices.timer
+             holdfast-certs.service holdfast-certs.timer)
     file(READ "${packaging}/${unit}" text)
     if(prefix MATCHES " ")
         string(REGEX REPLACE "=(/usr/local/bin/[a-z-]+)" "=\"\\1\"" text "${text}")

@@ -9,6 +9,7 @@
 #include "edge/base/sign_in_log.h"
 #include "edge/cmd_scan.h"
 #include "edge/courier/courier.h"
+#include "edge/expiry.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/refusals.h"
 #include "edge/probe/authorities.h"
@@ -140,9 +141,9 @@ static void write_metrics(void *arg, struct metrics_text *t)
     struct edge *edge = arg;
     const struct edge_certificates *c = &edge->reload.certificates;
     struct http_tls *web = edge->config->web.tls;
-    const struct edge_expiries ends = {.ledger_s = net_keyring_ends_s(c->ledger),
-                                       .api_s = c->api != NULL ? http_tls_ends_s(c->api) : 0,
-                                       .web_s = web != NULL ? http_tls_ends_s(web) : 0};
+    const struct edge_expiries ends = {.ledger_s = net_keyring_dates(c->ledger).ends_s,
+                                       .api_s = c->api != NULL ? http_tls_dates(c->api).ends_s : 0,
+                                       .web_s = web != NULL ? http_tls_dates(web).ends_s : 0};
     struct edge_generation *g = edge_reload_newest(&edge->reload);
     edge_metrics_print(t, &g->config->targets, &ends, edge->metrics, edge->n_workers,
                        HOLDFAST_VERSION);
@@ -229,12 +230,13 @@ static void defer_sighup(void)
 }
 
 /* Runs until it is cancelled, in sigtimedwait(). Between signals it looks after the file of revoked
- * keys. */
+ * keys, and after the dates of certificates. */
 static void *wait_for_signals(void *arg)
 {
     struct edge *edge = arg;
     const sigset_t set = awaited_signals();
     const struct timespec pause = {.tv_sec = NET_REVOKED_REFRESH_MS / 1000};
+    struct edge_expiry expiry = {0};
     for (;;) {
         const int number = sigtimedwait(&set, NULL, &pause);
         (void)pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, NULL);
@@ -246,6 +248,8 @@ static void *wait_for_signals(void *arg)
         }
         if (number == SIGHUP)
             edge_reload_ask(&edge->reload);
+        if (number < 0)
+            (void)edge_expiry_look(&expiry, &edge->reload.certificates, edge->config);
         (void)pthread_setcancelstate(PTHREAD_CANCEL_ENABLE, NULL);
     }
     return NULL;

@@ -15,6 +15,7 @@
 #include "ledger/node/faults.h"
 #include "ledger/node/request.h"
 #include "ledger/store/state_store.h"
+#include "proto/net/expiry.h"
 
 struct node_io {
     void *ctx;
@@ -64,6 +65,8 @@ struct node_io {
     bool (*usage_health)(void *ctx, int64_t *lag, int64_t *gaps);
     /* Adds the faults that only the host knows. May be NULL. */
     void (*faults)(void *ctx, struct faults *f);
+    /* The certificate that needs a warning first. May be NULL. */
+    struct net_expiry (*expiry)(void *ctx);
 };
 
 #endif

@@ -19,6 +19,7 @@ struct filling {
     struct proto_node_status s;
     char name[NAMES][32];
     unsigned names;
+    struct net_expiry expiry;
     struct faults faults;
 };
 
@@ -145,6 +146,10 @@ static void put_facts(struct filling *f, const struct node *n)
             put_fact(f, "client", (int64_t)n->view.peer[i].id, client);
     }
     put_usage(f, &n->io);
+    if (n->io.expiry)
+        f->expiry = n->io.expiry(n->io.ctx);
+    if (f->expiry.ends_s != 0)
+        put_fact(f, "expiry", f->expiry.ends_s, f->expiry.text);
 }
 
 /* ---- the whole ---- */

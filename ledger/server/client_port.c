@@ -36,6 +36,13 @@ static void on_frame(void *ctx, struct net_frame *f)
     }
 }
 
+static void on_open(void *ctx, const struct net_conn *conn)
+{
+    const struct client_port *p = ctx;
+    if (p->config.on_open)
+        p->config.on_open(p->config.ctx, conn);
+}
+
 void client_port_answer(struct request *r, struct net_frame *reply)
 {
     struct net_frame *request = r->frame;
@@ -63,7 +70,8 @@ int client_port_open(struct client_port **out, struct net_thread *thread,
         .handshakes_max = config->handshakes_max,
         .in_flight = config->in_flight,
         .ctx = p,
-        .on_request = on_frame};
+        .on_request = on_frame,
+        .on_open = on_open};
     int rv = net_service_open(&p->service, thread, &service, error);
     if (rv != 0) {
         free(p);

@@ -168,6 +168,7 @@ struct node_io server_io(struct server *s)
                             .disk_space = disk_space,
                             .mark = mark,
                             .faults = faults,
+                            .expiry = server_expiry,
                             .call = server_usage_call,
                             .usage_query = server_usage_query,
                             .usage_health = server_usage_health};

@@ -60,6 +60,7 @@ void server_loop(struct server *s)
         if (!n->failed)
             node_timers(n, server_now());
         node_propose(n);
+        server_expiry_turn(s);
         server_usage_applied(s);
         if (s->usage)
             usage_keeper_collect(s->usage, n->view.now.mono_ms);

@@ -333,8 +333,8 @@ static void put_certificates(struct metrics_text *t, const struct server_metrics
     static const struct metrics_label client[] = {{"certificate", "client"}, {NULL, NULL}};
     int64_t now_s = (int64_t)time(NULL);
     metrics_family(t, name, METRICS_GAUGE, "How long this node's certificates are still good.");
-    metrics_sample(t, name, peer, net_keyring_ends_s(m->certificates->peer.ring) - now_s);
-    metrics_sample(t, name, client, net_keyring_ends_s(m->certificates->client.ring) - now_s);
+    metrics_sample(t, name, peer, net_keyring_dates(m->certificates->peer.ring).ends_s - now_s);
+    metrics_sample(t, name, client, net_keyring_dates(m->certificates->client.ring).ends_s - now_s);
     metrics_reloads_put(t, "ledger", &m->certificates->reloads);
 }
 

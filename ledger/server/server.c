@@ -129,7 +129,8 @@ static int open_port(struct server *s)
                                               .conns_max = s->conns_max,
                                               .handshakes_max = s->handshakes_max,
                                               .ctx = s,
-                                              .on_request = on_request};
+                                              .on_request = on_request,
+                                              .on_open = server_expiry_on_client};
     int rv = client_port_open(&s->port, s->net, &config, error);
     return rv == 0 ? 0 : refuse(s, rv, "client port", error);
 }

@@ -5,6 +5,7 @@
  *   threads.c     the threads that write the log, checkpoints and the archive
  *   seed_port.c   questions of nodes that are being seeded
  *   usage.c       reports of who spent what
+ *   expiry.c      certificates that expire soon
  *   loop.c        the loop thread: events, timers, the end
  *   effects.c     what the deciding part asks for: disk, sockets, random bytes
  * All of it runs on the loop thread, but for the callbacks that post to the mailbox.
@@ -55,6 +56,10 @@ struct server {
     unsigned conns_max, handshakes_max; /* of clients; of each port */
     struct net_revoked *revoked;        /* NULL: not configured */
     struct server_certificates certificates;
+    struct {
+        struct net_expiry client; /* from a recent handshake */
+        uint64_t client_until_ms, look_ms, log_ms;
+    } expiry;
     struct peers *peers;
     struct client_port *port;
     struct server_metrics *metrics; /* NULL: not configured */
@@ -96,6 +101,11 @@ bool server_usage_health(void *ctx, int64_t *lag, int64_t *gaps);
 void server_usage_faults(struct server *s, struct faults *f);
 /* Hands the facts of all applied entries on. Never while one is being applied. */
 void server_usage_applied(struct server *s);
+
+/* expiry.c. The first two are client_port_config.on_open and node_io.expiry. */
+void server_expiry_on_client(void *ctx, const struct net_conn *conn);
+struct net_expiry server_expiry(void *ctx);
+void server_expiry_turn(struct server *s);
 
 /* effects.c */
 struct node_io server_io(struct server *s);

@@ -100,9 +100,9 @@ void http_tls_adopt(struct http_tls *tls, struct http_tls *from)
     pthread_mutex_unlock(&tls->cache.mutex);
 }
 
-int64_t http_tls_ends_s(struct http_tls *tls)
+struct net_dates http_tls_dates(struct http_tls *tls)
 {
-    return net_keyring_ends_s(tls->ring);
+    return net_keyring_dates(tls->ring);
 }
 
 static const char *const PROTOCOLS[] = {"http/1.1"};

@@ -7,6 +7,8 @@
 #ifndef HOLDFAST_PROTO_HTTP_SERVER_TLS_H
 #define HOLDFAST_PROTO_HTTP_SERVER_TLS_H
 
+#include "proto/net/dates.h"
+
 #include <stddef.h>
 #include <stdint.h>
 
@@ -21,8 +23,8 @@ __attribute__((warn_unused_result)) int http_tls_new(struct http_tls **out, cons
 /* New connections get the chain and key of `from`, which the caller may then free. Open connections
  * go on as they are. */
 void http_tls_adopt(struct http_tls *tls, struct http_tls *from);
-/* When its certificate expires, in Unix time. */
-int64_t http_tls_ends_s(struct http_tls *tls);
+/* The validity period of its certificate. */
+struct net_dates http_tls_dates(struct http_tls *tls);
 /* After the last server that uses it is closed. Wipes the key. */
 void http_tls_free(struct http_tls *tls);
 

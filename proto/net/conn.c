@@ -515,6 +515,11 @@ const char *net_conn_peer(const struct net_conn *c)
     return c->peer;
 }
 
+struct net_dates net_conn_peer_dates(const struct net_conn *c)
+{
+    return net_dates_of(c->session->leaf, c->session->leaf_n);
+}
+
 void net_conn_set_user(struct net_conn *c, void *user)
 {
     c->user = user;

@@ -13,6 +13,7 @@
 #ifndef HOLDFAST_PROTO_NET_CONN_H
 #define HOLDFAST_PROTO_NET_CONN_H
 
+#include "proto/net/dates.h"
 #include "proto/net/frame.h"
 #include "proto/net/loop.h"
 #include "proto/net/tls.h"
@@ -55,6 +56,8 @@ void net_conn_resume(struct net_conn *c);
 void net_conn_close(struct net_conn *c, const char *cause);
 /* "address:port" of the other side. */
 const char *net_conn_peer(const struct net_conn *c);
+/* The validity period of the other side's certificate. The connection must be open. */
+struct net_dates net_conn_peer_dates(const struct net_conn *c);
 void net_conn_set_user(struct net_conn *c, void *user);
 void *net_conn_user(const struct net_conn *c);
 

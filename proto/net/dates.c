@@ -43,6 +43,13 @@ static size_t read_dates(const char *file, struct net_dates out[PEM_OBJECTS_MAX]
     return n;
 }
 
+struct net_dates net_dates_of_file(const char *file)
+{
+    struct net_dates dates[PEM_OBJECTS_MAX] = {{0}};
+    (void)read_dates(file, dates);
+    return dates[0];
+}
+
 static bool is_valid(struct net_dates d, int64_t now_s)
 {
     return now_s >= d.begins_s && now_s <= d.ends_s;

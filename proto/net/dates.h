@@ -7,8 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Warnings begin this many days before a certificate expires. The Prometheus alert rule that comes
- * with Holdfast uses the same number of days. */
+/* A start or reload warns this many days before a certificate expires. The Prometheus alert rule
+ * that comes with Holdfast uses the same number of days. */
 enum { NET_DATES_WARN_DAYS = 21 };
 
 /* Holds a certificate's validity period in Unix time. Both times are 0 if the certificate cannot be
@@ -17,6 +17,8 @@ struct net_dates {
     int64_t begins_s, ends_s;
 };
 struct net_dates net_dates_of(const void *der, size_t n);
+/* The same for the first certificate in a PEM file. */
+struct net_dates net_dates_of_file(const char *file);
 
 enum net_dates_file {
     NET_DATES_CHAIN,       /* The file's first certificate and its issuer must be valid. */

@@ -85,11 +85,11 @@ bool net_keyring_adopt(struct net_keyring *ring, struct net_keyring *from)
     return other;
 }
 
-int64_t net_keyring_ends_s(struct net_keyring *ring)
+struct net_dates net_keyring_dates(struct net_keyring *ring)
 {
     struct net_keys *keys = net_keyring_take(ring);
     const br_x509_certificate *first = &keys->identity.chain[0];
-    const int64_t ends_s = net_dates_of(first->data, first->data_len).ends_s;
+    const struct net_dates dates = net_dates_of(first->data, first->data_len);
     net_keys_release(keys);
-    return ends_s;
+    return dates;
 }

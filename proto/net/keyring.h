@@ -11,6 +11,7 @@
 #ifndef HOLDFAST_PROTO_NET_KEYRING_H
 #define HOLDFAST_PROTO_NET_KEYRING_H
 
+#include "proto/net/dates.h"
 #include "proto/net/identity.h"
 
 #include <stdatomic.h>
@@ -38,8 +39,8 @@ void net_keyring_free(struct net_keyring *ring);
 /* Replaces the certificate, private key and CAs of `ring` with those of `from`. Both rings then
  * share one struct net_keys. Returns whether the certificate chain of `ring` has changed. */
 bool net_keyring_adopt(struct net_keyring *ring, struct net_keyring *from);
-/* Returns the Unix time at which the leaf certificate (the first in the ring's chain) expires. */
-int64_t net_keyring_ends_s(struct net_keyring *ring);
+/* Returns the validity period of the leaf certificate, which is the first in the ring's chain. */
+struct net_dates net_keyring_dates(struct net_keyring *ring);
 
 struct net_keys *net_keyring_take(struct net_keyring *ring);
 /* Drops a reference from net_keyring_take. Dropping the last one wipes the private key. */

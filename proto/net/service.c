@@ -153,6 +153,8 @@ static void on_open(void *ctx, struct net_conn *conn)
     }
     c->service = ctx;
     c->conn = conn;
+    if (c->service->config.on_open)
+        c->service->config.on_open(c->service->config.ctx, conn);
 }
 
 static void on_frame(void *ctx, struct net_conn *conn, struct net_frame *f)

@@ -18,6 +18,7 @@
 
 #include <sys/socket.h>
 
+struct net_conn;
 struct net_service;
 
 struct net_service_config {
@@ -33,6 +34,7 @@ struct net_service_config {
     void (*on_request)(void *ctx, struct net_frame *request);
     void (*on_message)(void *ctx, struct net_frame *message);
     bool (*is_known)(void *ctx, const struct sockaddr *from); /* as in listener.h; may be NULL */
+    void (*on_open)(void *ctx, const struct net_conn *conn);  /* after a handshake; may be NULL */
 };
 
 /* 0, or a negative code with the cause in `error`. */

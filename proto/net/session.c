@@ -71,6 +71,19 @@ static void start_cert(const br_x509_class **ctx, uint32_t length)
     br_x509_minimal_vtable.start_cert(ctx, length);
 }
 
+static struct net_session *session_of(const br_x509_class **ctx)
+{
+    return (void *)((char *)(void *)ctx - offsetof(struct net_session, x509));
+}
+
+static void append(const br_x509_class **ctx, const unsigned char *bytes, size_t n)
+{
+    struct net_session *s = session_of(ctx);
+    for (size_t i = 0; s->x509.num_certs == 0 && i < n && s->leaf_n < sizeof s->leaf; i++)
+        s->leaf[s->leaf_n++] = bytes[i];
+    br_x509_minimal_vtable.append(ctx, bytes, n);
+}
+
 static bool look_up(struct net_session *s)
 {
     /* The version is read first. If the list changes in between, the key is looked up again. */
@@ -80,8 +93,7 @@ static bool look_up(struct net_session *s)
 
 static unsigned end_chain(const br_x509_class **ctx)
 {
-    struct net_session *s =
-        (struct net_session *)(void *)((char *)(void *)ctx - offsetof(struct net_session, x509));
+    struct net_session *s = session_of(ctx);
     const unsigned code = br_x509_minimal_vtable.end_chain(ctx);
     return code == 0 && look_up(s) ? ERR_REVOKED : code;
 }
@@ -137,8 +149,10 @@ struct net_session *net_session_new(const struct net_tls *tls, const char *serve
     else
         init_server(s, s->keys);
     s->revoked = tls->revoked;
+    s->leaf_n = 0;
     s->checks = br_x509_minimal_vtable;
     s->checks.start_cert = start_cert;
+    s->checks.append = append;
     s->checks.end_chain = end_chain;
     s->x509.vtable = &s->checks;
     br_ssl_engine_set_versions(s->engine, BR_TLS12, BR_TLS12);

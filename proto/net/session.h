@@ -10,6 +10,8 @@
 #include <bearssl.h>
 #include <stdbool.h>
 
+enum { NET_LEAF_HEAD = 1024 }; /* A certificate's dates follow the name of its issuer. */
+
 struct net_session {
     union {
         br_ssl_client_context client;
@@ -18,9 +20,11 @@ struct net_session {
     br_ssl_engine_context *engine; /* part of `side` */
     struct net_keys *keys;         /* a reference: the engine points into them */
     br_x509_minimal_context x509;
-    br_x509_class checks;        /* of x509: BearSSL's, two of them extended */
+    br_x509_class checks;        /* of x509: BearSSL's, three of them extended */
     struct net_revoked *revoked; /* NULL: there is no list */
     unsigned revoked_version;    /* of the list that the other side's key was looked up in */
+    unsigned char leaf[NET_LEAF_HEAD]; /* the start of the other side's certificate */
+    size_t leaf_n;
     unsigned char in[BR_SSL_BUFSIZE_INPUT];
     unsigned char out[BR_SSL_BUFSIZE_OUTPUT];
 };

@@ -14,6 +14,9 @@
 #define CERTS_HOSTS_MAX 32  /* subject alternative names of a certificate */
 #define CERTS_DAYS_MAX 3650 /* validity of a certificate; a CA has CERTS_CA_DAYS */
 #define CERTS_CA_DAYS 3660  /* so that certificates of CERTS_DAYS_MAX fit for some days */
+/* Apple's systems refuse a certificate with more days in all, so one of at most so many days
+ * includes the day by which it is backdated. */
+#define CERTS_DAYS_APPLE 825
 #define CERTS_ERROR_MAX 512
 
 struct certs_error {
@@ -48,6 +51,13 @@ int certs_ca_make(const char *common_name, struct certs_pair *ca, struct certs_e
 /* A new key and its certificate, signed by ca. -EINVAL: the request or the CA is not valid. */
 int certs_issue(const struct certs_pair *ca, const struct certs_request *request,
                 struct certs_pair *pair, struct certs_error *error)
+    __attribute__((warn_unused_result));
+
+/* A certificate with the names, key and extensions of `old`, valid for so many days from now. The
+ * caller has checked that ca signed the old one. */
+struct mbedtls_x509_crt;
+int certs_extend(const struct certs_pair *ca, struct mbedtls_x509_crt *old, int days,
+                 char cert_pem[CERTS_PEM_MAX], struct certs_error *error)
     __attribute__((warn_unused_result));
 
 /* 0: the name can be a common name and a part of a file's name. */

@@ -22,6 +22,8 @@
 #include <mbedtls/version.h>
 #include <mbedtls/x509_crt.h>
 
+#define DAY_S 86400
+#define SEQUENCE (MBEDTLS_ASN1_CONSTRUCTED | MBEDTLS_ASN1_SEQUENCE)
 #define SERIAL_LEN 16
 #define SUBJECT_MAX (CERTS_NAME_MAX + 32)
 #define CLOCK_SKEW_S 86400 /* valid from a day ago, because machines' clocks differ */
@@ -112,7 +114,12 @@ static int set_validity(struct work *work, int days)
 {
     char from[16], to[16];
     const time_t now = time(NULL);
-    if (!print_time(now - CLOCK_SKEW_S, from) || !print_time(now + (time_t)days * 86400, to))
+    const time_t begins = now - CLOCK_SKEW_S;
+    const time_t apple_ends = begins + (time_t)CERTS_DAYS_APPLE * DAY_S - 1; /* both ends count */
+    time_t ends = now + (time_t)days * DAY_S;
+    if (days <= CERTS_DAYS_APPLE && ends > apple_ends)
+        ends = apple_ends;
+    if (!print_time(begins, from) || !print_time(ends, to))
         return MBEDTLS_ERR_X509_INVALID_DATE;
     return mbedtls_x509write_crt_set_validity(&work->cert, from, to);
 }
@@ -266,6 +273,67 @@ int certs_issue(const struct certs_pair *ca, const struct certs_request *request
             tls = write_pair(&work, &work.issuer_key, pair);
         if (tls != 0)
             rc = fail_tls(error, "cannot make a certificate", tls);
+    }
+    work_close(&work);
+    return rc;
+}
+
+/* ---- renewal ---- */
+
+/* Extension ::= SEQUENCE { OID, critical BOOLEAN DEFAULT FALSE, OCTET STRING } (RFC 5280, 4.1) */
+static int copy_extension(struct work *work, unsigned char **p, const unsigned char *end)
+{
+    size_t len, oid_len;
+    int rc, critical = 0;
+    if ((rc = mbedtls_asn1_get_tag(p, end, &len, SEQUENCE)) != 0 ||
+        (rc = mbedtls_asn1_get_tag(p, end, &oid_len, MBEDTLS_ASN1_OID)) != 0)
+        return rc;
+    const char *oid = (const char *)*p;
+    *p += oid_len;
+    (void)mbedtls_asn1_get_bool(p, end, &critical);
+    if ((rc = mbedtls_asn1_get_tag(p, end, &len, MBEDTLS_ASN1_OCTET_STRING)) != 0)
+        return rc;
+    *p += len;
+    return mbedtls_x509write_crt_set_extension(&work->cert, oid, oid_len, critical, *p - len, len);
+}
+
+static int describe_like(struct work *work, mbedtls_x509_crt *old, int days)
+{
+    mbedtls_x509write_cert *cert = &work->cert;
+    unsigned char *p = old->v3_ext.p;
+    char name[1024];
+    size_t len;
+    int rc;
+    mbedtls_x509write_crt_set_md_alg(cert, MBEDTLS_MD_SHA256);
+    mbedtls_x509write_crt_set_subject_key(cert, &old->pk);
+    mbedtls_x509write_crt_set_issuer_key(cert, &work->issuer_key);
+    if ((rc = mbedtls_x509_dn_gets(name, sizeof name, &old->subject)) < 0 ||
+        (rc = mbedtls_x509write_crt_set_subject_name(cert, name)) != 0)
+        return rc;
+    if ((rc = mbedtls_x509_dn_gets(name, sizeof name, &old->issuer)) < 0 ||
+        (rc = mbedtls_x509write_crt_set_issuer_name(cert, name)) != 0)
+        return rc;
+    if ((rc = set_serial(work)) != 0 || (rc = set_validity(work, days)) != 0 || p == NULL)
+        return rc;
+    const unsigned char *end = p + old->v3_ext.len;
+    rc = mbedtls_asn1_get_tag(&p, end, &len, SEQUENCE);
+    while (rc == 0 && p < end)
+        rc = copy_extension(work, &p, end);
+    return rc;
+}
+
+int certs_extend(const struct certs_pair *ca, struct mbedtls_x509_crt *old, int days,
+                 char cert_pem[CERTS_PEM_MAX], struct certs_error *error)
+{
+    struct work work;
+    work_init(&work);
+    int rc = load_issuer(&work, ca, error);
+    if (rc == 0) {
+        int tls = describe_like(&work, old, days);
+        if (tls == 0)
+            tls = certs_write(&work.cert, &work.issuer_key, cert_pem, CERTS_PEM_MAX);
+        if (tls != 0)
+            rc = fail_tls(error, "cannot renew a certificate", tls);
     }
     work_close(&work);
     return rc;

@@ -8,6 +8,7 @@
 #include "tools/certs/revoke.h"
 #include "tools/certs/show.h"
 #include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/renewal.h"
 
 #include <time.h>
 
@@ -220,8 +221,9 @@ static const struct args_command certs_revoke_command = {
     .example = "holdfastctl certs revoke edge-3 --out certs"};
 
 static const struct args_command *const commands[] = {
-    &certs_init, &certs_issue_command, &certs_revoke_command, &certs_show_command, NULL};
+    &certs_init, &certs_issue_command, &cmd_certs_renew, &certs_revoke_command,
+    &certs_show_command, NULL};
 const struct args_command cmd_certs = {.name = "certs",
-                                       .summary = "Makes, lists and revokes certificates.",
+                                       .summary = "Makes, renews, lists and revokes certificates.",
                                        .commands = commands,
                                        .example = "holdfastctl certs show certs"};

@@ -6,8 +6,10 @@
 #include "proto/base/clock.h"
 #include "proto/printed.h"
 #include "tools/ctl/courier.h"
+#include "tools/ctl/setup/renewal.h"
 
 #include <errno.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -120,6 +122,18 @@ static const char *const columns[] = {
     "commit_index", "applied_index",   "lag",   "usage_lag", "usage_gaps", "drift",
     "clock",        "clock_offset_ms", "build", "note",      "why",        NULL};
 
+/* On a machine of `setup`, the files also show the certificates that no node sees. */
+static void expiry_out(struct ctl *c)
+{
+    struct disk_path own = disk_format("%s", c->conf.ledger.cert_file);
+    const char *dir = dirname(dirname(own.text));
+    if (!disk_has(dir, PLACE_DONE))
+        return;
+    const struct net_expiry e = renewal_expiry(dir);
+    if (e.ends_s != 0)
+        out_text(c, c->out, "expiry", e.text);
+}
+
 /* unwell NULL: all is well. */
 static void cluster_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
                         const struct proto_courier_row *courier, const struct ctl_health *health,
@@ -161,6 +175,7 @@ static void cluster_out(struct ctl *c, const struct ctl_node *nodes, const struc
     else
         out_null(c, c->out, "chains_agree");
     ctl_courier_out(c, courier);
+    expiry_out(c);
     yyjson_mut_val *list = out_table(c, "nodes", columns);
     for (unsigned i = 0; i < n; i++)
         node_out(c, out_row(c, list), &cluster->nodes[i], &nodes[i], leader, &health[i]);
@@ -223,5 +238,7 @@ const struct args_command cmd_status = {
         "the state. A node that keeps no usage shows neither.\n\n"
         "courier says whether alerts are delivered: ok, changing, none, gone, revoked, no_mail or "
         "paused. It is a fault only if channels_unserved is above 0.\n\n"
+        "expiry, also in a node's note, names a certificate that ends within 30 days. It is no "
+        "fault.\n\n"
         "This needs no operator token. Without a leader that has a majority the exit status is 3.",
     .example = "holdfastctl status --wait 20 --strict"};

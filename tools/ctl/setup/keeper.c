@@ -7,6 +7,7 @@
 
 #include "proto/base/clock.h"
 #include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/renewal.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -22,6 +23,7 @@ enum {
     ORPHANS_MS = 10000,
     WATCH_MS = 20,
     IDLE_MS = 60000,
+    DAY_S = 86400,
 };
 
 /* As in the units: RestartPreventExitStatus, TimeoutStopSec. */
@@ -45,6 +47,22 @@ static sigset_t awaited(void)
     return set;
 }
 
+static void reload_children(const struct keeper *k)
+{
+    for (enum keeper_part part = 0; part < KEEPER_PARTS; part++)
+        if (k->child[part].pid > 0)
+            (void)kill(k->child[part].pid, SIGHUP);
+}
+
+/* It goes by the date, because the monotonic clock stands still while a machine sleeps. */
+static void renew_daily(struct keeper *k)
+{
+    const int64_t day = base_wall_us() / 1000000 / DAY_S;
+    if (day != k->renewal_day && renewal_run(k->place))
+        reload_children(k);
+    k->renewal_day = day;
+}
+
 /* ---- the locks ---- */
 
 static struct flock lock_of(off_t byte)
@@ -65,14 +83,26 @@ static int open_lock(const struct place *p, int flags)
     return -1;
 }
 
-bool keeper_is_taken(const struct place *p)
+static struct flock find_lock(const struct place *p)
 {
     struct flock lock = lock_of(0);
     const int fd = open_lock(p, O_RDONLY);
-    const bool taken = fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+    if (fd < 0 || fcntl(fd, F_GETLK, &lock) != 0)
+        lock.l_type = F_UNLCK;
     if (fd >= 0)
         (void)close(fd);
-    return taken;
+    return lock;
+}
+
+bool keeper_is_taken(const struct place *p)
+{
+    return find_lock(p).l_type != F_UNLCK;
+}
+
+bool keeper_reload(const struct place *p)
+{
+    const struct flock lock = find_lock(p);
+    return lock.l_type != F_UNLCK && lock.l_pid > 0 && kill(lock.l_pid, SIGHUP) == 0;
 }
 
 static int take_locks(struct ctl *c, const struct place *p, int fd)
@@ -113,6 +143,8 @@ int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool qui
     int rv = take_locks(c, p, fd);
     if (rv == CTL_OK)
         rv = owner_make_state(c, p);
+    if (rv == CTL_OK)
+        renew_daily(k);
     if (rv == CTL_OK && quiet)
         k->captured = child_capture();
     (void)signal(SIGPIPE, SIG_IGN);
@@ -182,9 +214,8 @@ static bool take_signal(struct keeper *k, uint64_t ms)
         for (enum keeper_part part = 0; part < KEEPER_PARTS; part++)
             if (k->child[part].pid == pid)
                 ended(k, part, child_status(waited));
-    for (enum keeper_part part = 0; number == SIGHUP && part < KEEPER_PARTS; part++)
-        if (k->child[part].pid > 0)
-            (void)kill(k->child[part].pid, SIGHUP);
+    if (number == SIGHUP)
+        reload_children(k);
     return stop;
 }
 
@@ -237,6 +268,7 @@ int keeper_keep(struct ctl *c, struct keeper *k)
         }
         if (down != KEEPER_PARTS && !(any && is_one_of_several(k->place)))
             return fail_of(c, k, down);
+        renew_daily(k);
         (void)take_signal(k, wait_ms);
     }
     return CTL_OK;

@@ -2,7 +2,7 @@
  * The *keeper* is a process supervisor inside holdfastctl, for installations that do not use
  * systemd. It starts and restarts two child processes: the *node* (holdfast-ledger) and the *edge*
  * (holdfast-edge, the gateway). An installation has at most one keeper. All functions run on one
- * thread.
+ * thread. The keeper also renews certificates (renewal.h), at its start and once a day.
  *
  * keeper_open() blocks SIGTERM, SIGINT, SIGHUP and SIGCHLD. The functions keeper_watch() and
  * keeper_keep() then wait for these signals explicitly. This works even if the keeper is process 1
@@ -24,6 +24,7 @@ struct keeper {
     int captured;
     bool json; /* If true, stdout is reserved for JSON, and the children write to stderr. */
     bool stop; /* This is true once a signal or keeper_close() has told the keeper to stop. */
+    int64_t renewal_day; /* Certificates were last checked for renewal on this day. */
     struct keeper_child {
         pid_t pid;           /* The pid is 0 while the child is not running. */
         int status;          /* The child last exited with this status. */
@@ -35,6 +36,8 @@ struct keeper {
 
 /* Returns whether another keeper already supervises this installation. */
 bool keeper_is_taken(const struct place *p);
+/* Sends SIGHUP to that keeper. Returns false if none can be reached. */
+bool keeper_reload(const struct place *p);
 /* Locks the installation, and fails if another keeper holds the lock. If `quiet` is true, the
  * children's output is captured and appears only in an error message. */
 int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool quiet);

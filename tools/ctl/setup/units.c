@@ -14,7 +14,8 @@
 #define OWN_UNITS "/etc/systemd/system"
 #define MARK "# Written by holdfastctl setup, which may write it again. Use 'systemctl edit'.\n"
 
-static const char *const names[] = {UNITS_NODE, UNITS_EDGE, "holdfast-prices.service", UNITS_TIMER};
+static const char *const names[] = {UNITS_NODE, UNITS_EDGE, "holdfast-prices.service", UNITS_TIMER,
+                                    "holdfast-certs.service", "holdfast-certs.timer"};
 
 static struct disk_path shipped(const struct place *p)
 {
@@ -119,4 +120,10 @@ int units_enable(struct ctl *c, const char *unit)
 {
     return child_need(c, (const char *[]){"systemctl", "enable", "--now", unit, NULL},
                       (struct child_user){0});
+}
+
+int units_reload(struct ctl *c)
+{
+    const char *argv[] = {"systemctl", "try-reload-or-restart", UNITS_NODE, UNITS_EDGE, NULL};
+    return child_need(c, argv, (struct child_user){0});
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Installs and starts Holdfast's systemd units: the ledger *node*, the *edge* (the gateway
- * process), and a timer that updates prices. Only a *system installation* has units. That is an
- * installation that root has set up in /etc/holdfast (place.h).
+ * process), and timers for prices and certificates. Only a *system installation* has units. That is
+ * an installation that root has set up in /etc/holdfast (place.h).
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_UNITS_H
 #define HOLDFAST_TOOLS_CTL_SETUP_UNITS_H
@@ -27,5 +27,7 @@ int units_check(struct ctl *c, const struct place *p);
 int units_place(struct ctl *c, const struct place *p);
 /* Starts the unit, now and at each boot. */
 int units_enable(struct ctl *c, const char *unit);
+/* Reloads the node and the edge, if they run. */
+int units_reload(struct ctl *c);
 
 #endif

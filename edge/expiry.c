@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/expiry.h"
+
+#include "proto/base/clock.h"
+#include "proto/http/server_tls.h"
+#include "proto/net/keyring.h"
+
+enum { SHOW_MS = 2000 };
+
+static void on_status(void *answered, const struct ledger_answer *a)
+{
+    if (a->outcome == LEDGER_ANSWERED)
+        *(bool *)answered = true;
+}
+
+/* A node learns the certificate from a new handshake. It tells `status` and the courier. */
+static void show_to_a_node(struct ledger_client_config link)
+{
+    char error[BASE_CONF_ERROR];
+    struct ledger_client *client;
+    bool answered = false;
+    link.loop = NULL;
+    if (ledger_client_new(&client, &link, error) != 0)
+        return;
+    for (unsigned i = 0; i < link.n_nodes; i++)
+        if (ledger_client_status(client, link.nodes[i].id, SHOW_MS, on_status, &answered) != 0)
+            break;
+    (void)ledger_client_wait(client, &answered, SHOW_MS);
+    ledger_client_free(client);
+}
+
+bool edge_expiry_look(struct edge_expiry *e, const struct edge_certificates *certificates,
+                      const struct edge_config *config)
+{
+    if (base_mono_ms() < e->look_ms)
+        return false;
+    e->look_ms = base_mono_ms() + NET_EXPIRY_LOOK_MS;
+    e->found = (struct net_expiry){0};
+    net_expiry_note(&e->found, net_keyring_dates(certificates->ledger), "[ledger] in edge.conf");
+    if (e->found.ends_s != 0)
+        show_to_a_node(config->link);
+    if (certificates->api)
+        net_expiry_note(&e->found, http_tls_dates(certificates->api), "[tls] in edge.conf");
+    if (config->web.tls)
+        net_expiry_note(&e->found, http_tls_dates(config->web.tls), "[web] in edge.conf");
+    net_expiry_log(&e->found, &e->log_ms);
+    return true;
+}

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/setup/renewal.h"
+
+#include "tools/certs/renew.h"
+#include "tools/ctl/setup/keeper.h"
+#include "tools/ctl/setup/units.h"
+
+#include <stdlib.h>
+
+static const struct use {
+    const char *conf, *section, *key;
+} uses[] = {{"node.conf", "tls", "peer_cert"}, {"node.conf", "tls", "client_cert"},
+            {"edge.conf", "ledger", "cert"},   {"edge.conf", "tls", "cert"},
+            {"edge.conf", "web", "cert"},      {"ctl.conf", "ledger", "cert"}};
+enum { USES = sizeof uses / sizeof *uses };
+
+struct outcome {
+    struct disk_path file; /* empty: none is configured */
+    int result;            /* of certs_renew */
+    struct certs_error error;
+};
+
+static struct outcome find_file(const char *dir, const struct use *use)
+{
+    char why[BASE_CONF_ERROR], *path = NULL;
+    struct base_conf *conf;
+    struct outcome o = {.result = CERTS_NOT_DUE};
+    if (!disk_has(dir, use->conf))
+        return o;
+    int rc = base_conf_load(&conf, disk_path(dir, use->conf).text, why);
+    if (rc == 0) {
+        rc = base_conf_path_of(conf, use->section, use->key, false, &path, why);
+        base_conf_free(conf);
+    }
+    if (rc != 0)
+        o.result = certs_fail(&o.error, rc, "%s", why);
+    if (path)
+        o.file = disk_format("%s", path);
+    free(path);
+    return o;
+}
+
+/* A failure does not stop the others. Returns whether one was renewed. */
+static bool renew_all(const struct place *p, struct outcome all[USES])
+{
+    bool any = false;
+    for (size_t i = 0; i < USES; i++) {
+        struct outcome *o = &all[i];
+        *o = find_file(p->dir, &uses[i]);
+        if (o->file.text[0])
+            o->result = certs_renew(disk_path(p->dir, "certs").text, o->file.text, &o->error);
+        any = any || o->result == CERTS_RENEWED;
+    }
+    return any;
+}
+
+bool renewal_run(const struct place *p)
+{
+    struct outcome all[USES];
+    const bool any = renew_all(p, all);
+    for (size_t i = 0; i < USES; i++) {
+        if (all[i].result == CERTS_RENEWED)
+            (void)fprintf(stderr, "holdfastctl: renewed %s\n", all[i].file.text);
+        else if (all[i].result < 0)
+            (void)fprintf(stderr, "holdfastctl: warning: a certificate is not renewed: %s\n",
+                          all[i].error.text);
+    }
+    return any;
+}
+
+struct net_expiry renewal_expiry(const char *dir)
+{
+    struct net_expiry e = {0};
+    for (const struct use *use = uses; use < uses + USES; use++)
+        net_expiry_note(&e, net_dates_of_file(find_file(dir, use).file.text),
+                        disk_format("[%s] in %s", use->section, use->conf).text);
+    return e;
+}
+
+/* ---- the command ---- */
+
+static void out_files(struct ctl *c, const char *name, const struct outcome all[USES], int result)
+{
+    yyjson_mut_val *list = out_list(c, name);
+    for (size_t i = 0; i < USES; i++)
+        if (all[i].result == result)
+            yyjson_mut_arr_add_strcpy(c->doc, list, all[i].file.text);
+}
+
+static int reload(struct ctl *c, const struct place *p)
+{
+    if (units_active(p))
+        return units_reload(c);
+    if (!keeper_reload(p))
+        out_text(c, c->out, "notice", "if the node or the edge runs, send it SIGHUP");
+    return CTL_OK;
+}
+
+static int renew(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    struct place place;
+    struct outcome all[USES];
+    int rv = place_find(c, args_text(a, "dir"), &place);
+    if (rv == CTL_OK)
+        rv = place_need_installed(c, &place);
+    if (rv != CTL_OK)
+        return rv;
+    if (renew_all(&place, all))
+        rv = reload(c, &place);
+    out_files(c, "renewed", all, CERTS_RENEWED);
+    out_files(c, "without_ca_key", all, CERTS_NO_CA);
+    for (size_t i = 0; i < USES; i++)
+        if (all[i].result < 0)
+            return ctl_fail(c, CTL_USAGE, "files", "%s", all[i].error.text);
+    return rv;
+}
+
+static const struct args_option options[] = {{PLACE_DIR_OPTION}, {0}};
+const struct args_command cmd_certs_renew = {
+    .name = "renew",
+    .summary = "Renews the certificates of 'setup' that end within 90 days.",
+    .run = renew,
+    .options = options,
+    .notes = "It keeps their names and keys, and reloads the node and the edge. It needs the "
+             "files *-ca.key in the folder certs. If they are on another machine, use "
+             "'certs issue --force' there.\n\n"
+             "holdfast-certs.timer and 'holdfastctl run' do this by themselves.",
+    .example = "holdfastctl certs renew"};

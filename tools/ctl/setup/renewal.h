@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Renews the certificates that an installation's configuration names. Other certificates in its
+ * folder belong to other machines or to people, and stay as they are. Only holdfastctl opens the
+ * keys of the CAs.
+ */
+#ifndef HOLDFAST_TOOLS_CTL_SETUP_RENEWAL_H
+#define HOLDFAST_TOOLS_CTL_SETUP_RENEWAL_H
+
+#include "proto/net/expiry.h"
+#include "tools/ctl/setup/place.h"
+
+/* Renews what is due, and reports to stderr. Returns whether the programs need a reload. */
+bool renewal_run(const struct place *p);
+/* Returns the warning about the certificates of the installation in `dir`. */
+struct net_expiry renewal_expiry(const char *dir);
+
+extern const struct args_command cmd_certs_renew;
+
+#endif
