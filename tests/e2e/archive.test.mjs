@@ -168,6 +168,7 @@ test('F45_a_backup_of_a_trimmed_node_and_its_archive_are_the_whole_history', asy
 test('F45_F40_reports_are_whole_after_a_restore_of_a_trimmed_node_and_with_an_archive_of_a_seeded_one', async (t) => {
     const [sound, seeded] = [false, true].map((was) => numbers.find((n) => wereSeeded.has(n) === was));
     await cluster.endNode(seeded);
+    appendFileSync(join(cluster.dir, `node-${seeded}.conf`), '\n[report]\nclose_gaps = false\n');
     rmSync(join(cluster.dataDir(seeded), 'usage'), { recursive: true }); // that leaves a gap
     await cluster.startNode(seeded);
     await bench(1);

@@ -40,15 +40,12 @@ after(() => renewed.stop());
 
 test('F45_a_backup_is_taken_while_calls_are_served', async () => {
     const { applied_index: seen } = (await cluster.ctl('status')).nodes[1];
-    await acme.key('late'); // under steady load, only a change like this one brings the next checkpoint soon
     const before = load.served.length;
-    let tries = 0;
-    taken = await until('a backup from behind what was seen', async () => {
-        const to = join(place, `backup-${++tries}`);
-        const answer = await ledger('backup', cluster, 2, '--to', to);
-        assert.equal(answer.status, 0, answer.stderr);
-        return answer.json.index >= seen && { ...answer.json, to };
-    });
+    const to = join(place, 'backup-1');
+    const answer = await ledger('backup', cluster, 2, '--to', to);
+    assert.equal(answer.status, 0, answer.stderr);
+    taken = { ...answer.json, to };
+    assert.ok(taken.index >= seen);
     assert.equal(taken.result, 'done');
     assert.equal(taken.log_first, 1);
     await load.servedMore(30);

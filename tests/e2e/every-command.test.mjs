@@ -60,7 +60,7 @@ const READS = [
 const OTHERS = [
     ['whoami', '', ''], ['live', '', ''], ['uuid', '', ''], ['status', '', 'usage'], ['web', '', 'usage'],
     ['init --out new', '', ''], ['certs init --out ca', '', ''], ['certs issue --out ca --kind ctl --name ann', '', ''],
-    ['certs revoke ann --out ca', '', ''], ['certs show ca', '', ''],
+    ['certs revoke ann --out ca', '', ''], ['certs show ca', '', ''], ['certs renew --dir nowhere', 'not_set_up', 'not_set_up'],
     ['setup --dir people.csv/x', 'files', 'usage'], ['run --dir nowhere', 'not_set_up', 'not_set_up'],
     ['grow --dir nowhere --hosts 127.0.0.1,127.0.0.2,127.0.0.3', 'not_set_up', 'not_set_up'],
     ['add-edge --dir nowhere --port 7416', 'not_set_up', 'not_set_up'],

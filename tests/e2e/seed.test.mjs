@@ -2,7 +2,7 @@
 // A node that lost its disk is seeded from live ones while calls are served (F43); replay proves it,
 // with the history before the copy from a backup of another node.
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
@@ -103,6 +103,7 @@ test('F43_F40_a_node_that_was_seeded_while_calls_were_served_reports_each_call_o
 test('F43_F40_seeding_prefers_usage_without_gaps_and_never_hides_one', async () => {
     const loseUsage = async (n) => {
         await cluster.endNode(n);
+        appendFileSync(join(cluster.dir, `node-${n}.conf`), '\n[report]\nclose_gaps = false\n');
         rmSync(join(cluster.dataDir(n), 'usage'), { recursive: true });
         await cluster.startNode(n);
         await nodesAgree(cluster);

@@ -300,6 +300,7 @@ test('an_old_level_a_gap_and_a_store_that_is_busy_or_off_are_told_and_fail_nothi
     assert.match((await org.api.ok('budget/put', { budget: low.budget, count_spent: true })).notice, /not counted: the usage store is busy/);
     lock.close();
 
+    appendFileSync(join(old.dir, 'node-1.conf'), '\n[report]\nclose_gaps = false\n');
     await restart(() => rmSync(join(old.dataDir(1), 'usage'), { recursive: true }));
     assert.match((await count()).notice, /the count may be too low/);
     assert.equal((await org.put('user', 'ann')).names[0].used, null);

@@ -545,7 +545,7 @@ test('F70_usage_that_does_not_add_up_is_refused', async (t) => {
     }
     await restart(() => appendFileSync(conf, '\n[report]\nusage = off\n'));
     await shop.call(123);
-    await restart(() => writeFileSync(conf, usual));
+    await restart(() => writeFileSync(conf, `${usual}\n[report]\nclose_gaps = false\n`));
     await isRefused(shop, '2032-04', /lacks a part/, 123);
     assert.equal((await shop.ctl('statement', '--month', '2031-11')).not_itemised_nanos, 0);
 

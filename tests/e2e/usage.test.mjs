@@ -194,7 +194,7 @@ test('F40_facts_are_followed_through_a_change_of_leader_and_a_restart_of_the_edg
 });
 
 test('F40_money_does_not_wait_for_a_store_that_is_stuck', async (t) => {
-    await restart('backlog_mb = 1');
+    await restart('backlog_mb = 1\nclose_gaps = false');
     const lock = new DatabaseSync(storeOf(1));
     lock.exec('PRAGMA busy_timeout = 20000; BEGIN IMMEDIATE');
     const load = new Load(cluster, [{ apiKey: key.api_key, clients: 8 }]);
