@@ -78,8 +78,9 @@ static void warn(const struct node_config *config, struct limit limit)
     char text[BASE_CONF_ERROR];
     const uint64_t needed = MEMORY_OTHER_BYTES + config->cache_records * MEMORY_RECORD_BYTES;
     (void)snprintf(text, sizeof text,
-                   "the memory limit is %" PRIu64 " MB (%s), but a node with cache_records = %" PRIu64
-                   " can need %" PRIu64 " MB: raise the limit%s",
+                   "the memory limit is %" PRIu64
+                   " MB (%s), but a node with cache_records = %" PRIu64 " can need %" PRIu64
+                   " MB: raise the limit%s",
                    limit.bytes >> 20, limit.name, config->cache_records, (needed >> 20) + 1,
                    config->cache_given ? ", or remove cache_records from [limits]" : "");
     base_conf_tell(text);

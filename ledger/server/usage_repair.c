@@ -135,7 +135,7 @@ static bool is_due(const struct usage_repair *r, struct core_machine *machine)
 {
     struct store_why why;
     return usage_keeper_health(r->keeper).gaps_end > core_machine_migration(machine)->last &&
-           usage_keeper_fault(r->keeper, &why) == USAGE_SOUND && has_room(r, 0);
+           usage_keeper_fault(r->keeper, &why) != USAGE_DAMAGED && has_room(r, 0);
 }
 
 static void begin_pause(struct usage_repair *r, uint64_t now_ms)

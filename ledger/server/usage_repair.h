@@ -3,7 +3,7 @@
  * whole log into a new store in DATA/usage.repair, which then replaces the contents of the old one.
  * It begins at entry 1 because the log has commands, and their charges depend on the state.
  *
- * A repair needs a sound store and room on the disk. After each one there is a pause, which doubles
+ * A repair needs an undamaged store and disk space. After each one there is a pause, which doubles
  * up to a day. All functions are for the loop thread.
  */
 #ifndef HOLDFAST_LEDGER_SERVER_USAGE_REPAIR_H

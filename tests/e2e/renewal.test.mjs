@@ -10,6 +10,7 @@ import { FREE_PORTS, Machine, PROVIDER_KEY, childrenOf, startMock } from './lib/
 import { until } from './lib/wait.mjs';
 
 const DAY_MS = 24 * 60 * MINUTE_MS;
+const STEP_MS = 20 * DAY_MS; // libuv counts the time of one wait in 31 bits.
 const IN_USE = ['node-1.pem', 'node-1-client.pem', 'edge-1.pem', 'ctl.pem'];
 const certificate = (m, name) => new X509Certificate(readFileSync(m.file(`certs/${name}`)));
 const daysOf = ({ validFrom, validTo }) => (Date.parse(validTo) - Date.parse(validFrom) + 1000) / DAY_MS;
@@ -18,7 +19,7 @@ async function setUp(t, ...args) {
     const clock = new FastClock(t);
     const m = new Machine(t, await startMock(t), { OPENAI_API_KEY: PROVIDER_KEY, ...clock.env });
     await m.setup(...FREE_PORTS, ...args);
-    return { m, clock, passDays: (days) => clock.pass(days * DAY_MS, { stepMs: days * DAY_MS }) };
+    return { m, clock, passDays: (days) => clock.pass(days * DAY_MS, { stepMs: STEP_MS }) };
 }
 
 function moveCaKeys(m, from, to) {
