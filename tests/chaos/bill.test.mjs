@@ -27,8 +27,13 @@ const CALLS_BETWEEN = 60; // two faults
 const LENGTHS = CALLS > 5000 ? [4, 12, 24] : [2, 4]; // of an answer, in tokens; some are eight times as long
 // Nano-dollars of an input and of an output token. Calls of "slow" run into deadlines. Where the input costs
 // next to nothing, an estimate of the output that is too low is not hidden by the input's upper bound.
-const PRICES = { m: [150, 600], slow: [150, 600], output: [1, 600], chat: [150, 600], whisper: [0, 0], rerank: [0, 0] };
-const MODELS = [...Array(7).fill('m'), 'slow', 'output', 'output', 'chat', 'chat']; // the provider of "chat" speaks nothing else
+const PRICES = { m: [150, 600], slow: [150, 600], output: [1, 600], chat: [150, 600], local: [1, 600], whisper: [0, 0], rerank: [0, 0] };
+// The provider of "chat" speaks nothing else. That of "local" is a vLLM, whose calls are closed when their client leaves.
+const MODELS = [...Array(7).fill('m'), 'slow', 'output', 'output', 'chat', 'chat', 'local', 'local'];
+const DROPS = [
+    ['the provider broke off before its headers', { mock_cut_after: 0 }],
+    ['half an answer ended in order', { mock_cut_after: 1, mock_cut_in_order: 1 }],
+];
 const REQUEST_MS = 30_000; // a call may take so long
 const UNCONFIRMED_MS = REQUEST_MS + 61_000; // then its hold is unconfirmed
 const BY_HAND = 20; // unconfirmed holds that are ended by the provider's invoice
@@ -67,6 +72,11 @@ ${url}
 dialects = chat
 [route chat]
 provider = chat
+[provider local]
+${url}
+kind = vllm
+[route local]
+provider = local
 `);
 }
 const lines = await Lines.between(cluster, { edges: true });
@@ -160,7 +170,9 @@ test('F61_what_is_charged_is_never_below_the_bill', { timeout: CALLS * 100 + 240
     say(`again: HOLDFAST_CHAOS_SEED=${draw.seed}`);
     const payers = await makePayers();
     const tenants = [...new Set(payers.map((payer) => payer.tenant))];
-    const callers = new Callers(cluster, { draw, payers, clients: CLIENTS, models: MODELS, lengths: LENGTHS, media: true, extras: EXTRAS });
+    const callers = new Callers(cluster, {
+        draw, payers, clients: CLIENTS, models: MODELS, lengths: LENGTHS, media: true, extras: EXTRAS, faults: DROPS, unbounded: true,
+    });
     t.after(() => callers.stop());
     t.diagnostic(`faults: ${JSON.stringify(await breakThings(draw, callers))}`);
     say('the last calls end');
@@ -207,6 +219,9 @@ test('F61_what_is_charged_is_never_below_the_bill', { timeout: CALLS * 100 + 240
         t.diagnostic(`${exact} calls with ${extra} were charged as billed`);
         assert.ok(exact > 0, extra);
     }
+    for (const [name] of DROPS) {
+        assert.ok(`estimated: ${name}` in rows, name);
+    }
     checkLimits(t, payers, callers, calls, bill);
     await reconcile(t, tenants, rows.all, byExtra.extras);
     for (const n of [1, 2, 3]) {
@@ -233,8 +248,9 @@ function writeExports() {
         .map((line) => ({ ...line, time: DAY + HOUR_MS, cost: costOf(line, PRICES[line.model]) }));
     const range = { since: DAY, until: DAY + DAY_MS, width: HOUR_MS };
     const exported = {
-        mock: openaiExports(all.filter(({ model }) => model !== 'slow' && model !== 'chat' && !(model in UNIT_ROWS)), range),
+        mock: openaiExports(all.filter(({ model }) => !['slow', 'chat', 'local'].includes(model) && !(model in UNIT_ROWS)), range),
         chat: openaiExports(all.filter(({ model }) => model === 'chat'), range),
+        local: openaiExports(all.filter(({ model }) => model === 'local'), range),
         slow: anthropicReports(all.filter(({ model }) => model === 'slow'), range),
     };
     return Object.entries(exported).map(([provider, { usage, cost }]) => ['--provider', provider, '--downloaded', dateOf(DAY + 9 * DAY_MS), ...[...usage, ...cost].map((page, i) => {

@@ -103,6 +103,7 @@ static void read_overrides(struct mock_ask *ask, const struct mock_options *opti
     ask->no_usage = field(metadata, "mock_no_usage", 1, 0) == 1;
     ask->echo = field(metadata, "mock_echo", 1, 0) == 1;
     ask->stamp = field(metadata, "mock_stamp", 1, 0) == 1;
+    ask->cut_in_order = field(metadata, "mock_cut_in_order", 1, 0) == 1;
     ask->cut_after =
         (int64_t)field(metadata, "mock_cut_after", INT32_MAX, (uint64_t)options->cut_after);
     ask->hang_after = (int64_t)field(metadata, "mock_hang_after", INT32_MAX, UINT64_MAX);

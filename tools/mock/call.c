@@ -67,7 +67,10 @@ static void call_cut(struct mock_call *call)
 {
     mock_bill_write(call->worker, &call->answer, tokens_made(call, false), "cut");
     mock_count(&mock_stats.failed, 1);
-    http_abort(call->req);
+    if (call->begun && call->ask.cut_in_order)
+        http_end(call->req, NULL, 0);
+    else
+        http_abort(call->req);
     call_close(call);
 }
 

@@ -326,7 +326,8 @@ static const struct args_program program = {
             "chinese; needs --tokenize). For "
             "streams: mock_piece (pieces of 1 to N bytes), mock_cut_after and mock_hang_after (N "
             "events). With \"1\": mock_hang, mock_no_usage, mock_stamp, mock_ignore_max "
-            "(tokens), mock_echo (an error quotes the request's Authorization).\n\n"
+            "(tokens), mock_cut_in_order (a cut stream's HTTP ends in order), "
+            "mock_echo (an error quotes the request's Authorization).\n\n"
             "GET /mock/stats counts the calls.",
         .example = "holdfast-mock --port 8400 --latency-ms 20"}};
 

@@ -34,6 +34,7 @@
  *   mock_status=500      an error with that status, in OpenAI's shape
  *   mock_echo=1          ... that quotes the request's Authorization
  *   mock_cut_after=N     the connection ends after N events, without [DONE]; 0: before the head
+ *   mock_cut_in_order=1  ... but the HTTP response ends in order, as behind a relay
  *   mock_hang=1          no answer until the caller leaves; mock_hang_after=N: after N events
  *   mock_no_usage=1      no usage
  *   mock_cost=0.0012     the cost in dollars
@@ -217,6 +218,7 @@ struct mock_ask {
     uint32_t sequence; /* of the next event, where events have numbers */
     int status;
     int64_t cut_after; /* -1: never */
+    bool cut_in_order;
     int64_t hang_after;
     int64_t cut_tokens;
     int64_t cost_nanos; /* -1: none */

@@ -58,9 +58,11 @@ export class Callers {
      * @param lengths of answers in tokens, likewise
      * @param media some calls are transcriptions and reranks
      * @param extras further kinds of calls, as in extras.mjs
+     * @param faults further ones of the provider: [name, what is asked of the mock]
+     * @param unbounded some streams name no bound of their output
      */
-    constructor(cluster, { draw, payers, clients, models, lengths, media = false, extras = [] }) {
-        Object.assign(this, { cluster, draw, payers, models, lengths, media, extras, begun: 0, held: 0, stopping: false });
+    constructor(cluster, { draw, payers, clients, models, lengths, media = false, extras = [], faults = [], unbounded = false }) {
+        Object.assign(this, { cluster, draw, payers, models, lengths, media, extras, faults, unbounded, begun: 0, held: 0, stopping: false });
         this.calls = new Map(); // customer -> {payer, model, path, told}
         this.agent = new Agent({ keepAlive: true, maxFreeSockets: clients });
         this.all = Promise.all(Array.from({ length: clients }, () => this.#run()));
@@ -82,6 +84,7 @@ export class Callers {
             ['the provider broke off', { mock_cut_after: 1 + this.draw.below(6) }],
             ['the provider reported no usage', { mock_no_usage: 1 }],
             [undefined, { mock_status: this.draw.of([429, 500, 503]) }],
+            ...this.faults,
         ];
         const [name, metadata] = faults[this.draw.below(30)] ?? [];
         return [name, { ...tokens, ...metadata }];
@@ -101,6 +104,9 @@ export class Callers {
         Object.assign(call, { model, path, extra });
         const text = draw.of(['prose', 'prose', 'code', 'code', 'letters']);
         const body = request(model, textOf(draw, text, 1 + draw.below(4000)), stream, customer, { ...metadata, mock_text: text });
+        if (this.unbounded && stream && api === APIS.chat && draw.below(3) === 0) {
+            delete body[api.bound];
+        }
         for (;;) {
             const signal = leaves ? AbortSignal.timeout(1 + draw.below(3000)) : undefined;
             try {

@@ -10,12 +10,12 @@ import { temporary } from '../lib/place.mjs';
 import { run } from '../lib/process.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY } from '../lib/set-up.mjs';
 import { until } from '../lib/wait.mjs';
-import { USAGE, startProvider } from './provider.mjs';
+import { USAGE, startProvider } from '../lib/scripted-apis.mjs';
 
 /** The agents run only in a network that has nothing but loopback. */
 export const skip = Object.keys(networkInterfaces()).some((name) => name !== 'lo') && 'run it by tests/run --only agents';
-const folders = [`@anthropic-ai/claude-code-linux-${process.arch}`, '.bin'].map((name) => join(import.meta.dirname, 'node_modules', name));
-const GEMINI_SETTINGS = { security: { auth: { selectedType: 'gemini-api-key' } }, privacy: { usageStatisticsEnabled: false } };
+export const folders = [`@anthropic-ai/claude-code-linux-${process.arch}`, '.bin'].map((name) => join(import.meta.dirname, 'node_modules', name));
+export const GEMINI_SETTINGS = { security: { auth: { selectedType: 'gemini-api-key' } }, privacy: { usageStatisticsEnabled: false } };
 
 const TASK = 'Do the errand.';
 const SUBTASK = 'Count the files.';

@@ -8,7 +8,7 @@ import test from 'node:test';
 import { program } from '../lib/place.mjs';
 import { run } from '../lib/process.mjs';
 import { Site, agents, skip } from './errand.mjs';
-import { USAGE } from './provider.mjs';
+import { USAGE } from '../lib/scripted-apis.mjs';
 
 /** The reserve commands in the log of a machine's node. */
 async function reservesOf(machine) {
