@@ -64,13 +64,13 @@ describe('providers that take their time', { concurrency: true }, () => {
         assert.equal(nanos(closingComment(text).cost), 3 * INPUT + 5 * OUTPUT);
     });
 
-    test('F61_the_sdk_does_not_repeat_a_call_that_may_be_billed', async () => {
+    test('F6_F61_the_sdk_does_not_repeat_a_billed_call_with_an_idempotency_key', async () => {
         let calls = 0;
         behaviours.set('broken', (response) => {
             calls++;
             response.socket.destroy();
         });
-        await assert.rejects(sdk.chat.completions.create(ask('broken', 'hi')), { status: 502 });
+        await assert.rejects(sdk.chat.completions.create(ask('broken', 'hi'), { headers: { 'idempotency-key': 'once' } }), { status: 502 });
         assert.equal(calls, 1);
     });
 
