@@ -45,7 +45,10 @@ appendFileSync(join(cluster.dir, 'edge-1.conf'), ['', '[edge]', 'hold_wait_ms = 
     ...route('mute'), '[target mute translated]', 'priority = 2', '',
 ].join('\n'));
 await cluster.startAll();
-const price = { ...priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.000004' }), max_output_tokens: 128000 };
+const price = priced({
+    input_cost_per_token: '0.000001', output_cost_per_token: '0.000004', max_output_tokens: 128000,
+    search_context_cost_per_query: { search_context_size_high: '0.01' },
+});
 await importPrices(cluster, Object.fromEntries(['plain', 'translated', 'gemini', 'hasty', 'twice', 'mute'].map((model) => [model, price])));
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
 const { api_key: apiKey } = await tenant.key('k');
@@ -225,6 +228,18 @@ test('F53_a_stream_without_a_bound_goes_on_until_its_budget_is_used_up', async (
     const cost = nanos(closingComment(text).cost);
     assert.match(text, /"finish_reason":"length"/);
     assert.ok(tokens > 20_000 && tokens * 4000 <= cost && cost <= nanos('0.2'), `${tokens} tokens cost ${cost}`);
+});
+
+test('F53_past_the_default_bound_the_hold_covers_what_a_hosted_tool_reads_again', async () => {
+    const body = { model: 'plain', input: 'hi', stream: true, store: false, tools: [{ type: 'web_search' }] };
+    const call = await start(body, { path: '/v1/responses' });
+    const held = async () => nanos((await tenant.show()).held);
+    const first = await held();
+    await clock.pass(3 * MINUTE_MS, COARSE);
+    const readAgain = (1 + 2 + 3) * (128_000 - 16_384); // tokens, in the rounds after three searches
+    assert.ok(await held() > first + readAgain * 1000);
+    call.reply(400, { error: { message: 'No.' } });
+    await call.ended();
 });
 
 test('F62_a_call_ends_before_a_deadline_that_cannot_be_moved', async () => {
