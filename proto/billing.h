@@ -115,6 +115,10 @@ PROTO_DECLARE(payment_start)
     F(UUID, cluster, 0)                                                                            \
     F(U32, payment, 0)
 PROTO_DECLARE(payment_try)
+/* These say how a refund or dispute was booked that the operator may have entered by hand. */
+enum proto_doubt { PROTO_DOUBT_NONE, PROTO_DOUBT_TAKEN, PROTO_DOUBT_NOT_TAKEN };
+/* Returns a static text that tells the operator what to check, or "" if there is no doubt. */
+const char *proto_doubt_text(unsigned doubt);
 /* payment_report tells the ledger the outcome of a try. `turn` is the try's sequence number, and
  * `found` is the outcome (enum proto_finding). `customer`, `session` and `intent` are Stripe's ids,
  * or are empty. `note` is a text for the org's users, such as Stripe's message for a declined card.
@@ -122,7 +126,8 @@ PROTO_DECLARE(payment_try)
  * If the outcome is `paid`, then `amount` and `currency` are those of the intent. The currency is
  * spelled as at Stripe ("usd"). `taken_back` is the sum of pending refunds, successful refunds, and
  * funds withdrawn for disputes. `card_saved` says that the card is now the Stripe customer's
- * default.
+ * default. `refunded` is the refunds' part of taken_back. If an entry by hand may be the same
+ * money, the result has the shape `created`, and its number is an enum proto_doubt.
  *
  * If the outcome is `declined` or `rejected`, then `charge` is Stripe's id of the failed charge, if
  * any. payment_row returns that id, so that a later try knows which decline was already counted. */
@@ -139,7 +144,9 @@ PROTO_DECLARE(payment_try)
     F(I64, taken_back, 0)                                                                          \
     F(BOOL, card_saved, 0)                                                                         \
     F(STR, receipt_url, PROTO_RECEIPT_URL_MAX)                                                     \
-    F(STR, note, PROTO_NAME_MAX)
+    F(STR, note, PROTO_NAME_MAX)                                                                   \
+    F(LEVEL, by_hand, PROTO_LEVEL_BY_HAND)                                                         \
+    F(I64, refunded, 0)
 PROTO_DECLARE(payment_report)
 /* payment_wake makes a payment's next try due at once. An edge sends it when a Stripe webhook event
  * arrives, or when a browser returns from Checkout. The command names no org.

@@ -35,12 +35,15 @@ enum {
     CORE_BUDGETS_MAX = 10000,
     /* One target, such as a particular team or customer, may have this many budgets. */
     CORE_BUDGETS_PER_SUBJECT = 8,
-    CORE_HOLD_COUNTERS = 16,  /* This many budgets may apply to one hold. */
+    CORE_HOLD_COUNTERS = 16, /* This many budgets may apply to one hold. */
+    /* A hold may count in this many budgets, together with the defaults for members that are
+     * replaced, and the budgets that apply only to its fallback and tool models. */
+    CORE_HOLD_COUNTERS_ALL = 40,
     CORE_LIMITS_MAX = 100000, /* An org may have this many rate limits on calls and tokens. */
     /* This many rate limits may apply to one hold: the limit that the operator has set for the org,
      * one limit for each scope that supports rate limits, and one limit for each budget that
      * throttles calls. */
-    CORE_HOLD_RATES = 6 + 16,
+    CORE_HOLD_RATES = 6 + CORE_HOLD_COUNTERS_ALL,
     /* A budget can downgrade calls to a cheaper model. All budgets of an org together may name this
      * many different models for that purpose. */
     CORE_DOWNGRADES_MAX = PROTO_MAX_candidate - 1,
@@ -89,6 +92,9 @@ enum {
     CORE_FIRST_INVITES_MAX = 20,
     /* Sign-in by password is blocked for a while after this many wrong passwords. */
     CORE_PASSWORD_TRIES = 5,
+    /* The makers of the shared keys from below PROTO_LEVEL_MAKERS are looked up in this many of the
+     * org's latest audit records. */
+    CORE_MAKER_AUDITS = 100000,
     CORE_SCIM_TOKENS_MAX = 4, /* An org may have this many valid SCIM tokens. */
     /* An org's identity provider may make this many changes an hour through SCIM. Deactivating a
      * member is always allowed. */

@@ -31,6 +31,7 @@ enum {
     PROTO_ROWS_MAX = 48 * 1024,    /* bytes of price rows in one price_import */
     PROTO_COUNTED_MAX = 48 * 1024, /* bytes of `counted` in one budget_put */
     PROTO_SURPLUS_BYTES = 8192,    /* bytes of `calls` in one rebate */
+    PROTO_OTHERS_BYTES = 16384,    /* bytes of `others` in one reserve or settle */
     PROTO_MAX_candidate = 4,
     PROTO_MAX_usage = PROTO_UNIT_COUNT,
     PROTO_MAX_allowed = 16,
@@ -199,6 +200,8 @@ PROTO_DECLARE(team_delete)
     F(LEVEL, notes, PROTO_LEVEL_BATCHES)                                                           \
     F(BOOL, blocked, 0)
 PROTO_DECLARE(key_create)
+/* holdfast-run's keys have a label that begins with this text (ledger/core/run_keys.h). */
+#define PROTO_RUN_LABEL "run-"
 #define PROTO_FIELDS_key_revoke(F)                                                                 \
     F(U32, key, 0)                                                                                 \
     F(STR, reason, PROTO_REASON_MAX)
@@ -480,7 +483,12 @@ enum proto_reserve_flag {
  *     calls a minute have counted the call already.
  * like: this row prices the first candidate, which has none (provisional.h). Keys and budgets do not
  *     go by it. The reserve is STALE_CONFIG unless it has the active price_version, and the org has
- *     provisional_prices. */
+ *     provisional_prices.
+ * others: encoded proto_candidate messages, one after the other: the models that the provider may run
+ *     beside the candidate, each with the most that it can cost (ledger/core/budget_others.h). One
+ *     with an empty `model` is only a possible choice of the provider; `*` budgets ignore it.
+ * others_amount: the most that they can cost together. It is a part of each candidate's amount.
+ * alone: a bit for each candidate that runs without them. */
 #define PROTO_FIELDS_reserve(F)                                                                    \
     F(SECRET, token, 0)                                                                            \
     F(U32, price_version, 0)                                                                       \
@@ -501,7 +509,11 @@ enum proto_reserve_flag {
     F(U32, least_tokens, 0)                                                                        \
     F(U32, cached_tokens, 0)                                                                       \
     F(BOOL, cacheable, 0)                                                                          \
-    F(STR, like, PROTO_NAME_MAX)
+    F(STR, like, PROTO_NAME_MAX)                                                                   \
+    F(LEVEL, other_models, PROTO_LEVEL_OTHERS)                                                     \
+    F(BIN, others, PROTO_OTHERS_BYTES)                                                             \
+    F(I64, others_amount, 0)                                                                       \
+    F(U8, alone, 0)
 PROTO_DECLARE(reserve)
 
 enum proto_cost_source {
@@ -522,7 +534,9 @@ enum proto_cost_source {
  * option: what the provider has billed beyond the hold's row, as "@us" or "+us". The row of both
  *     names together prices the units, if the hold's version has it.
  * other_output: so many of the output tokens stand for what other models have cost in the call. That
- *     amount is then in `cost`. Both change no result: a provisional price needs them later. */
+ *     amount is then in `cost`. Both change no result: a provisional price needs them later.
+ * others: as in the reserve, but the models that have run, each with what it has cost. It counts only
+ *     if others_known is set. Both change budgets, and not the charge. */
 enum { PROTO_OPTION_MAX = 31 };
 #define PROTO_FIELDS_settle(F)                                                                     \
     F(UUID, hold, 0)                                                                               \
@@ -536,7 +550,10 @@ enum { PROTO_OPTION_MAX = 31 };
     F(U32, factor_ppm, 0)                                                                          \
     F(STR, option, PROTO_OPTION_MAX)                                                               \
     F(LEVEL, provisional, PROTO_LEVEL_PROVISIONAL)                                                 \
-    F(I64, other_output, 0)
+    F(I64, other_output, 0)                                                                        \
+    F(LEVEL, other_models, PROTO_LEVEL_OTHERS)                                                     \
+    F(BIN, others, PROTO_OTHERS_BYTES)                                                             \
+    F(BOOL, others_known, 0)
 PROTO_DECLARE(settle)
 /* In batch_settle: the units of lines that have the same price points. input: the input units of one of
  * these lines. option: as above. factor_ppm: replaces the batch's if no row of an option prices the

@@ -39,7 +39,14 @@ enum {
     PROTO_LEVEL_PLAN_DAYS = 9,   /* a plan lasts for the days that stay paid */
     PROTO_LEVEL_STRIPE = 9,      /* the daily check; only opened sessions count as starts */
     PROTO_LEVEL_REBATES = 9,     /* a later rebate completes an earlier one */
-    PROTO_LEVEL_LATEST = 9,
+    PROTO_LEVEL_DEFAULTS = 10,   /* a default for members goes on counting while it is replaced */
+    PROTO_LEVEL_OTHERS = 10,     /* a model's budgets count its use as a fallback or tool */
+    PROTO_LEVEL_BY_HAND = 10,    /* a refund that was entered by hand hides no dispute */
+    PROTO_LEVEL_USER_NAMES = 10, /* SCIM ends access under a userName, and frees addresses */
+    PROTO_LEVEL_KEY_DAYS = 10,   /* raising key_days revives no key or token */
+    PROTO_LEVEL_MAKERS = 10,     /* admins are told which shared keys a leaver has made */
+    PROTO_LEVEL_RUNS = 10,       /* the expired keys of holdfast-run make room at a quota */
+    PROTO_LEVEL_LATEST = 10,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 

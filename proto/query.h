@@ -225,7 +225,8 @@ PROTO_DECLARE(team_row)
  * its former secret works, too; 0: it does not. member, address: whose personal key it is; 0: it is
  * shared. stop: enum proto_key_stop. stops_us: it stops then, unless its member signs in before;
  * 0: it does not, or it has stopped.
- * maker_left: the user who made the key's newest secret is no longer an active admin or owner. */
+ * maker_left: the user who made the key's newest secret is no longer an active admin or owner.
+ * maker: that user, for a shared key; 0: no user. */
 #define PROTO_FIELDS_key_row(F)                                                                    \
     F(U32, key, 0)                                                                                 \
     F(U32, team, 0)                                                                                \
@@ -247,7 +248,9 @@ PROTO_DECLARE(team_row)
     F(BOOL, blocked, 0)                                                                            \
     F(LEVEL, leavers, PROTO_LEVEL_LEAVERS)                                                         \
     F(I64, stops_us, 0)                                                                            \
-    F(BOOL, maker_left, 0)
+    F(BOOL, maker_left, 0)                                                                         \
+    F(LEVEL, makers, PROTO_LEVEL_MAKERS)                                                           \
+    F(U32, maker, 0)
 PROTO_DECLARE(key_row)
 
 PROTO_DECLARE(note_row)

@@ -117,7 +117,9 @@ PROTO_DECLARE(limited)
     F(I64, reset_us, 0)                                                                            \
     F(U16, status, 0)                                                                              \
     F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
-    F(BOOL, narrowed, 0)
+    F(BOOL, narrowed, 0)                                                                           \
+    F(LEVEL, other_models, PROTO_LEVEL_OTHERS)                                                     \
+    F(BOOL, of_others, 0) /* the budget counts only the reserve's `others` */
 PROTO_DECLARE(refused)
 /* INSUFFICIENT_CREDIT, CREDIT_IN_FLIGHT, CREDIT_UNCONFIRMED: the amount needed, and the balances.
  * unconfirmed: the part of `held` whose holds' deadlines have passed.

@@ -45,6 +45,8 @@ enum proto_scim_turn { PROTO_SCIM_KEEP, PROTO_SCIM_ACTIVATE, PROTO_SCIM_DEACTIVA
  *   turn     says whether to activate or deactivate the person (enum proto_scim_turn).
  *   name     is the member's new name, or is empty to keep the old name.
  *   profile  holds the new attributes, or is empty to keep the old ones.
+ *   old_alias  is the `alias` of the stored profile. The ledger needs it for an entry that was
+ *            written below PROTO_LEVEL_USER_NAMES.
  * The result is ALREADY_MEMBER if the person has an entry already, and IDENTITY_TAKEN if another
  * entry has the userName. */
 #define PROTO_FIELDS_scim_put(F)                                                                   \
@@ -56,10 +58,16 @@ enum proto_scim_turn { PROTO_SCIM_KEEP, PROTO_SCIM_ACTIVATE, PROTO_SCIM_DEACTIVA
     F(BIN, profile, PROTO_SCIM_PROFILE_MAX)                                                        \
     F(HASH, user_name, 0)                                                                          \
     F(HASH, external_id, 0)                                                                        \
-    F(HASH, email, 0)
+    F(HASH, email, 0)                                                                              \
+    F(LEVEL, user_names, PROTO_LEVEL_USER_NAMES)                                                   \
+    F(HASH, old_alias, 0)
 PROTO_DECLARE(scim_put)
-/* scim_delete removes the member from the org, and deletes the member's entry. */
-#define PROTO_FIELDS_scim_delete(F) F(U32, member, 0)
+/* scim_delete removes the member from the org, and deletes the member's entry. old_alias is as in
+ * scim_put. */
+#define PROTO_FIELDS_scim_delete(F)                                                                \
+    F(U32, member, 0)                                                                              \
+    F(LEVEL, user_names, PROTO_LEVEL_USER_NAMES)                                                   \
+    F(HASH, old_alias, 0)
 PROTO_DECLARE(scim_delete)
 
 /* The query `scim_users` returns a row for each SCIM entry, and for each member without an entry.

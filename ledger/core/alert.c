@@ -57,12 +57,14 @@ void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a)
 {
     const struct core_people *people = core_people_get(m, org_id);
-    uint32_t left = people->owners < CORE_OWNERS_TOLD ? people->owners : CORE_OWNERS_TOLD;
+    uint32_t left = CORE_OWNERS_TOLD;
+    if (people->owners < left && !core_alert_is_for(a, PROTO_ROLE_admin))
+        left = people->owners;
     if (org->paused == CORE_ORG_DELETED || !core_alert_write(m, org_id, org, a, 0))
         return;
     for (uint32_t i = 0; i < people->users && left > 0; i++) {
         const struct core_user *u = core_user_get(m, org_id, i + 1);
-        if (u && u->role == PROTO_ROLE_owner) {
+        if (u && core_alert_is_for(a, u->role)) {
             core_outbox_add_for_owner(m, org_id, org, org->alerts, i + 1);
             left--;
         }

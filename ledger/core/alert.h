@@ -18,7 +18,13 @@ static inline const struct core_alert *core_alert_get(struct core_machine *m,
  * 0: all that are confirmed. False: the org has had all its alerts of this day. */
 bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       const struct core_alert *a, uint32_t channel);
-/* The same to all channels, and by mail to the CORE_OWNERS_TOLD owners who joined first. */
+/* Whether core_alert_owners mails the alert to a user with this role. */
+static inline bool core_alert_is_for(const struct core_alert *a, unsigned role)
+{
+    return role == PROTO_ROLE_owner ||
+           (role == PROTO_ROLE_admin && a->kind == PROTO_ALERT_maker_left);
+}
+/* Writes the alert to all channels, and by mail to the CORE_OWNERS_TOLD such users who joined first. */
 void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
 

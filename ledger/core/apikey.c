@@ -7,6 +7,7 @@
 
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_write.h"
+#include "ledger/core/key_maker.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/models.h"
 #include "ledger/core/note.h"
@@ -48,6 +49,8 @@ static void index_key(struct core_machine *m, const struct core_command *x, uint
     core_key_bytes(&k, CORE_TABLE_public, public.p, public.n);
     struct core_public *p = core_put(m, &k, sizeof *p);
     *p = (struct core_public){.org = x->org_id, .key = number};
+    if (user == 0)
+        core_key_maker_note(m, &x->org_id, public, core_authority_person(m, &x->who));
 }
 
 /* ---- the record ---- */
@@ -454,6 +457,10 @@ static bool key_row(struct page *p, uint32_t number)
         core_key_bytes(&k, CORE_TABLE_cred, key->cred.b, sizeof key->cred.b);
         const struct core_cred *cred = core_get(p->m, &k);
         v.maker_left = cred && core_maker_left(p->m, &p->q->org, cred->maker);
+    }
+    if (!u && !key->revoked) {
+        v.maker = core_key_maker(p->m, key);
+        v.maker_left = core_maker_left(p->m, &p->q->org, v.maker);
     }
     const struct core_team *team =
         key->team != 0 ? core_get_numbered(p->m, CORE_TABLE_team, &p->q->org, key->team) : NULL;

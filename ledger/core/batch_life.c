@@ -32,7 +32,7 @@ static struct core_hold *leave_rates(struct core_machine *m, const struct core_c
                                      struct core_hold *h, const struct proto_uuid *id)
 {
     uint8_t kept[CORE_VALUE_MAX];
-    const size_t size = core_hold_size(h->counters, 0);
+    const size_t size = core_hold_size(h->counters, core_hold_parts_n(h), 0);
     struct core_key k;
     core_rate_end(m, &x->org_id, x->org, h);
     memcpy(kept, h, size);

@@ -85,7 +85,7 @@ void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
     end_match(m, org_id, org, match);
 }
 
-static bool counts_model(const struct core_budget *b, const struct proto_candidate *c)
+bool core_budget_counts_model(const struct core_budget *b, const struct proto_candidate *c)
 {
     struct proto_allowed patterns[PROTO_MAX_allowed];
     for (uint32_t i = core_models_of_budget(b, patterns); i > 0; i--) {
@@ -103,7 +103,18 @@ static bool is_due(const struct core_budget *b, struct core_budget_matches *matc
     if (b->models_bytes == 0)
         return !matches->again;
     matches->narrowed = true;
-    return matches->model && counts_model(b, matches->model);
+    return matches->model && core_budget_counts_model(b, matches->model);
+}
+
+static bool is_full(const struct core_budget_matches *matches)
+{
+    uint32_t binding = 0;
+    if (matches->n < CORE_HOLD_COUNTERS)
+        return false;
+    for (uint32_t i = 0; i < matches->n; i++)
+        if (!matches->e[i].replaced)
+            binding++;
+    return binding == CORE_HOLD_COUNTERS;
 }
 
 static void add_budget(struct core_machine *m, const struct core_subject *s, uint32_t number,
@@ -112,7 +123,7 @@ static void add_budget(struct core_machine *m, const struct core_subject *s, uin
     struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number);
     if (!b || b->deleted || !is_due(b, matches))
         return;
-    if (matches->n == CORE_HOLD_COUNTERS)
+    if (is_full(matches))
         matches->overflow = true;
     else if (b->scope == PROTO_SCOPE_member)
         core_budget_find_member(m, &s->org_id, s->org, b, s->apikey->user,
@@ -151,6 +162,19 @@ static void add_numbered(struct core_machine *m, const struct core_subject *s, u
         add_indexed(m, s, scope, false, subject, no_name, matches);
 }
 
+_Static_assert(CORE_HOLD_COUNTERS + CORE_BUDGETS_PER_SUBJECT <= CORE_HOLD_COUNTERS_ALL,
+               "all defaults have room");
+
+static void add_replaced(struct core_machine *m, const struct core_subject *s,
+                         struct core_budget *b, struct core_budget_matches *matches)
+{
+    if (core_machine_level(m) < PROTO_LEVEL_DEFAULTS || !is_due(b, matches))
+        return;
+    struct core_budget_match *match = &matches->e[matches->n++];
+    core_budget_find_member(m, &s->org_id, s->org, b, s->apikey->user, match);
+    match->replaced = true;
+}
+
 static void add_of_member(struct core_machine *m, const struct core_subject *s,
                           struct core_budget_matches *matches)
 {
@@ -162,10 +186,12 @@ static void add_of_member(struct core_machine *m, const struct core_subject *s,
         add_indexed(m, s, PROTO_SCOPE_member, false, user, no_name, matches);
     for (uint32_t i = 0; defaults && i < defaults->n; i++) {
         const uint32_t number = defaults->budget[i];
-        const struct core_budget *b =
+        struct core_budget *b =
             has_own ? core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number) : NULL;
         if (!b || !core_budget_is_replaced(m, &s->org_id, b, user))
             add_budget(m, s, number, no_name, matches);
+        else
+            add_replaced(m, s, b, matches);
     }
 }
 
@@ -219,7 +245,7 @@ void core_budget_match_model(struct core_machine *m, const struct core_subject *
                              struct core_budget_matches *matches)
 {
     matches->n = matches->any_model;
-    matches->overflow = false;
+    matches->overflow = matches->has_parts = false;
     matches->model = model;
     if (s->org->budgets_in_scope[PROTO_SCOPE_model] != 0)
         add_of_model(m, s, model, matches);
@@ -231,6 +257,23 @@ void core_budget_match_model(struct core_machine *m, const struct core_subject *
     matches->model = NULL;
 }
 
+static inline bool is_part(const struct core_hold *h, unsigned i)
+{
+    return (h->candidate & CORE_HOLD_HAS_PARTS) && core_hold_parts(h)[i] != CORE_PART_ALL;
+}
+
+/* Only a budget that counts the hold can replace a default for it. Else nothing would limit it. */
+static bool is_replaced_in(const struct core_budget_matches *matches, const struct core_budget *b)
+{
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget *own = matches->e[i].budget;
+        if (own && own->scope == PROTO_SCOPE_member && !own->wildcard &&
+            !matches->e[i].of_others && core_budget_replaces(own, b))
+            return true;
+    }
+    return false;
+}
+
 void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org_id,
                             const struct core_org *org, const struct core_hold *h,
                             struct core_budget_matches *matches)
@@ -240,7 +283,7 @@ void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org
     matches->running = true;
     for (uint32_t i = 0; i < matches->n; i++) {
         struct core_budget_match *match = &matches->e[i];
-        *match = (struct core_budget_match){.ref = h->counter[i]};
+        *match = (struct core_budget_match){.ref = h->counter[i], .of_others = is_part(h, i)};
         match->counter = core_counter_get(m, org_id, &match->ref);
         struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, org_id, match->ref.budget);
         if (!b || b->deleted || b->generation != match->ref.generation)
@@ -254,6 +297,10 @@ void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org
             is_own(&match->ref) ? core_name_get(m, org_id, &match->ref.instance) : NULL;
         if (name)
             match->instance = core_str(name->text, name->text_n);
+    }
+    for (uint32_t i = 0; i < matches->n && m->group.level >= PROTO_LEVEL_DEFAULTS; i++) {
+        const struct core_budget *b = matches->e[i].budget;
+        matches->e[i].replaced = b && core_budget_is_default(b) && is_replaced_in(matches, b);
     }
 }
 
@@ -345,13 +392,20 @@ static enum proto_code refuse(struct core_machine *m, const struct core_budget_m
         .needed = amount,
         .reset_us = match->window.end_us == INT64_MAX ? 0 : match->window.end_us,
         .status = b->status,
-        .narrowed = b->models_bytes != 0};
+        .narrowed = b->models_bytes != 0,
+        .of_others = match->of_others};
     return code;
 }
 
-static bool blocks(const struct core_budget *b)
+static bool blocks(const struct core_budget_match *match)
 {
-    return b && b->mode != PROTO_MODE_alert_only;
+    return match->budget && match->budget->mode != PROTO_MODE_alert_only && !match->replaced;
+}
+
+/* What a reserve or extend of this amount adds to the counter. */
+static int64_t needed_of(const struct core_budget_match *match, int64_t amount)
+{
+    return match->of_others ? match->part : amount;
 }
 
 enum proto_code core_budget_check(struct core_machine *m, const struct core_budget_matches *matches,
@@ -361,11 +415,12 @@ enum proto_code core_budget_check(struct core_machine *m, const struct core_budg
     const struct core_budget_match *tightest = NULL;
     for (uint32_t i = 0; i < matches->n && amount > 0; i++) {
         const struct core_budget_match *match = &matches->e[i];
-        if (blocks(match->budget) && amount > headroom(match) - spared(matches, match) &&
+        const int64_t needed = needed_of(match, amount);
+        if (blocks(match) && needed > headroom(match) - spared(matches, match) && needed > 0 &&
             (!tightest || tighter(match, tightest)))
             tightest = match;
     }
-    return tightest ? refuse(m, tightest, org, amount, r) : PROTO_OK;
+    return tightest ? refuse(m, tightest, org, needed_of(tightest, amount), r) : PROTO_OK;
 }
 
 struct core_budget_left core_budget_left(const struct core_budget_matches *matches)
@@ -374,7 +429,7 @@ struct core_budget_left core_budget_left(const struct core_budget_matches *match
     for (uint32_t i = 0; i < matches->n; i++) {
         const struct core_budget_match *match = &matches->e[i];
         const struct core_budget *b = match->budget;
-        if ((b->scope == PROTO_SCOPE_key || b->scope == PROTO_SCOPE_member) && blocks(b) &&
+        if ((b->scope == PROTO_SCOPE_key || b->scope == PROTO_SCOPE_member) && blocks(match) &&
             b->limit != PROTO_NO_LIMIT && (!tightest || tighter(match, tightest)))
             tightest = match;
     }
@@ -388,8 +443,9 @@ struct core_budget_left core_budget_left(const struct core_budget_matches *match
 bool core_budget_above_soft(const struct core_budget_match *match, int64_t amount)
 {
     const int64_t soft = core_add_capped(match->budget->soft_limit, raised(match));
-    return match->budget->soft_limit > 0 && amount > 0 &&
-           amount > soft - core_add_capped(core_budget_spent(match), core_budget_held(match));
+    const int64_t needed = needed_of(match, amount);
+    return match->budget->soft_limit > 0 && needed > 0 && !match->replaced &&
+           needed > soft - core_add_capped(core_budget_spent(match), core_budget_held(match));
 }
 
 int64_t core_budget_room(const struct core_budget_matches *matches)
@@ -397,11 +453,21 @@ int64_t core_budget_room(const struct core_budget_matches *matches)
     int64_t room = INT64_MAX;
     for (uint32_t i = 0; i < matches->n; i++) {
         const struct core_budget_match *match = &matches->e[i];
-        int64_t left = blocks(match->budget) ? headroom(match) - spared(matches, match) : INT64_MAX;
+        if (!blocks(match) || match->of_others)
+            continue;
+        const int64_t left = headroom(match) - spared(matches, match);
         if (left < room)
             room = left;
     }
     return room > 0 ? room : 0;
+}
+
+/* A `*` budget of models can have several counters in one call. */
+static bool has_refused(const struct core_budget_match *match, const struct proto_refused *r)
+{
+    return match->ref.budget == r->budget && match->of_others == r->of_others &&
+           (!r->of_others || r->scope != PROTO_SCOPE_model ||
+            proto_str_eq(core_budget_instance(match), r->instance));
 }
 
 void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,
@@ -410,7 +476,7 @@ void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,
     if (x->r->shape != PROTO_SHAPE_refused)
         return;
     for (uint32_t i = 0; i < matches->n; i++)
-        if (matches->e[i].ref.budget == x->r->body.refused.budget && matches->e[i].counter)
+        if (has_refused(&matches->e[i], &x->r->body.refused) && matches->e[i].counter)
             core_threshold_refused(m, x, &matches->e[i].ref, matches->e[i].counter);
 }
 
@@ -443,15 +509,21 @@ void core_budget_hold(struct core_machine *m, const struct core_subject *s,
                 core_add_capped(c->spent, core_counter_ahead(m, &s->org_id, s->org, match->budget,
                                                              &match->ref, true));
         c->times_set = m->group.times_set;
-        c->held += amount;
-        c->growing += h->grows ? amount : 0;
+        c->held += needed_of(match, amount);
+        if (h->grows && !match->of_others)
+            c->growing += amount;
         c->open++;
         h->counter[i] = match->ref;
-        if (c->revision != match->budget->revision)
+        if (c->revision != match->budget->revision || match->replaced)
             core_threshold_look(m, &s->org_id, &match->ref, c);
         core_threshold_spent(m, &s->org_id, &match->ref, c);
     }
     h->counters = (uint8_t)matches->n;
+    if (!matches->has_parts)
+        return;
+    h->candidate |= CORE_HOLD_HAS_PARTS;
+    for (uint32_t i = 0; i < matches->n; i++)
+        core_hold_parts(h)[i] = needed_of(&matches->e[i], CORE_PART_ALL);
 }
 
 void core_budget_add(struct core_machine *m, const struct core_budget_matches *matches,
@@ -459,7 +531,7 @@ void core_budget_add(struct core_machine *m, const struct core_budget_matches *m
 {
     for (uint32_t i = 0; i < matches->n; i++) {
         struct core_counter *counter = matches->e[i].counter;
-        if (!counter)
+        if (!counter || matches->e[i].of_others)
             continue;
         counter->held += amount;
         if (h->grows)
@@ -480,29 +552,37 @@ static struct core_counter *counter_of(struct core_machine *m, const struct prot
     return c;
 }
 
+static inline int64_t held_in(const struct core_hold *h, unsigned i)
+{
+    return is_part(h, i) ? core_hold_parts(h)[i] : core_hold_amount(h);
+}
+
 void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
                            const struct core_hold *h)
 {
     struct core_counter *c;
     for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
-        c->unconfirmed += core_hold_amount(h);
-        if (h->grows)
+        c->unconfirmed += held_in(h, i);
+        if (h->grows && !is_part(h, i))
             c->growing -= core_hold_amount(h);
     }
 }
 
 void core_budget_correct(struct core_machine *m, const struct proto_uuid *org_id,
-                         const struct core_hold *h, int64_t given_back)
+                         const struct core_hold *h, int64_t given_back, const int64_t *others)
 {
-    struct core_counter *c;
     /* What it spent may stand in another counter since a cluster_set_time (counter.h). Then it stays
      * counted, so that no budget allows more than its limit. */
     if (m->group.times_set != 0 && h->created_us <= m->group.set_clock_us)
         return;
-    if (given_back == 0) /* a hold of $0 may have no counter any more */
-        return;
-    for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
-        c->spent -= given_back;
+    for (unsigned i = 0; i < h->counters; i++) {
+        const int64_t less = is_part(h, i) ? held_in(h, i) - others[i] : given_back;
+        if (less <= 0) /* a hold of $0 may have no counter any more */
+            continue;
+        struct core_counter *c = counter_of(m, org_id, h, i);
+        if (!c)
+            return;
+        c->spent -= less;
         core_threshold_look(m, org_id, &h->counter[i], c);
     }
 }
@@ -519,22 +599,26 @@ static void forget_unused(struct core_machine *m, const struct proto_uuid *org_i
 }
 
 void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
-                     const struct core_hold *h, int64_t spent, int64_t overrun)
+                     const struct core_hold *h, int64_t spent, int64_t overrun,
+                     const int64_t *others)
 {
     struct core_counter *c;
     for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
-        c->held -= core_hold_amount(h);
+        const bool whole = !is_part(h, i);
+        const int64_t held = held_in(h, i), counted = whole ? spent : others[i];
+        c->held -= held;
         c->open--;
         if (c->used_until_us < m->at.clock_us)
             c->used_until_us = m->at.clock_us;
         if (h->state == CORE_HOLD_UNCONFIRMED)
-            c->unconfirmed -= core_hold_amount(h);
-        else if (h->grows)
-            c->growing -= core_hold_amount(h);
-        if (c->spent == 0 && spent > 0 && is_own(&h->counter[i]))
+            c->unconfirmed -= held;
+        else if (h->grows && whole)
+            c->growing -= held;
+        if (c->spent == 0 && counted > 0 && is_own(&h->counter[i]))
             core_name_charge(m, org_id, &h->counter[i].instance);
-        c->spent = core_add_capped(c->spent, spent);
-        c->overrun = core_add_capped(c->overrun, overrun);
+        c->spent = core_add_capped(c->spent, counted);
+        if (whole)
+            c->overrun = core_add_capped(c->overrun, overrun);
         core_threshold_spent(m, org_id, &h->counter[i], c);
         forget_unused(m, org_id, &h->counter[i], c);
     }

@@ -25,16 +25,20 @@ struct core_budget_match {
     int64_t ahead;                /* spent in windows that have not begun: it counts, too */
     struct proto_span window;
     struct proto_str instance; /* the name that matched */
+    bool replaced;             /* a default for members that only counts (budget_member.h) */
+    bool of_others;            /* it applies only to the call's other models (budget_others.h) */
+    int64_t part;              /* with of_others: what the reserve or extend needs of it */
 };
 struct core_budget_matches {
     uint32_t n;
     uint32_t any_model; /* the first ones apply whatever the model is */
-    bool overflow;      /* there are more than CORE_HOLD_COUNTERS */
+    bool overflow;      /* there are more than CORE_HOLD_COUNTERS or CORE_HOLD_COUNTERS_ALL */
+    bool has_parts;     /* some are of_others */
     bool narrowed;      /* some were passed that count only some models */
     bool again;         /* only those are looked for */
     const struct proto_candidate *model; /* while its budgets are looked for; else NULL */
     bool running;       /* they are of an open hold, not of a new one */
-    struct core_budget_match e[CORE_HOLD_COUNTERS];
+    struct core_budget_match e[CORE_HOLD_COUNTERS_ALL];
 };
 
 /* One budget, as it is now. name: for a `*` budget; else empty. */
@@ -57,6 +61,8 @@ struct core_counter *core_budget_use(struct core_machine *m, const struct proto_
 /* What counts against the limit. */
 int64_t core_budget_spent(const struct core_budget_match *match);
 int64_t core_budget_held(const struct core_budget_match *match);
+/* Whether a pattern of the budget matches a name of the model. */
+bool core_budget_counts_model(const struct core_budget *b, const struct proto_candidate *c);
 /* The budgets that apply to a new hold, but for those of its model. */
 void core_budget_match(struct core_machine *m, const struct core_subject *s,
                        struct core_budget_matches *matches);
@@ -95,12 +101,14 @@ void core_budget_add(struct core_machine *m, const struct core_budget_matches *m
 /* The hold's deadline has passed: its amount stays in the counters, as unconfirmed. */
 void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
                            const struct core_hold *h);
-/* Less was spent than an ended hold was charged. */
+/* Less was spent than an ended hold was charged. `others`, here and below: if the hold has parts, what
+ * each counter with a part counts (core_others_spent). */
 void core_budget_correct(struct core_machine *m, const struct proto_uuid *org_id,
-                         const struct core_hold *h, int64_t given_back);
+                         const struct core_hold *h, int64_t given_back, const int64_t *others);
 /* The hold ends: takes its amount out of its counters, and adds what the org was charged. overrun:
  * the part of it that the hold did not cover. */
 void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
-                     const struct core_hold *h, int64_t spent, int64_t overrun);
+                     const struct core_hold *h, int64_t spent, int64_t overrun,
+                     const int64_t *others);
 
 #endif

@@ -9,6 +9,9 @@
  * A member's own budget replaces a default if two conditions hold. First, both budgets apply to the
  * same models. Second, both refuse calls at their limit, or both only send alerts. Their windows
  * (such as day and month) may differ.
+ *
+ * From PROTO_LEVEL_DEFAULTS on, a replaced default goes on counting the member's calls, but it
+ * limits nothing and sends no alerts. So its counter is right when it applies again.
  */
 #ifndef HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H
 #define HOLDFAST_LEDGER_CORE_BUDGET_MEMBER_H

@@ -3,7 +3,7 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/batch.h"
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget_others.h"
 #include "ledger/core/call.h"
 #include "ledger/core/debt.h"
 #include "ledger/core/overrun.h"
@@ -75,6 +75,18 @@ static void pay_overrun(const struct payment *p)
     ch->flags |= taken < missing ? PROTO_FLAG_CAPPED : 0;
 }
 
+/* Fills and returns `others`. NULL: the hold has no parts. */
+static const int64_t *spent_by_others(const struct payment *p,
+                                      int64_t others[CORE_HOLD_COUNTERS_ALL])
+{
+    const struct core_charge *ch = p->ch;
+    if (core_hold_parts_n(p->h) == 0)
+        return NULL;
+    core_others_spent(p->m, p->org_id, p->org, p->h, ch->command, ch->paid_cost + ch->paid_fee,
+                      others);
+    return others;
+}
+
 /* The hold pays the cost first, then the fee, and what is left goes back. What it does not cover of
  * the fee is not charged. */
 static void pay_from_hold(const struct payment *p)
@@ -93,7 +105,9 @@ static void pay_from_hold(const struct payment *p)
     if (p->org->debt != 0)
         core_debt_write_off(p->m, p->org_id, p->org, p->id);
     int64_t spent = ch->paid_cost + ch->paid_fee;
-    core_budget_end(p->m, p->org_id, p->h, spent, spent > amount ? spent - amount : 0);
+    int64_t others[CORE_HOLD_COUNTERS_ALL];
+    core_budget_end(p->m, p->org_id, p->h, spent, spent > amount ? spent - amount : 0,
+                    spent_by_others(p, others));
 }
 
 /* Gives back `amount` of what `from` received, to promo as far as `promo` is left of it. */
@@ -135,7 +149,8 @@ static void correct_assumed(const struct payment *p)
     core_debt_revive(p->m, p->org_id, p->org, p->id, p->h->index, ch->released - promo);
     give_back(p, CORE_USAGE, p->h->assumed_cost - ch->paid_cost, &promo);
     give_back(p, CORE_FEES, assumed_fee - ch->paid_fee, &promo);
-    core_budget_correct(p->m, p->org_id, p->h, ch->released);
+    int64_t others[CORE_HOLD_COUNTERS_ALL];
+    core_budget_correct(p->m, p->org_id, p->h, ch->released, spent_by_others(p, others));
 }
 
 static void count_for_key(const struct payment *p, int64_t spent)

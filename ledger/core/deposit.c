@@ -5,6 +5,7 @@
 #include "ledger/core/deposit.h"
 
 #include "ledger/core/account.h"
+#include "ledger/core/by_hand.h"
 #include "ledger/core/call.h"
 #include "ledger/core/debt.h"
 #include "ledger/core/dedup.h"
@@ -147,6 +148,7 @@ static void refund_run(struct core_machine *m, struct core_command *x)
     core_transfer(m, &x->org_id, x->org, CORE_AVAILABLE, CORE_FUNDING, amount, CORE_TRANSFER_REFUND,
                   &x->c->head.id);
     lower_deposits(x->org, amount);
+    core_by_hand_note(m, x);
     finish(x, amount);
 }
 
@@ -197,6 +199,7 @@ static void chargeback_run(struct core_machine *m, struct core_command *x)
     }
     begin(m, x);
     core_debt_incur(m, x, 0, core_deposit_take_back(m, x, amount));
+    core_by_hand_note(m, x);
     finish(x, amount);
 }
 

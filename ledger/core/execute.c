@@ -8,6 +8,7 @@
 #include "ledger/core/dedup.h"
 #include "ledger/core/plan.h"
 #include "ledger/core/refusals.h"
+#include "ledger/core/run_keys.h"
 #include "ledger/core/scim.h"
 #include "ledger/core/upgrade.h"
 
@@ -99,8 +100,10 @@ static void run_once(struct core_machine *m, struct core_command *x)
     x->before = proto_text_over(x->before_text, sizeof x->before_text);
     x->after = proto_text_over(x->after_text, sizeof x->after_text);
     const bool changes_org = x->org && !proto_command_hot(kind);
-    if (changes_org)
+    if (changes_org) {
         core_upgrade_org(m, x);
+        core_run_keys_make_room(m, x);
+    }
     handlers[kind]->run(m, x);
     if (changes_org && (x->r->code == PROTO_OK || x->r->code == PROTO_SSO_NO_RULE))
         core_scim_revoke_stopped(m, x);

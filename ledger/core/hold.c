@@ -137,7 +137,7 @@ struct core_closed *core_hold_close(struct core_machine *m, const struct proto_u
     c->team = h->team;
     c->key = h->key;
     c->price_version = h->price_version;
-    c->candidate = h->candidate;
+    c->candidate = core_hold_candidate(h);
     core_drop(m, h);
     return c;
 }
@@ -158,7 +158,7 @@ void core_answer_held(const struct core_machine *m, struct core_command *x,
 {
     answer_reserved(x, (struct proto_reserved){.team = h->team,
                                                .key = h->key,
-                                               .candidate = h->candidate,
+                                               .candidate = core_hold_candidate(h),
                                                .amount = amount,
                                                .deadline_us = core_time_of_day(m, h->deadline_us),
                                                .price_version = h->price_version});

@@ -60,7 +60,8 @@ static bool owner_ends(struct core_machine *m, const struct proto_uuid *org,
                        const struct core_outbox_item *item)
 {
     const struct core_user *u = core_user_get(m, org, item->channel);
-    return alert_ends(m, org, item) || !u || u->role != PROTO_ROLE_owner;
+    const struct core_alert *a = core_alert_get(m, org, item->alert);
+    return !a || !u || !core_alert_is_for(a, u->role);
 }
 
 /* ---- the notice of a stop ---- */

@@ -9,6 +9,7 @@
 #include "ledger/core/budget_write.h"
 #include "ledger/core/invitation.h"
 #include "ledger/core/invite.h"
+#include "ledger/core/key_maker.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/scim_entry.h"
@@ -115,6 +116,7 @@ const struct core_handler core_handle_member_set = {
 void core_member_end_access(struct core_machine *m, struct core_command *x, uint32_t number,
                             struct core_user *u)
 {
+    const bool was_member = u->role != 0;
     proto_text_put(&x->after, " keys_revoked=");
     proto_text_uint(&x->after, u->keys_n);
     for (unsigned i = u->keys_n; i > 0; i--)
@@ -123,6 +125,8 @@ void core_member_end_access(struct core_machine *m, struct core_command *x, uint
     core_user_set_identity(m, &x->org_id, number, u, NULL);
     core_user_set_role(m, &x->org_id, u, 0);
     u->password = (struct proto_hash){{0}};
+    if (was_member && u->made_keys)
+        core_key_maker_leaves(m, x, number);
 }
 
 void core_member_take_all(struct core_machine *m, struct core_command *x, uint32_t number,

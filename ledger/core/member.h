@@ -12,7 +12,7 @@ bool core_member_is_last_owner(struct core_machine *m, const struct core_command
                                const struct core_user *u);
 /* Clears the user's role, SSO identity and password. Permanently ends the user's sessions, sign-in
  * links, tokens, invitations and personal API keys. Appends the count of revoked keys to x->after,
- * the command's text for the audit trail. */
+ * the command's text for the audit trail. Tells the admins which shared keys the user has made. */
 void core_member_end_access(struct core_machine *m, struct core_command *x, uint32_t number,
                             struct core_user *u);
 /* Calls core_member_end_access, deletes the budgets that were set for this member alone, and

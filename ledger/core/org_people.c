@@ -68,12 +68,17 @@ static enum proto_code set_check(const struct proto_command *c)
                          v->key_days <= PROTO_KEY_DAYS_MAX && proto_list_valid(v->models));
 }
 
+static bool prolongs(struct core_machine *m, const struct core_command *x, uint32_t key_days)
+{
+    return (key_days != 0 ? key_days : PROTO_KEY_DAYS) > settings(m, &x->org_id).key_days;
+}
+
 /* An admin token that stops without its maker's sign-in must not put its own stop off. */
 static bool prolongs_itself(struct core_machine *m, const struct core_command *x, uint32_t key_days)
 {
     const struct core_user *maker = core_user_get(m, &x->org_id, core_authority_person(m, &x->who));
     return maker && x->who.user == 0 && core_maker_standing(m, &x->org_id, maker).coming != 0 &&
-           (key_days != 0 ? key_days : PROTO_KEY_DAYS) > settings(m, &x->org_id).key_days;
+           prolongs(m, x, key_days);
 }
 
 /* Whoever turns sso_only on has shown that SSO works. */
@@ -96,6 +101,8 @@ static void set_run(struct core_machine *m, struct core_command *x)
     struct core_people *people = core_people_change(m, &x->org_id);
     const struct core_people old = *people; /* the title that stays is a view of this one */
     const struct proto_people_set now = wanted(x, &old);
+    if (prolongs(m, x, now.key_days))
+        core_standing_prolong(m, people);
     if (now.sso_only != (old.sso_only != 0))
         core_standing_switch(m, people, now.sso_only);
     set_title(people, now.title);

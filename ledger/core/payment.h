@@ -43,10 +43,8 @@
  *    becomes a debt or is written off (debt.h).
  *  - If the total has fallen, the difference first undoes write-offs. The rest returns to the org's
  *    account `available`, and the plan gets its days back.
- * The total in the record changes only by the amount that was actually moved. There is one
- * exception. If no webhook event has told of the rise, but the daily check, the operator may have
- * entered it with `refund` or `chargeback`. So if the org's deposits lack at least that much of
- * its payments, the rise is recorded and no money moves.
+ * The total in the record changes only by the amount that was actually moved, or that the operator
+ * has already entered with `refund` or `chargeback` (by_hand.h).
  *
  * After a restore from a backup, no payment is started or tried until the command outbox_resume.
  */

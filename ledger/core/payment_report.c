@@ -7,6 +7,7 @@
 
 #include "ledger/core/alert.h"
 #include "ledger/core/audit.h"
+#include "ledger/core/by_hand.h"
 #include "ledger/core/debt.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/deposit.h"
@@ -158,31 +159,27 @@ static void credit(struct report *r)
     audit_end(r, deposited ? "deposited_before=" : "paid=", p->amount);
 }
 
-/* How much of the org's payments the operator has taken back with `refund` or `chargeback`. Other
- * deposits hide as much of it. */
-static int64_t taken_by_hand(const struct report *r)
-{
-    int64_t kept = 0;
-    for (uint32_t i = core_billing_get(r->m, &r->y.org_id)->payments; i > 0; i--) {
-        const struct core_payment *p = core_payment_get(r->m, &r->y.org_id, i).p;
-        if (p && p->state == PROTO_PAYMENT_paid)
-            kept = core_add_capped(kept, p->amount - p->taken_back);
-    }
-    return kept > r->y.org->deposits ? kept - r->y.org->deposits : 0;
-}
-
 /* An operator's `refund` may have left fewer deposits. More than these would make `funding` positive. */
 static void take_back(struct report *r, int64_t rise)
 {
     struct core_payment *p = r->y.p;
-    const bool by_hand = p->checked && taken_by_hand(r) >= rise;
+    const struct core_by_hand by_hand = core_by_hand_match(r->m, &r->y, rise, r->v->refunded);
     const int64_t before = p->taken_back, deposits = r->y.org->deposits;
-    const int64_t amount = by_hand || rise < deposits ? rise : deposits;
-    audit_begin(r);
-    p->taken_back += amount;
-    if (!by_hand)
+    const int64_t rest = rise - by_hand.matched, amount = rest < deposits ? rest : deposits;
+    if (by_hand.doubt != PROTO_DOUBT_NONE) {
+        core_text_set(&p->note, proto_str_of(proto_doubt_text(by_hand.doubt)));
+        core_answer_created(r->x, by_hand.doubt);
+    }
+    p->taken_back += by_hand.matched + amount;
+    if (by_hand.matched > 0) {
+        audit_begin(r);
+        audit_end(r, "taken_back_before=", by_hand.matched);
+    }
+    if (rest > 0) {
+        audit_begin(r);
         core_debt_incur(r->m, r->x, r->y.number, core_deposit_take_back(r->m, r->x, amount));
-    audit_end(r, by_hand ? "taken_back_before=" : "taken_back=", amount);
+        audit_end(r, "taken_back=", amount);
+    }
     if (core_topup_state(core_billing_get(r->m, &r->y.org_id)) != PROTO_TOPUP_off)
         core_topup_set_state(r->m, &r->y.org_id, r->y.org, PROTO_TOPUP_halted);
     core_plan_take_back(r->m, r->x, p, before);
@@ -229,7 +226,7 @@ static void paid(struct report *r)
 static enum proto_code report_check(const struct proto_command *c)
 {
     const struct proto_payment_report *v = &c->body.payment_report;
-    if (v->amount < 0 || v->taken_back < 0)
+    if (v->amount < 0 || v->taken_back < 0 || v->refunded < 0)
         return PROTO_AMOUNT_INVALID;
     return core_valid_if(v->found >= PROTO_FOUND_noted && v->found <= PROTO_FOUND_cancelled &&
                          (v->found != PROTO_FOUND_paid || v->intent.n > 0));

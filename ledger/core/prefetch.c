@@ -234,7 +234,7 @@ static void want_second(struct core_machine *m, struct plan *p)
         want_index(m, p, 1, PROTO_SCOPE_key, cred->key);
         want_hold(m, p, &p->c->head.id);
     } else if (hold) {
-        for (unsigned i = 0; i < hold->counters; i++)
+        for (unsigned i = 0; i < hold->counters && i < CORE_HOLD_COUNTERS; i++)
             want_counter(m, p, &hold->counter[i]);
         want_key(m, p, hold->key);
         p->limited = hold->rates != 0;

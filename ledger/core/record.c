@@ -133,8 +133,9 @@ void core_key_price_model(struct core_key *k, uint32_t version, struct proto_str
 /* ---- values: lengths from the store are checked before they are used ---- */
 static bool hold_fits(const struct core_hold *h, size_t vlen)
 {
-    return vlen >= sizeof *h && h->counters <= CORE_HOLD_COUNTERS && h->rates <= CORE_HOLD_RATES &&
-           vlen == core_hold_size(h->counters, h->rates);
+    return vlen >= sizeof *h && h->counters <= CORE_HOLD_COUNTERS_ALL &&
+           h->rates <= CORE_HOLD_RATES &&
+           vlen == core_hold_size(h->counters, core_hold_parts_n(h), h->rates);
 }
 
 static bool price_fits(const struct core_price *p, size_t vlen)
@@ -206,12 +207,14 @@ static bool invite_fits(const struct core_invite *i, size_t vlen)
 
 static bool scim_entry_fits(const struct core_scim_entry *e, size_t vlen)
 {
-    return vlen == sizeof *e && e->profile_n <= sizeof e->profile;
+    return core_record_whole(CORE_TABLE_scim_entry, vlen) == sizeof *e &&
+           e->profile_n <= sizeof e->profile;
 }
 
 static bool billing_fits(const struct core_billing *b, size_t vlen)
 {
-    return vlen == sizeof *b && b->customer.n <= PROTO_NAME_MAX && b->topup_by.ip_n <= PROTO_IP_MAX;
+    return core_record_whole(CORE_TABLE_billing, vlen) == sizeof *b &&
+           b->customer.n <= PROTO_NAME_MAX && b->topup_by.ip_n <= PROTO_IP_MAX;
 }
 
 static bool payment_fits(const struct core_payment *p, size_t vlen)

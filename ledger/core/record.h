@@ -436,7 +436,7 @@ struct core_cred {
 struct core_public {
     struct proto_uuid org;
     uint32_t key;
-    uint8_t pad[4];
+    uint32_t maker; /* the user who has made this secret of a shared key (key_maker.h); 0: none */
 };
 
 struct core_team {
@@ -619,9 +619,13 @@ enum core_hold_state { /* hold.h draws how they follow each other */
 /* A price_row: the caller named no model. It says what the call cost, at most what it holds. */
 #define CORE_ROW_TOLD UINT32_MAX
 
+/* From PROTO_LEVEL_OTHERS on, a hold adds this bit to `candidate` if it has a *part* for each counter:
+ * the amount that it holds there (budget_others.h), or CORE_PART_ALL. */
+enum { CORE_HOLD_HAS_PARTS = 0x80, CORE_PART_ALL = -1 };
+
 /* The amount held is from_promo + from_available; `extended` is the part that extends added.
- * Followed by the counters of the budgets, then by those of the limits on calls and tokens
- * (core_hold_rates). */
+ * Followed by the counters of the budgets, then by their parts if it has any (core_hold_parts), then
+ * by the counters of the limits on calls and tokens (core_hold_rates). */
 struct core_hold {
     struct core_short_hash digest; /* of the reserve's bytes */
     struct core_short_hash token;
@@ -737,9 +741,11 @@ struct core_people {
     char title[PROTO_NAME_MAX];
     /* From PROTO_LEVEL_LEAVERS on (standing.h). Both are on the clock. */
     int64_t sso_only_us; /* when sso_only began; 0: it is off, or began below that level */
-    int64_t lapsed_us;   /* an earlier sso_only has stopped the users with a seen_us below this */
+    int64_t lapsed_us;   /* earlier settings have stopped the users with a seen_us below this */
     /* On the clock: when the org's SCIM tokens began to work without a long gap, and when they end. */
     int64_t scim_from_us, scim_until_us;
+    /* From PROTO_LEVEL_KEY_DAYS on: earlier key_days have stopped the users with an sso_us below this. */
+    int64_t idle_us;
 };
 
 struct core_user_session {
@@ -780,7 +786,8 @@ struct core_user {
     uint32_t notices; /* the last serial given out */
     uint8_t detached; /* has lost the identity, and has not signed in since */
     uint8_t blocked;  /* from PROTO_LEVEL_ACCESS on */
-    uint8_t pad[2];
+    uint8_t scim_deleted; /* from PROTO_LEVEL_USER_NAMES on: SCIM has removed the user */
+    uint8_t made_keys;    /* from PROTO_LEVEL_MAKERS on: has ever made a shared key */
     /* On the clock: when SCIM has last called the user active; until when that counts. 0: it does not. */
     int64_t scim_us, scim_until_us;
 };
@@ -922,8 +929,11 @@ struct core_audit {
  * Zero in the new fields must mean "as before", and they stay zero below that level. In memory a
  * record has its whole size. It is stored in the smallest size that leaves out only zeros. So all
  * nodes store equal bytes, and older programs can read them until the level is raised.
- * A record with a tail (key, hold, price, audit) cannot grow: it gets a second table. */
+ * A record with a tail (key, hold, price, audit) cannot grow so: it gets a second table or tail. */
 #define CORE_GROWN(X)                                                                              \
+    X(billing, core_billing, PROTO_LEVEL_BY_HAND, 328)                                             \
+    X(people, core_people, PROTO_LEVEL_KEY_DAYS, 200)                                              \
+    X(scim_entry, core_scim_entry, PROTO_LEVEL_USER_NAMES, 1176)                                   \
     X(org, core_org, PROTO_LEVEL_DEBT, 640)                                                        \
     X(month, core_month, PROTO_LEVEL_DEBT, 152)                                                    \
     X(billing, core_billing, PROTO_LEVEL_DEBT, 256)                                                \
@@ -995,7 +1005,7 @@ _Static_assert(sizeof(struct core_audit) == 56, "audit record");
 _Static_assert(sizeof(struct core_service) == 176, "service record");
 _Static_assert(sizeof(struct core_token) == 176, "token record");
 _Static_assert(sizeof(struct core_login) == 144, "login record");
-_Static_assert(sizeof(struct core_people) == 200, "people record");
+_Static_assert(sizeof(struct core_people) == 208, "people record");
 _Static_assert(sizeof(struct core_user) == 784, "user record");
 _Static_assert(sizeof(struct core_address) == 304, "address record");
 _Static_assert(sizeof(struct core_user_ref) == 24, "person and identity records");
@@ -1011,7 +1021,8 @@ _Static_assert(sizeof(struct core_channel) == 1320, "channel record");
 _Static_assert(sizeof(struct core_alert) == 328, "alert record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");
 _Static_assert(sizeof(struct proto_point) == 16, "price points are stored as they are");
-_Static_assert(sizeof(struct core_hold) + CORE_HOLD_COUNTERS * sizeof(struct core_counter_ref) +
+_Static_assert(sizeof(struct core_hold) +
+                       CORE_HOLD_COUNTERS_ALL * (sizeof(struct core_counter_ref) + sizeof(int64_t)) +
                        CORE_HOLD_RATES * sizeof(struct core_hold_rate) <=
                    CORE_VALUE_MAX,
                "the largest hold");
@@ -1051,6 +1062,10 @@ static inline int64_t core_add_capped(int64_t a, int64_t b)
     int64_t sum;
     return __builtin_add_overflow(a, b, &sum) ? INT64_MAX : sum;
 }
+static inline bool core_apikey_expired(const struct core_apikey *key, int64_t now_us)
+{
+    return key->expires_us != 0 && now_us >= key->expires_us;
+}
 /* It belongs to a batch that has not ended. */
 enum { CORE_HOLD_OF_BATCH = -1 };
 static inline bool core_hold_is_batch(const struct core_hold *h)
@@ -1079,14 +1094,26 @@ static inline bool core_rate_dead(const struct core_rate *r, int64_t clock_us)
 {
     return r->open == 0 && core_rate_is_old(r->step, clock_us);
 }
-static inline size_t core_hold_size(unsigned counters, unsigned rates)
+static inline uint8_t core_hold_candidate(const struct core_hold *h)
+{
+    return h->candidate & (CORE_HOLD_HAS_PARTS - 1);
+}
+static inline unsigned core_hold_parts_n(const struct core_hold *h)
+{
+    return h->candidate & CORE_HOLD_HAS_PARTS ? h->counters : 0;
+}
+static inline int64_t *core_hold_parts(const struct core_hold *h)
+{
+    return (int64_t *)(uintptr_t)&h->counter[h->counters];
+}
+static inline size_t core_hold_size(unsigned counters, unsigned parts, unsigned rates)
 {
     return sizeof(struct core_hold) + counters * sizeof(struct core_counter_ref) +
-           rates * sizeof(struct core_hold_rate);
+           parts * sizeof(int64_t) + rates * sizeof(struct core_hold_rate);
 }
 static inline struct core_hold_rate *core_hold_rates(const struct core_hold *h)
 {
-    return (struct core_hold_rate *)(uintptr_t)&h->counter[h->counters];
+    return (struct core_hold_rate *)(core_hold_parts(h) + core_hold_parts_n(h));
 }
 /* Whether the value has a size that is right for its table, in memory or stored. */
 bool core_record_fits(unsigned table, const void *value, size_t vlen);

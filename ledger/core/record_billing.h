@@ -99,6 +99,9 @@ struct core_billing {
     uint8_t goal_asked, guard_asked;
     uint8_t pad2[1];
     uint64_t guard_index; /* This is the log index at which guard_held was last set. */
+    /* From PROTO_LEVEL_BY_HAND on, these are the sums of the operator's `refund` and `chargeback`
+     * commands, less what was matched with Stripe's reports (by_hand.h). */
+    int64_t refunded_by_hand, disputed_by_hand;
 };
 
 struct core_payment {
@@ -150,7 +153,7 @@ struct core_payment_ref {
 
 _Static_assert(sizeof(struct core_plan) == 176, "plan record");
 _Static_assert(sizeof(struct core_fee) == 16, "fee record");
-_Static_assert(sizeof(struct core_billing) == 328, "billing record");
+_Static_assert(sizeof(struct core_billing) == 344, "billing record");
 _Static_assert(sizeof(struct core_payment) == 1184, "payment record");
 _Static_assert(sizeof(struct core_due) == 16, "due record");
 _Static_assert(sizeof(struct core_payment_ref) == 24, "stripe_id record");

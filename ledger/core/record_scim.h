@@ -19,7 +19,7 @@ struct core_scim {
     uint8_t pad[4];
 };
 
-enum { CORE_SCIM_IDS = 3 };
+enum { CORE_SCIM_USER_NAME, CORE_SCIM_EXTERNAL_ID, CORE_SCIM_EMAIL, CORE_SCIM_IDS };
 struct core_scim_entry {
     int64_t created_us, changed_us;
     /* These are the hashes of the person's user name, external id and e-mail address, in that
@@ -40,9 +40,12 @@ struct core_scim_entry {
     uint8_t pad[2];
     struct proto_hash identity;
     uint8_t profile[PROTO_SCIM_PROFILE_MAX];
+    /* These are zero below PROTO_LEVEL_USER_NAMES. `alias` is the address id of the user name, if
+     * that is an e-mail address. `former` is an earlier alias under which the person was invited. */
+    struct proto_hash alias, former;
 };
 
 _Static_assert(sizeof(struct core_scim) == 64, "scim record");
-_Static_assert(sizeof(struct core_scim_entry) == 1176, "scim entry record");
+_Static_assert(sizeof(struct core_scim_entry) == 1240, "scim entry record");
 
 #endif

@@ -5,7 +5,7 @@
 #include "ledger/core/account.h"
 #include "ledger/core/batch.h"
 #include "ledger/core/binding.h"
-#include "ledger/core/budget_check.h"
+#include "ledger/core/budget_others.h"
 #include "ledger/core/call.h"
 #include "ledger/core/catalogue.h"
 #include "ledger/core/credit.h"
@@ -73,7 +73,9 @@ static enum proto_code reserve_check(const struct proto_command *c)
             (v->candidates.e[i].amount > 0 && (v->flags & PROTO_RESERVE_FREE)))
             return PROTO_AMOUNT_INVALID;
     }
-    return PROTO_OK;
+    if (v->others_amount < 0)
+        return PROTO_AMOUNT_INVALID;
+    return v->others.n > 0 ? core_others_check(v->others) : PROTO_OK;
 }
 
 /* Sets reserved.member, by which the edge signs and checks the ids of stored responses. */
@@ -231,14 +233,28 @@ static enum proto_code check_candidates(struct core_machine *m, struct core_comm
  *
  * A refusal is about the model that was asked for. */
 
+static inline void match_candidate(struct core_machine *m, const struct proto_reserve *c,
+                                   struct admission *a, uint32_t i)
+{
+    const struct proto_candidate model = plain(c, i);
+    core_budget_match_model(m, &a->subject, &model, &a->budgets);
+    if (c->others.n > 0)
+        core_others_match(m, &a->subject, c, i, &a->budgets);
+}
+
+/* A budget that counts only other models gains nothing from a cheaper candidate. */
+static bool downgrades(const struct core_budget_match *match)
+{
+    return match->budget->mode == PROTO_MODE_auto_downgrade && !match->replaced &&
+           !match->of_others;
+}
+
 /* Whether the candidate clears every ceiling. Its budgets are in *a afterwards. */
 static enum proto_code try(struct core_machine *m, struct core_command *x, struct admission *a,
                            uint32_t i)
 {
-    const struct proto_reserve *c = &x->c->body.reserve;
-    const struct proto_candidate model = plain(c, i);
     a->chosen = i;
-    core_budget_match_model(m, &a->subject, &model, &a->budgets);
+    match_candidate(m, &x->c->body.reserve, a, i);
     if (a->budgets.overflow)
         return PROTO_QUOTA_EXCEEDED;
     enum proto_code code = core_budget_check(m, &a->budgets, &x->org_id, a->amount[i], x->r);
@@ -261,8 +277,7 @@ static uint32_t find_cheaper(const struct proto_reserve *c, const struct admissi
     uint32_t marks = 0;
     for (uint32_t k = 0; k < a->budgets.n; k++) {
         const struct core_budget_match *match = &a->budgets.e[k];
-        if (match->budget->mode != PROTO_MODE_auto_downgrade ||
-            !(refused || core_budget_above_soft(match, a->amount[0])))
+        if (!downgrades(match) || !(refused || core_budget_above_soft(match, a->amount[0])))
             continue;
         for (uint32_t i = 1; i < c->candidates.n; i++)
             if (a->usable[i] && names(match->budget, plain(c, i)))
@@ -287,8 +302,7 @@ static enum proto_code choose(struct core_machine *m, struct core_command *x, st
     if (code == PROTO_OK)
         return try(m, x, a, 0);
     *x->r = refusal;
-    const struct proto_candidate asked = plain(c, 0);
-    core_budget_match_model(m, &a->subject, &asked, &a->budgets);
+    match_candidate(m, c, a, 0);
     return code;
 }
 
@@ -383,8 +397,7 @@ static void answer_left(const struct core_budget_left *left, struct proto_reserv
 static bool misses_cheaper(const struct admission *a)
 {
     for (uint32_t k = 0; a->chosen == 0 && k < a->budgets.n; k++)
-        if (a->budgets.e[k].budget->mode == PROTO_MODE_auto_downgrade &&
-            core_budget_above_soft(&a->budgets.e[k], a->amount[0]))
+        if (downgrades(&a->budgets.e[k]) && core_budget_above_soft(&a->budgets.e[k], a->amount[0]))
             return true;
     return false;
 }
@@ -400,7 +413,8 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     }
     struct core_key k;
     core_key_hold(&k, CORE_TABLE_hold, &x->org_id, id);
-    struct core_hold *h = core_put(m, &k, core_hold_size(a->budgets.n, a->rates.n));
+    const unsigned parts = a->budgets.has_parts ? a->budgets.n : 0;
+    struct core_hold *h = core_put(m, &k, core_hold_size(a->budgets.n, parts, a->rates.n));
     h->digest = x->digest;
     h->token = core_short_hash_of(&c->token);
     h->index = m->at.index;

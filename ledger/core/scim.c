@@ -10,16 +10,14 @@
  */
 #include "ledger/core/scim.h"
 
-#include "ledger/core/invite.h"
 #include "ledger/core/member.h"
+#include "ledger/core/scim_address.h"
 #include "ledger/core/scim_entry.h"
 #include "ledger/core/site.h"
 #include "ledger/core/standing.h"
 #include "ledger/core/user.h"
 
 #define HOUR_US INT64_C(3600000000)
-
-enum { USER_NAME = 0, EMAIL = 2 }; /* in core_scim_entry.id */
 
 /* ---- for both commands ---- */
 /* Counts the command. false: it is refused. A membership can end only once, so that always passes. */
@@ -39,9 +37,11 @@ static bool count_change(struct core_machine *m, struct core_command *x, bool en
     return true;
 }
 
-static bool can_end(struct core_machine *m, const struct core_command *x, const struct core_user *u)
+static bool can_end(struct core_machine *m, const struct core_command *x, const struct core_user *u,
+                    const struct core_scim_entry *e)
 {
-    return u && u->role != 0 && !core_member_is_last_owner(m, x, u);
+    return (u && u->role != 0 && !core_member_is_last_owner(m, x, u)) ||
+           (e && core_scim_can_remove_duplicate(m, x, e));
 }
 
 /* The audit trail shows the attempt, and key_days do not spare this owner any more. */
@@ -57,29 +57,20 @@ static void refuse_last_owner(struct core_machine *m, struct core_command *x, ui
     core_answer(x, PROTO_LAST_OWNER);
 }
 
-static void revoke_invitation(struct core_machine *m, struct core_command *x,
-                              const struct proto_hash *person)
+/* An entry from below PROTO_LEVEL_USER_NAMES lacks its alias. */
+static void learn_alias(struct core_machine *m, const struct core_command *x,
+                        struct core_scim_entry *e, const struct proto_hash *old_alias)
 {
-    const struct core_address *a = core_address_get(m, &x->org_id, person);
-    if (a)
-        core_invite_end(m, x, a->invite, PROTO_INVITE_revoked);
+    if (e && proto_hash_none(&e->alias))
+        core_scim_set_alias(m, x, e, old_alias);
 }
 
-/* Whether a member or an entry other than this user has the address. */
-static bool is_anothers(struct core_machine *m, const struct core_command *x, uint32_t number,
-                        const struct proto_hash *person)
+/* Whether a member without an entry has an address of e. This may be the leaver, who keeps access. */
+static bool has_unmanaged(struct core_machine *m, const struct core_command *x,
+                          const struct core_scim_entry *e)
 {
-    const struct core_address *a = core_address_get(m, &x->org_id, person);
-    return a && a->user != number &&
-           (core_user_live(m, &x->org_id, a->user) || core_scim_entry(m, &x->org_id, a->user));
-}
-
-/* Whether a member without an entry has the address. This may be the leaver, who keeps access. */
-static bool is_unmanaged(struct core_machine *m, const struct core_command *x, uint32_t number,
-                         const struct proto_hash *person)
-{
-    const struct core_address *a = core_address_get(m, &x->org_id, person);
-    return a && is_anothers(m, x, number, person) && !core_scim_entry(m, &x->org_id, a->user);
+    return core_scim_unmanaged(m, x, &e->id[CORE_SCIM_EMAIL]) != 0 ||
+           core_scim_has_duplicate(m, x, e);
 }
 
 /* The deactivation stands, but the identity provider must not take it for complete. */
@@ -106,9 +97,8 @@ static uint32_t subject_of(struct core_machine *m, const struct core_command *x)
     const struct proto_scim_put *v = &x->c->body.scim_put;
     if (v->member != 0)
         return v->member;
-    const struct core_address *own = core_address_get(m, &x->org_id, &v->person);
     const struct core_address *alias = core_address_get(m, &x->org_id, &v->alias);
-    const uint32_t number = own ? own->user : 0;
+    const uint32_t number = core_scim_holder(m, x, &v->person);
     if (core_user_live(m, &x->org_id, number) || !alias)
         return number;
     return core_user_live(m, &x->org_id, alias->user) ? alias->user : number;
@@ -120,13 +110,23 @@ static bool is_name_taken(struct core_machine *m, const struct core_command *x, 
     return holder != 0 && holder != number;
 }
 
+/* Whether a member or an entry other than this user has the address. */
+static bool is_anothers(struct core_machine *m, const struct core_command *x, uint32_t number,
+                        const struct proto_hash *person)
+{
+    const uint32_t holder = core_scim_holder(m, x, person);
+    return holder != number &&
+           (core_user_live(m, &x->org_id, holder) || core_scim_entry(m, &x->org_id, holder));
+}
+
 /* Only a new email or userName counts, so that other changes stay possible. */
 static bool is_address_taken(struct core_machine *m, const struct core_command *x, uint32_t number)
 {
     const struct proto_scim_put *v = &x->c->body.scim_put;
     const struct core_scim_entry *e = core_scim_entry(m, &x->org_id, number);
-    const bool keeps_name = e && memcmp(&e->id[USER_NAME], &v->user_name, sizeof v->user_name) == 0;
-    const bool keeps_email = e && memcmp(&e->id[EMAIL], &v->email, sizeof v->email) == 0;
+    const bool keeps_name =
+        e && memcmp(&e->id[CORE_SCIM_USER_NAME], &v->user_name, sizeof v->user_name) == 0;
+    const bool keeps_email = e && memcmp(&e->id[CORE_SCIM_EMAIL], &v->email, sizeof v->email) == 0;
     return (!keeps_name && is_anothers(m, x, number, &v->alias)) ||
            (!keeps_email && is_anothers(m, x, number, &v->email));
 }
@@ -184,6 +184,7 @@ static struct core_scim_entry *put_entry(struct core_machine *m, const struct co
         return e;
     core_scim_set_ids(m, &x->org_id, number, e,
                       (struct proto_hash[CORE_SCIM_IDS]){v->user_name, v->external_id, v->email});
+    core_scim_set_alias(m, x, e, &v->alias);
     memset(e->profile, 0, sizeof e->profile);
     memcpy(e->profile, v->profile.p, v->profile.n);
     e->profile_n = (uint16_t)v->profile.n;
@@ -210,7 +211,8 @@ static void reactivate(struct core_machine *m, struct core_command *x, uint32_t 
 {
     struct core_user_ref ref;
     const bool sso = !proto_hash_none(&e->identity);
-    const bool can_rejoin = e->role != 0 && core_user_has_room(m, &x->org_id) &&
+    const bool can_rejoin = e->role != 0 && !core_scim_is_freed(number, u) &&
+                            core_user_has_room(m, &x->org_id) &&
                             !core_user_find(m, CORE_TABLE_person, &u->person, &ref) &&
                             !(sso && core_user_find(m, CORE_TABLE_identity, &e->identity, &ref));
     if (can_rejoin) {
@@ -249,10 +251,10 @@ static void store(struct core_machine *m, struct core_command *x, uint32_t numbe
         u->scim_until_us = INT64_MAX;
     u->scim_us = e->active ? m->at.clock_us : 0;
     core_touch(m, u);
-    if (core_scim_bars(e)) {
-        revoke_invitation(m, x, &u->person);
-        revoke_invitation(m, x, &e->id[EMAIL]);
-    }
+    if (core_scim_bars(e))
+        core_scim_revoke_invitations(m, x, number, u, e);
+    if (v->turn == PROTO_SCIM_DEACTIVATE && core_scim_unmanaged(m, x, &e->former) == 0)
+        e->former = (struct proto_hash){{0}}; /* Another person may get that address. */
 }
 
 static void put_run(struct core_machine *m, struct core_command *x)
@@ -261,27 +263,31 @@ static void put_run(struct core_machine *m, struct core_command *x)
     const bool ends = v->turn == PROTO_SCIM_DEACTIVATE;
     uint32_t number = subject_of(m, x);
     struct core_user *u = core_user_get(m, &x->org_id, number);
+    struct core_scim_entry *e = core_scim_entry(m, &x->org_id, number);
     const enum proto_code code = decide(m, x, number);
-    if (!count_change(m, x, code == PROTO_OK && ends && can_end(m, x, u)) ||
+    if (!count_change(m, x, code == PROTO_OK && ends && can_end(m, x, u, e)) ||
         !core_site_accepts(m, x, &v->vault))
         return;
     if (code != PROTO_OK) {
         core_answer(x, code);
         return;
     }
+    learn_alias(m, x, e, &v->old_alias);
+    if (e && ends)
+        core_scim_remove_duplicates(m, x, e);
     if (u && ends && core_member_is_last_owner(m, x, u)) {
         refuse_last_owner(m, x, number, u);
         return;
     }
+    core_scim_free_addresses(m, x);
     number = u ? number : add_user(m, x);
     u = core_user_get(m, &x->org_id, number);
     if (u)
         store(m, x, number, u);
-    const struct core_scim_entry *e = core_scim_entry(m, &x->org_id, number);
-    const bool keeps_access =
-        ends && e &&
-        (is_unmanaged(m, x, number, &v->alias) || is_unmanaged(m, x, number, &v->email) ||
-         is_unmanaged(m, x, number, &e->id[EMAIL]));
+    e = core_scim_entry(m, &x->org_id, number);
+    const bool keeps_access = ends && e &&
+                              (core_scim_unmanaged(m, x, &v->alias) != 0 ||
+                               core_scim_unmanaged(m, x, &v->email) != 0 || has_unmanaged(m, x, e));
     if (keeps_access)
         answer_unmanaged(x);
     else
@@ -296,18 +302,21 @@ static void delete_run(struct core_machine *m, struct core_command *x)
     const uint32_t number = x->c->body.scim_delete.member;
     struct core_user *u = core_user_get(m, &x->org_id, number);
     struct core_scim_entry *e = core_scim_entry(m, &x->org_id, number);
-    if (!count_change(m, x, can_end(m, x, u)))
+    if (!count_change(m, x, can_end(m, x, u, e)))
         return;
     if (!u || (u->role == 0 && !e)) {
         core_answer(x, PROTO_MEMBER_UNKNOWN);
         return;
     }
+    learn_alias(m, x, e, &x->c->body.scim_delete.old_alias);
+    if (e)
+        core_scim_remove_duplicates(m, x, e);
     if (core_member_is_last_owner(m, x, u)) {
         refuse_last_owner(m, x, number, u);
         return;
     }
     core_user_print(&x->before, number, u);
-    const bool stays = e && is_unmanaged(m, x, number, &e->id[EMAIL]);
+    const bool stays = e && has_unmanaged(m, x, e);
     if (stays) {
         deactivate(m, x, number, u, e);
         core_touch(m, u);
@@ -315,10 +324,9 @@ static void delete_run(struct core_machine *m, struct core_command *x)
     } else {
         proto_text_put(&x->after, "removed");
         core_member_take_all(m, x, number, u);
+        u->scim_deleted = core_machine_level(m) >= PROTO_LEVEL_USER_NAMES;
     }
-    revoke_invitation(m, x, &u->person);
-    if (e)
-        revoke_invitation(m, x, &e->id[EMAIL]);
+    core_scim_revoke_invitations(m, x, number, u, e);
     if (stays) {
         answer_unmanaged(x);
         return;

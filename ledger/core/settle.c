@@ -2,6 +2,7 @@
  * settle: charges what the call cost, once (F1, F8, F9). The hold's token authorises it, whatever
  * has happened to key, team, org or budget since the reserve.
  */
+#include "ledger/core/budget_others.h"
 #include "ledger/core/charge.h"
 #include "ledger/core/fee.h"
 #include "ledger/core/pricing.h"
@@ -14,7 +15,9 @@ static enum proto_code settle_check(const struct proto_command *c)
         v->class >= PROTO_CLASS_COUNT || v->factor_ppm > PROTO_FACTOR_MAX ||
         !core_units_valid(v->units.e, v->units.n, v->option))
         return PROTO_MALFORMED;
-    return v->cost < 0 ? PROTO_AMOUNT_INVALID : PROTO_OK;
+    if (v->cost < 0)
+        return PROTO_AMOUNT_INVALID;
+    return v->others.n > 0 ? core_others_check(v->others) : PROTO_OK;
 }
 
 /* ---- what is owed ---- */

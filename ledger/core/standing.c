@@ -57,6 +57,8 @@ static struct core_standing without_sso(struct core_machine *m, const struct cor
 static struct core_standing by_sign_in(struct core_machine *m, const struct core_people *people,
                                        const struct core_user *u)
 {
+    if ((u->sso || u->detached) && u->sso_us < people->idle_us)
+        return stopped(PROTO_KEY_STOP_idle);
     if (u->sso || u->detached)
         return counted_from(m, PROTO_KEY_STOP_idle, people, u->sso_us);
     if (u->seen_us < people->lapsed_us)
@@ -127,13 +129,35 @@ struct core_standing core_token_standing(struct core_machine *m, const struct pr
     return core_maker_standing(m, org, u && number > u->tokens_before ? u : NULL);
 }
 
-/* Switching off reads no user: all whom sso_only has stopped have signed in before one time. */
+/* A change of settings reads no user: all who are stopped have last signed in before this time. */
+static int64_t stopped_before_us(const struct core_machine *m, const struct core_people *people)
+{
+    return m->at.clock_us - key_life_us(people) + 1;
+}
+
+/* Those whom sso_only has stopped stay stopped. */
+static void keep_lapsed(struct core_machine *m, struct core_people *people)
+{
+    const int64_t lapsed_us = stopped_before_us(m, people);
+    if (without_sso(m, people, 0).stop != 0 && lapsed_us > people->lapsed_us)
+        people->lapsed_us = lapsed_us;
+}
+
+void core_standing_prolong(struct core_machine *m, struct core_people *people)
+{
+    if (m->group.level < PROTO_LEVEL_KEY_DAYS)
+        return;
+    if (stopped_before_us(m, people) > people->idle_us)
+        people->idle_us = stopped_before_us(m, people);
+    if (people->sso_only)
+        keep_lapsed(m, people);
+}
+
 void core_standing_switch(struct core_machine *m, struct core_people *people, bool sso_only)
 {
     if (m->group.level < PROTO_LEVEL_LEAVERS)
         return;
-    const int64_t lapsed_us = m->at.clock_us - key_life_us(people) + 1;
-    if (!sso_only && without_sso(m, people, 0).stop != 0 && lapsed_us > people->lapsed_us)
-        people->lapsed_us = lapsed_us;
+    if (!sso_only)
+        keep_lapsed(m, people);
     people->sso_only_us = sso_only ? m->at.clock_us : 0;
 }

@@ -29,8 +29,8 @@ struct core_standing {
  *  - An admin has blocked the user.
  *  - The user has the role viewer.
  *  - At the user's last SSO sign-in, none of the org's rules for assigning roles matched.
- *  - The user has missed the sign-in deadline. The keys then work again after a sign-in, or if the
- *    org extends the deadline by raising its setting key_days.
+ *  - The user has missed the sign-in deadline. The keys then work again after a sign-in. Below
+ *    PROTO_LEVEL_KEY_DAYS, they also do if the org raises its setting key_days.
  *
  * No sign-in deadline applies while the org's identity provider manages the user through SCIM, or
  * for PROTO_NOTICE_DAYS afterwards. Otherwise, the first matching rule gives the deadline:
@@ -76,5 +76,8 @@ static inline int64_t core_standing_date(const struct core_machine *m, struct co
  * computed. Call it just before the setting sso_only changes, and pass the new value. `people`
  * holds the org's user settings, and must come from core_people_change. */
 void core_standing_switch(struct core_machine *m, struct core_people *people, bool sso_only);
+/* Keeps the credentials stopped that have missed their deadline. Call it before any setting changes,
+ * if key_days is about to rise. */
+void core_standing_prolong(struct core_machine *m, struct core_people *people);
 
 #endif

@@ -123,7 +123,8 @@ static void write_alert(struct core_machine *m, const struct proto_uuid *org_id,
 }
 
 /* The budget of the counter, with the limits as they are raised there. Its limit is what 100 % is: a
- * throttle may have only the soft one. False: the budget does not count there any more. */
+ * throttle may have only the soft one. False: the budget does not count there any more, or is
+ * replaced. */
 static bool budget_of(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, const struct core_counter_ref *ref,
                       const struct core_counter *c, struct core_budget *b)
@@ -131,6 +132,9 @@ static bool budget_of(struct core_machine *m, const struct proto_uuid *org_id,
     const struct core_budget *found = core_get_numbered(m, CORE_TABLE_budget, org_id, ref->budget);
     if (!found || found->deleted || found->generation != ref->generation ||
         core_budget_window(m, org, found).start_us != ref->start_us)
+        return false;
+    if (core_budget_is_default(found) && core_machine_level(m) >= PROTO_LEVEL_DEFAULTS &&
+        core_budget_is_replaced(m, org_id, found, core_budget_subject(found, ref)))
         return false;
     *b = *found;
     if (b->limit == PROTO_NO_LIMIT)

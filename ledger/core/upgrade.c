@@ -2,6 +2,7 @@
 #include "ledger/core/upgrade.h"
 
 #include "ledger/core/budget_write.h"
+#include "ledger/core/key_maker.h"
 #include "ledger/core/limit.h"
 
 /* Reads each key of the org. */
@@ -18,12 +19,20 @@ static void free_revoked_keys(struct core_machine *m, struct core_command *x)
     }
 }
 
+/* Brings the org to this level, if that is due. Returns whether it was. */
+static bool reaches(struct core_machine *m, struct core_command *x, uint16_t level)
+{
+    if (x->org->level >= level || core_machine_level(m) < level)
+        return false;
+    x->org->level = level;
+    core_touch(m, x->org);
+    return true;
+}
+
 void core_upgrade_org(struct core_machine *m, struct core_command *x)
 {
-    if (x->org->level >= PROTO_LEVEL_REVOKED_KEYS ||
-        core_machine_level(m) < PROTO_LEVEL_REVOKED_KEYS)
-        return;
-    free_revoked_keys(m, x);
-    x->org->level = PROTO_LEVEL_REVOKED_KEYS;
-    core_touch(m, x->org);
+    if (reaches(m, x, PROTO_LEVEL_REVOKED_KEYS))
+        free_revoked_keys(m, x);
+    if (reaches(m, x, PROTO_LEVEL_MAKERS))
+        core_key_makers_recover(m, x);
 }

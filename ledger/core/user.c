@@ -153,6 +153,7 @@ uint32_t core_user_join(struct core_machine *m, const struct proto_uuid *org,
     core_key_org_number(&k, CORE_TABLE_user, org, address->user);
     struct core_user *u = core_get_to_change(m, &k, sizeof *u);
     u->person = *person;
+    u->scim_deleted = 0;
     u->team = core_team_if_live(m, org, team);
     u->joined_us = core_now_us(m);
     u->tokens_before = o ? o->tokens : 0;

@@ -177,6 +177,8 @@ static void add_paid(const struct draw *x, const struct shadow_payment *p,
     const int64_t *a = x->s->org[p->org].account;
     if (is_at_stake(x, p) && p->taken_back == 0 && rare(x, 2))
         v->taken_back = a[CORE_AVAILABLE] + a[CORE_HELD] / 8;
+    if (shadow_level(x->s) >= 10 && v->taken_back > 0)
+        v->refunded = v->taken_back / 2 * below(x, 3);
 }
 
 static void payment_report(const struct draw *x)

@@ -8,7 +8,7 @@
  *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N] [--reach 1] [--mutants 1|2|3]
  *
  * A seed ends after so many simulated hours or log entries. A failure prints the command that
- * repeats it. --reach prints how often each answer of levels 5 to 9 came, and fails if one
+ * repeats it. --reach prints how often each answer of levels 5 to 10 came, and fails if one
  * never did.
  * --mutants fails unless each bug is caught within N seeds of its kind. 1: mutants_people.c; 2:
  * mutants_billing.c; 3: mutants_batches.c.

@@ -60,10 +60,10 @@ WRAP(void, core_transfer, struct core_machine *m, const struct proto_uuid *org_i
 }
 
 WRAP(void, core_budget_end, struct core_machine *m, const struct proto_uuid *org_id,
-     const struct core_hold *h, int64_t spent, int64_t overrun)
+     const struct core_hold *h, int64_t spent, int64_t overrun, const int64_t *others)
 {
     if (sim_mutation != SIM_keep_held || spent > 0)
-        __real_core_budget_end(m, org_id, h, spent, overrun);
+        __real_core_budget_end(m, org_id, h, spent, overrun, others);
 }
 
 WRAP(enum proto_code, core_budget_check, struct core_machine *m,

@@ -39,8 +39,8 @@ static struct proto_hash stranger(const struct draw *x)
     unsigned org;
     const struct shadow_people *p = &x->s->org[0].people;
     const struct shadow_user *u = &p->user[below(x, p->users + 1)];
-    if (x->org != 0 && u->entry.role) /* is deactivated in the busiest org */
-        return u->person;
+    if (x->org != 0 && u->entry.role && !shadow_is_freed(&u->person))
+        return u->person; /* is deactivated in the busiest org */
     do
         id = person(below(x, PERSONS));
     while (shadow_find_person(x->s, &id, &org) && !rare(x, 4));
@@ -59,7 +59,7 @@ uint32_t draw_any_user(const struct draw *x)
 static struct proto_hash any_person(const struct draw *x)
 {
     const struct proto_hash *id = &x->o->people.user[draw_any_user(x)].person;
-    return proto_hash_none(id) || rare(x, 6) ? stranger(x) : *id;
+    return proto_hash_none(id) || shadow_is_freed(id) || rare(x, 6) ? stranger(x) : *id;
 }
 
 static uint8_t any_role(const struct draw *x)
@@ -311,6 +311,8 @@ static void scim_put(const struct draw *x)
     } else {
         v->member = any_listed(x);
         v->alias = rare(x, 10) ? any_person(x) : v->alias;
+        if (shadow_level(x->s) >= 10 && rare(x, 3))
+            v->old_alias = any_person(x);
     }
     if (rare(x, 4))
         return;
@@ -324,6 +326,8 @@ static void scim_delete(const struct draw *x)
 {
     draw_send_by(x, SCIM_TOKENS);
     x->c->body.scim_delete.member = any_listed(x);
+    if (shadow_level(x->s) >= 10 && rare(x, 3))
+        x->c->body.scim_delete.old_alias = any_person(x);
 }
 
 /* ---- the org ---- */
@@ -444,6 +448,8 @@ static void sso_use(const struct draw *x)
     const struct shadow_user *listed = &x->o->people.user[below(x, x->o->people.users + 1)];
     if (!to && !listed->role && !proto_hash_none(&listed->entry.id[SHADOW_EMAIL]))
         v->person = listed->entry.id[SHADOW_EMAIL];
+    if (shadow_is_freed(&v->person))
+        v->person = stranger(x);
     v->identity = person(rare(x, to ? 2 : 8) ? below(x, PERSONS) : v->person.b[2]);
     if (rare(x, 12))
         v->person = (struct proto_hash){{0}};

@@ -26,6 +26,11 @@ void draw_key_create(const struct draw *x)
     if (rare(x, 8)) {
         v->window = PROTO_WINDOW_daily;
         v->budget = x->d->scale * below(x, 20);
+        if (rare(x, 2)) { /* of a run that was killed */
+            v->label = proto_str_of("run-1");
+            v->window = PROTO_WINDOW_absolute;
+            v->expires_us = shadow_now(x->s) + MINUTE;
+        }
     } else if (x->d->longest > 21) {
         draw_repeat(x, 40, 21);
     }

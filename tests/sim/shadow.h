@@ -40,7 +40,8 @@ enum {
     SHADOW_LOGINS = 3000,
     SHADOW_VERSIONS = 400,
     SHADOW_MODELS = 6, /* see shadow_model */
-    SHADOW_LINES = 16,
+    SHADOW_BINDING = 16, /* lines of one model that are not replaced */
+    SHADOW_LINES = 40,
     SHADOW_NAMES = 40, /* under `*` budgets, of an org */
     SHADOW_RATES = 6 + SHADOW_LINES,
     SHADOW_CLAIMS = 24,
@@ -65,6 +66,7 @@ struct shadow_binding {
 struct shadow_key {
     struct shadow_binding binding;
     uint32_t team, user;  /* user 0: it is shared */
+    uint32_t maker;       /* of a shared key: the user who has made its newest secret */
     bool revoked, only_a; /* only_a: it may use "model-a" only */
     bool blocked;
     int64_t expires_us, spent;
@@ -79,6 +81,7 @@ struct shadow_patterns {
 
 struct shadow_budget {
     bool live;
+    bool of_run; /* it has the label of a run's key */
     bool freed; /* it is a revoked key's, and uses up no quota */
     uint32_t generation, subject;
     struct shadow_name selector;
@@ -102,7 +105,7 @@ struct shadow_channel {
 
 /* An alert on its way to a channel or an owner, or the mail of an invitation. */
 struct shadow_item {
-    bool there, dead;
+    bool there, dead, for_admins;
     unsigned org, attempts, fresh;   /* fresh: it is of that alert of this entry, counted from 1 */
     uint32_t number, alert, channel; /* number: 0: not known yet */
     uint32_t invite, owner, notice;  /* notice: its serial among those of the user `owner` */
@@ -199,6 +202,10 @@ struct shadow_hold {
     int64_t paid_available; /* less what was given back */
     uint32_t lines;
     struct shadow_counter *line[SHADOW_LINES];
+    struct shadow_part {
+        bool of_others;      /* the line counts only the call's other models */
+        int64_t held, spent; /* spent: as far as it is known */
+    } part[SHADOW_LINES];
     unsigned rates;
     struct shadow_rate rate[SHADOW_RATES];
     struct shadow_claim claim[SHADOW_CLAIMS]; /* the reserve's, then those of the extends */
@@ -354,6 +361,8 @@ struct shadow_line {
     const char *named;                  /* the name in a refusal */
     int64_t start_us, end_us;
     int64_t ahead; /* spent in windows that have not begun; it counts here */
+    bool replaced, of_others;
+    int64_t part; /* of_others: what is asked of it */
 };
 
 /* ---- shadow.c ---- */
@@ -388,6 +397,8 @@ unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
                           const struct shadow_cred *who);
 bool shadow_maker_left(const struct shadow *s, const struct shadow_cred *who);
 void shadow_key_revoke(struct shadow *s, unsigned org, uint32_t key);
+/* The user has left: tells of the shared keys that the user has made. */
+void shadow_maker_leaves(struct shadow *s, unsigned org, uint32_t user);
 /* Commands about keys and teams. */
 void shadow_keys(struct shadow *s, unsigned org, const struct shadow_sender *by,
                  const struct proto_command *c, struct proto_result *r);
@@ -585,7 +596,11 @@ struct shadow_line shadow_line(struct shadow *s, unsigned org, uint32_t number,
 int64_t shadow_spent(const struct shadow_line *l);
 /* Whether an answer names this one rather than the other, which may be NULL. */
 bool shadow_tighter(const struct shadow_line *l, const struct shadow_line *other);
-/* false: more than SHADOW_LINES. */
+/* The budgets of one model. narrow: only those that depend on the model. false: too many. */
+bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
+                          const struct proto_reserve *c, const struct proto_candidate *model,
+                          bool narrow, struct shadow_line *line, unsigned *n);
+/* Those of a candidate and of the other models. false: too many. */
 bool shadow_collect(struct shadow *s, unsigned org, uint32_t key, const struct proto_reserve *c,
                     uint32_t candidate, struct shadow_line *line, unsigned *n);
 unsigned shadow_check(const struct shadow_line *line, unsigned n, unsigned org, int64_t amount,
@@ -599,6 +614,13 @@ void shadow_throttle(const struct shadow_line *line, unsigned n, int64_t amount,
                      struct shadow_rate *rate, unsigned *rates);
 /* What the budgets that block leave free; not negative. */
 int64_t shadow_room(const struct shadow_line *line, unsigned n);
+
+/* ---- shadow_others.c ---- */
+bool shadow_collect_others(struct shadow *s, unsigned org, uint32_t key,
+                           const struct proto_reserve *c, uint32_t candidate,
+                           struct shadow_line *line, unsigned *n);
+/* Notes in the hold's parts what the settle tells of the other models. */
+void shadow_others_ran(const struct shadow *s, struct shadow_hold *h, const struct proto_settle *v);
 
 /* ---- shadow_budgets.c ---- */
 void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget_put *c,

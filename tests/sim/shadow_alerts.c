@@ -65,11 +65,14 @@ void shadow_alert_owners(struct shadow *s, const struct shadow_alert *a)
 {
     const struct shadow_org *o = &s->org[a->org];
     unsigned told = 0;
+    const bool for_admins = a->kind == PROTO_ALERT_maker_left;
     if (o->deleted || !shadow_alert_write(s, a, 0))
         return;
     for (uint32_t i = 1; i <= o->people.users; i++)
-        if (shadow_role(o, i) == PROTO_ROLE_owner && told++ < 16)
-            shadow_item_add(s, (struct shadow_item){.org = a->org, .fresh = s->alerts, .owner = i});
+        if (shadow_rank(shadow_role(o, i)) >= (for_admins ? 3 : 4) && told++ < 16)
+            shadow_item_add(
+                s, (struct shadow_item){
+                       .org = a->org, .fresh = s->alerts, .owner = i, .for_admins = for_admins});
     shadow_seen.owner_mailed += told;
 }
 
@@ -94,6 +97,9 @@ static const struct shadow_budget *budget_of(const struct shadow *s, const struc
     const struct shadow_budget *b = &o->budget[c->budget];
     int64_t start_us;
     shadow_window(o, b->window, shadow_now(s), &start_us, end_us);
+    if (b->generation == c->generation &&
+        shadow_is_replaced(s, o, b, shadow_subject(b, &c->instance)))
+        return NULL;
     return b->live && b->generation == c->generation && c->start_us == start_us ? b : NULL;
 }
 
@@ -161,6 +167,11 @@ void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsig
         struct shadow_counter *c = line[i].counter;
         if (line[i].number != r->body.refused.budget || !c)
             continue;
+        if (line[i].of_others != r->body.refused.of_others ||
+            (line[i].of_others && r->body.refused.shared != (*line[i].named == *SHADOW_SHARED)) ||
+            (line[i].of_others && !r->body.refused.shared &&
+             !proto_str_eq(proto_str_of(line[i].named), r->body.refused.instance)))
+            continue; /* another model's counter in the same budget */
         const struct shadow_counter before = *c;
         const unsigned alerts = s->alerts;
         look(s, c, true);

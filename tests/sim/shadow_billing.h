@@ -71,6 +71,7 @@ struct shadow_billing {
      * ledger's clock. */
     int64_t topped_up, month_until_us, topup_ended_us;
     int64_t started, started_day;
+    int64_t refunds, chargebacks; /* These were entered by hand, and are not matched yet. */
     struct shadow_name customer;
     uint32_t plan;
     int64_t plan_until_us;
@@ -131,6 +132,14 @@ struct shadow_heads {
  * runs. */
 #define SHADOW_CASES(X)                                                                            \
     X(notice_of_a_stop)                                                                            \
+    X(replaced_default_counts)                                                                     \
+    X(other_model_counted)                                                                         \
+    X(other_model_refused)                                                                         \
+    X(maker_told)                                                                                  \
+    X(run_ended)                                                                                   \
+    X(scim_ends_duplicate)                                                                         \
+    X(scim_frees_address)                                                                          \
+    X(taken_beside_entry_by_hand)                                                                  \
     X(scim_ends_keys)                                                                              \
     X(scim_restores)                                                                               \
     X(scim_token_follows_maker)                                                                    \

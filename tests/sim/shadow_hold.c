@@ -42,17 +42,36 @@ int64_t shadow_id_us(const struct proto_uuid *id)
     return proto_uuid_time_ms(id) * 1000;
 }
 
+static int64_t held_in(const struct shadow_hold *h, unsigned i)
+{
+    return h->part[i].of_others ? h->part[i].held : shadow_amount(h);
+}
+
+/* What the line counts of a call that was charged `spent`. */
+static int64_t spent_in(const struct shadow_hold *h, unsigned i, int64_t spent)
+{
+    return h->part[i].of_others ? shadow_least(h->part[i].spent, spent) : spent;
+}
+
+static bool grows_in(const struct shadow_hold *h, unsigned i)
+{
+    return h->grows && !h->part[i].of_others;
+}
+
 /* Changes all counters of the hold. */
-static void count(struct shadow *s, struct shadow_hold *h, int64_t held, int64_t spent,
+static void count(struct shadow *s, struct shadow_hold *h, int64_t held, int64_t charged,
                   int64_t overrun)
 {
     for (unsigned i = 0; i < h->lines; i++) {
         struct shadow_counter *c = h->line[i];
+        const int64_t spent = spent_in(h, i, charged);
         if (spent > 0)
             shadow_name_charge(s, c);
-        c->held += held;
         c->spent = shadow_capped((__int128)c->spent + spent);
-        c->overrun = shadow_capped((__int128)c->overrun + overrun);
+        if (!h->part[i].of_others) {
+            c->held += held;
+            c->overrun = shadow_capped((__int128)c->overrun + overrun);
+        }
         if (spent > 0)
             shadow_look_again(s, c);
     }
@@ -61,14 +80,14 @@ static void count(struct shadow *s, struct shadow_hold *h, int64_t held, int64_t
 /* The hold holds no money any more. */
 static void uncount(struct shadow *s, struct shadow_hold *h)
 {
-    int64_t amount = shadow_amount(h);
     for (unsigned i = 0; i < h->lines; i++) {
+        const int64_t amount = held_in(h, i);
         struct shadow_counter *c = h->line[i];
         c->open--;
         c->used_us = c->used_us > s->clock_us ? c->used_us : s->clock_us;
         c->held -= amount;
         c->unconfirmed -= h->state == UNCONFIRMED ? amount : 0;
-        c->growing -= h->state == OPEN && h->grows ? amount : 0;
+        c->growing -= h->state == OPEN && grows_in(h, i) ? amount : 0;
     }
     s->org[h->org].open -= h->state == OPEN;
 }
@@ -151,8 +170,8 @@ static void time_is_up(struct shadow *s, struct shadow_hold *h)
     int64_t amount = shadow_amount(h);
     if (h->state == OPEN) {
         for (unsigned i = 0; i < h->lines; i++) {
-            h->line[i]->unconfirmed += amount;
-            h->line[i]->growing -= h->grows ? amount : 0;
+            h->line[i]->unconfirmed += held_in(h, i);
+            h->line[i]->growing -= grows_in(h, i) ? amount : 0;
         }
         o->open--;
         h->state = UNCONFIRMED;
@@ -362,7 +381,9 @@ static void lines_of(const struct shadow *s, const struct shadow_hold *h, struct
         line[i].named = c->instance.s[0] && b->scope != PROTO_SCOPE_member
                             ? c->instance.s
                             : shadow_budget_name(o, b);
+        line[i].of_others = h->part[i].of_others;
     }
+    shadow_mark_replaced(s, line, h->lines);
 }
 
 /* How much of what the hold does not cover the org pays: by call, by its budgets, by day. */
@@ -413,9 +434,11 @@ static void correct(struct shadow *s, struct shadow_hold *h, int64_t *cost, int6
     shadow_move(o, CORE_HELD, CORE_AVAILABLE, usage + fees - promo);
     /* After a cluster_set_time it may count in another window. It stays counted. */
     for (unsigned i = 0; i < h->lines && (!s->times_set || h->created_us > s->set_clock_us); i++) {
-        h->line[i]->spent -= usage + fees;
-        if (usage + fees > 0)
-            shadow_look(s, h->line[i]);
+        const int64_t less = held_in(h, i) - spent_in(h, i, used);
+        if (less <= 0)
+            continue;
+        h->line[i]->spent -= less;
+        shadow_look(s, h->line[i]);
     }
     o->key[h->key].spent -= usage + fees;
 }
@@ -524,6 +547,7 @@ void shadow_settle(struct shadow *s, const struct proto_command *c, struct proto
         shadow_seen.fee_changed_twice_in_call += h->later_fees > 1;
         h->by_option = by_option;
         shadow_rates_end(s, h, v);
+        shadow_others_ran(s, h, v);
         pay(s, h, (int64_t)cost, (int64_t)fee, flags, r);
     }
 }
@@ -618,7 +642,7 @@ void shadow_extend(struct shadow *s, unsigned org, const struct shadow_cred *who
     }
     int64_t amount = (int64_t)shadow_with_fee(h->fee_ppm, v->amount);
     for (unsigned i = 0; i < h->lines; i++)
-        if (h->grows)
+        if (grows_in(h, i))
             h->line[i]->growing += v->whole ? -shadow_amount(h) : amount;
     shadow_draw(s, h, amount);
     h->extended += amount;

@@ -72,10 +72,49 @@ static void add_cred(struct shadow *s, unsigned org, uint32_t key, const struct 
     const uint32_t user = s->org[org].key[key].user;
     const uint32_t person = by->user ? by->user : by->login ? by->login->maker : 0;
     const uint32_t maker = user && user != person && shadow_level(s) >= 8 ? person : 0;
+    s->org[org].key[key].maker = user ? 0 : person;
     if (s->creds == SHADOW_CREDS)
         abort();
     s->cred[s->creds++] =
         (struct shadow_cred){.hash = *hash, .org = org, .key = key, .maker = maker};
+}
+
+static bool has_expired(const struct shadow *s, const struct shadow_key *k)
+{
+    return k->expires_us && shadow_now(s) >= k->expires_us;
+}
+
+void shadow_maker_leaves(struct shadow *s, unsigned org, uint32_t user)
+{
+    const struct shadow_org *o = &s->org[org];
+    bool any = false;
+    for (const struct shadow_key *k = o->key + 1; k <= o->key + o->keys; k++)
+        any |= k->maker == user && !k->revoked && !has_expired(s, k);
+    if (!any || shadow_level(s) < 10)
+        return;
+    shadow_seen.maker_told++;
+    shadow_alert_owners(s, &(struct shadow_alert){.org = org,
+                                                  .kind = PROTO_ALERT_maker_left,
+                                                  .scope = PROTO_SCOPE_member,
+                                                  .subject = user});
+}
+
+/* These streams fill no other quota than that of a user's personal keys. */
+static void end_runs(struct shadow *s, unsigned org, uint32_t user)
+{
+    const struct shadow_org *o = &s->org[org];
+    if (shadow_level(s) < 10 || !user || shadow_personal_keys(o, user) < 20)
+        return;
+    for (const struct shadow_budget *b = o->budget + 1; b <= o->budget + o->budgets; b++) {
+        if (!b->live || b->scope != PROTO_SCOPE_key || b->window != PROTO_WINDOW_absolute ||
+            b->limit == PROTO_NO_LIMIT)
+            continue;
+        const struct shadow_key *k = &o->key[b->subject];
+        if (!k->revoked && has_expired(s, k) && strncmp(k->label.s, "run-", 4) == 0) {
+            shadow_key_revoke(s, org, b->subject);
+            shadow_seen.run_ended++;
+        }
+    }
 }
 
 static unsigned may_have_key(const struct shadow_org *o, uint32_t user, uint32_t team)
@@ -93,6 +132,7 @@ static void key_create(struct shadow *s, unsigned org, const struct shadow_sende
     struct shadow_org *o = &s->org[org];
     const bool personal = v->personal || v->member || by->role == PROTO_ROLE_member;
     const uint32_t user = v->member ? v->member : personal ? by->user : 0;
+    end_runs(s, org, v->member ? v->member : by->user);
     shadow_code(r, !shadow_has_team(o, v->team) ? PROTO_TEAM_UNKNOWN
                    : personal                   ? may_have_key(o, user, v->team)
                                                 : PROTO_OK);
@@ -112,6 +152,7 @@ static void key_create(struct shadow *s, unsigned org, const struct shadow_sende
     const struct proto_budget_put budget = {.scope = PROTO_SCOPE_key,
                                             .subject = o->keys,
                                             .window = v->window,
+                                            .label = v->label,
                                             .limit = v->budget,
                                             .mode = PROTO_MODE_hard_block,
                                             .selector = {"", 0},

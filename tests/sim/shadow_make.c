@@ -134,6 +134,24 @@ static const char *const customers[] = {"", "ann", "bob", "cy", "*"};
 static const char *const envs[] = {"", "", "prod", "dev"};
 static const char *const aliases[] = {"", "", "fast", "fast", "model-a", "*", "us/fast"};
 static const char *const agents[] = {"", "", "bot"};
+
+/* Fallback and tool models. The provider chooses one that has only an alias. */
+static struct proto_str other_models(uint64_t n)
+{
+    static char bytes[512];
+    struct proto_writer list = proto_writer_over(bytes, sizeof bytes);
+    while (n-- > 0) {
+        struct proto_candidate other = {.model = pick(models, 6), .price = proto_str_of("")};
+        other.alias = pick(aliases, 7);
+        other.amount = amount() / 2;
+        if (other.amount < 0)
+            other.amount = 0;
+        if (one_in(6))
+            other.model = proto_str_of("");
+        proto_candidate_put(&list, &other);
+    }
+    return (struct proto_str){bytes, (uint32_t)list.n};
+}
 static const char *const alerts[] = {"", "\x32\x50\x64", "\x50\x5f", "\x01\x02\x1e\x64"};
 static const char *const sessions[] = {"", "", "s1", "s2"};
 static const char *const users[] = {"", "", "u1", "u2"};
@@ -222,6 +240,11 @@ static void make_reserve(unsigned org)
     }
     if (later_field(8) && one_in(3))
         v->like = pick(models, 6);
+    if (later_field(10) && one_in(2)) {
+        v->others = other_models(1 + rnd(3));
+        v->others_amount = one_in(2) ? INT64_MAX : w.scale;
+        v->alone = (uint8_t)(rnd(8) * 2);
+    }
     if (one_in(8)) { /* a direct client */
         v->candidates.n = 1;
         v->candidates.e[0].model = proto_str_of("");
@@ -274,6 +297,9 @@ static void make_settle(unsigned org)
         v->option = pick(options, 7);
     if (later_field(8) && one_in(4))
         v->other_output = (int64_t)rnd(100);
+    v->others_known = later_field(10);
+    if (v->others_known)
+        v->others = other_models(rnd(4));
     send(&c);
 }
 

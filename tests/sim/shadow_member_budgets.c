@@ -47,6 +47,20 @@ bool shadow_counts_member(const struct shadow_org *o, const struct shadow_budget
     return user && (is_default(b) || b->subject == user);
 }
 
+bool shadow_is_replaced(const struct shadow *s, const struct shadow_org *o,
+                        const struct shadow_budget *b, uint32_t user)
+{
+    return shadow_level(s) >= 10 && user && is_default(b) && !shadow_counts_member(o, b, user);
+}
+
+void shadow_mark_replaced(const struct shadow *s, struct shadow_line *line, unsigned n)
+{
+    for (struct shadow_line *l = line; l < line + n && shadow_level(s) >= 10; l++)
+        for (const struct shadow_line *own = line; own < line + n; own++)
+            if (l->budget && own->budget && !own->of_others && is_default(l->budget))
+                l->replaced |= replaces(own->budget, l->budget);
+}
+
 uint32_t shadow_member_named(struct proto_str name)
 {
     const struct shadow_name text = shadow_name_of(name);
@@ -81,7 +95,7 @@ void shadow_left(const struct shadow_line *line, unsigned n, struct proto_reserv
     for (const struct shadow_line *l = line; l < line + n; l++) {
         const struct shadow_budget *b = l->budget;
         if ((b->scope == PROTO_SCOPE_key || b->scope == PROTO_SCOPE_member) &&
-            b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT &&
+            b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT && !l->replaced &&
             shadow_tighter(l, least))
             least = l;
     }
@@ -90,6 +104,8 @@ void shadow_left(const struct shadow_line *line, unsigned n, struct proto_reserv
     r->budget = least->number;
     r->limit = shadow_capped((__int128)least->budget->limit +
                              (least->counter ? least->counter->raised : 0));
-    r->left = shadow_room(least, 1);
+    struct shadow_line whole = *least;
+    whole.of_others = false;
+    r->left = shadow_room(&whole, 1);
     r->reset_us = least->end_us == INT64_MAX ? 0 : least->end_us;
 }

@@ -100,6 +100,10 @@ static void pay(struct shadow *s, unsigned org, unsigned kind, const struct prot
         shadow_take_back(s, o, NULL, v->amount);
     if (kind == PROTO_CMD_deposit || kind == PROTO_CMD_grant)
         shadow_topup_funded(o);
+    else if (shadow_level(s) >= 10 && o->billing.payments > 0) {
+        int64_t *sum = kind == PROTO_CMD_refund ? &o->billing.refunds : &o->billing.chargebacks;
+        *sum = shadow_capped((__int128)*sum + v->amount);
+    }
     shadow_balances(o, r);
 }
 

@@ -56,7 +56,8 @@ static bool is_needed(const struct shadow *s, const struct shadow_item *item)
 {
     if (item->notice)
         return shadow_notice_is_needed(s, item);
-    if (item->owner && shadow_role(&s->org[item->org], item->owner) != PROTO_ROLE_owner)
+    if (item->owner &&
+        shadow_rank(shadow_role(&s->org[item->org], item->owner)) < (item->for_admins ? 3 : 4))
         return false;
     return item->invite ? shadow_invite_state(s, item->org, item->invite) == PROTO_INVITE_pending
                         : item->keep_us >= s->clock_us;

@@ -251,10 +251,31 @@ static int64_t taken_by_hand(const struct shadow *s, unsigned org)
     return staying > s->org[org].deposits ? staying - s->org[org].deposits : 0;
 }
 
-static void take_back(struct shadow *s, struct shadow_payment *p, int64_t rise)
+/* Returns the part of the rise that was entered by hand. A doubt stands in the note and in *r. */
+static int64_t match_by_hand(struct shadow *s, struct shadow_payment *p, int64_t rise,
+                             int64_t refunded, struct proto_result *r)
+{
+    struct shadow_billing *b = &s->org[p->org].billing;
+    const int64_t lacking = taken_by_hand(s, p->org);
+    if (shadow_level(s) < 10)
+        return p->checked && rise <= lacking ? rise : 0;
+    if (!lacking && !b->refunds && !b->chargebacks)
+        return 0;
+    int64_t refund = refunded > p->taken_back ? shadow_least(refunded - p->taken_back, rise) : 0;
+    const int64_t dispute = shadow_least(shadow_least(rise - refund, b->chargebacks), lacking);
+    if (!p->checked || refund > b->refunds || refund + dispute > lacking)
+        refund = 0;
+    b->refunds -= refund;
+    b->chargebacks -= dispute;
+    shadow_seen.taken_beside_entry_by_hand += refund + dispute == 0;
+    shadow_created(r, refund + dispute > 0 ? PROTO_DOUBT_NOT_TAKEN : PROTO_DOUBT_TAKEN);
+    p->note = shadow_name_of(proto_str_of(proto_doubt_text(r->body.created.number)));
+    return refund + dispute;
+}
+
+static void take_back(struct shadow *s, struct shadow_payment *p, int64_t rise, int64_t by_hand)
 {
     struct shadow_org *o = &s->org[p->org];
-    const int64_t by_hand = p->checked && rise <= taken_by_hand(s, p->org) ? rise : 0;
     const int64_t amount = shadow_least(rise - by_hand, o->deposits);
     const int64_t drawn = o->drawn, before = p->taken_back, written_off = p->written_off;
     shadow_seen.taken_by_hand_before += by_hand > 0;
@@ -292,7 +313,7 @@ static void give_again(struct shadow *s, struct shadow_payment *p, int64_t amoun
 }
 
 static unsigned paid(struct shadow *s, struct shadow_payment *p,
-                     const struct proto_payment_report *v)
+                     const struct proto_payment_report *v, struct proto_result *r)
 {
     if (v->amount != p->amount || !proto_str_eq(v->currency, proto_str_of("usd"))) {
         if (p->state == PROTO_PAYMENT_open) {
@@ -310,7 +331,7 @@ static unsigned paid(struct shadow *s, struct shadow_payment *p,
         credit(s, p);
     const int64_t rise = shadow_least(v->taken_back, p->amount) - p->taken_back;
     if (rise > 0)
-        take_back(s, p, rise);
+        take_back(s, p, rise, match_by_hand(s, p, rise, v->refunded, r));
     else if (rise < 0)
         give_again(s, p, -rise);
     p->checked &= p->woken;
@@ -364,7 +385,8 @@ static void recount(struct shadow *s, struct shadow_payment *p, bool try_ends)
         b->started += uncounted ? -(b->started > 0) : 1;
 }
 
-static unsigned report(struct shadow *s, unsigned org, const struct proto_payment_report *v)
+static unsigned report(struct shadow *s, unsigned org, const struct proto_payment_report *v,
+                       struct proto_result *r)
 {
     struct shadow_payment *p = shadow_payment_get(s, org, v->payment);
     unsigned code = p ? report_refused(s, p, v) : PROTO_NOT_FOUND;
@@ -383,7 +405,7 @@ static unsigned report(struct shadow *s, unsigned org, const struct proto_paymen
     if (v->found == PROTO_FOUND_noted)
         return PROTO_OK;
     if (v->found == PROTO_FOUND_paid)
-        code = paid(s, p, v);
+        code = paid(s, p, v, r);
     else if (v->found == PROTO_FOUND_cancelled)
         cancelled(s, p, v->note);
     else
@@ -446,7 +468,8 @@ void shadow_billing(struct shadow *s, unsigned org, const struct shadow_sender *
         try_it(s, org, &c->body.payment_try, r);
         break;
     case PROTO_CMD_payment_report:
-        shadow_code(r, report(s, org, &c->body.payment_report));
+        shadow_code(r, PROTO_OK);
+        r->code = (uint16_t)report(s, org, &c->body.payment_report, r);
         break;
     case PROTO_CMD_payment_wake:
         shadow_code(r, wake(s, &c->body.payment_wake));

@@ -37,6 +37,8 @@ struct shadow_user {
      * disabled after the org turns sso_only off, if that setting had disabled them. A sign-in
      * clears both flags. */
     bool detached, lapsed;
+    bool idled;   /* Earlier key_days have stopped the user. A sign-in by SSO clears this. */
+    bool deleted; /* SCIM has removed the user, from feature level 10 on. */
     /* seen_us is the time of the last sign-in, and is recorded only from feature level 8 on.
      * told_us is the time at which the user's API keys will stop working, as announced in the last
      * warning mail. */
@@ -201,6 +203,8 @@ struct shadow_standing shadow_maker_standing(const struct shadow *s, const struc
 /* Returns why a personal key has stopped working, or 0 if it works. shadow_keys.c defines it. */
 unsigned shadow_key_stop(const struct shadow *s, const struct shadow_org *o, uint32_t key);
 void shadow_user_seen(const struct shadow *s, struct shadow_user *u);
+/* Marks the users who are stopped, if key_days rise to `days`. */
+void shadow_set_key_days(const struct shadow *s, struct shadow_people *p, unsigned days);
 void shadow_switch_sso_only(const struct shadow *s, struct shadow_people *p, bool on);
 /* Adds the reason for a refusal (enum proto_key_stop) to the result *r. Does nothing unless the
  * command was refused because its API key or token has stopped working. */
@@ -250,6 +254,11 @@ void shadow_sign_out(struct shadow *s, unsigned org, uint32_t user,
 /* ---- shadow_member_budgets.c ---- */
 bool shadow_counts_model(const struct shadow_budget *b, const struct proto_candidate *model);
 bool shadow_counts_member(const struct shadow_org *o, const struct shadow_budget *b, uint32_t user);
+/* Returns whether `b` is a default that counts the user's calls, but does not limit them. */
+bool shadow_is_replaced(const struct shadow *s, const struct shadow_org *o,
+                        const struct shadow_budget *b, uint32_t user);
+/* Marks the defaults among the lines of a running call that another of its lines replaces. */
+void shadow_mark_replaced(const struct shadow *s, struct shadow_line *line, unsigned n);
 /* Parses `name` as a decimal user id. Returns 0 if `name` is not a number. */
 uint32_t shadow_member_named(struct proto_str name);
 /* Carries a member's spending over from one budget to another. `own` is the id of a budget for that

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the seeds of core-shadow have reached of feature levels 5 to 9. A generator that stops
+ * What the seeds of core-shadow have reached of feature levels 5 to 10. A generator that stops
  * reaching a rule would let the comparison pass for nothing.
  */
 #include "shadow_world.h"

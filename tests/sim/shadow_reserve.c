@@ -237,12 +237,18 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
         shadow_name_use(s, counter, !l->counter);
         counter->open++;
         h->line[i] = counter;
+        h->part[i] = (struct shadow_part){l->of_others, l->part, l->part};
+        if (l->of_others)
+            counter->held += l->part;
+        if (l->replaced)
+            counter->current = false;
+        shadow_seen.replaced_default_counts += l->replaced;
     }
     h->lines = ch->n;
     o->open++;
     shadow_draw(s, h, (int64_t)shadow_with_fee(o->fee_ppm, v->candidates.e[ch->chosen].amount));
     for (unsigned i = 0; i < h->lines; i++)
-        h->line[i]->growing += h->grows ? shadow_amount(h) : 0;
+        h->line[i]->growing += h->grows && !h->part[i].of_others ? shadow_amount(h) : 0;
     shadow_rates_claim(s, h, v->tokens);
     h->replaces = ch->replaced != NULL;
     if (ch->replaced)

@@ -140,7 +140,8 @@ static bool falls(const struct shadow *s, const struct shadow_org *o, const stru
     case PROTO_SCOPE_key:
         return key == b->subject;
     case PROTO_SCOPE_member:
-        return shadow_counts_member(o, b, o->key[key].user);
+        return shadow_counts_member(o, b, o->key[key].user) ||
+               shadow_is_replaced(s, o, b, o->key[key].user);
     case PROTO_SCOPE_env:
         *name = o->key[key].env.s[0] ? proto_str_of(o->key[key].env.s) : c->env;
         break;
@@ -195,9 +196,11 @@ struct shadow_line shadow_line(struct shadow *s, unsigned org, uint32_t number,
     return l;
 }
 
-bool shadow_collect(struct shadow *s, unsigned org, uint32_t key, const struct proto_reserve *c,
-                    uint32_t candidate, struct shadow_line *line, unsigned *n)
+bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
+                          const struct proto_reserve *c, const struct proto_candidate *model,
+                          bool narrow, struct shadow_line *line, unsigned *n)
 {
+    unsigned binding = 0;
     const struct shadow_org *o = &s->org[org];
     char member[16];
     (void)snprintf(member, sizeof member, "%u", (unsigned)o->key[key].user);
@@ -205,17 +208,33 @@ bool shadow_collect(struct shadow *s, unsigned org, uint32_t key, const struct p
     for (uint32_t i = 1; i <= o->budgets; i++) {
         const struct shadow_budget *b = &o->budget[i];
         struct proto_str name;
-        const struct proto_candidate model = shadow_plain(c, candidate);
-        if (!b->live || !falls(s, o, b, key, c, &model, &name) || !shadow_counts_model(b, &model))
+        if (narrow && b->scope != PROTO_SCOPE_model && b->models.n == 0)
             continue;
-        if (*n == SHADOW_LINES)
+        if (!b->live || !falls(s, o, b, key, c, model, &name) || !shadow_counts_model(b, model))
+            continue;
+        const bool replaced = shadow_is_replaced(s, o, b, o->key[key].user);
+        if (!replaced && ++binding > SHADOW_BINDING)
             return false;
         struct shadow_line *l = &line[(*n)++];
         *l = shadow_line(s, org, i, b->scope == PROTO_SCOPE_member ? proto_str_of(member) : name);
+        l->replaced = replaced;
         if (shadow_wild(b) && b->scope != PROTO_SCOPE_member)
             l->named = l->instance.s;
     }
     return true;
+}
+
+bool shadow_collect(struct shadow *s, unsigned org, uint32_t key, const struct proto_reserve *c,
+                    uint32_t candidate, struct shadow_line *line, unsigned *n)
+{
+    const struct proto_candidate model = shadow_plain(c, candidate);
+    return shadow_collect_model(s, org, key, c, &model, false, line, n) &&
+           shadow_collect_others(s, org, key, c, candidate, line, n);
+}
+
+static int64_t asked_of(const struct shadow_line *l, int64_t amount)
+{
+    return l->of_others ? l->part : amount;
 }
 
 int64_t shadow_spent(const struct shadow_line *l)
@@ -237,7 +256,8 @@ static int64_t limit_of(const struct shadow_line *l)
 
 static bool above_soft(const struct shadow_line *l, int64_t amount)
 {
-    return l->budget->soft > 0 && amount > 0 &&
+    amount = asked_of(l, amount);
+    return l->budget->soft > 0 && amount > 0 && !l->replaced &&
            used(l) + amount > (__int128)l->budget->soft + (l->counter ? l->counter->raised : 0);
 }
 
@@ -266,7 +286,7 @@ static void refusal(const struct shadow_line *l, unsigned org, int64_t amount,
                                              .subject = shadow_subject(b, &l->instance),
                                              .instance = proto_str_of(shared ? "" : l->named),
                                              .shared = shared,
-                                             .label = proto_str_of("cap"),
+                                             .label = proto_str_of(b->of_run ? "run-1" : "cap"),
                                              .window = (uint8_t)b->window,
                                              .spent = spent,
                                              .held = l->counter ? l->counter->held : 0,
@@ -275,18 +295,22 @@ static void refusal(const struct shadow_line *l, unsigned org, int64_t amount,
                                              .needed = amount,
                                              .reset_us = l->end_us == INT64_MAX ? 0 : l->end_us,
                                              .status = (uint16_t)b->status,
-                                             .narrowed = b->models.n > 0};
+                                             .narrowed = b->models.n > 0,
+                                             .of_others = l->of_others};
+    shadow_seen.other_model_refused += l->of_others;
 }
 
 static bool blocks(const struct shadow_line *l)
 {
-    return l->budget && l->budget->mode != PROTO_MODE_alert_only;
+    return l->budget && l->budget->mode != PROTO_MODE_alert_only && !l->replaced;
 }
 
 int64_t shadow_room(const struct shadow_line *line, unsigned n)
 {
     int64_t room = INT64_MAX;
     for (unsigned i = 0; i < n; i++) {
+        if (line[i].of_others)
+            continue;
         if (blocks(&line[i]) && headroom(&line[i]) <= 0)
             return 0;
         if (blocks(&line[i]))
@@ -311,13 +335,13 @@ unsigned shadow_check(const struct shadow_line *line, unsigned n, unsigned org, 
         const struct shadow_line *l = &line[i];
         /* A new call leaves half of what growing ones hold free for them. */
         int64_t free = running || !l->counter ? 0 : l->counter->growing / 2;
-        if (!blocks(l) || headroom(l) - free >= amount || amount == 0)
+        if (!blocks(l) || headroom(l) - free >= asked_of(l, amount) || asked_of(l, amount) == 0)
             continue;
         if (shadow_tighter(l, worst))
             worst = l;
     }
     if (worst)
-        refusal(worst, org, amount, r);
+        refusal(worst, org, asked_of(worst, amount), r);
     return worst ? r->code : PROTO_OK;
 }
 
@@ -326,6 +350,8 @@ bool shadow_may_replace(const struct shadow_line *line, unsigned n,
 {
     for (unsigned i = 0; i < n; i++) {
         const struct shadow_budget *b = line[i].budget;
+        if (line[i].replaced || line[i].of_others)
+            continue;
         if (b->mode == PROTO_MODE_auto_downgrade && (refused || above_soft(&line[i], amount)) &&
             (shadow_name_is(&b->downgrade, by->model) || shadow_name_is(&b->downgrade, by->alias)))
             return true;
@@ -336,7 +362,8 @@ bool shadow_may_replace(const struct shadow_line *line, unsigned n,
 bool shadow_wants_cheaper(const struct shadow_line *line, unsigned n, int64_t amount)
 {
     for (unsigned i = 0; i < n; i++)
-        if (line[i].budget->mode == PROTO_MODE_auto_downgrade && above_soft(&line[i], amount))
+        if (line[i].budget->mode == PROTO_MODE_auto_downgrade && !line[i].of_others &&
+            above_soft(&line[i], amount))
             return true;
     return false;
 }

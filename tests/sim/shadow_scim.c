@@ -3,6 +3,8 @@
  */
 #include "shadow.h"
 
+#include "proto/base/bytes.h"
+
 #include <stdlib.h>
 
 /* ---- tokens ---- */
@@ -137,9 +139,96 @@ static bool refuses_last_owner(struct shadow *s, struct shadow_org *o, uint32_t 
 
 static void revoke_invitations(struct shadow *s, unsigned org, const struct shadow_user *u)
 {
-    const struct proto_hash *both[] = {&u->person, &u->entry.id[SHADOW_EMAIL]};
-    for (unsigned i = 0; i < 2; i++)
-        shadow_invite_end(s, org, shadow_invite_of(&s->org[org], both[i]), PROTO_INVITE_revoked);
+    const struct shadow_org *o = &s->org[org];
+    const struct shadow_entry *e = &u->entry;
+    const struct proto_hash *all[] = {&u->person, &e->id[SHADOW_EMAIL], &e->alias[0], &e->alias[1]};
+    for (unsigned i = 0; i < 4; i++) {
+        const struct shadow_user *holder = &o->people.user[with_address(o, all[i])];
+        if (shadow_level(s) < 10 || holder == u || !holder->entry.listed)
+            shadow_invite_end(s, org, shadow_invite_of(o, all[i]), PROTO_INVITE_revoked);
+    }
+}
+
+static bool is_unmanaged(const struct shadow_org *o, const struct proto_hash *person)
+{
+    const uint32_t user = with_address(o, person);
+    return shadow_role(o, user) && !o->people.user[user].entry.listed;
+}
+
+static bool keeps_access(const struct shadow_org *o, const struct shadow_entry *e)
+{
+    return is_unmanaged(o, &e->id[SHADOW_EMAIL]) || is_unmanaged(o, &e->alias[0]) ||
+           is_unmanaged(o, &e->alias[1]);
+}
+
+/* Removes the members who have joined under the entry's userName. */
+static void end_duplicates(struct shadow *s, unsigned org, struct shadow_entry *e,
+                           const struct proto_hash *old_alias, bool ends)
+{
+    struct shadow_org *o = &s->org[org];
+    if (e->listed && proto_hash_none(&e->alias[0]))
+        e->alias[0] = *old_alias;
+    for (unsigned i = 0; i < 2 && ends; i++) {
+        const uint32_t user = with_address(o, &e->alias[i]);
+        if (!is_unmanaged(o, &e->alias[i]) || shadow_is_last_owner(o, user))
+            continue;
+        shadow_take_all(s, org, user);
+        o->people.user[user].deleted = true;
+        shadow_seen.scim_ends_duplicate++;
+    }
+}
+
+static void rename_entry(const struct shadow *s, const struct shadow_org *o, struct shadow_entry *e,
+                         const struct proto_hash *alias)
+{
+    const uint32_t invite = shadow_invite_of(o, &e->alias[0]);
+    if (shadow_level(s) < 10 || shadow_hash_eq(&e->alias[0], alias))
+        return;
+    if (is_unmanaged(o, &e->alias[0]) ||
+        (invite && o->people.invite[invite].until_us > s->clock_us))
+        e->alias[1] = e->alias[0];
+    e->alias[0] = *alias;
+}
+
+/* A freed address is replaced by the user's number, filled up with 0xff. */
+bool shadow_is_freed(const struct proto_hash *person)
+{
+    return base_get_be(person->b + 4, 8) == UINT64_MAX;
+}
+
+/* Returns the user who has the address, and keeps it if the command succeeds. */
+static uint32_t keeper(const struct shadow *s, const struct shadow_org *o,
+                       const struct proto_scim_put *v, const struct proto_hash *person)
+{
+    const uint32_t user = with_address(o, person);
+    const struct shadow_user *u = &o->people.user[user];
+    const struct shadow_entry *e = &u->entry;
+    if (shadow_level(s) < 10 || u->role || shadow_is_freed(&u->person) || user == v->member ||
+        !v->profile.n || (v->member && v->turn == PROTO_SCIM_DEACTIVATE))
+        return user;
+    if (!e->listed)
+        return u->deleted ? 0 : user;
+    const bool by_name = shadow_hash_eq(&e->alias[0], person) ||
+                         shadow_hash_eq(&e->id[SHADOW_USER_NAME], &v->user_name);
+    const bool by_email = shadow_hash_eq(&e->id[SHADOW_EMAIL], person);
+    return by_name || (by_email && (v->member || !e->inactive)) ? user : 0;
+}
+
+static void free_addresses(struct shadow *s, unsigned org, const struct proto_scim_put *v)
+{
+    struct shadow_org *o = &s->org[org];
+    const struct proto_hash *all[] = {&v->person, &v->alias, &v->email};
+    for (unsigned i = 0; i < 3; i++) {
+        const uint32_t user = with_address(o, all[i]);
+        struct shadow_user *u = &o->people.user[user];
+        if (user == keeper(s, o, v, all[i]))
+            continue;
+        if (u->entry.listed)
+            shadow_invite_end(s, org, shadow_invite_of(o, all[i]), PROTO_INVITE_revoked);
+        memset(&u->person, 0xff, sizeof u->person);
+        base_put_be(u->person.b, user, sizeof user);
+        shadow_seen.scim_frees_address++;
+    }
 }
 
 static void set_ids(struct shadow_org *o, struct shadow_entry *e, const struct proto_scim_put *v)
@@ -174,7 +263,7 @@ static void reactivate(struct shadow *s, unsigned org, uint32_t user)
     struct shadow_entry *e = &u->entry;
     unsigned home;
     const bool taken =
-        shadow_find_person(s, &u->person, &home) ||
+        shadow_is_freed(&u->person) || shadow_find_person(s, &u->person, &home) ||
         (!proto_hash_none(&e->identity) && shadow_find_identity(s, &e->identity, &home));
     shadow_seen.scim_cannot_restore += e->role && taken;
     if (e->role && !taken) {
@@ -190,27 +279,23 @@ static void reactivate(struct shadow *s, unsigned org, uint32_t user)
     forget_membership(e);
 }
 
-static uint32_t subject(const struct shadow_org *o, const struct proto_scim_put *v)
+static uint32_t subject(const struct shadow *s, const struct shadow_org *o,
+                        const struct proto_scim_put *v)
 {
-    const uint32_t own = with_address(o, &v->person), alias = with_address(o, &v->alias);
+    const uint32_t own = keeper(s, o, v, &v->person), alias = with_address(o, &v->alias);
     if (v->member)
         return v->member <= o->people.users ? v->member : 0;
     return !shadow_role(o, own) && shadow_role(o, alias) ? alias : own;
 }
 
-static bool is_unmanaged(const struct shadow_org *o, const struct proto_hash *person)
-{
-    const uint32_t user = with_address(o, person);
-    return shadow_role(o, user) && !o->people.user[user].entry.listed;
-}
-
-static bool takes_address(const struct shadow_org *o, uint32_t user, const struct proto_scim_put *v)
+static bool takes_address(const struct shadow *s, const struct shadow_org *o, uint32_t user,
+                          const struct proto_scim_put *v)
 {
     const struct shadow_entry *e = &o->people.user[user].entry;
     const bool same_name = e->listed && shadow_hash_eq(&e->id[SHADOW_USER_NAME], &v->user_name);
     const uint32_t holder[] = {
-        same_name ? 0 : with_address(o, &v->alias),
-        shadow_hash_eq(&e->id[SHADOW_EMAIL], &v->email) ? 0 : with_address(o, &v->email)};
+        same_name ? 0 : keeper(s, o, v, &v->alias),
+        shadow_hash_eq(&e->id[SHADOW_EMAIL], &v->email) ? 0 : keeper(s, o, v, &v->email)};
     for (unsigned i = 0; i < 2; i++)
         if (holder[i] != user &&
             (shadow_role(o, holder[i]) || o->people.user[holder[i]].entry.listed))
@@ -224,7 +309,7 @@ static unsigned put(struct shadow *s, unsigned org, const struct shadow_sender *
     struct shadow_org *o = &s->org[org];
     const uint32_t holder = found_by(o, SHADOW_USER_NAME, &v->user_name);
     const bool off = v->turn == PROTO_SCIM_DEACTIVATE, on = v->turn == PROTO_SCIM_ACTIVATE;
-    *user = subject(o, v);
+    *user = subject(s, o, v);
     const bool listed = o->people.user[*user].entry.listed, taken = holder && holder != *user;
     if (shadow_vault(s, by, &v->vault) != PROTO_OK)
         return shadow_vault(s, by, &v->vault);
@@ -232,17 +317,21 @@ static unsigned put(struct shadow *s, unsigned org, const struct shadow_sender *
         return v->member ? PROTO_MEMBER_UNKNOWN : PROTO_ALREADY_MEMBER;
     if (taken && !(off && v->member))
         return PROTO_IDENTITY_TAKEN;
-    const bool clashes = takes_address(o, *user, v);
+    const bool clashes = takes_address(s, o, *user, v);
     if (clashes && !(off && v->member))
         return PROTO_ALREADY_MEMBER;
+    end_duplicates(s, org, &o->people.user[*user].entry, &v->old_alias, off);
     if (off && refuses_last_owner(s, o, *user))
         return PROTO_LAST_OWNER;
+    free_addresses(s, org, v);
     if (!*user)
         *user = shadow_join(o, &v->person, 0, 0);
     struct shadow_entry *e = &o->people.user[*user].entry;
     e->listed = true;
-    if (v->profile.n > 0 && !taken && !clashes)
+    if (v->profile.n > 0 && !taken && !takes_address(s, o, *user, v)) {
         set_ids(o, e, v);
+        rename_entry(s, o, e, &v->alias);
+    }
     if (off)
         deactivate(s, org, *user);
     else if (on && e->inactive)
@@ -251,20 +340,24 @@ static unsigned put(struct shadow *s, unsigned org, const struct shadow_sender *
     e->told_us = s->clock_us;
     if (e->inactive && !e->removed)
         revoke_invitations(s, org, &o->people.user[*user]);
-    const bool stays = is_unmanaged(o, &v->alias) || is_unmanaged(o, &v->email) ||
-                       is_unmanaged(o, &e->id[SHADOW_EMAIL]);
+    if (off && !is_unmanaged(o, &e->alias[1]))
+        e->alias[1] = (struct proto_hash){{0}};
+    const bool stays =
+        is_unmanaged(o, &v->alias) || is_unmanaged(o, &v->email) || keeps_access(o, e);
     return off && stays ? PROTO_ALREADY_MEMBER : PROTO_OK;
 }
 
-static unsigned delete_user(struct shadow *s, unsigned org, uint32_t user)
+static unsigned delete_user(struct shadow *s, unsigned org, const struct proto_scim_delete *v)
 {
+    const uint32_t user = v->member;
     struct shadow_org *o = &s->org[org];
     struct shadow_user *u = &o->people.user[user <= o->people.users ? user : 0];
     if (!u->role && !u->entry.listed)
         return PROTO_MEMBER_UNKNOWN;
+    end_duplicates(s, org, &u->entry, &v->old_alias, true);
     if (refuses_last_owner(s, o, user))
         return PROTO_LAST_OWNER;
-    if (is_unmanaged(o, &u->entry.id[SHADOW_EMAIL])) {
+    if (keeps_access(o, &u->entry)) {
         deactivate(s, org, user);
         u->entry.refused_us = 0;
         revoke_invitations(s, org, u);
@@ -273,6 +366,7 @@ static unsigned delete_user(struct shadow *s, unsigned org, uint32_t user)
     shadow_take_all(s, org, user);
     revoke_invitations(s, org, u);
     shadow_scim_removed(&u->entry, true);
+    u->deleted = shadow_level(s) >= 10;
     return PROTO_OK;
 }
 
@@ -282,7 +376,7 @@ void shadow_scim(struct shadow *s, unsigned org, const struct shadow_sender *by,
     uint32_t user = 0;
     const bool puts = c->head.kind == PROTO_CMD_scim_put;
     shadow_code(r, puts ? put(s, org, by, &c->body.scim_put, &user)
-                        : delete_user(s, org, c->body.scim_delete.member));
+                        : delete_user(s, org, &c->body.scim_delete));
     if (puts && r->code == PROTO_OK)
         shadow_created(r, user);
 }

@@ -16,6 +16,9 @@ enum { SHADOW_USER_NAME, SHADOW_EXTERNAL_ID, SHADOW_EMAIL, SHADOW_SCIM_IDS };
 struct shadow_entry {
     bool listed, inactive, removed;
     struct proto_hash id[SHADOW_SCIM_IDS];
+    /* From feature level 10 on, alias[0] is the userName as an address. alias[1] is an earlier one,
+     * under which the person was invited. */
+    struct proto_hash alias[2];
     /* found_by[i] is true if a lookup of id[i] finds this entry. It becomes false when another
      * entry is given the same id. */
     bool found_by[SHADOW_SCIM_IDS];
@@ -71,6 +74,8 @@ uint32_t shadow_scim_awaits(const struct shadow *s, const struct shadow_org *o,
 /* Returns whether the user is the org's only owner, or its only owner who is not blocked.
  * shadow_users.c defines it. */
 bool shadow_is_last_owner(const struct shadow_org *o, uint32_t user);
+/* Returns whether this id stands in for a freed address. No sender can have it. */
+bool shadow_is_freed(const struct proto_hash *person);
 void shadow_scim_removed(struct shadow_entry *e, bool erased);
 void shadow_scim(struct shadow *s, unsigned org, const struct shadow_sender *by,
                  const struct proto_command *c, struct proto_result *r);

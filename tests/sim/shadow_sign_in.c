@@ -207,6 +207,7 @@ static void use_sso(struct shadow *s, unsigned org, const struct proto_sso_use *
     u->identity = v->identity;
     u->no_rule = false;
     u->sso_us = s->clock_us;
+    u->idled = false;
     u->role = v->role_rules && u->role != PROTO_ROLE_owner ? v->role : u->role;
     u->team = v->team_rules ? v->team : u->team;
     shadow_session_add(s, org, user, PROTO_SIGN_IN_sso, &v->secret, r);

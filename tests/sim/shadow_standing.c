@@ -30,6 +30,8 @@ static struct shadow_standing by_time(const struct shadow *s, const struct shado
 {
     const int64_t days = p->key_days ? p->key_days : 30;
     const int64_t notice = days > 7 ? WEEK : days * 12 * HOUR;
+    if (counts_by_sso(u) && u->idled)
+        return now(PROTO_KEY_STOP_idle);
     if (counts_by_sso(u))
         return at(s, PROTO_KEY_STOP_idle, u->sso_us + days * DAY, notice);
     if (u->lapsed)
@@ -95,6 +97,17 @@ void shadow_user_seen(const struct shadow *s, struct shadow_user *u)
     u->seen_us = shadow_level(s) >= 8 ? s->clock_us : 0;
     u->no_rule &= !u->detached;
     u->detached = u->lapsed = false;
+}
+
+void shadow_set_key_days(const struct shadow *s, struct shadow_people *p, unsigned days)
+{
+    const int64_t before = p->key_days ? p->key_days : 30;
+    if (shadow_level(s) < 10 || (days ? days : 30) <= before)
+        return;
+    for (struct shadow_user *u = p->user + 1; u <= p->user + p->users; u++) {
+        u->idled |= u->sso_us + before * DAY <= s->clock_us;
+        u->lapsed = !counts_by_sso(u) && by_time(s, p, u).stop;
+    }
 }
 
 void shadow_switch_sso_only(const struct shadow *s, struct shadow_people *p, bool on)

@@ -65,6 +65,7 @@ uint32_t shadow_join(struct shadow_org *o, const struct proto_hash *person, unsi
         abort();
     struct shadow_user *u = &o->people.user[number];
     u->person = *person;
+    u->deleted = false;
     u->role = role;
     u->team = shadow_has_team(o, team) ? team : 0;
     return number;
@@ -225,7 +226,10 @@ void shadow_end_access(struct shadow *s, unsigned org, uint32_t user)
     for (struct shadow_login *l = s->login; l < s->login + s->logins; l++)
         l->orphan |= l->org == org && l->maker == user;
     shadow_sign_out(s, org, user, NULL);
+    const bool was_member = u->role != 0;
     u->role = 0;
+    if (was_member)
+        shadow_maker_leaves(s, org, user);
     u->identity = u->password = none;
     u->no_rule = false;
 }
@@ -303,6 +307,8 @@ static unsigned end_sessions(struct shadow *s, const struct shadow_sender *by, u
 static unsigned set_settings(const struct shadow *s, struct shadow_people *p,
                              const struct proto_people_set *v)
 {
+    if (GIVES(people_set, v, key_days))
+        shadow_set_key_days(s, p, v->key_days);
     if (GIVES(people_set, v, sso_only))
         shadow_switch_sso_only(s, p, v->sso_only);
     if (GIVES(people_set, v, title))

@@ -193,6 +193,14 @@ UNUSED static unsigned genesis(struct rig *g)
     return apply(g, &c);
 }
 
+UNUSED static void raise_level(struct rig *g, uint32_t level)
+{
+    struct proto_command c = command(g, PROTO_CMD_feature_level);
+    c.head.org = (struct proto_uuid){{0}};
+    c.body.feature_level.level = level;
+    assert_int_equal(apply(g, &c), PROTO_OK);
+}
+
 UNUSED static unsigned org_create(struct rig *g, struct proto_uuid org, uint32_t fee_ppm)
 {
     struct proto_command c = command(g, PROTO_CMD_org_create);

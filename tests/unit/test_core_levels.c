@@ -1,18 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Feature level 2 where the simulators do not get: at the quotas, and in the bytes of the store.
+ * Feature levels where the simulators do not get: at the quotas, and in the bytes of the store.
  */
 #include "core_rig.h"
 #include "ledger/core/record.h"
 
 static struct map below;
-
-static void raise_level(struct rig *g)
-{
-    struct proto_command c = command(g, PROTO_CMD_feature_level);
-    c.head.org = (struct proto_uuid){{0}};
-    c.body.feature_level.level = 2;
-    assert_int_equal(apply(g, &c), PROTO_OK);
-}
 
 static void revoke_key(struct rig *g, uint32_t key)
 {
@@ -57,7 +49,7 @@ static void F14_the_raise_frees_the_budgets_of_revoked_keys(void **state)
     struct rig *g = *state;
     use_up_keys(g, CORE_BUDGETS_MAX);
     assert_int_equal(put_budget(g, 0, 1), PROTO_QUOTA_EXCEEDED);
-    raise_level(g);
+    raise_level(g, 2);
     assert_int_equal(put_budget(g, 0, 1), PROTO_OK);
     for (uint32_t i = 1; i < CORE_BUDGETS_MAX; i++) { /* the whole quota is free, and no more */
         char name[16];
@@ -76,12 +68,45 @@ static void F14_the_raise_frees_the_budgets_of_revoked_keys(void **state)
     assert_int_equal(put_budget(g, 0, 1), PROTO_QUOTA_EXCEEDED);
 }
 
+static unsigned start_run(struct rig *g, uint32_t n, const char *label, int64_t life_us)
+{
+    char public[16];
+    (void)snprintf(public, sizeof public, "0000r%u", (unsigned)n);
+    struct proto_command c = key_command(g, 1, public, 10000 + n);
+    c.body.key_create.label = S(label);
+    c.body.key_create.expires_us = g->clock_us + life_us;
+    c.body.key_create.window = PROTO_WINDOW_absolute;
+    c.body.key_create.budget = USD(1);
+    return apply(g, &c);
+}
+
+static void F14_a_killed_run_frees_its_place_when_its_key_has_expired(void **state)
+{
+    struct rig *g = *state;
+    money(g);
+    raise_level(g, PROTO_LEVEL_RUNS - 1);
+    assert_int_equal(start_run(g, 0, "trial", HOUR), PROTO_OK);
+    assert_int_equal(start_run(g, 1, "run-short", HOUR), PROTO_OK);
+    for (uint32_t i = 2; i < CORE_BUDGETS_MAX; i++)
+        assert_int_equal(start_run(g, i, "run-long", DAY), PROTO_OK);
+    tick(g, HOUR);
+    assert_int_equal(start_run(g, CORE_BUDGETS_MAX, "run-next", 2 * DAY), PROTO_QUOTA_EXCEEDED);
+    raise_level(g, PROTO_LEVEL_RUNS);
+    assert_int_equal(start_run(g, CORE_BUDGETS_MAX, "run-next", 2 * DAY), PROTO_OK);
+    assert_int_equal(put_budget(g, 0, 1), PROTO_QUOTA_EXCEEDED);
+    tick(g, DAY);
+    assert_int_equal(put_budget(g, 0, 1), PROTO_OK);
+    reserve(g, 10000, USD(1), PROTO_KEY_EXPIRED);
+    reserve(g, 10000 + CORE_BUDGETS_MAX - 1, USD(1), PROTO_KEY_REVOKED);
+    reserve(g, 10000 + CORE_BUDGETS_MAX, USD(2), PROTO_REQUEST_EXCEEDS_BUDGET);
+}
+
 /* The org counts the budgets of a scope in 16 bits, and does not look into a scope with 0. */
 static void F14_many_revoked_keys_leave_a_budget_in_force(void **state)
 {
     struct rig *g = *state;
     money(g);
-    raise_level(g);
+    raise_level(g, 2);
     assert_int_equal(put_budget(g, 0, 1), PROTO_OK);
     use_up_keys(g, UINT16_MAX); /* with that of key 1, 65,536 budgets */
     reserve(g, 100, USD(2), PROTO_REQUEST_EXCEEDS_BUDGET);
@@ -105,7 +130,7 @@ static void F24_the_raise_frees_the_limits_of_revoked_keys(void **state)
     memcpy(rig_stored(&below, CORE_TABLE_org)->value + offsetof(struct core_org, live_limits),
            &full, sizeof full);
     assert_int_equal(put_limit(g, 3), PROTO_QUOTA_EXCEEDED);
-    raise_level(g);
+    raise_level(g, 2);
     assert_int_equal(put_limit(g, 3), PROTO_OK);
     assert_int_equal(put_limit(g, 4), PROTO_OK);
     struct proto_command c = command(g, PROTO_CMD_limit_delete);
@@ -131,7 +156,7 @@ static void F44_an_org_is_stored_in_the_size_of_its_level(void **state)
     assert_int_equal(stored_org_bytes(g), 552);
     money(g);
     assert_int_equal(stored_org_bytes(g), 552);
-    raise_level(g);
+    raise_level(g, 2);
     assert_int_equal(release(g, reserve(g, 100, USD(1), PROTO_OK)), PROTO_OK);
     assert_int_equal(stored_org_bytes(g), 552); /* calls do not bring an org over */
     money(g);
@@ -144,6 +169,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         RIG_TEST(F14_the_raise_frees_the_budgets_of_revoked_keys),
+        RIG_TEST(F14_a_killed_run_frees_its_place_when_its_key_has_expired),
         RIG_TEST(F14_many_revoked_keys_leave_a_budget_in_force),
         RIG_TEST(F24_the_raise_frees_the_limits_of_revoked_keys),
         RIG_TEST(F44_an_org_is_stored_in_the_size_of_its_level),

@@ -8,6 +8,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
+#include "proto/command.h"
 #include "proto/each.h"
 
 #include <err.h>
@@ -146,7 +147,7 @@ static int run(void *ctx, const struct args *a)
         return args_refuse(a, "--url or $HOLDFAST_URL: expected http://HOST or https://HOST");
     uint64_t id;
     base_random(&id, sizeof id);
-    (void)snprintf(r.label, sizeof r.label, "run-%012" PRIx64, id >> 16);
+    (void)snprintf(r.label, sizeof r.label, PROTO_RUN_LABEL "%012" PRIx64, id >> 16);
     (void)!readlink("/proc/self/exe", self, sizeof self - 1);
     (void)snprintf(r.ctl, sizeof r.ctl, "%s/holdfastctl", dirname(self));
     yyjson_doc *made = ASK(&r, sizeof passed / sizeof *passed, "key", "create", "--label", r.label,

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Applies budgets to the *other models* of a call: those that the provider may run beside the
+ * requested one, such as a fallback or the model of an image tool (`others` in proto/command.h).
+ *
+ * A budget that applies to the requested model counts the whole call. A budget that applies only to
+ * other models holds a *part* of the call's amount: the most that those models can cost. When the
+ * call ends, that budget counts what they did cost. A part does not grow with its hold.
+ */
+#ifndef HOLDFAST_LEDGER_CORE_BUDGET_OTHERS_H
+#define HOLDFAST_LEDGER_CORE_BUDGET_OTHERS_H
+
+#include "ledger/core/budget_check.h"
+
+/* Returns OK if `others` is a valid list, and otherwise the error code. */
+enum proto_code core_others_check(struct proto_str others);
+/* Adds the budgets of the reserve's other models to `matches`, which has those of its candidate. */
+void core_others_match(struct core_machine *m, const struct core_subject *s,
+                       const struct proto_reserve *c, uint32_t candidate,
+                       struct core_budget_matches *matches);
+/* Sets others[i] to what counter i counts, for each counter in which the hold has a part. The org
+ * has paid `spent` for the whole call. `ending` is the command that ends the hold, or NULL. Unless
+ * it tells which models have run, a counter counts its whole part. None counts more than `spent`. */
+void core_others_spent(struct core_machine *m, const struct proto_uuid *org_id,
+                       const struct core_org *org, const struct core_hold *h,
+                       const struct proto_command *ending, int64_t spent,
+                       int64_t others[CORE_HOLD_COUNTERS_ALL]);
+
+#endif
