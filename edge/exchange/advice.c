@@ -292,6 +292,10 @@ void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
         exchange_refuse_unpriced(x);
     } else if (r->code == PROTO_REQUEST_EXCEEDS_LIMIT) {
         edge_error_advise(e, text, need_less(x, lower, &cause), false);
+    } else if (e->has_budget && r->body.refused.of_others) {
+        edge_error_advise(e, "", "", false);
+        edge_error_add(e, " The budget counts a fallback or tool model of this call. Without that "
+                          "model, it does not apply.");
     } else if (e->has_budget || e->has_credit) {
         const char *remedy;
         if (e->has_budget && x->ctx->config->nm_budget_errors) /* Its clients know the text. */

@@ -196,7 +196,7 @@ static void fill_pieces(const struct edge_exchange *x, struct proto_settle *s)
 /* Nobody knows of which kind the estimated tokens are, so they are charged as the dearest. True:
  * the cost of another model or of a tool is an estimate. */
 static bool fill_units(const struct edge_exchange *x, struct proto_settle *s,
-                       struct edge_uncounted *unpriced)
+                       struct edge_uncounted *unpriced, struct proto_writer *others)
 {
     const struct edge_dearest dearest = x->bound.dearest;
     const struct edge_price *price = exchange_billed_price(x, s);
@@ -225,12 +225,13 @@ static bool fill_units(const struct edge_exchange *x, struct proto_settle *s,
         const int64_t each = exchange_unit_cost(price, PROTO_UNIT_output, 1);
         units.n[PROTO_UNIT_output] += missing > 0 && each > 0 ? (missing - 1) / each + 1 : 0;
     }
-    const bool guessed = exchange_charge_others(x, price, s, &units, unpriced);
+    const bool guessed = exchange_charge_others(x, price, s, &units, unpriced, others);
     edge_usage_list(&units, s);
     return guessed;
 }
 
-enum edge_hold_event exchange_cost(struct edge_exchange *x, struct proto_settle *s)
+enum edge_hold_event exchange_cost(struct edge_exchange *x, struct proto_settle *s,
+                                   struct proto_writer *others)
 {
     const struct edge_usage *usage = &x->reply.meter.usage;
     const bool by_piece = x->request.call.by_piece;
@@ -248,7 +249,7 @@ enum edge_hold_event exchange_cost(struct edge_exchange *x, struct proto_settle 
     x->reply.unpriced.names[0] = '\0';
     if (by_piece) {
         fill_pieces(x, s);
-    } else if (fill_units(x, s, &x->reply.unpriced) && s->source == PROTO_COST_USAGE) {
+    } else if (fill_units(x, s, &x->reply.unpriced, others) && s->source == PROTO_COST_USAGE) {
         event = EDGE_HOLD_SETTLED_ESTIMATE;
         s->source = PROTO_COST_ESTIMATE;
     }

@@ -713,8 +713,9 @@ bool exchange_is_past_hold(const struct edge_exchange *x);
 void exchange_check_bound(struct edge_exchange *x, int64_t tokens);
 
 /* charge.c */
-/* What the call costs by what is known now. */
-enum edge_hold_event exchange_cost(struct edge_exchange *x, struct proto_settle *settle);
+/* What the call costs by what is known now. others: room for settle->others, or NULL. */
+enum edge_hold_event exchange_cost(struct edge_exchange *x, struct proto_settle *settle,
+                                   struct proto_writer *others);
 /* Returns whether the provider bills the try for an error, which this answer or event may be. */
 bool exchange_meter_error(struct edge_exchange *x, struct proto_str text);
 int64_t exchange_error_fee(const struct edge_exchange *x); /* Such an error costs at least this. */

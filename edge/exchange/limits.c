@@ -115,6 +115,10 @@ static void name_calls(const struct edge_exchange *x, struct proto_hash *of)
     proto_sha256_add(&h, r->cred.b, sizeof r->cred.b);
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         proto_sha256_add(&h, names[i], strlen(names[i]) + 1);
+    for (unsigned i = 0; i < r->call.parts.n_others; i++) { /* Their budgets can throttle it. */
+        const char *model = r->call.parts.others[i].model;
+        proto_sha256_add(&h, model, strlen(model) + 1);
+    }
     proto_sha256_out(&h, of);
 }
 

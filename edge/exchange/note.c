@@ -14,7 +14,7 @@ void exchange_note_sent(void *exchange)
 void exchange_note_charge(struct edge_exchange *x)
 {
     struct proto_settle settle;
-    (void)exchange_cost(x, &settle);
+    (void)exchange_cost(x, &settle, NULL);
     edge_note_cost(x->reserve.note, &settle);
 }
 

@@ -28,6 +28,9 @@ enum exchange_state exchange_check_others(struct edge_exchange *x, exchange_then
 /* Returns the catalogue's price row for a model at the call's provider, or NULL. The route's price
  * factor is not applied. */
 const struct edge_price *exchange_other_row(const struct edge_exchange *x, const char *model);
+/* Returns the provider's name for the row's model, if Anthropic may choose it as a fallback. Else
+ * returns NULL. */
+const char *exchange_choosable(const struct edge_exchange *x, const struct edge_price *row);
 /* Returns the price of `model` in `region`, multiplied by the route's price factor, or NULL if
  * there is no price. `fast` selects the price of the provider's fast mode. A model that is too new
  * for the catalogue gets a provisional price, derived from an older model of its family. If `model`
@@ -77,15 +80,27 @@ static inline int64_t exchange_sum(int64_t a, int64_t b)
     return a > INT64_MAX - b ? INT64_MAX : a + b;
 }
 
+/* ---- others_list.c ---- */
+
+/* Returns whether the ledger is told of the call's other models, so that their budgets apply. */
+bool exchange_lists_others(const struct edge_exchange *x);
+/* Lists the other models in `w`, and sets terms->others and terms->others_amount. The candidates
+ * must be in `terms` already. Returns false and sets x->error if the list does not fit. */
+bool exchange_list_others(struct edge_exchange *x, struct edge_reserve_terms *terms,
+                          struct proto_writer *w);
+/* Adds one model with its cost to such a list. */
+void exchange_list_other(const struct edge_exchange *x, struct proto_writer *w, const char *model,
+                         int64_t nanos);
+
 /* ---- others_charge.c ---- */
 
 /* Includes the separately priced parts in the call's charge. The ledger computes a charge from a
  * single row, `price`, and from the counts of tokens and other units in `units`. So this function
  * adjusts those counts until they cost as much as the whole call, in the pricing tier s->class. The
- * names of parts without a price are added to `unpriced`. Returns true if some of the cost is
- * estimated. */
+ * names of parts without a price are added to `unpriced`. Unless `others` is NULL, it gets the list
+ * for s->others. Returns true if some of the cost is estimated. */
 bool exchange_charge_others(const struct edge_exchange *x, const struct edge_price *price,
                             struct proto_settle *s, struct proto_units *units,
-                            struct edge_uncounted *unpriced);
+                            struct edge_uncounted *unpriced, struct proto_writer *others);
 
 #endif

@@ -14,6 +14,8 @@ struct bill {
     const struct edge_price *price; /* the hold's row, as it is charged */
     unsigned class;
     struct edge_uncounted *unpriced;
+    /* The list of what each other model has cost. NULL: it is not wanted, or cannot be known. */
+    struct proto_writer *others;
     struct proto_units units; /* that the ledger gets */
     struct proto_units own;   /* the part of them that the hold's model has used */
     int64_t nanos;            /* by the report */
@@ -86,9 +88,34 @@ static const struct edge_other *entry_of(const struct edge_exchange *x, const ch
 {
     const struct edge_parts *parts = &x->request.call.parts;
     for (const struct edge_other *o = parts->others; o < parts->others + parts->n_others; o++)
+        if (*told != '\0' && strcmp(o->model, told) == 0)
+            return o;
+    for (const struct edge_other *o = parts->others; o < parts->others + parts->n_others; o++)
         if (is_same_model(o->model, told))
             return o;
     return NULL;
+}
+
+/* Budgets know a model by the name that the request has for it. */
+static void list_cost(struct bill *b, const char *told, int64_t nanos)
+{
+    const struct edge_parts *parts = &b->x->request.call.parts;
+    const struct edge_other *entry = entry_of(b->x, told);
+    const char *model = told;
+    if (entry != NULL)
+        model = entry->model;
+    else if (parts->has_advisor && is_same_model(parts->advisor, told))
+        model = parts->advisor;
+    else if (exchange_other_row(b->x, told) == NULL) /* It may be any of those that were held. */
+        b->others = NULL;
+    if (b->others != NULL)
+        exchange_list_other(b->x, b->others, model, nanos);
+}
+
+static void list_call(struct bill *b, const char *told, const struct edge_price *price,
+                      const struct proto_units *units)
+{
+    list_cost(b, told, exchange_units_cost(price != NULL ? price : b->price, b->class, units));
 }
 
 /* The operator is told of a model without a row. If it has no provisional price either, it costs as
@@ -129,6 +156,8 @@ static void add_declined(struct bill *b, unsigned i, const struct proto_units *l
         is_own(b->x, a->model) ||
         (i == 0 && (entry_of(b->x, a->model) == NULL || strcmp(a->model, f->last) == 0));
     const struct edge_price *price = own ? NULL : price_of_model(b, a->model, false);
+    if (!own)
+        list_call(b, a->model, price, f->listed ? &used : last);
     if (f->listed)
         add_call(b, price, &used);
     else
@@ -142,6 +171,7 @@ static void guess_fallbacks(struct bill *b, const struct proto_units *each)
         const struct edge_price *price =
             exchange_other_price(b->x, o->model, exchange_runs_fast(&b->x->request.call, o), "");
         add_guess(b, exchange_units_cost(price != NULL ? price : b->price, b->class, each));
+        list_call(b, o->model, price, each);
     }
 }
 
@@ -165,12 +195,16 @@ static void add_attempts(struct bill *b, struct proto_units *last)
         if (price == NULL || price->provisional)
             edge_uncounted_add(b->unpriced, "model:", u->advisor);
         add_call(b, is_own(x, u->advisor) && exchange_is_provisional(x) ? NULL : price, &advice);
+        list_call(b, u->advisor, price, &advice);
     }
     for (unsigned i = 0; i < f->n_declined; i++)
         add_declined(b, i, last);
     if (u->waived)
         *last = (struct proto_units){.n[PROTO_UNIT_web_search] = last->n[PROTO_UNIT_web_search]};
-    add_call(b, fell_back ? price_of_model(b, f->last, true) : NULL, last);
+    const struct edge_price *fallback = fell_back ? price_of_model(b, f->last, true) : NULL;
+    add_call(b, fallback, last);
+    if (fell_back)
+        list_call(b, f->last, fallback, last);
     if (x->request.call.parts.image_calls == 0 && !f->ran && is_unknown(x))
         guess_fallbacks(b, last);
 }
@@ -196,6 +230,20 @@ static int64_t cost_of_images(struct bill *b, const struct edge_other *tool, int
     return exchange_units_cost(price, PROTO_CLASS_standard, &used);
 }
 
+/* Tools can have the same model. Together they count as much as the most expensive of them. */
+static void list_tools(struct bill *b, const int64_t each[EDGE_OTHERS_MAX])
+{
+    const struct edge_parts *parts = &b->x->request.call.parts;
+    for (unsigned i = 0; i < parts->n_others; i++) {
+        int64_t listed = 0;
+        for (unsigned k = 0; k < i; k++)
+            if (strcmp(parts->others[k].model, parts->others[i].model) == 0)
+                listed = MAX(listed, each[k]);
+        if (each[i] > listed)
+            exchange_list_other(b->x, b->others, parts->others[i].model, each[i] - listed);
+    }
+}
+
 /* The report does not say which of several tools ran, so the most expensive one counts. */
 static void add_images(struct bill *b)
 {
@@ -207,11 +255,15 @@ static void add_images(struct bill *b)
     const int64_t guessed = reported ? 0 : MIN(shown, EDGE_HOSTED_MAX);
     if (!reported && guessed == 0 && edge_units_input(&u->image_tool) == 0)
         return;
+    int64_t each[EDGE_OTHERS_MAX] = {0};
     int64_t most = parts->image_calls == 0 ? cost_of_images(b, &usual, guessed) : 0;
     for (unsigned i = 0; parts->image_calls > 0 && i < parts->n_others; i++) {
         const int64_t nanos = cost_of_images(b, &parts->others[i], guessed);
+        each[i] = nanos;
         most = MAX(most, nanos);
     }
+    if (b->others != NULL && parts->image_calls > 0)
+        list_tools(b, each);
     if (guessed > 0)
         add_guess(b, most);
     else
@@ -307,7 +359,7 @@ static void fit_tokens(struct bill *b, struct proto_settle *s)
 
 bool exchange_charge_others(const struct edge_exchange *x, const struct edge_price *price,
                             struct proto_settle *s, struct proto_units *units,
-                            struct edge_uncounted *unpriced)
+                            struct edge_uncounted *unpriced, struct proto_writer *others)
 {
     const struct edge_usage *u = &x->reply.meter.usage;
     const struct edge_parts *parts = &x->request.call.parts;
@@ -316,6 +368,7 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
     const bool images =
         parts->image_calls > 0 || u->images > 0 || u->image_tool.n[PROTO_UNIT_image_output] > 0;
     const bool video = u->video_input > 0 || (!u->seen && parts->windows > 0);
+    s->others_known = others != NULL && price != NULL && exchange_lists_others(x);
     if (u->searches > 0 && price != NULL && edge_unit_price(price, PROTO_UNIT_web_search) < 0)
         edge_uncounted_add(unpriced, "web_search", "");
     if (!attempts && !images && !video && parts->queries + u->maps == 0)
@@ -326,6 +379,8 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
         return false;
     }
     struct bill b = {.x = x, .usage = u, .price = price, .class = s->class, .unpriced = unpriced};
+    if (s->others_known)
+        b.others = others;
     if (attempts)
         add_attempts(&b, units);
     else
@@ -336,5 +391,8 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
         add_video(&b);
     fit_tokens(&b, s);
     *units = b.units;
+    s->others_known = b.others != NULL;
+    if (b.others != NULL)
+        s->others = (struct proto_str){(const char *)b.others->base, (uint32_t)b.others->n};
     return b.guessed_nanos > 0;
 }

@@ -36,16 +36,22 @@ static const struct edge_price *at_speed(const struct edge_exchange *x,
 }
 
 /* Anthropic does not promise which of its models "default" chooses. */
+const char *exchange_choosable(const struct edge_exchange *x, const struct edge_price *row)
+{
+    const char *provider = x->request.route->provider->name, *model = row->model;
+    const size_t n = strlen(provider);
+    if (strncmp(model, provider, n) == 0 && model[n] == '/')
+        model += n + 1;
+    if (strncmp(model, "claude-", strlen("claude-")) != 0 || strchr(row->model, '@') != NULL)
+        return NULL;
+    return model;
+}
+
 static const struct edge_price *any_fallback(const struct edge_exchange *x, bool fast)
 {
-    const char *provider = x->request.route->provider->name;
-    const size_t n = strlen(provider);
     const struct edge_price *p, *most = NULL;
     for (uint32_t i = 0; (p = edge_prices_at(x->ctx->prices, i)) != NULL; i++) {
-        const bool its = strncmp(p->model, provider, n) == 0 && p->model[n] == '/';
-        const bool is_claude =
-            strncmp(p->model + (its ? n + 1 : 0), "claude-", strlen("claude-")) == 0;
-        if (is_claude && strchr(p->model, '@') == NULL &&
+        if (exchange_choosable(x, p) != NULL &&
             (most == NULL || edge_price_blended(at_speed(x, p, fast)) >
                                  edge_price_blended(at_speed(x, most, fast))))
             most = p;
@@ -146,8 +152,11 @@ static int64_t bound_images(struct edge_exchange *x)
         if (price == NULL || (edge_unit_price(price, PROTO_UNIT_image_output) < 0 &&
                               edge_unit_price(price, PROTO_UNIT_image) < 0))
             return lack_price(x, o->model, "");
-        most = MAX(most, exchange_images_bound(x, o, price, parts->image_calls));
+        const int64_t nanos = exchange_images_bound(x, o, price, parts->image_calls);
+        x->bound.other_nanos[o - parts->others] = nanos;
+        most = MAX(most, nanos);
     }
+    x->bound.others_bounded = true;
     return most;
 }
 
@@ -178,9 +187,11 @@ static int64_t bound_fallbacks(struct edge_exchange *x)
         if (edge_call_bound(call, edge_call_hosted_input(call, once, each, window), output,
                             price->points, price->n_points, &nanos) < 0)
             return INT64_MAX;
+        x->bound.other_nanos[o - parts->others] = nanos;
         sum = exchange_sum(sum, nanos);
         written += output + call->extra_output;
     }
+    x->bound.others_bounded = true;
     return sum;
 }
 
@@ -196,6 +207,7 @@ int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *
     const struct edge_parts *parts = &call->parts;
     const bool others = parts->n_others > 0 && !is_translated(x);
     int64_t nanos = 0;
+    x->bound.others_bounded = false;
     if ((others || parts->by_maps) &&
         (price == NULL || edge_unit_price(price, PROTO_UNIT_output) <= 0))
         call->unbounded = "a part with its own price, beside a model without a price for output";

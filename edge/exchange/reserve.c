@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A call's reserve (edge/hold/reserve.h), and which state follows the ledger's answer.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/others.h"
 
 #include "edge/dialect/hosts.h"
 #include "edge/exchange/fit.h"
@@ -26,6 +26,10 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
     if (x->plan.failure != NULL)
         terms.replaces = x->plan.failure->hold;
     exchange_name_models(x, &terms);
+    uint8_t others[PROTO_OTHERS_BYTES];
+    struct proto_writer list = proto_writer_over(others, sizeof others);
+    if (exchange_lists_others(x) && !exchange_list_others(x, &terms, &list))
+        return EX_DONE;
     if (edge_reserve_send(&x->reserve, &terms, on_reserved, x))
         return EX_RESERVE;
     edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);

@@ -50,7 +50,9 @@ enum exchange_state exchange_settle(struct edge_exchange *x, edge_settlement_don
     /* Of a model without a price, the ledger would charge the whole hold. */
     if (exchange_is_free(x) || ((x->bound.flags & PROTO_RESERVE_UNPRICED) != 0 && is_all_waived(x)))
         return exchange_release(x, on_settled);
-    edge_metrics_hold(x->ctx->metrics, exchange_cost(x, &r.command.body.settle));
+    uint8_t others[PROTO_OTHERS_BYTES];
+    struct proto_writer list = proto_writer_over(others, sizeof others);
+    edge_metrics_hold(x->ctx->metrics, exchange_cost(x, &r.command.body.settle, &list));
     exchange_learn(x);
     return start(x, &r, on_settled);
 }

@@ -67,6 +67,10 @@ struct edge_bound {
     /* If a part of the call has no price, this buffer holds a message that says so. The call's
      * field `unbounded` then points to this buffer. */
     char unpriced[PROTO_NAME_MAX + 96];
+    /* Each of the call's other models (edge_parts.others) can cost this much. `others_bounded` is
+     * false if these amounts are not known. */
+    int64_t other_nanos[EDGE_OTHERS_MAX];
+    bool others_bounded;
     int64_t amount_nanos; /* The ledger is asked to hold this amount. */
     uint32_t flags;       /* The reserve command gets these PROTO_RESERVE_ flags. */
 };

@@ -54,6 +54,9 @@ bool edge_reserve_send(struct edge_reserve *h, const struct edge_reserve_terms *
         .idempotency = r->idempotency,
         .replaces = terms->replaces,
         .candidates.n = terms->n_models,
+        .others = terms->others,
+        .others_amount = terms->others_amount,
+        .alone = terms->alone,
     };
     /* `like` may be the model's own row. It then only asks if the org has provisional prices. */
     if (terms->provisional)

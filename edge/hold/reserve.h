@@ -67,6 +67,10 @@ struct edge_reserve_terms {
         const char *name;
         const struct edge_bound *bound;
     } models[PROTO_MAX_candidate];
+    /* These are the fields of the same names in the command (proto/command.h). */
+    struct proto_str others;
+    int64_t others_amount;
+    uint8_t alone;
 };
 
 /* Sends a `reserve` command with a new id. If this function returns true, `done` is called once,

@@ -21,6 +21,7 @@ struct edge_settlement {
     bool under_way;
     bool complained;      /* its failure was logged; that is done once */
     uint64_t retry_at_ms; /* of the loop's clock */
+    char others[];        /* of a settle */
 };
 
 struct edge_settlements {
@@ -204,7 +205,11 @@ struct edge_settlement *edge_settlement_start(struct edge_settlements *s,
                                               const struct edge_settlement_request *request,
                                               edge_settlement_done *done, void *arg)
 {
-    struct edge_settlement *x = s->count < EDGE_SETTLEMENTS_MAX ? calloc(1, sizeof *x) : NULL;
+    struct proto_str others = {0};
+    if (request->command.head.kind == PROTO_CMD_settle)
+        others = request->command.body.settle.others;
+    struct edge_settlement *x =
+        s->count < EDGE_SETTLEMENTS_MAX ? calloc(1, sizeof *x + others.n) : NULL;
     if (request->command.head.kind == PROTO_CMD_settle)
         edge_note_cost(request->note, &request->command.body.settle);
     else
@@ -222,6 +227,8 @@ struct edge_settlement *edge_settlement_start(struct edge_settlements *s,
     struct proto_str *option = &x->request.command.body.settle.option;
     if (request->command.head.kind == PROTO_CMD_settle && option->n > 0)
         option->p = memcpy(x->option, option->p, option->n);
+    if (others.n > 0)
+        x->request.command.body.settle.others.p = memcpy(x->others, others.p, others.n);
     x->done = done;
     x->arg = arg;
     TAILQ_INSERT_TAIL(&s->all, x, entry);
