@@ -197,6 +197,8 @@ static enum billing_step on_page(struct billing_work *w, enum billing_step step,
     }
     if (w->back_cents > w->amount_cents) /* refunded, and disputed as well */
         w->back_cents = w->amount_cents;
+    if (step == BILLING_list_refunds)
+        w->refunded_cents = w->back_cents;
     if (w->after[0] != '\0')
         return step;
     return step == BILLING_list_refunds ? BILLING_list_disputes : report(w, PROTO_FOUND_paid);
@@ -334,6 +336,7 @@ struct proto_payment_report billing_step_report(const struct billing_work *w)
                                          .amount = paid ? w->amount_cents * PROTO_CENT : 0,
                                          .currency = proto_str_of(paid ? w->currency : ""),
                                          .taken_back = paid ? w->back_cents * PROTO_CENT : 0,
+                                         .refunded = paid ? w->refunded_cents * PROTO_CENT : 0,
                                          .card_saved = paid && w->card_saved,
                                          .receipt_url = proto_str_of(paid ? w->receipt_url : ""),
                                          .note = proto_str_of(w->note)};

@@ -63,7 +63,7 @@ struct billing_work {
     char customer[STRIPE_ID_TEXT], session[STRIPE_ID_TEXT], intent[STRIPE_ID_TEXT];
     char charge[STRIPE_ID_TEXT], currency[STRIPE_ID_TEXT];
     char receipt_url[PROTO_RECEIPT_URL_MAX + 1], note[PROTO_NAME_MAX + 1];
-    int64_t amount_cents, back_cents;
+    int64_t amount_cents, back_cents, refunded_cents;
     bool card_saved;
 
     /* This is the Checkout session's URL. Read it only through billing_step_link. */

@@ -135,6 +135,9 @@ static void on_reported(void *arg, const struct ledger_answer *a)
         read_row(t);
     } else {
         tell_finding(t);
+        if (a->result->shape == PROTO_SHAPE_created)
+            tell(t, BASE_LOG_WARN, "taken_back_unclear",
+                 proto_doubt_text(a->result->body.created.number));
         end(t);
     }
 }
@@ -143,6 +146,8 @@ static void report(struct attempt *t, enum billing_step step)
 {
     struct proto_command command = {.head = {.kind = PROTO_CMD_payment_report, .org = t->org},
                                     .body.payment_report = billing_step_report(&t->work)};
+    if (ledger_client_level(t->billing->service->ledger) < PROTO_LEVEL_BY_HAND)
+        command.body.payment_report.refunded = 0;
     t->step = step;
     if (!edge_service_submit(t->billing->service, &command, on_reported, t))
         give_up(t, no_ledger);

@@ -254,6 +254,8 @@ static void write_taken_back(struct letter_note *n, const struct proto_item_row 
         "on the page Billing. If the rest no longer pays for a plan that it bought, the plan "
         "loses those days.");
     letter_fact(n, "Taken back", "%s of %s", amount, dollars(r->limit, paid));
+    if (r->label.n > 0)
+        letter_fact(n, "Unclear", "%.*s", (int)r->label.n, r->label.p);
     letter_fact(n, "Payment", "#%u", (unsigned)r->subject);
 }
 
@@ -286,6 +288,16 @@ static void write_low_balance(struct letter_note *n, const struct proto_item_row
         "that.");
     letter_fact(n, "Balance", "%s", balance);
     letter_fact(n, "Warns below", "%s", dollars(r->limit, line));
+}
+
+static void write_maker_left(struct letter_note *n, const struct proto_item_row *r)
+{
+    char who[LETTER_NAME];
+    whose(r, who);
+    snprintf(n->title, sizeof n->title, "%s has left, and knows shared keys", who);
+    say(n, "This person has made or rotated these keys, and they still work. Rotate or revoke "
+           "them. The page API keys marks each one.");
+    letter_fact(n, "Keys", "%.*s", (int)r->label.n, r->label.p);
 }
 
 static void write_test(struct letter_note *n, const struct proto_item_row *r)
@@ -325,6 +337,8 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
         write_topup_stuck(n, r);
     else if (r->kind == PROTO_ALERT_taken_back)
         write_taken_back(n, r);
+    else if (r->kind == PROTO_ALERT_maker_left)
+        write_maker_left(n, r);
     else if (r->kind == PROTO_ALERT_confirm)
         write_confirm(n, r, code != NULL ? code : "");
     else
@@ -334,6 +348,15 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
     if (r->last)
         letter_fact(n, "Note",
                     "This is the last alert of this day. 'holdfastctl alert list' shows all.");
+}
+
+static const char *why_mailed(const struct proto_item_row *r)
+{
+    if (r->owner == 0)
+        return "";
+    if (r->kind == PROTO_ALERT_maker_left)
+        return " You get it because you are an owner or admin.";
+    return " You get it because you are an owner.";
 }
 
 /* A later alert tells the same with newer figures. */
@@ -390,7 +413,7 @@ void letter_write(struct letter *l, const struct proto_item_row *rows, unsigned 
     if (rows[0].kind != PROTO_ALERT_confirm)
         snprintf(l->sender, sizeof l->sender, "Sent by Holdfast for %.*s.%s",
                  (int)letter_org(rows).n, letter_org(rows).p,
-                 rows[0].owner != 0 ? " You get it because you are an owner." : "");
+                 why_mailed(&rows[0]));
     if (l->n > 1)
         write_head(l, rows, n, l->n + l->left_out);
     else

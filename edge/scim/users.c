@@ -4,7 +4,7 @@
  *   GET     read
  *   POST             scim_put --> read
  *   PUT     read --> scim_put --> read    and so does PATCH
- *   DELETE           scim_delete
+ *   DELETE  read --> scim_delete
  */
 #include "edge/scim/change.h"
 #include "edge/scim/request.h"
@@ -156,7 +156,9 @@ static void refuse(struct admin_call *c, const struct proto_result *result)
         scim_fail(c, 409, "uniqueness",
                   ends ? "this user is deactivated, but another member has its email or userName, "
                          "and still has access: remove that member in Holdfast"
-                       : "a user with this address exists already, active or not");
+                       : "a user with this address exists already, active or not. If the address "
+                         "has passed to another person, free it in Holdfast: holdfastctl member "
+                         "remove --member ADDRESS --erase");
         break;
     case PROTO_IDENTITY_TAKEN:
         scim_fail(c, 409, "uniqueness", "another user has this userName");
@@ -247,6 +249,25 @@ static void create(struct admin_call *c)
     put(c, &ch);
 }
 
+static struct proto_hash old_alias(struct admin_call *c, const struct scim_user *u)
+{
+    if (ledger_client_level(c->port->ledger) < PROTO_LEVEL_USER_NAMES)
+        return (struct proto_hash){{0}};
+    return scim_id_of(admin_call_vault(c), SCIM_EMAIL, u->text[SCIM_USER_NAME]);
+}
+
+static void on_user_to_delete(struct admin_call *c, const struct ledger_answer *a)
+{
+    struct scim_user u;
+    if (!read_user(c, a, &u)) {
+        scim_fail(c, 404, NULL, no_user);
+        return;
+    }
+    c->command.head.kind = PROTO_CMD_scim_delete;
+    c->command.body.scim_delete = (struct proto_scim_delete){u.member, old_alias(c, &u)};
+    admin_call_submit(c, on_changed);
+}
+
 static void on_user_to_change(struct admin_call *c, const struct ledger_answer *a)
 {
     const struct scim_request *r = c->own;
@@ -255,6 +276,7 @@ static void on_user_to_change(struct admin_call *c, const struct ledger_answer *
         scim_fail(c, 404, NULL, no_user);
         return;
     }
+    c->command.body.scim_put.old_alias = old_alias(c, &ch.user);
     if (http_request_method(c->req) == HTTP_METHOD_PUT)
         scim_change_replace(&ch, yyjson_doc_get_root(r->body));
     else
@@ -269,9 +291,7 @@ static void serve_one(struct admin_call *c, enum http_method method, uint32_t nu
     } else if (method == HTTP_METHOD_GET) {
         ask(c, (struct proto_query_head){.of = number}, on_user);
     } else if (method == HTTP_METHOD_DELETE) {
-        c->command.head.kind = PROTO_CMD_scim_delete;
-        c->command.body.scim_delete.member = number;
-        admin_call_submit(c, on_changed);
+        ask(c, (struct proto_query_head){.of = number}, on_user_to_delete);
     } else if (method != HTTP_METHOD_PUT && method != HTTP_METHOD_PATCH) {
         scim_fail(c, 405, NULL, "this path takes GET, PUT, PATCH and DELETE");
     } else if (scim_request_read_body(c)) {

@@ -254,6 +254,62 @@ test("no user gets another one's address, and no deactivation hides a member who
     await scim.gets(204, 'DELETE', `/Users/${early.id}`);
 });
 
+const tombstone = (id, userName) => scim.patch(id, [{ op: 'Replace', value: { userName: `${'0a1b'.repeat(8)}${userName}`, active: 'False' } }]);
+const accept = async ({ link }) => (await stranger(url).send('invite/accept', { token: secretOf(link) })).code;
+
+test('a leaver who was invited under the userName loses keys and invitation', async () => {
+    const ends = {
+        deleted: (id) => scim.gets(204, 'DELETE', `/Users/${id}`),
+        deactivated: (id) => scim.turn(id, false),
+        tombstone,
+        async renamed(id, userName) {
+            await scim.patch(id, [{ op: 'Replace', path: 'userName', value: `new.${userName}` }]);
+            await scim.gets(204, 'DELETE', `/Users/${id}`);
+        },
+    };
+    for (const [way, end] of Object.entries(ends)) {
+        const joined = await scim.create(`${way}1@corp.example`, work(`${way}1@example.com`));
+        const invited = await scim.create(`${way}2@corp.example`, work(`${way}2@example.com`));
+        const key = await keyOf(await join(cluster, 'acme', joined.userName));
+        const invitation = await invite(invited.userName);
+        await end(joined.id, joined.userName);
+        await end(invited.id, invited.userName);
+        assert.deepEqual([await call(key), await accept(invitation)], [401, 'INVITE_ENDED'], way);
+    }
+});
+
+test('a freed address gets a new user, who inherits nothing', async () => {
+    for (const [name, end] of [['kim', tombstone], ['lee', (id) => scim.gets(204, 'DELETE', `/Users/${id}`)]]) {
+        const email = `${name}@example.com`;
+        const first = await join(cluster, 'acme', email, 'admin');
+        const old = await scim.create(email, work(email));
+        assert.equal(await call(await keyOf(first)), 200);
+        await acme.ctl('member', 'set', '--member', email, '--blocked', 'yes');
+        await end(old.id, email);
+        const { id } = await scim.create(email, work(email));
+        assert.notEqual(id, old.id);
+        const invitation = await invite(email);
+        await scim.send('PATCH', `/Users/${old.id}`, { Operations: [{ op: 'Replace', path: 'active', value: true }] });
+        assert.deepEqual([(await shown(old.id)).email, (await shown(old.id)).role === 'admin'], [email, false]);
+        await scim.send('DELETE', `/Users/${old.id}`);
+        await stranger(url).ok('invite/accept', { token: secretOf(invitation.link) });
+        const next = await acme.ctl('member', 'show', '--member', email);
+        assert.deepEqual([next.member, next.role, next.spent_nanos, next.blocked, next.scim], [Number(id), 'member', 0, false, 'managed']);
+    }
+});
+
+test('a renaming frees the address, unless a member signs in with it', async () => {
+    await join(cluster, 'acme', 'pat@example.com');
+    for (const email of ['pat@example.com', 'sam@example.com']) {
+        const { id } = await scim.create(email, work(email));
+        await scim.patch(id, [{ op: 'replace', value: { userName: `new.${email}`, ...work(`new.${email}`) } }]);
+    }
+    const { id } = await scim.create('sam@example.com');
+    const members = [await (await signIn('new.sam')).ok('whoami'), await (await signIn('sam')).ok('whoami')];
+    assert.deepEqual(members.map(({ member }) => member), [id - 1, Number(id)]);
+    assert.match((await scim.gets(409, 'POST', '/Users', { userName: 'pat@example.com' })).detail, /member remove --member ADDRESS --erase/);
+});
+
 test('the token takes over no account', async () => {
     const bob = await join(cluster, 'acme', 'bob@example.com', 'admin');
     await scim.patch(bob.member, [{ op: 'replace', value: { userName: 'thief@example.com', ...work('thief@example.com') } }]);

@@ -114,8 +114,13 @@ const DESCRIBE = {
     }),
     taken_back: (alert) => ({
         about: toBilling(`Payment #${alert.subject}`),
-        event: badge('Refunded or disputed', 'bad'),
+        event: withNote(badge('Refunded or disputed', 'bad'), alert.label),
         amount: [money(alert.spent_nanos), ' of ', money(alert.limit_nanos), ' taken back'],
+    }),
+    maker_left: (alert) => ({
+        about: named(alert.email || `Member #${alert.subject}`),
+        event: withNote(badge('Has left', 'warn'), `Rotate the shared keys that this person made: ${alert.label}`),
+        amount: [],
     }),
 };
 

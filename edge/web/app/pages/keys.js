@@ -103,6 +103,7 @@ function status(key, me) {
     return [
         badge('Active', 'good'),
         key.expires && h('div.note', `Until ${date(key.expires)}`),
+        key.maker_left && h('div.note.failure', 'Its maker is no longer an admin, and knows the secret. Rotate it.'),
         key.stops && h('div.note', `Stops ${date(key.stops)} without a sign-in`),
         isAhead(key.overlap_ends) && h('div.note', `Old secret ends ${minute(key.overlap_ends)} ${zone()}`),
     ];
