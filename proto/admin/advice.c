@@ -4,6 +4,7 @@
 #include "proto/admin/advice_state.h"
 
 #include "proto/base/clock.h"
+#include "proto/printed.h"
 
 #include <stdlib.h>
 
@@ -48,12 +49,34 @@ static bool miss_webhook(struct admin_advice *a)
     return true;
 }
 
+static bool tell_taken_back(struct admin_advice *a, const union admin_row *row)
+{
+    const struct proto_payment_row *p = &row->payments;
+    if (p->taken_back < a->command.body.deposit.amount)
+        return true;
+    advice_say(a, a->out,
+               "Stripe has already taken back $%s of payment %u. If this entry is the same money, "
+               "it is booked twice: return it with 'deposit'",
+               proto_dollars(p->taken_back).text, (unsigned)p->payment);
+    return false;
+}
+
+static bool compare_payments(struct admin_advice *a)
+{
+    const bool by_hand =
+        a->op->command == PROTO_CMD_refund || a->op->command == PROTO_CMD_chargeback;
+    if (!by_hand || a->level < PROTO_LEVEL_BILLING || a->stage++ > 0)
+        return true;
+    return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_payments}, tell_taken_back);
+}
+
 /* ---- life ---- */
 
 static bool (*const parts[])(struct admin_advice *a) = {
-    advice_delivery, read_budget, advice_find_subjects, advice_read_names, advice_tell_names,
-    advice_spent,    advice_same, advice_patterns,      advice_defaults,   advice_stopped,
-    advice_credit,   advice_risk, advice_search,        miss_webhook};
+    advice_delivery,   read_budget,     advice_user, advice_find_subjects, advice_read_names,
+    advice_tell_names, advice_spent,    advice_same, advice_patterns,      advice_defaults,
+    advice_stopped,    advice_credit,   advice_risk, advice_search,        miss_webhook,
+    advice_made_keys,  compare_payments};
 
 static admin_stage run_parts, after_question;
 
@@ -134,7 +157,8 @@ bool admin_advises(const struct admin_operation *op)
         PROTO_CMD_limit_put,        PROTO_CMD_channel_put,  PROTO_CMD_customer_block,
         PROTO_CMD_customer_unblock, PROTO_CMD_token_create, PROTO_CMD_channel_test,
         PROTO_CMD_channel_confirm,  PROTO_CMD_invite_make,  PROTO_CMD_member_set,
-        PROTO_CMD_team_set,         PROTO_CMD_people_set};
+        PROTO_CMD_team_set,         PROTO_CMD_people_set,   PROTO_CMD_member_remove,
+        PROTO_CMD_refund,           PROTO_CMD_chargeback};
     static const uint8_t queries[] = {
         PROTO_QUERY_budgets,  PROTO_QUERY_budget, PROTO_QUERY_limits, PROTO_QUERY_customers,
         PROTO_QUERY_keys,     PROTO_QUERY_usage,  PROTO_QUERY_calls,  PROTO_QUERY_facts,

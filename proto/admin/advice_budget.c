@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * After `budget put`: patterns that match no model, and own budgets that replace a default for members.
+ * After `budget put`: patterns that match no model, own budgets that replace a default for members, and
+ * a member's address in the scope user.
  */
 #include "proto/admin/advice_state.h"
 
+#include "proto/address.h"
 #include "proto/budget.h"
+#include "proto/printed.h"
 
 static bool is_put(const struct admin_advice *a)
 {
@@ -56,6 +59,20 @@ bool advice_patterns(struct admin_advice *a)
 
 /* ---- defaults ---- */
 
+static void note_window(struct admin_advice *a, const struct proto_budget_row *b)
+{
+    if (b->mode == PROTO_MODE_alert_only || b->limit == PROTO_NO_LIMIT ||
+        b->window > PROTO_WINDOW_LAST)
+        return;
+    struct advice_window *w = &a->windows[b->window];
+    if (b->subject == a->budget.subject) {
+        w->has_own = true;
+    } else if (b->subject == 0 && (!w->has_default || b->limit < w->limit)) {
+        w->has_default = true;
+        w->limit = b->limit;
+    }
+}
+
 /* The rule is that of core_budget_replaces. */
 static bool compare(struct admin_advice *a, const union admin_row *row)
 {
@@ -64,14 +81,34 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
     const bool one_is_default = (b->subject == 0) != (put->subject == 0);
     const bool same_mode =
         (b->mode == PROTO_MODE_alert_only) == (put->mode == PROTO_MODE_alert_only);
-    if (!of_members || !one_is_default || !same_mode || !advice_same_models(b, put))
+    if (!of_members || !same_mode || !advice_same_models(b, put))
         return true;
-    if (put->subject == 0)
+    if (put->subject != 0)
+        note_window(a, b);
+    if (one_is_default && put->subject == 0)
         a->replacing++;
-    else
+    else if (one_is_default)
         advice_say(a, a->out, "for this member it replaces the default, budget %u (%s)",
                    (unsigned)b->budget, proto_window_name(b->window));
     return true;
+}
+
+static void tell_lifted(struct admin_advice *a, unsigned window)
+{
+    const struct proto_budget_row *put = &a->budget;
+    char models[PROTO_PATTERNS_BYTES + sizeof " --models \"\""] = "";
+    struct proto_text t = proto_text_over(models, sizeof models);
+    for (uint32_t i = 0; i < put->models.n; i++) {
+        proto_text_put(&t, i == 0 ? " --models \"" : ",");
+        proto_text_raw(&t, put->models.e[i].model.p, put->models.e[i].model.n);
+    }
+    if (put->models.n > 0)
+        proto_text_put(&t, "\"");
+    advice_say(a, a->out,
+               "no %s limit is left for this member; to keep it: 'budget put --scope member "
+               "--subject %u --window %s --limit %s%s'",
+               proto_window_name(window), (unsigned)put->subject, proto_window_name(window),
+               proto_dollars(a->windows[window].limit).text, models);
 }
 
 bool advice_defaults(struct admin_advice *a)
@@ -80,6 +117,9 @@ bool advice_defaults(struct admin_advice *a)
         return true;
     if (a->stage++ == 0)
         return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_budgets}, compare);
+    for (unsigned i = 1; i <= PROTO_WINDOW_LAST && a->code == PROTO_OK; i++)
+        if (a->windows[i].has_default && !a->windows[i].has_own)
+            tell_lifted(a, i);
     if (a->replacing > 0)
         advice_say(a, a->out,
                    "this default does not bind a member whose own budget replaces it: %u %s",
@@ -88,4 +128,29 @@ bool advice_defaults(struct admin_advice *a)
         advice_say(a, a->out,
                    "it counts calls with personal keys only; shared keys are not limited by it");
     return true;
+}
+
+/* ---- the scope user ---- */
+
+static bool tell_member(struct admin_advice *a, const union admin_row *row)
+{
+    if (!row->members.removed)
+        advice_say(a, a->out,
+                   "this is a member: use '--scope member'. The scope user counts only calls that "
+                   "name this user themselves, and does not limit the member's keys");
+    return false;
+}
+
+bool advice_user(struct admin_advice *a)
+{
+    const struct vault *vault = a->task->reader.vault;
+    char address[PROTO_ADDRESS_MAX + 1], hex[PROTO_HASH_TEXT];
+    struct proto_hash id;
+    if (!is_put(a) || a->budget.scope != PROTO_SCOPE_user || a->level < PROTO_LEVEL_PEOPLE ||
+        !vault || a->stage++ > 0 || address_read(a->budget.selector, address) != NULL)
+        return true;
+    vault_address_id(vault, proto_str_of(address), &id);
+    const struct proto_str name = admin_copy(a->doc, proto_str_of(proto_hash_print(&id, hex)));
+    return advice_ask(a, &(struct proto_query){.head = {.kind = PROTO_QUERY_members, .name = name}},
+                      tell_member);
 }

@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * After `member set`: the keys and tokens that do not work with the new role or team.
+ * After `member remove`: the shared keys that the member has made.
  */
 #include "proto/admin/advice_state.h"
 
+#include "proto/base/clock.h"
+
 enum stage { BEGINS, KEYS, TOKENS };
+enum { MADE_KEYS_NAMED = 5 };
 
 static bool count_key(struct admin_advice *a, const union admin_row *row)
 {
@@ -50,4 +54,30 @@ bool advice_stopped(struct admin_advice *a)
         tell(a, "admin token", "a token works only while its maker is an owner or admin");
         return true;
     }
+}
+
+static bool name_made_key(struct admin_advice *a, const union admin_row *row)
+{
+    const struct proto_key_row *k = &row->keys;
+    const bool expired = k->expires_us != 0 && k->expires_us <= base_wall_us();
+    if (k->maker != a->command.body.member_remove.member || expired)
+        return true;
+    if (++a->made_keys <= MADE_KEYS_NAMED)
+        advice_say(a, a->out,
+                   "this member has made the shared key %u '%.*s', which still works: rotate or "
+                   "revoke it",
+                   (unsigned)k->key, ADVICE_STR(k->label));
+    return true;
+}
+
+bool advice_made_keys(struct admin_advice *a)
+{
+    if (a->op->command != PROTO_CMD_member_remove || a->level < PROTO_LEVEL_MAKERS)
+        return true;
+    if (a->stage++ == 0)
+        return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_keys}, name_made_key);
+    if (a->made_keys > MADE_KEYS_NAMED)
+        advice_say(a, a->out, "this member has made %u more: see maker_left in 'key list'",
+                   a->made_keys - MADE_KEYS_NAMED);
+    return true;
 }

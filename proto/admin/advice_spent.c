@@ -13,6 +13,7 @@
 #include "proto/budget.h"
 #include "proto/printed.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 enum stage { BEGINS, WINDOW, SUMS, CREDITS, RAISES };
@@ -21,6 +22,11 @@ enum { BUSY_TRIES = 3 };
 static bool is_for_each(const struct admin_advice *a)
 {
     return advice_is_star(a->budget.selector);
+}
+
+static bool is_default(const struct admin_advice *a)
+{
+    return a->budget.scope == PROTO_SCOPE_member && is_for_each(a);
 }
 
 /* ---- adding up ---- */
@@ -63,11 +69,23 @@ static struct advice_spender *spender_of(struct admin_advice *a, struct proto_st
     return &a->spenders[a->n_spenders++];
 }
 
+/* The name of the counter that the row belongs to. A member's name is the number in decimal. */
+static struct proto_str name_in(struct admin_advice *a, const struct proto_usage_row *row)
+{
+    const unsigned by = advice_dimension(a->budget.scope);
+    char number[sizeof "4294967295"];
+    if (by != 0)
+        return admin_name_in_sum(row, by);
+    if (!is_default(a) || row->member == 0)
+        return proto_str_of("");
+    (void)snprintf(number, sizeof number, "%u", (unsigned)row->member);
+    return admin_copy(a->doc, proto_str_of(number));
+}
+
 static bool add_sum(struct admin_advice *a, const union admin_row *any)
 {
     const struct proto_usage_row *row = &any->usage;
-    const unsigned by = a->question.usage.by;
-    const struct proto_str name = by ? admin_name_in_sum(row, by) : proto_str_of("");
+    const struct proto_str name = name_in(a, row);
     if (row->spent == 0 && row->calls == 0)
         return true;
     if (proto_str_eq(name, proto_str_of(ADVICE_FOLDED))) {
@@ -85,12 +103,10 @@ static bool add_sum(struct admin_advice *a, const union admin_row *any)
 static bool add_credit(struct admin_advice *a, const union admin_row *any)
 {
     const struct proto_call_row *row = &any->facts;
-    const unsigned by = advice_dimension(a->budget.scope);
 #define X(name) .name = row->name,
-    const struct proto_usage_row who = {PROTO_USAGE_NAMES(X)};
+    const struct proto_usage_row who = {.member = row->member, PROTO_USAGE_NAMES(X)};
 #undef X
-    struct advice_spender *s =
-        spender_of(a, by ? admin_name_in_sum(&who, by) : proto_str_of(""), false);
+    struct advice_spender *s = spender_of(a, name_in(a, &who), false);
     if (s)
         s->spent -= row->spent;
     return true;
@@ -101,6 +117,7 @@ static struct proto_query question(const struct admin_advice *a, uint8_t kind)
     const struct proto_budget_row *b = &a->budget;
     return (struct proto_query){.head.kind = kind,
                                 .usage = {.since_us = a->since_us,
+                                          .member = b->member,
                                           .team = b->scope == PROTO_SCOPE_team ? b->subject : 0,
                                           .key = b->scope == PROTO_SCOPE_key ? b->subject : 0}};
 }
@@ -109,7 +126,7 @@ static struct proto_query question(const struct admin_advice *a, uint8_t kind)
 static bool ask_for_sums(struct admin_advice *a, struct proto_str name)
 {
     struct proto_query q = question(a, PROTO_QUERY_usage);
-    q.usage.by = advice_dimension(a->budget.scope);
+    q.usage.by = is_default(a) ? PROTO_BY_member : advice_dimension(a->budget.scope);
     q.usage.top = is_for_each(a) ? ADMIN_COUNTED_MAX + 1 : 0;
     if (name.n > 0)
         *advice_filter(&q.usage, q.usage.by) = name;
@@ -247,7 +264,7 @@ static bool begin(struct admin_advice *a)
         put->budget == 0 || (put->given >> offsetof(struct proto_budget_put_nth, scope) & 1);
     if (!a->count_spent && (!anew || a->budget.key_revoked))
         return true;
-    if (a->budget.scope == PROTO_SCOPE_member || a->budget.models.n > 0)
+    if (a->budget.models.n > 0)
         return true; /* the usage store cannot add these up; budget_put.c refuses count_spent */
     a->spenders = calloc(ADMIN_COUNTED_MAX, sizeof *a->spenders);
     if (a->budget.budget == 0 || !a->spenders)

@@ -17,6 +17,7 @@
 #define HOLDFAST_PROTO_ADMIN_ADVICE_STATE_H
 
 #include "proto/admin/advice.h"
+#include "proto/budget.h"
 
 /* When the usage store has no room for more distinct names, it records further calls under this
  * placeholder (ledger/usage/rollup.h). */
@@ -91,6 +92,12 @@ struct admin_advice {
      * members. `stopped` counts a member's API keys or tokens that have stopped working. */
     unsigned replacing, stopped;
     uint8_t stop; /* `stop` says why the member's API keys have stopped (enum proto_key_stop). */
+    unsigned made_keys; /* This counts the shared keys that a removed member has made. */
+    /* For each window, this says whether a default and a member's own budget have a limit. */
+    struct advice_window {
+        bool has_default, has_own;
+        int64_t limit; /* This is the lowest limit of the defaults. */
+    } windows[PROTO_WINDOW_LAST + 1];
 
     /* ---- state of advice_names.c ---- */
     struct base_buf subjects; /* This array has a struct advice_subject for each name to check. */
@@ -162,11 +169,15 @@ bool advice_patterns(struct admin_advice *a);
 /* Warns if the default budget for the org's members does not apply to a member, because that member
  * has a budget of their own. */
 bool advice_defaults(struct admin_advice *a);
+/* Warns if a budget of the scope user names a member's address. */
+bool advice_user(struct admin_advice *a);
 bool advice_same_models(const struct proto_budget_row *a, const struct proto_budget_row *b);
 
 /* Reports the API keys and tokens that have stopped working because a member's role or team has
  * changed. */
 bool advice_stopped(struct admin_advice *a);
+/* Names the shared keys that a removed member has made. */
+bool advice_made_keys(struct admin_advice *a);
 
 /* Warns if an org has an unlimited credit line, and no budget caps the org's total spend. */
 bool advice_credit(struct admin_advice *a);

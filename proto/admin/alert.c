@@ -34,7 +34,9 @@ static const struct admin_operation operations[] = {
          "try. "
          "For topup_stuck, 'spent' is the amount. "
          "For topup_capped, 'spent' is what was topped up, and 'limit' the cap. For taken_back, "
-         "'spent' is what was taken, and 'limit' the payment. 'subject' is the payment's number."},
+         "'spent' is what was taken, and 'limit' the payment. 'subject' is the payment's number. "
+         "For maker_left, 'subject' is the member who has left, and 'label' lists the shared keys "
+         "that this member has made."},
     {0}};
 
 const struct admin_noun admin_alert = {"alert", "Shows what people were told about spending.",

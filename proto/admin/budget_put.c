@@ -162,17 +162,13 @@ static bool check_models(struct admin_reader *r, const struct proto_budget_put *
                         (unsigned)bytes - 1, PROTO_PATTERNS_BYTES - 1);
 }
 
-/* The usage store knows neither whose key a call had, nor all names of its model. */
+/* The usage store does not know all names of a call's model. */
 static bool check_count_spent(struct admin_reader *r, const struct proto_budget_put *b)
 {
-    return !yyjson_mut_get_bool(admin_member(r, "count_spent")) ||
-           (b->scope != PROTO_SCOPE_member && b->models.n == 0) ||
-           admin_refuse(r, "count_spent", " does not work for a budget of %s: %s",
-                        b->scope == PROTO_SCOPE_member ? "members" : "some models",
-                        b->scope == PROTO_SCOPE_member
-                            ? "leave it out. A member's own budget goes on with the count of the "
-                              "default that it replaces"
-                            : "it counts from now on. Lower its limit by what was spent");
+    return !yyjson_mut_get_bool(admin_member(r, "count_spent")) || b->models.n == 0 ||
+           admin_refuse(r, "count_spent",
+                        " does not work for a budget of some models: it counts from now on. Lower "
+                        "its limit by what was spent");
 }
 
 /* A budget that has a counter for each name may have thousands of them: it tells less. */

@@ -54,6 +54,7 @@ static const struct admin_field row[] = {
     ADMIN_SPARSE(key_row, blocked, SWITCH),
     ADMIN(key_row, "stops", stops_us, TIME, NULL, .sparse = true),
     ADMIN_SPARSE(key_row, maker_left, SWITCH),
+    ADMIN_DETAIL(key_row, maker, NUMBER),
     {0}};
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER, "only the personal keys of this member, or: me"), {0}};

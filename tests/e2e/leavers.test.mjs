@@ -115,6 +115,44 @@ test('all that an idle admin has left behind stops with the keys, until the next
     assert.deepEqual(await fate(left), WORKS);
 });
 
+test('raising key_days wakes nobody, and gives the others more time', async () => {
+    const org = await site.org('raised');
+    const bob = await belongings(await joinByLink(cluster, org.org, 'bob@raised.example', 'owner'));
+    const browser = await bySso(org, 'ann@raised.example');
+    const ann = await belongings(browser);
+    await browser.ok('settings/set', { sso_only: true });
+    pass(20);
+    const cy = await belongings(await bySso(org, 'cy@raised.example'));
+    pass(20);
+    await org.ctl('settings', 'set', '--key-days', '90');
+    pass(20);
+    assertStopped([...await fate(ann), ...await fate(bob)], /is stopped/);
+    assert.deepEqual(await fate(cy), WORKS);
+    await bySso(org, 'ann@raised.example');
+    await byOperator(org, 'bob@raised.example');
+    assert.deepEqual([await fate(ann), await fate(bob)], [WORKS, WORKS]);
+});
+
+test('the admins are told which shared keys a leaver has made', async () => {
+    const org = await site.org('made');
+    const [ann, bob] = [await bySso(org, 'ann@made.example'), await bySso(org, 'bob@made.example')];
+    for (const label of ['deploy', 'revoked', 'renewed']) {
+        await ann.ok('key/create', { label });
+    }
+    await site.bearer(await newToken(ann)).ok('key/create', { label: 'scripted' });
+    await bob.ok('key/create', { label: 'seen' });
+    await ann.ok('key/rotate', { key: 'seen' });
+    await bob.ok('key/rotate', { key: 'renewed' });
+    await bob.ok('key/revoke', { key: 'revoked' });
+    const { notice = '' } = await org.ctl('member', 'remove', '--member', 'ann@made.example');
+    const known = ['deploy', 'scripted', 'seen'];
+    assert.deepEqual([...notice.matchAll(/shared key \d '(\w+)'/g)].map(([, label]) => label), known);
+    assert.deepEqual((await bob.ok('key/list')).keys.filter((key) => key.maker_left).map((key) => key.label), known);
+    const mail = await relay.mailTo('bob@made.example');
+    assert.match(mail.fields.subject, /ann@made.example has left/);
+    assert.match(mail.text, /#1 deploy, #4 scripted, #5 seen/);
+});
+
 test('an idle owner cannot put the stop off or end it with a token', async () => {
     const org = await site.org('prolong');
     await bySso(org, 'ann@prolong.example');
@@ -270,6 +308,7 @@ test('what worked under dafd1f6 gets a week of notice after the upgrade', async 
     const browser = await old.bySso(org, 'ann@old.example');
     const ann = await belongings(browser);
     await browser.ok('settings/set', { sso_only: true, key_days: 2 });
+    await browser.ok('key/create', { label: 'older' });
     old.pass(40);
     const fates = async () => [...await old.fate(ann), ...await old.fate(bob)].map((one) => one === 'works');
     async function restartEdge(bin) {
@@ -298,4 +337,6 @@ test('what worked under dafd1f6 gets a week of notice after the upgrade', async 
     await restartEdge(oldPrograms('dafd1f6'));
     assert.deepEqual(await fates(), [false, false, false, false], 'through the old edge');
     assert.equal((await old.bearer(ann.token).start(ann.token)).code, 'UNAUTHENTICATED');
+    old.cluster.bin = undefined;
+    assert.match((await org.ctl('member', 'remove', '--member', 'ann@old.example')).notice, /shared key 3 'older'/);
 });

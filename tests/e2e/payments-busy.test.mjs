@@ -135,6 +135,37 @@ test('F41_the_daily_check_finds_what_no_event_has_told_and_a_missing_webhook_sho
     await gauge('holdfast_edge_stripe_webhook_timestamp_seconds', (seconds) => Math.abs(seconds - stripe.now()) < 3600);
 });
 
+test('F41_an_entry_by_hand_and_what_stripe_takes_back_are_each_booked_once', async () => {
+    const dispute = (intent) => stripe.dispute(intent, { amount: 3000 }), refund = (intent) => stripe.refund(intent, 3000);
+    const TAKEN = /return it with 'deposit'/, NOT_TAKEN = /take this with 'chargeback'/;
+    const cases = [
+        { byHand: 'refund', atStripe: dispute, left: 40, note: TAKEN },
+        { byHand: 'chargeback', atStripe: refund, left: 40, note: TAKEN },
+        { byHand: 'refund', atStripe: refund, left: 70, note: NOT_TAKEN },
+        { byHand: 'chargeback', atStripe: dispute, left: 70, note: NOT_TAKEN },
+        { byHand: 'chargeback', atStripe: dispute, heard: true, left: 70, note: NOT_TAKEN },
+        { byHand: 'refund', atStripe: refund, wire: '30', left: 70, note: TAKEN },
+    ];
+    const payers = await Promise.all(cases.map((_, i) => found(`hand${i}`, 100, { topup: false })));
+    for (const [i, { byHand, atStripe, heard, wire }] of cases.entries()) {
+        if (wire) {
+            await payers[i].ctl('deposit', '--amount', wire);
+        }
+        await payers[i].ctl(byHand, '--amount', '30');
+        await payers[i].until(1, { next_try: null });
+        stripe.webhookUrl = heard ? webhookUrl : '';
+        atStripe(payers[i].intent);
+    }
+    shop.pass(DAY + MINUTE);
+    for (const [i, { left, note }] of cases.entries()) {
+        await payers[i].until(1, { taken_back_nanos: 30 * DOLLAR, next_try: null }, shop.minutes());
+        assert.equal(await payers[i].dollars(), left, `case ${i}`);
+        assert.match((await payers[i].payments())[0].note, note, `case ${i}`);
+    }
+    await edge.waitLine(/"taken_back_unclear"/);
+    assert.match((await payers[0].ctl('chargeback', '--amount', '30')).notice, /already taken back \$30.00 of payment 1/);
+});
+
 test('F41_a_hold_and_a_refused_call_start_a_topup_but_not_one_after_another', async () => {
     const [held, short, bound] = await Promise.all([found('held', 60), found('short', 25), found('bound', 25)]);
     await fileBatch(held, 59, 1);

@@ -135,3 +135,40 @@ test('a key reads its own usage and budgets, and usage adds up by member', async
     const later = costOf(await call(await newKey(bob), 'gpt-4o'));
     assert.deepEqual(spent(await bob.ok('usage?by=member&member=me'), 'email'), [[bob.email, costs[2] + later]], 'a key that is newer than the last report');
 });
+
+test('a default counts while a daily cap replaces it, and a notice gives the command that keeps it', async () => {
+    const { org, ann, budget } = await company('capped');
+    const key = await newKey(ann);
+    const spent = async () => (await org.ctl('budget', 'list', '--member', ann.email)).budgets.map((one) => [one.window, one.spent_nanos]);
+    await budget('--subject', '*', '--limit', '20', '--window', 'absolute');
+    const daily = await budget('--subject', ann.email, '--limit', '2', '--window', 'daily');
+    const cost = costOf(await call(key));
+    await org.ctl('budget', 'delete', '--budget', String(daily.budget));
+    assert.deepEqual(await spent(), [['absolute', cost]]);
+
+    const { notice } = await budget('--subject', ann.email, '--limit', '2', '--window', 'daily');
+    const [, command] = notice.match(/^no absolute limit is left for this member; to keep it: '(.*--limit 20\.00)'$/m);
+    assert.doesNotMatch((await org.ctl(...command.split(' '))).notice, /limit is left/);
+    assert.deepEqual(await spent(), [['daily', 0], ['absolute', cost]]);
+});
+
+test('a new budget of members tells of earlier spend, and can count it', async () => {
+    const { org, ann, bob, budget } = await company('midway');
+    const costs = [costOf(await call(await newKey(ann))), costOf(await call(await newKey(bob), 'gpt-4o-mini'))];
+    await call((await org.key('shared')).api_key);
+    const spent = async (made, ...more) => (await org.ctl('budget', 'show', '--budget', String(made.budget), ...more)).spent_nanos;
+    const own = await budget('--subject', bob.email, '--limit', '5', '--window', 'absolute', '--count-spent');
+    assert.equal(await spent(own), costs[1]);
+    const each = await budget('--subject', '*', '--limit', '5', '--window', 'absolute');
+    assert.equal(each.spent_before_nanos, costs[0] + costs[1]);
+    assert.match(each.notice, /the budget ignores it.*--count-spent/);
+    await org.ctl('budget', 'put', '--budget', String(each.budget), '--count-spent');
+    assert.deepEqual([await spent(each, '--member', ann.email), await spent(each, '--member', bob.email)], costs);
+});
+
+test('a budget of the scope user warns of the address of a member', async () => {
+    const { org, ann } = await company('scopes');
+    const noticeFor = async (name) => (await org.ctl('budget', 'put', '--scope', 'user', '--subject', name, '--limit', '5')).notice;
+    assert.match(await noticeFor(ann.email.toUpperCase()), /^this is a member: use '--scope member'/);
+    assert.doesNotMatch(await noticeFor('customer@example.net'), /member/);
+});
