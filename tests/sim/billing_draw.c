@@ -361,6 +361,14 @@ static const struct {
 };
 #undef X
 
+/* Returns whether a chargeback now could leave a debt for the top-up under way to pay. */
+static bool could_top_up_in_debt(const struct draw *x)
+{
+    const int64_t *a = x->o->account;
+    return shadow_level(x->s) >= 10 && x->o->billing.goal && x->o->debt == 0 &&
+           a[CORE_HELD] >= x->o->billing.threshold && x->o->deposits > a[CORE_AVAILABLE];
+}
+
 /* The command that is needed now; 0: any. */
 static unsigned urgent_kind(const struct draw *x)
 {
@@ -378,6 +386,8 @@ static unsigned urgent_kind(const struct draw *x)
         return PROTO_CMD_topup_set;
     if (x->org == 1 && !x->o->credit_line && rare(x, 10)) /* this one prefers a credit line */
         return x->o->billing.topup ? PROTO_CMD_topup_off : PROTO_CMD_org_set;
+    if (could_top_up_in_debt(x) && rare(x, 3))
+        return PROTO_CMD_chargeback;
     if (x->o->billing.goal && x->o->billing.asked && rare(x, 2))
         return any_payment(x, TRYING) ? PROTO_CMD_payment_report : PROTO_CMD_payment_try;
     if (x->o->debt > x->o->billing.written_off && rare(x, 2)) /* a dispute may be won in time */

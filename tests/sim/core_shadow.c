@@ -357,6 +357,16 @@ static void begin(void)
     learn_secrets();
 }
 
+/* The highest level in the first half of a seed. So older rules run, and leave their records. */
+static uint32_t first_half_level(uint64_t seed)
+{
+    if (seed % 8 == 5)
+        return 8;
+    if (seed % 16 == 7 || seed % 16 == 9)
+        return 9;
+    return PROTO_LEVEL_LATEST;
+}
+
 static void run_seed(uint64_t seed)
 {
     static const int64_t scales[] = {20, 1000000000, 1000000000, 1000000000,
@@ -378,7 +388,7 @@ static void run_seed(uint64_t seed)
         uint64_t n = rnd(6);
         for (uint64_t k = 0; k < n && w.n < BATCH; k++)
             make_one();
-        const uint32_t highest = seed % 8 == 5 && i < w.entries / 2 ? 8 : PROTO_LEVEL_LATEST;
+        const uint32_t highest = i < w.entries / 2 ? first_half_level(seed) : PROTO_LEVEL_LATEST;
         if ((i >= raise_at || of_people() || of_billing() || of_batches()) && w.n + 2 <= BATCH &&
             shadow_level(&w.shadow) < highest) {
             raise_at += (int64_t)rnd((uint64_t)w.entries / 3 + 1);

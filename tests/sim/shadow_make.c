@@ -452,6 +452,10 @@ static void make_budget(unsigned org)
     if (only_credit_binds(org)) {
         v->limit = INT64_MAX / 2;
         v->mode = one_in(2) ? PROTO_MODE_auto_downgrade : v->mode;
+        if (v->mode == PROTO_MODE_auto_downgrade) { /* it offers its model to every call */
+            v->scope = PROTO_SCOPE_org;
+            v->soft_limit = 1;
+        }
     }
     v->downgrade_to = proto_str_of("");
     if (v->mode == PROTO_MODE_auto_downgrade && !one_in(20))
