@@ -30,6 +30,8 @@ enum edge_hold_event {
     EDGE_HOLD_PENDING,         /* the client was answered before the settlement was durable */
     EDGE_HOLD_EXTENDED,
     EDGE_HOLD_NOT_EXTENDED,
+    EDGE_HOLD_COUNTED, /* by the provider's counter of input tokens */
+    EDGE_HOLD_NOT_COUNTED,
     EDGE_HOLD_CUT, /* the stream was stopped: its hold could not be extended, or its key was revoked */
     EDGE_HOLD_EVENTS,
 };

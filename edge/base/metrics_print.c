@@ -156,6 +156,8 @@ static void put_holds(const struct page *p)
         [EDGE_HOLD_PENDING] = "answered_pending",
         [EDGE_HOLD_EXTENDED] = "extended",
         [EDGE_HOLD_NOT_EXTENDED] = "not_extended",
+        [EDGE_HOLD_COUNTED] = "counted",
+        [EDGE_HOLD_NOT_COUNTED] = "not_counted",
         [EDGE_HOLD_CUT] = "cut",
     };
     metrics_family(p->t, name, METRICS_COUNTER, "Holds, by what became of them.");

@@ -23,6 +23,7 @@ struct entry {
 /* Of a credential on a route. */
 struct caller {
     _Atomic uint64_t paused_until_ms;
+    uint64_t uncounted_until_ms;
     _Atomic uint32_t drops; /* part of the tags' key, so that entries from before are not found */
 };
 
@@ -73,7 +74,8 @@ static void take_mix(const struct edge_call *call, const struct proto_hash *key,
 {
     const struct edge_parts *p = &call->parts;
     if (call->body_len < EDGE_MIX_BYTES_MIN || p->images > 0 || p->audio_in || p->hosted > 0 ||
-        p->unbounded != NULL || call->previous[0] != '\0' || call->kept_item[0] != '\0')
+        p->windows > 0 || p->unbounded != NULL || call->previous[0] != '\0' ||
+        call->kept_item[0] != '\0')
         return;
     memcpy(&out->density_tag, key->b + sizeof *key - sizeof out->density_tag,
            sizeof out->density_tag);
@@ -180,6 +182,7 @@ static void read_prefixes(const struct edge_billed *t, const struct edge_call *c
                           struct edge_prefix *p, bool lossy, struct edge_billed_call *out)
 {
     int64_t best = INT64_MAX; /* what is known of a prefix, less the size of that prefix */
+    int64_t best_of_text = INT64_MAX; /* the same, even if a file follows */
     int64_t known = 0;
     for (bool more = true; more;) {
         const uint64_t tag = p->tag;
@@ -192,11 +195,13 @@ static void read_prefixes(const struct edge_billed *t, const struct edge_call *c
         more = edge_prefix_next(p);
         const int64_t tokens = find(t, tag);
         if (tokens > 0 && tokens - size < best) {
-            best = tokens - size;
+            best = best_of_text = tokens - size;
             known = tokens;
         }
     }
     out->least = p->size / TOKEN_BYTES_MAX;
+    if (best_of_text != INT64_MAX)
+        out->text_bound = best_of_text + p->size + p->unsteady;
     if (p->last.outside) {
         out->n = 0;
     } else if (best != INT64_MAX) {
@@ -262,4 +267,18 @@ bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, 
     }
     t->version++;
     return true;
+}
+
+/* ---- counts ---- */
+
+void edge_billed_pause_counts(struct edge_billed *t, const struct proto_hash *cred, size_t route,
+                              uint64_t now_ms)
+{
+    t->callers[caller_of(cred, route)].uncounted_until_ms = now_ms + EDGE_BILLED_PAUSE_MS;
+}
+
+bool edge_billed_trusts_counts(const struct edge_billed *t, const struct proto_hash *cred,
+                               size_t route, uint64_t now_ms)
+{
+    return now_ms >= t->callers[caller_of(cred, route)].uncounted_until_ms;
 }

@@ -44,6 +44,7 @@ struct edge_billed_call {
     int64_t least; /* tokens; a report of fewer is not believed */
     int64_t bound; /* 0: nothing was known */
     int64_t known; /* part of it: tokens of an earlier call, which the provider may have cached */
+    int64_t text_bound; /* the bound without the new messages that have files; 0: not known */
     uint64_t density_tag;
     int64_t text_bytes; /* of the body; 0: it is too short for a mix, or is not only text */
     struct edge_mix mix;
@@ -66,5 +67,12 @@ int64_t edge_billed_estimate(const struct edge_billed *t, const struct edge_bill
  * EDGE_BILLED_PAUSE_MS. Others are not affected: what they are held at rests on their own bills. */
 bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *call, int64_t tokens,
                        uint64_t now_ms);
+
+/* A bill was above the provider's count. The credential's calls on the route are then not counted
+ * for EDGE_BILLED_PAUSE_MS. */
+void edge_billed_pause_counts(struct edge_billed *t, const struct proto_hash *cred, size_t route,
+                              uint64_t now_ms);
+bool edge_billed_trusts_counts(const struct edge_billed *t, const struct proto_hash *cred,
+                               size_t route, uint64_t now_ms);
 
 #endif

@@ -97,6 +97,8 @@ int edge_body_kept(const struct edge_call *call);
 
 /* Adds a part that only the model's context window bounds; `what` is static text. */
 void edge_parts_window(struct edge_parts *parts, const char *what);
+/* The same for a file. If `data` is base64 or a data URL, the provider can count its tokens. */
+void edge_parts_file(struct edge_parts *parts, const char *what, struct proto_str data);
 /* Adds calls of a tool that the provider runs. Above EDGE_HOSTED_MAX the request has no bound;
  * `what` is static text. Returns how many count. */
 int64_t edge_parts_hosted(struct edge_parts *parts, int64_t calls, const char *what);

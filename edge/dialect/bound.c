@@ -66,6 +66,15 @@ void edge_parts_window(struct edge_parts *parts, const char *what)
     parts->windowed = what;
     parts->windows = parts->windows > 0 ? parts->windows : 1;
     parts->audio_in = true; /* nobody knows what is in it */
+    parts->outside = true;
+}
+
+void edge_parts_file(struct edge_parts *parts, const char *what, struct proto_str data)
+{
+    const bool is_url = data.n == 0 || memchr(data.p, ':', data.n) != NULL;
+    const bool outside = parts->outside || (is_url && edge_data_url(data).n == 0);
+    edge_parts_window(parts, what);
+    parts->outside = outside;
 }
 
 int64_t edge_parts_hosted(struct edge_parts *parts, int64_t calls, const char *what)
@@ -97,7 +106,7 @@ void edge_parts_image(struct edge_parts *parts, struct proto_str url)
     struct proto_str data = edge_data_url(url);
     if (is_other_data(url)) {
         parts->tokens -= data.n;
-        edge_parts_window(parts, "an image_url that is not an image");
+        edge_parts_file(parts, "an image_url that is not an image", data);
     } else {
         edge_parts_image_data(parts, data);
     }
@@ -108,6 +117,7 @@ void edge_parts_image_data(struct edge_parts *parts, struct proto_str base64)
     uint32_t w, h;
     parts->tokens -= base64.n; /* these bytes are not text */
     parts->images++;
+    parts->outside |= base64.n == 0;
     if (edge_image_size(base64, &w, &h))
         parts->sized_tokens += edge_image_tokens(w, h);
     else

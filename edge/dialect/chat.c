@@ -50,7 +50,7 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
         const struct proto_str all = edge_json_str(yyjson_obj_get(file, "file_data"));
         const struct proto_str data = edge_data_url(all); /* a translation forwards only this */
         parts->tokens -= data.p != NULL ? data.n : all.n;
-        edge_parts_window(parts, "file");
+        edge_parts_file(parts, "file", all);
     } else {
         edge_parts_window(parts, "a content part that is not text");
     }

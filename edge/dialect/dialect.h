@@ -55,6 +55,7 @@ struct edge_parts {
     const char *windowed;  /* static text: such a part; NULL: none */
     const char *unbounded; /* static text: a part whose cost nothing bounds; NULL: none */
     bool audio_in, audio_out;
+    bool outside; /* A part is of an unknown type, or refers to content elsewhere. */
     struct edge_host_choice hosts;
     /* How often tools that the provider runs can be called. After each call the model reads all its
      * input again, and what the tool has found. */

@@ -178,7 +178,7 @@ static void meter_candidates(const struct edge_call *call, struct edge_meter *me
 /* An early report may count the text of the prompt alone. */
 static bool has_media(const struct edge_call *call)
 {
-    return call->parts.images > 0 || call->parts.audio_in;
+    return call->parts.images > 0 || call->parts.audio_in || call->parts.windows > 0;
 }
 
 static void meter_json(const struct edge_call *call, struct edge_meter *meter, const char *text,

@@ -2,6 +2,7 @@
  * The turns and tools of a request to Gemini's API: what they add to the bound of its input.
  */
 #include "edge/dialect/audio.h"
+#include "edge/dialect/data.h"
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/image.h"
 #include "proto/each.h"
@@ -27,7 +28,11 @@ static bool read_inline(struct edge_call *call, yyjson_val *blob, struct edge_er
         parts->tokens += (int64_t)data.n / CHARACTERS_PER_TOKEN + EDGE_OVERHEAD_TOKENS - data.n;
     } else if (!yyjson_equals_str(type, "text/plain")) {
         parts->tokens -= data.n;
-        edge_parts_window(parts, "inlineData");
+        const bool is_pdf = yyjson_equals_str(type, "application/pdf") &&
+                            edge_data_is(&(struct edge_data){.text = data}, 0, "%PDF-");
+        const bool may_have_sound = parts->audio_in || !is_pdf;
+        edge_parts_file(parts, "inlineData", data);
+        parts->audio_in = may_have_sound;
     }
     return edge_gemini_object(blob, "inlineData", names, error);
 }

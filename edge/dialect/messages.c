@@ -78,7 +78,8 @@ static bool read_source(struct edge_call *call, yyjson_val *part, bool image, un
         return read_content(call, yyjson_obj_get(source, "content"), depth, error);
     } else if (!yyjson_equals_str(type, "text")) {
         parts->tokens -= yyjson_equals_str(type, "base64") ? data.n : 0;
-        edge_parts_window(parts, "document");
+        edge_parts_file(parts, "document", data);
+        parts->outside |= !yyjson_equals_str(type, "base64");
     }
     return true;
 }

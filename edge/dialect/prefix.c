@@ -284,6 +284,11 @@ void edge_prefix_add_setting(struct edge_prefix *p, const void *bytes, size_t n)
     p->size = size;
 }
 
+bool edge_prefix_ignores(yyjson_val *name)
+{
+    return edge_json_among(name, free_members);
+}
+
 bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
                        const struct proto_hash *key)
 {
@@ -299,7 +304,7 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
     p->tag >>= 4;
     set_point(p, point >> 4);
     JSON_EACH_FIELD (name, value, call->root) {
-        if (value == messages || edge_json_among(name, free_members))
+        if (value == messages || edge_prefix_ignores(name))
             continue;
         if (!read_setting(p, name, value))
             return false;

@@ -40,5 +40,7 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
 void edge_prefix_add_setting(struct edge_prefix *p, const void *bytes, size_t n);
 /* Goes on to the prefix with one more message. False: there is none, or last.outside is set. */
 bool edge_prefix_next(struct edge_prefix *p);
+/* Returns whether a field of a request is known not to change its input. */
+bool edge_prefix_ignores(yyjson_val *name);
 
 #endif

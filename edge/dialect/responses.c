@@ -111,7 +111,10 @@ static bool read_part(struct edge_call *call, yyjson_val *part, struct edge_erro
         parts->tokens += EDGE_OVERHEAD_TOKENS; /* only its name; the frames come in other items */
     } else if (!yyjson_is_str(part) && !edge_json_begins(type, texts)) {
         parts->tokens -= edge_json_str(yyjson_obj_get(part, "file_data")).n;
-        edge_parts_window(parts, "a content part that is neither text nor an image");
+        edge_parts_file(parts, "a content part that is neither text nor an image",
+                        edge_json_text(part, "file_data"));
+        parts->outside |= !yyjson_equals_str(type, "input_file") ||
+                          edge_json_given(yyjson_obj_get(part, "file_url"));
     }
     return edge_body_object(call, part, "input", EDGE_PART_MEMBERS_MAX, error);
 }

@@ -6,4 +6,4 @@ target_sources(holdfast_edge PRIVATE advice.c answer.c aside.c candidates.c char
     limits.c linger.c moderate.c note.c notice.c others_charge.c others_hold.c overrun.c pace.c
     permit.c plan.c price.c provisional.c question.c relay.c report.c reserve.c retry.c review.c
     room.c settle.c stored.c topup.c translate.c withhold.c repair.c repair_memory.c repaired_body.c
-    fit.c wait.c)
+    count.c count_hold.c fit.c spare.c wait.c)

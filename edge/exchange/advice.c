@@ -18,7 +18,8 @@ enum {
 static const char *blame_input(const struct edge_exchange *x, struct proto_text *t)
 {
     const struct edge_parts *parts = &x->request.call.parts;
-    if (parts->windowed != NULL) {
+    const bool is_sized = x->bound.for_count || x->bound.counted || x->bound.billed.bound > 0;
+    if (parts->windowed != NULL && !is_sized) {
         proto_text_put(t, ": the model's whole context window counts for ");
         proto_text_put(t, parts->windowed);
         proto_text_put(t, ".");
@@ -155,11 +156,18 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
     const bool may_cache = call->dialect->turns != NULL &&
                            (x->bound.flags & PROTO_RESERVE_UNPRICED) == 0 &&
                            x->bound.cover.input_nanos > price_of_call(x);
-    edge_error_word_left(e, r->code, may_cache ? ", in case the provider's cache misses" : "");
+    const char *why = "";
+    if (x->bound.for_count)
+        why = " before its input can be counted";
+    else if (may_cache)
+        why = ", in case the provider's cache misses";
+    edge_error_word_left(e, r->code, why);
     if (r->code == PROTO_REQUEST_EXCEEDS_BUDGET && room < e->budget.limit)
         proto_text_printf(cause, "$%s of the budget is left.",
                           proto_dollars(room - room % EDGE_NOTHING_NANOS).text);
     if (room < smallest_hold(x))
+        return "";
+    if (x->bound.for_count) /* The input is not known, so no bound is sure to fit. */
         return "";
     /* The figure would show the balance. With hosted tools or fallbacks, it is not exact. */
     const bool names_bound = e->has_budget && call->parts.hosted == 0 && call->parts.n_others == 0;

@@ -64,7 +64,8 @@ static void keep_cheaper(struct edge_exchange *x)
     unsigned n = 0;
     for (unsigned i = 0; i < x->n_options; i++) {
         struct exchange_option *o = &x->options[i];
-        if ((x->bound.flags & PROTO_RESERVE_GROWS) == 0) { /* the flag is that of the reserve */
+        /* The flag is that of the reserve. */
+        if ((x->bound.flags & PROTO_RESERVE_GROWS) == 0 && !o->bound.for_count) {
             o->bound.cover.tokens = o->bound.cover.most;
             o->bound.amount_nanos = edge_cover_nanos(&o->bound.cover, o->bound.cover.most);
             o->bound.flags = 0;

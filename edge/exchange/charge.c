@@ -5,6 +5,7 @@
  */
 #include "edge/exchange/others.h"
 
+#include "edge/exchange/count.h"
 #include "edge/target/errors.h"
 
 #include <sys/param.h>
@@ -72,6 +73,20 @@ bool exchange_is_reported(const struct edge_exchange *x)
     return !lacks_input(x, &units) && !lacks_output(x, &units);
 }
 
+int64_t exchange_reported_input(const struct edge_exchange *x)
+{
+    struct proto_units units;
+    edge_usage_units(&x->reply.meter.usage, &units);
+    return edge_units_input(&units);
+}
+
+bool exchange_lacks_input(const struct edge_exchange *x)
+{
+    struct proto_units units;
+    edge_usage_units(&x->reply.meter.usage, &units);
+    return lacks_input(x, &units);
+}
+
 /* ---- estimates ---- */
 
 /* By the key's bills for such text. */
@@ -88,6 +103,9 @@ static int64_t usual_input(const struct edge_exchange *x)
 static int64_t estimate_input(const struct edge_exchange *x)
 {
     const struct exchange_reply *r = &x->reply;
+    const int64_t counted = exchange_counted(x);
+    if (counted > 0)
+        return MIN(counted, x->bound.input_tokens);
     const bool was_slow = r->output.behind || r->output.behind_ms > 0;
     const bool broke =
         !r->whole || (r->mode == RELAY_STREAM && (r->meter.failed || !r->meter.done));
@@ -256,6 +274,14 @@ enum edge_hold_event exchange_cost(struct edge_exchange *x, struct proto_settle 
     return event;
 }
 
+/* Returns the tokens of output that cost so much. */
+static int64_t as_output(const struct edge_exchange *x, const struct edge_price *price, int64_t nanos)
+{
+    const int64_t thousand = MAX(exchange_unit_cost(price, x->bound.dearest.output, 1000), 1);
+    const __int128 tokens = (__int128)MAX(nanos, 0) * 1000 / thousand;
+    return (int64_t)MIN(tokens, EDGE_TOKENS_MAX);
+}
+
 /* What an earlier call has sent is probably in the provider's cache. */
 int64_t exchange_input_overcharge(const struct edge_exchange *x)
 {
@@ -265,13 +291,20 @@ int64_t exchange_input_overcharge(const struct edge_exchange *x)
     edge_usage_units(&x->reply.meter.usage, &reported);
     if (price == NULL || edge_units_input(&reported) > 0)
         return 0;
-    const int64_t cached = MIN(b->billed.known, b->input_tokens);
-    estimated.n[b->dearest.input] = b->input_tokens;
+    const int64_t input = estimate_input(x);
+    const int64_t cached = MIN(b->billed.known, input);
+    estimated.n[b->dearest.input] = input;
     likely.n[PROTO_UNIT_cache_read] = cached;
-    likely.n[PROTO_UNIT_input] = (b->input_tokens - cached) / TOKEN_BYTES;
+    likely.n[PROTO_UNIT_input] = input - cached;
+    if (exchange_counted(x) == 0)
+        likely.n[PROTO_UNIT_input] /= TOKEN_BYTES;
     const int64_t over_nanos = exchange_units_cost(price, PROTO_CLASS_standard, &estimated) -
                                exchange_units_cost(price, PROTO_CLASS_standard, &likely);
-    const __int128 tokens =
-        (__int128)over_nanos * 1000 / MAX(exchange_unit_cost(price, b->dearest.output, 1000), 1);
-    return tokens < 0 ? 0 : tokens < EDGE_TOKENS_MAX ? (int64_t)tokens : EDGE_TOKENS_MAX;
+    return as_output(x, price, over_nanos);
+}
+
+int64_t exchange_counted_as_output(const struct edge_exchange *x)
+{
+    const struct edge_price *price = edge_prices_find(x->ctx->prices, x->bound.price_model);
+    return as_output(x, price, exchange_unit_cost(price, PROTO_UNIT_input, exchange_counted(x)));
 }

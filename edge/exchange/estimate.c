@@ -2,6 +2,7 @@
  * What the call can cost at most, and the body that keeps to it.
  */
 #include "edge/dialect/hosts.h"
+#include "edge/exchange/count.h"
 #include "edge/exchange/others.h"
 
 #include "edge/exchange/output_bound.h"
@@ -39,7 +40,7 @@ static bool find_cover(struct edge_exchange *x, const struct edge_price *price, 
         x->bound.amount_nanos = 0;
         return true;
     }
-    edge_bound_input(&x->bound, call, route, price, bytes, x->estimate.known_input);
+    edge_bound_input(&x->bound, call, route, price, bytes, exchange_known_input(x, bytes));
     if (x->betas.window > 0) /* The catalogue's window is too small for the rounds of tools. */
         x->bound.input_tokens = edge_call_hosted_input(call, x->bound.round_input,
                                                        x->bound.max_output, x->estimate.window);
@@ -57,6 +58,7 @@ static bool find_cover(struct edge_exchange *x, const struct edge_price *price, 
     if (edge_bound_cover(&x->bound, call, route, price, x->estimate.window, learnt) &&
         hold_others(x, price)) {
         exchange_start_small(x);
+        exchange_shrink_count_hold(x);
         x->bound.amount_nanos = edge_cover_nanos(&x->bound.cover, x->bound.cover.tokens);
         return true;
     }

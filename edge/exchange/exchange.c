@@ -17,10 +17,11 @@
  *   WAIT       between RESERVE and GUARD, if only open holds keep the call out: waits for its turn
  *   TOPUP      before DONE, if a reserve or an extend lacked credit: waits to hear how auto-topup stands
  *   MODERATE   between RESERVE and FORWARD, if there are guardrails: waits for their moderators
+ *   COUNT      in place of FORWARD: waits for the provider's count of the input (count.h)
  *   FORWARD    waits for the head of the provider's answer
  *   RELAY      passes the answer on, waits for its end
  *   REVIEW     between RELAY and SETTLE, if moderators check answers: waits for them
- *   SETTLE     waits for the ledger to charge the hold; first to extend it, if an estimate needs that
+ *   SETTLE     waits for the ledger to charge the hold; an estimate may need a count or an extend first
  *   RELEASE    waits for the ledger to end the hold without a charge
  *   DELAY      between those two and DONE: lets a client read its text before its connection is cut
  *   DONE       answers the client
@@ -38,6 +39,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/count.h"
 #include "edge/exchange/deadline.h"
 #include "edge/exchange/fit.h"
 #include "edge/exchange/wait.h"
@@ -57,11 +59,13 @@ static const uint32_t moves[EX_STATES] = {
     [EX_GUARD] = TO(EX_ESTIMATE) | TO(EX_DONE),
     [EX_ESTIMATE] = TO(EX_RESERVE) | TO(EX_PLAN) | TO(EX_DONE),
     [EX_RESERVE] = TO(EX_PLAN) | TO(EX_REPRICE) | TO(EX_MODERATE) | TO(EX_FORWARD) |
-                   TO(EX_ESTIMATE) | TO(EX_RELEASE) | TO(EX_WAIT) | TO(EX_TOPUP) | TO(EX_DONE),
+                   TO(EX_ESTIMATE) | TO(EX_RELEASE) | TO(EX_WAIT) | TO(EX_TOPUP) | TO(EX_DONE) |
+                   TO(EX_COUNT),
     [EX_REPRICE] = TO(EX_GUARD) | TO(EX_DONE),
     [EX_WAIT] = TO(EX_GUARD) | TO(EX_TOPUP) | TO(EX_DONE),
     [EX_TOPUP] = TO(EX_ESTIMATE) | TO(EX_DONE),
-    [EX_MODERATE] = TO(EX_FORWARD) | TO(EX_RELEASE),
+    [EX_MODERATE] = TO(EX_COUNT) | TO(EX_FORWARD) | TO(EX_RELEASE),
+    [EX_COUNT] = TO(EX_RELEASE),
     [EX_FORWARD] = TO(EX_RELAY) | TO(EX_SETTLE) | TO(EX_RELEASE),
     [EX_RELAY] = TO(EX_REVIEW) | TO(EX_SETTLE) | TO(EX_RELEASE),
     [EX_REVIEW] = TO(EX_SETTLE),
@@ -157,7 +161,8 @@ static void on_settled(void *arg, const struct edge_settled *settled)
 {
     struct edge_exchange *x = arg;
     /* A waiting call asks before this client can send its next one. A failover keeps its money. */
-    if (x->ctx->n_queued > 0 && x->plan.failure == NULL && settled->result != NULL) {
+    const bool goes_on = x->plan.failure != NULL || x->bound.for_count;
+    if (x->ctx->n_queued > 0 && !goes_on && settled->result != NULL) {
         exchange_alert_queues(x);
         (void)wake(exchange_wait_list(x->ctx, &x->org), uv_now(x->ctx->loop));
     }
@@ -168,6 +173,29 @@ static void on_caught_up(void *arg)
 {
     struct edge_exchange *x = arg;
     run(x, exchange_settle(x, on_settled));
+}
+
+static enum exchange_state settle(struct edge_exchange *x)
+{
+    if (!x->plan.ended && exchange_count_late(x)) {
+        exchange_note_charge(x);
+        return EX_SETTLE;
+    }
+    exchange_forget_count(x);
+    return exchange_catch_up(x, on_caught_up) ? EX_SETTLE : exchange_settle(x, on_settled);
+}
+
+static void on_counted(void *arg, struct fetch_call *call)
+{
+    struct edge_exchange *x = arg;
+    (void)call; /* that of x->count.request */
+    exchange_take_count(x);
+    if (x->state == EX_COUNT)
+        run(x, EX_RELEASE);
+    else if (x->state == EX_SETTLE)
+        run(x, settle(x));
+    else if (!x->aside.busy)
+        exchange_review_reading(x);
 }
 
 /* ---- the driver ---- */
@@ -200,6 +228,8 @@ static void end_call(struct edge_exchange *x, bool charged)
                       exchange_now_us() - x->asked_us);
     fetch_free(x->reply.fetch);
     x->reply.fetch = NULL;
+    x->reply.ended_ms = uv_now(x->ctx->loop);
+    x->reply.ended_us = exchange_now_us();
     exchange_end_translation(x);
     exchange_forget_renewal(x);
     exchange_forget_extend(x);
@@ -213,6 +243,7 @@ static void move(struct edge_exchange *x, enum exchange_state next)
     bool holds = next >= EX_MODERATE && next <= EX_RELEASE;
     CHECK((moves[x->state] & TO(next)) != 0);
     CHECK(!holds || x->hold.open);
+    CHECK(next != EX_FORWARD || !x->bound.for_count);
     CHECK((next != EX_DONE && next != EX_PLAN) ||
           !x->hold.open); /* a settlement has taken the hold over */
     if (next != EX_RELAY)
@@ -250,6 +281,8 @@ static enum exchange_state enter(struct edge_exchange *x)
         return exchange_topup(x, on_told) == EX_TOPUP ? EX_TOPUP : exchange_take_fit(x);
     case EX_MODERATE:
         return exchange_moderate(x, on_moderator, on_covered);
+    case EX_COUNT:
+        return exchange_count(x);
     case EX_FORWARD:
         return exchange_forward(x, on_progress);
     case EX_RELAY:
@@ -257,7 +290,7 @@ static enum exchange_state enter(struct edge_exchange *x)
     case EX_REVIEW:
         return exchange_review(x, on_moderator);
     case EX_SETTLE:
-        return exchange_catch_up(x, on_caught_up) ? EX_SETTLE : exchange_settle(x, on_settled);
+        return settle(x);
     case EX_RELEASE:
         return exchange_release(x, on_settled);
     case EX_DELAY:
@@ -345,6 +378,7 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
     x->request.targets = x->view->targets;
     x->reserve = edge_context_reserve(ctx, &x->request);
     x->aside.on_done = on_aside;
+    x->count.on_reply = on_counted;
     x->request.http = req;
     x->request.call.dialect = dialect;
     x->request.call.hosted_calls = ctx->config->hosted_calls;
@@ -369,6 +403,8 @@ void edge_exchange_client_gone(struct edge_exchange *x)
     } else if (x->state == EX_WAIT) {
         exchange_blame_client(x);
         run(x, EX_DONE);
+    } else if (x->state == EX_COUNT) {
+        run(x, EX_RELEASE);
     } else if (x->state == EX_REPRICE || x->state == EX_DELAY) {
         run(x, EX_DONE);
     } else if (x->state == EX_FORWARD || x->state == EX_RELAY) {
@@ -452,10 +488,12 @@ void edge_exchange_cut_all(struct edge_context *ctx)
         if (x->aside.busy) /* it goes on when its work is done */
             continue;
         x->reply.review.due = false; /* what waits for a moderator is lost */
-        if (x->state == EX_FORWARD || x->state == EX_RELAY || x->state == EX_MODERATE) {
+        if (x->state >= EX_MODERATE && x->state <= EX_RELAY) {
             edge_error_set(&x->error, 503, "server_error", "shutting_down",
                            "The gateway is shutting down.");
-            run(x, x->state == EX_MODERATE ? EX_RELEASE : exchange_stop(x));
+            run(x, x->state < EX_FORWARD ? EX_RELEASE : exchange_stop(x));
+        } else if (x->state == EX_SETTLE && x->count.request != NULL) {
+            run(x, settle(x));
         } else if (x->state == EX_REVIEW) {
             edge_guard_fail(&x->guard->is, 503, "the gateway is shutting down");
             run(x, exchange_review_next(x, on_moderator));

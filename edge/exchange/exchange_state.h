@@ -38,6 +38,7 @@ enum exchange_state {
     EX_WAIT,
     EX_TOPUP,
     EX_MODERATE,
+    EX_COUNT,
     EX_FORWARD,
     EX_RELAY,
     EX_REVIEW,
@@ -108,6 +109,23 @@ struct exchange_plan {
     struct exchange_skips skips;
 };
 
+enum { EXCHANGE_COUNTS_MAX = 4 }; /* A call's further targets are not asked for a count. */
+
+/* What providers have counted of the call's input (count.h). */
+struct exchange_counts {
+    struct exchange_count {
+        uint64_t target;    /* exchange_target_mark */
+        int64_t tokens;     /* with the margin; 0: the count has failed, or is under way */
+        int64_t body_bytes; /* of the call at that time */
+    } asked[EXCHANGE_COUNTS_MAX];
+    unsigned n;
+    bool lacked_money;                      /* The ledger has refused the uncounted call. */
+    struct exchange_count_request *request; /* NULL: no count is under way */
+    struct proto_uuid hold;                 /* The count hold that the next reserve replaces. */
+    uint64_t waited_ms;
+    fetch_progress *on_reply; /* the driver's */
+};
+
 struct exchange_extend;
 struct exchange_option;
 
@@ -149,6 +167,7 @@ struct exchange_hold {
     struct exchange_extend *extend;     /* under way; NULL: none */
     uint64_t extend_at_ms;              /* when the last one was sent */
     bool extend_failed, extend_refused; /* the last one: now, or for good. x->error tells why */
+    int64_t spared_nanos;               /* held for the input, and given to the output */
     uint64_t noted_ms;                  /* when its cost was noted; 0: it was not */
     struct exchange_deadline {
         uint64_t at_ms, asked_ms;         /* the deadline, and the last try to move it */
@@ -178,6 +197,7 @@ struct exchange_reply {
     bool deserted;   /* the client has left while the call ran */
     bool cancelled;  /* ... and closing the non-streaming call has stopped the provider */
     bool whole;      /* the provider's answer is complete, and so is its report of usage */
+    bool body_dropped; /* the forwarded body was sent and freed */
     bool past_bound; /* the stream was ended at its hold */
     struct {
         uint64_t ms;
@@ -205,8 +225,8 @@ struct exchange_reply {
         bool due;                    /* moderators are to see the answer */
         struct base_buf events;      /* of a stream, as the provider sent them */
         unsigned asked;              /* guardrails whose moderators have had their turn */
-        uint64_t since_ms, since_us; /* 0: EX_REVIEW has not begun */
     } review;
+    uint64_t ended_ms, ended_us;     /* of the call to the provider; 0: it has not ended */
     uint64_t sent_us, first_byte_us; /* for reports. sent_us 0: no provider was called */
 };
 
@@ -258,6 +278,7 @@ struct edge_exchange {
     struct edge_losses losses; /* The translation has left these out of `forwarded`. */
     struct edge_betas betas;
     struct edge_bound bound;
+    struct exchange_counts count;
     struct {
         uint32_t price_version; /* at its beginning */
         uint32_t tried;         /* of the cheaper models */
@@ -319,10 +340,10 @@ static inline uint64_t exchange_now_us(void) /* monotonic */
     return uv_hrtime() / 1000;
 }
 
-/* The loop's time. It stands still during EX_REVIEW: the provider has no part in that wait. */
+/* The loop's time. It stops when the call ends: the provider has no part in later waits. */
 static inline uint64_t exchange_reply_now_ms(const struct edge_exchange *x)
 {
-    return x->reply.review.since_ms != 0 ? x->reply.review.since_ms : uv_now(x->ctx->loop);
+    return x->reply.ended_ms != 0 ? x->reply.ended_ms : uv_now(x->ctx->loop);
 }
 
 static inline struct edge_profiles *exchange_profiles(const struct edge_exchange *x)
@@ -595,6 +616,9 @@ void exchange_forget_extend(struct edge_exchange *x);
  * than is held, the hold is extended once more. True: on_done comes when that is decided. */
 bool exchange_catch_up(struct edge_exchange *x, void (*on_done)(void *x));
 
+/* spare.c. Takes what the input is known not to need out of x->bound.cover. */
+void exchange_spare_input(struct edge_exchange *x);
+
 /* permit.c */
 /* Asks from time to time whether the key may still be used; sets x->barred if not. */
 void exchange_ask_permit(struct edge_exchange *x);
@@ -607,6 +631,14 @@ void exchange_note_time(struct edge_exchange *x); /* nothing came, but time has 
 void exchange_note_charge(struct edge_exchange *x);
 
 /* forward.c */
+enum { EXCHANGE_HEADERS_MAX = FETCH_FIELDS_MAX - EDGE_EXTRA_FIELDS - 2, EXCHANGE_HEADER_BYTES = 1024 };
+struct exchange_header_lines {
+    char text[EXCHANGE_HEADERS_MAX][EXCHANGE_HEADER_BYTES]; /* "Name: value" */
+    size_t n;
+};
+/* Adds the client's headers that may pass, behind the request's first one. They point into `lines`. */
+void exchange_pass_headers(const struct edge_exchange *x, struct fetch_request *r,
+                           struct exchange_header_lines *lines);
 enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on_progress);
 enum exchange_state exchange_forwarded(struct edge_exchange *x);
 
@@ -685,6 +717,8 @@ bool exchange_blames_account(struct edge_exchange *x);
 void exchange_blame_client(struct edge_exchange *x);
 /* The client has left: the call goes on without it, or is stopped. */
 enum exchange_state exchange_left(struct edge_exchange *x);
+/* A count has ended beside the call. A stream without a client may now be read less far. */
+void exchange_review_reading(struct edge_exchange *x);
 /* Looks after a running call: its deadlines, and its hold. Called on every sweep. */
 enum exchange_state exchange_watch(struct edge_exchange *x);
 
@@ -721,10 +755,15 @@ bool exchange_meter_error(struct edge_exchange *x, struct proto_str text);
 int64_t exchange_error_fee(const struct edge_exchange *x); /* Such an error costs at least this. */
 /* Whether the answer is whole, and its report can be true. */
 bool exchange_is_reported(const struct edge_exchange *x);
+int64_t exchange_reported_input(const struct edge_exchange *x); /* tokens */
+/* Whether a charge would have to estimate the input. */
+bool exchange_lacks_input(const struct edge_exchange *x);
 /* Tokens of output that an estimate would have if the hold were whole. */
 int64_t exchange_estimate_output(const struct edge_exchange *x);
 /* By how much an estimate would now overcharge the input, in tokens of output. */
 int64_t exchange_input_overcharge(const struct edge_exchange *x);
+/* What the counted input costs with a cache miss, in tokens of output. */
+int64_t exchange_counted_as_output(const struct edge_exchange *x);
 
 /* learn.c */
 /* Returns whether the present target has refused an earlier try, which was then amended. */

@@ -5,6 +5,8 @@ static bool may_fit(const struct edge_exchange *x, unsigned code)
 {
     char text[EXCHANGE_NUMBER_TEXT];
     const struct edge_call *call = &x->request.call;
+    if (x->bound.for_count)
+        return false;
     if (call->stream || call->lifted_output != 0 || exchange_own_bound(x, text) == NULL)
         return false;
     if (x->fit.in_a_row == EXCHANGE_FITS_MAX || (!x->error.has_budget && !x->error.has_credit))

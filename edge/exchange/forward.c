@@ -15,8 +15,6 @@
 #include <stdio.h>
 #include <strings.h>
 
-enum { FIELDS_MAX = FETCH_FIELDS_MAX - EDGE_EXTRA_FIELDS - 2, FIELD_BYTES_MAX = 1024 };
-
 /* The path at the provider, with the client's query if that may pass. */
 static const char *path_of(const struct edge_exchange *x, char out[FETCH_URL_MAX])
 {
@@ -30,28 +28,22 @@ static const char *path_of(const struct edge_exchange *x, char out[FETCH_URL_MAX
     return out;
 }
 
-/* The client's headers that pass, each as "Name: value". */
-struct lines {
-    char text[FIELDS_MAX][FIELD_BYTES_MAX];
-    size_t n;
-};
-
-static void add_line(struct lines *lines, const char *name, const char *value)
+static void add_line(struct exchange_header_lines *lines, const char *name, const char *value)
 {
     const size_t length = strlen(name);
-    if (value == NULL || strlen(value) > EDGE_PASSED_VALUE_MAX || lines->n == FIELDS_MAX)
+    if (value == NULL || strlen(value) > EDGE_PASSED_VALUE_MAX || lines->n == EXCHANGE_HEADERS_MAX)
         return;
     for (size_t i = 0; i < lines->n; i++)
         if (strncasecmp(lines->text[i], name, length) == 0 && lines->text[i][length] == ':')
             return;
-    struct proto_text t = proto_text_over(lines->text[lines->n++], FIELD_BYTES_MAX);
+    struct proto_text t = proto_text_over(lines->text[lines->n++], EXCHANGE_HEADER_BYTES);
     proto_text_put(&t, name);
     proto_text_put(&t, ": ");
     proto_text_put(&t, value);
 }
 
-/* Adds the client's header fields that may pass, behind the first field. */
-static void pass_fields(const struct edge_exchange *x, struct fetch_request *r, struct lines *lines)
+void exchange_pass_headers(const struct edge_exchange *x, struct fetch_request *r,
+                           struct exchange_header_lines *lines)
 {
     const struct edge_passed *passed = &x->request.route->provider->passed;
     lines->n = 0;
@@ -85,11 +77,11 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
                               .fields = {call->form != NULL ? call->form->content_type
                                                             : "Content-Type: application/json"},
                               .on_sending = exchange_is_free(x) ? NULL : exchange_note_sent};
-    struct lines lines;
+    struct exchange_header_lines lines;
     struct edge_gemini_way way;
     if (exchange_count_here(x))
         return EX_RELEASE;
-    pass_fields(x, &r, &lines);
+    exchange_pass_headers(x, &r, &lines);
     if (x->upstream->action != NULL)
         edge_gemini_aim(x->request.route, call->model, x->upstream->action, call->stream, &way, &r);
     r.path = edge_path_at(route->provider, r.path, edge_route_model(route, call->model),

@@ -6,7 +6,7 @@
  * One extend is under way at a time. Its memory outlives the exchange, because the ledger may
  * answer after the stream has ended.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/count.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -186,18 +186,32 @@ static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void
         free(e);
 }
 
+/* The hold cannot grow by a whole step. What its input does not need may still cover more output. */
+static void use_own_hold(struct edge_exchange *x)
+{
+    const int64_t tokens = edge_cover_tokens(&x->bound.cover, x->bound.amount_nanos);
+    if (x->hold.spared_nanos > 0 && tokens > x->bound.cover.tokens)
+        edge_bound_grow(&x->bound, tokens);
+    if (x->error.has_budget || x->error.has_credit)
+        (void)exchange_count_late(x);
+}
+
 enum exchange_state exchange_grow(struct edge_exchange *x)
 {
     if (!runs_out(x, ASK_MS))
         return x->state;
     uint64_t waited_ms = uv_now(x->ctx->loop) - x->hold.extend_at_ms;
     bool fails = x->hold.extend == NULL ? x->hold.extend_failed : waited_ms >= ANSWER_MS;
+    exchange_spare_input(x);
+    if (fails)
+        use_own_hold(x);
     if (x->hold.extend_refused || (fails && runs_out(x, CUT_MS))) {
         if (x->error.status == 0)
             explain_silence(x);
         return exchange_cut(x);
     }
-    if (x->hold.extend == NULL && (!x->hold.extend_failed || waited_ms >= RETRY_MS))
+    const bool may_ask = x->hold.extend == NULL && (!x->hold.extend_failed || waited_ms >= RETRY_MS);
+    if (may_ask && runs_out(x, ASK_MS))
         extend(x, edge_cover_next(&x->bound.cover), NULL);
     return x->state;
 }

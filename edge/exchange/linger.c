@@ -3,16 +3,28 @@
  * and tells the sum only at the end of its answer. An estimate in its place is too high. But reading
  * on raises the bill. So the edge reads on until that has cost as much as the estimate would have
  * overcharged. Then it closes the call. It also reads on where an estimate would be a guess.
+ * With the provider's count, an estimate is near the cost of a cache miss, so it reads far less.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/count.h"
 
 #include "edge/exchange/deadline.h"
+
+#include <sys/param.h>
 
 enum {
     LINGERING_MAX = 1000, /* calls of one worker; any more are closed */
     SCARCE = 500,         /* from here on a key with many such calls gets no more */
     LINGER_MS = 60000,    /* a stream that works unseen, or whose rest costs at most linger_cost */
+    COUNTED_PART = 8,     /* Reading on may cost this part of a counted input. */
 };
+
+/* Google's early report is as good as a count. */
+static bool is_counted(const struct edge_exchange *x)
+{
+    const bool at_google = x->upstream->action != NULL &&
+                           (x->request.route->provider->counters & EDGE_COUNTS_GEMINI) != 0;
+    return exchange_counted(x) > 0 || (at_google && exchange_may_count(x) && !exchange_lacks_input(x));
+}
 
 /* Sets how far a stream is read. The overcharge for output is used up as the estimate grows: while a
  * route is new, that is much faster than the bill. False: not at all. */
@@ -30,13 +42,27 @@ static bool plan_reading(struct edge_exchange *x)
     const int64_t rest_nanos =
         cover->most_nanos - edge_cover_nanos(cover, edge_output_tokens(o, now_ms));
     const int64_t cheap_nanos = x->ctx->config->linger_cost_nanos;
+    const bool is_cheap = cheap_nanos > 0 && rest_nanos <= cheap_nanos;
+    if (is_counted(x) && !is_cheap) {
+        const int64_t more = MIN(input, exchange_counted_as_output(x) / COUNTED_PART);
+        x->reply.read_until.ms = now_ms;
+        x->reply.read_until.likely = 0;
+        x->reply.read_until.at_most = more > 0 ? at_most + more : 0;
+        return true;
+    }
     const bool waits =
         x->reply.meter.usage.begun_tools > 0 || /* the tools' input would be a guess */
-        edge_output_is_hidden(o, now_ms) || (cheap_nanos > 0 && rest_nanos <= cheap_nanos);
+        edge_output_is_hidden(o, now_ms) || is_cheap;
     x->reply.read_until.ms = now_ms + (waits ? LINGER_MS : 0);
     x->reply.read_until.likely = likely + input;
     x->reply.read_until.at_most = at_most + input + (at_most - likely);
     return true;
+}
+
+void exchange_review_reading(struct edge_exchange *x)
+{
+    if (x->reply.lingers && x->reply.read_until.ms != 0 && exchange_counted(x) > 0)
+        (void)plan_reading(x);
 }
 
 /* If the whole output costs less than the overcharge, the stream is read to its end. */
@@ -78,6 +104,8 @@ static bool linger(struct edge_exchange *x)
 /* Completes the client's request now, which also frees its body: that was sent. */
 static void part(struct edge_exchange *x)
 {
+    if (x->request.call.stream || !x->reply.deserted) /* Otherwise a report is likely to come. */
+        (void)exchange_count_late(x);
     x->finish = x->reply.began ? FINISH_BROKEN : FINISH_ERROR;
     x->hold.pending = x->plan.may_be_billed = true;
     exchange_answer(x);
@@ -147,8 +175,11 @@ enum exchange_state exchange_watch(struct edge_exchange *x)
     if (uv_now(x->ctx->loop) >= x->reply.head_due_ms)
         exchange_open_stream(x);
     exchange_keep_stream(x);
-    if (base_buf_len(&x->forwarded) > 0 && fetch_body_sent(x->reply.fetch))
+    if (base_buf_len(&x->forwarded) > 0 && fetch_body_sent(x->reply.fetch) &&
+        !exchange_wants_late_count(x)) {
         exchange_drop_body(x); /* another try writes its own */
+        x->reply.body_dropped = true;
+    }
     if (!x->reply.lingers && x->barred != PROTO_OK && !x->reply.meter.done)
         return bar(x);
     if (!x->reply.lingers && x->reply.fetch->timed_out)

@@ -6,7 +6,7 @@
  * their ranges are redacted, and the others see the result. A placeholder can be longer than its
  * value. So the call is bounded again, and the hold is extended if it is too small.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/count.h"
 
 #include <stdlib.h>
 
@@ -62,7 +62,7 @@ enum exchange_state exchange_moderate(struct edge_exchange *x, fetch_progress *o
     if (ask_next(x, false, &g->asked.for_verdicts, on_reply))
         return EX_MODERATE;
     if (edge_guard_ok(&g->is))
-        return EX_FORWARD;
+        return exchange_cleared(x);
     x->error = g->is.error;
     return EX_RELEASE;
 }

@@ -30,8 +30,8 @@ void exchange_report_ending(struct edge_exchange *x, struct proto_command *c, ui
     const bool settles = c->head.kind == PROTO_CMD_settle;
     if (x->reply.sent_us == 0)
         return;
-    if (x->reply.review.since_us != 0)
-        now_us = x->reply.review.since_us;
+    if (x->reply.ended_us != 0)
+        now_us = x->reply.ended_us;
     *(settles ? &s->status : &r->status) = status_of(x);
     *(settles ? &s->took_ms : &r->took_ms) = ms_until(x, now_us);
     *(settles ? &s->first_ms : &r->first_ms) = ms_until(x, x->reply.first_byte_us);

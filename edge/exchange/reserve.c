@@ -4,6 +4,7 @@
 #include "edge/exchange/others.h"
 
 #include "edge/dialect/hosts.h"
+#include "edge/exchange/count.h"
 #include "edge/exchange/fit.h"
 #include "edge/exchange/output_bound.h"
 #include "edge/exchange/wait.h"
@@ -12,7 +13,9 @@
 enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_reserved)
 {
     struct edge_refusal lately;
-    if (x->plan.failure == NULL && exchange_refused_lately(x, &lately)) {
+    const struct proto_uuid replaces =
+        x->plan.failure != NULL ? x->plan.failure->hold : x->count.hold;
+    if (proto_uuid_none(&replaces) && exchange_refused_lately(x, &lately)) {
         exchange_advise(x, &lately.result);
         return exchange_fit_limit(x, x->refusal) ? EX_ESTIMATE : EX_DONE;
     }
@@ -22,9 +25,8 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
         .price_version = x->price_version,
         .rules_version = exchange_guard_refuses(x) ? PROTO_RULES_ASK : x->rules_version,
         .customer = x->request.call.customer,
+        .replaces = replaces,
         .tokens = exchange_tokens(x)};
-    if (x->plan.failure != NULL)
-        terms.replaces = x->plan.failure->hold;
     exchange_name_models(x, &terms);
     uint8_t others[PROTO_OTHERS_BYTES];
     struct proto_writer list = proto_writer_over(others, sizeof others);
@@ -76,6 +78,8 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     }
     if (x->client_gone)
         return EX_DONE;
+    if (exchange_count_instead(x))
+        return EX_ESTIMATE;
     const bool fits = exchange_find_fit(x, a->result);
     if (!fits && exchange_join_queue(x, a->result))
         return EX_WAIT;
@@ -128,7 +132,9 @@ static enum exchange_state prepared(struct edge_exchange *x, bool ok)
 {
     if (x->client_gone)
         exchange_blame_client(x);
-    return x->client_gone || !ok ? EX_RELEASE : x->guard != NULL ? EX_MODERATE : EX_FORWARD;
+    if (x->client_gone || !ok)
+        return EX_RELEASE;
+    return x->guard != NULL ? EX_MODERATE : exchange_cleared(x);
 }
 
 enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledger_answer *a)

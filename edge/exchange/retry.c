@@ -151,7 +151,8 @@ static bool wants_retry(const struct edge_exchange *x, enum verdict verdict, boo
         return false;
     if (charged)
         return (verdict == VERDICT_UNKNOWN || x->reply.status == 408) && may_pay_twice(x);
-    return !is_given_up(x) || uv_now(x->ctx->loop) - x->started_ms - x->wait.waited_ms < RETRY_MS;
+    const uint64_t waited_ms = x->wait.waited_ms + x->count.waited_ms;
+    return !is_given_up(x) || uv_now(x->ctx->loop) - x->started_ms - waited_ms < RETRY_MS;
 }
 
 void exchange_try_begins(struct edge_exchange *x)

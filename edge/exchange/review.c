@@ -46,8 +46,6 @@ enum exchange_state exchange_review(struct edge_exchange *x, fetch_progress *on_
     const bool cut = x->plan.ended && x->client_gone; /* by a shutdown, while a thread read it */
     if (cut || x->request.http == NULL || x->finish == FINISH_ERROR || exchange_guard_refuses(x))
         return EX_SETTLE; /* nobody gets the answer */
-    x->reply.review.since_ms = uv_now(x->ctx->loop);
-    x->reply.review.since_us = exchange_now_us();
     exchange_note_charge(x);
     find_passages(x);
     return exchange_review_next(x, on_reply);

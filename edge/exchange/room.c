@@ -10,7 +10,7 @@
  *
  * A call that waits may borrow all that it needs to finish, so some call always goes on.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/count.h"
 
 #include "proto/http/request.h"
 #include "proto/http/response.h"
@@ -61,6 +61,8 @@ static size_t kept(const struct edge_exchange *x)
                           r->sse.joined.cap + r->sse.edited.cap + r->unshown_most +
                           (r->mode != RELAY_STREAM || r->review.due ? came : 0);
     size_t bytes = x->forwarded.end + x->tools.end + (answer > 0 ? answer_times(x) * answer : 0);
+    if (x->count.request != NULL)
+        bytes += exchange_count_memory(x);
     if (r->fetch != NULL)
         bytes += r->fetch->in.cap;
     if (r->translator != NULL || r->chat_reader != NULL)

@@ -4,7 +4,7 @@
  * when this exchange has ended. The client waits for the decision, but at most settle_wait: after
  * that its answer says that the settlement is pending.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/count.h"
 
 #include "proto/base/log.h"
 #include "proto/money.h"
@@ -18,12 +18,15 @@ static enum exchange_state done(struct edge_exchange *x)
         metrics_histogram_add(&m->settle, exchange_now_us() - x->asked_us);
     edge_metrics_add(&m->charged_nanos, (uint64_t)x->hold.charged_nanos);
     exchange_trace_try(x);
+    if (proto_uuid_eq(&x->count.hold, &x->reserve.id))
+        return exchange_count_hold_ended(x);
     return exchange_hold_ended(x);
 }
 
 static enum exchange_state start(struct edge_exchange *x, struct edge_settlement_request *r,
                                  edge_settlement_done *on_settled)
 {
+    exchange_forget_count(x);
     r->command.head.org = x->org;
     x->until_ms = uv_now(x->ctx->loop) + (uint64_t)x->ctx->config->settle_wait_ms;
     x->hold.open = false; /* the settlement has it now */
@@ -54,6 +57,7 @@ enum exchange_state exchange_settle(struct edge_exchange *x, edge_settlement_don
     struct proto_writer list = proto_writer_over(others, sizeof others);
     edge_metrics_hold(x->ctx->metrics, exchange_cost(x, &r.command.body.settle, &list));
     exchange_learn(x);
+    exchange_check_count(x);
     return start(x, &r, on_settled);
 }
 

@@ -43,6 +43,8 @@ struct edge_bound {
      * response. When a later request continues the conversation by such an id, the edge can then
      * compute how much money to hold for the earlier turns. */
     bool tells_context;
+    bool for_count; /* This is no bound: the hold only lets the provider count the input. */
+    bool counted;   /* The provider's count has entered the bound. */
     bool truncates; /* The provider may leave out input that is too long. */
     /* `dearest` names the most expensive kinds of input token and output token that the call can
      * use. If the token counts must be estimated, the tokens are charged as those kinds. */

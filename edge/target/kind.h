@@ -32,6 +32,9 @@ enum edge_layout {
     EDGE_LAYOUT_BEDROCK
 };
 
+/* The APIs for which a provider can have a free counter of input tokens. */
+enum { EDGE_COUNTS_MESSAGES = 1, EDGE_COUNTS_RESPONSES = 2, EDGE_COUNTS_GEMINI = 4 };
+
 struct edge_provider_kind {
     const char *name;
     /* A URL has this kind if its HOST[:PORT] matches one of these space-separated patterns. */
@@ -48,6 +51,7 @@ struct edge_provider_kind {
     /* The provider supports this layout of paths. The [provider] section decides whether the edge
      * uses it. */
     enum edge_layout layout;
+    unsigned counters; /* The provider has these EDGE_COUNTS_ counters. */
     /* The kind is not a specific vendor, so traces show the name of the [provider] section. */
     bool generic;
     bool own_batches;    /* The provider's batch API is neither OpenAI's nor Anthropic's. */

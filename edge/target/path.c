@@ -169,3 +169,12 @@ const char *edge_path_at(const struct edge_provider *p, const char *path, const 
                   stream ? "/invoke-with-response-stream" : "/invoke");
     return t.n > 0 ? out : path;
 }
+
+/* CountTokens takes the foundation model, and no inference profile such as us.anthropic.claude. */
+const char *edge_path_of_bedrock_count(const char *model, char out[FETCH_URL_MAX])
+{
+    struct proto_text t = proto_text_over(out, FETCH_URL_MAX);
+    const char *foundation = strstr(model, "anthropic.");
+    put_model(&t, EDGE_BEDROCK_INVOKE, foundation != NULL ? foundation : model, "/count-tokens");
+    return out;
+}

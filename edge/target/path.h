@@ -35,5 +35,7 @@ bool edge_path_invokes(const struct edge_provider *p, const char *path, const ch
  * path, such as "/messages". The result is `path` itself, or is written to `out`. */
 const char *edge_path_at(const struct edge_provider *p, const char *path, const char *model,
                          bool stream, char out[FETCH_URL_MAX]);
+/* Writes the path of Bedrock's CountTokens for the model to `out`, and returns it. */
+const char *edge_path_of_bedrock_count(const char *model, char out[FETCH_URL_MAX]);
 
 #endif

@@ -204,10 +204,30 @@ const char *edge_provider_signer(const struct edge_provider *p, unsigned i)
 }
 
 /* The keys that a [moderator] lacks. The others have been read. */
+/* An unknown server may answer with a guess, so it is asked only if its section says so. */
+static int read_count_input(struct base_conf *conf, const char *section, struct edge_provider *p,
+                            char *error)
+{
+    const char *when = base_conf_get(conf, section, "count_input");
+    p->counters = p->kind->counters;
+    if (when == NULL)
+        return 0;
+    p->counts_text = strcmp(when, "all") == 0;
+    if (strcmp(when, "no") == 0)
+        p->counters = 0;
+    else if (!p->counts_text && strcmp(when, "files") != 0)
+        return base_conf_fail(conf, section, "count_input", error, "expected files, all or no");
+    else if (p->counters == 0)
+        p->counters = EDGE_COUNTS_MESSAGES | EDGE_COUNTS_RESPONSES | EDGE_COUNTS_GEMINI;
+    return 0;
+}
+
 static int read_cloud(struct base_conf *conf, const char *section, struct edge_provider *p,
                       char *error)
 {
     int rc = read_source(conf, section, p, error);
+    if (rc == 0)
+        rc = read_count_input(conf, section, p, error);
     if (rc == 0)
         rc = edge_passed_read(&p->passed, p->kind, conf, section, error);
     if (rc == 0)

@@ -39,6 +39,8 @@ struct edge_provider {
     enum { EDGE_TRANSLATE_IF_NEEDED, EDGE_TRANSLATE_ALWAYS, EDGE_TRANSLATE_NEVER } translate;
     bool translate_strict; /* A translation refuses a call from which it would drop something. */
     bool cache_marks;      /* A translation to chat completions passes cache_control on. */
+    unsigned counters;     /* The edge may ask these EDGE_COUNTS_ counters. */
+    bool counts_text;      /* count_input = all */
     uint32_t factor_ppm; /* price_factor, as in proto/price.h; 0: none */
     bool trust_cost;     /* charge that cost */
     bool bills_all;      /* bills a whole answer even if its caller leaves before the end */

@@ -333,6 +333,7 @@ static void F29_mistakes_are_named(void **state)
         {LEDGER PROVIDER "pass_headers = cookie\n" ROUTE, "can carry a credential"},
         {LEDGER PROVIDER "pass_headers = openai-project\n" ROUTE, "the provider's account"},
         {LEDGER PROVIDER "pass_headers = content-length\n" ROUTE, "the edge controls it"},
+        {LEDGER PROVIDER "count_input = yes\n" ROUTE, "expected files, all or no"},
         {LEDGER PROVIDER "pass_headers = x-*\n" ROUTE, "not the name of a header"},
         {LEDGER PROVIDER "pass_headers = a b c d e f g h i\n" ROUTE, "at most 8 names"},
         {LEDGER PROVIDER "betas = \"a\" \"b\"\n" ROUTE, "expected values of anthropic-beta"},

@@ -14,14 +14,17 @@ export const PRICE = { input: 5000, output: 20_000 };
 
 /**
  * @param {{after: (end: () => unknown) => void}} t
- * @param {(body: any) => object | Promise<object>} answer makes the provider's answer to a request
+ * @param {(body: any, response: import('node:http').ServerResponse) => unknown} answer returns the provider's answer to a request, or writes it
  * @param {string[]} settings for each edge, more lines of [edge]
  * @param {string[]} initArgs
+ * @param {string} providerLines more lines of [provider]
  */
-export async function startScripted(t, answer, settings = [''], initArgs = []) {
+export async function startScripted(t, answer, settings = [''], initArgs = [], providerLines = '') {
     const provider = createServer(async (request, response) => {
-        const text = JSON.stringify(await answer(await json(request)));
-        response.setHeader('content-type', 'application/json').end(text);
+        const text = JSON.stringify(await answer(await json(request), response));
+        if (!response.headersSent) {
+            response.setHeader('content-type', 'application/json').end(text);
+        }
     });
     provider.keepAliveTimeout = 0;
     await once(provider.listen(0, '127.0.0.1'), 'listening');
@@ -30,7 +33,8 @@ export async function startScripted(t, answer, settings = [''], initArgs = []) {
     await cluster.init();
     for (const [i, lines] of settings.entries()) {
         const conf = join(cluster.dir, `edge-${i + 1}.conf`);
-        writeFileSync(conf, readFileSync(conf, 'utf8').replace('[edge]\n', `[edge]\nmetrics = 127.0.0.1:0\n${lines}\n`));
+        writeFileSync(conf, readFileSync(conf, 'utf8').replace('[edge]\n', `[edge]\nmetrics = 127.0.0.1:0\n${lines}\n`)
+            .replace(/^\[provider .*\n/m, `$&${providerLines}\n`));
     }
     await cluster.startAll();
     await importPrices(cluster, { big: priced({ input_cost_per_token: '5e-6', output_cost_per_token: '2e-5' }) });

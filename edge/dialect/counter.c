@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/dialect/counter.h"
+
+#include "edge/dialect/gemini.h"
+#include "edge/dialect/prefix.h"
+#include "edge/target/path.h"
+
+#include <sodium.h>
+
+#define FIELDS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+static const struct edge_counter anthropic = {
+    .path = "/messages/count_tokens",
+    .fields = FIELDS("messages", "system", "tools", "tool_choice", "thinking", "output_config",
+                     "output_format", "context_management", "anthropic_version"),
+    .open = "{",
+    .close = "}",
+    .model_prefix = "",
+    .result = "input_tokens",
+};
+static const struct edge_counter openai = {
+    .path = "/responses/input_tokens",
+    .fields = FIELDS("input", "instructions", "tools", "tool_choice", "parallel_tool_calls",
+                     "personality", "reasoning", "text", "truncation"),
+    .open = "{",
+    .close = "}",
+    .model_prefix = "",
+    .result = "input_tokens",
+};
+static const struct edge_counter gemini = {
+    .action = ":countTokens",
+    .fields = FIELDS("contents", "systemInstruction", "tools", "toolConfig", "generationConfig"),
+    .open = "{\"generateContentRequest\":{",
+    .close = "}}",
+    .model_prefix = "models/",
+    .result = "totalTokens",
+};
+static const struct edge_counter vertex = {
+    .action = ":countTokens",
+    .fields = FIELDS("contents", "systemInstruction", "tools", "generationConfig"),
+    .open = "{",
+    .close = "}",
+    .result = "totalTokens",
+};
+static const struct edge_counter bedrock = {
+    .open = "{\"input\":{\"invokeModel\":{\"body\":\"",
+    .close = "\"}}}",
+    .result = "inputTokens",
+};
+
+/* ---- the choice ---- */
+
+/* Returns whether one model reads the input once, and all of that input is in the request. */
+static bool is_countable(const struct edge_call *call)
+{
+    const struct edge_parts *parts = &call->parts;
+    if (!call->bounds_output || call->unbounded != NULL)
+        return false;
+    if (parts->hosted > 0 || parts->by_search || parts->by_maps || parts->n_others > 0)
+        return false;
+    return !parts->outside && call->previous[0] == '\0' && call->kept_item[0] == '\0';
+}
+
+const struct edge_counter *edge_counter_of(const struct edge_call *call,
+                                           const struct edge_route *route)
+{
+    const struct edge_provider *p = route->provider;
+    if (p->counters == 0 || !is_countable(call))
+        return NULL;
+    const struct edge_dialect *upstream = edge_dialect_upstream(call->dialect, route);
+    if (upstream->action != NULL && (p->counters & EDGE_COUNTS_GEMINI) != 0)
+        return p->kind->layout == EDGE_LAYOUT_VERTEX ? &vertex : &gemini;
+    if (upstream->schema == EDGE_SCHEMA_RESPONSES && (p->counters & EDGE_COUNTS_RESPONSES) != 0)
+        return &openai;
+    if (upstream->schema != EDGE_SCHEMA_MESSAGES || (p->counters & EDGE_COUNTS_MESSAGES) == 0)
+        return NULL;
+    if (p->layout != EDGE_LAYOUT_BEDROCK)
+        return &anthropic;
+    /* The host bedrock-runtime counts only requests for InvokeModel. */
+    if (edge_path_invokes(p, upstream->upstream_path, edge_route_model(route, call->model)))
+        return &bedrock;
+    return NULL;
+}
+
+/* ---- the request ---- */
+
+enum treatment { SEND, IGNORE, COUNT_BYTES };
+
+/* `quoted` is a field's name as the body has it, perhaps with escapes. */
+static enum treatment treatment_of(const struct edge_counter *counter, const char *quoted, size_t n)
+{
+    static const char *const unread[] = {"include", "safetySettings", "speed", "inference_geo",
+                                         NULL};
+    enum treatment treatment = COUNT_BYTES;
+    yyjson_doc *doc = yyjson_read(quoted, n, 0);
+    yyjson_val *name = yyjson_doc_get_root(doc);
+    if (edge_gemini_is_among(name, counter->fields))
+        treatment = SEND;
+    else if (edge_prefix_ignores(name) || edge_json_among(name, unread))
+        treatment = IGNORE;
+    yyjson_doc_free(doc);
+    return treatment;
+}
+
+static bool put_model(const struct edge_counter *counter, const char *model, struct base_buf *out)
+{
+    return edge_buf_put(out, "\"model\":\"") && edge_buf_put(out, counter->model_prefix) &&
+           edge_json_escape(out, proto_str_of(model)) == 0 && edge_buf_put(out, "\"");
+}
+
+static bool put_fields(const struct edge_counter *counter, struct proto_str body,
+                       struct base_buf *out, int64_t *unseen)
+{
+    struct edge_members fields;
+    const char *comma = counter->model_prefix != NULL ? "," : "";
+    if (!edge_members_find(body.p, body.n, edge_json_skip_blanks(body.p, body.n, 0), &fields))
+        return false;
+    for (size_t i = 0; i < fields.n; i++) {
+        const struct edge_span name = fields.name[i];
+        const size_t bytes = fields.value[i].end - name.at;
+        const enum treatment treatment =
+            treatment_of(counter, body.p + name.at, name.end - name.at);
+        if (treatment == COUNT_BYTES)
+            *unseen += (int64_t)bytes;
+        if (treatment != SEND)
+            continue;
+        if (!edge_buf_put(out, comma) || base_buf_add(out, body.p + name.at, bytes) < 0)
+            return false;
+        comma = ",";
+    }
+    return true;
+}
+
+static bool put_base64(struct proto_str body, struct base_buf *out)
+{
+    const size_t with_nul = sodium_base64_encoded_len(body.n, sodium_base64_VARIANT_ORIGINAL);
+    if (base_buf_reserve(out, with_nul) < 0)
+        return false;
+    sodium_bin2base64(out->base + out->end, with_nul, (const unsigned char *)body.p, body.n,
+                      sodium_base64_VARIANT_ORIGINAL);
+    out->end += with_nul - 1;
+    return true;
+}
+
+bool edge_counter_write(const struct edge_counter *counter, const char *model,
+                        struct proto_str body, struct base_buf *out, int64_t *unseen)
+{
+    *unseen = 0;
+    if (!edge_buf_put(out, counter->open))
+        return false;
+    if (counter->model_prefix != NULL && !put_model(counter, model, out))
+        return false;
+    if (counter->fields == NULL)
+        return put_base64(body, out) && edge_buf_put(out, counter->close);
+    return put_fields(counter, body, out, unseen) && edge_buf_put(out, counter->close);
+}
+
+/* ---- the response ---- */
+
+int64_t edge_counter_read(const struct edge_counter *counter, struct proto_str response)
+{
+    int64_t tokens = 0;
+    yyjson_doc *doc = edge_json_parse(response.p, response.n);
+    const bool ok =
+        edge_json_count(yyjson_obj_get(yyjson_doc_get_root(doc), counter->result), &tokens);
+    yyjson_doc_free(doc);
+    if (!ok || tokens == 0 || tokens > EDGE_TOKENS_MAX)
+        return 0;
+    return tokens + (tokens * EDGE_COUNT_MARGIN_PERCENT + 99) / 100 + EDGE_COUNT_MARGIN_TOKENS;
+}

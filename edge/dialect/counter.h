@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Some providers count a request's input tokens for free. These functions choose such a counter,
+ * write its request from the body that the provider gets for the call, and read its response. They
+ * do no I/O, and may run on any thread.
+ */
+#ifndef HOLDFAST_EDGE_DIALECT_COUNTER_H
+#define HOLDFAST_EDGE_DIALECT_COUNTER_H
+
+#include "edge/dialect/dialect.h"
+
+/* A count is no proof, so its bound adds both of these. */
+enum { EDGE_COUNT_MARGIN_PERCENT = 2, EDGE_COUNT_MARGIN_TOKENS = 64 };
+
+struct edge_counter {
+    const char *path;   /* The API's standard path. NULL: the path names the model. */
+    const char *action; /* In Gemini's API, this follows the model in the path. */
+    /* It takes these fields of the call, and refuses others. NULL: it takes the body in base64. */
+    const char *const *fields;
+    const char *open, *close; /* The texts around those fields. */
+    const char *model_prefix; /* It stands before the model's name. NULL: the body has no model. */
+    const char *result;       /* The field of the response that has the count. */
+};
+
+/* Returns NULL if the target has no counter, or if a count would not bound the call's input. Call
+ * edge_call_fit first. */
+const struct edge_counter *edge_counter_of(const struct edge_call *call,
+                                           const struct edge_route *route);
+
+/* Adds the counter's request to `out`. `body` is a valid JSON object, and `model` the provider's
+ * name. *unseen gets the bytes of the fields that the counter does not take, but a model may read.
+ * Returns false if memory runs out, or if the body has too many fields. */
+bool edge_counter_write(const struct edge_counter *counter, const char *model,
+                        struct proto_str body, struct base_buf *out, int64_t *unseen);
+/* Returns the count with its margin, or 0 if the response has none. */
+int64_t edge_counter_read(const struct edge_counter *counter, struct proto_str response);
+
+#endif

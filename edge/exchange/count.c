@@ -1,0 +1,233 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The request to a counter. Its failure is no failure of the target: no breaker hears of it, and
+ * the call keeps the bound that it has without a count.
+ */
+#include "edge/exchange/count.h"
+
+#include "edge/dialect/counter.h"
+#include "edge/target/gemini.h"
+#include "edge/target/path.h"
+#include "edge/target/request.h"
+#include "proto/base/log.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+enum {
+    RESPONSE_BYTES = 64 << 10, /* A longer response fails the count. */
+    BODY_COPIES = 2,           /* The body's pieces are joined, and then the request is written. */
+};
+
+struct exchange_count_request {
+    const struct edge_counter *counter;
+    struct fetch_server server; /* The provider's, with the count's deadline. */
+    struct fetch_call *fetch;
+    struct base_buf body;
+    struct proto_hash body_hash;
+    int64_t unseen; /* as in edge_counter_write */
+    uint64_t since_ms;
+};
+
+/* ---- what is known ---- */
+
+static const struct exchange_count *find(const struct edge_exchange *x)
+{
+    for (unsigned i = 0; i < x->count.n; i++)
+        if (x->count.asked[i].target == exchange_target_mark(x))
+            return &x->count.asked[i];
+    return NULL;
+}
+
+/* New guardrails can change the request after its count. What they add counts by its bytes. */
+int64_t exchange_counted(const struct edge_exchange *x)
+{
+    const struct exchange_count *count = find(x);
+    if (count == NULL || count->tokens == 0)
+        return 0;
+    return count->tokens + MAX((int64_t)x->request.call.body_len - count->body_bytes, 0);
+}
+
+bool exchange_may_count(const struct edge_exchange *x)
+{
+    const struct edge_request *r = &x->request;
+    if (edge_counter_of(&r->call, r->route) == NULL)
+        return false;
+    if ((x->bound.flags & (PROTO_RESERVE_UNPRICED | PROTO_RESERVE_FREE)) != 0)
+        return false;
+    return x->count.n < EXCHANGE_COUNTS_MAX && find(x) == NULL &&
+           edge_billed_trusts_counts(x->ctx->billed, &r->cred, r->route->serial,
+                                     uv_now(x->ctx->loop));
+}
+
+void exchange_check_count(struct edge_exchange *x)
+{
+    const struct edge_request *r = &x->request;
+    const int64_t counted = exchange_counted(x);
+    if (counted == 0 || exchange_reported_input(x) <= counted)
+        return;
+    edge_billed_pause_counts(x->ctx->billed, &r->cred, r->route->serial, uv_now(x->ctx->loop));
+    base_log_seldom(BASE_LOG_WARN, "input_above_count", r->route->model,
+                    BASE_I("tokens", exchange_reported_input(x)), BASE_I("bound", counted), NULL);
+}
+
+/* ---- the request ---- */
+
+/* Notes that the target is asked. Returns false if there is no memory for the request. */
+static bool begin(struct edge_exchange *x)
+{
+    const struct edge_request *r = &x->request;
+    const size_t needed = http_claim_bytes(&x->room.claim) + BODY_COPIES * exchange_body_bytes(x);
+    x->count.asked[x->count.n++] = (struct exchange_count){.target = exchange_target_mark(x),
+                                                           .body_bytes = (int64_t)r->call.body_len};
+    const struct edge_counter *counter = edge_counter_of(&r->call, r->route);
+    if (counter == NULL || (x->ctx->memory->scarce && !http_claim_fits(&x->room.claim, needed)))
+        return false;
+    struct exchange_count_request *q = malloc(sizeof *q);
+    if (q == NULL)
+        return false;
+    *q = (struct exchange_count_request){
+        .counter = counter, .server = r->route->provider->server, .since_ms = uv_now(x->ctx->loop)};
+    q->server.request_timeout_ms = MIN(q->server.request_timeout_ms, EXCHANGE_COUNT_MS);
+    x->count.request = q;
+    return true;
+}
+
+/* Returns the forwarded body, which may be in `joined`. It is empty if memory runs out. */
+static struct proto_str forwarded_body(struct edge_exchange *x, struct base_buf *joined)
+{
+    for (size_t i = 0; i < x->pieces.n; i++)
+        if (base_buf_add(joined, x->pieces.list[i].iov_base, x->pieces.list[i].iov_len) < 0)
+            return proto_str_of("");
+    if (x->pieces.list != NULL)
+        return edge_buf_str(joined);
+    if (base_buf_len(&x->forwarded) > 0)
+        return edge_buf_str(&x->forwarded);
+    return (struct proto_str){x->request.call.body, (uint32_t)x->request.call.body_len};
+}
+
+static bool write_request(struct edge_exchange *x, struct edge_scanner *scanner)
+{
+    const struct edge_request *r = &x->request;
+    struct exchange_count_request *q = x->count.request;
+    struct base_buf joined = {0};
+    (void)scanner;
+    const char *model = edge_route_model(r->route, r->call.model);
+    if (q->counter->action != NULL)
+        model = edge_gemini_model(r->route, r->call.model);
+    const struct proto_str body = forwarded_body(x, &joined);
+    const bool ok = body.n > 0 && edge_counter_write(q->counter, model, body, &q->body, &q->unseen);
+    base_buf_close(&joined);
+    if (ok && edge_provider_signs(r->route->provider))
+        proto_sha256_of(base_buf_at(&q->body), base_buf_len(&q->body), &q->body_hash);
+    return ok;
+}
+
+static bool send_request(struct edge_exchange *x)
+{
+    char path[FETCH_URL_MAX];
+    struct exchange_header_lines lines;
+    struct edge_gemini_way way;
+    struct exchange_count_request *q = x->count.request;
+    const struct edge_route *route = x->request.route;
+    const char *model = edge_route_model(route, x->request.call.model);
+    struct fetch_request r = {.server = &q->server,
+                              .path = q->counter->path,
+                              .body = base_buf_at(&q->body),
+                              .body_len = base_buf_len(&q->body),
+                              .whole = true,
+                              .fields = {"Content-Type: application/json"}};
+    if (edge_provider_signs(route->provider))
+        r.body_hash = &q->body_hash;
+    exchange_pass_headers(x, &r, &lines);
+    if (q->counter->action != NULL)
+        edge_gemini_aim(route, x->request.call.model, q->counter->action, false, &way, &r);
+    if (r.path != NULL)
+        r.path = edge_path_at(route->provider, r.path, model, false, path);
+    else
+        r.path = edge_path_of_bedrock_count(model, path);
+    const int rc =
+        edge_provider_fetch(route->provider, x->ctx->fetcher, &r, x->count.on_reply, x, &q->fetch);
+    sodium_memzero(way.credential, sizeof way.credential);
+    if (rc < 0)
+        return false;
+    fetch_collect(q->fetch, RESPONSE_BYTES);
+    exchange_count_room(x);
+    return true;
+}
+
+void exchange_take_count(struct edge_exchange *x)
+{
+    const struct exchange_count_request *q = x->count.request;
+    const struct edge_route *route = x->request.route;
+    int64_t tokens = 0;
+    if (q->fetch->end == FETCH_COMPLETE && q->fetch->status == 200)
+        tokens = edge_counter_read(q->counter, edge_buf_str(&q->fetch->in));
+    if (tokens > 0) {
+        x->count.asked[x->count.n - 1].tokens = tokens + q->unseen + route->input_overhead_tokens;
+        edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_COUNTED);
+    } else {
+        edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_NOT_COUNTED);
+        base_log_seldom(BASE_LOG_WARN, "count_failed", route->provider->name,
+                        BASE_I("status", q->fetch->status), BASE_S("why", q->fetch->why), NULL);
+    }
+    if (x->reply.fetch == NULL)
+        x->count.waited_ms += uv_now(x->ctx->loop) - q->since_ms;
+    exchange_forget_count(x);
+}
+
+void exchange_forget_count(struct edge_exchange *x)
+{
+    struct exchange_count_request *q = x->count.request;
+    if (q == NULL)
+        return;
+    fetch_free(q->fetch);
+    base_buf_close(&q->body);
+    free(q);
+    x->count.request = NULL;
+}
+
+size_t exchange_count_memory(const struct edge_exchange *x)
+{
+    return x->count.request != NULL ? x->count.request->body.end : 0;
+}
+
+/* ---- before the call ---- */
+
+static enum exchange_state written(struct edge_exchange *x, bool ok)
+{
+    if (!ok || x->client_gone || x->plan.ended || !send_request(x))
+        return EX_RELEASE;
+    return EX_COUNT;
+}
+
+enum exchange_state exchange_count(struct edge_exchange *x)
+{
+    x->count.hold = x->reserve.id;
+    if (!begin(x))
+        return EX_RELEASE;
+    return exchange_aside(x, exchange_body_bytes(x), write_request, written);
+}
+
+/* ---- beside the call, and after it ---- */
+
+bool exchange_wants_late_count(const struct edge_exchange *x)
+{
+    /* The client's body ends with its request. */
+    if (x->request.http == NULL || x->reply.body_dropped || x->plan.ended || x->barred != PROTO_OK)
+        return false;
+    return x->bound.input_tokens > EXCHANGE_COUNT_LEAST && exchange_may_count(x) &&
+           exchange_body_bytes(x) <= EXCHANGE_COUNT_LATE_BYTES && exchange_lacks_input(x);
+}
+
+bool exchange_count_late(struct edge_exchange *x)
+{
+    if (x->count.request != NULL)
+        return exchange_lacks_input(x);
+    if (!exchange_wants_late_count(x))
+        return false;
+    if (begin(x) && write_request(x, NULL) && send_request(x))
+        return true;
+    exchange_forget_count(x);
+    return false;
+}

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Asks a target's counter how many input tokens a call has (edge/dialect/counter.h). That shows the
+ * prompt to the provider, so it happens only while the call has a hold:
+ *
+ *   before the call   A small hold comes first, the "count hold". EX_COUNT asks, EX_RELEASE ends
+ *                     that hold, and the call is planned and reserved again with the count.
+ *   beside the call   Its client has left, or its hold cannot grow, and no input is reported.
+ *   after the call    EX_SETTLE asks, if it would have to estimate the input.
+ *
+ * A call asks each target at most once. This header is private to edge/exchange. All functions run
+ * on the worker's loop thread.
+ */
+#ifndef HOLDFAST_EDGE_EXCHANGE_COUNT_H
+#define HOLDFAST_EDGE_EXCHANGE_COUNT_H
+
+#include "edge/exchange/exchange_state.h"
+
+enum {
+    EXCHANGE_COUNT_MS = 10000,
+    /* A call that was sent is counted only if it holds more input tokens than this, */
+    EXCHANGE_COUNT_LEAST = 1024,
+    /* ... and if its body is no longer than this, because the loop's thread copies it. */
+    EXCHANGE_COUNT_LATE_BYTES = 8 << 20,
+};
+
+/* ---- count.c: the request ---- */
+
+/* Returns the most input tokens by the present target's count, or 0 if there is none. */
+int64_t exchange_counted(const struct edge_exchange *x);
+/* Returns whether the present target can be asked. */
+bool exchange_may_count(const struct edge_exchange *x);
+/* The step of EX_COUNT. If it waits, x->count.on_reply comes once. */
+enum exchange_state exchange_count(struct edge_exchange *x);
+/* Returns whether a count would tell more about a call that was sent. It needs x->forwarded. */
+bool exchange_wants_late_count(const struct edge_exchange *x);
+/* Starts such a count. Returns whether one is under way; x->count.on_reply then comes once. */
+bool exchange_count_late(struct edge_exchange *x);
+/* Takes the result after x->count.on_reply. */
+void exchange_take_count(struct edge_exchange *x);
+/* Stops the count, if one is under way. */
+void exchange_forget_count(struct edge_exchange *x);
+size_t exchange_count_memory(const struct edge_exchange *x);
+/* Pauses counting for the key and route if the provider has reported more than the count. */
+void exchange_check_count(struct edge_exchange *x);
+
+/* ---- count_hold.c: the holds around a count ---- */
+
+/* Returns the `known` of edge_bound_input for a body of so many bytes. Sets x->bound.for_count. */
+int64_t exchange_known_input(struct edge_exchange *x, size_t bytes);
+/* Reduces a count hold to a first piece of output. */
+void exchange_shrink_count_hold(struct edge_exchange *x);
+/* x->error refuses a reserve. Returns true if that is withdrawn, because a count may help. */
+bool exchange_count_instead(struct edge_exchange *x);
+/* Returns what follows the reserve and the moderators. */
+enum exchange_state exchange_cleared(const struct edge_exchange *x);
+/* Returns what follows the release of a count hold that has passed EX_COUNT. */
+enum exchange_state exchange_count_hold_ended(struct edge_exchange *x);
+
+#endif

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// Counts of the input where the order of events matters. The other cases are in cases/counts.case.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import test, { after } from 'node:test';
+import { PRICE, metricsOf, startScripted } from './lib/scripted.mjs';
+import { Tenant, nanos } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const provider = {}; // Each test sets `count` and `generate`.
+const cluster = await startScripted({ after },
+    (body, response) => (response.req.url.endsWith('_tokens') ? provider.count(response) : provider.generate(response)),
+    ['', '', ''], ['--plain-http'], 'count_input = all');
+
+const events = (...list) => list.map((event) => `event: ${event.type}\ndata: ${JSON.stringify(event)}\n\n`).join('');
+const holds = async (edge, event) => Number(new RegExp(`^holdfast_edge_holds_total{event="${event}"} (\\d+)`, 'm').exec(await metricsOf(cluster, edge))[1]);
+
+async function orgWith(name, limit) {
+    const org = await Tenant.create(cluster, name, { deposit: '100' });
+    await org.budget('org', null, limit);
+    const headers = { authorization: `Bearer ${(await org.key('agent')).api_key}`, 'content-type': 'application/json' };
+    const call = (api, body, { edge = 1, signal } = {}) => fetch(`${cluster.edgeUrl(edge)}/v1/${api}`, {
+        method: 'POST', headers, signal, body: JSON.stringify({ model: 'big', ...body }) });
+    return { org, call };
+}
+
+const TEXT = 'hello'.repeat(21_000); // A stream with it holds nearly $0.55.
+const USAGE = { input_tokens: 4000, output_tokens: 2000 };
+const STREAMS = {
+    messages: {
+        edge: 1,
+        count: {},
+        body: { stream: true, max_tokens: 64_000, messages: [{ role: 'user', content: TEXT }] },
+        start: events({ type: 'message_start', message: { usage: { ...USAGE, output_tokens: 1 } } }),
+        words: (n) => events({ type: 'content_block_delta', index: 0, delta: { type: 'text_delta', text: ' a'.repeat(n) } }),
+        end: events({ type: 'message_delta', delta: { stop_reason: 'end_turn' }, usage: USAGE }, { type: 'message_stop' }),
+    },
+    responses: {
+        edge: 2,
+        count: USAGE,
+        body: { stream: true, max_output_tokens: 64_000, input: TEXT },
+        start: '',
+        words: (n) => events({ type: 'response.output_text.delta', delta: ' a'.repeat(n) }),
+        end: events({ type: 'response.completed', response: { status: 'completed', usage: USAGE } }),
+    },
+};
+
+// A whole answer teaches its edge a pace, which changes later holds. So it comes last, and each API has its own edge.
+for (const [api, stream] of Object.entries(STREAMS)) {
+    /** Returns when a stream that holds the last money has found room for more output. */
+    const outgrow = async (name) => {
+        const { org, call } = await orgWith(`${name}-${api}`, '0.55');
+        const progress = async () => await holds(stream.edge, 'extended') + await holds(stream.edge, 'counted');
+        const before = await progress();
+        let upstream;
+        provider.count = () => stream.count;
+        provider.generate = (response) => {
+            upstream = response.writeHead(200, { 'content-type': 'text/event-stream' });
+            upstream.write(stream.start + stream.words(300));
+        };
+        const answer = await call(api, stream.body, { edge: stream.edge });
+        assert.equal(answer.status, 200);
+        await until('the hold to cover more', async () => await progress() > before);
+        return { org, answer, upstream };
+    };
+
+    test(`F84_a_stream_of_${api}_is_cut_when_its_own_hold_is_used_up`, async () => {
+        const { org, answer, upstream } = await outgrow('cut');
+        upstream.write(stream.words(24_700));
+        assert.match(await answer.text(), /holdfast ended=budget/);
+        const { usage_nanos: charged } = await org.quiet();
+        assert.ok(charged >= 4000 * PRICE.input + 25_000 * PRICE.output && charged <= nanos('0.55'), `${charged}`);
+    });
+
+    test(`F84_a_stream_of_${api}_pays_for_output_with_what_its_input_does_not_need`, async () => {
+        const { org, answer, upstream } = await outgrow('whole');
+        upstream.end(stream.words(1700) + stream.end);
+        assert.doesNotMatch(await answer.text(), /holdfast ended/);
+        assert.equal((await org.quiet()).usage_nanos, nanos('0.06'));
+    });
+}
+
+test('F84_a_client_that_leaves_during_the_count_pays_nothing', async () => {
+    const { org, call } = await orgWith('leaves', '0.25');
+    const client = new AbortController();
+    let closed;
+    provider.count = (response) => {
+        closed = once(response, 'close');
+        client.abort();
+        return closed;
+    };
+    await assert.rejects(call('messages', { ...STREAMS.messages.body, max_tokens: 500 }, client), { name: 'AbortError' });
+    await closed;
+    assert.equal((await org.quiet()).usage_nanos, 0);
+});
+
+test('F84_counted_calls_that_miss_the_cache_and_fill_their_bounds_stay_within_the_budget', async () => {
+    const { org, call } = await orgWith('crowd', '0.50');
+    const body = { input: TEXT, max_output_tokens: 500 };
+    let bill = 0;
+    provider.count = () => ({ input_tokens: 12_000 });
+    provider.generate = () => {
+        bill += 12_304 * PRICE.input + 500 * PRICE.output;
+        return { status: 'completed', output: [], usage: { input_tokens: 12_304, output_tokens: 500 } };
+    };
+    const answers = await Promise.all(Array.from({ length: 50 }, (_, i) => call('responses', body, { edge: 1 + (i % 3) })));
+    await Promise.all(answers.map((answer) => answer.text()));
+    assert.ok(bill > 0 && bill <= nanos('0.50'), `${bill}`);
+    assert.equal((await org.quiet()).usage_nanos, bill);
+});
