@@ -41,7 +41,7 @@ test('a skip of any kind fails the run unless it is expected', async (t) => {
     writeFileSync(join(dir, 'CTestTestfile.cmake'), `
         add_test(spec "${process.execPath}" --test-reporter=spec one.mjs)
         add_test(tap "${process.execPath}" --test-reporter=tap one.mjs)
-        add_test(cmocka echo "[  SKIPPED ] a_case")
+        add_test(cmocka echo "[  SKIPPED ]" a_case)
         add_test(part echo "skipped: a part")
         add_test(whole sh -c "exit 77")
         set_tests_properties(whole PROPERTIES SKIP_RETURN_CODE 77)`);
