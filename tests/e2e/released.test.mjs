@@ -19,6 +19,8 @@ const LEVELS = { 'de8a761': 1, 'dafd1f6': 7, '671ea86': 9 };
 const NODES = [1, 2, 3];
 /** These change while the test runs: a forecast, and the state of a channel whose courier has gone. */
 const BY_THE_CLOCK = /\.forecast(_nanos)?: was "?[\d.]+"?, is "?[\d.]+"?$|\.state: was "(failing|given_up)", is "unserved"$/;
+/** 671ea86 had called its courier gone. That is not stored: a new leader first gives a courier time to come. */
+const COURIER_GONE = /\.courier: was "gone"|\.notice: was "nothing delivers alerts: the courier does not run|\.state: was "unserved", is "(failing|given_up)"$/;
 
 async function succeeds(running) {
     const result = await running;
@@ -60,7 +62,7 @@ async function changedAnswers(cluster, answers) {
         found.push(...await Promise.all(answers.slice(i, i + 8).map(async ({ args, json }) =>
             differences(json, asInRelease(json, await cluster.ctl(...args)), `${args.join(' ')} `))));
     }
-    return found.flat().filter((line) => !BY_THE_CLOCK.test(line));
+    return found.flat().filter((line) => !BY_THE_CLOCK.test(line) && !COURIER_GONE.test(line));
 }
 
 async function startEdge(cluster) {
@@ -264,7 +266,7 @@ test('F43_the_access_rules_provisional_prices_and_debts_of_671ea86_go_on_at_the_
     await startEdge(cluster);
 
     const statusOf = async (key, model) => (await call(cluster, key, undefined, chat(model))).status;
-    assert.deepEqual([await statusOf(keys.narrow, 'small'), await statusOf(keys.narrow, 'large'), await statusOf(keys.blocked, 'small')], [200, 403, 401]);
+    assert.deepEqual([await statusOf(keys.umbrella, 'large'), await statusOf(keys.narrow, 'large'), await statusOf(keys.blocked, 'small')], [200, 403, 401]);
 
     const scim = new Scim({ scim_url: `${cluster.made.web}/scim/v2`, admin_token: tokens.directory });
     assert.deepEqual((await scim.gets(200, 'GET', '/Users')).Resources.map(({ userName, active }) => [userName, active]),

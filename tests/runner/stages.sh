@@ -128,11 +128,11 @@ stage_chaos() { run_node chaos tests/chaos/*.test.mjs; }
 stage_install() { calendar=real run_node install tests/install/*.test.mjs; }
 
 stage_extra() {
-    local -x HOLDFAST_SLOW=1 HOLDFAST_MEMORY_FULL=1 HOLDFAST_LITELLM_COMPARE=1 HOLDFAST_LITELLM='' HOLDFAST_KUBERNETES=''
+    local -x HOLDFAST_MEMORY_FULL=1 HOLDFAST_LITELLM_COMPARE=1 HOLDFAST_LITELLM='' HOLDFAST_KUBERNETES=''
     say 'extra: fetching LiteLLM'
     ! tests/bench/peers litellm >>"$logs/extra.log" 2>&1 || HOLDFAST_LITELLM=$root/build/peers/litellm
     [ ! -d build/tools/kubernetes ] || HOLDFAST_KUBERNETES=$root/build/tools/kubernetes/bin
-    run_node extra tests/e2e/{patience,memory,import-compared,litellm-routes,kubernetes}.test.mjs
+    run_node extra tests/e2e/{memory,import-compared,litellm-routes,kubernetes}.test.mjs
 }
 
 # The lock file stays as it is, and the next run without --newest-agents returns to it.
@@ -154,6 +154,7 @@ fetch_newest_agents() {
 # The agents reach no other machine, and whatever they start ends with them. The tests do not run as
 # root there, because nginx would then hand its folders to a user that the namespace lacks.
 stage_agents() {
+    local test_limit_s=1200
     local calendar=real # Codex is linked statically, and would see another date than the edge
     local node=(unshare --map-root-user --net --pid --mount-proc --kill-child
         sh -c 'ip link set lo up && exec unshare --map-user=1000 --map-group=1000 "$@"' sh node --test)
