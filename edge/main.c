@@ -248,8 +248,9 @@ static void *wait_for_signals(void *arg)
         }
         if (number == SIGHUP)
             edge_reload_ask(&edge->reload);
-        if (number < 0)
-            (void)edge_expiry_look(&expiry, &edge->reload.certificates, edge->config);
+        if (number < 0 && edge_expiry_look(&expiry, &edge->reload.certificates, edge->config) &&
+            edge->courier != NULL)
+            courier_set_expiry(edge->courier, &expiry.found);
         (void)pthread_setcancelstate(PTHREAD_CANCEL_ENABLE, NULL);
     }
     return NULL;

@@ -19,11 +19,13 @@
     X(8, taken_back)   /* spent: refunded or disputed just now. limit: the payment's amount */       \
     X(9, topup_stuck)  /* an automatic payment is stuck (billing.h). spent: its amount */          \
     /* This one goes to the admins, too. subject: the member. label: a list of the keys. */        \
-    X(10, maker_left) /* a member has left, and shared keys that the member made still work */
+    X(10, maker_left) /* a member has left, and shared keys that the member made still work */      \
+    /* This one goes to the first org. label: a sentence that names it, and its last day. */       \
+    X(11, certificate) /* a certificate of the cluster expires soon */
 #define PROTO_CHANNELS(X) X(1, email) X(2, slack) X(3, teams) X(4, webhook)
 
 #define X(number, name) PROTO_ALERT_##name = number,
-enum proto_alert { PROTO_ALERTS(X) PROTO_ALERT_LAST = 10 };
+enum proto_alert { PROTO_ALERTS(X) PROTO_ALERT_LAST = 11 };
 #undef X
 #define X(number, name) PROTO_CHANNEL_##name = number,
 enum proto_channel { PROTO_CHANNELS(X) PROTO_CHANNEL_LAST = 4 };

@@ -682,7 +682,8 @@ PROTO_DECLARE(channel_test)
  * holder: a random number of the courier's process. ttl_us: at most an hour; 0: gives it back.
  * no_mail: the courier has no mail server.
  * posted: the number of the last head that it has posted; 0: none. It changes no result.
- * notices: it mails the notices of ledger/core/notice.h, so the ledger looks for due ones. */
+ * notices: it mails the notices of ledger/core/notice.h, so the ledger looks for due ones.
+ * expiry: the label of an alert `certificate` to write; empty: none. */
 #define PROTO_FIELDS_outbox_lease(F)                                                               \
     F(UUID, cluster, 0)                                                                            \
     F(U64, holder, 0)                                                                              \
@@ -692,7 +693,9 @@ PROTO_DECLARE(channel_test)
     F(LEVEL, heads, PROTO_LEVEL_BILLING)                                                           \
     F(U32, posted, 0)                                                                              \
     F(LEVEL, leavers, PROTO_LEVEL_LEAVERS)                                                         \
-    F(BOOL, notices, 0)
+    F(BOOL, notices, 0)                                                                            \
+    F(LEVEL, certificates, PROTO_LEVEL_EXPIRY)                                                     \
+    F(STR, expiry, PROTO_NAME_MAX)
 PROTO_DECLARE(outbox_lease)
 /* Only from the holder of the lease. The ledger says when a failed item is tried again. */
 #define PROTO_FIELDS_outbox_report(F)                                                              \

@@ -18,6 +18,7 @@
 #include "edge/courier/gather.h"
 #include "edge/courier/herald.h"
 #include "edge/courier/parcel.h"
+#include "edge/courier/reminder.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/base/random.h"
@@ -56,7 +57,7 @@ struct courier {
     uint64_t lease_until_ms; /* 0: we have none */
     uint64_t ask_at_ms, asked_at_ms;
     bool asking;       /* for the lease */
-    bool told_no_mail, told_notices; /* in the last question for it */
+    bool told_no_mail, told_notices, told_expiry; /* in the last question for it */
     bool reading, returned, closing;
     uint64_t read_at_ms;
     uint64_t stop_until_ms;
@@ -65,6 +66,7 @@ struct courier {
     struct reading due;
     struct gather gather;
     struct herald herald;
+    struct reminder reminder;
 };
 
 static void report(struct parcel *p);
@@ -132,6 +134,8 @@ static void on_lease(void *arg, const struct ledger_answer *a)
         if (c->lease_until_ms == 0)
             base_log(BASE_LOG_INFO, "courier_on_duty", NULL);
         c->lease_until_ms = c->asked_at_ms + lease_ms(c);
+        if (c->told_expiry)
+            reminder_sent(&c->reminder, uv_now(&c->loop));
         /* If the answer has shown a level at which there is more to tell, it asks again at once. */
         if (c->told_no_mail == tells_no_mail(c) && c->told_notices == tells_notices(c))
             c->ask_at_ms = c->asked_at_ms + lease_ms(c) / LEASE_TIMEOUTS;
@@ -159,6 +163,10 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
                                                             .posted = c->herald.posted,
                                                             .notices = c->told_notices};
     c->asked_at_ms = uv_now(&c->loop);
+    const struct net_expiry expiry = reminder_due(&c->reminder, c->asked_at_ms);
+    c->told_expiry = expiry.ends_s != 0 && ledger_client_level(c->ledger) >= PROTO_LEVEL_EXPIRY;
+    if (c->told_expiry)
+        command.body.outbox_lease.expiry = proto_str_of(expiry.text);
     c->asking = submit(c, &command, on_lease, c) == 0;
 }
 
@@ -402,8 +410,10 @@ static void on_tick(uv_timer_t *tick)
         ask_lease(c, lease_ms(c));
     if (!c->reading && now_ms >= c->read_at_ms && may_send(c))
         begin_read(c);
-    if (may_send(c))
+    if (may_send(c)) {
         herald_tick(&c->herald);
+        reminder_tick(&c->reminder, c->ledger, now_ms);
+    }
 }
 
 static void run(void *arg)
@@ -430,6 +440,7 @@ int courier_start(struct courier **out, const struct courier_config *config,
     c->token = token;
     c->tick.data = c;
     own.loop = &c->loop;
+    reminder_init(&c->reminder);
     TAILQ_INIT(&c->parcels);
     base_random(&c->holder, sizeof c->holder);
     int rc = uv_loop_init(&c->loop); /* after a failure main exits, so nothing is freed here */
@@ -448,6 +459,11 @@ int courier_start(struct courier **out, const struct courier_config *config,
     if (rc == 0)
         *out = c;
     return rc;
+}
+
+void courier_set_expiry(struct courier *c, const struct net_expiry *own)
+{
+    reminder_set_own(&c->reminder, own);
 }
 
 void courier_stop(struct courier *c)

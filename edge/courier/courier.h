@@ -12,6 +12,7 @@
 #include "edge/courier/config.h"
 #include "edge/service/token.h"
 #include "proto/client/client.h"
+#include "proto/net/expiry.h"
 
 struct courier;
 
@@ -21,6 +22,8 @@ __attribute__((warn_unused_result)) int courier_start(struct courier **out,
                                                       const struct edge_token *token,
                                                       const struct ledger_client_config *link,
                                                       char error[BASE_CONF_ERROR]);
+/* Any thread. Sets the warning about this edge's certificates. */
+void courier_set_expiry(struct courier *c, const struct net_expiry *own);
 /* Any thread. Ends deliveries that are under way, then gives the lease back. A second call ends it
  * at once. */
 void courier_stop(struct courier *c);

@@ -300,6 +300,14 @@ static void write_maker_left(struct letter_note *n, const struct proto_item_row 
     letter_fact(n, "Keys", "%.*s", (int)r->label.n, r->label.p);
 }
 
+static void write_certificate(struct letter_note *n, const struct proto_item_row *r)
+{
+    snprintf(n->title, sizeof n->title, "A certificate of Holdfast expires");
+    say(n, "Calls will fail unless the operator renews it. Others may end on the same day. "
+           "'holdfastctl certs renew --help' says what to do.");
+    letter_fact(n, "Cause", "%.*s", (int)r->label.n, r->label.p);
+}
+
 static void write_test(struct letter_note *n, const struct proto_item_row *r)
 {
     snprintf(n->title, sizeof n->title, "Test: alerts of %.*s arrive here", (int)letter_org(r).n,
@@ -339,6 +347,8 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
         write_taken_back(n, r);
     else if (r->kind == PROTO_ALERT_maker_left)
         write_maker_left(n, r);
+    else if (r->kind == PROTO_ALERT_certificate)
+        write_certificate(n, r);
     else if (r->kind == PROTO_ALERT_confirm)
         write_confirm(n, r, code != NULL ? code : "");
     else

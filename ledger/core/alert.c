@@ -70,3 +70,15 @@ void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,
         }
     }
 }
+
+void core_alert_expiry(struct core_machine *m, struct proto_str label)
+{
+    struct core_alert a = {.kind = PROTO_ALERT_certificate, .label_n = (uint8_t)label.n};
+    struct core_key k;
+    core_key_number(&k, CORE_TABLE_org_number, 1);
+    const struct proto_uuid *id = core_get(m, &k);
+    struct core_org *org = id ? core_org_get(m, id) : NULL;
+    memcpy(a.label, label.p, label.n);
+    if (org)
+        core_alert_owners(m, id, org, &a);
+}

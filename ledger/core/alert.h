@@ -27,5 +27,7 @@ static inline bool core_alert_is_for(const struct core_alert *a, unsigned role)
 /* Writes the alert to all channels, and by mail to the CORE_OWNERS_TOLD such users who joined first. */
 void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
+/* Warns the first org of a certificate. `setup` makes that org, and later ones may be customers. */
+void core_alert_expiry(struct core_machine *m, struct proto_str label);
 
 #endif

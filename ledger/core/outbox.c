@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/outbox.h"
 
+#include "ledger/core/alert.h"
 #include "ledger/core/handler.h"
 #include "ledger/core/head.h"
 #include "ledger/core/job.h"
@@ -338,6 +339,8 @@ static void lease_run(struct core_machine *m, struct core_command *x)
     forget(m);
     if (v->notices)
         core_notice_search(m, add_notice);
+    if (v->expiry.n > 0)
+        core_alert_expiry(m, v->expiry);
     answer_leased(m, x, PROTO_OK);
 }
 

@@ -169,7 +169,7 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
     /* An older courier would send these alerts as a test, so they wait for a newer one. */
     if (alert.kind == PROTO_ALERT_topup_stuck && p->q->kind == PROTO_QUERY_outbox && p->q->of < 4)
         return true;
-    if (alert.kind == PROTO_ALERT_maker_left && p->q->kind == PROTO_QUERY_outbox && p->q->of < 5)
+    if (alert.kind >= PROTO_ALERT_maker_left && p->q->kind == PROTO_QUERY_outbox && p->q->of < 5)
         return true;
     if (!(item->kind == CORE_ITEM_OWNER ? to_owner : to_channel)(p, item, &v))
         return true;

@@ -3,7 +3,10 @@
 // people are warned.
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { copyFileSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { once } from 'node:events';
+import { appendFileSync, copyFileSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
 import test from 'node:test';
 import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, childrenOf, startMock } from './lib/set-up.mjs';
@@ -26,6 +29,18 @@ function moveCaKeys(m, from, to) {
     for (const ca of ['peer', 'client', 'web']) {
         renameSync(m.file(`${from}/${ca}-ca.key`), m.file(`${to}/${ca}-ca.key`));
     }
+}
+
+/** Returns a webhook's URL, and the list of the alerts about certificates that it gets. */
+async function startWebhook(t) {
+    const alerts = [];
+    const server = createServer(async (request, response) => {
+        alerts.push(...(await json(request)).alerts.filter(({ kind }) => kind === 'certificate'));
+        response.writeHead(200, { connection: 'close' }).end();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    return { url: `http://127.0.0.1:${server.address().port}/`, alerts };
 }
 
 test('F67_a_machine_of_setup_still_serves_after_three_years', async (t) => {
@@ -94,7 +109,14 @@ test('F67_without_the_keys_of_the_CAs_people_are_warned_a_month_before', async (
     const { m, clock, passDays } = await setUp(t);
     await m.shell('holdfastctl certs issue --out holdfast/certs --kind edge --name edge-1 --days 400 --force');
     moveCaKeys(m, 'certs', '..');
+    appendFileSync(m.file('edge.conf'), '[courier]\nallowed = 127.0.0.1\n');
     const keeper = await m.run();
+    const hook = await startWebhook(t);
+    await m.ctl('channel', 'put', '--label', 'hook', '--kind', 'webhook', '--to', hook.url);
+    const alertAbout = (pattern) => until('an alert', async () => {
+        await clock.pass(5000);
+        return hook.alerts.some(({ cause }) => pattern.test(cause));
+    });
     const status = () => m.ctl('status', '--strict', '--wait', '20');
     const note = async () => (await status()).nodes[0].note ?? '';
     await passDays(369);
@@ -104,6 +126,9 @@ test('F67_without_the_keys_of_the_CAs_people_are_warned_a_month_before', async (
     await keeper.waitLine(/holdfast-edge.*certificate_expires.*\[ledger\] in edge.conf/);
     assert.match(await note(), /expiry: the certificate of the edge or tool at 127.0.0.1:\d+ is valid only until 20/);
     assert.match((await status()).expiry, /\[ledger\] in edge.conf/);
+    await alertAbout(/edge/);
+    await clock.pass(MINUTE_MS);
+    assert.equal((await m.ctl('alert', 'list')).alerts.filter(({ kind }) => kind === 'certificate').length, 1);
 
     moveCaKeys(m, '..', 'certs');
     await m.ctl('certs', 'renew');
@@ -120,4 +145,5 @@ test('F67_without_the_keys_of_the_CAs_people_are_warned_a_month_before', async (
     await passDays(425);
     await later.waitLine(/holdfast-ledger.*certificate_expires.*of node 1/);
     assert.match(await note(), /expiry: the certificate of node 1/);
+    await alertAbout(/node 1/);
 });

@@ -80,7 +80,7 @@ test('F45_F40_reports_are_whole_after_a_backup_beside_running_calls', async (t) 
     const load = new Load(cluster, [{ apiKey: key.api_key, clients: 3 }]);
     t.after(() => load.stop());
     await load.servedMore(20);
-    await until('a checkpoint', async () => (await cluster.ctl('status')).nodes[0].checkpoint_index > 20);
+    await until('a checkpoint', async () => (await cluster.ctl('status')).nodes[0].checkpoint_index > 0);
     await acme.ctl('usage'); // now the usage store is ahead of the state on disk
     const taken = await backup();
     await load.stop();

@@ -205,6 +205,7 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_key_create *key = &c->body.key_create;
     if ((c->head.kind == PROTO_CMD_reserve && c->body.reserve.others.n > 0) ||
         (c->head.kind == PROTO_CMD_settle && settle->others_known) ||
+        (c->head.kind == PROTO_CMD_outbox_lease && c->body.outbox_lease.expiry.n > 0) ||
         (c->head.kind == PROTO_CMD_payment_report && c->body.payment_report.refunded != 0))
         return 10;
     if ((c->head.kind == PROTO_CMD_payment_wake && c->body.payment_wake.checked) ||

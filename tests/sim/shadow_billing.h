@@ -135,6 +135,7 @@ struct shadow_heads {
     X(replaced_default_counts)                                                                     \
     X(other_model_counted)                                                                         \
     X(other_model_refused)                                                                         \
+    X(expiry_told)                                                                                 \
     X(maker_told)                                                                                  \
     X(run_ended)                                                                                   \
     X(scim_ends_duplicate)                                                                         \

@@ -68,6 +68,8 @@ static void make_lease(void)
         c.body.outbox_lease.posted = (uint32_t)rnd(w.shadow.heads.last.number + 3);
     if (later_field(8))
         c.body.outbox_lease.notices = !one_in(4);
+    if (c.body.outbox_lease.notices && c.body.outbox_lease.ttl_us == 0 && later_field(10))
+        c.body.outbox_lease.expiry = proto_str_of("the certificate of node 1");
     if (one_in(20))
         c.body.outbox_lease.cluster = shadow_org_id(98);
     make_send(&c);

@@ -117,6 +117,11 @@ const DESCRIBE = {
         event: withNote(badge('Refunded or disputed', 'bad'), alert.label),
         amount: [money(alert.spent_nanos), ' of ', money(alert.limit_nanos), ' taken back'],
     }),
+    certificate: (alert) => ({
+        about: named('Certificate'),
+        event: withNote(badge('Expires', 'warn'), alert.label),
+        amount: [],
+    }),
     maker_left: (alert) => ({
         about: named(alert.email || `Member #${alert.subject}`),
         event: withNote(badge('Has left', 'warn'), `Rotate the shared keys that this person made: ${alert.label}`),
