@@ -486,6 +486,22 @@ test('F67_units_name_the_programs_of_any_prefix', { skip: !hasOwnSystem && 'need
     assert.match(stdout, /--now holdfast-ledger.service\n.*--now holdfast-edge.service\n.*--now holdfast-prices.timer\n.*systemd runs Holdfast already/);
 });
 
+test('F67_root_renews_for_the_services_which_cannot_read_a_CA_key', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const m = new Machine(t, await startMock(t));
+    const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}
+        mkdir -p /run/systemd/system /etc/systemd/system /run/path /run/lib/systemd/system
+        echo "$SYSTEMCTL" >/run/path/systemctl && chmod 755 /run/path/systemctl && PATH=/run/path:$PATH
+        rm -f /etc/systemd/system/holdfast-* && cp "$UNITS"/*.{service,timer} /run/lib/systemd/system
+        holdfastctl setup ${FREE_PORTS.join(' ')} >/dev/null
+        HOLDFAST_CALENDAR_S=$((HOLDFAST_CALENDAR_S + 800 * 86400)) LD_PRELOAD=$BIN/holdfast-calendar.so \\
+            setpriv --bounding-set=-all,+chown,+dac_override,+fowner $(sed -n 's/^ExecStart=//p' /etc/systemd/system/holdfast-certs.service)
+        tail -n 1 /run/asked
+        cd /etc/holdfast/certs && stat -c '%n %U %a' edge-1.pem ctl.pem client-ca.key`],
+    { env: { ...m.env, SYSTEMCTL, BIN: dirname(program('holdfastctl')), UNITS: join(root, 'tools/packaging') }, deadlineMs: 90_000 });
+    assert.match(stdout, /certs\/edge-1.pem[^]*try-reload-or-restart holdfast-ledger.service holdfast-edge.service\n/);
+    assert.match(stdout, /^edge-1.pem holdfast 600\nctl.pem root 600\nclient-ca.key root 600$/m);
+});
+
 test('F67_systemd_runs_no_node_beside_an_added_edge', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
     const m = new Machine(t, await startMock(t));
     const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}

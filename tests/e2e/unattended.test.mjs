@@ -3,6 +3,7 @@
 // its memory.
 import assert from 'node:assert/strict';
 import { appendFileSync, copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
@@ -162,6 +163,15 @@ test('F36_the_default_cache_fits_a_memory_limit', { skip: hasShadowMemory && 'a 
     assert.match(await checkAfter(cluster, `ulimit -d ${100 * 1024}`), /warning: the memory limit is 100 MB.*cache_records = 10000 /);
     appendFileSync(confOf(cluster), '\n[limits]\ncache_records = 2500000\n');
     assert.match(await checkAfter(cluster, `ulimit -d ${256 * 1024}`), /cache_records = 2500000 can need.*remove cache_records/);
+});
+
+test('F36_the_last_error_of_a_node_without_memory_names_the_cache', async (t) => {
+    const shim = new Shim(temporary(t), 'disk');
+    const cluster = await Cluster.start(t, { nodes: 1, edges: 0, launch: () => ({ env: shim.env }) });
+    const ended = cluster.nodes.get(1).waitLine(/"the node ends".*/);
+    shim.writeFails(constants.errno.ENOMEM);
+    await cluster.tryCtl('org', 'create', '--name', 'acme', '--timeout', '2');
+    assert.match((await ended)[0], /"what":"memory".*lower cache_records/);
 });
 
 const OWN_MOUNTS = ['unshare', '--map-root-user', '--mount'];
