@@ -34,9 +34,8 @@ static const char *const known[] = {"model",
 
 /* These fields of OpenAI's API ask for something that the provider cannot do. */
 static const char *const refused[] = {
-    "n",         "logprobs",   "top_logprobs",     "logit_bias", "frequency_penalty",
-    "audio",     "modalities", "presence_penalty", "store",      "prediction",
-    "verbosity", "functions",  "function_call",    NULL};
+    "n",     "logprobs",   "top_logprobs", "logit_bias",    "audio", "modalities",
+    "store", "prediction", "functions",    "function_call", NULL};
 
 /* Many clients send these with the value that asks for nothing. */
 static bool is_neutral(yyjson_val *name, yyjson_val *value)
