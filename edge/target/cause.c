@@ -28,6 +28,7 @@ static const struct {
     {EDGE_CAUSE_RETIRED, "model_not_available"},
     {EDGE_CAUSE_RETIRED, "invalid_model"},
     {EDGE_CAUSE_RETIRED, "not a valid model ID"},
+    {EDGE_CAUSE_RETIRED, "Model Not Exist"},
     {EDGE_CAUSE_WINDOW, "context_length_exceeded"},
     {EDGE_CAUSE_WINDOW, "context length"},
     {EDGE_CAUSE_WINDOW, "context window"},

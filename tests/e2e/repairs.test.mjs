@@ -293,6 +293,10 @@ test('F83_a_lack_of_capacity_or_a_retired_model_goes_to_the_next_target', async 
     }
 });
 
+test('F83_a_model_that_DeepSeek_has_withdrawn_goes_to_the_next_target', async () => {
+    assert.equal(await story('chat', { model: unused.pop() }, firstDoes(refuse('Model Not Exist'))), '200 a,b');
+});
+
 test('F83_a_full_window_goes_only_to_a_larger_model_of_an_alias', async () => {
     const full = refuse('prompt is too long: 1000001 tokens > 1000000 maximum');
     for (const [api, stream, act] of [['messages', false, full], ['responses', true, acts.error('context_length_exceeded')]]) {
