@@ -107,12 +107,20 @@ enum exchange_state exchange_pass_reviewed(struct edge_exchange *x)
     return EX_SETTLE;
 }
 
+/* The translation of a chat does not end at a [DONE] that follows half an answer. */
+static bool is_half_translated(const struct exchange_reply *r)
+{
+    return r->chat_reader != NULL && !edge_chat_reader_ended(r->chat_reader);
+}
+
 static enum exchange_state settle(struct edge_exchange *x, bool whole, enum exchange_finish finish)
 {
     /* Output that was generated and is not shown is estimated as if the answer had broken off. */
     x->reply.whole =
         whole && !x->reply.meter.opens && !(shows_nothing(x) && x->reply.meter.generated);
     x->finish = finish;
+    if (finish == FINISH_STREAM && is_half_translated(&x->reply))
+        x->finish = FINISH_BROKEN;
     if (!is_charged(x) && exchange_free_events(x)) /* they have no text, only an error */
         pass_guarded(x, true);
     end_if_refused(x);
@@ -220,8 +228,7 @@ static bool pass_rest(struct edge_exchange *x)
 static enum exchange_state end_stream(struct edge_exchange *x)
 {
     struct exchange_reply *r = &x->reply;
-    const bool in_order = r->fetch->end == FETCH_COMPLETE &&
-                          (r->chat_reader == NULL || edge_chat_reader_ended(r->chat_reader));
+    const bool in_order = r->fetch->end == FETCH_COMPLETE && !is_half_translated(r);
     const bool passed = in_order && pass_rest(x);
     if (!in_order || (passed && !has_end(r)))
         fail(x, "provider_stream_broken", "The provider's stream broke off.");

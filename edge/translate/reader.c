@@ -337,6 +337,21 @@ static void end_stream(struct edge_chat_reader *r)
     r->ended = true;
 }
 
+/* Some providers send no finish_reason at all, and some relays add [DONE] to a stream that broke off.
+ * So without that reason, a chat counts as finished if it has an answer and no half of a call. */
+static bool seems_finished(const struct edge_chat_reader *r)
+{
+    bool has_answer = false;
+    if (r->stop != STOP_UNKNOWN)
+        return true;
+    for (size_t i = 0; i < r->n_items; i++) {
+        if (r->items[i].json.depth > 0)
+            return false;
+        has_answer |= r->items[i].kind != ITEM_REASONING;
+    }
+    return has_answer;
+}
+
 static bool on_event(void *arg, const char *data, size_t n)
 {
     struct edge_chat_reader *r = arg;
@@ -346,7 +361,8 @@ static bool on_event(void *arg, const char *data, size_t n)
     if (r->ended || r->failed || n == 0)
         return true;
     if (proto_str_eq(text, proto_str_of("[DONE]"))) {
-        end_stream(r);
+        if (seems_finished(r))
+            end_stream(r);
         return true;
     }
     yyjson_doc *doc = edge_json_read_answer(data, n);
