@@ -12,15 +12,15 @@ choose_programs() {
 # fetch_packages STAGE [FOLDER]: the stage main takes only the official SDKs, which are the
 # "dependencies" of tests/e2e/package.json.
 fetch_packages() {
-    local folder=${2:-tests/e2e} options=() marks=(.all .main)
-    [ "$1" != main ] || options=(--omit=dev) marks=(.main)
-    [ ! "$folder/node_modules/${marks[0]}" -nt "$folder/package-lock.json" ] || return 0
+    local folder=${2:-tests/e2e} options=() stamps=(.all .main)
+    [ "$1" != main ] || options=(--omit=dev) stamps=(.main)
+    [ ! "$folder/node_modules/${stamps[0]}" -nt "$folder/package-lock.json" ] || return 0
     say "$1: fetching the npm packages of $folder"
     if ! (cd "$folder" && npm ci --ignore-scripts --no-audit --no-fund "${options[@]}") >>"$logs/$1.log" 2>&1; then
         stage_broke "$1" 'npm ci'
         return 1
     fi
-    (cd "$folder/node_modules" && touch .package-lock.json "${marks[@]}")
+    (cd "$folder/node_modules" && touch .package-lock.json "${stamps[@]}")
 }
 
 programs=release # the build that the Node.js tests use

@@ -22,7 +22,7 @@ stage_main() {
 stage_release() {
     local later
     build release || return
-    if [ $unit_only = yes ]; then
+    if [ "$unit_only" = yes ]; then
         run_ctest release release -R '^unit\.'
     else
         read -ra later <<<"${stages#*release}"
@@ -158,7 +158,7 @@ stage_agents() {
     local calendar=real # Codex is linked statically, and would see another date than the edge
     local node=(unshare --map-root-user --net --pid --mount-proc --kill-child
         sh -c 'ip link set lo up && exec unshare --map-user=1000 --map-group=1000 "$@"' sh node --test)
-    if [ $newest_agents = yes ]; then
+    if [ "$newest_agents" = yes ]; then
         fetch_newest_agents || return
     else
         fetch_packages agents tests/e2e/agents || return
