@@ -181,7 +181,7 @@ static void name_obstacle(const struct edge_obstacle *o, struct edge_billed_call
 static void read_prefixes(const struct edge_billed *t, const struct edge_call *call,
                           struct edge_prefix *p, bool lossy, struct edge_billed_call *out)
 {
-    int64_t best = INT64_MAX; /* what is known of a prefix, less the size of that prefix */
+    int64_t best = INT64_MAX;         /* what is known of a prefix, less the size of that prefix */
     int64_t best_of_text = INT64_MAX; /* the same, even if a file follows */
     int64_t known = 0;
     for (bool more = true; more;) {

@@ -275,7 +275,8 @@ enum edge_hold_event exchange_cost(struct edge_exchange *x, struct proto_settle 
 }
 
 /* Returns the tokens of output that cost so much. */
-static int64_t as_output(const struct edge_exchange *x, const struct edge_price *price, int64_t nanos)
+static int64_t as_output(const struct edge_exchange *x, const struct edge_price *price,
+                         int64_t nanos)
 {
     const int64_t thousand = MAX(exchange_unit_cost(price, x->bound.dearest.output, 1000), 1);
     const __int128 tokens = (__int128)MAX(nanos, 0) * 1000 / thousand;
