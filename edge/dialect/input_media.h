@@ -9,7 +9,8 @@
 
 #include "edge/dialect/dialect.h"
 
-/* This many tokens are held for a second of audio. Providers count at most 32. */
+/* This many tokens are held for a second of audio. OpenAI documents 10 ("Managing costs" of
+ * its Realtime API), and Google 32 ("Understand and count tokens"). The rest is a margin. */
 enum { EDGE_AUDIO_SECOND_TOKENS = 100 };
 
 /* Reads a content part of the type input_audio. */

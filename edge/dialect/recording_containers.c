@@ -2,6 +2,7 @@
  * The length of formats whose frames stand in a container: Ogg, WebM and MP4. A file may end early,
  * as a recording does that was interrupted.
  */
+#include "edge/dialect/mp4_samples.h"
 #include "edge/dialect/recording_formats.h"
 
 enum { OPUS_RATE = 48000, OPUS_PACKET_MAX = 5760 /* samples */ };
@@ -204,12 +205,10 @@ int64_t edge_webm_us(struct edge_bytes file, int64_t *most_us)
 enum { AAC_SAMPLES = 1024 };
 
 struct mp4 {
-    uint64_t rate, frames;
+    struct edge_mp4_samples track;
+    uint64_t rate;
     uint64_t samples; /* of a frame, at most */
-    uint64_t bytes;   /* of all samples. They may overlap, and each may contain several frames */
-    uint64_t usual,
-        of_fragment; /* The default size of a sample: the file's, and the present one. */
-    bool repeated;   /* The edit list plays the track twice. */
+    bool repeated;    /* The edit list plays the track twice. */
     size_t parts;
     int64_t told_us;
     const uint8_t *end; /* of the file */
@@ -224,23 +223,18 @@ static struct edge_bytes enter_descriptor(struct edge_bytes b, uint64_t tag)
     return edge_bytes_from(b, edge_bytes_big(b, 0, 1) == tag ? at + 1 : b.n);
 }
 
-/* The sample rate by the box "esds"; 0: it is not AAC with frames of 1,024 samples. The container's
+/* The sample rate by the box "esds"; NULL: edge_aac_config does not take it. The container's
  * own rate does not count: a decoder takes that of the AudioSpecificConfig (ISO/IEC 14496-3). */
-static uint64_t read_aac(struct edge_bytes esds)
+static const struct edge_aac_rate *read_aac(struct edge_bytes esds)
 {
-    static const uint32_t rates[16] = {96000, 88200, 64000, 48000, 44100, 32000, 24000,
-                                       22050, 16000, 12000, 11025, 8000,  7350};
-    enum { STREAM = 3, DECODER = 4, CONFIG = 5, AAC = 0x40, LC = 2, SBR = 5, PS = 29 };
+    enum { STREAM = 3, DECODER = 4, CONFIG = 5, AAC = 0x40 };
     const struct edge_bytes stream = enter_descriptor(edge_bytes_from(esds, 4), STREAM);
     if (edge_bytes_big(stream, 2, 1) >> 5 != 0) /* These flags announce more fields. */
-        return 0;
+        return NULL;
     const struct edge_bytes decoder = enter_descriptor(edge_bytes_from(stream, 3), DECODER);
-    const uint64_t config =
-        edge_bytes_big(enter_descriptor(edge_bytes_from(decoder, 13), CONFIG), 0, 2);
-    const uint64_t type = config >> 11;
-    if (edge_bytes_big(decoder, 0, 1) != AAC || (type != LC && type != SBR && type != PS))
-        return 0;
-    return rates[config >> 7 & 15];
+    if (edge_bytes_big(decoder, 0, 1) != AAC)
+        return NULL;
+    return edge_aac_config(enter_descriptor(edge_bytes_from(decoder, 13), CONFIG));
 }
 
 /* One track with one codec. Chromium records Opus; each of its packets counts as the longest. */
@@ -256,38 +250,6 @@ static bool read_track(struct mp4 *m, struct edge_bytes stsd)
            (edge_bytes_big(stsd, 0, 1) == 0 || edge_bytes_big(stsd, 24, 2) == 0);
 }
 
-/* A decoder reads frames of AAC until their sample ends. Returns how many of the shortest frames the
- * bytes have: one channel or a pair, with any gain and no bands (ISO/IEC 14496-3, 4.4.2). Other bytes
- * look like one about once in 64 KiB. */
-static uint64_t silent_frames(struct edge_bytes b)
-{
-    uint64_t frames = 0, last = UINT64_MAX;
-    for (size_t i = 0; i < b.n; i++) {
-        last = last << 8 | b.p[i];
-        frames += (last & 0xe0001fff) == 7 || (last & 0xe10fe00700fc) == 0x21000000001c;
-    }
-    return frames;
-}
-
-/* A table has the size of each sample, `step` bytes apart. With a step of 0, all have the size `each`. */
-static void add_samples(struct mp4 *m, uint64_t n, uint64_t each, struct edge_bytes table,
-                        size_t step)
-{
-    m->frames += n;
-    /* FFmpeg takes a size that is missing from the next box. Such a file counts as too long. */
-    if (n > 0 && (step > 0 ? (n - 1) * step + 4 > table.n : each == 0) &&
-        table.p + table.n != m->end)
-        m->bytes += UINT32_MAX;
-    m->bytes += step == 0 ? MIN(n * each, UINT32_MAX) : 0;
-    for (size_t i = 0; step > 0 && i < n && i * step < table.n; i++)
-        m->bytes += edge_bytes_big(table, i * step, 4);
-}
-
-static size_t fields(uint64_t flags)
-{
-    return 4 * (size_t)__builtin_popcountll(flags);
-}
-
 /* types: names of four letters, with a space between them. */
 static bool is_one_of(struct edge_bytes type, const char *types)
 {
@@ -301,12 +263,13 @@ static bool is_one_of(struct edge_bytes type, const char *types)
 static bool read_box(struct mp4 *m, struct edge_bytes type, struct edge_bytes b)
 {
     const bool wide = edge_bytes_big(b, 0, 1) == 1;
-    const uint64_t flags = edge_bytes_big(b, 1, 3);
     if (edge_bytes_are(type, 0, "stsd"))
         return read_track(m, b);
     if (edge_bytes_are(type, 0, "esds")) { /* A second one would replace the codec. */
-        m->rate = m->samples > 0 && m->rate == 0 ? read_aac(b) : 0;
-        return m->rate > 0;
+        m->track.aac = read_aac(b);
+        if (m->samples == 0 || m->rate > 0 || m->track.frames > 0 || m->track.aac == NULL)
+            return false;
+        m->rate = m->track.aac->hertz;
     }
     /* Recorders do not write a compact table, a compressed header, or the configuration of another
      * codec, which FFmpeg would give to this one. */
@@ -321,26 +284,12 @@ static bool read_box(struct mp4 *m, struct edge_bytes type, struct edge_bytes b)
         m->repeated |= edge_bytes_big(b, 4, 4) == 2 && !pause;
         return edge_bytes_big(b, 4, 4) <= 2 && b.n <= (wide ? 48 : 32);
     }
-    if (edge_bytes_are(type, 0, "stsz"))
-        add_samples(m, edge_bytes_big(b, 8, 4), edge_bytes_big(b, 4, 4), edge_bytes_from(b, 12),
-                    edge_bytes_big(b, 4, 4) > 0 ? 0 : 4);
-    if (edge_bytes_are(type, 0, "trex"))
-        m->usual = MAX(m->usual, edge_bytes_big(b, 16, 4));
-    /* In these two boxes, each flag announces a field of 4 bytes. The first one of "tfhd" has 8. */
-    if (edge_bytes_are(type, 0, "tfhd"))
-        m->of_fragment = (flags & 0x10) != 0
-                             ? edge_bytes_big(b, 8 + fields(flags & 0xb) + fields(flags & 1), 4)
-                             : m->usual;
-    if (edge_bytes_are(type, 0, "trun"))
-        add_samples(m, edge_bytes_big(b, 4, 4), m->of_fragment,
-                    edge_bytes_from(b, 8 + fields(flags & 0x105)),
-                    (flags & 0x200) != 0 ? fields(flags & 0xf00) : 0);
     if (edge_bytes_are(type, 0, "mdhd")) {
         const uint64_t ticks = edge_bytes_big(b, wide ? 24 : 16, wide ? 8 : 4);
         if (ticks != UINT32_MAX && ticks != UINT64_MAX) /* these mean "not known" */
             m->told_us = edge_ticks_us(ticks, edge_bytes_big(b, wide ? 20 : 12, 4));
     }
-    return m->frames <= UINT32_MAX;
+    return edge_mp4_samples_box(&m->track, type, b);
 }
 
 /* The boxes inside this one. FFmpeg obeys a box in each of these places, also among the tags. */
@@ -382,11 +331,10 @@ static bool read_boxes(struct mp4 *m, struct edge_bytes b, unsigned depth)
 
 int64_t edge_mp4_us(struct edge_bytes file, int64_t *most_us)
 {
-    struct mp4 m = {.end = file.p + file.n};
-    if (!read_boxes(&m, file, 0))
+    struct mp4 m = {.track.file = file, .end = file.p + file.n};
+    if (!read_boxes(&m, file, 0) || !edge_mp4_samples_end(&m.track))
         return EDGE_NO_LENGTH;
-    const uint64_t silent = m.samples == AAC_SAMPLES ? silent_frames(file) : 0;
-    const int64_t us = MAX(edge_ticks_us(MAX(m.frames, silent) * m.samples, m.rate), m.told_us);
-    *most_us = MAX(us, edge_skipped_us(MAX(file.n, m.bytes))) * (m.repeated ? 2 : 1);
+    const int64_t us = MAX(edge_ticks_us(m.track.frames * m.samples, m.rate), m.told_us);
+    *most_us = MAX(us, edge_skipped_us(file.n)) * (m.repeated ? 2 : 1);
     return us;
 }

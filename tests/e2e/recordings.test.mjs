@@ -12,7 +12,7 @@ import { buffer } from 'node:stream/consumers';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { root } from './lib/place.mjs';
-import { SECONDS, changed, decodedSeconds, encodeAll, packed, skipWithoutFfmpeg, tagHead } from './lib/recordings.mjs';
+import { SECONDS, changed, decodedSeconds, encodeAll, encodeLoudAac, packed, skipWithoutFfmpeg, tagHead } from './lib/recordings.mjs';
 import { Tenant, nanos, post } from './lib/tenant.mjs';
 
 const SECOND = 100_000; // nano-dollars, of whisper-1
@@ -130,6 +130,12 @@ test('F64_a_chat_holds_the_window_for_sound_that_only_looks_dense', async () => 
         const content = [{ type: 'input_audio', input_audio: { format: 'wav', data: bytes.toString('base64') } }];
         const { body } = await post(cluster.edgeUrl(1), poor, { model: 'gpt-4o-mini', messages: [{ role: 'user', content }] });
         assert.equal(/window/.test(body), fills, body.toString());
+    }
+});
+
+test('F27_each_frame_of_ordinary_aac_counts_once', { skip: skipWithoutFfmpeg }, async () => {
+    for (const [i, bytes] of (await encodeLoudAac(cluster.dir)).entries()) {
+        assert.equal((await send(rich, bytes, { model: 'brief-whisper' })).seconds, 3, `file ${i}`);
     }
 });
 

@@ -40,6 +40,16 @@ export async function encodeAll(dir) {
     return Object.fromEntries(Object.keys(ENCODINGS).map((name) => [name, readFileSync(join(dir, name))]));
 }
 
+/** @returns {Promise<Buffer[]>} MP4 files of 2.5 seconds, whose clicks, tones and noise need every tool and codebook of AAC. */
+export async function encodeLoudAac(dir) {
+    const rates = [96000, 64000, 44100, 32000, 22050, 16000, 8000];
+    const path = (rate) => join(dir, `loud-${rate}.m4a`);
+    const sound = 'sin(3000*t*t)/3+random(0)*(lt(mod(t,0.4),0.02)/2+t/50)';
+    await ffmpeg('-f', 'lavfi', '-i', `aevalsrc='${sound}|gt(t,1)*(${sound})':d=2.5`, ...rates.flatMap((rate, i) => ['-ar', `${rate}`, '-aac_coder', 'fast',
+        '-ac', `${[1, 1, 2, 6, 2, 2, 1][i]}`, ...i % 2 ? ['-movflags', 'empty_moov+default_base_moof', '-frag_duration', '500000'] : [], path(rate)]));
+    return rates.map((rate) => readFileSync(path(rate)));
+}
+
 /** Returns the seconds that FFmpeg decodes, up to `most`. Sound before an error counts. */
 export async function decodedSeconds(path, bytes, most) {
     const RATE = 1000;
@@ -132,6 +142,13 @@ export function packed(flac) {
     return {
         'mono.m4a': oneSample(silence('01182007'), { inside: [aac] }),
         'stereo.m4a': oneSample(silence('211004608c1c'), { inside: [esds('40', hex('1590'))] }),
+        // Frames with a band, with a fill element, with short windows, and with a header that lowers the rate.
+        'band.m4a': oneSample(silence('0118208047'), { inside: [aac] }),
+        'filled.m4a': oneSample(silence('c00230400e'), { inside: [aac] }),
+        'short-windows.m4a': oneSample(silence('011881fc70'), { inside: [aac] }),
+        'slower-by-adts.m4a': oneSample(silence('fff16c40019ffcc00230400e'), { inside: [esds('40', hex('1188'))] }),
+        'same-bytes.m4a': oneSample(silence('c00230400e'), { inside: [aac], chunks: 4, sizes: box('stsz', words(0, SECONDS * 40, 4)),
+            behind: [box('free', Buffer.alloc(SECONDS * 160))] }),
         'second-codec.m4a': oneSample(frames, { inside: [aac, other] }),
         'not-opus.m4a': oneSample(frames, { entry: 'Opus', inside: [other] }),
         'late-codec.m4a': oneSample(frames, { inside: [aac], behind: [other] }),
