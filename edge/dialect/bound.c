@@ -183,6 +183,7 @@ void edge_call_fit(struct edge_call *call, const struct edge_route *route, const
     if (call->unbounded == NULL && window == 0)
         call->unbounded = parts->found == EDGE_FOUND_ANY ? "web_fetch" : parts->windowed;
     call->hour_cache = edge_asks_hour_cache(call);
+    call->hour_cache_of_gpt = call->hour_cache && name != NULL && strcasestr(name, "gpt-") != NULL;
     call->priority = call->tier.class == PROTO_CLASS_priority || call->tier.unknown[0] != '\0' ||
                      route->provider->priority_tier;
 }
@@ -239,6 +240,10 @@ int edge_call_bound(const struct edge_call *call, int64_t input, int64_t max_out
     for (uint32_t i = 0; i < n_points && n < PROTO_MAX_point; i++)
         if (applies(call, &points[i], input))
             can[n++] = points[i];
+    if (edge_doubles_writes(call, points, n_points))
+        for (uint32_t i = 0; i < n; i++)
+            if (can[i].unit == PROTO_UNIT_cache_write)
+                can[i].price = 2 * MIN(can[i].price, INT64_MAX / 2);
     if (proto_price_bound(can, n, input, output, nanos) < 0 ||
         !add_units(points, n_points, PROTO_UNIT_web_search, call->parts.searches, nanos) ||
         (call->by_piece &&

@@ -199,7 +199,8 @@ struct edge_call {
     struct edge_host_prices host_prices; /* set them before edge_call_fit */
     /* set by edge_call_fit */
     bool priority;         /* the provider may bill the priority tier */
-    bool hour_cache;       /* text may be cached for an hour */
+    bool hour_cache;       /* text may be cached for an hour or longer */
+    bool hour_cache_of_gpt;
     int64_t input_tokens;  /* the bound is this and one token for each byte that is forwarded */
     int64_t
         fallback_output; /* tokens that fallback models may write; they are held at their prices */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/openai.h"
 
+#include "edge/dialect/cache_mark.h"
 #include "proto/each.h"
 #include "proto/printed.h"
 
@@ -55,7 +56,7 @@ const struct edge_cost_member edge_openai_cost_members[] = {
     {"parallel_tool_calls", EDGE_COST_FREE},
     {"presence_penalty", EDGE_COST_FREE},
     {"prompt_cache_key", EDGE_COST_FREE},
-    {"prompt_cache_options", EDGE_COST_FREE},
+    {"prompt_cache_options", EDGE_COST_FREE}, /* cache_mark.h finds its price */
     {"prompt_cache_retention", EDGE_COST_FREE},
     {"reasoning_effort", EDGE_COST_FREE},
     {"response_format", EDGE_COST_FREE},
@@ -201,16 +202,6 @@ static void meter_choices(struct edge_meter *meter, yyjson_val *choices, const c
     }
 }
 
-/* Relays of Claude report only the sum of what was written to the cache. It counts as kept for an hour
- * if the request's marks ask for that, as in edge/dialect/anthropic.c. */
-static void meter_hour_cache(const struct edge_call *call, struct edge_usage *u)
-{
-    static const char mark[] = "cache_control";
-    if (call->hour_cache && u->cache_write > u->cache_write_5m + u->cache_write_1h &&
-        (call->has_parameters || memmem(call->body, call->body_len, mark, sizeof mark - 1) != NULL))
-        u->cache_write_1h = u->cache_write - u->cache_write_5m;
-}
-
 /* Meters a chunk or an answer. NULL: it is not JSON. */
 static yyjson_doc *meter_json(struct edge_meter *meter, const char *text, size_t n, const char *own)
 {
@@ -232,7 +223,7 @@ bool edge_openai_event(const struct edge_call *call, struct edge_meter *meter, c
         return false;
     }
     yyjson_doc *doc = meter_json(meter, data, n, "delta");
-    meter_hour_cache(call, &meter->usage);
+    edge_meter_hour_cache(call, &meter->usage);
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *choices = yyjson_obj_get(root, "choices");
     bool only_usage = yyjson_is_arr(choices) && yyjson_arr_size(choices) == 0 &&
@@ -245,7 +236,7 @@ void edge_openai_answer(const struct edge_call *call, struct edge_meter *meter, 
                         size_t n)
 {
     yyjson_doc_free(meter_json(meter, body, n, "message"));
-    meter_hour_cache(call, &meter->usage);
+    edge_meter_hour_cache(call, &meter->usage);
 }
 
 size_t edge_openai_cut(const struct edge_call *call, const char *object, const char *choice,

@@ -2,6 +2,7 @@
  * POST /v1/responses, OpenAI's newer API, with /compact and /input_tokens below it.
  */
 #include "edge/dialect/ids.h"
+#include "edge/dialect/cache_mark.h"
 #include "edge/dialect/input_media.h"
 #include "edge/dialect/openai.h"
 #include "edge/dialect/others.h"
@@ -471,6 +472,7 @@ static bool event_responses(const struct edge_call *call, struct edge_meter *met
         meter->done = true;
         meter->failed = yyjson_equals_str(type, "error");
         meter_response(meter, yyjson_obj_get(root, "response"));
+        edge_meter_hour_cache(call, &meter->usage);
     }
     yyjson_doc_free(doc);
     return false;
@@ -481,6 +483,7 @@ static void answer_responses(const struct edge_call *call, struct edge_meter *me
 {
     yyjson_doc *doc = parse(call, meter, body, n);
     meter_response(meter, yyjson_doc_get_root(doc));
+    edge_meter_hour_cache(call, &meter->usage);
     yyjson_doc_free(doc);
 }
 

@@ -25,13 +25,15 @@ struct known {
 static const struct known any[] = {END}; /* nothing in such an object is a count */
 
 static const struct known writes[] = {
-    NUMBER("ephemeral_5m_input_tokens"), NUMBER("ephemeral_1h_input_tokens"), END};
+    NUMBER("ephemeral_5m_input_tokens"), NUMBER("ephemeral_1h_input_tokens"),
+    NUMBER("ttl_30m_tokens"), NUMBER("ttl_12h_tokens"), END};
 
 static const struct known input[] = {
     NUMBER("cached_tokens"), NUMBER("text_tokens"), NUMBER("audio_tokens"), NUMBER("image_tokens"),
     NUMBER("video_tokens"), NUMBER("cache_write_tokens"), NUMBER("cache_creation_tokens"),
     NUMBER("cached_creation_tokens"), NUMBER("cache_creation_input_tokens"),
-    {"cache_creation_token_details", writes}, {"cache_creation", writes}, END};
+    {"cache_creation_token_details", writes}, {"cache_creation", writes},
+    {"cache_write_tokens_details", writes}, END};
 
 /* Predicted tokens are a part of the completion. */
 static const struct known output[] = {

@@ -10,7 +10,7 @@
 #include <sys/param.h>
 
 /* Where a number stands in a report. */
-enum place { USAGE, INPUT, OUTPUT, CACHE_WRITES, SERVER_TOOLS, PLACES };
+enum place { USAGE, INPUT, OUTPUT, SERVER_TOOLS, PLACES };
 
 #define FIELD(name) offsetof(struct edge_usage, name)
 #define NAME(text) text, sizeof(text) - 1
@@ -39,8 +39,6 @@ static const struct {
     {FIELD(cache_write), INPUT, NAME("cache_creation_input_tokens")},
     {FIELD(cache_write), USAGE, NAME("cache_write_tokens")},
     {FIELD(cache_write), USAGE, NAME("cache_creation_input_tokens")},
-    {FIELD(cache_write_5m), CACHE_WRITES, NAME("ephemeral_5m_input_tokens")},
-    {FIELD(cache_write_1h), CACHE_WRITES, NAME("ephemeral_1h_input_tokens")},
     {FIELD(audio_input), INPUT, NAME("audio_tokens")},
     {FIELD(image_input), INPUT, NAME("image_tokens")},
     {FIELD(video_input), INPUT, NAME("video_tokens")},
@@ -125,6 +123,19 @@ static int64_t *field_of(struct edge_usage *u, size_t row)
     return (int64_t *)(void *)((char *)u + names[row].field);
 }
 
+/* Every lifetime but the short ones has the higher price, even if it is not known. */
+static void read_lifetimes(struct edge_usage *u, yyjson_val *writes)
+{
+    static const char *const lifetimes[] = {"ttl_", "ephemeral_", NULL};
+    static const char *const brief[] = {"ttl_30m_tokens", "ephemeral_5m_input_tokens", NULL};
+    JSON_EACH_FIELD (name, value, writes) {
+        if (!yyjson_is_raw(value) || !edge_json_begins(name, lifetimes))
+            continue;
+        int64_t *sum = edge_json_among(name, brief) ? &u->cache_write_5m : &u->cache_write_1h;
+        *sum = MIN(*sum + tokens(value), EDGE_TOKENS_MAX);
+    }
+}
+
 /* Reads one report into *u, which is zero before. If it has one number under several names, the
  * highest counts, because gateways fill names that they do not use with zeros. */
 static void read_tokens(struct edge_usage *u, yyjson_val *object)
@@ -137,9 +148,12 @@ static void read_tokens(struct edge_usage *u, yyjson_val *object)
     };
     if (!yyjson_is_obj(places[INPUT]))
         places[INPUT] = yyjson_obj_get(object, "prompt_token_details");
-    places[CACHE_WRITES] = either(places[INPUT], "cache_creation_token_details", "cache_creation");
-    if (!yyjson_is_obj(places[CACHE_WRITES]))
-        places[CACHE_WRITES] = yyjson_obj_get(object, "cache_creation");
+    yyjson_val *writes = either(places[INPUT], "cache_creation_token_details", "cache_creation");
+    if (!yyjson_is_obj(writes))
+        writes = yyjson_obj_get(places[INPUT], "cache_write_tokens_details");
+    if (!yyjson_is_obj(writes))
+        writes = yyjson_obj_get(object, "cache_creation");
+    read_lifetimes(u, writes);
 #pragma GCC unroll 32
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         yyjson_val *value = yyjson_obj_getn(places[names[i].place], names[i].name, names[i].bytes);
@@ -170,6 +184,8 @@ static void merge(struct edge_usage *u, struct edge_usage *later, bool final)
 #pragma GCC unroll 32
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         *field_of(u, i) = MAX(*field_of(u, i), *field_of(later, i));
+    u->cache_write_5m = MAX(u->cache_write_5m, later->cache_write_5m);
+    u->cache_write_1h = MAX(u->cache_write_1h, later->cache_write_1h);
     if (later->total == 0 && total > u->prompt + u->completion)
         u->total = total;
     u->seen = true;

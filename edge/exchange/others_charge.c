@@ -4,6 +4,7 @@
  */
 #include "edge/exchange/others.h"
 
+#include "edge/dialect/cache_mark.h"
 #include "edge/dialect/others.h"
 
 #include <sys/param.h>
@@ -313,6 +314,30 @@ static void add_video(struct bill *b)
         add_guess(b, MAX(more, 0));
 }
 
+/* ---- prices that the catalogue lacks ---- */
+
+/* Long cache writes have been counted at the price of short ones, which is half of theirs. */
+static void add_long_writes(struct bill *b)
+{
+    const struct edge_price *p = b->price;
+    const int64_t each = proto_price_of(p->points, p->n_points, b->class, PROTO_UNIT_cache_write,
+                                        edge_units_input(&b->own));
+    const __int128 more =
+        (__int128)MAX(each, 0) * b->own.n[PROTO_UNIT_cache_write_1h] / EDGE_PRICE_UNITS;
+    b->nanos = exchange_sum(b->nanos, (int64_t)MIN(more, INT64_MAX));
+}
+
+/* OpenRouter's caps leave out a host's cache prices and fees. So a client that chooses the host
+ * pays at least the reported cost. Returns that cost, or 0. */
+static int64_t cost_of_chosen_host(const struct edge_exchange *x)
+{
+    const struct edge_call *call = &x->request.call;
+    const struct edge_usage *u = &x->reply.meter.usage;
+    if (!call->parts.hosts.given || call->unbounded != NULL || !u->has_cost)
+        return 0;
+    return u->cost_nanos;
+}
+
 /* ---- from the bill to tokens ---- */
 
 static void take_tokens_back(struct bill *b, int64_t target)
@@ -371,7 +396,11 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
     s->others_known = others != NULL && price != NULL && exchange_lists_others(x);
     if (u->searches > 0 && price != NULL && edge_unit_price(price, PROTO_UNIT_web_search) < 0)
         edge_uncounted_add(unpriced, "web_search", "");
-    if (!attempts && !images && !video && parts->queries + u->maps == 0)
+    const bool long_writes =
+        price != NULL && edge_doubles_writes(&x->request.call, price->points, price->n_points);
+    const int64_t host_nanos = cost_of_chosen_host(x);
+    if (!attempts && !images && !video && !long_writes && host_nanos == 0 &&
+        parts->queries + u->maps == 0)
         return false;
     if (price == NULL) { /* the ledger charges the whole hold */
         if (u->fallback.ran || u->images + u->maps > 0 || u->advisor[0] != '\0')
@@ -389,6 +418,9 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
     add_grounding(&b);
     if (video)
         add_video(&b);
+    if (long_writes)
+        add_long_writes(&b);
+    b.nanos = MAX(b.nanos, host_nanos);
     fit_tokens(&b, s);
     *units = b.units;
     s->others_known = b.others != NULL;

@@ -421,7 +421,7 @@ static bool has(const char *word)
 static void words_are_found_as_by_memmem(void **state)
 {
     static const char *const words[] = {"</think", "}", "xx1h", "\\ud83d\\ude00xxxx"};
-    static const char *const hours[] = {"", "\"1h\"", "\"1\\u0068", "\"1h", "\"1\\u006"};
+    static const char *const hours[] = {"", "\"ttl\":1", "\"TTL\"", "\\u0074", "\"ttl\":\"5m\""};
     static const struct edge_provider provider;
     const struct edge_route route = {.provider = &provider};
     (void)state;
@@ -433,7 +433,7 @@ static void words_are_found_as_by_memmem(void **state)
         put_inside(below(2) * below(100));
         struct edge_call call = {.body = fenced(), .body_len = length};
         edge_call_fit(&call, &route, "m", 0, 0);
-        assert_int_equal(call.hour_cache, has("\"1h\"") || has("\\u0031") || has("\"1\\u0068"));
+        assert_int_equal(call.hour_cache, has("\"ttl\":1") || has("\"TTL\"") || has("\\u0074"));
         assert_int_equal(edge_text_has(call.body, length, word), has(word));
     }
 }
