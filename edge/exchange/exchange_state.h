@@ -24,7 +24,7 @@
 
 #define EDGE_ANSWER_MAX ((size_t)64 << 20)      /* a buffered answer; a longer one is an error */
 #define EDGE_ERROR_ANSWER_MAX ((size_t)1 << 20) /* a provider's error body */
-#define EDGE_CALL_BYTES ((size_t)96 << 10) /* Each call counts so much, with libcurl's buffers. */
+#define EDGE_CALL_BYTES ((size_t)64 << 10) /* Each call counts so much, with libcurl's buffers. */
 #define EDGE_LONG_BYTES ((size_t)512 << 10) /* such a body or answer is read on another thread */
 
 enum exchange_state {

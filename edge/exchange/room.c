@@ -20,7 +20,7 @@
 
 enum {
     WAIT_MS = 10000,   /* A call waits so long for memory, unless it waits with a paid answer. */
-    GRAIN = 32 << 10,  /* Claims are rounded down to this. EDGE_CALL_BYTES covers the rest. */
+    GRAIN = 16 << 10,  /* Claims are rounded down to this. EDGE_CALL_BYTES covers the rest. */
     VALUE_BYTES = 32,  /* A parsed JSON value takes so much, with the spare room of its list. */
     GUARD_COPIES = 4,  /* A check joins, rewrites and edits the texts, and parses the result. */
     DRAFT_COPIES = 3,  /* A translation drafts and writes the body, and parses the result. */
