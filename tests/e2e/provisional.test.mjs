@@ -139,7 +139,7 @@ test('F79_with_adjust_and_reconcile_the_charges_end_at_the_true_cost', async (t)
     const { usage, cost: costs } = openaiExports(bill, { since: START, until: START + DAY_MS });
     const file = join(cluster.dir, 'export.json');
     writeFileSync(file, JSON.stringify([...usage, ...costs]));
-    const reconcile = () => cluster.tryCtl('reconcile', '--provider', 'openai', file, '--apply');
+    const reconcile = () => cluster.tryCtl('reconcile', '--provider', 'openai', file, '--downloaded', dateOf(START + 11 * DAY_MS), '--apply');
     const early = await reconcile();
     assert.deepEqual([early.json.rebates_sent, early.json.days[0].causes], [0, ['estimates', 'written off or adjusted', 'provisional prices']]);
     assert.ok(early.stderr.includes(`${dateOf(START)} gets no rebate yet`), early.stderr);

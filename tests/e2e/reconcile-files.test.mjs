@@ -153,8 +153,8 @@ test('F57_an_export_that_is_cut_at_any_hour_gives_no_rebate_for_that_day', async
             const all = [...lines, ...outside.map((line) => ({ ...line, cost: line.cost / 2 }))];
             const range = { ...RANGE, limit: 200, width: draw.of([HOUR_MS, DAY_MS]), refreshed: cut };
             const exported = filesOf(form(all, range), hidden ? cut : NOW);
-            // A total that was noted at the download is cut, too.
-            const noted = ['--total', dollars(sum(all.filter((line) => line.time >= time(2))))];
+            // A total that was noted at the download is cut, too. Only the file's date shows that.
+            const noted = ['--total', dollars(sum((hidden ? all : bill).filter((line) => line.time >= time(2))))];
             await Promise.all([form === anthropicAnalytics ? ['--total', '0.01'] : [], noted].map(async (total) => {
                 const { status, json, stderr } = await reconcile(...exported, ...total, ...onlyLast);
                 const what = `seed ${draw.seed}, ${form.name}, hour ${hour}, hidden ${hidden}, ${total}: ${status} ${stderr}`;
@@ -171,9 +171,11 @@ test('F57_the_last_day_of_an_export_needs_evidence', async () => {
     assert.deepEqual(await paid(...busy), [true, true, false], 'without a count, the tokens fit fewer calls too');
     assert.deepEqual(await paid(...busy, '--downloaded', day(3)), [true, true, false], 'the provider may lag');
     assert.deepEqual(await paid(...busy, '--downloaded', day(4)), [true, true, true]);
-    assert.deepEqual(await paid(...filesOf(anthropicReports(bill, RANGE)), '--total', dollars(sum(bill))), [true, true, false], 'a total has no date');
-    const vouched = ['--total', dollars(sum(bill.slice(0, -1))), '--downloaded', day(4), '--skip-model', bill.at(-1).model === 'big' ? 'small' : 'big'];
-    assert.deepEqual(await paid(...filesOf(openaiConsole(bill.slice(0, -1), RANGE)), ...vouched), [true, true, false], 'nothing excuses a missing request');
+    assert.deepEqual(await paid(...filesOf(anthropicReports(bill, RANGE)), '--total', dollars(sum(bill))), [true, true, true], 'the invoice agrees');
+    const uncounted = filesOf(openaiConsole(bill.slice(0, -1), RANGE));
+    const oneModel = ['--skip-model', bill.at(-1).model === 'big' ? 'small' : 'big'];
+    assert.deepEqual(await paid(...uncounted, ...oneModel, '--downloaded', day(4)), [true, true, false], 'a date does not excuse a missing request');
+    assert.deepEqual(await paid(...uncounted, ...oneModel, '--total', dollars(sum(bill.slice(0, -1)))), [true, true, true], 'the provider has not counted it');
     assert.deepEqual(await paid(...filesOf(openaiConsole(bill, RANGE), time(2, 23)), '--downloaded', day(4)), [true, true, false], 'the file is older');
 
     // A copy of an early export has the right count by chance, but another day shows outside use.
@@ -192,6 +194,27 @@ test('F57_the_last_day_of_an_export_needs_evidence', async () => {
     // The usage is whole, but the cost is early, and the provider's prices are above ours.
     const higher = (lines) => openaiConsole(lines.map((line) => ({ ...line, cost: Math.round(line.cost * 1.2) })), RANGE);
     assert.deepEqual(await paid(...filesOf({ usage: higher(bill).usage, cost: higher(bill.slice(0, -4)).cost })), [true, true, false]);
+});
+
+test('F57_an_outside_call_in_place_of_the_last_one_gives_no_rebate', async () => {
+    const outside = { ...bill.at(-1), time: time(2, 1), input: 50, cached: 0, output: 10, cost: 90_000 };
+    const { status, json, stderr } = await reconcile(...filesOf(openaiExports([...bill.slice(0, -1), outside], RANGE)), '--since', day(2), '--apply');
+    assert.deepEqual([status, json.rebates_sent], [1, 0]);
+    assert.match(stderr, /gets no rebate.*--downloaded.*--total/);
+});
+
+test('F57_dates_of_spreadsheets_are_read_and_an_empty_count_is_named', async () => {
+    const sheet = (date, output = '1') => file(`day,model,input_tokens,output_tokens\n"${date}",big,5,${output}\n`);
+    const [, dd, month, year] = new Date(time(3)).toUTCString().split(' ');
+    const number = time(3) / DAY_MS + 25_569;
+    for (const date of [`${dd} ${month} ${year}`, `${dd}-${month}-${year.slice(2)}`, `${month} ${dd}, ${year} 23:30`, number, `${number},75`]) {
+        const json = await report(sheet(date), '--since', day(2), '--skip-model', 'big', '--skip-model', 'small');
+        assert.deepEqual([json.days.at(-1).day, json.warnings], [day(3), undefined], `${date}`);
+    }
+    for (const date of [`${month} ${year}`, `31 Feb ${year}`, '12345']) {
+        assert.match((await reconcile(sheet(date))).stderr, /is no date/);
+    }
+    assert.match((await reconcile(sheet(day(3), ''))).stderr, /line 2: an empty cell of tokens counts as 0/);
 });
 
 test('F57_a_total_that_is_less_than_a_cent_higher_counts_at_most_once', async () => {

@@ -190,7 +190,7 @@ test('F57_a_doubt_makes_the_rebate_smaller', async () => {
     for (const form of [openaiExports, anthropicAnalytics]) {
         assert.deepEqual(await dueOf(...filesOf(form(bill.slice(0, -1), RANGE)), '--since', day(4)), [0], 'downloaded before the last call');
     }
-    assert.deepEqual(await dueOf(...ofAnotherProject, '--since', day(4), '--total', '0.01', '--downloaded', day(6)), [0], 'no option excuses answered calls');
+    assert.deepEqual(await dueOf(...ofAnotherProject, '--since', day(4), '--downloaded', day(6)), [0], 'a date does not excuse missing calls');
 });
 
 test('F57_an_export_that_is_wrong_or_not_whole_gives_no_rebate', async () => {
@@ -250,11 +250,11 @@ test('F57_a_rebate_is_given_once_and_keeps_the_charges_above_the_bill', async (t
     const now = await beta.show();
     assert.deepEqual([before.beta.drawn_nanos - now.drawn_nanos, now.promo_nanos, now.available_nanos], [13_199_998 - 4_248_275, 0, 0]);
 
-    const killed = new Program(program('holdfastctl'), [...ARGS, ...filesOf(openai), '--apply', '--config', cluster.dir], { env: cluster.env });
+    const killed = new Program(program('holdfastctl'), [...ARGS, ...filesOf(openai), ...TOTAL, '--apply', '--config', cluster.dir], { env: cluster.env });
     const promo = async () => (await port.query('orgs', { cred: cluster.operatorToken() })).rows[0].promo;
     await until('the first of many rebates', async () => await promo() > 5_443_102, { everyMs: 1 });
     await killed.kill();
-    const rest = (await reconcile(...filesOf(openai), '--apply')).json;
+    const rest = (await reconcile(...filesOf(openai), ...TOTAL, '--apply')).json;
     t.diagnostic(`${rest.rebates_sent} of ${CUSTOMERS} rebates were left after the kill`);
     assert.equal((await acme.show()).promo_nanos, 5_443_102 + CUSTOMERS * 2_310_000);
 

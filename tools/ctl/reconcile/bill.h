@@ -160,6 +160,9 @@ struct bill {
         bool found;
     } map[BILL_MAP_MAX];
     unsigned mapped;
+    /* So many CSV rows with use have an empty cell of input or output tokens. The first is here. */
+    size_t empty_cells, empty_line;
+    const char *empty_file;
     char why[BILL_WHY_MAX];
 };
 

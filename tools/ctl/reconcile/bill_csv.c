@@ -273,6 +273,22 @@ static bool check_bucket(const struct sheet *s, int64_t start_us)
            refuse(s, BILL_FIELD_day, "is not midnight (UTC): give the next day as --since");
 }
 
+/* A cell of cached tokens or of sound is often empty, and so are those of a row with only a cost. */
+static void note_empty_cell(const struct sheet *s, const struct bill_row *row)
+{
+    static const enum bill_field needed[] = {BILL_FIELD_input, BILL_FIELD_uncached,
+                                             BILL_FIELD_output};
+    bool empty = false;
+    if (!row->has_tokens && !cell_of(s, BILL_FIELD_model)[0])
+        return;
+    for (size_t i = 0; i < sizeof needed / sizeof *needed; i++)
+        empty |= s->column[needed[i]] && !cell_of(s, needed[i])[0];
+    if (empty && s->b->empty_cells++ == 0) {
+        s->b->empty_file = s->file;
+        s->b->empty_line = s->row->line;
+    }
+}
+
 static bool read_row(struct sheet *s)
 {
     int64_t figure[BILL_FIELDS] = {0};
@@ -304,6 +320,7 @@ static bool read_row(struct sheet *s)
         return false;
     if ((row.has_tokens || currency.n > 0) && has_cost(s) && !cell_of(s, cost)[0])
         return refuse(s, cost, row.has_tokens ? "is empty, but the row has tokens" : "is empty");
+    note_empty_cell(s, &row);
     return bill_add(s->b, &s->b->rows, &row, sizeof row);
 }
 

@@ -220,6 +220,7 @@ static int check_total(struct books *k)
     books_add(&k->unseen, args_number(k->a, "total"));
     k->unseen = k->unseen > billed + k->rounding ? k->unseen - billed - k->rounding : 0;
     if (k->unseen < PROTO_CENT) {
+        k->matches_total = args_number(k->a, "total") > billed - k->rounding - PROTO_CENT;
         if (k->rounding == 0 && args_number(k->a, "total") % PROTO_CENT == 0)
             k->unseen = 0;
         if (k->unseen > 0)

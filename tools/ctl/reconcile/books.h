@@ -145,7 +145,8 @@ struct books {
      * total exceeds the bill's costs and their `rounding`. books_check fails at a cent or more.
      * books_price takes it off the rebates once. */
     int64_t unseen, rounding;
-    bool withheld; /* A rebate is not due, only because an export may lack calls. */
+    bool matches_total; /* --total is the sum of the cost export, so that export is whole. */
+    bool withheld;      /* A rebate is not due, only because an export may lack calls. */
     struct books_day days[BILL_DAYS_MAX];
     size_t n_days;
     struct base_buf shares;

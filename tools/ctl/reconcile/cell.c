@@ -5,8 +5,10 @@
 #include "proto/money.h"
 #include "tools/ctl/reconcile/bill.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
 #define DIGITS "0123456789"
 
@@ -121,7 +123,7 @@ static const char *split_date(const char *s, long part[3], char *sign)
 
 static bool read_date(const char *s, char first, int64_t *us)
 {
-    char sign, rfc3339[2 * PROTO_PLAIN_MAX];
+    char sign, rfc3339[3 * PROTO_PLAIN_MAX];
     long part[3];
     const char *rest = split_date(s, part, &sign);
     if (!rest || (*rest && *rest != 't' && *rest != ' '))
@@ -139,6 +141,41 @@ static bool read_date(const char *s, char first, int64_t *us)
     return args_date_parse(rfc3339, us);
 }
 
+/* The month has its English name, as in "29 Dec 2026", "29-Dec-26" or "December 29, 2026". */
+static bool read_named_date(const char *s, int64_t *us)
+{
+    static const char *const formats[] = {"%d %b %Y",  "%d-%b-%Y", "%d/%b/%Y", "%d. %b %Y",
+                                          "%b %d, %Y", "%b %d %Y", "%Y-%b-%d"};
+    char numeric[PROTO_PLAIN_MAX + 40];
+    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
+        struct tm date = {0};
+        const char *rest = strptime(s, formats[i], &date);
+        /* "Dec 2026" is a month, although strptime finds the day 20 and the year 26 in it. */
+        if (!rest || fnmatch("+([a-z]) +([0-9])", s, FNM_EXTMATCH) == 0)
+            continue;
+        (void)snprintf(numeric, sizeof numeric, "%d.%d.%d%s", date.tm_mday, date.tm_mon + 1,
+                       date.tm_year + 1900, rest + strspn(rest, ","));
+        return read_date(numeric, 'd', us);
+    }
+    return false;
+}
+
+/* Excel counts days since 1899-12-30, and writes the time as a fraction. */
+static bool read_day_number(const char *s, int64_t *us)
+{
+    enum { DAY_OF_1970 = 25569, DAY_OF_2020 = 43831, DECIMALS = 8, PARTS = 100000000 };
+    enum { SECOND_US = 1000000 };
+    char number[PROTO_PLAIN_MAX];
+    int64_t parts;
+    if (strspn(s, DIGITS) != 5 || !cell_number(proto_str_of(s), s[5] == ',' ? ',' : '.', number) ||
+        proto_decimal_scale(proto_str_of(number), DECIMALS, &parts) != 0 ||
+        parts / PARTS < DAY_OF_2020 || parts / PARTS - DAY_OF_1970 > BILL_END_US / BILL_DAY_US)
+        return false;
+    const int64_t exact_us = (parts - (int64_t)DAY_OF_1970 * PARTS) * (BILL_DAY_US / PARTS);
+    *us = exact_us - exact_us % SECOND_US;
+    return true;
+}
+
 bool cell_time(struct proto_str text, char first, int64_t *us)
 {
     char plain[PROTO_PLAIN_MAX];
@@ -147,7 +184,7 @@ bool cell_time(struct proto_str text, char first, int64_t *us)
     if (strspn(s, DIGITS) == 10 && cell_count(proto_str_of(s), &seconds) &&
         seconds < BILL_END_US / 1000000)
         *us = seconds * 1000000;
-    else if (!read_date(s, first, us))
+    else if (!read_date(s, first, us) && !read_named_date(s, us) && !read_day_number(s, us))
         return false;
     return *us >= BILL_DAY_US && *us < BILL_END_US;
 }

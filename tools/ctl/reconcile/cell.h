@@ -27,8 +27,8 @@ bool cell_money(struct proto_str text, bool cents, int64_t *nanos);
  * character that occurs in `ends`. */
 bool cell_is_total(const char *cell, const char *ends);
 
-/* Parses RFC 3339, seconds since 1970, or a date with an optional time of day in UTC. `first` says
- * whether a date such as 01/02/2027 begins with the day ('d') or the month ('m'). If `first` is 0,
+/* Parses RFC 3339, seconds since 1970, Excel's day number, or a date with an optional time of day in
+ * UTC. `first` says whether a date such as 01/02/2027 begins with the day ('d') or the month ('m'). If `first` is 0,
  * such a date is refused. */
 bool cell_time(struct proto_str text, char first, int64_t *us);
 

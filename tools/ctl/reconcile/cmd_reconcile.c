@@ -64,6 +64,9 @@ static int read_bill(struct ctl *c, const struct args *a, struct bill *b)
         ok = read_file(b, a->operands[i]);
     if (!ok || !bill_finish(b))
         return ctl_fail(c, CTL_USAGE, "export", "%s", b->why);
+    if (b->empty_cells > 0)
+        price_warn(c, "%s, line %zu: an empty cell of tokens counts as 0 (such rows: %zu)",
+                   b->empty_file, b->empty_line, b->empty_cells);
     if (args_given(a, "apply") && !(b->has_tokens && b->has_cost))
         return ctl_fail(c, CTL_USAGE, "export", "--apply also needs the %s export",
                         b->has_cost ? "usage" : "cost");

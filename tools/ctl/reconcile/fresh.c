@@ -6,9 +6,9 @@
  *    providers also write them for the future.
  * 2. No, if a file or --downloaded is dated before that call. A later date of a file proves
  *    nothing, because a copy gets a new one.
- * 3. Yes, if --downloaded is long after that call. --total proves nothing, because a total that was
- *    noted at the download is as old as the files.
- * 4. Yes, if the figures show that both the usage and the cost are whole.
+ * 3. Yes, if --downloaded is long after that call, or if the export matches --total.
+ * 4. No. Figures that look whole prove nothing, because outside use can replace a missing call.
+ *    They only let a comparison without --apply show the rebate.
  */
 #include "tools/ctl/price.h"
 #include "tools/ctl/reconcile/books.h"
@@ -106,13 +106,16 @@ bool books_is_fresh(struct books *k, const struct books_day *day)
 {
     const int64_t stated_us = args_number(k->a, "downloaded");
     const bool early = day->early || (stated_us != 0 && stated_us < day->last_us);
-    const bool vouched = stated_us >= day->last_us + LAG_US;
-    if (!day->doubted || (!early && (vouched || (usage_is_whole(k, day) && cost_is_whole(k, day)))))
+    const bool vouched = stated_us >= day->last_us + LAG_US || k->matches_total;
+    if (!day->doubted || (!early && vouched))
+        return true;
+    if (!early && !args_given(k->a, "apply") && usage_is_whole(k, day) && cost_is_whole(k, day))
         return true;
     price_warn(k->c,
                "%s gets no rebate: %s %s older than that day's last call, at %s. Use exports that "
-               "were downloaded on %s (UTC) or later, and give that day as --downloaded",
+               "were downloaded on %s (UTC) or later, and give that day as --downloaded%s",
                bill_date(day->start_us).text, day->doubted->file, early ? "is" : "may be",
-               bill_date(day->last_us).text, bill_date(day->start_us + BILL_DAY_US + LAG_US).text);
+               bill_date(day->last_us).text, bill_date(day->start_us + BILL_DAY_US + LAG_US).text,
+               early ? "" : ". Or give the invoice's sum for these days as --total");
     return false;
 }

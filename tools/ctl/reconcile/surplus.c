@@ -186,9 +186,12 @@ static int price_rests(struct books *k, const struct prices *catalogue)
 /* ---- surpluses and shares ---- */
 
 /* Calls that the export lacks look free. But it may be cut off, too early, or of another project.
- * --total excuses a missing model only if the provider has answered none of its calls. */
+ * If it matches --total, the provider has not counted them, as happens with broken streams. A lower
+ * total excuses only a missing model of which the provider has answered no call. */
 static bool lacks_calls(const struct books *k, const struct books_line *l)
 {
+    if (k->matches_total)
+        return false;
     if (!l->first)
         return l->answered_calls > 0 || !args_given(k->a, "total");
     return l->billed_calls > 0 && l->billed_calls < l->answered_calls;
@@ -207,9 +210,8 @@ static bool has_surplus(struct books *k, const struct books_day *day, const stru
         return true;
     price_warn(k->c,
                "the usage export lacks calls of %s on %s, so that model gets no rebate. Download "
-               "the exports again%s",
-               l->model, bill_date(day->start_us).text,
-               l->answered_calls > 0 ? "" : ". If they are whole, give --total");
+               "the exports again. If they are whole, give --total with the invoice's sum",
+               l->model, bill_date(day->start_us).text);
     k->withheld = true;
     return false;
 }
