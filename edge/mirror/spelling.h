@@ -12,8 +12,16 @@
 bool edge_spelling_matters(const struct edge_targets *targets);
 /* Warns of each configured name that differs only in case from a name in the catalogue. Also warns
  * of each setting `price_model` whose value is not in the catalogue, of a model that is not served,
- * and of a regional endpoint without a price. If `prices` is NULL, only the last two are checked.
+ * of a regional endpoint without a price, and of a misplaced local price. If `prices` is NULL, only
+ * the last three are checked.
  * Like other configuration warnings, these go to stderr or to the log (base_conf_tell). */
 void edge_spelling_warn(const struct edge_prices *prices, const struct edge_targets *targets);
+
+/* Returns whether the route has the price that `holdfastctl setup` gives to a local server, although
+ * its provider does not look like one. */
+bool edge_local_price_is_misplaced(const struct edge_route *route);
+#define EDGE_LOCAL_PRICE_WARNING                                                                   \
+    "price_model = local charges the price of your local server, so this provider's bill can "     \
+    "exceed every budget. Delete that line, or name another row if the server is your own"
 
 #endif

@@ -2,6 +2,7 @@
 #include "edge/probe/findings.h"
 
 #include "edge/cost/profile.h"
+#include "edge/mirror/spelling.h"
 #include "edge/probe/authorities.h"
 #include "edge/probe/fix.h"
 #include "edge/probe/print.h"
@@ -279,6 +280,8 @@ static void find_price(struct findings *f)
             "The ledger, which has the prices, does not answer: %s\n"
             "Fix: start the ledger; 'holdfastctl status' shows its nodes.",
             t->ctx->no_prices);
+    else if (edge_local_price_is_misplaced(t->route))
+        say(f, finding, PROBE_UNPROVEN, "In %s, " EDGE_LOCAL_PRICE_WARNING ".", f->at_route);
     else if (price != NULL)
         say(f, finding, PROBE_OK, "Row %s of the catalogue.", price->model);
     else if (edge_prices_version(t->ctx->prices) == 0)

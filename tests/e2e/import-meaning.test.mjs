@@ -58,7 +58,7 @@ const KINDS = {
         [{ ...OWN, model: 'openai/*' }, { has: /\[route \*]/ }, { name: '*' }],
         [{ model: 'openai/*' }, { has: /\[route other\/gpt-4o]/ }, { name: 'other/*' }]],
     the_address_is_that_of_litellm: [
-        [{ ...OWN, model: 'gemini/g', api_base: `${HOST}/v1/publishers/google` }, { has: /google\n[^]*dialects = gemini\n/, note: /Gemini's own API/ }],
+        [{ ...OWN, model: 'gemini/g', api_base: `${HOST}/v1/publishers/google` }, { has: /google\n[^]*dialects = gemini\n/, note: /Gemini's own API.*Chats will not work/ }],
         [{ ...OWN, model: 'gemini/g', api_base: `${HOST}/v1beta/` }, { has: /:9\/v1beta\/openai\n/ }],
         [{ ...OWN, model: 'anthropic/c', api_base: `${HOST}/v1/team/anthropic` }, { has: /:9\/v1\/team\/anthropic\/v1\n/ }],
         [{ ...OWN, model: 'azure_ai/llama' }, { has: /:9\n[^]*credential = bearer/ }],
@@ -76,6 +76,15 @@ const KINDS = {
             .map(([place, model]) => [{ ...VERTEX, vertex_location: place, model: `vertex_ai/${model}` }, { lacks: /price_factor/ }]),
         [{ ...AWS, model: 'bedrock/global.anthropic.claude-opus-4-8' }, { lacks: /price_factor/ }],
         [{ ...AWS, input_cost_per_token: 1e-6, output_cost_per_token: 1e-6 }, { has: /price_factor = 1\n/ }]],
+    so_do_a_regional_gemini_and_gpt: [
+        ...[{ ...VERTEX, vertex_location: 'eu', model: 'vertex_ai/gemini-3.5-flash' }, { ...AWS, model: 'bedrock/openai.gpt-5.5' },
+            { model: 'gpt-5.5', api_base: 'https://eu.api.openai.com/v1' }].map((params) => [params, { has: /price_factor = 1\.1\n/ }]),
+        ...[{ ...VERTEX, model: 'vertex_ai/gemini-3.5-flash' }, { ...AWS, model: 'bedrock/openai.gpt-oss-120b-1:0' }, { model: 'gpt-5.5' },
+            { model: 'gpt-4o', api_base: 'https://eu.api.openai.com/v1' }].map((params) => [params, { lacks: /price_factor/ }])],
+    a_number_is_a_number_however_it_is_written: [
+        [{ model: 'gpt-4o', temperature: '0.5', logprobs: 'true', stop: '1', extra_body: { max_tokens: '10.0' } },
+            { has: /parameters = {"temperature":0\.5,"logprobs":true,"stop":"1","max_tokens":10}\n/ }],
+        [{ model: 'gpt-4o', temperature: '0,5' }, { note: /temperature is text/ }]],
     govcloud_costs_a_fifth_more: [
         ...[`us-gov.${SONNET}`, SONNET, 'anthropic.claude-3-haiku-20240307-v1:0', 'openai.gpt-oss-120b-1:0']
             .map((model) => [{ model: `bedrock/${model}`, aws_region_name: 'us-gov-west-1' }, { has: /price_factor = 1\.2\n/ }]),

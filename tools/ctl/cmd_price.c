@@ -182,6 +182,9 @@ static void warn_of_file(struct ctl *c, const struct prices *p)
             break;
         }
     }
+    if (p->n_bad_limits > 0)
+        price_warn(c, "%s of %s is no number of tokens, so it is left out (such limits: %u)",
+                   p->bad_limit, p->bad_limit_model, p->n_bad_limits);
     if (p->n_twice > 0)
         price_warn(c, "the file has %s%s twice, with different prices: the first entry counts",
                    p->twice, p->n_twice > 1 ? " and other names" : "");

@@ -188,6 +188,23 @@ static const char *unusable(const struct proto_price *price, struct proto_str na
     return chat && !output ? "a price for the input, but none for the output" : NULL;
 }
 
+/* Returns a limit of tokens, or 0. One that is given but cannot be read is counted for a warning. */
+static uint32_t read_limit(struct prices *p, struct proto_str name, yyjson_val *entry,
+                           const char *key)
+{
+    int64_t n;
+    yyjson_val *value = yyjson_obj_get(entry, key);
+    if (!value || yyjson_is_null(value))
+        return 0;
+    if (prices_number(value, 0, &n) == 0 && n <= UINT32_MAX)
+        return (uint32_t)n;
+    if (name.n <= PROTO_NAME_MAX && p->n_bad_limits++ == 0) {
+        p->bad_limit = key;
+        (void)snprintf(p->bad_limit_model, sizeof p->bad_limit_model, "%.*s", (int)name.n, name.p);
+    }
+    return 0;
+}
+
 static int entry_import(struct prices *p, struct proto_str name, yyjson_val *entry, uint32_t from)
 {
     struct prices_row row = {.from = from, .rank = 1};
@@ -213,11 +230,11 @@ static int entry_import(struct prices *p, struct proto_str name, yyjson_val *ent
     if (why)
         return prices_skip(p, name, why);
 
-    row.price.max_input = prices_tokens(yyjson_obj_get(entry, "max_input_tokens"));
-    row.price.max_output = prices_tokens(yyjson_obj_get(entry, "max_output_tokens"));
+    row.price.max_input = read_limit(p, name, entry, "max_input_tokens");
+    row.price.max_output = read_limit(p, name, entry, "max_output_tokens");
     if (row.price.max_output ==
         0) /* an older key: the limit of the output, or the higher one of the input */
-        row.price.max_output = prices_tokens(yyjson_obj_get(entry, "max_tokens"));
+        row.price.max_output = read_limit(p, name, entry, "max_tokens");
     const struct prices_family *family = prices_family_of(provider_of(entry), name);
     int rv = prices_litellm_tiers(p, name, entry, &row, family);
     prices_derive_new(&row, family);

@@ -63,6 +63,9 @@ struct prices {
     uint32_t n_notes, notes_left_out;
     uint32_t n_twice;       /* names that a map or a table has again with other prices */
     const char *twice;      /* the first of them */
+    uint32_t n_bad_limits;  /* limits of tokens that are no numbers, and are left out */
+    const char *bad_limit;  /* the key of the first of them */
+    char bad_limit_model[PROTO_NAME_MAX + 1];
     struct yyjson_doc *doc; /* of a catalogue in JSON */
 };
 

@@ -15,6 +15,10 @@
     "max_completion_tokens dimensions"
 #define OF_PROVIDERS                                                                               \
     "thinking top_k min_p repetition_penalty reasoning enable_thinking chat_template_kwargs"
+#define COUNTS "max_tokens max_completion_tokens seed top_logprobs dimensions top_k"
+#define FRACTIONS_AND_SWITCHES                                                                     \
+    "temperature top_p presence_penalty frequency_penalty min_p repetition_penalty logprobs "      \
+    "parallel_tool_calls enable_thinking"
 /* The edge does not start with a route that sets or removes one of these. */
 #define RESERVED                                                                                   \
     "model messages input prompt system instructions contents stream stream_options tools "        \
@@ -40,6 +44,17 @@ static void restore_types(yyjson_mut_doc *doc, yyjson_mut_val *v)
         (void)yyjson_mut_set_bool(v, yes);
     else if (tree_matches(number, "?(-)@(0|[1-9]*([0-9]))?(.+([0-9]))?([eE]?([-+])+([0-9]))"))
         (void)yyjson_mut_set_raw(v, number, strlen(number));
+}
+
+/* A field that takes a number or a boolean gets one, even if it is quoted. A count loses its ".0". */
+static void restore_field(yyjson_mut_doc *doc, const char *name, yyjson_mut_val *v)
+{
+    const char *text = yyjson_mut_get_str(v);
+    if (text && tree_among(name, COUNTS) && tree_matches(text, "?(-)+([0-9]).*(0)"))
+        (void)yyjson_mut_set_str(v, tree_print(doc, "%.*s", (int)strcspn(text, "."), text));
+    if (text && tree_among(name, COUNTS " " FRACTIONS_AND_SWITCHES))
+        v->tag &= ~(uint64_t)TREE_QUOTED;
+    restore_types(doc, v);
 }
 
 /* Returns JSON for edge.conf, in which ';' and '#' could begin a comment. */
@@ -92,7 +107,7 @@ static void move_fields(yyjson_mut_doc *doc, yyjson_mut_val *from, yyjson_mut_va
         if ((names ? !tree_among(name, names) : tree_among(name, RESERVED " " UNBOUNDED)) ||
             strstr(print_json(doc, JSON_VALUE(key)), "os.environ/"))
             continue;
-        restore_types(doc, JSON_VALUE(key));
+        restore_field(doc, name, JSON_VALUE(key));
         if (!yyjson_mut_is_null(config_take(from, name)) && !tree_among(name, drops))
             tree_put(doc, to, name, JSON_VALUE(key));
     }
@@ -147,6 +162,13 @@ const char *config_read_parameters(struct config *k, struct config_deployment *d
         move_fields(k->doc, yyjson_mut_obj_get(params, "extra_body"), fields, NULL, drops);
     if (strstr(d->provider, "dialects = messages"))
         convert_effort(k, d, params, fields);
+    JSON_KEYS (key, fields) {
+        const char *name = yyjson_mut_get_str(key);
+        if (tree_among(name, COUNTS " " FRACTIONS_AND_SWITCHES) &&
+            yyjson_mut_is_str(JSON_VALUE(key)))
+            plan_tell(k->plan, (struct plan_subject){"model", d->group}, PLAN_note,
+                      "%s is text, which the provider may refuse", name);
+    }
     d->parameters = *drops ? tree_print(k->doc, "drop_parameters = %s\n", drops) : "";
     if (tree_says(fields))
         d->parameters =

@@ -516,7 +516,8 @@ static const struct {
     {"@(* text-completion-openai|* azure_text|openai/*@(turbo-instruct|babbage-002|davinci-002)*)",
      .note = "LiteLLM turns its chats into completions. Here clients must call /v1/completions"},
     {"gemini/!(*/v1@(beta|alpha)*(/) *)",
-     .note = "only clients of Gemini's own API reach it: its api_base has no path for chats"},
+     .note = "only clients of Gemini's own API reach it: its api_base has no path for chats. "
+             "Chats will not work: they get 400 dialect_not_served"},
     {"@(@(anthropic|ollama)/* */v1|azure/* */openai?(/v1))*(/) *",
      .note = "LiteLLM repeats the end of its api_base in the path. The edge sends it once"},
     {"vertex_ai/*.rep.googleapis.com *",

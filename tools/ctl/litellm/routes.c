@@ -4,6 +4,7 @@
  */
 #include "tools/ctl/litellm/config.h"
 
+#include "proto/regional_models.h"
 #include "tools/ctl/setup/disk.h"
 
 #include <stdlib.h>
@@ -84,19 +85,30 @@ static const char *makers_row(struct config *k, const struct config_deployment *
     return name ? config_row_at(k, "anthropic", tree_print(k->doc, "%.*s", (int)n, name)) : NULL;
 }
 
-/* Returns the target's price_factor, or NULL. From Claude 4.5 on, a cloud's regional endpoint costs
- * 10 % more than the global one. In GovCloud, every model costs 20 % more. The row of a region
- * includes that region's share. */
+/* Whether the model costs 10 % more at this provider than at the global endpoint. */
+static bool is_regional(const char *provider, const char *model)
+{
+    if (strstr(provider, "/locations/global\n"))
+        return false;
+    if (tree_matches(provider, "*kind = @(bedrock|vertex)\n*dialects = messages*"))
+        return !tree_matches(
+            model, "*@(global.*|claude-@([23v]|instant)*|claude-+([a-z])-4?(-[01])?([@]*|-20*))");
+    if (strstr(provider, "kind = vertex\n"))
+        return tree_matches(model, PROTO_REGIONAL_AT_VERTEX);
+    if (strstr(provider, "kind = bedrock\n"))
+        return tree_matches(model, PROTO_REGIONAL_AT_BEDROCK);
+    return strstr(provider, ".api.openai.com/") && tree_matches(model, PROTO_REGIONAL_AT_OPENAI);
+}
+
+/* Returns the target's price_factor, or NULL. In GovCloud, every model costs 20 % more. The row of a
+ * region includes that region's share. */
 static const char *factor_of(const struct config_target *t)
 {
     const char *model = strchr(t->from->named, '*') ? t->model : t->from->named;
     const char *provider = t->from->provider, *row = t->priced_by ? t->priced_by : t->model;
-    const bool regional =
-        tree_matches(provider, "*kind = @(bedrock|vertex)\n*dialects = messages*") &&
-        !strstr(provider, "/locations/global\n") &&
-        !tree_matches(
-            model, "*@(global.*|claude-@([23v]|instant)*|claude-+([a-z])-4?(-[01])?([@]*|-20*))");
-    const bool included = tree_matches(row, "@(?(*/)!(global|*[/.]*).anthropic.*|bedrock/*/*)");
+    const bool regional = is_regional(provider, model);
+    const bool included =
+        tree_matches(row, "@(?(*/)!(global|*[/.]*).@(anthropic|openai).*|bedrock/*/*)");
     if (same(t->from->family, "bedrock") && !strstr(row, "us-gov") &&
         (strstr(provider, "us-gov") || strstr(t->model, "us-gov")))
         return regional && included ? "1.091" : "1.2";

@@ -377,5 +377,6 @@ void providers_print(FILE *f, const struct providers *p)
     disk_print(f, "\n[route *]\nprovider = %s\n", provider_facts[rest].name);
     if (rest == PROVIDER_LOCAL)
         disk_print(f, "; all of them have one price, and one name in reports\n"
+                      "; delete this price before the route goes to a paid provider\n"
                       "price_model = " PROVIDER_LOCAL_ROW "\n");
 }

@@ -2,6 +2,7 @@
  * A second setup changes nothing. This says which of its flags and keys were left aside, and how
  * these things are changed instead.
  */
+#include "proto/base/conf.h"
 #include "proto/base/typed.h"
 #include "tools/ctl/setup/setup.h"
 
@@ -69,8 +70,84 @@ static void add(struct setup *s, yyjson_mut_val *list, const char *prefix, const
     free(text);
 }
 
-static void check_variable(struct setup *s, yyjson_mut_val *list, const struct provider_facts *f)
+/* ---- a provider that edge.conf lacks ---- */
+
+static void print_provider(FILE *out, const struct setup *s, enum provider_id id)
 {
+    const struct provider_facts *f = &provider_facts[id];
+    const char *url = args_text(s->a, f->url_flag);
+    if (!url)
+        url = f->url;
+    const bool lacks_version = id == PROVIDER_ANTHROPIC && !strstr(url, "/v1");
+    disk_print(out,
+               "add [provider %s] and a [route] to %s/edge.conf. Put the key into keys/%s beside "
+               "it, with the same owner and the mode 600. Add these lines:\n"
+               "[provider %s]\nbase_url = %s%s\napi_key_file = keys/%s\n",
+               f->name, s->place.dir, f->name, f->name, url, lacks_version ? "/v1" : "", f->name);
+    if (id == PROVIDER_ANTHROPIC)
+        disk_print(out, "kind = anthropic\n");
+}
+
+/* As at a first setup, Anthropic gets Claude, and OpenAI every model without a route of its own. */
+static void print_route(FILE *out, struct base_conf *conf, enum provider_id id)
+{
+    const char *route = id == PROVIDER_ANTHROPIC ? "route claude-*" : "route *";
+    const char *name = provider_facts[id].name, *before = base_conf_get(conf, route, "provider");
+    const char *price = base_conf_get(conf, route, "price_model");
+    if (before && strcmp(before, "anthropic") == 0 &&
+        !base_conf_get(conf, "route claude-*", "provider"))
+        disk_print(out, "[route claude-*]\nprovider = anthropic\n");
+    if (before)
+        disk_print(out, "    In [%s], change 'provider = %s' to 'provider = %s'.\n", route, before,
+                   name);
+    else
+        disk_print(out, "[%s]\nprovider = %s\n", route, name);
+    if (price)
+        disk_print(out, "    Delete 'price_model = %s' there, or all its models get that price.\n",
+                   price);
+    disk_print(out, "    Then reload the edge");
+}
+
+/* Opens `how`, and writes the lines that add the provider. False: edge.conf has it, or is unreadable. */
+static bool tell_how_to_add(const struct setup *s, enum provider_id id, struct disk_text *how)
+{
+    char error[BASE_CONF_ERROR];
+    struct base_conf *conf;
+    if (base_conf_load(&conf, disk_path(s->place.dir, "edge.conf").text, error) != 0)
+        return false;
+    const bool lacks =
+        !base_conf_get(conf, disk_format("provider %s", provider_facts[id].name).text, "base_url");
+    if (lacks) {
+        FILE *out = disk_text_open(how);
+        print_provider(out, s, id);
+        print_route(out, conf, id);
+    }
+    base_conf_free(conf);
+    return lacks;
+}
+
+/* ---- the list ---- */
+
+static void tell_way(const struct setup *s, const struct way *w, struct disk_text *how)
+{
+    for (enum provider_id id = 0; id < PROVIDER_LOCAL; id++) {
+        const struct provider_facts *f = &provider_facts[id];
+        const bool names_it =
+            strcmp(w->flag, f->key_flag) == 0 || strcmp(w->flag, f->url_flag) == 0;
+        if (names_it && tell_how_to_add(s, id, how))
+            return;
+    }
+    if (w->command)
+        disk_print(disk_text_open(how), "%s: %s", w->what,
+                   place_command(&s->place, w->command).text);
+    else
+        disk_print(disk_text_open(how), "in %s/edge.conf, edit %s. Then %s the edge", s->place.dir,
+                   w->what, w->reloads ? "reload" : "restart");
+}
+
+static void check_variable(struct setup *s, yyjson_mut_val *list, enum provider_id id)
+{
+    const struct provider_facts *f = &provider_facts[id];
     char why[BASE_TYPED_WHY];
     struct disk_text how;
     const struct disk_path file = disk_path(disk_path(s->place.dir, "keys").text, f->name);
@@ -81,9 +158,9 @@ static void check_variable(struct setup *s, yyjson_mut_val *list, const struct p
         if (kept)
             disk_print(disk_text_open(&how), "%s has another key: edit it, and reload the edge",
                        file.text);
-        else
+        else if (!tell_how_to_add(s, id, &how))
             disk_print(disk_text_open(&how),
-                       "add [provider %s] and a [route] to %s/edge.conf, and reload the edge",
+                       "check [provider %s] and its key in %s/edge.conf, and reload the edge",
                        f->name, s->place.dir);
         add(s, list, "$", f->key_variable, &how);
     }
@@ -118,15 +195,10 @@ void setup_list_unapplied(struct setup *s)
                 yyjson_mut_arr_add_str(s->c->doc, same, w->flag);
             continue;
         }
-        if (w->command)
-            disk_print(disk_text_open(&how), "%s: %s", w->what,
-                       place_command(&s->place, w->command).text);
-        else
-            disk_print(disk_text_open(&how), "in %s/edge.conf, edit %s. Then %s the edge",
-                       s->place.dir, w->what, w->reloads ? "reload" : "restart");
+        tell_way(s, w, &how);
         add(s, list, "--", w->flag, &how);
     }
     for (enum provider_id id = 0; id < PROVIDERS; id++)
         if (provider_facts[id].key_variable && !args_given(s->a, provider_facts[id].key_flag))
-            check_variable(s, list, &provider_facts[id]);
+            check_variable(s, list, id);
 }

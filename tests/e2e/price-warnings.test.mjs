@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// F61: a price that is probably below the bill does not go unnoticed. Real hosts are only named: --check calls no provider.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import test, { after } from 'node:test';
+import { program } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
+
+const mock = await startMock({ after });
+const m = new Machine({ after }, mock, {});
+await m.setup(...FREE_PORTS, '--local-url', `${mock}/v1`);
+await m.run();
+const first = readFileSync(m.file('edge.conf'), 'utf8');
+writeFileSync(m.file('keys/openai'), PROVIDER_KEY, { mode: 0o600 });
+
+async function check(conf, ...args) {
+    writeFileSync(m.file('tried.conf'), conf);
+    const { stdout, stderr } = await run(program('holdfast-edge'), ['--config', m.file('tried.conf'), '--check', ...args], { env: m.env, check: false });
+    return stdout + stderr;
+}
+
+test('F61_the_way_from_the_mock_to_a_paid_provider_drops_the_local_price', async () => {
+    const LOCAL = /price_model = local charges/;
+    const [{ how }] = (await m.setup('--openai-key-file', m.file('keys/openai'), '--openai-url', `${mock}/v1`)).not_applied;
+    assert.match(how, /In \[route \*], change 'provider = local' to 'provider = openai'[^]*Delete 'price_model = local'/);
+    const added = how.split('\n').filter((line) => /^(\[|\w+ = )/.test(line)).join('\n');
+    const turned = `${first.replace('[route *]\nprovider = local', '[route *]\nprovider = openai')}\n${added}\n`;
+    assert.match(await check(turned), LOCAL);
+    assert.match(await check(turned, '--probe'), /price known.*price_model/);
+    assert.match(await check(first.replace(`${mock}/v1`, 'https://openrouter.ai/api/v1')), LOCAL);
+    for (const right of [first, turned.replace('price_model = local\n', '')]) {
+        const said = await check(right);
+        assert.match(said, /valid/);
+        assert.doesNotMatch(said, LOCAL);
+    }
+});
+
+test('F61_a_regional_endpoint_without_its_factor_is_named', async () => {
+    const vertex = (place) => `https://aiplatform.googleapis.com/v1/projects/a/locations/${place}`;
+    const places = [
+        ['https://eu.api.openai.com/v1', ['gpt-5.4', 'gpt-6-sol', 'gpt-*'], ['gpt-4o', 'gpt-5-mini']],
+        ['https://api.openai.com/v1', [], ['gpt-5.5']],
+        ['https://us.api.openai.com/v1\nprice_factor = 1.1', [], ['gpt-6-luna']],
+        [vertex('eu'), ['gemini-3.5-flash', 'gemini-*', 'claude-sonnet-4-6'], ['gemini-2.5-flash']],
+        [vertex('global'), [], ['gemini-4-neon']],
+        ['https://bedrock-runtime.us-east-1.amazonaws.com/openai/v1', ['openai.gpt-5.5', 'us.openai.gpt-6-sol'], ['openai.gpt-oss-120b', 'global.openai.gpt-6-sol']],
+    ];
+    const said = await check(first + places.map(([url, more, same], i) => `\n[provider p${i}]\nbase_url = ${url}\napi_key_file = keys/openai\n${
+        [...more, ...same].map((model) => `[route ${model}]\nprovider = p${i}\nprice_model = gpt-4o\n`).join('')}`).join(''));
+    const named = [...said.matchAll(/\[route (\S+)].*Set price_factor = 1\.1/g)].map(([, model]) => model);
+    assert.deepEqual(named.toSorted(), places.flatMap(([, more]) => more).toSorted(), said);
+});
+
+test('F61_a_limit_that_is_no_number_is_named', async () => {
+    writeFileSync(m.file('map.json'), JSON.stringify({ odd: { input_cost_per_token: 1e-6, output_cost_per_token: 1e-6, max_output_tokens: 'n/a' } }));
+    assert.match(String((await m.ctl('price', 'import', '--merge', m.file('map.json'))).warnings), /max_output_tokens of odd is no number/);
+});
