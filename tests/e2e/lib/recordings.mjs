@@ -143,7 +143,7 @@ export function packed(flac) {
         'mono.m4a': oneSample(silence('01182007'), { inside: [aac] }),
         'stereo.m4a': oneSample(silence('211004608c1c'), { inside: [esds('40', hex('1590'))] }),
         // Frames with a band, with a fill element, with short windows, and with a header that lowers the rate.
-        'band.m4a': oneSample(silence('0118208047'), { inside: [aac] }),
+        'band.m4a': oneSample(silence('011820802380'), { inside: [aac] }),
         'filled.m4a': oneSample(silence('c00230400e'), { inside: [aac] }),
         'short-windows.m4a': oneSample(silence('011881fc70'), { inside: [aac] }),
         'slower-by-adts.m4a': oneSample(silence('fff16c40019ffcc00230400e'), { inside: [esds('40', hex('1188'))] }),
