@@ -80,7 +80,7 @@ const CAUSES = {
         && { cache_write_mtok: times(p.input_mtok, 1.25) },
     'a write for an hour costs twice the input': (p, name) => /claude/.test(name)
         && !(baseOf(p.cache_write_1h_mtok) >= baseOf(p.cache_write_mtok)) && { cache_write_1h_mtok: times(p.input_mtok, 2) },
-    'GPT writes for 12 hours at 2.5 times the input': (p, name) => /gpt-(5[.-]6|[6-9])/.test(name) && !p.cache_write_1h_mtok
+    'GPT writes for 12 hours at 2.5 times the input': (p, name) => /gpt-(5[.-]6|6)/.test(name) && !p.cache_write_1h_mtok
         && { cache_write_1h_mtok: times(p.input_mtok, 2.5) },
     'Anthropic reads its cache for a tenth': (p, name) => name.startsWith('anthropic/') && !p.cache_read_mtok
         && { cache_read_mtok: times(p.input_mtok, 0.1) },

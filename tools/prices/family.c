@@ -21,7 +21,7 @@ static const struct {
     {"*gpt-oss*", {0}}, /* open weights: each host has its own terms */
     /* OpenAI's priority factor differs by model. These are the highest of each group. */
     {"*gpt-5[.-]6*", {GPT, .priority = 250, .write = 125, .write_1h = 250}},
-    {"*gpt-[6-9]*", {GPT, .priority = 200, .write = 125, .write_1h = 250}},
+    {"*gpt-6*", {GPT, .priority = 200, .write = 125, .write_1h = 250}},
     {"*gpt-5[.-]5*", {GPT, .priority = 250}},
     {"*gpt-*", {GPT, .priority = 200}},
     {"*/o[134]*", {GPT, .priority = 200}},
