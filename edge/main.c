@@ -11,6 +11,7 @@
 #include "edge/courier/courier.h"
 #include "edge/expiry.h"
 #include "edge/journal/journal.h"
+#include "edge/cost/billed.h"
 #include "edge/mirror/refusals.h"
 #include "edge/probe/authorities.h"
 #include "edge/probe/names.h"
@@ -51,6 +52,7 @@ struct edge {
     struct metrics_port *port;                      /* NULL: no metrics are served */
     unsigned n_workers;
     struct edge_refusals *refusals; /* of all workers */
+    struct edge_billed *billed;     /* of all workers */
     struct edge_journal *journal;   /* NULL: nothing is noted */
     struct edge_recovery *recovery; /* NULL: no edge has died here */
     struct courier *courier;        /* NULL: this edge delivers no alerts */
@@ -117,13 +119,14 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
         return -ENOMEM;
     share_descriptors(edge->config, n);
     edge->refusals = edge_refusals_new();
+    edge->billed = edge_billed_new(n);
     for (unsigned i = 0; i < n; i++) {
         edge->metrics[i] = edge_metrics_new(i);
-        if (edge->metrics[i] == NULL || edge->refusals == NULL)
+        if (edge->metrics[i] == NULL || edge->refusals == NULL || edge->billed == NULL)
             return -ENOMEM;
         int rc =
             edge_worker_new(&edge->workers[i], config, reload->generation, reload->certificates.api,
-                            edge->metrics[i], edge->refusals, port, error);
+                            edge->metrics[i], edge->refusals, edge->billed, port, error);
         if (rc < 0)
             return rc;
         edge_worker_know_all(edge->workers[i], edge->metrics, n);
@@ -270,6 +273,7 @@ static unsigned join(struct edge *edge, pthread_t waiter)
         edge_metrics_free(edge->metrics[i]);
     }
     edge_refusals_free(edge->refusals);
+    edge_billed_free(edge->billed);
     close_journal(edge);
     if (edge->courier != NULL)
         courier_join(edge->courier);

@@ -371,8 +371,7 @@ static int open_context(struct edge_worker *w, struct edge_generation *g, char *
     if (rc == 0 && w->config->otel.enabled &&
         (ctx->exporter = trace_exporter_new(&w->config->otel, &w->loop, ctx->fetcher)) == NULL)
         rc = -ENOMEM;
-    if (rc == 0 &&
-        ((ctx->keys = edge_keys_new()) == NULL || (ctx->billed = edge_billed_new()) == NULL))
+    if (rc == 0 && (ctx->keys = edge_keys_new()) == NULL)
         rc = -ENOMEM;
     if (rc == 0 && (ctx->recall = edge_recall_new()) == NULL)
         rc = -ENOMEM;
@@ -388,7 +387,7 @@ static int open_context(struct edge_worker *w, struct edge_generation *g, char *
 
 int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
                     struct edge_generation *generation, struct http_tls *tls,
-                    struct edge_metrics *metrics, struct edge_refusals *refusals, uint16_t port,
+                    struct edge_metrics *metrics, struct edge_refusals *refusals, struct edge_billed *billed, uint16_t port,
                     char error[BASE_CONF_ERROR])
 {
     struct edge_worker *w = calloc(1, sizeof *w);
@@ -407,6 +406,7 @@ int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
     w->desk.ctx = &w->ctx;
     w->ctx.loop = &w->loop;
     w->ctx.refusals = refusals;
+    w->ctx.billed = billed;
     TAILQ_INIT(&w->ctx.exchanges);
     uv_async_init(&w->loop, &w->stop, on_stop);
     uv_timer_init(&w->loop, &w->tick);
@@ -508,6 +508,5 @@ void edge_worker_free(struct edge_worker *w)
     edge_scanner_free(w->ctx.scanner);
     edge_keys_free(w->ctx.cleared);
     edge_recall_free(w->ctx.recall);
-    edge_billed_free(w->ctx.billed);
     free(w);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * One worker: a thread with a loop, an HTTP server, libcurl, a ledger client and the exchanges of
  * the connections that it accepted. Nothing moves between workers. They share the configuration,
- * its generations, the TLS context and the limits' refusals.
+ * its generations, the TLS context, the limits' refusals and the billed prefixes.
  *
  * The main thread makes and frees workers. Any thread may call edge_worker_drain.
  */
@@ -11,6 +11,7 @@
 #include "edge/base/config.h"
 
 struct http_tls;
+struct edge_billed;
 struct edge_generation;
 struct edge_journal_part;
 struct edge_metrics;
@@ -19,12 +20,12 @@ struct edge_view;
 struct edge_worker;
 enum { EDGE_EXIT_ABANDONED = 3 }; /* exit status: some holds could not be settled */
 
-/* Listens. metrics: the worker counts there. refusals: of all workers. Both must outlive it. port 0:
+/* Listens. metrics: the worker counts there. refusals, billed: of all workers. They must outlive it. port 0:
  * chosen by the system. 0, or a negative errno with the cause in error. */
 __attribute__((warn_unused_result)) int
 edge_worker_new(struct edge_worker **out, const struct edge_config *config,
                 struct edge_generation *generation, struct http_tls *tls,
-                struct edge_metrics *metrics, struct edge_refusals *refusals, uint16_t port,
+                struct edge_metrics *metrics, struct edge_refusals *refusals, struct edge_billed *billed, uint16_t port,
                 char error[BASE_CONF_ERROR]);
 uint16_t edge_worker_port(const struct edge_worker *w);
 /* Its /readyz then answers for all workers. all: their metrics. Call it before edge_worker_start. */

@@ -6,6 +6,7 @@
 #include "proto/base/random.h"
 #include "proto/hash.h"
 
+#include <pthread.h>
 #include <stdlib.h>
 
 enum {
@@ -23,7 +24,7 @@ struct entry {
 /* Of a credential on a route. */
 struct caller {
     _Atomic uint64_t paused_until_ms;
-    uint64_t uncounted_until_ms;
+    _Atomic uint64_t uncounted_until_ms;
     _Atomic uint32_t drops; /* part of the tags' key, so that entries from before are not found */
 };
 
@@ -34,23 +35,33 @@ struct density {
 
 struct edge_billed {
     struct proto_hash secret;
+    size_t n_sets;        /* a power of two */
+    pthread_mutex_t lock; /* for all writes, and for `densities` */
     uint32_t clock;
-    _Atomic uint64_t version; /* odd while entries change. So a reader needs no lock */
+    _Atomic uint64_t version; /* odd while entries change. So a reader seldom needs the lock */
     struct caller callers[CALLERS];
     struct density densities[EDGE_BILLED_DENSITIES];
-    struct entry entries[EDGE_BILLED_ENTRIES];
+    struct entry entries[];
 };
 
-struct edge_billed *edge_billed_new(void)
+struct edge_billed *edge_billed_new(unsigned workers)
 {
-    struct edge_billed *t = calloc(1, sizeof *t);
-    if (t != NULL)
-        base_random(&t->secret, sizeof t->secret);
+    size_t entries = EDGE_BILLED_ENTRIES;
+    for (unsigned n = workers; n > 1; n /= 2)
+        entries *= 2;
+    struct edge_billed *t = calloc(1, sizeof *t + entries * sizeof *t->entries);
+    if (t == NULL)
+        return NULL;
+    base_random(&t->secret, sizeof t->secret);
+    t->n_sets = entries / WAYS;
+    pthread_mutex_init(&t->lock, NULL);
     return t;
 }
 
 void edge_billed_free(struct edge_billed *t)
 {
+    if (t != NULL)
+        pthread_mutex_destroy(&t->lock);
     free(t);
 }
 
@@ -62,9 +73,9 @@ static uint32_t caller_of(const struct proto_hash *cred, size_t route)
     return (uint32_t)((first + route) % CALLERS);
 }
 
-static size_t set_of(uint64_t tag)
+static struct entry *set_of(struct edge_billed *t, uint64_t tag)
 {
-    return tag % (EDGE_BILLED_ENTRIES / WAYS) * WAYS;
+    return &t->entries[(tag & (t->n_sets - 1)) * WAYS];
 }
 
 /* ---- the density of a caller's texts ---- */
@@ -83,12 +94,17 @@ static void take_mix(const struct edge_call *call, const struct proto_hash *key,
     edge_mix_of(&out->mix, call->body, call->body_len, out->density_tag);
 }
 
-int64_t edge_billed_estimate(const struct edge_billed *t, const struct edge_billed_call *c)
+int64_t edge_billed_estimate(struct edge_billed *t, const struct edge_billed_call *c)
 {
     const struct density *d = &t->densities[c->density_tag % EDGE_BILLED_DENSITIES];
-    if (c->text_bytes == 0 || d->tag != c->density_tag)
-        return INT64_MAX;
-    return edge_density_tokens(&d->is, &c->mix, c->text_bytes);
+    int64_t tokens = INT64_MAX;
+    if (c->text_bytes == 0)
+        return tokens;
+    pthread_mutex_lock(&t->lock);
+    if (d->tag == c->density_tag)
+        tokens = edge_density_tokens(&d->is, &c->mix, c->text_bytes);
+    pthread_mutex_unlock(&t->lock);
+    return tokens;
 }
 
 static void learn_density(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens)
@@ -119,19 +135,25 @@ static struct proto_hash key_of(const struct edge_billed *t, const struct edge_c
     return key;
 }
 
-/* 0: not known. */
-static int64_t find(const struct edge_billed *t, uint64_t tag)
+static int64_t find_in(const struct entry *set, uint64_t tag)
 {
-    const struct entry *set = &t->entries[set_of(tag)];
-    for (;;) {
-        const uint64_t version = t->version;
-        unsigned i = 0;
-        while (i < WAYS && set[i].tag != tag)
-            i++;
-        const int64_t tokens = i < WAYS ? set[i].tokens : 0;
-        if (version % 2 == 0 && version == t->version)
-            return tokens;
+    for (unsigned i = 0; i < WAYS; i++)
+        if (set[i].tag == tag)
+            return set[i].tokens;
+    return 0;
+}
+
+/* 0: not known. A reader that meets a writer does not spin, because the writer may be preempted. */
+static int64_t find(struct edge_billed *t, uint64_t tag)
+{
+    const uint64_t version = t->version;
+    int64_t tokens = find_in(set_of(t, tag), tag);
+    if (version % 2 != 0 || version != t->version) {
+        pthread_mutex_lock(&t->lock);
+        tokens = find_in(set_of(t, tag), tag);
+        pthread_mutex_unlock(&t->lock);
     }
+    return tokens;
 }
 
 /* Keeps the first prefixes, and of the others the last ones. A message can hide what stands before
@@ -178,7 +200,7 @@ static void name_obstacle(const struct edge_obstacle *o, struct edge_billed_call
 }
 
 /* Goes from the first prefix to the last one, and sets out->bound by the best that is known. */
-static void read_prefixes(const struct edge_billed *t, const struct edge_call *call,
+static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
                           struct edge_prefix *p, bool lossy, struct edge_billed_call *out)
 {
     int64_t best = INT64_MAX;         /* what is known of a prefix, less the size of that prefix */
@@ -191,7 +213,7 @@ static void read_prefixes(const struct edge_billed *t, const struct edge_call *c
             best = INT64_MAX;
         keep(out, p, lossy);
         /* The entry is seldom in the processor's cache. It comes while the next message is read. */
-        __builtin_prefetch(&t->entries[set_of(tag)]);
+        __builtin_prefetch(set_of(t, tag));
         more = edge_prefix_next(p);
         const int64_t tokens = find(t, tag);
         if (tokens > 0 && tokens - size < best) {
@@ -210,7 +232,7 @@ static void read_prefixes(const struct edge_billed *t, const struct edge_call *c
     }
 }
 
-int64_t edge_billed_bound(const struct edge_billed *t, const struct edge_call *call,
+int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
                           const struct proto_hash *cred, const struct edge_billed_target *target,
                           uint64_t now_ms, struct edge_billed_call *out)
 {
@@ -235,7 +257,7 @@ int64_t edge_billed_bound(const struct edge_billed *t, const struct edge_call *c
 
 static void put(struct edge_billed *t, uint64_t tag, uint32_t tokens)
 {
-    struct entry *set = &t->entries[set_of(tag)], *e = set;
+    struct entry *set = set_of(t, tag), *e = set;
     for (unsigned i = 0; i < WAYS && e->tag != tag; i++)
         if (set[i].tag == tag || t->clock - set[i].used > t->clock - e->used)
             e = &set[i];
@@ -245,8 +267,8 @@ static void put(struct edge_billed *t, uint64_t tag, uint32_t tokens)
     e->used = t->clock;
 }
 
-bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens,
-                       uint64_t now_ms)
+static bool learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens,
+                  uint64_t now_ms)
 {
     struct caller *caller = &t->callers[c->caller];
     learn_density(t, c, tokens);
@@ -267,6 +289,15 @@ bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, 
     }
     t->version++;
     return true;
+}
+
+bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens,
+                       uint64_t now_ms)
+{
+    pthread_mutex_lock(&t->lock);
+    const bool within_bound = learn(t, c, tokens, now_ms);
+    pthread_mutex_unlock(&t->lock);
+    return within_bound;
 }
 
 /* ---- counts ---- */

@@ -4,7 +4,8 @@
  * So a conversation, which comes back whole in each turn, is held at little more than its cost.
  * The table also knows how dense a caller's texts are (density.h). That is no bound, only an estimate.
  *
- * One table a worker, of EDGE_BILLED_ENTRIES; the oldest entries make room for new ones. The tags
+ * All workers of an edge share one table, because a conversation's next turn may reach any of them.
+ * Any thread may use it. The oldest entries make room for new ones. The tags
  * are keyed by a secret of the table, the credential, the API, the route and the model. So nobody
  * can make two texts that look alike, and no holder of a key learns what others have sent.
  */
@@ -51,17 +52,18 @@ struct edge_billed_call {
 };
 
 struct edge_billed;
-struct edge_billed *edge_billed_new(void); /* NULL: no memory */
+/* The table has EDGE_BILLED_ENTRIES for each worker, rounded down to a power of two. NULL: no memory. */
+struct edge_billed *edge_billed_new(unsigned workers);
 void edge_billed_free(struct edge_billed *t);
 
 /* The most input tokens that the call can cost by what is known; INT64_MAX: nothing is. The call
- * must be open. cred: the hash of the caller's key. Only this function may run on other threads. */
-int64_t edge_billed_bound(const struct edge_billed *t, const struct edge_call *call,
+ * must be open. cred: the hash of the caller's key. */
+int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
                           const struct proto_hash *cred, const struct edge_billed_target *target,
                           uint64_t now_ms, struct edge_billed_call *out);
 /* The input tokens that the call's body probably has, rather too many, by the bills for this
  * credential's texts. INT64_MAX: nothing is known. */
-int64_t edge_billed_estimate(const struct edge_billed *t, const struct edge_billed_call *call);
+int64_t edge_billed_estimate(struct edge_billed *t, const struct edge_billed_call *call);
 /* A whole answer has reported so many tokens of input. False: that is more than the bound. Then
  * what this credential has taught of the route is dropped, and it teaches nothing for
  * EDGE_BILLED_PAUSE_MS. Others are not affected: what they are held at rests on their own bills. */

@@ -3,6 +3,7 @@
 
 #include "edge/base/metrics.h"
 #include "edge/exchange/generation.h"
+#include "edge/cost/billed.h"
 #include "edge/mirror/refusals.h"
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
@@ -128,8 +129,8 @@ static void open_with(struct rig *rig, const char *extra_config, const char *scr
     if (edge_config_load(&rig->config, path, error) < 0 ||
         (generation = edge_generation_new(rig->config, NULL, 1)) == NULL ||
         (rig->metrics = edge_metrics_new(0)) == NULL ||
-        (rig->refusals = edge_refusals_new()) == NULL ||
-        edge_worker_new(&rig->worker, rig->config, generation, NULL, rig->metrics, rig->refusals, 0,
+        (rig->refusals = edge_refusals_new()) == NULL || (rig->billed = edge_billed_new(1)) == NULL ||
+        edge_worker_new(&rig->worker, rig->config, generation, NULL, rig->metrics, rig->refusals, rig->billed, 0,
                         error) < 0) {
         fprintf(stderr, "%s\n", error);
         abort();
@@ -166,6 +167,7 @@ void rig_close(struct rig *rig)
         rig_drain(rig);
     edge_metrics_free(rig->metrics);
     edge_refusals_free(rig->refusals);
+    edge_billed_free(rig->billed);
     edge_config_free(rig->config);
     kill(rig->mock, SIGKILL);
     waitpid(rig->mock, NULL, 0);

@@ -20,6 +20,7 @@ struct rig {
     struct edge_worker *worker;
     struct edge_metrics *metrics;
     struct edge_refusals *refusals;
+    struct edge_billed *billed;
     char key[PROTO_KEY_TEXT_LEN + 1];
     uint32_t key_number;
     long bytes_a_second; /* that the client reads; 0: no limit */

@@ -29,7 +29,7 @@ static int open_table(void **state)
 {
     (void)state;
     dialect = &edge_dialect_chat;
-    t = edge_billed_new();
+    t = edge_billed_new(1);
     return t == NULL;
 }
 
