@@ -88,6 +88,14 @@ function play({ steps, aside }, request) {
     return { text: text.includes(SUBTASK) ? COUNTED : 'A title' };
 }
 
+/** Runs the shell lines that start an agent, in a home of its own and with none of this process's variables. */
+export function runAgent(home, lines, deadlineMs) {
+    mkdirSync(join(home, '.gemini'), { recursive: true });
+    writeFileSync(join(home, '.gemini/settings.json'), JSON.stringify(GEMINI_SETTINGS));
+    return run('env', ['-i', `PATH=${folders.join(':')}:${process.env.PATH}`, `HOME=${home}`, 'bash', '-ec', `exec </dev/null 2>&1\n${lines}`],
+        { cwd: home, check: false, deadlineMs });
+}
+
 /** An installation with its providers. */
 export class Site {
     /** Runs setup, and adds Google and the spare provider as docs/providers/routes.md says. overloaded: the makers answer 503. options: of setup. */
@@ -116,11 +124,8 @@ export class Site {
     /** Lets the agent do the task in a home of its own. Returns the model's last turn. */
     async work() {
         const home = temporary(this.t);
-        mkdirSync(join(home, '.gemini'));
-        writeFileSync(join(home, '.gemini/settings.json'), JSON.stringify(GEMINI_SETTINGS));
         writeFileSync(join(home, 'note'), NOTE);
-        const { status, stdout } = await run('env', ['-i', `PATH=${folders.join(':')}:${process.env.PATH}`, `HOME=${home}`, 'bash', '-ec',
-            `exec </dev/null 2>&1\n${this.agent.lines(this.machine.stands)}`], { cwd: home, check: false, deadlineMs: 150_000 });
+        const { status, stdout } = await runAgent(home, this.agent.lines(this.machine.stands), 150_000);
         assert.ok(status === 0 && stdout.includes(DONE), stdout);
         const last = this.served.findLast(({ reply }) => reply.text === DONE);
         assert.deepEqual([NOTE, COUNTED].filter((result) => !last.text.includes(result)), [], 'the results that the model has not got');

@@ -17,12 +17,13 @@ export const USAGE = { input: 1000, cached: 4000, output: 200 };
  * @property {string} [signature] the model has reasoned, and this is the opaque record of it
  * @property {string} [summary] the provider has compacted the conversation to this
  * @property {number} [tokens] of output, in the report
+ * @property {{input: number, cached: number, written?: number}} [prompt] tokens in the report; written: to the cache
  * @property {{status: number, type: string, message: string, code?: string}} [error] is sent instead of an answer
  * @property {(response: import('node:http').ServerResponse, parts: string[]) => any} [deliver] sends the events, or the one body
  * @typedef {{api: string, path: string, model: string, body: any, text: string}} Request text: the body as it came
  */
 
-const PROMPT = USAGE.input + USAGE.cached;
+const totalOf = (prompt) => prompt.input + prompt.cached + (prompt.written ?? 0);
 const QUERY = 'holdfast';
 const SOURCE = { url: 'http://127.0.0.1:9/source', title: 'The source' };
 const named = (events) => events.map((event) => `event: ${event.type}\ndata: ${JSON.stringify(event)}\n\n`);
@@ -30,7 +31,7 @@ const unnamed = (events) => events.map((event) => `data: ${JSON.stringify(event)
 const wordsOf = (text) => text?.split(/(?= )/) ?? [];
 const OVERLOADED = { error: { status: 503, type: 'overloaded_error', message: 'Overloaded' } };
 
-function messages({ model, body }, { text, call, searches, signature, summary, tokens }, n) {
+function messages({ model, body }, { text, call, searches, signature, summary, tokens, prompt }, n) {
     const found = [
         { type: 'server_tool_use', id: `srvtoolu_${n}`, name: 'web_search', input: { query: QUERY } },
         { type: 'web_search_tool_result', tool_use_id: `srvtoolu_${n}`, content: [{ type: 'web_search_result', ...SOURCE, encrypted_content: 'e30=' }] },
@@ -42,7 +43,7 @@ function messages({ model, body }, { text, call, searches, signature, summary, t
         call ? { type: 'tool_use', id: call.id, name: call.name, input: call.input } : { type: 'text', text },
     ];
     const usage = {
-        input_tokens: USAGE.input, cache_read_input_tokens: USAGE.cached, cache_creation_input_tokens: 0, output_tokens: tokens,
+        input_tokens: prompt.input, cache_read_input_tokens: prompt.cached, cache_creation_input_tokens: prompt.written ?? 0, output_tokens: tokens,
         ...searches && { server_tool_use: { web_search_requests: 1 } }, ...body.speed && { speed: body.speed },
     };
     const whole = { id: `msg_${n}`, type: 'message', role: 'assistant', model, content, stop_reason: call ? 'tool_use' : 'end_turn', usage };
@@ -83,11 +84,11 @@ function itemEvents(item, index) {
 }
 
 function responses({ model, body }, reply, n) {
-    const { signature, tokens } = reply;
+    const { signature, tokens, prompt } = reply;
     const reasoned = signature ? [{ type: 'reasoning', id: `rs_${n}`, summary: [], encrypted_content: signature }] : [];
     const searched = { type: 'web_search_call', id: `ws_${n}`, action: { type: 'search', query: QUERY } };
     const output = [...reasoned, ...reply.searches ? [searched] : [], responseItem(reply, n)].map((item) => ({ ...item, status: 'completed' }));
-    const usage = { input_tokens: PROMPT, input_tokens_details: { cached_tokens: USAGE.cached }, output_tokens: tokens, total_tokens: PROMPT + tokens };
+    const usage = { input_tokens: totalOf(prompt), input_tokens_details: { cached_tokens: prompt.cached, cache_write_tokens: prompt.written }, output_tokens: tokens, total_tokens: totalOf(prompt) + tokens };
     const whole = { id: `resp_${n}`, object: 'response', model, status: 'completed', service_tier: 'default', output, usage };
     return !body.stream ? whole : named([
         { type: 'response.created', response: { ...whole, status: 'in_progress', output: [], usage: null } },
@@ -96,7 +97,7 @@ function responses({ model, body }, reply, n) {
     ]);
 }
 
-function chat({ model, body }, { text, call, tokens }, n) {
+function chat({ model, body }, { text, call, tokens, prompt }, n) {
     const message = { role: 'assistant', content: text ?? null };
     if (call) {
         // A chat has only functions, under the names that the edge has given them.
@@ -104,7 +105,7 @@ function chat({ model, body }, { text, call, tokens }, n) {
         const input = typeof call.input === 'string' ? { input: call.input } : call.input;
         message.tool_calls = [{ index: 0, id: call.id, type: 'function', function: { name, arguments: JSON.stringify(input) } }];
     }
-    const usage = { prompt_tokens: PROMPT, prompt_tokens_details: { cached_tokens: USAGE.cached }, completion_tokens: tokens, total_tokens: PROMPT + tokens };
+    const usage = { prompt_tokens: totalOf(prompt), prompt_tokens_details: { cached_tokens: prompt.cached }, completion_tokens: tokens, total_tokens: totalOf(prompt) + tokens };
     const head = { id: `chatcmpl-${n}`, object: body.stream ? 'chat.completion.chunk' : 'chat.completion', model };
     const deltas = [{ ...message, content: null }, ...wordsOf(text).map((content) => ({ content }))];
     const end = { index: 0, finish_reason: call ? 'tool_calls' : 'stop' };
@@ -115,15 +116,15 @@ function chat({ model, body }, { text, call, tokens }, n) {
     ]).concat('data: [DONE]\n\n');
 }
 
-function gemini({ model }, { text, call, searches, tokens }, n, path) {
+function gemini({ model }, { text, call, searches, signature, tokens, prompt }, n, path) {
     const streams = path.endsWith(':streamGenerateContent');
     const pieces = streams ? wordsOf(text) : [text];
-    const part = call ? { functionCall: { id: call.id, name: call.name, args: call.input } } : { text: pieces.pop() };
+    const part = call ? { functionCall: { id: call.id, name: call.name, args: call.input }, thoughtSignature: signature } : { text: pieces.pop() };
     const grounding = { webSearchQueries: [QUERY], groundingChunks: [{ web: { uri: SOURCE.url, title: SOURCE.title } }] };
     const whole = {
         responseId: `r${n}`, modelVersion: model,
         candidates: [{ content: { role: 'model', parts: [part] }, finishReason: 'STOP', ...searches && { groundingMetadata: grounding } }],
-        usageMetadata: { promptTokenCount: PROMPT, cachedContentTokenCount: USAGE.cached, candidatesTokenCount: tokens, totalTokenCount: PROMPT + tokens },
+        usageMetadata: { promptTokenCount: totalOf(prompt), cachedContentTokenCount: prompt.cached, candidatesTokenCount: tokens, totalTokenCount: totalOf(prompt) + tokens },
     };
     const early = pieces.map((piece) => ({ candidates: [{ content: { role: 'model', parts: [{ text: piece }] } }] }));
     return streams ? unnamed([...early, whole]) : whole;
@@ -149,20 +150,25 @@ function refuse(response, { status, ...error }) {
  * Starts the provider on loopback.
  * @param {import('node:test').TestContext} t
  * @param {(request: Request) => Reply | null} script null: the provider is overloaded
+ * @param {(body: any) => number} [count] answers requests to count input tokens
  * @returns {Promise<{url: string, served: (Request & {reply: Reply})[]}>} served: the calls that it bills
  */
-export async function startProvider(t, script) {
+export async function startProvider(t, script, count) {
     const served = [];
     const server = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
         const text = await textOf(request);
         const [path] = request.url.split('?');
+        if (count && /(count_tokens|input_tokens|:countTokens)$/.test(path)) {
+            const field = path.endsWith(':countTokens') ? 'totalTokens' : 'input_tokens';
+            return response.setHeader('content-type', 'application/json').end(JSON.stringify({ [field]: count(JSON.parse(text)) }));
+        }
         const api = APIS.find(([pattern]) => pattern.test(path))?.[1];
         if (!api || request.method !== 'POST') {
             return refuse(response, { status: request.headers.upgrade ? 426 : 404, type: 'not_found_error', message: `no ${path}` });
         }
         const body = JSON.parse(text);
         const asked = { api: api.name, path, model: body.model ?? /models\/(.*):/.exec(path)[1], body, text };
-        const reply = { tokens: USAGE.output, deliver: atOnce, ...script(asked) ?? OVERLOADED };
+        const reply = { tokens: USAGE.output, prompt: USAGE, deliver: atOnce, ...script(asked) ?? OVERLOADED };
         if (reply.error) {
             return refuse(response, reply.error);
         }

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures how much of a budget coding agents use before their first refusal.
+import { parseArgs } from 'node:util';
+import { shapes } from './conversations.mjs';
+import { Installation } from './installation.mjs';
+import { realAgent } from './real.mjs';
+import { FILE_TURNS, SCALED, SCALED_POINTS, TARGETS, alone, mostLeft, subagents, withFiles } from './runs.mjs';
+
+const USAGE = `usage: tests/isolate node tests/bench/usable/main.mjs [--real] [--only PATTERN]
+
+Prints the share of a budget that each run uses, as a Markdown table. The exit status is 1 if a
+run misses its target. HOLDFAST_BIN names the programs. See docs/develop/usable-budget.md.
+
+  --real          the real agents, in place of single conversations of their shapes
+  --only PATTERN  only the runs whose names match this regular expression`;
+
+const { values: flags } = parseArgs({ options: { real: { type: 'boolean' }, only: { type: 'string', default: '' }, help: { type: 'boolean' } } });
+
+/** Prints one run, and returns its share. target(result) gives the least percent, or whether the run has passed. */
+async function measure(title, budget, start, target) {
+    const name = `${title}, $${budget}`;
+    if (!new RegExp(flags.only).test(name)) {
+        return undefined;
+    }
+    const percent = (dollars) => 100 * dollars / budget;
+    const result = await start({ budget });
+    const least = target(result, percent);
+    const missed = least === false || percent(result.used) < least || result.bill > budget;
+    const cell = (share) => (Number.isFinite(share) ? `${share.toFixed(1)} %` : '');
+    const cells = [name, result.calls, cell(percent(result.used)), cell(percent(result.needed + result.piece)), cell(least) + (missed ? ' missed' : '')];
+    console.log(`| ${cells.join(' | ')} |`);
+    result.warnings.forEach((line) => console.error(line));
+    if (missed) {
+        process.exitCode = 1;
+    }
+    return percent(result.used);
+}
+
+async function measureAll(site) {
+    const single = flags.real ? realAgent : alone;
+    console.log('| run | calls | used | worst case of the refused call | target |\n|---|---|---|---|---|');
+    for (const agent of Object.keys(shapes)) {
+        const withSettings = (settings) => (options) => single(site, agent, { ...options, ...settings });
+        const shares = {};
+        for (const budget of [1, 5, 20]) {
+            shares[budget] = await measure(agent, budget, withSettings({}), () => TARGETS[agent][budget]);
+        }
+        await measure(`${agent} in one endless task`, 5, withSettings({ taskTokens: Infinity }), () => undefined);
+        await measure(`${agent} through three edges`, 5, withSettings(SCALED), () => shares[5] - SCALED_POINTS);
+        await measure(`${agent} counting all`, 5, withSettings({ countInput: 'all' }), (result, percent) => 100 - percent(mostLeft(result)));
+    }
+    const share = await measure('five subagents', 5, (options) => subagents(site, options), () => TARGETS.subagents[5]);
+    await measure('five subagents through three edges', 5, (options) => subagents(site, { ...options, ...SCALED }), () => share - SCALED_POINTS);
+    await measure('a PDF and a screenshot', 5, (options) => withFiles(site, options), ({ calls }) => calls === FILE_TURNS);
+}
+
+if (flags.help) {
+    console.log(USAGE);
+} else {
+    const endings = [];
+    try {
+        await measureAll(await Installation.start({ after: (end) => endings.push(end) }));
+    } finally {
+        for (const end of endings) {
+            await end();
+        }
+    }
+}
