@@ -488,7 +488,8 @@ enum proto_reserve_flag {
  *     beside the candidate, each with the most that it can cost (ledger/core/budget_others.h). One
  *     with an empty `model` is only a possible choice of the provider; `*` budgets ignore it.
  * others_amount: the most that they can cost together. It is a part of each candidate's amount.
- * alone: a bit for each candidate that runs without them. */
+ * alone: a bit for each candidate that runs without them.
+ * waits, least_amount: after which refusals for money the caller will ask again (tentative.h). */
 #define PROTO_FIELDS_reserve(F)                                                                    \
     F(SECRET, token, 0)                                                                            \
     F(U32, price_version, 0)                                                                       \
@@ -513,7 +514,9 @@ enum proto_reserve_flag {
     F(LEVEL, other_models, PROTO_LEVEL_OTHERS)                                                     \
     F(BIN, others, PROTO_OTHERS_BYTES)                                                             \
     F(I64, others_amount, 0)                                                                       \
-    F(U8, alone, 0)
+    F(U8, alone, 0)                                                                                \
+    F(BOOL, waits, 0)                                                                              \
+    F(I64, least_amount, 0)
 PROTO_DECLARE(reserve)
 
 enum proto_cost_source {

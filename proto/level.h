@@ -47,6 +47,7 @@ enum {
     PROTO_LEVEL_MAKERS = 10,     /* admins are told which shared keys a leaver has made */
     PROTO_LEVEL_RUNS = 10,       /* the expired keys of holdfast-run make room at a quota */
     PROTO_LEVEL_EXPIRY = 10,     /* the first org is warned of a certificate that expires */
+    PROTO_LEVEL_TENTATIVE = 10,  /* a refusal does not count if the caller will ask again */
     PROTO_LEVEL_LATEST = 10,
     PROTO_LEVEL_MAX = UINT16_MAX
 };

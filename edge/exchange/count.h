@@ -49,6 +49,8 @@ void exchange_check_count(struct edge_exchange *x);
 int64_t exchange_known_input(struct edge_exchange *x, size_t bytes);
 /* Reduces a count hold to a first piece of output. */
 void exchange_shrink_count_hold(struct edge_exchange *x);
+/* Returns whether a refusal for money would lead to a count. */
+bool exchange_counts_if_refused(const struct edge_exchange *x);
 /* x->error refuses a reserve. Returns true if that is withdrawn, because a count may help. */
 bool exchange_count_instead(struct edge_exchange *x);
 /* Returns what follows the reserve and the moderators. */

@@ -53,11 +53,16 @@ void exchange_shrink_count_hold(struct edge_exchange *x)
     b->likely_input = exchange_least_input(x);
 }
 
+bool exchange_counts_if_refused(const struct edge_exchange *x)
+{
+    return !x->count.lacked_money && !x->bound.for_count && counts_text(x) && exchange_may_count(x);
+}
+
 bool exchange_count_instead(struct edge_exchange *x)
 {
     if (!x->error.has_budget && !x->error.has_credit)
         return false;
-    if (x->count.lacked_money || x->bound.for_count || !counts_text(x) || !exchange_may_count(x))
+    if (!exchange_counts_if_refused(x))
         return false;
     x->count.lacked_money = true;
     exchange_withdraw_refusal(x);

@@ -443,10 +443,8 @@ static enum exchange_state time_is_up(struct edge_exchange *x)
 {
     if (x->state == EX_DELAY)
         return EX_DONE;
-    if (x->state == EX_WAIT) {
-        exchange_leave_queue(x);
-        return x->error.has_credit ? EX_TOPUP : EX_DONE;
-    }
+    if (x->state == EX_WAIT)
+        return exchange_stop_waiting(x);
     return x->state == EX_RELAY ? exchange_stop(x) : exchange_settle_late(x);
 }
 

@@ -316,6 +316,11 @@ struct edge_exchange {
         bool lowered;      /* the money has lowered the bound */
         unsigned in_a_row; /* so often since the call's last wait */
     } fit;                 /* fit.h */
+    struct {
+        bool waits;           /* as in the last reserve */
+        int64_t least_amount; /* the same */
+        bool is_last;         /* the next reserve announces no other */
+    } tentative;              /* proto/tentative.h */
     uint16_t refusal;    /* the ledger's code for the last reserve */
     bool refusal_logged; /* the ledger has counted it */
     struct {

@@ -16,6 +16,8 @@ enum {
     EXCHANGE_FITS_MAX = 4,        /* After so many lower bounds in a row, the refusal stands. */
 };
 
+/* Returns an amount below which no lower bound can help, or 0 if the bound must stay. */
+int64_t exchange_least_fit(const struct edge_exchange *x);
 /* x->error tells the refusal `r`. Returns whether a lower bound can help, and notes that bound. */
 bool exchange_find_fit(struct edge_exchange *x, const struct proto_result *r);
 /* Withdraws the refusal and returns EX_ESTIMATE, if a bound is noted and no top-up is under way.

@@ -9,6 +9,24 @@
 #include "edge/exchange/output_bound.h"
 #include "edge/exchange/wait.h"
 #include "proto/http/request.h"
+#include "proto/tentative.h"
+
+/* Tells the ledger after which refusals the call will ask again, so that those do not count. */
+static void announce_repeats(struct edge_exchange *x, struct edge_reserve_terms *terms)
+{
+    if (!x->tentative.is_last && ledger_client_level(x->ctx->ledger) >= PROTO_LEVEL_TENTATIVE) {
+        const bool counts = exchange_counts_if_refused(x);
+        terms->least_amount = counts ? 1 : exchange_least_fit(x);
+        terms->waits = counts || x->fit.lowered || exchange_may_wait(x);
+    }
+    x->tentative.waits = terms->waits;
+    x->tentative.least_amount = terms->least_amount;
+}
+
+static bool is_tentative(const struct edge_exchange *x, const struct proto_result *r)
+{
+    return proto_is_tentative(r, x->tentative.waits, x->tentative.least_amount);
+}
 
 enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_reserved)
 {
@@ -27,6 +45,7 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
         .customer = x->request.call.customer,
         .replaces = replaces,
         .tokens = exchange_tokens(x)};
+    announce_repeats(x, &terms);
     exchange_name_models(x, &terms);
     uint8_t others[PROTO_OTHERS_BYTES];
     struct proto_writer list = proto_writer_over(others, sizeof others);
@@ -78,11 +97,16 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     }
     if (x->client_gone)
         return EX_DONE;
-    if (exchange_count_instead(x))
+    if (proto_unspent(a->result) > 0 && exchange_count_instead(x))
         return EX_ESTIMATE;
     const bool fits = exchange_find_fit(x, a->result);
     if (!fits && exchange_join_queue(x, a->result))
         return EX_WAIT;
+    if (!fits && is_tentative(x, a->result)) { /* Nothing helps, so a refusal must count. */
+        x->tentative.is_last = true;
+        exchange_withdraw_refusal(x);
+        return EX_ESTIMATE;
+    }
     if (x->error.has_credit && x->plan.failure == NULL) {
         x->short_org = a->result->body.short_of.org;
         return EX_TOPUP;
@@ -146,7 +170,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     exchange_note_limits(x, a);
     x->refusal = a->result->code == PROTO_STALE_CONFIG ? PROTO_OK : a->result->code;
     x->refusal_logged =
-        x->refusal != PROTO_OK && x->refusal != PROTO_IDEMPOTENT_REPEAT && a->index != 0;
+        x->refusal != PROTO_OK && x->refusal != PROTO_IDEMPOTENT_REPEAT && a->index != 0 && !is_tentative(x, a->result);
     if (!held)
         return refused(x, a);
     const struct proto_reserved *r = &a->result->body.reserved;

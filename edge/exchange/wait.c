@@ -94,12 +94,16 @@ static void find_smaller(struct edge_wait_queue *q, const struct proto_result *r
     }
 }
 
+bool exchange_may_wait(const struct edge_exchange *x)
+{
+    return !x->ctx->draining && x->wait.waited_ms < (uint64_t)x->ctx->config->hold_wait_ms;
+}
+
 bool exchange_join_queue(struct edge_exchange *x, const struct proto_result *r)
 {
     const bool in_flight = (r->code == PROTO_BUDGET_IN_FLIGHT && x->error.has_budget) ||
                            (r->code == PROTO_CREDIT_IN_FLIGHT && x->error.has_credit);
-    if (!in_flight || x->ctx->draining ||
-        x->wait.waited_ms >= (uint64_t)x->ctx->config->hold_wait_ms)
+    if (!in_flight || !exchange_may_wait(x))
         return false;
     const struct proto_uuid *org =
         x->error.has_budget ? &r->body.refused.org : &r->body.short_of.org;
@@ -175,6 +179,15 @@ static void forget_refusal(struct edge_exchange *x)
     x->barred = PROTO_OK;
     x->repriced = false;
     x->reserve.stale_until_ms = 0;
+}
+
+enum exchange_state exchange_stop_waiting(struct edge_exchange *x)
+{
+    exchange_leave_queue(x);
+    if (!x->tentative.waits || x->ctx->draining)
+        return x->error.has_credit ? EX_TOPUP : EX_DONE;
+    forget_refusal(x);
+    return EX_GUARD;
 }
 
 struct edge_exchange *exchange_next_asker(struct edge_wait_list *list, uint64_t by_ms)

@@ -34,5 +34,9 @@ void exchange_alert_queues(const struct edge_exchange *x);
 /* Returns a call of the queue that is due longest at `by_ms`, or NULL. The caller must move it to
  * EX_GUARD. If by_ms is 0, only a queue that goes on after an answer of the ledger is due. */
 struct edge_exchange *exchange_next_asker(struct edge_wait_list *list, uint64_t by_ms);
+/* Returns whether the call has time left to wait. */
+bool exchange_may_wait(const struct edge_exchange *x);
+/* The call's time is up. If its refusal was tentative, it asks a last time, so that one counts. */
+enum exchange_state exchange_stop_waiting(struct edge_exchange *x);
 
 #endif

@@ -57,6 +57,8 @@ bool edge_reserve_send(struct edge_reserve *h, const struct edge_reserve_terms *
         .others = terms->others,
         .others_amount = terms->others_amount,
         .alone = terms->alone,
+        .waits = terms->waits,
+        .least_amount = terms->least_amount,
     };
     /* `like` may be the model's own row. It then only asks if the org has provisional prices. */
     if (terms->provisional)

@@ -71,6 +71,8 @@ struct edge_reserve_terms {
     struct proto_str others;
     int64_t others_amount;
     uint8_t alone;
+    bool waits;
+    int64_t least_amount;
 };
 
 /* Sends a `reserve` command with a new id. If this function returns true, `done` is called once,

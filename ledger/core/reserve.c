@@ -14,6 +14,7 @@
 #include "ledger/core/idempotency.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/topup.h"
+#include "proto/tentative.h"
 
 #include <errno.h>
 
@@ -471,14 +472,19 @@ static void refuse(struct core_machine *m, struct core_command *x, const struct 
                    enum proto_code code)
 {
     const struct proto_uuid *id = &x->c->head.id;
+    const struct proto_reserve *v = &x->c->body.reserve;
     core_answer_refusal(x, code);
-    core_budget_tell_refusal(m, x, &a->budgets);
+    const bool counts = !proto_is_tentative(x->r, v->waits, v->least_amount);
+    if (counts)
+        core_budget_tell_refusal(m, x, &a->budgets);
     core_topup_refused(m, x);
     if (x->trial)
         return;
-    x->org->refused++;
+    if (counts) {
+        x->org->refused++;
+        m->group.refused++;
+    }
     core_touch(m, x->org);
-    m->group.refused++;
     if (x->unrecorded)
         return;
     struct core_closed *c = core_closed_put(m, &x->org_id, id, CORE_CLOSED_REFUSED);
@@ -488,7 +494,8 @@ static void refuse(struct core_machine *m, struct core_command *x, const struct 
     c->ordinal = x->ordinal;
     c->keep_until_us = core_on_clock(m, proto_uuid_time_ms(id) * 1000) + CORE_HOT_HORIZON_US;
     c->code = (uint16_t)code;
-    tell_refused(m, x);
+    if (counts)
+        tell_refused(m, x);
 }
 
 static void reserve_run(struct core_machine *m, struct core_command *x)

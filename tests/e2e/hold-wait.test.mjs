@@ -45,6 +45,12 @@ async function orgWith(ceiling, name, money = '1') {
     return { org, budget, key, call, block };
 }
 
+/** The refusals in the org's report, once that has so many served calls. */
+async function refusalsOf(org, served) {
+    const { refused } = await until('the report', async () => (await org.ctl('usage')).usage.find(({ calls }) => calls >= served));
+    return refused;
+}
+
 for (const ceiling of ['budget', 'credit']) {
     test(`F84_five_calls_that_each_hold_most_of_the_${ceiling}_are_served_in_turn`, async () => {
         const { org, call, block } = await orgWith(ceiling, `turns-${ceiling}`);
@@ -58,6 +64,7 @@ for (const ceiling of ['budget', 'credit']) {
         assert.deepEqual(await Promise.all(answers), [200, 200, 200, 200]);
         assert.deepEqual(seen.slice(-4), texts);
         assert.equal((await org.quiet()).usage_nanos, 5 * COST);
+        assert.equal(await refusalsOf(org, 5), 1);
         assert.doesNotMatch(await metricsOf(cluster, 1), /"(budget|credit)_in_flight"/);
         await waiting(0);
     });
@@ -70,9 +77,27 @@ for (const ceiling of ['budget', 'credit']) {
         await end();
         assert.deepEqual(await Promise.all(answers), [200, 200, 200]);
         assert.equal((await org.quiet()).usage_nanos, 4 * COST);
+        assert.equal(await refusalsOf(org, 4), 0);
         await waiting(0);
     });
 }
+
+test('F84_only_a_call_that_is_refused_in_the_end_raises_an_alert', async () => {
+    const { org, call, block } = await orgWith('budget', 'alerts', '0.55');
+    const alerts = async () => (await org.ctl('alert', 'list')).alerts.filter(({ percent }) => percent === 100).length;
+    for (let n = 0; n < 25; n++) { // A refusal raises an alert from 90 % on.
+        assert.equal(await call('spend', { holds: '0.03' }), 200);
+    }
+    const end = await block({ holds: null });
+    const patient = call('patient', { holds: '0.025' });
+    await waiting(1);
+    assert.equal(await alerts(), 0);
+    assert.equal(await call('impatient', { holds: '0.025', edge: 2 }), 'budget_in_flight');
+    assert.equal(await alerts(), 1);
+    await end();
+    assert.equal(await patient, 200);
+    assert.equal(await refusalsOf(org, 27), 1);
+});
 
 test('F84_smaller_calls_pass_and_a_settlement_at_another_edge_is_noticed', async () => {
     const { call, block } = await orgWith('budget', 'sizes');

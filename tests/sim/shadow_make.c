@@ -244,6 +244,8 @@ static void make_reserve(unsigned org)
         v->others = other_models(1 + rnd(3));
         v->others_amount = one_in(2) ? INT64_MAX : w.scale;
         v->alone = (uint8_t)(rnd(8) * 2);
+        v->waits = v->alone % 4 == 0;
+        v->least_amount = v->alone < 6 ? v->candidates.e[0].amount / 4 : 0;
     }
     if (one_in(8)) { /* a direct client */
         v->candidates.n = 1;

@@ -286,6 +286,29 @@ static void set_apart(const struct shadow *s, const struct shadow_cred *who, str
         r->body.reserved.member = (1u << 31) + r->body.reserved.key;
 }
 
+static bool asks_again(const struct proto_reserve *v, const struct proto_result *r)
+{
+    __int128 lacking = v->least_amount;
+    switch (r->code) {
+    case PROTO_BUDGET_IN_FLIGHT:
+    case PROTO_CREDIT_IN_FLIGHT:
+        return v->waits;
+    case PROTO_BUDGET_EXCEEDED:
+    case PROTO_BUDGET_UNCONFIRMED:
+    case PROTO_REQUEST_EXCEEDS_BUDGET:
+        lacking = lacking + r->body.refused.spent + r->body.refused.unconfirmed - r->body.refused.limit;
+        break;
+    case PROTO_INSUFFICIENT_CREDIT:
+    case PROTO_CREDIT_UNCONFIRMED:
+        lacking = lacking - r->body.short_of.available - r->body.short_of.promo - r->body.short_of.credit_left;
+        lacking -= r->body.short_of.held - r->body.short_of.unconfirmed;
+        break;
+    default:
+        return false;
+    }
+    return v->least_amount > 0 && lacking <= 0;
+}
+
 void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *who,
                     const struct proto_command *c, const struct proto_hash *digest,
                     struct proto_result *r)
@@ -313,10 +336,12 @@ void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *wh
     }
     if (r->code != code)
         shadow_code(r, code);
-    shadow_look_refused(s, ch.line, ch.n, r);
+    if (!asks_again(&c->body.reserve, r)) {
+        shadow_look_refused(s, ch.line, ch.n, r);
+        s->refused++;
+    }
     const bool asks = shadow_topup_refused(s, org);
     shadow_seen.goal_of_cheaper_model += asks && s->needed != r->body.short_of.needed;
-    s->refused++;
     if (code == PROTO_STALE_CONFIG)
         return;
     struct shadow_hold *h = shadow_hold_new(s, org, &c->head.id);
