@@ -387,8 +387,8 @@ static int open_context(struct edge_worker *w, struct edge_generation *g, char *
 
 int edge_worker_new(struct edge_worker **out, const struct edge_config *config,
                     struct edge_generation *generation, struct http_tls *tls,
-                    struct edge_metrics *metrics, struct edge_refusals *refusals, struct edge_billed *billed, uint16_t port,
-                    char error[BASE_CONF_ERROR])
+                    struct edge_metrics *metrics, struct edge_refusals *refusals,
+                    struct edge_billed *billed, uint16_t port, char error[BASE_CONF_ERROR])
 {
     struct edge_worker *w = calloc(1, sizeof *w);
     if (w == NULL || uv_loop_init(&w->loop) < 0) {

@@ -25,8 +25,8 @@ enum { EDGE_EXIT_ABANDONED = 3 }; /* exit status: some holds could not be settle
 __attribute__((warn_unused_result)) int
 edge_worker_new(struct edge_worker **out, const struct edge_config *config,
                 struct edge_generation *generation, struct http_tls *tls,
-                struct edge_metrics *metrics, struct edge_refusals *refusals, struct edge_billed *billed, uint16_t port,
-                char error[BASE_CONF_ERROR]);
+                struct edge_metrics *metrics, struct edge_refusals *refusals,
+                struct edge_billed *billed, uint16_t port, char error[BASE_CONF_ERROR]);
 uint16_t edge_worker_port(const struct edge_worker *w);
 /* Its /readyz then answers for all workers. all: their metrics. Call it before edge_worker_start. */
 void edge_worker_know_all(struct edge_worker *w, struct edge_metrics *const *all, unsigned n);

@@ -16,13 +16,15 @@ static inline __int128 proto_unspent(const struct proto_result *r)
     if (r->shape == PROTO_SHAPE_refused)
         return (__int128)budget->limit - budget->spent - budget->unconfirmed;
     if (r->shape == PROTO_SHAPE_short_of)
-        return (__int128)org->available + org->promo + org->credit_left + org->held - org->unconfirmed;
+        return (__int128)org->available + org->promo + org->credit_left + org->held -
+               org->unconfirmed;
     return 0;
 }
 
 /* waits: the caller asks again if only open holds keep the call out. least_amount: otherwise it asks
  * for less, if so much is unspent; 0: it does not. */
-static inline bool proto_is_tentative(const struct proto_result *r, bool waits, int64_t least_amount)
+static inline bool proto_is_tentative(const struct proto_result *r, bool waits,
+                                      int64_t least_amount)
 {
     if (r->code == PROTO_BUDGET_IN_FLIGHT || r->code == PROTO_CREDIT_IN_FLIGHT)
         return waits;

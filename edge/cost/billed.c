@@ -199,36 +199,64 @@ static void name_obstacle(const struct edge_obstacle *o, struct edge_billed_call
     proto_text_put(&text, plain ? name.p : "other");
 }
 
+/* A prefix that was billed. */
+struct known {
+    int64_t tokens; /* 0: there is none. */
+    int64_t offset; /* The tokens, less the prefix's size. */
+};
+
+static void take_if_better(struct known *best, struct known other)
+{
+    if (other.tokens > 0 && (best->tokens == 0 || other.offset < best->offset))
+        *best = other;
+}
+
+/* Returns whether call->image_tokens covers the images of the messages. The call's dialect may have
+ * taken one for another kind of file. */
+static bool bounds_images(const struct edge_call *call, int64_t images)
+{
+    return call->parts.images == images && call->parts.windows == 0 && call->image_tokens > 0;
+}
+
 /* Goes from the first prefix to the last one, and sets out->bound by the best that is known. */
 static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
                           struct edge_prefix *p, bool lossy, struct edge_billed_call *out)
 {
-    int64_t best = INT64_MAX;         /* what is known of a prefix, less the size of that prefix */
-    int64_t best_of_text = INT64_MAX; /* the same, even if a file follows */
-    int64_t known = 0;
+    struct known best = {0};          /* Only text follows it. */
+    struct known before_images = {0}; /* Text and images follow it. */
+    struct known before_files = {0};  /* Anything follows it. */
+    int64_t images = 0;
     for (bool more = true; more;) {
         const uint64_t tag = p->tag;
         const int64_t size = p->size + p->unsteady;
         if (p->last.opaque) /* only what came with its data tells what that costs */
-            best = INT64_MAX;
+            before_images.tokens = 0;
+        if (p->last.opaque || p->last.images > 0)
+            best.tokens = 0;
+        images += p->last.images;
         keep(out, p, lossy);
         /* The entry is seldom in the processor's cache. It comes while the next message is read. */
         __builtin_prefetch(set_of(t, tag));
         more = edge_prefix_next(p);
         const int64_t tokens = find(t, tag);
-        if (tokens > 0 && tokens - size < best) {
-            best = best_of_text = tokens - size;
-            known = tokens;
-        }
+        const struct known found = {tokens, tokens - size};
+        take_if_better(&best, found);
+        take_if_better(&before_images, found);
+        if (best.tokens > 0)
+            before_files = best;
     }
+    before_images.offset += call->image_tokens;
+    if (bounds_images(call, images))
+        take_if_better(&best, before_images);
     out->least = p->size / TOKEN_BYTES_MAX;
-    if (best_of_text != INT64_MAX)
-        out->text_bound = best_of_text + p->size + p->unsteady;
+    if (before_files.tokens > 0)
+        out->text_bound = before_files.offset + p->size + p->unsteady;
     if (p->last.outside) {
         out->n = 0;
-    } else if (best != INT64_MAX) {
-        out->known = known;
-        out->bound = best + p->size + p->unsteady + call->parts.longer + EDGE_OVERHEAD_TOKENS;
+    } else if (best.tokens > 0) {
+        out->known = best.tokens;
+        out->bound =
+            best.offset + p->size + p->unsteady + call->parts.longer + EDGE_OVERHEAD_TOKENS;
     }
 }
 

@@ -175,8 +175,9 @@ void edge_call_fit(struct edge_call *call, const struct edge_route *route, const
     call->fallback_output = 0;
     for (unsigned i = 0; parts->image_calls == 0 && i < parts->n_others; i++)
         call->fallback_output += (1 + tools) * MAX(parts->others[i].size, max_output);
+    call->image_tokens = image_tokens(call, route, name);
     call->input_tokens =
-        parts->tokens + parts->longer + image_tokens(call, route, name) + parts->windows * window;
+        parts->tokens + parts->longer + call->image_tokens + parts->windows * window;
     call->unbounded = parts->unbounded;
     if (call->unbounded == NULL && parts->hosts.given)
         call->unbounded = edge_hosts_unbounded(call, route);

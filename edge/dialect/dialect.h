@@ -201,6 +201,7 @@ struct edge_call {
     bool priority;         /* the provider may bill the priority tier */
     bool hour_cache;       /* text may be cached for an hour or longer */
     bool hour_cache_of_gpt;
+    int64_t image_tokens;  /* the most for all images; part of input_tokens */
     int64_t input_tokens;  /* the bound is this and one token for each byte that is forwarded */
     int64_t
         fallback_output; /* tokens that fallback models may write; they are held at their prices */

@@ -22,7 +22,7 @@ static bool read_inline(struct edge_call *call, yyjson_val *blob, struct edge_er
     if (edge_json_begins(type, images)) {
         edge_parts_image_data(parts, data);
         /* The highest mediaResolution counts about twice the least, also for a small image. */
-        parts->tokens += EDGE_IMAGE_TOKENS_LEAST;
+        parts->sized_tokens += EDGE_IMAGE_TOKENS_LEAST;
     } else if (edge_json_among(type, sounds) && edge_audio_is_dense(data)) {
         parts->audio_in = true;
         parts->tokens += (int64_t)data.n / CHARACTERS_PER_TOKEN + EDGE_OVERHEAD_TOKENS - data.n;

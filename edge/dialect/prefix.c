@@ -233,6 +233,8 @@ bool edge_prefix_next(struct edge_prefix *p)
         p->unsteady += bytes;
     if (!steady || p->last.opaque)
         p->size = before;
+    else
+        p->size -= p->last.image_bytes;
     follow_thinking(p, steady || p->last.unsteady ? 0 : bytes);
     return true;
 }

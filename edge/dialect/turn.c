@@ -83,6 +83,38 @@ static bool has_data(yyjson_val *part)
     return has_only(part, data, about, holds_data);
 }
 
+/* The part has passed has_data. */
+static void read_file(struct edge_turn *t, yyjson_val *part, yyjson_val *type)
+{
+    static const char *const by_url[] = {"image_url", "input_image", NULL};
+    struct proto_str base64 = {0};
+    if (yyjson_equals_str(type, "image")) {
+        base64 = edge_json_str(yyjson_obj_get(yyjson_obj_get(part, "source"), "data"));
+    } else if (edge_json_among(type, by_url)) {
+        yyjson_val *url = yyjson_obj_get(part, "image_url");
+        if (yyjson_is_obj(url))
+            url = yyjson_obj_get(url, "url");
+        base64 = edge_data_url(edge_json_str(url));
+    }
+    if (base64.n == 0) {
+        t->opaque = true;
+        return;
+    }
+    t->images++;
+    t->image_bytes += base64.n;
+}
+
+static void read_gemini_file(struct edge_turn *t, yyjson_val *blob)
+{
+    static const char *const images[] = {"image/", NULL};
+    if (!edge_json_begins(yyjson_obj_get(blob, "mimeType"), images)) {
+        t->opaque = true;
+        return;
+    }
+    t->images++;
+    t->image_bytes += edge_json_str(yyjson_obj_get(blob, "data")).n;
+}
+
 /* Some templates leave out the thinking that is marked in an earlier answer's text. */
 static bool has_thinking(yyjson_val *text)
 {
@@ -121,8 +153,10 @@ static bool read_part(struct edge_turn *t, yyjson_val *part)
         read_thinking(t, part);
     else if (edge_json_among(type, tool_changes))
         t->opaque = t->replaces = true;
-    else if (yyjson_equals_str(type, "tool_reference") || has_data(part))
+    else if (yyjson_equals_str(type, "tool_reference"))
         t->opaque = true;
+    else if (has_data(part))
+        read_file(t, part, type);
     else
         set_outside(t, "content:", type);
     return false;
@@ -156,7 +190,7 @@ static bool read_gemini_parts(struct edge_turn *t, yyjson_val *parts)
             else if (edge_json_among(name, thinking))
                 t->thinking = true;
             else if (yyjson_equals_str(name, "inlineData"))
-                t->opaque = true;
+                read_gemini_file(t, value);
             else if (!edge_json_among(name, steady))
                 set_outside(t, "parts.", name);
         }

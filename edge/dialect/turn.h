@@ -21,6 +21,8 @@ struct edge_turn {
     bool unsteady;     /* It may be left out for another reason. */
     bool opaque;       /* Its bytes do not bound its tokens: it has a file, or loads a tool. */
     bool adds_tools;
+    unsigned images; /* Inline ones. They have a bound, so they do not make the message opaque. */
+    int64_t image_bytes; /* Their base64. */
     bool replaces; /* It may take the place of earlier messages or tools, as a summary does. */
     bool outside;  /* It refers to content elsewhere, or has a type that is not known. */
     struct edge_obstacle obstacle; /* The cause of `outside`, or else an unknown field. */

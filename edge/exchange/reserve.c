@@ -169,8 +169,8 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
         return EX_DONE;
     exchange_note_limits(x, a);
     x->refusal = a->result->code == PROTO_STALE_CONFIG ? PROTO_OK : a->result->code;
-    x->refusal_logged =
-        x->refusal != PROTO_OK && x->refusal != PROTO_IDEMPOTENT_REPEAT && a->index != 0 && !is_tentative(x, a->result);
+    x->refusal_logged = x->refusal != PROTO_OK && x->refusal != PROTO_IDEMPOTENT_REPEAT &&
+                        a->index != 0 && !is_tentative(x, a->result);
     if (!held)
         return refused(x, a);
     const struct proto_reserved *r = &a->result->body.reserved;

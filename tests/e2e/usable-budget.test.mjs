@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { worst } from '../bench/usable/billing.mjs';
-import { converse, shapes } from '../bench/usable/conversations.mjs';
+import { SCREENSHOT, converse, shapes } from '../bench/usable/conversations.mjs';
 import { Installation } from '../bench/usable/installation.mjs';
 import { FILE_TURNS, SCALED, SCALED_POINTS, TARGETS, alone, mostLeft, subagents, withFiles } from '../bench/usable/runs.mjs';
 
@@ -36,6 +36,12 @@ for (const agent of Object.keys(shapes)) {
 test('F84_a_task_with_a_pdf_and_a_screenshot_finishes_under_five_dollars', async () => {
     const { calls, warnings } = await withFiles(site, { budget: 5 });
     assert.deepEqual([calls, warnings], [FILE_TURNS, []]);
+});
+
+test('F84_a_screenshot_late_in_a_task_adds_only_its_own_bound', async () => {
+    const options = { results: { 18: SCREENSHOT }, stops: (n) => n === 21 };
+    const { calls, warnings } = await site.spend({ budget: 1 }, (client) => converse(client, shapes.claude_code, options));
+    assert.deepEqual([calls, warnings], [21, []]);
 });
 
 /** From the third turn on, a text that was billed is much longer. */

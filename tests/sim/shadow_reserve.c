@@ -296,11 +296,13 @@ static bool asks_again(const struct proto_reserve *v, const struct proto_result 
     case PROTO_BUDGET_EXCEEDED:
     case PROTO_BUDGET_UNCONFIRMED:
     case PROTO_REQUEST_EXCEEDS_BUDGET:
-        lacking = lacking + r->body.refused.spent + r->body.refused.unconfirmed - r->body.refused.limit;
+        lacking =
+            lacking + r->body.refused.spent + r->body.refused.unconfirmed - r->body.refused.limit;
         break;
     case PROTO_INSUFFICIENT_CREDIT:
     case PROTO_CREDIT_UNCONFIRMED:
-        lacking = lacking - r->body.short_of.available - r->body.short_of.promo - r->body.short_of.credit_left;
+        lacking = lacking - r->body.short_of.available - r->body.short_of.promo -
+                  r->body.short_of.credit_left;
         lacking -= r->body.short_of.held - r->body.short_of.unconfirmed;
         break;
     default:

@@ -2,8 +2,8 @@
 #include "edge_rig.h"
 
 #include "edge/base/metrics.h"
-#include "edge/exchange/generation.h"
 #include "edge/cost/billed.h"
+#include "edge/exchange/generation.h"
 #include "edge/mirror/refusals.h"
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
@@ -129,9 +129,10 @@ static void open_with(struct rig *rig, const char *extra_config, const char *scr
     if (edge_config_load(&rig->config, path, error) < 0 ||
         (generation = edge_generation_new(rig->config, NULL, 1)) == NULL ||
         (rig->metrics = edge_metrics_new(0)) == NULL ||
-        (rig->refusals = edge_refusals_new()) == NULL || (rig->billed = edge_billed_new(1)) == NULL ||
-        edge_worker_new(&rig->worker, rig->config, generation, NULL, rig->metrics, rig->refusals, rig->billed, 0,
-                        error) < 0) {
+        (rig->refusals = edge_refusals_new()) == NULL ||
+        (rig->billed = edge_billed_new(1)) == NULL ||
+        edge_worker_new(&rig->worker, rig->config, generation, NULL, rig->metrics, rig->refusals,
+                        rig->billed, 0, error) < 0) {
         fprintf(stderr, "%s\n", error);
         abort();
     }

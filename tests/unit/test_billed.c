@@ -18,7 +18,7 @@
 #define BODY(messages, more) "{\"model\":\"m\",\"messages\":[" messages "]" more "}"
 #define FIRST BODY(SYSTEM "," USER("Where are the maps?"), "")
 
-enum { NOTHING = -1, MOST_NEW = 400 };
+enum { NOTHING = -1, MOST_NEW = 400, IMAGE_TOKENS = 5000 };
 
 static const struct proto_hash alice = {{1}}, bob = {{2}};
 static const struct edge_cloud_terms no_terms;
@@ -46,6 +46,7 @@ static int64_t bound_of(const char *body, const struct proto_hash *cred, size_t 
     struct edge_error error;
     struct edge_call call = {.dialect = dialect};
     assert_true(edge_call_read(&call, body, strlen(body), &error));
+    call.image_tokens = (int64_t)call.parts.images * IMAGE_TOKENS;
     const struct edge_billed_target target = {.route = route, .terms = &no_terms};
     int64_t bound = edge_billed_bound(t, &call, cred, &target, now_ms, out);
     edge_call_close(&call);
@@ -250,10 +251,15 @@ static void F64_an_image_is_known_from_its_second_turn_on(void **state)
 {
     (void)state;
     bill(BODY(SYSTEM, ""), 50);
-    assert_int_equal(bound(BODY(SYSTEM "," IMAGE("iVBOR"), "")), NOTHING);
+    assert_in_range(bound(BODY(SYSTEM "," IMAGE("iVBOR"), "")) - IMAGE_TOKENS, 50, MOST_NEW);
     bill(BODY(SYSTEM "," IMAGE("iVBOR"), ""), 1300);
     assert_in_range(bound(BODY(SYSTEM "," IMAGE("iVBOR") "," USER("What is it?"), "")), 1300, 1600);
-    assert_int_equal(bound(BODY(SYSTEM "," IMAGE("iVBOS"), "")), NOTHING);
+    assert_in_range(bound(BODY(SYSTEM "," IMAGE("iVBOS"), "")) - IMAGE_TOKENS, 50, MOST_NEW);
+    static const char pdf[] =
+        BODY(SYSTEM "," IMAGE("iVBOR") ",{\"role\":\"user\",\"content\":[{\"type\":\"image_url\","
+                                       "\"image_url\":\"data:application/pdf;base64,AAAA\"}]}",
+             "");
+    assert_int_equal(bound(pdf), NOTHING);
 }
 
 static void F1_a_bill_above_the_bound_drops_what_is_known_for_an_hour(void **state)
