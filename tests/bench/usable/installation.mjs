@@ -15,7 +15,9 @@ import { DONE, TASK, shapes, stepOf } from './conversations.mjs';
 
 const NO_PROVIDER = 'http://127.0.0.1:9';
 const TASK_TOKENS = 140_000;
-const FIRST_PIECE_TOKENS = 1024;
+
+/** A stream first holds 1,024 tokens, or six seconds of output. To the edge, an answer takes at least a second. */
+const firstPiece = (answerMs) => Math.max(1024, 6000 * stepOf(0).output / Math.max(answerMs, 1000));
 
 /** Each call gets a new connection, and so any worker of its edge. */
 async function startRoundRobin(t, urls, onRefusal) {
@@ -120,7 +122,7 @@ export class Installation {
             const { api, model } = bills[calls - 1];
             const withOutput = (output) => this.#cost({ model, usage: { ...missed(api, refusal.tokens), cached: 0, output } });
             result.needed = await withOutput(0);
-            result.piece = await withOutput(FIRST_PIECE_TOKENS) - result.needed;
+            result.piece = await withOutput(firstPiece(answerMs)) - result.needed;
         }
         return result;
     }

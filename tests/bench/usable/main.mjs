@@ -6,15 +6,17 @@ import { Installation } from './installation.mjs';
 import { realAgent } from './real.mjs';
 import { FILE_TURNS, SCALED, SCALED_POINTS, TARGETS, alone, mostLeft, subagents, withFiles } from './runs.mjs';
 
-const USAGE = `usage: tests/isolate node tests/bench/usable/main.mjs [--real] [--only PATTERN]
+const USAGE = `usage: tests/isolate node tests/bench/usable/main.mjs [--real] [--answer-ms N] [--only PATTERN]
 
 Prints the share of a budget that each run uses, as a Markdown table. The exit status is 1 if a
 run misses its target. HOLDFAST_BIN names the programs. See docs/develop/usable-budget.md.
 
   --real          the real agents, in place of single conversations of their shapes
+  --answer-ms N   the time that each answer takes; default: 50 for subagents, else 0
   --only PATTERN  only the runs whose names match this regular expression`;
 
-const { values: flags } = parseArgs({ options: { real: { type: 'boolean' }, only: { type: 'string', default: '' }, help: { type: 'boolean' } } });
+const { values: flags } = parseArgs({ options: {
+    real: { type: 'boolean' }, 'answer-ms': { type: 'string' }, only: { type: 'string', default: '' }, help: { type: 'boolean' } } });
 
 /** Prints one run, and returns its share. target(result) gives the least percent, or whether the run has passed. */
 async function measure(title, budget, start, target) {
@@ -23,7 +25,7 @@ async function measure(title, budget, start, target) {
         return undefined;
     }
     const percent = (dollars) => 100 * dollars / budget;
-    const result = await start({ budget });
+    const result = await start({ budget, ...flags['answer-ms'] && { answerMs: Number(flags['answer-ms']) } });
     const least = target(result, percent);
     const missed = least === false || percent(result.used) < least || result.bill > budget;
     const cell = (share) => (Number.isFinite(share) ? `${share.toFixed(1)} %` : '');
