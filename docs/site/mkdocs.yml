@@ -117,3 +117,4 @@ nav:
       - develop/log-format.md
       - develop/features.md
       - develop/benchmarks.md
+      - develop/usable-budget.md
