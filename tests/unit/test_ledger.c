@@ -278,6 +278,25 @@ unsigned ledger_client_queued(const struct ledger_client *c)
     return 0;
 }
 
+/* This ledger has no nodes that could be asked for their status. */
+unsigned ledger_client_nodes(const struct ledger_client *c, const struct ledger_node **out)
+{
+    (void)c;
+    (void)out;
+    return 0;
+}
+
+int ledger_client_status(struct ledger_client *c, uint32_t id, unsigned timeout_ms,
+                         ledger_done *done, void *arg)
+{
+    (void)c;
+    (void)id;
+    (void)timeout_ms;
+    (void)done;
+    (void)arg;
+    return -1;
+}
+
 /* ---- for tests ---- */
 
 struct proto_result test_ledger_do(struct proto_command *command)
