@@ -23,14 +23,26 @@ static bool lacks_room(struct core_machine *m, const struct core_command *x)
            (u && u->keys_n >= CORE_PERSONAL_KEYS_MAX);
 }
 
+/* A label that a person has chosen, such as "run-tests", does not count. */
+static bool has_run_label(const struct core_apikey *key)
+{
+    enum { PREFIX = sizeof PROTO_RUN_LABEL - 1, DIGITS = 12 };
+    static const char hex[] = "0123456789abcdef";
+    if (key->label_n != PREFIX + DIGITS || memcmp(key->label, PROTO_RUN_LABEL, PREFIX) != 0)
+        return false;
+    for (unsigned i = PREFIX; i < key->label_n; i++)
+        if (!memchr(hex, key->label[i], sizeof hex - 1))
+            return false;
+    return true;
+}
+
 static bool is_of_expired_run(struct core_machine *m, const struct core_command *x,
                               const struct core_budget *b)
 {
     if (b->scope != PROTO_SCOPE_key || b->window != PROTO_WINDOW_absolute)
         return false;
     const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, b->subject);
-    return key && !key->revoked && core_apikey_expired(key, core_now_us(m)) &&
-           memcmp(key->label, PROTO_RUN_LABEL, sizeof PROTO_RUN_LABEL - 1) == 0;
+    return key && !key->revoked && core_apikey_expired(key, core_now_us(m)) && has_run_label(key);
 }
 
 void core_run_keys_make_room(struct core_machine *m, struct core_command *x)

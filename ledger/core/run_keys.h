@@ -11,7 +11,7 @@
 #include "ledger/core/handler.h"
 
 /* If command x needs a place in a quota that is used up, revokes the org's expired keys that have
- * an absolute budget and a label that begins with PROTO_RUN_LABEL. The audit trail gets their
+ * an absolute budget and a label of PROTO_RUN_LABEL and 12 hex digits. The audit trail gets their
  * count. Call it before the command runs. It does nothing below PROTO_LEVEL_RUNS. */
 void core_run_keys_make_room(struct core_machine *m, struct core_command *x);
 

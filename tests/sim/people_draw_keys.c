@@ -27,7 +27,7 @@ void draw_key_create(const struct draw *x)
         v->window = PROTO_WINDOW_daily;
         v->budget = x->d->scale * below(x, 20);
         if (rare(x, 2)) { /* of a run that was killed */
-            v->label = proto_str_of("run-1");
+            v->label = proto_str_of("run-7f3a91c2e05b");
             v->window = PROTO_WINDOW_absolute;
             v->expires_us = shadow_now(x->s) + MINUTE;
         }

@@ -236,7 +236,7 @@ void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget
     struct shadow_org *o = &s->org[org];
     struct shadow_budget b = {.live = true,
                               .generation = 1,
-                              .of_run = proto_str_eq(c->label, proto_str_of("run-1")),
+                              .of_run = proto_str_eq(c->label, proto_str_of("run-7f3a91c2e05b")),
                               .subject = c->subject,
                               .selector = shadow_name_of(c->selector),
                               .limit = c->limit,

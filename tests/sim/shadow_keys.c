@@ -99,6 +99,12 @@ void shadow_maker_leaves(struct shadow *s, unsigned org, uint32_t user)
                                                   .subject = user});
 }
 
+static bool is_run_label(const char *label)
+{
+    return strlen(label) == 16 && strncmp(label, "run-", 4) == 0 &&
+           strspn(label + 4, "0123456789abcdef") == 12;
+}
+
 /* These streams fill no other quota than that of a user's personal keys. */
 static void end_runs(struct shadow *s, unsigned org, uint32_t user)
 {
@@ -110,7 +116,7 @@ static void end_runs(struct shadow *s, unsigned org, uint32_t user)
             b->limit == PROTO_NO_LIMIT)
             continue;
         const struct shadow_key *k = &o->key[b->subject];
-        if (!k->revoked && has_expired(s, k) && strncmp(k->label.s, "run-", 4) == 0) {
+        if (!k->revoked && has_expired(s, k) && is_run_label(k->label.s)) {
             shadow_key_revoke(s, org, b->subject);
             shadow_seen.run_ended++;
         }

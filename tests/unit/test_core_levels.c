@@ -82,17 +82,18 @@ static unsigned start_run(struct rig *g, uint32_t n, const char *label, int64_t 
 
 static void F14_a_killed_run_frees_its_place_when_its_key_has_expired(void **state)
 {
+    static const char label[] = "run-7f3a91c2e05b";
     struct rig *g = *state;
     money(g);
     raise_level(g, PROTO_LEVEL_RUNS - 1);
-    assert_int_equal(start_run(g, 0, "trial", HOUR), PROTO_OK);
-    assert_int_equal(start_run(g, 1, "run-short", HOUR), PROTO_OK);
+    assert_int_equal(start_run(g, 0, "run-nightly-eval", HOUR), PROTO_OK);
+    assert_int_equal(start_run(g, 1, label, HOUR), PROTO_OK);
     for (uint32_t i = 2; i < CORE_BUDGETS_MAX; i++)
-        assert_int_equal(start_run(g, i, "run-long", DAY), PROTO_OK);
+        assert_int_equal(start_run(g, i, label, DAY), PROTO_OK);
     tick(g, HOUR);
-    assert_int_equal(start_run(g, CORE_BUDGETS_MAX, "run-next", 2 * DAY), PROTO_QUOTA_EXCEEDED);
+    assert_int_equal(start_run(g, CORE_BUDGETS_MAX, label, 2 * DAY), PROTO_QUOTA_EXCEEDED);
     raise_level(g, PROTO_LEVEL_RUNS);
-    assert_int_equal(start_run(g, CORE_BUDGETS_MAX, "run-next", 2 * DAY), PROTO_OK);
+    assert_int_equal(start_run(g, CORE_BUDGETS_MAX, label, 2 * DAY), PROTO_OK);
     assert_int_equal(put_budget(g, 0, 1), PROTO_QUOTA_EXCEEDED);
     tick(g, DAY);
     assert_int_equal(put_budget(g, 0, 1), PROTO_OK);
