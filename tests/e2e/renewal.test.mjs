@@ -105,6 +105,19 @@ test('F67_a_renewal_changes_only_the_dates_of_this_machines_own_certificates', a
     await assert.rejects(m.ctl('certs', 'renew'), /its CA expires/);
 });
 
+test('F67_root_renews_in_a_users_installation_with_that_users_rights', { skip: process.getuid() !== 0 && 'it needs root' }, async (t) => {
+    const { m, passDays } = await setUp(t);
+    await m.shell(`chmod 755 . && mkdir -m 755 of-root
+        install -m 644 holdfast/certs/edge-1.pem of-root
+        sed -i 's|certs/edge-1.pem|../of-root/edge-1.pem|' holdfast/edge.conf
+        chown -R 65534:65534 holdfast`);
+    const before = certificate(m, 'ctl.pem').validTo;
+    await passDays(800);
+    await assert.rejects(m.ctl('certs', 'renew'), /cannot write .*of-root.*Permission denied/);
+    assert.notEqual(certificate(m, 'ctl.pem').validTo, before);
+    assert.equal(statSync(m.file('certs/ctl.pem')).uid, 65534);
+});
+
 test('F67_without_the_keys_of_the_CAs_people_are_warned_a_month_before', async (t) => {
     const { m, clock, passDays } = await setUp(t);
     await m.shell('holdfastctl certs issue --out holdfast/certs --kind edge --name edge-1 --days 400 --force');
