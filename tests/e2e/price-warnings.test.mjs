@@ -36,6 +36,12 @@ test('F61_the_way_from_the_mock_to_a_paid_provider_drops_the_local_price', async
     }
 });
 
+test('F61_a_second_setup_prints_the_lines_of_a_provider_once', async () => {
+    const { stdout } = await m.trySetup(['--openai-key-file', m.file('keys/openai'), '--openai-url', `${mock}/v1`]);
+    assert.deepEqual(stdout.match(/^\[provider .*/gm), ['[provider openai]']);
+    assert.match(stdout, /--openai-key-file: see --openai-url/);
+});
+
 test('F61_a_regional_endpoint_without_its_factor_is_named', async () => {
     const vertex = (place) => `https://aiplatform.googleapis.com/v1/projects/a/locations/${place}`;
     const places = [

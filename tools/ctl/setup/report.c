@@ -263,6 +263,32 @@ static void say_dashboard(const struct setup *s, yyjson_mut_val *out)
             place_command(&s->place, "member invite --role owner --email ADDRESS").text);
 }
 
+static yyjson_mut_val *first_with_advice(yyjson_mut_val *list, const char *how)
+{
+    yyjson_mut_val *row;
+    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(list);
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
+        if (strcmp(setup_text(row, "how"), how) == 0)
+            return row;
+    return NULL;
+}
+
+/* A provider's key and URL have the same advice, and edge.conf takes its lines only once. */
+static void say_unapplied(yyjson_mut_val *list)
+{
+    yyjson_mut_val *row;
+    yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(list);
+    if (rows.max > 0)
+        say("\nNot applied:\n");
+    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL) {
+        yyjson_mut_val *first = first_with_advice(list, setup_text(row, "how"));
+        if (first == row)
+            say("  %s: %s\n", setup_text(row, "given"), setup_text(row, "how"));
+        else
+            say("  %s: see %s\n", setup_text(row, "given"), setup_text(first, "given"));
+    }
+}
+
 static void say_all(const struct setup *s, yyjson_mut_val *out)
 {
     yyjson_mut_val *row;
@@ -275,10 +301,7 @@ static void say_all(const struct setup *s, yyjson_mut_val *out)
     yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "notices"));
     while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
         say("%s%s\n", rows.idx == 1 ? "\n" : "", yyjson_mut_get_str(row));
-    rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "not_applied"));
-    while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
-        say("%s  %s: %s\n", rows.idx == 1 ? "\nNot applied:\n" : "", setup_text(row, "given"),
-            setup_text(row, "how"));
+    say_unapplied(yyjson_mut_obj_get(out, "not_applied"));
     rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "given_before"));
     while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
         say("%s --%s%s", rows.idx == 1 ? "\nAs at the first setup, and not applied again:" : "",
