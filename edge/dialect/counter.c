@@ -82,6 +82,12 @@ const struct edge_counter *edge_counter_of(const struct edge_call *call,
     return NULL;
 }
 
+bool edge_counter_needs_responses(const struct edge_call *call, const struct edge_route *route)
+{
+    return call->dialect->schema == EDGE_SCHEMA_CHAT && is_countable(call) &&
+           route->provider->counters == EDGE_COUNTS_RESPONSES;
+}
+
 /* ---- the request ---- */
 
 enum treatment { SEND, IGNORE, COUNT_BYTES };

@@ -26,6 +26,9 @@ struct edge_counter {
 const struct edge_counter *edge_counter_of(const struct edge_call *call,
                                            const struct edge_route *route);
 
+/* Returns whether this chat has no counter, but would have one in the Responses API. */
+bool edge_counter_needs_responses(const struct edge_call *call, const struct edge_route *route);
+
 /* Adds the counter's request to `out`. `body` is a valid JSON object, and `model` the provider's
  * name. *unseen gets the bytes of the fields that the counter does not take, but a model may read.
  * Returns false if memory runs out, or if the body has too many fields. */

@@ -76,6 +76,8 @@ void edge_error_word_stop(struct edge_error *e, const char *web_url);
 /* If the refusal with this code calls a budget exceeded that has money left, words it by that money.
  * why: follows "This call needs $0.75", or "". Call it before edge_error_advise. */
 void edge_error_word_left(struct edge_error *e, unsigned code, const char *why);
+/* Words a refusal for money whose amount is not the most that the call can cost. */
+void edge_error_word_least(struct edge_error *e);
 /* Words a budget's or the balance's refusal to extend a hold that other calls are not to blame for. */
 void edge_error_word_outgrown(struct edge_error *e, int64_t held_nanos);
 /* Words a refusal for lack of money or tokens for this call. smaller: stands for "Lower max_tokens";

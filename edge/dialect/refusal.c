@@ -58,6 +58,15 @@ static void put_minute(struct proto_text *t, int64_t us)
 #define LOWER "Lower max_tokens"
 #define SEND_LESS "Send less, lower max_tokens"
 
+/* An earlier match may be in a budget's name, which can have any text. */
+static char *find_last(struct edge_error *e, const char *words)
+{
+    char *last = NULL;
+    for (char *p = e->message; (p = strstr(p, words)) != NULL; p++)
+        last = p;
+    return last;
+}
+
 /* The sentence at `place` begins with n bytes of a remedy, and goes on with a comma. */
 static void replace_remedy(struct edge_error *e, char *place, size_t n, const char *cause,
                            const char *smaller)
@@ -77,16 +86,25 @@ static void replace_remedy(struct edge_error *e, char *place, size_t n, const ch
 
 void edge_error_advise(struct edge_error *e, const char *cause, const char *smaller, bool batches)
 {
-    char *place = NULL;
     const char *usual = e->has_limit ? ". " SEND_LESS : ". " LOWER;
     if (!e->has_budget && !e->has_credit && !e->has_limit)
         return;
-    for (char *p = e->message; (p = strstr(p, usual)) != NULL; p++)
-        place = p + 2; /* the last one: a budget's name can have any text */
+    char *place = find_last(e, usual);
     if (place != NULL && smaller != NULL)
-        replace_remedy(e, place, strlen(usual) - 2, cause, smaller);
+        replace_remedy(e, place + 2, strlen(usual) - 2, cause, smaller);
     if (batches && e->retry && !e->has_limit)
         edge_error_add(e, " A batch holds its money until it ends, which can take a day.");
+}
+
+void edge_error_word_least(struct edge_error *e)
+{
+    static const char most[] = "can cost up to", least[] = "needs at least";
+    _Static_assert(sizeof most == sizeof least, "one overwrites the other");
+    char *place = find_last(e, most);
+    if (place == NULL)
+        return;
+    memcpy(place, least, sizeof least - 1);
+    edge_error_add(e, " The call's input has not been counted yet.");
 }
 
 /* ---- budgets ---- */

@@ -4,6 +4,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/counter.h"
+#include "edge/exchange/count.h"
 #include "proto/printed.h"
 
 #include <stdio.h>
@@ -146,6 +148,19 @@ static int64_t smallest_hold(const struct edge_exchange *x)
     return with_fee(x, price_of_call(x) + each / EDGE_PRICE_UNITS * tokens);
 }
 
+/* Says why no count has sized the hold, where that helps the client. */
+static void explain_count(struct edge_exchange *x)
+{
+    const struct edge_request *r = &x->request;
+    struct edge_error *e = &x->error;
+    const bool holds_window = r->call.parts.windows > 0 && x->bound.billed.bound == 0;
+    if (exchange_count_failed(x))
+        edge_error_add(e, " The provider's count of the input failed. With a count, another try "
+                          "may need less.");
+    else if (holds_window && edge_counter_needs_responses(&r->call, r->route))
+        edge_error_add(e, " At /v1/responses, a file holds only its counted tokens.");
+}
+
 /* Says what is left, and why the call needs more. Returns a remedy that helps with what is left. */
 static const char *explain_money(struct edge_exchange *x, const struct proto_result *r,
                                  const char *lower, struct proto_text *cause)
@@ -165,10 +180,13 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
     if (r->code == PROTO_REQUEST_EXCEEDS_BUDGET && room < e->budget.limit)
         proto_text_printf(cause, "$%s of the budget is left.",
                           proto_dollars(room - room % EDGE_NOTHING_NANOS).text);
+    if (x->bound.for_count) { /* The input is not known, so no bound is sure to fit. */
+        edge_error_word_least(e);
+        return "";
+    }
     if (room < smallest_hold(x))
         return "";
-    if (x->bound.for_count) /* The input is not known, so no bound is sure to fit. */
-        return "";
+    explain_count(x);
     /* The figure would show the balance. With hosted tools or fallbacks, it is not exact. */
     const bool names_bound = e->has_budget && call->parts.hosted == 0 && call->parts.n_others == 0;
     const int64_t fits = names_bound ? exchange_affordable_output(x, room) : 0;

@@ -48,6 +48,12 @@ int64_t exchange_counted(const struct edge_exchange *x)
     return count->tokens + MAX((int64_t)x->request.call.body_len - count->body_bytes, 0);
 }
 
+bool exchange_count_failed(const struct edge_exchange *x)
+{
+    const struct exchange_count *count = find(x);
+    return count != NULL && count->tokens == 0;
+}
+
 bool exchange_may_count(const struct edge_exchange *x)
 {
     const struct edge_request *r = &x->request;

@@ -27,6 +27,8 @@ enum {
 
 /* Returns the most input tokens by the present target's count, or 0 if there is none. */
 int64_t exchange_counted(const struct edge_exchange *x);
+/* Returns whether the present target was asked, and gave no count. */
+bool exchange_count_failed(const struct edge_exchange *x);
 /* Returns whether the present target can be asked. */
 bool exchange_may_count(const struct edge_exchange *x);
 /* The step of EX_COUNT. If it waits, x->count.on_reply comes once. */
