@@ -9,6 +9,8 @@
 #include "proto/base/log.h"
 #include "proto/money.h"
 
+#include <sys/param.h>
+
 static enum exchange_state done(struct edge_exchange *x)
 {
     struct edge_metrics *m = x->ctx->metrics;
@@ -23,12 +25,21 @@ static enum exchange_state done(struct edge_exchange *x)
     return exchange_hold_ended(x);
 }
 
+/* After a count or an amendment, no response waits. The call's next hold needs this decision. */
+static int64_t patience_ms(const struct edge_exchange *x)
+{
+    const struct edge_config *config = x->ctx->config;
+    if (x->plan.again || proto_uuid_eq(&x->count.hold, &x->reserve.id))
+        return MAX(config->settle_wait_ms, config->reserve_timeout_ms);
+    return config->settle_wait_ms;
+}
+
 static enum exchange_state start(struct edge_exchange *x, struct edge_settlement_request *r,
                                  edge_settlement_done *on_settled)
 {
     exchange_forget_count(x);
     r->command.head.org = x->org;
-    x->until_ms = uv_now(x->ctx->loop) + (uint64_t)x->ctx->config->settle_wait_ms;
+    x->until_ms = uv_now(x->ctx->loop) + (uint64_t)patience_ms(x);
     x->hold.open = false; /* the settlement has it now */
     x->asked_us = exchange_now_us();
     exchange_report_ending(x, &r->command, x->asked_us);

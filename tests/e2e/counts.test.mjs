@@ -10,7 +10,7 @@ import { until } from './lib/wait.mjs';
 const provider = {}; // Each test sets `count` and `generate`.
 const cluster = await startScripted({ after },
     (body, response) => (response.req.url.endsWith('_tokens') ? provider.count(response) : provider.generate(response)),
-    ['', '', ''], ['--plain-http'], 'count_input = all');
+    ['', '', 'settle_wait_ms = 1'], ['--plain-http'], 'count_input = all');
 
 const events = (...list) => list.map((event) => `event: ${event.type}\ndata: ${JSON.stringify(event)}\n\n`).join('');
 const holds = async (edge, event) => Number(new RegExp(`^holdfast_edge_holds_total{event="${event}"} (\\d+)`, 'm').exec(await metricsOf(cluster, edge))[1]);
@@ -92,6 +92,21 @@ test('F84_a_client_that_leaves_during_the_count_pays_nothing', async () => {
     await assert.rejects(call('messages', { ...STREAMS.messages.body, max_tokens: 500 }, client), { name: 'AbortError' });
     await closed;
     assert.equal((await org.quiet()).usage_nanos, 0);
+});
+
+test('F84_a_short_settle_wait_does_not_end_a_counted_call', async () => {
+    const { call } = await orgWith('hurried', '0.25');
+    const node = cluster.nodes.get(1);
+    provider.count = () => {
+        node.signal('SIGSTOP');
+        return USAGE;
+    };
+    provider.generate = () => ({ status: 'completed', output: [], usage: USAGE });
+    const answer = call('responses', { input: TEXT, max_output_tokens: 2000 }, { edge: 3 });
+    // The tick that publishes this gauge also ends the waits that are due.
+    await until('the release to wait', async () => /^holdfast_edge_settlements_waiting 1$/m.test(await metricsOf(cluster, 3)));
+    node.signal('SIGCONT');
+    assert.equal((await answer).status, 200);
 });
 
 test('F84_counted_calls_that_miss_the_cache_and_fill_their_bounds_stay_within_the_budget', async () => {
