@@ -99,6 +99,8 @@ static bool needs_keep_alive(const struct edge_exchange *x, uint64_t now_ms)
         return false;
     if (x->head.sent)
         return now_ms - x->head.written_ms >= SILENT_MS;
+    if (x->state == EX_GUARD) /* The head tells the guard's findings, which a thread may write. */
+        return false;
     return x->request.call.stream && now_ms - x->started_ms >= EARLY_HEAD_MS;
 }
 
