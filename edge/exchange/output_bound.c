@@ -3,6 +3,7 @@
 
 #include "edge/dialect/amend.h"
 #include "edge/dialect/find.h"
+#include "edge/target/cause.h"
 #include "proto/base/bytes.h"
 #include "proto/budget.h"
 
@@ -151,4 +152,14 @@ bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, co
     if (edge_amend_is_about_bound(words))
         return x->request.call.amends.lowered > 0;
     return exchange_own_bound(x, bound) != NULL && strstr(words, bound) != NULL;
+}
+
+bool exchange_doubts_raised_bound(const struct edge_exchange *x, int status, const char *words)
+{
+    if (x->bound.default_output == 0 || x->reply.mode != RELAY_ERROR)
+        return false;
+    if ((status != 400 && status != 422) || edge_cause_of(status, words) != EDGE_CAUSE_NONE)
+        return false;
+    const struct edge_price *price = edge_prices_find(x->ctx->prices, x->bound.price_model);
+    return price != NULL && price->max_output == 0;
 }

@@ -23,5 +23,7 @@ bool exchange_meets_strict_limit(struct edge_exchange *x);
 void exchange_review_strict_limit(struct edge_exchange *x);
 /* Returns whether the provider's error refuses the raised bound, where the default may pass. */
 bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, const char *words);
+/* Returns whether an error without a known cause may be due to a raised bound that is a guess. */
+bool exchange_doubts_raised_bound(const struct edge_exchange *x, int status, const char *words);
 
 #endif

@@ -247,6 +247,10 @@ static const char *find_change(struct edge_exchange *x, const struct refusal *r,
             return change;
         change = exchange_repair_hint(x, r->words, amends);
     }
+    if (change == NULL && exchange_doubts_raised_bound(x, r->status, r->words)) {
+        amends->lower_bound = x->bound.default_output;
+        change = "the default output bound";
+    }
     if (change != NULL)
         x->plan.n_repaired++;
     return change;
