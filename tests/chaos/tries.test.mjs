@@ -91,6 +91,7 @@ test('F29_F61_each_try_is_charged_as_its_provider_bills_it', { timeout: CALLS * 
     const calls = [...Map.groupBy(tries.keys(), (key) => key.split(' ')[0]).values()];
     const earlier = calls.flatMap((keys) => keys.slice(0, -1));
     assert.deepEqual(earlier.filter((key) => !key.endsWith(' twice') && (bill.has(key) || tries.get(key).charged > 0)), []);
-    assert.equal(Math.max(...new Set(calls.map((keys) => keys.length))), 3);
+    // A 429 does not use up one of the three tries.
+    assert.equal(Math.max(...new Set(calls.map((keys) => keys.filter((key) => tries.get(key).status !== 429).length))), 3);
     t.diagnostic(`${calls.length} calls, ${earlier.length} failovers, ${estimates.length} estimates, ${below.length} of them below the bill`);
 });

@@ -11,7 +11,7 @@ const ENDS = { settle: 'reported', release: 'released', hold_end: 'ended by hand
 const byCustomer = (customer) => customer;
 
 /**
- * What a node's log says of each call that got a hold, by its customer: {hold, reserved, held, charged, end}.
+ * What a node's log says of each call that got a hold, by its customer: {hold, reserved, held, charged, end, status}.
  * reserved: all that it has held; held: still held; charged: cost, less what was given back; end: 'reported', 'estimated', 'released', 'ended
  * by hand', or 'unconfirmed': nobody has said how the call ended. keyOf(customer, model, hold) tells a call's tries apart.
  */
@@ -29,6 +29,7 @@ export async function readCalls(cluster, n, keyOf = byCustomer) {
         } else if (command.command in ENDS) {
             byHold.get(command.body.hold).end = result.flags & FLAG.estimated ? 'estimated' : ENDS[command.command];
             byHold.get(command.body.hold).overrun = (result.flags & FLAG.overrun) !== 0;
+            byHold.get(command.body.hold).status = command.body.status;
         }
     }
     for await (const { ref, from, to, amount_nanos: amount } of transfersOf(cluster, n)) {
