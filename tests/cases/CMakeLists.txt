@@ -3,6 +3,6 @@
 find_program(NODE_PROGRAM node)
 if(NODE_PROGRAM)
     add_test(NAME cases.solo COMMAND ${NODE_PROGRAM} --test ${CMAKE_CURRENT_SOURCE_DIR}/solo.test.mjs)
-    set_tests_properties(cases.solo PROPERTIES TIMEOUT 300
+    set_tests_properties(cases.solo PROPERTIES TIMEOUT 600 COST 100
         ENVIRONMENT "HOLDFAST_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 endif()

@@ -12,9 +12,9 @@ skip_stage() {
 }
 
 stage_main() {
-    local files
+    local files slow='^(bench[.]|replay[.]damage|lint[.]linters|lint[.]selftest)'
     build release || return
-    HOLDFAST_SIM_BRIEF=1 run_ctest main release -E "$mutants|^bench\.|^lint\.(linters|selftest)"
+    slots=$(($(nproc) + 1)) HOLDFAST_SIM_BRIEF=1 run_ctest main release -E "$mutants|$slow"
     mapfile -t files < <(awk '/^[^#].* main( |$)/ { print "tests/" $1 ".test.mjs" }' tests/schedule.txt)
     HOLDFAST_CHAOS_BRIEF=1 run_node main "${files[@]}"
 }

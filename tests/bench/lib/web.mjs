@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../../e2e/lib/cluster.mjs';
+import { inspectable } from '../../e2e/lib/place.mjs';
 import { edgesReady, importPrices, priced, Tenant } from '../../e2e/lib/tenant.mjs';
 
 export const MODEL = 'bench-model';
@@ -58,7 +59,7 @@ export class Web {
         if (this.edge) {
             await this.cluster.endEdge(1);
         }
-        await this.cluster.startEdge(1);
+        await this.cluster.startEdge(1, { env: inspectable() }); // a normal user may then reset its peak of memory
         await edgesReady(this.cluster);
     }
 
