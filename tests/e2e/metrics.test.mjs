@@ -139,7 +139,7 @@ test('F48_no_label_has_values_that_a_client_or_a_tenant_chooses', async () => {
     const bounded = {
         program: ['action', 'ceiling', 'certificate', 'code', 'end', 'event', 'how', 'le', 'name', 'program', 'reason', 'result', 'role', 'rule', 'status', 'type', 'version', 'what'],
         configuration: ['node', 'peer', 'provider', 'route'],
-        table: ['like', 'model'], // edge/base/novelty.h bounds these, and the `name` of its metrics
+        table: ['field', 'like', 'model'], // edge/base/novelty.h bounds these, and the `name` of its metrics
     };
     const mark = 'madeup';
     const other = await Tenant.create(cluster, mark, { deposit: '1' });

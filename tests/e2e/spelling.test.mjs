@@ -30,7 +30,7 @@ async function company(name, { on = cluster, args = [] } = {}) {
     const { team } = await org.ctl('team', 'create', '--name', 'research');
     const { api_key: key } = await org.key('app', '--team', String(team));
     const { admin_token: token } = await org.ctl('token', 'create', '--label', 'test', '--role', 'admin');
-    const env = { ...on.env, HOLDFAST_ORG: org.org, HOLDFAST_CTL_CONF: join(on.dir, 'ctl.conf'), HOLDFAST_TOKEN: token,
+    const env = { ...process.env, ...on.env, HOLDFAST_ORG: org.org, HOLDFAST_CTL_CONF: join(on.dir, 'ctl.conf'), HOLDFAST_TOKEN: token,
         SSL_CERT_FILE: join(on.dir, files.webCa) };
     return Object.assign(org, {
         apiKey: key,
