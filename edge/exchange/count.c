@@ -19,53 +19,6 @@ enum {
     BODY_COPIES = 2,           /* The body's pieces are joined, and then the request is written. */
 };
 
-struct exchange_count_request {
-    const struct edge_counter *counter;
-    struct fetch_server server; /* The provider's, with the count's deadline. */
-    struct fetch_call *fetch;
-    struct base_buf body;
-    struct proto_hash body_hash;
-    int64_t unseen; /* as in edge_counter_write */
-    uint64_t since_ms;
-};
-
-/* ---- what is known ---- */
-
-static const struct exchange_count *find(const struct edge_exchange *x)
-{
-    for (unsigned i = 0; i < x->count.n; i++)
-        if (x->count.asked[i].target == exchange_target_mark(x))
-            return &x->count.asked[i];
-    return NULL;
-}
-
-/* New guardrails can change the request after its count. What they add counts by its bytes. */
-int64_t exchange_counted(const struct edge_exchange *x)
-{
-    const struct exchange_count *count = find(x);
-    if (count == NULL || count->tokens == 0)
-        return 0;
-    return count->tokens + MAX((int64_t)x->request.call.body_len - count->body_bytes, 0);
-}
-
-bool exchange_count_failed(const struct edge_exchange *x)
-{
-    const struct exchange_count *count = find(x);
-    return count != NULL && count->tokens == 0;
-}
-
-bool exchange_may_count(const struct edge_exchange *x)
-{
-    const struct edge_request *r = &x->request;
-    if (edge_counter_of(&r->call, r->route) == NULL)
-        return false;
-    if ((x->bound.flags & (PROTO_RESERVE_UNPRICED | PROTO_RESERVE_FREE)) != 0)
-        return false;
-    return x->count.n < EXCHANGE_COUNTS_MAX && find(x) == NULL &&
-           edge_billed_trusts_counts(x->ctx->billed, &r->cred, r->route->serial,
-                                     uv_now(x->ctx->loop));
-}
-
 void exchange_check_count(struct edge_exchange *x)
 {
     const struct edge_request *r = &x->request;
@@ -191,11 +144,6 @@ void exchange_forget_count(struct edge_exchange *x)
     base_buf_close(&q->body);
     free(q);
     x->count.request = NULL;
-}
-
-size_t exchange_count_memory(const struct edge_exchange *x)
-{
-    return x->count.request != NULL ? x->count.request->body.end : 0;
 }
 
 /* ---- before the call ---- */

@@ -23,7 +23,17 @@ enum {
     EXCHANGE_COUNT_LATE_BYTES = 8 << 20,
 };
 
-/* ---- count.c: the request ---- */
+struct exchange_count_request {
+    const struct edge_counter *counter;
+    struct fetch_server server; /* The provider's, with the count's deadline. */
+    struct fetch_call *fetch;
+    struct base_buf body;
+    struct proto_hash body_hash;
+    int64_t unseen; /* as in edge_counter_write */
+    uint64_t since_ms;
+};
+
+/* ---- count_state.c: what is known ---- */
 
 /* Returns the most input tokens by the present target's count, or 0 if there is none. */
 int64_t exchange_counted(const struct edge_exchange *x);
@@ -31,6 +41,10 @@ int64_t exchange_counted(const struct edge_exchange *x);
 bool exchange_count_failed(const struct edge_exchange *x);
 /* Returns whether the present target can be asked. */
 bool exchange_may_count(const struct edge_exchange *x);
+size_t exchange_count_memory(const struct edge_exchange *x);
+
+/* ---- count.c: the request ---- */
+
 /* The step of EX_COUNT. If it waits, x->count.on_reply comes once. */
 enum exchange_state exchange_count(struct edge_exchange *x);
 /* Returns whether a count would tell more about a call that was sent. It needs x->forwarded. */
@@ -41,7 +55,6 @@ bool exchange_count_late(struct edge_exchange *x);
 void exchange_take_count(struct edge_exchange *x);
 /* Stops the count, if one is under way. */
 void exchange_forget_count(struct edge_exchange *x);
-size_t exchange_count_memory(const struct edge_exchange *x);
 /* Pauses counting for the key and route if the provider has reported more than the count. */
 void exchange_check_count(struct edge_exchange *x);
 

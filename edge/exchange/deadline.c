@@ -102,12 +102,3 @@ enum exchange_state exchange_keep_deadline(struct edge_exchange *x)
         renew(x);
     return x->state;
 }
-
-bool exchange_left_in_silence(const struct edge_exchange *x)
-{
-    const struct fetch_server *server = server_of(x);
-    const int64_t long_ms =
-        x->reply.status == 0 ? server->first_byte_timeout_ms : server->idle_timeout_ms;
-    return x->request.call.stream && x->reply.deserted &&
-           fetch_silent_ms(x->reply.fetch) >= long_ms;
-}

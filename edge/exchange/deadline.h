@@ -12,8 +12,5 @@
 enum exchange_state exchange_keep_deadline(struct edge_exchange *x);
 /* The call to the provider has ended. A later answer of the ledger is ignored. */
 void exchange_forget_renewal(struct edge_exchange *x);
-/* Returns whether a stream's client has given up on a provider that has long been silent. Clients
- * give up before the edge does, so a circuit breaker would not hear of such a provider otherwise. */
-bool exchange_left_in_silence(const struct edge_exchange *x);
 
 #endif

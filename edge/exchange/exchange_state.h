@@ -550,7 +550,13 @@ bool exchange_take_model(struct edge_exchange *x, unsigned chosen);
 /* reserve.c */
 enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_reserved);
 enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledger_answer *a);
-void exchange_withdraw_refusal(struct edge_exchange *x); /* The call will ask again. */
+/* Forgets a refusal, because the call will ask again. */
+static inline void exchange_withdraw_refusal(struct edge_exchange *x)
+{
+    x->error = (struct edge_error){0};
+    x->refusal = PROTO_OK;
+    x->refusal_logged = false;
+}
 enum exchange_state exchange_reprice(struct edge_exchange *x, void (*on_news)(void *arg, bool ok));
 enum exchange_state exchange_repriced(struct edge_exchange *x, bool ok);
 

@@ -16,13 +16,23 @@
 void exchange_raise_bound(struct edge_exchange *x, const struct edge_price *price);
 /* Makes the raised x->bound hold as much as `unraised` until the output passes the default bound. */
 void exchange_start_unraised(struct edge_exchange *x, const struct edge_bound *unraised);
+
+/* ---- strict_limit.c ---- */
+
+/* Returns whether the worker remembers a strict limit for this caller. */
+bool exchange_knows_strict_limit(const struct edge_exchange *x);
 /* Returns whether x->error is a strict limit's refusal of a raised bound. If so, the error is
  * cleared, and the call must be estimated again. */
 bool exchange_meets_strict_limit(struct edge_exchange *x);
 /* A reserve has been granted. Forgets the key's strict limit if no limit has counted tokens. */
 void exchange_review_strict_limit(struct edge_exchange *x);
-/* Returns whether the provider's error refuses the raised bound, where the default may pass. */
-bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, const char *words);
+
+/* ---- bound_refusal.c ---- */
+
+/* Returns whether the provider's error refuses the raised bound, where the default may pass.
+ * may_retry: another target could get the call. */
+bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, const char *words,
+                                   bool may_retry);
 /* Returns whether an error without a known cause may be due to a raised bound that is a guess. */
 bool exchange_doubts_raised_bound(const struct edge_exchange *x, int status, const char *words);
 

@@ -59,13 +59,6 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
 
 /* ---- the ledger's answer ---- */
 
-void exchange_withdraw_refusal(struct edge_exchange *x)
-{
-    x->error = (struct edge_error){0};
-    x->refusal = PROTO_OK;
-    x->refusal_logged = false;
-}
-
 /* Another target may have another row in the catalogue. */
 static bool is_about_target(unsigned code)
 {

@@ -12,7 +12,6 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/dialect/amend.h"
-#include "edge/exchange/deadline.h"
 #include "edge/exchange/output_bound.h"
 #include "edge/target/errors.h"
 #include "edge/target/cause.h"
@@ -36,6 +35,17 @@ enum verdict {
     VERDICT_FAILED,
     VERDICT_UNKNOWN, /* the target has failed, and may bill the call */
 };
+
+/* Returns whether a stream's client has given up on a provider that has long been silent. Clients
+ * give up before the edge does, so a circuit breaker would not hear of such a provider otherwise. */
+static bool left_in_silence(const struct edge_exchange *x)
+{
+    const struct fetch_server *server = &x->request.route->provider->server;
+    const int64_t long_ms =
+        x->reply.status == 0 ? server->first_byte_timeout_ms : server->idle_timeout_ms;
+    return x->request.call.stream && x->reply.deserted &&
+           fetch_silent_ms(x->reply.fetch) >= long_ms;
+}
 
 /* An error that comes with status 200 shows only by its code whose fault it is. */
 static bool blames_request(struct base_buf *answer)
@@ -74,7 +84,7 @@ static enum verdict verdict_of(struct edge_exchange *x)
         return VERDICT_GOOD;
     if (x->reply.lacked_memory) /* Else one org could open a breaker by letting its answers wait. */
         return VERDICT_NONE;
-    if (exchange_left_in_silence(x))
+    if (left_in_silence(x))
         return VERDICT_UNKNOWN;
     return up->timed_out || up->end == FETCH_UNKNOWN ? VERDICT_UNKNOWN : VERDICT_NONE;
 }
@@ -219,7 +229,7 @@ static const char *change_additions(struct edge_exchange *x, const struct refusa
     if (x->plan.n_amended - x->plan.n_repaired == EDGE_AMENDS_MAX ||
         (edge_amend_reads_body(r->status, text) && !edge_call_reopen(call, &error)))
         return NULL;
-    if (exchange_refuses_raised_bound(x, r->status, r->words)) {
+    if (exchange_refuses_raised_bound(x, r->status, r->words, exchange_may_retry(x))) {
         amends->lower_bound = x->bound.default_output;
         x->plan.n_repaired++; /* The default bound may need all the amendments that are left. */
         return "the default output bound";
@@ -297,7 +307,8 @@ static bool weigh_refusal(struct edge_exchange *x, bool charged, enum verdict *v
     edge_error_words(error_body(x), r.words);
     if (charged)
         return *verdict == VERDICT_NONE && x->reply.meter.billed_error && amend(x, &r);
-    if (exchange_refuses_raised_bound(x, r.status, r.words) && amend(x, &r)) {
+    if (exchange_refuses_raised_bound(x, r.status, r.words, exchange_may_retry(x)) &&
+        amend(x, &r)) {
         *verdict = VERDICT_NONE;
         return true;
     }

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/outbox.h"
 
-#include "ledger/core/alert.h"
 #include "ledger/core/handler.h"
-#include "ledger/core/head.h"
 #include "ledger/core/job.h"
 #include "ledger/core/notice.h"
 #include "proto/base/bytes.h"
@@ -11,7 +9,6 @@
 #include <errno.h>
 
 #define SECOND_US INT64_C(1000000)
-#define LEASE_MAX_US (3600 * SECOND_US)
 
 enum {
     FORGET_PER_LEASE = 256, /* items that one lease deletes */
@@ -269,15 +266,7 @@ void core_outbox_drop_channel(struct core_machine *m, const struct proto_uuid *o
     }
 }
 
-/* ---- lease ---- */
-static enum proto_code lease_check(const struct proto_command *c)
-{
-    const struct proto_outbox_lease *v = &c->body.outbox_lease;
-    return core_valid_if(!proto_uuid_none(&v->cluster) && v->holder != 0 && v->ttl_us >= 0 &&
-                         v->ttl_us <= LEASE_MAX_US);
-}
-
-static void answer_leased(struct core_machine *m, struct core_command *x, enum proto_code code)
+void core_outbox_answer(struct core_machine *m, struct core_command *x, enum proto_code code)
 {
     const struct core_group *g = &m->group;
     *x->r = (struct proto_result){.code = (uint16_t)code, .shape = PROTO_SHAPE_leased};
@@ -302,50 +291,12 @@ static void forget(struct core_machine *m)
     }
 }
 
-/* What courier.h needs to know of the holder. */
-static void note_holder(struct core_machine *m, const struct proto_command *c)
+void core_outbox_tend(struct core_machine *m, bool notices)
 {
-    const struct proto_outbox_lease *v = &c->body.outbox_lease;
-    const int64_t lease_s = (v->ttl_us + SECOND_US - 1) / SECOND_US;
-    struct core_group *g = &m->group;
-    struct core_key k;
-    core_key_bytes(&k, CORE_TABLE_cred, c->head.cred.b, sizeof c->head.cred.b);
-    const struct core_cred *cred = core_get(m, &k); /* the operator has none */
-    g->outbox_service = cred ? cred->key : 0;
-    g->outbox_no_mail = v->no_mail;
-    if (lease_s > 0)
-        g->outbox_lease_s = (uint8_t)(lease_s < UINT8_MAX ? lease_s : UINT8_MAX);
-}
-
-static void lease_run(struct core_machine *m, struct core_command *x)
-{
-    const struct proto_outbox_lease *v = &x->c->body.outbox_lease;
-    struct core_group *g = &m->group;
-    if (!proto_uuid_eq(&v->cluster, &g->outbox_cluster)) {
-        core_answer(x, PROTO_OUTBOX_STOPPED);
-        return;
-    }
-    if (g->outbox_holder != v->holder && g->outbox_until_us > m->at.clock_us) {
-        answer_leased(m, x, PROTO_OUTBOX_LEASED);
-        return;
-    }
-    if (core_trial_ends(x))
-        return;
-    g->outbox_holder = v->holder;
-    g->outbox_until_us = m->at.clock_us + v->ttl_us;
-    if (core_machine_level(m) >= PROTO_LEVEL_CREDIT)
-        note_holder(m, x->c);
-    core_head_posted(m, v->posted);
     forget(m);
-    if (v->notices)
+    if (notices)
         core_notice_search(m, add_notice);
-    if (v->expiry.n > 0)
-        core_alert_expiry(m, v->expiry);
-    answer_leased(m, x, PROTO_OK);
 }
-
-const struct core_handler core_handle_outbox_lease = {
-    .check = lease_check, .run = lease_run, .org = CORE_ORG_NONE};
 
 /* ---- report ---- */
 static enum proto_code report_check(const struct proto_command *c)
@@ -400,7 +351,7 @@ static void report_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_outbox_report *v = &x->c->body.outbox_report;
     if (v->holder != m->group.outbox_holder) {
-        answer_leased(m, x, PROTO_OUTBOX_LEASED);
+        core_outbox_answer(m, x, PROTO_OUTBOX_LEASED);
         return;
     }
     if (core_trial_ends(x))

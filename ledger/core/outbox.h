@@ -53,5 +53,10 @@ uint32_t core_outbox_due(const struct core_machine *m, uint32_t after, struct co
 /* The org's items with the lowest numbers above `after`, in their order. */
 uint32_t core_outbox_list(const struct core_machine *m, const struct proto_uuid *org,
                           uint32_t after, struct core_outbox_ref *list, uint32_t most);
+struct core_command;
+/* Answers x with `code`, the holder of the lease, and its end. */
+void core_outbox_answer(struct core_machine *m, struct core_command *x, enum proto_code code);
+/* Deletes some items that are not needed any more. With `notices`, adds the notices that are due. */
+void core_outbox_tend(struct core_machine *m, bool notices);
 
 #endif

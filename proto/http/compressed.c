@@ -7,40 +7,15 @@
 #include "proto/http/request_state.h"
 
 #include <errno.h>
-#include <strings.h>
 #include <sys/param.h>
 
 enum { READ_BYTES = 16384 };
-
-enum http_coding http_request_coding(const struct http_request *req)
-{
-    const char *name = http_request_header(req, "content-encoding");
-    if (name == NULL || strcasecmp(name, "identity") == 0)
-        return HTTP_CODING_NONE;
-    if (strcasecmp(name, "gzip") == 0 || strcasecmp(name, "x-gzip") == 0)
-        return HTTP_CODING_GZIP;
-    if (strcasecmp(name, "zstd") == 0)
-        return HTTP_CODING_ZSTD;
-    return HTTP_CODING_OTHER;
-}
 
 bool http_request_decode_body(struct http_request *req)
 {
     const enum http_coding coding = http_request_coding(req);
     req->compressed = coding == HTTP_CODING_GZIP || coding == HTTP_CODING_ZSTD;
     return req->compressed;
-}
-
-int http_request_add_compressed(struct http_request *req, const char *bytes, size_t n)
-{
-    if (req->decoder == NULL)
-        req->decoder = http_decoder_new(http_request_coding(req));
-    if (req->decoder == NULL)
-        return -ENOMEM;
-    const int rc = http_decoder_add(req->decoder, bytes, n);
-    req->compressed_bytes += n;
-    http_request_count_body(req);
-    return rc;
 }
 
 static int add_decoded(struct http_request *req, const char *bytes, size_t n)
@@ -92,11 +67,4 @@ struct http_decoded http_request_decode_piece(struct http_request *req)
     }
     http_request_count_body(req);
     return (struct http_decoded){.more = rc > 0};
-}
-
-void http_request_drop_decoder(struct http_request *req)
-{
-    http_decoder_free(req->decoder);
-    req->decoder = NULL;
-    req->body_arrived = false;
 }

@@ -3,6 +3,7 @@
 
 #include "proto/http/decoder.h"
 
+#include <errno.h>
 #include <llhttp.h>
 #include <string.h>
 #include <strings.h>
@@ -150,12 +151,43 @@ void http_request_count_body(struct http_request *req)
     req->body_counted = bytes;
 }
 
+enum http_coding http_request_coding(const struct http_request *req)
+{
+    const char *name = http_request_header(req, "content-encoding");
+    if (name == NULL || strcasecmp(name, "identity") == 0)
+        return HTTP_CODING_NONE;
+    if (strcasecmp(name, "gzip") == 0 || strcasecmp(name, "x-gzip") == 0)
+        return HTTP_CODING_GZIP;
+    if (strcasecmp(name, "zstd") == 0)
+        return HTTP_CODING_ZSTD;
+    return HTTP_CODING_OTHER;
+}
+
+static int add_compressed(struct http_request *req, const char *bytes, size_t n)
+{
+    if (req->decoder == NULL)
+        req->decoder = http_decoder_new(http_request_coding(req));
+    if (req->decoder == NULL)
+        return -ENOMEM;
+    const int rc = http_decoder_add(req->decoder, bytes, n);
+    req->compressed_bytes += n;
+    http_request_count_body(req);
+    return rc;
+}
+
+void http_request_drop_decoder(struct http_request *req)
+{
+    http_decoder_free(req->decoder);
+    req->decoder = NULL;
+    req->body_arrived = false;
+}
+
 /* The buffer grows in few steps, of which the last one ends at the announced length. So hardly a byte
  * moves, and a client that only announces a long body gets no room for it. */
 int http_request_add_body(struct http_request *req, const char *bytes, size_t n)
 {
     if (req->compressed)
-        return http_request_add_compressed(req, bytes, n);
+        return add_compressed(req, bytes, n);
     const size_t needed = req->body.end + n;
     int rc = 0;
     if (needed > req->body.cap && req->on_body_news == NULL &&

@@ -79,8 +79,6 @@ struct http_decoded {
     bool more;          /* Another piece can be decoded without more input. */
 };
 
-/* Gives bytes to the decoder. Returns 0 or a negative errno. */
-int http_request_add_compressed(struct http_request *req, const char *bytes, size_t n);
 /* Decodes at most HTTP_BODY_PIECE bytes into the body. Drops the decoder after the last of them. */
 struct http_decoded http_request_decode_piece(struct http_request *req);
 void http_request_drop_decoder(struct http_request *req);

@@ -3,8 +3,6 @@
 
 #include "proto/base/check.h"
 #include "tools/certs/renew.h"
-#include "tools/ctl/setup/keeper.h"
-#include "tools/ctl/setup/units.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -102,8 +100,6 @@ struct net_expiry renewal_expiry(const char *dir)
     return e;
 }
 
-/* ---- the command ---- */
-
 static void out_files(struct ctl *c, const char *name, const struct outcome all[USES], int result)
 {
     yyjson_mut_val *list = out_list(c, name);
@@ -112,27 +108,12 @@ static void out_files(struct ctl *c, const char *name, const struct outcome all[
             yyjson_mut_arr_add_strcpy(c->doc, list, all[i].file.text);
 }
 
-static int reload(struct ctl *c, const struct place *p)
+int renewal_report(struct ctl *c, const struct place *p, renewal_reload *reload)
 {
-    if (units_active(p))
-        return units_reload(c);
-    if (!keeper_reload(p))
-        out_text(c, c->out, "notice", "if the node or the edge runs, send it SIGHUP");
-    return CTL_OK;
-}
-
-static int renew(void *ctx, const struct args *a)
-{
-    struct ctl *c = ctx;
-    struct place place;
     struct outcome all[USES];
-    int rv = place_find(c, args_text(a, "dir"), &place);
-    if (rv == CTL_OK)
-        rv = place_need_installed(c, &place);
-    if (rv != CTL_OK)
-        return rv;
-    if (renew_all(&place, all))
-        rv = reload(c, &place);
+    int rv = CTL_OK;
+    if (renew_all(p, all))
+        rv = reload(c, p);
     out_files(c, "renewed", all, CERTS_RENEWED);
     out_files(c, "without_ca_key", all, CERTS_NO_CA);
     for (size_t i = 0; i < USES; i++)
@@ -140,15 +121,3 @@ static int renew(void *ctx, const struct args *a)
             return ctl_fail(c, CTL_USAGE, "files", "%s", all[i].error.text);
     return rv;
 }
-
-static const struct args_option options[] = {{PLACE_DIR_OPTION}, {0}};
-const struct args_command cmd_certs_renew = {
-    .name = "renew",
-    .summary = "Renews the certificates of 'setup' that end within 90 days.",
-    .run = renew,
-    .options = options,
-    .notes = "It keeps their names and keys, and reloads the node and the edge. It needs the "
-             "files *-ca.key in the folder certs. If they are on another machine, use "
-             "'certs issue --force' there.\n\n"
-             "holdfast-certs.timer and 'holdfastctl run' do this by themselves.",
-    .example = "holdfastctl certs renew"};

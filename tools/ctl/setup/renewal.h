@@ -11,6 +11,9 @@
 
 /* Renews what is due, and reports to stderr. Returns whether the programs need a reload. */
 bool renewal_run(const struct place *p);
+/* The same for a command: reports to `c`, calls `reload` if needed, and returns the exit status. */
+typedef int renewal_reload(struct ctl *c, const struct place *p);
+int renewal_report(struct ctl *c, const struct place *p, renewal_reload *reload);
 /* Returns the warning about the certificates of the installation in `dir`. */
 struct net_expiry renewal_expiry(const char *dir);
 

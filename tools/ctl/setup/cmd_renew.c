@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl certs renew: renews what is due (renewal.h), and reloads the programs.
+ */
+#include "tools/ctl/setup/keeper.h"
+#include "tools/ctl/setup/renewal.h"
+#include "tools/ctl/setup/units.h"
+
+static int reload(struct ctl *c, const struct place *p)
+{
+    if (units_active(p))
+        return units_reload(c);
+    if (!keeper_reload(p))
+        out_text(c, c->out, "notice", "if the node or the edge runs, send it SIGHUP");
+    return CTL_OK;
+}
+
+static int renew(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    struct place place;
+    int rv = place_find(c, args_text(a, "dir"), &place);
+    if (rv == CTL_OK)
+        rv = place_need_installed(c, &place);
+    if (rv != CTL_OK)
+        return rv;
+    return renewal_report(c, &place, reload);
+}
+
+static const struct args_option options[] = {{PLACE_DIR_OPTION}, {0}};
+const struct args_command cmd_certs_renew = {
+    .name = "renew",
+    .summary = "Renews the certificates of 'setup' that end within 90 days.",
+    .run = renew,
+    .options = options,
+    .notes = "It keeps their names and keys, and reloads the node and the edge. It needs the "
+             "files *-ca.key in the folder certs. If they are on another machine, use "
+             "'certs issue --force' there.\n\n"
+             "holdfast-certs.timer and 'holdfastctl run' do this by themselves.",
+    .example = "holdfastctl certs renew"};
