@@ -19,11 +19,11 @@
 #define STREAM_TYPE "text/event-stream"
 
 enum {
-    FIELDS_MAX = 8,       /* of a dialect's stream_fields */
-    WAIT_MS = 5000,       /* a stream that has shown nothing is passed on after this time */
-    SILENT_MS = 15000,    /* load balancers end a connection that is silent for 30 or 60 s */
+    FIELDS_MAX = 8,        /* of a dialect's stream_fields */
+    WAIT_MS = 5000,        /* a stream that has shown nothing is passed on after this time */
+    SILENT_MS = 15000,     /* load balancers end a connection that is silent for 30 or 60 s */
     EARLY_HEAD_MS = 45000, /* a stream gets its head by then, even if no provider has answered */
-    BLANKS_MAX = 1 << 16, /* before the first other byte; with more, the type decides */
+    BLANKS_MAX = 1 << 16,  /* before the first other byte; with more, the type decides */
 };
 
 static bool is_typed_stream(const struct edge_exchange *x)

@@ -116,7 +116,7 @@ static void list_cost(struct bill *b, const char *told, int64_t nanos)
 static void list_call(struct bill *b, const char *told, const struct edge_price *price,
                       const struct proto_units *units)
 {
-    list_cost(b, told, exchange_units_cost(price != NULL ? price : b->price, b->class, units));
+    list_cost(b, told, exchange_units_cost(price, b->class, units));
 }
 
 /* The operator is told of a model without a row. If it has no provisional price either, it costs as
@@ -171,7 +171,9 @@ static void guess_fallbacks(struct bill *b, const struct proto_units *each)
     for (const struct edge_other *o = parts->others; o < parts->others + parts->n_others; o++) {
         const struct edge_price *price =
             exchange_other_price(b->x, o->model, exchange_runs_fast(&b->x->request.call, o), "");
-        add_guess(b, exchange_units_cost(price != NULL ? price : b->price, b->class, each));
+        if (price == NULL)
+            price = b->price;
+        add_guess(b, exchange_units_cost(price, b->class, each));
         list_call(b, o->model, price, each);
     }
 }
@@ -196,7 +198,7 @@ static void add_attempts(struct bill *b, struct proto_units *last)
         if (price == NULL || price->provisional)
             edge_uncounted_add(b->unpriced, "model:", u->advisor);
         add_call(b, is_own(x, u->advisor) && exchange_is_provisional(x) ? NULL : price, &advice);
-        list_call(b, u->advisor, price, &advice);
+        list_call(b, u->advisor, price != NULL ? price : b->price, &advice);
     }
     for (unsigned i = 0; i < f->n_declined; i++)
         add_declined(b, i, last);

@@ -47,6 +47,9 @@ struct edge_provider_kind {
     /* By this request header, the provider sends a conversation to the server that has its prompt
      * cached. NULL: it has no such header. */
     const char *cache_header;
+    const char *const
+        *billed_errors;      /* It bills an error with one of these texts. NULL ends them. */
+    int64_t error_fee_nanos; /* In the Responses API, such an error costs at least this. */
     enum edge_bound_member bound_member;
     /* The provider supports this layout of paths. The [provider] section decides whether the edge
      * uses it. */
@@ -79,13 +82,10 @@ struct edge_provider_kind {
     /* The provider's Gemini models refuse a conversation in which a tool call has no thought
      * signature (Gemini's opaque record of the reasoning behind the call). */
     bool wants_signatures;
-    const char *const
-        *billed_errors;      /* It bills an error with one of these texts. NULL ends them. */
-    int64_t error_fee_nanos; /* In the Responses API, such an error costs at least this. */
-    bool bills_timeouts;     /* The provider bills a call that it answers with status 408. */
-    bool stops_at_close;     /* It stops a non-streaming call when the connection closes. */
-    bool regions_cost_more;  /* Claude costs more at the provider's regional endpoints. */
-    unsigned least_seconds;  /* The provider bills at least this many seconds per transcription. */
+    bool bills_timeouts;    /* The provider bills a call that it answers with status 408. */
+    bool stops_at_close;    /* It stops a non-streaming call when the connection closes. */
+    bool regions_cost_more; /* Claude costs more at the provider's regional endpoints. */
+    unsigned least_seconds; /* The provider bills at least this many seconds per transcription. */
 };
 
 /* Returns the kind with this name, or NULL if there is none. */

@@ -237,8 +237,9 @@ static void read_finish(struct edge_chat_reader *r, yyjson_val *choice)
                                            "function_call_filter: MALFORMED_FUNCTION_CALL",
                                            EDGE_OFF_SCHEMA_REASON,
                                            NULL};
-    static const char *const lengths[] = {
-        "length", "model_length", "max_tokens", "model_context_window_exceeded", "repetition", NULL};
+    static const char *const lengths[] = {"length",     "model_length",
+                                          "max_tokens", "model_context_window_exceeded",
+                                          "repetition", NULL};
     static const char *const filters[] = {"content_filter", "sensitive", NULL};
     yyjson_val *reason = yyjson_obj_get(choice, "finish_reason");
     if (edge_json_str(reason).n == 0)

@@ -140,6 +140,7 @@ UNUSED static unsigned again(struct rig *g)
     assert_int_equal(out.n, 1);
     assert_true(out.items[0].length <= sizeof g->result_bytes);
     memcpy(g->result_bytes, out.results + out.items[0].offset, out.items[0].length);
+    /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the memcpy above does not overwrite g->log. */
     assert_true(proto_result_get(g->result_bytes, out.items[0].length, &g->r, NULL));
     assert_int_equal(core_machine_drift(g->m), 0);
     if (trial.n > 0 && g->expired == 0) /* a trial tells the same refusal as the entry */

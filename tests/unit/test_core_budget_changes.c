@@ -199,7 +199,7 @@ static unsigned first_forgetful_seed(uint32_t level)
         rig_open(&w.rig);
         rig_ready(&w.rig);
         raise_level(&w.rig, level);
-        assert_int_equal(pay(&w.rig, PROTO_CMD_deposit, USD(10 * STEPS), ""), PROTO_OK);
+        assert_int_equal(pay(&w.rig, PROTO_CMD_deposit, USD(10) * STEPS, ""), PROTO_OK);
         for (uint32_t member = 1; member <= MEMBERS; member++)
             add_member(&w.rig, member);
         for (unsigned step = 0; step < STEPS; step++) {

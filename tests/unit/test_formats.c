@@ -95,7 +95,8 @@ static void node_is_newer(void)
     says_newer();
     rebuild_refuses(-ENOTSUP, NULL);
     says_newer();
-    assert_int_equal(backup_take(node, store_tmp_path("copy"), NULL, NULL, NULL, &m, &why), -ENOTSUP);
+    assert_int_equal(backup_take(node, store_tmp_path("copy"), NULL, NULL, NULL, &m, &why),
+                     -ENOTSUP);
     says_newer();
     make((struct fixture_options){0});
     assert_int_equal(format_check(node, &why), 0);

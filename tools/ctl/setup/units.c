@@ -14,8 +14,12 @@
 #define OWN_UNITS "/etc/systemd/system"
 #define MARK "# Written by holdfastctl setup, which may write it again. Use 'systemctl edit'.\n"
 
-static const char *const names[] = {UNITS_NODE, UNITS_EDGE, "holdfast-prices.service", UNITS_TIMER,
-                                    "holdfast-certs.service", "holdfast-certs.timer"};
+static const char *const names[] = {UNITS_NODE,
+                                    UNITS_EDGE,
+                                    "holdfast-prices.service",
+                                    UNITS_TIMER,
+                                    "holdfast-certs.service",
+                                    "holdfast-certs.timer"};
 
 static struct disk_path shipped(const struct place *p)
 {
