@@ -210,7 +210,8 @@ export class ServiceTour {
         await this.ctl('vault replace --out new.key --reason lost');
         await until('the usage store', async () => (await cluster.ctl('status')).nodes[0].usage_lag === 0);
         await this.ctl('reconcile --provider mock bill.csv --total 2.70 --tolerance 100%');
-        await this.ctl(`reconcile --provider mock bill.csv --total 2.70 --tolerance 100% --downloaded ${this.day}`); // too early, so it warns
+        appendFileSync(join(cluster.dir, 'bill.csv'), `${this.day},mine,1,,0\n`); // an empty cell gets a warning
+        await this.ctl('reconcile --provider mock bill.csv --total 2.70 --tolerance 100%');
     }
 
     /** The one provider is the mock. */
