@@ -64,7 +64,7 @@ async function talk(t, name, { cluster }, model, key, block = 0) {
     const shell = spawn('bash', ['-ec', `exec >told 2>&1\n${blockOf(name, block)}${agents[name].more}`], {
         cwd: home,
         stdio: 'ignore',
-        env: { PATH: path, HOME: home, EDGE: cluster.edgeUrl(1), KEY: key, MODEL: model, NODE_EXTRA_CA_CERTS: ca, SSL_CERT_FILE: ca, IS_SANDBOX: '1' },
+        env: { PATH: path, HOME: home, CLAUDE_CODE_TMPDIR: home, EDGE: cluster.edgeUrl(1), KEY: key, MODEL: model, NODE_EXTRA_CA_CERTS: ca, SSL_CERT_FILE: ca, IS_SANDBOX: '1' },
         detached: true,
     });
     const text = (file) => (existsSync(join(home, file)) ? readFileSync(join(home, file), 'utf8') : '');

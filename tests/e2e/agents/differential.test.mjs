@@ -56,7 +56,7 @@ function clientOf(t, name) {
                 JSON.stringify({ ...GEMINI_SETTINGS, ...scenario.compacts && { model: { compressionThreshold: 0.004 } } }));
             writeFileSync(join(home, fileOf(scenario)), scenario.image ?? NOTE);
             const { status, stdout, stderr } = await run('env', [
-                '-i', `PATH=${folders.join(':')}:${process.env.PATH}`, `HOME=${home}`, `EDGE=${url}`, `KEY=${key}`, `PROMPT=${prompt}`,
+                '-i', `PATH=${folders.join(':')}:${process.env.PATH}`, `HOME=${home}`, `CLAUDE_CODE_TMPDIR=${home}`, `EDGE=${url}`, `KEY=${key}`, `PROMPT=${prompt}`,
                 'bash', '-ec', `exec </dev/null\n${blockOf(name)}${scenario.compacts ? compacting : start}`,
             ], { cwd: home, check: false, deadlineMs: 150_000 });
             assert.equal(status, 0, stdout + stderr);

@@ -92,7 +92,7 @@ function play({ steps, aside }, request) {
 export function runAgent(home, lines, deadlineMs) {
     mkdirSync(join(home, '.gemini'), { recursive: true });
     writeFileSync(join(home, '.gemini/settings.json'), JSON.stringify(GEMINI_SETTINGS));
-    return run('env', ['-i', `PATH=${folders.join(':')}:${process.env.PATH}`, `HOME=${home}`, 'bash', '-ec', `exec </dev/null 2>&1\n${lines}`],
+    return run('env', ['-i', `PATH=${folders.join(':')}:${process.env.PATH}`, `HOME=${home}`, `CLAUDE_CODE_TMPDIR=${home}`, 'bash', '-ec', `exec </dev/null 2>&1\n${lines}`],
         { cwd: home, check: false, deadlineMs });
 }
 

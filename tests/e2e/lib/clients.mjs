@@ -120,7 +120,7 @@ export class Trial {
      * @param {object} habits refused, broken: the most calls that the client makes then; when...: what it tells;
      *   only: a pattern for the names of the trials to run
      */
-    async run(t, talk, { refused = 1, broken = 1, whenBroken = /broke off/, whenStopped = /budget of|length/, failsWhenStopped = false, only = /./ } = {}) {
+    async run(t, talk, { refused = 1, broken = 1, whenBroken = /broke off/, whenStopped = /budget (of|has)|length/, failsWhenStopped = false, only = /./ } = {}) {
         const trial = (name, model, key, check) => only.test(name)
             && t.test(name, async (sub) => check({ ...await talk(model, key), ...await this.outcome(sub) }));
         await trial('F27_F61_seven_turns_with_tools', 'model', this.key, (o) => {
