@@ -50,7 +50,7 @@ for (const [name, path] of [['claude_code', '/messages'], ['codex', '/responses'
         const again = await fetch(`${machine.stands.base_url}${path}`, {
             method: 'POST', body: last.text, headers: { authorization: `Bearer ${machine.key}`, 'content-type': 'application/json' },
         });
-        assert.match(await again.text(), new RegExp(DONE));
+        assert.equal((await again.text()).match(/(?<="delta":"|"text_delta","text":")[^"]*/g).join(''), DONE);
         assert.equal(again.headers.get('x-holdfast-price'), 'provisional');
         const calls = await site.checkCharges({ provisional: true });
         assert.deepEqual(calls.map((call) => call.model).sort(), site.served.map((call) => call.model).sort());
