@@ -5,9 +5,9 @@ import { join } from 'node:path';
 
 export const programs = {
     /** Makes certificates, cluster.conf, ctl.conf, node-N.conf, edge-N.conf, the operator's token. */
-    init: (cluster) => ({
+    init: (cluster, ports = 'auto') => ({
         command: 'holdfastctl',
-        args: ['init', '--out', cluster.dir, '--ports', 'auto',
+        args: ['init', '--out', cluster.dir, '--ports', String(ports),
             '--nodes', String(cluster.size.nodes), '--edges', String(cluster.size.edges),
             '--provider-name', 'mock', '--provider-url', cluster.providerUrl,
             '--provider-key-env', 'HOLDFAST_E2E_PROVIDER_KEY', ...cluster.initArgs, '--json'],
