@@ -88,6 +88,8 @@ bool exchange_lists_others(const struct edge_exchange *x);
  * must be in `terms` already. Returns false and sets x->error if the list does not fit. */
 bool exchange_list_others(struct edge_exchange *x, struct edge_reserve_terms *terms,
                           struct proto_writer *w);
+/* Adds advice to the error of a QUOTA_EXCEEDED, if a default fallback may have caused it. */
+void exchange_explain_quota(struct edge_exchange *x);
 /* Adds one model with its cost to such a list. */
 void exchange_list_other(const struct edge_exchange *x, struct proto_writer *w, const char *model,
                          int64_t nanos);

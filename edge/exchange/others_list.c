@@ -51,10 +51,7 @@ static void list_possible(const struct edge_exchange *x, struct proto_writer *w,
     for (uint32_t i = 0; (row = edge_prices_at(x->ctx->prices, i)) != NULL; i++) {
         const char *name = exchange_choosable(x, row);
         if (name != NULL)
-            proto_candidate_put(w, &(struct proto_candidate){.model = proto_str_of(""),
-                                                             .alias = proto_str_of(row->model),
-                                                             .price = without_date(name),
-                                                             .amount = nanos});
+            exchange_list_other(x, w, name, nanos);
     }
 }
 
@@ -96,4 +93,14 @@ bool exchange_list_others(struct edge_exchange *x, struct edge_reserve_terms *te
                        "The provider could choose among too many models. Name the models in "
                        "'fallbacks', and the same model in all advisors.");
     return !w->full;
+}
+
+void exchange_explain_quota(struct edge_exchange *x)
+{
+    const struct edge_parts *parts = &x->request.call.parts;
+    if (!exchange_lists_others(x) || parts->n_others == 0 || parts->others[0].model[0] != '\0')
+        return;
+    edge_error_add(&x->error,
+                   " A default fallback needs the budgets of all Claude models, so name the models "
+                   "in 'fallbacks'.");
 }

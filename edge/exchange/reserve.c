@@ -84,6 +84,8 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     bool unpriced = code == PROTO_MODEL_UNPRICED && (x->bound.flags & PROTO_RESERVE_UNPRICED) != 0;
     exchange_advise(x, a->result);
     edge_reserve_explain(&x->reserve, a, x->request.call.model, x->bound.known_as, &x->error);
+    if (code == PROTO_QUOTA_EXCEEDED)
+        exchange_explain_quota(x);
     if (x->error.status == 401) { /* from now on its holder causes no more work than a stranger */
         edge_keys_forget(x->ctx->keys, &x->request.cred);
         edge_rules_forget(x->view->rules, &x->request.cred);

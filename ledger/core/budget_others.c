@@ -54,20 +54,32 @@ static void add_part(struct core_budget_matches *matches, const struct core_budg
         match->part = core_add_capped(match->part, cost);
 }
 
-void core_others_match(struct core_machine *m, const struct core_subject *s,
-                       const struct proto_reserve *c, uint32_t candidate,
-                       struct core_budget_matches *matches)
+static void add_parts(struct core_machine *m, const struct core_subject *s, struct proto_str others,
+                      bool only_blocking, struct core_budget_matches *matches)
 {
-    if (c->alone >> candidate & 1)
-        return;
-    struct proto_reader r = proto_reader_over(c->others.p, c->others.n);
+    struct proto_reader r = proto_reader_over(others.p, others.n);
     struct core_budget_matches found = {.narrowed = matches->narrowed};
-    const uint32_t first = matches->n;
     for (struct proto_candidate other; !matches->overflow && next_other(&r, &other);) {
         core_budget_match_model(m, s, &other, &found);
         matches->overflow = found.overflow;
         for (uint32_t i = 0; i < found.n; i++)
-            add_part(matches, &found.e[i], other.amount);
+            if (!only_blocking || found.e[i].budget->mode != PROTO_MODE_alert_only)
+                add_part(matches, &found.e[i], other.amount);
+    }
+}
+
+void core_others_match(struct core_machine *m, const struct core_subject *s,
+                       const struct proto_reserve *c, uint32_t candidate,
+                       struct core_budget_matches *matches)
+{
+    if (matches->overflow || c->alone >> candidate & 1)
+        return;
+    const uint32_t first = matches->n;
+    add_parts(m, s, c->others, false, matches);
+    if (matches->overflow) { /* A budget that only alerts must not refuse the call. */
+        matches->n = first;
+        matches->overflow = matches->has_parts = false;
+        add_parts(m, s, c->others, true, matches);
     }
     const int64_t most = MIN(c->others_amount, c->candidates.e[candidate].amount);
     for (uint32_t i = first; i < matches->n; i++)

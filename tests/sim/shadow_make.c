@@ -135,7 +135,7 @@ static const char *const envs[] = {"", "", "prod", "dev"};
 static const char *const aliases[] = {"", "", "fast", "fast", "model-a", "*", "us/fast"};
 static const char *const agents[] = {"", "", "bot"};
 
-/* Fallback and tool models. The provider chooses one that has only an alias. */
+/* Fallback and tool models. Some have only an alias. */
 static struct proto_str other_models(uint64_t n)
 {
     static char bytes[512];

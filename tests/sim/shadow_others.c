@@ -31,9 +31,8 @@ static struct shadow_line *line_for(const struct shadow_line *found, struct shad
     return l;
 }
 
-bool shadow_collect_others(struct shadow *s, unsigned org, uint32_t key,
-                           const struct proto_reserve *c, uint32_t candidate,
-                           struct shadow_line *line, unsigned *n)
+static bool collect(struct shadow *s, unsigned org, uint32_t key, const struct proto_reserve *c,
+                    uint32_t candidate, bool with_alerts, struct shadow_line *line, unsigned *n)
 {
     struct proto_candidate other[OTHERS];
     const unsigned others = c->alone & 1u << candidate ? 0 : read_others(c->others, other);
@@ -44,6 +43,8 @@ bool shadow_collect_others(struct shadow *s, unsigned org, uint32_t key,
         if (!shadow_collect_model(s, org, key, c, &other[i], true, found, &found_n))
             return false;
         for (unsigned k = 0; k < found_n; k++) {
+            if (!with_alerts && found[k].budget->mode == PROTO_MODE_alert_only)
+                continue;
             struct shadow_line *l = line_for(&found[k], line, n);
             if (!l)
                 return false;
@@ -53,6 +54,17 @@ bool shadow_collect_others(struct shadow *s, unsigned org, uint32_t key,
     for (unsigned i = 0; i < *n; i++)
         line[i].part = shadow_capped(shadow_with_fee(s->org[org].fee_ppm, line[i].part));
     return true;
+}
+
+bool shadow_collect_others(struct shadow *s, unsigned org, uint32_t key,
+                           const struct proto_reserve *c, uint32_t candidate,
+                           struct shadow_line *line, unsigned *n)
+{
+    const unsigned own = *n;
+    if (collect(s, org, key, c, candidate, true, line, n))
+        return true;
+    *n = own;
+    return collect(s, org, key, c, candidate, false, line, n);
 }
 
 /* No model of these streams has blanks in its name. */
