@@ -39,7 +39,8 @@ static void on_woken(void *arg, const struct ledger_answer *a)
                 code == PROTO_OK || code == PROTO_REFERENCE_USED || code == PROTO_NOT_FOUND);
 }
 
-/* A dispute's money can move while its status stays, so its state includes its transactions. */
+/* A dispute's money can move while its status stays, so its state includes its transactions.
+ * The ledger reads the status at the event's start (ledger/core/by_hand.c). */
 static bool wake(struct billing *b, yyjson_val *object)
 {
     char event[PROTO_NAME_MAX + 1];

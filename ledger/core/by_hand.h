@@ -21,6 +21,16 @@ struct core_by_hand {
     enum proto_doubt doubt;
 };
 
+/* The values of core_payment.checked. */
+enum core_checked {
+    CORE_CHECKED_NO,      /* The daily check has not made the payment due. */
+    CORE_CHECKED_ANY,     /* It has found refunds or disputes. */
+    CORE_CHECKED_REFUNDS, /* It has found only refunds. This value needs PROTO_LEVEL_BY_HAND. */
+};
+
+/* Returns the payment's `checked` after a wake by a webhook or by the daily check. */
+enum core_checked core_by_hand_checked(struct core_machine *m, const struct core_paying *y,
+                                       const struct proto_payment_wake *wake);
 /* Records the command x, which is a successful `refund` or `chargeback`. */
 void core_by_hand_note(struct core_machine *m, const struct core_command *x);
 /* Matches `rise`, by which the payment's taken_back is about to grow. `refunded` is the sum of all

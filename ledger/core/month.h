@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Keeps each org's totals (payments, spending, fees and so on) for each billing month. The org's
  * monthly statements are made from these totals (F70). The totals exist from the feature level
- * PROTO_LEVEL_BILLING on, and no command's result depends on them.
+ * PROTO_LEVEL_BILLING on. Only the rules of by_hand.h depend on them.
  *
  * A *transfer* moves money between two of the org's accounts (enum core_account). Each transfer
  * counts for the billing month that contains its wall-clock time. The org's billing day and time

@@ -4,6 +4,7 @@
 #include "ledger/core/payment.h"
 
 #include "ledger/core/audit.h"
+#include "ledger/core/by_hand.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/plan.h"
 #include "ledger/core/topup.h"
@@ -123,8 +124,7 @@ static void wake_run(struct core_machine *m, struct core_command *x)
     } else if (!core_trial_ends(x)) {
         core_reference_use(m, &of_org, event);
         if (core_machine_level(m) >= PROTO_LEVEL_STRIPE && (v->checked || v->event.n > 0)) {
-            /* A webhook that is still being processed has told of the change. */
-            y.p->checked = v->checked && (y.p->checked || core_payment_due_us(m, &y) == 0);
+            y.p->checked = (uint8_t)core_by_hand_checked(m, &y, v);
             core_touch(m, y.p);
             if (!v->checked)
                 core_billing_change(m, &core_all_orgs)->webhook_us = core_now_us(m);

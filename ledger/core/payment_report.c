@@ -219,7 +219,8 @@ static void paid(struct report *r)
         take_back(r, total - p->taken_back);
     else if (total < p->taken_back)
         give_again(r, p->taken_back - total);
-    p->checked = p->checked && p->woken;
+    if (!p->woken)
+        p->checked = CORE_CHECKED_NO;
 }
 
 /* ---- the command ---- */

@@ -207,8 +207,13 @@ static void payment_wake(const struct draw *x)
     x->c->head.org = (struct proto_uuid){{0}};
     x->c->body.payment_wake.id =
         proto_str_of(p->session.s[0] && rare(x, 2) ? p->session.s : p->intent.s);
-    x->c->body.payment_wake.event =
-        rare(x, 3) ? proto_str_of("") : text("evt", p->number, below(x, 6));
+    x->c->body.payment_wake.event = proto_str_of("");
+    if (!rare(x, 3)) {
+        static const char *const events[] = {"evt",         "evt",          "lost:1:du",
+                                             "failed:0:re", "pending:0:re", "succeeded:0:re"};
+        const unsigned i = below(x, 6);
+        x->c->body.payment_wake.event = text(events[i], p->number, i);
+    }
     x->c->body.payment_wake.checked = rare(x, shadow_level(x->s) >= 9 ? 3 : 40);
 }
 

@@ -55,6 +55,7 @@ struct shadow_payment {
      * payment has opened no session. The daily check has made a `checked` payment due. */
     int64_t debt, plan_cut_us, stuck_us;
     bool stuck, uncounted, checked;
+    bool only_refunds; /* That check has found nothing but refunds. */
     /* `unchecked` is true if the payment may have changed since shadow_billing_differs last
      * compared it with the real state machine's record. */
     bool unchecked;
@@ -72,6 +73,7 @@ struct shadow_billing {
     int64_t topped_up, month_until_us, topup_ended_us;
     int64_t started, started_day;
     int64_t refunds, chargebacks; /* These were entered by hand, and are not matched yet. */
+    int64_t stated_refunds;       /* The sum of the refunds in all statements. */
     struct shadow_name customer;
     uint32_t plan;
     int64_t plan_until_us;

@@ -98,6 +98,8 @@ static void pay(struct shadow *s, unsigned org, unsigned kind, const struct prot
         shadow_move(o, CORE_FUNDING, CORE_PROMO, v->amount);
     else
         shadow_take_back(s, o, NULL, v->amount);
+    if (kind == PROTO_CMD_refund && shadow_level(s) >= 6)
+        o->billing.stated_refunds = shadow_capped((__int128)o->billing.stated_refunds + v->amount);
     if (kind == PROTO_CMD_deposit || kind == PROTO_CMD_grant)
         shadow_topup_funded(o);
     else if (shadow_level(s) >= 10 && o->billing.payments > 0) {

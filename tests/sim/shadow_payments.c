@@ -124,8 +124,12 @@ static unsigned wake(struct shadow *s, const struct proto_payment_wake *v)
     if (shadow_reference_used(s, p->org, proto_str_of(event.s)))
         return PROTO_REFERENCE_USED;
     shadow_reference_use(s, p->org, proto_str_of(event.s));
-    if (shadow_level(s) >= 9 && (v->checked || v->event.n))
+    if (shadow_level(s) >= 9 && (v->checked || v->event.n)) {
+        const bool refund =
+            strstr(event.s, "event succeeded:") || strstr(event.s, "event pending:");
+        p->only_refunds = shadow_level(s) >= 10 && refund && (p->only_refunds || !p->checked);
         p->checked = v->checked && (p->checked || !p->due_us);
+    }
     if (shadow_level(s) >= 9 && !v->checked && v->event.n)
         s->till.webhook_us = shadow_now(s);
     shadow_seen.wake_during_try += p->trying;
@@ -261,7 +265,14 @@ static int64_t match_by_hand(struct shadow *s, struct shadow_payment *p, int64_t
         return p->checked && rise <= lacking ? rise : 0;
     if (!lacking && !b->refunds && !b->chargebacks)
         return 0;
+    if (lacking > (__int128)b->refunds + b->chargebacks) { /* entries from below level 10 */
+        if (b->stated_refunds > b->refunds)
+            b->refunds = shadow_least(b->stated_refunds, lacking - b->chargebacks);
+        b->chargebacks = lacking - b->refunds;
+    }
     int64_t refund = refunded > p->taken_back ? shadow_least(refunded - p->taken_back, rise) : 0;
+    if (!refunded && p->checked && p->only_refunds)
+        refund = rise;
     const int64_t dispute = shadow_least(shadow_least(rise - refund, b->chargebacks), lacking);
     if (!p->checked || refund > b->refunds || refund + dispute > lacking)
         refund = 0;
