@@ -42,8 +42,10 @@ function unquoted(text) {
 
 function parsed(raw) {
     const head = raw.slice(0, raw.indexOf('\r\n\r\n')).replace(/\r\n[ \t]/g, ' ');
+    // Only the boundary ends a part. A line can also begin with "--" where a link's secret is folded.
+    const boundary = /multipart\/alternative;\s+boundary=([\w-]+)/.exec(raw)?.[1];
     const part = (type) => {
-        const match = new RegExp(`Content-Type: ${type}[^]*?\\r\\n\\r\\n([^]*?)\\r\\n--`).exec(raw);
+        const match = new RegExp(`Content-Type: ${type}[^]*?\\r\\n\\r\\n([^]*?)\\r\\n--${boundary}`).exec(raw);
         return match && unquoted(match[1]);
     };
     return {
