@@ -15,14 +15,14 @@ static void end_request(struct billing_check *c, bool ok)
     c->failed = c->failed || !ok;
     if (--c->waiting > 0)
         return;
+    const int64_t now_s = base_wall_us() / 1000000;
     if (c->failed) {
-        c->due_s = base_wall_us() / 1000000 + PROTO_TRY_S;
+        c->due_s = now_s + PROTO_TRY_S;
     } else if (c->next.list < BILLING_LISTS) {
         c->at = c->next;
     } else {
         base_log(BASE_LOG_INFO, "stripe_checked", BASE_I("changed", c->woken), NULL);
-        *c = (struct billing_check){.due_s = base_wall_us() / 1000000 + BILLING_CHECK_S,
-                                    .restarts = c->restarts};
+        *c = (struct billing_check){.due_s = now_s + BILLING_CHECK_S, .restarts = c->restarts};
     }
 }
 

@@ -274,8 +274,13 @@ test('F41_every_api_tells_of_a_topup_and_with_a_refused_key_everybody_hears_that
     }
     await gauge('holdfast_edge_topups_stuck', (count) => count === 0);
 
+    await edge.waitLine(/"key_refused","step":"read_customer"/); // the first try
     shop.pass(11 * MINUTE);
-    await edge.waitLine(/"topup_stuck".*does not accept the secret key/);
+    const nextTry = shop.minutes();
+    await until('the log to name the cause', () => {
+        nextTry();
+        return edge.lines.some((line) => /"topup_stuck".*does not accept the secret key/.test(line));
+    });
     await until('a 402 that says stuck', async () => (await send(payer, holding(40))).topup.state === 'stuck', { everyMs: 200 });
     for (const { status, topup, message } of await refusals()) {
         assert.deepEqual([status, topup?.state, /is stuck/.test(message), /under way\./.test(message)], [402, 'stuck', true, false], message);
