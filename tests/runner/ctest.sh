@@ -121,6 +121,15 @@ run_ctest() {
     judge_ctest "$1" "$2" < <(ctest_of "${@:2}")
 }
 
+# Reads the output of `ctest -V`. Prints each failed test, and of each failed case of Node.js the name
+# and the first line of its error.
+name_failures() {
+    awk '
+    /^ *[0-9]+\/[0-9]+ +Test +#[0-9]+:.*\*\*\*/ && !/Skipped|Disabled/ { print "FAILED: " $4 }
+    /^[0-9]+: test at / { left[$1] = 3 }
+    left[$1]-- > 0 { $1 = ""; print "   " substr($0, 1, 160) }' "$1"
+}
+
 # Prints the failures of these stages once more, because CI may keep only the end of the output.
 repeat_failures() {
     local stage out
@@ -130,6 +139,9 @@ repeat_failures() {
         for out in "$logs/$stage".*.ctest; do
             [ ! -e "$out" ] || show_failures "$out"
         done | tail -n $((repeated_lines / $#))
+    done
+    for out in "${judged[@]}"; do
+        name_failures "$out"
     done
 }
 
