@@ -652,6 +652,7 @@ void exchange_pass_headers(const struct edge_exchange *x, struct fetch_request *
                            struct exchange_header_lines *lines);
 enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on_progress);
 enum exchange_state exchange_forwarded(struct edge_exchange *x);
+void exchange_blame_timeout(struct edge_exchange *x);
 
 /* head.c */
 /* Takes the head of the provider's answer. */

@@ -115,6 +115,12 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
     return EX_RELEASE;
 }
 
+void exchange_blame_timeout(struct edge_exchange *x)
+{
+    edge_error_set(&x->error, 504, "provider_error", "provider_timeout",
+                   "The provider did not answer in time (%s).", x->reply.fetch->why);
+}
+
 enum exchange_state exchange_forwarded(struct edge_exchange *x)
 {
     const struct fetch_call *up = x->reply.fetch;
@@ -123,8 +129,7 @@ enum exchange_state exchange_forwarded(struct edge_exchange *x)
     if (up->end == FETCH_RUNNING)
         return EX_FORWARD;
     if (up->timed_out)
-        edge_error_set(&x->error, 504, "provider_error", "provider_timeout",
-                       "The provider did not answer in time (%s).", up->why);
+        exchange_blame_timeout(x);
     else
         edge_error_set(&x->error, 502, "provider_error", "provider_unreachable",
                        "The call to the provider failed (%s).", up->why);

@@ -156,8 +156,7 @@ static enum exchange_state dismiss(struct edge_exchange *x)
 /* The provider has missed a deadline. */
 static enum exchange_state late(struct edge_exchange *x)
 {
-    edge_error_set(&x->error, 504, "provider_error", "provider_timeout",
-                   "The provider did not answer in time (%s).", x->reply.fetch->why);
+    exchange_blame_timeout(x);
     return exchange_try_is_late(x) ? exchange_stop(x) : dismiss(x);
 }
 

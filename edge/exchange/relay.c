@@ -189,6 +189,14 @@ static void fail(struct edge_exchange *x, const char *code, const char *message)
                     NULL);
 }
 
+/* The answer lacks its end. After a pause of the loop, libcurl can notice a timeout before the sweep. */
+static void fail_unfinished(struct edge_exchange *x, const char *code, const char *message)
+{
+    fail(x, code, message);
+    if (x->reply.fetch->timed_out)
+        exchange_blame_timeout(x);
+}
+
 /* Ends an answer that contains the gateway's own key. */
 static bool withhold(struct edge_exchange *x, struct base_buf *bytes)
 {
@@ -231,7 +239,7 @@ static enum exchange_state end_stream(struct edge_exchange *x)
     const bool in_order = r->fetch->end == FETCH_COMPLETE && !is_half_translated(r);
     const bool passed = in_order && pass_rest(x);
     if (!in_order || (passed && !has_end(r)))
-        fail(x, "provider_stream_broken", "The provider's stream broke off.");
+        fail_unfinished(x, "provider_stream_broken", "The provider's stream broke off.");
     count_rest(x);
     if (r->meter.done || (passed && has_end(r)))
         return settle(x, true, FINISH_STREAM);
@@ -326,7 +334,7 @@ static enum exchange_state end_answer(struct edge_exchange *x)
     if (x->request.route->provider->kind->layout == EDGE_LAYOUT_BEDROCK)
         read_as_bedrock(x);
     if (!complete)
-        fail(x, "provider_answer_broken", "The provider's answer broke off.");
+        fail_unfinished(x, "provider_answer_broken", "The provider's answer broke off.");
     if (x->reply.mode == RELAY_ERROR)
         return end_error(x, complete);
     return exchange_aside(x, base_buf_len(&x->reply.answer), read_answer, pass_answer);

@@ -715,7 +715,7 @@ static bool is_stalled(struct http_connection *c, uint64_t now_ms)
     uint64_t progress = http_transport_progress(&c->transport);
     if (!queued(c) || progress != c->stall_bytes || !c->stall_ms) {
         c->stall_bytes = progress;
-        c->stall_ms = now_ms;
+        c->stall_ms = queued(c) ? now_ms : 0; /* Time with nothing to send does not count. */
         return false;
     }
     return now_ms - c->stall_ms >= c->server->config.limits.write_ms;

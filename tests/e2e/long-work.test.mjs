@@ -116,6 +116,18 @@ test('F83_a_call_may_take_an_hour_unless_the_operator_has_set_less', async () =>
     assert.equal((await whole.ended()).headers['x-holdfast-request-cost'], COST);
 });
 
+test('F83_a_timeout_has_its_name_also_if_the_edge_notices_it_late', async () => {
+    const [stream, whole] = [await start(streamed('hasty', { max_tokens: 200 })), await start(chat('hasty'))];
+    stream.stream().write(delta('a'));
+    whole.response.writeHead(200, { 'content-type': 'application/json' }).write('{"choices":');
+    await until('the first word', () => stream.pieces.length > 0);
+    const lateMs = 10.5 * MINUTE_MS; // By then libcurl ends the transfer itself.
+    await clock.pass(lateMs, { stepMs: lateMs, each: () => [stream, whole].forEach((call) => call.response.write('\n')) });
+    assert.match((await stream.ended()).text, /"provider_timeout"/);
+    assert.match((await whole.ended()).text, /"provider_timeout"/);
+    await tenant.quiet();
+});
+
 test('F83_the_sdks_get_their_text_after_ten_silent_minutes_before_the_head_and_ten_after_it', async () => {
     const calls = Object.entries(await startSdks());
     await clock.pass(10 * MINUTE_MS, COARSE);
