@@ -78,7 +78,7 @@ static unsigned ephemeral_low(void)
 /* All ports stay bound until the last one is found. */
 int init_free_ports(uint16_t *ports, unsigned n)
 {
-    enum { LOWEST = 10000 };
+    enum { LOWEST = 10081 }; /* Browsers and fetch() refuse the port 10080. */
     int fd[INIT_PORTS_MAX], rv = 0;
     unsigned found = 0, span = ephemeral_low() - LOWEST;
     uint32_t at;
