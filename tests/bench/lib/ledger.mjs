@@ -41,7 +41,7 @@ export class Ledger {
 
     /** Starts three nodes and no edge. options: as for a Cluster, and configure(text), which returns a node's configuration. */
     static async start(ctx, { configure = (text) => text, ...options } = {}) {
-        const cluster = Cluster.make(ctx.t, { nodes: 3, edges: 0, providerUrl: NO_PROVIDER, ownPorts: true, ...options });
+        const cluster = Cluster.make(ctx.t, { nodes: 3, edges: 0, providerUrl: NO_PROVIDER, ...options });
         await cluster.init();
         for (const file of NODES.map((n) => join(cluster.dir, `node-${n}.conf`))) {
             writeFileSync(file, configure(readFileSync(file, 'utf8')));

@@ -14,7 +14,7 @@ export class Web {
     /** Writes the configuration and the certificates. options: as for a Cluster. */
     static async make(ctx, options) {
         const web = new Web();
-        web.cluster = Cluster.make(ctx.t, { nodes: 3, edges: 1, ownPorts: true, ...options });
+        web.cluster = Cluster.make(ctx.t, { nodes: 3, edges: 1, ...options });
         await web.cluster.init();
         return web;
     }

@@ -11,8 +11,7 @@ import { createRequire } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { environment, files, programs } from './programs.mjs';
-import { program, temporary, trust } from './place.mjs';
-import { claimPorts } from './ports.mjs';
+import { freePorts, program, temporary, trust } from './place.mjs';
 import { Program, run } from './process.mjs';
 import { until } from './wait.mjs';
 
@@ -26,12 +25,9 @@ export class Cluster {
      *          providerUrl?: string, env?: object, bin?: string}} options providerUrl: of a provider of the test's
      *   own; no mock is started then. launch(n): {before, env} of ledger node n: a command to start it
      *   through, its own variables, instead: another program of the build, or a path. bin: a folder
-     *   of other programs than the build's, such as a release's; it may be changed later. ownPorts: no other
-     *   such cluster gets its ports while it is stopped
+     *   of other programs than the build's, such as a release's; it may be changed later
      */
-    constructor(dir, {
-        nodes = 3, edges = 2, initArgs = [], mockArgs = [], providerUrl, env, bin, launch = () => ({}), ownPorts = false,
-    } = {}) {
+    constructor(dir, { nodes = 3, edges = 2, initArgs = [], mockArgs = [], providerUrl, env, bin, launch = () => ({}) } = {}) {
         this.dir = dir;
         this.size = { nodes, edges };
         this.initArgs = initArgs;
@@ -40,7 +36,6 @@ export class Cluster {
         this.env = { ...environment, ...env };
         this.bin = bin;
         this.launch = launch;
-        this.ownPorts = ownPorts;
         this.nodes = new Map(); // number -> Program, running ones only
         this.edges = new Map();
         this.started = new Set(); // numbers of nodes that have a data directory
@@ -98,7 +93,7 @@ export class Cluster {
         if (this.providerUrl === undefined) {
             await this.startMock();
         }
-        const ports = this.ownPorts ? await claimPorts(2 * this.size.nodes + this.size.edges) : 'auto';
+        const ports = await freePorts(2 * this.size.nodes + this.size.edges);
         const { command, args } = programs.init(this, ports);
         this.made = (await run(this.program(command), args, { env: this.env })).json;
         for (let n = 1; n <= this.size.nodes && this.size.nodes > 1; n++) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where things are: the programs built, temporary folders, free ports.
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
-import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import * as tls from 'node:tls';
+
+export { freePorts } from './ports.mjs';
 
 export const root = resolve(import.meta.dirname, '../../..');
 
@@ -63,27 +63,6 @@ export function temporary(t, prefix = 'holdfast-e2e-') {
         t?.after(() => removeIfQuiet(folder));
     }
     return folder;
-}
-
-const given = new Set();
-
-/** Ports of 127.0.0.1 that were free a moment ago, none given twice in this process. */
-export async function freePorts(count) {
-    const servers = [];
-    const ports = [];
-    while (ports.length < count) {
-        const server = createServer();
-        server.listen(0, '127.0.0.1');
-        await once(server, 'listening');
-        servers.push(server);
-        const { port } = server.address();
-        if (!given.has(port)) {
-            given.add(port);
-            ports.push(port);
-        }
-    }
-    await Promise.all(servers.map((server) => once(server.close(), 'close')));
-    return ports;
 }
 
 /** Makes every TLS client of this process trust a CA's file beside those it trusts already. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ports for clusters that start and stop beside each other. `init --ports auto` takes what is free at
-// that moment, which includes the ports of a stopped cluster.
+// Ports for servers that start later, or stop and start again. A port that is merely free at the moment
+// could go to another server or to an outgoing connection meanwhile.
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-let next = 20_000; // The kernel gives out only higher ones.
+let next = 61_000; // The kernel and `init --ports auto` give out only lower ones.
 
 /** Returns the server, or null if the address is taken. */
 async function listen(...address) {
@@ -21,7 +21,7 @@ async function listen(...address) {
 }
 
 /** Free ports that no other caller in this network gets while this process lives. An abstract socket is the claim. */
-export async function claimPorts(count) {
+export async function freePorts(count) {
     const ports = [];
     while (ports.length < count) {
         const port = next++;
