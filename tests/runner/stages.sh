@@ -132,7 +132,7 @@ stage_extra() {
     say 'extra: fetching LiteLLM'
     ! tests/bench/peers litellm >>"$logs/extra.log" 2>&1 || HOLDFAST_LITELLM=$root/build/peers/litellm
     [ ! -d build/tools/kubernetes ] || HOLDFAST_KUBERNETES=$root/build/tools/kubernetes/bin
-    run_node extra tests/e2e/{memory,import-compared,litellm-routes,kubernetes}.test.mjs
+    run_node extra tests/e2e/{memory,many-streams,import-compared,litellm-routes,kubernetes}.test.mjs
 }
 
 # The lock file stays as it is, and the next run without --newest-agents returns to it.
