@@ -25,6 +25,10 @@ int node_fail(struct node *n, enum node_exit code, const char *what, const char 
                  BASE_I("exit", code), BASE_I("cache_records", n->config->cache_records),
                  BASE_S("hint", "give the node more memory, or lower cache_records in [limits]"),
                  NULL);
+    else if (strcmp(what, "threads") == 0)
+        base_log(BASE_LOG_ERROR, "the node ends", BASE_S("what", what), BASE_S("cause", why),
+                 BASE_I("exit", code),
+                 BASE_S("hint", "raise the node's limit on memory or on processes"), NULL);
     else
         base_log(BASE_LOG_ERROR, "the node ends", BASE_S("what", what), BASE_S("cause", why),
                  BASE_I("exit", code), NULL);
