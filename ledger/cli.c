@@ -167,6 +167,10 @@ static void note_usage(const struct job *j, const struct backup_manifest *m, boo
     if (m->no_usage.text[0])
         (void)fprintf(stderr, "%s: warning: the usage store is not copied: %s\n", j->args->path,
                       m->no_usage.text);
+    if (whole && m->no_usage.text[0] && m->usage_index == 0)
+        (void)fprintf(stderr,
+                      "%s: the ledger is copied, and a restore makes the reports from its log\n",
+                      j->args->path);
     if (whole || !mend)
         return;
     if (m->log_first == 1 && m->usage_index == 0 && m->no_usage.text[0])

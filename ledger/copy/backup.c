@@ -123,6 +123,30 @@ static int advance(struct taking *k, struct store_why *why)
     return rv;
 }
 
+/* The ledger's backup must not depend on the usage store. A failure can leave both copies half
+ * advanced, so the second attempt begins with a new copy of the state. */
+static int advance_or_drop_usage(struct taking *k, struct store_why *why)
+{
+    char path[PATH_MAX];
+    int rv = advance(k, why);
+    if (rv == 0 && k->has_usage)
+        rv = note_usage(k, why);
+    if (rv == 0 || !k->has_usage)
+        return rv;
+    k->m.no_usage = *why;
+    k->has_usage = false;
+    k->usage = (struct usage_snapshot){0};
+    k->m.usage_index = 0;
+    k->m.usage_gaps = 0;
+    k->m.usage_bytes = 0;
+    files_remove(files_path(k->partial, "usage", path));
+    files_remove(files_path(k->partial, "state", path));
+    rv = copy_state(k, why);
+    if (rv == 0)
+        rv = advance(k, why);
+    return rv;
+}
+
 /* ---- the log ---- */
 
 static bool on_entries(void *ctx, uint64_t last, uint64_t raw_bytes)
@@ -194,9 +218,7 @@ static int fill(struct taking *k, struct store_why *why)
     if (rv == 0)
         rv = copy_usage(k, why);
     if (rv == 0)
-        rv = advance(k, why);
-    if (rv == 0 && k->has_usage)
-        rv = note_usage(k, why);
+        rv = advance_or_drop_usage(k, why);
     if (rv == 0)
         rv = archive_open(&k->files, files_path(k->partial, "log", path), ARCHIVE_WRITE, why);
     if (rv == 0)

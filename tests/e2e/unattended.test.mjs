@@ -2,9 +2,10 @@
 // A node that nobody watches: its backups are current, it recovers from a full disk, and it fits
 // its memory.
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import test from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
 import { Cluster } from './lib/cluster.mjs';
@@ -77,6 +78,28 @@ test('F45_the_backup_of_a_single_node_has_every_acknowledged_charge', async (t) 
     await charge();
     await cluster.killNode(1);
     await assertBackupHas(t, cluster, acme, 6);
+});
+
+test('F45_a_usage_store_that_cannot_advance_does_not_stop_a_backup', async (t) => {
+    const { cluster, acme, charge } = await start(t);
+    const usage = join(cluster.dataDir(1), 'usage');
+    const earlier = join(temporary(t), 'earlier');
+    await endCheckpoints(cluster);
+    await charge();
+    assert.equal(await reported(acme), 3 * PRICE); // The store is ahead of the checkpoint.
+    assert.equal((await cluster.ledger('backup', 1, '--to', earlier)).status, 0);
+    await charge();
+    await cluster.killNode(1);
+    rmSync(usage, { recursive: true });
+    cpSync(join(earlier, 'usage'), usage, { recursive: true });
+    const db = new DatabaseSync(join(usage, 'usage.sqlite'));
+    db.exec("CREATE TRIGGER stuck BEFORE UPDATE ON position WHEN new.entry > old.entry BEGIN SELECT RAISE(ABORT, 'stuck'); END");
+    db.close();
+
+    const { warnings, restored } = await backUpAndRestore(t, cluster, acme);
+    assert.match(warnings, /the usage store is not copied: .*stuck\n.*a restore makes the reports from its log/);
+    assert.equal((await restored.show()).usage_nanos, 6 * PRICE);
+    assert.equal(await reported(restored), 6 * PRICE);
 });
 
 test('F45_a_backup_of_one_of_three_has_what_is_committed_and_no_more', async (t) => {
