@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // F61: a price that is probably below the bill does not go unnoticed. Real hosts are only named: --check calls no provider.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import test, { after } from 'node:test';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
@@ -11,6 +11,7 @@ const mock = await startMock({ after });
 const m = new Machine({ after }, mock, {});
 await m.setup(...FREE_PORTS, '--local-url', `${mock}/v1`);
 await m.run();
+appendFileSync(m.file('edge.conf'), '; After an edit, a second setup only prints the lines.\n');
 const first = readFileSync(m.file('edge.conf'), 'utf8');
 writeFileSync(m.file('keys/openai'), PROVIDER_KEY, { mode: 0o600 });
 

@@ -9,6 +9,7 @@
 #include "tools/ctl/setup/edge_folder.h"
 #include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/ini.h"
+#include "tools/ctl/setup/rights.h"
 #include "tools/ctl/setup/setup.h"
 
 struct add_edge {
@@ -133,9 +134,7 @@ static int plan_folder(struct add_edge *e)
     f->dir = disk_path(out, f->name.text);
     f->left_out = yyjson_mut_arr(e->c->doc);
     f->not_copied = yyjson_mut_arr(e->c->doc);
-    if (disk_has(out, f->name.text))
-        return ctl_fail(e->c, CTL_USAGE, "exists", "%s exists: remove it first", f->dir.text);
-    return disk_check_writable(e->c, out);
+    return handover_check_out(e->c, out, f->name.text);
 }
 
 /* ---- the files ---- */
@@ -163,7 +162,7 @@ static int issue_certificates(struct add_edge *e)
     return CTL_OK;
 }
 
-static int write_record(struct add_edge *e)
+static int write_record(struct add_edge *e, const char *dir)
 {
     struct ctl *c = e->c;
     yyjson_mut_val *record = yyjson_mut_obj(c->doc);
@@ -171,7 +170,7 @@ static int write_record(struct add_edge *e)
     out_text(c, record, "edge", e->folder.name.text);
     if (models)
         yyjson_mut_obj_add_val(c->doc, record, "models", yyjson_mut_val_mut_copy(c->doc, models));
-    return setup_write_record(c, e->folder.dir.text, record);
+    return setup_write_record(c, dir, record);
 }
 
 static int move_node(struct add_edge *e, const char *dir)
@@ -182,22 +181,30 @@ static int move_node(struct add_edge *e, const char *dir)
                    {e->node_section.text, "client", e->node_address.text});
 }
 
+static int fill_folder(void *ctx, const char *dir)
+{
+    struct add_edge *e = ctx;
+    struct edge_folder folder = e->folder;
+    folder.dir = disk_format("%s", dir);
+    int rv = edge_folder_write(e->c, &folder);
+    if (rv == CTL_OK)
+        rv = move_node(e, dir);
+    if (rv == CTL_OK)
+        rv = write_record(e, dir);
+    return rv;
+}
+
 static int write_files(struct add_edge *e)
 {
-    const char *out = args_text(e->a, "out");
-    int rv = handover_make_out(e->c, out);
-    if (rv == CTL_OK)
-        rv = edge_folder_write(e->c, &e->folder);
-    if (rv == CTL_OK)
-        rv = move_node(e, e->folder.dir.text);
-    if (rv == CTL_OK)
-        rv = write_record(e);
-    if (rv == CTL_OK)
-        rv = handover_give(e->c, e->folder.dir.text);
-    if (rv == CTL_OK)
-        rv = move_node(e, e->place.dir);
+    const struct handover_folder folder = {args_text(e->a, "out"), e->folder.name.text, fill_folder,
+                                           e};
+    int rv = handover_write(e->c, &folder);
     if (rv != CTL_OK)
-        (void)disk_remove(e->c, out, e->folder.name.text);
+        return rv;
+    rights_restore_for_top(&e->place);
+    rv = move_node(e, e->place.dir);
+    if (rv != CTL_OK)
+        (void)disk_remove(e->c, folder.out, folder.name);
     return rv;
 }
 
@@ -261,8 +268,11 @@ static int run(void *ctx, const struct args *a)
         read_hosts, plan_address, plan_node, plan_folder, issue_certificates, write_files, report};
     struct add_edge e = {.c = ctx, .a = a};
     int rv = handover_open(e.c, a, &e.place, &e.record);
+    if (rv == CTL_OK)
+        rv = rights_lower_or_refuse(e.c, &e.place);
     for (size_t i = 0; rv == CTL_OK && i < sizeof steps / sizeof *steps; i++)
         rv = steps[i](&e);
+    (void)rights_restore();
     base_conf_free(e.folder.conf);
     return rv;
 }

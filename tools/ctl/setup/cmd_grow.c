@@ -8,6 +8,7 @@
 #include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/rights.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <stdlib.h>
@@ -19,6 +20,7 @@ struct grow {
     struct init_plan plan;  /* hosts and ports */
     yyjson_mut_val *record; /* of this machine's setup */
     unsigned own;           /* this machine's node */
+    unsigned machine;       /* the node whose folder is being written */
     bool on_loopback;       /* this machine's edge */
     char hosts[INIT_LIST_TEXT], names[INIT_LIST_TEXT];
     const char *name[INIT_LIST_MAX]; /* of --web-hosts */
@@ -123,9 +125,7 @@ static int open_edge(struct grow *g, const char *dir, unsigned n)
     const struct disk_path cert = disk_format("certs/edge-%u-web.crt", n);
     const struct disk_path key = disk_format("certs/edge-%u-web.key", n);
     const struct disk_path url = reach_address("https://", host, g->plan.web_port);
-    int rv = issue(g, CERTS_KIND_WEB, "edge-", n);
-    if (rv == CTL_OK)
-        rv = INI_SET(g->c, dir, "ctl.conf", {"web", "url", url.text});
+    const int rv = INI_SET(g->c, dir, "ctl.conf", {"web", "url", url.text});
     if (rv != CTL_OK)
         return rv;
     return INI_SET(g->c, dir, "edge.conf",
@@ -157,6 +157,8 @@ static int give_identity(struct grow *g, const char *dir, unsigned n)
     if (rv == CTL_OK)
         rv = issue(g, CERTS_KIND_CTL, "ctl-", n);
     if (rv == CTL_OK)
+        rv = issue(g, CERTS_KIND_WEB, "edge-", n);
+    if (rv == CTL_OK)
         rv = INI_SET(g->c, dir, "node.conf", {"node", "id", disk_format("%u", n).text},
                      {"tls", "peer_cert", disk_format("certs/node-%u.pem", n).text},
                      {"tls", "client_cert", disk_format("certs/node-%u-client.pem", n).text});
@@ -179,10 +181,12 @@ static int write_record(struct grow *g, const char *dir, unsigned n)
     return setup_write_record(g->c, dir, record);
 }
 
-static int write_machine(struct grow *g, const char *dir, unsigned n)
+static int write_machine(void *ctx, const char *dir)
 {
     static const char *const confs[] = {"node.conf", "edge.conf", "ctl.conf", "cluster.conf"};
     static const char *const others[] = {"certs/web-ca.crt", "providers.env"};
+    struct grow *g = ctx;
+    const unsigned n = g->machine;
     int rv = disk_folders(g->c, dir);
     for (size_t i = 0; rv == CTL_OK && i < sizeof confs / sizeof *confs; i++)
         rv = disk_copy(g->c, g->place.dir, dir, confs[i]);
@@ -198,8 +202,6 @@ static int write_machine(struct grow *g, const char *dir, unsigned n)
         rv = disk_copy(g->c, g->place.dir, dir, others[i]);
     if (rv == CTL_OK)
         rv = write_record(g, dir, n);
-    if (rv == CTL_OK)
-        rv = handover_give(g->c, dir);
     return rv;
 }
 
@@ -208,20 +210,17 @@ static int write_machines(struct grow *g)
     struct ctl *c = g->c;
     const char *out = args_text(g->a, "out");
     yyjson_mut_val *folders = out_list(c, "folders");
-    int rv = disk_check_writable(c, out);
+    int rv = CTL_OK;
     for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++)
-        if (n != g->own && disk_has(out, disk_format("machine-%u", n).text))
-            rv = ctl_fail(c, CTL_USAGE, "exists", "%s/machine-%u exists: remove it first", out, n);
-    if (rv == CTL_OK)
-        rv = handover_make_out(c, out);
+        if (n != g->own)
+            rv = handover_check_out(c, out, disk_format("machine-%u", n).text);
     for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++) {
         if (n == g->own)
             continue;
-        const struct disk_path dir = disk_path(out, disk_format("machine-%u", n).text);
-        rv = write_machine(g, dir.text, n);
-        if (rv != CTL_OK)
-            (void)disk_remove(c, out, disk_format("machine-%u", n).text);
-        yyjson_mut_arr_add_strcpy(c->doc, folders, dir.text);
+        const struct disk_path name = disk_format("machine-%u", n);
+        g->machine = n;
+        rv = handover_write(c, &(struct handover_folder){out, name.text, write_machine, g});
+        yyjson_mut_arr_add_strcpy(c->doc, folders, disk_path(out, name.text).text);
     }
     return rv;
 }
@@ -257,9 +256,13 @@ static int run(void *ctx, const struct args *a)
         rv = write_machines(&g);
     const bool opens = args_given(a, "open-edge") && (g.on_loopback || args_given(a, "force"));
     if (rv == CTL_OK && opens)
+        rv = issue(&g, CERTS_KIND_WEB, "edge-", g.own);
+    rights_restore_for_top(&g.place);
+    if (rv == CTL_OK && opens)
         rv = open_edge(&g, g.place.dir, g.own);
     if (rv == CTL_OK)
         rv = write_members(&g, g.place.dir);
+    (void)rights_restore();
     if (rv == CTL_OK)
         report(&g, opens);
     return rv;

@@ -3,6 +3,7 @@
  */
 #include "tools/ctl/setup/keeper.h"
 #include "tools/ctl/setup/renewal.h"
+#include "tools/ctl/setup/rights.h"
 #include "tools/ctl/setup/units.h"
 
 static int reload(struct ctl *c, const struct place *p)
@@ -21,6 +22,8 @@ static int renew(void *ctx, const struct args *a)
     int rv = place_find(c, args_text(a, "dir"), &place);
     if (rv == CTL_OK)
         rv = place_need_installed(c, &place);
+    if (rv == CTL_OK)
+        rv = rights_lower_or_refuse(c, &place);
     if (rv != CTL_OK)
         return rv;
     return renewal_report(c, &place, reload);

@@ -237,6 +237,7 @@ static const struct {
     {setup_check_join, ALWAYS},
     {setup_check_edge_flags, EDGE_ONLY},
     {setup_check_data, HAD_DATA},
+    {setup_add_providers, INSTALLED},
     {open_keeper, ALWAYS},
     {setup_make_data, LACKS_DATA},
     {check_node, HAS_NODE},
@@ -344,6 +345,7 @@ const struct args_command cmd_setup = {
              "--preserve-env=OPENAI_API_KEY,ANTHROPIC_API_KEY'.\n\n"
              "As root it hands the programs to systemd. Otherwise 'holdfastctl run' keeps them "
              "running.\n\n"
-             "A second setup finishes one that was interrupted. It changes nothing that stands.",
+             "A second setup finishes one that was interrupted. It changes nothing that stands, "
+             "but after a setup with --local-url it can add the provider of a key file.",
     .example = "holdfastctl setup\n"
                "holdfastctl setup --yes --run --local-url http://127.0.0.1:11434/v1"};

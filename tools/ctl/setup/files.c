@@ -134,6 +134,7 @@ static int write_new(struct setup *s, const char *draft)
         rv = disk_write(s->c, draft, texts[i].name, disk_text_close(&text), 0644);
         free(text.p);
     }
+    setup_note_edge_conf(s, draft);
     return rv == CTL_OK ? write_certs(s, draft) : rv;
 }
 

@@ -11,14 +11,23 @@
 enum { HANDOVER_FIRST_EDGE = LEDGER_NODES_MAX + 1 };
 
 /* Finds the installation that --dir names, reads its record (setup.h), and locks it until the
- * program ends. Fails unless it has a node and the keys of the CAs. */
+ * program ends. Fails unless it has a node and the keys of the CAs. Root then has the rights of
+ * the installation's user (rights.h), until the caller restores its own. */
 int handover_open(struct ctl *c, const struct args *a, struct place *p, yyjson_mut_val **record);
 /* Returns the address on which an edge listens if its clients call it by this address or name. */
 const char *handover_listen_host(const char *host);
-/* Makes the folder that --out names, if it is missing. */
-int handover_make_out(struct ctl *c, const char *out);
-/* Gives a folder and its files to the user who has called sudo, so that this user can copy them. */
-int handover_give(struct ctl *c, const char *dir);
+
+/* Fails unless the folder OUT/NAME is new, and can be made. */
+int handover_check_out(struct ctl *c, const char *out, const char *name);
+struct handover_folder {
+    const char *out, *name;
+    int (*fill)(void *ctx,
+                const char *dir); /* `dir` may be missing, and may be a temporary path. */
+    void *ctx;
+};
+/* Makes OUT/NAME, and gives it to the user who has called sudo, so that this user can copy it.
+ * After a failure, the folder does not exist. */
+int handover_write(struct ctl *c, const struct handover_folder *f);
 
 /* Appends a numbered step for the operator to the list `next`. */
 void handover_step(struct ctl *c, yyjson_mut_val *next, const char *text);

@@ -168,6 +168,16 @@ static int read_cloud(struct ctl *c, const struct args *a, bool asks, bool named
     return rv;
 }
 
+int providers_read_cloud(struct ctl *c, const struct args *a, enum provider_id id,
+                         struct providers *p)
+{
+    p->one[id].id = id;
+    const int rv = read_cloud(c, a, false, true, &p->one[id]);
+    if (rv != CTL_OK)
+        return rv;
+    return check_clear_text(c, &p->one[id]);
+}
+
 /* ---- the local server ---- */
 
 static int take_model(struct ctl *c, const char *name, void *ctx)

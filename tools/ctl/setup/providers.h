@@ -53,6 +53,9 @@ struct providers {
 /* Fills *p from flags and the environment. If `asks` is true, it asks the user for what is missing.
  * It writes no file. The caller must wipe *p afterwards, because it holds API keys. */
 int providers_read(struct ctl *c, const struct args *a, bool asks, struct providers *p);
+/* The same for OpenAI or Anthropic alone, without questions. */
+int providers_read_cloud(struct ctl *c, const struct args *a, enum provider_id id,
+                         struct providers *p);
 /* Writes the API keys, and the CA file of the local server, into DIR/keys. */
 int providers_write_keys(struct ctl *c, const struct providers *p, const char *dir);
 void providers_print(FILE *f, const struct providers *p);

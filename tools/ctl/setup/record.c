@@ -20,13 +20,23 @@ int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record)
     return CTL_OK;
 }
 
-int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record)
+static int write_record(struct ctl *c, const char *dir, const char *name, yyjson_mut_val *record)
 {
     char *text = yyjson_mut_val_write(record, YYJSON_WRITE_PRETTY, NULL);
-    const int rv = text ? disk_write(c, dir, PLACE_PENDING, text, 0600)
+    const int rv = text ? disk_write(c, dir, name, text, 0600)
                         : ctl_fail(c, CTL_USAGE, "usage", "a flag's value is not UTF-8");
     free(text);
     return rv;
+}
+
+int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record)
+{
+    return write_record(c, dir, PLACE_PENDING, record);
+}
+
+int setup_update_record(struct setup *s)
+{
+    return write_record(s->c, s->place.dir, PLACE_DONE, s->record);
 }
 
 int setup_mark_done(struct setup *s)

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/renewal.h"
 
-#include "proto/base/check.h"
 #include "tools/certs/renew.h"
+#include "tools/ctl/setup/rights.h"
 
 #include <errno.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 static const struct use {
     const char *conf, *section, *key;
@@ -56,24 +54,16 @@ static bool renew_each(const struct place *p, struct outcome all[USES])
     return any;
 }
 
-/* Outside a system installation, the programs' user owns the configuration and the folders. That
- * user could lead root to any file, so root takes that user's rights. */
 static bool renew_all(const struct place *p, struct outcome all[USES])
 {
-    struct stat certs;
-    const bool found = lstat(disk_path(p->dir, "certs").text, &certs) == 0;
-    if (p->system || geteuid() != 0 || (found && certs.st_uid == 0))
-        return renew_each(p, all);
-    const gid_t group = getegid();
     bool any = false;
     memset(all, 0, USES * sizeof *all);
-    if (found && setegid(certs.st_gid) == 0 && seteuid(certs.st_uid) == 0)
+    if (rights_try_lower(p))
         any = renew_each(p, all);
     else
-        all[0].result = certs_fail(&all[0].error, -EPERM, "cannot act as the owner of %s/certs: %s",
+        all[0].result = certs_fail(&all[0].error, -EPERM, "cannot act as the owner of %s: %s",
                                    p->dir, strerror(errno));
-    const bool is_root_again = seteuid(0) == 0 && setegid(group) == 0;
-    CHECK(is_root_again);
+    (void)rights_restore();
     return any;
 }
 

@@ -156,6 +156,12 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "Local models cost $%s for a million tokens of input, and $%s for "
                  "output.",
                  setup_text(s->record, "input"), setup_text(s->record, "output"));
+    if (s->added[PROVIDER_OPENAI])
+        add_line(c, notices,
+                 "OpenAI was added. It gets each model without a route of its own, at that model's "
+                 "price.");
+    if (s->added[PROVIDER_ANTHROPIC])
+        add_line(c, notices, "Anthropic was added. It gets the models claude-*, at their prices.");
     if (setup_is_edge_only(s))
         add_line(c, notices, "Manage keys and budgets on a machine with a node.");
     else if (setup_text(c->out, "ca")[0])
@@ -203,7 +209,7 @@ static void say_block(const char *title, yyjson_mut_val *lines, const char *othe
 
 static void say_facts(const struct setup *s, yyjson_mut_val *out)
 {
-    if (s->found == PLACE_INSTALLED && !setup_recovers(s))
+    if (s->found == PLACE_INSTALLED && !setup_recovers(s) && !setup_has_added(s))
         say("Holdfast is set up already in %s. That stays as it is.\n\n", s->place.dir);
     else
         say("Holdfast is set up in %s.\n\n", s->place.dir);

@@ -8,7 +8,7 @@
  * (place.h). One of these files is the *record*: a JSON object with the user's answers to the
  * setup's questions. Each later step checks what is already done, and does only the rest. After the
  * last step, the record is renamed from setup.pending to setup.done. Running the setup again then
- * changes neither the files nor the ledger.
+ * changes neither the files nor the ledger, except that it can add a provider (add_provider.c).
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
 #define HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
@@ -30,8 +30,9 @@ struct setup {
     int lock;
     bool systemd; /* If true, systemd runs the node and the edge. */
     struct keeper keeper;
+    struct providers providers; /* The providers that this run writes. */
+    bool added[PROVIDERS];      /* A second setup has added these. */
     /* The fields from here to `forwarded` are set only for a new installation. */
-    struct providers providers;
     struct init_plan plan;
     char listen[REACH_HOST_MAX];
     /* Clients reach this machine by these host names. The first appears in printed URLs. */
@@ -76,6 +77,11 @@ static inline bool setup_recovers(const struct setup *s)
     return args_given(s->a, "restore") || args_given(s->a, "seed");
 }
 
+static inline bool setup_has_added(const struct setup *s)
+{
+    return s->added[PROVIDER_OPENAI] || s->added[PROVIDER_ANTHROPIC];
+}
+
 static inline bool setup_web_has_tls(const struct setup *s)
 {
     return !reach_is_loopback(s->listen) && !s->forwarded;
@@ -94,6 +100,13 @@ setup_step setup_mark_done;
 /* Reads the setup's record from `dir` into c->doc. A missing file gives an empty object. */
 int setup_read_record(struct ctl *c, const char *dir, yyjson_mut_val **record);
 int setup_write_record(struct ctl *c, const char *dir, yyjson_mut_val *record);
+/* Replaces the record of a finished setup. */
+setup_step setup_update_record;
+
+/* ---- add_provider.c ---- */
+setup_step setup_add_providers;
+/* Notes a hash of DIR/edge.conf in the record, by which a later setup sees an edit. */
+void setup_note_edge_conf(struct setup *s, const char *dir);
 
 /* ---- recover.c: finds the node's data, or brings them back ---- */
 setup_step setup_check_recovery, setup_check_data;
@@ -136,13 +149,17 @@ struct setup_stands {
     yyjson_mut_val *providers; /* This array has the name and base_url of each provider. */
 };
 int setup_read_stands(struct setup *s, struct setup_stands *out);
+/* Returns whether `grow` or `add-edge` has made more edges, each with its own edge.conf. */
+bool setup_has_other_edges(const struct setup *s);
 
 /* ---- unapplied.c ---- */
 /* Returns the flags of this run as a JSON object, which is stored in the record. */
 yyjson_mut_val *setup_flags(struct setup *s);
+/* Notes the flags of the added providers in the record. */
+void setup_note_added_flags(struct setup *s);
 /* Lists in the command's output the flags and provider API keys that this run has ignored, each
  * with advice on how to apply it. They are ignored when the user runs the setup a second time,
- * because a second run changes no settings. */
+ * because a second run changes no existing settings. */
 void setup_list_unapplied(struct setup *s);
 
 /* ---- report.c ---- */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads from edge.conf how the edge is called and whom it calls. The file may have been edited.
  */
+#include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/setup.h"
 
 /* The dashboard's URL has the name by which other machines know this one. */
@@ -36,6 +37,12 @@ static void read_providers(struct ctl *c, struct base_conf *conf, struct setup_s
         for (enum provider_id id = 0; id < PROVIDERS; id++)
             out->has[id] = out->has[id] || strcmp(name, provider_facts[id].name) == 0;
     }
+}
+
+bool setup_has_other_edges(const struct setup *s)
+{
+    return setup_joins(s) || setup_is_edge_only(s) || disk_has(s->place.dir, "certs/edge-2.pem") ||
+           handover_next_edge(&s->place) > HANDOVER_FIRST_EDGE;
 }
 
 int setup_read_stands(struct setup *s, struct setup_stands *out)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A second setup changes nothing. This says which of its flags and keys were left aside, and how
- * these things are changed instead.
+ * A second setup can only add a provider. This says which of its flags and keys were left aside,
+ * and how these things are changed instead.
  */
 #include "proto/base/conf.h"
 #include "proto/base/typed.h"
@@ -60,6 +60,28 @@ yyjson_mut_val *setup_flags(struct setup *s)
     return flags;
 }
 
+static bool is_flag_of(enum provider_id id, const char *flag)
+{
+    const struct provider_facts *f = &provider_facts[id];
+    return strcmp(flag, f->key_flag) == 0 || strcmp(flag, f->url_flag) == 0;
+}
+
+static bool is_applied(const struct setup *s, const char *flag)
+{
+    for (enum provider_id id = 0; id < PROVIDERS; id++)
+        if (s->added[id] && is_flag_of(id, flag))
+            return true;
+    return false;
+}
+
+void setup_note_added_flags(struct setup *s)
+{
+    yyjson_mut_val *flags = yyjson_mut_obj_get(s->record, "flags");
+    for (const struct way *w = ways; w < ways + sizeof ways / sizeof *ways; w++)
+        if (args_given(s->a, w->flag) && is_applied(s, w->flag))
+            out_text(s->c, flags, w->flag, values_of(s, w->flag).text);
+}
+
 static void add(struct setup *s, yyjson_mut_val *list, const char *prefix, const char *name,
                 struct disk_text *how)
 {
@@ -81,7 +103,7 @@ static void print_provider(FILE *out, const struct setup *s, enum provider_id id
     const bool lacks_version = id == PROVIDER_ANTHROPIC && !strstr(url, "/v1");
     disk_print(out,
                "add [provider %s] and a [route] to %s/edge.conf. Put the key into keys/%s beside "
-               "it, with the same owner and the mode 600. Add these lines:\n"
+               "it, with the owner of batches.token and the mode 600. Add these lines:\n"
                "[provider %s]\nbase_url = %s%s\napi_key_file = keys/%s\n",
                f->name, s->place.dir, f->name, f->name, url, lacks_version ? "/v1" : "", f->name);
     if (id == PROVIDER_ANTHROPIC)
@@ -121,6 +143,8 @@ static bool tell_how_to_add(const struct setup *s, enum provider_id id, struct d
         FILE *out = disk_text_open(how);
         print_provider(out, s, id);
         print_route(out, conf, id);
+        if (setup_has_other_edges(s))
+            disk_print(out, ". Do the same for each other edge");
     }
     base_conf_free(conf);
     return lacks;
@@ -130,13 +154,9 @@ static bool tell_how_to_add(const struct setup *s, enum provider_id id, struct d
 
 static void tell_way(const struct setup *s, const struct way *w, struct disk_text *how)
 {
-    for (enum provider_id id = 0; id < PROVIDER_LOCAL; id++) {
-        const struct provider_facts *f = &provider_facts[id];
-        const bool names_it =
-            strcmp(w->flag, f->key_flag) == 0 || strcmp(w->flag, f->url_flag) == 0;
-        if (names_it && tell_how_to_add(s, id, how))
+    for (enum provider_id id = 0; id < PROVIDER_LOCAL; id++)
+        if (is_flag_of(id, w->flag) && tell_how_to_add(s, id, how))
             return;
-    }
     if (w->command)
         disk_print(disk_text_open(how), "%s: %s", w->what,
                    place_command(&s->place, w->command).text);
@@ -188,7 +208,7 @@ void setup_list_unapplied(struct setup *s)
         return;
     for (const struct way *w = ways; w < ways + sizeof ways / sizeof *ways; w++) {
         struct disk_text how;
-        if (!args_given(s->a, w->flag))
+        if (!args_given(s->a, w->flag) || is_applied(s, w->flag))
             continue;
         if (is_as_before(s, w->flag)) { /* a container gives its flags at each start */
             if (s->found == PLACE_INSTALLED)

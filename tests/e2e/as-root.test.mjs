@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// F67: in another user's installation, root reads and writes only what that user may.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
+
+const COMMANDS = ['add-edge --port 1 --node-host 127.0.0.2', 'grow --hosts 127.0.0.1,127.0.0.2,127.0.0.3 --open-edge'];
+
+test('F67_root_in_a_users_installation', { skip: process.getuid() !== 0 && 'it needs root' }, async (t) => {
+    const m = new Machine(t, await startMock(t));
+    await m.setup(...FREE_PORTS);
+    const ctl = (words) => m.shell(`holdfastctl ${words} --dir copy`, { SUDO_UID: '4321' });
+    const prepare = (script) => m.shell(`chmod 755 . && rm -rf copy private && mkdir -m 770 private
+        cp -a holdfast copy && chown -R 65534 copy && ${script}`);
+
+    for (const [name, script] of [['all is the user\'s', 'true'], ['the top folder is root\'s', 'chown 0 copy && chmod 755 copy']]) {
+        await t.test(name, async () => {
+            await prepare(script);
+            for (const words of COMMANDS) {
+                await ctl(`${words} --out private`);
+            }
+            assert.equal(await m.shell('ls -A private'), 'edge-10\nmachine-2\nmachine-3\n');
+            assert.equal(await m.shell('find copy/* ! -uid 65534; find private/* ! -uid 4321'), '');
+        });
+    }
+    await t.test('links lead to no file of root', async () => {
+        for (const script of ['install -m 640 copy/keys/openai secret && ln -sf ../../secret copy/keys/openai',
+            'cp -a holdfast/certs private && rm -r copy/certs && ln -s ../private/certs copy && chown -h 65534 copy/certs']) {
+            await prepare(script);
+            const before = await m.shell('find private');
+            for (const words of COMMANDS) {
+                await assert.rejects(ctl(`${words} --out private`), /Permission denied/);
+            }
+            assert.equal(await m.shell('find private'), before);
+        }
+    });
+    await t.test('root\'s files in a user\'s folder are refused', async () => {
+        await prepare('chown -R 0 copy/*');
+        for (const words of [COMMANDS[0], 'certs renew']) {
+            await assert.rejects(ctl(words), /belongs to another user/);
+        }
+    });
+});

@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The one change that a second setup makes: it adds OpenAI or Anthropic to an installation that
+ * began with a local server, such as the mock. The routes become those of a first setup with both.
+ *
+ * The record has a hash of edge.conf. If anybody else has changed that file, it stays as it is, and
+ * unapplied.c prints the lines.
+ */
+#include "proto/base/file.h"
+#include "proto/hash.h"
+#include "tools/ctl/setup/ini.h"
+#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/rights.h"
+#include "tools/ctl/setup/setup.h"
+#include "tools/ctl/setup/units.h"
+
+#include <stdlib.h>
+
+#define HASH_FIELD "edge_conf_sha256"
+
+enum { EDITS_OF_PROVIDER = 4 };
+
+/* ---- whether it is safe ---- */
+
+/* Returns "" if the file cannot be read. */
+static struct disk_path hash_of_edge_conf(const char *dir)
+{
+    struct disk_path out = {""};
+    struct proto_hash hash;
+    char *text = base_file_read(disk_path(dir, "edge.conf").text, DISK_FILE_MAX, NULL);
+    if (!text)
+        return out;
+    proto_sha256_of(text, strlen(text), &hash);
+    free(text);
+    struct proto_text t = proto_text_over(out.text, sizeof out.text);
+    proto_text_hex(&t, hash.b, sizeof hash.b);
+    return out;
+}
+
+void setup_note_edge_conf(struct setup *s, const char *dir)
+{
+    (void)yyjson_mut_obj_remove_key(s->record, HASH_FIELD);
+    out_text(s->c, s->record, HASH_FIELD, hash_of_edge_conf(dir).text);
+}
+
+/* A container gives its flags at each start, and they count only at the first. */
+static bool may_edit(const struct setup *s)
+{
+    if (args_given(s->a, "container") || setup_recovers(s) || setup_has_other_edges(s))
+        return false;
+    const char *noted = setup_text(s->record, HASH_FIELD);
+    const bool began_local = yyjson_mut_obj_get(s->record, "models") != NULL;
+    return began_local && noted[0] && strcmp(noted, hash_of_edge_conf(s->place.dir).text) == 0;
+}
+
+/* After the first setup, the providers' variables often lead clients to the edge. */
+static int refuse_own_url(struct setup *s, const struct setup_stands *stands, enum provider_id id)
+{
+    const char *url = s->providers.one[id].url;
+    const struct provider_facts *f = &provider_facts[id];
+    char host[REACH_HOST_MAX] = "", own_host[REACH_HOST_MAX] = "";
+    (void)reach_host_of(url, host);
+    (void)reach_host_of(stands->url.text, own_host);
+    const struct disk_path own_port = disk_format("%s/", strrchr(stands->url.text, ':'));
+    const bool is_here = reach_is_loopback(host) || strcmp(host, own_host) == 0;
+    if (!is_here || !strstr(url, own_port.text))
+        return CTL_OK;
+    return ctl_fail(s->c, CTL_USAGE, "usage",
+                    "%s is Holdfast's own URL, not that of %s: unset $%s, or give another --%s",
+                    url, f->title, f->url_variable, f->url_flag);
+}
+
+/* A key in the environment is not enough: it may be there for another program. */
+static int read_providers(struct setup *s)
+{
+    struct setup_stands stands;
+    int rv = setup_read_stands(s, &stands);
+    for (enum provider_id id = 0; rv == CTL_OK && id < PROVIDER_LOCAL; id++) {
+        if (stands.has[id] || !args_given(s->a, provider_facts[id].key_flag))
+            continue;
+        s->added[id] = true;
+        rv = providers_read_cloud(s->c, s->a, id, &s->providers);
+        if (rv == CTL_OK)
+            rv = refuse_own_url(s, &stands, id);
+    }
+    return rv;
+}
+
+/* ---- the change ---- */
+
+static int write_keys(struct setup *s)
+{
+    const struct disk_path keys = disk_path(s->place.dir, "keys");
+    int rv = providers_write_keys(s->c, &s->providers, s->place.dir);
+    for (enum provider_id id = 0; rv == CTL_OK && id < PROVIDER_LOCAL; id++) {
+        const struct disk_path file = disk_path(keys.text, provider_facts[id].name);
+        if (s->added[id] && s->place.system)
+            rv = owner_give_file(s->c, &s->place, file.text);
+    }
+    return rv;
+}
+
+static int write_edge_conf(struct setup *s)
+{
+    struct ini_edit edits[PROVIDER_LOCAL * EDITS_OF_PROVIDER + 1] = {{0}}, *edit = edits;
+    const struct provider *one = s->providers.one;
+    if (s->added[PROVIDER_ANTHROPIC]) {
+        *edit++ = (struct ini_edit){"provider anthropic", "api_key_file", "keys/anthropic"};
+        *edit++ = (struct ini_edit){"provider anthropic", "kind", "anthropic"};
+        *edit++ = (struct ini_edit){"provider anthropic", "base_url", one[PROVIDER_ANTHROPIC].url};
+        *edit++ = (struct ini_edit){"route claude-*", "provider", "anthropic"};
+    }
+    if (s->added[PROVIDER_OPENAI]) {
+        *edit++ = (struct ini_edit){"provider openai", "api_key_file", "keys/openai"};
+        *edit++ = (struct ini_edit){"provider openai", "base_url", one[PROVIDER_OPENAI].url};
+        *edit++ = (struct ini_edit){.section = "route *"}; /* This removes the local price. */
+        *edit = (struct ini_edit){"route *", "provider", "openai"};
+    }
+    return ini_set(s->c, s->place.dir, "edge.conf", "edge.conf", edits);
+}
+
+static int write_files(struct setup *s)
+{
+    int rv = rights_lower_or_refuse(s->c, &s->place);
+    if (rv == CTL_OK)
+        rv = write_keys(s);
+    rights_restore_for_top(&s->place);
+    if (rv == CTL_OK)
+        rv = write_edge_conf(s);
+    if (rv == CTL_OK) {
+        setup_note_edge_conf(s, s->place.dir);
+        setup_note_added_flags(s);
+        rv = setup_update_record(s);
+    }
+    (void)rights_restore();
+    return rv;
+}
+
+int setup_add_providers(struct setup *s)
+{
+    if (!may_edit(s))
+        return CTL_OK;
+    int rv = read_providers(s);
+    if (rv == CTL_OK && setup_has_added(s))
+        rv = write_files(s);
+    explicit_bzero(s->providers.one, sizeof s->providers.one);
+    if (rv != CTL_OK || !setup_has_added(s))
+        return rv;
+    if (units_active(&s->place))
+        return units_reload(s->c);
+    if (keeper_is_taken(&s->place) && !keeper_reload(&s->place))
+        return ctl_fail(s->c, CTL_USAGE, "failed",
+                        "the provider was added, but the edge was not reloaded: send it SIGHUP");
+    return CTL_OK;
+}
