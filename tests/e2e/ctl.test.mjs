@@ -163,7 +163,7 @@ test('F38_keys_are_listed_limited_rotated_and_revoked', async () => {
     assert.deepEqual([keys[0].public, keys[0].label, keys[0].env, keys[0].models],
         [key.public, 'web', 'prod', ['flat', 'other']]);
     const listed = JSON.stringify(keys);
-    assert.equal(listed.includes(key.api_key.split('-').at(-1)), false);
+    assert.equal(listed.includes(key.api_key.slice(-12)), false);
 
     const rotated = await org.ctl('key', 'rotate', '--key', key.public);
     await assert.rejects(call(key.api_key, 'flat'), { status: 401 });

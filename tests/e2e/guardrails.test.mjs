@@ -44,7 +44,7 @@ const streams = {
 };
 
 let got; // by the provider, last
-const provider = createServer(async (request, response) => {
+const provider = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
     got = await json(request);
     const text = (got.input ?? got.messages.at(-1).content).replace('bird', 'kestrel');
     response.writeHead(200, { 'content-type': 'text/event-stream' });

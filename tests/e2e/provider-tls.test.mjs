@@ -332,7 +332,9 @@ test('calls_go_through_a_proxy', { skip: skipWithoutTinyproxy }, async (t) => {
     await until('four tunnels', () => tunnels() === 4);
 
     provider.tls.forEach((socket) => socket.end());
-    await until('the tunnels to end', () => socketsTo(provider.port).every((socket) => !socket.open));
+    const openTo = (port) => socketsTo(port).filter((socket) => socket.open).length;
+    // Those of 'h2' and 'http' lead to other providers, and may stay.
+    await until('the tunnels to end at the edge', () => openTo(provider.port) === 0 && openTo(secure) === 0 && openTo(proxy.port) <= 2);
     await served('plain');
     provider.act = (req, res) => res.writeHead(200, JSON_TYPE).end(JSON.stringify({ ...ANSWER, padding: 'x'.repeat(2_000_000) }));
     await within('a large call', served('tls', { text: 'word '.repeat(400_000) }));

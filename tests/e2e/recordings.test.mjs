@@ -20,7 +20,7 @@ const SEGMENTS = [{ start: 0, end: 1.5, text: ' Hold "fast"' }, { start: 1.5, en
 
 // Like Groq, this provider reports only in verbose_json. Like vLLM for some models, it may refuse that.
 let got;
-const provider = createServer(async (request, response) => {
+const provider = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
     got = await new Response(await buffer(request), { headers: request.headers }).formData();
     const verbose = got.get('response_format') === 'verbose_json';
     const refuses = verbose && got.get('model') === 'brief-whisper';

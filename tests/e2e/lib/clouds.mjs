@@ -91,7 +91,7 @@ export async function startClouds(t, mockUrl) {
         }
         res.writeHead(answer.status, { 'content-type': String(answer.headers.get('content-type')) }).end(await answer.text());
     };
-    const server = createServer(async (req, res) => {
+    const server = createServer({ keepAliveTimeout: 0 }, async (req, res) => {
         const seen = { method: String(req.method), url: String(req.url), headers: req.headers, body: await text(req), atMs: performance.now() };
         const one = account(seen.url.split('/')[1]);
         const forToken = /token(\?|$)/i.test(seen.url);

@@ -66,7 +66,7 @@ export class Platform {
      */
     static async start(t, mockUrl) {
         const platform = new Platform();
-        const server = createServer(async (req, res) => {
+        const server = createServer({ keepAliveTimeout: 0 }, async (req, res) => {
             const seen = { method: String(req.method), url: String(req.url), headers: req.headers, body: String(await buffer(req)) };
             const isCall = seen.url.startsWith('/v1/') && !seen.url.startsWith('/v1/credentials');
             if (!isCall) {
