@@ -76,6 +76,11 @@ export class FastClock {
         return all.includes(null) ? null : JSON.stringify(all);
     }
 
+    #wakeLoops() {
+        readSync(this.#wake, Buffer.alloc(1)); // Some kernels wake readers only if the FIFO was empty.
+        writeSync(this.#wake, '.');
+    }
+
     /** Waits until the programs have nothing to do, and this process has read what they sent. */
     async idle() {
         await until('the programs of the fast clock to be idle', async () => {
@@ -92,12 +97,12 @@ export class FastClock {
      */
     async pass(ms, { stepMs = STEP_MS, each } = {}) {
         this.#shim.stepping(true);
+        this.#wakeLoops(); // A loop that is already in a brief wait would look idle.
         await this.idle();
         for (let left = ms; left > 0; left -= stepMs) {
             this.passedMs += Math.min(left, stepMs);
             this.#shim.passed(this.passedMs);
-            readSync(this.#wake, Buffer.alloc(1)); // Some kernels wake readers only if the FIFO was empty.
-            writeSync(this.#wake, '.');
+            this.#wakeLoops();
             await each?.();
             await this.idle();
         }
