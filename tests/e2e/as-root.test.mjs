@@ -23,6 +23,13 @@ test('F67_root_in_a_users_installation', { skip: process.getuid() !== 0 && 'it n
             assert.equal(await m.shell('find copy/* ! -uid 65534; find private/* ! -uid 4321'), '');
         });
     }
+    await t.test('grow can be repeated after one that left its certificates to root', async () => {
+        await prepare('true');
+        await ctl(`${COMMANDS[1]} --out private`);
+        await m.shell('chown 0 copy/certs/*-[23][.-]* && rm -r private/*');
+        await ctl(`${COMMANDS[1]} --out private`);
+        assert.equal(await m.shell('ls -A private'), 'machine-2\nmachine-3\n');
+    });
     await t.test('links lead to no file of root', async () => {
         for (const script of ['install -m 640 copy/keys/openai secret && ln -sf ../../secret copy/keys/openai',
             'cp -a holdfast/certs private && rm -r copy/certs && ln -s ../private/certs copy && chown -h 65534 copy/certs']) {

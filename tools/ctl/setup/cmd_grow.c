@@ -12,6 +12,7 @@
 #include "tools/ctl/setup/setup.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 struct grow {
     struct ctl *c;
@@ -92,7 +93,8 @@ static int read_ports(struct grow *g)
 
 /* ---- the files ---- */
 
-/* Only a web certificate names a host, so only it is made again. */
+/* Only a web certificate names a host, so only it is made again. So is one that cannot be read:
+ * up to 0.12.0, a grow with sudo left root's files in a user's folder. */
 static int issue(struct grow *g, enum certs_kind kind, const char *prefix, unsigned n)
 {
     static struct certs_files files;
@@ -107,7 +109,8 @@ static int issue(struct grow *g, enum certs_kind kind, const char *prefix, unsig
                                           .force = true};
     const char *last = kind == CERTS_KIND_NODE ? "-client.pem" : ".pem";
     memcpy((void *)(hosts + 1), (void *)g->name, (size_t)g->n_names * sizeof *hosts);
-    if (kind != CERTS_KIND_WEB && disk_has(dir.text, disk_format("%s%u%s", prefix, n, last).text))
+    const struct disk_path path = disk_format("%s/%s%u%s", dir.text, prefix, n, last);
+    if (kind != CERTS_KIND_WEB && euidaccess(path.text, R_OK) == 0)
         return CTL_OK;
     if (certs_layout_issue(&options, kind, disk_format("%s%u", prefix, n).text, &files, &why) != 0)
         return ctl_fail(g->c, CTL_USAGE, "files", "%s", why.text);
