@@ -31,7 +31,7 @@ enum {
 
 struct creation {
     struct batch_terms terms;
-    char hash[PROTO_HASH_TEXT]; /* of the request; the ledger keeps it as `file` */
+    char file[PROTO_NAME_MAX + 1]; /* The request's hash, and the suffix of cache_terms.h. */
     yyjson_mut_doc *order;
     batch_step *admitted; /* of an upload; NULL: a batch is created */
     struct batch_target target;
@@ -273,7 +273,7 @@ static bool open_batch(struct batch_job *j)
         .provider = proto_str_of(j->id.provider->name),
         .api = proto_str_of(batch_endpoints[c->terms.endpoint]->name),
         .model = proto_str_of(c->terms.model),
-        .file = proto_str_of(c->hash),
+        .file = proto_str_of(c->file),
         .factor_ppm = c->target.route->factor_ppm,
         .lines = c->terms.lines,
         .marks = c->terms.marks,
@@ -349,7 +349,7 @@ static bool is_earlier_try(const struct batch_job *j, const struct proto_batch_r
     if (c->repeats)
         return proto_uuid_eq(&row->hold, &j->error.repeat.hold);
     const bool never_made = proto_batch_ended(row->state) && row->id.n == 0 && !row->guessed;
-    return row->key == j->who.key && proto_str_eq(row->file, proto_str_of(c->hash)) &&
+    return row->key == j->who.key && proto_str_eq(row->file, proto_str_of(c->file)) &&
            !never_made && base_wall_us() - row->created_us < REPEAT_S * INT64_C(1000000);
 }
 
@@ -409,7 +409,9 @@ void batch_create(struct batch_job *j, const struct batch_terms *terms, yyjson_m
     if (j->request.customer[0] != '\0')
         memcpy(c->terms.customer, j->request.customer, sizeof c->terms.customer);
     c->order = order;
-    proto_hash_print(hash, c->hash);
+    char digits[PROTO_HASH_TEXT];
+    proto_hash_print(hash, digits);
+    (void)snprintf(c->file, sizeof c->file, "%s%s", digits, batch_cache_suffix(terms->cache));
     if (tries != NULL && strcmp(tries, "0") != 0)
         find_earlier(j);
     else

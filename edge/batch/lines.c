@@ -2,6 +2,7 @@
 #include "edge/batch/lines.h"
 
 #include "edge/dialect/body.h"
+#include "edge/dialect/cache_mark.h"
 #include "edge/guard/document.h"
 #include "edge/hold/refusal.h"
 
@@ -223,6 +224,10 @@ static bool add_bound(struct line *x, int64_t max_output)
     }
     if (x->call.unbounded != NULL && terms->unbounded_line == 0)
         terms->unbounded_line = x->number;
+    if (edge_doubles_writes(&x->call, t->points, t->n_points))
+        terms->cache = BATCH_CACHE_DOUBLED;
+    else if (x->call.hour_cache && x->all->api->has_files) /* Anthropic reports the lifetimes. */
+        terms->cache = BATCH_CACHE_LONG;
     terms->marks += proto_batch_mark(x->custom_id);
     terms->lines++;
     return true;

@@ -21,7 +21,7 @@ enum {
     TAG_BYTES = 3,
     MAC_BYTES = crypto_stream_chacha20_ietf_NONCEBYTES,
     NUMBERS_BYTES = 40,
-    FACTS_MAX = 1 + NUMBERS_BYTES + 2 * (PROTO_NAME_MAX + 1) + sizeof(uint64_t),
+    FACTS_MAX = 1 + NUMBERS_BYTES + 2 * (PROTO_NAME_MAX + 1) + sizeof(uint64_t) + 1,
 };
 
 struct tail {
@@ -55,10 +55,13 @@ static size_t put_facts(const struct batch_id *id, uint8_t out[FACTS_MAX])
     NUMBERS(X)
 #undef X
     char *end = stpcpy(stpcpy((char *)p, id->terms.model) + 1, id->terms.customer);
-    if (id->upload != 0) { /* behind a NUL, where an edge of level 7 stops reading */
+    const bool long_cache = id->terms.cache != BATCH_CACHE_SHORT;
+    if (id->upload != 0 || long_cache) { /* behind a NUL, where an edge of level 7 stops reading */
         base_put_le((uint8_t *)end + 1, id->upload, sizeof id->upload);
         end += 1 + sizeof id->upload;
     }
+    if (long_cache)
+        *end++ = (char)id->terms.cache;
     return (size_t)(end - (char *)out);
 }
 
@@ -78,7 +81,9 @@ static void get_facts(struct batch_id *id, const uint8_t facts[FACTS_MAX])
     (void)snprintf(t->model, sizeof t->model, "%.*s", PROTO_NAME_MAX, (const char *)p);
     p += strlen(t->model) + 1;
     (void)snprintf(t->customer, sizeof t->customer, "%.*s", PROTO_NAME_MAX, (const char *)p);
-    id->upload = base_get_le(p + strlen(t->customer) + 1, sizeof id->upload);
+    p += strlen(t->customer) + 1;
+    id->upload = base_get_le(p, sizeof id->upload);
+    t->cache = p[sizeof id->upload];
 }
 
 /* ---- the seal ---- */

@@ -18,6 +18,7 @@
 #define HOLDFAST_EDGE_BATCH_TAIL_H
 
 #include "edge/batch/poller/api.h"
+#include "edge/batch/poller/cache_terms.h"
 
 enum {
     /* An id that a provider issues may have at most this many characters. Only letters, digits, '-'
@@ -41,6 +42,7 @@ struct batch_terms {
      * that the client gave its requests (custom_id). */
     uint64_t marks;
     int64_t amount_nanos;
+    enum batch_cache cache;
     /* rules_mark is a hash of the guardrails and system prompt that applied during the upload.
      * price_mark is a hash of the prices at that time. */
     uint64_t rules_mark, price_mark;

@@ -13,8 +13,11 @@ import { until } from './lib/wait.mjs';
 const CHAT = '/v1/chat/completions';
 // These models have no batch prices, so equal amounts are equal tokens.
 const PRICE = priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.00001', max_output_tokens: 50_000 });
+const CACHING = { ...PRICE, ...priced({ cache_creation_input_token_cost: '0.00000125' }) };
 const models = {
     plain: PRICE, newer: PRICE, strict: PRICE, wordy: PRICE, doubled: PRICE, tokenless: PRICE,
+    // The import derives the price of the 12-hour cache for the first of these. The second is like a row of an earlier release.
+    'gpt-6-new': CACHING, 'gpt-stored': CACHING,
     'grok-short': { ...PRICE, max_output_tokens: 1000 },
 };
 const sections = (url) => `
@@ -35,10 +38,16 @@ const openai = await clientOf('all');
 
 /** The body of the last call that the provider has got. */
 let received;
+/** If it is set, each batch has one result with this report. */
+let report;
 rig.meddle = async (from, response) => {
     const reply = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     if (from.url.includes('/nowhere')) {
         reply(404, {});
+        return true;
+    }
+    if (report && from.url.endsWith('/content')) {
+        reply(200, { custom_id: 'a', response: { status_code: 200, body: { usage: report } } });
         return true;
     }
     if (from.url !== CHAT) {
@@ -107,4 +116,21 @@ test('of_two_providers_with_one_name_a_batch_uses_the_one_that_calls_use', async
     const file = await upload(openai, chat('doubled'));
     await openai.batches.create({ input_file_id: file.id, endpoint: CHAT, completion_window: '24h' });
     await until('the poller to settle the batch', async () => (await tenant.ctl('batch', 'list')).batches[0].state === 'settled');
+});
+
+test('F72_cache_writes_of_a_batch_are_charged_by_their_lifetime', async () => {
+    const payer = await Tenant.create(cluster, 'caching', { deposit: '10' });
+    const client = cluster.openai(1, (await payer.key('k')).api_key, { maxRetries: 0 });
+    const both = { ttl_12h_tokens: 600, ttl_30m_tokens: 400 };
+    let sum = 0;
+    for (const model of ['gpt-stored', 'gpt-6-new']) {
+        for (const [ttl, details, cost] of [['12h', both, 2_000_000], ['12h', undefined, 2_500_000], ['30m', undefined, 1_250_000]]) {
+            report = { prompt_tokens: 1000, completion_tokens: 0, prompt_tokens_details: { cache_write_tokens: 1000, cache_write_tokens_details: details } };
+            const file = await upload(client, chat(model, { max_tokens: 1000, prompt_cache_options: { ttl } }));
+            await client.batches.create({ input_file_id: file.id, endpoint: CHAT, completion_window: '24h' });
+            sum += cost;
+            assert.equal((await payer.quiet()).usage_nanos, sum, `${model} ${ttl}`);
+        }
+    }
+    report = undefined;
 });

@@ -240,6 +240,7 @@ static void as_id(struct proto_str text)
     fill_name(id.terms.customer, &s);
     id.terms.amount_nanos = (int64_t)(fuzz_number(&s, 8) >> 1);
     id.upload = fuzz_number(&s, 8);
+    id.terms.cache = (enum batch_cache)(id.terms.amount_nanos % (BATCH_CACHE_DOUBLED + 1));
     id.member = fuzz_byte(&s) % 2 ? 7 : 0;
     if (!batch_id_take(&id, proto_str_of(own)))
         return;
@@ -248,6 +249,7 @@ static void as_id(struct proto_str text)
     for (uint32_t member = 0; member < 2; member++)
         FUZZ_HOLDS(batch_id_read(&read, proto_str_of(shown), &org, member, &targets) == !id.member);
     FUZZ_HOLDS(batch_id_read(&read, proto_str_of(shown), &org, 7, &targets));
+    FUZZ_HOLDS(read.terms.cache == id.terms.cache);
     FUZZ_HOLDS(read.upload == id.upload && read.member == id.member);
     FUZZ_HOLDS(strcmp(read.own, own) == 0 && read.terms.amount_nanos == id.terms.amount_nanos);
     FUZZ_HOLDS(strcmp(read.terms.model, id.terms.model) == 0 &&

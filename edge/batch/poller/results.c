@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/batch/poller/results.h"
 
+#include "edge/batch/poller/cache_terms.h"
 #include "edge/dialect/json.h"
 #include "edge/hold/region.h"
 #include "edge/target/errors.h"
@@ -9,8 +10,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-_Static_assert(POLLER_GROUPS_MAX * (64 + 11 * PROTO_UNIT_COUNT) <= PROTO_BATCH_GROUPS_BYTES,
-               "all groups fit a command");
+_Static_assert(POLLER_GROUPS_MAX * (2 * 64 + 11 * PROTO_UNIT_COUNT) <= PROTO_BATCH_GROUPS_BYTES,
+               "all groups fit a command, also if each is sent in two parts");
 
 void poller_results_init(struct poller_results *r, const struct edge_dialect *dialect,
                          const struct proto_batch_row *row)
@@ -45,7 +46,8 @@ static struct poller_group *group_of(struct poller_results *r, int64_t input, co
 /* False: it has no report. No answer has an input of 0 tokens. */
 static bool meter_answer(struct poller_results *r, yyjson_val *answer)
 {
-    const struct edge_call call = {.dialect = r->dialect};
+    const struct edge_call call = {.dialect = r->dialect,
+                                   .hour_cache = batch_cache_of(r->row->file) != BATCH_CACHE_SHORT};
     struct edge_meter meter = {0};
     struct proto_units units;
     size_t n;
@@ -114,6 +116,21 @@ void poller_results_add(struct poller_results *r, const char *p, size_t n)
 
 /* ---- for the ledger ---- */
 
+/* Moves the long writes out of `units`, into a group like `v` with twice its factor. */
+static void put_doubled_writes(struct proto_writer *w, const struct proto_batch_row *row,
+                               struct proto_batch_group v, struct proto_units *units)
+{
+    if (v.factor_ppm == 0)
+        v.factor_ppm = row->factor_ppm;
+    if (v.factor_ppm == 0)
+        v.factor_ppm = PROTO_FACTOR_ONE;
+    v.factor_ppm = MIN(2 * v.factor_ppm, PROTO_FACTOR_MAX);
+    v.units.e[v.units.n++] =
+        (struct proto_usage){PROTO_UNIT_cache_write_1h, units->n[PROTO_UNIT_cache_write_1h]};
+    units->n[PROTO_UNIT_cache_write_1h] = 0;
+    proto_batch_group_put(w, &v);
+}
+
 static void put_group(struct proto_writer *w, const struct proto_batch_row *row,
                       const struct poller_group *g)
 {
@@ -125,9 +142,12 @@ static void put_group(struct proto_writer *w, const struct proto_batch_row *row,
         v.option = proto_str_of(option);
         v.factor_ppm = edge_region_factor(g->region, row->factor_ppm);
     }
+    struct proto_units units = g->units;
+    if (units.n[PROTO_UNIT_cache_write_1h] > 0 && batch_cache_of(row->file) == BATCH_CACHE_DOUBLED)
+        put_doubled_writes(w, row, v, &units);
     for (unsigned i = 0; i < PROTO_UNIT_COUNT; i++)
-        if (g->units.n[i] > 0)
-            v.units.e[v.units.n++] = (struct proto_usage){(uint8_t)i, g->units.n[i]};
+        if (units.n[i] > 0)
+            v.units.e[v.units.n++] = (struct proto_usage){(uint8_t)i, units.n[i]};
     proto_batch_group_put(w, &v);
 }
 
