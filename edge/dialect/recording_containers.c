@@ -311,6 +311,30 @@ static struct edge_bytes boxes_in(struct edge_bytes type, struct edge_bytes b)
                              : 0);
 }
 
+/* A reader that seeks goes where the index "sidx" points. Each such place must be the start of a box
+ * in `rest`, which follows the index. Any other place can hide a fragment. */
+static bool check_index(struct mp4 *m, struct edge_bytes sidx, struct edge_bytes rest)
+{
+    enum { LARGE = 1, ENTRY_BYTES = 12 };
+    const size_t width = edge_bytes_big(sidx, 0, 1) == 0 ? 4 : 8, table = 16 + 2 * width;
+    const uint64_t entries = edge_bytes_big(sidx, table - 2, 2);
+    uint64_t place = edge_bytes_big(sidx, 12 + width, width), at = 0;
+    if (place > UINT32_MAX || (rest.n > 0 && sidx.n < table + entries * ENTRY_BYTES))
+        return false;
+    for (uint64_t i = 0; i < entries && place < rest.n; i++) {
+        while (at < place) {
+            uint64_t size = edge_bytes_big(rest, at, 4);
+            if (size == LARGE)
+                size = edge_bytes_big(rest, at + 8, 8);
+            if (size == 0 || size > place - at || ++m->parts > EDGE_RECORDING_PARTS_MAX)
+                return false;
+            at += size;
+        }
+        place += edge_bytes_big(sidx, table + i * ENTRY_BYTES, 4) & INT32_MAX;
+    }
+    return true;
+}
+
 /* A box ends with the one that contains it, whatever its size says. */
 static bool read_boxes(struct mp4 *m, struct edge_bytes b, unsigned depth)
 {
@@ -325,6 +349,8 @@ static bool read_boxes(struct mp4 *m, struct edge_bytes b, unsigned depth)
             !read_box(m, type, inner) || !read_boxes(m, boxes_in(type, inner), depth + 1))
             return false;
         b = edge_bytes_from(b, size);
+        if (edge_bytes_are(type, 0, "sidx") && (depth > 0 || !check_index(m, inner, b)))
+            return false;
     }
     return true;
 }
@@ -335,6 +361,7 @@ int64_t edge_mp4_us(struct edge_bytes file, int64_t *most_us)
     if (!read_boxes(&m, file, 0) || !edge_mp4_samples_end(&m.track))
         return EDGE_NO_LENGTH;
     const int64_t us = MAX(edge_ticks_us(m.track.frames * m.samples, m.rate), m.told_us);
-    *most_us = MAX(us, edge_skipped_us(file.n)) * (m.repeated ? 2 : 1);
-    return us;
+    const int64_t plays = m.repeated ? 2 : 1;
+    *most_us = MAX(us, edge_skipped_us(file.n)) * plays;
+    return us * plays;
 }

@@ -261,10 +261,10 @@ static uint64_t read_flac_frame(struct edge_bytes b, uint64_t *rate)
  * earlier one, or of another STREAMINFO block. */
 int64_t edge_flac_us(struct edge_bytes file, int64_t *most_us)
 {
-    enum { STRANGERS_MAX = 32, RATE_MIN = 8000, FRAMES_MAX = EDGE_RECORDING_PARTS_MAX / 4 };
+    enum { STRANGERS_MAX = 32, FRAMES_MAX = EDGE_RECORDING_PARTS_MAX / 4 };
     const uint64_t info = edge_bytes_big(file, 18, 8), rate = info >> 44;
     uint64_t samples = 0, frames = 0, strangers = 0, lowest = rate;
-    int64_t strange_us = 0, slow_us = 0;
+    int64_t strange_us = 0;
     if ((edge_bytes_big(file, 4, 4) & 0x7fffffff) != 34 ||
         memmem(file.p + 1, file.n - 1, "fLaC\0\0\0", 7) != NULL ||
         memmem(file.p + 1, file.n - 1, "fLaC\x80\0\0", 7) != NULL)
@@ -277,13 +277,12 @@ int64_t edge_flac_us(struct edge_bytes file, int64_t *most_us)
             samples += n;
         } else if (n > 0) {
             strangers++;
-            strange_us += edge_ticks_us(n, MAX(own_rate, RATE_MIN));
-            slow_us += edge_ticks_us(n, own_rate);
+            strange_us += edge_ticks_us(n, own_rate);
         }
         if (++frames > FRAMES_MAX || strangers > STRANGERS_MAX)
             return EDGE_NO_LENGTH;
     }
     const int64_t us = edge_ticks_us(MAX(samples, info & ((UINT64_C(1) << 36) - 1)), rate);
-    *most_us = us + slow_us;
-    return samples > 0 ? us + strange_us : EDGE_NO_LENGTH;
+    *most_us = us + strange_us;
+    return samples > 0 ? *most_us : EDGE_NO_LENGTH;
 }

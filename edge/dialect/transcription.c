@@ -117,8 +117,8 @@ static bool read_transcription(struct edge_call *call, struct edge_error *error)
         return edge_error_of_request(error, NULL, "invalid_form", "The body must be a form.");
     const struct edge_recording *recording = &call->form->recording;
     if (recording->extension == NULL)
-        call->parts.unbounded = "a recording of unknown length; send MP3, WAV, FLAC, Ogg, M4A or "
-                                "WebM, without video";
+        call->parts.unbounded = "a recording of unknown length; send MP3, FLAC, uncompressed WAV, "
+                                "M4A with AAC, or Ogg or WebM with Opus, without video";
     read_format(call);
     call->pieces = recording->most_seconds;
     call->counted_pieces = recording->seconds;

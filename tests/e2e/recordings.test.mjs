@@ -12,7 +12,7 @@ import { buffer } from 'node:stream/consumers';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { root } from './lib/place.mjs';
-import { SECONDS, changed, decodedSeconds, encodeAll, encodeLoudAac, packed, skipWithoutFfmpeg, tagHead } from './lib/recordings.mjs';
+import { SECONDS, changed, decodedSeconds, disguised, encodeAll, encodeLoudAac, indexedFiles, packed, skipWithoutFfmpeg, tagHead } from './lib/recordings.mjs';
 import { Tenant, nanos, post } from './lib/tenant.mjs';
 
 const SECOND = 100_000; // nano-dollars, of whisper-1
@@ -39,13 +39,13 @@ appendFileSync(join(cluster.dir, 'edge-1.conf'), `
 `);
 await cluster.startAll();
 await cluster.ctl('price', 'import', '--built-in');
-const acme = await Tenant.create(cluster, 'acme', { deposit: '10' });
+const acme = await Tenant.create(cluster, 'acme', { deposit: '10000' });
 async function keyWith(budget) {
     const { key, api_key: secret } = await acme.key(`up-to-${budget}`);
     await acme.budget('key', key, budget);
     return secret;
 }
-const [rich, cent, poor] = [await keyWith('10'), await keyWith('0.01'), await keyWith('0.00005')];
+const [rich, cent, poor] = [await keyWith('10000'), await keyWith('0.01'), await keyWith('0.00005')];
 
 async function send(key, bytes, fields = {}, api = 'translations') {
     const form = new FormData();
@@ -84,6 +84,11 @@ test('F27_a_picture_is_held_for_but_not_charged', async () => {
     for (const fields of [{ stream: 'True' }, { response_format: 'JSON' }, { 'include[]': 'logprobs' }]) {
         assert.equal((await send(rich, song, fields)).seconds, 362, 'A client that prevents the report pays the hold.');
     }
+});
+
+test('F27_the_refusal_of_another_codec_names_those_that_are_served', async () => {
+    const { said } = await send(rich, readFileSync(join(root, 'tests/samples/audio/alac.m4a')));
+    assert.match(said, /M4A with AAC.*without video/);
 });
 
 test('F27_the_client_gets_its_format_from_the_report', async () => {
@@ -139,7 +144,7 @@ test('F27_each_frame_of_ordinary_aac_counts_once', { skip: skipWithoutFfmpeg }, 
     }
 });
 
-test('F27_the_hold_is_never_below_what_ffmpeg_decodes', { skip: skipWithoutFfmpeg }, async (t) => {
+test('F27_the_hold_and_the_estimate_are_never_below_what_ffmpeg_decodes', { skip: skipWithoutFfmpeg }, async (t) => {
     let state = Number(process.env.HOLDFAST_SEED ?? 1);
     const draw = (below) => {
         state = (Math.imul(state, 1103515245) + 12345) >>> 0;
@@ -150,11 +155,17 @@ test('F27_the_hold_is_never_below_what_ffmpeg_decodes', { skip: skipWithoutFfmpe
     for (const [name, bytes] of honest) {
         assert.ok(await heldSeconds(bytes) <= SECONDS + 2, name);
     }
+    const indexes = indexedFiles(Object.fromEntries(all)['indexed.m4a']);
+    for (const [name, bytes] of Object.entries(indexes.hiding)) {
+        assert.equal(await heldSeconds(bytes), Infinity, name);
+    }
     const wavHead = readFileSync(join(root, 'tests/samples/audio/silence.wav')).subarray(0, 44).fill(0xff, 40);
     wavHead.set([1, 0, 2, 0, 0x44, 0xac, 0, 0, 0x10, 0xb1, 2, 0, 4, 0, 16, 0], 20); // 16 bits, stereo, 44,100 a second
     function* files() {
         yield* honest;
         yield* Object.entries(packed(Object.fromEntries(all)['one-frame.flac']));
+        yield* Object.entries(indexes.inOrder);
+        yield* Object.entries(disguised(Object.fromEntries(all), mp3(3 * SECONDS)));
         const fragments = Buffer.from(Object.fromEntries(all)['fragments.m4a']);
         const size = fragments.indexOf('stsc') - 4;
         yield ['large-box.m4a', fragments.fill(0xff, size, size + 1)];
@@ -174,8 +185,9 @@ test('F27_the_hold_is_never_below_what_ffmpeg_decodes', { skip: skipWithoutFfmpe
             counts.files++;
             counts.refused += held === Infinity;
             counts.decoded += decoded > 0;
-            if (decoded > held) {
-                short.push(`${name}: held ${held} s, decoded ${decoded} s`);
+            const charged = decoded === 0 ? 0 : (await send(rich, bytes, { model: 'brief-whisper' })).seconds;
+            if (decoded > Math.min(held, charged)) {
+                short.push(`${name}: held ${held} s, charged ${charged} s, decoded ${decoded} s`);
             }
         }
     }));

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Forms, recordings, transcripts and rerank. The first byte chooses one. The parts of a form cover its
- * body without a gap. The provider's form has the fields and the file that the edge has read. A
+ * Forms, recordings, transcripts, rerank and AAC. The first byte chooses one. A form's parts cover
+ * its body without a gap. The provider's form has the fields and the file that the edge has read. A
  * transcript passes the edge unchanged. The bound of a rerank covers each pair of query and document.
  */
+#include "edge/dialect/aac.h"
 #include "edge/dialect/form.h"
 #include "edge/dialect/multipart.h"
 #include "edge/dialect/transcription.h"
@@ -98,6 +99,18 @@ static void recording(const char *p, size_t n)
     FUZZ_HOLDS(r.extension != NULL || r.seconds > (int64_t)n / 1000);
 }
 
+/* An AudioSpecificConfig of two bytes, and one sample. No MP4 file has to stay valid around them. */
+static void aac(const char *p, size_t n)
+{
+    enum { CONFIG_BYTES = 2 };
+    const struct edge_bytes all = {(const uint8_t *)p, n};
+    const struct edge_aac_rate *rate = edge_aac_config(all);
+    if (rate == NULL)
+        return;
+    const int64_t frames = edge_aac_frames(rate, edge_bytes_from(all, CONFIG_BYTES));
+    FUZZ_HOLDS(rate->hertz > 0 && frames >= EDGE_NO_LENGTH && frames <= (int64_t)n);
+}
+
 static void transcript(const char *p, size_t n)
 {
     const struct edge_call call = {.dialect = &edge_dialect_transcriptions, .plain = true};
@@ -156,8 +169,8 @@ static void rerank(const char *p, size_t n)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
-    static void (*const readers[])(const char *, size_t) = {form, typed_form, recording, transcript,
-                                                            rerank};
+    static void (*const readers[])(const char *, size_t) = {form,       typed_form, recording,
+                                                            transcript, rerank,     aac};
     struct fuzz_source s = {data, n};
     const size_t chosen = fuzz_byte(&s) % (sizeof readers / sizeof *readers);
     uint8_t *exact = fuzz_copy(s.p, s.n);

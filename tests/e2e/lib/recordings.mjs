@@ -27,6 +27,8 @@ const ENCODINGS = {
     'aac.m4a': '-ar 8000',
     'fragments.m4a': '-ar 8000 -movflags empty_moov -frag_duration 5000000',
     'opus.m4a': '-ar 8000 -c:a libopus -frame_duration 120 -strict -2 -f mp4',
+    'indexed.m4a': '-ar 8000 -movflags dash+global_sidx+skip_trailer -frag_duration 5000000',
+    'segments.m4a': '-ar 8000 -movflags dash -frag_duration 5000000',
     'bare.aac': '-ar 8000',
     'bare.latm': '-ar 8000 -c:a aac',
     'bare.ac3': '-ar 44100 -b:a 32k',
@@ -80,7 +82,7 @@ function mendPages(bytes) {
 }
 
 const HEADS = new RegExp('ID3|Info|fmt |data|fLaC|OggS|OpusHead|vorbis|\xff[\xe2-\xfb]|\x1f\x43\xb6\x75|\x16\x54\xae\x6b|A_OPUS|[*]\xd7\xb1'
-    + '|mdhd|elst|mp4a|esds|dOps|st[st][zcsd]|stco|trex|tfhd|trun', 'g');
+    + '|mdhd|elst|mp4a|esds|dOps|st[st][zcsd]|stco|trex|tfhd|trun|sidx', 'g');
 
 /**
  * Returns a copy with up to three changes near its headers.
@@ -159,5 +161,55 @@ export function packed(flac) {
         'short-table.m4a': oneSample(hex('01182007'.repeat(16)), { inside: [aac], chunks: 16,
             sizes: Buffer.concat([box('stsz', words(0, 0, 16)), words(...Array(16).fill(64))]) }),
         'chunks.m4a': oneSample(hex('01182007'), { inside: [aac], ticks: 1, chunks: SECONDS * 8 }),
+    };
+}
+
+/** Returns a fragment with one sample of so many silent frames. */
+function fragment(frames) {
+    const moof = (offset) => box('moof', box('traf', box('tfhd', words(0x20000, 1)), box('trun', words(0x301, 1, offset, 1024, 4 * frames))));
+    return Buffer.concat([moof(moof(0).length + 8), box('mdat', hex('01182007'.repeat(frames)))]);
+}
+
+/**
+ * Returns MP4 files with an unusual index. Those that are `hiding` have a fragment that FFmpeg finds only when it seeks.
+ * @param {Buffer} indexed A file with a box "sidx".
+ */
+export function indexedFiles(indexed) {
+    const head = indexed.subarray(0, indexed.indexOf('sidx') - 4);
+    const sidx = (sizes) => box('sidx', words(0, 1, 8000, 0, 0, sizes.length, ...sizes.flatMap((size) => [size, 1024, 0])));
+    const [short, long, gap] = [fragment(1), fragment(SECONDS * 8), box('free')];
+    const file = (sizes, ...rest) => Buffer.concat([head, sidx(sizes), ...rest]);
+    return {
+        hiding: {
+            'skipped.m4a': file([short.length + 8, long.length], short, box('free', long)),
+            'behind-gap.m4a': file([short.length, 16, long.length], short, gap, box('free', long)),
+            'inner-index.m4a': Buffer.concat([head, box('udta', sidx([short.length + 8, long.length])), short, box('free', long)]),
+        },
+        inOrder: { 'gaps.m4a': file([short.length, 8, 8, 8, long.length], short, gap, gap, gap, long) },
+    };
+}
+
+/**
+ * Returns files that have sound where a reader expects none, or that play their sound twice.
+ * @param {Record<string, Buffer>} all The result of encodeAll.
+ * @param {Buffer} sound A bare stream that is longer than those files.
+ */
+export function disguised(all, sound) {
+    const insert = (bytes, at, ...more) => Buffer.concat([bytes.subarray(0, at), ...more, bytes.subarray(at)]);
+    const wav = all['alaw.wav'].subarray(0, 1000), even = sound.subarray(0, sound.length & ~1);
+    const edits = box('edts', box('elst', words(0, 2, 1e6, 0, 0x10000, 1e6, 0, 0x10000)));
+    const m4a = all['aac.m4a'], place = m4a.indexOf('edts') - 4, old = m4a.readUInt32BE(place);
+    const twice = Buffer.concat([m4a.subarray(0, place), edits, m4a.subarray(place + old)]);
+    for (const at of ['moov', 'trak'].map((type) => twice.indexOf(type) - 4)) {
+        twice.writeUInt32BE(twice.readUInt32BE(at) + edits.length - old, at);
+    }
+    return {
+        'tag.mp3': Buffer.concat([tagHead(sound.length), sound, all['low.mp3']]),
+        'junk.wav': insert(wav, 12, Buffer.from('JUNK'), words(even.length).reverse(), even),
+        'list.wav': insert(wav, wav.indexOf('data'), Buffer.from('LIST'), words(even.length).reverse(), even),
+        'padding.flac': insert(all['plain.flac'], 42, words(1 << 24 | sound.length), sound),
+        'void.webm': Buffer.concat([all['opus.webm'], hex('ec'), words(1 << 28 | sound.length), sound]),
+        'free.m4a': Buffer.concat([m4a, box('free', sound)]),
+        'twice.m4a': twice,
     };
 }
