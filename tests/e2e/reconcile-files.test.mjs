@@ -203,6 +203,12 @@ test('F57_an_outside_call_in_place_of_the_last_one_gives_no_rebate', async () =>
     assert.match(stderr, /gets no rebate.*--downloaded.*--total/);
 });
 
+test('F57_a_last_day_that_looks_whole_fails_only_by_its_tolerance', async () => {
+    const { status, json, stderr } = await reconcile(...filesOf(openaiExports(bill, RANGE)), '--since', day(2), '--apply', '--tolerance', '900%');
+    assert.deepEqual([status, json.rebates_sent], [0, 0]);
+    assert.match(stderr, /gets no rebate.*--downloaded.*--total/);
+});
+
 test('F57_dates_of_spreadsheets_are_read_and_an_empty_count_is_named', async () => {
     const sheet = (date, output = '1') => file(`day,model,input_tokens,output_tokens\n"${date}",big,5,${output}\n`);
     const [, dd, month, year] = new Date(time(3)).toUTCString().split(' ');

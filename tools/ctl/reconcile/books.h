@@ -146,7 +146,7 @@ struct books {
      * books_price takes it off the rebates once. */
     int64_t unseen, rounding;
     bool matches_total; /* --total is the sum of the cost export, so that export is whole. */
-    bool withheld;      /* A rebate is not due, only because an export may lack calls. */
+    bool withheld;      /* A rebate is not due, only because an export seems to lack calls. */
     struct books_day days[BILL_DAYS_MAX];
     size_t n_days;
     struct base_buf shares;

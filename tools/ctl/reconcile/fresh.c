@@ -8,7 +8,7 @@
  *    nothing, because a copy gets a new one.
  * 3. Yes, if --downloaded is long after that call, or if the export matches --total.
  * 4. No. Figures that look whole prove nothing, because outside use can replace a missing call.
- *    They only let a comparison without --apply show the rebate.
+ *    They only let a comparison without --apply show the rebate, and keep --apply from failing.
  */
 #include "tools/ctl/price.h"
 #include "tools/ctl/reconcile/books.h"
@@ -109,8 +109,10 @@ bool books_is_fresh(struct books *k, const struct books_day *day)
     const bool vouched = stated_us >= day->last_us + LAG_US || k->matches_total;
     if (!day->doubted || (!early && vouched))
         return true;
-    if (!early && !args_given(k->a, "apply") && usage_is_whole(k, day) && cost_is_whole(k, day))
+    const bool looks_whole = !early && usage_is_whole(k, day) && cost_is_whole(k, day);
+    if (looks_whole && !args_given(k->a, "apply"))
         return true;
+    k->withheld |= !looks_whole;
     price_warn(k->c,
                "%s gets no rebate: %s %s older than that day's last call, at %s. Use exports that "
                "were downloaded on %s (UTC) or later, and give that day as --downloaded%s",

@@ -227,7 +227,6 @@ static void find_surplus(struct books *k, struct books_day *day)
     const int64_t allowed = within(room - kept, sum.surplus);
     k->unseen -= kept;
     const bool stale = allowed > sum.rebated && !books_is_fresh(k, day);
-    k->withheld |= stale;
     for (struct books_line *l = day->lines; l; l = l->next)
         l->surplus = stale ? 0 : part_of(l->surplus, allowed, sum.surplus);
 }
