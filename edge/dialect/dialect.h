@@ -35,11 +35,12 @@ struct edge_other {
 struct edge_host_choice {
     bool given, needs_caps;
     int64_t max_input, max_output; /* The client's caps on the prices; -1: none. */
+    int64_t max_request_nanos, max_image_nanos; /* Its caps on the fees; -1: none. */
 };
 /* The prices that such a call is charged. */
 struct edge_host_prices {
     bool known, adds_caps;
-    int64_t input, output;
+    int64_t input, output, request_nanos;
 };
 
 /* What of a request decides its input's bound and price, beside the length of its text. */

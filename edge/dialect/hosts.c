@@ -5,11 +5,12 @@
 #include "proto/each.h"
 #include "proto/money.h"
 
-#include <stdio.h>
 #include <sys/param.h>
 
 /* A cap is written in dollars per million tokens, and a price is nano-dollars per 10^9 tokens. */
 enum { PRICE_DECIMALS = 12, MILLIONS_PER_PRICE = 1000, NO_CAP = -1 };
+/* A fee is written in dollars, and kept in nano-dollars. */
+enum { FEE_DECIMALS = 9 };
 
 /* ---- what the client asks for ---- */
 
@@ -21,21 +22,22 @@ static bool has_only(yyjson_val *object, const char *const *names)
     return yyjson_is_obj(object) && edge_member_duplicate(object).p == NULL;
 }
 
-static bool read_cap(yyjson_val *caps, const char *name, int64_t *price)
+static bool read_cap(yyjson_val *caps, const char *name, int decimals, int64_t *price)
 {
     yyjson_val *cap = yyjson_obj_get(caps, name);
     const struct proto_str text = edge_json_scalar(cap);
     *price = NO_CAP;
-    return !edge_json_given(cap) ||
-           (text.n > 0 && proto_decimal_scale(text, PRICE_DECIMALS, price) == 0);
+    return !edge_json_given(cap) || (text.n > 0 && proto_decimal_scale(text, decimals, price) == 0);
 }
 
 static bool read_caps(struct edge_host_choice *choice, yyjson_val *caps)
 {
     static const char *const units[] = {"prompt", "completion", "request", "image", "audio", NULL};
     return (!edge_json_given(caps) || has_only(caps, units)) &&
-           read_cap(caps, "prompt", &choice->max_input) &&
-           read_cap(caps, "completion", &choice->max_output);
+           read_cap(caps, "prompt", PRICE_DECIMALS, &choice->max_input) &&
+           read_cap(caps, "completion", PRICE_DECIMALS, &choice->max_output) &&
+           read_cap(caps, "request", FEE_DECIMALS, &choice->max_request_nanos) &&
+           read_cap(caps, "image", FEE_DECIMALS, &choice->max_image_nanos);
 }
 
 /* These choices lead to no host that costs more than those of a call without the field. */
@@ -78,8 +80,14 @@ void edge_hosts_set_prices(struct edge_call *call, const struct proto_point *poi
         proto_price_of(points, n_points, PROTO_CLASS_standard, PROTO_UNIT_input, 0);
     const int64_t output =
         proto_price_of(points, n_points, PROTO_CLASS_standard, PROTO_UNIT_output, 0);
-    call->host_prices = (struct edge_host_prices){
-        .known = input >= 0, .adds_caps = adds_caps, .input = input, .output = MAX(output, 0)};
+    const int64_t request =
+        proto_price_of(points, n_points, PROTO_CLASS_standard, PROTO_UNIT_request, 0);
+    call->host_prices =
+        (struct edge_host_prices){.known = input >= 0,
+                                  .adds_caps = adds_caps,
+                                  .input = input,
+                                  .output = MAX(output, 0),
+                                  .request_nanos = MAX(request, 0) / EDGE_PRICE_UNITS};
 }
 
 enum verdict { BOUNDED, LACKS_CAPS, CAP_TOO_HIGH, CANNOT_CAP };
@@ -116,33 +124,93 @@ bool edge_hosts_lack_caps(const struct edge_call *call, const struct edge_route 
     return judge(call, route) == LACKS_CAPS && !call->host_prices.adds_caps;
 }
 
+static bool is_capped(const struct edge_call *call, const struct edge_route *route)
+{
+    const struct edge_host_choice *choice = &call->parts.hosts;
+    return choice->given && choice->needs_caps && edge_hosts_unbounded(call, route) == NULL;
+}
+
+int64_t edge_hosts_fees(const struct edge_call *call, const struct edge_route *route)
+{
+    const struct edge_host_choice *choice = &call->parts.hosts;
+    if (!is_capped(call, route))
+        return 0;
+    int64_t image_nanos = choice->max_image_nanos;
+    if (image_nanos == NO_CAP)
+        image_nanos = EDGE_HOST_IMAGE_NANOS;
+    const __int128 nanos = (__int128)image_nanos * call->parts.images +
+                           MAX(choice->max_request_nanos - call->host_prices.request_nanos, 0);
+    return (int64_t)MIN(nanos, INT64_MAX);
+}
+
 /* ---- the caps that the edge adds ---- */
+
+enum { CAPS_MAX = 4 };
+
+struct caps {
+    unsigned n;
+    struct cap {
+        const char *name;
+        char dollars[PROTO_MONEY_TEXT_MAX];
+    } e[CAPS_MAX];
+};
+
+static void add_cap(struct caps *caps, const char *name, int64_t nanos)
+{
+    struct cap *cap = &caps->e[caps->n++];
+    cap->name = name;
+    (void)proto_money_print(nanos, cap->dollars);
+}
+
+static struct caps missing_caps(const struct edge_call *call)
+{
+    const struct edge_host_choice *choice = &call->parts.hosts;
+    struct caps caps = {0};
+    if (choice->max_input == NO_CAP)
+        add_cap(&caps, "prompt", call->host_prices.input / MILLIONS_PER_PRICE);
+    if (choice->max_output == NO_CAP)
+        add_cap(&caps, "completion", call->host_prices.output / MILLIONS_PER_PRICE);
+    if (choice->max_request_nanos == NO_CAP)
+        add_cap(&caps, "request", call->host_prices.request_nanos);
+    if (choice->max_image_nanos == NO_CAP && call->parts.images > 0)
+        add_cap(&caps, "image", EDGE_HOST_IMAGE_NANOS);
+    return caps;
+}
+
+static void print_caps(struct proto_text *t, const struct caps *caps)
+{
+    for (unsigned i = 0; i < caps->n; i++) {
+        proto_text_put(t, i == 0 ? "{\"" : ",\"");
+        proto_text_put(t, caps->e[i].name);
+        proto_text_put(t, "\":");
+        proto_text_put(t, caps->e[i].dollars);
+    }
+    proto_text_put(t, "}");
+}
 
 void edge_hosts_edit(const struct edge_call *call, const struct edge_route *route,
                      const struct edge_members *members, struct edge_edits *edits)
 {
-    if (!call->host_prices.adds_caps || judge(call, route) != LACKS_CAPS)
+    if (!is_capped(call, route))
         return;
-    char input[PROTO_MONEY_TEXT_MAX], output[PROTO_MONEY_TEXT_MAX];
-    (void)proto_money_print(call->host_prices.input / MILLIONS_PER_PRICE, input);
-    (void)proto_money_print(call->host_prices.output / MILLIONS_PER_PRICE, output);
+    const struct caps missing = missing_caps(call);
 
     /* has_only has shown that these objects have few fields, so all of them are found. */
     struct edge_members inner;
     yyjson_val *provider = yyjson_obj_get(call->root, "provider");
-    yyjson_val *caps = yyjson_obj_get(provider, "max_price");
+    yyjson_val *given = yyjson_obj_get(provider, "max_price");
     const int place = edge_member_of(provider, "max_price");
     (void)edge_members_find(call->body, call->body_len,
                             members->value[edge_member_of(call->root, "provider")].at, &inner);
-    if (yyjson_obj_size(caps) == 0) {
-        char both[sizeof input + sizeof output + sizeof "{'prompt':,'completion':}"];
-        (void)snprintf(both, sizeof both, "{\"prompt\":%s,\"completion\":%s}", input, output);
-        edge_body_edit_set(&inner, place, "max_price", both, edits);
+    if (yyjson_obj_size(given) == 0) {
+        char all[CAPS_MAX * (PROTO_MONEY_TEXT_MAX + sizeof "{'completion':}")];
+        struct proto_text t = proto_text_over(all, sizeof all);
+        print_caps(&t, &missing);
+        edge_body_edit_set(&inner, place, "max_price", all, edits);
         return;
     }
     (void)edge_members_find(call->body, call->body_len, inner.value[place].at, &inner);
-    if (call->parts.hosts.max_input == NO_CAP)
-        edge_body_edit_set(&inner, edge_member_of(caps, "prompt"), "prompt", input, edits);
-    if (call->parts.hosts.max_output == NO_CAP)
-        edge_body_edit_set(&inner, edge_member_of(caps, "completion"), "completion", output, edits);
+    for (const struct cap *cap = missing.e; cap < missing.e + missing.n; cap++)
+        edge_body_edit_set(&inner, edge_member_of(given, cap->name), cap->name, cap->dollars,
+                           edits);
 }

@@ -2,12 +2,16 @@
  * OpenRouter serves a model from several hosts, each at its own price. With the request field
  * `provider`, a client chooses among them. Such a call has a bound only if `provider.max_price`
  * excludes every host that costs more than the catalogue says. The edge can add that cap, but never
- * changes one that the client has set. This code does no I/O.
+ * changes one that the client has set. A host's fees for a request and an image are capped in the
+ * same way, but the client may allow any fee, because the call holds it. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_HOSTS_H
 #define HOLDFAST_EDGE_DIALECT_HOSTS_H
 
 #include "edge/dialect/dialect.h"
+
+/* The cap on the fee for an image, unless the client sets one. */
+enum { EDGE_HOST_IMAGE_NANOS = 30000000 };
 
 /* Reads the field into call->parts. If it has anything unknown, the call has no bound. */
 void edge_hosts_read(struct edge_call *call, yyjson_val *provider);
@@ -18,7 +22,9 @@ void edge_hosts_set_prices(struct edge_call *call, const struct proto_point *poi
 const char *edge_hosts_unbounded(const struct edge_call *call, const struct edge_route *route);
 /* Returns whether the choice is unbounded only for lack of caps that the edge can add. */
 bool edge_hosts_lack_caps(const struct edge_call *call, const struct edge_route *route);
-/* Adds the edits that write those caps, if edge_hosts_set_prices has asked for them. */
+/* Returns the most nano-dollars that the caps allow in fees, beyond the catalogue's prices. */
+int64_t edge_hosts_fees(const struct edge_call *call, const struct edge_route *route);
+/* Adds the edits that write the missing caps, unless the choice stays unbounded. */
 void edge_hosts_edit(const struct edge_call *call, const struct edge_route *route,
                      const struct edge_members *members, struct edge_edits *edits);
 

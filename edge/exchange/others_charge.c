@@ -5,6 +5,7 @@
 #include "edge/exchange/others.h"
 
 #include "edge/dialect/cache_mark.h"
+#include "edge/dialect/hosts.h"
 #include "edge/dialect/others.h"
 
 #include <sys/param.h>
@@ -329,15 +330,29 @@ static void add_long_writes(struct bill *b)
     b->nanos = exchange_sum(b->nanos, (int64_t)MIN(more, INT64_MAX));
 }
 
-/* OpenRouter's caps leave out a host's cache prices and fees. So a client that chooses the host
- * pays at least the reported cost. Returns that cost, or 0. */
-static int64_t cost_of_chosen_host(const struct edge_exchange *x)
+/* The operator has set no price that may be meant to differ from OpenRouter's. */
+static bool follows_hosts(const struct edge_route *route)
+{
+    const bool discounted = route->factor_ppm != 0 && route->factor_ppm < PROTO_FACTOR_ONE;
+    return route->provider->kind->chooses_hosts && !route->provider->trust_cost_given &&
+           route->price_model[0] == '\0' && !discounted;
+}
+
+/* The catalogue has one price for all of OpenRouter's hosts. A client can steer their choice even
+ * without the field `provider`, by asking for what only an expensive host offers. */
+static bool pays_host(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
-    const struct edge_usage *u = &x->reply.meter.usage;
-    if (!call->parts.hosts.given || call->unbounded != NULL || !u->has_cost)
-        return 0;
-    return u->cost_nanos;
+    return (call->parts.hosts.given && call->unbounded == NULL) || follows_hosts(x->request.route);
+}
+
+/* The reported cost is a floating-point number, so it can be a nano-dollar too high. */
+static void add_host(struct bill *b)
+{
+    if (!b->usage->has_cost)
+        add_guess(b, edge_hosts_fees(&b->x->request.call, b->x->request.route));
+    else if (b->usage->cost_nanos - 1 > b->nanos)
+        b->nanos = b->usage->cost_nanos;
 }
 
 /* ---- from the bill to tokens ---- */
@@ -400,9 +415,8 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
         edge_uncounted_add(unpriced, "web_search", "");
     const bool long_writes =
         price != NULL && edge_doubles_writes(&x->request.call, price->points, price->n_points);
-    const int64_t host_nanos = cost_of_chosen_host(x);
-    if (!attempts && !images && !video && !long_writes && host_nanos == 0 &&
-        parts->queries + u->maps == 0)
+    const bool host = pays_host(x);
+    if (!attempts && !images && !video && !long_writes && !host && parts->queries + u->maps == 0)
         return false;
     if (price == NULL) { /* the ledger charges the whole hold */
         if (u->fallback.ran || u->images + u->maps > 0 || u->advisor[0] != '\0')
@@ -422,7 +436,8 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
         add_video(&b);
     if (long_writes)
         add_long_writes(&b);
-    b.nanos = MAX(b.nanos, host_nanos);
+    if (host)
+        add_host(&b);
     fit_tokens(&b, s);
     *units = b.units;
     s->others_known = b.others != NULL;

@@ -2,6 +2,7 @@
  * The rows of other models and parts, what they add to a hold, and whether the key may use them.
  */
 #include "edge/dialect/allowed.h"
+#include "edge/dialect/hosts.h"
 #include "edge/dialect/identity.h"
 #include "edge/exchange/others.h"
 
@@ -224,7 +225,7 @@ int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *
     if (parts->windows > 0) /* such a part may be a video */
         nanos = exchange_sum(nanos, exchange_unit_cost(exchange_part_price(x, price, "video"),
                                                        PROTO_UNIT_input, x->bound.input_tokens));
-    return nanos;
+    return exchange_sum(nanos, edge_hosts_fees(call, x->request.route));
 }
 
 /* ---- the lists of models: the ledger checks only the model of a hold ---- */

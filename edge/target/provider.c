@@ -332,6 +332,7 @@ int edge_provider_output_field(struct base_conf *conf, const char *section,
 static int read_cost(struct base_conf *conf, const char *section, struct edge_provider *p,
                      char *error)
 {
+    p->trust_cost_given = base_conf_get(conf, section, "trust_cost") != NULL;
     int rc = base_conf_bool(conf, section, "trust_cost", &p->trust_cost, error);
     if (rc == 0)
         rc = base_conf_bool(conf, section, "priority_tier", &p->priority_tier, error);

@@ -43,6 +43,7 @@ struct edge_provider {
     bool counts_text;      /* count_input = all */
     uint32_t factor_ppm; /* price_factor, as in proto/price.h; 0: none */
     bool trust_cost;     /* charge that cost */
+    bool trust_cost_given; /* The configuration has that key. */
     bool bills_all;      /* bills a whole answer even if its caller leaves before the end */
     bool retry_unknown;  /* a call that it may bill and has not answered goes to the next target */
     bool trust_zeros;    /* a report of no tokens is true: a cache in front answers for nothing */

@@ -41,7 +41,7 @@ const UNITS = {
     s: SECONDS,
     ms: { ...inParts(1000n), millisecond: 1n },
     us: inParts(1000000n),
-    nanos: { dollar: 1000000000n },
+    nanos: { dollar: 1000000000n, cent: 10000000n },
 };
 
 export function spoken(value, unit) {
