@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/fact.h"
+#include "proto/release_reason.h"
 
 _Static_assert(sizeof(struct usage_fact) + USAGE_WHO_MAX + 1 + PROTO_NAME_MAX + 16 <=
                    USAGE_FACT_MAX,
@@ -170,7 +171,7 @@ static void make_beginning(struct usage_fact *f, const struct core_call *call)
 static void make_end(struct usage_fact *f, const struct core_call *call)
 {
     const unsigned kind = call->command ? call->command->head.kind : 0;
-    struct proto_str provider = none;
+    struct proto_str provider = none, reason = none;
     if (kind == PROTO_CMD_settle) {
         const struct proto_settle *s = &call->command->body.settle;
         f->status = s->status;
@@ -191,6 +192,8 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
         f->took_ms = r->took_ms;
         f->first_ms = r->first_ms;
         provider = r->provider;
+        if (r->reason == PROTO_RELEASE_COUNT)
+            reason = proto_str_of(PROTO_RELEASE_COUNT_NAME);
     }
     const bool was_made = kind != PROTO_CMD_release || f->status != 0;
     const bool was_counted = f->event == PROTO_EVENT_CORRECTED || f->event == PROTO_EVENT_ADJUSTED;
@@ -198,7 +201,7 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
     if (f->event == PROTO_EVENT_ADJUSTED)
         f->link = call->settle_index;
     memset(f->names, 0, USAGE_NAMES - 1);
-    uint8_t *p = put_name(put_name(f->names + USAGE_NAMES - 1, provider), none);
+    uint8_t *p = put_name(put_name(f->names + USAGE_NAMES - 1, provider), reason);
     *p++ = call->command ? place_note(f, call->ordinal) : 0;
     if (kind == PROTO_CMD_settle && call->command->body.settle.factor_ppm != 0)
         p = put_units(f, p, call);
@@ -273,7 +276,7 @@ void usage_fact_join(struct usage_fact *to, const struct usage_fact *end,
     uint8_t *p = mempcpy(to->names, earlier->names, (size_t)(provider - earlier->names));
     if (end->event != PROTO_EVENT_ADJUSTED && end->event != PROTO_EVENT_CORRECTED)
         provider = own;
-    p = put_name(put_name(p, name_at(provider)), none);
+    p = put_name(put_name(p, name_at(provider)), usage_fact_reason(end));
     const uint8_t *note = skip_names(own, 2);
     *p = note < end_of(end) ? *note : 0;
     finish(to, p + 1);

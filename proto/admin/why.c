@@ -2,6 +2,7 @@
 #include "proto/admin/why.h"
 
 #include "proto/budget.h"
+#include "proto/release_reason.h"
 
 #include <strings.h>
 
@@ -243,6 +244,9 @@ void admin_why_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto
                             .address = yyjson_mut_get_str(yyjson_mut_obj_get(to, "email"))};
     if (row->event == PROTO_EVENT_REFUSED)
         say_refusal(&s);
+    else if (proto_str_eq(row->reason, proto_str_of(PROTO_RELEASE_COUNT_NAME)))
+        say(&s,
+            "This hold only let the provider count the input. The call itself has its own row.");
     else if (row->event == PROTO_EVENT_RELEASED && row->status == 0)
         say(&s, "It had a hold, but was not sent. If a moderator blocked it, the request id of its "
                 "error finds the guardrail.");
