@@ -113,6 +113,7 @@ bool edge_anthropic_event(const struct edge_call *call, struct edge_meter *meter
     yyjson_doc *doc = edge_meter_parse(meter, edge_json_parse, data, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *type = yyjson_obj_get(root, "type");
+    meter->stored = call->diagnoses && yyjson_equals_str(type, "message_start");
     if (yyjson_equals_str(type, "message_start")) {
         meter_start(call, meter, yyjson_obj_get(root, "message"));
     } else if (yyjson_equals_str(type, "content_block_start")) {
@@ -137,6 +138,7 @@ void edge_anthropic_answer(const struct edge_call *call, struct edge_meter *mete
 {
     yyjson_doc *doc = edge_meter_parse(meter, edge_json_parse, body, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
+    meter->stored = call->diagnoses && yyjson_is_obj(root);
     meter_model(call, meter, root);
     meter_usage(call, meter, yyjson_obj_get(root, "usage"));
     yyjson_val *content = yyjson_obj_get(root, "content");

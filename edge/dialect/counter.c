@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/counter.h"
 
+#include "edge/dialect/counted_files.h"
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/prefix.h"
 #include "edge/target/path.h"
+#include "proto/each.h"
 
 #include <sodium.h>
+#include <sys/param.h>
 
 #define FIELDS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
@@ -17,6 +20,7 @@ static const struct edge_counter anthropic = {
     .close = "}",
     .model_prefix = "",
     .result = "input_tokens",
+    .refuses_search = true,
 };
 static const struct edge_counter openai = {
     .path = "/responses/input_tokens",
@@ -26,6 +30,14 @@ static const struct edge_counter openai = {
     .close = "}",
     .model_prefix = "",
     .result = "input_tokens",
+};
+static const struct edge_counter chat_files = {
+    .path = "/responses/input_tokens",
+    .open = "{",
+    .close = "}",
+    .model_prefix = "",
+    .result = "input_tokens",
+    .files_only = true,
 };
 static const struct edge_counter gemini = {
     .action = ":countTokens",
@@ -50,15 +62,19 @@ static const struct edge_counter bedrock = {
 
 /* ---- the choice ---- */
 
-/* Returns whether one model reads the input once, and all of that input is in the request. */
+/* Returns whether a count can bound the input. It tells nothing of searches and stored context,
+ * which keep their own bounds. So beside them, only a file is worth a count. */
 static bool is_countable(const struct edge_call *call)
 {
     const struct edge_parts *parts = &call->parts;
     if (!call->bounds_output || call->unbounded != NULL)
         return false;
-    if (parts->hosted > 0 || parts->by_search || parts->by_maps || parts->n_others > 0)
+    if (parts->hosted > parts->searches || parts->by_search || parts->by_maps ||
+        parts->n_others > 0)
         return false;
-    return !parts->outside && call->previous[0] == '\0' && call->kept_item[0] == '\0';
+    if (parts->outside || call->kept_item[0] != '\0')
+        return false;
+    return parts->windows > 0 || (parts->hosted == 0 && call->previous[0] == '\0');
 }
 
 const struct edge_counter *edge_counter_of(const struct edge_call *call,
@@ -72,6 +88,9 @@ const struct edge_counter *edge_counter_of(const struct edge_call *call,
         return p->kind->layout == EDGE_LAYOUT_VERTEX ? &vertex : &gemini;
     if (upstream->schema == EDGE_SCHEMA_RESPONSES && (p->counters & EDGE_COUNTS_RESPONSES) != 0)
         return &openai;
+    if (upstream->schema == EDGE_SCHEMA_CHAT && (p->counters & EDGE_COUNTS_RESPONSES) != 0 &&
+        call->parts.windows > 0 && edge_provider_speaks(p, chat_files.path))
+        return &chat_files;
     if (upstream->schema != EDGE_SCHEMA_MESSAGES || (p->counters & EDGE_COUNTS_MESSAGES) == 0)
         return NULL;
     if (p->layout != EDGE_LAYOUT_BEDROCK)
@@ -82,25 +101,24 @@ const struct edge_counter *edge_counter_of(const struct edge_call *call,
     return NULL;
 }
 
-bool edge_counter_needs_responses(const struct edge_call *call, const struct edge_route *route)
-{
-    return call->dialect->schema == EDGE_SCHEMA_CHAT && is_countable(call) &&
-           route->provider->counters == EDGE_COUNTS_RESPONSES;
-}
-
 /* ---- the request ---- */
 
-enum treatment { SEND, IGNORE, COUNT_BYTES };
+enum treatment { SEND, SEND_OWN_TOOLS, IGNORE, COUNT_BYTES };
 
 /* `quoted` is a field's name as the body has it, perhaps with escapes. */
-static enum treatment treatment_of(const struct edge_counter *counter, const char *quoted, size_t n)
+static enum treatment treatment_of(const struct edge_counter *counter, bool hides_search,
+                                   const char *quoted, size_t n)
 {
     static const char *const unread[] = {"include", "safetySettings", "speed", "inference_geo",
                                          NULL};
     enum treatment treatment = COUNT_BYTES;
     yyjson_doc *doc = yyjson_read(quoted, n, 0);
     yyjson_val *name = yyjson_doc_get_root(doc);
-    if (edge_gemini_is_among(name, counter->fields))
+    if (hides_search && yyjson_equals_str(name, "tools"))
+        treatment = SEND_OWN_TOOLS;
+    else if (hides_search && yyjson_equals_str(name, "tool_choice")) /* It may name the search. */
+        treatment = COUNT_BYTES;
+    else if (edge_gemini_is_among(name, counter->fields))
         treatment = SEND;
     else if (edge_prefix_ignores(name) || edge_json_among(name, unread))
         treatment = IGNORE;
@@ -114,7 +132,30 @@ static bool put_model(const struct edge_counter *counter, const char *model, str
            edge_json_escape(out, proto_str_of(model)) == 0 && edge_buf_put(out, "\"");
 }
 
-static bool put_fields(const struct edge_counter *counter, struct proto_str body,
+/* Adds the field `tools` without those for web search. `list` is the text of its value. */
+static bool put_own_tools(const char *list, size_t n, struct base_buf *out, int64_t *unseen)
+{
+    static const char *const searches[] = {"web_search_", NULL};
+    struct edge_span item = {0};
+    const char *comma = "";
+    yyjson_doc *doc = edge_json_parse(list, n);
+    yyjson_val *tools = yyjson_doc_get_root(doc);
+    bool ok = yyjson_is_arr(tools) && edge_buf_put(out, "\"tools\":[");
+    JSON_EACH_ITEM (tool, tools) {
+        item = edge_item_next(list, n, item.end);
+        const size_t bytes = item.end - item.at;
+        if (edge_json_begins(yyjson_obj_get(tool, "type"), searches)) {
+            *unseen += (int64_t)bytes;
+            continue;
+        }
+        ok = ok && edge_buf_put(out, comma) && base_buf_add(out, list + item.at, bytes) == 0;
+        comma = ",";
+    }
+    yyjson_doc_free(doc);
+    return ok && edge_buf_put(out, "]");
+}
+
+static bool put_fields(const struct edge_counter *counter, bool hides_search, struct proto_str body,
                        struct base_buf *out, int64_t *unseen)
 {
     struct edge_members fields;
@@ -122,15 +163,20 @@ static bool put_fields(const struct edge_counter *counter, struct proto_str body
     if (!edge_members_find(body.p, body.n, edge_json_skip_blanks(body.p, body.n, 0), &fields))
         return false;
     for (size_t i = 0; i < fields.n; i++) {
-        const struct edge_span name = fields.name[i];
-        const size_t bytes = fields.value[i].end - name.at;
+        const struct edge_span name = fields.name[i], value = fields.value[i];
+        const size_t bytes = value.end - name.at;
         const enum treatment treatment =
-            treatment_of(counter, body.p + name.at, name.end - name.at);
+            treatment_of(counter, hides_search, body.p + name.at, name.end - name.at);
         if (treatment == COUNT_BYTES)
             *unseen += (int64_t)bytes;
-        if (treatment != SEND)
+        if (treatment == COUNT_BYTES || treatment == IGNORE)
             continue;
-        if (!edge_buf_put(out, comma) || base_buf_add(out, body.p + name.at, bytes) < 0)
+        if (!edge_buf_put(out, comma))
+            return false;
+        if (treatment == SEND && base_buf_add(out, body.p + name.at, bytes) < 0)
+            return false;
+        if (treatment == SEND_OWN_TOOLS &&
+            !put_own_tools(body.p + value.at, value.end - value.at, out, unseen))
             return false;
         comma = ",";
     }
@@ -148,17 +194,26 @@ static bool put_base64(struct proto_str body, struct base_buf *out)
     return true;
 }
 
-bool edge_counter_write(const struct edge_counter *counter, const char *model,
-                        struct proto_str body, struct base_buf *out, int64_t *unseen)
+bool edge_counter_write(const struct edge_counter *counter, const struct edge_call *call,
+                        const char *model, struct proto_str body, struct base_buf *out,
+                        int64_t *unseen)
 {
-    *unseen = 0;
+    const struct edge_parts *parts = &call->parts;
+    *unseen = parts->hosted > 0 ? EDGE_COUNT_SEARCH_TOKENS : 0;
     if (!edge_buf_put(out, counter->open))
         return false;
     if (counter->model_prefix != NULL && !put_model(counter, model, out))
         return false;
+    if (counter->files_only) { /* parts->tokens takes the files' bytes off. */
+        *unseen += MAX(body.n + parts->tokens + parts->longer + call->image_tokens, 0);
+        return edge_buf_put(out, ",") && edge_counted_files_write(body, out) &&
+               edge_buf_put(out, counter->close);
+    }
     if (counter->fields == NULL)
         return put_base64(body, out) && edge_buf_put(out, counter->close);
-    return put_fields(counter, body, out, unseen) && edge_buf_put(out, counter->close);
+    const bool hides_search = counter->refuses_search && parts->hosted > 0;
+    return put_fields(counter, hides_search, body, out, unseen) &&
+           edge_buf_put(out, counter->close);
 }
 
 /* ---- the response ---- */

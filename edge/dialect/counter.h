@@ -10,6 +10,8 @@
 
 /* A count is no proof, so its bound adds both of these. */
 enum { EDGE_COUNT_MARGIN_PERCENT = 2, EDGE_COUNT_MARGIN_TOKENS = 64 };
+/* The provider explains its web search to the model. A count may lack these tokens. */
+enum { EDGE_COUNT_SEARCH_TOKENS = 8192 };
 
 struct edge_counter {
     const char *path;   /* The API's standard path. NULL: the path names the model. */
@@ -19,6 +21,8 @@ struct edge_counter {
     const char *open, *close; /* The texts around those fields. */
     const char *model_prefix; /* It stands before the model's name. NULL: the body has no model. */
     const char *result;       /* The field of the response that has the count. */
+    bool files_only;          /* It gets only the files of a chat (counted_files.h). */
+    bool refuses_search;      /* It refuses a request with the tool for web search. */
 };
 
 /* Returns NULL if the target has no counter, or if a count would not bound the call's input. Call
@@ -26,14 +30,12 @@ struct edge_counter {
 const struct edge_counter *edge_counter_of(const struct edge_call *call,
                                            const struct edge_route *route);
 
-/* Returns whether this chat has no counter, but would have one in the Responses API. */
-bool edge_counter_needs_responses(const struct edge_call *call, const struct edge_route *route);
-
-/* Adds the counter's request to `out`. `body` is a valid JSON object, and `model` the provider's
- * name. *unseen gets the bytes of the fields that the counter does not take, but a model may read.
- * Returns false if memory runs out, or if the body has too many fields. */
-bool edge_counter_write(const struct edge_counter *counter, const char *model,
-                        struct proto_str body, struct base_buf *out, int64_t *unseen);
+/* Adds the counter's request to `out`. `body` is the call as the provider gets it, and `model` the
+ * provider's name. *unseen gets the most tokens of what the counter does not take, but a model may
+ * read, without stored context. Returns false if memory runs out, or the body cannot be counted. */
+bool edge_counter_write(const struct edge_counter *counter, const struct edge_call *call,
+                        const char *model, struct proto_str body, struct base_buf *out,
+                        int64_t *unseen);
 /* Returns the count with its margin, or 0 if the response has none. */
 int64_t edge_counter_read(const struct edge_counter *counter, struct proto_str response);
 

@@ -167,6 +167,8 @@ struct edge_call {
     char kept_item[PROTO_NAME_MAX + 1]; /* the same for the last item that the provider looks up */
     char compared[PROTO_NAME_MAX + 1];  /* the same for comparison_response_id */
     bool stores; /* the provider keeps the answer, so that later calls can go on from it */
+    bool diagnoses;        /* It asks for cache diagnostics: diagnostics.h. */
+    bool owns_diagnosed;   /* The message that it names there is the caller's own. */
     bool guarded;          /* guardrails check it */
     bool has_parameters;   /* It was read with its route's parameters, which `body` lacks. */
     bool all_turns;        /* it asks that the model reads the reasoning of earlier turns, too */

@@ -48,7 +48,7 @@ struct place {
 static const struct place in_output[] = {{"id", NULL}, {0}};
 static const struct place in_response[] = {{"id", NULL}, {"output", in_output}, {0}};
 static const struct place in_event[] = {
-    {"item_id", NULL}, {"item", in_output}, {"response", in_response}, {0}};
+    {"item_id", NULL}, {"item", in_output}, {"response", in_response}, {"message", in_output}, {0}};
 static const struct place in_input[] = {{"id", NULL}, {"approval_request_id", NULL}, {0}};
 static const struct place in_cache[] = {{"comparison_response_id", NULL}, {0}};
 static const struct place in_request[] = {

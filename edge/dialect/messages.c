@@ -2,6 +2,7 @@
  * POST /v1/messages, Anthropic's API, and /v1/messages/count_tokens.
  */
 #include "edge/dialect/anthropic.h"
+#include "edge/dialect/diagnostics.h"
 #include "edge/dialect/others.h"
 #include "edge/dialect/unsigned.h"
 #include "proto/each.h"
@@ -24,7 +25,7 @@ static const struct edge_cost_member members[] = {
     {"speed", EDGE_COST_OPTION},
     {"inference_geo", EDGE_COST_OPTION},
     {"cache_control", EDGE_COST_FREE}, /* cache_mark.h finds its price */
-    {"diagnostics", EDGE_COST_FREE},
+    {"diagnostics", EDGE_COST_READ},
     {"fallback_credit_token", EDGE_COST_FREE}, /* makes a call cheaper */
     {"output_config", EDGE_COST_FREE},
     {"output_format", EDGE_COST_FREE},
@@ -52,6 +53,7 @@ static const struct edge_cost_member members[] = {
     {"tool_changes", EDGE_COST_READ},
     {"definition", EDGE_COST_READ},
     {"edits", EDGE_COST_READ},
+    {"previous_message_id", EDGE_COST_READ},
     {NULL, EDGE_COST_READ},
 };
 
@@ -251,7 +253,7 @@ static bool read_messages(struct edge_call *call, struct edge_error *error)
     call->stream = yyjson_is_true(stream);
     edge_tier_read(&call->tier, call->root);
     if (!read_customer(call, error) || !edge_body_messages(call, read_message, error) ||
-        !read_tools(call, error) ||
+        !read_tools(call, error) || !edge_diagnostics_read(call, error) ||
         !edge_body_number(call, "max_tokens", 0, EDGE_OUTPUT_MAX, &call->max_output, error))
         return false;
     /* 0 fills the cache and writes nothing. */
@@ -290,6 +292,7 @@ static void edit_messages(const struct edge_call *call, const struct edge_route 
                           struct edge_edits *edits)
 {
     (void)route;
+    edge_diagnostics_edit(call, found, edits);
     if (!edge_json_given(yyjson_obj_get(call->root, "max_tokens")))
         edge_body_edit_number(call, "max_tokens", max_output, found, edits);
     if (call->parts.hosted > 0 && yyjson_is_arr(yyjson_obj_get(call->root, "tools")))

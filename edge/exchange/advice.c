@@ -4,7 +4,6 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include "edge/dialect/counter.h"
 #include "edge/exchange/count.h"
 #include "proto/printed.h"
 
@@ -124,7 +123,7 @@ static const char *spend_less(const struct edge_exchange *x, int64_t room, const
     return others ? blame_others(&call->parts, cause) : blame_input(x, cause);
 }
 
-int64_t exchange_affordable_output(const struct edge_exchange *x, int64_t nanos)
+int64_t exchange_affordable_cover(const struct edge_exchange *x, int64_t nanos)
 {
     const struct edge_cover *c = &x->bound.cover;
     const int64_t needed = with_fee(x, x->bound.amount_nanos);
@@ -132,8 +131,15 @@ int64_t exchange_affordable_output(const struct edge_exchange *x, int64_t nanos)
         (x->bound.flags & PROTO_RESERVE_UNPRICED) != 0)
         return 0;
     const int64_t without_fee = (int64_t)((__int128)nanos * x->bound.amount_nanos / needed);
-    const __int128 tokens = edge_cover_tokens(c, without_fee); /* of all choices and rounds */
-    return MAX((int64_t)(tokens * x->bound.most_output / c->most) - beyond_bound(x), 0);
+    return edge_cover_tokens(c, without_fee);
+}
+
+int64_t exchange_affordable_output(const struct edge_exchange *x, int64_t nanos)
+{
+    const __int128 tokens = exchange_affordable_cover(x, nanos);
+    if (tokens == 0)
+        return 0;
+    return MAX((int64_t)(tokens * x->bound.most_output / x->bound.cover.most) - beyond_bound(x), 0);
 }
 
 /* What the smallest call to this model holds. */
@@ -146,19 +152,6 @@ static int64_t smallest_hold(const struct edge_exchange *x)
     const int64_t each = p != NULL ? MAX(edge_unit_price(p, PROTO_UNIT_input), 0) : 0;
     const int64_t tokens = MIN(x->bound.input_tokens, SHORTEST_TOKENS);
     return with_fee(x, price_of_call(x) + each / EDGE_PRICE_UNITS * tokens);
-}
-
-/* Says why no count has sized the hold, where that helps the client. */
-static void explain_count(struct edge_exchange *x)
-{
-    const struct edge_request *r = &x->request;
-    struct edge_error *e = &x->error;
-    const bool holds_window = r->call.parts.windows > 0 && x->bound.billed.bound == 0;
-    if (exchange_count_failed(x))
-        edge_error_add(e, " The provider's count of the input failed. With a count, another try "
-                          "may need less.");
-    else if (holds_window && edge_counter_needs_responses(&r->call, r->route))
-        edge_error_add(e, " At /v1/responses, a file holds only its counted tokens.");
 }
 
 /* Says what is left, and why the call needs more. Returns a remedy that helps with what is left. */
@@ -186,7 +179,9 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
     }
     if (room < smallest_hold(x))
         return "";
-    explain_count(x);
+    if (exchange_count_failed(x))
+        edge_error_add(e, " The provider's count of the input failed. With a count, another try "
+                          "may need less.");
     /* The figure would show the balance. With hosted tools or fallbacks, it is not exact. */
     const bool names_bound = e->has_budget && call->parts.hosted == 0 && call->parts.n_others == 0;
     const int64_t fits = names_bound ? exchange_affordable_output(x, room) : 0;

@@ -5,9 +5,11 @@
 #include "edge/exchange/count.h"
 
 #include "edge/dialect/counter.h"
+#include "edge/target/cause.h"
 #include "edge/target/gemini.h"
 #include "edge/target/path.h"
 #include "edge/target/request.h"
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 
 #include <sodium.h>
@@ -16,13 +18,15 @@
 
 enum {
     RESPONSE_BYTES = 64 << 10, /* A longer response fails the count. */
-    BODY_COPIES = 2,           /* The body's pieces are joined, and then the request is written. */
+    BODY_COPIES = 3, /* The body's pieces are joined, perhaps parsed, and written again. */
 };
 
 void exchange_check_count(struct edge_exchange *x)
 {
     const struct edge_request *r = &x->request;
-    const int64_t counted = exchange_counted(x);
+    int64_t counted = exchange_counted_round(x);
+    if (counted > 0 && r->call.parts.hosted > 0)
+        counted = x->bound.input_tokens + x->bound.late_input;
     if (counted == 0 || exchange_reported_input(x) <= counted)
         return;
     edge_billed_pause_counts(x->ctx->billed, &r->cred, r->route->serial, uv_now(x->ctx->loop));
@@ -75,7 +79,9 @@ static bool write_request(struct edge_exchange *x, struct edge_scanner *scanner)
     if (q->counter->action != NULL)
         model = edge_gemini_model(r->route, r->call.model);
     const struct proto_str body = forwarded_body(x, &joined);
-    const bool ok = body.n > 0 && edge_counter_write(q->counter, model, body, &q->body, &q->unseen);
+    const bool ok =
+        body.n > 0 && edge_counter_write(q->counter, &r->call, model, body, &q->body, &q->unseen);
+    q->unseen += x->bound.stored_tokens;
     base_buf_close(&joined);
     if (ok && edge_provider_signs(r->route->provider))
         proto_sha256_of(base_buf_at(&q->body), base_buf_len(&q->body), &q->body_hash);
@@ -163,12 +169,41 @@ enum exchange_state exchange_count(struct edge_exchange *x)
     return exchange_aside(x, exchange_body_bytes(x), write_request, written);
 }
 
+bool exchange_pause_count(struct edge_exchange *x)
+{
+    struct exchange_count_request *q = x->count.request;
+    const int status = q->fetch->status;
+    if (x->state != EX_COUNT || q->repeated || (status != 429 && status != 503 && status != 529))
+        return false;
+    const uint64_t asked_ms =
+        edge_retry_after_ms(fetch_field(q->fetch, "retry-after"),
+                            fetch_field(q->fetch, "retry-after-ms"), base_wall_us() / 1000000);
+    const uint64_t due_ms = uv_now(x->ctx->loop) + MAX(asked_ms, EXCHANGE_COUNT_PAUSE_MS);
+    const int64_t left_ms = q->server.request_timeout_ms - (int64_t)(due_ms - q->since_ms);
+    if (asked_ms > EXCHANGE_COUNT_PAUSE_MAX_MS || left_ms <= 0)
+        return false;
+    fetch_free(q->fetch);
+    q->fetch = NULL;
+    q->repeated = true;
+    q->server.request_timeout_ms = left_ms;
+    x->until_ms = due_ms;
+    return true;
+}
+
+enum exchange_state exchange_count_again(struct edge_exchange *x)
+{
+    x->until_ms = 0;
+    return written(x, true);
+}
+
 /* ---- beside the call, and after it ---- */
 
 bool exchange_wants_late_count(const struct edge_exchange *x)
 {
     /* The client's body ends with its request. */
     if (x->request.http == NULL || x->reply.body_dropped || x->plan.ended || x->barred != PROTO_OK)
+        return false;
+    if (!exchange_counts_whole_input(x))
         return false;
     return x->bound.input_tokens > EXCHANGE_COUNT_LEAST && exchange_may_count(x) &&
            exchange_body_bytes(x) <= EXCHANGE_COUNT_LATE_BYTES && exchange_lacks_input(x);

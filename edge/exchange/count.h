@@ -7,8 +7,8 @@
  *   beside the call   Its client has left, or its hold cannot grow, and no input is reported.
  *   after the call    EX_SETTLE asks, if it would have to estimate the input.
  *
- * A call asks each target at most once. This header is private to edge/exchange. All functions run
- * on the worker's loop thread.
+ * A call asks each target once. Before the call, it asks a busy counter a second time. This header
+ * is private to edge/exchange. All functions run on the worker's loop thread.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_COUNT_H
 #define HOLDFAST_EDGE_EXCHANGE_COUNT_H
@@ -17,6 +17,8 @@
 
 enum {
     EXCHANGE_COUNT_MS = 10000,
+    EXCHANGE_COUNT_PAUSE_MS = 500,      /* A busy counter gets at least this pause. */
+    EXCHANGE_COUNT_PAUSE_MAX_MS = 5000, /* If it asks for a longer one, the count fails. */
     /* A call that was sent is counted only if it holds more input tokens than this, */
     EXCHANGE_COUNT_LEAST = 1024,
     /* ... and if its body is no longer than this, because the loop's thread copies it. */
@@ -31,11 +33,17 @@ struct exchange_count_request {
     struct proto_hash body_hash;
     int64_t unseen; /* as in edge_counter_write */
     uint64_t since_ms;
+    bool repeated;
 };
 
 /* ---- count_state.c: what is known ---- */
 
 /* Returns the most input tokens by the present target's count, or 0 if there is none. */
+int64_t exchange_counted_round(const struct edge_exchange *x);
+/* Returns whether a count is near the bill. It is not for searches, stored context and a chat's
+ * text, which keep their bounds. */
+bool exchange_counts_whole_input(const struct edge_exchange *x);
+/* Returns exchange_counted_round if the count is near the bill, and otherwise 0. */
 int64_t exchange_counted(const struct edge_exchange *x);
 /* Returns whether the present target was asked, and gave no count. */
 bool exchange_count_failed(const struct edge_exchange *x);
@@ -51,6 +59,10 @@ enum exchange_state exchange_count(struct edge_exchange *x);
 bool exchange_wants_late_count(const struct edge_exchange *x);
 /* Starts such a count. Returns whether one is under way; x->count.on_reply then comes once. */
 bool exchange_count_late(struct edge_exchange *x);
+/* After x->count.on_reply: returns true if the counter is busy, and EX_COUNT waits until
+ * x->until_ms. exchange_count_again follows then. */
+bool exchange_pause_count(struct edge_exchange *x);
+enum exchange_state exchange_count_again(struct edge_exchange *x);
 /* Takes the result after x->count.on_reply. */
 void exchange_take_count(struct edge_exchange *x);
 /* Stops the count, if one is under way. */

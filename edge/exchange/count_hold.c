@@ -39,7 +39,7 @@ int64_t exchange_known_input(struct edge_exchange *x, size_t bytes)
         x->bound.for_count = needs_count(x);
     if (x->bound.for_count)
         return input_of_count_hold(x, bytes);
-    const int64_t counted = exchange_counted(x);
+    const int64_t counted = exchange_counted_round(x);
     x->bound.counted = counted > 0;
     return x->bound.counted ? MIN(counted, x->estimate.known_input) : x->estimate.known_input;
 }
@@ -87,6 +87,10 @@ enum exchange_state exchange_count_hold_ended(struct edge_exchange *x)
     }
     /* If the next reserve is refused, the client gets no receipt for this hold. */
     x->hold = (struct exchange_hold){0};
+    if (x->plan.failure != NULL) {
+        x->hold = x->failed_hold;
+        x->plan.charged_nanos -= x->hold.charged_nanos;
+    }
     if (x->plan.tries == 0)
         x->org = (struct proto_uuid){{0}};
     x->repriced = false;

@@ -16,12 +16,23 @@ static const struct exchange_count *find(const struct edge_exchange *x)
 }
 
 /* New guardrails can change the request after its count. What they add counts by its bytes. */
-int64_t exchange_counted(const struct edge_exchange *x)
+int64_t exchange_counted_round(const struct edge_exchange *x)
 {
     const struct exchange_count *count = find(x);
     if (count == NULL || count->tokens == 0)
         return 0;
     return count->tokens + MAX((int64_t)x->request.call.body_len - count->body_bytes, 0);
+}
+
+bool exchange_counts_whole_input(const struct edge_exchange *x)
+{
+    return x->request.call.parts.hosted == 0 && x->bound.stored_tokens == 0 &&
+           x->upstream->schema != EDGE_SCHEMA_CHAT;
+}
+
+int64_t exchange_counted(const struct edge_exchange *x)
+{
+    return exchange_counts_whole_input(x) ? exchange_counted_round(x) : 0;
 }
 
 bool exchange_count_failed(const struct edge_exchange *x)

@@ -202,7 +202,8 @@ static bool measure_body(struct edge_exchange *x)
     if (widened || r->call.own.kept) /* own.kept: a translation or repair dropped something */
         edge_call_fit(&r->call, r->route, x->estimate.priced_as, x->estimate.window,
                       x->bound.max_output);
-    r->call.input_tokens += x->bound.stored_tokens;
+    if (r->call.parts.windows == 0) /* The window includes the stored context. */
+        r->call.input_tokens += x->bound.stored_tokens;
     if (x->losses.told) { /* earlier bills go by the client's bytes */
         x->estimate.known_input = INT64_MAX;
         x->bound.billed = (struct edge_billed_call){.obstacle = "translation"};

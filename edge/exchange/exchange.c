@@ -26,7 +26,7 @@
  *   DELAY      between those two and DONE: lets a client read its text before its connection is cut
  *   DONE       answers the client
  *
- * RESERVE and TOPUP go back to ESTIMATE if a lower output bound can help (fit.h).
+ * RESERVE and TOPUP go back to ESTIMATE if holding less output can help (fit.h).
  * With a long body or answer, the states that read it also wait for another thread (aside.c).
  * ADMIT, GUARD and RELAY may also wait for memory (room.c).
  *
@@ -189,6 +189,8 @@ static void on_counted(void *arg, struct fetch_call *call)
 {
     struct edge_exchange *x = arg;
     (void)call; /* that of x->count.request */
+    if (exchange_pause_count(x))
+        return;
     exchange_take_count(x);
     if (x->state == EX_COUNT)
         run(x, EX_RELEASE);
@@ -445,6 +447,8 @@ static enum exchange_state time_is_up(struct edge_exchange *x)
         return EX_DONE;
     if (x->state == EX_WAIT)
         return exchange_stop_waiting(x);
+    if (x->state == EX_COUNT)
+        return exchange_count_again(x);
     return x->state == EX_RELAY ? exchange_stop(x) : exchange_settle_late(x);
 }
 

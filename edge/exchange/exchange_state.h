@@ -312,8 +312,9 @@ struct edge_exchange {
         uint64_t waited_ms; /* in queues that it has left */
     } wait;                 /* for open holds (wait.h) */
     struct {
-        int64_t tokens;    /* of the bound that is noted; 0: none */
-        bool lowered;      /* the money has lowered the bound */
+        int64_t tokens;    /* of the bound or first piece that is noted; 0: none */
+        int64_t piece;     /* a stream's first piece, as the money has lowered it; 0: it has not */
+        bool lowered;      /* the money has lowered one of them */
         unsigned in_a_row; /* so often since the call's last wait */
     } fit;                 /* fit.h */
     struct {
@@ -335,7 +336,8 @@ struct edge_exchange {
     unsigned barred;    /* why the call must end; PROTO_OK: it need not */
     uint8_t barred_stop; /* as edge_error.stop */
     uint64_t barred_index;
-    /* The last try that got a hold. exchange_new_try resets both. */
+    struct exchange_hold failed_hold; /* of plan.failure, while a count has `hold` */
+    /* The last try that got a hold. exchange_new_hold and exchange_new_try reset them. */
     struct exchange_hold hold;
     struct exchange_reply reply;
 };
@@ -449,6 +451,7 @@ bool exchange_try_is_late(struct edge_exchange *x);
 void exchange_try_ends(struct edge_exchange *x, bool charged);
 /* What follows EX_SETTLE and EX_RELEASE. */
 enum exchange_state exchange_hold_ended(const struct edge_exchange *x);
+void exchange_new_hold(struct edge_exchange *x);       /* for a try, or for a count */
 void exchange_new_try(struct edge_exchange *x);        /* the next try has its hold */
 void exchange_recall_failure(struct edge_exchange *x); /* it got none: the failure is the answer */
 /* Frees the answer's memory, and leaves an empty answer. The call must have ended. */
@@ -571,6 +574,8 @@ void exchange_explain_extend(struct edge_exchange *x, const struct proto_result 
 int64_t exchange_money_left(const struct edge_exchange *x, const struct proto_result *r);
 /* x->error refuses a reserve for money. Returns the output bound that `nanos` would pay for, or 0. */
 int64_t exchange_affordable_output(const struct edge_exchange *x, int64_t nanos);
+/* The same for the tokens of x->bound.cover, which counts all choices and rounds. */
+int64_t exchange_affordable_cover(const struct edge_exchange *x, int64_t nanos);
 
 /* limits.c */
 /* Input and output that the call is likely to need. */
@@ -615,6 +620,8 @@ bool exchange_may_grow(const struct edge_exchange *x);
 struct proto_command exchange_extend_command(const struct edge_exchange *x);
 /* Returns whether an extend that was refused with this code may be granted later. */
 bool exchange_refusal_may_pass(unsigned code);
+/* Returns the tokens of the smallest first piece that leaves time to stop the stream. */
+int64_t exchange_least_piece(const struct edge_exchange *x);
 /* Lets the hold of a stream start small: sets x->bound.cover and x->bound.flags. */
 void exchange_start_small(struct edge_exchange *x);
 /* Extends the hold if the stream comes near its end; stops the call if that fails. */
@@ -686,6 +693,8 @@ const char *exchange_stored_path(const struct edge_exchange *x, char out[FETCH_U
 /* Whether the call goes on from none, or from one of its own organisation. The ledger has named that
  * organisation. False: x->error is set. */
 bool exchange_owns_previous(struct edge_exchange *x);
+/* The same for the message that an open call names in `diagnostics`. False is no error. */
+bool exchange_owns_diagnosed(struct edge_exchange *x);
 /* The most tokens of the stored context that an open call names. If its ids do not tell them, the call
  * gets the window among its parts, and the result is 0. Any thread. */
 int64_t exchange_stored_tokens(struct edge_exchange *x);

@@ -2,27 +2,48 @@
 #include "edge/exchange/fit.h"
 #include "proto/tentative.h"
 
-static bool may_lower(const struct edge_exchange *x)
+/* Only Responses ends a stream at its bound in a way that agents do not take for success. */
+static bool lowers_bound(const struct edge_exchange *x)
 {
     char text[EXCHANGE_NUMBER_TEXT];
     const struct edge_call *call = &x->request.call;
-    if (x->bound.for_count)
+    if (call->lifted_output != 0 || exchange_own_bound(x, text) == NULL)
         return false;
-    if (call->stream || call->lifted_output != 0 || exchange_own_bound(x, text) == NULL)
-        return false;
-    return x->fit.in_a_row < EXCHANGE_FITS_MAX;
+    return !call->stream || call->dialect->schema == EDGE_SCHEMA_RESPONSES;
+}
+
+/* Returns the fewest tokens of output that the call may hold, or 0 if its hold must stay. */
+static int64_t least_tokens(const struct edge_exchange *x)
+{
+    if (x->bound.for_count || x->fit.in_a_row >= EXCHANGE_FITS_MAX)
+        return 0;
+    if (lowers_bound(x)) {
+        const bool is_later_turn = x->request.call.stream && x->bound.billed.known > 0;
+        return is_later_turn ? EXCHANGE_FITTED_TURN_LEAST : EXCHANGE_FITTED_LEAST;
+    }
+    if (exchange_may_grow(x) && (x->bound.flags & ~(uint32_t)PROTO_RESERVE_GROWS) == 0)
+        return exchange_least_piece(x);
+    return 0;
+}
+
+static int64_t affordable_tokens(const struct edge_exchange *x, int64_t nanos)
+{
+    if (lowers_bound(x))
+        return exchange_affordable_output(x, nanos);
+    return exchange_affordable_cover(x, nanos);
 }
 
 int64_t exchange_least_fit(const struct edge_exchange *x)
 {
-    if (x->bound.cover.most <= EXCHANGE_FITTED_LEAST || !may_lower(x))
+    const int64_t least = least_tokens(x);
+    if (least == 0 || x->bound.cover.tokens <= least)
         return 0;
-    return edge_cover_nanos(&x->bound.cover, EXCHANGE_FITTED_LEAST);
+    return edge_cover_nanos(&x->bound.cover, least);
 }
 
 static bool may_fit(const struct edge_exchange *x, unsigned code)
 {
-    if (!may_lower(x) || (!x->error.has_budget && !x->error.has_credit))
+    if (least_tokens(x) == 0 || (!x->error.has_budget && !x->error.has_credit))
         return false;
     /* Other calls can take some of the money before the lower bound reaches the ledger. */
     return x->fit.lowered || code == PROTO_BUDGET_EXCEEDED ||
@@ -33,10 +54,11 @@ bool exchange_find_fit(struct edge_exchange *x, const struct proto_result *r)
 {
     if (!may_fit(x, r->code))
         return false;
-    int64_t tokens = exchange_affordable_output(x, exchange_money_left(x, r));
-    if (tokens < EXCHANGE_FITTED_LEAST) /* With this bound, only open holds keep the call out. */
-        tokens = exchange_affordable_output(x, (int64_t)proto_unspent(r));
-    if (tokens < EXCHANGE_FITTED_LEAST || tokens >= x->bound.max_output)
+    const int64_t least = least_tokens(x);
+    int64_t tokens = affordable_tokens(x, exchange_money_left(x, r));
+    if (tokens < least) /* With the next figure, only open holds keep the call out. */
+        tokens = affordable_tokens(x, (int64_t)proto_unspent(r));
+    if (tokens < least || tokens >= x->bound.max_output)
         return false;
     x->fit.tokens = tokens;
     return true;
@@ -48,7 +70,10 @@ enum exchange_state exchange_take_fit(struct edge_exchange *x)
         x->error.topup.state != NULL && strcmp(x->error.topup.state, "pending") == 0;
     if (x->fit.tokens == 0 || tops_up || x->client_gone)
         return EX_DONE;
-    x->plan.fitted_output = x->fit.tokens;
+    if (lowers_bound(x))
+        x->plan.fitted_output = x->fit.tokens;
+    else
+        x->fit.piece = x->fit.tokens;
     x->fit.tokens = 0;
     x->fit.lowered = true;
     x->fit.in_a_row++;

@@ -3,6 +3,9 @@
  * money does not cover that even without other holds, the bound becomes what the money buys. A
  * client's own bound is never lowered.
  *
+ * The same applies to a stream of Responses whose first piece of output does not fit. Any other
+ * stream keeps its bound, and gets a smaller first piece (exchange_least_piece).
+ *
  * The ledger has tried the cheaper models before it refuses. A top-up also comes first, so a call
  * that lacks credit goes through EX_TOPUP between these two functions.
  */
@@ -13,7 +16,9 @@
 
 enum {
     EXCHANGE_FITTED_LEAST = 1024, /* A lower bound would cut too many answers short. */
-    EXCHANGE_FITS_MAX = 4,        /* After so many lower bounds in a row, the refusal stands. */
+    /* For a stream with billed earlier turns. They are probably cached, so a try costs little. */
+    EXCHANGE_FITTED_TURN_LEAST = 512,
+    EXCHANGE_FITS_MAX = 4, /* After so many lower bounds in a row, the refusal stands. */
 };
 
 /* Returns an amount below which no lower bound can help, or 0 if the bound must stay. */

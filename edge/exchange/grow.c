@@ -14,6 +14,7 @@
 enum {
     TOKENS_LEAST = 256,
     FIRST_S = 6,     /* of the route's highest pace are covered at first */
+    LEAST_S = 4,     /* ... or so many, if the money buys no more */
     ASK_MS = 5000,   /* of that pace are left: the hold is extended */
     CUT_MS = 2500,   /* are left, and it is not extended: the call is stopped */
     ANSWER_MS = 500, /* an extend is not taken for failed before */
@@ -35,6 +36,13 @@ bool exchange_may_grow(const struct edge_exchange *x)
     return call->stream && call->choices == 1 && !x->request.route->provider->bills_all;
 }
 
+_Static_assert(LEAST_S * 1000 > CUT_MS + ANSWER_MS, "a failed extend is known before the cut is due");
+
+int64_t exchange_least_piece(const struct edge_exchange *x)
+{
+    return MAX(LEAST_S * edge_profile_pace(exchange_profile(x)), PROFILE_USUAL_ASSUMED);
+}
+
 void exchange_start_small(struct edge_exchange *x)
 {
     const struct edge_profile *p = exchange_profile(x);
@@ -43,6 +51,8 @@ void exchange_start_small(struct edge_exchange *x)
         return;
     const int64_t usual = edge_profile_usual(p), soon = FIRST_S * edge_profile_pace(p);
     c->first = MAX(MAX(usual, soon), TOKENS_LEAST);
+    if (x->fit.piece > 0)
+        c->first = MIN(c->first, MAX(x->fit.piece, exchange_least_piece(x)));
     if (c->first >= c->most)
         return;
     c->tokens = c->first;

@@ -31,8 +31,9 @@ static bool is_tentative(const struct edge_exchange *x, const struct proto_resul
 enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_reserved)
 {
     struct edge_refusal lately;
-    const struct proto_uuid replaces =
-        x->plan.failure != NULL ? x->plan.failure->hold : x->count.hold;
+    struct proto_uuid replaces = x->count.hold;
+    if (proto_uuid_none(&replaces) && x->plan.failure != NULL)
+        replaces = x->plan.failure->hold;
     if (proto_uuid_none(&replaces) && exchange_refused_lately(x, &lately)) {
         exchange_advise(x, &lately.result);
         return exchange_fit_limit(x, x->refusal) ? EX_ESTIMATE : EX_DONE;
@@ -139,10 +140,14 @@ static bool prepare(struct edge_exchange *x, struct edge_scanner *scanner)
 {
     struct edge_call *call = &x->request.call;
     (void)scanner;
-    const bool ok = (x->hold.downgraded_from[0] == '\0' ||
-                     (edge_call_reopen(call, &x->error) &&
-                      exchange_with_parameters(x, exchange_write_body))) &&
-                    exchange_owns_previous(x);
+    const bool downgraded = x->hold.downgraded_from[0] != '\0';
+    if ((downgraded || call->diagnoses) && !edge_call_reopen(call, &x->error))
+        return false;
+    call->owns_diagnosed = call->diagnoses && exchange_owns_diagnosed(x);
+    bool ok = true;
+    if (downgraded || call->owns_diagnosed)
+        ok = exchange_with_parameters(x, exchange_write_body);
+    ok = ok && exchange_owns_previous(x);
     edge_call_close(call);
     return ok;
 }
@@ -173,7 +178,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     http_request_vouch(x->request.http);
     if (r->stops_us != 0)
         edge_key_tell_stop(x->ctx->config, x->request.http, r->stops_us);
-    exchange_new_try(x);
+    exchange_new_hold(x);
     x->permit_ms = uv_now(x->ctx->loop);
     x->org = r->org;
     x->member = r->member;
@@ -184,6 +189,8 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     x->budget = (struct exchange_budget){r->budget != 0, r->limit, r->left, r->reset_us};
     x->hold.index = a->index;
     const bool taken = exchange_take_model(x, r->candidate);
+    if (!x->bound.for_count)
+        exchange_new_try(x);
     x->hold.first_nanos = x->bound.amount_nanos;
     x->hold.first_with_fee_nanos = r->amount;
     exchange_count_held(x, x->bound.amount_nanos);
@@ -191,7 +198,8 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
         edge_prices_refresh(x->ctx->prices);
     if (!taken || x->client_gone || !exchange_move_room(x, &r->org))
         return prepared(x, false);
-    const bool reads_body = r->candidate != 0 || x->request.call.kept_item[0] != '\0';
+    const bool reads_body =
+        r->candidate != 0 || x->request.call.kept_item[0] != '\0' || x->request.call.diagnoses;
     return exchange_aside(x, reads_body ? exchange_call_bytes(x) : 0, prepare, prepared);
 }
 

@@ -368,6 +368,7 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
     const bool relayed = x->finish == FINISH_ANSWER || x->finish == FINISH_STREAM;
     *f = (struct exchange_failure){x->reserve.id, relayed ? FINISH_ANSWER : FINISH_ERROR, x->error};
     x->finish = FINISH_ERROR;
+    x->count.hold = (struct proto_uuid){{0}};
     if (again && charged) /* The settled try has the Idempotency-Key, and keeps repeats away. */
         x->request.idempotency = (struct proto_hash){0};
     x->repriced = false; /* the next reserve may wait for newer prices and rules, too */
@@ -376,7 +377,8 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
 
 enum exchange_state exchange_hold_ended(const struct edge_exchange *x)
 {
-    const bool again = x->plan.failure != NULL && !x->client_gone && !x->plan.ended;
+    const bool again =
+        x->plan.failure != NULL && !x->bound.for_count && !x->client_gone && !x->plan.ended;
     return again && x->hold.decided && x->hold.code == PROTO_OK ? EX_PLAN : EX_DELAY;
 }
 
@@ -392,12 +394,18 @@ void exchange_reset_reply(struct exchange_reply *reply)
     base_buf_init(&reply->answer, EDGE_ANSWER_MAX);
 }
 
+void exchange_new_hold(struct edge_exchange *x)
+{
+    if (x->plan.failure != NULL)
+        x->failed_hold = x->hold;
+    x->plan.charged_nanos += x->hold.charged_nanos;
+    x->hold = (struct exchange_hold){.open = true};
+}
+
 void exchange_new_try(struct edge_exchange *x)
 {
     free(x->plan.failure);
     x->plan.failure = NULL;
-    x->plan.charged_nanos += x->hold.charged_nanos;
-    x->hold = (struct exchange_hold){.open = true};
     exchange_reset_reply(&x->reply);
 }
 

@@ -20,6 +20,7 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/dialect/body.h"
+#include "edge/dialect/diagnostics.h"
 #include "edge/dialect/ids.h"
 #include "proto/base/bytes.h"
 #include "proto/each.h"
@@ -143,6 +144,13 @@ static bool add_context(const struct edge_exchange *x, struct proto_str id, int6
     return context != 0;
 }
 
+static void hold_window(struct edge_parts *parts, const char *what)
+{
+    if (parts->windows == 0)
+        edge_parts_window(parts, what);
+    parts->outside = true; /* A count of the call's files would lack this context. */
+}
+
 int64_t exchange_stored_tokens(struct edge_exchange *x)
 {
     int64_t tokens = 0;
@@ -150,14 +158,13 @@ int64_t exchange_stored_tokens(struct edge_exchange *x)
     yyjson_val *input = yyjson_obj_get(call->root, "input");
     if (call->dialect->free)
         return 0;
-    if (call->previous[0] != '\0' && !add_context(x, proto_str_of(call->previous), &tokens) &&
-        call->parts.windows == 0)
-        edge_parts_window(&call->parts, PREVIOUS);
+    if (call->previous[0] != '\0' && !add_context(x, proto_str_of(call->previous), &tokens))
+        hold_window(&call->parts, PREVIOUS);
     JSON_EACH_ITEM (item, input)
-        if (call->parts.windows == 0 && edge_item_is_kept(item) &&
+        if (edge_item_is_kept(item) &&
             !add_context(x, edge_json_str(yyjson_obj_get(item, "id")), &tokens))
-            edge_parts_window(&call->parts, ITEM);
-    if (call->parts.windows > 0)
+            hold_window(&call->parts, ITEM);
+    if (call->parts.windows > 0 && call->parts.outside)
         return 0;
     return x->estimate.window > 0 ? MIN(tokens, x->estimate.window) : tokens;
 }
@@ -173,7 +180,7 @@ static int64_t tokens_kept(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
     const struct edge_bound *b = &x->bound;
-    const bool windowed = call->parts.windows > 0;
+    const bool windowed = call->parts.windows > 0 && (!b->counted || b->truncates);
     struct proto_units units;
     if (call->parts.hosted > 0 || call->parts.unbounded != NULL ||
         (windowed && !exchange_holds_window_for_id(x)))
@@ -318,6 +325,12 @@ bool exchange_owns_previous(struct edge_exchange *x)
     if (call->compared[0] != '\0' && !owns(x, proto_str_of(call->compared)))
         return miss_compared(x);
     return call->kept_item[0] == '\0' || owns_items(x);
+}
+
+bool exchange_owns_diagnosed(struct edge_exchange *x)
+{
+    const struct proto_str id = edge_diagnostics_id(&x->request.call);
+    return id.n > 0 && owns(x, id);
 }
 
 /* No model runs, so any route to the provider will do. */

@@ -80,6 +80,7 @@ static const struct rule by_member[] = {
     RULE("annotations", .when = OBJECT, .traits = DATA), IS("annotations", 0),
     WORD("model"), WORD("status"), WORD("approval_request_id"), WORD("encrypted_stdout"),
     WORD("previous_response_id"), WORD("comparison_response_id"), WORD("obfuscation"),
+    WORD("previous_message_id"),
     IS("resumption", RESUMPTION), RULE("token", .when = RESUMPTION | STRING, .traits = ID),
     WORD("stop_reason"), WORD("media_type"), WORD("b64_json"),
     WORD("tool_choice"), WORD("reasoning_effort"), WORD("effort"), WORD("voice"),

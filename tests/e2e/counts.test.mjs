@@ -3,13 +3,14 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import test, { after } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { PRICE, metricsOf, startScripted } from './lib/scripted.mjs';
 import { Tenant, nanos } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const provider = {}; // Each test sets `count` and `generate`.
 const cluster = await startScripted({ after },
-    (body, response) => (response.req.url.endsWith('_tokens') ? provider.count(response) : provider.generate(response)),
+    (body, response) => (response.req.url.endsWith('_tokens') ? provider.count(response) : provider.generate(response, body)),
     ['', '', 'settle_wait_ms = 1'], ['--plain-http'], 'count_input = all');
 
 const events = (...list) => list.map((event) => `event: ${event.type}\ndata: ${JSON.stringify(event)}\n\n`).join('');
@@ -44,6 +45,35 @@ const STREAMS = {
         end: events({ type: 'response.completed', response: { status: 'completed', usage: USAGE } }),
     },
 };
+
+// The provider writes at most 300 tokens a second, and waits for its client, so a busy machine only slows it down.
+test('F84_50_endless_streams_with_growing_holds_stay_within_the_budget', async () => {
+    const { org, call } = await orgWith('endless', '1.60');
+    const [inputTokens, pieceTokens, pieceMs] = [100, 30, 100];
+    const writers = [];
+    let bill = 0;
+    provider.generate = (response, { input }) => {
+        bill += inputTokens * PRICE.input;
+        response.writeHead(200, { 'content-type': 'text/event-stream' });
+        writers[Number(input)] = () => {
+            bill += pieceTokens * PRICE.output;
+            response.write(events({ type: 'response.output_text.delta', delta: '7'.repeat(pieceTokens) }));
+        };
+        writers[Number(input)]();
+    };
+    await Promise.all(Array.from({ length: 50 }, async (_, n) => {
+        const answer = await call('responses', { ...STREAMS.responses.body, input: `${n}`.padStart(inputTokens, '0') }, { edge: 1 + (n % 3) });
+        for await (const text of answer.body.pipeThrough(new TextDecoderStream())) {
+            if (text.includes('"delta"')) {
+                await pause(pieceMs);
+                writers[n]();
+            }
+        }
+    }));
+    const { usage_nanos: charged } = await org.quiet();
+    assert.ok(bill <= charged && charged <= nanos('1.60'), `billed ${bill}, charged ${charged}`);
+    assert.ok(await holds(1, 'extended') + await holds(2, 'extended') + await holds(3, 'extended') > 0);
+});
 
 // A whole answer teaches its edge a pace, which changes later holds. So it comes last, and each API has its own edge.
 for (const [api, stream] of Object.entries(STREAMS)) {
@@ -92,6 +122,28 @@ test('F84_a_client_that_leaves_during_the_count_pays_nothing', async () => {
     await assert.rejects(call('messages', { ...STREAMS.messages.body, max_tokens: 500 }, client), { name: 'AbortError' });
     await closed;
     assert.equal((await org.quiet()).usage_nanos, 0);
+});
+
+test('F84_the_hold_for_a_count_is_listed_with_its_reason', async () => {
+    const { org, call } = await orgWith('listed', '0.25');
+    provider.count = () => USAGE;
+    provider.generate = () => ({ status: 'completed', output: [], usage: USAGE });
+    assert.equal((await call('responses', { input: TEXT, max_output_tokens: 2000 })).status, 200);
+    const row = await until('the release to be listed', async () => (await org.ctl('calls', '--event', 'released')).calls[0]);
+    assert.equal(row.reason, 'count_input');
+    assert.match((await org.ctl('calls', '--call', row.hold)).calls[0].why, /count the input/);
+});
+
+test('F84_a_first_piece_shrinks_to_the_money_but_not_below_four_seconds_of_output', async () => {
+    provider.generate = () => ({ status: 'completed', output: [], usage: { input_tokens: 5, output_tokens: 100_000 } });
+    provider.count = () => ({ input_tokens: 5 });
+    await (await orgWith('teacher', '5')).call('responses', { input: 'hi', max_output_tokens: 100_000 });
+    provider.generate = (response) => void response.writeHead(409).end('{}');
+    const stream = async (name, limit) => (await orgWith(name, limit.toFixed(4))).call('responses', { input: 'hi', stream: true, max_output_tokens: 1_000_000 });
+    const { error } = await (await stream('poor', 0.03)).json();
+    const second = Number(/holds (\d+) tokens of output/.exec(error.message)[1]) / 6 * PRICE.output / 1e9;
+    assert.ok(!(await stream('three-seconds', 3 * second)).headers.has('x-holdfast-hold'));
+    assert.ok((await stream('five-seconds', 5 * second)).headers.has('x-holdfast-hold'));
 });
 
 test('F84_a_short_settle_wait_does_not_end_a_counted_call', async () => {

@@ -17,7 +17,7 @@ function assertUses(result, budget, least) {
 
 test('F84_codex_leaves_only_its_worst_case_also_with_any_number_of_workers_and_through_three_edges', async () => {
     const single = await alone(site, 'codex', { budget: 5 });
-    assertUses(single, 5, 5 - mostLeft(single));
+    assertUses(single, 5, Math.max(5 - mostLeft(single), 5 * TARGETS.codex[5] / 100));
     assertUses(await alone(site, 'codex', { budget: 5, workers: 8 }), 5, single.used);
     assertUses(await alone(site, 'codex', { budget: 5, ...SCALED }), 5, single.used - 5 * SCALED_POINTS / 100);
 });
@@ -47,7 +47,7 @@ test('F84_a_screenshot_late_in_a_task_adds_only_its_own_bound', async () => {
 /** From the third turn on, a text that was billed is much longer. */
 const lengthen = (start) => (body, n) => (n < 2 ? body : JSON.parse(JSON.stringify(body).replace(start, `$&${'more '.repeat(4000)}`)));
 const EDITS = [undefined, lengthen('part 0: '), lengthen('"description":"'), lengthen(/(system|instructions): /)];
-// The provider answers at once, so a stream's bound is no more than its first piece.
+// The provider answers at once, so a stream's bound is no more than its first piece. counts.test.mjs has holds that grow.
 const BOUNDS = [{ bound: 1000 }, { bound: 200 }, { stream: false, bound: 4000 }, { stream: false, bound: 200 }, { stream: false }];
 
 for (const countInput of [undefined, 'all']) {

@@ -19,7 +19,7 @@ const TASK_TOKENS = 140_000;
 /** A stream first holds 1,024 tokens, or six seconds of output. To the edge, an answer takes at least a second. */
 const firstPiece = (answerMs) => Math.max(1024, 6000 * stepOf(0).output / Math.max(answerMs, 1000));
 
-/** Each call gets a new connection, and so any worker of its edge. */
+/** Each call gets a new connection, and so any worker of its edge. A stream that is cut counts as refused. */
 async function startRoundRobin(t, urls, onRefusal) {
     let calls = 0;
     const server = createServer({ keepAliveTimeout: 0 }, async (req, res) => {
@@ -28,6 +28,11 @@ async function startRoundRobin(t, urls, onRefusal) {
             if (answer.statusCode === 402) {
                 onRefusal(JSON.parse(body));
             }
+            answer.on('data', (events) => {
+                if (answer.statusCode === 200 && /budget_(exceeded|in_flight)/.test(events)) {
+                    onRefusal(JSON.parse(body));
+                }
+            });
             answer.on('error', () => res.destroy()).pipe(res.writeHead(answer.statusCode, answer.headers));
         }).on('error', () => res.destroy()).end(body);
     });
@@ -69,7 +74,6 @@ export class Installation {
         const file = this.machine.file(`${name}.conf`);
         writeFileSync(file, [...sections, google].join('').replaceAll(`${NO_PROVIDER}/`, `${providerUrl}/`)
             .replace(/^listen = .*/m, 'listen = 127.0.0.1:0').replace(/^workers = .*/m, `workers = ${workers}`).replace(/^state_dir = .*/m, `$&-${name}`)
-            .replace(/^\[provider openai\]\n(?![^[]*^kind)/m, '$&kind = openai\n') // A real address tells the kind.
             .replace(/^\[provider .*\n/gm, countInput ? `$&count_input = ${countInput}\n` : '$&'));
         const edge = new Program(program('holdfast-edge'), ['--config', file], { env: this.machine.env });
         this.machine.started.push(edge);
