@@ -6,7 +6,9 @@ import { queryString, route } from './route.js';
 /** @import { Answer, Noun, Path, Row } from '../answers.ts' */
 
 const TIMEOUT_MS = 15_000;
-const IMPORT_TIMEOUT_MS = 120_000; // up to 1,000 commands, one after the other
+const SLOW_TIMEOUT_MS = 120_000;
+// An import is up to 1,000 commands, one after the other. A password waits in a queue, and is hashed at a low priority.
+const SLOW_PATHS = ['member/import', 'sign-in/password', 'account/password'];
 const NOTICED_MAX = 2048; // limits and blocks; further ones are shown without notices
 
 export class ApiError extends Error {
@@ -30,7 +32,8 @@ const rowsOf = (lines) => lines.split('\n').filter(Boolean).map((line) => JSON.p
 async function request(address, options, ifSilent) {
     let response, answer;
     try {
-        const signal = AbortSignal.timeout(address.startsWith('/admin/v1/member/import') ? IMPORT_TIMEOUT_MS : TIMEOUT_MS);
+        const isSlow = SLOW_PATHS.some((path) => address.startsWith(`/admin/v1/${path}`));
+        const signal = AbortSignal.timeout(isSlow ? SLOW_TIMEOUT_MS : TIMEOUT_MS);
         response = await fetch(address, { ...options, signal });
         answer = await (response.headers.get('content-type') === 'application/x-ndjson' ? response.text().then(rowsOf) : response.json());
     } catch {

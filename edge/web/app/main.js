@@ -139,7 +139,14 @@ addEventListener('hashchange', () => {
     closeMenu();
     show();
 });
-addEventListener('refresh', show);
+addEventListener('refresh', () => {
+    app.classList.add('loading');
+    show();
+});
+addEventListener('leave', () => { // a sign-in form that is drawn here would be lost with what is typed into it
+    latest++;
+    clearTimeout(timer);
+});
 onRefusal.forbidden = () => shown.me && show(); // the person may have lost a right
 onRefusal.notFresh = signInAgain;
 addEventListener('unhandledrejection', ({ reason }) => toast(reason.message)); // a button's request failed

@@ -65,6 +65,7 @@ export function enter(to = '#/') {
 export function leave(note = '') {
     sessionStorage.clear();
     sessionStorage.setItem('farewell', note);
+    dispatchEvent(new Event('leave'));
     location.replace('/');
 }
 
