@@ -28,7 +28,7 @@ const mock = new URL(cluster.providerUrl);
 const posts = [];
 /** @type {((response: import('node:http').ServerResponse) => void) | null} answers the next POST */
 let fault = null;
-const relay = createServer((from, response) => {
+const relay = createServer({ keepAliveTimeout: 0 }, (from, response) => {
     const got = { path: from.url, body: '', version: from.headers['anthropic-version'] };
     from.on('data', (piece) => {
         got.body += got.body.length < 65536 ? piece : '';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test, { after, afterEach } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
-import { DESKTOP, PHONE, WITH_DASHBOARD, assertAccessible, companyCalls, launchBrowser, makeCompany, pageTitles, titled, visit } from './lib/dashboard.mjs';
+import { DESKTOP, PHONE, WITH_DASHBOARD, assertAccessible, companyCalls, launchBrowser, makeCompany, pageTitles, signOut, titled, upToDate, visit } from './lib/dashboard.mjs';
 import { Tenant, chat, nanos, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -35,6 +35,7 @@ const answers = (key, status, more) => until(`status ${status}`, async () => (aw
 
 /** Presses a button, fills the fields of its dialog by their labels, and sends the form. more(): runs before it is sent. */
 async function send(button, fields = {}, more) {
+    await upToDate(page);
     await press(button);
     for (const [label, value] of Object.entries(fields)) {
         const field = dialog.getByLabel(label).filter({ visible: true }).first();
@@ -279,7 +280,7 @@ test('F46_the_pause_button_outlives_the_reports_and_old_figures_are_marked', asy
     await visit(page, 'Overview');
     await shows('Reports are not available');
     await shows('Pause all calls');
-    await page.unrouteAll();
+    await page.unrouteAll({ behavior: 'wait' });
     await cluster.killEdge(1);
     await shows('may be out of date');
     await cluster.startEdge(1);
@@ -288,7 +289,7 @@ test('F46_the_pause_button_outlives_the_reports_and_old_figures_are_marked', asy
 
 test('F36_a_viewer_sees_one_org_and_no_button_until_the_token_is_revoked', async () => {
     const { admin_token } = await other.ctl('token', 'create', '--label', 'auditor', '--role', 'viewer');
-    await press('Sign out');
+    await signOut(page);
     await page.getByLabel('Admin token').fill(admin_token);
     await press('Sign in');
     for (const title of await pageTitles(page)) {

@@ -48,7 +48,7 @@ test('F20_whatever_a_receiver_answers_harms_nobody_else', { timeout: 90_000 }, a
     await cluster.startNode(1);
     await cluster.leader();
     const receivers = await startReceivers(t, cluster);
-    addCourier(cluster, 1, receivers, 1000);
+    addCourier(cluster, 1, receivers, 10_000);
     await cluster.startEdge(1);
     const edge = cluster.edges.get(1);
     const memory = () => 1024 * /^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${edge.pid}/status`, 'utf8'))[1];
@@ -99,7 +99,7 @@ test('F20_a_relay_without_tls_gets_neither_the_password_nor_the_mail', async (t)
     await once(server, 'listening');
     t.after(() => server.close());
     await startReceivers(t, cluster);
-    addCourier(cluster, 1, { relay: { url: `smtp://127.0.0.1:${server.address().port}` } }, 1000);
+    addCourier(cluster, 1, { relay: { url: `smtp://127.0.0.1:${server.address().port}` } }, 10_000);
     await cluster.startEdge(1);
     const org = await Tenant.create(cluster, 'acme', {});
     await org.ctl('channel', 'put', '--kind', 'email', '--to', 'ops@example.com');

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
 import test, { after, afterEach } from 'node:test';
-import { DESKTOP, LOOKS, assertAccessible, launchBrowser, makeCompany, pageTitles, titled, visit } from './lib/dashboard.mjs';
+import { DESKTOP, LOOKS, assertAccessible, launchBrowser, makeCompany, pageTitles, titled, upToDate, visit } from './lib/dashboard.mjs';
 import { join, secretOf, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
@@ -54,6 +54,7 @@ async function be(who, path) {
 
 /** Presses a button, and fills the fields of its dialog by their labels. */
 async function fill(button, fields = {}) {
+    await upToDate(page);
     await press(button);
     await dialog.waitFor();
     for (const [label, value] of Object.entries(fields)) {

@@ -274,7 +274,7 @@ test('F41_every_api_tells_of_a_topup_and_with_a_refused_key_everybody_hears_that
     }
     await gauge('holdfast_edge_topups_stuck', (count) => count === 0);
 
-    await edge.waitLine(/"key_refused","step":"read_customer"/); // the first try
+    await until('the first try', () => stripe.requests.some(({ name, status }) => name === 'customers.retrieve' && status === 401));
     shop.pass(11 * MINUTE);
     const nextTry = shop.minutes();
     await until('the log to name the cause', () => {

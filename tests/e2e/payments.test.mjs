@@ -153,19 +153,6 @@ test('F41_only_a_fresh_owner_pays_and_only_whole_cents', async () => {
     assert.deepEqual([payer.charges(), await payer.dollars()], [[999999.99], 999999.99]);
 });
 
-test('F41_an_org_cannot_use_up_the_operators_rate_at_stripe', async () => {
-    const payer = await shop.payer('eager');
-    const { payment } = await payer.pay(5);
-    for (const [path, body] of [['payment/check', { payment }], ['payment/portal', {}]]) {
-        let answer;
-        for (let i = 0; i < 200 && answer?.status !== 429; i++) {
-            answer = await payer.owner.send(path, body);
-        }
-        assert.match(answer.text, /asked Stripe too often/);
-    }
-    await atRest(payer, payment);
-});
-
 test('F41_another_amount_or_currency_is_not_credited', async () => {
     stripe.webhookUrl = '';
     const payer = await shop.payer('differs');
@@ -347,6 +334,20 @@ test('F41_F45_a_restored_cluster_charges_nobody_until_the_operator_says_so', asy
     await until('the top-up', async () => (await before.show()).balance_nanos === 10 * DOLLAR);
     assert.equal((await entered.ctl('payment', 'show', '--payment', '2')).state, 'cancelled');
     assert.deepEqual(payers.map((payer) => payer.charges()), [[5, 10], [5, 10]]);
+});
+
+// Nobody pays after this test, because one org in 256 shares the rate that it uses up.
+test('F41_an_org_cannot_use_up_the_operators_rate_at_stripe', async () => {
+    const payer = await shop.payer('eager');
+    const { payment } = await payer.pay(5);
+    for (const [path, body] of [['payment/check', { payment }], ['payment/portal', {}]]) {
+        let answer;
+        for (let i = 0; i < 200 && answer?.status !== 429; i++) {
+            answer = await payer.owner.send(path, body);
+        }
+        assert.match(answer.text, /asked Stripe too often/);
+    }
+    await atRest(payer, payment);
 });
 
 test('F41_an_installation_without_stripe_has_none_of_it', async (t) => {

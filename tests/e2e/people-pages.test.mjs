@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import test, { after, afterEach } from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, pageTitles, titled, visit } from './lib/dashboard.mjs';
+import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, pageTitles, signOut, titled, visit } from './lib/dashboard.mjs';
 import { startProvider } from './lib/oidc.mjs';
 import { linkIn, startWithPeople, stranger } from './lib/people.mjs';
 import { temporary } from './lib/place.mjs';
@@ -141,7 +141,7 @@ test('F36_a_refusal_takes_the_lost_rights_from_the_page_at_once', async () => {
 test('F34_a_password_and_a_mailed_link_sign_in_and_opening_the_link_does_not_use_it_up', async () => {
     const email = 'ann@example.com';
     const page = await accept(await invite(acme, email, 'admin'), PASSWORD);
-    await press(page, 'Sign out');
+    await signOut(page);
     await submit(page, { 'E-mail address': email, Password: PASSWORD.trim() }, 'Sign in');
     await shows(page, 'The address or the password is wrong');
     await look(page, 'sign-in');
@@ -234,7 +234,7 @@ test('F34_sso_accepts_attaches_and_signs_in_and_an_owner_can_allow_nothing_else'
     await press(gus, 'Continue with Acme ID');
     await logIn(gus, 'gus');
     await gus.getByText('Connected', { exact: true }).waitFor();
-    await press(gus, 'Sign out');
+    await signOut(gus);
     await titled(gus, 'Sign in');
     await gus.goto(`${url}/#/budgets`);
     await press(gus, 'Continue with Acme ID');

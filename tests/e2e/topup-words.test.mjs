@@ -139,7 +139,7 @@ test('F41_a_decline_reaches_each_owner_and_no_caller_hears_of_the_card', async (
     assert.deepEqual(error.error.error.topup, topup);
     assert.ok(Math.abs(Date.parse(topup.retry_at) - Date.now() - 3600e3) < 120e3);
     assert.match(error.message, /The automatic top-up has failed, and is tried again at .* Ask an owner to top up/);
-    assert.doesNotMatch(error.message, /card|5\.00/);
+    assert.doesNotMatch(error.message, /card|\b5\.00/); // not the seconds of a time
 
     const mail = await mailAbout(org, 'globex: a top-up of $5.00 was declined');
     assert.match(mail.text, /Reason: Your <b>card has insufficient funds.\r\nNext try: /);

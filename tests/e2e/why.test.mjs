@@ -86,7 +86,7 @@ test('F52_the_balance_is_told_to_the_org_but_not_to_a_key', async () => {
     has((await rowOfRefusal(answer, poor)).refusal, { kind: 'credit', left: '0.03', held: '0.00', needed: '0.10' });
     const { text, json } = await admin.bearer(key.api_key).send(`calls?call=${answer.headers['x-request-id']}`);
     assert.equal(json.calls[0].why, 'The ledger refused it: the balance does not cover the call. The call could cost up to $0.10.');
-    assert.doesNotMatch(text, /0\.03|30000000/);
+    assert.doesNotMatch(text, /\b0\.03|30000000/); // not the seconds of a time
 });
 
 test('F52_refusals_that_the_edge_makes_or_repeats_are_found_too', async () => {

@@ -36,6 +36,12 @@ export const launchBrowser = async (...args) => (await import('playwright-core')
 
 export const titled = (page, name) => page.getByRole('heading', { level: 1, name, exact: true }).waitFor();
 
+/** Waits until the page shows its address and the last change. Before that it is dimmed, and a button may pass to another row. */
+export const upToDate = (page) => page.locator('#app.loading').waitFor({ state: 'detached' });
+
+/** Signing out loads the dashboard anew. */
+export const signOut = (page) => Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Sign out', exact: true }).click()]);
+
 export async function pageTitles(page) {
     await page.locator('nav a').first().waitFor({ state: 'attached' });
     return page.locator('nav a').allTextContents();
@@ -48,7 +54,7 @@ export async function visit(page, title) {
     }
     await page.locator('nav').getByText(title, { exact: true }).click();
     await titled(page, title);
-    await page.locator('#app:not(.loading)').waitFor();
+    await upToDate(page);
 }
 
 /** How a page is looked at: narrow and dark, at last wide and light. With HOLDFAST_PICTURES in all four ways. */
@@ -56,6 +62,7 @@ export const LOOKS = [...process.env.HOLDFAST_PICTURES ? [['light', PHONE], ['da
 
 /** No finding of axe-core, and nothing wider than the window. */
 export async function assertAccessible(page) {
+    await upToDate(page);
     if (!await page.evaluate('Boolean(window.axe)')) {
         await page.evaluate(axe.source);
     }

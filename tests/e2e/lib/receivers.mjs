@@ -63,6 +63,7 @@ class MailRelay {
         this.server = new SMTPServer({
             ...certificate(cluster),
             logger: false,
+            disableReverseLookup: true,
             authMethods: ['PLAIN', 'LOGIN'],
             onAuth: (auth, session, done) => (auth.username === user && auth.password === password
                 ? done(null, { user }) : done(new Error('wrong password'))),
@@ -114,7 +115,7 @@ export class WebReceiver {
     constructor(cluster) {
         this.got = [];
         this.answers = new Map();
-        this.server = createServer(certificate(cluster), async (request, response) => {
+        this.server = createServer({ ...certificate(cluster), keepAliveTimeout: 0 }, async (request, response) => {
             const pieces = [];
             for await (const piece of request) {
                 pieces.push(piece);

@@ -268,7 +268,7 @@ class StandIn extends Account {
 export async function startStripe(t) {
     const { ca, cert, key } = await makeAuthority(t, { days: 3650 });
     const stripe = new StandIn();
-    const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, (...both) => stripe.serve(...both));
+    const server = createServer({ cert: readFileSync(cert), key: readFileSync(key), keepAliveTimeout: 0 }, (...both) => stripe.serve(...both));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.after(() => server.close().closeAllConnections());
     const url = `https://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (server.address()).port}`;
