@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The units and the scripts of the .deb, with the systemd of each release as process 1.
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { root } from '../../e2e/lib/place.mjs';
@@ -67,6 +68,23 @@ for (const release of ['12', '13']) {
             await machine.sh('systemctl enable --now holdfast-prices.timer');
         });
 
+        await t.test('the timer renews a certificate, with keys that the programs cannot read', async () => {
+            const certs = '/etc/holdfast/certs';
+            const reloads = async () => Number(await machine.sh('journalctl -o cat -u holdfast-edge | grep -c \'"reloaded"\''));
+            assert.deepEqual(await states(machine, 'is-active', 'holdfast-certs.timer'), ['active']);
+            assert.equal(await machine.sh(`stat -c '%U %a' ${certs}/*-ca.key | uniq`), 'root 600');
+            const before = await reloads();
+            await run('cc', ['-D_GNU_SOURCE', '-shared', '-fPIC', '-o', machine.path('/srv/calendar.so'), `${root}/tests/preload/calendar.c`]);
+            const longAgo = `LD_PRELOAD=/srv/calendar.so HOLDFAST_CALENDAR_S=${-800 * 86_400}`;
+            await machine.sh(`systemctl stop holdfast-certs.timer holdfast-certs
+                ${longAgo} holdfastctl certs issue --out ${certs} --kind edge --name edge-1 --force && chown holdfast ${certs}/edge-1.pem
+                systemctl start holdfast-certs.timer holdfast-certs || { journalctl -u holdfast-certs >&2 && false; }`);
+            const { validTo } = new X509Certificate(readFileSync(machine.path(`${certs}/edge-1.pem`)));
+            assert.ok(Date.parse(validTo) > Date.now() + 800 * 86_400_000, validTo);
+            await until('the edge to reload', async () => await reloads() > before);
+            await holdfast.serves();
+        });
+
         await t.test('an upgrade restarts what runs, the node first', async () => {
             await machine.sh('cd /srv && dpkg-deb -R holdfast.deb next && sed -i "s/^Version: .*/&+next/" next/DEBIAN/control && dpkg-deb -Znone -b next');
             const started = () => Promise.all(UNITS.split(' ').map(async (unit) => Number(await show(machine, unit, 'ExecMainStartTimestampMonotonic'))));
@@ -90,6 +108,7 @@ for (const release of ['12', '13']) {
             const spent = await holdfast.spent();
             await machine.sh('apt-get -qy remove holdfast', PATIENT);
             assert.deepEqual(await states(machine, 'is-active', `${UNITS} holdfast-prices.timer`), ['inactive', 'inactive', 'inactive']);
+            assert.deepEqual(await states(machine, 'is-active', 'holdfast-certs.timer'), ['inactive']);
             await machine.sh('apt-get -qy purge holdfast', PATIENT);
             assert.equal(await machine.sh('find /etc/systemd -name "holdfast*"'), '');
             await machine.sh(`${INSTALL} /srv/holdfast.deb`, PATIENT);
