@@ -346,12 +346,27 @@ static bool pays_host(const struct edge_exchange *x)
     return (call->parts.hosts.given && call->unbounded == NULL) || follows_hosts(x->request.route);
 }
 
+/* Raises the settle's prices to the reported cost, so that its tokens stay true. Returns false if no
+ * factor can do that. */
+static bool scale_to_host(const struct bill *b, struct proto_settle *s)
+{
+    if (b->nanos == 0 || b->guessed_nanos > 0 || exchange_is_provisional(b->x) ||
+        ledger_client_level(b->x->ctx->ledger) < PROTO_LEVEL_PRICING)
+        return false;
+    const __int128 before_ppm = s->factor_ppm != 0 ? s->factor_ppm : PROTO_FACTOR_ONE;
+    const __int128 factor_ppm = (before_ppm * b->usage->cost_nanos + b->nanos - 1) / b->nanos;
+    if (factor_ppm > PROTO_FACTOR_MAX)
+        return false;
+    s->factor_ppm = (uint32_t)factor_ppm;
+    return true;
+}
+
 /* The reported cost is a floating-point number, so it can be a nano-dollar too high. */
-static void add_host(struct bill *b)
+static void add_host(struct bill *b, struct proto_settle *s)
 {
     if (!b->usage->has_cost)
         add_guess(b, edge_hosts_fees(&b->x->request.call, b->x->request.route));
-    else if (b->usage->cost_nanos - 1 > b->nanos)
+    else if (b->usage->cost_nanos - 1 > b->nanos && !scale_to_host(b, s))
         b->nanos = b->usage->cost_nanos;
 }
 
@@ -437,7 +452,7 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
     if (long_writes)
         add_long_writes(&b);
     if (host)
-        add_host(&b);
+        add_host(&b, s);
     fit_tokens(&b, s);
     *units = b.units;
     s->others_known = b.others != NULL;
