@@ -203,15 +203,12 @@ const char *edge_provider_signer(const struct edge_provider *p, unsigned i)
     return i < EDGE_FORMER_KEYS ? p->former[i] : NULL;
 }
 
-/* An unknown server may answer with a guess, so it is asked only if its section says so. The name
- * `openai`, which setup gives to a proxy for OpenAI, says so too. */
+/* An unknown server may answer with a guess, so it is asked only if its section says so. */
 static int read_count_input(struct base_conf *conf, const char *section, struct edge_provider *p,
                             char *error)
 {
     const char *when = base_conf_get(conf, section, "count_input");
     p->counters = p->kind->counters;
-    if (when == NULL && p->kind->generic && strcmp(p->name, "openai") == 0)
-        p->counters = EDGE_COUNTS_RESPONSES;
     if (when == NULL)
         return 0;
     p->counts_text = strcmp(when, "all") == 0;
