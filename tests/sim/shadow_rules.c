@@ -368,13 +368,16 @@ bool shadow_wants_cheaper(const struct shadow_line *line, unsigned n, int64_t am
     return false;
 }
 
+/* Throttles are in the order of their numbers, although the lines of other models come last. */
 void shadow_throttle(const struct shadow_line *line, unsigned n, int64_t amount,
                      struct shadow_rate *rate, unsigned *rates)
 {
-    for (unsigned i = 0; i < n; i++)
-        if (line[i].budget->mode == PROTO_MODE_throttle && above_soft(&line[i], amount))
-            rate[(*rates)++] =
-                (struct shadow_rate){.budget = line[i].number,
-                                     .name = line[i].instance,
-                                     .each_try = line[i].budget->scope == PROTO_SCOPE_model};
+    for (unsigned number = 1; number < SHADOW_BUDGETS; number++)
+        for (const struct shadow_line *l = line; l < line + n; l++)
+            if (l->number == number && l->budget->mode == PROTO_MODE_throttle &&
+                above_soft(l, amount))
+                rate[(*rates)++] =
+                    (struct shadow_rate){.budget = number,
+                                         .name = l->instance,
+                                         .each_try = l->budget->scope == PROTO_SCOPE_model};
 }
