@@ -48,7 +48,10 @@ enum {
     PROTO_LEVEL_RUNS = 10,       /* the expired keys of holdfast-run make room at a quota */
     PROTO_LEVEL_EXPIRY = 10,     /* the first org is warned of a certificate that expires */
     PROTO_LEVEL_TENTATIVE = 10,  /* a refusal does not count if the caller will ask again */
-    PROTO_LEVEL_LATEST = 10,
+    PROTO_LEVEL_PROVIDERS = 11,  /* the sealed document of providers that all edges share */
+    PROTO_LEVEL_ATTENTION = 11,  /* alerts on providers; mail to members; why a try has failed */
+    PROTO_LEVEL_CHILDREN = 11,   /* child keys, paid tools, money set aside, providers' budgets */
+    PROTO_LEVEL_LATEST = 11,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 
