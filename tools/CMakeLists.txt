@@ -2,7 +2,6 @@
 add_subdirectory(certs)
 add_subdirectory(hold)
 add_subdirectory(mock)
-add_subdirectory(prices)
 add_subdirectory(bench)
 add_subdirectory(ctl)
 add_subdirectory(replay)

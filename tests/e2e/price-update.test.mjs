@@ -21,7 +21,7 @@ import { until } from './lib/wait.mjs';
 
 const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1 });
 const authority = await makeAuthority({ after }, { names: 'IP:127.0.0.1' });
-const TABLE_DATE = readFileSync(join(root, 'tools/prices/built-in.prices'), 'utf8').match(/^date (\S+)/m)[1];
+const TABLE_DATE = readFileSync(join(root, 'proto/prices/built-in.prices'), 'utf8').match(/^date (\S+)/m)[1];
 
 let answer; // how both servers answer
 async function listening(server, host = '127.0.0.1') {

@@ -2,9 +2,9 @@
  * Price catalogues from outside: refused with a cause, or turned into rows that are valid, encode,
  * and have no name twice.
  */
+#include "proto/prices/prices.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/unit/genai_match.h"
-#include "tools/prices/prices.h"
 
 static void rows(const struct prices *p)
 {

@@ -7,7 +7,7 @@
 #ifndef HOLDFAST_TESTS_UNIT_GENAI_MATCH_H
 #define HOLDFAST_TESTS_UNIT_GENAI_MATCH_H
 
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include <errno.h>
 #include <strings.h>

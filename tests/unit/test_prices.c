@@ -6,9 +6,9 @@
 #include "edge/dialect/json.h"
 #include "edge/dialect/usage.h"
 #include "proto/money.h"
+#include "proto/prices/edit.h"
+#include "proto/prices/import.h"
 #include "tests/unit/genai_match.h"
-#include "tools/prices/edit.h"
-#include "tools/prices/import.h"
 
 #include <errno.h>
 #include <setjmp.h>

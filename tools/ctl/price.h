@@ -11,8 +11,8 @@
 
 #include "proto/admin/price.h"
 #include "proto/bounds.h"
+#include "proto/prices/edit.h"
 #include "tools/ctl/ctl.h"
-#include "tools/prices/edit.h"
 
 enum {
     PRICE_NOTE_MAX = 4096, /* A warning or a notice has at most this many bytes. */
@@ -64,7 +64,7 @@ int price_send(struct ctl *c, const struct prices *p, uint32_t version, const ch
                bool unique, struct ctl_reply *reply);
 bool price_conflict(const struct ctl *c);
 struct proto_str price_without_tag(struct proto_str source);
-/* Converts the result of a function in tools/prices/edit.h to CTL_OK, or to an error in `c`. */
+/* Converts the result of a function in proto/prices/edit.h to CTL_OK, or to an error in `c`. */
 int price_edited(struct ctl *c, int error);
 
 /* ---- price_use.c: which models are in use ---- */

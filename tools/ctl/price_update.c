@@ -5,7 +5,7 @@
 #include "tools/ctl/price.h"
 
 #include "proto/admin/price.h"
-#include "tools/prices/doubt.h"
+#include "proto/prices/doubt.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -40,7 +40,7 @@ for (const [name, path] of [['claude_code', '/messages'], ['codex', '/responses'
     test(`${name}_does_it_at_a_provisional_price_if_the_table_lacks_its_model`, { skip }, async (t) => {
         const site = await Site.start(t, agents[name]);
         const { machine } = site;
-        const table = readFileSync(join(root, 'tools/prices/built-in.prices'), 'utf8');
+        const table = readFileSync(join(root, 'proto/prices/built-in.prices'), 'utf8');
         writeFileSync(machine.file('older.prices'), Object.keys(NEWEST).reduce((text, model) => text.replace(`model ${model} `, 'model '), table));
         const { version } = await machine.ctl('price', 'import', machine.file('older.prices'));
         await site.keeper.waitLine(new RegExp(`prices_loaded.*version\\W+${version}\\b`));

@@ -14,8 +14,8 @@
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_CONFIG_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_CONFIG_H
 
+#include "proto/prices/edit.h"
 #include "tools/ctl/litellm/plan.h"
-#include "tools/prices/edit.h"
 
 /* These limits repeat those of the edge's configuration (edge/target/targets.h). */
 enum {

@@ -4,7 +4,7 @@
 #include "tools/ctl/litellm/config.h"
 
 #include "proto/base/check.h"
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 /* A cent for one token: somebody has written the price of a million. */
 #define CENT_A_TOKEN (10000 * PRICES_DOLLAR_A_MILLION)

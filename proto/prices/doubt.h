@@ -7,10 +7,10 @@
  * prices are those that ship with Holdfast. A *tier* is a set of prices for calls whose input
  * exceeds a certain length.
  */
-#ifndef HOLDFAST_TOOLS_PRICES_DOUBT_H
-#define HOLDFAST_TOOLS_PRICES_DOUBT_H
+#ifndef HOLDFAST_PROTO_PRICES_DOUBT_H
+#define HOLDFAST_PROTO_PRICES_DOUBT_H
 
-#include "tools/prices/prices.h"
+#include "proto/prices/prices.h"
 
 enum {
     /* A price or token limit is doubtful if one update lowers it by more than this factor. */

@@ -2,7 +2,7 @@
  * What providers document about prices that a catalogue may lack. docs/providers/catalogues.md
  * has the same table.
  */
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

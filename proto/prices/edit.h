@@ -8,10 +8,10 @@
  * are the prices for long contexts, the prices for other service classes, and the prices in the
  * model's MODEL@OPTION rows.
  */
-#ifndef HOLDFAST_TOOLS_PRICES_EDIT_H
-#define HOLDFAST_TOOLS_PRICES_EDIT_H
+#ifndef HOLDFAST_PROTO_PRICES_EDIT_H
+#define HOLDFAST_PROTO_PRICES_EDIT_H
 
-#include "tools/prices/prices.h"
+#include "proto/prices/prices.h"
 
 /* An edit sets new prices for one model. The prices apply to calls that are in the service class
  * `class` and have more than `above` input units (usually tokens). */

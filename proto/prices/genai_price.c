@@ -5,7 +5,7 @@
  * alternative that applies counts. The catalogue's prices/units.yml defines the keys.
  */
 #include "proto/each.h"
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 static const char bad_number[] = "a price that is negative, too large or no number";
 

@@ -10,7 +10,7 @@
  *
  * A word that begins with # begins a comment. The first fault refuses the whole table.
  */
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include "proto/base/format.h"
 #include "proto/base/typed.h"

@@ -5,8 +5,8 @@
  * rounded up once, to nano-dollars per 10^9 units; no float touches a price. Prices that the
  * catalogue lacks are derived (derive.c). One thread.
  */
-#ifndef HOLDFAST_TOOLS_PRICES_PRICES_H
-#define HOLDFAST_TOOLS_PRICES_PRICES_H
+#ifndef HOLDFAST_PROTO_PRICES_PRICES_H
+#define HOLDFAST_PROTO_PRICES_PRICES_H
 
 #include "proto/price.h"
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the importers of the formats share. Private to tools/prices.
+ * What the importers of the formats share. Private to proto/prices.
  */
-#ifndef HOLDFAST_TOOLS_PRICES_IMPORT_H
-#define HOLDFAST_TOOLS_PRICES_IMPORT_H
+#ifndef HOLDFAST_PROTO_PRICES_IMPORT_H
+#define HOLDFAST_PROTO_PRICES_IMPORT_H
 
-#include "tools/prices/prices.h"
+#include "proto/prices/prices.h"
 
 #include <yyjson.h>
 

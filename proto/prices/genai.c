@@ -7,7 +7,7 @@
  * whoever spells the name. Else it goes to any provider, if all that list it have the same price.
  */
 #include "proto/each.h"
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include <stdio.h>
 

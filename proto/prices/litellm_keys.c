@@ -2,7 +2,7 @@
  * Reads a key of the LiteLLM price map. A key is a base, then perhaps a tier, then perhaps a class,
  * as in `cache_read_input_token_cost` `_above_200k_tokens` `_priority`.
  */
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 static const struct {
     const char *base;

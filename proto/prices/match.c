@@ -4,7 +4,7 @@
  * matches nothing.
  */
 #include "proto/each.h"
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include <regex.h>
 #include <strings.h>

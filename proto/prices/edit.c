@@ -2,10 +2,10 @@
  * A row in the ledger does not say which of its prices were derived. So a change first removes
  * each price that derive.c would give again, then sets the new ones, and derives the rest.
  */
-#include "tools/prices/edit.h"
+#include "proto/prices/edit.h"
 
 #include "proto/family.h"
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  */
 #include "proto/base/typed.h"
 #include "proto/each.h"
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include <errno.h>
 #include <stdio.h>

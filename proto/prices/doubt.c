@@ -2,10 +2,10 @@
  * Compares what calls would pay, not the points of two rows: a new point for reasoning or for a
  * long context can lower a bill although no old point changes.
  */
-#include "tools/prices/doubt.h"
+#include "proto/prices/doubt.h"
 
-#include "tools/prices/edit.h"
-#include "tools/prices/import.h"
+#include "proto/prices/edit.h"
+#include "proto/prices/import.h"
 
 enum { STANDARD = PROTO_CLASS_standard };
 

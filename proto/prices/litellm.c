@@ -4,8 +4,8 @@
  * are priced by the pixel), and the check that the prices found are enough for a call.
  */
 #include "proto/each.h"
+#include "proto/prices/import.h"
 #include "proto/str.h"
-#include "tools/prices/import.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * of the map that has such a name itself outranks them.
  */
 #include "proto/each.h"
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include <stdio.h>
 

@@ -6,7 +6,7 @@
  * factors of its tier, its class and its unit multiply. Then the grid becomes points again. A cell
  * needs a point only where the ledger would find another price.
  */
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include <sys/param.h>
 

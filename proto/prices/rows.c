@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The rows, skips and notes of an import, and which row gets a name.
  */
-#include "tools/prices/import.h"
+#include "proto/prices/import.h"
 
 #include "proto/each.h"
 #include "proto/money.h"
