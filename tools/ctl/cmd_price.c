@@ -265,10 +265,10 @@ static void units_people(yyjson_mut_val *points)
         proto_money_print(price / 1000 + (price % 1000 != 0), million);
         proto_money_print(price / 1000000000 + (price % 1000000000 != 0), one);
         for (unsigned u = 0; u < PROTO_UNIT_COUNT; u++)
-            if (price_pieces(u) &&
+            if (prices_pieces(u) &&
                 yyjson_mut_equals_str(yyjson_mut_obj_get(point, "unit"), proto_unit_name(u)))
                 fprintf(stderr, "%s: $%s is the price of a million %s; one costs $%s\n",
-                        proto_unit_name(u), million, price_pieces(u), one);
+                        proto_unit_name(u), million, prices_pieces(u), one);
     }
 }
 

@@ -11,6 +11,7 @@
 
 #include "proto/admin/price.h"
 #include "proto/bounds.h"
+#include "proto/prices/change.h"
 #include "proto/prices/edit.h"
 #include "tools/ctl/ctl.h"
 
@@ -29,13 +30,11 @@ enum {
     PRICE_PATIENCE_MS = 3000, /* Optional queries to the ledger give up after this time. */
 };
 
-/* Each version has a source: a text that says where its prices came from. The next three macros are
+/* Each version has a source: a text that says where its prices came from. The next two macros are
  * prefixes of such texts. Existing ledgers contain these prefixes, so they must not change. */
 /* The date of the built-in prices follows this prefix. */
 #define PRICE_BUILT_IN "built-in prices of "
 #define PRICE_UPDATE "update from " /* The catalogue's URL follows this prefix. */
-/* The restored version's number follows this prefix. */
-#define PRICE_ROLLBACK "rollback to "
 
 #define PRICE_DRY_RUN "dry-run", .help = "show what would change, and change nothing"
 #define PRICE_YES "yes", .help = "do not ask on a terminal before models lose their price"
@@ -63,7 +62,6 @@ int price_read_version(struct ctl *c, uint32_t version, struct prices *out);
 int price_send(struct ctl *c, const struct prices *p, uint32_t version, const char *source,
                bool unique, struct ctl_reply *reply);
 bool price_conflict(const struct ctl *c);
-struct proto_str price_without_tag(struct proto_str source);
 /* Converts the result of a function in proto/prices/edit.h to CTL_OK, or to an error in `c`. */
 int price_edited(struct ctl *c, int error);
 
@@ -180,9 +178,6 @@ void price_notice(struct ctl *c, const char *format, ...) __attribute__((format(
 void price_add_name(struct proto_text *list, const char *name, uint32_t nth, uint32_t most);
 /* Writes today's date in UTC, as YYYY-MM-DD. */
 void price_today(char date[PRICES_AT_MAX]);
-/* Returns the plural name of a unit that is priced per item, such as "requests". Returns NULL for
- * units such as tokens, which are priced per million. */
-const char *price_pieces(unsigned unit);
 /* Warns if a new price for `model` may have no effect, because calls could use another row of the
  * catalogue. That row is named PROVIDER/MODEL, or its name differs from `model` only in case. */
 void price_warn_of_names(struct ctl *c, const struct price_change *change, const char *model);

@@ -141,7 +141,7 @@ static void pair_out(struct ctl *c, yyjson_mut_val *to, const struct pair *p, en
 
 const char *price_dollars(unsigned unit, int64_t price, char text[ADMIN_PRICE_TEXT_MAX])
 {
-    if (price_pieces(unit) && price > 0)
+    if (prices_pieces(unit) && price > 0)
         price = price / 1000000 + (price % 1000000 != 0);
     return admin_price_print(price, text);
 }
@@ -174,7 +174,7 @@ static void print_difference(FILE *f, const struct pair *p, const struct differe
     (void)fputs(p->old && p->next ? " -> " : "", f);
     if (p->next)
         print_price(f, e->unit, d->next);
-    (void)fputs(price_pieces(e->unit) ? " each\n" : "\n", f);
+    (void)fputs(prices_pieces(e->unit) ? " each\n" : "\n", f);
 }
 
 static void print_limit(FILE *f, const char *name, uint32_t old, uint32_t next)

@@ -30,7 +30,7 @@ static bool take_entry(struct price_history *h, const struct proto_audit_row *en
         h->versions = calloc(number, sizeof *h->versions);
     if (!h->versions)
         return false;
-    const struct proto_str source = price_without_tag(entry->reason);
+    const struct proto_str source = prices_without_tag(entry->reason);
     struct price_version *v = &h->versions[h->n++];
     *v = (struct price_version){.number = number,
                                 .rows = number_in(entry->after, "rows="),

@@ -4,14 +4,11 @@
  */
 #include "tools/ctl/price.h"
 
-#include "proto/base/random.h"
-
 #include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
 
 enum { ROWS_UNSEEN = 500 }; /* so few are sent without a line of progress */
-enum { TAG_DIGITS = 8, TAG_BYTES = TAG_DIGITS + 2 /* " #1a2b3c4d" */ };
 
 int price_edited(struct ctl *c, int error)
 {
@@ -89,40 +86,6 @@ int price_read_version(struct ctl *c, uint32_t version, struct prices *out)
 
 /* ---- sending ---- */
 
-/* Rows from *next on, as many as fit; *next moves past them. */
-static uint32_t fill(const struct prices *p, uint32_t *next, struct proto_writer *w)
-{
-    uint32_t first = *next;
-    while (*next < p->n_rows) {
-        struct proto_writer trial = *w;
-        proto_price_put(&trial, &p->rows[*next].price);
-        if (trial.full)
-            break;
-        *w = trial;
-        ++*next;
-    }
-    return *next - first;
-}
-
-/* At most `most` bytes of the text, without half a character. */
-static int cut(const char *text, size_t most)
-{
-    size_t n = strnlen(text, most);
-    while (n > 0 && ((unsigned char)text[n] & 0xc0) == 0x80)
-        n--;
-    return (int)n;
-}
-
-struct proto_str price_without_tag(struct proto_str source)
-{
-    uint8_t tag[TAG_DIGITS / 2];
-    if (source.n > TAG_BYTES && memcmp(source.p + source.n - TAG_BYTES, " #", 2) == 0 &&
-        proto_hex_parse((struct proto_str){source.p + source.n - TAG_DIGITS, TAG_DIGITS}, tag,
-                        sizeof tag))
-        source.n -= TAG_BYTES;
-    return source;
-}
-
 /* A conflict if the version has become active with rows of another sender. */
 static int read_back(struct ctl *c, const struct prices *sent, uint32_t version)
 {
@@ -144,27 +107,18 @@ int price_send(struct ctl *c, const struct prices *p, uint32_t version, const ch
     static uint8_t rows[PROTO_ROWS_MAX];
     const bool shown = !c->json && isatty(STDERR_FILENO) && p->n_rows > ROWS_UNSEEN;
     char name[PROTO_NAME_MAX + 1];
-    uint32_t tag, commands = 0;
-    base_random(&tag, sizeof tag);
-    if (unique)
-        (void)snprintf(name, sizeof name, "%.*s #%08x", cut(source, PROTO_NAME_MAX - TAG_BYTES),
-                       source, (unsigned)tag);
-    else
-        (void)snprintf(name, sizeof name, "%.*s", cut(source, PROTO_NAME_MAX), source);
-    for (uint32_t next = 0; next < p->n_rows; commands++) {
-        struct proto_writer w = proto_writer_over(rows, sizeof rows);
-        struct proto_command cmd = {.head.kind = PROTO_CMD_price_import};
-        struct proto_price_import *i = &cmd.body.price_import;
-        *i = (struct proto_price_import){
-            .version = version, .source = proto_str_of(name), .first = next + 1};
-        i->count = fill(p, &next, &w);
-        i->last = next == p->n_rows;
-        i->rows = (struct proto_str){(const char *)rows, (uint32_t)w.n};
+    uint32_t commands = 0;
+    prices_name_source(source, unique, name);
+    struct proto_price_import part = {.version = version, .source = proto_str_of(name)};
+    for (uint32_t sent = 0; sent < p->n_rows; commands++) {
+        prices_next_part(p, &part, rows);
+        sent += part.count;
+        struct proto_command cmd = {.head.kind = PROTO_CMD_price_import, .body.price_import = part};
         c->command_id = (struct proto_uuid){{0}}; /* one id cannot serve several commands */
         int rv = ctl_command(c, &cmd, reply);
         if (shown)
-            (void)fprintf(stderr, "\r%u of %u rows%s", next, p->n_rows,
-                          i->last || rv != CTL_OK ? "\n" : "");
+            (void)fprintf(stderr, "\r%u of %u rows%s", sent, p->n_rows,
+                          part.last || rv != CTL_OK ? "\n" : "");
         if (rv != CTL_OK)
             return rv;
     }

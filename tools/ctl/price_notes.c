@@ -52,15 +52,6 @@ void price_today(char date[PRICES_AT_MAX])
     proto_text_date(&t, base_wall_us());
 }
 
-const char *price_pieces(unsigned unit)
-{
-    static const char *const plurals[PROTO_UNIT_COUNT] = {[PROTO_UNIT_request] = "requests",
-                                                          [PROTO_UNIT_web_search] = "searches",
-                                                          [PROTO_UNIT_image] = "images",
-                                                          [PROTO_UNIT_second] = "seconds"};
-    return plurals[unit];
-}
-
 /* Whether the row is PROVIDER/model, and the change leaves it as it is. */
 static bool stays_at_provider(const struct price_change *change, const struct proto_price *row,
                               const char *model)

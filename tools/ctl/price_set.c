@@ -6,51 +6,22 @@
 #include "proto/admin/price.h"
 
 #include <errno.h>
-#include <fnmatch.h>
 #include <stdio.h>
-#include <strings.h>
-
-enum { SHIFT_MILLION = 12, SHIFT_PIECE = 18 };
 
 /* ---- the command line ---- */
-
-/* What may follow the number of a price per million, as in "$3 / MTok". Without its blanks. */
-static bool means_per_million(const char *rest)
-{
-    return fnmatch("@(/|per)@(mtok|@(m|1m|million)?(tokens))", rest, FNM_EXTMATCH) == 0;
-}
-
-static bool read_price(const char *typed, unsigned unit, int64_t *price)
-{
-    char plain[PROTO_PLAIN_MAX], number[PROTO_PLAIN_MAX + 1], rest[PROTO_PLAIN_MAX];
-    const char *text = proto_plain(proto_str_of(typed), plain);
-    size_t left = 0;
-    text += text[0] == '$';
-    text += text[0] == ' ';
-    const size_t n = strspn(text, "0123456789.e+-");
-    (void)snprintf(number, sizeof number, "%s%.*s", text[0] == '.' ? "0" : "", (int)n, text);
-    for (text += n; *text; text++)
-        if (*text != ' ')
-            rest[left++] = *text;
-    rest[left] = '\0';
-    const bool piece = price_pieces(unit) != NULL;
-    const int shift = piece ? SHIFT_PIECE : SHIFT_MILLION;
-    return (left == 0 || strcmp(rest, "$") == 0 || (!piece && means_per_million(rest))) &&
-           proto_decimal_scale(proto_str_of(number), shift, price) == 0;
-}
 
 /* o->min is the unit. */
 static bool price_type(const struct args_option *o, const char *text, int64_t *price,
                        char expected[ARGS_EXPECTED_MAX])
 {
-    const char *what = price_pieces((unsigned)o->min)   ? "dollars for one, from 0 to 9"
+    const char *what = prices_pieces((unsigned)o->min)  ? "dollars for one, from 0 to 9"
                        : o->min == PROTO_UNIT_character ? "dollars per million characters"
                                                         : "dollars per million tokens";
     (void)snprintf(expected, ARGS_EXPECTED_MAX, "%s, such as 0.15%s", what,
                    strchr(text, ',')     ? " (with a point, and no comma)"
                    : strstr(text, "sh.") ? " (a shell has replaced $0: leave out the $)"
                                          : "");
-    return read_price(text, (unsigned)o->min, price);
+    return prices_read_typed(proto_str_of(text), (unsigned)o->min, price);
 }
 
 #define UNIT(unit) "DOLLARS", .type = price_type, .min = PROTO_UNIT_##unit
@@ -133,33 +104,16 @@ static int read_edit(struct ctl *c, const struct args *a, struct prices_edit *e)
 
 /* ---- the change ---- */
 
-static bool has_price(const struct proto_price *row, unsigned unit)
-{
-    return row && prices_at(row, PROTO_CLASS_standard, unit, 0) >= 0;
-}
-
 /* What a new model lacks; NULL: nothing. A unit without a price would be free of charge. */
 static const char *lacking(const struct setting *s, const struct proto_price *row)
 {
-    const bool input = has_price(row, PROTO_UNIT_input), output = has_price(row, PROTO_UNIT_output);
+    static const char *const advice[] = {
+        [PRICES_LACKS_INPUT] = "give --input, too; 0 if its input is free of charge",
+        [PRICES_LACKS_OUTPUT] = "give --output, too; 0 if its output is free of charge",
+        [PRICES_LACKS_BOTH] = "give --input and --output"};
     if (s->edit.class != PROTO_CLASS_standard || s->edit.above > 0)
         return "set its usual prices first, without --class and --above";
-    if (input && !output && !strcasestr(s->model, "embed") && !strcasestr(s->model, "rerank"))
-        return "give --output, too; 0 if its output is free of charge";
-    if (output && !input)
-        return "give --input, too; 0 if its input is free of charge";
-    if (input || has_price(row, PROTO_UNIT_request) || has_price(row, PROTO_UNIT_image) ||
-        has_price(row, PROTO_UNIT_second) || has_price(row, PROTO_UNIT_character))
-        return NULL;
-    return "give --input and --output";
-}
-
-static const char *in_other_case(const struct prices *p, const char *model)
-{
-    for (uint32_t i = 0; i < p->n_rows; i++)
-        if (strcasecmp(p->rows[i].price.model.p, model) == 0)
-            return p->rows[i].price.model.p;
-    return NULL;
+    return advice[prices_lacking(row)];
 }
 
 static int copy_like(struct ctl *c, const struct setting *s, struct price_change *change)
@@ -167,7 +121,7 @@ static int copy_like(struct ctl *c, const struct setting *s, struct price_change
     const struct proto_price *like = prices_find(&change->old, s->like);
     const char *typed = args_text(s->a, "like");
     if (!like) {
-        const char *similar = in_other_case(&change->old, typed);
+        const char *similar = prices_in_other_case(&change->old, typed);
         if (similar)
             return ctl_fail(c, CTL_USAGE, "catalogue",
                             "--like %s: the catalogue has %s, and letter case counts", typed,
@@ -194,7 +148,7 @@ static int make_set(struct ctl *c, struct price_change *change)
     if (rv != CTL_OK || s->like.p || prices_find(&change->old, s->edit.model))
         return rv;
     const char *why = lacking(s, prices_find(&change->next, s->edit.model));
-    const char *similar = in_other_case(&change->old, s->model);
+    const char *similar = prices_in_other_case(&change->old, s->model);
     if (why && similar)
         return ctl_fail(c, CTL_USAGE, "catalogue",
                         "the catalogue has %s, and letter case counts. %s would be a new model: %s",
@@ -216,7 +170,7 @@ static void advise_value(struct ctl *c, const struct setting *s, const struct ar
     if (typed[0] == '.')
         price_warn(c, "--%s %s is less than a dollar. A shell turns $2%s into that", o->name, typed,
                    typed);
-    if (price_pieces(unit))
+    if (prices_pieces(unit))
         return;
     if (price > 0 && price < PRICES_TOO_CHEAP)
         price_warn(c,
