@@ -99,14 +99,9 @@ static void wipe_password(const struct admin_call *c)
         explicit_bzero((char *)yyjson_mut_get_str(v), yyjson_mut_get_len(v));
 }
 
-void admin_call_reply(struct admin_call *c, int status)
+struct http_request *admin_call_hand_over(struct admin_call *c)
 {
-    if (!c->streaming)
-        send_json(c, status);
-    else if (status == 200)
-        http_end(c->req, NULL, 0);
-    else
-        http_abort(c->req);
+    struct http_request *req = c->req;
     TAILQ_REMOVE(&c->port->calls, c, link);
     if (c->release != NULL)
         c->release(c->own);
@@ -116,6 +111,18 @@ void admin_call_reply(struct admin_call *c, int status)
     http_claim_close(&c->claim);
     explicit_bzero(c, sizeof *c);
     free(c);
+    return req;
+}
+
+void admin_call_reply(struct admin_call *c, int status)
+{
+    if (!c->streaming)
+        send_json(c, status);
+    else if (status == 200)
+        http_end(c->req, NULL, 0);
+    else
+        http_abort(c->req);
+    (void)admin_call_hand_over(c);
 }
 
 static void write_error(struct admin_call *c, const char *code, const char *message,

@@ -91,6 +91,8 @@ struct proto_str admin_call_seal_name(struct admin_call *c, struct proto_str nam
 struct admin_call *admin_call_new(struct edge_admin *port, struct http_request *req);
 /* Sends c->out. A stream is ended; with another status than 200 so that the client sees a break. */
 void admin_call_reply(struct admin_call *c, int status);
+/* Frees the call without an answer. Returns its request, which the caller must complete. */
+struct http_request *admin_call_hand_over(struct admin_call *c);
 /* All three return false. code: static text. field: NULL: none. */
 bool admin_call_fail_as(struct admin_call *c, int status, const char *code, const char *message,
                         const char *field);

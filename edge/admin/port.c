@@ -2,6 +2,8 @@
 #include "edge/admin/port.h"
 
 #include "edge/admin/call.h"
+#include "edge/admin/trial.h"
+#include "edge/exchange/exchange.h"
 #include "edge/web/files.h"
 #include "proto/admin/head.h"
 #include "proto/admin/import.h"
@@ -48,6 +50,7 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
         {"/admin/v1/session/end", "POST", admin_session_end},
         {"/admin/v1/invite/show", "POST", admin_invitation_show},
         {"/admin/v1/invite/accept", "POST", admin_invitation_accept},
+        {ADMIN_TRIAL_PATH, "POST", admin_trial_serve},
         {ADMIN_IMPORT_PATH, "POST", serve_import},
         {"/admin/v1/operations", "GET", serve_operations},
         {"/admin/v1/uuid", "GET", serve_uuid},
@@ -115,8 +118,24 @@ static void on_request(void *context, struct http_request *req)
         admin_call_fail(c, 405, "wrong_method", "this path takes %s", route.method);
     else if (!admin_share_of_sender(c))
         admin_call_busy(c);
-    else if (is_webhook(req) || admin_input_read(c))
+    else if (is_webhook(req) || admin_is_trial(req) || admin_input_read(c))
         route.serve(c);
+}
+
+static void on_client_gone(void *context, struct http_request *req)
+{
+    if (!admin_is_trial(req))
+        admin_operation_resume(context, req);
+    else if (http_request_user(req) != NULL)
+        edge_exchange_client_gone(http_request_user(req));
+}
+
+static void on_writable(void *context, struct http_request *req)
+{
+    if (!admin_is_trial(req))
+        admin_operation_resume(context, req);
+    else if (http_request_user(req) != NULL)
+        edge_exchange_writable(http_request_user(req));
 }
 
 static size_t refusal_body(void *context, const struct http_request *req, int status,
@@ -168,8 +187,8 @@ int edge_admin_open(struct edge_admin *port, uv_loop_t *loop, char error[BASE_CO
     http.limits.body_bytes = port->config->billing.enabled ? WEBHOOK_BODY_MAX : BODY_MAX;
     http.handler = (struct http_handler){.on_head = on_head,
                                          .on_request = on_request,
-                                         .on_client_gone = admin_operation_resume,
-                                         .on_writable = admin_operation_resume,
+                                         .on_client_gone = on_client_gone,
+                                         .on_writable = on_writable,
                                          .may_stream = may_be_long,
                                          .refusal_body = refusal_body};
     http.context = port;

@@ -52,8 +52,8 @@ struct edge_admin {
     struct edge_heads heads;
     /* Serves paths beside /admin/v1; false: not this one. NULL: there are none. */
     bool (*more_apis)(struct edge_admin *port, struct http_request *req);
-    struct http_memory *memory;               /* the worker's budget */
-    const struct edge_context *calls_context; /* of the same worker, for more_apis */
+    struct http_memory *memory;         /* the worker's budget */
+    struct edge_context *calls_context; /* of the same worker */
     /* edge/people sets these */
     const struct admin_route *more_routes; /* ends with a row of zeros */
     bool (*more_pages)(struct http_request *req); /* true: it has answered */

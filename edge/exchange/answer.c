@@ -12,14 +12,14 @@
 
 #include <stdio.h>
 
-enum { RECEIPT_BYTES = 128, FIELDS_MAX = 36, CUT_DELAY_MS = 500 };
+enum { RECEIPT_BYTES = 128, FIELDS_MAX = 38, CUT_DELAY_MS = 500 };
 
 /* The header fields of an answer, and the texts that they point to. */
 struct head {
     struct http_header field[FIELDS_MAX];
     size_t n;
     char cost[PROTO_MONEY_TEXT_MAX], receipt[RECEIPT_BYTES], hold[PROTO_UUID_TEXT]; /* "": none */
-    char retry_after[16], max_output[EXCHANGE_NUMBER_TEXT];
+    char retry_after[16], max_output[EXCHANGE_NUMBER_TEXT], held[PROTO_MONEY_TEXT_MAX];
     struct exchange_limit_fields limits;
     struct exchange_notices notices;
     const char *settlement; /* why there is no cost; NULL: there is one */
@@ -55,6 +55,15 @@ static void write_charge(const struct edge_exchange *x, struct head *h)
         proto_uuid_print(&x->reserve.id, h->hold);
 }
 
+/* Like the other headers of the admin API, these do not follow header_prefix. */
+static void add_trial(const struct edge_exchange *x, struct head *h)
+{
+    proto_money_print(x->hold.first_with_fee_nanos, h->held);
+    add(h, "x-holdfast-held", h->held);
+    if (x->request.route != NULL)
+        add(h, "x-holdfast-provider", x->request.route->provider->name);
+}
+
 static void add_charge(const struct edge_exchange *x, struct head *h)
 {
     const struct edge_field_names *names = &x->ctx->config->fields;
@@ -62,6 +71,8 @@ static void add_charge(const struct edge_exchange *x, struct head *h)
     add(h, names->receipt, h->receipt);
     add(h, names->hold, h->hold);
     add(h, names->settlement, h->settlement);
+    if (x->is_trial && x->plan.tries > 0)
+        add_trial(x, h);
     exchange_notices(x, exchange_guard_field(x), &h->notices);
     for (size_t i = 0; i < h->notices.n; i++)
         add(h, h->notices.e[i].name, h->notices.e[i].value);

@@ -364,8 +364,8 @@ static void run(struct edge_exchange *x, enum exchange_state next)
 
 /* ---- the start, the client, and time ---- */
 
-void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
-                         const struct edge_dialect *dialect)
+static void start(struct edge_context *ctx, struct http_request *req,
+                  const struct edge_dialect *dialect, bool is_trial)
 {
     struct edge_exchange *x = calloc(1, sizeof *x);
     if (x == NULL) {
@@ -373,6 +373,7 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
         return;
     }
     x->ctx = ctx;
+    x->is_trial = is_trial;
     x->room.claim.memory = ctx->memory;
     x->view = ctx->view;
     x->view->calls++;
@@ -391,6 +392,26 @@ void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
     http_request_set_user(req, x);
     exchange_trace_begin(x);
     run(x, EX_ADMIT);
+}
+
+void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
+                         const struct edge_dialect *dialect)
+{
+    start(ctx, req, dialect, false);
+}
+
+void edge_exchange_start_trial(struct edge_context *ctx, struct http_request *req)
+{
+    start(ctx, req, &edge_dialect_chat, true);
+}
+
+unsigned edge_exchange_count_trials(const struct edge_context *ctx, const struct proto_hash *cred)
+{
+    unsigned n = 0;
+    for (struct edge_exchange *x = TAILQ_FIRST(&ctx->exchanges); x; x = TAILQ_NEXT(x, entry))
+        if (x->is_trial && (cred == NULL || memcmp(cred, &x->request.cred, sizeof *cred) == 0))
+            n++;
+    return n;
 }
 
 void edge_exchange_client_gone(struct edge_exchange *x)

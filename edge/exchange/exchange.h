@@ -16,6 +16,11 @@ enum { EDGE_SWEEP_MS = 50 }; /* between two calls of edge_exchange_sweep */
 /* Takes the request over. Its user pointer becomes the exchange. */
 void edge_exchange_start(struct edge_context *ctx, struct http_request *req,
                          const struct edge_dialect *dialect);
+/* The same for a chat completion on the admin port (edge/admin/trial.h). Its response also names the
+ * provider and the amount that was held. */
+void edge_exchange_start_trial(struct edge_context *ctx, struct http_request *req);
+/* Counts the trials under way that use the key with this hash, or all trials if `cred` is NULL. */
+unsigned edge_exchange_count_trials(const struct edge_context *ctx, const struct proto_hash *cred);
 /* The HTTP server's on_client_gone and on_writable, for a request with an exchange. */
 void edge_exchange_client_gone(struct edge_exchange *x);
 void edge_exchange_writable(struct edge_exchange *x);

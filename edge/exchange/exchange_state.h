@@ -249,6 +249,7 @@ struct edge_exchange {
     enum exchange_state state;
     enum exchange_finish finish;
     bool client_gone;
+    bool is_trial; /* It came to the admin port, which vouches for no connection. */
     struct exchange_head head;
     uint64_t started_ms;
     uint64_t asked_us; /* when the ledger, or the provider, was last asked; exchange_now_us */

@@ -175,7 +175,8 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
         return refused(x, a);
     const struct proto_reserved *r = &a->result->body.reserved;
     edge_keys_accepted(x->ctx->keys, &x->request.cred, &r->org, uv_now(x->ctx->loop));
-    http_request_vouch(x->request.http);
+    if (!x->is_trial)
+        http_request_vouch(x->request.http);
     if (r->stops_us != 0)
         edge_key_tell_stop(x->ctx->config, x->request.http, r->stops_us);
     exchange_new_hold(x);

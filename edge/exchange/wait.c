@@ -67,7 +67,8 @@ static bool has_memory(struct edge_exchange *x, const struct proto_uuid *org)
     const struct http_memory *memory = x->ctx->memory;
     const struct http_claim *claim = &x->room.claim;
     edge_keys_accepted(x->ctx->keys, &x->request.cred, org, uv_now(x->ctx->loop));
-    http_request_vouch(x->request.http);
+    if (!x->is_trial)
+        http_request_vouch(x->request.http);
     if (!exchange_move_room(x, org))
         return false;
     return !memory->scarce ||

@@ -402,6 +402,12 @@ static const struct route {
     const char *body, *answer; /* schemas; no body: it is a GET */
     bool signed_in;            /* it needs a credential */
 } routes[] = {
+    {"try",
+     "Sends a chat completion with an API key, without streaming and with at most 256 output "
+     "tokens. The response also has the headers x-holdfast-held and x-holdfast-provider.",
+     OBJECT("'model','messages'",
+            TEXT("model") ",'messages':{'type':'array','items':" EMPTY "}," COUNT("max_tokens")),
+     EMPTY, true},
     {"invite/show", "Shows an invitation. That does not use it up.", OBJECT("'token'", TOKEN),
      OBJECT("'state'", TEXT("state") "," TEXT("title")), false},
     {"invite/accept", "Accepts an invitation, and sets the cookie.",

@@ -383,6 +383,14 @@ void http_request_stream_body(struct http_request *req, size_t limit, http_body_
     send_continue(c);
 }
 
+int http_request_replace_body(struct http_request *req, const char *bytes, size_t len)
+{
+    base_buf_clear(&req->body);
+    const int rc = base_buf_add(&req->body, bytes, len);
+    http_request_count_body(req);
+    return rc;
+}
+
 void http_request_take_body(struct http_request *req, struct base_buf *out)
 {
     struct http_connection *c = http_connection_of(req);

@@ -47,6 +47,9 @@ void http_request_header_at(const struct http_request *req, size_t i, const char
 /* The whole body, without transfer coding and without a NUL at its end; empty before on_request.
  * The handler may change the bytes (to parse in place): the layer does not read them again. */
 char *http_request_body(struct http_request *req, size_t *len);
+/* Replaces the whole body by a copy of these bytes. After a negative errno, the body is empty. */
+__attribute__((warn_unused_result)) int http_request_replace_body(struct http_request *req,
+                                                                  const char *bytes, size_t len);
 /* The bytes allocated for the body. They count towards the server's body_total_bytes. */
 size_t http_request_body_memory(const struct http_request *req);
 /* What the head says of the body's length; HTTP_BODY_UNTOLD: it comes in chunks. */
