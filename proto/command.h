@@ -16,6 +16,7 @@
 #include "proto/batches.h"
 #include "proto/billing.h"
 #include "proto/cause.h"
+#include "proto/edges.h"
 #include "proto/fields.h"
 #include "proto/guardrail.h"
 #include "proto/head.h"
@@ -23,6 +24,7 @@
 #include "proto/people.h"
 #include "proto/role.h"
 #include "proto/scim.h"
+#include "proto/tries.h"
 #include "proto/units.h"
 #include "proto/zone.h"
 
@@ -556,7 +558,8 @@ enum { PROTO_OPTION_MAX = 31 };
     F(I64, other_output, 0)                                                                        \
     F(LEVEL, other_models, PROTO_LEVEL_OTHERS)                                                     \
     F(BIN, others, PROTO_OTHERS_BYTES)                                                             \
-    F(BOOL, others_known, 0)
+    F(BOOL, others_known, 0)                                                                       \
+    PROTO_TRIES(F)
 PROTO_DECLARE(settle)
 /* In batch_settle: the units of lines that have the same price points. input: the input units of one of
  * these lines. option: as above. factor_ppm: replaces the batch's if no row of an option prices the
@@ -571,7 +574,8 @@ PROTO_DECLARE(batch_group)
     F(UUID, hold, 0)                                                                               \
     F(SECRET, token, 0)                                                                            \
     F(U8, reason, 0)                                                                               \
-    PROTO_ENDING(F)
+    PROTO_ENDING(F)                                                                                \
+    PROTO_TRIES(F)
 PROTO_DECLARE(release)
 /* Calls of the key in head.cred that were refused without an entry in the log; only for reports.
  * status: of HTTP. reason: the error's code. code: enum proto_code, if it is one of the ledger's.
@@ -686,7 +690,8 @@ PROTO_DECLARE(channel_test)
  * no_mail: the courier has no mail server.
  * posted: the number of the last head that it has posted; 0: none. It changes no result.
  * notices: it mails the notices of ledger/core/notice.h, so the ledger looks for due ones.
- * expiry: the label of an alert `certificate` to write; empty: none. */
+ * expiry: the label of an alert `certificate` to write; empty: none.
+ * outages: verdicts on providers. operator_org: the org that is told of them (ledger/core/outage.h). */
 #define PROTO_FIELDS_outbox_lease(F)                                                               \
     F(UUID, cluster, 0)                                                                            \
     F(U64, holder, 0)                                                                              \
@@ -698,7 +703,10 @@ PROTO_DECLARE(channel_test)
     F(LEVEL, leavers, PROTO_LEVEL_LEAVERS)                                                         \
     F(BOOL, notices, 0)                                                                            \
     F(LEVEL, certificates, PROTO_LEVEL_EXPIRY)                                                     \
-    F(STR, expiry, PROTO_NAME_MAX)
+    F(STR, expiry, PROTO_NAME_MAX)                                                                 \
+    F(LEVEL, attention, PROTO_LEVEL_ATTENTION)                                                     \
+    F(LIST, outages, outage)                                                                       \
+    F(STR, operator_org, PROTO_NAME_MAX)
 PROTO_DECLARE(outbox_lease)
 /* Only from the holder of the lease. The ledger says when a failed item is tried again. */
 #define PROTO_FIELDS_outbox_report(F)                                                              \

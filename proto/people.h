@@ -213,7 +213,8 @@ PROTO_DECLARE(sessions_end)
  *   key_days     is how long personal keys work without a sign-in, for users who must use SSO. 0
  *                selects PROTO_KEY_DAYS.
  *   sso_only     forbids sign-in by password or by mailed link.
- *   models       is the org's own list of allowed models (access.h). */
+ *   models       is the org's own list of allowed models (access.h).
+ *   budget_mails has members mailed about their own budgets (ledger/core/budget_mail.h). */
 #define PROTO_FIELDS_people_set(F)                                                                 \
     F(STR, title, PROTO_NAME_MAX)                                                                  \
     F(U8, invite_days, 0)                                                                          \
@@ -221,7 +222,9 @@ PROTO_DECLARE(sessions_end)
     F(BOOL, sso_only, 0)                                                                           \
     F(U32, given, 0)                                                                               \
     F(LEVEL, access, PROTO_LEVEL_ACCESS)                                                           \
-    F(STR, models, PROTO_LIST_MAX)
+    F(STR, models, PROTO_LIST_MAX)                                                                 \
+    F(LEVEL, attention, PROTO_LEVEL_ATTENTION)                                                     \
+    F(BOOL, budget_mails, 0)
 PROTO_DECLARE(people_set)
 /* org_delete deletes the org. As a confirmation, `name` must repeat the org's name or title. */
 #define PROTO_FIELDS_org_delete(F)                                                                 \
@@ -376,7 +379,9 @@ PROTO_DECLARE(invite_row)
     F(U32, invites_left, 0)                                                                        \
     F(LEVEL, access, PROTO_LEVEL_ACCESS)                                                           \
     F(STR, models, PROTO_LIST_MAX)                                                                 \
-    F(STR, operator_models, PROTO_LIST_MAX)
+    F(STR, operator_models, PROTO_LIST_MAX)                                                        \
+    F(LEVEL, attention, PROTO_LEVEL_ATTENTION)                                                     \
+    F(BOOL, budget_mails, 0)
 PROTO_DECLARE(people_row)
 
 /* This row describes one session of a user. `method` says how the user signed in (enum

@@ -30,15 +30,29 @@ bool proto_query_put(struct proto_writer *w, const struct proto_query *q)
     proto_query_head_put(w, &q->head);
     if (proto_query_about_usage(q->head.kind))
         proto_usage_query_put(w, &q->usage);
+    if (q->head.kind == PROTO_QUERY_edges && q->report.n > 0)
+        proto_put_bin(w, q->report.p, q->report.n);
     return !w->full;
+}
+
+static bool get_body(struct proto_reader *r, struct proto_query *q)
+{
+    q->report = (struct proto_str){"", 0};
+    if (proto_query_about_usage(q->head.kind))
+        return proto_usage_query_get(r, &q->usage);
+    if (q->head.kind != PROTO_QUERY_edges || r->p == r->end)
+        return true;
+    if (!proto_get_bin(r, &q->report, PROTO_EDGE_REPORT_MAX))
+        return false;
+    if (q->report.n == 0)
+        r->error = "an empty report";
+    return q->report.n > 0;
 }
 
 bool proto_query_get(const void *p, size_t n, struct proto_query *q, const char **error)
 {
     struct proto_reader r = proto_reader_over(p, n);
-    bool ok = proto_query_head_get(&r, &q->head) &&
-              (!proto_query_about_usage(q->head.kind) || proto_usage_query_get(&r, &q->usage)) &&
-              proto_get_end(&r);
+    bool ok = proto_query_head_get(&r, &q->head) && get_body(&r, q) && proto_get_end(&r);
     if (!ok && error)
         *error = r.error;
     return ok;

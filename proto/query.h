@@ -21,6 +21,7 @@
 
 enum {
     PROTO_QUERY_MAX = 2048,        /* bytes of one encoded query */
+    PROTO_QUERY_EDGES_MAX = PROTO_QUERY_MAX + PROTO_EDGE_REPORT_MAX, /* of the query `edges` */
     PROTO_ANSWER_MAX = 256 * 1024, /* bytes of one encoded answer */
     PROTO_ANSWER_ROWS = 256,       /* rows of one page */
 };
@@ -97,13 +98,16 @@ PROTO_DECLARE(query_head)
     X(45, provisional, provisional_row, read, none) /* the oldest first; after: an id */           \
     X(46, scim_users, scim_row, provision, none)    /* without a body; see scim.h */               \
     X(47, batch_quota, batch_quota_row, read, call) /* one row, of head.org */                     \
-    X(48, stripe, stripe_row, billing, none)        /* one row */
+    X(48, stripe, stripe_row, billing, none)        /* one row */                                  \
+    X(52, edges, edge_row, none, none) /* see edges.h */                                           \
+    /* one page, of head.org or of all. Also without a credential; then it names no org */         \
+    X(53, attention, attention_row, read, none)
 
 /* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org. */
 enum { PROTO_BUDGETS_BINDING = 1 };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
-enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 48 };
+enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 53 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all.
@@ -535,6 +539,7 @@ PROTO_DECLARE(hold_row)
 struct proto_query {
     struct proto_query_head head;
     struct proto_usage_query usage; /* if it is about usage; on the wire it follows the head */
+    struct proto_str report;        /* of the query `edges`, in the same place; it may be empty */
 };
 static inline bool proto_query_about_usage(unsigned kind)
 {

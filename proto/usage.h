@@ -7,6 +7,7 @@
 
 #include "proto/cause.h"
 #include "proto/people.h"
+#include "proto/tries.h"
 
 /* What usage is told by, beside team and key. */
 #define PROTO_USAGE_NAMES(X) X(customer) X(user) X(agent) X(session) X(env) X(model) X(provider)
@@ -128,7 +129,7 @@ unsigned proto_usage_columns(const struct proto_usage_query *q);
 PROTO_DECLARE(usage_row)
 
 /* One event of a call. id: the same on every node; it rises with the log.
- * cause: of a refusal; none if an earlier release has stored it. */
+ * cause: of a refusal; none if an earlier release has stored it. tries: as in tries.h. */
 #define PROTO_FIELDS_call_row(F)                                                                   \
     PROTO_USAGE_FIGURES(F)                                                                         \
     F(U64, id, 0)                                                                                  \
@@ -144,7 +145,9 @@ PROTO_DECLARE(usage_row)
     F(U32, member, 0)                                                                              \
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
     F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
-    F(LIST, cause, cause)
+    F(LIST, cause, cause)                                                                          \
+    F(LEVEL, attention, PROTO_LEVEL_ATTENTION)                                                     \
+    F(BIN, tries, PROTO_TRIES_BYTES)
 PROTO_DECLARE(call_row)
 
 /* The last 60 seconds. negative_attempts: refused because the balance was too small. */

@@ -107,6 +107,7 @@ struct exchange_plan {
     unsigned tries_before;      /* There were so many tries before the present target was chosen. */
     struct edge_losses dropped; /* These are the losses of the last try. */
     struct exchange_skips skips;
+    struct base_buf failed_tries; /* proto_failed_try messages, for reports */
 };
 
 enum { EXCHANGE_COUNTS_MAX = 4 }; /* A call's further targets are not asked for a count. */
@@ -228,6 +229,7 @@ struct exchange_reply {
     } review;
     uint64_t ended_ms, ended_us;     /* of the call to the provider; 0: it has not ended */
     uint64_t sent_us, first_byte_us; /* for reports. sent_us 0: no provider was called */
+    enum proto_failure failure;      /* for reports, too */
 };
 
 enum { EXCHANGE_WORD_BYTES = 40 };

@@ -53,6 +53,7 @@ struct edge_provider {
      * The ids of stored responses that they have signed stay valid. */
     char *former[EDGE_FORMER_KEYS];
     struct edge_provider_metrics *metrics; /* one for each worker; set by edge_generation_new */
+    struct edge_outcomes *outcomes;        /* of its tries; set there, too */
 };
 
 /* Reads the section into *p, which is zero before. 0 or a negative errno with "FILE:LINE: cause" in

@@ -13,6 +13,8 @@
 /* The host has the rows of usage. The machine only says who may read them. */
 const struct core_reader core_read_usage = {0}, core_read_calls = {0}, core_read_facts = {0},
                          core_read_live = {0}, core_read_gaps = {0}, core_read_provisional = {0};
+/* The same holds for the edges' reports, and for the list of what needs attention. */
+const struct core_reader core_read_edges = {0}, core_read_attention = {.any_org = true};
 
 static const struct core_reader *const readers[PROTO_QUERY_LAST + 1] = {
 #define X(number, name, ...) [number] = &core_read_##name,
@@ -27,6 +29,8 @@ static enum proto_code may_read(struct page *p, const struct core_reader *reader
     const struct proto_query_head *q = p->q;
     enum proto_code code = PROTO_OK;
     if (proto_query_public(q->kind))
+        return PROTO_OK;
+    if (q->kind == PROTO_QUERY_attention && proto_hash_none(&q->cred) && proto_uuid_none(&q->org))
         return PROTO_OK;
     p->who = core_authority_of(p->m, &q->cred);
     if (p->who.role == PROTO_ROLE_none)

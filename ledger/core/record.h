@@ -552,7 +552,8 @@ struct core_counter {
     uint8_t told;          /* thresholds up to this percentage need no alert */
     uint8_t refused;       /* a refusal counts as 100 % */
     uint8_t forecast_told; /* it has had its alert of the kind forecast */
-    uint8_t pad[5];
+    uint8_t mailed;        /* enum core_mailed (budget_mail.h) */
+    uint8_t pad[4];
 };
 
 /* Names a counter. Its bytes are also the end of the counter's key. */
@@ -746,6 +747,10 @@ struct core_people {
     int64_t scim_from_us, scim_until_us;
     /* From PROTO_LEVEL_KEY_DAYS on: earlier key_days have stopped the users with an sso_us below this. */
     int64_t idle_us;
+    /* From PROTO_LEVEL_ATTENTION on. */
+    uint32_t first_outage; /* the latest alert about a provider that still fails (outage.h) */
+    uint8_t budget_mails;  /* as in people_set */
+    uint8_t pad_end[3];
 };
 
 struct core_user_session {
@@ -889,6 +894,8 @@ struct core_alert {
     char label[PROTO_NAME_MAX];
     char name[PROTO_NAME_MAX];
     int64_t forecast, runs_out_us;
+    uint32_t next_outage; /* goes on from core_people.first_outage; 0: the list ends */
+    uint8_t pad[4];
 };
 
 enum core_item_kind { CORE_ITEM_ALERT, CORE_ITEM_INVITE, CORE_ITEM_OWNER, CORE_ITEM_NOTICE };
@@ -931,6 +938,8 @@ struct core_audit {
  * nodes store equal bytes, and older programs can read them until the level is raised.
  * A record with a tail (key, hold, price, audit) cannot grow so: it gets a second table or tail. */
 #define CORE_GROWN(X)                                                                              \
+    X(people, core_people, PROTO_LEVEL_ATTENTION, 208)                                             \
+    X(alert, core_alert, PROTO_LEVEL_ATTENTION, 328)                                               \
     X(billing, core_billing, PROTO_LEVEL_BY_HAND, 328)                                             \
     X(people, core_people, PROTO_LEVEL_KEY_DAYS, 200)                                              \
     X(scim_entry, core_scim_entry, PROTO_LEVEL_USER_NAMES, 1176)                                   \
@@ -1005,7 +1014,7 @@ _Static_assert(sizeof(struct core_audit) == 56, "audit record");
 _Static_assert(sizeof(struct core_service) == 176, "service record");
 _Static_assert(sizeof(struct core_token) == 176, "token record");
 _Static_assert(sizeof(struct core_login) == 144, "login record");
-_Static_assert(sizeof(struct core_people) == 208, "people record");
+_Static_assert(sizeof(struct core_people) == 216, "people record");
 _Static_assert(sizeof(struct core_user) == 784, "user record");
 _Static_assert(sizeof(struct core_address) == 304, "address record");
 _Static_assert(sizeof(struct core_user_ref) == 24, "person and identity records");
@@ -1018,7 +1027,7 @@ _Static_assert(sizeof(struct core_blocked) == 144, "blocked record");
 _Static_assert(sizeof(struct core_model_list) == 4, "model_list record");
 _Static_assert(sizeof(struct core_note) == 16, "note record");
 _Static_assert(sizeof(struct core_channel) == 1320, "channel record");
-_Static_assert(sizeof(struct core_alert) == 328, "alert record");
+_Static_assert(sizeof(struct core_alert) == 336, "alert record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");
 _Static_assert(sizeof(struct proto_point) == 16, "price points are stored as they are");
 _Static_assert(sizeof(struct core_hold) +

@@ -63,7 +63,7 @@ static bool open_commands(struct request *r, struct proto_reader *in,
 static bool open_query(struct request *r, struct proto_reader *in, struct request_refusal *refusal)
 {
     const char *error = NULL;
-    if (!proto_get_bin(in, &r->query, PROTO_QUERY_MAX)) {
+    if (!proto_get_bin(in, &r->query, PROTO_QUERY_EDGES_MAX)) {
         (void)refuse(refusal, PROTO_REPLY_bad_frame, "query", in->error);
         return false;
     }

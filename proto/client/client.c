@@ -205,7 +205,7 @@ int ledger_client_submit(struct ledger_client *c, const struct proto_command *co
 int ledger_client_query(struct ledger_client *c, const struct proto_query *query, bool stale,
                         unsigned timeout_ms, ledger_done *done, void *arg)
 {
-    uint8_t bytes[PROTO_QUERY_MAX];
+    uint8_t bytes[PROTO_QUERY_EDGES_MAX];
     if (ledger_client_queued(c) >= LEDGER_QUEUED_MAX)
         return -EBUSY;
     struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
