@@ -93,10 +93,19 @@ static int64_t unseen(const struct edge_output *o, uint64_t now_ms)
     return at_pace(pace, behind_ms) + (likely > 0 && likely < most ? likely : most);
 }
 
+/* A client can ask for a language or a jumble of letters that its route has never seen. Most unusual
+ * pairs of letters begin a token, so they show that the learnt ratio does not apply. */
+static int64_t tokens_by_letters(const struct edge_output *o)
+{
+    return o->text_bytes - o->plain_bytes + o->plain_bytes / 5 + o->odd_bytes * 2 / 3;
+}
+
 static int64_t text_tokens(const struct edge_output *o)
 {
-    return MAX(edge_profile_tokens(o->profile, o->text_bytes, o->plain_bytes),
-               edge_output_least(o->text_bytes, o->plain_bytes, o->words));
+    int64_t tokens = edge_profile_tokens(o->profile, o->text_bytes, o->plain_bytes);
+    if (edge_profile_knows_text(o->profile))
+        tokens = MAX(tokens, tokens_by_letters(o));
+    return MAX(tokens, edge_output_least(o->text_bytes, o->plain_bytes, o->words));
 }
 
 int64_t edge_output_tokens(const struct edge_output *o, uint64_t now_ms)

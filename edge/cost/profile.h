@@ -7,6 +7,7 @@
 #ifndef HOLDFAST_EDGE_COST_PROFILE_H
 #define HOLDFAST_EDGE_COST_PROFILE_H
 
+#include "edge/cost/excess.h"
 #include "edge/cost/habits.h"
 
 enum {
@@ -30,6 +31,7 @@ struct edge_profile_most {
 
 struct edge_profile {
     struct edge_habits habits;
+    struct edge_excesses excesses;
     uint32_t reports;                             /* of long answers */
     struct edge_profile_most most, before;        /* of this span, and of the one before */
     bool hides;                                   /* an answer had output that was not shown */

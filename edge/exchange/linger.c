@@ -8,6 +8,7 @@
 #include "edge/exchange/count.h"
 
 #include "edge/exchange/deadline.h"
+#include "edge/exchange/others.h"
 
 #include <sys/param.h>
 
@@ -36,7 +37,8 @@ static bool plan_reading(struct edge_exchange *x)
     const int64_t input = exchange_input_overcharge(x);
     if (cover->most_nanos == cover->input_nanos && (input == 0 || !x->request.call.bounds_output))
         return false; /* nothing would be overcharged */
-    if (x->request.route->provider->bills_all)
+    /* Many of OpenRouter's hosts also bill the whole answer, whoever still listens. */
+    if (x->request.route->provider->bills_all || exchange_has_open_cost(x))
         return true;
     const int64_t likely = edge_output_likely(o, now_ms), at_most = edge_output_at_most(o, now_ms);
     const int64_t rest_nanos =

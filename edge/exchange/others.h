@@ -51,6 +51,14 @@ bool exchange_runs_fast(const struct edge_call *call, const struct edge_other *o
 int64_t exchange_images_bound(const struct edge_exchange *x, const struct edge_other *tool,
                               const struct edge_price *price, int64_t images);
 
+/* Returns whether the provider's own choices set a part of the cost, which only the end of its answer
+ * reports: the queries of Gemini's grounding, or the host that OpenRouter takes. */
+static inline bool exchange_has_open_cost(const struct edge_exchange *x)
+{
+    const struct edge_parts *parts = &x->request.call.parts;
+    return parts->by_search || parts->by_maps || x->request.route->provider->kind->chooses_hosts;
+}
+
 static inline bool exchange_is_fast_row(const struct edge_price *price)
 {
     return strstr(price->model, "@fast") != NULL;
@@ -104,5 +112,7 @@ void exchange_list_other(const struct edge_exchange *x, struct proto_writer *w, 
 bool exchange_charge_others(const struct edge_exchange *x, const struct edge_price *price,
                             struct proto_settle *s, struct proto_units *units,
                             struct edge_uncounted *unpriced, struct proto_writer *others);
+/* If the call has an open cost, and `s` charges more than its bound, later calls hold for that. */
+void exchange_learn_excess(struct edge_exchange *x, const struct proto_settle *s);
 
 #endif

@@ -460,3 +460,29 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
         s->others = (struct proto_str){(const char *)b.others->base, (uint32_t)b.others->n};
     return b.guessed_nanos > 0;
 }
+
+void exchange_learn_excess(struct edge_exchange *x, const struct proto_settle *s)
+{
+    if (!exchange_has_open_cost(x) || x->request.call.unbounded != NULL)
+        return;
+    struct proto_settle unused = *s;
+    const struct edge_price *price = exchange_billed_price(x, &unused);
+    if (price == NULL)
+        return;
+    struct proto_units charged = {{0}}, reported;
+    for (uint32_t i = 0; i < s->units.n; i++)
+        charged.n[s->units.e[i].unit] = s->units.e[i].n;
+    const struct edge_usage *usage = &x->reply.meter.usage;
+    int64_t cost = exchange_units_cost(price, s->class, &charged);
+    if (usage->has_cost && (pays_host(x) || s->source == PROTO_COST_PROVIDER))
+        cost = usage->cost_nanos;
+
+    /* A burst of output can come faster than a stream's hold grows. That is no excess. */
+    edge_usage_units(usage, &reported);
+    const int64_t output = MIN(edge_units_output(&reported), x->bound.cover.most);
+    const int64_t bound = MAX(x->bound.amount_nanos, edge_cover_nanos(&x->bound.cover, output));
+    const int64_t plain_bound = MAX(bound - x->bound.excess_nanos, 0);
+    if (cost > plain_bound)
+        edge_excess_note(&exchange_own_profile(x)->excesses, exchange_caller(x), cost - plain_bound,
+                         uv_now(x->ctx->loop));
+}

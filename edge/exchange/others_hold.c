@@ -209,6 +209,7 @@ int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *
     const bool others = parts->n_others > 0 && !is_translated(x);
     int64_t nanos = 0;
     x->bound.others_bounded = false;
+    x->bound.excess_nanos = 0;
     if ((others || parts->by_maps) &&
         (price == NULL || edge_unit_price(price, PROTO_UNIT_output) <= 0))
         call->unbounded = "a part with its own price, beside a model without a price for output";
@@ -225,6 +226,11 @@ int64_t exchange_others_bound(struct edge_exchange *x, const struct edge_price *
     if (parts->windows > 0) /* such a part may be a video */
         nanos = exchange_sum(nanos, exchange_unit_cost(exchange_part_price(x, price, "video"),
                                                        PROTO_UNIT_input, x->bound.input_tokens));
+    if (exchange_has_open_cost(x)) {
+        x->bound.excess_nanos = edge_excess_allowance(&exchange_profile(x)->excesses,
+                                                      exchange_caller(x), uv_now(x->ctx->loop));
+        nanos = exchange_sum(nanos, x->bound.excess_nanos);
+    }
     return exchange_sum(nanos, edge_hosts_fees(call, x->request.route));
 }
 

@@ -5,6 +5,7 @@
  * that its answer says that the settlement is pending.
  */
 #include "edge/exchange/count.h"
+#include "edge/exchange/others.h"
 
 #include "proto/base/log.h"
 #include "proto/money.h"
@@ -69,6 +70,7 @@ enum exchange_state exchange_settle(struct edge_exchange *x, edge_settlement_don
     struct proto_writer list = proto_writer_over(others, sizeof others);
     edge_metrics_hold(x->ctx->metrics, exchange_cost(x, &r.command.body.settle, &list));
     exchange_learn(x);
+    exchange_learn_excess(x, &r.command.body.settle);
     exchange_check_count(x);
     return start(x, &r, on_settled);
 }

@@ -73,6 +73,7 @@ struct edge_bound {
      * false if these amounts are not known. */
     int64_t other_nanos[EDGE_OTHERS_MAX];
     bool others_bounded;
+    int64_t excess_nanos; /* This part of the hold is the allowance of cost/excess.h. */
     int64_t amount_nanos; /* The ledger is asked to hold this amount. */
     uint32_t flags;       /* The reserve command gets these PROTO_RESERVE_ flags. */
 };

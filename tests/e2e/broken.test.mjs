@@ -16,7 +16,9 @@ import { until } from './lib/wait.mjs';
 
 const [INPUT, OUTPUT] = [1000, 10_000]; // nano-dollars of a token
 const ASSUMED_PACE = 150; // tokens a second on a new route
-const SERVERS = { vllm: 'kind = vllm', llamacpp: 'kind = llamacpp', 'bills-all': 'kind = vllm\nbills_all = true', other: '' };
+const SERVERS = {
+    vllm: 'kind = vllm', llamacpp: 'kind = llamacpp', 'bills-all': 'kind = vllm\nbills_all = true', openrouter: 'kind = openrouter', other: '',
+};
 
 const billFile = join(temporary({ after }), 'bill');
 const clock = new FastClock({ after });
@@ -27,7 +29,9 @@ for (const [name, lines] of Object.entries(SERVERS)) {
         `[provider ${name}]\nbase_url = ${cluster.providerUrl}\n${lines}\n[route ${name}]\nprovider = ${name}\nupstream_model = m\n`);
 }
 await cluster.startAll();
-await importPrices(cluster, { m: priced({ input_cost_per_token: dollars(INPUT), output_cost_per_token: dollars(OUTPUT) }) });
+await importPrices(cluster, {
+    m: priced({ input_cost_per_token: dollars(INPUT), output_cost_per_token: dollars(OUTPUT), search_context_cost_per_query: { low: 0.01 } }),
+});
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
 
 async function keyWith(label, limit) {
@@ -95,5 +99,26 @@ for (const [model, closes] of Object.entries({ vllm: true, llamacpp: true, 'bill
         } else {
             assert.equal(await running(), before + 1);
         }
+    });
+}
+
+const HANGS = { mock_tokens: 2000, mock_hang_after: 5 };
+const OPEN_COSTS = {
+    openrouter: ['/v1/chat/completions', chat('openrouter', { stream: true, max_tokens: 16_000, metadata: HANGS })],
+    grounding: [APIS.gemini.path('m', true), {
+        ...APIS.gemini.request('m', 'Say it.', true, 'grounding', HANGS), generationConfig: { maxOutputTokens: 16_000 }, tools: [{ googleSearch: {} }],
+    }],
+};
+for (const [name, [path, body]] of Object.entries(OPEN_COSTS)) {
+    test(`F61_a_stream_without_a_client_goes_on_if_only_its_end_tells_the_cost_of_${name}`, async () => {
+        const { api_key: key } = await tenant.key(name);
+        const before = (await mockStats(cluster)).in_flight;
+        const answer = await fetch(cluster.edgeUrl(1) + path, {
+            method: 'POST', headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' }, body: JSON.stringify(body),
+        });
+        assert.equal(answer.status, 200);
+        await answer.body.cancel();
+        await clock.pass(20_000);
+        assert.equal((await mockStats(cluster)).in_flight, before + 1);
     });
 }

@@ -144,6 +144,22 @@ static void F61_only_letters_share_a_token(void **state)
     assert_in_range(edge_profile_tokens(&p, 4000, 3800), 1200, 1450);
 }
 
+/* Of random letters, 71 % form an unusual pair, and they take up to 0.6 tokens each. */
+static void F61_unusual_letters_are_not_charged_like_the_prose_of_their_route(void **state)
+{
+    (void)state;
+    struct edge_profile p = {0};
+    struct edge_output o;
+    learn(&p, PROFILE_REPORTS, usual);
+    edge_output_begin(&o, &p, 1000);
+    edge_output_text(&o, 10000, 10000, 1000);
+    const int64_t of_prose = edge_output_tokens(&o, 1000);
+    o.odd_bytes = 1000;
+    assert_int_equal(edge_output_tokens(&o, 1000), of_prose);
+    o.odd_bytes = 7100;
+    assert_in_range(edge_output_tokens(&o, 1000), 6000, 7000);
+}
+
 /* The provider goes on while nothing is read from it. */
 static void F61_what_a_slow_client_does_not_read_counts_by_its_time(void **state)
 {
@@ -270,6 +286,7 @@ int main(void)
         cmocka_unit_test(F61_time_without_text_counts_on_a_route_that_never_hid_any),
         cmocka_unit_test(F61_short_answers_teach_no_ratio_and_no_pace),
         cmocka_unit_test(F61_only_letters_share_a_token),
+        cmocka_unit_test(F61_unusual_letters_are_not_charged_like_the_prose_of_their_route),
         cmocka_unit_test(F61_what_a_slow_client_does_not_read_counts_by_its_time),
         cmocka_unit_test(F53_one_odd_answer_does_not_count_for_ever),
         cmocka_unit_test(F61_a_whole_answer_without_a_report_can_have_unseen_output),
