@@ -71,6 +71,8 @@ static uint32_t level_of_values(const struct proto_command *c)
     case PROTO_CMD_token_create:
         return c->body.token_create.role == PROTO_ROLE_scim ? PROTO_LEVEL_SCIM : 0;
     case PROTO_CMD_service_make:
+        if (c->body.service_make.rights & PROTO_SERVICE_PROVIDERS)
+            return PROTO_LEVEL_PROVIDERS;
         if (c->body.service_make.rights & PROTO_SERVICE_BATCHES)
             return PROTO_LEVEL_BATCHES;
         if (c->body.service_make.rights & PROTO_SERVICE_BILLING)

@@ -22,6 +22,7 @@
 #include "proto/head.h"
 #include "proto/note.h"
 #include "proto/people.h"
+#include "proto/providers.h"
 #include "proto/role.h"
 #include "proto/scim.h"
 #include "proto/tries.h"
@@ -650,6 +651,7 @@ enum proto_service_right {
     PROTO_SERVICE_PEOPLE = 2,
     PROTO_SERVICE_BILLING = 4,
     PROTO_SERVICE_BATCHES = 8,
+    PROTO_SERVICE_PROVIDERS = 16,
 };
 #define PROTO_FIELDS_service_make(F)                                                               \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
@@ -862,13 +864,14 @@ PROTO_DECLARE(org_open)
     X(136, batch_keep, 1, batches, OWN_BATCHES, passes)                                            \
     X(137, batch_store, 1, batches, OWN_BATCHES, passes)                                           \
     X(138, batch_use, 1, call, OWN_BATCHES, passes)                                                \
-    X(139, batch_set, 0, manage, OWN_BATCHES, refused)
+    X(139, batch_set, 0, manage, OWN_BATCHES, refused)                                             \
+    X(140, providers_put, 0, providers, PROVIDERS, passes)
 
 enum proto_command_kind {
 #define X(number, name, ...) PROTO_CMD_##name = number,
     PROTO_COMMANDS(X)
 #undef X
-        PROTO_CMD_MAX = 140
+        PROTO_CMD_MAX = 141
 };
 
 /* The column `level`; PROTO_LEVEL_FIRST for an unknown kind. Ask proto_level_of, which tests replace. */

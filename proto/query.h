@@ -99,6 +99,7 @@ PROTO_DECLARE(query_head)
     X(46, scim_users, scim_row, provision, none)    /* without a body; see scim.h */               \
     X(47, batch_quota, batch_quota_row, read, call) /* one row, of head.org */                     \
     X(48, stripe, stripe_row, billing, none)        /* one row */                                  \
+    X(49, providers, providers_row, none, none)     /* one row; see providers.h */                 \
     X(52, edges, edge_row, none, none) /* see edges.h */                                           \
     /* one page, of head.org or of all. Also without a credential; then it names no org */         \
     X(53, attention, attention_row, read, none)

@@ -61,6 +61,8 @@ bool proto_rights_send(uint32_t rights, unsigned kind)
 {
     if (kind == PROTO_CMD_reserve && (rights & PROTO_RIGHT_host))
         return false; /* a hold needs a key, whose budgets apply */
+    if (kind == PROTO_CMD_price_import && (rights & PROTO_RIGHT_providers))
+        return true;
     return kind < PROTO_CMD_MAX && (rights & to_send[kind]) != 0;
 }
 

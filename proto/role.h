@@ -47,7 +47,8 @@ enum proto_role { PROTO_ROLES(X) PROTO_ROLE_LAST = 8 };
     X(14, people)  /* sign people in */                                                            \
     X(15, billing) /* work on the payments that the ledger has started */                          \
     X(16, batches) /* poll and settle batches */                                                   \
-    X(17, provision) /* read and change users by SCIM */
+    X(17, provision) /* read and change users by SCIM */                                           \
+    X(18, providers) /* change the shared providers, and import prices */
 
 #define X(bit, name) PROTO_RIGHT_##name = 1 << (bit),
 enum proto_right {

@@ -47,6 +47,7 @@ struct admin_call {
     uint8_t ip[PROTO_IP_MAX];
     struct proto_query query; /* the last one */
     admin_step *then;
+    void (*if_allowed)(struct admin_call *c); /* for edit_token.h */
     bool opened;                   /* org_open was sent */
     char cookie[ADMIN_COOKIE_MAX]; /* for Set-Cookie; "": none */
     char other_cookie[ADMIN_COOKIE_MAX];

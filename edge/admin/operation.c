@@ -4,6 +4,7 @@
  */
 #include "edge/admin/call.h"
 
+#include "edge/admin/edit_token.h"
 #include "proto/http/server.h"
 
 #include <errno.h>
@@ -192,6 +193,8 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
     }
     admin_cause_row(&c->cause, NULL, PROTO_QUERY_whoami, &row);
     c->fresh_us = row.whoami.fresh_us;
+    if (c->op->query == PROTO_QUERY_whoami && admin_sees_providers(c->port->config, &row.whoami))
+        yyjson_mut_obj_add_bool(c->doc, c->out, "sees_providers", true);
     if (!admin_share_of_org(c, &row.whoami))
         admin_call_busy(c);
     else if (admin_is_export(c->format) && !(c->cause.rights & may_export))

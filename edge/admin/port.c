@@ -60,7 +60,8 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
     for (size_t i = 0; i < sizeof beside_table / sizeof *beside_table; i++)
         if (strcmp(beside_table[i].path, path) == 0)
             return beside_table[i];
-    const struct admin_route *const more[] = {c->port->more_routes, c->port->billing_routes};
+    const struct admin_route *const more[] = {c->port->more_routes, c->port->billing_routes,
+                                              c->port->provider_routes};
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
         for (const struct admin_route *r = more[i]; r != NULL && r->path != NULL; r++)
             if (strcmp(r->path, path) == 0)

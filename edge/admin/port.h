@@ -61,6 +61,7 @@ struct edge_admin {
     /* edge/billing sets these */
     const struct admin_route *billing_routes; /* as more_routes */
     struct billing *billing;
+    const struct admin_route *provider_routes; /* of edge/providers; as more_routes */
 };
 
 /* port->config is set. 0, or a negative errno with the cause in error. */

@@ -165,6 +165,17 @@ static int read_foreign_keys(struct base_conf *conf, struct edge_config *c, char
     return rc;
 }
 
+static int read_providers_key(struct base_conf *conf, struct edge_config *c, char *error)
+{
+    char *path = NULL, why[VAULT_ERROR];
+    int rc = base_conf_path_of(conf, "edge", "providers_key", false, &path, error);
+    c->has_providers_key = path != NULL;
+    if (c->has_providers_key && vault_read(&c->providers_key, path, why) < 0)
+        rc = base_conf_fail(conf, "edge", "providers_key", error, "%s", why);
+    free(path);
+    return rc;
+}
+
 static int read_memory(struct base_conf *conf, struct edge_config *c, char *error)
 {
     const struct base_conf_number memory = {
@@ -219,6 +230,8 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
         rc = read_nm_errors(conf, c, error);
     if (rc == 0)
         rc = read_foreign_keys(conf, c, error);
+    if (rc == 0)
+        rc = read_providers_key(conf, c, error);
     if (rc == 0)
         rc = base_conf_bool(conf, "edge", "litellm_routes", &c->litellm_routes, error);
     return rc;
@@ -366,6 +379,10 @@ bool edge_config_needs_restart(const struct edge_config *running, const struct e
             running->foreign_keys && fresh->foreign_keys &&
                 memcmp(&running->foreign_secret, &fresh->foreign_secret, sizeof(struct vault)) != 0,
             "the file of [edge] foreign_keys");
+    name_if(&t,
+            running->has_providers_key && fresh->has_providers_key &&
+                memcmp(&running->providers_key, &fresh->providers_key, sizeof(struct vault)) != 0,
+            "the file of [edge] providers_key");
     return t.n > 0;
 }
 
@@ -457,6 +474,7 @@ void edge_config_free(struct edge_config *c)
     edge_billing_config_close(&c->billing);
     edge_origins_close(&c->origins);
     vault_wipe(&c->foreign_secret);
+    vault_wipe(&c->providers_key);
     free(c->state_dir);
     free(c->spool_dir);
     free(c->tls_cert);

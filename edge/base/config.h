@@ -90,6 +90,8 @@ struct edge_config {
     struct edge_origins origins;
     bool foreign_keys; /* LiteLLM's keys are accepted (proto/foreign.h) */
     struct vault foreign_secret;
+    bool has_providers_key; /* The edge also serves the shared providers (edge/shared). */
+    struct vault providers_key;
     bool litellm_routes; /* the port for calls serves them, too (edge/litellm/litellm.h) */
     bool debug_log;
     bool nm_budget_errors;  /* edge_error_as_nm */
@@ -102,7 +104,7 @@ struct edge_config {
     struct ledger_conf ledger;
     struct ledger_client_config link; /* points into `ledger`; each worker sets its own loop */
     int64_t reserve_timeout_ms;
-    /* [provider], [route] */
+    /* [provider], [route]: only those of the file. Calls use the targets of their view. */
     struct edge_targets targets;
     struct edge_guard_config guard;
     struct edge_otel_config otel;
@@ -114,6 +116,7 @@ struct edge_config {
     struct edge_billing_config billing;
     struct edge_batches_config batches;
     struct base_buf fixed; /* "[edge] listen\0VALUE\0" for each key that needs a restart */
+    _Atomic unsigned generations; /* that use it (edge/exchange/generation.h) */
 };
 
 /* 0 or a negative errno with "FILE:LINE: cause" in error; *out is written on success only. */

@@ -93,6 +93,9 @@ int edge_web_config_read(struct edge_web_config *c, struct base_conf *conf, bool
     if (rc == 0)
         rc = base_conf_text(conf, section, "issuer", c->issuer, sizeof c->issuer, error);
     if (rc == 0)
+        rc = base_conf_text(conf, section, "operator_org", c->operator_org, sizeof c->operator_org,
+                            error);
+    if (rc == 0)
         rc = read_tls(c, conf, error);
     if (rc == 0)
         rc = read_forwarded(c, conf, &forwarded, error);

@@ -19,6 +19,7 @@ struct edge_web_config {
     char *cert_file;      /* NULL: the same */
     char issuer[401];     /* the operator's name and address on statements */
     bool show_links;      /* whoever invites sees the link */
+    char operator_org[PROTO_NAME_MAX + 1]; /* a UUID or name; its owners see the providers */
     bool has_vault;
     struct vault vault;
 };

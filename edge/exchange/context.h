@@ -35,6 +35,7 @@ LIST_HEAD(edge_wait_list, edge_wait_queue);
 struct edge_context {
     const struct edge_config *config; /* of the start. Its targets and guard are in the views */
     struct edge_view *view;           /* the newest; only for calls that begin */
+    struct edge_shared *shared;       /* NULL: the edge has no providers_key */
     uv_loop_t *loop;
     struct ledger_client *ledger;
     struct fetcher *fetcher;

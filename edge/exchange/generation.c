@@ -127,7 +127,7 @@ struct edge_generation *edge_generation_new(struct edge_config *config,
         return NULL;
     }
     *g = (struct edge_generation){
-        .references = 1, .config = config, .memo = memo, .first = before == NULL};
+        .references = 1, .config = config, .targets = &config->targets, .memo = memo, .first = before == NULL};
     return g;
 }
 

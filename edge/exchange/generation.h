@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Lets the edge reload its configuration while calls are running. A generation is one loaded
  * version of the configuration: its providers, routes, model aliases, guardrail patterns and
- * moderation services. SIGHUP makes a new generation (edge/reload.h). A view is one worker thread's
- * reference to a generation. A target is one model at one provider.
+ * moderation services. SIGHUP makes a new generation (edge/reload.h), and so does a new version of
+ * the shared providers. A view is one worker thread's reference to a generation. A target is one
+ * model at one provider.
  *
  * Each arrow means "keeps alive":
  *
@@ -31,10 +32,13 @@
 struct edge_generation {
     _Atomic unsigned references;
     /* This is the configuration that the generation was loaded from. Read only the reloadable
-     * settings from it: `targets`, `guard`, `batches`, and the billing secrets. */
+     * settings from it: `guard`, `batches`, and the billing secrets. Generations that differ only in
+     * their shared providers have the same one. */
     struct edge_config *config;
+    struct edge_targets *targets; /* These are the file's targets, merged with the shared ones. */
+    struct edge_merged *merged;   /* This is NULL if the edge has no providers_key. */
     struct edge_memo *memo; /* This caches what the guardrails' detectors have found in texts. */
-    bool first;
+    bool first;             /* `config` is the one that was read at startup. */
 };
 
 /* Makes a generation with one reference. `before` is the newest generation so far. The new
@@ -47,6 +51,11 @@ struct edge_generation {
  * Returns NULL if memory runs out; the caller then frees `config`. */
 struct edge_generation *edge_generation_new(struct edge_config *config,
                                             const struct edge_generation *before, unsigned workers);
+/* The same with the targets of `merged`, unless that is NULL. On success, the generation owns it. */
+struct edge_generation *edge_generation_merged(struct edge_config *config,
+                                               struct edge_merged *merged,
+                                               const struct edge_generation *before,
+                                               unsigned workers);
 struct edge_generation *edge_generation_take(struct edge_generation *g);
 void edge_generation_release(struct edge_generation *g); /* `g` may be NULL. */
 

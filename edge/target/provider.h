@@ -20,8 +20,19 @@ enum {
 /* For requests to Anthropic's API that the edge writes itself. */
 #define EDGE_ANTHROPIC_VERSION "anthropic-version: 2023-06-01"
 
+/* Where a provider, route or alias is written (edge/shared/merge.h). */
+enum edge_origin {
+    EDGE_FROM_FILE,
+    EDGE_FROM_DOCUMENT,
+    EDGE_REPLACES_SHARED, /* In both, so the file's counts. */
+};
+
 struct edge_provider {
     char name[PROTO_NAME_MAX + 1];
+    enum edge_origin origin;
+    /* If set, the provider has only a name: a route of the file expects it among the shared ones.
+     * This is the error if it is not there either. */
+    char *if_missing;
     const struct edge_provider_kind *kind;
     struct fetch_server server;
     struct edge_extras extras;

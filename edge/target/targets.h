@@ -26,7 +26,9 @@ enum {
 struct edge_route {
     char model[PROTO_NAME_MAX + 1];
     bool wild; /* the model is a prefix, or `*` */
+    enum edge_origin origin;
     const struct edge_provider *provider;
+    bool sets_factor, sets_bound_member;     /* Its own section has these settings. */
     char upstream_model[PROTO_NAME_MAX + 1]; /* the provider's name for it; "": the client's */
     char price_model[PROTO_NAME_MAX + 1]; /* its row in the price catalogue; see edge_prices_of */
     uint32_t factor_ppm;                  /* its own price_factor, or its provider's */
@@ -65,6 +67,7 @@ struct edge_alias {
     char models[EDGE_ALIAS_MODELS][PROTO_NAME_MAX + 1];
     unsigned n_models;
     bool by_cost; /* the cheapest is tried first; else the first */
+    enum edge_origin origin;
 };
 
 struct edge_targets {
@@ -77,6 +80,8 @@ struct edge_targets {
     bool weighs;                        /* some model has two targets of the same priority */
     struct edge_alias aliases[EDGE_ALIASES_MAX];
     unsigned n_aliases;
+    bool needs_shared; /* A route or alias names something that only the shared ones can have. */
+    bool pending;      /* There is no target yet, because the shared ones are not loaded. */
 };
 
 /* Reads these sections into *t, which is zero before. 0 or a negative errno with
@@ -84,6 +89,10 @@ struct edge_targets {
 __attribute__((warn_unused_result)) int
 edge_targets_read(struct edge_targets *t, struct base_conf *conf, char error[BASE_CONF_ERROR]);
 void edge_targets_close(struct edge_targets *t); /* wipes the API keys */
+/* Gives the route this provider, with the settings that it takes from there. */
+void edge_route_set_provider(struct edge_route *route, const struct edge_provider *provider);
+/* Sorts and links the routes, after all are added. */
+void edge_targets_link(struct edge_targets *t);
 
 /* The model's first target, else that of its longest prefix, else that of `*`, else NULL. */
 const struct edge_route *edge_targets_route(const struct edge_targets *t, const char *model);

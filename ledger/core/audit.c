@@ -37,6 +37,19 @@ struct core_actor core_actor_of(struct core_machine *m, const struct core_comman
     return by;
 }
 
+/* Returns the number of the sender's admin token, or of its service if that is an edit token. */
+static uint32_t token_of(struct core_machine *m, const struct core_command *x)
+{
+    struct core_key k;
+    if (x->who.login)
+        return x->who.login->token;
+    if (x->org || !(x->who.rights & PROTO_RIGHT_providers))
+        return 0;
+    core_key_bytes(&k, CORE_TABLE_cred, x->c->head.cred.b, sizeof x->c->head.cred.b);
+    const struct core_cred *cred = core_get(m, &k);
+    return cred ? cred->key : 0;
+}
+
 void core_audit_write(struct core_machine *m, struct core_command *x)
 {
     const struct core_actor by = core_actor_of(m, x);
@@ -63,7 +76,7 @@ void core_audit_write_for(struct core_machine *m, struct core_command *x,
     a->reason_n = (uint16_t)reason;
     a->kind = head->kind;
     a->role = by->role;
-    a->token = x->who.login ? x->who.login->token : 0;
+    a->token = token_of(m, x);
     base_put_be(a->user, by->user, sizeof a->user);
     a->ip_n = by->ip_n;
     memcpy(a->actor, head->cred.b, sizeof a->actor);
@@ -95,14 +108,25 @@ static struct proto_str address_in(struct page *p, struct proto_str text)
                   : core_user_address(p->m, org, number_after(text, "member="));
 }
 
+static struct proto_str token_name(struct page *p, const struct core_audit *a)
+{
+    if (a->role == PROTO_ROLE_service) {
+        struct core_key k;
+        core_key_number(&k, CORE_TABLE_service, a->token);
+        const struct core_service *s = core_get(p->m, &k);
+        return s ? core_str(s->name, s->name_n) : core_str("", 0);
+    }
+    const struct core_token *t = core_get_numbered(p->m, CORE_TABLE_token, &p->q->org, a->token);
+    return t ? core_str(t->label, t->label_n) : core_str("", 0);
+}
+
 static bool audit_row(struct page *p, uint32_t number)
 {
     const struct core_audit *a = core_get_numbered(p->m, CORE_TABLE_audit, &p->q->org, number);
     if (!a)
         return true;
-    const struct core_token *t = core_get_numbered(p->m, CORE_TABLE_token, &p->q->org, a->token);
     struct proto_audit_row v = {.number = number,
-                                .who = t ? core_str(t->label, t->label_n) : core_str("", 0),
+                                .who = token_name(p, a),
                                 .index = a->index,
                                 .time_us = a->time_us,
                                 .kind = a->kind,

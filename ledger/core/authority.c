@@ -35,7 +35,8 @@ static struct core_authority of_service(struct core_machine *m, uint32_t number)
                   (service->rights & PROTO_SERVICE_MAIL ? PROTO_RIGHT_deliver : 0) |
                   (service->rights & PROTO_SERVICE_PEOPLE ? PROTO_RIGHT_people : 0) |
                   (service->rights & PROTO_SERVICE_BILLING ? PROTO_RIGHT_billing : 0) |
-                  (service->rights & PROTO_SERVICE_BATCHES ? PROTO_RIGHT_batches : 0)};
+                  (service->rights & PROTO_SERVICE_BATCHES ? PROTO_RIGHT_batches : 0) |
+                  (service->rights & PROTO_SERVICE_PROVIDERS ? PROTO_RIGHT_providers : 0)};
 }
 
 struct core_authority core_authority_of(struct core_machine *m, const struct proto_hash *cred)

@@ -78,7 +78,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   identity      id of an SSO identity               -> org, user
  *   invite        org, number                         an invitation (invitation.h)
  *   attempt       2 bytes of an address id            wrong passwords, and the last mail (sign_in.c)
- *   site          -                                   one record: the vault, sign-ups (site.h)
+ *   site          -                                   one record: the vault, sign-ups, providers (site.h)
  *   month         org, number                         a billing month, for statements (month.h)
  *   batch         org, number                         a batch at a provider (batch.h)
  *   batch_ref     see struct core_batch_ref           -> org, batch
@@ -854,6 +854,9 @@ struct core_site {
     uint32_t sign_ups, sign_ups_day; /* on this day, counted from 1970 */
     int64_t raised_us; /* on the clock: when PROTO_LEVEL_LEAVERS came; 0: before this record */
     uint32_t next_org, next_user; /* so many the search for due notices has passed (notice.h) */
+    uint32_t providers_version;   /* the newest one of the shared providers (providers.c) */
+    uint8_t pad[4];
+    struct core_long_text providers[PROTO_PROVIDERS_KEPT];
 };
 
 struct core_blocked {
@@ -940,6 +943,7 @@ struct core_audit {
 #define CORE_GROWN(X)                                                                              \
     X(people, core_people, PROTO_LEVEL_ATTENTION, 208)                                             \
     X(alert, core_alert, PROTO_LEVEL_ATTENTION, 328)                                               \
+    X(site, core_site, PROTO_LEVEL_PROVIDERS, 56)                                                  \
     X(billing, core_billing, PROTO_LEVEL_BY_HAND, 328)                                             \
     X(people, core_people, PROTO_LEVEL_KEY_DAYS, 200)                                              \
     X(scim_entry, core_scim_entry, PROTO_LEVEL_USER_NAMES, 1176)                                   \
@@ -1022,7 +1026,7 @@ _Static_assert(sizeof(struct core_invite) == 232, "invite record");
 _Static_assert(sizeof(struct core_attempt) == 24, "attempt record");
 _Static_assert(sizeof(struct core_head) == 96, "head record");
 _Static_assert(sizeof(struct core_heads) == 1096, "the open tree");
-_Static_assert(sizeof(struct core_site) == 56, "site record");
+_Static_assert(sizeof(struct core_site) == 192, "site record");
 _Static_assert(sizeof(struct core_blocked) == 144, "blocked record");
 _Static_assert(sizeof(struct core_model_list) == 4, "model_list record");
 _Static_assert(sizeof(struct core_note) == 16, "note record");

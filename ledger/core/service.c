@@ -20,7 +20,8 @@ static enum proto_code make_check(const struct proto_command *c)
     const struct proto_service_make *v = &c->body.service_make;
     return core_valid_if(v->name.n > 0 && v->rights != 0 &&
                          v->rights <= (PROTO_SERVICE_MAIL | PROTO_SERVICE_PEOPLE |
-                                       PROTO_SERVICE_BILLING | PROTO_SERVICE_BATCHES) &&
+                                       PROTO_SERVICE_BILLING | PROTO_SERVICE_BATCHES |
+                                       PROTO_SERVICE_PROVIDERS) &&
                          !proto_hash_none(&v->secret));
 }
 

@@ -1,11 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/site.h"
 
-struct core_site *core_site_get(struct core_machine *m)
+struct core_site *core_site_record(struct core_machine *m)
 {
     struct core_key k;
     core_key_bytes(&k, CORE_TABLE_site, "", 0);
     return core_get(m, &k);
+}
+
+struct core_site *core_site_change(struct core_machine *m)
+{
+    struct core_key k;
+    core_key_bytes(&k, CORE_TABLE_site, "", 0);
+    struct core_site *site = core_get(m, &k);
+    if (!site)
+        return core_put(m, &k, sizeof *site);
+    core_touch(m, site);
+    return site;
+}
+
+struct core_site *core_site_get(struct core_machine *m)
+{
+    struct core_site *site = core_site_record(m);
+    return site && !proto_hash_none(&site->vault) ? site : NULL;
 }
 
 bool core_site_accepts(struct core_machine *m, struct core_command *x,
@@ -21,12 +38,8 @@ bool core_site_accepts(struct core_machine *m, struct core_command *x,
 
 void core_site_note(struct core_machine *m, const struct proto_hash *vault)
 {
-    struct core_key k;
-    if (core_site_get(m))
-        return;
-    core_key_bytes(&k, CORE_TABLE_site, "", 0);
-    struct core_site *site = core_put(m, &k, sizeof *site);
-    site->vault = *vault;
+    if (!core_site_get(m))
+        core_site_change(m)->vault = *vault;
 }
 
 uint32_t core_site_sign_ups(struct core_machine *m)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Keeps the *site* record: the data about users that belongs to the whole cluster, not to one org.
- * The record says which vault key is in use, and how many orgs have signed up today.
+ * The record says which vault key is in use, and how many orgs have signed up today. It also has
+ * the versions of the shared providers (providers.c).
  *
  * The *vault key* is a secret that the gateways and the operator have, but the ledger does not. It
  * encrypts e-mail addresses, and derives an id from each address. If two different vault keys were
@@ -17,6 +18,10 @@
 /* Returns the cluster-wide record, or NULL if no vault key is registered yet. In that case there
  * are no users. */
 struct core_site *core_site_get(struct core_machine *m);
+/* Returns the record even if no vault key is registered, or NULL if it does not exist. */
+struct core_site *core_site_record(struct core_machine *m);
+/* Returns the record for a change, and creates it if needed. */
+struct core_site *core_site_change(struct core_machine *m);
 /* Checks that the sender of command x has used the right vault key. `vault` is the proof that x
  * carries. Returns true if that proof is the registered one, or if none is registered yet and x
  * comes from the operator or a service. Otherwise answers x with an error, and returns false. No

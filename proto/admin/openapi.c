@@ -272,6 +272,8 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
         put_why(doc, properties);
     if (op->query == PROTO_QUERY_whoami)
         put(doc, properties, "api_url", "{'type':'string','description':'for LLM calls; no /v1'}");
+    if (op->query == PROTO_QUERY_whoami)
+        put(doc, properties, "sees_providers", "{'type':'boolean'}");
     if (op->query == PROTO_QUERY_orgs || op->complete == admin_zone_complete)
         put_zone(doc, properties, op);
     if (op->command)

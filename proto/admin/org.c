@@ -208,6 +208,11 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
     if (level < PROTO_LEVEL_ACCESS && is_about_access(c))
         return "lists of models and blocks beyond a key, and limits for members, need feature "
                "level 8: run 'holdfastctl cluster upgrade'";
+    if (level < PROTO_LEVEL_PROVIDERS &&
+        (c->head.kind == PROTO_CMD_providers_put ||
+         (c->head.kind == PROTO_CMD_service_make &&
+          (c->body.service_make.rights & PROTO_SERVICE_PROVIDERS))))
+        return "shared providers need feature level 11: run 'holdfastctl cluster upgrade'";
     if (level < PROTO_LEVEL_BATCHES && c->head.kind == PROTO_CMD_service_make &&
         (c->body.service_make.rights & PROTO_SERVICE_BATCHES))
         return needs_batches;

@@ -118,6 +118,8 @@ static const struct saying of_commands[] = {
                                           "have the same name"},
     {OF(price_import, VERSION_CONFLICT),
      .text = "somebody else has changed the prices meanwhile: try again"},
+    {OF(providers_put, VERSION_CONFLICT),
+     .text = "somebody else has just changed the providers: look at them, and try again"},
     {OF(feature_level, VERSION_CONFLICT), .text = "this feature level is in force already"},
     {OF(cluster_set_time, VERSION_CONFLICT),
      .text = "the ledger's time is not ahead of this one: it can only be set back"},

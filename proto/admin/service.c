@@ -3,11 +3,8 @@
 
 static const char *right_name(unsigned bit)
 {
-    return 1u << bit == PROTO_SERVICE_MAIL      ? "mail"
-           : 1u << bit == PROTO_SERVICE_PEOPLE  ? "people"
-           : 1u << bit == PROTO_SERVICE_BILLING ? "billing"
-           : 1u << bit == PROTO_SERVICE_BATCHES ? "batches"
-                                                : "?";
+    static const char *const names[] = {"mail", "people", "billing", "batches", "providers"};
+    return bit < sizeof names / sizeof *names ? names[bit] : "?";
 }
 
 static const struct admin_field row[] = {

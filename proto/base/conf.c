@@ -25,6 +25,8 @@ struct entry {
 };
 
 struct base_conf {
+    base_conf_listener *listener; /* of warnings; NULL: base_conf_tell */
+    void *listener_arg;
     char *path;
     struct entry *entries;
     unsigned n, cap;
@@ -294,9 +296,7 @@ const char *base_conf_path(const struct base_conf *c)
 const char *base_conf_section(const struct base_conf *c, unsigned i)
 {
     for (unsigned k = 0; k < c->n; k++) {
-        bool first = true;
-        for (unsigned j = 0; j < k && first; j++)
-            first = strcmp(c->entries[j].section, c->entries[k].section) != 0;
+        const bool first = k == 0 || c->entries[k].key[0] == '\0'; /* see note_section */
         if (first && i-- == 0)
             return c->entries[k].section;
     }
@@ -392,7 +392,16 @@ void base_conf_warn(struct base_conf *c, const char *section, const char *key, c
     va_start(ap, format);
     describe(c, section, key, text, format, ap);
     va_end(ap);
-    base_conf_tell(text);
+    if (c->listener)
+        c->listener(c->listener_arg, text);
+    else
+        base_conf_tell(text);
+}
+
+void base_conf_on_warning(struct base_conf *c, base_conf_listener *listener, void *arg)
+{
+    c->listener = listener;
+    c->listener_arg = arg;
 }
 
 void base_conf_tell(const char *text)

@@ -100,6 +100,9 @@ __attribute__((format(printf, 4, 5))) void base_conf_warn(struct base_conf *c, c
  * base_conf_warn_in_log, as the event config_warning of the log. */
 void base_conf_tell(const char *text);
 void base_conf_warn_in_log(void);
+/* Passes the further warnings about `c` to this function instead. */
+typedef void base_conf_listener(void *arg, const char *text);
+void base_conf_on_warning(struct base_conf *c, base_conf_listener *listener, void *arg);
 /* -EINVAL if there is a key that no getter has asked for. Call it last. */
 __attribute__((warn_unused_result)) int base_conf_done(const struct base_conf *c,
                                                        char error[BASE_CONF_ERROR]);
