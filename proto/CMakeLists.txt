@@ -13,6 +13,7 @@ target_link_libraries(holdfast_proto PUBLIC holdfast_base hf::nettle hf::msgpack
 add_library(holdfast_vault STATIC address.c foreign.c providers_key.c vault.c)
 target_link_libraries(holdfast_vault PUBLIC holdfast_proto PRIVATE hf::sodium)
 
+add_subdirectory(provider)
 add_subdirectory(args)
 add_subdirectory(admin)
 add_subdirectory(net)

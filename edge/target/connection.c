@@ -11,8 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { HOUR_MS = 3600000, TIMEOUT_MAX_MS = 24 * HOUR_MS - 120000, PASSWORD_MAX = 4096 };
-enum { BASE_URL_MAX = 2048 }; /* path and query need the rest of FETCH_URL_MAX */
+enum { PASSWORD_MAX = 4096 };
 
 /* Providers' docs often show the whole address of a call. */
 static void warn_of_path(struct base_conf *conf, const char *section, const char *url, size_t n)
@@ -31,14 +30,9 @@ static void warn_of_path(struct base_conf *conf, const char *section, const char
     }
 }
 
-static int read_url(struct base_conf *conf, const char *section, char **base_url, char *error)
+static int read_url(struct base_conf *conf, const char *section, const char *url, char **base_url,
+                    char *error)
 {
-    const char *url;
-    int rc = base_conf_need(conf, section, "base_url", &url, error);
-    if (rc == 0)
-        rc = base_conf_fits(conf, section, "base_url", BASE_URL_MAX, error);
-    if (rc < 0)
-        return rc;
     const char *rest = strncmp(url, "https://", 8) == 0  ? url + 8
                        : strncmp(url, "http://", 7) == 0 ? url + 7
                                                          : NULL;
@@ -189,25 +183,19 @@ int edge_connection_read_proxy(struct fetch_proxy *proxy, struct base_conf *conf
  * first deadline also follows from SHORT_REQUEST_MS. */
 enum { SHORT_QUIET_MS = 120000, SHORT_REQUEST_MS = 600000 };
 
-/* Providers work for up to an hour, and their SDKs wait ten minutes for a byte. */
-static int read_timeouts(struct base_conf *conf, const char *section, struct fetch_server *s,
-                         char *error)
+static void set_timeouts(struct fetch_server *s, const struct schema_provider_values *v)
 {
-    const struct base_conf_number numbers[] = {
-        {"connect_timeout_ms", &s->connect_timeout_ms, 5000, 1, TIMEOUT_MAX_MS},
-        {"first_byte_timeout_ms", &s->patient.first_byte_ms, 900000, 1, TIMEOUT_MAX_MS},
-        {"idle_timeout_ms", &s->patient.idle_ms, 900000, 1, TIMEOUT_MAX_MS},
-        {"request_timeout_ms", &s->patient.request_ms, 3900000, 1, TIMEOUT_MAX_MS},
-        {"keep_alive_ms", &s->keep_alive_ms, 15000, 0, HOUR_MS},
-    };
-    s->first_byte_for_whole = base_conf_get(conf, section, "first_byte_timeout_ms") != NULL;
-    s->idle_for_whole = base_conf_get(conf, section, "idle_timeout_ms") != NULL;
-    const bool sets_request = base_conf_get(conf, section, "request_timeout_ms") != NULL;
-    const int rc = base_conf_ints(conf, section, numbers, sizeof numbers / sizeof *numbers, error);
+    const bool sets_request = v->request_timeout_ms.text != NULL;
+    s->connect_timeout_ms = v->connect_timeout_ms.number;
+    s->keep_alive_ms = v->keep_alive_ms.number;
+    s->patient.first_byte_ms = v->first_byte_timeout_ms.number;
+    s->patient.idle_ms = v->idle_timeout_ms.number;
+    s->patient.request_ms = v->request_timeout_ms.number;
+    s->first_byte_for_whole = v->first_byte_timeout_ms.text != NULL;
+    s->idle_for_whole = v->idle_timeout_ms.text != NULL;
     s->first_byte_timeout_ms = s->first_byte_for_whole ? s->patient.first_byte_ms : SHORT_QUIET_MS;
     s->idle_timeout_ms = s->idle_for_whole ? s->patient.idle_ms : SHORT_QUIET_MS;
     s->request_timeout_ms = sets_request ? s->patient.request_ms : SHORT_REQUEST_MS;
-    return rc;
 }
 
 int edge_connection_read_way(struct fetch_server *server, struct base_conf *conf,
@@ -217,15 +205,15 @@ int edge_connection_read_way(struct fetch_server *server, struct base_conf *conf
     return rc == 0 ? edge_connection_read_proxy(&server->proxy, conf, section, error) : rc;
 }
 
-int edge_connection_read(struct fetch_server *server, struct base_conf *conf, const char *section,
-                         char error[BASE_CONF_ERROR])
+int edge_connection_read(struct fetch_server *server, const struct schema_provider_values *v,
+                         struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR])
 {
-    int rc = read_url(conf, section, &server->base_url, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, section, "http2", &server->http2, error);
-    if (rc == 0)
-        rc = edge_connection_read_way(server, conf, section, error);
-    return rc == 0 ? read_timeouts(conf, section, server, error) : rc;
+    server->http2 = v->http2.number;
+    set_timeouts(server, v);
+    const int rc = read_url(conf, section, v->base_url.text, &server->base_url, error);
+    if (rc < 0)
+        return rc;
+    return edge_connection_read_way(server, conf, section, error);
 }
 
 void edge_connection_close(struct fetch_server *server)

@@ -7,11 +7,12 @@
 #define HOLDFAST_EDGE_TARGET_CONNECTION_H
 
 #include "edge/fetch/fetch.h"
-#include "proto/base/conf.h"
+#include "proto/provider/schema.h"
 
 /* Reads all connection settings except the credential into *server, which must be zeroed. Call
  * edge_connection_close afterwards, even on failure. */
 __attribute__((warn_unused_result)) int edge_connection_read(struct fetch_server *server,
+                                                             const struct schema_provider_values *v,
                                                              struct base_conf *conf,
                                                              const char *section,
                                                              char error[BASE_CONF_ERROR]);

@@ -3,6 +3,7 @@
 
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
+#include "proto/provider/schema.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -58,10 +59,10 @@ static const char *fault_of_field(const char *field)
 static int read_fields(struct edge_extras *e, struct base_conf *conf, const char *section,
                        char *error)
 {
-    char key[16] = "header";
-    for (int i = 1; i <= EDGE_EXTRA_FIELDS; i++) {
-        if (i > 1)
-            (void)snprintf(key, sizeof key, "header_%d", i);
+    _Static_assert((int)EDGE_EXTRA_FIELDS == SCHEMA_NUMBERED_MAX, "each header has a key");
+    char key[SCHEMA_KEY_BYTES];
+    for (unsigned i = 0; i < EDGE_EXTRA_FIELDS; i++) {
+        schema_numbered("header", i, key);
         const char *field = base_conf_get(conf, section, key);
         if (field == NULL)
             continue;

@@ -47,10 +47,9 @@ static const char *add(struct edge_passed *p, const char *name, size_t length)
     return copy;
 }
 
-int edge_passed_read(struct edge_passed *p, const struct edge_provider_kind *kind,
+int edge_passed_read(struct edge_passed *p, const struct edge_provider_kind *kind, const char *list,
                      struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR])
 {
-    const char *list = base_conf_get(conf, section, KEY);
     while (list != NULL) {
         list += strspn(list, SEPARATORS);
         const size_t length = strcspn(list, SEPARATORS);

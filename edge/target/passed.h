@@ -19,9 +19,10 @@ struct edge_passed {
     unsigned n;
 };
 
-/* Fills *p, which must be zeroed. Returns 0, or -EINVAL with "FILE:LINE: cause" in `error`. */
+/* Fills *p, which must be zeroed. `list` is the value of pass_headers, or NULL.
+ * Returns 0, or -EINVAL with "FILE:LINE: cause" in `error`. */
 __attribute__((warn_unused_result)) int
-edge_passed_read(struct edge_passed *p, const struct edge_provider_kind *kind,
+edge_passed_read(struct edge_passed *p, const struct edge_provider_kind *kind, const char *list,
                  struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR]);
 
 #endif

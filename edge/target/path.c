@@ -59,11 +59,10 @@ static void warn_of_url(const struct edge_provider *p, struct base_conf *conf, c
                        "it names no project: expected /v1/projects/PROJECT/locations/LOCATION");
 }
 
-int edge_path_read(struct edge_provider *p, struct base_conf *conf, const char *section,
-                   char error[BASE_CONF_ERROR])
+int edge_path_read(struct edge_provider *p, const char *version, struct base_conf *conf,
+                   const char *section, char error[BASE_CONF_ERROR])
 {
     const char *url = p->server.base_url, *path = strchr(strstr(url, "://") + 3, '/');
-    const char *version = base_conf_get(conf, section, "api_version");
     if (edge_path_is_vertex(p))
         p->layout = EDGE_LAYOUT_VERTEX;
     if (has_invoke(p))

@@ -19,7 +19,7 @@ bool edge_path_is_vertex(const struct edge_provider *p);
 /* Chooses the form of the provider's paths (p->layout), and adds the configured api_version to the
  * query parameters. Call it after the rest of *p has been read. Returns 0, -ENOMEM, or -EINVAL with
  * "FILE:LINE: cause" in `error`. */
-__attribute__((warn_unused_result)) int edge_path_read(struct edge_provider *p,
+__attribute__((warn_unused_result)) int edge_path_read(struct edge_provider *p, const char *version,
                                                        struct base_conf *conf, const char *section,
                                                        char error[BASE_CONF_ERROR]);
 

@@ -5,6 +5,7 @@
 #include "edge/target/path.h"
 #include "edge/target/source.h"
 #include "proto/base/random.h"
+#include "proto/price.h"
 #include "proto/printed.h"
 
 #include <errno.h>
@@ -14,21 +15,27 @@
 
 #define BEARER "Authorization: Bearer "
 
+struct reading {
+    struct base_conf *conf;
+    const char *section;
+    char *error;
+    struct schema_provider_values values;
+};
+
+#define REFUSE(r, key, ...) base_conf_fail((r)->conf, (r)->section, key, (r)->error, __VA_ARGS__)
+
 /* ---- the kind ---- */
 
-static int read_kind(struct base_conf *conf, const char *section, struct edge_provider *p,
-                     char *error)
+static int read_kind(const struct reading *r, struct edge_provider *p)
 {
     char names[BASE_CONF_ERROR];
-    /* A [moderator] has this key, too, with another meaning. */
-    const bool is_provider = base_conf_name(section, "provider") != NULL;
-    const char *name = is_provider ? base_conf_get(conf, section, "kind") : NULL;
+    const char *name = r->values.kind.text;
     p->kind = name != NULL ? edge_kind_named(name) : edge_kind_of_url(p->server.base_url);
     if (p->kind != NULL)
         return 0;
     struct proto_text t = proto_text_over(names, sizeof names);
     edge_kind_put_names(&t);
-    return base_conf_fail(conf, section, "kind", error, "expected one of: %s", names);
+    return REFUSE(r, "kind", "expected one of: %s", names);
 }
 
 static bool is_hosted_claude(const struct edge_provider *p)
@@ -54,43 +61,32 @@ bool edge_provider_key_in(const struct edge_provider *p, const char *bytes, size
 }
 
 /* The request field that shows the provider our key: what `credential` says, else what the
- * provider's documents ask for. NULL: error is set. */
-static const char *field_of(struct base_conf *conf, const char *section,
-                            const struct edge_provider *p, char *error)
+ * provider's documents ask for. */
+static const char *field_of(const struct edge_provider *p, const char *name)
 {
-    static const struct {
-        const char *name, *field;
-    } fields[] = {
-        {"x-api-key", "X-Api-Key: "},
-        {"api-key", "Api-Key: "},
-        {"bearer", BEARER},
-    };
-    const char *name = base_conf_get(conf, section, "credential");
     if (name == NULL)
         name = is_hosted_claude(p) ? "x-api-key" : p->kind->credential;
-    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
-        if (strcmp(name != NULL ? name : "bearer", fields[i].name) == 0)
-            return fields[i].field;
-    base_conf_fail(conf, section, "credential", error, "expected bearer, x-api-key or api-key");
-    return NULL;
+    if (name == NULL || strcmp(name, "bearer") == 0)
+        return BEARER;
+    return strcmp(name, "x-api-key") == 0 ? "X-Api-Key: " : "Api-Key: ";
 }
 
-static int read_credential(struct base_conf *conf, const char *section, struct edge_provider *p,
-                           char *error)
+static int read_credential(const struct reading *r, struct edge_provider *p)
 {
-    const char *field = p->key_field = field_of(conf, section, p, error);
+    const char *field = p->key_field = field_of(p, r->values.credential.text);
     char **credential = &p->server.credential;
-    const char *used =
-        base_conf_get(conf, section, "api_key_env") != NULL ? "api_key_env" : "api_key_file";
+    const char *used = "api_key_file";
+    if (base_conf_allows_secrets(r->conf))
+        used = "api_key";
+    else if (base_conf_get(r->conf, r->section, "api_key_env") != NULL)
+        used = "api_key_env";
     char *key = NULL;
-    if (field == NULL)
-        return -EINVAL;
-    int rc = edge_secret_read(conf, section, "api_key", &key, error);
+    int rc = edge_secret_read(r->conf, r->section, "api_key", &key, r->error);
     if (rc < 0 || key == NULL)
         return rc;
     const char *fault = fault_of(key);
     if (fault != NULL) {
-        rc = base_conf_fail(conf, section, used, error, "%s", fault);
+        rc = REFUSE(r, used, "%s", fault);
     } else if (asprintf(credential, "%s%s", field, key) < 0) {
         *credential = NULL;
         rc = -ENOMEM;
@@ -101,10 +97,9 @@ static int read_credential(struct base_conf *conf, const char *section, struct e
     return rc;
 }
 
-static int read_source(struct base_conf *conf, const char *section, struct edge_provider *p,
-                       char *error)
+static int read_source(const struct reading *r, struct edge_provider *p)
 {
-    const int rc = edge_source_read(&p->credential, &p->server, conf, section, error);
+    const int rc = edge_source_read(&p->credential, &p->server, r->conf, r->section, r->error);
     if (p->credential == NULL)
         return rc;
     p->server.refused_ms = &p->credential->refused_ms;
@@ -137,34 +132,32 @@ static const char *own_secret(const struct edge_provider *p)
     return process_secret;
 }
 
-static int read_id_secret(struct base_conf *conf, const char *section, struct edge_provider *p,
-                          char *error)
+static int read_id_secret(const struct reading *r, struct edge_provider *p)
 {
-    const int rc = edge_secret_read(conf, section, "id_secret", &p->id_secret, error);
+    const int rc = edge_secret_read(r->conf, r->section, "id_secret", &p->id_secret, r->error);
     if (p->id_secret != NULL && strlen(p->id_secret) < EDGE_KEY_PART_MIN)
-        return base_conf_fail(conf, section, "id_secret_file", error,
-                              "expected a secret of at least %d characters", EDGE_KEY_PART_MIN);
+        return REFUSE(r, "id_secret_file", "expected a secret of at least %d characters",
+                      EDGE_KEY_PART_MIN);
     if (rc == 0 && p->id_secret == NULL && p->credential != NULL &&
         p->credential->source.secret == NULL && edge_provider_speaks(p, "/responses"))
-        base_conf_warn(conf, section, "",
+        base_conf_warn(r->conf, r->section, "",
                        "it has no lasting secret, so other edges and the next start will not know "
                        "the ids of its stored responses: set id_secret_file");
     return rc;
 }
 
-static int read_former(struct base_conf *conf, const char *section, struct edge_provider *p,
-                       char *error)
+static int read_former(const struct reading *r, struct edge_provider *p)
 {
     static const char name[] = "former_api_key_file";
     char *file, why[BASE_TYPED_WHY];
-    int rc = base_conf_path_of(conf, section, name, false, &file, error);
+    int rc = base_conf_path_of(r->conf, r->section, name, false, &file, r->error);
     if (rc < 0 || file == NULL)
         return rc;
     char *key = edge_secret_of_file(file, why);
     const char *fault = key != NULL ? fault_of(key) : why;
     if (fault != NULL) {
-        rc = base_conf_fail(conf, section, name, error, "%s: %s", file, fault);
-    } else if (asprintf(&p->former[0], "%s%s", field_of(conf, section, p, error), key) < 0) {
+        rc = REFUSE(r, name, "%s: %s", file, fault);
+    } else if (asprintf(&p->former[0], "%s%s", p->key_field, key) < 0) {
         p->former[0] = NULL;
         rc = -ENOMEM;
     }
@@ -203,39 +196,18 @@ const char *edge_provider_signer(const struct edge_provider *p, unsigned i)
     return i < EDGE_FORMER_KEYS ? p->former[i] : NULL;
 }
 
-/* An unknown server may answer with a guess, so it is asked only if its section says so. */
-static int read_count_input(struct base_conf *conf, const char *section, struct edge_provider *p,
-                            char *error)
+/* The document names earlier signers as they are, because `provider adopt` has copied them. */
+static int read_signers(const struct reading *r, struct edge_provider *p)
 {
-    const char *when = base_conf_get(conf, section, "count_input");
-    p->counters = p->kind->counters;
-    if (when == NULL)
-        return 0;
-    p->counts_text = strcmp(when, "all") == 0;
-    if (strcmp(when, "no") == 0)
-        p->counters = 0;
-    else if (!p->counts_text && strcmp(when, "files") != 0)
-        return base_conf_fail(conf, section, "count_input", error, "expected files, all or no");
-    else if (p->counters == 0)
-        p->counters = EDGE_COUNTS_MESSAGES | EDGE_COUNTS_RESPONSES | EDGE_COUNTS_GEMINI;
-    return 0;
-}
-
-/* The keys that a [moderator] lacks. The others have been read. */
-static int read_cloud(struct base_conf *conf, const char *section, struct edge_provider *p,
-                      char *error)
-{
-    int rc = read_source(conf, section, p, error);
-    if (rc == 0)
-        rc = read_count_input(conf, section, p, error);
-    if (rc == 0)
-        rc = edge_passed_read(&p->passed, p->kind, conf, section, error);
-    if (rc == 0)
-        rc = read_id_secret(conf, section, p, error);
+    char key[SCHEMA_KEY_BYTES];
     p->signer = p->id_secret != NULL ? p->id_secret : own_secret(p);
-    if (rc == 0 && !add_former(p, own_secret(p))) /* it has signed until id_secret was set */
-        rc = -ENOMEM;
-    return rc == 0 ? edge_path_read(p, conf, section, error) : rc;
+    const bool is_shared = base_conf_allows_secrets(r->conf);
+    for (unsigned i = 0; is_shared && i < SCHEMA_NUMBERED_MAX; i++) {
+        schema_numbered("former_id_secret", i, key);
+        if (!add_former(p, base_conf_get(r->conf, r->section, key)))
+            return -ENOMEM;
+    }
+    return add_former(p, own_secret(p)) ? 0 : -ENOMEM; /* it has signed until id_secret was set */
 }
 
 /* ---- the APIs ---- */
@@ -271,10 +243,9 @@ void edge_provider_name_dialects(struct proto_text *t, uint32_t dialects)
             proto_text_printf(t, "%s%s", dialects & ((1u << i) - 1) ? ", " : "", dialect_names[i]);
 }
 
-static int read_dialects(struct base_conf *conf, const char *section, struct edge_provider *p,
-                         char *error)
+static int read_dialects(const struct reading *r, struct edge_provider *p)
 {
-    const char *list = base_conf_get(conf, section, "dialects");
+    const char *list = r->values.dialects.text;
     if (list == NULL && edge_path_is_vertex(p))
         list = "chat gemini";
     if (list == NULL)
@@ -292,58 +263,70 @@ static int read_dialects(struct base_conf *conf, const char *section, struct edg
     char names[EDGE_DIALECT_NAMES];
     struct proto_text t = proto_text_over(names, sizeof names);
     edge_provider_name_dialects(&t, UINT32_MAX);
-    return base_conf_fail(conf, section, "dialects", error, "expected some of: %s", names);
+    return REFUSE(r, "dialects", "expected some of: %s", names);
 }
 
-static int read_translate(struct base_conf *conf, const char *section, struct edge_provider *p,
-                          char *error)
+static int read_translate(const struct reading *r, struct edge_provider *p)
 {
-    bool always = false;
+    const struct schema_provider_values *v = &r->values;
+    p->translate_strict = v->translate_strict.number;
     p->cache_marks = p->kind->cache_marks;
-    int rc = base_conf_bool(conf, section, "translate_strict", &p->translate_strict, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, section, "cache_marks", &p->cache_marks, error);
-    if (rc < 0 || base_conf_get(conf, section, "translate") == NULL)
-        return rc;
-    rc = base_conf_bool(conf, section, "translate", &always, error);
-    p->translate = always ? EDGE_TRANSLATE_ALWAYS : EDGE_TRANSLATE_NEVER;
-    if (rc == 0 && always && p->dialects == 0)
-        return base_conf_fail(conf, section, "translate", error,
-                              "needs the provider's APIs, as in: dialects = chat");
-    return rc;
+    if (v->cache_marks.text != NULL)
+        p->cache_marks = v->cache_marks.number;
+    if (v->translate.text == NULL)
+        return 0;
+    p->translate = v->translate.number ? EDGE_TRANSLATE_ALWAYS : EDGE_TRANSLATE_NEVER;
+    if (v->translate.number && p->dialects == 0)
+        return REFUSE(r, "translate", "needs the provider's APIs, as in: dialects = chat");
+    return 0;
 }
 
 /* ---- the other keys ---- */
 
-int edge_provider_output_field(struct base_conf *conf, const char *section,
-                               enum edge_bound_member *member, char error[BASE_CONF_ERROR])
+enum edge_bound_member edge_provider_output_field(struct schema_value field,
+                                                  enum edge_bound_member absent)
 {
-    const char *field = base_conf_get(conf, section, "max_output_field");
-    if (field == NULL)
-        return 0;
-    const bool older = strcmp(field, "max_tokens") == 0;
-    *member = older ? EDGE_BOUND_MAX_TOKENS : EDGE_BOUND_MAX_COMPLETION_TOKENS;
-    if (!older && strcmp(field, "max_completion_tokens") != 0)
-        return base_conf_fail(conf, section, "max_output_field", error,
-                              "expected max_tokens or max_completion_tokens");
+    if (field.text == NULL)
+        return absent;
+    if (field.number == SCHEMA_MAX_TOKENS)
+        return EDGE_BOUND_MAX_TOKENS;
+    return EDGE_BOUND_MAX_COMPLETION_TOKENS;
+}
+
+uint32_t edge_provider_factor(struct schema_value factor)
+{
+    return factor.number == PROTO_FACTOR_ONE ? 0 : (uint32_t)factor.number;
+}
+
+/* An unknown server may answer with a guess, so it is asked only if its section says so. */
+static int read_count_input(const struct reading *r, struct edge_provider *p)
+{
+    const struct schema_value when = r->values.count_input;
+    p->counters = p->kind->counters;
+    p->counts_text = when.number == SCHEMA_COUNT_ALL;
+    if (when.number == SCHEMA_COUNT_NO)
+        p->counters = 0;
+    else if (when.text != NULL && p->counters == 0)
+        p->counters = EDGE_COUNTS_MESSAGES | EDGE_COUNTS_RESPONSES | EDGE_COUNTS_GEMINI;
     return 0;
 }
 
-static int read_cost(struct base_conf *conf, const char *section, struct edge_provider *p,
-                     char *error)
+static int read_cost(const struct reading *r, struct edge_provider *p)
 {
-    p->trust_cost_given = base_conf_get(conf, section, "trust_cost") != NULL;
-    int rc = base_conf_bool(conf, section, "trust_cost", &p->trust_cost, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, section, "priority_tier", &p->priority_tier, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, section, "trust_zeros", &p->trust_zeros, error);
-    if (rc < 0)
-        return rc;
+    const struct schema_provider_values *v = &r->values;
+    p->bills_all = v->bills_all.number;
+    p->retry_unknown = v->retry_unknown.number;
+    p->priority_tier = v->priority_tier.number;
+    p->trust_zeros = v->trust_zeros.number;
+    p->trust_cost = v->trust_cost.number;
+    p->trust_cost_given = v->trust_cost.text != NULL;
+    p->factor_ppm = edge_provider_factor(v->price_factor);
+    p->has_factor = v->price_factor.text != NULL;
+    p->bound_member = edge_provider_output_field(v->max_output_field, EDGE_BOUND_AS_SENT);
     /* No standard names this field. The operator names the one that the provider sends. */
-    const char *header = base_conf_get(conf, section, "cost_header");
+    const char *header = r->values.cost_header.text;
     if (header != NULL && strpbrk(header, " \t:,;") != NULL)
-        base_conf_warn(conf, section, "cost_header",
+        base_conf_warn(r->conf, r->section, "cost_header",
                        "no answer has such a field: expected one name, without a colon");
     p->cost_header = strdup(header != NULL ? header : "x-nemo-response-cost");
     if (p->cost_header == NULL)
@@ -354,38 +337,53 @@ static int read_cost(struct base_conf *conf, const char *section, struct edge_pr
     return 0;
 }
 
+static int read_connection(const struct reading *r, struct edge_provider *p)
+{
+    return edge_connection_read(&p->server, &r->values, r->conf, r->section, r->error);
+}
+
+static int read_extras(const struct reading *r, struct edge_provider *p)
+{
+    return edge_extras_read(&p->extras, r->conf, r->section, r->error);
+}
+
+static int read_passed(const struct reading *r, struct edge_provider *p)
+{
+    return edge_passed_read(&p->passed, p->kind, r->values.pass_headers.text, r->conf, r->section,
+                            r->error);
+}
+
+static int read_path(const struct reading *r, struct edge_provider *p)
+{
+    return edge_path_read(p, r->values.api_version.text, r->conf, r->section, r->error);
+}
+
+/* Each step may use what those before it have read. */
+static const struct {
+    int (*read)(const struct reading *r, struct edge_provider *p);
+    bool of_moderator; /* A [moderator] has this step, too. */
+} steps[] = {
+    {read_connection, true},   {read_kind, true},    {read_extras, true},
+    {read_credential, true},   {read_former, true},  {read_dialects, true},
+    {read_translate, true},    {read_cost, true},    {read_source, false},
+    {read_count_input, false}, {read_passed, false}, {read_id_secret, false},
+    {read_signers, false},     {read_path, false},
+};
+
 int edge_provider_read(struct edge_provider *p, struct base_conf *conf, const char *section,
                        const char *name, char error[BASE_CONF_ERROR])
 {
-    struct fetch_server *server = &p->server;
+    struct reading r = {.conf = conf, .section = section, .error = error};
+    const bool is_provider = base_conf_name(section, "provider") != NULL;
     if (*name == '\0' || snprintf(p->name, sizeof p->name, "%s", name) > PROTO_NAME_MAX)
         return base_conf_fail(conf, section, "", error, "expected a name of 1 to %d bytes",
                               PROTO_NAME_MAX);
-    int rc = edge_connection_read(server, conf, section, error);
+    int rc = schema_read(&schema_provider, conf, section, &r.values, error);
+    for (size_t i = 0; rc == 0 && i < sizeof steps / sizeof *steps; i++)
+        if (is_provider || steps[i].of_moderator)
+            rc = steps[i].read(&r, p);
     if (rc == 0)
-        rc = read_kind(conf, section, p, error);
-    if (rc == 0)
-        rc = edge_extras_read(&p->extras, conf, section, error);
-    if (rc == 0)
-        rc = read_credential(conf, section, p, error);
-    if (rc == 0)
-        rc = read_former(conf, section, p, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, section, "bills_all", &p->bills_all, error);
-    if (rc == 0)
-        rc = base_conf_bool(conf, section, "retry_unknown", &p->retry_unknown, error);
-    if (rc == 0)
-        rc = read_dialects(conf, section, p, error);
-    if (rc == 0)
-        rc = read_translate(conf, section, p, error);
-    if (rc == 0)
-        rc = read_cost(conf, section, p, error);
-    if (rc == 0)
-        rc = edge_provider_output_field(conf, section, &p->bound_member, error);
-    if (rc == 0 && base_conf_name(section, "provider") != NULL)
-        rc = read_cloud(conf, section, p, error);
-    if (rc == 0)
-        rc = edge_connection_check(server, conf, section, "base_url", error);
+        rc = edge_connection_check(&p->server, conf, section, "base_url", error);
     if (rc == -ENOMEM)
         snprintf(error, BASE_CONF_ERROR, "%s: out of memory", base_conf_path(conf));
     return rc;

@@ -53,6 +53,7 @@ struct edge_provider {
     unsigned counters;     /* The edge may ask these EDGE_COUNTS_ counters. */
     bool counts_text;      /* count_input = all */
     uint32_t factor_ppm; /* price_factor, as in proto/price.h; 0: none */
+    bool has_factor;     /* The configuration has that key. */
     bool trust_cost;     /* charge that cost */
     bool trust_cost_given; /* The configuration has that key. */
     bool bills_all;      /* bills a whole answer even if its caller leaves before the end */
@@ -92,10 +93,11 @@ void edge_provider_name_dialects(struct proto_text *t, uint32_t dialects);
  * write in another way. A key that is encoded as a whole, as by base64, is not found. */
 bool edge_provider_key_in(const struct edge_provider *p, const char *bytes, size_t n);
 
-/* The key max_output_field, which a [route MODEL] may have, too. Sets *member if it is there. */
-__attribute__((warn_unused_result)) int edge_provider_output_field(struct base_conf *conf,
-                                                                   const char *section,
-                                                                   enum edge_bound_member *member,
-                                                                   char error[BASE_CONF_ERROR]);
+struct schema_value;
+/* What a value of max_output_field says, or `absent`. A [route MODEL] has that key, too. */
+enum edge_bound_member edge_provider_output_field(struct schema_value field,
+                                                  enum edge_bound_member absent);
+/* What a value of price_factor says, as in proto/price.h. */
+uint32_t edge_provider_factor(struct schema_value factor);
 
 #endif

@@ -35,7 +35,12 @@ int edge_secret_read(struct base_conf *conf, const char *section, const char *na
     int rc = base_conf_path_of(conf, section, of_file, false, &file, error);
     if (rc < 0)
         return rc;
-    if (base_conf_get(conf, section, name) != NULL) {
+    const char *written = base_conf_get(conf, section, name);
+    if (written != NULL && base_conf_allows_secrets(conf)) {
+        *key = base_typed_key(written, why);
+        if (*key == NULL)
+            rc = base_conf_fail(conf, section, name, error, "%s", why);
+    } else if (written != NULL) {
         rc = base_conf_fail(conf, section, name, error,
                             "a key is not written here. Put it into a file, and name that in %s",
                             of_file);

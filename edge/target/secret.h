@@ -15,7 +15,8 @@ enum { EDGE_API_KEY_MAX = 4096 };
 char *edge_secret_of_file(const char *path, char why[BASE_TYPED_WHY]);
 /* Reads a secret into *key. One of two settings says where the secret is. For example, if `name` is
  * "api_key", the setting api_key_env names an environment variable, or api_key_file names a file.
- * *key is unchanged if the section has neither setting. */
+ * In the shared document, api_key holds the secret itself. *key is unchanged if the section has
+ * none of these. */
 __attribute__((warn_unused_result)) int edge_secret_read(struct base_conf *conf,
                                                          const char *section, const char *name,
                                                          char **key, char error[BASE_CONF_ERROR]);

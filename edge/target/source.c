@@ -36,6 +36,11 @@ static const char *get(const struct reading *r, const char *key)
     return base_conf_get(r->conf, r->section, key);
 }
 
+static int read_key(const struct reading *r, const char *key, struct schema_value *out)
+{
+    return schema_read_key(&schema_provider, r->conf, r->section, key, out, r->error);
+}
+
 /* The first key of the section that begins so; NULL: none. */
 static const char *key_with(const struct reading *r, const char *prefix)
 {
@@ -125,15 +130,14 @@ static bool is_local(const struct reading *r, const char *url, const char *host)
 static int check_url(const struct reading *r, const char *key, const char *url)
 {
     char word[URL_MAX + 1];
-    bool plain_allowed = false;
+    struct schema_value plain_allowed;
     const bool plain = strncmp(url, "http://", 7) == 0;
     const char *host = plain ? url + 7 : strncmp(url, "https://", 8) == 0 ? url + 8 : "";
     const size_t n = strcspn(host, "/");
     if (n == 0 || strcspn(host, "@?#\\") < n || !cloud_word(word, sizeof word, proto_str_of(url)))
         return REFUSE(r, key, "expected a token server at http(s)://HOST[:PORT]/PATH");
-    const int rc =
-        base_conf_bool(r->conf, r->section, "allow_plain_http", &plain_allowed, r->error);
-    if (rc < 0 || !plain || plain_allowed || is_local(r, url, host))
+    const int rc = read_key(r, "allow_plain_http", &plain_allowed);
+    if (rc < 0 || !plain || plain_allowed.number || is_local(r, url, host))
         return rc;
     return REFUSE(r, key,
                   "http:// would send secrets to the token server in clear text: use https://, or "
@@ -145,15 +149,14 @@ static int check_url(const struct reading *r, const char *key, const char *url)
 static int read_token_way(const struct reading *r)
 {
     struct fetch_server *server = &r->credential->token_server;
-    int64_t timeout_ms = 10000;
+    struct schema_value timeout = {0};
     int rc = base_conf_path_of(r->conf, r->section, "token_ca", false, &server->ca_file, r->error);
     if (rc == 0 && !cloud_source_asks_metadata(r->source))
         rc = edge_connection_read_proxy(&server->proxy, r->conf, r->section, r->error);
     if (rc == 0)
-        rc = base_conf_int(r->conf, r->section, "token_timeout_ms", 1, EDGE_TOKEN_TIMEOUT_MAX_MS,
-                           &timeout_ms, r->error);
-    server->connect_timeout_ms = server->first_byte_timeout_ms = timeout_ms;
-    server->idle_timeout_ms = server->request_timeout_ms = timeout_ms;
+        rc = read_key(r, "token_timeout_ms", &timeout);
+    server->connect_timeout_ms = server->first_byte_timeout_ms = timeout.number;
+    server->idle_timeout_ms = server->request_timeout_ms = timeout.number;
     return rc;
 }
 
@@ -511,11 +514,12 @@ int edge_source_read(struct edge_credential **out, const struct fetch_server *se
         int (*read)(const struct reading *r);
     } clouds[] = {{"entra_", read_entra}, {"google_", read_google}, {"aws_", read_aws}};
     struct reading r = {.conf = conf, .section = section, .error = error, .server = server};
-    bool watches = false;
-    const int rc = base_conf_bool(conf, section, "watch_key_file", &watches, error);
+    struct schema_value watch;
+    const int rc = read_key(&r, "watch_key_file", &watch);
+    const bool watches = watch.number;
     const bool has_identity = get(&r, "identity") != NULL;
     int (*read)(const struct reading *r) = watches ? read_key_file : NULL;
-    const char *named = watches ? "watch_key_file" : key_with(&r, "api_key_");
+    const char *named = watches ? "watch_key_file" : key_with(&r, "api_key");
     for (size_t i = 0; rc == 0 && !has_identity && i < sizeof clouds / sizeof *clouds; i++) {
         const char *key = key_with(&r, clouds[i].prefix);
         if (key != NULL && named != NULL)

@@ -10,8 +10,6 @@
 #include "edge/target/credential.h"
 #include "proto/base/conf.h"
 
-enum { EDGE_TOKEN_TIMEOUT_MAX_MS = 60000 };
-
 /* Creates *out from the section's source of credentials, or leaves it NULL if the section names
  * none. The caller releases *out, even on failure. `server` has the provider's connection settings.
  * Returns 0, -ENOMEM, or another negative errno with "FILE:LINE: cause" in `error`. */

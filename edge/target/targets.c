@@ -2,29 +2,12 @@
 #include "edge/target/targets.h"
 
 #include "proto/base/typed.h"
-#include "proto/money.h"
-#include "proto/price.h"
+#include "proto/provider/schema.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-/* Leaves *ppm as it is if the section has no price_factor. */
-static int read_factor(struct base_conf *conf, const char *section, uint32_t *ppm, char *error)
-{
-    enum { DIGITS = 6, LEAST = PROTO_FACTOR_ONE / 100, MOST = 10 * PROTO_FACTOR_ONE };
-    const char *text = base_conf_get(conf, section, "price_factor");
-    int64_t value;
-    if (text == NULL)
-        return 0;
-    if (proto_decimal_scale(proto_str_of(text), DIGITS, &value) < 0 || value < LEAST ||
-        value > MOST)
-        return base_conf_fail(conf, section, "price_factor", error,
-                              "expected a number from 0.01 to 10, such as 1.1 for 10 %% more");
-    *ppm = value == PROTO_FACTOR_ONE ? 0 : (uint32_t)value;
-    return 0;
-}
 
 static int read_providers(struct base_conf *conf, struct edge_targets *t, char *error)
 {
@@ -39,8 +22,6 @@ static int read_providers(struct base_conf *conf, struct edge_targets *t, char *
                                   EDGE_PROVIDERS_MAX);
         struct edge_provider *provider = &t->providers[t->n_providers++];
         rc = edge_provider_read(provider, conf, section, name, error);
-        if (rc == 0)
-            rc = read_factor(conf, section, &provider->factor_ppm, error);
     }
     return rc;
 }
@@ -65,22 +46,19 @@ static void warn_of_name(struct base_conf *conf, const char *section, const char
                        (int)n, name);
 }
 
-static int read_name(struct base_conf *conf, const char *section, const char *key,
-                     char out[PROTO_NAME_MAX + 1], char *error)
+static void keep_name(struct base_conf *conf, const char *section, const char *key,
+                      const char *name, char out[PROTO_NAME_MAX + 1])
 {
-    int rc = base_conf_text(conf, section, key, out, PROTO_NAME_MAX + 1, error);
+    if (name == NULL)
+        return;
+    (void)snprintf(out, PROTO_NAME_MAX + 1, "%s", name);
     warn_of_name(conf, section, key, out, strlen(out));
-    return rc;
 }
 
-/* name: of the provider; NULL: the section has a key that names it. */
-static int read_route_provider(struct base_conf *conf, const char *section, const char *name,
-                               struct edge_targets *t, struct edge_route *route, char *error)
+static int find_provider(struct base_conf *conf, const char *section, const char *name,
+                         struct edge_targets *t, struct edge_route *route, char *error)
 {
-    const char *key = name == NULL ? "provider" : "";
-    int rc = name == NULL ? base_conf_need(conf, section, key, &name, error) : 0;
-    if (rc < 0)
-        return rc;
+    const char *key = schema_of(section) == &schema_route ? "provider" : "";
     route->provider = edge_targets_provider(t, proto_str_of(name));
     if (route->provider == NULL)
         return base_conf_fail(conf, section, key, error, "no [provider %s]", name);
@@ -88,13 +66,24 @@ static int read_route_provider(struct base_conf *conf, const char *section, cons
         if (other->provider == route->provider && strcmp(other->model, route->model) == 0)
             return base_conf_fail(conf, section, key, error, "%s has a target at %s already",
                                   route->model, name);
-    route->bound_member = route->provider->bound_member;
-    route->factor_ppm = route->provider->factor_ppm;
-    char own[sizeof "provider " + PROTO_NAME_MAX];
-    (void)snprintf(own, sizeof own, "provider %s", route->provider->name);
-    route->has_factor = base_conf_get(conf, section, "price_factor") != NULL ||
-                        base_conf_get(conf, own, "price_factor") != NULL;
-    return edge_provider_output_field(conf, section, &route->bound_member, error);
+    return 0;
+}
+
+static void set_numbers(struct edge_route *route, const struct schema_route_values *v)
+{
+    const struct edge_provider *provider = route->provider;
+    route->priority = v->priority.number;
+    route->weight = v->weight.number;
+    route->max_output = v->max_output.number;
+    route->input_overhead_tokens = v->input_overhead_tokens.number;
+    route->image_tokens = v->image_tokens.number;
+    route->reasoning_allowance = v->reasoning_allowance.number;
+    route->unpriced_hold_nanos = v->unpriced_hold.number;
+    route->bound_member = edge_provider_output_field(v->max_output_field, provider->bound_member);
+    route->has_factor = v->price_factor.text != NULL || provider->has_factor;
+    route->factor_ppm = provider->factor_ppm;
+    if (v->price_factor.text != NULL)
+        route->factor_ppm = edge_provider_factor(v->price_factor);
 }
 
 bool edge_list_has(const char *list, const char *name)
@@ -105,7 +94,8 @@ bool edge_list_has(const char *list, const char *name)
     return false;
 }
 
-static int read_parameters(struct base_conf *conf, const char *section, struct edge_route *route,
+static int read_parameters(struct base_conf *conf, const char *section,
+                           const struct schema_route_values *v, struct edge_route *route,
                            char *error)
 {
     /* The edge acts on these fields before it chooses a target, or the client relies on them. */
@@ -113,7 +103,7 @@ static int read_parameters(struct base_conf *conf, const char *section, struct e
         "model", "messages", "input",     "prompt",    "stream", "stream_options",    "tools",
         "user",  "metadata", "functions", "fallbacks", "store",  "safety_identifier", "system",
         "instructions", "previous_response_id"};
-    const char *text = base_conf_get(conf, section, "parameters");
+    const char *text = v->parameters.text;
     route->parameters = text != NULL ? yyjson_read(text, strlen(text), 0) : NULL;
     yyjson_val *root = yyjson_doc_get_root(route->parameters);
     yyjson_val *bound = yyjson_obj_get(root, "max_completion_tokens");
@@ -122,11 +112,14 @@ static int read_parameters(struct base_conf *conf, const char *section, struct e
                               "expected a JSON object on one line, with \\u003b for a ';'");
     if (bound != NULL || (bound = yyjson_obj_get(root, "max_tokens")) != NULL)
         route->max_output = yyjson_get_sint(bound);
-    if (bound != NULL && (route->max_output < 1 || route->max_output > 10000000))
+    if (bound != NULL && (route->max_output < 1 || route->max_output > SCHEMA_TOKENS_MAX))
         return base_conf_fail(conf, section, "parameters", error,
-                              "the output bound must be a whole number from 1 to 10000000");
-    int rc = base_conf_text(conf, section, "drop_parameters", route->drop_parameters,
-                            sizeof route->drop_parameters, error);
+                              "the output bound must be a whole number from 1 to %d",
+                              SCHEMA_TOKENS_MAX);
+    if (v->drop_parameters.text != NULL)
+        (void)snprintf(route->drop_parameters, sizeof route->drop_parameters, "%s",
+                       v->drop_parameters.text);
+    int rc = 0;
     for (size_t i = 0; rc == 0 && i < sizeof fixed / sizeof *fixed; i++)
         if (yyjson_obj_get(root, fixed[i]) != NULL || edge_list_has(route->drop_parameters, fixed[i]))
             rc = base_conf_fail(conf, section, "", error, "cannot set or drop '%s'", fixed[i]);
@@ -145,32 +138,16 @@ static int read_route(struct base_conf *conf, const char *section, struct proto_
     memcpy(route->model, model.p, model.n);
     route->wild = strchr(route->model, '*') == route->model + model.n - 1;
     warn_of_name(conf, section, "", model.p, model.n - route->wild);
-    const struct base_conf_number numbers[] = {
-        {"max_output", &route->max_output, 0, 1, 10000000},
-        {"input_overhead_tokens", &route->input_overhead_tokens, 0, 0, 10000000},
-        {"image_tokens", &route->image_tokens, EDGE_IMAGE_TOKENS, 0, 10000000},
-        {"reasoning_allowance", &route->reasoning_allowance, -1, 0, 10000000},
-        {"priority", &route->priority, 1, 1, 1000},
-        {"weight", &route->weight, 1, 1, EDGE_WEIGHT_MAX},
-    };
-    int rc = read_route_provider(conf, section, provider, t, route, error);
+    struct schema_route_values v = {.provider.text = provider};
+    int rc = schema_read(schema_of(section), conf, section, &v, error);
     if (rc == 0)
-        rc = read_name(conf, section, "upstream_model", route->upstream_model, error);
-    if (rc == 0)
-        rc = read_name(conf, section, "price_model", route->price_model, error);
-    if (rc == 0)
-        rc = read_factor(conf, section, &route->factor_ppm, error);
-    if (rc == 0)
-        rc = base_conf_ints(conf, section, numbers, sizeof numbers / sizeof *numbers, error);
-    if (rc == 0)
-        rc = read_parameters(conf, section, route, error);
-    route->unpriced_hold_nanos = PROTO_NANOS_PER_DOLLAR;
-    const char *hold = base_conf_get(conf, section, "unpriced_hold");
-    if (rc == 0 && hold != NULL &&
-        (proto_money_parse(proto_str_of(hold), &route->unpriced_hold_nanos) < 0 ||
-         route->unpriced_hold_nanos < 0))
-        rc = base_conf_fail(conf, section, "unpriced_hold", error, "expected dollars, as 1.00");
-    return rc;
+        rc = find_provider(conf, section, v.provider.text, t, route, error);
+    if (rc < 0)
+        return rc;
+    keep_name(conf, section, "upstream_model", v.upstream_model.text, route->upstream_model);
+    keep_name(conf, section, "price_model", v.price_model.text, route->price_model);
+    set_numbers(route, &v);
+    return read_parameters(conf, section, &v, route, error);
 }
 
 /* names: "MODEL PROVIDER". */
@@ -228,7 +205,10 @@ static int read_routes(struct base_conf *conf, struct edge_targets *t, char *err
     }
     if (rc == 0 && t->n_providers == 0 && base_conf_get(conf, "people", "token_file") != NULL)
         return 0; /* this edge only signs people in */
-    if (rc == 0 && t->n_routes == 0) {
+    /* The shared document may be empty, and an edge that loads it needs no routes of its own. */
+    const bool shares = base_conf_allows_secrets(conf) ||
+                        base_conf_get(conf, "edge", "providers_key") != NULL;
+    if (rc == 0 && t->n_routes == 0 && !shares) {
         snprintf(error, BASE_CONF_ERROR, "%s: no [route MODEL] section", base_conf_path(conf));
         rc = -EINVAL;
     }
@@ -237,15 +217,56 @@ static int read_routes(struct base_conf *conf, struct edge_targets *t, char *err
     return rc;
 }
 
+static const struct edge_route *by_prefix(const struct edge_targets *t, const char *model)
+{
+    const struct edge_route *best = t->any_route;
+    size_t longest = 0;
+    for (const struct edge_route *r = t->prefixes; r != NULL; r = r->next_prefix) {
+        const size_t n = strlen(r->model) - 1;
+        if (n > longest && strncmp(r->model, model, n) == 0) {
+            best = r;
+            longest = n;
+        }
+    }
+    return best;
+}
+
+static bool has_target_at(const struct edge_route *route, const struct edge_provider *provider)
+{
+    while (route != NULL && route->provider != provider)
+        route = route->next;
+    return route != NULL;
+}
+
+/* The targets of a name replace those of its prefix and of `*`. So a fallback that stands alone
+ * gets all calls, although its author meant it to follow those targets. */
+static void warn_of_fallbacks(struct base_conf *conf, const struct edge_targets *t)
+{
+    char shorter[PROTO_NAME_MAX + 1], section[BASE_CONF_LINE_MAX];
+    for (unsigned i = 0; i < t->n_routes; i++) {
+        const struct edge_route *first = &t->routes[i];
+        if (first->priority == 1 || first == t->any_route || (i > 0 && first[-1].next == first))
+            continue;
+        memcpy(shorter, first->model, sizeof shorter);
+        if (first->wild)
+            shorter[strlen(shorter) - 2] = '\0'; /* It must not find itself. */
+        const struct edge_route *wider = by_prefix(t, shorter);
+        (void)snprintf(section, sizeof section, "target %s %s", first->model,
+                       first->provider->name);
+        if (wider != NULL && !has_target_at(first, wider->provider) &&
+            base_conf_get(conf, section, "priority") != NULL)
+            base_conf_warn(conf, section, "priority",
+                           "this fallback is tried first, because [route %s] does not apply to a "
+                           "name with its own target. Add [route %s] with provider = %s",
+                           wider->model, first->model, wider->provider->name);
+    }
+}
+
 /* ---- aliases ---- */
 
 static int read_models(struct base_conf *conf, const char *section, const struct edge_targets *t,
-                       struct edge_alias *alias, char *error)
+                       const char *list, struct edge_alias *alias, char *error)
 {
-    const char *list;
-    int rc = base_conf_need(conf, section, "models", &list, error);
-    if (rc < 0)
-        return rc;
     do {
         const size_t n = strcspn(list, " ,");
         if (n == 0 || n > PROTO_NAME_MAX || alias->n_models == EDGE_ALIAS_MODELS)
@@ -273,11 +294,12 @@ static int read_alias(struct base_conf *conf, const char *section, const char *n
     warn_of_name(conf, section, "", name, strlen(name));
     if (route != NULL && !route->wild)
         return base_conf_fail(conf, section, "", error, "there is a [route %s], too", name);
-    const char *by = base_conf_get(conf, section, "by");
-    alias->by_cost = by != NULL && strcmp(by, "cost") == 0;
-    if (by != NULL && !alias->by_cost && strcmp(by, "order") != 0)
-        return base_conf_fail(conf, section, "by", error, "expected cost or order");
-    return read_models(conf, section, t, alias, error);
+    struct schema_alias_values v;
+    const int rc = schema_read(&schema_alias, conf, section, &v, error);
+    if (rc < 0)
+        return rc;
+    alias->by_cost = v.by.number == SCHEMA_BY_COST;
+    return read_models(conf, section, t, v.models.text, alias, error);
 }
 
 static int read_aliases(struct base_conf *conf, struct edge_targets *t, char *error)
@@ -301,10 +323,12 @@ int edge_targets_read(struct edge_targets *t, struct base_conf *conf, char error
         snprintf(error, BASE_CONF_ERROR, "%s: out of memory", base_conf_path(conf));
         return -ENOMEM;
     }
-    base_conf_verbatim(conf, "parameters");
+    schema_mark_verbatim(conf);
     int rc = read_providers(conf, t, error);
     if (rc == 0)
         rc = read_routes(conf, t, error);
+    if (rc == 0)
+        warn_of_fallbacks(conf, t);
     return rc == 0 ? read_aliases(conf, t, error) : rc;
 }
 
@@ -320,20 +344,6 @@ void edge_targets_close(struct edge_targets *t)
 static int by_model(const void *model, const void *route)
 {
     return strcmp(model, ((const struct edge_route *)route)->model);
-}
-
-static const struct edge_route *by_prefix(const struct edge_targets *t, const char *model)
-{
-    const struct edge_route *best = t->any_route;
-    size_t longest = 0;
-    for (const struct edge_route *r = t->prefixes; r != NULL; r = r->next_prefix) {
-        const size_t n = strlen(r->model) - 1;
-        if (n > longest && strncmp(r->model, model, n) == 0) {
-            best = r;
-            longest = n;
-        }
-    }
-    return best;
 }
 
 const struct edge_route *edge_targets_route(const struct edge_targets *t, const char *model)

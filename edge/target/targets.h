@@ -16,8 +16,6 @@ enum {
     EDGE_ROUTES_MAX = 1024, /* [route] and [target] together */
     EDGE_ALIASES_MAX = 64,
     EDGE_ALIAS_MODELS = 8,
-    EDGE_WEIGHT_MAX = 100,
-    EDGE_IMAGE_TOKENS = 16384, /* a route's image_tokens, if its section does not say */
 };
 
 /* A target: one model at one provider. It is a [route MODEL] or a [target MODEL PROVIDER].

@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fnmatch.h>
 #include <ini.h>
+#include <pthread.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,6 +31,7 @@ struct base_conf {
     char *path;
     struct entry *entries;
     unsigned n, cap;
+    bool allows_secrets;
     /* while loading */
     int failed;       /* a negative code */
     const char *rest; /* of the text */
@@ -228,27 +230,41 @@ static int check_file(const char *path, char error[BASE_CONF_ERROR])
     return rv;
 }
 
+static void allow_long_lines(void)
+{
+    ini_max_line = BASE_CONF_LINE_MAX + 3; /* Debian's build of inih has this variable */
+}
+
 int base_conf_load(struct base_conf **out, const char *path, char error[BASE_CONF_ERROR])
 {
     int rv = check_file(path, error);
     if (rv)
         return rv;
-    struct base_conf *c = calloc(1, sizeof *c);
-    if (!c || !(c->path = strdup(path))) {
-        free(c);
-        return no_memory(error);
-    }
     char why[BASE_TYPED_WHY];
     char *text = base_typed_read_loose(path, BASE_CONF_FILE_MAX, NULL, why);
     if (!text) {
         rv = errno == EILSEQ ? -EINVAL : -errno;
         snprintf(error, BASE_CONF_ERROR, "%s: %s", path, why);
-        goto fail;
+        return rv;
+    }
+    rv = base_conf_parse(out, path, text, error);
+    base_typed_free(text);
+    return rv;
+}
+
+int base_conf_parse(struct base_conf **out, const char *path, const char *text,
+                    char error[BASE_CONF_ERROR])
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    int rv = 0;
+    struct base_conf *c = calloc(1, sizeof *c);
+    if (!c || !(c->path = strdup(path))) {
+        free(c);
+        return no_memory(error);
     }
     c->rest = text;
-    ini_max_line = BASE_CONF_LINE_MAX + 3; /* Debian's build of inih has this variable */
+    pthread_once(&once, allow_long_lines);
     int bad_line = ini_parse_stream(next_line, c, on_key, c);
-    base_typed_free(text);
     if (c->failed == -ENOMEM) {
         rv = no_memory(error);
     } else if (c->too_long) {
@@ -271,6 +287,16 @@ fail:
     return rv;
 }
 
+void base_conf_allow_secrets(struct base_conf *c)
+{
+    c->allows_secrets = true;
+}
+
+bool base_conf_allows_secrets(const struct base_conf *c)
+{
+    return c->allows_secrets;
+}
+
 void base_conf_free(struct base_conf *c)
 {
     if (!c)
@@ -278,8 +304,8 @@ void base_conf_free(struct base_conf *c)
     for (unsigned i = 0; i < c->n; i++) {
         free(c->entries[i].section);
         free(c->entries[i].key);
-        free(c->entries[i].written);
-        free(c->entries[i].plain);
+        base_typed_free(c->entries[i].written);
+        base_typed_free(c->entries[i].plain);
     }
     free(c->entries);
     free(c->path);

@@ -26,6 +26,13 @@ struct base_conf;
  * section), -EFBIG, -ENOMEM. */
 __attribute__((warn_unused_result)) int base_conf_load(struct base_conf **out, const char *path,
                                                        char error[BASE_CONF_ERROR]);
+/* The same for a text in memory. `path` stands for its file, in messages and for relative paths. */
+__attribute__((warn_unused_result)) int base_conf_parse(struct base_conf **out, const char *path,
+                                                        const char *text,
+                                                        char error[BASE_CONF_ERROR]);
+/* Says that the text is stored encrypted, so that its values may be secrets. */
+void base_conf_allow_secrets(struct base_conf *c);
+bool base_conf_allows_secrets(const struct base_conf *c);
 void base_conf_free(struct base_conf *c);
 const char *base_conf_path(const struct base_conf *c);
 

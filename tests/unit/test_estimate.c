@@ -3,6 +3,7 @@
  */
 #include "edge/dialect/body.h"
 #include "edge/dialect/image.h"
+#include "proto/provider/schema.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -22,7 +23,7 @@ static const struct proto_point points[] = {
 static const struct edge_provider_kind kind;
 static struct edge_provider provider = {.kind = &kind};
 static const struct edge_route route = {
-    .model = "m", .provider = &provider, .image_tokens = EDGE_IMAGE_TOKENS};
+    .model = "m", .provider = &provider, .image_tokens = SCHEMA_IMAGE_TOKENS};
 
 static int64_t bound(const struct edge_dialect *dialect, const char *body, int64_t max_output)
 {
@@ -123,7 +124,7 @@ static void F64_images_are_bounded_by_their_size(void **state)
         struct edge_call call = fitted(unsized[i], "m");
         assert_null(call.unbounded);
         assert_int_equal(call.parts.unsized, 1);
-        assert_in_range(call.input_tokens, EDGE_IMAGE_TOKENS, EDGE_IMAGE_TOKENS + 250);
+        assert_in_range(call.input_tokens, SCHEMA_IMAGE_TOKENS, SCHEMA_IMAGE_TOKENS + 250);
     }
 }
 

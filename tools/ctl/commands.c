@@ -2,6 +2,7 @@
  * The command line of holdfastctl: all commands, and the options that every one of them has.
  */
 #include "tools/ctl/ctl.h"
+#include "tools/ctl/provider/provider.h"
 
 #include <stdio.h>
 
@@ -32,7 +33,8 @@ static const struct args_option common[] = {
 static const struct args_command *const by_hand[] = {
     &cmd_setup,  &cmd_run,     &cmd_grow,      &cmd_add_edge, &cmd_init,   &cmd_certs,
     &cmd_status, &cmd_cluster, &cmd_price,     &cmd_web,      &cmd_uuid,   &cmd_vault,
-    &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import, NULL};
+    &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import, &cmd_provider,
+    NULL};
 
 static const struct args_exit exits[] = {
     {CTL_OK, "done"},
@@ -49,7 +51,6 @@ static const struct args_elsewhere elsewhere[] = {
     {"reload", "use 'systemctl reload holdfast-edge', or send SIGHUP to 'holdfastctl run'"},
     {"backup", "see 'holdfast-ledger backup --help'"},
     {"restore", "see 'holdfast-ledger restore --help'"},
-    {"provider", "providers are sections of edge.conf: edit it, and reload the edge"},
     {"edge", "see 'holdfastctl add-edge --help'"},
     {"version", "use --version"},
     {"--dir", "here --config names the folder of a setup"},
@@ -70,7 +71,7 @@ static const char overview[] =
     "  calls      Lists single calls, the latest first.\n"
     "  price      Manages the price catalogue.\n\n"
     "more commands, by topic:\n"
-    "  Rules:     org, settings, limit, guardrail, prompt, customer\n"
+    "  Rules:     org, settings, provider, limit, guardrail, prompt, customer\n"
     "  Reports:   statement, reconcile, live, facts, gaps, heads, hold, batch\n"
     "  Alerts:    alert, channel, outbox, audit, refusals\n"
     "  Access:    invite, login, logout, whoami, account, token, service\n"

@@ -71,10 +71,9 @@ export async function commands(page) {
 /** The section of each file's struct base_conf_number. In config.c, the call of base_conf_ints names it. */
 const SECTIONS = {
     'edge/base/batches_config.c': 'batches', 'edge/base/people_config.c': 'people', 'edge/courier/config.c': 'courier',
-    'edge/target/connection.c': 'provider', 'edge/target/targets.c': 'route',
 };
 /** These defaults depend on other settings, so the page describes them. */
-const DERIVED = ['node node id', 'edge route max_output', 'edge route reasoning_allowance'];
+const DERIVED = ['node node id'];
 
 /** Maps "PROGRAM SECTION KEY" to "DEFAULT (LEAST–MOST)". */
 function numericKeys() {
@@ -107,12 +106,23 @@ function checkKeys(page) {
     const read = all(source, /base_conf_(?:get|need|int|text|bool|path_of|address)\([^,]+,\s+(?!"cluster")[^,]+,\s+"(\w+)"/g);
     assert.ok(read.length > 50);
     assert.deepEqual(read.filter((key) => !named.includes(key)), [], 'these keys need a row');
-    const stems = all(page, /^\| (`[^|]*) \|/gm).flatMap((cell) => all(cell, /`([a-z]\w+)`/g)).map((key) => key.replace(/_\d$/, ''));
+    const byHand = page.replaceAll(/<!--generated:[^]*?<!--end-->/g, '');
+    const stems = all(byHand, /^\| (`[^|]*) \|/gm).flatMap((cell) => all(cell, /`([a-z]\w+)`/g)).map((key) => key.replace(/_\d$/, ''));
     const known = (key) => source.includes(`"${key}"`) || source.includes(`"${key.replace(/_(env|file)$/, '')}"`);
     assert.deepEqual(stems.filter((key) => !known(key)), ['admin', 'member', 'viewer'], 'only the names of roles are no literals');
 }
 
-export function configuration(page) {
+/** Fills the tables of the sections that have a schema. */
+async function withSchemas(page) {
+    const { keys } = JSON.parse((await run(program('holdfastctl'), ['provider', 'keys', '--json'])).stdout);
+    const row = (one) => [one.last ? `\`${one.key}\`, \`${one.key}_2\` to \`${one.last}\`` : quoted([one.key]),
+        one.range ? `${one.default} (${one.range})` : one.default, one.only_in ?? '', one.help];
+    const tables = Map.groupBy(keys.filter((one) => one.section !== 'target'), (one) => (one.cloud ? 'clouds' : one.section));
+    return [...tables].reduce((text, [name, some]) => withTable(text, name, ['key', 'default', 'only in', 'meaning'], some.map(row)), page);
+}
+
+export async function configuration(before) {
+    const page = await withSchemas(before);
     checkKeys(page);
     const numbers = numericKeys(), written = new Set();
     let reader;

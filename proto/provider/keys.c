@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The tables of schema.h. Their order is that of the manual's reference.
+ */
+#include "proto/money.h"
+#include "proto/price.h"
+#include "proto/provider/schema.h"
+
+enum { HOUR_MS = 3600000, TIMEOUT_MAX_MS = 24 * HOUR_MS - 120000 };
+enum { BASE_URL_MAX = 2048 }; /* Path and query need the rest of the edge's FETCH_URL_MAX. */
+
+/* schema_read stores these keys in the field of the same name. */
+#define STORED(values, key) .name = #key, .stored = true, .offset = offsetof(struct values, key)
+#define PROVIDER(key) STORED(schema_provider_values, key)
+#define ROUTE(key) STORED(schema_route_values, key)
+#define ALIAS(key) STORED(schema_alias_values, key)
+
+#define TEXT(most) .type = SCHEMA_TEXT, .max = (most)
+#define BOOL .type = SCHEMA_BOOL
+#define NUMBER(absent, least, most)                                                                \
+    .type = SCHEMA_NUMBER, .preset = (absent), .min = (least), .max = (most)
+#define TIMEOUT(absent) NUMBER(absent, 1, TIMEOUT_MAX_MS)
+#define CHOICE(words) .type = SCHEMA_CHOICE, .choices = (words)
+#define FACTOR                                                                                     \
+    .type = SCHEMA_FACTOR, .preset = PROTO_FACTOR_ONE, .min = PROTO_FACTOR_ONE / 100,              \
+    .max = INT64_C(10) * PROTO_FACTOR_ONE
+#define MONEY(absent) .type = SCHEMA_MONEY, .preset = (absent)
+
+#define INLINE_SECRET (SCHEMA_SECRET | SCHEMA_SHARED | SCHEMA_NOT_IN_FILE)
+
+static const char *const credentials[] = {"bearer", "x-api-key", "api-key", NULL};
+static const char *const counted_inputs[] = {
+    [SCHEMA_COUNT_FILES] = "files", [SCHEMA_COUNT_ALL] = "all", [SCHEMA_COUNT_NO] = "no", NULL};
+static const char *const output_fields[] = {[SCHEMA_MAX_TOKENS] = "max_tokens",
+                                            [SCHEMA_MAX_COMPLETION_TOKENS] =
+                                                "max_completion_tokens",
+                                            NULL};
+static const char *const orders[] = {[SCHEMA_BY_COST] = "cost", [SCHEMA_BY_ORDER] = "order", NULL};
+
+/* The timeouts are long, because providers work for up to an hour, and their SDKs wait ten minutes
+ * for a byte. */
+static const struct schema_key provider_keys[] = {
+    {PROVIDER(base_url), TEXT(BASE_URL_MAX), .flags = SCHEMA_REQUIRED | SCHEMA_SHARED,
+     .help = "the address before `/chat/completions`"},
+    {PROVIDER(kind), .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR, .usual = "by host",
+     .help = "which provider's habits it has. Port 11434 means `ollama`"},
+    {"api_key", .flags = INLINE_SECRET, .help = "the API key"},
+    {"api_key_file", .flags = SCHEMA_FILE,
+     .help = "the file with the key. A reload reads it again"},
+    {"api_key_env", .flags = SCHEMA_VARIABLE, .help = "the variable with the key"},
+    {"former_api_key_file", .flags = SCHEMA_FILE,
+     .help = "an earlier key, whose stored responses stay usable"},
+    {PROVIDER(credential), CHOICE(credentials), .flags = SCHEMA_SHARED, .usual = "by kind",
+     .help = "how the key is sent"},
+    {PROVIDER(dialects), .flags = SCHEMA_SHARED, .usual = "by kind, else all",
+     .help = "the APIs that it speaks"},
+    {PROVIDER(translate), BOOL, .flags = SCHEMA_SHARED,
+     .usual = "if no target speaks the client's API",
+     .help =
+         "`true`: it always takes [translated calls](../providers/translation.md); `false`: never"},
+    {PROVIDER(translate_strict), BOOL, .flags = SCHEMA_SHARED,
+     .help = "refuse a call from which translation would drop something"},
+    {PROVIDER(cache_marks), BOOL, .flags = SCHEMA_SHARED, .usual = "by kind",
+     .help = "translated messages keep `cache_control`"},
+    {PROVIDER(retry_unknown), BOOL, .flags = SCHEMA_SHARED,
+     .help = "try the next target even if the failed try may be billed. Both are charged"},
+    {"allow_plain_http", BOOL, .flags = SCHEMA_SHARED,
+     .help = "send the key unencrypted beyond loopback"},
+    {"header", .flags = SCHEMA_SHARED | SCHEMA_SECRET | SCHEMA_VERBATIM | SCHEMA_NUMBERED,
+     .help = "a further header for each request"},
+    {"query", .flags = SCHEMA_SHARED | SCHEMA_SECRET, .help = "further parameters for each URL"},
+    {PROVIDER(pass_headers), .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
+     .help = "further [headers of the client](../providers/probe.md#headers-that-pass) that reach "
+             "the provider"},
+    {"betas", .flags = SCHEMA_SHARED, .usual = "`*`",
+     .help = "the values of `anthropic-beta` that pass"},
+    {PROVIDER(trust_zeros), BOOL, .flags = SCHEMA_SHARED, .help = "believe a report of no tokens"},
+    {PROVIDER(trust_cost), BOOL, .flags = SCHEMA_SHARED,
+     .help = "charge the provider's own figure, to organisations with `--allow-provider-cost yes`. "
+             "Without the key, [OpenRouter's figure](../providers/probe.md#openrouters-hosts) is "
+             "the least charge"},
+    {PROVIDER(cost_header), .flags = SCHEMA_SHARED, .usual = "`x-nemo-response-cost`",
+     .help = "the header with that figure"},
+    {PROVIDER(priority_tier), BOOL, .flags = SCHEMA_SHARED,
+     .help = "the provider bills its priority tier unless the response names another"},
+    {"ca", .flags = SCHEMA_FILE, .usual = "the system's", .help = "PEM of the only trusted CAs"},
+    {PROVIDER(http2), BOOL, .flags = SCHEMA_SHARED, .help = "offer HTTP/2"},
+    {"proxy", .flags = SCHEMA_SECRET, .help = "an [egress proxy](../operate/tls.md)"},
+    {"proxy_password_file", .flags = SCHEMA_FILE, .help = "the proxy's password"},
+    {"proxy_ca", .flags = SCHEMA_FILE, .usual = "the system's", .help = "the proxy's CA"},
+    {PROVIDER(keep_alive_ms), NUMBER(15000, 0, HOUR_MS), .flags = SCHEMA_SHARED,
+     .help = "reuse of idle connections; keep it below the provider's limit"},
+    {PROVIDER(connect_timeout_ms), TIMEOUT(5000), .flags = SCHEMA_SHARED,
+     .help = "then 502, and nothing is charged"},
+    {PROVIDER(first_byte_timeout_ms), TIMEOUT(900000), .flags = SCHEMA_SHARED,
+     .help = "until a stream's headers; if you set it, also for non-streaming calls"},
+    {PROVIDER(idle_timeout_ms), TIMEOUT(900000), .flags = SCHEMA_SHARED,
+     .help = "between two pieces; likewise"},
+    {PROVIDER(request_timeout_ms), TIMEOUT(3900000), .flags = SCHEMA_SHARED,
+     .help = "the whole call. The edge waits 30 s longer for the usage. If you set it, it also "
+             "sets [the hold's deadline](charging.md#unconfirmed-holds)"},
+    {PROVIDER(price_factor), FACTOR, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
+     .help = "multiplies the catalogue's prices"},
+    {PROVIDER(count_input), CHOICE(counted_inputs), .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
+     .help = "when the edge [asks the provider to count](charging.md#counting-the-input) a call's "
+             "input. A kind without a known counter is asked only if this is set"},
+    {PROVIDER(bills_all), BOOL, .flags = SCHEMA_SHARED,
+     .help = "the provider bills a whole response even if it is closed early, so the edge reads to "
+             "the end"},
+    {PROVIDER(max_output_field), CHOICE(output_fields), .flags = SCHEMA_SHARED, .usual = "by kind",
+     .help = "the field that carries the output bound"},
+    {"id_secret", .flags = INLINE_SECRET | SCHEMA_SIGNS_IDS, .usual = "a random one",
+     .help = "signs ids of stored responses and batches; at least 16 characters"},
+    {"id_secret_file", .flags = SCHEMA_FILE, .usual = "the lasting secret",
+     .help = "the file with that secret, the same on all edges"},
+    {"id_secret_env", .flags = SCHEMA_VARIABLE, .help = "the variable with that secret"},
+    {"former_id_secret", .flags = INLINE_SECRET | SCHEMA_SIGNS_IDS | SCHEMA_NUMBERED,
+     .help = "an earlier secret, whose ids stay valid"},
+    {"identity", .flags = SCHEMA_CLOUD,
+     .help = "`aws-web-identity`, `aws-container`, `aws-instance`, `azure-managed`, "
+             "`azure-workload` or `google-metadata`"},
+    {"identity_url", .flags = SCHEMA_CLOUD, .usual = "the cloud's",
+     .help = "where the edge asks for credentials"},
+    {"identity_token_file", .flags = SCHEMA_CLOUD | SCHEMA_FILE, .usual = "the cloud's",
+     .help = "the workload's token"},
+    {"aws_role_arn", .flags = SCHEMA_CLOUD, .usual = "`$AWS_ROLE_ARN`",
+     .help = "the role for `aws-web-identity`"},
+    {"aws_role_session_name", .flags = SCHEMA_CLOUD,
+     .usual = "`$AWS_ROLE_SESSION_NAME`, else `holdfast`", .help = "the name of its session"},
+    {"watch_key_file", BOOL, .flags = SCHEMA_CLOUD,
+     .help = "read `api_key_file` again whenever it changes"},
+    {PROVIDER(api_version), .flags = SCHEMA_CLOUD | SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
+     .help = "Azure's `api-version`. If `base_url` ends with `/openai`, the model names the "
+             "deployment"},
+    {"entra_tenant", .flags = SCHEMA_CLOUD | SCHEMA_SHARED, .help = "the tenant"},
+    {"entra_tenant_env", .flags = SCHEMA_CLOUD | SCHEMA_VARIABLE,
+     .help = "the variable with the tenant"},
+    {"entra_client_id", .flags = SCHEMA_CLOUD | SCHEMA_SHARED,
+     .help = "the application or user-assigned identity"},
+    {"entra_client_id_env", .flags = SCHEMA_CLOUD | SCHEMA_VARIABLE,
+     .help = "the variable with that id"},
+    {"entra_client_secret", .flags = SCHEMA_CLOUD | INLINE_SECRET,
+     .help = "the application's secret"},
+    {"entra_client_secret_file", .flags = SCHEMA_CLOUD | SCHEMA_FILE,
+     .help = "the file with that secret"},
+    {"entra_client_secret_env", .flags = SCHEMA_CLOUD | SCHEMA_VARIABLE,
+     .help = "the variable with that secret"},
+    {"entra_token_file", .flags = SCHEMA_CLOUD | SCHEMA_FILE,
+     .help = "a workload's token, instead of a secret"},
+    {"entra_scope", .flags = SCHEMA_CLOUD | SCHEMA_SHARED, .usual = "by host",
+     .help = "`https://cognitiveservices.azure.com/.default`; for `*.services.ai.azure.com`, "
+             "`https://ai.azure.com/.default`"},
+    {"google_credentials_file", .flags = SCHEMA_CLOUD | SCHEMA_FILE,
+     .help = "JSON of the type `service_account` or `external_account`"},
+    {"token_url", .flags = SCHEMA_CLOUD, .usual = "the cloud's", .help = "the token server"},
+    {"token_ca", .flags = SCHEMA_CLOUD | SCHEMA_FILE, .usual = "the system's",
+     .help = "the token server's CA"},
+    {"token_timeout_ms", NUMBER(10000, 1, SCHEMA_TOKEN_TIMEOUT_MAX_MS), .flags = SCHEMA_CLOUD,
+     .help = "one request to the token server"},
+    {"aws_access_key_id", .flags = SCHEMA_CLOUD | SCHEMA_SHARED, .help = "the id of a lasting key"},
+    {"aws_access_key_id_env", .flags = SCHEMA_CLOUD | SCHEMA_VARIABLE,
+     .help = "the variable with that id"},
+    {"aws_secret_access_key", .flags = SCHEMA_CLOUD | INLINE_SECRET, .help = "the key's secret"},
+    {"aws_secret_access_key_file", .flags = SCHEMA_CLOUD | SCHEMA_FILE,
+     .help = "the file with that secret"},
+    {"aws_secret_access_key_env", .flags = SCHEMA_CLOUD | SCHEMA_VARIABLE,
+     .help = "the variable with that secret"},
+    {"aws_session_token", .flags = SCHEMA_CLOUD | INLINE_SECRET,
+     .help = "a session token, which is not renewed"},
+    {"aws_session_token_file", .flags = SCHEMA_CLOUD | SCHEMA_FILE,
+     .help = "the file with that token"},
+    {"aws_session_token_env", .flags = SCHEMA_CLOUD | SCHEMA_VARIABLE,
+     .help = "the variable with that token"},
+    {"aws_credentials_file", .flags = SCHEMA_CLOUD | SCHEMA_FILE,
+     .help = "like `~/.aws/credentials`, or the JSON of `aws configure export-credentials`. It is "
+             "read again when it changes"},
+    {"aws_profile", .flags = SCHEMA_CLOUD, .usual = "`default`",
+     .help = "the profile in that file"},
+    {"aws_region", .flags = SCHEMA_CLOUD | SCHEMA_SHARED, .usual = "by host",
+     .help = "the region of the signature"},
+    {"aws_service", .flags = SCHEMA_CLOUD | SCHEMA_SHARED, .usual = "by host",
+     .help = "the service of the signature: `bedrock` or `bedrock-mantle`"},
+};
+
+/* A [target] has all keys but the first. */
+static const struct schema_key route_keys[] = {
+    {ROUTE(provider), .flags = SCHEMA_REQUIRED | SCHEMA_SHARED,
+     .help = "the name of a `[provider]`"},
+    {ROUTE(upstream_model), TEXT(PROTO_NAME_MAX), .flags = SCHEMA_SHARED,
+     .usual = "the client's name", .help = "what the provider calls the model"},
+    {ROUTE(price_model), TEXT(PROTO_NAME_MAX), .flags = SCHEMA_SHARED,
+     .usual = "`upstream_model`, else the client's name",
+     .help = "its name in the price catalogue"},
+    {ROUTE(price_factor), FACTOR, .flags = SCHEMA_SHARED, .usual = "the provider's",
+     .help = "multiplies the catalogue's prices"},
+    {ROUTE(max_output_field), CHOICE(output_fields), .flags = SCHEMA_SHARED,
+     .usual = "the provider's", .help = "the field that carries the output bound"},
+    {ROUTE(max_output), NUMBER(0, 1, SCHEMA_TOKENS_MAX), .flags = SCHEMA_SHARED,
+     .usual = "`default_max_output`", .help = "output bound of calls that name none"},
+    {ROUTE(input_overhead_tokens), NUMBER(0, 0, SCHEMA_TOKENS_MAX), .flags = SCHEMA_SHARED,
+     .help = "tokens that the provider adds to each prompt"},
+    {ROUTE(image_tokens), NUMBER(SCHEMA_IMAGE_TOKENS, 0, SCHEMA_TOKENS_MAX), .flags = SCHEMA_SHARED,
+     .help = "held for an image of unknown size. If image URLs can be PDFs or videos there, set "
+             "the context window"},
+    {ROUTE(reasoning_allowance), NUMBER(-1, 0, SCHEMA_TOKENS_MAX), .flags = SCHEMA_SHARED,
+     .usual = "by kind and model",
+     .help = "tokens held for reasoning that the output bound does not cover"},
+    {ROUTE(parameters), .flags = SCHEMA_SHARED | SCHEMA_VERBATIM,
+     .help = "a JSON object of default fields"},
+    {ROUTE(drop_parameters), .flags = SCHEMA_SHARED, .help = "names of fields to remove"},
+    {ROUTE(unpriced_hold), MONEY(PROTO_NANOS_PER_DOLLAR), .flags = SCHEMA_SHARED,
+     .help = "dollars held for a call without a price, where those are allowed"},
+    {ROUTE(priority), NUMBER(1, 1, 1000), .flags = SCHEMA_SHARED,
+     .help = "the lowest is tried first"},
+    {ROUTE(weight), NUMBER(1, 1, SCHEMA_WEIGHT_MAX), .flags = SCHEMA_SHARED,
+     .help = "share among equal priorities"},
+};
+
+static const struct schema_key alias_keys[] = {
+    {ALIAS(models), .flags = SCHEMA_REQUIRED | SCHEMA_SHARED,
+     .help = "the models that the name stands for"},
+    {ALIAS(by), CHOICE(orders), .preset = SCHEMA_BY_ORDER, .flags = SCHEMA_SHARED,
+     .help = "which of them is tried first"},
+};
+
+#define COUNT(keys) (sizeof(keys) / sizeof *(keys))
+
+const struct schema schema_provider = {"provider", provider_keys, COUNT(provider_keys)};
+const struct schema schema_route = {"route", route_keys, COUNT(route_keys)};
+const struct schema schema_target = {"target", route_keys + 1, COUNT(route_keys) - 1};
+const struct schema schema_alias = {"alias", alias_keys, COUNT(alias_keys)};
+const struct schema *const schemas[] = {&schema_provider, &schema_route, &schema_target,
+                                        &schema_alias, NULL};

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What `provider add` and `setup` fill in for a known provider. A preset has the name of its kind
+ * (edge/target/kind.h). Vertex has none, because its credentials are a file.
+ */
+#ifndef HOLDFAST_PROTO_PROVIDER_PRESET_H
+#define HOLDFAST_PROTO_PROVIDER_PRESET_H
+
+#include "proto/text.h"
+
+struct provider_preset {
+    const char *name, *title;
+    const char *base_url; /* NULL: the operator must give it. */
+    /* The routes that it gets, separated by spaces. NULL: its models' names have no own prefix. */
+    const char *models;
+    const char *example_model; /* a cheap model for a first call, or NULL */
+    const char *key_variable;  /* where its SDK looks for the key, or NULL */
+    /* A GET of this path behind the base URL checks a key for free. NULL: "/models". */
+    const char *check_path;
+    bool keyless; /* It may run without a key. */
+};
+
+/* A row without a name ends them. */
+extern const struct provider_preset provider_presets[];
+
+/* Returns NULL if no preset has that name. */
+const struct provider_preset *provider_preset_named(const char *name);
+/* Writes "openai, anthropic, ...". */
+void provider_preset_put_names(struct proto_text *t);
+
+#endif
