@@ -18,7 +18,8 @@
     X(7, user)                                                                                     \
     X(8, key)                                                                                      \
     X(9, session)                                                                                  \
-    X(10, member) /* all personal keys of a user */
+    X(10, member) /* all personal keys of a user */                                                \
+    X(11, provider)
 
 /* Shortest first after absolute. */
 #define PROTO_WINDOWS(X)                                                                           \
@@ -41,7 +42,7 @@
     X(enterprise, monthly, 1000, 0, hard_block)
 
 #define X(number, name) PROTO_SCOPE_##name = number,
-enum proto_scope { PROTO_SCOPES(X) PROTO_SCOPE_LAST = 10 };
+enum proto_scope { PROTO_SCOPES(X) PROTO_SCOPE_LAST = 11 };
 #undef X
 #define X(number, name) PROTO_WINDOW_##name = number,
 enum proto_window { PROTO_WINDOWS(X) PROTO_WINDOW_LAST = 5 };

@@ -83,9 +83,13 @@ static uint32_t level_of_values(const struct proto_command *c)
     case PROTO_CMD_limit_delete:
         return c->body.limit_delete.scope == PROTO_SCOPE_member ? PROTO_LEVEL_ACCESS : 0;
     case PROTO_CMD_budget_put: /* a partial one is checked when it runs, as it always was */
-        return b->scope == PROTO_SCOPE_member && (b->budget == 0 || b->given == 0)
-                   ? PROTO_LEVEL_PEOPLE
-                   : 0;
+        if (b->budget != 0 && b->given != 0)
+            return 0;
+        if (b->scope == PROTO_SCOPE_provider)
+            return PROTO_LEVEL_CHILDREN;
+        return b->scope == PROTO_SCOPE_member ? PROTO_LEVEL_PEOPLE : 0;
+    case PROTO_CMD_reserve:
+        return c->body.reserve.flags & PROTO_RESERVE_TOOL ? PROTO_LEVEL_CHILDREN : 0;
     default:
         return 0;
     }

@@ -16,6 +16,7 @@
 #include "proto/batches.h"
 #include "proto/billing.h"
 #include "proto/cause.h"
+#include "proto/child.h"
 #include "proto/edges.h"
 #include "proto/fields.h"
 #include "proto/guardrail.h"
@@ -62,13 +63,16 @@ PROTO_DECLARE(command_head)
 /* ---- elements ---- */
 /* alias: the client's name for the model, if that is another. Budgets of either name count the
  * call. price: the row of the catalogue that prices the call, if that is not `model`. It is a third
- * name for budgets, and a key may have it in its list of models instead of `model`. */
+ * name for budgets, and a key may have it in its list of models instead of `model`.
+ * provider: where the call goes, for budgets of that scope. It is empty in `others`. */
 #define PROTO_FIELDS_candidate(F)                                                                  \
     F(STR, model, PROTO_NAME_MAX)                                                                  \
     F(I64, amount, 0)                                                                              \
     F(STR, alias, PROTO_NAME_MAX)                                                                  \
     F(LEVEL, pricing, PROTO_LEVEL_PRICING)                                                         \
-    F(STR, price, PROTO_NAME_MAX)
+    F(STR, price, PROTO_NAME_MAX)                                                                  \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(STR, provider, PROTO_NAME_MAX)
 PROTO_DECLARE(candidate)
 #define PROTO_FIELDS_usage(F)                                                                      \
     F(U8, unit, 0)                                                                                 \
@@ -186,7 +190,9 @@ PROTO_DECLARE(team_delete)
  * made, or neither.
  * personal: it is a personal key of the sender, as every key is that a member makes. member: it is
  * one of this user. Such a key is in its user's team: `team` must be 0 or that one.
- * blocked: it is made blocked, as in key_set. */
+ * blocked: it is made blocked, as in key_set.
+ * children: how many child keys its tree may cut a day (child.h); 0: PROTO_CHILD_CUTS.
+ * no_children: it cuts none and holds nothing for tools, like a key from below that level. */
 #define PROTO_FIELDS_key_create(F)                                                                 \
     F(U32, team, 0)                                                                                \
     F(STR, public, PROTO_PUBLIC_MAX)                                                               \
@@ -201,7 +207,10 @@ PROTO_DECLARE(team_delete)
     F(BOOL, personal, 0)                                                                           \
     F(U32, member, 0)                                                                              \
     F(LEVEL, notes, PROTO_LEVEL_BATCHES)                                                           \
-    F(BOOL, blocked, 0)
+    F(BOOL, blocked, 0)                                                                            \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(U32, children, 0)                                                                            \
+    F(BOOL, no_children, 0)
 PROTO_DECLARE(key_create)
 /* holdfast-run's keys have a label that begins with this text (ledger/core/run_keys.h). */
 #define PROTO_RUN_LABEL "run-"
@@ -217,7 +226,8 @@ PROTO_DECLARE(key_revoke)
  * blocked: wherever an expired key gets KEY_EXPIRED, this one gets KEY_BLOCKED. That check comes after
  *     KEY_EXPIRED and before KEY_STOPPED. Clients below this level get KEY_REVOKED.
  * Refusals, in this order: KEY_UNKNOWN; KEY_REVOKED; then for a move: FORBIDDEN for a personal key
- * (it is recorded like any other result); TEAM_UNKNOWN, also for a deleted team. */
+ * (it is recorded like any other result); TEAM_UNKNOWN, also for a deleted team.
+ * children: as in key_create, but 0 means no_children. Its bit is ignored below its level. */
 #define PROTO_FIELDS_key_set(F)                                                                    \
     F(U32, key, 0)                                                                                 \
     F(STR, label, PROTO_NAME_MAX)                                                                  \
@@ -227,7 +237,9 @@ PROTO_DECLARE(key_revoke)
     F(U32, given, 0)                                                                               \
     F(LEVEL, notes, PROTO_LEVEL_BATCHES)                                                           \
     F(U32, team, 0)                                                                                \
-    F(BOOL, blocked, 0)
+    F(BOOL, blocked, 0)                                                                            \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(U32, children, 0)
 PROTO_DECLARE(key_set)
 /* The key keeps its number and gets a new public part and secret. The old secret works for
  * overlap_s more. Still older ones are refused at once. */
@@ -238,6 +250,7 @@ enum { PROTO_OVERLAP_MAX_S = 30 * 86400 };
     F(SECRET, secret, 0)                                                                           \
     F(U32, overlap_s, 0)
 PROTO_DECLARE(key_rotate)
+PROTO_DECLARE(child_create)
 /* A reserve that names a blocked customer is refused. */
 #define PROTO_FIELDS_customer_block(F)                                                             \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
@@ -462,7 +475,8 @@ enum proto_reserve_flag {
     PROTO_RESERVE_GROWS = 4,     /* the hold will be extended while the call runs */
     PROTO_RESERVE_FREE = 8,      /* providers bill nothing: the call needs no price, and no model */
     PROTO_RESERVE_OPTION = 16,   /* each candidate is MODEL@OPTION; keys and budgets go by MODEL */
-    PROTO_RESERVE_FLAGS = 31,    /* all of them */
+    PROTO_RESERVE_TOOL = 32,     /* a direct client's hold that names a paid tool (child.h) */
+    PROTO_RESERVE_FLAGS = 63,    /* all of them */
 };
 /* Holds money for one call. The hold's id is the id of this command.
  * token: a random secret of the caller. It authorises settle, release and extend.
@@ -492,7 +506,8 @@ enum proto_reserve_flag {
  *     with an empty `model` is only a possible choice of the provider; `*` budgets ignore it.
  * others_amount: the most that they can cost together. It is a part of each candidate's amount.
  * alone: a bit for each candidate that runs without them.
- * waits, least_amount: after which refusals for money the caller will ask again (tentative.h). */
+ * waits, least_amount: after which refusals for money the caller will ask again (tentative.h).
+ * reroutes: the caller tries another target if a provider's budget refuses, so no call is refused. */
 #define PROTO_FIELDS_reserve(F)                                                                    \
     F(SECRET, token, 0)                                                                            \
     F(U32, price_version, 0)                                                                       \
@@ -519,7 +534,9 @@ enum proto_reserve_flag {
     F(I64, others_amount, 0)                                                                       \
     F(U8, alone, 0)                                                                                \
     F(BOOL, waits, 0)                                                                              \
-    F(I64, least_amount, 0)
+    F(I64, least_amount, 0)                                                                        \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(BOOL, reroutes, 0)
 PROTO_DECLARE(reserve)
 
 enum proto_cost_source {
@@ -865,13 +882,16 @@ PROTO_DECLARE(org_open)
     X(137, batch_store, 1, batches, OWN_BATCHES, passes)                                           \
     X(138, batch_use, 1, call, OWN_BATCHES, passes)                                                \
     X(139, batch_set, 0, manage, OWN_BATCHES, refused)                                             \
-    X(140, providers_put, 0, providers, PROVIDERS, passes)
+    X(140, providers_put, 0, providers, PROVIDERS, passes)                                         \
+    X(150, child_create, 1, call, CHILDREN, refused)                                               \
+    X(151, child_revoke, 1, call, CHILDREN, passes)                                                \
+    X(152, child_end, 0, keys, CHILDREN, passes)
 
 enum proto_command_kind {
 #define X(number, name, ...) PROTO_CMD_##name = number,
     PROTO_COMMANDS(X)
 #undef X
-        PROTO_CMD_MAX = 141
+        PROTO_CMD_MAX = 153
 };
 
 /* The column `level`; PROTO_LEVEL_FIRST for an unknown kind. Ask proto_level_of, which tests replace. */

@@ -102,13 +102,15 @@ PROTO_DECLARE(query_head)
     X(49, providers, providers_row, none, none)     /* one row; see providers.h */                 \
     X(52, edges, edge_row, none, none) /* see edges.h */                                           \
     /* one page, of head.org or of all. Also without a credential; then it names no org */         \
-    X(53, attention, attention_row, read, none)
+    X(53, attention, attention_row, read, none)                                                    \
+    X(54, children, child_row, read, none)          /* see child.h for both */                     \
+    X(55, child, child_row, read, call)
 
 /* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org. */
 enum { PROTO_BUDGETS_BINDING = 1 };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
-enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 53 };
+enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 55 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all.
@@ -122,7 +124,8 @@ enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 53 };
  * stops_us: as in key_row, of the credential or of the user's keys. stops_soon: its notice has begun.
  * lists: all lists of models that bind the credential (proto_lists_next); empty: at most the key's own.
  * With them, `models` has the first entries that all of them allow, or else PROTO_NO_MODEL.
- * maker_left: the user who made this secret is no longer an active admin or owner (batches.h). */
+ * maker_left: the user who made this secret is no longer an active admin or owner (batches.h).
+ * child: the credential is this child of `key`. Its label and end are given, and no member. */
 #define PROTO_FIELDS_identity(F)                                                                   \
     F(BOOL, operator, 0)                                                                           \
     F(UUID, org, 0)                                                                                \
@@ -153,7 +156,9 @@ enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 53 };
     F(I64, stops_us, 0)                                                                            \
     F(BOOL, stops_soon, 0)                                                                         \
     F(BIN, lists, PROTO_LISTS_MAX)                                                                 \
-    F(BOOL, maker_left, 0)
+    F(BOOL, maker_left, 0)                                                                         \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(U64, child, 0)
 PROTO_DECLARE(identity)
 
 /* number: its place in the list of orgs. settled, refused: numbers of calls. overrun_today: what
@@ -162,7 +167,8 @@ PROTO_DECLARE(identity)
  * present offset. drawn: what it owes on its credit line. credit_left: what it may still draw.
  * uncapped: its line is unlimited, and no budget of the whole org refuses calls.
  * title: as in people_set. A deleted org is `paused`, too. revision: as in a rebate.
- * debt: money that was taken back while calls hold it (ledger/core/debt.h). */
+ * debt: money that was taken back while calls hold it (ledger/core/debt.h).
+ * set_aside: the part of the balance that is kept for child keys (ledger/core/aside.h). */
 #define PROTO_FIELDS_org_row(F)                                                                    \
     F(U32, number, 0)                                                                              \
     F(UUID, org, 0)                                                                                \
@@ -212,7 +218,9 @@ PROTO_DECLARE(identity)
     F(U32, revision, 0)                                                                            \
     F(STR, models, PROTO_LIST_MAX)                                                                 \
     F(LEVEL, owed, PROTO_LEVEL_DEBT)                                                               \
-    F(I64, debt, 0)
+    F(I64, debt, 0)                                                                                \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(I64, set_aside, 0)
 PROTO_DECLARE(org_row)
 
 #define PROTO_FIELDS_team_row(F)                                                                   \
@@ -231,7 +239,8 @@ PROTO_DECLARE(team_row)
  * shared. stop: enum proto_key_stop. stops_us: it stops then, unless its member signs in before;
  * 0: it does not, or it has stopped.
  * maker_left: the user who made the key's newest secret is no longer an active admin or owner.
- * maker: that user, for a shared key; 0: no user. */
+ * maker: that user, for a shared key; 0: no user.
+ * children: as in key_set. has_children: the query `children` may have rows for it. */
 #define PROTO_FIELDS_key_row(F)                                                                    \
     F(U32, key, 0)                                                                                 \
     F(U32, team, 0)                                                                                \
@@ -255,9 +264,13 @@ PROTO_DECLARE(team_row)
     F(I64, stops_us, 0)                                                                            \
     F(BOOL, maker_left, 0)                                                                         \
     F(LEVEL, makers, PROTO_LEVEL_MAKERS)                                                           \
-    F(U32, maker, 0)
+    F(U32, maker, 0)                                                                               \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(U32, children, 0)                                                                            \
+    F(BOOL, has_children, 0)
 PROTO_DECLARE(key_row)
 
+PROTO_DECLARE(child_row)
 PROTO_DECLARE(note_row)
 
 /* member, address: the user who made it. stopped: it does not work because of that user.
@@ -290,7 +303,8 @@ PROTO_DECLARE(customer_row)
  * shared: new names share it, this one among them.
  * key_revoked: it is the budget of a revoked key. member, address: whose budget or counter it is. The
  * query `budget` takes a member's number in decimal as the name.
- * From outlook on: see forecast.h; all 0 if the row has no counter, or no call can count in it. */
+ * From outlook on: see forecast.h; all 0 if the row has no counter, or no call can count in it.
+ * set_aside: what is kept for child keys. It is part of neither `held` nor `left`. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \
     F(U32, budget, 0)                                                                              \
     F(U32, generation, 0)                                                                          \
@@ -327,7 +341,9 @@ PROTO_DECLARE(customer_row)
     F(I64, forecast, 0)                                                                            \
     F(I64, runs_out_us, 0)                                                                         \
     F(I64, forecast_from_us, 0)                                                                    \
-    F(I64, counts_since_us, 0)
+    F(I64, counts_since_us, 0)                                                                     \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(I64, set_aside, 0)
 PROTO_DECLARE(budget_row)
 
 /* bound: to how many of the org, its teams and its keys. */

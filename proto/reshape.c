@@ -28,6 +28,8 @@ bool proto_reshape_result(struct proto_writer *w, struct proto_str result)
     v.code = old_code(w, v.code);
     if (v.shape >= PROTO_SHAPE_stopped && w->level != 0 && w->level < PROTO_LEVEL_LEAVERS)
         v.shape = PROTO_SHAPE_empty;
+    if (v.shape >= PROTO_SHAPE_cut && w->level != 0 && w->level < PROTO_LEVEL_CHILDREN)
+        v.shape = PROTO_SHAPE_empty;
     return proto_result_put(w, &v);
 }
 

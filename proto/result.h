@@ -50,7 +50,10 @@ PROTO_DECLARE(rate)
  * the notice of that has begun; else 0.
  * member: the user who owns the personal key, or 0 for a shared key. Each OK to a reserve has it.
  * If the admin who made the secret has left (batches.h), member is PROTO_KEY_ALONE plus the key's
- * number. No user has that number, so the secret reaches no member's stored responses. */
+ * number. No user has that number, so the secret reaches no member's stored responses.
+ * child: the sender of the reserve is this child of `key`. If it or an ancestor has the least left,
+ * `budget` is PROTO_BUDGET_OF_CHILD. */
+#define PROTO_BUDGET_OF_CHILD UINT32_MAX
 #define PROTO_KEY_ALONE UINT32_C(0x80000000)
 #define PROTO_FIELDS_reserved(F)                                                                   \
     F(UUID, org, 0)                                                                                \
@@ -72,7 +75,9 @@ PROTO_DECLARE(rate)
     F(LEVEL, skipped, PROTO_LEVEL_SKIPPED)                                                         \
     F(BOOL, above_soft, 0)                                                                         \
     F(I64, stops_us, 0)                                                                            \
-    F(U32, member, 0)
+    F(U32, member, 0)                                                                              \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(U64, child, 0)
 PROTO_DECLARE(reserved)
 /* LIMIT_..., REQUEST_EXCEEDS_LIMIT: the limit that refuses; of several, the one with the longest
  * wait. scope, subject: as in `refused`. instance: the team's name, the key's label, or the name that
@@ -99,7 +104,9 @@ PROTO_DECLARE(limited)
  * shared: it is the counter that new names share after too many of them; instance is empty.
  * unconfirmed: the part of `held` whose holds' deadlines have passed.
  * needed: the amount that did not fit. reset_us: end of the window; 0: it has none.
- * status: HTTP status that the budget sets, 402 or 429. narrowed: it counts only some models. */
+ * status: HTTP status that the budget sets, 402 or 429. narrowed: it counts only some models.
+ * child: the budget is this child key's, and `budget` is 0. set_aside: the part of `held` that is
+ * kept for other child keys. */
 #define PROTO_FIELDS_refused(F)                                                                    \
     F(UUID, org, 0)                                                                                \
     F(U32, budget, 0)                                                                              \
@@ -119,11 +126,15 @@ PROTO_DECLARE(limited)
     F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
     F(BOOL, narrowed, 0)                                                                           \
     F(LEVEL, other_models, PROTO_LEVEL_OTHERS)                                                     \
-    F(BOOL, of_others, 0) /* the budget counts only the reserve's `others` */
+    F(BOOL, of_others, 0) /* the budget counts only the reserve's `others` */                      \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(U64, child, 0)                                                                               \
+    F(I64, set_aside, 0)
 PROTO_DECLARE(refused)
 /* INSUFFICIENT_CREDIT, CREDIT_IN_FLIGHT, CREDIT_UNCONFIRMED: the amount needed, and the balances.
  * unconfirmed: the part of `held` whose holds' deadlines have passed.
- * credit_left: the unused part of the credit line, if that could pay for the command. */
+ * credit_left: the unused part of the credit line, if that could pay for the command.
+ * set_aside: so much of available, promo and credit_left is kept for other child keys. */
 #define PROTO_FIELDS_short_of(F)                                                                   \
     F(UUID, org, 0)                                                                                \
     F(I64, needed, 0)                                                                              \
@@ -132,7 +143,9 @@ PROTO_DECLARE(refused)
     F(I64, held, 0)                                                                                \
     F(I64, unconfirmed, 0)                                                                         \
     F(LEVEL, advice, PROTO_LEVEL_TOKENS)                                                           \
-    F(I64, credit_left, 0)
+    F(I64, credit_left, 0)                                                                         \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(I64, set_aside, 0)
 PROTO_DECLARE(short_of)
 /* A settled or released hold. released: given back. written_off: the part of the cost that the org
  * is not charged, because of its balance or its overrun_limit.
@@ -207,6 +220,18 @@ PROTO_DECLARE(unlisted)
 #define PROTO_FIELDS_stopped(F) F(U8, stop, 0)
 PROTO_DECLARE(stopped)
 
+/* The answer to child_create. first: the id of the command that has made the child. */
+#define PROTO_FIELDS_cut(F)                                                                        \
+    F(UUID, org, 0)                                                                                \
+    F(U64, child, 0)                                                                               \
+    F(UUID, first, 0)
+PROTO_DECLARE(cut)
+/* QUOTA_EXCEEDED by a bound on child keys. bound: enum proto_child_bound. */
+#define PROTO_FIELDS_child_quota(F)                                                                \
+    F(U8, bound, 0)                                                                                \
+    F(U32, limit, 0)
+PROTO_DECLARE(child_quota)
+
 /* Why a node did not propose the command. For people; never in the log. */
 #define PROTO_FIELDS_because(F) F(STR, reason, PROTO_REASON_MAX)
 PROTO_DECLARE(because)
@@ -227,7 +252,9 @@ PROTO_DECLARE(because)
     X(12, limited)                                                                                 \
     X(13, leased)                                                                                  \
     X(14, stopped)                                                                                 \
-    X(15, unlisted)
+    X(15, unlisted)                                                                                \
+    X(16, cut)                                                                                     \
+    X(17, child_quota)
 
 enum proto_shape {
 #define X(number, name) PROTO_SHAPE_##name = number,

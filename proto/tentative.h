@@ -14,11 +14,24 @@ static inline __int128 proto_unspent(const struct proto_result *r)
     const struct proto_refused *budget = &r->body.refused;
     const struct proto_short_of *org = &r->body.short_of;
     if (r->shape == PROTO_SHAPE_refused)
-        return (__int128)budget->limit - budget->spent - budget->unconfirmed;
+        return (__int128)budget->limit - budget->spent - budget->unconfirmed - budget->set_aside;
     if (r->shape == PROTO_SHAPE_short_of)
         return (__int128)org->available + org->promo + org->credit_left + org->held -
-               org->unconfirmed;
+               org->unconfirmed - org->set_aside;
     return 0;
+}
+
+/* Returns whether the call may fit when the running calls have ended. Money that is set aside for
+ * child keys gives the same codes, but does not return so soon. */
+static inline bool proto_only_holds_refuse(const struct proto_result *r)
+{
+    if (r->code != PROTO_BUDGET_IN_FLIGHT && r->code != PROTO_CREDIT_IN_FLIGHT)
+        return false;
+    if (r->shape == PROTO_SHAPE_refused && r->body.refused.set_aside > 0)
+        return r->body.refused.needed <= proto_unspent(r);
+    if (r->shape == PROTO_SHAPE_short_of && r->body.short_of.set_aside > 0)
+        return r->body.short_of.needed <= proto_unspent(r);
+    return true;
 }
 
 /* waits: the caller asks again if only open holds keep the call out. least_amount: otherwise it asks
@@ -26,7 +39,7 @@ static inline __int128 proto_unspent(const struct proto_result *r)
 static inline bool proto_is_tentative(const struct proto_result *r, bool waits,
                                       int64_t least_amount)
 {
-    if (r->code == PROTO_BUDGET_IN_FLIGHT || r->code == PROTO_CREDIT_IN_FLIGHT)
+    if (proto_only_holds_refuse(r))
         return waits;
     return least_amount > 0 && proto_unspent(r) >= least_amount;
 }

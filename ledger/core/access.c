@@ -3,6 +3,7 @@
  */
 #include "ledger/core/access.h"
 
+#include "ledger/core/models.h"
 #include "ledger/core/user.h"
 
 _Static_assert((PROTO_LIST_operator - 1) * (PROTO_LIST_MAX + 2) +
@@ -105,11 +106,13 @@ static void put_byte(struct proto_text *t, unsigned byte)
 }
 
 /* A name with a comma cannot be an entry. It is left out, so edges refuse it. */
-static void put_own(struct proto_text *t, const struct proto_identity *v)
+static void put_own(struct proto_text *t, uint32_t n, const struct proto_allowed *models)
 {
+    if (n == 0)
+        return;
     put_byte(t, PROTO_LIST_key);
-    for (uint32_t i = 0; i < v->models.n; i++) {
-        const struct proto_str name = v->models.e[i].model;
+    for (uint32_t i = 0; i < n; i++) {
+        const struct proto_str name = models[i].model;
         proto_text_put(t, i > 0 ? "," : "");
         if (memchr(name.p, ',', name.n))
             proto_text_put(t, PROTO_NO_MODEL);
@@ -119,22 +122,31 @@ static void put_own(struct proto_text *t, const struct proto_identity *v)
     put_byte(t, '\n');
 }
 
-void core_lists_tell(struct core_machine *m, const struct core_org *org, struct proto_identity *v)
+void core_lists_tell(struct core_machine *m, const struct core_org *org,
+                     const struct core_path *path, struct proto_identity *v)
 {
     struct proto_text t = proto_text_over((char *)m->texts, PROTO_LISTS_MAX);
     struct proto_str entry;
+    put_own(&t, v->models.n, v->models.e);
+    const size_t own_bytes = t.n;
+    for (uint32_t i = 0; i < path->n; i++) {
+        struct proto_allowed models[PROTO_MAX_allowed];
+        put_own(&t, core_models_unpack(path->e[i]->tail, path->e[i]->models_bytes, models), models);
+    }
     for (unsigned owner = PROTO_LIST_member; owner <= PROTO_LIST_operator; owner++) {
         const struct proto_str list = list_for(m, &v->org, org, owner, v->team, v->member);
         if (list.n == 0)
             continue;
-        if (t.n == 0 && v->models.n > 0)
-            put_own(&t, v);
         put_byte(&t, owner);
         proto_text_raw(&t, list.p, list.n);
         put_byte(&t, '\n');
     }
-    if (t.n == 0)
+    if (t.n == own_bytes)
         return;
+    if (t.full) { /* Only children's lists can be too long. A part of them would allow too much. */
+        t = proto_text_over(t.base, PROTO_LISTS_MAX);
+        put_own(&t, 1, &(struct proto_allowed){proto_str_of(PROTO_NO_MODEL)});
+    }
     v->lists = core_str(t.base, t.n);
     struct proto_lists_walk walk = {.lists = v->lists, .rest = v->lists};
     v->models.n = 0;

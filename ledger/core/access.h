@@ -11,6 +11,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_ACCESS_H
 #define HOLDFAST_LEDGER_CORE_ACCESS_H
 
+#include "ledger/core/child.h"
 #include "ledger/core/handler.h"
 #include "proto/query.h"
 
@@ -47,8 +48,9 @@ unsigned core_lists_refuse(struct core_machine *m, const struct core_command *x,
 /* Adds the model lists to *v, which describes an API key. On entry, v->models is the key's own
  * list. The function collects that list and the lists of v->org, v->team and v->member in v->lists.
  * It then sets v->models to the models that all these lists allow. v->lists points into the state
- * machine's scratch memory. */
-void core_lists_tell(struct core_machine *m, const struct core_org *org, struct proto_identity *v);
+ * machine's scratch memory. The lists of a child key's path are added as further lists of the key. */
+void core_lists_tell(struct core_machine *m, const struct core_org *org,
+                     const struct core_path *path, struct proto_identity *v);
 
 /* Returns OK if the command's sender may change this member's model list or rate limit, and
  * FORBIDDEN otherwise. */

@@ -210,14 +210,18 @@ enum proto_code core_answer_short(struct core_command *x, int64_t needed, int64_
     return code;
 }
 
-enum proto_code core_credit_check(struct core_machine *m, struct core_command *x, int64_t amount)
+enum proto_code core_credit_check(struct core_machine *m, struct core_command *x, int64_t amount,
+                                  bool inside)
 {
-    if (amount <= core_spendable(x->org))
+    const int64_t kept = inside ? 0 : x->org->aside.free;
+    if (amount <= core_spendable(x->org) - kept || amount == 0)
         return PROTO_OK;
-    if (x->org->topup_below != 0 && amount > x->topup_for &&
-        amount - core_spendable(x->org) <= core_billing_get(m, &x->org_id)->amount - x->org->debt)
-        x->topup_for = amount;
+    const int64_t needed = core_add_capped(amount, kept);
+    if (x->org->topup_below != 0 && needed > x->topup_for &&
+        needed - core_spendable(x->org) <= core_billing_get(m, &x->org_id)->amount - x->org->debt)
+        x->topup_for = needed;
     const enum proto_code code = core_answer_short(x, amount, x->org->credit_line);
+    x->r->body.short_of.set_aside = kept;
     if (m->group.level >= PROTO_LEVEL_TOKENS)
         x->r->body.short_of.credit_left = core_credit_left(x->org);
     return code;

@@ -33,7 +33,9 @@ void core_answer_balances(struct core_command *x);
 enum proto_code core_answer_short(struct core_command *x, int64_t needed, int64_t line);
 /* OK, or the refusal, if the balance does not cover a hold of this amount. It must be the last check
  * of a hold: else a key finds out the balance with amounts that its budgets refuse anyway. A
- * refusal notes in x->topup_for whether a top-up would help. */
-enum proto_code core_credit_check(struct core_machine *m, struct core_command *x, int64_t amount);
+ * refusal notes in x->topup_for whether a top-up would help. inside: the hold is on money that is
+ * set aside (aside.h). */
+enum proto_code core_credit_check(struct core_machine *m, struct core_command *x, int64_t amount,
+                                  bool inside);
 
 #endif

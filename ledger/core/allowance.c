@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/allowance.h"
 
+#include "ledger/core/child_end.h"
 #include "ledger/core/invitation.h"
 #include "ledger/core/user.h"
 
@@ -56,6 +57,8 @@ static bool stops_something(struct core_machine *m, const struct core_command *x
     case PROTO_CMD_key_revoke:
         key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, x->c->body.key_revoke.key);
         return key && !key->revoked;
+    case PROTO_CMD_child_end:
+        return core_child_revocable(m, core_child_get(m, &x->org_id, x->c->body.child_end.child));
     case PROTO_CMD_token_revoke:
         t = token(m, x, x->c->body.token_revoke.token);
         return t && !t->revoked;

@@ -5,8 +5,10 @@
  */
 #include "ledger/core/apikey.h"
 
+#include "ledger/core/access.h"
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_write.h"
+#include "ledger/core/child_end.h"
 #include "ledger/core/key_maker.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/models.h"
@@ -119,6 +121,20 @@ static void store_key(struct core_machine *m, struct core_command *x,
 }
 
 /* ---- create, set ---- */
+static void print_children(struct proto_text *t, uint32_t daily_max)
+{
+    proto_text_put(t, " children=");
+    proto_text_uint(t, daily_max);
+}
+
+static void set_children(struct core_machine *m, struct core_command *x, uint32_t number,
+                         uint32_t daily_max)
+{
+    if (daily_max != 0)
+        core_cuts_change(m, &x->org_id, number)->daily_max = daily_max;
+    print_children(&x->after, daily_max);
+}
+
 static bool settings_are_valid(int64_t expires_us, uint32_t n, const struct proto_allowed *models)
 {
     for (uint32_t i = 0; i < n; i++)
@@ -132,6 +148,8 @@ static enum proto_code create_check(const struct proto_command *c)
     const struct proto_key_create *k = &c->body.key_create;
     if (k->budget < 0 || k->budget == PROTO_NO_LIMIT)
         return PROTO_AMOUNT_INVALID;
+    if (k->children > PROTO_CHILD_CUTS_MAX || (k->children != 0 && k->no_children))
+        return PROTO_MALFORMED;
     return core_valid_if(k->window <= PROTO_WINDOW_LAST && (k->window != 0 || k->budget == 0) &&
                          public_is_valid(k->public) && !proto_hash_none(&k->secret) &&
                          settings_are_valid(k->expires_us, k->models.n, k->models.e));
@@ -220,7 +238,10 @@ static void create_run(struct core_machine *m, struct core_command *x)
     settings.models.n = c->models.n;
     memcpy(settings.models.e, c->models.e, sizeof c->models.e);
     set_secret(&head, &c->secret, c->public);
+    head.limited.may_cut = core_machine_level(m) >= PROTO_LEVEL_CHILDREN && !c->no_children;
     store_key(m, x, &head, &settings);
+    if (c->children != 0 || c->no_children)
+        set_children(m, x, number, c->children);
     index_key(m, x, number, head.user, &c->secret, c->public);
     if (c->window != 0)
         core_budget_of_key_make(m, x, number);
@@ -245,7 +266,8 @@ PROTO_DEFINE_MERGE(key_set)
 static enum proto_code set_check(const struct proto_command *c)
 {
     const struct proto_key_set *k = &c->body.key_set;
-    return core_valid_if(settings_are_valid(k->expires_us, k->models.n, k->models.e));
+    return core_valid_if(k->children <= PROTO_CHILD_CUTS_MAX &&
+                         settings_are_valid(k->expires_us, k->models.n, k->models.e));
 }
 
 static enum proto_code may_move(struct core_machine *m, const struct core_command *x,
@@ -261,6 +283,7 @@ static void move(struct core_machine *m, struct core_command *x, struct core_api
                  uint32_t team)
 {
     const uint32_t number = x->c->body.key_set.key;
+    core_children_end_all(m, &x->org_id, number);
     core_budget_index_key(m, x, number, false);
     count_in_team(m, x, key->team, -1);
     key->team = team;
@@ -296,7 +319,15 @@ static void set_run(struct core_machine *m, struct core_command *x)
     print_key(&x->before, number, key);
     if (head.team != key->team)
         move(m, x, key, head.team);
+    const bool sets_children = core_machine_level(m) >= PROTO_LEVEL_CHILDREN &&
+                               CORE_GIVES(&x->c->body.key_set, key_set, children);
+    if (sets_children) {
+        print_children(&x->before, core_cuts_daily_max(core_cuts_get(m, &x->org_id, number), key));
+        head.limited.may_cut = now.children != 0;
+    }
     store_key(m, x, &head, &now);
+    if (sets_children)
+        set_children(m, x, number, now.children);
 }
 
 const struct core_handler core_handle_key_set = {.check = set_check, .run = set_run};
@@ -334,6 +365,7 @@ void core_apikey_revoke(struct core_machine *m, struct core_command *x, uint32_t
     struct core_user *u = core_user_get(m, &x->org_id, key->user);
     if (u)
         take_from_user(m, u, number, key);
+    core_children_end_all(m, &x->org_id, number);
     key->revoked = 1;
     core_touch(m, key);
     x->org->live_keys--;
@@ -383,6 +415,7 @@ static void rotate_run(struct core_machine *m, struct core_command *x)
     struct core_key k;
     core_key_bytes(&k, CORE_TABLE_cred, key->cred.b, sizeof key->cred.b);
     struct core_cred *old = core_get(m, &k);
+    core_children_rotate(m, x, c->key, c->overlap_s);
     key->rotations++;
     key->overlap_us = c->overlap_s > 0 ? core_now_us(m) + c->overlap_s * INT64_C(1000000) : 0;
     if (old) {
@@ -442,6 +475,9 @@ static bool key_row(struct page *p, uint32_t number)
                               .spent = key->spent,
                               .team_name = core_page_name(p, PROTO_SCOPE_team, key->team)};
     core_authority_models(key, &v.models.n, v.models.e);
+    const struct core_cuts *cuts = core_cuts_get(p->m, &p->q->org, number);
+    v.children = core_cuts_daily_max(cuts, key);
+    v.has_children = core_cuts_oldest(p->m, cuts) != 0;
     if (!key->revoked && core_now_us(p->m) < key->overlap_us)
         v.overlap_us = key->overlap_us;
     const struct core_user *u = core_user_get(p->m, &p->q->org, key->user);

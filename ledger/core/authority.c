@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/authority.h"
 
+#include "ledger/core/child.h"
 #include "ledger/core/login.h"
 #include "ledger/core/models.h"
 #include "ledger/core/user.h"
@@ -39,6 +40,18 @@ static struct core_authority of_service(struct core_machine *m, uint32_t number)
                   (service->rights & PROTO_SERVICE_PROVIDERS ? PROTO_RIGHT_providers : 0)};
 }
 
+static struct core_authority of_child(struct core_machine *m, const struct core_child_cred *cred)
+{
+    struct core_child *c = core_child_get(m, &cred->org, cred->child);
+    if (!c || c->end_us + CORE_CHILD_KEEP_US < m->at.clock_us)
+        return (struct core_authority){.role = PROTO_ROLE_none};
+    return (struct core_authority){.role = PROTO_ROLE_key,
+                                   .rights = PROTO_RIGHT_identify | PROTO_RIGHT_call,
+                                   .org = cred->org,
+                                   .key = c->key,
+                                   .child = c};
+}
+
 struct core_authority core_authority_of(struct core_machine *m, const struct proto_hash *cred)
 {
     struct core_authority who = {.role = PROTO_ROLE_none};
@@ -52,8 +65,10 @@ struct core_authority core_authority_of(struct core_machine *m, const struct pro
     struct core_key k;
     core_key_bytes(&k, CORE_TABLE_cred, cred->b, sizeof cred->b);
     const struct core_cred *found = core_get(m, &k);
-    if (!found)
-        return of_login(m, core_login_valid(m, cred));
+    if (!found) {
+        const struct core_child_cred *child = core_child_cred_get(m, cred);
+        return child ? of_child(m, child) : of_login(m, core_login_valid(m, cred));
+    }
     if (proto_uuid_none(&found->org))
         return of_service(m, found->key);
     who.role = PROTO_ROLE_key;
@@ -71,7 +86,7 @@ bool core_secret_taken(struct core_machine *m, const struct proto_hash *secret)
     if (memcmp(secret->b, m->group.operator_hash.b, sizeof secret->b) == 0)
         return true;
     core_key_bytes(&k, CORE_TABLE_cred, secret->b, sizeof secret->b);
-    return core_get(m, &k) || core_login_get(m, secret);
+    return core_get(m, &k) || core_login_get(m, secret) || core_child_cred_get(m, secret);
 }
 
 static bool is_link(const struct core_login *login)
@@ -113,6 +128,8 @@ bool core_authority_may(const struct core_machine *m, const struct core_authorit
         return false;
     if (who->login)
         return login_may(m, who->login, c);
+    if (who->child)
+        return kind != PROTO_CMD_batch_use;
     return kind != PROTO_CMD_session_start && kind != PROTO_CMD_session_end &&
            kind != PROTO_CMD_org_open && kind != PROTO_CMD_invite_accept;
 }
@@ -121,6 +138,9 @@ bool core_authority_may_read(const struct core_authority *who, unsigned kind)
 {
     if (who->login && kind == PROTO_QUERY_outbox)
         return false;
+    if (who->child) /* The other queries of a key would show the root's usage and batches. */
+        return kind == PROTO_QUERY_whoami || kind == PROTO_QUERY_rules ||
+               kind == PROTO_QUERY_topup || kind == PROTO_QUERY_child;
     return proto_rights_read(who->rights, kind);
 }
 
@@ -204,6 +224,18 @@ struct core_apikey *core_authority_key_standing(struct core_machine *m,
     else
         return key;
     return NULL;
+}
+
+struct core_apikey *core_authority_key(struct core_machine *m, const struct core_authority *who,
+                                       enum proto_code *code)
+{
+    struct core_standing s;
+    struct core_path path;
+    struct core_apikey *key = core_authority_key_standing(m, who, NULL, code, &s);
+    if (!key || !who->child)
+        return key;
+    *code = core_child_check(m, &who->org, who->child, &path);
+    return *code == PROTO_OK ? key : NULL;
 }
 
 unsigned core_authority_stop(struct core_machine *m, const struct proto_hash *cred)

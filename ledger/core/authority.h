@@ -16,6 +16,7 @@ struct core_authority {
     uint32_t stale;           /* as in struct core_cred */
     uint32_t maker;           /* the user who made this secret for another user; 0: none */
     struct core_login *login; /* NULL: it is none (login.h) */
+    struct core_child *child; /* NULL, or it is this child of `key` (child.h) */
 };
 
 struct core_authority core_authority_of(struct core_machine *m, const struct proto_hash *cred);
@@ -41,16 +42,14 @@ enum proto_code core_authority_may_give(const struct core_machine *m,
                                         const struct core_authority *who, unsigned role);
 
 /* The record of a key that may be used now; else NULL, and *code says why. *s is set only for a
- * personal key, and in a blocked team. org: NULL, or the key's, which can spare a lookup. */
+ * personal key, and in a blocked team. org: NULL, or the key's, which can spare a lookup.
+ * Of a child key, it checks only the root: call core_child_check next. */
 struct core_apikey *core_authority_key_standing(struct core_machine *m,
                                                 const struct core_authority *who,
                                                 const struct core_org *org, enum proto_code *code, struct core_standing *s);
-static inline struct core_apikey *
-core_authority_key(struct core_machine *m, const struct core_authority *who, enum proto_code *code)
-{
-    struct core_standing s;
-    return core_authority_key_standing(m, who, NULL, code, &s);
-}
+/* The same, and it checks a child key, too. */
+struct core_apikey *core_authority_key(struct core_machine *m, const struct core_authority *who,
+                                       enum proto_code *code);
 /* What a refusal of this key or admin token tells as its cause (enum proto_key_stop); 0: nothing. */
 unsigned core_authority_stop(struct core_machine *m, const struct proto_hash *cred);
 static inline bool core_code_may_be_stop(unsigned code)

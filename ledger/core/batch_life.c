@@ -32,7 +32,7 @@ static struct core_hold *leave_rates(struct core_machine *m, const struct core_c
                                      struct core_hold *h, const struct proto_uuid *id)
 {
     uint8_t kept[CORE_VALUE_MAX];
-    const size_t size = core_hold_size(h->counters, core_hold_parts_n(h), 0);
+    const size_t size = core_hold_size(h->counters, core_hold_words(h), 0);
     struct core_key k;
     core_rate_end(m, &x->org_id, x->org, h);
     memcpy(kept, h, size);
@@ -73,6 +73,8 @@ static void open_run(struct core_machine *m, struct core_command *x)
         return;
     if (!h) {
         core_answer(x, PROTO_HOLD_UNKNOWN);
+    } else if (core_hold_has_child(h)) {
+        core_answer(x, PROTO_FORBIDDEN);
     } else if (core_hold_is_batch(h)) {
         core_answer_created(x, core_batch_of_hold(m, &x->org_id, &v->hold).number);
         x->r->flags = PROTO_FLAG_DUPLICATE;

@@ -231,12 +231,5 @@ static void use_run(struct core_machine *m, struct core_command *x)
     add_count(m, &x->org_id, all.kind, all.whose, all.until_us, 0);
 }
 
-/* Only a key has requests to count. */
-static enum proto_code use_may(struct core_machine *m, const struct core_command *x)
-{
-    (void)m;
-    return x->who.role == PROTO_ROLE_key ? PROTO_OK : PROTO_FORBIDDEN;
-}
-
 const struct core_handler core_handle_batch_use = {
-    .check = use_check, .may = use_may, .run = use_run};
+    .check = use_check, .may = core_may_if_key, .run = use_run};

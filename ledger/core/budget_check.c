@@ -195,7 +195,7 @@ static void add_of_member(struct core_machine *m, const struct core_subject *s,
     }
 }
 
-/* All scopes but `model`. */
+/* All scopes but `model` and `provider`. */
 static void add_of_caller(struct core_machine *m, const struct core_subject *s,
                           struct core_budget_matches *matches)
 {
@@ -249,6 +249,10 @@ void core_budget_match_model(struct core_machine *m, const struct core_subject *
     matches->model = model;
     if (s->org->budgets_in_scope[PROTO_SCOPE_model] != 0)
         add_of_model(m, s, model, matches);
+    if (s->org->provider_budgets != 0 && model->provider.n > 0) {
+        add_indexed(m, s, PROTO_SCOPE_provider, false, 0, model->provider, matches);
+        add_indexed(m, s, PROTO_SCOPE_provider, true, 0, model->provider, matches);
+    }
     if (matches->narrowed) {
         matches->again = true;
         add_of_caller(m, s, matches);
@@ -324,7 +328,7 @@ static int64_t unconfirmed_of(const struct core_budget_match *match)
 static int64_t spared(const struct core_budget_matches *matches,
                       const struct core_budget_match *match)
 {
-    return matches->running || !match->counter ? 0 : match->counter->growing / 2;
+    return matches->running || match->inside || !match->counter ? 0 : match->counter->growing / 2;
 }
 
 static int64_t raised(const struct core_budget_match *match)
@@ -339,8 +343,8 @@ int64_t core_budget_limit(const struct core_budget_match *match)
 
 static int64_t headroom(const struct core_budget_match *match)
 {
-    return core_budget_limit(match) -
-           core_add_capped(core_budget_spent(match), core_budget_held(match));
+    const int64_t used = core_add_capped(core_budget_spent(match), core_budget_held(match));
+    return core_budget_limit(match) - core_add_capped(used, match->aside);
 }
 
 /* Which of two refusing budgets is named: the one with less headroom, then the narrower scope, then
@@ -368,13 +372,8 @@ static enum proto_code refuse(struct core_machine *m, const struct core_budget_m
 {
     const struct core_budget *b = match->budget;
     const int64_t limit = core_budget_limit(match);
-    enum proto_code code = PROTO_BUDGET_IN_FLIGHT;
-    if (amount > limit)
-        code = PROTO_REQUEST_EXCEEDS_BUDGET;
-    else if (amount > limit - core_budget_spent(match))
-        code = PROTO_BUDGET_EXCEEDED;
-    else if (amount > limit - core_budget_spent(match) - unconfirmed_of(match))
-        code = PROTO_BUDGET_UNCONFIRMED;
+    const enum proto_code code =
+        core_budget_code(amount, limit, core_budget_spent(match), unconfirmed_of(match));
     *r = (struct proto_result){.code = (uint16_t)code, .shape = PROTO_SHAPE_refused};
     r->body.refused = (struct proto_refused){
         .org = *org,
@@ -386,7 +385,8 @@ static enum proto_code refuse(struct core_machine *m, const struct core_budget_m
         .label = core_str(b->label, b->label_n),
         .window = b->window,
         .spent = core_budget_spent(match),
-        .held = core_budget_held(match),
+        .held = core_add_capped(core_budget_held(match), match->aside),
+        .set_aside = match->aside,
         .unconfirmed = unconfirmed_of(match),
         .limit = limit,
         .needed = amount,

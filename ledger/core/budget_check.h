@@ -27,6 +27,8 @@ struct core_budget_match {
     struct proto_str instance; /* the name that matched */
     bool replaced;             /* a default for members that only counts (budget_member.h) */
     bool of_others;            /* it applies only to the call's other models (budget_others.h) */
+    bool inside;               /* the call uses money that is set aside in it (aside.h) */
+    int64_t aside;             /* what the call must leave of such money */
     int64_t part;              /* with of_others: what the reserve or extend needs of it */
 };
 struct core_budget_matches {
@@ -66,7 +68,7 @@ bool core_budget_counts_model(const struct core_budget *b, const struct proto_ca
 /* The budgets that apply to a new hold, but for those of its model. */
 void core_budget_match(struct core_machine *m, const struct core_subject *s,
                        struct core_budget_matches *matches);
-/* Adds the budgets of a model, in place of those of the model before. */
+/* Adds the budgets of a model and its provider, in place of those of the model before. */
 void core_budget_match_model(struct core_machine *m, const struct core_subject *s,
                              const struct proto_candidate *model,
                              struct core_budget_matches *matches);
@@ -78,6 +80,16 @@ void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org
 enum proto_code core_budget_check(struct core_machine *m, const struct core_budget_matches *matches,
                                   const struct proto_uuid *org, int64_t amount,
                                   struct proto_result *r);
+/* The code for an amount that does not fit a budget with these figures. */
+static inline enum proto_code core_budget_code(int64_t amount, int64_t limit, int64_t spent,
+                                               int64_t unconfirmed)
+{
+    if (amount > limit)
+        return PROTO_REQUEST_EXCEEDS_BUDGET;
+    if (amount > limit - spent)
+        return PROTO_BUDGET_EXCEEDED;
+    return amount > limit - spent - unconfirmed ? PROTO_BUDGET_UNCONFIRMED : PROTO_BUDGET_IN_FLIGHT;
+}
 /* The fields of that name in proto_reserved. */
 struct core_budget_left {
     uint32_t budget;

@@ -25,7 +25,7 @@ enum proto_code core_others_check(struct proto_str others)
     struct proto_reader r = proto_reader_over(others.p, others.n);
     struct proto_candidate other;
     while (r.p != r.end) {
-        if (!proto_candidate_get(&r, &other))
+        if (!proto_candidate_get(&r, &other) || other.provider.n > 0)
             return PROTO_MALFORMED;
         if (other.amount < 0)
             return PROTO_AMOUNT_INVALID;
@@ -55,11 +55,13 @@ static void add_part(struct core_budget_matches *matches, const struct core_budg
 }
 
 static void add_parts(struct core_machine *m, const struct core_subject *s, struct proto_str others,
-                      bool only_blocking, struct core_budget_matches *matches)
+                      struct proto_str provider, bool only_blocking,
+                      struct core_budget_matches *matches)
 {
     struct proto_reader r = proto_reader_over(others.p, others.n);
     struct core_budget_matches found = {.narrowed = matches->narrowed};
     for (struct proto_candidate other; !matches->overflow && next_other(&r, &other);) {
+        other.provider = provider;
         core_budget_match_model(m, s, &other, &found);
         matches->overflow = found.overflow;
         for (uint32_t i = 0; i < found.n; i++)
@@ -75,11 +77,12 @@ void core_others_match(struct core_machine *m, const struct core_subject *s,
     if (matches->overflow || c->alone >> candidate & 1)
         return;
     const uint32_t first = matches->n;
-    add_parts(m, s, c->others, false, matches);
+    const struct proto_str provider = c->candidates.e[candidate].provider;
+    add_parts(m, s, c->others, provider, false, matches);
     if (matches->overflow) { /* A budget that only alerts must not refuse the call. */
         matches->n = first;
         matches->overflow = matches->has_parts = false;
-        add_parts(m, s, c->others, true, matches);
+        add_parts(m, s, c->others, provider, true, matches);
     }
     const int64_t most = MIN(c->others_amount, c->candidates.e[candidate].amount);
     for (uint32_t i = first; i < matches->n; i++)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The queries `budgets` and `budget`: budgets with what they have counted.
  */
+#include "ledger/core/aside.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/forecast.h"
@@ -95,8 +96,10 @@ static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name
         v.left = core_add_capped(v.limit, v.raised) - v.spent - v.held;
     else
         v.left = PROTO_NO_LIMIT;
-    if (v.left < 0)
-        v.left = 0;
+    if (counts && !v.deleted)
+        v.set_aside = core_aside_kept(p->m, &p->q->org, p->org, &found);
+    if (v.limit != PROTO_NO_LIMIT)
+        v.left = v.left > v.set_aside ? v.left - v.set_aside : 0;
     if (counts && !v.deleted && !v.key_revoked)
         add_forecast(p, &found, &v);
     RETURN_ROW(p, budget_row, &v)

@@ -170,6 +170,10 @@ static struct proto_str downgrade_of(const struct core_budget *b)
 static void count_in_scope(struct core_machine *m, struct core_command *x,
                            const struct core_budget *b, int more)
 {
+    if (b->scope == PROTO_SCOPE_provider) {
+        x->org->provider_budgets = (uint16_t)(x->org->provider_budgets + more);
+        return;
+    }
     if (b->scope != PROTO_SCOPE_member) {
         x->org->budgets_in_scope[b->scope] = (uint16_t)(x->org->budgets_in_scope[b->scope] + more);
         return;
@@ -525,7 +529,8 @@ static void put_run(struct core_machine *m, struct core_command *x)
         now = settings(old);
         proto_budget_put_merge(&now, c);
         const bool early =
-            now.scope == PROTO_SCOPE_member && core_machine_level(m) < PROTO_LEVEL_PEOPLE;
+            (now.scope == PROTO_SCOPE_member && core_machine_level(m) < PROTO_LEVEL_PEOPLE) ||
+            (now.scope == PROTO_SCOPE_provider && core_machine_level(m) < PROTO_LEVEL_CHILDREN);
         code = early ? PROTO_MALFORMED : settings_check(&now);
     }
     if (!proto_str_eq(now.selector,

@@ -4,27 +4,13 @@
 #include "ledger/core/call.h"
 
 #include "ledger/core/calendar.h"
+#include "ledger/core/child_hold.h"
 #include "ledger/core/name.h"
-
-/* Takes the blanks off the names of a reserve or a tally. */
-static void trim_names(const struct core_machine *m, struct proto_command *c)
-{
-    struct proto_reserve *r = &c->body.reserve;
-    struct proto_tally *t = &c->body.tally;
-    struct proto_str *const names[][4] = {{&r->customer, &r->user, &r->agent, &r->session},
-                                          {&t->customer, &t->user, &t->agent, &t->session}};
-    for (unsigned i = 0; i < sizeof *names / sizeof **names; i++) {
-        struct proto_str *name = names[c->head.kind == PROTO_CMD_tally][i];
-        *name = core_name_plain(m, *name);
-    }
-}
 
 void core_call_tell(struct core_machine *m, const struct core_org *org, struct core_call *call)
 {
     if (!m->observer.on_call)
         return;
-    const struct proto_command *command = call->command;
-    struct proto_command copy;
     const struct proto_span day = core_org_window_now(m, org, PROTO_WINDOW_daily);
     call->index = m->at.index;
     call->ordinal = m->ordinal;
@@ -34,15 +20,30 @@ void core_call_tell(struct core_machine *m, const struct core_org *org, struct c
     call->utc_offset = (int8_t)(call->offset_minutes / 60);
     call->day_start_us = day.start_us;
     call->day_end_us = day.end_us;
-
-    if (call->event == PROTO_EVENT_OPENED || call->event == PROTO_EVENT_REFUSED) {
-        copy = *command;
-        trim_names(m, &copy);
-        call->command = &copy;
-        call->env = core_name_plain(m, call->env);
-    }
     m->observer.on_call(m->observer.ctx, call);
-    call->command = command;
+}
+
+void core_call_tell_named(struct core_machine *m, const struct core_command *x,
+                          const struct core_apikey *key, struct core_call *call)
+{
+    if (!m->observer.on_call)
+        return;
+    struct proto_command copy = *x->c;
+    struct proto_reserve *r = &copy.body.reserve;
+    struct proto_tally *t = &copy.body.tally;
+    struct proto_str *const of_kind[][CORE_CHILD_LABEL] = {
+        {&r->customer, &r->user, &r->agent, &r->session, &call->env},
+        {&t->customer, &t->user, &t->agent, &t->session, &call->env}};
+    struct proto_str *const *names = of_kind[copy.head.kind == PROTO_CMD_tally];
+    if (x->who.child)
+        core_child_rename(x->who.child, names);
+    if (key && key->env_n > 0)
+        call->env = core_str(key->env, key->env_n);
+    for (unsigned i = 0; i < CORE_CHILD_LABEL; i++)
+        *names[i] = core_name_plain(m, *names[i]);
+    call->command = &copy;
+    core_call_tell(m, x->org, call);
+    call->command = x->c;
 }
 
 void core_call_refused(struct core_machine *m, const struct core_command *x, struct core_call *call)
@@ -53,9 +54,9 @@ void core_call_refused(struct core_machine *m, const struct core_command *x, str
     call->command = x->c;
     call->key = x->who.key;
     call->team = key ? key->team : 0;
-    if (key && key->env_n > 0)
-        call->env = core_str(key->env, key->env_n);
-    core_call_tell(m, x->org, call);
+    if (x->who.child)
+        core_path_refused(m, x, x->c->head.kind == PROTO_CMD_tally ? x->c->body.tally.calls : 1);
+    core_call_tell_named(m, x, key, call);
 }
 
 static enum proto_code tally_check(const struct proto_command *c)

@@ -5,6 +5,7 @@
 #include "ledger/core/batch.h"
 #include "ledger/core/budget_others.h"
 #include "ledger/core/call.h"
+#include "ledger/core/child_hold.h"
 #include "ledger/core/debt.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/rate.h"
@@ -106,6 +107,9 @@ static void pay_from_hold(const struct payment *p)
         core_debt_write_off(p->m, p->org_id, p->org, p->id);
     int64_t spent = ch->paid_cost + ch->paid_fee;
     int64_t others[CORE_HOLD_COUNTERS_ALL];
+    if (core_hold_has_child(p->h))
+        core_path_end(p->m, p->org_id, p->h, spent,
+                      !ch->command || ch->command->head.kind != PROTO_CMD_release);
     core_budget_end(p->m, p->org_id, p->h, spent, spent > amount ? spent - amount : 0,
                     spent_by_others(p, others));
 }

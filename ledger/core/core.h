@@ -218,7 +218,8 @@ struct core_courier {
 };
 struct core_courier core_machine_courier(struct core_machine *m, int64_t now_us);
 /* When the next hold expires: at its deadline, but not before the grace period is over. INT64_MAX:
- * none. The leader proposes an empty batch when its clock has passed this time. */
+ * none. The leader proposes an empty batch when its clock has passed this time. It is earlier if
+ * the money of a child key returns before. */
 int64_t core_machine_next_expiry(const struct core_machine *m);
 /* The same for the next head. */
 int64_t core_machine_next_head(const struct core_machine *m);
@@ -282,7 +283,7 @@ bool core_record_dead(const void *key, size_t klen, const void *value, size_t vl
                       int64_t clock_us);
 /* Where dead records can be: in CORE_DEAD_RANGES ranges of keys, from `from` up to, but without,
  * `to`. Each range is within one table (first byte). */
-enum { CORE_DEAD_RANGES = 15, CORE_DEAD_KEY = 7 };
+enum { CORE_DEAD_RANGES = 18, CORE_DEAD_KEY = 7 };
 void core_dead_range(unsigned i, int64_t clock_us, uint8_t from[CORE_DEAD_KEY], size_t *from_n,
                      uint8_t to[CORE_DEAD_KEY], size_t *to_n);
 /* Visits every record in memory, in any order. In replay those are all. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/dedup.h"
 
+#include "ledger/core/child.h"
 #include "ledger/core/hold.h"
 
 bool core_dedup_forgotten(const struct core_machine *m, int64_t id_us, int64_t horizon_us)
@@ -17,6 +18,18 @@ static bool answer_extended(struct core_machine *m, struct core_command *x)
     if (!h || h->state != CORE_HOLD_OPEN)
         return false;
     core_answer_held(m, x, h, core_hold_amount(h));
+    x->r->flags = PROTO_FLAG_DUPLICATE;
+    return true;
+}
+
+static bool answer_cut(struct core_machine *m, struct core_command *x)
+{
+    if (x->c->head.kind != PROTO_CMD_child_create)
+        return false;
+    const struct core_child_cred *made = core_child_cred_get(m, &x->c->body.child_create.secret);
+    if (!made)
+        return false;
+    core_answer_cut(x, made->child, &x->c->head.id);
     x->r->flags = PROTO_FLAG_DUPLICATE;
     return true;
 }
@@ -41,7 +54,7 @@ bool core_dedup_find(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_COMMAND_ID_REUSED);
         return true;
     }
-    if (d->code == PROTO_OK && answer_extended(m, x))
+    if (d->code == PROTO_OK && (answer_extended(m, x) || answer_cut(m, x)))
         return true;
     *x->r = (struct proto_result){.code = d->code, .flags = PROTO_FLAG_DUPLICATE};
     if (d->shape == PROTO_SHAPE_created) {

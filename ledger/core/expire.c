@@ -3,6 +3,7 @@
 
 #include "ledger/core/budget_check.h"
 #include "ledger/core/charge.h"
+#include "ledger/core/child_hold.h"
 #include "ledger/core/fee.h"
 #include "ledger/core/head.h"
 #include "ledger/core/low_balance.h"
@@ -26,6 +27,8 @@ static void suspend(struct core_machine *m, const struct core_open_hold *o, stru
     int64_t amount = core_hold_amount(h);
     int64_t seconds = org->unconfirmed_s > 0 ? org->unconfirmed_s : PROTO_UNCONFIRMED_S;
     core_budget_unconfirm(m, &o->org, h);
+    if (core_hold_has_child(h))
+        core_path_unconfirm(m, &o->org, h);
     core_rate_end(m, &o->org, org, h);
     core_hold_end(m, &o->org, org, h);
     h->state = CORE_HOLD_UNCONFIRMED;

@@ -6,6 +6,7 @@
  */
 #include "ledger/core/account.h"
 #include "ledger/core/budget_check.h"
+#include "ledger/core/child_hold.h"
 #include "ledger/core/fee.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/rate.h"
@@ -19,29 +20,33 @@ static enum proto_code extend_check(const struct proto_command *c)
     return v->amount < 0 ? PROTO_AMOUNT_INVALID : PROTO_OK;
 }
 
-/* Both the key that asks and the key that made the hold must be usable. */
+/* Both the key that asks and the key that made the hold must be usable. *path is the hold's. */
 static enum proto_code check_keys(struct core_machine *m, const struct core_command *x,
-                                  const struct core_hold *h)
+                                  const struct core_hold *h, struct core_path *path)
 {
     enum proto_code code = PROTO_OK;
     struct core_standing s;
     if (x->who.role == PROTO_ROLE_key &&
         !core_authority_key_standing(m, &x->who, x->org, &code, &s))
         return code;
+    if (x->who.child)
+        code = core_child_check(m, &x->org_id, x->who.child, path);
+    if (code != PROTO_OK)
+        return code;
     struct core_authority holder = {.role = PROTO_ROLE_key, .org = x->org_id, .key = h->key};
     (void)core_authority_key_standing(m, &holder, x->org, &code, &s);
-    return code;
+    return code == PROTO_OK ? core_child_check_hold(m, &x->org_id, h, path) : code;
 }
 
 static enum proto_code check_money(struct core_machine *m, struct core_command *x,
-                                   const struct core_hold *h, int64_t amount,
-                                   struct core_budget_matches *budgets)
+                                   const struct core_hold *h, const struct core_path *path,
+                                   int64_t amount, struct core_budget_matches *budgets)
 {
     core_budget_match_hold(m, &x->org_id, x->org, h, budgets);
     if (amount == 0)
         return PROTO_OK;
-    enum proto_code code = core_budget_check(m, budgets, &x->org_id, amount, x->r);
-    return code == PROTO_OK ? core_credit_check(m, x, amount) : code;
+    enum proto_code code = core_ceilings_check(m, x, path, budgets, amount);
+    return code == PROTO_OK ? core_credit_check(m, x, amount, core_path_inside(path)) : code;
 }
 
 static enum proto_code decide(struct core_machine *m, struct core_command *x,
@@ -56,14 +61,15 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
         return core_closed_get(m, &x->org_id, &c->hold) ? PROTO_HOLD_CLOSED : PROTO_HOLD_UNKNOWN;
     if (!core_short_hash_eq(&h->token, &token))
         return PROTO_UNAUTHORISED_HOLD;
-    enum proto_code code = check_keys(m, x, h);
+    struct core_path path;
+    enum proto_code code = check_keys(m, x, h, &path);
     if (code != PROTO_OK)
         return code;
     if (h->state != CORE_HOLD_OPEN)
         return PROTO_HOLD_CLOSED;
     if (!core_with_fee(core_fee_of(m, &x->org_id, x->org, h), c->amount, amount))
         return PROTO_AMOUNT_OVERFLOW;
-    return check_money(m, x, h, *amount, budgets);
+    return check_money(m, x, h, &path, *amount, budgets);
 }
 
 static void extend_hold(struct core_machine *m, struct core_command *x, struct core_hold *h,
@@ -72,6 +78,8 @@ static void extend_hold(struct core_machine *m, struct core_command *x, struct c
     const struct proto_extend *c = &x->c->body.extend;
     int64_t latest = h->created_us + CORE_HOLD_LIFE_US;
     core_budget_add(m, budgets, h, amount, c->whole);
+    if (core_hold_has_child(h))
+        core_path_add(m, &x->org_id, h, amount, c->whole);
     core_rate_extend(m, &x->org_id, x->org, h, c->tokens);
     core_hold_draw(m, &x->org_id, x->org, h, &c->hold, amount);
     h->extended += amount;

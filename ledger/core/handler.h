@@ -72,6 +72,12 @@ static inline enum proto_code core_may_if_fresh(struct core_machine *m,
     return core_authority_fresh(m, &x->who);
 }
 
+static inline enum proto_code core_may_if_key(struct core_machine *m, const struct core_command *x)
+{
+    (void)m;
+    return x->who.role == PROTO_ROLE_key ? PROTO_OK : PROTO_FORBIDDEN;
+}
+
 /* ---- results ---- */
 /* A result that is only a code; also OK. */
 static inline void core_answer(struct core_command *x, enum proto_code code)
@@ -95,6 +101,13 @@ static inline void core_answer_created(struct core_command *x, uint32_t number)
 {
     *x->r = (struct proto_result){.code = PROTO_OK, .shape = PROTO_SHAPE_created};
     x->r->body.created.number = number;
+}
+/* OK, with a child key and the id of the command that has made it. */
+static inline void core_answer_cut(struct core_command *x, uint64_t child,
+                                   const struct proto_uuid *first)
+{
+    *x->r = (struct proto_result){.code = PROTO_OK, .shape = PROTO_SHAPE_cut};
+    x->r->body.cut = (struct proto_cut){x->org_id, child, *first};
 }
 
 #endif

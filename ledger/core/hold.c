@@ -2,6 +2,7 @@
 #include "ledger/core/hold.h"
 
 #include "ledger/core/account.h"
+#include "ledger/core/child.h"
 
 #include <errno.h>
 
@@ -17,7 +18,8 @@ struct core_hold *core_hold_get(struct core_machine *m, const struct proto_uuid 
 bool core_hold_undecided(struct core_machine *m, const struct proto_uuid *org,
                          const struct core_hold *h)
 {
-    if (h->state != CORE_HOLD_OPEN)
+    struct core_path path;
+    if (h->state != CORE_HOLD_OPEN || core_child_check_hold(m, org, h, &path) != PROTO_OK)
         return true;
     const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, h->key);
     return key && key->revoked;

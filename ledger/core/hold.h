@@ -29,7 +29,7 @@ static inline int64_t core_hold_amount(const struct core_hold *h)
 struct core_hold *core_hold_get(struct core_machine *m, const struct proto_uuid *org,
                                 const struct proto_uuid *id);
 /* Whether the operator may say how the call ended. An edge still answers for an open hold, unless
- * its key was revoked: then the edge may be the thief. */
+ * its key was revoked or its child key has ended: then the edge may be the thief. */
 bool core_hold_undecided(struct core_machine *m, const struct proto_uuid *org,
                          const struct core_hold *h);
 /* For settle and release, which the hold's token authorises: sets x->org and *h (NULL: there is no

@@ -8,12 +8,17 @@
 static bool key_of(struct core_key *k, const struct core_command *x)
 {
     const struct proto_hash *value = &x->c->body.reserve.idempotency;
-    uint8_t rest[4 + sizeof(struct core_short_hash)];
+    uint8_t rest[4 + sizeof(struct core_short_hash) + 8];
+    size_t n = sizeof rest - 8;
     if (proto_hash_none(value))
         return false;
     base_put_be(rest, x->who.key, 4);
     memcpy(rest + 4, value->b, sizeof(struct core_short_hash));
-    core_key_org_bytes(k, CORE_TABLE_idempotency, &x->org_id, rest, sizeof rest);
+    if (x->who.child) {
+        base_put_be(rest + n, x->who.child->number, 8);
+        n += 8;
+    }
+    core_key_org_bytes(k, CORE_TABLE_idempotency, &x->org_id, rest, n);
     return true;
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/batch.h"
+#include "ledger/core/child_end.h"
 #include "ledger/core/cluster.h"
 #include "ledger/core/execute.h"
 #include "ledger/core/expire.h"
@@ -86,6 +87,7 @@ void core_machine_free(struct core_machine *m)
     core_expiry_queue_close(&m->outbox);
     core_expiry_queue_close(&m->due);
     core_expiry_queue_close(&m->batches);
+    core_expiry_queue_close(&m->children);
     free(m->commands);
     free(m->command);
     free(m->items);
@@ -101,7 +103,7 @@ void core_machine_free(struct core_machine *m)
 const void *core_open_prefix(unsigned i, size_t *n)
 {
     static const uint8_t prefix[] = {CORE_TABLE_hold, CORE_TABLE_item, CORE_TABLE_due,
-                                     CORE_TABLE_batch_ref};
+                                     CORE_TABLE_batch_ref, CORE_TABLE_child_due};
     *n = 1;
     return i < sizeof prefix ? &prefix[i] : NULL;
 }
@@ -117,6 +119,8 @@ int core_machine_restore_open(struct core_machine *m, const void *key, size_t kl
         return core_due_restore(m, k, klen, value, vlen);
     if (klen > 0 && k[0] == CORE_TABLE_batch_ref)
         return core_batch_restore(m, value, vlen);
+    if (klen > 0 && k[0] == CORE_TABLE_child_due)
+        return core_children_restore(m, value, vlen);
     if (!core_key_of_hold(k, klen) || k[0] != CORE_TABLE_hold || vlen < sizeof head) {
         core_fail(m, -EIO, "a stored hold has the wrong size");
         return m->failed;
@@ -329,6 +333,7 @@ int core_machine_apply(struct core_machine *m, uint64_t index, uint64_t term, co
 
     struct proto_sha256 tail;
     uint32_t expired = core_expire(m, &tail);
+    core_children_expire(m);
     hash_header(&tail, &b.header);
     struct proto_writer w =
         proto_writer_over(m->results, (size_t)PROTO_BATCH_COMMANDS * PROTO_RESULT_MAX);
@@ -416,10 +421,13 @@ struct core_alert_counts core_machine_alerts(const struct core_machine *m)
 int64_t core_machine_next_expiry(const struct core_machine *m)
 {
     const struct core_open_hold *o = core_expiry_queue_first(&m->expiry);
-    if (!o)
-        return INT64_MAX;
-    return core_time_of_day(m, o->deadline_us > m->group.grace_until_us ? o->deadline_us
-                                                                        : m->group.grace_until_us);
+    const struct core_open_hold *child = core_expiry_queue_first(&m->children);
+    int64_t next_us = o ? o->deadline_us : INT64_MAX;
+    if (next_us < m->group.grace_until_us)
+        next_us = m->group.grace_until_us;
+    if (child && child->deadline_us < next_us)
+        next_us = child->deadline_us;
+    return core_time_of_day(m, next_us);
 }
 
 int64_t core_machine_time(const struct core_machine *m)

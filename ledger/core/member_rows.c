@@ -121,7 +121,7 @@ static void read_invites(struct page *p)
     }
     core_page_list_back(p, core_people_get(p->m, &p->q->org)->invites,
                         p->q->of ? recent_row : invite_row);
-    if (p->q->of && p->next != 0 && is_old(p, p->next - 1))
+    if (p->q->of && p->next != 0 && is_old(p, (uint32_t)p->next - 1))
         p->next = 0;
 }
 

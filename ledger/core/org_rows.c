@@ -70,6 +70,7 @@ static bool org_row(struct page *p, const struct proto_uuid *id, const struct co
                               .credit_line = o->credit_line,
                               .drawn = o->drawn,
                               .debt = o->debt,
+                              .set_aside = o->aside.free,
                               .credit_left = core_credit_left(o),
                               .uncapped = o->credit_line == PROTO_CREDIT_LINE_MAX &&
                                           !has_hard_budget(p, id)};

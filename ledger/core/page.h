@@ -18,7 +18,7 @@ struct page {
     struct proto_writer rows;
     uint32_t after; /* of the query */
     uint32_t n;     /* rows so far */
-    uint32_t next;  /* the next page goes on after this number; 0: there is none */
+    uint64_t next;  /* the next page goes on after this number; 0: there is none */
     enum proto_code code;
 };
 

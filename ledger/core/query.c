@@ -71,7 +71,7 @@ static void refuse_unknown(struct page *p)
 }
 
 /* Replicated time stands still while no entry comes. Sessions and budget windows end all the same. */
-static void answer(struct page *p, uint32_t usage_key, int64_t now_us)
+static void answer(struct page *p, struct proto_query *q, int64_t now_us)
 {
     static const struct core_reader unknown = {.rows = refuse_unknown};
     const struct core_reader *reader = readers[p->q->kind] ? readers[p->q->kind] : &unknown;
@@ -80,7 +80,9 @@ static void answer(struct page *p, uint32_t usage_key, int64_t now_us)
     if (now_us > core_now_us(m) && !reader->log_time)
         m->at.clock_us = core_on_clock(m, now_us);
     p->after = p->q->after < UINT32_MAX ? (uint32_t)p->q->after : UINT32_MAX;
-    p->code = may_read(p, reader, usage_key);
+    if (q->head.kind == PROTO_QUERY_child && proto_uuid_none(&q->head.org))
+        q->head.org = core_authority_of(m, &q->head.cred).org;
+    p->code = may_read(p, reader, q->usage.key);
     if (p->code == PROTO_FORBIDDEN)
         core_refusals_note(m, &p->who, asks_about_others(p));
     if (p->code == PROTO_OK && reader->rows)
@@ -109,7 +111,7 @@ int core_machine_query(struct core_machine *m, const void *query, size_t n, int6
     else if (!m->group.initialised && q.head.kind != PROTO_QUERY_totals)
         p.code = PROTO_NOT_INITIALISED;
     else
-        answer(&p, q.usage.key, now_us);
+        answer(&p, &q, now_us);
     if (m->failed == 0 &&
         !proto_answer_put(w, (uint16_t)p.code, p.next, p.n, p.rows.base, p.rows.n))
         core_fail(m, -EOVERFLOW, "an answer does not fit its bound");

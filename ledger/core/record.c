@@ -135,7 +135,7 @@ static bool hold_fits(const struct core_hold *h, size_t vlen)
 {
     return vlen >= sizeof *h && h->counters <= CORE_HOLD_COUNTERS_ALL &&
            h->rates <= CORE_HOLD_RATES &&
-           vlen == core_hold_size(h->counters, core_hold_parts_n(h), h->rates);
+           vlen == core_hold_size(h->counters, core_hold_words(h), h->rates);
 }
 
 static bool price_fits(const struct core_price *p, size_t vlen)
@@ -245,6 +245,19 @@ static bool note_fits(const struct core_note *n, size_t vlen)
 static bool model_list_fits(const struct core_model_list *l, size_t vlen)
 {
     return vlen >= sizeof *l && l->n <= PROTO_LIST_MAX && vlen == sizeof *l + l->n;
+}
+
+static bool child_fits(const struct core_child *c, size_t vlen)
+{
+    if (vlen < sizeof *c)
+        return false;
+    size_t tail = c->models_bytes;
+    for (unsigned i = 0; i < CORE_CHILD_TEXTS; i++) {
+        if (c->text_n[i] > PROTO_NAME_MAX)
+            return false;
+        tail += c->text_n[i];
+    }
+    return vlen == sizeof *c + tail;
 }
 
 #define FITS_fixed(name, type) (core_record_whole(CORE_TABLE_##name, vlen) == sizeof(type))

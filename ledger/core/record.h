@@ -17,6 +17,7 @@
 #include "ledger/core/core.h"
 #include "ledger/core/record_batch.h"
 #include "ledger/core/record_billing.h"
+#include "ledger/core/record_child.h"
 #include "ledger/core/record_scim.h"
 #include "proto/bounds.h"
 #include "proto/budget.h"
@@ -99,7 +100,8 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   closed        hold id, org                        settled or released: kept for days
  *   scim          org                                 its SCIM tokens and counts (scim_entry.h)
  *   scim_entry    org, number of a user               what the identity provider has told
- *   scim_id       org, id of an attribute             -> number */
+ *   scim_id       org, id of an attribute             -> number
+ *   child ... aside                                   see record_child.h */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting, struct core_group, fixed, never)                                   \
     X(2, org, org, lasting, struct core_org, fixed, never)                                         \
@@ -167,10 +169,16 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(64, model_list, org, lasting, struct core_model_list, checked, never)                        \
     X(65, batch_quota, org, lasting, struct core_batch_quota, fixed, never)                        \
     X(66, batch_count, org, lasting, struct core_batch_count, fixed, by_time)                      \
-    X(67, batch_piece, org, lasting, struct core_batch_piece, fixed, by_time)
+    X(67, batch_piece, org, lasting, struct core_batch_piece, fixed, by_time)                      \
+    X(68, child, org, brief, struct core_child, checked, by_rule)                                  \
+    X(69, child_cred, other, brief, struct core_child_cred, fixed, by_time)                        \
+    X(70, child_repeat, org, brief, struct core_child_repeat, fixed, by_time)                      \
+    X(71, child_due, org, brief, struct core_child_due, fixed, never)                              \
+    X(72, cuts, org, lasting, struct core_cuts, fixed, never)                                      \
+    X(73, aside, org, lasting, struct core_aside, fixed, never)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 67 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 73 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };
@@ -319,7 +327,8 @@ struct core_limited {
     /* Only an org, from PROTO_LEVEL_ACCESS on: a bit for each enum proto_list_owner that has ever had
      * a list, and CORE_HAS_HAD_BLOCK for a blocked team. Calls look up nothing else. */
     uint8_t has_had;
-    uint8_t pad[2];
+    uint8_t may_cut; /* a key, from PROTO_LEVEL_CHILDREN on: it may have children and pay tools */
+    uint8_t pad[1];
 };
 enum { CORE_HAS_HAD_BLOCK = 1 };
 
@@ -400,6 +409,10 @@ struct core_org {
     /* From PROTO_LEVEL_DEBT on (debt.h). held_promo: the part of `held` that came from `promo`. */
     int64_t debt, held_promo;
     int64_t topup_goal; /* the money that calls ask to be able to use; 0: none (topup.h) */
+    /* From PROTO_LEVEL_CHILDREN on. */
+    struct core_aside aside;
+    uint16_t provider_budgets; /* as budgets_in_scope */
+    uint8_t pad3[6];
 };
 
 /* Sums of the transfers since the record was made. unpaid_usage: from writeoff to usage. */
@@ -554,6 +567,7 @@ struct core_counter {
     uint8_t forecast_told; /* it has had its alert of the kind forecast */
     uint8_t mailed;        /* enum core_mailed (budget_mail.h) */
     uint8_t pad[4];
+    int64_t covered; /* the part of `held` that was set aside (aside.h) */
 };
 
 /* Names a counter. Its bytes are also the end of the counter's key. */
@@ -623,6 +637,8 @@ enum core_hold_state { /* hold.h draws how they follow each other */
 /* From PROTO_LEVEL_OTHERS on, a hold adds this bit to `candidate` if it has a *part* for each counter:
  * the amount that it holds there (budget_others.h), or CORE_PART_ALL. */
 enum { CORE_HOLD_HAS_PARTS = 0x80, CORE_PART_ALL = -1 };
+/* With this bit in `candidate`, a child key has made the hold. Its number follows the parts. */
+enum { CORE_HOLD_HAS_CHILD = 0x40 };
 
 /* The amount held is from_promo + from_available; `extended` is the part that extends added.
  * Followed by the counters of the budgets, then by their parts if it has any (core_hold_parts), then
@@ -941,6 +957,8 @@ struct core_audit {
  * nodes store equal bytes, and older programs can read them until the level is raised.
  * A record with a tail (key, hold, price, audit) cannot grow so: it gets a second table or tail. */
 #define CORE_GROWN(X)                                                                              \
+    X(org, core_org, PROTO_LEVEL_CHILDREN, 664)                                                    \
+    X(counter, core_counter, PROTO_LEVEL_CHILDREN, 80)                                             \
     X(people, core_people, PROTO_LEVEL_ATTENTION, 208)                                             \
     X(alert, core_alert, PROTO_LEVEL_ATTENTION, 328)                                               \
     X(site, core_site, PROTO_LEVEL_PROVIDERS, 56)                                                  \
@@ -987,7 +1005,7 @@ static inline size_t core_record_stored(unsigned table, const void *value, size_
 }
 
 _Static_assert(sizeof(struct core_group) == 384, "group record");
-_Static_assert(sizeof(struct core_org) == 664, "org record");
+_Static_assert(sizeof(struct core_org) == 688, "org record");
 _Static_assert(sizeof(struct core_month) == 160, "month record");
 _Static_assert(sizeof(struct core_zone) == 1096, "zone record");
 _Static_assert(sizeof(struct core_cred) == 32, "cred record");
@@ -1000,7 +1018,7 @@ _Static_assert(sizeof(struct core_guardrail) == 296, "guardrail record");
 _Static_assert(sizeof(struct core_binding) == 24, "binding record");
 _Static_assert(sizeof(struct core_budget_index) == 36, "budget index record");
 _Static_assert(sizeof(struct core_limit_index) == 56, "limit index record");
-_Static_assert(sizeof(struct core_counter) == 80, "counter record");
+_Static_assert(sizeof(struct core_counter) == 88, "counter record");
 _Static_assert(sizeof(struct core_counter_ref) == 32, "a hold's counter");
 _Static_assert(sizeof(struct core_name) == 144, "name record");
 _Static_assert(sizeof(struct core_limit) == 20, "limit record");
@@ -1034,7 +1052,7 @@ _Static_assert(sizeof(struct core_channel) == 1320, "channel record");
 _Static_assert(sizeof(struct core_alert) == 336, "alert record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");
 _Static_assert(sizeof(struct proto_point) == 16, "price points are stored as they are");
-_Static_assert(sizeof(struct core_hold) +
+_Static_assert(sizeof(struct core_hold) + sizeof(uint64_t) +
                        CORE_HOLD_COUNTERS_ALL * (sizeof(struct core_counter_ref) + sizeof(int64_t)) +
                        CORE_HOLD_RATES * sizeof(struct core_hold_rate) <=
                    CORE_VALUE_MAX,
@@ -1109,7 +1127,7 @@ static inline bool core_rate_dead(const struct core_rate *r, int64_t clock_us)
 }
 static inline uint8_t core_hold_candidate(const struct core_hold *h)
 {
-    return h->candidate & (CORE_HOLD_HAS_PARTS - 1);
+    return h->candidate & (CORE_HOLD_HAS_CHILD - 1);
 }
 static inline unsigned core_hold_parts_n(const struct core_hold *h)
 {
@@ -1119,14 +1137,27 @@ static inline int64_t *core_hold_parts(const struct core_hold *h)
 {
     return (int64_t *)(uintptr_t)&h->counter[h->counters];
 }
-static inline size_t core_hold_size(unsigned counters, unsigned parts, unsigned rates)
+static inline bool core_hold_has_child(const struct core_hold *h)
+{
+    return (h->candidate & CORE_HOLD_HAS_CHILD) != 0;
+}
+static inline uint64_t *core_hold_child(const struct core_hold *h)
+{
+    return (uint64_t *)core_hold_parts(h) + core_hold_parts_n(h);
+}
+/* The 64-bit words between its counters and its rates. */
+static inline unsigned core_hold_words(const struct core_hold *h)
+{
+    return core_hold_parts_n(h) + (core_hold_has_child(h) ? 1 : 0);
+}
+static inline size_t core_hold_size(unsigned counters, unsigned words, unsigned rates)
 {
     return sizeof(struct core_hold) + counters * sizeof(struct core_counter_ref) +
-           parts * sizeof(int64_t) + rates * sizeof(struct core_hold_rate);
+           words * sizeof(int64_t) + rates * sizeof(struct core_hold_rate);
 }
 static inline struct core_hold_rate *core_hold_rates(const struct core_hold *h)
 {
-    return (struct core_hold_rate *)(core_hold_parts(h) + core_hold_parts_n(h));
+    return (struct core_hold_rate *)(core_hold_parts(h) + core_hold_words(h));
 }
 /* Whether the value has a size that is right for its table, in memory or stored. */
 bool core_record_fits(unsigned table, const void *value, size_t vlen);

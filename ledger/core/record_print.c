@@ -200,6 +200,24 @@ static void print_user(struct proto_text *t, const struct core_user *u)
     number(t, "sessions", u->sessions);
 }
 
+static void print_child(struct proto_text *t, const struct core_child *c)
+{
+    number(t, "root", c->key);
+    number(t, "parent", (int64_t)c->parent);
+    money(t, "budget", c->budget);
+    money(t, "spent", c->spent);
+    money(t, "held", c->held);
+    money(t, "free", c->free);
+    proto_text_put(t, c->revoked ? " revoked=" : " end=");
+    proto_text_time(t, c->end_us);
+}
+
+static void print_aside(struct proto_text *t, const struct core_aside *a)
+{
+    money(t, "free", a->free);
+    money(t, "running", a->running);
+}
+
 static void print_value(struct proto_text *t, unsigned table, const void *value)
 {
     const struct core_team *team = value;
@@ -225,6 +243,12 @@ static void print_value(struct proto_text *t, unsigned table, const void *value)
         break;
     case CORE_TABLE_key:
         print_apikey(t, value);
+        break;
+    case CORE_TABLE_child:
+        print_child(t, value);
+        break;
+    case CORE_TABLE_aside:
+        print_aside(t, value);
         break;
     case CORE_TABLE_note:
         print_note(t, value);

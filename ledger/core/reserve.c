@@ -8,6 +8,7 @@
 #include "ledger/core/budget_others.h"
 #include "ledger/core/call.h"
 #include "ledger/core/catalogue.h"
+#include "ledger/core/child_hold.h"
 #include "ledger/core/credit.h"
 #include "ledger/core/customer.h"
 #include "ledger/core/hold.h"
@@ -22,6 +23,7 @@
 struct admission {
     struct core_apikey *key;
     struct core_standing standing; /* only of a personal key */
+    struct core_path path;
     struct core_subject subject;
     /* By candidate: */
     uint32_t row[PROTO_MAX_candidate];   /* of the price; 0: unpriced; CORE_ROW_TOLD */
@@ -35,9 +37,11 @@ struct admission {
     struct core_closed *replaced; /* a released hold of the same call; NULL: none */
 };
 
-/* A direct client names no model: its amount is all that is known. */
+/* A direct client names no model, or a paid tool: its amount is all that is known. */
 static bool is_direct(const struct proto_reserve *c)
 {
+    if (c->flags & PROTO_RESERVE_TOOL)
+        return true;
     return c->candidates.e[0].model.n == 0 && !(c->flags & PROTO_RESERVE_FREE);
 }
 
@@ -60,11 +64,20 @@ static struct proto_candidate plain(const struct proto_reserve *c, uint32_t i)
     return v;
 }
 
+static bool names_only_a_tool(const struct proto_reserve *v)
+{
+    const struct proto_candidate *tool = &v->candidates.e[0];
+    return v->flags == PROTO_RESERVE_TOOL && v->candidates.n == 1 && v->like.n == 0 &&
+           v->others.n == 0 && proto_model_is_tool(tool->model) && tool->alias.n == 0 &&
+           tool->price.n == 0 && tool->provider.n == 0;
+}
+
 static enum proto_code reserve_check(const struct proto_command *c)
 {
     const struct proto_reserve *v = &c->body.reserve;
     if (proto_hash_none(&v->token) || v->candidates.n == 0 || v->ttl_us <= 0 ||
-        v->ttl_us > CORE_TTL_MAX_US || v->flags > PROTO_RESERVE_FLAGS)
+        v->ttl_us > CORE_TTL_MAX_US || v->flags > PROTO_RESERVE_FLAGS ||
+        ((v->flags & PROTO_RESERVE_TOOL) && !names_only_a_tool(v)))
         return PROTO_MALFORMED;
     for (uint32_t i = 0; i < v->candidates.n; i++) {
         if (v->candidates.e[i].model.n == 0 &&
@@ -79,12 +92,13 @@ static enum proto_code reserve_check(const struct proto_command *c)
     return v->others.n > 0 ? core_others_check(v->others) : PROTO_OK;
 }
 
-/* Sets reserved.member, by which the edge signs and checks the ids of stored responses. */
+/* Sets reserved.member and child, by which the edge signs and checks the ids of stored responses. */
 static void answer_member(struct core_machine *m, struct core_command *x, uint32_t member)
 {
     struct proto_reserved *r = &x->r->body.reserved;
     const bool left = x->who.maker != 0 && core_maker_left(m, &x->org_id, x->who.maker);
-    r->member = left ? PROTO_KEY_ALONE | r->key : member;
+    r->member = left || x->who.child ? PROTO_KEY_ALONE | r->key : member;
+    r->child = core_child_number(x->who.child);
 }
 
 /* ---- retries ---- */
@@ -119,11 +133,10 @@ static bool answer_again(struct core_machine *m, struct core_command *x)
 }
 
 /* ---- the checks, in their order ---- */
-static bool model_allowed(const struct core_apikey *key, const struct proto_reserve *c, uint32_t i)
+/* p, bytes: the list of a key or child key, which is not empty. */
+static bool model_allowed(const uint8_t *p, size_t bytes, const struct proto_reserve *c, uint32_t i)
 {
-    const uint8_t *p = key->allowed, *end = p + key->models_bytes;
-    if (key->models == 0)
-        return true;
+    const uint8_t *end = p + bytes;
     const struct proto_candidate v = plain(c, i);
     if (v.model.n == 0)
         return !is_direct(c);
@@ -137,11 +150,17 @@ static bool model_allowed(const struct core_apikey *key, const struct proto_rese
 
 /* The owner of a list that does not allow the candidate; 0: all lists allow it. */
 static unsigned refusing_list(struct core_machine *m, const struct core_command *x,
-                              const struct core_apikey *key, uint32_t i)
+                              const struct admission *a, uint32_t i)
 {
+    const struct core_apikey *key = a->key;
     const struct proto_reserve *c = &x->c->body.reserve;
-    if (!model_allowed(key, c, i))
+    if (key->models > 0 && !model_allowed(key->allowed, key->models_bytes, c, i))
         return PROTO_LIST_key;
+    for (uint32_t k = 0; k < a->path.n; k++) {
+        const struct core_child *child = a->path.e[k];
+        if (child->models_bytes > 0 && !model_allowed(child->tail, child->models_bytes, c, i))
+            return PROTO_LIST_key;
+    }
     if (!core_lists_any(x->org))
         return 0;
     const struct proto_candidate v = plain(c, i);
@@ -164,7 +183,7 @@ static enum proto_code check_model(struct core_machine *m, const struct core_com
                                    const struct admission *a, uint32_t i)
 {
     const struct proto_reserve *c = &x->c->body.reserve;
-    if (i > 0 && refusing_list(m, x, a->key, i) != 0)
+    if (i > 0 && refusing_list(m, x, a, i) != 0)
         return PROTO_MODEL_NOT_ALLOWED;
     if (a->row[i] == 0 && !x->org->allow_unpriced && !(c->flags & PROTO_RESERVE_FREE))
         return PROTO_MODEL_UNPRICED;
@@ -199,7 +218,7 @@ static enum proto_code check_candidates(struct core_machine *m, struct core_comm
 {
     const struct proto_reserve *c = &x->c->body.reserve;
     uint32_t active = m->group.price_version;
-    const unsigned owner = refusing_list(m, x, a->key, 0);
+    const unsigned owner = refusing_list(m, x, a, 0);
     if (owner != 0)
         return refuse_unlisted(m, x, a->key, owner);
     if (!is_direct(c) &&
@@ -213,7 +232,8 @@ static enum proto_code check_candidates(struct core_machine *m, struct core_comm
         const struct proto_candidate *v = &c->candidates.e[i];
         const struct proto_str own = v->price.n > 0 ? v->price : v->model;
         const struct proto_str row = i == 0 && c->like.n > 0 ? c->like : own;
-        a->row[i] = v->model.n > 0 ? core_price_row(m, c->price_version, row) : CORE_ROW_TOLD;
+        const bool priced = v->model.n > 0 && !(c->flags & PROTO_RESERVE_TOOL);
+        a->row[i] = priced ? core_price_row(m, c->price_version, row) : CORE_ROW_TOLD;
         enum proto_code code = check_model(m, x, a, i);
         if (code == PROTO_OK &&
             !core_with_fee(x->org->fee_ppm, c->candidates.e[i].amount, &a->amount[i]))
@@ -222,7 +242,11 @@ static enum proto_code check_candidates(struct core_machine *m, struct core_comm
             return code;
         a->usable[i] = code == PROTO_OK;
     }
-    return has_place(x->org, a->key) ? PROTO_OK : PROTO_QUOTA_EXCEEDED;
+    if (!has_place(x->org, a->key))
+        return PROTO_QUOTA_EXCEEDED;
+    if (a->path.n > 0 && core_path_top(&a->path)->open >= PROTO_CHILD_HOLDS_MAX)
+        return core_answer_child_quota(x, PROTO_CHILD_BOUND_HOLDS, PROTO_CHILD_HOLDS_MAX);
+    return PROTO_OK;
 }
 
 /* ---- which model runs (F16) ----
@@ -258,12 +282,14 @@ static enum proto_code try(struct core_machine *m, struct core_command *x, struc
     match_candidate(m, &x->c->body.reserve, a, i);
     if (a->budgets.overflow)
         return PROTO_QUOTA_EXCEEDED;
-    enum proto_code code = core_budget_check(m, &a->budgets, &x->org_id, a->amount[i], x->r);
+    enum proto_code code = core_ceilings_check(m, x, &a->path, &a->budgets, a->amount[i]);
     a->rates.n = a->limits;
     core_rate_throttle(m, &a->subject, &a->budgets, a->amount[i], &a->rates);
     if (code == PROTO_OK && a->rates.n > 0)
         code = core_rate_check(m, &a->rates, &x->org_id, &a->call, x->r);
-    return code == PROTO_OK ? core_credit_check(m, x, a->amount[i]) : code;
+    if (code != PROTO_OK)
+        return code;
+    return core_credit_check(m, x, a->amount[i], core_path_inside(&a->path));
 }
 
 static bool names(const struct core_budget *b, struct proto_candidate c)
@@ -315,6 +341,29 @@ static struct core_closed *find_replaced(struct core_machine *m, const struct co
     return c && c->state == CORE_CLOSED_RELEASED && c->key == x->who.key && !c->replaced ? c : NULL;
 }
 
+/* A caller cannot change the names that belong to its key. */
+static void find_subject(const struct core_command *x, struct core_apikey *key,
+                         struct core_subject *s)
+{
+    const struct proto_reserve *c = &x->c->body.reserve;
+    *s = (struct core_subject){.org_id = x->org_id,
+                               .org = x->org,
+                               .apikey = key,
+                               .team = key->team,
+                               .key = x->who.key,
+                               .env = c->env,
+                               .agent = c->agent,
+                               .customer = c->customer,
+                               .user = c->user,
+                               .session = c->session};
+    if (x->who.child) {
+        struct proto_str *const fixed[] = {&s->customer, &s->user, &s->agent, &s->session, &s->env};
+        core_child_rename(x->who.child, fixed);
+    }
+    if (key->env_n > 0)
+        s->env = core_str(key->env, key->env_n);
+}
+
 static enum proto_code decide(struct core_machine *m, struct core_command *x, struct admission *a)
 {
     const struct proto_reserve *c = &x->c->body.reserve;
@@ -324,23 +373,20 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x, st
     a->key = core_authority_key_standing(m, &x->who, x->org, &code, &a->standing);
     if (!a->key)
         return code;
-    if (x->org->blocked > 0 && c->customer.n > 0 && core_blocked_number(m, &x->org_id, c->customer))
+    a->path.n = 0;
+    if (x->who.child)
+        code = core_child_check(m, &x->org_id, x->who.child, &a->path);
+    if (code != PROTO_OK)
+        return code;
+    if ((c->flags & PROTO_RESERVE_TOOL) && !a->key->limited.may_cut)
+        return PROTO_FORBIDDEN;
+    find_subject(x, a->key, &a->subject);
+    if (x->org->blocked > 0 && a->subject.customer.n > 0 &&
+        core_blocked_number(m, &x->org_id, a->subject.customer))
         return PROTO_CUSTOMER_BLOCKED;
     code = check_candidates(m, x, a);
     if (code != PROTO_OK)
         return code;
-    a->subject = (struct core_subject){.org_id = x->org_id,
-                                       .org = x->org,
-                                       .apikey = a->key,
-                                       .team = a->key->team,
-                                       .key = x->who.key,
-                                       .env = core_str(a->key->env, a->key->env_n),
-                                       .agent = c->agent,
-                                       .customer = c->customer,
-                                       .user = c->user,
-                                       .session = c->session};
-    if (a->key->env_n == 0) /* a caller cannot change the env that belongs to the key */
-        a->subject.env = c->env;
     core_budget_match(m, &a->subject, &a->budgets);
     if (a->budgets.overflow)
         return PROTO_QUOTA_EXCEEDED;
@@ -366,7 +412,7 @@ static void tell_opened(struct core_machine *m, const struct core_command *x,
                              .reserve_ordinal = x->ordinal,
                              .model = x->c->body.reserve.candidates.e[a->chosen].model,
                              .env = a->subject.env};
-    core_call_tell(m, x->org, &call);
+    core_call_tell_named(m, x, a->key, &call);
 }
 
 static void tell_refused(struct core_machine *m, const struct core_command *x)
@@ -414,8 +460,10 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     }
     struct core_key k;
     core_key_hold(&k, CORE_TABLE_hold, &x->org_id, id);
-    const unsigned parts = a->budgets.has_parts ? a->budgets.n : 0;
-    struct core_hold *h = core_put(m, &k, core_hold_size(a->budgets.n, parts, a->rates.n));
+    unsigned words = a->budgets.has_parts ? a->budgets.n : 0;
+    if (x->who.child)
+        words++;
+    struct core_hold *h = core_put(m, &k, core_hold_size(a->budgets.n, words, a->rates.n));
     h->digest = x->digest;
     h->token = core_short_hash_of(&c->token);
     h->index = m->at.index;
@@ -429,9 +477,13 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     h->candidate = (uint8_t)a->chosen;
     h->state = CORE_HOLD_OPEN;
     h->grows = (c->flags & PROTO_RESERVE_GROWS) != 0;
-    const struct core_budget_left left = core_budget_left(&a->budgets);
+    struct core_budget_left left = core_budget_left(&a->budgets);
     const bool above_soft = m->group.level >= PROTO_LEVEL_SKIPPED && misses_cheaper(a);
     core_budget_hold(m, &a->subject, &a->budgets, amount, h);
+    if (x->who.child) {
+        core_path_left(&a->path, &left);
+        core_path_hold(m, &x->org_id, &a->path, amount, h);
+    }
     if (a->rates.n > 0)
         core_rate_hold(m, &a->subject, &a->rates, &a->call, h);
     core_hold_draw(m, &x->org_id, x->org, h, id, amount);
@@ -451,7 +503,7 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     core_expiry_queue_add(&m->expiry, &o);
     core_answer_held(m, x, h, amount);
     x->r->body.reserved.above_soft = above_soft;
-    if (a->key->user != 0 && m->group.level >= PROTO_LEVEL_OWN_BATCHES)
+    if (x->who.child || (a->key->user != 0 && m->group.level >= PROTO_LEVEL_OWN_BATCHES))
         answer_member(m, x, a->key->user);
     if (a->key->user != 0 && a->standing.soon)
         x->r->body.reserved.stops_us = core_standing_date(m, a->standing);
@@ -474,8 +526,11 @@ static void refuse(struct core_machine *m, struct core_command *x, const struct 
     const struct proto_uuid *id = &x->c->head.id;
     const struct proto_reserve *v = &x->c->body.reserve;
     core_answer_refusal(x, code);
-    const bool counts = !proto_is_tentative(x->r, v->waits, v->least_amount);
-    if (counts)
+    const bool tentative = proto_is_tentative(x->r, v->waits, v->least_amount);
+    const bool rerouted = v->reroutes && x->r->shape == PROTO_SHAPE_refused &&
+                          x->r->body.refused.scope == PROTO_SCOPE_provider;
+    const bool counts = !tentative && !rerouted;
+    if (!tentative || rerouted)
         core_budget_tell_refusal(m, x, &a->budgets);
     core_topup_refused(m, x);
     if (x->trial)

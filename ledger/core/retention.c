@@ -32,6 +32,16 @@ static bool login_dead(const struct core_login *l, int64_t clock_us)
     return l->until_us < clock_us;
 }
 
+bool core_child_dead(const struct core_child *c, int64_t clock_us)
+{
+    return c->end_us < clock_us - CORE_CHILD_KEEP_US && c->holds == 0 && !c->queued;
+}
+
+static bool child_dead(const struct core_child *c, int64_t clock_us)
+{
+    return core_child_dead(c, clock_us);
+}
+
 /* Copies the value's struct, because the store's bytes need not be aligned. false: the value has a
  * wrong size. */
 static bool copy(void *to, size_t size, unsigned table, const void *value, size_t vlen)
@@ -39,7 +49,8 @@ static bool copy(void *to, size_t size, unsigned table, const void *value, size_
     const size_t whole = core_record_whole(table, vlen);
     memset(to, 0, size);
     memcpy(to, value, vlen < size ? vlen : size);
-    return whole == size || (whole > size && table == CORE_TABLE_hold); /* it has a tail */
+    const bool has_tail = table == CORE_TABLE_hold || table == CORE_TABLE_child;
+    return whole == size || (whole > size && has_tail);
 }
 
 #define DEAD_IF(number, type, dead)                                                                \

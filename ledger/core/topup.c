@@ -56,7 +56,7 @@ static void set_goal(struct core_machine *m, const struct proto_uuid *org_id, st
 static void follow_holds(struct core_machine *m, const struct proto_uuid *org_id,
                          struct core_org *org)
 {
-    const int64_t held = org->account[CORE_HELD];
+    const int64_t held = core_add_capped(org->account[CORE_HELD], org->aside.free);
     if (org->topup_goal == 0 && held > 0 && balance_of(org) - held < org->topup_below &&
         spent_by(org) >= core_billing_get(m, org_id)->guard_spent)
         set_goal(m, org_id, org, org->topup_below, false);

@@ -83,12 +83,29 @@ static void personal_identity(struct page *p, struct proto_identity *v)
     const struct core_apikey *key =
         core_get_numbered(p->m, CORE_TABLE_key, &p->who.org, p->who.key);
     const struct core_user *u = key ? core_user_get(p->m, &p->who.org, key->user) : NULL;
-    if (!u || (p->code != PROTO_OK && p->code != PROTO_KEY_STOPPED))
+    if (!u || p->who.child || (p->code != PROTO_OK && p->code != PROTO_KEY_STOPPED))
         return;
     v->member = key->user;
     v->maker_left = core_maker_left(p->m, &p->who.org, p->who.maker);
     v->address = core_address_of(p->m, &p->who.org, &u->person);
     add_standing(p, core_key_standing(p->m, &p->who.org, u, key), v);
+}
+
+/* A child key may be in untrusted hands, so it learns nothing about its root's member. */
+static void child_identity(struct page *p, const struct core_org *org,
+                           const struct core_apikey *root, struct proto_identity *v)
+{
+    struct core_child *c = p->who.child;
+    struct core_path path;
+    const int64_t end_us = core_time_of_day(p->m, c->end_us);
+    v->child = c->number;
+    v->label = core_child_text(c, CORE_CHILD_LABEL);
+    if (v->expires_us == 0 || end_us < v->expires_us)
+        v->expires_us = end_us;
+    (void)core_child_path(p->m, &p->who.org, c, &path);
+    v->member = root->user; /* The member's list of models applies. */
+    core_lists_tell(p->m, org, &path, v);
+    v->member = 0;
 }
 
 static bool whoami_row(struct page *p)
@@ -118,14 +135,17 @@ static bool whoami_row(struct page *p)
         v.label = core_str(key->label, key->label_n);
         v.expires_us = key->expires_us;
         core_authority_models(key, &v.models.n, v.models.e);
+        if (org && p->who.child)
+            child_identity(p, org, key, &v);
     }
     if (org) {
         v.org_name = core_str(org->name, org->name_n);
         v.paused = org->paused;
         v.title = core_people_title(p->m, &p->who.org);
     }
-    if (org && core_lists_any(org) && (v.rights & (PROTO_RIGHT_call | PROTO_RIGHT_read)))
-        core_lists_tell(p->m, org, &v);
+    if (org && !p->who.child && core_lists_any(org) &&
+        (v.rights & (PROTO_RIGHT_call | PROTO_RIGHT_read)))
+        core_lists_tell(p->m, org, &(struct core_path){0}, &v);
     RETURN_LONG_ROW(p, identity, &v)
 }
 
