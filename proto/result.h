@@ -149,7 +149,8 @@ PROTO_DECLARE(refused)
 PROTO_DECLARE(short_of)
 /* A settled or released hold. released: given back. written_off: the part of the cost that the org
  * is not charged, because of its balance or its overrun_limit.
- * by_option: the row of the settle's option has priced it. */
+ * by_option: the row of the settle's option has priced it.
+ * first_index, first_ordinal: for a repeated settle, the place of the first one in the log. */
 #define PROTO_FIELDS_settled(F)                                                                    \
     F(I64, cost, 0)                                                                                \
     F(I64, fee, 0)                                                                                 \
@@ -159,7 +160,10 @@ PROTO_DECLARE(short_of)
     F(I64, promo, 0)                                                                               \
     F(I64, held, 0)                                                                                \
     F(LEVEL, pricing, PROTO_LEVEL_PRICING)                                                         \
-    F(BOOL, by_option, 0)
+    F(BOOL, by_option, 0)                                                                          \
+    F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
+    F(U64, first_index, 0)                                                                         \
+    F(U32, first_ordinal, 0)
 PROTO_DECLARE(settled)
 #define PROTO_FIELDS_balances(F)                                                                   \
     F(I64, available, 0)                                                                           \

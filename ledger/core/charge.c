@@ -108,8 +108,7 @@ static void pay_from_hold(const struct payment *p)
     int64_t spent = ch->paid_cost + ch->paid_fee;
     int64_t others[CORE_HOLD_COUNTERS_ALL];
     if (core_hold_has_child(p->h))
-        core_path_end(p->m, p->org_id, p->h, spent,
-                      !ch->command || ch->command->head.kind != PROTO_CMD_release);
+        core_path_end(p->m, p->org_id, p->h, spent, ch->command);
     core_budget_end(p->m, p->org_id, p->h, spent, spent > amount ? spent - amount : 0,
                     spent_by_others(p, others));
 }

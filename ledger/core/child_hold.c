@@ -89,7 +89,7 @@ enum proto_code core_answer_child_quota(struct core_command *x, enum proto_child
 struct change {
     int64_t spent, held, unconfirmed, growing;
     int32_t holds, open;
-    uint32_t calls;
+    uint32_t calls, cut_short;
 };
 
 static void count_inside(struct core_machine *m, const struct proto_uuid *org_id,
@@ -118,6 +118,7 @@ static void count(struct core_machine *m, const struct proto_uuid *org_id,
         c->holds += (uint32_t)by->holds;
         c->open += (uint32_t)by->open;
         c->calls += by->calls;
+        c->cut_short += by->cut_short;
         core_touch(m, c);
         if (c->queued)
             core_aside_tell_parent(m, org_id, c, core_child_left(c) - was_left);
@@ -166,10 +167,13 @@ void core_path_unconfirm(struct core_machine *m, const struct proto_uuid *org_id
 }
 
 void core_path_end(struct core_machine *m, const struct proto_uuid *org_id,
-                   const struct core_hold *h, int64_t spent, bool was_made)
+                   const struct core_hold *h, int64_t spent, const struct proto_command *end)
 {
+    const bool was_made = !end || end->head.kind != PROTO_CMD_release;
     struct change by = {
         .spent = spent, .held = -core_hold_amount(h), .holds = -1, .calls = was_made};
+    if (end && end->head.kind == PROTO_CMD_settle)
+        by.cut_short = end->body.settle.status == 402 || end->body.settle.status == 429;
     if (h->state == CORE_HOLD_UNCONFIRMED) {
         by.unconfirmed = by.held;
     } else {

@@ -35,7 +35,7 @@ enum proto_code core_answer_child_quota(struct core_command *x, enum proto_child
                                         uint32_t limit);
 
 /* The next four follow a child's hold, like their namesakes in budget_check.h. core_path_hold runs
- * after its namesake, and core_path_end before. was_made: the hold is not released. */
+ * after its namesake, and core_path_end before. `end` ends the hold; NULL: time does. */
 void core_path_hold(struct core_machine *m, const struct proto_uuid *org_id,
                     const struct core_path *path, int64_t amount, struct core_hold *h);
 void core_path_add(struct core_machine *m, const struct proto_uuid *org_id,
@@ -43,7 +43,7 @@ void core_path_add(struct core_machine *m, const struct proto_uuid *org_id,
 void core_path_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h);
 void core_path_end(struct core_machine *m, const struct proto_uuid *org_id,
-                   const struct core_hold *h, int64_t spent, bool was_made);
+                   const struct core_hold *h, int64_t spent, const struct proto_command *end);
 /* Counts refused calls of the child that has sent x. */
 void core_path_refused(struct core_machine *m, const struct core_command *x, uint32_t calls);
 

@@ -34,6 +34,7 @@ static bool child_row(struct page *p, struct core_child *c)
                                 .open = c->open,
                                 .calls = c->calls,
                                 .refused = c->refused,
+                                .cut_short = c->cut_short,
                                 .budget = c->budget,
                                 .set_aside = c->set_aside,
                                 .label = core_child_text(c, CORE_CHILD_LABEL),

@@ -36,7 +36,7 @@ struct core_child {
     uint8_t text_n[CORE_CHILD_TEXTS];
     uint8_t depth, set_aside, revoked;
     uint8_t queued; /* Its money is still set aside, so it has a struct core_child_due. */
-    uint8_t pad[4];
+    uint32_t cut_short;
     uint8_t tail[]; /* Its models (models.h), then its texts. */
 };
 

@@ -99,8 +99,8 @@ static enum proto_code find_charge(struct core_machine *m, const struct core_com
 
 /* ---- retries ---- */
 /* The hold has ended, or there was none (c is NULL). */
-static void answer_closed(struct core_command *x, const struct core_closed *c,
-                          const struct core_short_hash *token)
+static void answer_closed(struct core_machine *m, struct core_command *x,
+                          const struct core_closed *c, const struct core_short_hash *token)
 {
     if (!c) {
         core_answer(x, PROTO_HOLD_UNKNOWN);
@@ -111,6 +111,10 @@ static void answer_closed(struct core_command *x, const struct core_closed *c,
     } else {
         core_answer_settled(x, c);
         x->r->flags |= PROTO_FLAG_DUPLICATE;
+        if (core_machine_level(m) >= PROTO_LEVEL_CHILDREN) {
+            x->r->body.settled.first_index = c->settle_index;
+            x->r->body.settled.first_ordinal = c->settle_ordinal;
+        }
     }
 }
 
@@ -123,7 +127,7 @@ static void settle_run(struct core_machine *m, struct core_command *x)
     if (!core_hold_authorise(m, x, &c->hold, &token, &h))
         return;
     if (!h) {
-        answer_closed(x, core_closed_get(m, &x->org_id, &c->hold), &token);
+        answer_closed(m, x, core_closed_get(m, &x->org_id, &c->hold), &token);
         return;
     }
     enum proto_code code = find_charge(m, x, h, c, &ch);

@@ -259,6 +259,10 @@ static void answer_settled(struct shadow *s, const struct shadow_hold *h, uint8_
                                              .promo = a[CORE_PROMO],
                                              .held = a[CORE_HELD],
                                              .by_option = h->by_option};
+    if (h->state == SETTLED && (r->flags & PROTO_FLAG_DUPLICATE) && shadow_level(s) >= 11) {
+        r->body.settled.first_index = h->settle_index;
+        r->body.settled.first_ordinal = h->settle_ordinal;
+    }
 }
 
 void shadow_balances(const struct shadow_org *o, struct proto_result *r)
