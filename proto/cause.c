@@ -49,6 +49,12 @@ static struct proto_cause of_credit(const struct proto_short_of *s)
                             .needed = s->needed};
     if (__builtin_add_overflow(s->available, s->promo, &c.left))
         c.left = INT64_MAX;
+    /* As in a budget, money that is set aside for child keys counts as held. */
+    const int64_t aside = s->set_aside < c.left ? s->set_aside : c.left;
+    if (aside > 0 && c.held <= INT64_MAX - aside) {
+        c.held += aside;
+        c.left -= aside;
+    }
     return c;
 }
 

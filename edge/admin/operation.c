@@ -195,7 +195,10 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
     c->fresh_us = row.whoami.fresh_us;
     if (c->op->query == PROTO_QUERY_whoami && admin_sees_providers(c->port->config, &row.whoami))
         yyjson_mut_obj_add_bool(c->doc, c->out, "sees_providers", true);
-    if (!admin_share_of_org(c, &row.whoami))
+    if (row.whoami.child != 0)
+        admin_call_fail(c, 403, proto_code_name(PROTO_FORBIDDEN),
+                        "a child key cannot use the admin API. GET /v1/key shows its budget");
+    else if (!admin_share_of_org(c, &row.whoami))
         admin_call_busy(c);
     else if (admin_is_export(c->format) && !(c->cause.rights & may_export))
         admin_call_fail(c, 403, proto_code_name(PROTO_FORBIDDEN),

@@ -94,6 +94,7 @@ static void fetch_org(struct core_machine *m, struct plan *p)
     fetch(m, &p->org, ORG_BYTES);
     fetch_member(&p->org, offsetof(struct core_org, zoned));
     fetch_member(&p->org, offsetof(struct core_org, topup_payment));
+    fetch_member(&p->org, offsetof(struct core_org, provider_budgets));
 }
 
 static void want_key(struct core_machine *m, struct plan *p, uint32_t number)

@@ -4,7 +4,7 @@ add_library(holdfast_admin STATIC alert.c audit.c batch.c billing.c budget.c cha
     advice.c advice_budget.c advice_member.c advice_delivery.c advice_credit.c advice_names.c advice_risk.c advice_same.c advice_spent.c advice_state.c advice_subjects.c names.c
     budget_put.c customer.c delivery.c export.c lookup.c openapi.c parameters.c price.c refusal.c token.c usage.c
     file_name.c org_zone.c period.c tzif.c zone_data.c
-    advice_search.c call_id.c why.c
+    advice_search.c call_id.c child.c why.c
     lines.c refusal_counts.c word_list.c
     compare.c compare_period.c document.c invoice.c paper.c statement.c statement_all.c
     statement_head.c statement_org.c

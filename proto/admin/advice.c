@@ -33,6 +33,8 @@ static bool read_budget(struct admin_advice *a)
         advice_say(a, a->out,
                    "no alert on the forecast will come: this budget never begins again, and it is "
                    "not known since when it counts");
+    if (kind == PROTO_CMD_budget_put && a->budget.scope == PROTO_SCOPE_provider)
+        advice_say(a, a->out, "calls through edges older than 0.14.0 pass this budget uncounted");
     return true;
 }
 

@@ -185,7 +185,8 @@ static struct finding examine(const struct admin_advice *a, const struct advice_
 {
     struct finding f = {.used = has(a, s->dimension, s->name) || counts(s->object) ||
                                 (s->role == ADVICE_BUDGET && a->budget.spent > 0)};
-    f.priced = s->dimension == PROTO_BY_model && has(a, CATALOGUE, s->name);
+    f.priced = s->dimension == PROTO_BY_model &&
+               (has(a, CATALOGUE, s->name) || proto_model_is_tool(s->name));
     find_similar(a, s->dimension, s->name, &f);
     f.of_catalogue = s->dimension == PROTO_BY_model && f.n == 0 && !f.used && !f.priced;
     if (f.of_catalogue)

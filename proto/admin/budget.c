@@ -44,6 +44,7 @@ static const struct admin_field row[] = {
           .sparse = true),
     ADMIN(budget_row, "counts_since", counts_since_us, TIME, NULL, .detail = true, .sparse = true),
     ADMIN_DETAIL(budget_row, forecast_alert, SWITCH),
+    ADMIN_SPARSE(budget_row, set_aside, MONEY),
     {0}};
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER,

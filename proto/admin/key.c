@@ -14,6 +14,10 @@
         ADMIN(message, "models", models, MODELS,                                                   \
               "the models it may use, as the catalogue names them; *, as at first: all",           \
               .empty_is_all = (is_new))
+#define CHILDREN(message)                                                                          \
+    ADMIN(message, "children", children, NUMBER,                                                   \
+          "child keys that it may cut a day; a new key has 100000. 0: none, and no paid tools",    \
+          .max = PROTO_CHILD_CUTS_MAX)
 
 static const struct admin_field create[] = {
     ADMIN(key_create, "team", team, TEAM, "the team it belongs to (default:\tnone)"),
@@ -25,6 +29,7 @@ static const struct admin_field create[] = {
     ADMIN(key_create, "personal", personal, FLAG,
           "it is your own, and your budgets as a member count it; a member's key always is"),
     ADMIN(key_create, "member", member, MEMBER, "it is a personal key of this member"),
+    CHILDREN(key_create),
     {0}};
 static const struct admin_field set[] = {
     WHICH(key_set),
@@ -33,6 +38,7 @@ static const struct admin_field set[] = {
           "the team it moves to; what it has spent stays with the old team"),
     ADMIN_ASIDE("no_team", FLAG, "takes the key out of its team"),
     ADMIN(key_set, "blocked", blocked, SWITCH, "its calls are refused, until you say no again"),
+    CHILDREN(key_set),
     {0}};
 
 static const struct admin_field row[] = {
@@ -55,6 +61,8 @@ static const struct admin_field row[] = {
     ADMIN(key_row, "stops", stops_us, TIME, NULL, .sparse = true),
     ADMIN_SPARSE(key_row, maker_left, SWITCH),
     ADMIN_DETAIL(key_row, maker, NUMBER),
+    ADMIN_DETAIL(key_row, children, NUMBER),
+    ADMIN_DETAIL(key_row, has_children, SWITCH),
     {0}};
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER, "only the personal keys of this member, or: me"), {0}};
@@ -89,6 +97,7 @@ static bool complete_create(struct admin_reader *r, void *body)
         return admin_refuse(r, "budget", " is missing: a window belongs to a budget");
     if (admin_member(r, "budget") && k->window == 0)
         k->window = PROTO_WINDOW_monthly;
+    k->no_children = admin_member(r, "children") && k->children == 0;
     admin_make_secret(r, proto_key_make, &k->public, &k->secret);
     return true;
 }

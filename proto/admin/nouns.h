@@ -14,6 +14,7 @@
     X(account)                                                                                     \
     X(team)                                                                                        \
     X(key)                                                                                         \
+    X(child)                                                                                       \
     X(customer)                                                                                    \
     X(deposit)                                                                                     \
     X(grant)                                                                                       \

@@ -99,6 +99,7 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(org_row, provisional_prices, SWITCH),
     ADMIN_DETAIL(org_row, models, LIST),
     ADMIN_DETAIL(org_row, debt, MONEY),
+    ADMIN(org_row, "set_aside", set_aside, MONEY, NULL, .detail = true, .sparse = true),
     {0}};
 
 static const struct admin_field pause[] = {ADMIN_REASON(org_pause), {0}};
@@ -179,6 +180,23 @@ static const char needs_quota[] =
     "the settings for batches need feature level 8: run 'holdfastctl cluster upgrade'";
 static const char needs_billing[] = "this needs feature level 6: run 'holdfastctl cluster upgrade'";
 
+static const char needs_children[] = "child keys and budgets of providers need feature level 11: "
+                                     "run 'holdfastctl cluster upgrade'";
+
+static bool is_about_children(const struct proto_command *c)
+{
+    switch (c->head.kind) {
+    case PROTO_CMD_key_create:
+        return c->body.key_create.children != 0 || c->body.key_create.no_children;
+    case PROTO_CMD_key_set:
+        return c->body.key_set.given >> offsetof(struct proto_key_set_nth, children) & 1;
+    case PROTO_CMD_budget_put:
+        return c->body.budget_put.scope == PROTO_SCOPE_provider;
+    default:
+        return c->head.kind == PROTO_CMD_child_end;
+    }
+}
+
 const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
 {
     const unsigned kind = q->head.kind;
@@ -190,6 +208,8 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
         (u->member != 0 || u->by == PROTO_BY_member || u->also_by == PROTO_BY_member);
     if (level < PROTO_LEVEL_BILLING && kind == PROTO_QUERY_calls && proto_usage_searches(u))
         return "the search by id needs feature level 6: run 'holdfastctl cluster upgrade'";
+    if (kind == PROTO_QUERY_children && level < PROTO_LEVEL_CHILDREN)
+        return needs_children;
     if (kind == PROTO_QUERY_month && level < PROTO_LEVEL_BILLING)
         return "statements need feature level 6: run 'holdfastctl cluster upgrade'";
     const bool of_people = kind >= PROTO_QUERY_members && kind <= PROTO_QUERY_refusals;
@@ -213,6 +233,8 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
          (c->head.kind == PROTO_CMD_service_make &&
           (c->body.service_make.rights & PROTO_SERVICE_PROVIDERS))))
         return "shared providers need feature level 11: run 'holdfastctl cluster upgrade'";
+    if (level < PROTO_LEVEL_CHILDREN && is_about_children(c))
+        return needs_children;
     if (level < PROTO_LEVEL_BATCHES && c->head.kind == PROTO_CMD_service_make &&
         (c->body.service_make.rights & PROTO_SERVICE_BATCHES))
         return needs_batches;

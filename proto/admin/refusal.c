@@ -131,6 +131,7 @@ static const struct saying of_commands[] = {
     {OF(key_set, KEY_REVOKED), .text = "the key was revoked, and cannot be changed"},
     {OF(key_rotate, KEY_REVOKED), .text = "the key was revoked, and cannot get a new text"},
     {OF(key_revoke, KEY_REVOKED), .text = "the key was revoked before"},
+    {OF(child_end, KEY_UNKNOWN), .text = "no such child key ('child list' shows all)"},
     {OF(note_put, REFERENCE_USED), .text = "another key or team already has this id"},
     {OF(note_put, QUOTA_EXCEEDED),
      SAYS("an organisation can have at most # customers, and as many budgets, from LiteLLM",
@@ -355,6 +356,8 @@ static const char *beyond_right(const struct admin_cause *c, const struct proto_
                    : "this setting is the operator's";
     case PROTO_CMD_key_create:
         return no_personal_key(c, &command->body.key_create);
+    case PROTO_CMD_child_end:
+        return "it is no child of your personal keys, so this needs an admin";
     case PROTO_CMD_key_rotate:
     case PROTO_CMD_key_revoke:
         return "it is not your personal key, so this needs an admin";

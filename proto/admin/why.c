@@ -125,15 +125,25 @@ static void say_needed(const struct story *s)
         say(s, " It would have fitted without the calls that were running.");
 }
 
-static void say_budget(const struct story *s)
+static void say_which_budget(const struct story *s)
 {
     const struct proto_cause *c = s->cause;
+    if (c->budget == 0) {
+        say_name(s, "The budget of the child key", c->label);
+        return;
+    }
     say(s, "The ");
     say(s, c->window == PROTO_WINDOW_absolute ? "total" : proto_window_name(c->window));
     say_name(s, " budget", c->label);
     say_number(s, " (number ", c->budget);
     say(s, c->narrowed ? ", for some models) of " : ") of ");
     say_whose(s);
+}
+
+static void say_budget(const struct story *s)
+{
+    const struct proto_cause *c = s->cause;
+    say_which_budget(s);
     say_dollars(s, " refused it.\nLimit ", c->limit);
     say_dollars(s, ", spent ", c->spent);
     say_dollars(s, ", held ", c->held);

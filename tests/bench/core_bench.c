@@ -8,6 +8,8 @@
  *              [--limits]                               calls and tokens of each are limited, too
  *              [--latest]                               at the latest feature level
  *              [--personal]                             the same, with personal keys; no --limits
+ *              [--depth N]                              the same, with child keys of this depth
+ *              [--cuts]                                 the same; a cut replaces each pair
  *              [--store DIR [--cache RECORDS] [--changed RECORDS] [--rate N]]
  *
  * Without --keys it measures one org with one key, then 1,000 orgs with one key each. The chain at
@@ -32,10 +34,10 @@
 enum { SET_UP_CHANGED = 1000000 }; /* the set-up has larger checkpoints, to save time */
 
 struct options {
-    uint32_t orgs, keys, rate;
+    uint32_t orgs, keys, rate, depth;
     uint64_t pairs, cache, changed;
     const char *store;
-    bool mixed, cheaper, limits, latest, personal;
+    bool mixed, cheaper, limits, latest, personal, cuts;
 };
 
 struct times {
@@ -214,7 +216,9 @@ static void run(const struct options *o)
     b.s.mixed = o->mixed;
     b.s.cheaper = o->cheaper;
     b.s.limits = o->limits;
-    b.s.latest = o->latest || o->personal;
+    b.s.latest = o->latest || o->personal || o->depth > 0 || o->cuts;
+    b.s.depth = o->depth;
+    b.s.cuts = o->cuts;
     b.s.personal = o->personal;
     if (o->rate)
         b.s.rate = o->rate;
@@ -266,7 +270,12 @@ int main(int argc, char **argv)
         } else if (strcmp(argv[i], "--personal") == 0) {
             o.personal = true;
             i--;
-        } else if (strcmp(argv[i], "--orgs") == 0)
+        } else if (strcmp(argv[i], "--cuts") == 0) {
+            o.cuts = true;
+            i--;
+        } else if (strcmp(argv[i], "--depth") == 0)
+            o.depth = (uint32_t)number(value);
+        else if (strcmp(argv[i], "--orgs") == 0)
             o.orgs = (uint32_t)number(value);
         else if (strcmp(argv[i], "--keys") == 0)
             o.keys = (uint32_t)number(value);
@@ -283,7 +292,7 @@ int main(int argc, char **argv)
         else
             scenario_die("usage: core-bench [--orgs N] [--keys N] [--pairs N] [--mixed] "
                          "[--cheaper] [--limits] [--latest] [--personal] [--store DIR] "
-                         "[--cache RECORDS] [--changed RECORDS] [--rate N]");
+                         "[--depth N] [--cuts] [--cache RECORDS] [--changed RECORDS] [--rate N]");
     }
     if (o.keys == 0) {
         struct options one = o;

@@ -109,14 +109,20 @@ for name in $names; do
 done
 
 # A cycle is what more pairs add, so that the set-up does not count.
-cycles() { # FLAG
-    echo $(($(own_instructions core_machine_apply "$1" --pairs $((2 * pairs))) -
-        $(own_instructions core_machine_apply "$1")))
+cycles() { # FLAG...
+    echo $(($(own_instructions core_machine_apply "$@" --pairs $((2 * pairs))) -
+        $(own_instructions core_machine_apply "$@")))
 }
 shared=$(cycles --latest) personal=$(cycles --personal)
 echo "a cycle: $((shared / pairs)) instructions with a shared key, $((personal / pairs)) with a personal one"
 if [ $((personal * 100)) -gt $((shared * 110)) ]; then
     echo "a personal key costs more than 10 % more"
+    status=1
+fi
+deep=$(cycles --depth 4) cuts=$(cycles --cuts)
+echo "child keys: $((deep / pairs)) instructions for a cycle at depth 4, $((cuts / pairs)) for a cut"
+if [ $((deep * 100)) -gt $((shared * 120)) ] || [ "$cuts" -gt $((2 * shared)) ]; then
+    echo "a cycle at depth 4 costs more than 20 % more, or a cut more than two cycles"
     status=1
 fi
 exit $status

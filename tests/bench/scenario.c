@@ -275,6 +275,25 @@ static struct proto_command member_step(struct scenario *s, uint32_t key, unsign
     return c;
 }
 
+/* The secret of the key's child at this depth; at depth 0, of the key itself. */
+static struct proto_hash child_secret(uint32_t key, uint32_t depth)
+{
+    struct proto_hash h = secret(key);
+    h.b[0] ^= (uint8_t)depth;
+    return h;
+}
+
+static struct proto_command cut(struct scenario *s, uint32_t key, uint32_t depth)
+{
+    struct proto_command c = command(s, PROTO_CMD_child_create);
+    c.head.cred = child_secret(key, depth - 1);
+    c.body.child_create = (struct proto_child_create){.secret = child_secret(key, depth),
+                                                      .ttl_us = PROTO_CHILD_TTL_MAX_US,
+                                                      .budget = INT64_MAX / 2,
+                                                      .session = proto_str_of("run-7f3a91c2e05b")};
+    return c;
+}
+
 static uint32_t first_steps(const struct scenario *s)
 {
     return s->latest ? FIRST_STEPS + 1 : FIRST_STEPS;
@@ -308,14 +327,18 @@ static struct proto_command step_at(struct scenario *s, uint64_t at, char public
     if (at < in_orgs)
         return org_step(s, 1 + (uint32_t)(at / org_steps(s)), (unsigned)(at % org_steps(s)));
     at -= in_orgs;
+    if (at >= (uint64_t)s->keys * key_steps(s)) {
+        at -= (uint64_t)s->keys * key_steps(s);
+        return cut(s, 1 + (uint32_t)(at % s->keys), 1 + (uint32_t)(at / s->keys));
+    }
     return (s->personal ? member_step : key_step)(s, 1 + (uint32_t)(at / key_steps(s)),
                                                   (unsigned)(at % key_steps(s)), public);
 }
 
 bool scenario_set_up(struct scenario *s)
 {
-    uint64_t all =
-        first_steps(s) + (uint64_t)s->orgs * org_steps(s) + (uint64_t)s->keys * key_steps(s);
+    uint64_t all = first_steps(s) + (uint64_t)s->orgs * org_steps(s) +
+                   (uint64_t)s->keys * (key_steps(s) + s->depth);
     if (s->commands >= all) {
         s->commands = s->command_bytes = 0;
         return false;
@@ -350,7 +373,7 @@ static struct proto_command reserve(struct scenario *s, uint32_t key)
 {
     struct proto_command c = command(s, PROTO_CMD_reserve);
     c.head.org = org_id(org_of(s, key));
-    c.head.cred = secret(key);
+    c.head.cred = child_secret(key, s->depth);
     c.body.reserve = (struct proto_reserve){.token = secret(2),
                                             .ttl_us = 60000000,
                                             .customer = proto_str_of("customer-17"),
@@ -381,7 +404,7 @@ static struct proto_command extend(struct scenario *s, uint32_t i)
 {
     struct proto_command c = command(s, PROTO_CMD_extend);
     c.head.org = org_id(org_of(s, s->last_key[i]));
-    c.head.cred = secret(s->last_key[i]);
+    c.head.cred = child_secret(s->last_key[i], s->depth);
     c.body.extend = (struct proto_extend){
         .hold = s->last[i], .token = secret(2), .amount = 1000, .ttl_us = 60000000};
     return c;
@@ -401,11 +424,29 @@ static void add_end(struct entry *e, uint32_t i)
     s->pairs++;
 }
 
+static void add_cuts(struct scenario *s)
+{
+    struct entry e;
+    begin(&e, s, SCENARIO_PAIRS);
+    for (uint32_t i = 0; i < SCENARIO_PAIRS; i++) {
+        struct proto_command c = cut(s, 1 + (uint32_t)(draw(s) % s->keys), 1);
+        const uint64_t unique = draw(s);
+        memcpy(c.body.child_create.secret.b, &unique, sizeof unique);
+        add(&e, &c);
+        s->pairs++;
+    }
+    end(&e);
+}
+
 void scenario_next(struct scenario *s)
 {
     uint32_t extends = s->mixed ? SCENARIO_PAIRS / 10 : 0;
     struct entry e;
     s->clock_us += INT64_C(1000000) * SCENARIO_PAIRS / s->rate;
+    if (s->cuts) {
+        add_cuts(s);
+        return;
+    }
     begin(&e, s, s->any ? 2 * SCENARIO_PAIRS + extends : SCENARIO_PAIRS);
     for (uint32_t i = 0; i < SCENARIO_PAIRS && s->any; i++)
         add_end(&e, i);

@@ -28,6 +28,8 @@ struct scenario {
     bool latest;  /* the ledger is at the latest feature level, not at the first */
     /* With `latest`: each key is a member's, and the default of members replaces its budget. */
     bool personal;
+    uint32_t depth; /* with `latest`: the calls come from child keys of this depth */
+    bool cuts;      /* with `latest`: a child key is cut in the place of each pair */
     uint64_t commands, command_bytes;
     size_t n; /* of payload */
     uint8_t payload[SCENARIO_ENTRY_MAX];

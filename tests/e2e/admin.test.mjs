@@ -49,6 +49,7 @@ const NEEDED = {
     'key/set': { key: 1, env: 'dev' },
     'key/rotate': { key: 2, overlap: '1h' },
     'key/revoke': { key: 2 },
+    'child/revoke': { child: 1 },
     'customer/block': { name: 'ann' },
     'customer/unblock': { name: 'ann' },
     'deposit': { amount: '1' },

@@ -12,7 +12,7 @@ import { program } from './lib/place.mjs';
 import { Port } from './lib/port.mjs';
 import { Program, run } from './lib/process.mjs';
 import { Clock } from './lib/released.mjs';
-import { SOURCE, Tenant, UNIT, dollars, importPrices, priced } from './lib/tenant.mjs';
+import { RESERVE_TOOL, SOURCE, Tenant, UNIT, dollars, importPrices, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const FIRST = Math.ceil(Date.now() / DAY_MS) * DAY_MS;
@@ -72,6 +72,10 @@ billed({ input: 1500, output: 150 });
 const reportLate = await open(beta);
 billed(SMALL);
 await (await open(acme, { model: 'elsewhere' }))(SOURCE.estimate, SMALL, 'azure');
+// No provider bills a paid tool. This one never settles, so it is charged its whole hold.
+const tools = await Tenant.create(cluster, 'tools', { deposit: '1' });
+await port.all([['reserve', { cred: (await tools.key('agent')).api_key },
+    { token: randomBytes(32), ttl_us: 600e6, flags: RESERVE_TOOL, candidates: [{ model: 'tool:gpt-x', amount: 9_000_000 }] }]]);
 at(0, 11);
 await until('the holds to be unconfirmed', async () => (await beta.show()).unconfirmed_nanos === 18_000_000);
 // Day 1: the key is used outside, and a call crosses midnight. Day 2 has its tokens.

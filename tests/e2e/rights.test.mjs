@@ -29,6 +29,7 @@ const ADMIN_LOGINS = ['admin token', 'session of an admin token', 'token of a us
 const VIEWER_LOGINS = ['viewer token', 'session of a viewer token', 'session of a viewer link'];
 const TOKENS = ['admin token', 'viewer token', 'token of a user'];
 const KEYS = ['shared key', 'personal key', 'another key']; // the last one is a shared key that has made nothing
+const CALLERS = [...KEYS, 'child key']; // it is a child of the personal key
 const otherKeys = (key) => KEYS.filter((name) => name !== key);
 const SERVICES = ['mail service', 'people service', 'billing service', 'batch service'];
 const LINKS = ['unused admin link', 'unused operator link', 'unused link of a user'];
@@ -40,7 +41,7 @@ const STRANGERS = [...LEFT_LOGINS, 'nothing'];
 const MANAGERS = [...OPERATOR, ...OWNERS, ...ADMINS, ...ADMIN_LOGINS];
 const AUDITORS = [...MANAGERS, ...VIEWER_LOGINS];
 const READERS = [...AUDITORS, 'member', 'viewer'];
-const KNOWN = [...READERS, ...KEYS, ...SERVICES, 'invitation', 'scim token'];
+const KNOWN = [...READERS, ...CALLERS, ...SERVICES, 'invitation', 'scim token'];
 const EVERYBODY = [...KNOWN, ...LINKS, ...STRANGERS, ...Object.keys(LEFT_KEYS)];
 const WITHOUT_ORG = [...OPERATOR, ...SERVICES, 'unused operator link', ...STRANGERS];
 
@@ -51,6 +52,7 @@ const WITHOUT_ORG = [...OPERATOR, ...SERVICES, 'unused operator link', ...STRANG
 
 const FRESH = { fresh: true };
 const OPEN = { open: true };
+const NO_CHILD_OVER_HTTP = { http: { but: { FORBIDDEN: ['child key'] } } };
 const RIGHTS = [
     // The cluster, and the operator's terms
     [[], ['genesis'], { but: { ALREADY_INITIALISED: EVERYBODY } }],
@@ -63,8 +65,9 @@ const RIGHTS = [
     [EVERYBODY, ['totals', 'courier']],
     [EVERYBODY, ['heads']],
     [['operator token'], ['head_close']],
-    [KNOWN, ['whoami', 'operations', 'price/active']],
-    [EVERYBODY, ['prices'], { http: { may: KNOWN } }],
+    [KNOWN, ['whoami'], NO_CHILD_OVER_HTTP],
+    [KNOWN, ['operations', 'price/active']],
+    [EVERYBODY, ['prices'], { http: { may: KNOWN, ...NO_CHILD_OVER_HTTP.http } }],
 
     // Reading
     [READERS, ['members', 'members by number', 'people', 'holds', 'limits', 'customers', 'guardrails', 'guardrails by name', 'bindings', 'prompts',
@@ -88,6 +91,16 @@ const RIGHTS = [
     [MANAGERS, ['key_create with a budget', 'key_create for another member', 'key_set of the own key', 'key_rotate of a shared key',
         'key_rotate of another member\'s key', 'key_revoke of a shared key', 'key_revoke of another member\'s key']],
 
+    // Child keys. A key reaches only its descendants
+    [CALLERS, ['child_create']],
+    [READERS, ['children']],
+    [[...READERS, 'personal key', 'child key'], ['child below the child key'], { but: { KEY_UNKNOWN: otherKeys('personal key') } }],
+    [[...READERS, 'personal key'], ['child beside the child key'], { but: { KEY_UNKNOWN: [...otherKeys('personal key'), 'child key'] } }],
+    [['personal key', 'child key'], ['child_revoke below the child key'], { but: { KEY_UNKNOWN: otherKeys('personal key') } }],
+    [['personal key'], ['child_revoke beside the child key'], { but: { KEY_UNKNOWN: [...otherKeys('personal key'), 'child key'] } }],
+    [[...MANAGERS, 'member'], ['child_end under the member\'s key']],
+    [MANAGERS, ['child_end under another member\'s key', 'child_end under a shared key']],
+
     // Managing an org
     [MANAGERS, ['org_pause', 'org_resume', 'org_set of low_balance', 'people_set', 'people_set that turns sso_only on',
         'team_create', 'team_set', 'team_delete', 'customer_block', 'customer_unblock', 'note_put',
@@ -101,7 +114,7 @@ const RIGHTS = [
     [[...OPERATOR, ...OWNERS], ['topup_off']],
     [['billing service'], ['payments_due', 'stripe', 'payment_try', 'payment_report', 'payment_wake']],
     [READERS, ['plans']],
-    [[...READERS, ...KEYS], ['topup']],
+    [[...READERS, ...CALLERS], ['topup'], NO_CHILD_OVER_HTTP],
     [[...READERS, 'billing service'], ['billing']],
     [[...AUDITORS, 'billing service'], ['payments', 'payments by number']],
     [AUDITORS, ['payment/check']],
@@ -127,19 +140,19 @@ const RIGHTS = [
     [USERS, ['account_set', 'sessions', 'sessions_end']],
     [USERS, ['member_leave'], FRESH],
     [USERS, ['password_set'], { ...FRESH, http: { namesNoOrg: true } }],
-    [[...LINKS, ...TOKENS], ['session_start'], { http: { but: { UNAUTHENTICATED: KEYS } } }],
+    [[...LINKS, ...TOKENS], ['session_start'], { http: { but: { UNAUTHENTICATED: CALLERS } } }],
     [EVERYBODY.filter((name) => name.includes('session')).concat(USERS), ['session_end'], { http: { but: { OK: LEFT_LOGINS } } }],
-    [['invitation'], ['invite_accept'], { http: { but: { UNAUTHENTICATED: [...KEYS, ...TOKENS] } } }],
+    [['invitation'], ['invite_accept'], { http: { but: { UNAUTHENTICATED: [...CALLERS, ...TOKENS] } } }],
     [['invitation'], ['invite/show'], { but: { UNAUTHENTICATED: KNOWN.filter((name) => name !== 'invitation') } }],
     [['people service'], ['link_ask', 'password_use', 'sso_use', 'org_found', 'vault_check']],
     [['nothing'], ['uuid', 'sign-in/methods', 'sign-in/password', 'sign-in/link', 'sign-up/ask', 'sign-up/show', 'sign-up/finish',
         'sso/start', 'sso/finish'], OPEN],
 
     // Calls and alerts. To end a hold, its token is enough
-    [KEYS, ['reserve', 'tally']],
-    [[...KEYS, ...OPERATOR], ['rules']],
-    [[...KEYS, 'operator token'], ['extend with the hold\'s token']],
-    [[], ['extend with another token'], { but: { UNAUTHORISED_HOLD: [...KEYS, 'operator token'] } }],
+    [CALLERS, ['reserve', 'tally']],
+    [[...CALLERS, ...OPERATOR], ['rules']],
+    [[...CALLERS, 'operator token'], ['extend with the hold\'s token']],
+    [[], ['extend with another token'], { but: { UNAUTHORISED_HOLD: [...CALLERS, 'operator token'] } }],
     [EVERYBODY, ['settle with the hold\'s token', 'release with the hold\'s token']],
     [[], ['settle with another token', 'release with another token'], { but: { UNAUTHORISED_HOLD: EVERYBODY } }],
     [EVERYBODY, ['batch_open with the hold\'s token', 'batch_note with the hold\'s token']],
@@ -221,8 +234,8 @@ const PORT = {
             }
             return codes;
         }
-        for (const [kind, head, { of, name, ...body }] of requests) {
-            codes.push((await port.query(kind, { ...head, of, name }, { until_us: Date.now() * 1000, since_us: (Date.now() - 60e3) * 1000, ...body })).code);
+        for (const [kind, head, { of, name, after: from, ...body }] of requests) {
+            codes.push((await port.query(kind, { ...head, of, name, after: from }, { until_us: Date.now() * 1000, since_us: (Date.now() - 60e3) * 1000, ...body })).code);
         }
         return codes;
     },
@@ -311,6 +324,7 @@ async function state(cast) {
 /** Each FORBIDDEN of the ledger is counted once for the sender's org, and nothing else is. */
 async function miscounted(way, row, cast, refused) {
     const byEdge = ({ me, own }) => (row.kind === 'export' && ['member', 'viewer', 'invitation'].includes(me))
+        || (way === HTTP && me === 'child key' && !['session_end'].includes(row.kind))
         || (row.kind === 'payment/portal' && own && READERS.includes(me));
     const forbidden = refused.filter((cell) => cell.wanted === 'FORBIDDEN' && !WITHOUT_ORG.includes(cell.me) && !byEdge(cell));
     const { rights, other_orgs: others } = (await port.query('refusals', cast.head)).rows[0];

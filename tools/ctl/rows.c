@@ -4,6 +4,7 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/base/check.h"
+#include "tools/ctl/child_tree.h"
 
 const struct admin_operation *ctl_operation_of(unsigned query, bool lists,
                                                char path[ADMIN_PATH_MAX])
@@ -32,6 +33,8 @@ int ctl_rows(struct ctl *c, struct proto_query_head query, bool lists, yyjson_mu
 static bool has_value(yyjson_mut_val *row, const char *name)
 {
     yyjson_mut_val *v = yyjson_mut_obj_get(row, name);
+    if (strcmp(name, "set_aside") == 0 && yyjson_mut_equals_str(v, "0.00"))
+        return false;
     return yyjson_mut_get_bool(v) || yyjson_mut_get_uint(v) > 0 ||
            ((yyjson_mut_is_str(v) || yyjson_mut_is_arr(v)) && yyjson_mut_get_len(v) > 0);
 }
@@ -59,6 +62,8 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
         CHECK(n <= ADMIN_FIELDS_MAX);
     }
     columns[n] = any_has_value(rows, "notice") ? "notice" : NULL;
+    if (op->query == PROTO_QUERY_children && !c->json)
+        ctl_child_tree(c->doc, rows);
     c->table = op->rows;
     c->columns = columns;
 }

@@ -9,6 +9,8 @@ export const ABSOLUTE = 1;
 /** Each was an admin, and has left behind a key, a token, and a cookie that came from the token. */
 export const LEAVERS = ['removed user', 'idle user', 'deactivated user'];
 const DEACTIVATE = 2;
+/** The body of a child_create. */
+export const newChild = (text = credential('sk')) => ({ secret: sha256(text), ttl_us: 3600e6, budget: DOLLAR });
 
 export class Cast {
     /** @type {Record<string, string>} the credentials' texts, by the names in the matrix */
@@ -95,6 +97,7 @@ export class Cast {
             ['deposit', head, { amount: 100 * DOLLAR }],
             this.#key('shared key', { window: ABSOLUTE, budget: 50 * DOLLAR }, this.#new('shared key', 'sk')),
             this.#key('personal key', { member: this.user.maker, window: ABSOLUTE, budget: 50 * DOLLAR }, this.#new('personal key', 'sk')),
+            ['child_create', { cred: this.cred['personal key'] }, newChild(this.#new('child key', 'sk'))],
             this.#key('another key', { window: ABSOLUTE, budget: 50 * DOLLAR }, this.#new('another key', 'sk')),
             ...['stale owner', 'stale admin', 'owner', 'admin', 'member', 'viewer'].map((name) => this.#key(name, { member: this.user[name] })),
             ['member_set', head, { member: this.user.viewer, role: ROLE.viewer }],

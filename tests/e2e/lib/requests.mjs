@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A well-formed request for each row of the matrix of rights. Who may send it is in rights.test.mjs.
 import { randomBytes } from 'node:crypto';
-import { ABSOLUTE, DOLLAR, SCOPE_ORG } from './cast.mjs';
+import { ABSOLUTE, DOLLAR, SCOPE_ORG, newChild } from './cast.mjs';
 import { ROLE, credential, named, sha256, uuidText, word } from './port.mjs';
 import { until } from './wait.mjs';
 import { bytesOf, encode } from './wire.mjs';
@@ -35,6 +35,17 @@ const keyOfAnother = async (cast) => ({ key: await cast.make('key_create', { ...
 const sharedKey = making('key_create', 'key', newKey());
 const rotation = (key) => ({ route: 'key/rotate', body: newKey(key), http: key });
 const ownNumber = ({ cast, me }) => cast.key[['personal key', 'another key'].includes(me) ? me : 'shared key'];
+async function childOf(cast, cred) {
+    await cast.port.all([['child_create', { cred }, newChild()]]);
+    return { child: (await cast.port.query('children', cast.head)).rows[0].child };
+}
+const childBelow = (name) => (cast) => childOf(cast, cast.cred[name]);
+async function childOfTheMember(cast) {
+    const text = credential('sk');
+    await cast.make('key_create', { ...named(text), member: cast.user.member });
+    return childOf(cast, text);
+}
+const readChild = (name) => ({ prepare: childBelow(name), body: ({ it }) => ({ after: it.child }) });
 
 const budget = { ...org, window: ABSOLUTE, limit: 90 * DOLLAR, mode: 1, status: 402 };
 const aBudget = making('budget_put', 'budget', () => budget);
@@ -241,6 +252,15 @@ export const REQUESTS = {
     'key_revoke of the own key': { route: 'key/revoke', prepare: sharedKey, body: ownKey },
     'key_revoke of a shared key': { route: 'key/revoke', prepare: sharedKey },
     'key_revoke of another member\'s key': { route: 'key/revoke', prepare: keyOfAnother },
+    child_create: { body: () => newChild() },
+    children: list('child/list'),
+    'child below the child key': readChild('child key'),
+    'child beside the child key': readChild('personal key'),
+    'child_revoke below the child key': { prepare: childBelow('child key') },
+    'child_revoke beside the child key': { prepare: childBelow('personal key') },
+    'child_end under the member\'s key': { route: 'child/revoke', prepare: childOfTheMember },
+    'child_end under another member\'s key': { route: 'child/revoke', prepare: childBelow('personal key') },
+    'child_end under a shared key': { route: 'child/revoke', prepare: childBelow('shared key') },
     customer_block: { route: 'customer/block', body: () => ({ name: word() }) },
     customer_unblock: { route: 'customer/unblock', body: { name: 'ann' }, prepare: async (cast) => void await cast.make('customer_block', { name: 'ann' }) },
     customers: list('customer/list'),
