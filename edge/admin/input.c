@@ -2,7 +2,6 @@
  * Reads a request's parameters, body and command id.
  */
 #include "edge/admin/call.h"
-#include "proto/each.h"
 
 #include <strings.h>
 
@@ -24,22 +23,6 @@ const char *admin_input_take(struct admin_call *c, const char *name)
     return yyjson_mut_get_str(yyjson_mut_obj_remove_key(c->parameters, name));
 }
 
-/* No field is more than a list of values. Deeper JSON would be copied by recursion. */
-static bool is_flat(yyjson_val *object)
-{
-    bool flat = true;
-    if (!yyjson_is_obj(object))
-        return false;
-    JSON_EACH_FIELD (name, v, object) {
-        flat = flat && !yyjson_is_obj(v);
-        if (!yyjson_is_arr(v))
-            continue;
-        JSON_EACH_ITEM (item, v)
-            flat = flat && !yyjson_is_ctn(item);
-    }
-    return flat;
-}
-
 /* A form on another site cannot send this type, and a script there would need CORS. */
 static bool read_body(struct admin_call *c)
 {
@@ -58,7 +41,7 @@ static bool read_body(struct admin_call *c)
     if (doc == NULL)
         return admin_call_fail(c, 400, "invalid", "the body must be a JSON object: %s at byte %zu",
                                error.msg, error.pos);
-    if (is_flat(yyjson_doc_get_root(doc)))
+    if (admin_is_flat(yyjson_doc_get_root(doc)))
         c->body = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
     yyjson_val *password = yyjson_obj_get(yyjson_doc_get_root(doc), "password");
     if (yyjson_is_str(password)) /* admin_call_reply wipes the copy */

@@ -293,7 +293,7 @@ static bool reserve(struct batch_job *j, struct creation *c)
         .run_ms = j->ctx->config->reserve_timeout_ms, /* until batch_open */
         .customer = c->terms.customer,
         .n_models = 1,
-        .models = {{c->terms.model, &c->target.bound}}};
+        .models = {{c->terms.model, &c->target.bound, c->target.route->provider}}};
     c->target.bound.amount_nanos = c->terms.amount_nanos;
     c->target.bound.flags = c->terms.unbounded_line != 0 ? PROTO_RESERVE_UNBOUNDED : 0;
     c->waiting = !j->desk->closing && edge_reserve_send(&c->reserve, &terms, on_reserved, j);

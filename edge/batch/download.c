@@ -155,7 +155,7 @@ static void begin(struct batch_job *j)
                                         .api = j->api};
     d->split.item_max = LINE_BYTES_MAX;
     d->check = (struct edge_check){.org = j->who.org,
-                                   .key = edge_key_number(&j->request.cred),
+                                   .key = j->request.caller,
                                    .bytes = FETCH_IN_HIGH,
                                    .work = pass_lines,
                                    .done = on_passed,

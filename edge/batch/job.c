@@ -48,7 +48,7 @@ void batch_job_fail(struct batch_job *j)
     if (j->error.ceiling == EDGE_CEILING_guardrail && j->error.status < 500) {
         /* The ledger's reports have the refusals that it has decided itself. */
         const struct proto_tally refusal = edge_refusal_tally(&j->request, &j->error);
-        (void)edge_tallies_count(&j->ctx->tallies, &j->request.cred, &refusal);
+        (void)edge_tallies_count(&j->ctx->tallies, &j->request.cred, j->request.caller, &refusal);
     }
     edge_reply_error(j->ctx, j->request.http, &j->error, NULL);
     batch_job_free(j);
@@ -252,6 +252,11 @@ static bool take_identity(struct batch_job *j, const struct ledger_answer *a)
 /* Returns false and sets j->error if the key cannot use batches now. */
 static bool admit(struct batch_job *j)
 {
+    if (j->who.child != 0) {
+        edge_error_set(&j->error, 403, "permission_error", "forbidden",
+                       "A child key cannot use batches and files.");
+        return false;
+    }
     if (j->who.maker_left) {
         edge_error_set(&j->error, 403, "permission_error", "key_maker_left",
                        "This key cannot use batches and files, because the person who made or "
@@ -265,7 +270,7 @@ static bool admit(struct batch_job *j)
     j->has_quota = ledger_client_level(j->ctx->ledger) >= PROTO_LEVEL_OWN_BATCHES;
     j->member = j->has_quota ? j->who.member : 0;
     http_request_vouch(j->request.http);
-    http_claim_assign(&j->claim, &j->who.org, edge_key_number(&j->request.cred));
+    http_claim_assign(&j->claim, &j->who.org, j->request.caller);
     http_claim_assign_to(http_request_claim(j->request.http), j->claim.org, j->claim.key);
     if (!batch_job_fits(j, 0))
         return false;

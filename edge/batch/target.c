@@ -125,7 +125,7 @@ static void copy_habits(const struct batch_job *j, struct batch_target *t)
     const struct edge_habits *habits = &edge_profiles_read(profiles, t->bound.price_model)->habits;
     const uint64_t now_ms = uv_now(j->ctx->loop);
     t->amends = edge_habits_amends(habits, now_ms);
-    t->learnt_output = edge_habits_allowance(habits, edge_key_number(&j->request.cred), now_ms);
+    t->learnt_output = edge_habits_allowance(habits, j->request.caller, now_ms);
 }
 
 /* A beta may let each line read more than the catalogue's window. */

@@ -221,7 +221,7 @@ static void begin(struct batch_job *j)
     batch_intake_init(&u->intake);
     check_key(j, &u->intake.error);
     u->check = (struct edge_check){.org = j->who.org,
-                                   .key = edge_key_number(&j->request.cred),
+                                   .key = j->request.caller,
                                    .bytes = HTTP_BODY_PIECE,
                                    .work = read_piece,
                                    .done = on_read,

@@ -21,7 +21,7 @@ struct entry {
     uint32_t used;           /* when, by edge_billed.clock */
 };
 
-/* Of a credential on a route. */
+/* Of a caller on a route. */
 struct caller {
     _Atomic uint64_t paused_until_ms;
     _Atomic uint64_t uncounted_until_ms;
@@ -65,12 +65,9 @@ void edge_billed_free(struct edge_billed *t)
     free(t);
 }
 
-/* A credential is a hash, so its first bytes spread well. */
-static uint32_t caller_of(const struct proto_hash *cred, size_t route)
+static uint32_t caller_of(uint64_t caller, size_t route)
 {
-    uint64_t first;
-    memcpy(&first, cred->b, sizeof first);
-    return (uint32_t)((first + route) % CALLERS);
+    return (uint32_t)((caller + route) % CALLERS);
 }
 
 static struct entry *set_of(struct edge_billed *t, uint64_t tag)
@@ -265,7 +262,7 @@ int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
                           uint64_t now_ms, struct edge_billed_call *out)
 {
     struct edge_prefix p;
-    const uint32_t place = caller_of(cred, target->route);
+    const uint32_t place = caller_of(target->caller, target->route);
     const struct caller *caller = &t->callers[place];
     const uint32_t drops = caller->drops;
     const struct proto_hash key = key_of(t, call, cred, target->route, drops);
@@ -330,14 +327,13 @@ bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, 
 
 /* ---- counts ---- */
 
-void edge_billed_pause_counts(struct edge_billed *t, const struct proto_hash *cred, size_t route,
-                              uint64_t now_ms)
+void edge_billed_pause_counts(struct edge_billed *t, uint64_t caller, size_t route, uint64_t now_ms)
 {
-    t->callers[caller_of(cred, route)].uncounted_until_ms = now_ms + EDGE_BILLED_PAUSE_MS;
+    t->callers[caller_of(caller, route)].uncounted_until_ms = now_ms + EDGE_BILLED_PAUSE_MS;
 }
 
-bool edge_billed_trusts_counts(const struct edge_billed *t, const struct proto_hash *cred,
-                               size_t route, uint64_t now_ms)
+bool edge_billed_trusts_counts(const struct edge_billed *t, uint64_t caller, size_t route,
+                               uint64_t now_ms)
 {
-    return now_ms >= t->callers[caller_of(cred, route)].uncounted_until_ms;
+    return now_ms >= t->callers[caller_of(caller, route)].uncounted_until_ms;
 }

@@ -29,6 +29,7 @@ struct edge_billed_target {
     size_t route;
     const struct edge_cloud_terms *terms;
     bool lossy; /* The edge may leave out thinking, or the setting that keeps it. */
+    uint64_t caller; /* edge_request.caller: pauses hold for a key together with its children. */
 };
 
 /* Of one call, until its bill is known. */
@@ -65,16 +66,16 @@ int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
  * credential's texts. INT64_MAX: nothing is known. */
 int64_t edge_billed_estimate(struct edge_billed *t, const struct edge_billed_call *call);
 /* A whole answer has reported so many tokens of input. False: that is more than the bound. Then
- * what this credential has taught of the route is dropped, and it teaches nothing for
+ * what this caller has taught of the route is dropped, and it teaches nothing for
  * EDGE_BILLED_PAUSE_MS. Others are not affected: what they are held at rests on their own bills. */
 bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *call, int64_t tokens,
                        uint64_t now_ms);
 
-/* A bill was above the provider's count. The credential's calls on the route are then not counted
+/* A bill was above the provider's count. The caller's calls on the route are then not counted
  * for EDGE_BILLED_PAUSE_MS. */
-void edge_billed_pause_counts(struct edge_billed *t, const struct proto_hash *cred, size_t route,
+void edge_billed_pause_counts(struct edge_billed *t, uint64_t caller, size_t route,
                               uint64_t now_ms);
-bool edge_billed_trusts_counts(const struct edge_billed *t, const struct proto_hash *cred,
-                               size_t route, uint64_t now_ms);
+bool edge_billed_trusts_counts(const struct edge_billed *t, uint64_t caller, size_t route,
+                               uint64_t now_ms);
 
 #endif

@@ -36,6 +36,7 @@ struct edge_error {
         budget;                 /* the budget that refused; its views point to instance and label */
     struct proto_limited limit; /* on calls or tokens; its view points to instance */
     int64_t needed_nanos;       /* of a call that the balance does not cover */
+    bool balance_set_aside;     /* A part of that balance is set aside for child keys. */
     struct {
         const char *state; /* NULL: nothing is said of auto-topup */
         const char *web_url;
@@ -80,6 +81,8 @@ void edge_error_word_left(struct edge_error *e, unsigned code, const char *why);
 void edge_error_word_least(struct edge_error *e);
 /* Words a budget's or the balance's refusal to extend a hold that other calls are not to blame for. */
 void edge_error_word_outgrown(struct edge_error *e, int64_t held_nanos);
+/* Words a refusal for money whose amount the client has named. verb: "held" or "set aside". */
+void edge_error_word_order(struct edge_error *e, const char *verb);
 /* Words a refusal for lack of money or tokens for this call. smaller: stands for "Lower max_tokens";
  * "": no smaller call would fit; NULL: the words stay. cause: sentences that come before it, or "".
  * batches: they may be among the calls under way. */

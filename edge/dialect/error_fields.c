@@ -44,6 +44,10 @@ static void put_budget(struct proto_text *t, const struct edge_error *e)
     edge_error_put_text(t, "scope", proto_scope_name(r->scope));
     put_name(t, "budget");
     proto_text_uint(t, r->budget);
+    if (r->child != 0) {
+        put_name(t, "child");
+        proto_text_uint(t, r->child);
+    }
     edge_error_put_text(t, "label", e->label);
     edge_error_put_text(t, "instance", e->instance);
     put_name(t, "shared");
@@ -52,6 +56,8 @@ static void put_budget(struct proto_text *t, const struct edge_error *e)
     put_money(t, "spent", r->spent);
     put_money(t, "held", r->held);
     put_money(t, "unconfirmed", r->unconfirmed);
+    if (r->set_aside > 0)
+        put_money(t, "set_aside", r->set_aside);
     put_money(t, "limit", r->limit);
     put_money(t, "left", edge_error_left(e));
     put_money(t, "needed", r->needed);

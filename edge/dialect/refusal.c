@@ -6,8 +6,10 @@
 
 #include "proto/budget.h"
 #include "proto/printed.h"
+#include "proto/tentative.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <stdio.h>
 
 enum {
@@ -92,7 +94,7 @@ void edge_error_advise(struct edge_error *e, const char *cause, const char *smal
     char *place = find_last(e, usual);
     if (place != NULL && smaller != NULL)
         replace_remedy(e, place + 2, strlen(usual) - 2, cause, smaller);
-    if (batches && e->retry && !e->has_limit)
+    if (batches && e->retry && !e->has_limit && e->budget.child == 0)
         edge_error_add(e, " A batch holds its money until it ends, which can take a day.");
 }
 
@@ -132,7 +134,10 @@ static void put_scope(struct proto_text *t, unsigned scope)
 static void put_owner(struct proto_text *t, const struct edge_error *e)
 {
     const struct proto_refused *r = &e->budget;
-    put_scope(t, r->scope);
+    if (r->child != 0)
+        proto_text_put(t, "Child key");
+    else
+        put_scope(t, r->scope);
     const char *name = r->instance.n > 0 ? e->instance : e->label;
     /* "Organisation 'monthly' monthly budget" would read as the organisation's name. */
     if (r->scope == PROTO_SCOPE_org && r->window != PROTO_WINDOW_absolute &&
@@ -140,6 +145,8 @@ static void put_owner(struct proto_text *t, const struct edge_error *e)
         name = "";
     if (*name != '\0')
         proto_text_printf(t, " '%s'", name);
+    else if (r->child != 0)
+        proto_text_printf(t, " %" PRIu64, r->child);
     else if (r->subject != 0 && r->scope != PROTO_SCOPE_member)
         proto_text_printf(t, " %u", r->subject);
     if (r->window != PROTO_WINDOW_absolute)
@@ -162,10 +169,16 @@ static void name_budget(struct proto_text *t, const struct edge_error *e)
 }
 
 /* " Lower max_tokens, wait until ..., or ask an administrator to raise the limit." */
-static void put_remedies(struct proto_text *t, bool smaller, int64_t reset_us)
+static void put_remedies(struct proto_text *t, const struct proto_refused *r, bool smaller,
+                         int64_t reset_us)
 {
     if (smaller)
         proto_text_put(t, " " LOWER);
+    if (r->child != 0) { /* Nobody can raise its budget. */
+        proto_text_put(t, smaller ? ", or start" : " Start");
+        proto_text_put(t, " again with a larger budget.");
+        return;
+    }
     if (reset_us != 0) {
         proto_text_put(t, smaller ? ", wait until " : " Wait until ");
         put_minute(t, reset_us);
@@ -180,6 +193,23 @@ static void put_other_models(struct proto_text *t, const struct proto_refused *r
         proto_text_put(t, " Other models do not count towards this budget.");
 }
 
+/* ": $1.00 is spent, $2.00 is held, and $4.00 is set aside for child keys." */
+static void put_uses(struct proto_text *t, const struct proto_refused *r)
+{
+    put_about(t, ": ", r->spent);
+    if (r->set_aside == 0) {
+        put_about(t, " is spent and ", r->held);
+        proto_text_put(t, " is held.");
+        return;
+    }
+    put_about(t, " is spent, ", r->held - r->set_aside);
+    put_about(t, " is held, and ", r->set_aside);
+    proto_text_put(t, " is set aside for child keys.");
+}
+
+#define WAIT " Try again shortly."
+#define UNTIL_CHILDREN_END " What those keys do not spend returns when they end."
+
 static void refuse_budget(struct edge_error *e, unsigned code, const struct proto_refused *r)
 {
     e->has_budget = true;
@@ -192,22 +222,23 @@ static void refuse_budget(struct edge_error *e, unsigned code, const struct prot
     if (code == PROTO_REQUEST_EXCEEDS_BUDGET) {
         put_needed(&t, " is too small for this call, which can cost up to ", r->needed);
         proto_text_put(&t, ".");
-        put_remedies(&t, true, 0);
+        put_remedies(&t, r, true, 0);
     } else if (code == PROTO_BUDGET_IN_FLIGHT) {
-        put_about(&t, " is taken up by calls under way: ", r->spent);
-        put_about(&t, " is spent and ", r->held);
-        put_needed(&t, " is held. This call can cost up to ", r->needed);
-        proto_text_put(&t, ". Try again shortly.");
+        proto_text_put(&t, e->retry ? " is taken up by calls under way" : " is taken up");
+        put_uses(&t, r);
+        put_needed(&t, " This call can cost up to ", r->needed);
+        proto_text_put(&t, e->retry ? "." WAIT : "." UNTIL_CHILDREN_END);
     } else if (code == PROTO_BUDGET_UNCONFIRMED) {
         put_about(&t, " is taken up by calls whose cost is not confirmed: ", r->spent);
         put_about(&t, " is spent and ", r->unconfirmed);
         put_needed(&t, " is unconfirmed. This call can cost up to ", r->needed);
-        proto_text_put(&t, ". Ask an administrator to end their holds or to raise the limit.");
+        proto_text_put(&t, ". Ask an administrator to end their holds");
+        proto_text_put(&t, r->child != 0 ? "." : " or to raise the limit.");
     } else {
         put_about(&t, " exceeded. ", left);
         put_needed(&t, " of it is left, and this call can cost up to ", r->needed);
         proto_text_put(&t, ".");
-        put_remedies(&t, left >= EDGE_NOTHING_NANOS, r->reset_us);
+        put_remedies(&t, r, left >= EDGE_NOTHING_NANOS, r->reset_us);
     }
     put_other_models(&t, r);
     if (r->status == 402 || r->status == 429)
@@ -228,10 +259,11 @@ void edge_error_word_left(struct edge_error *e, unsigned code, const char *why)
     put_needed(&t, " left. This call needs ", r->needed);
     proto_text_printf(&t, "%s.", why);
     if (r->held > 0) {
-        put_needed(&t, " Other calls hold ", r->held);
+        proto_text_put(&t, r->set_aside > 0 ? " Child keys and other calls" : " Other calls");
+        put_needed(&t, " hold ", r->held);
         proto_text_put(&t, ", but it would not fit without them either.");
     }
-    put_remedies(&t, left >= EDGE_NOTHING_NANOS, r->reset_us);
+    put_remedies(&t, r, left >= EDGE_NOTHING_NANOS, r->reset_us);
     put_other_models(&t, r);
 }
 
@@ -249,7 +281,6 @@ void edge_error_as_nm(struct edge_error *e, const char *agent, bool exact)
 
 #define OR_PAY_IN ", or ask an administrator to top up."
 #define PAY_IN " Ask an administrator to top up."
-#define WAIT " Try again shortly."
 
 /* Whoever has a key may read this, so it does not tell the organisation's balance. */
 static void refuse_credit(struct edge_error *e, unsigned code, const struct proto_short_of *s)
@@ -257,7 +288,10 @@ static void refuse_credit(struct edge_error *e, unsigned code, const struct prot
     const char *why = "The organisation's balance does not cover this call";
     const bool has_some = s->available >= EDGE_NOTHING_NANOS - s->promo - s->credit_left;
     const char *remedy = has_some ? LOWER OR_PAY_IN : &PAY_IN[1];
-    if (code == PROTO_CREDIT_IN_FLIGHT) {
+    if (code == PROTO_CREDIT_IN_FLIGHT && !e->retry) {
+        why = "The rest of the organisation's balance is set aside for child keys";
+        remedy = &PAY_IN[1];
+    } else if (code == PROTO_CREDIT_IN_FLIGHT) {
         why = "Calls under way hold the rest of the organisation's balance";
         remedy = &WAIT[1];
     } else if (code == PROTO_CREDIT_UNCONFIRMED) {
@@ -265,6 +299,7 @@ static void refuse_credit(struct edge_error *e, unsigned code, const struct prot
         remedy = "Ask an administrator to end their holds, or to top up.";
     }
     e->has_credit = true;
+    e->balance_set_aside = s->set_aside > 0;
     e->needed_nanos = s->needed;
     struct proto_text t = proto_text_over(e->message, sizeof e->message);
     proto_text_put(&t, why);
@@ -281,6 +316,8 @@ void edge_error_word_outgrown(struct edge_error *e, int64_t held_nanos)
         name_budget(&t, e);
         put_about(&t, " does not cover the rest of this call: ", edge_error_left(e));
         proto_text_put(&t, " is left");
+        if (r->set_aside > 0)
+            put_about(&t, ", and child keys have set aside ", r->set_aside);
     } else {
         proto_text_put(&t, "The organisation's balance does not cover the rest of this call");
     }
@@ -289,11 +326,31 @@ void edge_error_word_outgrown(struct edge_error *e, int64_t held_nanos)
     proto_text_put(&t, " more.");
     if (e->has_budget) {
         const bool fits_next_window = held_nanos <= r->limit - r->needed;
-        put_remedies(&t, false, fits_next_window ? r->reset_us : 0);
+        put_remedies(&t, r, false, fits_next_window ? r->reset_us : 0);
         put_other_models(&t, r);
     } else {
         proto_text_put(&t, PAY_IN);
     }
+}
+
+void edge_error_word_order(struct edge_error *e, const char *verb)
+{
+    if (!e->has_budget && !e->has_credit)
+        return;
+    struct proto_text t = proto_text_over(e->message, sizeof e->message);
+    put_needed(&t, "", e->has_budget ? e->budget.needed : e->needed_nanos);
+    proto_text_printf(&t, " cannot be %s. ", verb);
+    if (e->has_budget) {
+        name_budget(&t, e);
+        put_about(&t, " has ", edge_error_left(e));
+        proto_text_put(&t, " left");
+        put_uses(&t, &e->budget);
+    } else {
+        proto_text_put(&t, "The organisation's balance does not cover it");
+        proto_text_put(&t, e->balance_set_aside ? " beside what child keys have set aside." : ".");
+    }
+    if (e->retry)
+        proto_text_put(&t, WAIT);
 }
 
 /* The SDKs wait so long, and then repeat the call. So a payment that works fails no call. */
@@ -416,6 +473,36 @@ static void refuse_limit(struct edge_error *e, unsigned code, const struct proto
     proto_text_printf(&t, " Try again in %u s.", e->retry_after_s);
 }
 
+/* ---- child keys ---- */
+
+static void forbid_retry(struct edge_error *e)
+{
+    e->retry = false;
+    e->no_retry = true;
+    e->retry_after_s = 0;
+}
+
+static void refuse_child_quota(struct edge_error *e, const struct proto_child_quota *q)
+{
+    static const struct {
+        const char *before, *after;
+    } words[] = {
+        [PROTO_CHILD_BOUND_DEPTH] = {"A tree of child keys can have", "levels"},
+        [PROTO_CHILD_BOUND_DESCENDANTS] = {"A root key's child can have", "descendants"},
+        [PROTO_CHILD_BOUND_ROOT_CUTS] = {"This root key can get", "new child keys a day (UTC)"},
+        [PROTO_CHILD_BOUND_ORG_CUTS] = {"An organisation can make", "child keys a day (UTC)"},
+        [PROTO_CHILD_BOUND_ROOT_ASIDE] = {"A root key can set money aside for", "child keys"},
+        [PROTO_CHILD_BOUND_ORG_ASIDE] = {"An organisation can set money aside for", "child keys"},
+        [PROTO_CHILD_BOUND_HOLDS] = {"A child key and its descendants can have", "open holds"},
+    };
+    if (q->bound == 0 || q->bound >= sizeof words / sizeof *words)
+        return;
+    (void)snprintf(e->message, sizeof e->message, "%s at most %u %s.", words[q->bound].before,
+                   q->limit, words[q->bound].after);
+    if (q->bound < PROTO_CHILD_BOUND_ROOT_ASIDE)
+        forbid_retry(e);
+}
+
 /* ---- all of them ---- */
 
 static void refuse_repeat(struct edge_error *e, const struct proto_repeated *r)
@@ -432,12 +519,18 @@ void edge_error_of_result(struct edge_error *e, const struct proto_result *resul
     edge_error_of_code(e, result->code);
     e->ledger_index = index;
     e->cause = proto_cause_of(result);
+    const bool in_flight =
+        result->code == PROTO_BUDGET_IN_FLIGHT || result->code == PROTO_CREDIT_IN_FLIGHT;
+    if (in_flight && !proto_only_holds_refuse(result))
+        forbid_retry(e);
     if (result->shape == PROTO_SHAPE_refused)
         refuse_budget(e, result->code, &result->body.refused);
     else if (result->shape == PROTO_SHAPE_short_of)
         refuse_credit(e, result->code, &result->body.short_of);
     else if (result->shape == PROTO_SHAPE_limited)
         refuse_limit(e, result->code, &result->body.limited);
+    else if (result->shape == PROTO_SHAPE_child_quota)
+        refuse_child_quota(e, &result->body.child_quota);
     else if (result->shape == PROTO_SHAPE_repeated)
         refuse_repeat(e, &result->body.repeated);
     else if (result->shape == PROTO_SHAPE_stopped && result->code != PROTO_UNAUTHENTICATED)

@@ -52,8 +52,9 @@ static int64_t beyond_bound(const struct edge_exchange *x)
 /* What the call may cost. */
 static int64_t room_of(const struct edge_error *e, const struct proto_result *r)
 {
+    const struct proto_short_of *s = &r->body.short_of;
     if (e->has_credit)
-        return r->body.short_of.available + r->body.short_of.promo + r->body.short_of.credit_left;
+        return s->available + s->promo + s->credit_left - s->set_aside;
     return r->code == PROTO_REQUEST_EXCEEDS_BUDGET ? e->budget.limit : edge_error_left(e);
 }
 
@@ -204,7 +205,7 @@ void exchange_explain_extend(struct edge_exchange *x, const struct proto_result 
                          MAX(x->hold.first_nanos, 1);
     __int128 spare; /* after the extension, if nothing were held */
     if (e->has_budget)
-        spare = (__int128)e->budget.limit - e->budget.spent - e->budget.needed;
+        spare = (__int128)e->budget.limit - e->budget.spent - e->budget.set_aside - e->budget.needed;
     else
         spare = (__int128)room_of(e, r) + s->held - s->needed;
     if (own > spare)

@@ -203,7 +203,8 @@ static void add_model(const struct edge_exchange *x, const struct edge_route *ro
 {
     if (exchange_lists_others(x) && edge_dialect_upstream(call->dialect, route) != call->dialect)
         terms->alone |= (uint8_t)(1u << terms->n_models); /* A translation leaves them out. */
-    terms->models[terms->n_models++] = (struct edge_reserve_model){call->model, bound};
+    terms->models[terms->n_models++] =
+        (struct edge_reserve_model){call->model, bound, route->provider};
     terms->run_ms = MAX(terms->run_ms, route->provider->server.request_timeout_ms);
     terms->provisional |= exchange_has_new_other(x, &call->parts);
 }

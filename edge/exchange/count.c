@@ -29,7 +29,7 @@ void exchange_check_count(struct edge_exchange *x)
         counted = x->bound.input_tokens + x->bound.late_input;
     if (counted == 0 || exchange_reported_input(x) <= counted)
         return;
-    edge_billed_pause_counts(x->ctx->billed, &r->cred, r->route->serial, uv_now(x->ctx->loop));
+    edge_billed_pause_counts(x->ctx->billed, r->caller, r->route->serial, uv_now(x->ctx->loop));
     base_log_seldom(BASE_LOG_WARN, "input_above_count", r->route->model,
                     BASE_I("tokens", exchange_reported_input(x)), BASE_I("bound", counted), NULL);
 }

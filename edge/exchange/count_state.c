@@ -49,7 +49,7 @@ bool exchange_may_count(const struct edge_exchange *x)
     if ((x->bound.flags & (PROTO_RESERVE_UNPRICED | PROTO_RESERVE_FREE)) != 0)
         return false;
     return x->count.n < EXCHANGE_COUNTS_MAX && find(x) == NULL &&
-           edge_billed_trusts_counts(x->ctx->billed, &r->cred, r->route->serial,
+           edge_billed_trusts_counts(x->ctx->billed, r->caller, r->route->serial,
                                      uv_now(x->ctx->loop));
 }
 

@@ -209,7 +209,7 @@ static bool measure_body(struct edge_exchange *x)
         x->bound.billed = (struct edge_billed_call){.obstacle = "translation"};
     } else if (!x->estimate.free) {
         const struct edge_billed_target target = {r->route->serial, &x->betas.terms,
-                                                  may_lose_thinking(x)};
+                                                  may_lose_thinking(x), r->caller};
         x->estimate.known_input = edge_billed_bound(x->ctx->billed, &r->call, &r->cred, &target,
                                                     x->estimate.now_ms, &x->bound.billed);
     }

@@ -96,6 +96,7 @@ struct exchange_plan {
         char model[PROTO_NAME_MAX + 1]; /* It has refused the input as too long; "": none has. */
         uint32_t window;                /* Its context window; 0: unknown. */
     } full;
+    const struct edge_provider *over_budget; /* Its budget has refused the call; NULL: none. */
     bool again;            /* it is not passed over */
     int64_t fitted_output; /* the edge's own bound, lowered for a strict limit or money; 0: not */
     bool strict; /* A strict limit on tokens counts the call. */
@@ -302,6 +303,7 @@ struct edge_exchange {
     struct edge_reserve reserve;
     struct proto_uuid org;
     uint32_t member; /* for whom ids are signed (stored.c); 0: for the whole org */
+    uint64_t child;  /* If the key is a child, ids are signed for it alone. */
     uint32_t price_version;
     bool repriced; /* a refused reserve was tried again with newer prices */
     struct edge_prices_waiter waiter;
@@ -323,6 +325,7 @@ struct edge_exchange {
     struct {
         bool waits;           /* as in the last reserve */
         int64_t least_amount; /* the same */
+        bool reroutes;        /* the same */
         bool is_last;         /* the next reserve announces no other */
     } tentative;              /* proto/tentative.h */
     uint16_t refusal;    /* the ledger's code for the last reserve */
@@ -423,7 +426,7 @@ void exchange_count_room(struct edge_exchange *x);
 void exchange_pass_room(struct edge_exchange *x);
 
 /* plan.c */
-/* The key, as breakers know it. */
+/* The key together with its root and children, as edge_request.caller. */
 uint64_t exchange_caller(const struct edge_exchange *x);
 /* Chooses x->request.route and its model. When it runs again, it passes on to the next target. */
 enum exchange_state exchange_plan(struct edge_exchange *x);

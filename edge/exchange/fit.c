@@ -41,10 +41,14 @@ int64_t exchange_least_fit(const struct edge_exchange *x)
     return edge_cover_nanos(&x->bound.cover, least);
 }
 
-static bool may_fit(const struct edge_exchange *x, unsigned code)
+static bool may_fit(const struct edge_exchange *x, const struct proto_result *r)
 {
+    const unsigned code = r->code;
     if (least_tokens(x) == 0 || (!x->error.has_budget && !x->error.has_credit))
         return false;
+    const bool in_flight = code == PROTO_BUDGET_IN_FLIGHT || code == PROTO_CREDIT_IN_FLIGHT;
+    if (in_flight && !proto_only_holds_refuse(r)) /* The money is set aside for child keys. */
+        return true;
     /* Other calls can take some of the money before the lower bound reaches the ledger. */
     return x->fit.lowered || code == PROTO_BUDGET_EXCEEDED ||
            code == PROTO_REQUEST_EXCEEDS_BUDGET || code == PROTO_INSUFFICIENT_CREDIT;
@@ -52,7 +56,7 @@ static bool may_fit(const struct edge_exchange *x, unsigned code)
 
 bool exchange_find_fit(struct edge_exchange *x, const struct proto_result *r)
 {
-    if (!may_fit(x, r->code))
+    if (!may_fit(x, r))
         return false;
     const int64_t least = least_tokens(x);
     int64_t tokens = affordable_tokens(x, exchange_money_left(x, r));

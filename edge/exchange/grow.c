@@ -90,7 +90,8 @@ static void advise(struct edge_exchange *x, const struct proto_result *r)
     if (x->bound.amount_nanos <= room)
         return;
     memmove(at, at + strlen(wait), strlen(at + strlen(wait)) + 1);
-    edge_error_add(e, " Ask an administrator to %s.", e->has_budget ? "raise the limit" : "top up");
+    if (e->budget.child == 0)
+        edge_error_add(e, " Ask an administrator to %s.", e->has_budget ? "raise the limit" : "top up");
 }
 
 /* NULL: the ledger has not answered. */

@@ -87,8 +87,7 @@ static bool has_place(const struct edge_exchange *x)
         return true;
     TAILQ_FOREACH(other, &x->ctx->exchanges, entry)
     {
-        n += other->reply.lingers &&
-             memcmp(&other->request.cred, &x->request.cred, sizeof x->request.cred) == 0;
+        n += other->reply.lingers && exchange_caller(other) == exchange_caller(x);
     }
     return n < LINGERING_MAX;
 }

@@ -3,7 +3,8 @@
  * taken. These decide, in this order:
  *
  *   1. of an alias: the model has room for the call
- *   2. the target's breaker neither pauses nor rests it, and it lacks no token
+ *   2. the target's breaker neither pauses nor rests it, it lacks no token, and its provider's budget
+ *      has not just refused the call
  *   3. the target loses nothing of the call in a translation
  *   4. of an alias: the cheaper model, or the earlier one
  *   5. the lower priority
@@ -57,12 +58,13 @@ static bool suits(const struct edge_exchange *x, const struct edge_route *route,
 
 uint64_t exchange_caller(const struct edge_exchange *x)
 {
-    return edge_key_number(&x->request.cred);
+    return x->request.caller;
 }
 
 static bool pauses(const struct edge_exchange *x, const struct edge_route *route)
 {
-    return edge_breaker_pauses(route->breaker, exchange_caller(x), uv_now(x->ctx->loop)) ||
+    return route->provider == x->plan.over_budget ||
+           edge_breaker_pauses(route->breaker, exchange_caller(x), uv_now(x->ctx->loop)) ||
            edge_breaker_rests(route->breaker, exchange_caller(x), uv_now(x->ctx->loop)) ||
            edge_provider_lacks_token(route->provider, NULL);
 }

@@ -25,12 +25,13 @@ enum topic {
 
 enum { ALWAYS = 0 }; /* The subject of an entry that counts for all calls. */
 
+/* A repair changes later requests, so a child key teaches none to its parent or siblings. */
 static uint64_t tag_of(const struct edge_exchange *x, enum topic topic, uint64_t subject)
 {
     const struct edge_request *r = &x->request;
     struct {
-        uint64_t caller, schema, topic, subject, route, model;
-    } of = {exchange_caller(x), r->call.dialect->schema, topic, subject, 0, 0};
+        uint64_t key, schema, topic, subject, route, model;
+    } of = {base_get_le(r->cred.b, sizeof of.key), r->call.dialect->schema, topic, subject, 0, 0};
     if (topic != SEAL_ANYWHERE) {
         of.route = r->route->serial;
         of.model = edge_repair_tag(r->call.model, strlen(r->call.model));

@@ -55,5 +55,5 @@ struct proto_uuid exchange_report_refusal(struct edge_exchange *x)
     struct proto_tally call = edge_refusal_tally(r, e);
     call.code = x->refusal;
     call.model = proto_str_of(x->bound.known_as);
-    return edge_tallies_count(&x->ctx->tallies, &r->cred, &call);
+    return edge_tallies_count(&x->ctx->tallies, &r->cred, r->caller, &call);
 }

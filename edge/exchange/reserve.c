@@ -8,6 +8,7 @@
 #include "edge/exchange/fit.h"
 #include "edge/exchange/output_bound.h"
 #include "edge/exchange/wait.h"
+#include "proto/budget.h"
 #include "proto/http/request.h"
 #include "proto/tentative.h"
 
@@ -19,6 +20,8 @@ static void announce_repeats(struct edge_exchange *x, struct edge_reserve_terms 
         terms->least_amount = counts ? 1 : exchange_least_fit(x);
         terms->waits = counts || x->fit.lowered || exchange_may_wait(x);
     }
+    terms->reroutes = exchange_has_other_target(x);
+    x->tentative.reroutes = terms->reroutes;
     x->tentative.waits = terms->waits;
     x->tentative.least_amount = terms->least_amount;
 }
@@ -79,6 +82,18 @@ static bool cap_hosts(struct edge_exchange *x, unsigned code)
     return true;
 }
 
+/* A provider's budget skips its target. The ledger has not counted that as a refused call. */
+static bool reroute(struct edge_exchange *x)
+{
+    if (!x->tentative.reroutes || !x->error.has_budget ||
+        x->error.budget.scope != PROTO_SCOPE_provider)
+        return false;
+    x->plan.over_budget = x->request.route->provider;
+    x->refusal = PROTO_OK;
+    x->refusal_logged = false;
+    return true;
+}
+
 static enum exchange_state refused(struct edge_exchange *x, const struct ledger_answer *a)
 {
     unsigned code = a->result->code;
@@ -93,6 +108,8 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     }
     if (x->client_gone)
         return EX_DONE;
+    if (reroute(x))
+        return EX_PLAN;
     if (proto_unspent(a->result) > 0 && exchange_count_instead(x))
         return EX_ESTIMATE;
     const bool fits = exchange_find_fit(x, a->result);
@@ -183,6 +200,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     x->permit_ms = uv_now(x->ctx->loop);
     x->org = r->org;
     x->member = r->member;
+    x->child = r->child;
     x->plan.skips.above_soft = r->above_soft;
     x->rates.n = r->rates.n;
     memcpy(x->rates.e, r->rates.e, sizeof x->rates.e);

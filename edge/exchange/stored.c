@@ -9,7 +9,8 @@
  * is a lasting secret of the provider (edge_provider_signer), so all edges have the same one. After
  * that has been replaced, the former ones are tried, too.
  *
- * For a personal key, the MAC also covers its member. So no other key can use such an id.
+ * For a personal key, the MAC also covers its member. So no other key can use such an id. For a
+ * child key it covers that child, which can use only its own ids.
  *
  * A second form of the tail, with another tag, also carries an upper bound of the stored context and
  * a few bits of the model's name, both under the MAC. A call that names only such ids holds their
@@ -66,7 +67,11 @@ static void mac_of(const struct edge_exchange *x, const char *secret, struct pro
     proto_sha256_init(&h);
     proto_sha256_add(&h, secret, strlen(secret) + 1);
     proto_sha256_add(&h, x->org.b, sizeof x->org.b);
-    if (x->member != 0) { /* no id begins with a NUL */
+    if (x->child != 0) { /* Its number follows the member 0, for whom nothing else is signed. */
+        uint8_t whose[1 + sizeof x->member + sizeof x->child] = {0};
+        base_put_be(whose + 1 + sizeof x->member, x->child, sizeof x->child);
+        proto_sha256_add(&h, whose, sizeof whose);
+    } else if (x->member != 0) { /* no id begins with a NUL */
         uint8_t whose[1 + sizeof x->member] = {0};
         base_put_be(whose + 1, x->member, sizeof x->member);
         proto_sha256_add(&h, whose, sizeof whose);

@@ -3,6 +3,7 @@
 
 #include "proto/budget.h"
 #include "proto/http/request.h"
+#include "proto/tentative.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -13,7 +14,8 @@ enum { SPARE_MEMORY_PART = 32 };
 struct edge_wait_queue {
     LIST_ENTRY(edge_wait_queue) entry;
     struct proto_uuid org;
-    uint32_t budget; /* 0: the calls wait for the org's balance. */
+    uint32_t budget; /* 0: the calls wait for a child key's budget, or for the org's balance. */
+    uint64_t child;
     uint32_t subject;
     char instance[PROTO_NAME_MAX + 1];
     bool of_org;                       /* The calls of all keys count in it. */
@@ -39,7 +41,8 @@ static struct edge_wait_queue *queue_of(struct edge_exchange *x, const struct pr
     LIST_FOREACH(q, list, entry)
     {
         if (proto_uuid_eq(&q->org, org) && q->budget == e->budget.budget &&
-            q->subject == e->budget.subject && strcmp(q->instance, e->instance) == 0)
+            q->child == e->budget.child && q->subject == e->budget.subject &&
+            strcmp(q->instance, e->instance) == 0)
             return q;
     }
     q = malloc(sizeof *q);
@@ -47,8 +50,10 @@ static struct edge_wait_queue *queue_of(struct edge_exchange *x, const struct pr
         return NULL;
     *q = (struct edge_wait_queue){.org = *org,
                                   .budget = e->budget.budget,
+                                  .child = e->budget.child,
                                   .subject = e->budget.subject,
-                                  .of_org = e->has_credit || e->budget.scope == PROTO_SCOPE_org,
+                                  .of_org = e->has_credit || e->budget.scope == PROTO_SCOPE_org ||
+                                            e->budget.scope == PROTO_SCOPE_provider,
                                   .due_ms = uv_now(x->ctx->loop) + EXCHANGE_WAIT_ASK_MS};
     memcpy(q->instance, e->instance, sizeof q->instance);
     TAILQ_INIT(&q->calls);
@@ -102,9 +107,8 @@ bool exchange_may_wait(const struct edge_exchange *x)
 
 bool exchange_join_queue(struct edge_exchange *x, const struct proto_result *r)
 {
-    const bool in_flight = (r->code == PROTO_BUDGET_IN_FLIGHT && x->error.has_budget) ||
-                           (r->code == PROTO_CREDIT_IN_FLIGHT && x->error.has_credit);
-    if (!in_flight || !exchange_may_wait(x))
+    const bool has_figures = x->error.has_budget || x->error.has_credit;
+    if (!has_figures || !proto_only_holds_refuse(r) || !exchange_may_wait(x))
         return false;
     const struct proto_uuid *org =
         x->error.has_budget ? &r->body.refused.org : &r->body.short_of.org;

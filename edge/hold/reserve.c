@@ -26,6 +26,13 @@ static struct proto_candidate candidate(const struct edge_bound *b, const char *
         .price = proto_str_eq(row, proto_str_of(b->known_as)) ? proto_str_of("") : row};
 }
 
+static void name_providers(const struct edge_reserve_terms *terms, struct proto_reserve *reserve)
+{
+    reserve->reroutes = terms->reroutes;
+    for (unsigned i = 0; i < terms->n_models; i++)
+        reserve->candidates.e[i].provider = proto_str_of(terms->models[i].provider->name);
+}
+
 bool edge_reserve_send(struct edge_reserve *h, const struct edge_reserve_terms *terms,
                        ledger_done *done, void *arg)
 {
@@ -65,6 +72,8 @@ bool edge_reserve_send(struct edge_reserve *h, const struct edge_reserve_terms *
         c.body.reserve.like = held_row(asked, asked->price_model);
     for (unsigned i = 0; i < terms->n_models; i++)
         c.body.reserve.candidates.e[i] = candidate(terms->models[i].bound, terms->models[i].name);
+    if (ledger_client_level(h->ledger) >= PROTO_LEVEL_CHILDREN)
+        name_providers(terms, &c.body.reserve);
     edge_note_drop(h->note); /* of a reserve that was refused */
     h->note = edge_note_new(h->journal, &h->id, &h->token, &r->cred);
     if (h->note == NULL)

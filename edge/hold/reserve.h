@@ -66,12 +66,13 @@ struct edge_reserve_terms {
     struct edge_reserve_model {
         const char *name;
         const struct edge_bound *bound;
+        const struct edge_provider *provider;
     } models[PROTO_MAX_candidate];
     /* These are the fields of the same names in the command (proto/command.h). */
     struct proto_str others;
     int64_t others_amount;
     uint8_t alone;
-    bool waits;
+    bool waits, reroutes;
     int64_t least_amount;
 };
 

@@ -26,10 +26,4 @@ bool edge_keys_knows(const struct edge_keys *k, const struct proto_hash *cred, u
 /* All zero: it is not known. */
 struct proto_uuid edge_keys_org(const struct edge_keys *k, const struct proto_hash *cred);
 
-/* Returns a number that stands for the key within a worker. It is never 0. */
-static inline uint64_t edge_key_number(const struct proto_hash *cred)
-{
-    return base_get_le(cred->b, sizeof(uint64_t)) | 1;
-}
-
 #endif

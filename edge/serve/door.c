@@ -12,6 +12,7 @@ struct question {
     struct edge_context *ctx;
     struct http_request *req;
     struct proto_hash cred;
+    uint64_t caller;
 };
 
 static void on_identity(void *arg, const struct ledger_answer *a)
@@ -21,7 +22,7 @@ static void on_identity(void *arg, const struct ledger_answer *a)
     struct proto_identity who;
     if (edge_identity_read(a, &who, &error)) {
         edge_keys_accepted(q->ctx->keys, &q->cred, &who.org, uv_now(q->ctx->loop));
-        http_claim_assign(http_request_claim(q->req), &who.org, edge_key_number(&q->cred));
+        http_claim_assign(http_request_claim(q->req), &who.org, q->caller);
         http_request_read_body(q->req);
     } else {
         edge_reply_error(q->ctx, q->req, &error, NULL);
@@ -30,14 +31,13 @@ static void on_identity(void *arg, const struct ledger_answer *a)
 }
 
 /* Not from a node's old data: the key may have been made a moment ago. */
-static bool ask_ledger(struct edge_context *ctx, struct http_request *req,
-                       const struct proto_hash *cred)
+static bool ask_ledger(struct edge_context *ctx, const struct edge_request *r)
 {
     struct question *q = malloc(sizeof *q);
-    struct proto_query query = {.head = {.kind = PROTO_QUERY_whoami, .cred = *cred}};
+    struct proto_query query = {.head = {.kind = PROTO_QUERY_whoami, .cred = r->cred}};
     if (q == NULL)
         return false;
-    *q = (struct question){.ctx = ctx, .req = req, .cred = *cred};
+    *q = (struct question){.ctx = ctx, .req = r->http, .cred = r->cred, .caller = r->caller};
     if (ledger_client_query(ctx->ledger, &query, false, (unsigned)ctx->config->reserve_timeout_ms,
                             on_identity, q) == 0)
         return true;
@@ -53,8 +53,8 @@ void edge_door_ask(struct edge_context *ctx, struct http_request *req)
         edge_reply_error(ctx, req, &error, NULL);
     } else if (edge_keys_knows(ctx->keys, &request.cred, uv_now(ctx->loop))) {
         const struct proto_uuid org = edge_keys_org(ctx->keys, &request.cred);
-        http_claim_assign(http_request_claim(req), &org, edge_key_number(&request.cred));
-    } else if (ask_ledger(ctx, req, &request.cred)) {
+        http_claim_assign(http_request_claim(req), &org, request.caller);
+    } else if (ask_ledger(ctx, &request)) {
         http_request_hold_body(req);
     } else {
         edge_error_of_ledger(&error, LEDGER_UNAVAILABLE);

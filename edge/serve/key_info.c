@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * It asks the ledger three things in turn: whoami, keys, budgets. The ledger gives a key only the rows
- * about itself.
+ * about itself. A child key may read only its own row, which is shown like a key with one budget.
  */
 #include "edge/serve/key_info.h"
 
@@ -13,6 +13,7 @@
 #include "proto/http/response.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 enum { WAIT_MS = 5000, PACE_MS = 2 /* an org gets 500 answers a second from a worker */ };
 
@@ -47,6 +48,7 @@ static const struct admin_field of_budget[] = {
     ADMIN_COLUMN(budget_row, raised, MONEY),
     ADMIN_COLUMN(budget_row, spent, MONEY),
     ADMIN_COLUMN(budget_row, held, MONEY),
+    ADMIN_COLUMN(budget_row, set_aside, MONEY),
     ADMIN_COLUMN(budget_row, left, MONEY),
     ADMIN(budget_row, "reset", reset_us, TIME, NULL),
     {0}};
@@ -110,19 +112,57 @@ static void on_budgets(void *arg, const struct ledger_answer *a)
     finish(i, NULL);
 }
 
+static void put_key(struct info *i, const struct proto_key_row *key)
+{
+    if (key != NULL)
+        admin_write_fields(i->doc, i->out, of_key, key, NULL);
+    if (i->models != NULL)
+        yyjson_mut_obj_put(i->out, yyjson_mut_str(i->doc, "models"), i->models);
+    i->budgets = yyjson_mut_obj_add_arr(i->doc, i->out, "budgets");
+}
+
 static void on_key(void *arg, const struct ledger_answer *a)
 {
     struct info *i = arg;
     union admin_row row;
     if (!has_rows(i, a))
         return;
-    if (next_row(i, a, &row))
-        admin_write_fields(i->doc, i->out, of_key, &row, NULL);
-    if (i->models != NULL)
-        yyjson_mut_obj_put(i->out, yyjson_mut_str(i->doc, "models"), i->models);
-    i->budgets = yyjson_mut_obj_add_arr(i->doc, i->out, "budgets");
+    put_key(i, next_row(i, a, &row) ? &row.keys : NULL);
     i->query.head.of = PROTO_BUDGETS_BINDING;
     ask(i, PROTO_QUERY_budgets, on_budgets);
+}
+
+static void put_child(struct info *i, const struct proto_child_row *child)
+{
+    struct proto_key_row key = {.key = child->key,
+                                .label = child->label,
+                                .models.n = child->models.n,
+                                .expires_us = child->expires_us,
+                                .spent = child->spent};
+    const struct proto_budget_row budget = {.scope = PROTO_SCOPE_key,
+                                            .label = child->label,
+                                            .mode = PROTO_MODE_hard_block,
+                                            .window = PROTO_WINDOW_absolute,
+                                            .limit = child->budget,
+                                            .spent = child->spent,
+                                            .held = child->held,
+                                            .set_aside = child->kept,
+                                            .left = MAX(child->left - child->kept, 0)};
+    memcpy(key.models.e, child->models.e, child->models.n * sizeof *key.models.e);
+    yyjson_mut_obj_add_uint(i->doc, i->out, "child", child->child);
+    put_key(i, &key);
+    admin_write_fields(i->doc, yyjson_mut_arr_add_obj(i->doc, i->budgets), of_budget, &budget, NULL);
+}
+
+static void on_child(void *arg, const struct ledger_answer *a)
+{
+    struct info *i = arg;
+    union admin_row row;
+    if (!has_rows(i, a))
+        return;
+    if (next_row(i, a, &row))
+        put_child(i, &row.child);
+    finish(i, NULL);
 }
 
 /* Two lists may name one target by different rows. */
@@ -139,7 +179,8 @@ static void add_lists(struct info *i, const struct proto_identity *who)
 {
     struct proto_lists_walk walk = {
         .lists = who->lists, .rest = who->lists, .allows = is_offered, .arg = i};
-    admin_write(i->doc, i->out, &of_lists, who);
+    if (who->child == 0) /* A child sees only what the lists of its ancestors have in common. */
+        admin_write(i->doc, i->out, &of_lists, who);
     i->models = yyjson_mut_arr(i->doc);
     i->who = who;
     for (struct proto_str entry; proto_lists_common(&walk, &entry);)
@@ -169,7 +210,10 @@ static void on_identity(void *arg, const struct ledger_answer *a)
         i->query.head.org = who.org;
         if (who.lists.n > 0)
             add_lists(i, &who);
-        ask(i, PROTO_QUERY_keys, on_key);
+        if (who.child != 0)
+            ask(i, PROTO_QUERY_child, on_child);
+        else
+            ask(i, PROTO_QUERY_keys, on_key);
     }
 }
 

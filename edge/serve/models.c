@@ -28,6 +28,7 @@ struct listing {
     struct http_request *req;
     struct edge_listed_waiter waiter;
     struct proto_uuid org;
+    uint64_t caller;
     entry *put;
     bool one;
     char id[PROTO_NAME_MAX + 1];
@@ -244,7 +245,7 @@ static void answer_list(const struct listing *l, const struct proto_identity *wh
     edge_write(&list, is_gemini(l) ? "]}" : "],'has_more':false}");
     edge_pace_use(&l->ctx->listings, &l->org, now_ms, 1 + base_buf_len(&text) / LIST_BYTES_PER_MS);
     struct http_claim *claim = http_request_claim(l->req);
-    http_claim_assign(claim, &l->org, edge_key_number(&l->query.head.cred));
+    http_claim_assign(claim, &l->org, l->caller);
     if (list.failed) {
         http_abort(l->req);
     } else if (http_claim_fits(claim, http_claim_bytes(claim) + text.cap)) {
@@ -322,6 +323,7 @@ static void serve(struct edge_context *ctx, struct http_request *req, const char
     }
     *l = (struct listing){.ctx = ctx, .view = ctx->view, .req = req, .put = put, .one = id != NULL};
     l->view->calls++;
+    l->caller = request.caller;
     memcpy(l->id, model, sizeof model);
     l->query = (struct proto_query){.head = {.kind = PROTO_QUERY_whoami, .cred = request.cred}};
     if (ledger_client_query(ctx->ledger, &l->query, true, EDGE_MODELS_WAIT_MS, on_any_nodes_answer,

@@ -3,13 +3,17 @@
 
 #include "edge/dialect/path.h"
 #include "edge/exchange/exchange.h"
+#include "edge/serve/child_keys.h"
 #include "edge/serve/cors.h"
 #include "edge/serve/door.h"
 #include "edge/serve/health.h"
 #include "edge/serve/key_info.h"
 #include "edge/serve/models.h"
+#include "edge/serve/order.h"
 #include "edge/serve/reply.h"
+#include "edge/serve/tool_holds.h"
 #include "proto/http/request.h"
+#include "proto/str.h"
 
 #include <stdio.h>
 
@@ -22,10 +26,18 @@ static const struct {
     const char *methods; /* as in an Allow field */
     void (*serve)(struct edge_context *ctx, struct http_request *req, const char *rest);
 } paths[] = {
-    {"/v1/models", READ, edge_models_list},     {"/v1/models/", READ, edge_models_get},
-    {"/v1/model/info", READ, edge_models_info}, {"/healthz", READ, edge_health_alive},
-    {"/v1beta/models", READ, edge_models_list}, {"/v1beta/models/", READ, edge_models_get},
-    {"/readyz", READ, edge_health_ready},       {"/v1/key", READ, edge_key_info},
+    {"/v1/models", READ, edge_models_list},
+    {"/v1/models/", READ, edge_models_get},
+    {"/v1/model/info", READ, edge_models_info},
+    {"/healthz", READ, edge_health_alive},
+    {"/v1beta/models", READ, edge_models_list},
+    {"/v1beta/models/", READ, edge_models_get},
+    {"/readyz", READ, edge_health_ready},
+    {"/v1/key", READ, edge_key_info},
+    {"/v1/keys", "POST", edge_child_keys_cut},
+    {"/v1/keys/", "GET, DELETE", edge_child_keys_one},
+    {"/v1/holds", "POST", edge_tool_holds_open},
+    {"/v1/holds/", "POST", edge_tool_holds_end},
 };
 
 /* False: the request is answered with 405. */
@@ -142,6 +154,11 @@ static bool names_stored(const char *path)
     return path_fits(path, edge_dialect_stored.path, len) && strchr(path + len, '/') == NULL;
 }
 
+static bool is_order(const char *path)
+{
+    return strcmp(path, "/v1/keys") == 0 || proto_str_starts_with(proto_str_of(path), "/v1/holds");
+}
+
 /* LiteLLM also serves these paths without /v1, and its clients use that. */
 static const char *path_of(const struct edge_context *ctx, const struct http_request *req,
                            char plain[EDGE_PATH_BYTES])
@@ -167,6 +184,8 @@ void edge_paths_admit(struct edge_context *ctx, struct http_request *req)
     if (edge_dialect_find(path) != NULL) {
         if (http_request_decode_body(req) || is_long)
             edge_door_ask(ctx, req);
+    } else if (is_long && is_order(path)) {
+        edge_order_refuse_long(ctx, req);
     } else if (is_long) {
         refuse_path(ctx, req, path); /* no other path takes a body */
     }
@@ -186,7 +205,8 @@ void edge_paths_serve(struct edge_context *ctx, struct http_request *req)
             edge_exchange_start(ctx, req, dialect);
         return;
     }
-    if (http_request_method(req) == HTTP_METHOD_POST && edge_reply_to_gemini(req)) {
+    if (http_request_method(req) == HTTP_METHOD_POST && edge_reply_to_gemini(req) &&
+        !is_order(path)) {
         refuse_path(ctx, req, path); /* another action of a model */
         return;
     }

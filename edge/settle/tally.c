@@ -13,9 +13,9 @@ static struct proto_tally without_figures(struct proto_tally call)
 
 /* NULL: it is new, and there are `most` already. */
 static struct edge_tally *count(struct edge_tallies *t, const struct proto_hash *cred,
-                                const struct proto_tally *call, unsigned most)
+                                uint64_t caller, const struct proto_tally *call, unsigned most)
 {
-    struct edge_tally one = {.cred = *cred, .calls = 1, .first = *call->cause.e};
+    struct edge_tally one = {.cred = *cred, .caller = caller, .calls = 1, .first = *call->cause.e};
     const struct proto_tally alike = without_figures(*call);
     struct proto_writer w = proto_writer_over(one.bytes, sizeof one.bytes);
     proto_tally_put(&w, &alike);
@@ -34,12 +34,12 @@ static struct edge_tally *count(struct edge_tallies *t, const struct proto_hash 
     return &t->e[t->n++];
 }
 
-static bool has_its_share(const struct edge_tallies *t, const struct proto_hash *cred)
+static unsigned places_of(const struct edge_tallies *t, uint64_t caller)
 {
     unsigned n = 0;
     for (const struct edge_tally *e = t->e; e < t->e + t->n; e++)
-        n += memcmp(&e->cred, cred, sizeof *cred) == 0;
-    return n >= EDGE_TALLIES_OF_KEY;
+        n += e->caller == caller;
+    return n;
 }
 
 static struct proto_tally without_names(const struct proto_tally *call)
@@ -55,11 +55,14 @@ static struct proto_tally without_names(const struct proto_tally *call)
 }
 
 struct proto_uuid edge_tallies_count(struct edge_tallies *t, const struct proto_hash *cred,
-                                     const struct proto_tally *call)
+                                     uint64_t caller, const struct proto_tally *call)
 {
     const struct proto_tally nameless = without_names(call);
-    struct edge_tally *e = count(t, cred, call, has_its_share(t, cred) ? 0 : EDGE_TALLIES_MAX / 2);
-    if (!e && (e = count(t, cred, &nameless, EDGE_TALLIES_MAX)) == NULL)
+    const unsigned taken = places_of(t, caller);
+    const unsigned most_named = taken < EDGE_TALLIES_OF_KEY ? EDGE_TALLIES_MAX / 2 : 0;
+    const unsigned most = taken < EDGE_TALLIES_OF_CALLER ? EDGE_TALLIES_MAX : 0;
+    struct edge_tally *e = count(t, cred, caller, call, most_named);
+    if (!e && (e = count(t, cred, caller, &nameless, most)) == NULL)
         return (struct proto_uuid){{0}};
     struct proto_uuid id = e->id;
     for (unsigned i = PROTO_TALLY_ID_BYTES; i < sizeof id.b; i++)

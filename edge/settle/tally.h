@@ -5,7 +5,8 @@
  *
  * One for each worker. Bound: EDGE_TALLIES_MAX different ones in a second. The second half of them
  * have no names, only key and reason. Further ones are not counted. Of one key, only the first
- * EDGE_TALLIES_OF_KEY have names.
+ * EDGE_TALLIES_OF_KEY have names, and EDGE_TALLIES_OF_CALLER are counted. Its child keys count as
+ * that key.
  */
 #ifndef HOLDFAST_EDGE_SETTLE_TALLY_H
 #define HOLDFAST_EDGE_SETTLE_TALLY_H
@@ -15,6 +16,7 @@
 enum {
     EDGE_TALLIES_MAX = 128,
     EDGE_TALLIES_OF_KEY = 8,
+    EDGE_TALLIES_OF_CALLER = 32,
     EDGE_TALLY_MS = 1000,
     EDGE_TALLY_BYTES = 1280
 };
@@ -24,6 +26,7 @@ struct edge_tallies {
     uint64_t due_ms;
     struct edge_tally {
         struct proto_hash cred;
+        uint64_t caller;
         struct proto_uuid id;     /* of its command */
         struct proto_cause first; /* the figures of its first call; the texts are in `bytes` */
         uint32_t calls, size;
@@ -33,7 +36,7 @@ struct edge_tallies {
 
 /* Returns the id by which reports find the call; none: it is not counted. */
 struct proto_uuid edge_tallies_count(struct edge_tallies *t, const struct proto_hash *cred,
-                                     const struct proto_tally *call);
+                                     uint64_t caller, const struct proto_tally *call);
 /* Sends them if that is due. */
 void edge_tallies_send(struct edge_tallies *t, struct ledger_client *ledger, uint64_t now_ms);
 

@@ -3,6 +3,7 @@
 
 #include "edge/base/config.h"
 #include "edge/dialect/path.h"
+#include "proto/base/bytes.h"
 #include "proto/foreign.h"
 #include "proto/http/request.h"
 #include "proto/key.h"
@@ -30,6 +31,20 @@ static bool takes_foreign_keys(const struct edge_request *r)
     return r->config != NULL && r->config->foreign_keys;
 }
 
+/* A child key has its root's public part (proto/child_key.h). That is mixed into all bits, because
+ * tables take their places from the number. */
+static uint64_t caller_of(const char public_part[PROTO_KEY_PUBLIC_LEN])
+{
+    const uint64_t golden_ratio = 0x9e3779b97f4a7c15;
+    uint64_t number = 0;
+    for (size_t at = 0; at < PROTO_KEY_PUBLIC_LEN; at += sizeof(uint32_t)) {
+        number ^= base_get_le((const uint8_t *)public_part + at, sizeof(uint32_t));
+        number *= golden_ratio;
+        number ^= number >> 32;
+    }
+    return number | UINT64_C(1) << 63;
+}
+
 static bool parse_foreign(const char *key, struct edge_request *r, struct edge_error *error)
 {
     struct proto_hash token;
@@ -43,6 +58,7 @@ static bool parse_foreign(const char *key, struct edge_request *r, struct edge_e
     }
     memcpy(r->public_part, ours.public_part, sizeof ours.public_part);
     r->cred = ours.cred;
+    r->caller = caller_of(r->public_part);
     return true;
 }
 
@@ -65,6 +81,7 @@ bool edge_key_parse(const char *key, struct edge_request *r, struct edge_error *
     memcpy(r->public_part, found.p, found.n);
     r->public_part[found.n] = '\0';
     proto_key_hash(proto_str_of(key), &r->cred);
+    r->caller = caller_of(r->public_part);
     return true;
 }
 

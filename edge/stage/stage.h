@@ -19,6 +19,9 @@ struct edge_request {
     /* who calls, from the header fields */
     struct proto_hash cred;                 /* the key's hash; only the ledger knows whose it is */
     char public_part[PROTO_PUBLIC_MAX + 1]; /* of the key, for the log */
+    /* Stands for the key in limits, pauses and shares; never 0. A root and its children have the same
+     * number. So a table of what a key has sent or may read goes by `cred`. */
+    uint64_t caller;
     char user[PROTO_NAME_MAX + 1], agent[PROTO_NAME_MAX + 1], env[PROTO_NAME_MAX + 1];
     char session[PROTO_NAME_MAX + 1];
     char customer[PROTO_NAME_MAX + 1]; /* from a header; if it is "", the body names it */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/json.h"
 
+#include "proto/each.h"
 #include "proto/printed.h"
 #include "proto/text.h"
 
@@ -64,4 +65,19 @@ void admin_add_notice(yyjson_mut_doc *doc, yyjson_mut_val *to, const char *line)
     const char *before = admin_text_of(to, "notice").p;
     if (snprintf(all, sizeof all, "%s%s%s", before, before[0] ? "\n" : "", line) < (int)sizeof all)
         admin_put_text(doc, to, "notice", proto_str_of(all));
+}
+
+bool admin_is_flat(yyjson_val *object)
+{
+    bool flat = true;
+    if (!yyjson_is_obj(object))
+        return false;
+    JSON_EACH_FIELD (name, v, object) {
+        flat = flat && !yyjson_is_obj(v);
+        if (!yyjson_is_arr(v))
+            continue;
+        JSON_EACH_ITEM (item, v)
+            flat = flat && !yyjson_is_ctn(item);
+    }
+    return flat;
 }

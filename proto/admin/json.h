@@ -36,6 +36,9 @@ struct proto_str admin_text(yyjson_mut_val *v);
 struct proto_str admin_text_of(yyjson_mut_val *object, const char *name);
 /* Returns whether the object has the field `name` with the value true. */
 bool admin_is_true(yyjson_mut_val *object, const char *name);
+/* Returns whether it is an object of plain values and lists of such. Check that before copying
+ * outside input, because yyjson copies by recursion. */
+bool admin_is_flat(yyjson_val *object);
 /* Returns a NUL-terminated copy of `s`, or "" if memory runs out. */
 struct proto_str admin_copy(yyjson_mut_doc *doc, struct proto_str s);
 

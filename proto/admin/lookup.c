@@ -2,6 +2,7 @@
 #include "proto/admin/lookup.h"
 
 #include "proto/admin/names.h"
+#include "proto/child_key.h"
 #include "proto/plain.h"
 
 #include <stdio.h>
@@ -66,6 +67,8 @@ bool admin_lookup_begin(struct admin_lookup *l, enum admin_kind kind, struct pro
         return proto_uuid_parse(text, &l->org);
     if (kind == ADMIN_KEY)
         (void)proto_key_public(text, &l->want);
+    if (kind == ADMIN_KEY && proto_key_is_child(text)) /* Its public part would name its root. */
+        l->want.n += sizeof PROTO_CHILD_MARK;
     if (text.n > 0 && text.p[0] == '#')
         l->number = number_of(text.p + 1, text.n - 1);
     l->same_number = number_of(text.p, text.n);

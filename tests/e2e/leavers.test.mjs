@@ -246,7 +246,7 @@ test('the date is told a week before, by one mail, on every route, and in the li
     assert.equal((await call(key)).headers[HEADER], undefined);
 
     pass(0.2);
-    const routes = await routesFor(edge, key);
+    const routes = (await routesFor(edge, key)).filter(({ path }) => !path.startsWith('/v1/keys')); // the children's calls tell it
     const streamed = routes.filter(({ name }) => /\/(completions|messages|responses)$/.test(name)).map((route) => ({ ...route, body: { ...route.body, stream: true } }));
     for (const route of [...routes, ...streamed]) {
         const { headers, text } = await sendRoute(edge, key, route, { origin: 'https://app.example' });

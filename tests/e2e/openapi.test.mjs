@@ -180,6 +180,19 @@ test('F27_answers_are_as_documented', async () => {
     await expect(200, undefined, '/readyz', 'get', call('GET', '/readyz', { apiKey: null }));
 });
 
+test('F74_F77_child_keys_and_holds_are_as_documented', async () => {
+    const make = async (path, body) => JSON.parse((await expect(200, undefined, path, 'post', call('POST', path, { body }))).body);
+    const child = await make('/v1/keys', { budget: '0.0005' });
+    await refused(402, 'request_exceeds_budget', chat('flat'), { apiKey: child.api_key });
+    await expect(200, undefined, '/v1/key', 'get', call('GET', '/v1/key', { apiKey: child.api_key }));
+    await expect(200, undefined, '/v1/keys/{id}', 'delete', call('DELETE', `/v1/keys/${child.id}`));
+    await expect(404, 'key_unknown', '/v1/keys/{id}', 'get', call('GET', '/v1/keys/99'));
+    await expect(402, 'insufficient_credit', '/v1/keys', 'post', call('POST', '/v1/keys', { body: { budget: '11', set_aside: true } }));
+    const { id, token } = await make('/v1/holds', { tool: 'search', amount: '0.01' });
+    await expect(200, undefined, '/v1/holds/{id}/settle', 'post', call('POST', `/v1/holds/${id}/settle`, { body: { token, amount: '0.01' } }));
+    await expect(409, 'hold_closed', '/v1/holds/{id}/release', 'post', call('POST', `/v1/holds/${id}/release`, { body: { token } }));
+});
+
 test('F17_errors_of_requests_are_as_documented', async () => {
     const hello = { messages: [{ role: 'user', content: 'hi' }] };
     await refused(400, 'invalid_json', '{"model"');

@@ -47,7 +47,8 @@ static int64_t bound_of(const char *body, const struct proto_hash *cred, size_t 
     struct edge_call call = {.dialect = dialect};
     assert_true(edge_call_read(&call, body, strlen(body), &error));
     call.image_tokens = (int64_t)call.parts.images * IMAGE_TOKENS;
-    const struct edge_billed_target target = {.route = route, .terms = &no_terms};
+    const struct edge_billed_target target = {
+        .route = route, .terms = &no_terms, .caller = cred->b[0]};
     int64_t bound = edge_billed_bound(t, &call, cred, &target, now_ms, out);
     edge_call_close(&call);
     return bound == INT64_MAX ? NOTHING : bound;

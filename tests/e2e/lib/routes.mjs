@@ -50,6 +50,8 @@ const BODIES = {
     '/rerank': rerank,
     '/v1/alpha/search': { model, id: 'a', commands: { search_query: [{ q: 'hi' }] } },
     '/v1/moderations': { model, input: 'hi' },
+    '/v1/keys': { budget: '1' },
+    '/v1/holds': { tool: 'search', amount: '0.01' },
     '/v1/files': form({ purpose: 'batch' }, `${JSON.stringify(line)}\n`, 'a.jsonl'),
     '/v1/batches': { input_file_id: 'file-1', endpoint: '/v1/chat/completions', completion_window: '24h' },
     '/v1/batches/{id}/cancel': {},
@@ -62,10 +64,11 @@ const BODIES = {
     '/v1beta/models/{model}:batchEmbedContents': { requests: [embedding] },
 };
 
+const WITHOUT_KEY = ['/healthz', '/readyz', '/v1/holds/{id}/settle', '/v1/holds/{id}/release'];
 const { paths } = JSON.parse(readFileSync(join(root, 'docs/openapi.json'), 'utf8'));
 
 /** @type {{name: string, method: string, path: string, body?: object}[]} */
-const ROUTES = Object.entries(paths).filter(([template]) => !['/healthz', '/readyz'].includes(template))
+const ROUTES = Object.entries(paths).filter(([template]) => !WITHOUT_KEY.includes(template))
     .flatMap(([template, methods]) => Object.keys(methods).filter((method) => method !== 'options').map((method) => ({
         name: `${method} ${template}`,
         method: method.toUpperCase(),
