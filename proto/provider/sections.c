@@ -42,9 +42,9 @@ static bool needs_quotes(const struct schema_key *row, const char *value)
 }
 
 /* These three return why a line cannot hold the text, or NULL. */
-static const char *fault_of_text(const char *text, const char *before)
+static const char *fault_of_text(const char *text, size_t other_bytes)
 {
-    if (strlen(before) + strlen(text) + LINE_FRAME > BASE_CONF_LINE_MAX)
+    if (strlen(text) + other_bytes > BASE_CONF_LINE_MAX)
         return "is too long for a line";
     for (const char *p = text; *p != '\0'; p++)
         if (is_control(*p))
@@ -65,14 +65,17 @@ static const char *fault_of_name(const char *name)
         return "has spaces or quotes at its ends";
     if (strchr(name, ']') != NULL)
         return "has a ']'";
-    return fault_of_text(name, "");
+    return fault_of_text(name, LINE_FRAME);
 }
 
-static const char *fault_of_value(const struct schema_key *row, const char *value)
+static const char *fault_of_value(const struct schema_key *row, const char *key, const char *value)
 {
-    if (needs_quotes(row, value) && strchr(value, '"') != NULL)
+    const size_t before = strlen(key) + strlen(" = ");
+    if (!needs_quotes(row, value))
+        return fault_of_text(value, before);
+    if (strchr(value, '"') != NULL)
         return "has quotes that a line cannot keep";
-    return fault_of_text(value, row->name);
+    return fault_of_text(value, before + 2);
 }
 
 /* ---- lines ---- */
@@ -141,7 +144,7 @@ void section_set(struct section *s, const char *key, const char *value)
     size_t n = strlen(value);
     base_typed_trim(&value, &n);
     char *copy = strndup(value, n);
-    const char *fault = copy != NULL ? fault_of_value(row, copy) : NULL;
+    const char *fault = copy != NULL ? fault_of_value(row, key, copy) : NULL;
     if (fault != NULL) {
         fail(s->owner, "[%s %s] %s: the value %s", s->schema->name, s->name, key, fault);
         base_typed_free(copy);

@@ -110,17 +110,14 @@ static int open_edge_file(struct run *r)
 
 /* ---- the import ---- */
 
-static void list_variables(struct run *r, const char *sections)
+static void list_variables(struct run *r)
 {
-    static const char mark[] = "_env = ";
     struct ctl *c = r->plan.c;
     yyjson_mut_val *names = out_list(c, "variables");
-    for (const char *p = sections; (p = strstr(p, mark)) != NULL;) {
-        p += strlen(mark);
-        const char *name = tree_print(r->plan.doc, "%.*s", (int)strcspn(p, "\n"), p);
-        if (!tree_lists(names, name))
-            (void)yyjson_mut_arr_add_strcpy(c->doc, names, name);
-    }
+    for (const struct section *s = r->config.sections.first; s; s = s->next)
+        for (const struct section_line *line = s->lines; line; line = line->next)
+            if ((line->row->flags & SCHEMA_VARIABLE) && !tree_lists(names, line->value))
+                (void)yyjson_mut_arr_add_strcpy(c->doc, names, line->value);
     if (!c->json && !tree_says(names))
         (void)yyjson_mut_obj_remove_key(c->out, "variables");
 }
@@ -131,6 +128,8 @@ static int put_config(struct run *r)
     struct ctl_reply reply;
     const char *sections = config_print(&r->config);
     int rv = CTL_OK;
+    if (!sections)
+        return ctl_fail(c, CTL_USAGE, "config", "%s", r->config.sections.error);
     if (r->config.n_targets == 0) /* the sections of an earlier import stay */
         return CTL_OK;
     if (r->plan.apply && r->config.changes_prices)
@@ -140,7 +139,7 @@ static int put_config(struct run *r)
         out_text(c, c->out, "sections", sections);
     else if (args_given(r->a, "sections"))
         disk_print(stdout, "%s\n", sections + 1);
-    list_variables(r, sections);
+    list_variables(r);
     return rv == CTL_OK ? edge_file_put_config(&r->edge, &r->config, sections) : rv;
 }
 
@@ -245,12 +244,14 @@ static int run(void *ctx, const struct args *a)
     r->site = (struct site){.plan = &r->plan, .now_us = base_wall_us()};
     r->config.plan = &r->plan;
     r->config.catalogue = &r->catalogue;
-    r->config.providers = yyjson_mut_obj(doc);
     r->site.aliases = r->config.aliases = yyjson_mut_obj(doc);
     r->config.secrets = yyjson_mut_obj(doc);
     r->config.identities = names_of(doc, a, "identity");
     const int rv = import(r);
     prices_close(&r->catalogue);
+    sections_close(&r->config.sections);
+    for (struct config_deployment *d = r->config.deployments; d; d = d->next)
+        sections_close(&d->draft);
     dump_close(&r->dump);
     yyjson_mut_doc_free(doc);
     return rv;

@@ -15,6 +15,7 @@
 #define HOLDFAST_TOOLS_CTL_LITELLM_CONFIG_H
 
 #include "proto/prices/edit.h"
+#include "proto/provider/sections.h"
 #include "tools/ctl/litellm/plan.h"
 
 /* These limits repeat those of the edge's configuration (edge/target/targets.h). */
@@ -35,9 +36,9 @@ struct config_deployment {
     const char *family;     /* The family is the provider's prefix: "azure" in "azure/gpt-4o". */
     const char *model;      /* The model is the part after that prefix: "gpt-4o". */
     const char *named;      /* This is that part unchanged. `model` is what the provider gets. */
-    const char *parameters; /* These lines of a target add fields to calls, or remove them. */
-    /* `provider` is the body of the deployment's [provider] section for edge.conf. */
-    const char *provider;
+    const char *parameters, *drop_parameters; /* A target's keys of these names, or NULL. */
+    const struct section *provider; /* The keys of its [provider], which has no name yet. */
+    struct sections draft;          /* It owns `provider`. */
     /* `base_model` names a model whose prices apply to this deployment. It is NULL if the
      * deployment has no setting base_model. `own_price` names the catalogue row that stores the
      * prices which config.yaml sets for this deployment. It is NULL if config.yaml sets none. */
@@ -47,6 +48,20 @@ struct config_deployment {
     bool embeds;
     bool other_host; /* The address is not the usual one of the family. */
 };
+
+/* Returns a value of the deployment's [provider], or "". */
+static inline const char *config_value(const struct config_deployment *d, const char *key)
+{
+    const char *value = section_get(d->provider, key);
+    return value ? value : "";
+}
+
+/* Returns whether that value matches the pattern. */
+static inline bool config_is(const struct config_deployment *d, const char *key,
+                             const char *pattern)
+{
+    return tree_matches(config_value(d, key), pattern);
+}
 
 /* A *target* is a destination for calls: when a client asks for the model name `group`, the edge
  * can send the call to `model` at `provider`. In edge.conf, the first target of a group becomes a
@@ -83,8 +98,8 @@ struct config {
     struct config_deployment *deployments;
     struct config_target targets[CONFIG_TARGETS_MAX];
     unsigned n_targets;
-    /* This object maps each provider's name to the body of its section. */
-    yyjson_mut_val *providers;
+    struct sections sections; /* The providers; config_print adds routes and aliases. */
+    size_t n_providers;
     yyjson_mut_val *aliases; /* This object maps each alias to its model_name. */
     /* `secrets` holds the secrets found in config.yaml, such as providers' API keys. Each will be
      * stored in its own file. The object maps the file's name to the secret. */
@@ -130,12 +145,12 @@ const char *config_read_parameters(struct config *k, struct config_deployment *d
 void config_read_deployments(struct config *k);
 
 /* ---- routes.c ---- */
-/* Builds k->targets, k->providers and k->aliases from the deployments. */
+/* Builds k->targets, k->sections and k->aliases from the deployments. */
 void config_make_routes(struct config *k);
 /* Returns the name of the catalogue row that an edge would use to price this model: PROVIDER/MODEL,
  * or else MODEL. Returns NULL if neither exists. */
 const char *config_row_at(struct config *k, const char *provider, const char *model);
-/* Returns the text of the imported sections for edge.conf. */
+/* Returns the text of the imported sections for edge.conf. NULL: k->sections has an error. */
 const char *config_print(struct config *k);
 
 #endif

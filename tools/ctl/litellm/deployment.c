@@ -240,6 +240,8 @@ void config_read_deployments(struct config *k)
         if (read_deployment(k, d, entry, nth)) {
             *last = d;
             last = &d->next;
+        } else {
+            sections_close(&d->draft);
         }
     }
 }

@@ -130,6 +130,15 @@ static int put_secret(struct edge_file *f, const char *name, const char *text)
     return f->plan->apply ? write_secret(f, name, text) : CTL_OK;
 }
 
+static bool names_file(const struct config *k, const char *name)
+{
+    for (const struct section *s = k->sections.first; s; s = s->next)
+        for (const struct section_line *line = s->lines; line; line = line->next)
+            if ((line->row->flags & SCHEMA_FILE) && strcmp(line->value, name) == 0)
+                return true;
+    return false;
+}
+
 int edge_file_put_config(struct edge_file *f, struct config *k, const char *sections)
 {
     struct plan *p = f->plan;
@@ -144,10 +153,10 @@ int edge_file_put_config(struct edge_file *f, struct config *k, const char *sect
               strcmp(f->block, sections) == 0 ? PLAN_same
               : *f->block                     ? PLAN_update
                                               : PLAN_add,
-              "providers: %zu, targets: %u, aliases: %zu", yyjson_mut_obj_size(k->providers),
-              k->n_targets, yyjson_mut_obj_size(k->aliases));
+              "providers: %zu, targets: %u, aliases: %zu", k->n_providers, k->n_targets,
+              yyjson_mut_obj_size(k->aliases));
     JSON_KEYS (name, k->secrets) /* that of a refused model is in no section */
-        if (rv == CTL_OK && strstr(sections, tree_print(p->doc, " %s\n", yyjson_mut_get_str(name))))
+        if (rv == CTL_OK && names_file(k, yyjson_mut_get_str(name)))
             rv = put_secret(f, yyjson_mut_get_str(name), yyjson_mut_get_str(JSON_VALUE(name)));
     if (rv == CTL_OK && p->apply && strcmp(f->block, sections) != 0)
         rv = disk_write(p->c, f->dir, f->name, text, 0644);

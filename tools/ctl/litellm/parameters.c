@@ -160,7 +160,7 @@ const char *config_read_parameters(struct config *k, struct config_deployment *d
     move_fields(k->doc, params, fields, own_api ? OF_CHATS : OF_CHATS " " OF_PROVIDERS, drops);
     if (!own_api)
         move_fields(k->doc, yyjson_mut_obj_get(params, "extra_body"), fields, NULL, drops);
-    if (strstr(d->provider, "dialects = messages"))
+    if (config_is(d, "dialects", "messages"))
         convert_effort(k, d, params, fields);
     JSON_KEYS (key, fields) {
         const char *name = yyjson_mut_get_str(key);
@@ -169,12 +169,17 @@ const char *config_read_parameters(struct config *k, struct config_deployment *d
             plan_tell(k->plan, (struct plan_subject){"model", d->group}, PLAN_note,
                       "%s is text, which the provider may refuse", name);
     }
-    d->parameters = *drops ? tree_print(k->doc, "drop_parameters = %s\n", drops) : "";
-    if (tree_says(fields))
-        d->parameters =
-            tree_print(k->doc, "parameters = %s\n%s", print_json(k->doc, fields), d->parameters);
-    const bool fits = strlen(d->parameters) < BASE_CONF_LINE_MAX &&
-                      yyjson_mut_obj_size(fields) <= CONFIG_PARAMETERS_MAX;
+    size_t bytes = 0;
+    if (*drops) {
+        d->drop_parameters = drops;
+        bytes += sizeof "drop_parameters = " + strlen(drops);
+    }
+    if (tree_says(fields)) {
+        d->parameters = print_json(k->doc, fields);
+        bytes += sizeof "parameters = " + strlen(d->parameters);
+    }
+    const bool fits =
+        bytes < BASE_CONF_LINE_MAX && yyjson_mut_obj_size(fields) <= CONFIG_PARAMETERS_MAX;
     return fits ? NULL
                 : tree_print(k->doc, "a route takes %d parameters in %d bytes",
                              CONFIG_PARAMETERS_MAX, BASE_CONF_LINE_MAX);

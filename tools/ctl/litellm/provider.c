@@ -18,7 +18,7 @@ struct draft {
     struct config_deployment *d;
     const struct family *family;
     yyjson_mut_val *params;
-    const char *lines;
+    struct section *section;
     const char *prefix, *address; /* the provider and api_base, as config.yaml has them */
     const char *fault;            /* the first one */
 };
@@ -42,7 +42,7 @@ __attribute__((format(printf, 2, 3))) static void fail(struct draft *p, const ch
 
 static void put(struct draft *p, const char *key, const char *value)
 {
-    p->lines = PRINT(p, "%s%s = %s\n", p->lines, key, value);
+    section_set(p->section, key, value);
 }
 
 /* ---- values ---- */
@@ -120,7 +120,8 @@ static const char *secret_file(struct draft *p, const char *secret)
     struct config *k = p->k;
     struct proto_hash hash;
     char hex[PROTO_HASH_TEXT];
-    proto_sha256_of(p->lines, strcspn(p->lines, "\n"), &hash);
+    const char *line = PRINT(p, "base_url = %s", config_value(p->d, "base_url"));
+    proto_sha256_of(line, strlen(line), &hash);
     (void)proto_hash_print(&hash, hex);
     for (unsigned nth = 1;; nth++) {
         const char *name = tree_print(k->doc, "keys/litellm-%s-%.8s-%u", p->d->family, hex, nth);
@@ -285,7 +286,8 @@ static void put_azure_key(struct draft *p)
         fail(p, "azure_ad_token expires: set entra_* in a [provider] of your own");
     if (!identity && !has_client)
         put_key(p);
-    if (identity ? strstr(p->lines, "azure-workload") && has(p, "tenant_id", NULL) : has_client)
+    const bool workload = config_is(p->d, "identity", "azure-workload");
+    if (identity ? workload && has(p, "tenant_id", NULL) : has_client)
         put(p, "entra_tenant", take_word(p, "tenant_id", "AZURE_TENANT_ID", NULL));
     if (has_client)
         put(p, "entra_client_id", take_word(p, "client_id", "AZURE_CLIENT_ID", NULL));
@@ -326,7 +328,9 @@ static void read_foundry(struct draft *p)
         put(p, "max_output_field", "max_tokens");
     if (!is_claude(p) && has(p, "api_version", NULL))
         put(p, "query", PRINT(p, "api-version=%s", take_word(p, "api_version", NULL, NULL)));
-    if (!is_claude(p) && !strstr(base, "services.ai.azure.com") && strstr(p->lines, "\napi_key_"))
+    const bool has_key =
+        section_get(p->section, "api_key_env") || section_get(p->section, "api_key_file");
+    if (!is_claude(p) && !strstr(base, "services.ai.azure.com") && has_key)
         put(p, "credential", "bearer");
 }
 
@@ -543,13 +547,13 @@ static void tell_differences(struct draft *p)
 static void put_dialects(struct draft *p)
 {
     const char *family = p->d->family, *dialects = "chat completions embeddings images audio";
-    if (strstr(p->lines, "/anthropic/v1\n") || strcmp(family, "anthropic") == 0 ||
+    if (config_is(p->d, "base_url", "*/anthropic/v1") || strcmp(family, "anthropic") == 0 ||
         (strcmp(family, "vertex_ai") == 0 && is_claude(p)))
         dialects = "messages";
     else if (strcmp(family, "vertex_ai") == 0)
         dialects = "chat gemini";
     else if (strcmp(family, "gemini") == 0)
-        dialects = strstr(p->lines, "/openai\n") ? "chat embeddings gemini" : "gemini";
+        dialects = config_is(p->d, "base_url", "*/openai") ? "chat embeddings gemini" : "gemini";
     else if (tree_among(family, "openai azure litellm_proxy"))
         dialects = "chat completions embeddings responses images audio moderations";
     else if (strcmp(family, "cohere") == 0)
@@ -576,7 +580,8 @@ static void put_timeout(struct draft *p)
 const char *config_read_provider(struct config *k, struct config_deployment *d,
                                  yyjson_mut_val *params)
 {
-    struct draft p = {.k = k, .d = d, .params = params, .lines = "", .address = ""};
+    struct draft p = {.k = k, .d = d, .params = params, .address = ""};
+    d->provider = p.section = sections_add(&d->draft, &schema_provider, "draft");
     const char *model = take_text(&p, "model", NULL);
     if (!model || !config_is_name(model))
         fail(&p, "litellm_params has no model, or its name has an odd character");
@@ -593,6 +598,7 @@ const char *config_read_provider(struct config *k, struct config_deployment *d,
     if (!p.fault)
         put_dialects(&p);
     put_timeout(&p);
-    d->provider = p.lines;
+    if (d->draft.error[0])
+        fail(&p, "%s", d->draft.error);
     return p.fault;
 }

@@ -5,7 +5,6 @@
 #include "tools/ctl/litellm/config.h"
 
 #include "proto/regional_models.h"
-#include "tools/ctl/setup/disk.h"
 
 #include <stdlib.h>
 
@@ -47,21 +46,31 @@ static bool serves(const struct config *k, const char *group, const char *provid
     return false;
 }
 
+static bool has_same_keys(const struct section *a, const struct section *b)
+{
+    const struct section_line *x = a->lines, *y = b->lines;
+    for (; x && y; x = x->next, y = y->next)
+        if (!same(x->key, y->key) || !same(x->value, y->value))
+            return false;
+    return !x && !y;
+}
+
 /* A route has one target at a provider, so a second one needs a provider of another name. NULL:
  * there are too many. */
 static const char *provider_for(struct config *k, const char *group,
                                 const struct config_deployment *d)
 {
-    JSON_KEYS (name, k->providers)
-        if (yyjson_mut_equals_str(JSON_VALUE(name), d->provider) &&
-            !serves(k, group, yyjson_mut_get_str(name)))
-            return yyjson_mut_get_str(name);
-    if (yyjson_mut_obj_size(k->providers) + count_taken(k, "provider *") >= CONFIG_PROVIDERS_MAX)
+    for (const struct section *s = k->sections.first; s; s = s->next)
+        if (has_same_keys(s, d->provider) && !serves(k, group, s->name))
+            return s->name;
+    if (k->n_providers + count_taken(k, "provider *") >= CONFIG_PROVIDERS_MAX)
         return NULL;
     const char *name = d->family;
-    for (unsigned nth = 2; yyjson_mut_obj_get(k->providers, name) || is_taken(k, "provider", name);)
+    for (unsigned nth = 2;
+         sections_find(&k->sections, &schema_provider, name) || is_taken(k, "provider", name);)
         name = tree_print(k->doc, "%s-%u", d->family, nth++);
-    (void)yyjson_mut_obj_add_str(k->doc, k->providers, name, d->provider);
+    section_copy(sections_add(&k->sections, &schema_provider, name), d->provider);
+    k->n_providers++;
     return name;
 }
 
@@ -86,18 +95,19 @@ static const char *makers_row(struct config *k, const struct config_deployment *
 }
 
 /* Whether the model costs 10 % more at this provider than at the global endpoint. */
-static bool is_regional(const char *provider, const char *model)
+static bool is_regional(const struct config_deployment *d, const char *model)
 {
-    if (strstr(provider, "/locations/global\n"))
+    if (config_is(d, "base_url", "*/locations/global"))
         return false;
-    if (tree_matches(provider, "*kind = @(bedrock|vertex)\n*dialects = messages*"))
+    if (config_is(d, "kind", "@(bedrock|vertex)") && config_is(d, "dialects", "messages"))
         return !tree_matches(
             model, "*@(global.*|claude-@([23v]|instant)*|claude-+([a-z])-4?(-[01])?([@]*|-20*))");
-    if (strstr(provider, "kind = vertex\n"))
+    if (config_is(d, "kind", "vertex"))
         return tree_matches(model, PROTO_REGIONAL_AT_VERTEX);
-    if (strstr(provider, "kind = bedrock\n"))
+    if (config_is(d, "kind", "bedrock"))
         return tree_matches(model, PROTO_REGIONAL_AT_BEDROCK);
-    return strstr(provider, ".api.openai.com/") && tree_matches(model, PROTO_REGIONAL_AT_OPENAI);
+    return config_is(d, "base_url", "*.api.openai.com/*") &&
+           tree_matches(model, PROTO_REGIONAL_AT_OPENAI);
 }
 
 /* Returns the target's price_factor, or NULL. In GovCloud, every model costs 20 % more. The row of a
@@ -105,12 +115,13 @@ static bool is_regional(const char *provider, const char *model)
 static const char *factor_of(const struct config_target *t)
 {
     const char *model = strchr(t->from->named, '*') ? t->model : t->from->named;
-    const char *provider = t->from->provider, *row = t->priced_by ? t->priced_by : t->model;
-    const bool regional = is_regional(provider, model);
+    const char *row = t->priced_by ? t->priced_by : t->model;
+    const bool regional = is_regional(t->from, model);
     const bool included =
         tree_matches(row, "@(?(*/)!(global|*[/.]*).@(anthropic|openai).*|bedrock/*/*)");
     if (same(t->from->family, "bedrock") && !strstr(row, "us-gov") &&
-        (strstr(provider, "us-gov") || strstr(t->model, "us-gov")))
+        (config_is(t->from, "base_url", "*us-gov*") ||
+         config_is(t->from, "aws_region", "us-gov*") || strstr(t->model, "us-gov")))
         return regional && included ? "1.091" : "1.2";
     return regional && !included ? "1.1" : NULL;
 }
@@ -202,10 +213,11 @@ static bool provider_has(const struct config_deployment *d, const char *model)
     if (strchr(model, '/') &&
         !tree_among(d->family, "openrouter together_ai fireworks_ai deepinfra groq"))
         return false; /* a row for a region or a size, not a model */
-    if (same(d->family, "vertex_ai") && !strstr(d->provider, "dialects = messages"))
+    if (same(d->family, "vertex_ai") && !config_is(d, "dialects", "messages"))
         return fnmatch("gemini*", model, 0) == 0 && !strstr(model, "embed");
     if (same(d->family, "bedrock"))
-        return strstr(d->provider, "/anthropic/v1\n") ? claude : strstr(model, "openai.") != NULL;
+        return config_is(d, "base_url", "*/anthropic/v1") ? claude
+                                                          : strstr(model, "openai.") != NULL;
     return true;
 }
 
@@ -359,46 +371,47 @@ void config_make_routes(struct config *k)
 
 /* ---- the text ---- */
 
-static void print_target(FILE *f, const struct config_target *t, bool first)
+static void add_section(struct config *k, const struct config_target *t, bool first)
 {
-    if (first)
-        disk_print(f, "\n[route %s]\nprovider = %s\n", t->group, t->provider);
-    else
-        disk_print(f, "\n[target %s %s]\n", t->group, t->provider);
+    struct section *s;
+    if (first) {
+        s = sections_add(&k->sections, &schema_route, t->group);
+        section_set(s, "provider", t->provider);
+    } else {
+        s = sections_add(&k->sections, &schema_target,
+                         tree_print(k->doc, "%s %s", t->group, t->provider));
+    }
     if (!same(t->model, t->group))
-        disk_print(f, "upstream_model = %s\n", t->model);
-    if (t->price_model)
-        disk_print(f, "price_model = %s\n", t->price_model);
+        section_set(s, "upstream_model", t->model);
+    section_set(s, "price_model", t->price_model);
     if (factor_of(t)) /* The prices that config.yaml sets are charged as they are. */
-        disk_print(f, "price_factor = %s\n", t->from->own_price ? "1" : factor_of(t));
-    disk_print(f, "%s", t->from->parameters);
+        section_set(s, "price_factor", t->from->own_price ? "1" : factor_of(t));
+    section_set(s, "parameters", t->from->parameters);
+    section_set(s, "drop_parameters", t->from->drop_parameters);
     if (t->priority != 1)
-        disk_print(f, "priority = %lld\n", (long long)(t->priority < 1000 ? t->priority : 1000));
+        section_setf(s, "priority", "%lld", (long long)(t->priority < 1000 ? t->priority : 1000));
     if (t->weight != 1)
-        disk_print(f, "weight = %lld\n", (long long)t->weight);
+        section_setf(s, "weight", "%lld", (long long)t->weight);
     if (t->from->max_output > 0)
-        disk_print(f, "max_output = %lld\n", (long long)t->from->max_output);
+        section_setf(s, "max_output", "%lld", (long long)t->from->max_output);
 }
 
 const char *config_print(struct config *k)
 {
-    struct disk_text text;
-    FILE *f = disk_text_open(&text);
-    JSON_KEYS (name, k->providers)
-        disk_print(f, "\n[provider %s]\n%s", yyjson_mut_get_str(name),
-                   yyjson_mut_get_str(JSON_VALUE(name)));
     for (const struct config_target *t = k->targets; t < k->targets + k->n_targets; t++) {
         if (route_of(k, t->group) != t)
             continue;
         for (const struct config_target *o = t; o < k->targets + k->n_targets; o++)
             if (same(o->group, t->group))
-                print_target(f, o, o == t);
+                add_section(k, o, o == t);
     }
     JSON_KEYS (name, k->aliases)
-        disk_print(f, "\n[alias %s]\nmodels = %s\n", yyjson_mut_get_str(name),
-                   yyjson_mut_get_str(JSON_VALUE(name)));
-    char *printed = disk_text_close(&text);
-    const char *kept = tree_print(k->doc, "%s", printed);
+        section_set(sections_add(&k->sections, &schema_alias, yyjson_mut_get_str(name)), "models",
+                    yyjson_mut_get_str(JSON_VALUE(name)));
+    char *printed = sections_text(&k->sections, SECTIONS_WITH_SECRETS);
+    if (!printed)
+        return NULL;
+    const char *kept = tree_print(k->doc, "\n%s", printed);
     free(printed);
     return kept;
 }
