@@ -146,21 +146,29 @@ static int read_id_secret(const struct reading *r, struct edge_provider *p)
     return rc;
 }
 
+static int keep_former_key(struct edge_provider *p, const char *key)
+{
+    if (key == NULL || asprintf(&p->former[0], "%s%s", p->key_field, key) >= 0)
+        return 0;
+    p->former[0] = NULL;
+    return -ENOMEM;
+}
+
 static int read_former(const struct reading *r, struct edge_provider *p)
 {
     static const char name[] = "former_api_key_file";
     char *file, why[BASE_TYPED_WHY];
+    if (base_conf_allows_secrets(r->conf))
+        return keep_former_key(p, base_conf_get(r->conf, r->section, "former_api_key"));
     int rc = base_conf_path_of(r->conf, r->section, name, false, &file, r->error);
     if (rc < 0 || file == NULL)
         return rc;
     char *key = edge_secret_of_file(file, why);
     const char *fault = key != NULL ? fault_of(key) : why;
-    if (fault != NULL) {
+    if (fault != NULL)
         rc = REFUSE(r, name, "%s: %s", file, fault);
-    } else if (asprintf(&p->former[0], "%s%s", p->key_field, key) < 0) {
-        p->former[0] = NULL;
-        rc = -ENOMEM;
-    }
+    else
+        rc = keep_former_key(p, key);
     base_typed_free(key);
     free(file);
     return rc;

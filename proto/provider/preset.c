@@ -25,9 +25,9 @@ const struct provider_preset provider_presets[] = {
     /* Its list of models is public, so it would accept any key. */
     {"openrouter", "OpenRouter", "https://openrouter.ai/api/v1",
      .key_variable = "OPENROUTER_API_KEY", .check_path = "/key"},
-    {"ollama", "Ollama", .keyless = true},
-    {"vllm", "vLLM", .keyless = true},
-    {"llamacpp", "llama.cpp", .keyless = true},
+    {"ollama", "Ollama", .keyless = true, .self_hosted = true},
+    {"vllm", "vLLM", .keyless = true, .self_hosted = true},
+    {"llamacpp", "llama.cpp", .keyless = true, .self_hosted = true},
     {"other", "Another server with OpenAI's API", .keyless = true},
     {0},
 };

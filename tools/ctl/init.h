@@ -30,6 +30,7 @@ struct init_plan {
     const char *spool_dir; /* NULL: the edge's default */
     const char *provider, *provider_url, *provider_key_env;
     bool trust_cost, plain_http;
+    bool shares_providers; /* The edge gets providers.key. */
     bool waits_for_holds;
     struct proto_uuid cluster;
     struct proto_hash seed, operator_hash;

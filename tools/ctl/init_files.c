@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The configuration files of a new cluster. All paths in them are relative to their folder.
  */
+#include "proto/base/check.h"
 #include "proto/printed.h"
+#include "proto/provider/sections.h"
 #include "tools/ctl/init.h"
+
+#include <stdlib.h>
 
 void init_address(char *out, size_t cap, const char *host, uint16_t port)
 {
@@ -87,39 +91,45 @@ void init_text_node(FILE *f, const struct init_plan *p, unsigned i)
     init_text_node_at(f, i, data);
 }
 
+/* Prints the sections below a comment, and closes them. The plan has checked their values. */
+static void put_sections(FILE *f, const char *comment, struct sections *all)
+{
+    char *text = sections_text(all, SECTIONS_WITH_SECRETS);
+    CHECK(text != NULL);
+    fprintf(f, "\n%s%s", comment, text);
+    free(text);
+    sections_close(all);
+}
+
 static void put_provider(FILE *f, const struct init_plan *p)
 {
-    fprintf(
+    struct sections all = {0};
+    struct section *s = sections_add(&all, &schema_provider, p->provider);
+    section_set(s, "base_url", p->provider_url);
+    section_set(s, "api_key_env", p->provider_key_env);
+    if (p->trust_cost) {
+        section_comment(
+            s, "its own cost field is what is charged, where it sends one and the organisation");
+        section_comment(s, "allows it: holdfastctl org set --org NAME --allow-provider-cost yes");
+        section_set(s, "trust_cost", "true");
+    }
+    put_sections(
         f,
-        "\n"
         "; Where calls go. A provider's key is read from the environment (api_key_env) or from a\n"
-        "; file (api_key_file), never from here.\n"
-        "[provider %s]\n"
-        "base_url = %s\n",
-        p->provider, p->provider_url);
-    if (p->provider_key_env)
-        fprintf(f, "api_key_env = %s\n", p->provider_key_env);
-    if (p->trust_cost)
-        fprintf(f,
-                "; its own cost field is what is charged, where it sends one and the organisation\n"
-                "; allows it: holdfastctl org set --org NAME --allow-provider-cost yes\n"
-                "trust_cost = true\n");
-    fprintf(f,
-            "\n"
-            "; Which provider serves which model; * takes every other one.\n"
-            "[route *]\n"
-            "provider = %s\n"
-            "\n"
-            "; More of both, as examples:\n"
-            ";[provider local]\n"
-            ";base_url = http://127.0.0.1:8000/v1\n"
-            ";\n"
-            ";[route small]\n"
-            ";provider = local\n"
-            ";upstream_model = qwen3-8b\n"
-            ";price_model = qwen3-8b\n"
-            ";max_output = 2048\n",
-            p->provider);
+        "; file (api_key_file), never from here.\n",
+        &all);
+    section_set(sections_add(&all, &schema_route, "*"), "provider", p->provider);
+    put_sections(f, "; Which provider serves which model; * takes every other one.\n", &all);
+    fprintf(f, "\n"
+               "; More of both, as examples:\n"
+               ";[provider local]\n"
+               ";base_url = http://127.0.0.1:8000/v1\n"
+               ";\n"
+               ";[route small]\n"
+               ";provider = local\n"
+               ";upstream_model = qwen3-8b\n"
+               ";price_model = qwen3-8b\n"
+               ";max_output = 2048\n");
 }
 
 /* Without a port the section is a comment. */
@@ -147,6 +157,8 @@ void init_text_edge_head(FILE *f, const struct init_plan *p, unsigned i, const c
             state_dir);
     if (p->waits_for_holds)
         fprintf(f, "; how long a call waits for money that other calls hold\nhold_wait_ms = 30000\n");
+    if (p->shares_providers)
+        fprintf(f, "; opens the providers that all edges share\nproviders_key = providers.key\n");
     if (p->spool_dir)
         fprintf(f, "; where the uploads of batches wait\nspool_dir = %s\n", p->spool_dir);
     put_metrics(f);

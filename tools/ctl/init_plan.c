@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * From the command line of `holdfastctl init` to the plan of a cluster: hosts, ports, provider.
  */
+#include "proto/provider/sections.h"
 #include "tools/ctl/init.h"
 
 #include "proto/base/random.h"
@@ -184,6 +185,16 @@ static int plan_web(struct ctl *c, const struct args *a, struct init_plan *p)
     return CTL_OK;
 }
 
+static int check_section(struct ctl *c, const struct init_plan *p)
+{
+    struct sections all = {0};
+    struct section *s = sections_add(&all, &schema_provider, p->provider);
+    section_set(s, "base_url", p->provider_url);
+    section_set(s, "api_key_env", p->provider_key_env);
+    sections_close(&all);
+    return all.error[0] ? ctl_fail(c, CTL_USAGE, "usage", "%s", all.error) : CTL_OK;
+}
+
 static int plan_provider(struct ctl *c, const struct args *a, struct init_plan *p)
 {
     const char *url = args_text(a, "provider-url");
@@ -203,7 +214,7 @@ static int plan_provider(struct ctl *c, const struct args *a, struct init_plan *
         strncmp(p->provider_url, "https://", 8) != 0)
         rv = ctl_fail(c, CTL_USAGE, "usage", "--provider-url: http:// or https://, not '%s'",
                       p->provider_url);
-    return rv;
+    return rv == CTL_OK ? check_section(c, p) : rv;
 }
 
 int init_plan_read(struct ctl *c, const struct args *a, struct init_plan *p,

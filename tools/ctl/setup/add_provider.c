@@ -3,7 +3,7 @@
  * began with a local server, such as the mock. The routes become those of a first setup with both.
  *
  * The record has a hash of edge.conf. If anybody else has changed that file, it stays as it is, and
- * unapplied.c prints the lines.
+ * unapplied.c prints the lines. `provider add` takes [route *] from the local server on the same terms.
  */
 #include "proto/base/file.h"
 #include "proto/hash.h"
@@ -42,10 +42,9 @@ void setup_note_edge_conf(struct setup *s, const char *dir)
     out_text(s->c, s->record, HASH_FIELD, hash_of_edge_conf(dir).text);
 }
 
-/* A container gives its flags at each start, and they count only at the first. */
-static bool may_edit(const struct setup *s)
+static bool is_as_first_written(const struct setup *s)
 {
-    if (args_given(s->a, "container") || setup_recovers(s) || setup_has_other_edges(s))
+    if (setup_has_other_edges(s) || setup_shares(s))
         return false;
     const char *noted = setup_text(s->record, HASH_FIELD);
     const bool began_local = yyjson_mut_obj_get(s->record, "models") != NULL;
@@ -137,18 +136,49 @@ static int write_files(struct setup *s)
 
 int setup_add_providers(struct setup *s)
 {
-    if (!may_edit(s))
+    /* A container gives its flags at each start, and they count only at the first. */
+    if (args_given(s->a, "container") || setup_recovers(s) || !is_as_first_written(s))
         return CTL_OK;
     int rv = read_providers(s);
     if (rv == CTL_OK && setup_has_added(s))
         rv = write_files(s);
-    explicit_bzero(s->providers.one, sizeof s->providers.one);
+    providers_wipe(&s->providers);
     if (rv != CTL_OK || !setup_has_added(s))
         return rv;
-    if (units_active(&s->place))
-        return units_reload(s->c);
-    if (keeper_is_taken(&s->place) && !keeper_reload(&s->place))
-        return ctl_fail(s->c, CTL_USAGE, "failed",
+    bool reloaded = false;
+    return setup_reload_edge(s->c, &s->place, &reloaded);
+}
+
+int setup_reload_edge(struct ctl *c, const struct place *p, bool *done)
+{
+    *done = units_active(p);
+    if (*done)
+        return units_reload(c);
+    *done = keeper_is_taken(p);
+    if (*done && !keeper_reload(p))
+        return ctl_fail(c, CTL_USAGE, "failed",
                         "the provider was added, but the edge was not reloaded: send it SIGHUP");
     return CTL_OK;
+}
+
+int setup_remove_local_route(struct ctl *c, const char *dir, bool *removed)
+{
+    struct setup s = {.c = c};
+    struct setup_stands stands = {0};
+    int rv = place_find(c, dir, &s.place);
+    if (rv == CTL_OK)
+        rv = rights_lower_or_refuse(c, &s.place);
+    if (rv == CTL_OK)
+        rv = setup_read_record(c, dir, &s.record);
+    if (rv == CTL_OK)
+        rv = setup_read_stands(&s, &stands);
+    const bool edits = rv == CTL_OK && !stands.has[PROVIDER_OPENAI] && is_as_first_written(&s);
+    if (edits) {
+        rights_restore_for_top(&s.place);
+        rv = INI_SET(c, dir, "edge.conf", {.section = "route *"});
+    }
+    (void)rights_restore();
+    if (rv != CTL_OK || !edits)
+        return rv;
+    return setup_reload_edge(c, &s.place, removed);
 }

@@ -187,7 +187,7 @@ static int write_record(struct grow *g, const char *dir, unsigned n)
 static int write_machine(void *ctx, const char *dir)
 {
     static const char *const confs[] = {"node.conf", "edge.conf", "ctl.conf", "cluster.conf"};
-    static const char *const others[] = {"certs/web-ca.crt", "providers.env"};
+    static const char *const others[] = {"certs/web-ca.crt", "providers.env", "edit.token"};
     struct grow *g = ctx;
     const unsigned n = g->machine;
     int rv = disk_folders(g->c, dir);

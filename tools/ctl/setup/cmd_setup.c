@@ -246,6 +246,7 @@ static const struct {
     {await_leader, FOUNDS},
     {setup_load_prices, FOUNDS},
     {setup_make_services, FOUNDS},
+    {setup_share_providers, FOUNDS},
     {setup_make_org, FOUNDS},
     {setup_make_budget, FOUNDS},
     {setup_make_key, FOUNDS},
@@ -290,7 +291,7 @@ static int run(void *ctx, const struct args *a)
         if (is_due(&s, steps[i].when))
             rv = steps[i].run(&s);
     keeper_close(&s.keeper);
-    explicit_bzero(s.providers.one, sizeof s.providers.one);
+    providers_wipe(&s.providers);
     return rv;
 }
 
@@ -304,6 +305,9 @@ static const struct args_option options[] = {
      .preset = "main"},
     {"budget", "DOLLARS", .help = "what it may spend in a month", ARGS_MONEY, .preset = "100"},
     {"owner", "ADDRESS", .help = "the e-mail address of its first owner, who gets a printed link"},
+    {"provider", "NAME", .help = "the first provider, as in 'holdfastctl provider add', or none"},
+    {"key-file", "FILE", .help = "has its key (default: its usual variable, as $GEMINI_API_KEY)"},
+    {"base-url", "URL", .help = "its base URL, for Azure, Bedrock and servers of your own"},
     {"openai-key-file", "FILE", .help = "has the key of OpenAI (default: $OPENAI_API_KEY)"},
     {"openai-url", "URL", .help = "its base URL (default: $OPENAI_BASE_URL, else OpenAI's own)"},
     {"anthropic-key-file", "FILE",
@@ -348,4 +352,5 @@ const struct args_command cmd_setup = {
              "A second setup finishes one that was interrupted. It changes nothing that stands, "
              "but after a setup with --local-url it can add the provider of a key file.",
     .example = "holdfastctl setup\n"
+               "holdfastctl setup --provider gemini --key-file gemini.key\n"
                "holdfastctl setup --yes --run --local-url http://127.0.0.1:11434/v1"};

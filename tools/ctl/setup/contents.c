@@ -4,6 +4,7 @@
  */
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
+#include "tools/ctl/setup/document.h"
 #include "tools/ctl/setup/setup.h"
 
 #define KEY_LABEL "first"
@@ -93,7 +94,31 @@ int setup_make_services(struct setup *s)
         rv = make_service(s, "people", "people.token", PROTO_SERVICE_PEOPLE);
     if (rv == CTL_OK && disk_has(s->place.dir, "batches.token"))
         rv = make_service(s, "batches", "batches.token", PROTO_SERVICE_BATCHES);
+    if (rv == CTL_OK && disk_has(s->place.dir, DOCUMENT_TOKEN_FILE))
+        rv = make_service(s, DOCUMENT_SERVICE, DOCUMENT_TOKEN_FILE, PROTO_SERVICE_PROVIDERS);
     return rv;
+}
+
+int setup_share_providers(struct setup *s)
+{
+    const char *dir = s->place.dir;
+    char why[BASE_TYPED_WHY];
+    struct proto_providers_row stored = {0};
+    struct vault key;
+    if (!disk_has(dir, SETUP_DOCUMENT_FILE))
+        return CTL_OK;
+    const struct disk_path path = disk_path(dir, SETUP_DOCUMENT_FILE);
+    char *text = base_typed_read(path.text, PROTO_PROVIDERS_TEXT_MAX, NULL, why);
+    if (!text)
+        return ctl_fail(s->c, CTL_USAGE, "files", "%s: %s", path.text, why);
+    int rv = document_ensure_key(s->c, dir, DOCUMENT_KEY_FILE, &key);
+    if (rv == CTL_OK)
+        rv = document_get(s->c, &stored);
+    if (rv == CTL_OK && stored.version == 0)
+        rv = document_put(s->c, dir, &key, (struct document_version){1, text, "setup"});
+    vault_wipe(&key);
+    base_typed_free(text);
+    return rv == CTL_OK ? disk_remove(s->c, dir, SETUP_DOCUMENT_FILE) : rv;
 }
 
 int setup_make_org(struct setup *s)

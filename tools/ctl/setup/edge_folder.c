@@ -72,7 +72,7 @@ static int write_edge_conf(struct ctl *c, const struct edge_folder *f)
 
 static void list_files_outside(struct ctl *c, const struct edge_folder *f, struct base_conf *conf)
 {
-    static const char of_files[] = "@(*_file|ca|*_ca|foreign_keys|revoked)";
+    static const char of_files[] = "@(*_file|ca|*_ca|foreign_keys|providers_key|revoked)";
     struct base_conf_entry entry;
     for (unsigned i = 0; base_conf_entry(conf, i, &entry); i++) {
         if (fnmatch(of_files, entry.key, FNM_EXTMATCH) != 0)

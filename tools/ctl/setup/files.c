@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The steps that write to the disk: the configuration and the node's data directory.
  */
-#include "proto/vault.h"
+#include "proto/base/typed.h"
+#include "tools/ctl/setup/document.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
 
@@ -21,6 +22,7 @@ static void print_edge(FILE *f, const struct setup *s)
 {
     struct init_plan plan = s->plan;
     plan.waits_for_holds = true;
+    plan.shares_providers = true;
     init_text_edge_head(f, &plan, 1, s->place.system ? PLACE_SYSTEM_STATE : "data/edge");
     print_web_url(f, s);
     disk_print(f, "listen = %s\n", reach_address("", s->listen, s->plan.web_port).text);
@@ -29,6 +31,8 @@ static void print_edge(FILE *f, const struct setup *s)
             f, "; the container's host publishes this port on its loopback\nforwarded = true\n");
     if (setup_web_has_tls(s))
         disk_print(f, "cert = certs/edge-1-web.crt\nkey = certs/edge-1-web.key\n");
+    disk_print(f, "; the owners of this organisation see the providers\noperator_org = %s\n",
+               setup_text(s->record, "org"));
     disk_print(f, "; seals the addresses of people and of alerts\n"
                   "vault = vault.key\n"
                   "\n"
@@ -49,7 +53,7 @@ static void print_edge(FILE *f, const struct setup *s)
                   "; Takes batches, and settles them from their results.\n"
                   "[batches]\n"
                   "token_file = batches.token\n");
-    providers_print(f, &s->providers);
+    disk_print(f, "%s", s->provider_sections);
 }
 
 static void print_ctl(FILE *f, const struct setup *s)
@@ -85,6 +89,20 @@ static int write_secrets(struct setup *s, const char *draft)
     explicit_bzero(vault, sizeof vault);
     for (size_t i = 0; rv == CTL_OK && i < sizeof services / sizeof *services; i++)
         rv = ctl_new_token(s->c, disk_path(draft, services[i]).text, proto_service_make, &unused);
+    return rv == CTL_OK ? document_ensure_files(s->c, draft) : rv;
+}
+
+static int write_providers(struct setup *s, const char *draft)
+{
+    struct disk_text printed;
+    int rv = providers_print(s->c, disk_text_open(&printed), &s->providers);
+    char *text = disk_text_close(&printed);
+    s->provider_sections = "\n; All edges share their providers: see 'holdfastctl provider'.\n";
+    if (!s->providers.shares)
+        s->provider_sections = ctl_copy(s->c, proto_str_of(text));
+    else if (rv == CTL_OK && text[0])
+        rv = disk_write(s->c, draft, SETUP_DOCUMENT_FILE, text, 0600);
+    base_typed_free(text);
     return rv == CTL_OK ? providers_write_keys(s->c, &s->providers, draft) : rv;
 }
 
@@ -108,7 +126,9 @@ static void complete_record(struct setup *s)
     struct proto_uuid org;
     ledger_new_id(&org);
     out_uuid(s->c, s->record, "org", &org);
-    if (!s->providers.one[PROVIDER_LOCAL].used)
+    if (s->providers.shares)
+        out_bool(s->c, s->record, "shares", true);
+    if (s->providers.n_models == 0)
         return;
     yyjson_mut_val *models = yyjson_mut_obj_add_arr(s->c->doc, s->record, "models");
     for (unsigned i = 0; i < s->providers.n_models; i++)
@@ -128,6 +148,8 @@ static int write_new(struct setup *s, const char *draft)
                  {"ctl.conf", print_ctl}};
     complete_record(s);
     int rv = write_secrets(s, draft);
+    if (rv == CTL_OK)
+        rv = write_providers(s, draft);
     for (size_t i = 0; rv == CTL_OK && i < sizeof texts / sizeof *texts; i++) {
         struct disk_text text;
         texts[i].print(disk_text_open(&text), s);
@@ -164,7 +186,7 @@ int setup_write_files(struct setup *s)
         rv = disk_folders(s->c, draft.text);
     if (rv == CTL_OK)
         rv = args_given(s->a, "join") ? setup_copy_join(s, draft.text) : write_new(s, draft.text);
-    explicit_bzero(s->providers.one, sizeof s->providers.one);
+    providers_wipe(&s->providers);
     yyjson_mut_obj_put(s->record, yyjson_mut_str(s->c->doc, "flags"), setup_flags(s));
     if (rv == CTL_OK)
         rv = setup_write_record(s->c, draft.text, s->record);

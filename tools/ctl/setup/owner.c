@@ -92,7 +92,8 @@ int owner_make_folders(struct ctl *c, const struct place *p)
 int owner_give_file(struct ctl *c, const struct place *p, const char *path)
 {
     static const char no_secret[] = "@(*.conf|*.crt|revoked.txt)";
-    static const char of_operator[] = "@(operator.token|ctl*.pem|*-ca.key|setup.*|*.env)";
+    static const char of_operator[] =
+        "@(operator.token|edit.token|ctl*.pem|*-ca.key|setup.*|*.env)";
     struct stat st;
     const char *name = strrchr(path, '/') + 1;
     const struct child_user user = owner_of(p);

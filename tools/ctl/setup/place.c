@@ -98,8 +98,9 @@ static bool find_data(const char *dir, bool any, struct disk_path *found)
 static int refuse_remains(struct ctl *c, const struct place *p)
 {
     static const char *const ours[] = {
-        "cluster.conf", "node.conf", "edge.conf", "ctl.conf",      "vault.key",    "operator.token",
-        "certs",        "keys",      PLACE_DONE,  "courier.token", "people.token", "batches.token"};
+        "cluster.conf",   "node.conf",     "edge.conf",     "ctl.conf",  "vault.key",
+        "operator.token", "certs",         "keys",          PLACE_DONE,  "courier.token",
+        "people.token",   "batches.token", "providers.key", "edit.token"};
     struct disk_path found;
     if (disk_has(p->dir, "node-1.conf"))
         return ctl_fail(

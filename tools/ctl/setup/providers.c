@@ -4,13 +4,13 @@
 #include "tools/ctl/setup/providers.h"
 
 #include "proto/base/typed.h"
-#include "proto/net/pem.h"
 #include "tools/ctl/setup/ask.h"
 #include "tools/ctl/setup/reach.h"
 
 #include <arpa/inet.h>
 #include <fnmatch.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 const struct provider_facts provider_facts[PROVIDERS] = {
     {"openai", "OpenAI", "https://api.openai.com/v1", "openai-url", "openai-key-file",
@@ -19,7 +19,6 @@ const struct provider_facts provider_facts[PROVIDERS] = {
      "anthropic-key-file", "ANTHROPIC_BASE_URL", "ANTHROPIC_API_KEY", "claude-haiku-4-5"},
     {"local", "the local server", NULL, "local-url", "local-key-file", NULL, NULL, NULL}};
 
-#define LOCAL_AUTHORITIES "local-ca.crt"
 #define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)
 
 /* Puts where the value came from before the error. */
@@ -102,17 +101,49 @@ static int take_url(struct ctl *c, const char *text, void *ctx)
     return CTL_OK;
 }
 
+static int ask_key(struct ctl *c, const char *title, struct provider *p)
+{
+    const struct disk_path question = disk_format("API key of %s (it is not shown)", title);
+    return ask_line(c, (struct ask){question.text, .secret = true, .take = take_key, .ctx = p});
+}
+
+static int read_key_file(struct ctl *c, const char *file, struct provider *p)
+{
+    char why[BASE_TYPED_WHY];
+    char *text = base_typed_read(file, 2 * sizeof p->key, NULL, why);
+    const int rv = text ? take_key(c, text, p) : refuse(c, "the file cannot be read: %s", why);
+    base_typed_free(text);
+    return rv;
+}
+
 static int read_key(struct ctl *c, const struct args *a, struct provider *p)
 {
     const struct provider_facts *f = &provider_facts[p->id];
     const char *file = args_text(a, f->key_flag), *value = variable(f->key_variable);
-    char why[BASE_TYPED_WHY];
     if (!file)
         return value ? blame(c, take_key(c, value, p), "$", f->key_variable) : CTL_OK;
-    char *text = base_typed_read(file, 2 * sizeof p->key, NULL, why);
-    const int rv = text ? take_key(c, text, p) : refuse(c, "the file cannot be read: %s", why);
-    base_typed_free(text);
-    return blame(c, rv, "--", f->key_flag);
+    return blame(c, read_key_file(c, file, p), "--", f->key_flag);
+}
+
+static int read_key_input(struct ctl *c, struct provider *p)
+{
+    char line[ASK_LINE_MAX] = "";
+    const bool has_line = isatty(STDIN_FILENO) ? ask_password("API key", line)
+                                               : fgets(line, sizeof line, stdin) != NULL;
+    const int rv = has_line ? take_key(c, line, p) : refuse(c, "standard input has no key");
+    explicit_bzero(line, sizeof line);
+    return rv;
+}
+
+int providers_read_key(struct ctl *c, struct provider_key_source from, struct provider *p)
+{
+    if (from.file && strcmp(from.file, "-") == 0)
+        return blame(c, read_key_input(c, p), "--", "key-file");
+    if (from.file)
+        return blame(c, read_key_file(c, from.file, p), "--", "key-file");
+    if (variable(from.variable))
+        return blame(c, take_key(c, variable(from.variable), p), "$", from.variable);
+    return from.ask_for ? ask_key(c, from.ask_for, p) : CTL_OK;
 }
 
 /* The edge would refuse it, too. */
@@ -156,9 +187,8 @@ static int read_cloud(struct ctl *c, const struct args *a, bool asks, bool named
     if (lacks && getenv("SUDO_USER") && !variable(f->key_variable))
         (void)fprintf(stderr, "sudo does not pass $%s on. If you have a key, paste it.\n",
                       f->key_variable);
-    (void)snprintf(question, sizeof question, "API key of %s (it is not shown)", f->title);
     if (lacks)
-        rv = ask_line(c, (struct ask){question, .secret = true, .take = take_key, .ctx = p});
+        rv = ask_key(c, f->title, p);
     if (rv == CTL_OK)
         rv = read_url(c, a, p);
     p->used = p->key[0] != '\0';
@@ -215,11 +245,16 @@ static int take_price(struct ctl *c, const char *text, void *ctx)
     return CTL_OK;
 }
 
+static const struct provider *local_server(const struct providers *p)
+{
+    return p->preset ? &p->of_preset : &p->one[PROVIDER_LOCAL];
+}
+
 /* The edge does not read $SSL_CERT_FILE, so it gets a copy. A copy gets no updates, so the system's
  * authorities are tried first. */
 static char *get_models(struct providers *p, char why[REACH_WHY_MAX])
 {
-    const struct provider *local = &p->one[PROVIDER_LOCAL];
+    const struct provider *local = local_server(p);
     const struct disk_path url = disk_path(local->url, "models");
     bool untrusted = false;
     struct reach_get get = {url.text, local->key[0] ? local->key : NULL, .untrusted = &untrusted};
@@ -262,7 +297,7 @@ static void list_models(struct ctl *c, struct providers *p, char why[REACH_WHY_M
 static int read_models(struct ctl *c, const struct args *a, bool asks, struct providers *p)
 {
     char why[REACH_WHY_MAX] = "";
-    const char *name, *url = p->one[PROVIDER_LOCAL].url;
+    const char *name, *url = local_server(p)->url;
     int rv = CTL_OK;
     for (unsigned at = 0; rv == CTL_OK && (name = args_next(a, "local-model", &at)) != NULL;)
         rv = blame(c, take_model(c, name, p), "--", "local-model");
@@ -309,6 +344,101 @@ static int read_local(struct ctl *c, const struct args *a, bool asks, bool named
     return rv;
 }
 
+/* ---- any other provider ---- */
+
+static int take_preset(struct ctl *c, const char *name, void *ctx)
+{
+    struct providers *p = ctx;
+    char names[CTL_ERROR_MAX / 2];
+    p->preset = provider_preset_named(name);
+    if (p->preset || strcmp(name, "none") == 0)
+        return CTL_OK;
+    struct proto_text t = proto_text_over(names, sizeof names);
+    provider_preset_put_names(&t);
+    return refuse(c,
+                  "expected one of %s, or none. For Vertex or a cloud's identity, take none, and "
+                  "add the provider to edge.conf",
+                  names);
+}
+
+static int read_preset_url(struct ctl *c, const struct args *a, bool asks, struct providers *p)
+{
+    struct provider *one = &p->of_preset;
+    const char *name = provider_facts[one->id].url_variable;
+    if (args_given(a, "base-url"))
+        return blame(c, take_url(c, args_text(a, "base-url"), one), "--", "base-url");
+    if (variable(name))
+        return blame(c, take_url(c, variable(name), one), "$", name);
+    if (p->preset->base_url)
+        return take_url(c, p->preset->base_url, one);
+    int rv = CTL_OK;
+    if (asks)
+        rv = ask_line(c, (struct ask){"Its base URL", .take = take_url, .ctx = one});
+    if (rv == CTL_OK && !one->url[0])
+        return refuse(c, "the provider %s needs --base-url", p->preset->name);
+    return rv;
+}
+
+static int read_preset_key(struct ctl *c, const struct args *a, bool asks, struct providers *p)
+{
+    struct provider_key_source from = {args_text(a, "key-file"),
+                                       .variable = p->preset->key_variable};
+    if (asks)
+        from.ask_for = p->preset->name;
+    const int rv = providers_read_key(c, from, &p->of_preset);
+    if (rv != CTL_OK)
+        return rv;
+    if (!p->of_preset.key[0] && !p->preset->keyless)
+        return refuse(c, "the provider %s needs a key: give --key-file, or set $%s",
+                      p->preset->name, from.variable);
+    return check_clear_text(c, &p->of_preset);
+}
+
+/* Only a server of the operator's own gets --local-price. Any other one may send a bill. */
+static int read_preset_models(struct ctl *c, const struct args *a, bool asks, struct providers *p)
+{
+    if (!p->preset || !p->preset->self_hosted) {
+        if (args_given(a, "local-price") || args_given(a, "local-model"))
+            return refuse(c, "--local-price and --local-model are for ollama, vllm and llamacpp");
+        return CTL_OK;
+    }
+    int rv = blame(c, take_price(c, args_text(a, "local-price"), p), "--", "local-price");
+    if (rv == CTL_OK)
+        rv = read_models(c, a, asks, p);
+    if (rv == CTL_OK && p->authorities)
+        return refuse(c, "a shared provider cannot have a CA of its own: use --local-url");
+    return rv;
+}
+
+static int read_preset(struct ctl *c, const struct args *a, bool asks, struct providers *p)
+{
+    int rv;
+    p->shares = true;
+    if (args_given(a, "provider"))
+        rv = blame(c, take_preset(c, args_text(a, "provider"), p), "--", "provider");
+    else
+        rv = ask_line(c, (struct ask){"Another provider, such as gemini, azure or openrouter",
+                                      "none", .take = take_preset, .ctx = p});
+    if (rv == CTL_OK && p->preset) {
+        enum provider_id id = 0; /* OpenAI and Anthropic have rules for their URLs. */
+        while (id < PROVIDER_LOCAL && strcmp(provider_facts[id].name, p->preset->name) != 0)
+            id++;
+        p->of_preset.id = id;
+        rv = read_preset_url(c, a, asks, p);
+        if (rv == CTL_OK)
+            rv = read_preset_key(c, a, asks, p);
+    }
+    return rv == CTL_OK ? read_preset_models(c, a, asks, p) : rv;
+}
+
+/* ---- all of them ---- */
+
+void providers_wipe(struct providers *p)
+{
+    explicit_bzero(p->one, sizeof p->one);
+    explicit_bzero(&p->of_preset, sizeof p->of_preset);
+}
+
 int providers_read(struct ctl *c, const struct args *a, bool asks, struct providers *p)
 {
     bool named = false, any = false; /* named: flags name a provider, so no other is asked for */
@@ -318,6 +448,15 @@ int providers_read(struct ctl *c, const struct args *a, bool asks, struct provid
         named = named || args_given(a, provider_facts[id].url_flag) ||
                 args_given(a, provider_facts[id].key_flag);
     }
+    const char *preset = args_text(a, "provider");
+    const bool has_details = args_given(a, "base-url") || args_given(a, "key-file");
+    if (has_details && (!preset || strcmp(preset, "none") == 0))
+        return refuse(c, "--base-url and --key-file need --provider NAME");
+    if (preset && named)
+        return refuse(c, "--provider takes --base-url and --key-file, and no flags of another "
+                         "provider. Add more later, with 'holdfastctl provider add'");
+    if (preset)
+        return read_preset(c, a, asks, p);
     for (enum provider_id id = 0; rv == CTL_OK && id < PROVIDERS; id++) {
         rv = id == PROVIDER_LOCAL ? read_local(c, a, asks, named, p)
                                   : read_cloud(c, a, asks, named, &p->one[id]);
@@ -325,68 +464,16 @@ int providers_read(struct ctl *c, const struct args *a, bool asks, struct provid
             rv = check_clear_text(c, &p->one[id]);
         any = any || p->one[id].used;
     }
+    p->shares = asks && !named && !p->authorities;
     if (rv != CTL_OK || any)
         return rv;
+    if (p->shares)
+        return read_preset(c, a, asks, p);
     if (args_given(a, "container"))
         return refuse(c, "no provider: start the container with -e OPENAI_API_KEY or "
                          "-e ANTHROPIC_API_KEY, or give --local-url behind the image's name");
     return refuse(c, "no provider: set $OPENAI_API_KEY or $ANTHROPIC_API_KEY, or give --local-url. "
                      "sudo drops these variables, unless you call it as "
-                     "'sudo --preserve-env=OPENAI_API_KEY,ANTHROPIC_API_KEY'");
-}
-
-/* ---- what is written ---- */
-
-static int write_authorities(struct ctl *c, const char *file, const char *dir)
-{
-    char why[BASE_TYPED_WHY], *pem = pem_text_read(file, DISK_FILE_MAX, why);
-    const int rv = pem ? disk_write(c, dir, LOCAL_AUTHORITIES, pem, 0644)
-                       : ctl_fail(c, CTL_USAGE, "files", "$SSL_CERT_FILE: %s: %s", file, why);
-    base_typed_free(pem);
-    return rv;
-}
-
-int providers_write_keys(struct ctl *c, const struct providers *p, const char *dir)
-{
-    const struct disk_path keys = disk_path(dir, "keys");
-    char line[PROVIDER_KEY_MAX + 1];
-    int rv = disk_folders(c, keys.text);
-    for (enum provider_id id = 0; rv == CTL_OK && id < PROVIDERS; id++) {
-        (void)snprintf(line, sizeof line, "%s\n", p->one[id].key);
-        if (p->one[id].key[0])
-            rv = disk_write(c, keys.text, provider_facts[id].name, line, 0600);
-    }
-    explicit_bzero(line, sizeof line);
-    return rv == CTL_OK && p->authorities ? write_authorities(c, p->authorities, keys.text) : rv;
-}
-
-void providers_print(FILE *f, const struct providers *p)
-{
-    const enum provider_id rest = p->one[PROVIDER_OPENAI].used  ? PROVIDER_OPENAI
-                                  : p->one[PROVIDER_LOCAL].used ? PROVIDER_LOCAL
-                                                                : PROVIDER_ANTHROPIC;
-    disk_print(f, "\n; Where calls go. A key is read from its file, never from here.");
-    for (enum provider_id id = 0; id < PROVIDERS; id++) {
-        const char *name = provider_facts[id].name;
-        const char *kind = id == PROVIDER_ANTHROPIC ? name : id == PROVIDER_LOCAL ? p->kind : NULL;
-        if (!p->one[id].used)
-            continue;
-        disk_print(f, "\n[provider %s]\nbase_url = %s\n", name, p->one[id].url);
-        if (kind)
-            disk_print(f, "kind = %s\n", kind);
-        if (p->one[id].key[0])
-            disk_print(f, "api_key_file = keys/%s\n", name);
-        if (id == PROVIDER_LOCAL && p->authorities)
-            disk_print(f, "ca = keys/" LOCAL_AUTHORITIES "\n");
-    }
-    disk_print(f, "\n; Which provider serves which model; * takes every other one.");
-    for (unsigned i = 0; i < p->n_models; i++)
-        disk_print(f, "\n[route %s]\nprovider = local\n", p->model[i]);
-    if (p->one[PROVIDER_ANTHROPIC].used && rest != PROVIDER_ANTHROPIC)
-        disk_print(f, "\n[route claude-*]\nprovider = anthropic\n");
-    disk_print(f, "\n[route *]\nprovider = %s\n", provider_facts[rest].name);
-    if (rest == PROVIDER_LOCAL)
-        disk_print(f, "; all of them have one price, and one name in reports\n"
-                      "; delete this price before the route goes to a paid provider\n"
-                      "price_model = " PROVIDER_LOCAL_ROW "\n");
+                     "'sudo --preserve-env=OPENAI_API_KEY,ANTHROPIC_API_KEY'. For any other "
+                     "provider, give --provider NAME, or --provider none");
 }

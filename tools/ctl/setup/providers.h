@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Finds out which LLM providers a new installation will use, from flags, environment variables and
- * questions to the user. Writes a section for each provider into edge.conf, the configuration of
- * the edge (the gateway process). A provider is OpenAI, Anthropic or a *local server*: a model
- * server that the user runs, such as vLLM.
+ * questions to the user. A provider is OpenAI, Anthropic, another preset, or a *local server*: a
+ * model server that the user runs, such as vLLM. Answers and --provider go into the document that
+ * all edges share. The other flags write sections of edge.conf, because scripts rely on those.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
 #define HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
 
+#include "proto/provider/preset.h"
 #include "tools/ctl/setup/disk.h"
 
 enum provider_id { PROVIDER_OPENAI, PROVIDER_ANTHROPIC, PROVIDER_LOCAL, PROVIDERS };
@@ -38,7 +39,9 @@ struct providers {
         enum provider_id id;
         bool used;
         char url[PROVIDER_URL_MAX], key[PROVIDER_KEY_MAX];
-    } one[PROVIDERS];
+    } one[PROVIDERS], of_preset;
+    const struct provider_preset *preset; /* of --provider, or NULL */
+    bool shares; /* The providers go into the shared document, and not into edge.conf. */
     /* The remaining fields describe the local server. */
     /* This is the kind of server, such as "vllm". If `kind` is NULL, the edge guesses the kind. */
     const char *kind;
@@ -56,8 +59,21 @@ int providers_read(struct ctl *c, const struct args *a, bool asks, struct provid
 /* The same for OpenAI or Anthropic alone, without questions. */
 int providers_read_cloud(struct ctl *c, const struct args *a, enum provider_id id,
                          struct providers *p);
+void providers_wipe(struct providers *p);
+
+/* Where a key may come from. The first one that is there counts. */
+struct provider_key_source {
+    const char *file; /* the value of --key-file; "-": standard input */
+    const char *variable;
+    const char *ask_for; /* The user is asked for the key of this provider. */
+};
+/* Reads and checks p->key, which stays empty if no source has one. */
+int providers_read_key(struct ctl *c, struct provider_key_source from, struct provider *p);
+
+/* ---- provider_files.c ---- */
 /* Writes the API keys, and the CA file of the local server, into DIR/keys. */
 int providers_write_keys(struct ctl *c, const struct providers *p, const char *dir);
-void providers_print(FILE *f, const struct providers *p);
+/* Prints the sections for edge.conf, or the shared document with its secrets. */
+int providers_print(struct ctl *c, FILE *f, const struct providers *p);
 
 #endif

@@ -77,13 +77,20 @@ static const char *local_model(const struct setup *s)
     return "MODEL";
 }
 
+static const char *example_model(const struct setup *s, const struct setup_stands *t)
+{
+    for (enum provider_id id = 0; id < PROVIDER_LOCAL; id++)
+        if (t->has[id])
+            return provider_facts[id].example_model;
+    if (t->example_model && !t->has[PROVIDER_LOCAL])
+        return t->example_model;
+    return local_model(s);
+}
+
 static void add_curl(struct setup *s, const struct setup_stands *t, const char *key, const char *ca)
 {
     char line[3 * CERTS_PATH_MAX];
-    const char *model = t->has[PROVIDER_OPENAI] ? provider_facts[PROVIDER_OPENAI].example_model
-                        : t->has[PROVIDER_ANTHROPIC]
-                            ? provider_facts[PROVIDER_ANTHROPIC].example_model
-                            : local_model(s);
+    const char *model = example_model(s, t);
     const struct disk_path url = place_quoted(disk_path(t->url.text, "v1/chat/completions").text);
     char *in_json = yyjson_mut_val_write(yyjson_mut_str(s->c->doc, model), 0, NULL);
     out_text(s->c, s->c->out, "model", model);
@@ -156,6 +163,11 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "Local models cost $%s for a million tokens of input, and $%s for "
                  "output.",
                  setup_text(s->record, "input"), setup_text(s->record, "output"));
+    if (t->has_no_provider && !setup_is_edge_only(s))
+        add_line(c, notices,
+                 "There is no provider yet. Add one on the dashboard's page Providers, with the "
+                 "token in %s/edit.token, or run: %s",
+                 s->place.dir, place_command(&s->place, "provider add NAME").text);
     if (s->added[PROVIDER_OPENAI])
         add_line(c, notices,
                  "OpenAI was added. It gets each model without a route of its own, at that model's "
@@ -345,6 +357,8 @@ int setup_report(struct setup *s)
         out_text(c, c->out, "new_key", place_command(&s->place, "key create --label NAME").text);
     }
     ask_ledger(s, notices);
+    if (yyjson_mut_arr_size(notices) == 0) /* The ledger has not failed to answer. */
+        setup_add_shared_stands(s, &stands);
     yyjson_mut_obj_add_val(c->doc, c->out, "providers", stands.providers);
     if (stands.url.text[0])
         add_clients(s, &stands);

@@ -20,6 +20,8 @@
 
 /* The setup creates an API key, and keeps it in this file until it has been shown to the user. */
 #define SETUP_KEY_FILE "setup.key"
+/* The first version of the shared providers waits in this file until the ledger has it. */
+#define SETUP_DOCUMENT_FILE "setup.providers"
 enum { SETUP_HOSTS_MAX = 16 };
 
 struct setup {
@@ -34,6 +36,7 @@ struct setup {
     bool added[PROVIDERS];      /* A second setup has added these. */
     /* The fields from here to `forwarded` are set only for a new installation. */
     struct init_plan plan;
+    const char *provider_sections; /* The end of edge.conf. */
     char listen[REACH_HOST_MAX];
     /* Clients reach this machine by these host names. The first appears in printed URLs. */
     char host[SETUP_HOSTS_MAX][REACH_HOST_MAX];
@@ -72,6 +75,12 @@ static inline bool setup_joins(const struct setup *s)
     return setup_text(s->record, "node")[0] != '\0';
 }
 
+/* Returns whether the first setup has left edge.conf without providers. */
+static inline bool setup_shares(const struct setup *s)
+{
+    return yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "shares"));
+}
+
 static inline bool setup_recovers(const struct setup *s)
 {
     return args_given(s->a, "restore") || args_given(s->a, "seed");
@@ -105,6 +114,11 @@ setup_step setup_update_record;
 
 /* ---- add_provider.c ---- */
 setup_step setup_add_providers;
+/* Removes the [route *] to the local server from the edge.conf in `dir`, so that the shared one
+ * counts, and reloads the edge. *removed stays false where that is not safe. */
+int setup_remove_local_route(struct ctl *c, const char *dir, bool *removed);
+/* Reloads the installation's edge. *done stays false if systemd and `run` do not run it. */
+int setup_reload_edge(struct ctl *c, const struct place *p, bool *done);
 /* Notes a hash of DIR/edge.conf in the record, by which a later setup sees an edit. */
 void setup_note_edge_conf(struct setup *s, const char *dir);
 
@@ -133,7 +147,7 @@ int setup_call_at(struct setup *s, const char *dir, yyjson_mut_val **out, const 
 #define SETUP_CALL(s, out, ...)                                                                    \
     setup_call_at(s, (s)->place.dir, out, (const char *const[]){__VA_ARGS__, NULL})
 setup_step setup_load_prices, setup_make_services, setup_make_org, setup_make_budget,
-    setup_make_key, setup_invite_owner;
+    setup_make_key, setup_invite_owner, setup_share_providers;
 
 /* ---- stands.c: reads the current settings from edge.conf ---- */
 struct setup_stands {
@@ -146,9 +160,13 @@ struct setup_stands {
      * only on the host's loopback address. */
     bool forwarded;
     bool has[PROVIDERS];
+    const char *example_model; /* of another known provider, or NULL */
+    bool has_no_provider;      /* Neither edge.conf nor the ledger has one. */
     yyjson_mut_val *providers; /* This array has the name and base_url of each provider. */
 };
 int setup_read_stands(struct setup *s, struct setup_stands *out);
+/* Adds the shared providers, if the ledger answers. */
+void setup_add_shared_stands(struct setup *s, struct setup_stands *out);
 /* Returns whether `grow` or `add-edge` has made more edges, each with its own edge.conf. */
 bool setup_has_other_edges(const struct setup *s);
 

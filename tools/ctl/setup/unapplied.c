@@ -17,6 +17,9 @@ static const struct way {
     {"org", "org create --name NAME --credit-line unlimited", .what = "to add an organisation"},
     {"budget", "budget put --budget 1 --limit DOLLARS", .what = "to change it"},
     {"owner", "member invite --role owner --email ADDRESS", .what = "to add an owner"},
+    {"provider", "provider add NAME", .what = "to add a provider"},
+    {"key-file", "provider set NAME --key-file FILE", .what = "to change a provider's key"},
+    {"base-url", "provider set NAME --base-url URL --key-file FILE", .what = "to change its URL"},
     {"openai-url", .what = "base_url of [provider openai]", .reloads = true},
     {"anthropic-url", .what = "base_url of [provider anthropic]", .reloads = true},
     {"local-url", .what = "base_url of [provider local]", .reloads = true},
@@ -135,6 +138,12 @@ static bool tell_how_to_add(const struct setup *s, enum provider_id id, struct d
 {
     char error[BASE_CONF_ERROR];
     struct base_conf *conf;
+    if (setup_shares(s)) {
+        const struct disk_path words = disk_format("provider add %s", provider_facts[id].name);
+        disk_print(disk_text_open(how), "to add this provider (or with 'set', to change it): %s",
+                   place_command(&s->place, words.text).text);
+        return true;
+    }
     if (base_conf_load(&conf, disk_path(s->place.dir, "edge.conf").text, error) != 0)
         return false;
     const bool lacks =
@@ -173,8 +182,9 @@ static void check_variable(struct setup *s, yyjson_mut_val *list, enum provider_
     const struct disk_path file = disk_path(disk_path(s->place.dir, "keys").text, f->name);
     char *given = base_typed_key(getenv(f->key_variable), why);
     char *kept = base_typed_key_file(file.text, DISK_FILE_MAX, why);
+    const bool is_shared = setup_shares(s) && !kept; /* A container gives it at each start. */
     const bool is_providers_key = given && given[0] && strncmp(given, "sk-hf-", 6) != 0;
-    if (is_providers_key && (!kept || strcmp(given, kept) != 0)) {
+    if (is_providers_key && !is_shared && (!kept || strcmp(given, kept) != 0)) {
         if (kept)
             disk_print(disk_text_open(&how), "%s has another key: edit it, and reload the edge",
                        file.text);
