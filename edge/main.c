@@ -16,6 +16,7 @@
 #include "edge/probe/authorities.h"
 #include "edge/probe/names.h"
 #include "edge/probe/probe.h"
+#include "edge/probe/shared.h"
 #include "edge/recovery.h"
 #include "edge/reload.h"
 #include "edge/service/service.h"
@@ -42,7 +43,6 @@
 #include <uv.h>
 
 enum { CONNECTIONS_FEW = 1000 }; /* fewer for the whole edge are worth a warning */
-enum { TOKENS_WAIT_MS = 2000 };  /* for the first ones, before the edge listens */
 
 struct edge {
     struct edge_config *config;
@@ -115,7 +115,7 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
                                error) < 0)
         return -EINVAL;
     edge->config->link.keyring = reload->certificates.ledger;
-    if ((reload->generation = edge_generation_new(edge->config, NULL, n)) == NULL)
+    if (edge_reload_first(reload, n) < 0)
         return -ENOMEM;
     share_descriptors(edge->config, n);
     edge->refusals = edge_refusals_new();
@@ -130,6 +130,8 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
         if (rc < 0)
             return rc;
         edge_worker_know_all(edge->workers[i], edge->metrics, n);
+        if (config->has_providers_key)
+            edge_worker_share(edge->workers[i], &reload->loader.inbox, i == 0);
         port = edge_worker_port(edge->workers[i]); /* the same for all */
         edge->n_workers++;
     }
@@ -148,7 +150,7 @@ static void write_metrics(void *arg, struct metrics_text *t)
                                        .api_s = c->api != NULL ? http_tls_dates(c->api).ends_s : 0,
                                        .web_s = web != NULL ? http_tls_dates(web).ends_s : 0};
     struct edge_generation *g = edge_reload_newest(&edge->reload);
-    edge_metrics_print(t, &g->config->targets, &ends, edge->metrics, edge->n_workers,
+    edge_metrics_print(t, g->targets, &ends, edge->metrics, edge->n_workers,
                        HOLDFAST_VERSION);
     edge_generation_release(g);
     if (edge->config->otel.enabled)
@@ -290,9 +292,7 @@ static int serve(struct edge *edge, const char *path)
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
         return fail("libcurl cannot be initialised");
     edge_reload_init(&edge->reload);
-    if (edge_renewer_add(&edge->reload.renewer, &edge->config->targets) < 0)
-        return fail("a thread cannot be started");
-    (void)edge_renewer_await(&edge->config->targets, TOKENS_WAIT_MS); /* later, /readyz waits */
+    edge->reload.config = edge->config;
     if (open_workers(edge, error) < 0 || open_metrics(edge, error) < 0)
         return fail(error);
     open_journal(edge);
@@ -304,7 +304,6 @@ static int serve(struct edge *edge, const char *path)
                       &edge->config->link, error) < 0)
         return fail(error);
     edge->reload.path = path;
-    edge->reload.config = edge->config;
     edge->reload.workers = edge->workers;
     edge->reload.n_workers = edge->n_workers;
     if (edge_reload_start(&edge->reload) < 0 ||
@@ -322,13 +321,14 @@ static int serve(struct edge *edge, const char *path)
 
 /* ---- the command line ---- */
 
-/* --check: whether the files that a valid configuration names can be used. */
-static int check_files(struct edge_config *config, const struct args *args)
+/* --check: whether the files that a valid configuration names can be used. If the shared providers
+ * are needed and the ledger gives them, *merged is set. */
+static int check_files(struct edge_config *config, const struct args *args,
+                       struct edge_merged **merged)
 {
     struct edge_certificates certificates = {0};
     char why[BASE_CONF_ERROR], message[2 * BASE_CONF_ERROR];
-    const int rc =
-        edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_CHECK, NULL, why);
+    int rc = edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_CHECK, NULL, why);
     edge_certificates_close(&certificates);
     if (rc < 0) {
         snprintf(message, sizeof message, "%s: %s", args_text(args, "config"), why);
@@ -338,20 +338,36 @@ static int check_files(struct edge_config *config, const struct args *args)
     probe_authorities_warn(config);
     base_log_open("holdfast-edge", BASE_LOG_ERROR); /* the warnings and findings say the rest */
     (void)signal(SIGPIPE, SIG_IGN);
-    probe_names_warn(config);
+    if (config->has_providers_key && (config->targets.needs_shared || args_given(args, "probe")))
+        rc = probe_shared_read(config, merged, why);
+    if (rc < 0) {
+        args_error(args, "config", why);
+        return ARGS_WRONG;
+    }
+    if (*merged != NULL)
+        probe_names_warn(config, &(*merged)->all);
+    else if (!config->targets.needs_shared)
+        probe_names_warn(config, &config->targets);
     printf("%s: valid\n", args_text(args, "config"));
     return EXIT_SUCCESS;
 }
 
 /* --check --probe */
-static int probe(const struct edge_config *config, const struct args *args)
+static int probe(const struct edge_config *config, const struct edge_merged *merged,
+                 const struct args *args)
 {
     const struct edge_probe_options options = {.model = args_text(args, "model"),
                                                .timeout_ms = args_number(args, "timeout")};
+    const struct edge_targets *targets = merged != NULL ? &merged->all : &config->targets;
     char error[BASE_CONF_ERROR];
+    if (merged == NULL && config->has_providers_key &&
+        (targets->needs_shared || targets->n_routes == 0)) {
+        args_error(args, "probe", "the probe needs the shared providers: start the ledger");
+        return EXIT_FAILURE;
+    }
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
         return fail("libcurl cannot be initialised");
-    const int failed = edge_probe_run(config, &options, error);
+    const int failed = edge_probe_run(config, targets, &options, error);
     curl_global_cleanup();
     if (failed < 0) {
         args_error(args, "probe", error);
@@ -396,9 +412,11 @@ static int run(void *ctx, const struct args *args)
         return ARGS_WRONG;
     }
     if (args_given(args, "check")) {
-        status = check_files(edge->config, args);
+        struct edge_merged *merged = NULL;
+        status = check_files(edge->config, args, &merged);
         if (status == EXIT_SUCCESS && args_given(args, "probe"))
-            status = probe(edge->config, args);
+            status = probe(edge->config, merged, args);
+        edge_merged_free(merged);
     } else if (args_given(args, "recover")) {
         status = recover(edge->config, args);
     } else {

@@ -11,7 +11,8 @@
 #include <time.h>
 
 enum { CLOSE_WAIT_S = 2 }; /* at the end, for a reload that still reads */
-enum { TOKENS_WAIT_MS = 20000, LOOK_MS = 100 };
+enum { TOKENS_WAIT_MS = 20000, SHARED_TOKENS_WAIT_MS = 2000, LOOK_MS = 100 };
+enum { FIRST_TOKENS_WAIT_MS = 2000 }; /* before the edge listens; later, /readyz waits */
 
 /* ---- one reload ---- */
 
@@ -21,7 +22,8 @@ static void adopt_tls(struct http_tls *tls, struct http_tls *from)
         http_tls_adopt(tls, from);
 }
 
-/* Under the mutex, so no worker closes meanwhile. What can fail comes first. */
+/* Under the mutex, so no worker closes meanwhile. What can fail comes first. If `certificates` is
+ * NULL, they stay. */
 static int publish(struct edge_reload *r, struct edge_generation *g,
                    const struct edge_certificates *certificates)
 {
@@ -36,9 +38,11 @@ static int publish(struct edge_reload *r, struct edge_generation *g,
             edge_view_free(views[--i]);
         return -ENOMEM;
     }
-    adopt_tls(r->certificates.api, certificates->api);
-    adopt_tls(r->config->web.tls, g->config->web.tls);
-    net_keyring_adopt(r->certificates.ledger, certificates->ledger);
+    if (certificates != NULL) {
+        adopt_tls(r->certificates.api, certificates->api);
+        adopt_tls(r->config->web.tls, g->config->web.tls);
+        net_keyring_adopt(r->certificates.ledger, certificates->ledger);
+    }
     for (unsigned i = 0; i < r->n_workers; i++)
         edge_worker_offer(r->workers[i], views[i]);
     edge_generation_release(r->generation);
@@ -47,13 +51,29 @@ static int publish(struct edge_reload *r, struct edge_generation *g,
 }
 
 /* Meanwhile the old generation serves. A token that does not come fails only its own provider. */
-static int await_tokens(struct edge_reload *r, const struct edge_targets *targets)
+static int await_tokens(struct edge_reload *r, const struct edge_targets *targets, unsigned wait_ms)
 {
     const int rc = edge_renewer_add(&r->renewer, targets);
-    for (unsigned ms = 0; rc == 0 && ms < TOKENS_WAIT_MS && !r->stopped; ms += LOOK_MS)
+    for (unsigned ms = 0; rc == 0 && ms < wait_ms && !r->stopped; ms += LOOK_MS)
         if (edge_renewer_await(targets, LOOK_MS))
             break;
     return rc;
+}
+
+/* An edge keeps the providers_key of its start. So without one, it cannot take a file that relies
+ * on shared providers. */
+static int merge_shared(struct edge_reload *r, const struct edge_config *fresh,
+                        struct edge_merged **merged, char error[BASE_CONF_ERROR])
+{
+    const struct edge_targets *file = &fresh->targets;
+    if (r->config->has_providers_key)
+        return edge_loader_merge(&r->loader, file, merged, error);
+    if (!fresh->has_providers_key || (file->n_routes > 0 && !file->needs_shared))
+        return 0;
+    (void)snprintf(error, BASE_CONF_ERROR,
+                   "%s relies on shared providers, but [edge] providers_key needs a restart",
+                   r->path);
+    return -EINVAL;
 }
 
 /* Only this thread replaces r->generation, so it reads it without the mutex. */
@@ -61,15 +81,18 @@ static int read_and_publish(struct edge_reload *r, char error[BASE_CONF_ERROR])
 {
     struct edge_config *config = NULL;
     struct edge_certificates certificates = {0};
+    struct edge_merged *merged = NULL;
     struct edge_generation *g = NULL;
     int rc = edge_config_load(&config, r->path, error);
     if (rc == 0)
         rc = edge_certificates_load(&certificates, config, EDGE_CERTIFICATES_RELOAD,
                                     r->generation->config, error);
+    if (rc == 0)
+        rc = merge_shared(r, config, &merged, error);
     if (rc == 0) {
         (void)snprintf(error, BASE_CONF_ERROR, "out of memory");
-        g = edge_generation_new(config, r->generation, r->n_workers);
-        rc = g != NULL ? await_tokens(r, &config->targets) : -ENOMEM;
+        g = edge_generation_merged(config, merged, r->generation, r->n_workers);
+        rc = g != NULL ? await_tokens(r, g->targets, TOKENS_WAIT_MS) : -ENOMEM;
     }
     if (rc == 0) {
         pthread_mutex_lock(&r->mutex);
@@ -77,8 +100,10 @@ static int read_and_publish(struct edge_reload *r, char error[BASE_CONF_ERROR])
         pthread_mutex_unlock(&r->mutex);
     }
     edge_certificates_close(&certificates);
-    if (g == NULL)
+    if (g == NULL) {
+        edge_merged_free(merged);
         edge_config_free(config);
+    }
     edge_generation_release(g);
     return rc;
 }
@@ -101,24 +126,72 @@ static void reload(struct edge_reload *r)
         base_log(BASE_LOG_WARN, "restart_needed", BASE_S("settings", text),
                  BASE_S("hint", "these keep their old values until the edge is started again"),
                  NULL);
-    base_log(BASE_LOG_INFO, "reloaded", BASE_I("providers", fresh->targets.n_providers),
-             BASE_I("routes", fresh->targets.n_routes), BASE_I("aliases", fresh->targets.n_aliases),
-             NULL);
+    const struct edge_targets *targets = r->generation->targets;
+    base_log(BASE_LOG_INFO, "reloaded", BASE_I("providers", targets->n_providers),
+             BASE_I("routes", targets->n_routes), BASE_I("aliases", targets->n_aliases), NULL);
+}
+
+/* ---- the shared providers ---- */
+
+static int use_shared(void *arg, struct edge_merged *merged)
+{
+    struct edge_reload *r = arg;
+    struct edge_generation *g =
+        edge_generation_merged(r->generation->config, merged, r->generation, r->n_workers);
+    if (g == NULL) {
+        edge_merged_free(merged);
+        return -ENOMEM;
+    }
+    int rc = await_tokens(r, g->targets, SHARED_TOKENS_WAIT_MS);
+    if (rc == 0) {
+        pthread_mutex_lock(&r->mutex);
+        rc = publish(r, g, NULL);
+        pthread_mutex_unlock(&r->mutex);
+    }
+    edge_generation_release(g);
+    return rc;
+}
+
+static void on_polled(void *arg)
+{
+    struct edge_reload *r = arg;
+    pthread_mutex_lock(&r->mutex);
+    r->polled = true;
+    pthread_cond_signal(&r->wake);
+    pthread_mutex_unlock(&r->mutex);
+}
+
+int edge_reload_first(struct edge_reload *r, unsigned workers)
+{
+    struct edge_merged *merged = NULL;
+    if (r->config->has_providers_key) {
+        merged = edge_loader_start(&r->loader, r->config);
+        if (merged == NULL)
+            return -ENOMEM;
+        r->loader.inbox.wake = on_polled;
+        r->loader.inbox.arg = r;
+    }
+    r->generation = edge_generation_merged(r->config, merged, NULL, workers);
+    if (r->generation != NULL)
+        return await_tokens(r, r->generation->targets, FIRST_TOKENS_WAIT_MS);
+    edge_merged_free(merged);
+    return -ENOMEM;
 }
 
 /* ---- the thread ---- */
 
-/* Returns false after a second without SIGHUP, or when the edge shuts down. */
+/* Returns false after a second without SIGHUP, after a poll of the ledger, or at shutdown. */
 static bool wait_to_be_asked(struct edge_reload *r)
 {
     struct timespec until;
     (void)clock_gettime(CLOCK_MONOTONIC, &until);
     until.tv_sec++;
     pthread_mutex_lock(&r->mutex);
-    if (!r->asked && !r->stopped)
+    if (!r->asked && !r->polled && !r->stopped)
         (void)pthread_cond_clockwait(&r->wake, &r->mutex, CLOCK_MONOTONIC, &until);
     const bool asked = r->asked && !r->stopped;
     r->asked = false;
+    r->polled = false;
     pthread_mutex_unlock(&r->mutex);
     return asked;
 }
@@ -131,6 +204,8 @@ static void *run(void *arg)
             reload(r);
         else
             edge_tokens_renew(r->config->tokens, r->generation->config->tokens);
+        if (r->config->has_providers_key && !r->stopped)
+            edge_loader_update(&r->loader, &r->generation->config->targets, use_shared, r);
     }
     return NULL;
 }
@@ -176,6 +251,8 @@ bool edge_reload_close(struct edge_reload *r)
     if (pthread_timedjoin_np(r->thread, NULL, &until) != 0 || !edge_renewer_close(r->renewer))
         return false;
     edge_generation_release(r->generation);
+    if (r->config->has_providers_key)
+        edge_loader_close(&r->loader);
     edge_certificates_close(&r->certificates);
     return true;
 }

@@ -13,6 +13,9 @@
  * - Each background service (edge/service/service.h) takes its reloadable settings from its
  *   worker's view.
  *
+ * The same thread loads each new version of the shared providers (edge/shared/loader.h). That makes
+ * a generation with the configuration of the last good reload, and reads no file.
+ *
  * All other settings keep their values from startup; if one has changed, a warning names it. Every
  * second, the reload thread also rereads the tokens with which the background services authenticate
  * to the ledger (edge/service/token.h).
@@ -22,6 +25,7 @@
 
 #include "edge/certificates.h"
 #include "edge/exchange/generation.h"
+#include "edge/shared/loader.h"
 #include "edge/target/renewer.h"
 #include "proto/metrics/reloads.h"
 
@@ -42,16 +46,21 @@ struct edge_reload {
     /* The renewer is the thread that renews the providers' credentials. The pointer is NULL until a
      * credential needs renewal. */
     struct edge_renewer *renewer;
+    /* The loader is in use only if `config` has a providers_key. */
+    struct edge_loader loader;
     /* These metrics count the reloads. Any thread may read them. */
     struct metrics_reloads counts;
     /* The remaining fields are private to reload.c. */
     pthread_t thread;
     pthread_mutex_t mutex;
     pthread_cond_t wake;
-    _Atomic bool asked, stopped;
+    _Atomic bool asked, polled, stopped;
 };
 
 void edge_reload_init(struct edge_reload *r);
+/* Makes the first generation from r->config, with the shared providers if the ledger answers in
+ * time. Returns 0 or a negative errno. */
+__attribute__((warn_unused_result)) int edge_reload_first(struct edge_reload *r, unsigned workers);
 /* Starts the reload thread. Returns 0 or a negative errno. */
 __attribute__((warn_unused_result)) int edge_reload_start(struct edge_reload *r);
 /* Requests a reload, from any thread, without waiting. Requests that arrive during a reload are

@@ -20,10 +20,12 @@
 #include "edge/mirror/spelling.h"
 #include "edge/people/people.h"
 #include "edge/people/sso.h"
+#include "edge/providers/routes.h"
 #include "edge/scim/scim.h"
 #include "edge/serve/cors.h"
 #include "edge/serve/health.h"
 #include "edge/serve/paths.h"
+#include "edge/shared/inbox.h"
 #include "edge/trace/exporter.h"
 #include "proto/base/check.h"
 #include "proto/http/request.h"
@@ -52,7 +54,7 @@ struct edge_worker {
     struct edge_policies policies;
     struct batch_desk desk;
     _Atomic(struct edge_view *) offered; /* newer than ctx.view; NULL: none */
-    bool checks_spelling;
+    bool checks_spelling, polls_providers;
     struct edge_admin admin;
     struct edge_admin litellm; /* for LiteLLM's routes on the port for calls */
     struct edge_service *services; /* This list has the services that run on this worker. */
@@ -222,6 +224,7 @@ static void advance(struct edge_worker *w)
     bool over = now_ms >= w->phase_until_ms || atomic_load(&w->stops) > 1;
     if (w->phase == PHASE_DRAIN && (is_drained(w) || over)) {
         edge_services_close(w->services);
+        provider_routes_close(&w->admin);
         edge_admin_close(&w->admin);
         http_server_close(w->server, NULL, NULL); /* cuts the clients that are left */
         w->server = NULL;
@@ -287,6 +290,8 @@ static void on_tick(uv_timer_t *timer)
     }
     if (w->phase != PHASE_SERVE)
         advance(w);
+    else if (w->polls_providers)
+        edge_shared_tick(w->ctx.shared, w->ctx.ledger, uv_now(&w->loop));
 }
 
 static void on_stop(uv_async_t *async)
@@ -438,6 +443,12 @@ void edge_worker_know_all(struct edge_worker *w, struct edge_metrics *const *all
     w->ctx.n_workers = n;
 }
 
+void edge_worker_share(struct edge_worker *w, struct edge_shared *shared, bool polls)
+{
+    w->ctx.shared = shared;
+    w->polls_providers = polls;
+}
+
 void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *part)
 {
     w->ctx.journal = part;
@@ -454,6 +465,7 @@ int edge_worker_serve_web(struct edge_worker *w, char error[BASE_CONF_ERROR])
     w->admin.more_routes = people_routes;
     w->admin.more_pages = sso_callback_reply;
     w->admin.billing_routes = billing_routes;
+    w->admin.provider_routes = provider_routes;
     const int rc = edge_admin_open(&w->admin, &w->loop, error);
     return rc < 0 ? rc : edge_worker_open_services(w, true);
 }

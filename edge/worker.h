@@ -16,6 +16,7 @@ struct edge_generation;
 struct edge_journal_part;
 struct edge_metrics;
 struct edge_refusals;
+struct edge_shared;
 struct edge_view;
 struct edge_worker;
 enum { EDGE_EXIT_ABANDONED = 3 }; /* exit status: some holds could not be settled */
@@ -30,6 +31,8 @@ edge_worker_new(struct edge_worker **out, const struct edge_config *config,
 uint16_t edge_worker_port(const struct edge_worker *w);
 /* Its /readyz then answers for all workers. all: their metrics. Call it before edge_worker_start. */
 void edge_worker_know_all(struct edge_worker *w, struct edge_metrics *const *all, unsigned n);
+/* Before the start, if the edge has a providers_key. Exactly one worker polls for new versions. */
+void edge_worker_share(struct edge_worker *w, struct edge_shared *shared, bool polls);
 /* Notes its holds there from now on. Call it before edge_worker_start. */
 void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *part);
 /* Listens on the port of [web], too. Call it for one worker, before edge_worker_start. */

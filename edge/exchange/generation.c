@@ -4,6 +4,7 @@
 #include "edge/base/metrics.h"
 #include "edge/cost/profile.h"
 #include "edge/guard/memo.h"
+#include "edge/shared/merge.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -112,23 +113,33 @@ static void unlink_targets(struct edge_targets *t)
 
 /* ---- generations ---- */
 
-struct edge_generation *edge_generation_new(struct edge_config *config,
-                                            const struct edge_generation *before, unsigned workers)
+struct edge_generation *edge_generation_merged(struct edge_config *config,
+                                               struct edge_merged *merged,
+                                               const struct edge_generation *before,
+                                               unsigned workers)
 {
     static struct edge_targets none;
+    struct edge_targets *targets = merged != NULL ? &merged->all : &config->targets;
     struct edge_generation *g = malloc(sizeof *g);
     struct edge_memo *memo = edge_memo_new();
     if (g == NULL || memo == NULL ||
-        !link_targets(&config->targets, before != NULL ? &before->config->targets : &none,
-                      workers)) {
-        unlink_targets(&config->targets);
+        !link_targets(targets, before != NULL ? before->targets : &none, workers)) {
+        unlink_targets(targets);
         edge_memo_free(memo);
         free(g);
         return NULL;
     }
     *g = (struct edge_generation){
-        .references = 1, .config = config, .targets = &config->targets, .memo = memo, .first = before == NULL};
+        .references = 1, .config = config, .targets = targets, .merged = merged, .memo = memo};
+    g->first = before == NULL || (before->first && before->config == config);
+    config->generations++;
     return g;
+}
+
+struct edge_generation *edge_generation_new(struct edge_config *config,
+                                            const struct edge_generation *before, unsigned workers)
+{
+    return edge_generation_merged(config, NULL, before, workers);
 }
 
 struct edge_generation *edge_generation_take(struct edge_generation *g)
@@ -141,10 +152,12 @@ void edge_generation_release(struct edge_generation *g)
 {
     if (g == NULL || --g->references > 0)
         return;
-    unlink_targets(&g->config->targets);
-    if (g->first)
+    unlink_targets(g->targets);
+    edge_merged_free(g->merged);
+    const bool was_last_user = --g->config->generations == 0;
+    if (was_last_user && g->first)
         edge_config_retire(g->config);
-    else
+    else if (was_last_user)
         edge_config_free(g->config);
     edge_memo_free(g->memo);
     free(g);
@@ -159,7 +172,7 @@ struct edge_view *edge_view_new(struct edge_generation *g, struct ledger_client 
     if (v == NULL)
         return NULL;
     v->generation = edge_generation_take(g);
-    v->targets = &g->config->targets;
+    v->targets = g->targets;
     v->rules = edge_rules_new(ledger, policies, &g->config->guard);
     v->listed = edge_listed_new(fetcher, v->targets->any_route);
     if (v->rules != NULL && v->listed != NULL)

@@ -27,6 +27,7 @@ enum {
 /* All calls of one probe share this context. */
 struct probe_context {
     const struct edge_config *config;
+    const struct edge_targets *targets; /* These include the shared ones. */
     struct fetcher *fetcher;
     struct edge_prices *prices;
     /* This says why the ledger has sent no prices. It is empty if the ledger has answered. */

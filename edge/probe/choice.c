@@ -54,7 +54,7 @@ static int64_t rank_of(const struct edge_price *price)
 const char *probe_choose_model(const struct probe_context *ctx, const struct edge_route *route,
                                struct base_buf *names)
 {
-    const struct edge_targets *targets = &ctx->config->targets;
+    const struct edge_targets *targets = ctx->targets;
     const struct edge_dialect *text = probe_next_api(route, NULL);
     const char *best = NULL;
     int64_t best_rank = 0;
@@ -77,7 +77,7 @@ const char *probe_choose_model(const struct probe_context *ctx, const struct edg
 bool probe_all_elsewhere(const struct probe_context *ctx, const struct edge_route *route,
                          struct base_buf *names)
 {
-    const struct edge_targets *targets = &ctx->config->targets;
+    const struct edge_targets *targets = ctx->targets;
     const struct edge_route *own = edge_targets_route(targets, route->model);
     for (size_t at = 0; at < base_buf_len(names); at += strlen(base_buf_at(names) + at) + 1) {
         const struct edge_route *other = edge_targets_route(targets, base_buf_at(names) + at);

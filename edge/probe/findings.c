@@ -338,7 +338,7 @@ enum probe_verdict probe_findings_print(const struct probe_trial *t)
     struct findings f = {.trial = t, .provider = route->provider};
     const bool other_name = t->model[0] != '\0' && strcmp(t->model, route->model) != 0;
     const bool alone =
-        route->next == NULL && edge_targets_route(&t->ctx->config->targets, route->model) == route;
+        route->next == NULL && edge_targets_route(t->ctx->targets, route->model) == route;
     (void)snprintf(f.at_provider, sizeof f.at_provider, "[provider %s]", f.provider->name);
     if (alone)
         (void)snprintf(f.at_route, sizeof f.at_route, "[route %s]", route->model);

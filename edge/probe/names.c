@@ -27,7 +27,7 @@ static bool await(uv_loop_t *loop, const struct question *q)
 }
 
 /* NULL: the names were compared; else why not. The caller closes *prices. */
-static const char *compare(const struct edge_config *config, uv_loop_t *loop,
+static const char *compare(const struct edge_targets *targets, uv_loop_t *loop,
                            struct ledger_client *ledger, struct edge_prices **prices)
 {
     const struct proto_query totals = {.head = {.kind = PROTO_QUERY_totals}};
@@ -44,25 +44,25 @@ static const char *compare(const struct edge_config *config, uv_loop_t *loop,
         return "the prices did not arrive";
     if (edge_prices_version(*prices) == 0)
         return "the ledger has no prices";
-    edge_spelling_warn(*prices, &config->targets);
+    edge_spelling_warn(*prices, targets);
     return NULL;
 }
 
-void probe_names_warn(const struct edge_config *config)
+void probe_names_warn(const struct edge_config *config, const struct edge_targets *targets)
 {
     char error[BASE_CONF_ERROR];
     uv_loop_t loop;
     struct ledger_client_config link = config->link;
     struct ledger_client *ledger = NULL;
     struct edge_prices *prices = NULL;
-    if (!edge_spelling_matters(&config->targets))
+    if (!edge_spelling_matters(targets))
         return;
     const char *fault = uv_loop_init(&loop) < 0 ? "no event loop" : NULL;
     if (fault == NULL) {
         link.loop = &loop;
         fault = ledger_client_new(&ledger, &link, error) < 0
                     ? error
-                    : compare(config, &loop, ledger, &prices);
+                    : compare(targets, &loop, ledger, &prices);
         if (ledger != NULL)
             ledger_client_free(ledger);
         if (prices != NULL)
@@ -71,7 +71,7 @@ void probe_names_warn(const struct edge_config *config)
         uv_loop_close(&loop);
     }
     if (fault != NULL)
-        edge_spelling_warn(NULL, &config->targets);
+        edge_spelling_warn(NULL, targets);
     if (fault != NULL)
         (void)fprintf(stderr,
                       "holdfast-edge: note: the names of models were not checked against the price "

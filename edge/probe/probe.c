@@ -65,7 +65,7 @@ static void load_prices(struct probe *p)
 /* Counts the targets. With p->trials it also prepares them. */
 static unsigned choose_targets(struct probe *p, const char *model)
 {
-    const struct edge_targets *targets = &p->ctx.config->targets;
+    const struct edge_targets *targets = p->ctx.targets;
     unsigned n = 0;
     if (model == NULL) {
         for (; p->trials != NULL && n < targets->n_routes; n++)
@@ -136,7 +136,7 @@ static int open_services(struct probe *p, char error[BASE_CONF_ERROR])
     if (rc == 0)
         rc = edge_prices_new(&p->ctx.prices, &p->loop, p->ledger);
     if (rc == 0)
-        rc = edge_renewer_add(&p->renewer, &p->ctx.config->targets);
+        rc = edge_renewer_add(&p->renewer, p->ctx.targets);
     p->trials = calloc(p->n_trials, sizeof *p->trials);
     if (rc == 0 && p->trials == NULL)
         rc = -ENOMEM;
@@ -158,10 +158,11 @@ static void close_services(struct probe *p)
     free(p->trials);
 }
 
-int edge_probe_run(const struct edge_config *config, const struct edge_probe_options *options,
-                   char error[BASE_CONF_ERROR])
+int edge_probe_run(const struct edge_config *config, const struct edge_targets *targets,
+                   const struct edge_probe_options *options, char error[BASE_CONF_ERROR])
 {
-    struct probe p = {.ctx = {.config = config, .timeout_ms = options->timeout_ms}};
+    struct probe p = {
+        .ctx = {.config = config, .targets = targets, .timeout_ms = options->timeout_ms}};
     p.n_trials = choose_targets(&p, options->model);
     if (p.n_trials == 0) {
         (void)snprintf(error, BASE_CONF_ERROR, "no [route] serves %s",
@@ -178,7 +179,7 @@ int edge_probe_run(const struct edge_config *config, const struct edge_probe_opt
         load_prices(&p);
         (void)choose_targets(&p, options->model);
         announce(&p);
-        (void)edge_renewer_await(&config->targets, (uint64_t)options->timeout_ms);
+        (void)edge_renewer_await(targets, (uint64_t)options->timeout_ms);
         run_trials(&p);
     }
     if (rc == 0 && config->billing.enabled && options->model == NULL) {

@@ -17,6 +17,7 @@ struct edge_probe_options {
  * as one more. If the probe cannot start, it makes no call, and returns a negative errno with the
  * cause in `error`. -ENOENT means that no route serves the model. */
 __attribute__((warn_unused_result)) int edge_probe_run(const struct edge_config *config,
+                                                       const struct edge_targets *targets,
                                                        const struct edge_probe_options *options,
                                                        char error[BASE_CONF_ERROR]);
 

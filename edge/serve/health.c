@@ -39,7 +39,8 @@ void edge_health_ready(struct edge_context *ctx, struct http_request *req, const
         ledger = ledger && g->ledger_answers != 0;
         version = its_version < version ? its_version : version;
     }
-    const bool ready = ledger && version > 0 && !awaits_token(ctx->view);
+    const bool ready =
+        ledger && version > 0 && !ctx->view->targets->pending && !awaits_token(ctx->view);
     (void)rest;
     int n = snprintf(body, sizeof body, "{\"status\":\"%s\",\"ledger\":%s,\"price_version\":%u}\n",
                      ready ? "ready" : "not ready", ledger ? "true" : "false", version);

@@ -305,10 +305,11 @@ static void on_any_nodes_answer(void *arg, const struct ledger_answer *a)
 static void serve(struct edge_context *ctx, struct http_request *req, const char *id, entry *put)
 {
     struct edge_error error;
-    struct edge_request request = {.config = ctx->config, .http = req};
+    struct edge_request request = {
+        .config = ctx->config, .targets = ctx->view->targets, .http = req};
     char model[PROTO_NAME_MAX + 1] = "";
     struct proto_text name = proto_text_over(model, sizeof model);
-    if (!edge_key_read(&request, &error)) {
+    if (!edge_key_read(&request, &error) || !edge_models_are_known(&request, &error)) {
         edge_reply_error(ctx, req, &error, NULL);
         return;
     }

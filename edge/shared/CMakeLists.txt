@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-target_sources(holdfast_edge PRIVATE inbox.c)
+target_sources(holdfast_edge PRIVATE document.c inbox.c loader.c merge.c)

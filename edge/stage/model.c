@@ -3,6 +3,17 @@
  */
 #include "edge/stage/stage.h"
 
+/* Without the shared providers, a model could go to the wrong provider, or seem not to exist. */
+bool edge_models_are_known(struct edge_request *r, struct edge_error *error)
+{
+    if (!r->targets->pending)
+        return true;
+    edge_error_set(error, 503, "ledger_unavailable", "ledger_unavailable",
+                   "This edge has not loaded its providers from the ledger; nothing was forwarded. "
+                   "Try again shortly. For the operator: 'holdfastctl provider list' says why.");
+    return false;
+}
+
 bool edge_model_find(struct edge_request *r, struct edge_error *error)
 {
     const struct edge_targets *targets = r->targets;

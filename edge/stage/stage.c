@@ -37,6 +37,7 @@ static const struct edge_stage stages[] = {
     {.head = edge_idempotency_read},
     {.head = check_encoding},
     {.head = read_path},
+    {.head = edge_models_are_known},
     {.body = edge_foreign_customer_read},
     {.body = edge_model_find},
     {.body = edge_conversation_read},

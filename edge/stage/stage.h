@@ -75,6 +75,7 @@ bool edge_foreign_customer_read(struct edge_request *r, struct edge_error *error
 bool edge_idempotency_read(struct edge_request *r, struct edge_error *error);
 /* Refuses a model that has no target for the call's API. */
 bool edge_model_find(struct edge_request *r, struct edge_error *error);
+bool edge_models_are_known(struct edge_request *r, struct edge_error *error);
 bool edge_conversation_read(struct edge_request *r, struct edge_error *error);
 
 #endif

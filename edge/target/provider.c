@@ -189,7 +189,7 @@ static bool add_former(struct edge_provider *p, const char *credential)
 
 bool edge_provider_inherit(struct edge_provider *p, const struct edge_provider *before)
 {
-    if (p->credential != NULL && before->credential != NULL)
+    if (p->credential != NULL && before->credential != NULL && p->credential != before->credential)
         edge_credential_inherit(p->credential, before->credential);
     bool ok = add_former(p, before->signer);
     for (unsigned i = 0; ok && i < EDGE_FORMER_KEYS; i++)
@@ -407,4 +407,5 @@ void edge_provider_close(struct edge_provider *p)
     edge_connection_close(&p->server);
     edge_extras_close(&p->extras);
     free(p->cost_header);
+    free(p->if_missing);
 }

@@ -99,6 +99,8 @@ int edge_renewer_add(struct edge_renewer **r, const struct edge_targets *t)
         struct edge_credential *c = t->providers[i].credential;
         if (c == NULL || (c->source.file == NULL && c->source.url == NULL))
             continue;
+        if (c->references > 1) /* It came with an earlier generation of the same file. */
+            continue;
         const int rc = *r == NULL ? start(r) : 0;
         if (*r == NULL)
             return rc;

@@ -55,18 +55,52 @@ static void keep_name(struct base_conf *conf, const char *section, const char *k
     warn_of_name(conf, section, key, out, strlen(out));
 }
 
+static bool has_providers_key(struct base_conf *conf)
+{
+    const char *path = base_conf_get(conf, "edge", "providers_key");
+    return path != NULL && *path != '\0';
+}
+
+/* Adds a provider that has only its name. Returns NULL if that is not possible. */
+static const struct edge_provider *expect_shared(struct edge_targets *t, const char *name,
+                                                 const char *if_missing)
+{
+    if (t->n_providers == EDGE_PROVIDERS_MAX || strlen(name) > PROTO_NAME_MAX)
+        return NULL;
+    struct edge_provider *provider = &t->providers[t->n_providers++];
+    memcpy(provider->name, name, strlen(name) + 1);
+    provider->if_missing = strdup(if_missing);
+    t->needs_shared = true;
+    return provider->if_missing != NULL ? provider : NULL;
+}
+
 static int find_provider(struct base_conf *conf, const char *section, const char *name,
                          struct edge_targets *t, struct edge_route *route, char *error)
 {
     const char *key = schema_of(section) == &schema_route ? "provider" : "";
     route->provider = edge_targets_provider(t, proto_str_of(name));
-    if (route->provider == NULL)
-        return base_conf_fail(conf, section, key, error, "no [provider %s]", name);
+    if (route->provider == NULL) {
+        const int rc = base_conf_fail(conf, section, key, error, "no [provider %s]", name);
+        if (has_providers_key(conf))
+            route->provider = expect_shared(t, name, error);
+        if (route->provider == NULL)
+            return rc;
+    }
     for (const struct edge_route *other = t->routes; other < route; other++)
         if (other->provider == route->provider && strcmp(other->model, route->model) == 0)
             return base_conf_fail(conf, section, key, error, "%s has a target at %s already",
                                   route->model, name);
     return 0;
+}
+
+void edge_route_set_provider(struct edge_route *route, const struct edge_provider *provider)
+{
+    route->provider = provider;
+    route->has_factor = route->sets_factor || provider->has_factor;
+    if (!route->sets_factor)
+        route->factor_ppm = provider->factor_ppm;
+    if (!route->sets_bound_member)
+        route->bound_member = provider->bound_member;
 }
 
 static void set_numbers(struct edge_route *route, const struct schema_route_values *v)
@@ -80,10 +114,11 @@ static void set_numbers(struct edge_route *route, const struct schema_route_valu
     route->reasoning_allowance = v->reasoning_allowance.number;
     route->unpriced_hold_nanos = v->unpriced_hold.number;
     route->bound_member = edge_provider_output_field(v->max_output_field, provider->bound_member);
-    route->has_factor = v->price_factor.text != NULL || provider->has_factor;
-    route->factor_ppm = provider->factor_ppm;
-    if (v->price_factor.text != NULL)
+    route->sets_bound_member = v->max_output_field.text != NULL;
+    route->sets_factor = v->price_factor.text != NULL;
+    if (route->sets_factor)
         route->factor_ppm = edge_provider_factor(v->price_factor);
+    edge_route_set_provider(route, provider);
 }
 
 bool edge_list_has(const char *list, const char *name)
@@ -174,7 +209,7 @@ static int compare_routes(const void *a, const void *b)
     return order != 0 ? order : (int)(x->provider - y->provider);
 }
 
-static void link_routes(struct edge_targets *t)
+void edge_targets_link(struct edge_targets *t)
 {
     qsort(t->routes, t->n_routes, sizeof *t->routes, compare_routes);
     for (unsigned i = 0; i < t->n_routes; i++) {
@@ -207,13 +242,13 @@ static int read_routes(struct base_conf *conf, struct edge_targets *t, char *err
         return 0; /* this edge only signs people in */
     /* The shared document may be empty, and an edge that loads it needs no routes of its own. */
     const bool shares = base_conf_allows_secrets(conf) ||
-                        base_conf_get(conf, "edge", "providers_key") != NULL;
+                        has_providers_key(conf);
     if (rc == 0 && t->n_routes == 0 && !shares) {
         snprintf(error, BASE_CONF_ERROR, "%s: no [route MODEL] section", base_conf_path(conf));
         rc = -EINVAL;
     }
     if (rc == 0)
-        link_routes(t);
+        edge_targets_link(t);
     return rc;
 }
 
@@ -264,7 +299,7 @@ static void warn_of_fallbacks(struct base_conf *conf, const struct edge_targets 
 
 /* ---- aliases ---- */
 
-static int read_models(struct base_conf *conf, const char *section, const struct edge_targets *t,
+static int read_models(struct base_conf *conf, const char *section, struct edge_targets *t,
                        const char *list, struct edge_alias *alias, char *error)
 {
     do {
@@ -274,7 +309,10 @@ static int read_models(struct base_conf *conf, const char *section, const struct
                                   "expected 1 to %d names of models", EDGE_ALIAS_MODELS);
         const char *model = memcpy(alias->models[alias->n_models++], list, n);
         warn_of_name(conf, section, "models", model, n);
-        if (edge_targets_route(t, model) == NULL)
+        const bool has_route = edge_targets_route(t, model) != NULL;
+        if (!has_route && has_providers_key(conf))
+            t->needs_shared = true;
+        else if (!has_route)
             return base_conf_fail(conf, section, "models", error, "no [route %s]", model);
         list += n + strspn(list + n, " ,");
     } while (*list != '\0');

@@ -5,6 +5,7 @@
  */
 #include "proto/admin/advice.h"
 #include "proto/admin/import.h"
+#include "proto/admin/openapi_route.h"
 #include "proto/admin/period.h"
 #include "proto/admin/why.h"
 
@@ -391,19 +392,9 @@ static const char frame[] =
 
 /* ---- the routes for people ---- */
 
-#define TEXT(name) "'" name "':{'type':'string'}"
-#define SWITCH(name) "'" name "':{'type':'boolean'}"
-#define COUNT(name) "'" name "':{'type':'integer'}"
 #define TOKEN "'token':{'type':'string','description':'the end of the link'}"
-#define OBJECT(required, properties)                                                               \
-    "{'type':'object','required':[" required "],'properties':{" properties "}}"
-#define EMPTY "{'type':'object'}"
 
-static const struct route {
-    const char *path, *summary;
-    const char *body, *answer; /* schemas; no body: it is a GET */
-    bool signed_in;            /* it needs a credential */
-} routes[] = {
+static const struct route routes[] = {
     {"try",
      "Sends a chat completion with an API key, without streaming and with at most 256 output "
      "tokens. The response also has the headers x-holdfast-held and x-holdfast-provider.",
@@ -472,6 +463,8 @@ static void put_route(yyjson_mut_doc *doc, yyjson_mut_val *paths, const struct r
         put(doc, to, "security", "[]");
     if (strcmp(path, ADMIN_IMPORT_PATH) == 0)
         put(doc, to, "parameters", "[{'$ref':'#/components/parameters/org'}]");
+    if (strcmp(r->path, "provider/show") == 0)
+        put(doc, to, "parameters", "[{'in':'query','name':'version','schema':{'type':'integer'}}]");
     if (r->body)
         put_schema(doc, put(doc, to, "requestBody", "{'required':true}"), r->body);
     to = put(doc, to, "responses", "{'default':{'$ref':'#/components/responses/Error'}}");
@@ -483,6 +476,8 @@ yyjson_mut_val *admin_openapi(yyjson_mut_doc *doc)
     yyjson_mut_val *root = json(doc, frame);
     for (size_t i = 0; i < sizeof routes / sizeof *routes; i++)
         put_route(doc, yyjson_mut_obj_get(root, "paths"), &routes[i]);
+    for (const struct route *r = admin_openapi_providers; r->path; r++)
+        put_route(doc, yyjson_mut_obj_get(root, "paths"), r);
     for (unsigned n = 0; admin_nouns[n]; n++)
         for (const struct admin_operation *op = admin_nouns[n]->operations; op->summary; op++)
             put_operation(doc, yyjson_mut_obj_get(root, "paths"), admin_nouns[n], op);

@@ -24,7 +24,7 @@ static struct proto_command take(const struct poller_job *j, int64_t rest_ms, bo
 static void on_taken(struct poller_job *j, const struct ledger_answer *a)
 {
     (void)a;
-    j->provider = edge_targets_provider(&j->generation->config->targets, j->row.provider);
+    j->provider = edge_targets_provider(j->generation->targets, j->row.provider);
     j->dialect = batch_endpoint_named(j->row.api);
     j->api = batch_api_of(j->dialect);
     j->keep_at_ms =

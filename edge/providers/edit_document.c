@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The changes that bring a whole text: apply, adopt and rollback.
+ */
+#include "edge/providers/job.h"
+
+#include "edge/providers/secrets.h"
+#include "proto/base/str.h"
+#include "proto/printed.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+static const struct section *stored_provider(const struct provider_job *j, const char *name)
+{
+    return sections_find(&j->stored, &schema_provider, name);
+}
+
+/* ---- apply ---- */
+
+/* `show` writes the version as a comment, before the first section. A text without that line
+ * replaces any version. */
+static bool follows_its_version(struct provider_job *j, const char *text)
+{
+    static const char mark[] = "; version ";
+    for (const char *line = text; *line != '\0' && *line != '[';) {
+        if (base_starts_with(line, mark) && isdigit((unsigned char)line[strlen(mark)]))
+            return provider_change_follows(j, strtoull(line + strlen(mark), NULL, 10));
+        line += strcspn(line, "\n");
+        line += strspn(line, " \t\r\n");
+    }
+    return true;
+}
+
+void provider_apply(struct provider_job *j)
+{
+    const char *text = provider_text(j, "text");
+    if (!provider_change_begin(j))
+        return;
+    sections_close(&j->edited);
+    if (!provider_change_read(j, text, &j->edited) || !follows_its_version(j, text))
+        return;
+    /* A failed command in a script leaves an empty file, which would stop all calls. */
+    if (j->edited.first == NULL && j->stored.first != NULL && !provider_flag(j, "force")) {
+        admin_call_fail_field(j->call, "text",
+                              " has no section: removing all providers needs `force`");
+        return;
+    }
+    for (struct section *s = j->edited.first; s != NULL; s = s->next)
+        if (s->schema == &schema_provider)
+            provider_secrets_keep(s, stored_provider(j, s->name));
+    provider_change_commit(j, "apply");
+}
+
+/* ---- adopt ---- */
+
+/* Removes the shared sections that the given one replaces, as it did while it was in the file. */
+static void drop_replaced(struct provider_job *j, const struct section *given)
+{
+    char model[BASE_CONF_LINE_MAX];
+    struct proto_str name = proto_str_of(given->name);
+    const char *space = strrchr(given->name, ' ');
+    if (given->schema == &schema_provider) {
+        section_remove(sections_find(&j->edited, &schema_provider, given->name));
+        return;
+    }
+    if (given->schema == &schema_target && space != NULL)
+        name = proto_name_trim((struct proto_str){name.p, (uint32_t)(space - name.p)});
+    (void)snprintf(model, sizeof model, "%.*s", (int)name.n, name.p);
+    provider_model_drop(j, model);
+}
+
+/* Without an id_secret, a provider signs ids with its key. Each such secret is written down, so
+ * that the ids outlive the key, and edges that still have the file accept the same ids. */
+static void keep_signers(struct provider_job *j, const struct edge_provider *p)
+{
+    struct section *s = sections_find(&j->edited, &schema_provider, p->name);
+    if (p->signer != NULL && strlen(p->signer) >= EDGE_KEY_PART_MIN)
+        section_set(s, "id_secret", p->signer);
+    for (unsigned i = 0; edge_provider_signer(p, i) != NULL; i++)
+        provider_secrets_add_former(s, edge_provider_signer(p, i));
+    if (section_get(s, "former_api_key") != NULL)
+        section_set(s, "former_api_key", NULL);
+    provider_secrets_keep_ids(s, stored_provider(j, p->name));
+}
+
+/* If the text is invalid, nothing happens here, and the commit reports the error. */
+static void keep_all_signers(struct provider_job *j)
+{
+    char error[BASE_CONF_ERROR];
+    struct edge_merged *m = NULL;
+    char *text = sections_text(&j->edited, SECTIONS_WITH_SECRETS);
+    const struct edge_document document = {.text = text};
+    if (text != NULL && edge_document_merge(&document, NULL, &m, error) == 0)
+        for (unsigned i = 0; i < m->document.n_providers; i++)
+            if (sections_find(&j->given, &schema_provider, m->document.providers[i].name) != NULL)
+                keep_signers(j, &m->document.providers[i]);
+    edge_merged_free(m);
+    base_typed_free(text);
+}
+
+void provider_adopt(struct provider_job *j)
+{
+    char names[PROTO_REASON_MAX];
+    struct proto_text t = proto_text_over(names, sizeof names);
+    if (!provider_change_begin(j) || !provider_change_read(j, provider_text(j, "text"), &j->given))
+        return;
+    for (const struct section *s = j->given.first; s != NULL; s = s->next)
+        drop_replaced(j, s);
+    for (const struct section *s = j->given.first; s != NULL; s = s->next) {
+        section_copy(sections_add(&j->edited, s->schema, s->name), s);
+        if (s->schema == &schema_provider)
+            proto_text_printf(&t, " %s", s->name);
+    }
+    keep_all_signers(j);
+    provider_change_commit(j, "adopt%s", names);
+}
+
+/* ---- rollback ---- */
+
+static void on_earlier(struct provider_job *j)
+{
+    sections_close(&j->edited);
+    if (!provider_change_read(j, j->earlier_text, &j->edited))
+        return;
+    for (struct section *s = j->edited.first; s != NULL; s = s->next)
+        if (s->schema == &schema_provider)
+            provider_secrets_keep_ids(s, stored_provider(j, s->name));
+    provider_change_commit(j, "rollback to version %u", j->call->query.head.of);
+}
+
+/* A rollback also repairs a newest version that is damaged. */
+void provider_rollback(struct provider_job *j)
+{
+    yyjson_mut_val *to = provider_field(j, "to");
+    const bool is_damaged = j->before == NULL && j->newest > j->generation->merged->version;
+    if (!is_damaged && !provider_change_begin(j))
+        return;
+    const uint32_t version = to != NULL ? (uint32_t)yyjson_mut_get_uint(to) : j->newest - 1;
+    /* Only a version that opens proves that this edge has the cluster's key. */
+    if (j->newest == 0 || (is_damaged && version == 0))
+        provider_job_fail(j, 404, proto_code_name(PROTO_NOT_FOUND), "there is no earlier version");
+    else
+        provider_job_fetch(j, version, on_earlier);
+}

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The changes of one provider: add, set and remove.
+ */
+#include "edge/providers/job.h"
+
+#include "edge/providers/secrets.h"
+#include "proto/printed.h"
+#include "proto/provider/preset.h"
+
+static bool set_fields(struct provider_job *j, struct section *s)
+{
+    static const char *const fields[] = {"base_url", "api_key"};
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+        const char *value = provider_text(j, fields[i]);
+        if (value != NULL && value[strspn(value, " \t\r\n")] == '\0')
+            return admin_call_fail_field(j->call, fields[i], " is empty");
+        if (value != NULL)
+            section_set(s, fields[i], value);
+    }
+    return provider_change_settings(j, s);
+}
+
+static void append_models(struct provider_job *j, const char *name)
+{
+    yyjson_mut_arr_iter list = yyjson_mut_arr_iter_with(provider_field(j, "models"));
+    for (const char *model; (model = provider_next_text(&list)) != NULL;)
+        provider_targets_append(j, model, name);
+}
+
+/* ---- add ---- */
+
+/* A name goes into the audit trail and into lists of providers, so it cannot be a URL. */
+static bool check_new_name(struct provider_job *j, const char *name)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                                  "0123456789._-";
+    if (name == NULL)
+        return admin_call_fail_field(j->call, "name", " is missing");
+    const size_t n = strspn(name, letters);
+    if (n == 0 || n > PROVIDER_NAME_MAX || name[n] != '\0')
+        return provider_job_fail(j, 400, "invalid",
+                                 "name: expected 1 to %d letters, digits, '.', '_' and '-'",
+                                 PROVIDER_NAME_MAX);
+    return sections_find(&j->stored, &schema_provider, name) == NULL ||
+           provider_job_fail(j, 409, "provider_exists",
+                             "the provider '%s' exists: change it, or choose another name", name);
+}
+
+static const struct provider_preset *choose_preset(struct provider_job *j, const char *name)
+{
+    char why[BASE_CONF_ERROR];
+    const char *named = provider_text(j, "preset");
+    const struct provider_preset *preset = provider_preset_named(named != NULL ? named : name);
+    if (preset != NULL)
+        return preset;
+    if (named == NULL && provider_text(j, "base_url") != NULL)
+        return provider_preset_named("other");
+    struct proto_text t = proto_text_over(why, sizeof why);
+    proto_text_put(&t, ": expected one of ");
+    provider_preset_put_names(&t);
+    admin_call_fail_field(j->call, "preset", why);
+    return NULL;
+}
+
+/* The URL decides if it says more than the preset, as some hosts of Azure do. */
+static void set_kind(struct section *s, const struct provider_preset *preset, const char *url)
+{
+    const struct edge_provider_kind *named = edge_kind_named(preset->name);
+    if (named->generic || section_get(s, "kind") != NULL || strstr(url, "://") == NULL)
+        return;
+    const struct edge_provider_kind *of_url = edge_kind_of_url(url);
+    if (of_url == named || strcmp(of_url->name, named->name) != 0)
+        section_set(s, "kind", named->name);
+}
+
+static void append_usual_models(struct provider_job *j, const char *name, const char *list)
+{
+    char model[PROTO_NAME_MAX + 1];
+    for (int n = 0; list != NULL && sscanf(list, " %128s%n", model, &n) == 1; list += n)
+        provider_targets_append(j, model, name);
+    if (j->before->document.n_providers == 0)
+        provider_targets_append(j, "*", name);
+}
+
+static bool add_section(struct provider_job *j, const char *name,
+                        const struct provider_preset *preset)
+{
+    struct section *s = sections_add(&j->edited, &schema_provider, name);
+    section_set(s, "base_url", preset->base_url);
+    if (!set_fields(j, s))
+        return false;
+    provider_secrets_keep(s, NULL);
+    if (j->edited.error[0] != '\0')
+        return provider_job_fail(j, 400, "invalid", "%s", j->edited.error);
+    const char *url = section_get(s, "base_url");
+    if (url == NULL)
+        return admin_call_fail_field(j->call, "base_url", " is missing: this preset has none");
+    const bool is_public_api = preset->base_url != NULL && strcmp(url, preset->base_url) == 0;
+    if (is_public_api && !provider_secrets_differ(s, NULL))
+        return admin_call_fail_field(j->call, "api_key", " is missing");
+    set_kind(s, preset, url);
+    return true;
+}
+
+void provider_add(struct provider_job *j)
+{
+    const char *name = provider_text(j, "name");
+    if (name == NULL)
+        name = provider_text(j, "preset");
+    if (!provider_change_begin(j) || !check_new_name(j, name))
+        return;
+    const struct provider_preset *preset = choose_preset(j, name);
+    if (preset == NULL || !add_section(j, name, preset))
+        return;
+    if (provider_field(j, "models") != NULL)
+        append_models(j, name);
+    else
+        append_usual_models(j, name, preset->models);
+    j->checked = name;
+    provider_change_commit(j, "add %s", name);
+}
+
+/* ---- set and remove ---- */
+
+static void name_changed_keys(struct proto_text *t, const struct section *s,
+                              const struct section *before)
+{
+    for (const struct section_line *line = s->lines; line != NULL; line = line->next) {
+        const char *old = section_get(before, line->key);
+        if (old == NULL || strcmp(old, line->value) != 0)
+            proto_text_printf(t, " %s", line->key);
+    }
+    for (const struct section_line *line = before->lines; line != NULL; line = line->next)
+        if (section_get(s, line->key) == NULL)
+            proto_text_printf(t, " %s", line->key);
+}
+
+void provider_set(struct provider_job *j)
+{
+    char keys[PROTO_REASON_MAX];
+    struct proto_text changed = proto_text_over(keys, sizeof keys);
+    const char *name = provider_text(j, "name");
+    yyjson_mut_val *models = provider_field(j, "models");
+    if (!provider_change_begin(j))
+        return;
+    struct section *s = provider_change_find(j, name);
+    if (s == NULL)
+        return;
+    const struct section *before = sections_find(&j->stored, &schema_provider, name);
+    provider_secrets_remove(s);
+    if (!set_fields(j, s) || (models != NULL && !provider_targets_drop(j, name, models)))
+        return;
+    provider_secrets_keep(s, before);
+    append_models(j, name);
+    name_changed_keys(&changed, s, before);
+    if (models != NULL)
+        proto_text_put(&changed, " models");
+    j->checked = name;
+    provider_change_commit(j, "set %s:%s", name, changed.n > 0 ? keys : " nothing");
+}
+
+void provider_remove(struct provider_job *j)
+{
+    const char *name = provider_text(j, "name");
+    if (!provider_change_begin(j))
+        return;
+    struct section *s = provider_change_find(j, name);
+    if (s == NULL || !provider_targets_drop(j, name, NULL))
+        return;
+    section_remove(s);
+    provider_change_commit(j, "remove %s", name);
+}

@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * One request under /admin/v1/provider. This header is private to edge/providers.
+ *
+ *   credential --> fresh prices --> the newest version --+--> list, show or test
+ *                                                        |
+ *        providers_put <-- key check <-- parse <-- edit <-+
+ *
+ * A job belongs to its admin call, and is freed with the answer. So when a function here returns
+ * false or NULL, the request has been refused, and the job must not be used again.
+ */
+#ifndef HOLDFAST_EDGE_PROVIDERS_JOB_H
+#define HOLDFAST_EDGE_PROVIDERS_JOB_H
+
+#include "edge/admin/call.h"
+#include "edge/exchange/context.h"
+#include "edge/shared/document.h"
+
+enum {
+    PROVIDER_CHECK_MS = 10000, /* The timeout of a key check. */
+    PROVIDER_NAME_MAX = 64,    /* Bytes of the name that `add` gives to a provider. */
+};
+
+struct provider_job;
+typedef void provider_step(struct provider_job *j);
+
+struct provider_job {
+    struct admin_call *call;
+    struct edge_context *ctx;
+    struct edge_generation *generation; /* It keeps the targets of the edge's file alive. */
+    provider_step *then;
+    struct edge_prices_waiter prices;
+
+    /* The ledger's newest version. If this edge cannot read it, `before` is NULL. */
+    uint32_t newest;
+    char *text;
+    const struct edge_merged *before;
+    struct edge_merged *parsed;  /* The same as `before`, unless the generation has that version. */
+    char fault[BASE_CONF_ERROR]; /* Why it is unreadable or does not fit the file, or "". */
+    char *earlier_text;          /* The version that provider_job_fetch has brought. */
+
+    /* A change turns `stored` into `edited`, which becomes new_text and `after`. */
+    struct sections stored, edited, given; /* `given` has the sections that are adopted. */
+    const char *checked;                   /* The provider whose key is checked, or NULL. */
+    char summary[PROTO_REASON_MAX + 1];
+    char *new_text;
+    struct edge_merged *after;
+    uint8_t *sealed;
+    yyjson_mut_val *warnings;
+
+    struct {
+        const struct edge_provider *provider;
+        struct fetch_server server;
+        struct fetch_call *fetch;
+        enum provider_key_result { KEY_UNKNOWN, KEY_OK, KEY_REFUSED } result;
+        char message[BASE_CONF_ERROR];
+    } check;
+
+    /* Only `list` uses these. An edge that is behind may still report a removed provider. */
+    struct proto_health *health;
+    bool edges_are_current;
+};
+
+/* ---- job.c ---- */
+/* Returns the job of a call that has one, or else NULL. */
+struct provider_job *provider_job_of(const struct admin_call *c);
+/* Makes the call's job, reads the newest version, and calls `then`. */
+void provider_job_start(struct admin_call *c, provider_step *then);
+/* Refuses the request unless j->before is set. */
+bool provider_job_has_document(struct provider_job *j);
+/* Reads a kept version into j->earlier_text, and calls `then`. */
+void provider_job_fetch(struct provider_job *j, uint32_t version, provider_step *then);
+/* Returns the targets of the newest version, or those that run if it is unreadable. */
+const struct edge_targets *provider_job_targets(const struct provider_job *j);
+__attribute__((format(printf, 4, 5))) bool
+provider_job_fail(struct provider_job *j, int status, const char *code, const char *format, ...);
+/* Adds a warning to the answer of a change. */
+__attribute__((format(printf, 2, 3))) void provider_job_warn(struct provider_job *j,
+                                                             const char *format, ...);
+/* Returns a copy of the text's valid UTF-8 for the answer. NULL and "" become JSON's null. */
+yyjson_mut_val *provider_job_json(const struct provider_job *j, const char *text);
+void provider_job_put(const struct provider_job *j, yyjson_mut_val *object, const char *name,
+                      const char *text);
+
+/* These return a field of the request's body, or NULL. routes.c has checked its type. */
+static inline yyjson_mut_val *provider_field(const struct provider_job *j, const char *name)
+{
+    return yyjson_mut_obj_get(j->call->body, name);
+}
+static inline const char *provider_text(const struct provider_job *j, const char *name)
+{
+    return yyjson_mut_get_str(provider_field(j, name));
+}
+static inline bool provider_flag(const struct provider_job *j, const char *name)
+{
+    return yyjson_mut_is_true(provider_field(j, name));
+}
+/* Returns the next text of a list, or NULL at its end. */
+static inline const char *provider_next_text(yyjson_mut_arr_iter *list)
+{
+    return yyjson_mut_get_str(yyjson_mut_arr_iter_next(list));
+}
+
+/* ---- change.c ---- */
+/* Checks the request's version, and fills j->stored and j->edited with the newest sections. */
+bool provider_change_begin(struct provider_job *j);
+/* Refuses the request unless it is based on the newest version. */
+bool provider_change_follows(struct provider_job *j, uint64_t version);
+/* Adds the sections of a text to `out`. */
+bool provider_change_read(struct provider_job *j, const char *text, struct sections *out);
+/* Returns the edited section of a shared provider. Refuses the request if there is none. */
+struct section *provider_change_find(struct provider_job *j, const char *name);
+/* Applies the request's `settings` to a section. */
+bool provider_change_settings(struct provider_job *j, struct section *s);
+/* Checks j->edited, stores it as the next version, and answers. The format gives the summary for
+ * the audit trail, which must have no value of a setting. */
+__attribute__((format(printf, 2, 3))) void provider_change_commit(struct provider_job *j,
+                                                                  const char *format, ...);
+
+/* ---- edit_provider.c, edit_route.c and edit_document.c: the routes that change ---- */
+provider_step provider_add, provider_set, provider_remove, provider_route;
+provider_step provider_apply, provider_adopt, provider_rollback;
+
+/* ---- edit_route.c: helpers. Each takes the targets so far from j->before. ---- */
+/* Makes the provider the model's last fallback, unless it has a target for the model. */
+void provider_targets_append(struct provider_job *j, const char *model, const char *provider);
+/* Removes the provider's targets, except those for the listed models. `kept` may be NULL. */
+bool provider_targets_drop(struct provider_job *j, const char *provider, yyjson_mut_val *kept);
+/* Removes all targets and the alias of that name. */
+void provider_model_drop(struct provider_job *j, const char *model);
+
+/* ---- effects.c ---- */
+/* Adds moved, unpriced and keys_changed to the answer, and warns of what will not work. */
+void provider_effects_write(struct provider_job *j);
+/* Returns the target's row in the price catalogue, or NULL. "*": each model has its own row. */
+const char *provider_price_row(const struct provider_job *j, const struct edge_route *route);
+
+/* ---- key_check.c ---- */
+/* Checks the key without cost. Then it fills j->check and the answer's `check`, and calls `then`. */
+void provider_key_check(struct provider_job *j, const struct edge_provider *p, provider_step *then);
+
+/* ---- list.c: the routes that only read ---- */
+provider_step provider_list, provider_presets_list, provider_show, provider_test;
+
+#endif

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The OpenAPI description of the routes in edge/providers.
+ */
+#include "proto/admin/openapi_route.h"
+
+#include <stddef.h>
+
+/* clang-format off */
+#define MAYBE_TEXT(name) "'" name "':{'type':['string','null']}"
+#define MAYBE_OBJECT(name, properties) \
+    "'" name "':{'type':['object','null'],'properties':{" properties "}}"
+#define TEXTS(name) "'" name "':{'type':'array','items':{'type':'string'}}"
+#define ROWS(name, properties) "'" name "':{'type':'array','items':" OBJECT("", properties) "}"
+
+#define ORIGIN "'source':{'type':'string','enum':['shared','file']}," SWITCH("replaced")
+#define STATE "'state':{'type':'string','enum':['ok','idle','failing']}"
+#define PROVIDER \
+    TEXT("name") "," ORIGIN "," TEXT("kind") "," TEXT("base_url") "," SWITCH("has_key") "," \
+    STATE "," COUNT("calls") "," COUNT("failures") "," COUNT("paused_targets") "," \
+    MAYBE_OBJECT("last_error", \
+        TEXT("time") "," TEXT("edge") "," COUNT("status") "," TEXT("cause") "," TEXT("message"))
+#define TARGET \
+    TEXT("provider") "," COUNT("priority") "," COUNT("weight") "," MAYBE_TEXT("upstream_model") "," \
+    MAYBE_TEXT("price_row") "," STATE
+#define EDGE \
+    TEXT("name") "," TEXT("state") "," TEXT("build") "," TEXT("seen") "," SWITCH("shares") "," \
+    COUNT("version") "," MAYBE_TEXT("error")
+#define KEY_CHECK \
+    MAYBE_OBJECT("check", "'result':{'type':'string','enum':['ok','refused','unknown']}," \
+        COUNT("status") "," TEXT("message"))
+
+#define SETTINGS \
+    "'settings':{'type':'array','items':{'type':'string'}," \
+    "'description':'each is KEY=VALUE; an empty value removes the key'}"
+#define PROVIDER_FIELDS \
+    TEXT("name") "," TEXT("base_url") "," TEXT("api_key") "," TEXTS("models") "," SETTINGS
+#define CHANGE(verb, summary, required, fields) \
+    {"provider/" verb, summary " It needs the edit token.", \
+     OBJECT(required, fields "," SWITCH("dry_run") "," SWITCH("force") "," \
+        "'version':{'type':'integer','description':'the version that the change is based on'}"), \
+     changed, true}
+
+static const char changed[] = OBJECT("'version','changed'",
+    COUNT("version") "," SWITCH("changed") "," SWITCH("dry_run") "," TEXT("summary") ","
+    ROWS("moved", TEXT("model") "," TEXTS("from") "," TEXTS("to")) ","
+    TEXTS("unpriced") "," TEXTS("keys_changed") "," TEXTS("warnings") "," KEY_CHECK);
+
+const struct route admin_openapi_providers[] = {
+    {"provider/list",
+     "Lists the providers with their health, each model's targets and price rows, and the edges. "
+     "It is for the operator, the edit token, and the owners of [web] operator_org.",
+     NULL,
+     OBJECT("'version','providers','routes','aliases','edges'",
+        COUNT("version") "," COUNT("oldest_version") "," SWITCH("editable") ","
+        MAYBE_TEXT("notice") "," ROWS("providers", PROVIDER) ","
+        ROWS("routes", TEXT("model") "," ORIGIN "," ROWS("targets", TARGET)) ","
+        ROWS("aliases", TEXT("name") "," ORIGIN "," TEXTS("models") "," TEXT("by")) ","
+        ROWS("edges", EDGE)),
+     true},
+    {"provider/presets", "Lists the presets of provider/add.", NULL,
+     OBJECT("'presets'", ROWS("presets",
+        TEXT("name") "," TEXT("title") "," MAYBE_TEXT("base_url") "," SWITCH("keyless") ","
+        TEXTS("models"))),
+     true},
+    {"provider/show", "Shows the document of shared providers, without its secrets.", NULL,
+     OBJECT("'version','text'", COUNT("version") "," TEXT("text")), true},
+    {"provider/test", "Checks a provider's key, without cost.", OBJECT("'name'", TEXT("name")),
+     OBJECT("'name','check'", TEXT("name") "," KEY_CHECK), true},
+    CHANGE("add", "Adds a provider, as the last fallback of its models.", "",
+           TEXT("preset") "," PROVIDER_FIELDS),
+    CHANGE("set", "Changes a provider. A new base_url needs its secrets again.", "'name'",
+           PROVIDER_FIELDS),
+    CHANGE("remove", "Removes a provider and its targets.", "'name'", TEXT("name")),
+    CHANGE("route",
+           "Sets a model's targets in their order, each as PROVIDER or PROVIDER=UPSTREAM_MODEL.",
+           "'model','to'", TEXT("model") "," TEXTS("to") "," SETTINGS),
+    CHANGE("apply", "Replaces the document. Secrets that the text omits are kept.", "'text'",
+           TEXT("text")),
+    CHANGE("adopt", "Adds sections from an edge's file, with their secrets inline.", "'text'",
+           TEXT("text")),
+    CHANGE("rollback", "Stores an earlier version as the next one.", "", COUNT("to")),
+    {0}};
+/* clang-format on */
