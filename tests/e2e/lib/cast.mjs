@@ -97,7 +97,6 @@ export class Cast {
             ['deposit', head, { amount: 100 * DOLLAR }],
             this.#key('shared key', { window: ABSOLUTE, budget: 50 * DOLLAR }, this.#new('shared key', 'sk')),
             this.#key('personal key', { member: this.user.maker, window: ABSOLUTE, budget: 50 * DOLLAR }, this.#new('personal key', 'sk')),
-            ['child_create', { cred: this.cred['personal key'] }, newChild(this.#new('child key', 'sk'))],
             this.#key('another key', { window: ABSOLUTE, budget: 50 * DOLLAR }, this.#new('another key', 'sk')),
             ...['stale owner', 'stale admin', 'owner', 'admin', 'member', 'viewer'].map((name) => this.#key(name, { member: this.user[name] })),
             ['member_set', head, { member: this.user.viewer, role: ROLE.viewer }],
@@ -115,6 +114,7 @@ export class Cast {
             ['invite_make', head, this.port.invitation('admin', this.#new('invitation', 'wb'))],
         ]);
         await this.port.all([
+            ['child_create', { cred: this.cred['personal key'] }, newChild(this.#new('child key', 'sk'))],
             this.#session('session of an admin token', 'admin token'),
             this.#session('session of a viewer token', 'viewer token'),
             ...LEAVERS.map((name) => this.#session(`cookie from the token of the ${name}`, `token of the ${name}`)),
