@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/certificates.h"
 
+#include "edge/certificate_names.h"
 #include "edge/fetch/trust.h"
 #include "proto/http/server_tls.h"
 #include "proto/net/dates.h"
@@ -80,7 +81,7 @@ static int load_server(struct fetch_server *s, enum edge_certificates_use use,
                   : load_authorities(&s->proxy.authorities, s->proxy.ca_file, use, running, error);
 }
 
-/* The courier reads the file when it needs it. A reload takes nothing from it, so it cannot fail. */
+/* The courier reads the file when it needs it. So a fault of it does not stop a reload. */
 static int check_courier(const char *file, enum edge_certificates_use use, char *error)
 {
     struct fetch_authorities *authorities = NULL;
@@ -102,6 +103,8 @@ int edge_certificates_load(struct edge_certificates *c, struct edge_config *conf
         rc = check_dates(config->tls_cert, NET_DATES_CHAIN, use, error);
     if (rc == 0)
         rc = check_dates(config->web.cert_file, NET_DATES_CHAIN, use, error);
+    if (rc == 0)
+        edge_certificate_names_warn(config);
     if (rc == 0)
         rc = load_ledger(&c->ledger, &config->ledger, use, error);
     for (unsigned i = 0; rc == 0 && i < config->targets.n_providers; i++)

@@ -304,6 +304,7 @@ static int serve(struct edge *edge, const char *path)
                       &edge->config->link, error) < 0)
         return fail(error);
     edge->reload.path = path;
+    edge->reload.courier = edge->courier;
     edge->reload.workers = edge->workers;
     edge->reload.n_workers = edge->n_workers;
     if (edge_reload_start(&edge->reload) < 0 ||

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/reload.h"
 
+#include "edge/courier/courier.h"
 #include "edge/worker.h"
 #include "proto/base/log.h"
 #include "proto/http/server_tls.h"
@@ -108,6 +109,23 @@ static int read_and_publish(struct edge_reload *r, char error[BASE_CONF_ERROR])
     return rc;
 }
 
+static void reload_courier(struct edge_reload *r, const struct edge_config *fresh)
+{
+    if (!r->courier || !fresh->courier.enabled || !edge_config_has_same_links(r->config, fresh))
+        return;
+    struct courier_config *copy = courier_config_copy(&fresh->courier);
+    if (copy == NULL) {
+        base_log(BASE_LOG_ERROR, "reload_failed", BASE_S("cause", "no memory for [courier]"), NULL);
+        return;
+    }
+    pthread_mutex_lock(&r->mutex); /* The courier is freed only after `stopped` is set. */
+    if (r->stopped)
+        courier_config_free(copy);
+    else
+        courier_reload(r->courier, copy);
+    pthread_mutex_unlock(&r->mutex);
+}
+
 static void reload(struct edge_reload *r)
 {
     char text[BASE_CONF_ERROR];
@@ -122,6 +140,7 @@ static void reload(struct edge_reload *r)
         return;
     }
     const struct edge_config *fresh = r->generation->config;
+    reload_courier(r, fresh);
     if (edge_config_needs_restart(r->config, fresh, text))
         base_log(BASE_LOG_WARN, "restart_needed", BASE_S("settings", text),
                  BASE_S("hint", "these keep their old values until the edge is started again"),

@@ -11,7 +11,7 @@
  * - Each worker thread gets a "view", which is its own handle on the new generation
  *   (edge/exchange/generation.h).
  * - Each background service (edge/service/service.h) takes its reloadable settings from its
- *   worker's view.
+ *   worker's view. The courier gets a copy of its section.
  *
  * The same thread loads each new version of the shared providers (edge/shared/loader.h). That makes
  * a generation with the configuration of the last good reload, and reads no file.
@@ -40,6 +40,7 @@ struct edge_reload {
     struct edge_certificates certificates;
     struct edge_worker *const *workers;
     unsigned n_workers;
+    struct courier *courier; /* This is NULL if the edge has none. */
     /* This is the newest generation. After the reload thread has started, `mutex` guards this
      * pointer. */
     struct edge_generation *generation;

@@ -456,6 +456,7 @@ void edge_worker_use_journal(struct edge_worker *w, struct edge_journal_part *pa
 
 static bool serve_more_apis(struct edge_admin *port, struct http_request *req)
 {
+    take_offer((struct edge_worker *)((char *)port - offsetof(struct edge_worker, admin)));
     return scim_serve(port, req) || litellm_serve(port, req);
 }
 

@@ -17,7 +17,7 @@
 #include "proto/http/request.h"
 
 enum {
-    ADMIN_COOKIE_MAX = 320,
+    ADMIN_COOKIE_MAX = 400,
     ADMIN_CALLS_MAX = 32,        /* of a party; further ones get 429 */
     ADMIN_MEMBER_CALLS_MAX = 16, /* of one member in a party */
 };

@@ -151,7 +151,7 @@ static void begin(struct admin_call *c, const struct proto_identity *who)
                                         .object = c->body,
                                         .vault = admin_call_vault(c),
                                         .web_url = c->port->config->web.url,
-                                        .shows_links = c->port->config->web.show_links},
+                                        .shows_links = c->port->reloaded->web.show_links},
                              .out = c->out,
                              .command = &c->command,
                              .new_id = ledger_new_id,

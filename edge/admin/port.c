@@ -105,7 +105,7 @@ static void on_head(void *context, struct http_request *req)
 static void on_request(void *context, struct http_request *req)
 {
     struct edge_admin *port = context;
-    if (edge_web_file_reply(req) || (port->more_pages != NULL && port->more_pages(req)) ||
+    if (edge_web_file_reply(req) || (port->more_pages != NULL && port->more_pages(port, req)) ||
         (port->more_apis != NULL && port->more_apis(port, req)))
         return;
     struct admin_call *c = admin_call_new(context, req);
@@ -166,6 +166,7 @@ int edge_admin_connect(struct edge_admin *port, uv_loop_t *loop, char error[BASE
 {
     struct ledger_client_config link = port->config->link;
     link.loop = loop;
+    port->reloaded = port->config;
     TAILQ_INIT(&port->calls);
     const int rc = ledger_client_new(&port->ledger, &link, error);
     return rc == 0 ? ledger_client_new(&port->reports, &link, error) : rc;

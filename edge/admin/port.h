@@ -44,6 +44,8 @@ struct edge_heads {
 
 struct edge_admin {
     const struct edge_config *config;
+    /* This has the newest [courier], [people] and [sso]. It can be freed in the loop's next turn. */
+    const struct edge_config *reloaded;
     struct ledger_client *ledger;
     struct ledger_client *reports;  /* for questions about usage, which can be slow */
     struct http_server *server;     /* NULL: it is not open */
@@ -56,7 +58,7 @@ struct edge_admin {
     struct edge_context *calls_context; /* of the same worker */
     /* edge/people sets these */
     const struct admin_route *more_routes; /* ends with a row of zeros */
-    bool (*more_pages)(struct http_request *req); /* true: it has answered */
+    bool (*more_pages)(struct edge_admin *port, struct http_request *req); /* as more_apis */
     struct people *people;
     /* edge/billing sets these */
     const struct admin_route *billing_routes; /* as more_routes */

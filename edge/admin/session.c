@@ -6,6 +6,7 @@
 
 #include "proto/admin/person.h"
 #include "proto/base/str.h"
+#include "proto/base/url.h"
 #include "proto/foreign.h"
 
 #include <stdio.h>
@@ -13,9 +14,14 @@
 
 static const char session_cookie[] = "holdfast";
 
+/* Under a path prefix, the host's other applications must not get the cookie. Browsers accept
+ * __Host- only with the path "/". */
 static const char *cookie_prefix(const struct admin_call *c)
 {
-    return c->port->config->web.secure ? "__Host-" : "";
+    const struct edge_web_config *web = &c->port->config->web;
+    if (!web->secure)
+        return "";
+    return *base_url_path(web->url) == '\0' ? "__Host-" : "__Secure-";
 }
 
 void admin_cookie_print(const struct admin_call *c, const char *name, const char *value,
@@ -24,9 +30,9 @@ void admin_cookie_print(const struct admin_call *c, const char *name, const char
     char life[24] = "";
     if (life_s != 0 || value[0] == '\0')
         (void)snprintf(life, sizeof life, "; Max-Age=%u", life_s);
-    (void)snprintf(out, ADMIN_COOKIE_MAX, "%s%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s",
-                   cookie_prefix(c), name, value, c->port->config->web.secure ? "; Secure" : "",
-                   life);
+    (void)snprintf(out, ADMIN_COOKIE_MAX, "%s%s=%s; Path=%s/; HttpOnly; SameSite=Strict%s%s",
+                   cookie_prefix(c), name, value, base_url_path(c->port->config->web.url),
+                   c->port->config->web.secure ? "; Secure" : "", life);
 }
 
 const char *admin_cookie_find(const struct admin_call *c, const char *name)
@@ -51,8 +57,9 @@ bool admin_origin_check(struct admin_call *c)
 {
     const char *site = http_request_header(c->req, "sec-fetch-site");
     const char *origin = http_request_header(c->req, "origin"), *own = c->port->config->web.url;
+    const struct proto_str own_origin = {own, (uint32_t)(base_url_path(own) - own)};
     if (site != NULL ? strcmp(site, "same-origin") == 0
-                     : origin != NULL && strcmp(origin, own) == 0)
+                     : origin != NULL && proto_str_eq(proto_str_of(origin), own_origin))
         return true;
     return admin_call_fail(c, 403, "cross_site", "sessions work only from the pages of %s", own);
 }

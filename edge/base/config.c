@@ -304,8 +304,7 @@ static bool is_fixed(const char *section, const char *key)
         return true;
     if (strcmp(section, "billing") == 0)
         return strstr(key, "secret_") == NULL;
-    return strcmp(section, "edge") == 0 || strcmp(section, "courier") == 0 ||
-           strcmp(section, "people") == 0 || base_conf_name(section, "sso") != NULL;
+    return strcmp(section, "edge") == 0;
 }
 
 static int note_fixed(struct base_conf *conf, struct edge_config *c, char *error)
@@ -350,6 +349,11 @@ static void name_if(struct proto_text *t, bool changed, const char *name)
     proto_text_put(t, name);
 }
 
+bool edge_config_has_same_links(const struct edge_config *running, const struct edge_config *fresh)
+{
+    return strcmp(running->web.url, fresh->web.url) == 0;
+}
+
 bool edge_config_needs_restart(const struct edge_config *running, const struct edge_config *fresh,
                                char names[BASE_CONF_ERROR])
 {
@@ -366,6 +370,7 @@ bool edge_config_needs_restart(const struct edge_config *running, const struct e
     name_if(&t, running->batches.enabled != fresh->batches.enabled, "[batches] on or off");
     name_if(&t, running->billing.enabled != fresh->billing.enabled, "[billing] on or off");
     name_if(&t, running->people.enabled != fresh->people.enabled, "[people] on or off");
+    name_if(&t, running->courier.enabled != fresh->courier.enabled, "[courier] on or off");
     name_if(&t,
             !proto_uuid_eq(&running->link.cluster, &fresh->link.cluster) ||
                 running->link.n_nodes != fresh->link.n_nodes ||

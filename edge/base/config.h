@@ -129,6 +129,10 @@ void edge_config_retire(struct edge_config *config);
 bool edge_config_needs_restart(const struct edge_config *running, const struct edge_config *fresh,
                                char names[BASE_CONF_ERROR]);
 
+/* Mail and SSO send people to [web] url, which only a start changes. So a reload takes [courier],
+ * [people] and [sso] from `fresh` only if this returns true. */
+bool edge_config_has_same_links(const struct edge_config *running, const struct edge_config *fresh);
+
 /* The dashboard's URL; "": this edge does not know it. */
 static inline const char *edge_config_dashboard(const struct edge_config *c)
 {

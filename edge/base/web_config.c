@@ -2,6 +2,7 @@
 #include "edge/base/web_config.h"
 
 #include "proto/base/loopback.h"
+#include "proto/base/url.h"
 #include "proto/http/server_tls.h"
 
 #include <stdio.h>
@@ -9,7 +10,7 @@
 
 static const char section[] = "web";
 
-static int read_url(struct edge_web_config *c, struct base_conf *conf, char *error)
+static int read_url(struct edge_web_config *c, struct base_conf *conf, bool proxied, char *error)
 {
     const char *url;
     int rc = base_conf_need(conf, section, "url", &url, error);
@@ -17,13 +18,22 @@ static int read_url(struct edge_web_config *c, struct base_conf *conf, char *err
         return rc;
     c->secure = strncmp(url, "https://", 8) == 0;
     const char *host = c->secure ? url + 8 : strncmp(url, "http://", 7) == 0 ? url + 7 : "";
-    if (host[0] == '\0' || strpbrk(host, "/?#@ ") != NULL)
+    const size_t n = strcspn(host, "/");
+    if (n == 0 || strpbrk(host, "?#@ ") != NULL || !base_url_is_prefix(host + n))
         return base_conf_fail(
             conf, section, "url", error,
-            "expected an address without a path, as https://holdfast.example.com");
-    const char *port = strrchr(host, ':');
-    if (strpbrk(host, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != NULL ||
-        (port != NULL && strcmp(port, c->secure ? ":443" : ":80") == 0))
+            "expected an address without a path, as https://holdfast.example.com. Behind a proxy "
+            "it may have a plain path of at most %d bytes, without / at its end",
+            BASE_URL_PREFIX_MAX);
+    if (host[n] != '\0' && !proxied)
+        return base_conf_fail(
+            conf, section, "url", error,
+            "expected an address without a path, as https://holdfast.example.com. A path needs a "
+            "proxy that removes it, and [edge] trusted_proxies");
+    const char *port = strrchr(host, ':'), *usual_port = c->secure ? ":443" : ":80";
+    if (strcspn(host, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") < n ||
+        (port != NULL && strncmp(port, usual_port, (size_t)(host + n - port)) == 0 &&
+         port + strlen(usual_port) == host + n))
         base_conf_warn(conf, section, "url",
                        "browsers write it in lower case and without the default port. It is "
                        "compared letter for letter");
@@ -89,7 +99,7 @@ int edge_web_config_read(struct edge_web_config *c, struct base_conf *conf, bool
     if (rc == 0)
         base_warn_of_loopback("[web] listen", c->host, c->port, false);
     if (rc == 0)
-        rc = read_url(c, conf, error);
+        rc = read_url(c, conf, proxied, error);
     if (rc == 0)
         rc = base_conf_text(conf, section, "issuer", c->issuer, sizeof c->issuer, error);
     if (rc == 0)
@@ -132,7 +142,7 @@ int edge_web_config_read_api(struct edge_web_config *c, struct base_conf *conf, 
     if (given != NULL)
         return base_conf_text(conf, section, "api_url", c->api_url, sizeof c->api_url, error);
     const char *host = c->url + strlen(c->secure ? "https://" : "http://");
-    const size_t n = host[0] == '[' ? strcspn(host, "]") + 1 : strcspn(host, ":");
+    const size_t n = host[0] == '[' ? strcspn(host, "]") + 1 : strcspn(host, ":/");
     (void)snprintf(c->api_url, sizeof c->api_url, "%s://%.*s:%u", tls ? "https" : "http", (int)n,
                    host, port);
     return 0;

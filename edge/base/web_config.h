@@ -12,7 +12,7 @@ struct http_tls;
 struct edge_web_config {
     char host[256]; /* "": this edge has no such port */
     uint16_t port;
-    char url[256];        /* as browsers write it in Origin */
+    char url[256];        /* as browsers write it in Origin, and then a proxy's path prefix */
     char api_url[272];    /* of the port for LLM calls, as clients write it; without /v1 */
     bool secure;          /* it begins with https */
     struct http_tls *tls; /* NULL: plain HTTP */

@@ -5,6 +5,7 @@
 
 #include "edge/target/errors.h"
 #include "proto/admin/json.h"
+#include "proto/base/url.h"
 #include "proto/http/request.h"
 
 #include <stdio.h>
@@ -83,6 +84,14 @@ static void put_origin(struct proto_text *t, const struct http_request *req)
     proto_text_put(t, host);
 }
 
+/* A proxy has removed the path of [web] api_url from a request to that origin, which is in `t`. */
+static void put_prefix(struct proto_text *t, const char *api_url)
+{
+    const char *prefix = base_url_path(api_url);
+    if (t->n == (size_t)(prefix - api_url) && strncmp(t->base, api_url, t->n) == 0)
+        proto_text_put(t, prefix);
+}
+
 static bool show_anthropic(const struct batch_job *j, yyjson_mut_doc *doc, yyjson_mut_val *batch,
                            const char *shown)
 {
@@ -92,6 +101,7 @@ static bool show_anthropic(const struct batch_job *j, yyjson_mut_doc *doc, yyjso
     if (admin_text_of(batch, "results_url").n == 0)
         return true;
     put_origin(&t, j->request.http);
+    put_prefix(&t, j->ctx->config->web.api_url);
     proto_text_put(&t, "/v1/messages/batches/");
     proto_text_put(&t, shown);
     proto_text_put(&t, "/results");

@@ -2,6 +2,7 @@
 #include "edge/courier/config.h"
 
 #include "edge/service/section.h"
+#include "proto/base/url.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -121,10 +122,11 @@ static int read_url(struct base_conf *conf, struct courier_config *c, char *erro
                  : strncmp(c->url, "http://", 7) == 0 ? c->url + 7
                                                       : NULL;
     const size_t n = host != NULL ? strcspn(host, "/?#@ ") : 0;
-    if (n == 0 || (host[n] != '\0' && strcmp(host + n, "/") != 0))
+    if (n > 0 && host[strlen(host) - 1] == '/')
+        host[strlen(host) - 1] = '\0';
+    if (n == 0 || !base_url_is_prefix(host + n))
         return base_conf_fail(conf, section, "url", error,
                               "expected the url of [web], as https://holdfast.example.com");
-    host[n] = '\0';
     return 0;
 }
 
@@ -174,6 +176,44 @@ int courier_config_read(struct courier_config *c, struct base_conf *conf,
     if (rc == 0)
         rc = read_heads(conf, c, error);
     return rc;
+}
+
+/* Plain HTTP is for listed addresses only. */
+bool courier_config_allows(const struct courier_config *c, const char *url,
+                           const struct sockaddr *address)
+{
+    return address_is_listed(&c->allowed, address) ||
+           (strncmp(url, "https://", 8) == 0 && address_is_public(address));
+}
+
+struct courier_config *courier_config_copy(const struct courier_config *from)
+{
+    struct courier_config *c = malloc(sizeof *c);
+    if (c == NULL)
+        return NULL;
+    *c = *from;
+    char **const texts[] = {&c->files.vault,  &c->files.smtp_password,
+                            &c->files.heads,  &c->smtp,
+                            &c->smtp_user,    &c->from,
+                            &c->from_address, &c->ca_file};
+    bool whole = true;
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        if (*texts[i] == NULL)
+            continue;
+        *texts[i] = strdup(*texts[i]);
+        whole = whole && *texts[i] != NULL;
+    }
+    if (whole)
+        return c;
+    courier_config_free(c);
+    return NULL;
+}
+
+void courier_config_free(struct courier_config *c)
+{
+    if (c != NULL)
+        courier_config_close(c);
+    free(c);
 }
 
 void courier_config_close(struct courier_config *c)

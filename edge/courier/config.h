@@ -44,5 +44,11 @@ struct courier_config {
 __attribute__((warn_unused_result)) int
 courier_config_read(struct courier_config *c, struct base_conf *conf, char error[BASE_CONF_ERROR]);
 void courier_config_close(struct courier_config *c); /* wipes the secrets */
+/* Returns whether the courier may post to `url` if its host has this address. */
+bool courier_config_allows(const struct courier_config *c, const char *url,
+                           const struct sockaddr *address);
+/* Returns a copy that outlives a reload, or NULL if memory runs out. */
+struct courier_config *courier_config_copy(const struct courier_config *from);
+void courier_config_free(struct courier_config *c); /* Frees a copy, which may be NULL. */
 
 #endif

@@ -50,12 +50,14 @@ struct courier {
     uv_timer_t tick;
     atomic_uint stops;
     struct parcel_sender sender;
+    struct courier_config *reloaded;        /* sender.config, after the first reload */
+    struct courier_config *_Atomic offered; /* by a reload, and not yet in use */
     struct ledger_client *ledger;
     const struct edge_token *token;
     unsigned token_version; /* The last request for the lease used this version. */
     uint64_t holder;
     uint64_t lease_until_ms; /* 0: we have none */
-    uint64_t ask_at_ms, asked_at_ms;
+    uint64_t ask_at_ms, asked_at_ms, asked_ttl_ms;
     bool asking;       /* for the lease */
     bool told_no_mail, told_notices, told_expiry; /* in the last question for it */
     bool reading, returned, closing;
@@ -88,6 +90,19 @@ static struct reading reading_of(struct courier *c, uint8_t kind)
 static void renew_secrets(struct courier *c)
 {
     courier_secrets_renew(&c->sender.secrets, &c->sender.config->files);
+}
+
+static void take_offer(struct courier *c)
+{
+    struct courier_config *fresh = atomic_exchange(&c->offered, NULL);
+    if (fresh == NULL)
+        return;
+    const struct courier_config *old = c->sender.config;
+    if ((old->smtp == NULL) != (fresh->smtp == NULL) || old->timeout_ms != fresh->timeout_ms)
+        c->ask_at_ms = 0; /* The lease tells the ledger of both. */
+    courier_config_free(c->reloaded);
+    c->sender.config = c->reloaded = fresh;
+    c->sender.secrets = fresh->secrets;
 }
 
 /* ---- the lease ---- */
@@ -133,12 +148,12 @@ static void on_lease(void *arg, const struct ledger_answer *a)
     } else if (code == PROTO_OK) {
         if (c->lease_until_ms == 0)
             base_log(BASE_LOG_INFO, "courier_on_duty", NULL);
-        c->lease_until_ms = c->asked_at_ms + lease_ms(c);
+        c->lease_until_ms = c->asked_at_ms + c->asked_ttl_ms;
         if (c->told_expiry)
             reminder_sent(&c->reminder, uv_now(&c->loop));
         /* If the answer has shown a level at which there is more to tell, it asks again at once. */
         if (c->told_no_mail == tells_no_mail(c) && c->told_notices == tells_notices(c))
-            c->ask_at_ms = c->asked_at_ms + lease_ms(c) / LEASE_TIMEOUTS;
+            c->ask_at_ms = c->asked_at_ms + c->asked_ttl_ms / LEASE_TIMEOUTS;
     } else {
         c->lease_until_ms = 0;
         c->ask_at_ms = uv_now(&c->loop) + (a->result->shape == PROTO_SHAPE_leased
@@ -163,6 +178,7 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
                                                             .posted = c->herald.posted,
                                                             .notices = c->told_notices};
     c->asked_at_ms = uv_now(&c->loop);
+    c->asked_ttl_ms = ttl_ms;
     const struct net_expiry expiry = reminder_due(&c->reminder, c->asked_at_ms);
     c->told_expiry = expiry.ends_s != 0 && ledger_client_level(c->ledger) >= PROTO_LEVEL_EXPIRY;
     if (c->told_expiry)
@@ -324,6 +340,7 @@ static void end_read(void *arg)
     struct parcel *p, *next;
     bool renewed = false;
     c->reading = false;
+    take_offer(c);
     for (p = TAILQ_FIRST(&c->parcels); p != NULL; p = next) {
         const struct lane *lane = lane_of(c, p);
         next = TAILQ_NEXT(p, all);
@@ -406,6 +423,7 @@ static void on_tick(uv_timer_t *tick)
         stop(c, now_ms);
         return;
     }
+    take_offer(c);
     if (!c->asking && (now_ms >= c->ask_at_ms || c->token_version != c->token->version))
         ask_lease(c, lease_ms(c));
     if (!c->reading && now_ms >= c->read_at_ms && may_send(c))
@@ -461,6 +479,11 @@ int courier_start(struct courier **out, const struct courier_config *config,
     return rc;
 }
 
+void courier_reload(struct courier *c, struct courier_config *copy)
+{
+    courier_config_free(atomic_exchange(&c->offered, copy));
+}
+
 void courier_set_expiry(struct courier *c, const struct net_expiry *own)
 {
     reminder_set_own(&c->reminder, own);
@@ -474,6 +497,8 @@ void courier_stop(struct courier *c)
 void courier_join(struct courier *c)
 {
     uv_thread_join(&c->thread);
+    courier_config_free(c->offered);
+    courier_config_free(c->reloaded);
     explicit_bzero(&c->sender.secrets, sizeof c->sender.secrets);
     free(c);
 }

@@ -22,6 +22,8 @@ __attribute__((warn_unused_result)) int courier_start(struct courier **out,
                                                       const struct edge_token *token,
                                                       const struct ledger_client_config *link,
                                                       char error[BASE_CONF_ERROR]);
+/* Any thread. Deliveries that begin later use this copy (config.h), which the courier frees. */
+void courier_reload(struct courier *c, struct courier_config *copy);
 /* Any thread. Sets the warning about this edge's certificates. */
 void courier_set_expiry(struct courier *c, const struct net_expiry *own);
 /* Any thread. Ends deliveries that are under way, then gives the lease back. A second call ends it

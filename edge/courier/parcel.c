@@ -116,6 +116,7 @@ void parcel_close(struct parcel *p)
     free(p->items);
     free(p->rows);
     free(p->body);
+    free(p->server.ca_file);
     explicit_bzero(p->address, sizeof p->address);
 }
 
@@ -163,12 +164,22 @@ static void message_id(const struct parcel *p, char out[ID_TEXT])
                  (unsigned)p->rows[p->n - 1].item, p->n);
 }
 
-/* Plain HTTP is for listed addresses only. */
 static bool may_connect(void *arg, const struct sockaddr *address)
 {
     const struct parcel *p = arg;
-    return address_is_listed(&p->sender->config->allowed, address) ||
-           (strncmp(p->address, "https://", 8) == 0 && address_is_public(address));
+    return courier_config_allows(p->sender->config, p->address, address);
+}
+
+/* A reload may free the configuration during the delivery. */
+static bool copy_ca_file(struct parcel *p)
+{
+    const char *file = p->sender->config->ca_file;
+    free(p->server.ca_file);
+    p->server.ca_file = NULL;
+    if (file == NULL)
+        return true;
+    p->server.ca_file = strdup(file);
+    return p->server.ca_file != NULL;
 }
 
 /* s: NULL for receivers that check no signature. */
@@ -182,7 +193,8 @@ static int post(struct parcel *p, const char *id, const struct format_signature 
     p->server.base_url = p->address;
     p->server.may_connect = may_connect;
     p->server.may_arg = p;
-    p->server.ca_file = p->sender->config->ca_file;
+    if (!copy_ca_file(p))
+        return -ENOMEM;
     p->server.connect_timeout_ms = p->server.first_byte_timeout_ms = limit_ms;
     p->server.idle_timeout_ms = p->server.request_timeout_ms = limit_ms;
     const struct fetch_request request = {

@@ -13,7 +13,7 @@ enum { FIELD_TEXT = VAULT_TEXT_MAX + 80, DATE_TEXT = 64 };
 
 struct smtp_mail {
     uv_loop_t *loop;
-    const struct courier_config *config;
+    struct courier_config *config;
     void (*done)(void *arg, const struct verdict *how);
     void *arg;
     char *password, *to, *id, *subject, *text, *html;
@@ -82,22 +82,27 @@ static int attempt(struct smtp_mail *m)
 
 int smtp_send(const struct smtp_order *order, struct smtp_mail **out)
 {
+    if (order->config->smtp == NULL) /* A reload has removed it while the mail waited. */
+        return -EDESTADDRREQ;
     if (!address_is_one_word(order->to))
         return -EINVAL;
     struct smtp_mail *m = malloc(sizeof *m);
     if (m == NULL)
         return -ENOMEM;
     *m = (struct smtp_mail){.loop = order->loop,
-                            .config = order->config,
+                            .config = courier_config_copy(order->config),
                             .done = order->done,
                             .arg = order->arg,
                             .password = strdup(order->password),
                             .to = strdup(order->to),
-                            .id = strdup(order->id),
-                            .subject = format_mail_subject(order->letter),
-                            .text = format_mail_text(order->letter),
-                            .html = format_mail_html(order->letter)};
-    const bool whole = m->password && m->to && m->id && m->subject && m->text && m->html;
+                            .id = strdup(order->id)};
+    bool whole = m->config && m->password && m->to && m->id;
+    if (order->letter != NULL) {
+        m->subject = format_mail_subject(order->letter);
+        m->text = format_mail_text(order->letter);
+        m->html = format_mail_html(order->letter);
+        whole = whole && m->subject && m->text && m->html;
+    }
     const int rc = whole ? attempt(m) : -ENOMEM;
     if (rc < 0)
         smtp_free(m);
@@ -116,6 +121,7 @@ void smtp_free(struct smtp_mail *m)
     base_typed_free(m->to);
     base_typed_free(m->text); /* it may have a link that signs in */
     base_typed_free(m->html);
+    courier_config_free(m->config);
     free(m->id);
     free(m->subject);
     free(m);

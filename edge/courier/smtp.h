@@ -15,12 +15,12 @@
 
 struct smtp_order {
     uv_loop_t *loop;
-    /* The configuration must name an SMTP server, and must outlive the mail. */
-    const struct courier_config *config;
+    const struct courier_config *config; /* It is copied. */
     const char *password; /* This is the password of config->smtp_user. */
     const char *to;
     /* This is the part of the Message-ID before the @. A retry must use the same id. */
     const char *id;
+    /* Without a letter, nothing is sent: the server only has to accept the login and the sender. */
     const struct letter *letter;
     /* This callback gets the result, and must call smtp_free. */
     void (*done)(void *arg, const struct verdict *how);

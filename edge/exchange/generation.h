@@ -32,8 +32,8 @@
 struct edge_generation {
     _Atomic unsigned references;
     /* This is the configuration that the generation was loaded from. Read only the reloadable
-     * settings from it: `guard`, `batches`, and the billing secrets. Generations that differ only in
-     * their shared providers have the same one. */
+     * settings from it: `guard`, `batches`, `courier`, `people`, `sso`, and the billing secrets.
+     * Generations that differ only in their shared providers have the same one. */
     struct edge_config *config;
     struct edge_targets *targets; /* These are the file's targets, merged with the shared ones. */
     struct edge_merged *merged;   /* This is NULL if the edge has no providers_key. */

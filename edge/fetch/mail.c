@@ -137,6 +137,8 @@ static void run(void *arg)
 {
     struct fetch_mail *m = arg;
     const CURLcode code = curl_easy_perform(m->easy);
+    if (m->mime == NULL)
+        m->end.taken = code == CURLE_OK;
     if (!m->end.taken && m->end.code == 0)
         explain(m, code);
     uv_async_send(&m->over);
@@ -197,6 +199,23 @@ static int set_envelope(struct fetch_mail *m, const struct fetch_mail_request *r
     curl_easy_setopt(e, CURLOPT_HTTPHEADER, m->fields);
     curl_easy_setopt(e, CURLOPT_MAIL_RCPT, m->recipients);
     return 0;
+}
+
+/* Without content, libcurl logs in, sends this one command, and quits. */
+static int set_only_sender(struct fetch_mail *m, const struct fetch_mail_request *r)
+{
+    char command[FETCH_MAIL_WORDS];
+    (void)snprintf(command, sizeof command, "MAIL FROM:<%s>", r->from);
+    curl_easy_setopt(m->easy, CURLOPT_NOBODY, 1L);
+    return set_text(m->easy, CURLOPT_CUSTOMREQUEST, command) ? 0 : -ENOMEM;
+}
+
+static int set_message(struct fetch_mail *m, const struct fetch_mail_request *r)
+{
+    if (r->text == NULL)
+        return set_only_sender(m, r);
+    const int rc = set_envelope(m, r);
+    return rc == 0 ? set_content(m, r) : rc;
 }
 
 static int set_server(struct fetch_mail *m, const struct fetch_mail_request *r)
@@ -267,9 +286,7 @@ int fetch_mail_start(uv_loop_t *loop, const struct fetch_mail_request *request,
     m->easy = curl_easy_init();
     int rc = m->easy != NULL ? set_server(m, request) : -ENOMEM;
     if (rc == 0)
-        rc = set_envelope(m, request);
-    if (rc == 0)
-        rc = set_content(m, request);
+        rc = set_message(m, request);
     if (rc == 0)
         rc = uv_async_init(loop, &m->over, on_over);
     if (rc < 0) {

@@ -36,6 +36,7 @@ struct fetch_mail_request {
     const char *from, *to;       /* These envelope addresses have no display names. */
     /* Each header has the form "Name: value". A NULL ends the list. */
     const char *fields[FETCH_MAIL_FIELDS];
+    /* If `text` is NULL, the dialogue ends after the sender, and counts as taken if that passes. */
     const char *text, *html;
     /* This timeout covers the SMTP dialogue up to the transfer of the content. */
     int64_t timeout_ms;

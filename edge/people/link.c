@@ -78,7 +78,7 @@ static void on_sent(void *arg, const struct verdict *how)
 static int send_letter(struct people_mail *m)
 {
     struct people *p = m->people;
-    const struct edge_config *config = p->port->config;
+    const struct edge_config *config = p->port->reloaded;
     const struct courier_secret_files file = {.smtp_password = config->courier.files.smtp_password};
     struct letter *l = malloc(sizeof *l);
     if (l == NULL)
@@ -174,7 +174,7 @@ static bool ask_ledger(struct admin_call *c, const char *address, bool sign_up)
     c->command.head.kind = PROTO_CMD_link_ask;
     vault_proof(admin_call_vault(c), &v->vault);
     vault_address_id(admin_call_vault(c), proto_str_of(address), &v->person);
-    v->sign_up = sign_up && edge_people_may_sign_up(&c->port->config->people, address);
+    v->sign_up = sign_up && edge_people_may_sign_up(&c->port->reloaded->people, address);
     m->domain_closed = sign_up && !v->sign_up;
     m->attempt = c->attempt;
     if (edge_service_submit(p->service, &c->command, on_asked, m))
@@ -186,7 +186,7 @@ static bool ask_ledger(struct admin_call *c, const char *address, bool sign_up)
 static void serve(struct admin_call *c, bool sign_up)
 {
     char address[PROTO_ADDRESS_MAX + 1];
-    if (c->port->config->courier.smtp == NULL) {
+    if (c->port->reloaded->courier.smtp == NULL) {
         admin_call_fail(c, 404, "mail_off",
                         "no mail is sent from here: use your password, or ask the operator for a "
                         "link");

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/people/people.h"
 
+#include "edge/exchange/context.h"
+#include "edge/exchange/generation.h"
 #include "edge/people/link.h"
 #include "edge/people/password.h"
 #include "edge/people/sign_up.h"
@@ -9,7 +11,7 @@
 
 static void serve_methods(struct admin_call *c)
 {
-    const struct edge_config *config = c->port->config;
+    const struct edge_config *config = c->port->reloaded;
     const bool on = config->people.enabled;
     yyjson_mut_obj_add_bool(c->doc, c->out, "password", on);
     yyjson_mut_obj_add_bool(c->doc, c->out, "link", on && config->courier.smtp != NULL);
@@ -37,6 +39,7 @@ static int open_people(void *own, struct edge_service *s)
     struct people *p = s->port->people = own;
     p->service = s;
     p->port = s->port;
+    p->generation = edge_generation_take(s->ctx->view->generation);
     p->secrets = s->port->config->courier.secrets;
     people_prover_init(&p->prover, s->loop);
     people_throttle_init(&p->failures, PEOPLE_FAILURES_MAX);
@@ -57,12 +60,29 @@ static void on_ready(void *own)
     base_log(BASE_LOG_INFO, "sign_in_ready", NULL);
 }
 
+static void on_reload(void *own, const struct edge_config *fresh)
+{
+    struct people *p = own;
+    if (p->service->closed || !edge_config_has_same_links(p->port->config, fresh))
+        return;
+    edge_generation_release(p->generation);
+    p->generation = edge_generation_take(p->service->ctx->view->generation);
+    if (p->port->reloaded == fresh) /* Only the shared providers have changed. */
+        return;
+    p->port->reloaded = fresh;
+    p->secrets = fresh->courier.secrets;
+    sso_forget(p);
+}
+
 static void close_people(void *own)
 {
     struct people *p = own;
     people_prover_close(&p->prover);
     people_links_close(p);
     sso_close(p);
+    p->port->reloaded = p->port->config;
+    edge_generation_release(p->generation);
+    p->generation = NULL;
 }
 
 struct edge_service people_service = {
@@ -84,6 +104,7 @@ struct edge_service people_service = {
     .open = open_people,
     .check = check,
     .on_ready = on_ready,
+    .on_reload = on_reload,
     .is_idle = people_links_are_idle,
     .close = close_people,
 };

@@ -58,7 +58,7 @@ bool people_call_address(struct admin_call *c, char out[PROTO_ADDRESS_MAX + 1])
 
 bool people_call_may_sign_up(struct admin_call *c, const char *address)
 {
-    const struct edge_people_config *config = &c->port->config->people;
+    const struct edge_people_config *config = &c->port->reloaded->people;
     if (address != NULL ? edge_people_may_sign_up(config, address) : config->sign_up)
         return true;
     return admin_call_fail(c, 403, "sign_up_closed", "sign-up is closed: ask for an invitation");

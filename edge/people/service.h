@@ -23,7 +23,8 @@ extern struct edge_counter people_events;
 struct people {
     struct edge_admin *port;
     struct edge_service *service;
-    struct sso *sso; /* This is NULL if no section [sso] is configured. */
+    struct edge_generation *generation; /* This reference keeps port->reloaded alive. */
+    struct sso *sso;
     /* The next two fields belong to password.c. */
     struct people_prover prover;
     struct people_throttle failures;

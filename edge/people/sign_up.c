@@ -76,7 +76,7 @@ void people_sign_up_finish(struct admin_call *c)
     v->person = address.person;
     v->address = admin_copy(c->doc, (struct proto_str){(const char *)address.bytes, address.n});
     v->name = admin_call_seal_name(c, v->name);
-    v->most_a_day = (uint32_t)c->port->config->people.sign_ups_a_day;
+    v->most_a_day = (uint32_t)c->port->reloaded->people.sign_ups_a_day;
     admin_session_make(c, &v->secret);
     admin_call_submit(c, on_founded);
 }

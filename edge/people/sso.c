@@ -4,6 +4,7 @@
 #include "edge/dialect/json.h"
 #include "edge/people/sso_use.h"
 #include "proto/base/clock.h"
+#include "proto/base/url.h"
 #include "proto/http/response.h"
 
 #include <errno.h>
@@ -25,16 +26,19 @@ static const char *given(const struct admin_call *c, const char *name)
 
 int sso_open(struct people *p)
 {
-    const unsigned n = p->port->config->sso.n;
-    if (n == 0)
-        return 0;
-    struct sso *sso = calloc(1, sizeof *sso + n * sizeof *sso->known);
+    struct sso *sso = calloc(1, sizeof *sso);
     if (sso == NULL || fetch_new(&sso->fetcher, p->service->loop, SSO_REQUESTS_MAX) < 0) {
         free(sso);
         return -ENOMEM;
     }
     p->sso = sso;
     return 0;
+}
+
+void sso_forget(struct people *p)
+{
+    for (unsigned i = 0; i < p->port->reloaded->sso.n; i++)
+        p->sso->known[i].until_ms = 0;
 }
 
 void sso_close(struct people *p)
@@ -49,7 +53,7 @@ void sso_close(struct people *p)
 
 void sso_list(struct admin_call *c)
 {
-    const struct sso_config *config = &c->port->config->sso;
+    const struct sso_config *config = &c->port->reloaded->sso;
     yyjson_mut_val *list = yyjson_mut_obj_add_arr(c->doc, c->out, "sso");
     for (unsigned i = 0; i < config->n; i++) {
         yyjson_mut_val *row = yyjson_mut_arr_add_obj(c->doc, list);
@@ -133,7 +137,7 @@ static bool has_state_of(const char *query, const char *name)
 
 /* Each section has its own URL, and the state names the section. So one org's provider cannot get
  * the code that another one has issued (RFC 9700, section 4.4.2.2). */
-bool sso_callback_reply(struct http_request *req)
+bool sso_callback_reply(struct edge_admin *port, struct http_request *req)
 {
     const char *path = http_request_path(req), *query = http_request_query(req);
     if (http_request_method(req) != HTTP_METHOD_GET ||
@@ -141,6 +145,7 @@ bool sso_callback_reply(struct http_request *req)
         return false;
     char location[OIDC_MESSAGE_MAX];
     struct proto_text t = proto_text_over(location, sizeof location);
+    proto_text_put(&t, base_url_path(port->config->web.url));
     proto_text_put(&t, "/#/sso/");
     const bool passes =
         has_state_of(query, path + strlen(SSO_CALLBACK)) && strlen(query) < t.cap - t.n;

@@ -14,8 +14,10 @@
 
 #include "edge/people/service.h"
 
-/* Allocates p->sso if any section [sso] is configured. Returns 0 or -ENOMEM. */
+/* Allocates p->sso. Returns 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int sso_open(struct people *p);
+/* Empties the cache of discovery documents, because a reload may have changed the sections. */
+void sso_forget(struct people *p);
 void sso_close(struct people *p);
 
 /* Adds the configured identity providers to the JSON response, as the array `sso`. */
@@ -23,6 +25,6 @@ void sso_list(struct admin_call *c);
 void sso_start(struct admin_call *c);
 void sso_finish(struct admin_call *c);
 /* Answers a GET of /sso/callback/NAME. Returns false, without answering, for any other request. */
-bool sso_callback_reply(struct http_request *req);
+bool sso_callback_reply(struct edge_admin *port, struct http_request *req);
 
 #endif

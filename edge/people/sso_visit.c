@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/people/sso_visit.h"
 
+#include "edge/exchange/generation.h"
 #include "proto/base/format.h"
 #include "proto/base/log.h"
 
@@ -15,13 +16,14 @@ static void release(void *own)
     fetch_free(v->fetch);
     yyjson_doc_free(v->answer);
     yyjson_doc_free(v->token);
+    edge_generation_release(v->generation);
     explicit_bzero(v, sizeof *v);
     free(v);
 }
 
 struct sso_visit *sso_visit_begin(struct admin_call *c, const char *name)
 {
-    const struct sso_config *config = &c->port->config->sso;
+    const struct sso_config *config = &c->port->reloaded->sso;
     unsigned i = 0;
     while (i < config->n && (name == NULL || strcmp(config->section[i]->name, name) != 0))
         i++;
@@ -35,6 +37,7 @@ struct sso_visit *sso_visit_begin(struct admin_call *c, const char *name)
         return NULL;
     }
     v->call = c;
+    v->generation = edge_generation_take(c->port->people->generation);
     v->section = config->section[i];
     c->attempt.sso = v->section->name;
     v->known = &c->port->people->sso->known[i];
@@ -186,6 +189,12 @@ static uint64_t now_ms(const struct sso_visit *v)
     return uv_now(v->call->port->people->service->loop);
 }
 
+/* After a reload, the cache's entry may belong to another provider. */
+static bool may_use_cache(const struct sso_visit *v)
+{
+    return v->generation == v->call->port->people->generation;
+}
+
 static void on_document(struct sso_visit *v)
 {
     char named[SSO_QUOTE_MAX];
@@ -201,13 +210,14 @@ static void on_document(struct sso_visit *v)
         sso_visit_fail(v, 502, "sso_provider", "the provider cannot be used: %s", why);
         return;
     }
-    *v->known = (struct sso_known){v->at, now_ms(v) + SSO_DISCOVERY_S * UINT64_C(1000)};
+    if (may_use_cache(v))
+        *v->known = (struct sso_known){v->at, now_ms(v) + SSO_DISCOVERY_S * UINT64_C(1000)};
     v->discovered(v);
 }
 
 void sso_visit_discover(struct sso_visit *v, sso_step *then)
 {
-    if (now_ms(v) < v->known->until_ms) {
+    if (may_use_cache(v) && now_ms(v) < v->known->until_ms) {
         v->at = v->known->at;
         then(v);
         return;

@@ -36,7 +36,7 @@ struct sso {
     struct sso_known {
         struct oidc_endpoints at;
         uint64_t until_ms; /* The cached endpoints expire at this time of the loop's clock. */
-    } known[];             /* The discovery cache has one entry for each section [sso]. */
+    } known[SSO_SECTIONS_MAX]; /* The discovery cache has one entry for each section [sso]. */
 };
 
 struct sso_visit {
@@ -57,6 +57,7 @@ struct sso_visit {
      * the edge logs the failure, and calls `otherwise` to continue the sign-in. */
     sso_step *otherwise;
     /* The remaining fields are private to sso_visit.c. */
+    struct edge_generation *generation; /* This reference keeps `section` alive. */
     struct sso_known *known;
     struct fetch_server server;
     struct fetch_call *fetch;

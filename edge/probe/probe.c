@@ -6,6 +6,7 @@
 
 #include "edge/probe/findings.h"
 #include "edge/probe/print.h"
+#include "edge/probe/services.h"
 #include "edge/probe/stripe.h"
 #include "edge/target/renewer.h"
 
@@ -137,7 +138,7 @@ static int open_services(struct probe *p, char error[BASE_CONF_ERROR])
         rc = edge_prices_new(&p->ctx.prices, &p->loop, p->ledger);
     if (rc == 0)
         rc = edge_renewer_add(&p->renewer, p->ctx.targets);
-    p->trials = calloc(p->n_trials, sizeof *p->trials);
+    p->trials = calloc(p->n_trials + 1, sizeof *p->trials);
     if (rc == 0 && p->trials == NULL)
         rc = -ENOMEM;
     if (rc < 0)
@@ -164,7 +165,8 @@ int edge_probe_run(const struct edge_config *config, const struct edge_targets *
     struct probe p = {
         .ctx = {.config = config, .targets = targets, .timeout_ms = options->timeout_ms}};
     p.n_trials = choose_targets(&p, options->model);
-    if (p.n_trials == 0) {
+    const bool with_services = !options->model && (config->courier.enabled || config->sso.n > 0);
+    if (p.n_trials == 0 && !with_services) {
         (void)snprintf(error, BASE_CONF_ERROR, "no [route] serves %s",
                        options->model != NULL ? options->model : "any model");
         return -ENOENT;
@@ -185,6 +187,12 @@ int edge_probe_run(const struct edge_config *config, const struct edge_targets *
     if (rc == 0 && config->billing.enabled && options->model == NULL) {
         (void)putchar('\n');
         p.verdicts[PROBE_FAILED] += !probe_stripe(&config->billing, &p.loop, options->timeout_ms);
+    }
+    if (rc == 0 && with_services) {
+        const struct probe_services s = {config, &p.loop, p.ledger, p.ctx.fetcher,
+                                         options->timeout_ms};
+        p.verdicts[PROBE_FAILED] += probe_courier(&s);
+        p.verdicts[PROBE_FAILED] += probe_sso(&s);
     }
     close_services(&p);
     if (!edge_renewer_close(p.renewer))

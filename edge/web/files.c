@@ -30,6 +30,14 @@ bool edge_web_file_reply(struct http_request *req)
     if (file == NULL || (method != HTTP_METHOD_GET && method != HTTP_METHOD_HEAD))
         return false;
 
+    /* The page's links are relative, so that it works under a proxy's path prefix. So a browser
+     * must open it at the top. */
+    const char *mode = http_request_header(req, "sec-fetch-mode");
+    const bool navigates = mode != NULL && strcmp(mode, "navigate") == 0;
+    if (navigates && strcmp(http_request_path(req), "/web/index.html") == 0) {
+        http_reply(req, 307, &(struct http_header){"location", "../"}, 1, "", 0);
+        return true;
+    }
     const struct http_header headers[] = {
         {"content-type", file->type},
         {"etag", file->etag},

@@ -224,7 +224,7 @@ test('F33_a_wrong_section_and_another_vault_are_named', async () => {
     }
     appendFileSync(file('edge-1.conf'), 'show_links = true\n');
     await reload(edge());
-    await edge().waitLine(/restart_needed.*\[people\] show_links/);
+    assert.equal((await from().ok('sign-in/methods')).mail_links_shown, true);
 
     replace(file('other.key'), 'ab'.repeat(32));
     await restart(CONF.replace('vault = vault.key', 'vault = other.key'));

@@ -25,14 +25,14 @@ export class ApiError extends Error {
 export const onRefusal = { forbidden() {}, notFresh: async () => false };
 
 /** Only an operator's address names an organisation. For all others the session does. */
-export const url = (path, query) => `/admin/v1/${path}${queryString({ org: route().query.org, ...query })}`;
+export const url = (path, query) => `admin/v1/${path}${queryString({ org: route().query.org, ...query })}`;
 
 const rowsOf = (lines) => lines.split('\n').filter(Boolean).map((line) => JSON.parse(line));
 
 async function request(address, options, ifSilent) {
     let response, answer;
     try {
-        const isSlow = SLOW_PATHS.some((path) => address.startsWith(`/admin/v1/${path}`));
+        const isSlow = SLOW_PATHS.some((path) => address.startsWith(`admin/v1/${path}`));
         const signal = AbortSignal.timeout(isSlow ? SLOW_TIMEOUT_MS : TIMEOUT_MS);
         response = await fetch(address, { ...options, signal });
         answer = await (response.headers.get('content-type') === 'application/x-ndjson' ? response.text().then(rowsOf) : response.json());

@@ -69,7 +69,7 @@ function toggleMenu({ currentTarget }) {
 const signOut = () => post('session/end', {}, NO_ORG).then(() => leave());
 
 const brand = (note, ...more) => h('div.brand',
-    h('img', { src: '/web/logo.svg', alt: '', width: 32, height: 32 }),
+    h('img', { src: 'web/logo.svg', alt: '', width: 32, height: 32 }),
     h('div', h('strong', 'Holdfast'), h('div.note', note)), more);
 
 const groupOf = (page) => PAGES.slice(0, PAGES.indexOf(page) + 1).findLast(({ group }) => group).group;

@@ -2,6 +2,7 @@
 #include "tools/ctl/setup/reach.h"
 
 #include "proto/base/shipped.h"
+#include "proto/base/url.h"
 #include "tools/ctl/init.h"
 #include "tools/ctl/libcurl.h"
 
@@ -61,14 +62,7 @@ struct disk_path reach_address(const char *prefix, const char *host, uint16_t po
 
 bool reach_host_of(const char *url, char host[REACH_HOST_MAX])
 {
-    const char *at = strstr(url, "://");
-    if (!at)
-        return false;
-    at += 3;
-    const bool six = *at == '[';
-    const size_t n = strcspn(at + six, six ? "]" : ":/");
-    (void)snprintf(host, REACH_HOST_MAX, "%.*s", (int)n, at + six);
-    return n > 0;
+    return base_url_host(url, host, REACH_HOST_MAX);
 }
 
 static size_t on_bytes(char *p, size_t size, size_t n, void *f)

@@ -58,7 +58,7 @@ function askStep() {
             }
             turnTo(step, provenStep(checkProof(await textOf(file.querySelector('input').files[0]), head)));
         },
-    }), sheetFoot(h('a', { href: '/heads' }, 'List of heads'), toSignIn('Go to the dashboard')));
+    }), sheetFoot(h('a', { href: 'heads' }, 'List of heads'), toSignIn('Go to the dashboard')));
     return step;
 }
 

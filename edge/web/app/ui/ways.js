@@ -66,7 +66,7 @@ export function leave(note = '') {
     sessionStorage.clear();
     sessionStorage.setItem('farewell', note);
     dispatchEvent(new Event('leave'));
-    location.replace('/');
+    location.replace('./');
 }
 
 /** @param {object} [more] */

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Compares the certificates of [tls] and [web] with the host names by which clients call the edge.
+ */
+#ifndef HOLDFAST_EDGE_CERTIFICATE_NAMES_H
+#define HOLDFAST_EDGE_CERTIFICATE_NAMES_H
+
+#include "edge/base/config.h"
+
+/* Warns of each certificate that lacks its name. That is no error, because a load balancer may
+ * show clients another certificate. With trusted_proxies that is expected, so nothing is compared. */
+void edge_certificate_names_warn(const struct edge_config *config);
+
+#endif
