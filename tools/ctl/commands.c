@@ -2,6 +2,8 @@
  * The command line of holdfastctl: all commands, and the options that every one of them has.
  */
 #include "tools/ctl/ctl.h"
+
+#include "tools/ctl/setup/expose.h"
 #include "tools/ctl/provider/provider.h"
 
 #include <stdio.h>
@@ -33,7 +35,8 @@ static const struct args_option common[] = {
 static const struct args_command *const by_hand[] = {
     &cmd_setup,  &cmd_run,     &cmd_grow,      &cmd_add_edge, &cmd_init,   &cmd_certs,
     &cmd_status, &cmd_cluster, &cmd_price,     &cmd_web,      &cmd_uuid,   &cmd_vault,
-    &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import, &cmd_provider,
+    &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import,
+    &cmd_expose, &cmd_provider,
     NULL};
 
 static const struct args_exit exits[] = {
@@ -51,6 +54,7 @@ static const struct args_elsewhere elsewhere[] = {
     {"reload", "use 'systemctl reload holdfast-edge', or send SIGHUP to 'holdfastctl run'"},
     {"backup", "see 'holdfast-ledger backup --help'"},
     {"restore", "see 'holdfast-ledger restore --help'"},
+    {"open", "see 'holdfastctl expose --help', and 'holdfastctl web' for the dashboard"},
     {"edge", "see 'holdfastctl add-edge --help'"},
     {"version", "use --version"},
     {"--dir", "here --config names the folder of a setup"},
@@ -71,13 +75,13 @@ static const char overview[] =
     "  calls      Lists single calls, the latest first.\n"
     "  price      Manages the price catalogue.\n\n"
     "more commands, by topic:\n"
-    "  Rules:     org, settings, provider, limit, guardrail, prompt, customer\n"
+    "  Rules:     org, settings, provider, limit, guardrail, prompt, customer, import\n"
     "  Reports:   statement, reconcile, live, facts, gaps, heads, hold, batch\n"
     "  Alerts:    alert, channel, outbox, audit, refusals\n"
     "  Access:    invite, login, logout, whoami, account, token, service\n"
     "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
     "  Selling:   billing, payment, topup, plan\n"
-    "  Machines:  run, grow, add-edge, init, cluster, certs, vault, import, uuid\n"
+    "  Machines:  run, expose, grow, add-edge, init, cluster, certs, vault, uuid\n"
     "See 'holdfastctl COMMAND --help', or 'holdfastctl help all' for the full list.\n";
 
 const struct args_program *ctl_program(void)

@@ -5,7 +5,9 @@
 
 #include "proto/base/log.h"
 #include "proto/base/shipped.h"
+#include "tools/ctl/own_edge.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 static void take_common(struct ctl *c, const struct args *a)
@@ -19,6 +21,23 @@ static void take_common(struct ctl *c, const struct args *a)
     c->timeout_ms = (unsigned)args_number(a, "timeout");
     if (id)
         (void)proto_uuid_parse(proto_str_of(id), &c->command_id);
+}
+
+/* Links are made from the url in ctl.conf, and an operator may have changed only edge.conf. */
+static void warn_of_stale_url(const struct ctl *c)
+{
+    struct own_edge edge;
+    if (!c->conf.web_url[0])
+        return;
+    char *output = yyjson_mut_val_write(c->out, 0, NULL);
+    const bool has_link = output && strstr(output, c->conf.web_url);
+    free(output);
+    if (has_link && own_edge_find(&edge, c->conf.path) &&
+        strcmp(edge.web.url, c->conf.web_url) != 0)
+        (void)fprintf(stderr,
+                      "holdfastctl: warning: links lead to %s, which is [web] url in %s, but "
+                      "edge.conf has %s. 'holdfastctl expose' sets both\n",
+                      c->conf.web_url, c->conf.path, edge.web.url);
 }
 
 static int run(const struct args *a)
@@ -35,6 +54,7 @@ static int run(const struct args *a)
         status = args_refuse(a, "%s", c.error);
     else
         status = ctl_print(&c, status);
+    warn_of_stale_url(&c);
     ctl_close(&c);
     yyjson_mut_doc_free(c.doc);
     return status;

@@ -5,7 +5,9 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/base/typed.h"
+#include "proto/base/url.h"
 #include "tools/ctl/libcurl.h"
+#include "tools/ctl/own_edge.h"
 #include "tools/ctl/session_file.h"
 
 #include <errno.h>
@@ -19,6 +21,10 @@ struct remote {
     struct ctl *c;
     CURL *curl;
     CURLU *url;
+    const char *path;
+    bool has_prefix; /* the path of c->url stands before `path` */
+    struct own_edge own;
+    struct curl_slist connect_to;
     struct base_buf text;    /* of the answer */
     bool exports;            /* the edge writes the lines, and they are printed as they come */
     yyjson_mut_val *filters; /* of --follow */
@@ -107,13 +113,46 @@ static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
     return base_buf_add(&r->text, p, n) == 0 ? n : 0;
 }
 
+/* A proxy may serve the edge under the path of c->url. */
+static void set_path(struct remote *r, const char *path)
+{
+    char whole[2 * PARAMETER_MAX];
+    const char *prefix = base_url_path(r->c->url);
+    const int n = (int)(session_file_base(r->c->url).n - (uint32_t)(prefix - r->c->url));
+    (void)snprintf(whole, sizeof whole, "%.*s%s", n, prefix, path);
+    libcurl.url_set(r->url, CURLUPART_PATH, whole, 0);
+    r->path = path;
+    r->has_prefix = n > 0;
+}
+
+static void drop_prefix(struct remote *r)
+{
+    libcurl.url_set(r->url, CURLUPART_PATH, r->path, 0);
+    r->has_prefix = false;
+}
+
+/* The public name may not resolve on this machine, and the proxy may not run yet. */
+static void go_to_own_edge(struct remote *r)
+{
+    struct own_port *web = &r->own.web;
+    libcurl.url_set(r->url, CURLUPART_URL, web->local_url, 0);
+    drop_prefix(r);
+    r->connect_to.data = web->connect_to;
+    libcurl.easy_setopt(r->curl, CURLOPT_CONNECT_TO, &r->connect_to);
+    libcurl.easy_setopt(r->curl, CURLOPT_PROXY, "");
+    if (web->ca[0])
+        libcurl_trust(r->curl, web->ca);
+    else if (web->cert[0])
+        libcurl_trust(r->curl, web->cert);
+}
+
 static int prepare(struct remote *r, const char *path)
 {
     const char *authority = getenv("SSL_CERT_FILE");
     if (!r->curl || !r->url || libcurl_set_url(r->url, r->c->url) == LIBCURL_UNSAFE)
         return ctl_fail(r->c, CTL_USAGE, "usage",
                         "--url: expected https://HOST, or http:// on loopback");
-    libcurl.url_set(r->url, CURLUPART_PATH, path, 0);
+    set_path(r, path);
     libcurl.easy_setopt(r->curl, CURLOPT_CURLU, r->url);
     libcurl.easy_setopt(r->curl, CURLOPT_WRITEFUNCTION, on_bytes);
     libcurl.easy_setopt(r->curl, CURLOPT_WRITEDATA, r);
@@ -124,6 +163,8 @@ static int prepare(struct remote *r, const char *path)
         libcurl.easy_setopt(r->curl, CURLOPT_PROXY, "");
     if (authority && authority[0])
         libcurl_trust(r->curl, authority);
+    if (r->c->url == r->c->conf.web_url && own_edge_find(&r->own, r->c->conf.path))
+        go_to_own_edge(r);
     libcurl.easy_setopt(r->curl, CURLOPT_HTTPHEADER, &same_origin);
     if (r->is_public)
         return CTL_OK;
@@ -164,6 +205,10 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
     if (!code || !message)
         return ctl_fail(c, CTL_UNAVAILABLE, "protocol",
                         "%s: status %ld, and no answer of the admin API", c->url, status);
+    if (r->has_prefix && strcmp(code, "unknown_path") == 0) { /* no proxy has removed it */
+        drop_prefix(r);
+        return perform(r, parameters, lost, answer);
+    }
     if (r->by_session && strcmp(code, proto_code_name(PROTO_UNAUTHENTICATED)) == 0)
         message = "your session has ended: sign in again with 'holdfastctl login'";
     return ctl_fail(c,

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/session_file.h"
 
+#include "proto/base/url.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,11 +42,23 @@ bool session_file_url(char url[SESSION_URL_MAX])
     return stored;
 }
 
-/* "https://a.example.com" of "https://a.example.com/#/keys". The API's paths replace the rest. */
 static struct proto_str origin_of(const char *url)
 {
-    const char *slashes = strstr(url, "://"), *host = slashes ? slashes + 3 : url;
-    return (struct proto_str){url, (uint32_t)(host - url) + (uint32_t)strcspn(host, "/#?")};
+    return (struct proto_str){url, (uint32_t)(base_url_path(url) - url)};
+}
+
+struct proto_str session_file_base(const char *url)
+{
+    static const char *const own_paths[] = {"/admin/v1", "/scim/v2", "/web/index.html"};
+    const char *path = base_url_path(url), *end = path + strcspn(path, "?#");
+    for (size_t i = 0; i < sizeof own_paths / sizeof *own_paths; i++) {
+        const char *found = strstr(path, own_paths[i]);
+        if (found && found < end)
+            end = found;
+    }
+    while (end > path && end[-1] == '/')
+        end--;
+    return (struct proto_str){url, (uint32_t)(end - url)};
 }
 
 bool session_file_read(const char *url, char cookie[CTL_COOKIE_MAX])
@@ -68,9 +82,9 @@ int session_file_begin(struct session_draft *d)
 
 int session_file_finish(struct session_draft *d, const char *url, const char *cookie)
 {
-    const struct proto_str origin = origin_of(url);
+    const struct proto_str base = session_file_base(url);
     const bool stored = cookie &&
-                        dprintf(d->fd, "%.*s\n%s\n", (int)origin.n, origin.p, cookie) > 0 &&
+                        dprintf(d->fd, "%.*s\n%s\n", (int)base.n, base.p, cookie) > 0 &&
                         rename(d->draft, d->path) == 0;
     const int rv = stored || !cookie ? 0 : -errno;
     if (!stored)

@@ -33,4 +33,8 @@ __attribute__((warn_unused_result)) int session_file_begin(struct session_draft 
  * NULL, it only deletes the draft. Returns 0 or a negative errno. */
 int session_file_finish(struct session_draft *d, const char *url, const char *cookie);
 
+/* Returns the part of a pasted URL that leads to the edge: the origin, and a proxy's path prefix.
+ * For "https://example.com/holdfast/#/keys", that is "https://example.com/holdfast". */
+struct proto_str session_file_base(const char *url);
+
 #endif

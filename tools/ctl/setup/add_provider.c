@@ -42,13 +42,18 @@ void setup_note_edge_conf(struct setup *s, const char *dir)
     out_text(s->c, s->record, HASH_FIELD, hash_of_edge_conf(dir).text);
 }
 
+bool setup_edge_conf_is_noted(const struct setup *s)
+{
+    const char *noted = setup_text(s->record, HASH_FIELD);
+    return noted[0] && strcmp(noted, hash_of_edge_conf(s->place.dir).text) == 0;
+}
+
 static bool is_as_first_written(const struct setup *s)
 {
     if (setup_has_other_edges(s) || setup_shares(s))
         return false;
-    const char *noted = setup_text(s->record, HASH_FIELD);
     const bool began_local = yyjson_mut_obj_get(s->record, "models") != NULL;
-    return began_local && noted[0] && strcmp(noted, hash_of_edge_conf(s->place.dir).text) == 0;
+    return began_local && setup_edge_conf_is_noted(s);
 }
 
 /* After the first setup, the providers' variables often lead clients to the edge. */
@@ -59,9 +64,10 @@ static int refuse_own_url(struct setup *s, const struct setup_stands *stands, en
     char host[REACH_HOST_MAX] = "", own_host[REACH_HOST_MAX] = "";
     (void)reach_host_of(url, host);
     (void)reach_host_of(stands->url.text, own_host);
-    const struct disk_path own_port = disk_format("%s/", strrchr(stands->url.text, ':'));
+    const struct disk_path own_port = disk_format("%s/", strrchr(stands->own_url.text, ':'));
     const bool is_here = reach_is_loopback(host) || strcmp(host, own_host) == 0;
-    if (!is_here || !strstr(url, own_port.text))
+    const bool is_public = strstr(url, disk_format("%s/", stands->url.text).text) == url;
+    if (!is_public && (!is_here || !strstr(url, own_port.text)))
         return CTL_OK;
     return ctl_fail(s->c, CTL_USAGE, "usage",
                     "%s is Holdfast's own URL, not that of %s: unset $%s, or give another --%s",

@@ -5,6 +5,7 @@
  * The log keeps naming node 1 by its address on loopback. That does no harm: a node takes an
  * address from the log only if its cluster.conf lacks it.
  */
+#include "tools/ctl/setup/expose.h"
 #include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/owner.h"
@@ -23,8 +24,10 @@ struct grow {
     unsigned own;           /* this machine's node */
     unsigned machine;       /* the node whose folder is being written */
     bool on_loopback;       /* this machine's edge */
+    struct own_edge edge;   /* the same */
+    char public_host[2][REACH_HOST_MAX];
     char hosts[INIT_LIST_TEXT], names[INIT_LIST_TEXT];
-    const char *name[INIT_LIST_MAX]; /* of --web-hosts */
+    const char *name[INIT_LIST_MAX + 2]; /* of --web-hosts, and the public ones */
     int n_names;
 };
 
@@ -91,6 +94,19 @@ static int read_ports(struct grow *g)
     return CTL_OK;
 }
 
+/* Every edge's certificate gets the names by which colleagues call this one. */
+static int read_public_hosts(struct grow *g)
+{
+    char why[BASE_CONF_ERROR];
+    if (own_edge_read(&g->edge, g->place.dir, why) != 0)
+        return ctl_fail(g->c, CTL_USAGE, "config", "%s", why);
+    const char *const urls[] = {g->edge.web.url, g->edge.api.url};
+    for (unsigned i = 0; g->edge.exposed && i < 2; i++)
+        if (reach_host_of(urls[i], g->public_host[i]) && reach_is_host(g->public_host[i]))
+            g->name[g->n_names++] = g->public_host[i];
+    return CTL_OK;
+}
+
 /* ---- the files ---- */
 
 /* Only a web certificate names a host, so only it is made again. So is one that cannot be read:
@@ -99,7 +115,7 @@ static int issue(struct grow *g, enum certs_kind kind, const char *prefix, unsig
 {
     static struct certs_files files;
     struct certs_error why;
-    const char *hosts[SETUP_HOSTS_MAX + 1] = {g->plan.node_host[n - 1]};
+    const char *hosts[SETUP_HOSTS_MAX + 3] = {g->plan.node_host[n - 1]};
     const struct disk_path dir = disk_path(g->place.dir, "certs");
     const struct certs_options options = {.dir = dir.text,
                                           .hosts = hosts,
@@ -120,14 +136,19 @@ static int issue(struct grow *g, enum certs_kind kind, const char *prefix, unsig
     return rv;
 }
 
-/* Lets the edge of machine n serve API and dashboard to other machines, with TLS. */
+/* Lets the edge of machine n serve API and dashboard to other machines, with TLS. The public URLs
+ * and the operator's certificate from `expose` stay. */
 static int open_edge(struct grow *g, const char *dir, unsigned n)
 {
     const char *host = g->plan.node_host[n - 1];
     const char *listen = handover_listen_host(host);
-    const struct disk_path cert = disk_format("certs/edge-%u-web.crt", n);
-    const struct disk_path key = disk_format("certs/edge-%u-web.key", n);
-    const struct disk_path url = reach_address("https://", host, g->plan.web_port);
+    struct disk_path cert = disk_format("certs/edge-%u-web.crt", n);
+    struct disk_path key = disk_format("certs/edge-%u-web.key", n);
+    struct disk_path url = reach_address("https://", host, g->plan.web_port);
+    if (g->edge.exposed)
+        url = disk_format("%s", g->edge.web.url);
+    if (g->edge.exposed && strstr(g->edge.web.cert, "certs/" EXPOSE_PUBLIC_FILE))
+        cert = key = disk_path("certs", EXPOSE_PUBLIC_FILE);
     const int rv = INI_SET(g->c, dir, "ctl.conf", {"web", "url", url.text});
     if (rv != CTL_OK)
         return rv;
@@ -242,6 +263,12 @@ static void report(struct grow *g, bool opens)
         handover_step_update_edges(c, next, &g->place);
     handover_step(c, next, "Copy each folder to its machine. It has secrets");
     handover_step(c, next, "There, one machine at a time: sudo holdfastctl setup --join FOLDER");
+    if (g->edge.proxied)
+        handover_step(c, next,
+                      "This edge stays behind its proxy, which does not know the new edges. To "
+                      "give each a proxy, repeat 'holdfastctl expose' there");
+    if (g->edge.exposed)
+        out_text(c, c->out, "url", g->edge.web.url);
 }
 
 static int run(void *ctx, const struct args *a)
@@ -256,8 +283,11 @@ static int run(void *ctx, const struct args *a)
     if (rv == CTL_OK)
         rv = read_ports(&g);
     if (rv == CTL_OK)
+        rv = read_public_hosts(&g);
+    if (rv == CTL_OK)
         rv = write_machines(&g);
-    const bool opens = args_given(a, "open-edge") && (g.on_loopback || args_given(a, "force"));
+    const bool opens = args_given(a, "open-edge") && !g.edge.proxied &&
+                       (g.on_loopback || args_given(a, "force"));
     if (rv == CTL_OK && opens)
         rv = issue(&g, CERTS_KIND_WEB, "edge-", g.own);
     rights_restore_for_top(&g.place);

@@ -41,6 +41,7 @@ const struct args_command cmd_run = {
     .exits = exits,
     .notes = "It is for machines and containers without systemd. A program that ends is started "
              "again after 0.25 to 10 seconds, unless its configuration or its data were refused. "
-             "SIGHUP is passed on. SIGTERM or Ctrl-C lets the edge finish its calls, and then "
+             "SIGHUP is passed on, and SIGUSR1 restarts the edge. "
+             "SIGTERM or Ctrl-C lets the edge finish its calls, and then "
              "stops the node. A second one does not wait for the calls.",
     .example = "holdfastctl run"};

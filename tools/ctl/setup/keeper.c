@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The file run.lock has two locks. The keeper alone holds that of byte 0, which names its process.
+ * The file run.lock has three locks. The keeper alone holds that of byte 0, which names its process.
  * Its children inherit that of byte 1: so after a keeper was killed, the next one can wait until
- * they are gone.
+ * they are gone. From byte 2 on, the keeper locks one more byte at each start of its edge. That
+ * shows other commands when a restart is done.
  */
 #include "tools/ctl/setup/keeper.h"
 
@@ -24,6 +25,7 @@ enum {
     WATCH_MS = 20,
     IDLE_MS = 60000,
     DAY_S = 86400,
+    STARTS_BYTE = 2,
 };
 
 /* As in the units: RestartPreventExitStatus, TimeoutStopSec. */
@@ -43,6 +45,7 @@ static sigset_t awaited(void)
     (void)sigaddset(&set, SIGTERM);
     (void)sigaddset(&set, SIGINT);
     (void)sigaddset(&set, SIGHUP);
+    (void)sigaddset(&set, SIGUSR1);
     (void)sigaddset(&set, SIGCHLD);
     return set;
 }
@@ -83,9 +86,9 @@ static int open_lock(const struct place *p, int flags)
     return -1;
 }
 
-static struct flock find_lock(const struct place *p)
+static struct flock find_lock(const struct place *p, off_t byte)
 {
-    struct flock lock = lock_of(0);
+    struct flock lock = lock_of(byte);
     const int fd = open_lock(p, O_RDONLY);
     if (fd < 0 || fcntl(fd, F_GETLK, &lock) != 0)
         lock.l_type = F_UNLCK;
@@ -96,13 +99,36 @@ static struct flock find_lock(const struct place *p)
 
 bool keeper_is_taken(const struct place *p)
 {
-    return find_lock(p).l_type != F_UNLCK;
+    return find_lock(p, 0).l_type != F_UNLCK;
 }
 
 bool keeper_reload(const struct place *p)
 {
-    const struct flock lock = find_lock(p);
+    const struct flock lock = find_lock(p, 0);
     return lock.l_type != F_UNLCK && lock.l_pid > 0 && kill(lock.l_pid, SIGHUP) == 0;
+}
+
+/* A keeper of 0.13.0 or earlier lacks that lock, and the signal would kill it. */
+bool keeper_restart_edge(const struct place *p)
+{
+    const struct flock before = find_lock(p, STARTS_BYTE);
+    const uint64_t until_ms = base_mono_ms() + parts[KEEPER_EDGE].stop_ms;
+    if (before.l_type == F_UNLCK || before.l_pid <= 0 || kill(before.l_pid, SIGUSR1) != 0)
+        return false;
+    while (keeper_is_taken(p) && base_mono_ms() < until_ms) {
+        if (find_lock(p, STARTS_BYTE).l_len > before.l_len)
+            return true;
+        (void)usleep(WATCH_MS * 1000);
+    }
+    return false;
+}
+
+static void count_start(struct keeper *k, enum keeper_part part)
+{
+    struct flock lock = lock_of(STARTS_BYTE);
+    lock.l_len = ++k->child[part].starts;
+    if (part == KEEPER_EDGE)
+        (void)fcntl(k->lock, F_SETLK, &lock);
 }
 
 static int take_locks(struct ctl *c, const struct place *p, int fd)
@@ -169,7 +195,9 @@ static void ended(struct keeper *k, enum keeper_part part, int status)
     child->status = status;
     child->pause_ms = pause_ms < PAUSE_MAX_MS ? pause_ms : PAUSE_MAX_MS;
     child->again_ms = is_final(part, status) ? 0 : now_ms + child->pause_ms;
-    if (k->stop || k->captured > 0)
+    if (child->restarting)
+        child->again_ms = now_ms;
+    if (k->stop || k->captured > 0 || child->restarting)
         return;
     const char *how = status > 128 ? "by signal" : "with status";
     const int number = status > 128 ? status - 128 : status;
@@ -195,9 +223,24 @@ void keeper_start(struct keeper *k, enum keeper_part part)
                                 .keys = part == KEEPER_EDGE};
     k->child[part].started_ms = base_mono_ms();
     k->child[part].again_ms = 0;
+    k->child[part].restarting = false;
     k->child[part].pid = child_start(&child);
+    count_start(k, part);
     if (k->child[part].pid < 0)
         ended(k, part, CHILD_CANNOT_RUN);
+}
+
+/* A second SIGTERM would cut the calls that the edge is finishing. */
+static void restart_edge(struct keeper *k)
+{
+    struct keeper_child *edge = &k->child[KEEPER_EDGE];
+    if (k->stop || edge->restarting || edge->started_ms == 0)
+        return;
+    edge->restarting = true;
+    if (edge->pid > 0)
+        (void)kill(edge->pid, SIGTERM);
+    else
+        edge->again_ms = base_mono_ms();
 }
 
 /* Waits for one signal, at most so long. Returns whether it says stop. */
@@ -216,6 +259,8 @@ static bool take_signal(struct keeper *k, uint64_t ms)
                 ended(k, part, child_status(waited));
     if (number == SIGHUP)
         reload_children(k);
+    if (number == SIGUSR1)
+        restart_edge(k);
     return stop;
 }
 
@@ -279,7 +324,7 @@ static void stop_child(struct keeper *k, enum keeper_part part)
 {
     const struct keeper_child *child = &k->child[part];
     const uint64_t until_ms = base_mono_ms() + parts[part].stop_ms;
-    for (bool send = true; child->pid > 0; send = take_signal(k, 1000))
+    for (bool send = !child->restarting; child->pid > 0; send = take_signal(k, 1000))
         if (send || base_mono_ms() >= until_ms)
             (void)kill(child->pid, base_mono_ms() < until_ms ? SIGTERM : SIGKILL);
 }

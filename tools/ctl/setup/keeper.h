@@ -4,7 +4,7 @@
  * (holdfast-edge, the gateway). An installation has at most one keeper. All functions run on one
  * thread. The keeper also renews certificates (renewal.h), at its start and once a day.
  *
- * keeper_open() blocks SIGTERM, SIGINT, SIGHUP and SIGCHLD. The functions keeper_watch() and
+ * keeper_open() blocks SIGTERM, SIGINT, SIGHUP, SIGUSR1 and SIGCHLD. keeper_watch() and
  * keeper_keep() then wait for these signals explicitly. This works even if the keeper is process 1
  * of a container, where signals have no default action.
  */
@@ -30,7 +30,8 @@ struct keeper {
         int status;          /* The child last exited with this status. */
         uint64_t started_ms; /* The child last started at this time; 0 means never. */
         uint64_t again_ms;   /* The child restarts at this time; 0 means no restart. */
-        unsigned pause_ms;
+        unsigned pause_ms, starts;
+        bool restarting; /* The child was told to stop, and will start again. */
     } child[KEEPER_PARTS];
 };
 
@@ -38,6 +39,9 @@ struct keeper {
 bool keeper_is_taken(const struct place *p);
 /* Sends SIGHUP to that keeper. Returns false if none can be reached. */
 bool keeper_reload(const struct place *p);
+/* Asks that keeper to restart its edge, and waits until the new process has begun. Returns false if
+ * that does not happen. */
+bool keeper_restart_edge(const struct place *p);
 /* Locks the installation, and fails if another keeper holds the lock. If `quiet` is true, the
  * children's output is captured and appears only in an error message. */
 int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool quiet);

@@ -145,7 +145,7 @@ static void add_clients(struct setup *s, const struct setup_stands *t)
         s->place.system ? (struct disk_path){"\"$HOME\"/" CA_COPY} : place_quoted(file.text);
     out_text(c, c->out, "url", t->url.text);
     out_text(c, c->out, "base_url", disk_path(t->url.text, "v1").text);
-    if (t->own_ca || strncmp(setup_text(c->out, "link"), "https:", 6) == 0)
+    if (t->own_ca || (t->web_own_ca && setup_text(c->out, "link")[0]))
         out_text(c, c->out, "ca", file.text);
     if (t->own_ca && s->place.system)
         out_text(c, c->out, "copy_ca",

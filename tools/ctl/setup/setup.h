@@ -121,6 +121,8 @@ int setup_remove_local_route(struct ctl *c, const char *dir, bool *removed);
 int setup_reload_edge(struct ctl *c, const struct place *p, bool *done);
 /* Notes a hash of DIR/edge.conf in the record, by which a later setup sees an edit. */
 void setup_note_edge_conf(struct setup *s, const char *dir);
+/* Returns whether edge.conf still has that hash. */
+bool setup_edge_conf_is_noted(const struct setup *s);
 
 /* ---- recover.c: finds the node's data, or brings them back ---- */
 setup_step setup_check_recovery, setup_check_data;
@@ -154,6 +156,7 @@ struct setup_stands {
     struct disk_path url;     /* Clients call the API at this URL. It is "" if there is no edge. */
     struct disk_path own_url; /* This machine reaches its own edge at this URL. */
     bool own_ca;              /* If true, clients must trust the CA in certs/web-ca.crt. */
+    bool web_own_ca;          /* The same for browsers. */
     /* If true, the edge listens on all addresses, but `url` names only loopback. */
     bool any_address;
     /* If true, the edge runs in a container. The container's host must publish the edge's ports

@@ -22,6 +22,13 @@ static int read_urls(struct base_conf *conf, struct setup_stands *out, char *why
     out->url = reach_address(cert ? "https://" : "http://", named ? known : own, port);
     out->own_ca = cert && strncmp(cert, "certs/edge-", 11) == 0;
     out->any_address = reach_is_any(host) && !named;
+    const char *web_cert = base_conf_get(conf, "web", "cert");
+    out->web_own_ca = web_cert && strncmp(web_cert, "certs/edge-", 11) == 0;
+    const char *public = base_conf_get(conf, "web", "api_url");
+    if (public) { /* A proxy shows clients a certificate of its own. */
+        out->own_ca = out->own_ca && !base_conf_get(conf, "edge", "trusted_proxies");
+        out->url = disk_format("%s", public);
+    }
     return base_conf_bool(conf, "web", "forwarded", &out->forwarded, why);
 }
 

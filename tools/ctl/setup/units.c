@@ -126,6 +126,12 @@ int units_enable(struct ctl *c, const char *unit)
                       (struct child_user){0});
 }
 
+int units_restart(struct ctl *c, const char *unit)
+{
+    return child_need(c, (const char *[]){"systemctl", "restart", unit, NULL},
+                      (struct child_user){0});
+}
+
 int units_reload(struct ctl *c)
 {
     const char *argv[] = {"systemctl", "try-reload-or-restart", UNITS_NODE, UNITS_EDGE, NULL};

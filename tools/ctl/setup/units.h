@@ -27,6 +27,7 @@ int units_check(struct ctl *c, const struct place *p);
 int units_place(struct ctl *c, const struct place *p);
 /* Starts the unit, now and at each boot. */
 int units_enable(struct ctl *c, const char *unit);
+int units_restart(struct ctl *c, const char *unit);
 /* Reloads the node and the edge, if they run. */
 int units_reload(struct ctl *c);
 
