@@ -52,7 +52,10 @@ static bool open_file(struct batch_spool *s)
 {
     if (s->config->spool_dir != NULL)
         return open_in(s, s->config->spool_dir);
-    return open_in(s, access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp");
+    if (open_in(s, access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp"))
+        return true;
+    /* The sandbox of `holdfastctl run` closes that folder if the installation is in it. */
+    return !s->open && errno == EACCES && s->config->state_dir && open_in(s, s->config->state_dir);
 }
 
 bool batch_spool_write(struct batch_spool *s, const char *bytes, size_t n, struct edge_error *error)

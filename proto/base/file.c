@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/base/file.h"
 
+#include "proto/base/broker.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { FIRST_BYTES = 4096 };
 
@@ -34,12 +37,28 @@ static int read_all(FILE *f, size_t max, char **text, size_t *n)
     }
 }
 
+static FILE *open_file(const char *path)
+{
+    FILE *f = fopen(path, "re");
+    if (f || errno != EACCES)
+        return f;
+    const int fd = base_broker_open(path);
+    if (fd < 0) {
+        errno = EACCES;
+        return NULL;
+    }
+    f = fdopen(fd, "r");
+    if (!f)
+        (void)close(fd);
+    return f;
+}
+
 char *base_file_read(const char *path, size_t max, size_t *n)
 {
     char *text = NULL;
     size_t len = 0;
     /* /dev/stdin cannot be opened if it is a socket, as under Node and systemd. */
-    FILE *f = strcmp(path, "/dev/stdin") == 0 ? stdin : fopen(path, "re");
+    FILE *f = strcmp(path, "/dev/stdin") == 0 ? stdin : open_file(path);
     if (!f)
         return NULL;
     (void)setvbuf(f, NULL, _IONBF, 0); /* no second copy of what may be a secret */

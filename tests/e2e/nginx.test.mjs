@@ -13,8 +13,8 @@ import { makeAuthority } from './lib/authority.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { BROWSER, WITH_DASHBOARD, launchBrowser, titled, visit } from './lib/dashboard.mjs';
 import { acts, startFronts } from './lib/fronts.mjs';
-import { nginxCommand, skipWithoutNginx } from './lib/nginx.mjs';
-import { freePorts, root, temporary, trust } from './lib/place.mjs';
+import { skipWithoutNginx, startSite } from './lib/nginx.mjs';
+import { freePorts, root, trust } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { Scim } from './lib/scim.mjs';
 import { Tenant, chat, closingComment, importPrices, post, priced, readLog } from './lib/tenant.mjs';
@@ -41,25 +41,10 @@ async function startRelay(t, port) {
     return { port: server.address().port, cut };
 }
 
-/** The http block has what Debian's nginx.conf sets, but a read timeout of 200 ms in place of nginx's 60 s. */
-async function startRecipe(t, { port, api, web, authority }) {
-    let nginx = null;
-    t.after(() => nginx?.end());
-    const dir = temporary(t, 'holdfast-nginx-');
-    writeFileSync(join(dir, 'holdfast.conf'), readFileSync(join(root, 'tools/packaging/nginx/holdfast.conf'), 'utf8')
-        .replace(/\/etc\/\S+fullchain.pem/g, authority.cert).replace(/\/etc\/\S+privkey.pem/g, authority.key)
-        .replaceAll('listen 443', `listen 127.0.0.1:${port}`).replace(':7406;', `:${api};`).replace(':7480;', `:${web};`)
-        .replace('server_name llm.example.com', 'server_name 127.0.0.1').replace('server_name holdfast.example.com', 'server_name localhost'));
-    writeFileSync(join(dir, 'nginx.conf'), `daemon off; master_process off; pid ${dir}/nginx.pid; error_log stderr warn; events {}
-        http {
-            ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((kind) => `${kind}_temp_path ${dir}/${kind};`).join(' ')}
-            access_log off; sendfile on; tcp_nopush on; gzip on; ssl_protocols TLSv1 TLSv1.1 TLSv1.2 TLSv1.3; proxy_read_timeout 200ms;
-            include ${dir}/holdfast.conf;
-        }`);
-    nginx = new Program(nginxCommand, ['-p', dir, '-e', 'stderr', '-c', join(dir, 'nginx.conf')]);
-    await nginx.waitFile(join(dir, 'nginx.pid'));
-    return nginx;
-}
+const startRecipe = (t, { port, api, web, authority }) => startSite(t, readFileSync(join(root, 'tools/packaging/nginx/holdfast.conf'), 'utf8')
+    .replace(/\/etc\/\S+fullchain.pem/g, authority.cert).replace(/\/etc\/\S+privkey.pem/g, authority.key)
+    .replaceAll('listen 443', `listen 127.0.0.1:${port}`).replace(':7406;', `:${api};`).replace(':7480;', `:${web};`)
+    .replace('server_name llm.example.com', 'server_name 127.0.0.1').replace('server_name holdfast.example.com', 'server_name localhost'));
 
 test('nginx_in_front', { skip: skipWithoutNginx }, async (t) => {
     const cluster = Cluster.make({ after }, { ...WITH_DASHBOARD, initArgs: [...WITH_DASHBOARD.initArgs, '--plain-http'] });

@@ -74,3 +74,23 @@ export async function startNginx(t, upstream, { directives = '', protocols = 'TL
     });
     return { url: `https://127.0.0.1:${port}${pathname.replace(/\/$/, '')}`, ca, port, program, calls };
 }
+
+/**
+ * Starts nginx with a file of conf.d. The http block has what Debian's nginx.conf sets, but a read timeout of 200 ms
+ * in place of nginx's 60 s.
+ */
+export async function startSite(t, text) {
+    let nginx = null;
+    t.after(() => nginx?.end());
+    const dir = temporary(t, 'holdfast-nginx-');
+    writeFileSync(join(dir, 'holdfast.conf'), text.replaceAll(/listen (\d+) /g, 'listen 127.0.0.1:$1 '));
+    writeFileSync(join(dir, 'nginx.conf'), `daemon off; master_process off; pid ${dir}/nginx.pid; error_log stderr warn; events {}
+        http {
+            ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((kind) => `${kind}_temp_path ${dir}/${kind};`).join(' ')}
+            access_log off; sendfile on; tcp_nopush on; gzip on; ssl_protocols TLSv1 TLSv1.1 TLSv1.2 TLSv1.3; proxy_read_timeout 200ms;
+            include ${dir}/holdfast.conf;
+        }`);
+    nginx = new Program(nginxCommand, ['-p', dir, '-e', 'stderr', '-c', join(dir, 'nginx.conf')]);
+    await nginx.waitFile(join(dir, 'nginx.pid'));
+    return nginx;
+}

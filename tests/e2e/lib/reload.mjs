@@ -27,9 +27,9 @@ export function replace(file, text) {
 export const certificateIn = (file) => new X509Certificate(readFileSync(file));
 
 /** A new TLS connection to "HOST:PORT" on loopback. Nothing is verified. pem: a file with a client's certificate and key. */
-export async function connectTo(address, { pem, session } = {}) {
+export async function connectTo(address, { pem, session, host = '127.0.0.1' } = {}) {
     const own = pem && readFileSync(pem);
-    const socket = connect({ host: '127.0.0.1', port: Number(address.split(':').at(-1)), rejectUnauthorized: false, cert: own, key: own, session });
+    const socket = connect({ host, port: Number(address.split(':').at(-1)), rejectUnauthorized: false, cert: own, key: own, session });
     await once(socket, 'secureConnect');
     return socket;
 }

@@ -2,6 +2,7 @@
 #include "tools/ctl/setup/child.h"
 
 #include "tools/ctl/setup/providers.h"
+#include "tools/ctl/setup/sandbox.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -54,6 +55,8 @@ static void become(const struct child *child, const struct groups *groups, pid_t
     for (enum provider_id id = 0; !child->keys && id < PROVIDERS; id++)
         if (provider_facts[id].key_variable)
             (void)unsetenv(provider_facts[id].key_variable);
+    if (child->sandbox && !sandbox_enter(child->sandbox))
+        return;
     (void)sigprocmask(SIG_SETMASK, &blocked, NULL);
     (void)execvp(child->argv[0], (char *const *)child->argv);
 }

@@ -28,6 +28,7 @@ struct child {
     int lock;
     /* If true, the child inherits the environment variables with the providers' API keys. */
     bool keys;
+    const struct sandbox *sandbox; /* This is NULL if the child runs in none. */
 };
 
 /* Starts the child and returns its process id. On failure it returns -1 and sets errno. */

@@ -8,7 +8,6 @@
 #include "proto/base/url.h"
 #include "tools/ctl/setup/owner.h"
 
-#include <arpa/inet.h>
 #include <stdlib.h>
 
 #define HTTPS "https://"
@@ -80,18 +79,12 @@ static int read_port(struct expose *e, const char *flag, uint16_t before, uint16
                     reach_address("", e->listen, *port).text, why);
 }
 
-static bool is_ip(const char *text)
-{
-    struct in6_addr ip;
-    return inet_pton(AF_INET, text, &ip) == 1 || inet_pton(AF_INET6, text, &ip) == 1;
-}
-
 static int read_listen(struct expose *e)
 {
     e->listen = args_text(e->a, "listen");
     if (!e->listen)
         e->listen = usual_listen(e);
-    else if (!is_ip(e->listen))
+    else if (!reach_is_ip(e->listen))
         return refuse(e, "--listen: expected an IP address without a port, not '%s'", e->listen);
     int rv = read_port(e, "port", e->before.api.port, &e->api_port);
     if (rv == CTL_OK)

@@ -5,7 +5,6 @@
 #include "tools/ctl/setup/setup.h"
 #include "tools/ctl/setup/units.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
@@ -41,8 +40,7 @@ int handover_open(struct ctl *c, const struct args *a, struct place *p, yyjson_m
 /* Debian resolves a machine's own name to loopback, so an edge cannot listen on a name. */
 const char *handover_listen_host(const char *host)
 {
-    struct in6_addr ip;
-    if (inet_pton(AF_INET, host, &ip) == 1 || inet_pton(AF_INET6, host, &ip) == 1)
+    if (reach_is_ip(host))
         return host;
     return "0.0.0.0";
 }

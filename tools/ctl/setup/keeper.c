@@ -9,6 +9,7 @@
 #include "proto/base/clock.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/renewal.h"
+#include "tools/ctl/setup/sandbox.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -152,6 +153,26 @@ static int take_locks(struct ctl *c, const struct place *p, int fd)
     return CTL_OK;
 }
 
+/* This is decided before any child runs, so that none can bring about an obstacle. In a system
+ * installation, the secrets that an edge must not read belong to root. */
+static void choose_sandboxes(struct keeper *k, bool quiet)
+{
+    for (enum keeper_part part = 0; part < KEEPER_PARTS; part++) {
+        struct sandbox sandbox;
+        if (!disk_has(k->place->dir, parts[part].conf) || (k->place->system && part == KEEPER_EDGE))
+            continue;
+        sandbox_init(&sandbox, k->place, parts[part].program, parts[part].conf);
+        const char *obstacle = sandbox_obstacle(&sandbox);
+        k->child[part].confined = obstacle == NULL;
+        if (obstacle && !quiet) {
+            say("warning: without a sandbox, a captured node or edge can read all its user's "
+                "secrets in %s. %s has none, because %s. See docs/operate/security.md\n",
+                k->place->dir, parts[part].program, obstacle);
+            quiet = true;
+        }
+    }
+}
+
 int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool quiet)
 {
     const sigset_t set = awaited();
@@ -171,6 +192,8 @@ int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool qui
         rv = owner_make_state(c, p);
     if (rv == CTL_OK)
         renew_daily(k);
+    if (rv == CTL_OK)
+        choose_sandboxes(k, quiet);
     if (rv == CTL_OK && quiet)
         k->captured = child_capture();
     (void)signal(SIGPIPE, SIG_IGN);
@@ -215,12 +238,15 @@ void keeper_start(struct keeper *k, enum keeper_part part)
     const struct disk_path program = disk_path(k->place->bin, parts[part].program);
     const struct disk_path conf = disk_path(k->place->dir, parts[part].conf);
     const int err = k->captured > 0 ? k->captured : STDERR_FILENO;
+    struct sandbox sandbox;
+    sandbox_init(&sandbox, k->place, parts[part].program, parts[part].conf);
     const struct child child = {.argv = (const char *[]){program.text, "--config", conf.text, NULL},
                                 .user = owner_of(k->place),
                                 .out = k->captured > 0 || k->json ? err : STDOUT_FILENO,
                                 .err = err,
                                 .lock = k->lock,
-                                .keys = part == KEEPER_EDGE};
+                                .keys = part == KEEPER_EDGE,
+                                .sandbox = k->child[part].confined ? &sandbox : NULL};
     k->child[part].started_ms = base_mono_ms();
     k->child[part].again_ms = 0;
     k->child[part].restarting = false;

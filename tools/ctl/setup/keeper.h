@@ -31,6 +31,7 @@ struct keeper {
         uint64_t started_ms; /* The child last started at this time; 0 means never. */
         uint64_t again_ms;   /* The child restarts at this time; 0 means no restart. */
         unsigned pause_ms, starts;
+        bool confined;   /* The child runs in a sandbox (sandbox.h). */
         bool restarting; /* The child was told to stop, and will start again. */
     } child[KEEPER_PARTS];
 };

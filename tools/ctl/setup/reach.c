@@ -23,6 +23,12 @@ bool reach_is_any(const char *host)
     return strcmp(host, "0.0.0.0") == 0 || strcmp(host, "::") == 0;
 }
 
+bool reach_is_ip(const char *text)
+{
+    struct in6_addr ip;
+    return inet_pton(AF_INET, text, &ip) == 1 || inet_pton(AF_INET6, text, &ip) == 1;
+}
+
 bool reach_is_host(const char *text)
 {
     struct in6_addr six;

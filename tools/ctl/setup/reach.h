@@ -14,6 +14,7 @@ enum { REACH_HOST_MAX = 254, REACH_WHY_MAX = 256 };
 bool reach_is_loopback(const char *host);
 /* Returns whether the host is the wildcard address 0.0.0.0 or ::. */
 bool reach_is_any(const char *host);
+bool reach_is_ip(const char *text);
 /* Returns whether the text is an IP address or a DNS name that is valid in a certificate. */
 bool reach_is_host(const char *text);
 /* Returns why a server cannot listen on this host and port now, or NULL if it can. */
