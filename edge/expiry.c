@@ -29,6 +29,17 @@ static void show_to_a_node(struct ledger_client_config link)
     ledger_client_free(client);
 }
 
+struct net_expiry edge_expiry_of_ports(const struct edge_certificates *certificates,
+                                       const struct edge_config *config)
+{
+    struct net_expiry e = {0};
+    if (certificates->api)
+        net_expiry_note(&e, http_tls_dates(certificates->api), "[tls] in edge.conf");
+    if (config->web.tls)
+        net_expiry_note(&e, http_tls_dates(config->web.tls), "[web] in edge.conf");
+    return e;
+}
+
 bool edge_expiry_look(struct edge_expiry *e, const struct edge_certificates *certificates,
                       const struct edge_config *config)
 {
@@ -39,10 +50,8 @@ bool edge_expiry_look(struct edge_expiry *e, const struct edge_certificates *cer
     net_expiry_note(&e->found, net_keyring_dates(certificates->ledger), "[ledger] in edge.conf");
     if (e->found.ends_s != 0)
         show_to_a_node(config->link);
-    if (certificates->api)
-        net_expiry_note(&e->found, http_tls_dates(certificates->api), "[tls] in edge.conf");
-    if (config->web.tls)
-        net_expiry_note(&e->found, http_tls_dates(config->web.tls), "[web] in edge.conf");
+    const struct net_expiry of_ports = edge_expiry_of_ports(certificates, config);
+    net_expiry_merge(&e->found, &of_ports);
     net_expiry_log(&e->found, &e->log_ms);
     return true;
 }

@@ -19,6 +19,7 @@
 #include "edge/probe/shared.h"
 #include "edge/recovery.h"
 #include "edge/reload.h"
+#include "edge/reporter.h"
 #include "edge/service/service.h"
 #include "edge/trace/exporter.h"
 #include "edge/worker.h"
@@ -136,6 +137,11 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
         edge->n_workers++;
     }
     edge_worker_check_spelling(edge->workers[0]);
+    struct edge_reporter *reporter =
+        edge_reporter_new(&reload->certificates, HOLDFAST_VERSION, port);
+    if (reporter == NULL)
+        return -ENOMEM;
+    edge_worker_report(edge->workers[n - 1], reporter);
     if (edge_worker_open_services(edge->workers[n - 1], false) < 0)
         return -ENOMEM;
     return config->web.host[0] != '\0' ? edge_worker_serve_web(edge->workers[0], error) : 0;

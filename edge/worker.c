@@ -21,6 +21,7 @@
 #include "edge/people/people.h"
 #include "edge/people/sso.h"
 #include "edge/providers/routes.h"
+#include "edge/reporter.h"
 #include "edge/scim/scim.h"
 #include "edge/serve/cors.h"
 #include "edge/serve/health.h"
@@ -55,6 +56,7 @@ struct edge_worker {
     struct batch_desk desk;
     _Atomic(struct edge_view *) offered; /* newer than ctx.view; NULL: none */
     bool checks_spelling, polls_providers;
+    struct edge_reporter *reporter; /* NULL: another worker reports */
     struct edge_admin admin;
     struct edge_admin litellm; /* for LiteLLM's routes on the port for calls */
     struct edge_service *services; /* This list has the services that run on this worker. */
@@ -215,6 +217,8 @@ static void close_all(struct edge_worker *w)
 
 static bool is_drained(const struct edge_worker *w)
 {
+    if (w->reporter != NULL && edge_reporter_is_leaving(w->reporter))
+        return false;
     return w->drained && edge_admin_is_idle(&w->admin) && edge_services_are_idle(w->services);
 }
 
@@ -286,6 +290,8 @@ static void on_tick(uv_timer_t *timer)
         trace_exporter_tick(w->ctx.exporter, w->phase == PHASE_SETTLE);
         edge_sign_in_log_tick(w->phase != PHASE_SERVE);
         edge_services_tick(w->services);
+        if (w->reporter != NULL)
+            edge_reporter_tick(w->reporter, &w->ctx);
         edge_tallies_send(&w->ctx.tallies, w->ctx.ledger, uv_now(&w->loop));
     }
     if (w->phase != PHASE_SERVE)
@@ -304,6 +310,8 @@ static void on_stop(uv_async_t *async)
     http_server_drain(w->server, on_drained, w);
     edge_admin_drain(&w->admin);
     edge_services_drain(w->services);
+    if (w->reporter != NULL)
+        edge_reporter_tick(w->reporter, &w->ctx);
 }
 
 void edge_worker_drain(struct edge_worker *w)
@@ -490,6 +498,11 @@ int edge_worker_open_services(struct edge_worker *w, bool on_web)
     return rc;
 }
 
+void edge_worker_report(struct edge_worker *w, struct edge_reporter *reporter)
+{
+    w->reporter = reporter;
+}
+
 void edge_worker_check_spelling(struct edge_worker *w)
 {
     w->checks_spelling = true;
@@ -517,6 +530,7 @@ void edge_worker_free(struct edge_worker *w)
 {
     uv_loop_close(&w->loop);
     edge_services_free(w->services);
+    edge_reporter_free(w->reporter);
     edge_keys_free(w->ctx.keys);
     edge_scanner_free(w->ctx.scanner);
     edge_keys_free(w->ctx.cleared);

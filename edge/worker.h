@@ -40,6 +40,9 @@ __attribute__((warn_unused_result)) int edge_worker_serve_web(struct edge_worker
                                                               char error[BASE_CONF_ERROR]);
 /* Before the start, for one worker: it logs the names that each new catalogue spells otherwise. */
 void edge_worker_check_spelling(struct edge_worker *w);
+/* Before the start: this worker sends the edge's reports, and frees the reporter. */
+struct edge_reporter;
+void edge_worker_report(struct edge_worker *w, struct edge_reporter *reporter);
 /* Starts the thread. */
 __attribute__((warn_unused_result)) int edge_worker_start(struct edge_worker *w);
 /* A reload, from any thread, but not after edge_worker_drain. The first makes a view for this worker;

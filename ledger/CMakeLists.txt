@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-# From the bottom up: store and core, raft, report, usage, node, copy, migrate, server, main. tests/lint/includes.sh
+# From the bottom up: store and core, raft, report, usage, attention, node, copy, migrate, server, main. tests/lint/includes.sh
 # holds this order.
 add_subdirectory(core)
 add_subdirectory(store)
 add_subdirectory(raft)
 add_subdirectory(usage)
+add_subdirectory(attention)
 
 # The deterministic node: events in, effects out. The simulator links the same library.
 add_library(holdfast_node STATIC
@@ -33,9 +34,9 @@ target_link_libraries(holdfast_ports PUBLIC holdfast_node)
 
 add_executable(holdfast-ledger
     cli.c copy/seed_client.c main.c migrate/command.c prepare.c
-    server/directory.c server/effects.c server/loop.c
+    server/attention.c server/directory.c server/effects.c server/loop.c
     server/certificates.c server/expiry.c server/key_members.c server/memory.c server/usage_repair.c
     server/metrics.c server/seed_port.c server/server.c server/threads.c server/usage.c)
 target_compile_definitions(holdfast-ledger PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
-target_link_libraries(holdfast-ledger PRIVATE holdfast_args holdfast_copy holdfast_ports
+target_link_libraries(holdfast-ledger PRIVATE holdfast_args holdfast_attention holdfast_copy holdfast_ports
                                               holdfast_metrics holdfast_migrate holdfast_usage)

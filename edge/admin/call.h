@@ -69,6 +69,7 @@ struct admin_call {
     const struct admin_operation *op;
     void (*instead)(struct admin_call *c); /* gets the command, unsent. NULL: it is sent */
     int64_t fresh_us;                      /* as in `whoami` */
+    bool sees_providers;                   /* by admin_sees_providers */
     const char *org_text; /* NULL: it names none */
     uint64_t after;
     enum admin_format format; /* 0: one page of JSON */

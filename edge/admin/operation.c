@@ -78,6 +78,8 @@ static bool is_too_early(struct admin_call *c, const struct proto_query *query)
 static void ask(struct admin_call *c)
 {
     c->query = c->task.query;
+    if (c->query.head.kind == PROTO_QUERY_attention && c->sees_providers)
+        c->query.head.of = PROTO_ATTENTION_WITH_CLUSTER;
     c->opened &= proto_uuid_eq(&c->command.head.org, &c->query.head.org); /* once for each org */
     c->command.head.org = c->query.head.org; /* admin_call_ask takes it from there */
     const bool is_report = proto_query_about_usage(c->query.head.kind) && !c->op->shows;
@@ -193,7 +195,8 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
     }
     admin_cause_row(&c->cause, NULL, PROTO_QUERY_whoami, &row);
     c->fresh_us = row.whoami.fresh_us;
-    if (c->op->query == PROTO_QUERY_whoami && admin_sees_providers(c->port->config, &row.whoami))
+    c->sees_providers = admin_sees_providers(c->port->config, &row.whoami);
+    if (c->op->query == PROTO_QUERY_whoami && c->sees_providers)
         yyjson_mut_obj_add_bool(c->doc, c->out, "sees_providers", true);
     if (row.whoami.child != 0)
         admin_call_fail(c, 403, proto_code_name(PROTO_FORBIDDEN),

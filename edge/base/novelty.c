@@ -29,6 +29,7 @@ static const struct family {
 struct counter {
     char first[EDGE_NOVELTY_LABEL_MAX + 1], second[EDGE_NOVELTY_LABEL_MAX + 1];
     int64_t calls;
+    int64_t first_us, last_us;
 };
 
 static struct table {
@@ -75,11 +76,14 @@ bool edge_novelty_count(enum edge_novelty kind, const char *first, const char *s
         struct counter *c = &table->counters[table->n++];
         (void)snprintf(c->first, sizeof c->first, "%s", first);
         (void)snprintf(c->second, sizeof c->second, "%s", second);
+        c->first_us = base_wall_us();
     }
-    if (i < EDGE_NOVELTIES_MAX)
+    if (i < EDGE_NOVELTIES_MAX) {
         table->counters[i].calls++;
-    else
+        table->counters[i].last_us = base_wall_us();
+    } else {
         table->other_calls++;
+    }
     const bool logs = is_new || (i == EDGE_NOVELTIES_MAX && takes_line(table, first, second));
     pthread_mutex_unlock(&lock);
     return logs;
@@ -103,5 +107,41 @@ void edge_novelties_print(struct metrics_text *t)
             put_sample(t, f, c->first, c->second, c->calls);
         put_sample(t, f, "other", "other", table->other_calls);
     }
+    pthread_mutex_unlock(&lock);
+}
+
+static void list_provisional(struct attention_list *list, const struct counter *c)
+{
+    attention_say(list, ATTENTION_provisional_price, c->first, c->first_us,
+                  "Set its price: on the page Models and prices, or with 'holdfastctl price update' "
+                  "or 'holdfastctl price set'.",
+                  "The model %s has no price, and is charged a provisional one, based on %s.",
+                  c->first, c->second);
+}
+
+static void list_uncounted(struct attention_list *list, const struct counter *c)
+{
+    char subject[sizeof c->first + sizeof c->second];
+    (void)snprintf(subject, sizeof subject, "%s %s", c->first, c->second);
+    attention_say(list, ATTENTION_uncounted_usage, subject, c->first_us,
+                  "If it names a model, search or speed, set its price. Otherwise compare the bill "
+                  "with 'holdfastctl reconcile'.",
+                  "The provider %s reports usage that is not charged: %s.", c->first, c->second);
+}
+
+static void list_recent(struct attention_list *list, const struct table *table,
+                        void (*add)(struct attention_list *list, const struct counter *c))
+{
+    const int64_t since_us = base_wall_us() - EDGE_NOVELTY_LISTED_HOURS * INT64_C(3600000000);
+    for (unsigned i = table->n; i-- > 0;)
+        if (table->counters[i].last_us >= since_us)
+            add(list, &table->counters[i]);
+}
+
+void edge_novelties_list(struct attention_list *list)
+{
+    pthread_mutex_lock(&lock);
+    list_recent(list, &tables[EDGE_NOVELTY_PROVISIONAL], list_provisional);
+    list_recent(list, &tables[EDGE_NOVELTY_UNCOUNTED], list_uncounted);
     pthread_mutex_unlock(&lock);
 }

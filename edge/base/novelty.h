@@ -11,10 +11,13 @@
 #ifndef HOLDFAST_EDGE_BASE_NOVELTY_H
 #define HOLDFAST_EDGE_BASE_NOVELTY_H
 
+#include "proto/attention.h"
 #include "proto/metrics/prometheus.h"
 
 /* A label value is truncated to EDGE_NOVELTY_LABEL_MAX bytes. */
 enum { EDGE_NOVELTIES_MAX = 64, EDGE_NOVELTY_LABEL_MAX = 128 };
+/* A novelty needs attention until this long after its last call. */
+enum { EDGE_NOVELTY_LISTED_HOURS = 24 };
 
 enum edge_novelty {
     /* The labels are the unpriced model, and the model whose price is used for it. */
@@ -35,5 +38,7 @@ enum edge_novelty {
 bool edge_novelty_count(enum edge_novelty kind, const char *first, const char *second);
 /* Writes the metrics of all kinds. */
 void edge_novelties_print(struct metrics_text *t);
+/* Adds the lines about provisional prices and uncounted usage. */
+void edge_novelties_list(struct attention_list *list);
 
 #endif

@@ -108,8 +108,10 @@ static int read_mail(struct base_conf *conf, struct courier_config *c, char *err
 }
 
 /* [web] checks its own. */
-static int read_url(struct base_conf *conf, struct courier_config *c, char *error)
+static int read_web(struct base_conf *conf, struct courier_config *c, char *error)
 {
+    const char *org = base_conf_get(conf, "web", "operator_org");
+    snprintf(c->operator_org, sizeof c->operator_org, "%s", org != NULL ? org : "");
     if (base_conf_get(conf, section, "url") == NULL) {
         const char *of_web = base_conf_get(conf, "web", "url");
         snprintf(c->url, sizeof c->url, "%s", of_web != NULL ? of_web : "");
@@ -170,7 +172,7 @@ int courier_config_read(struct courier_config *c, struct base_conf *conf,
     if (rc == 0)
         rc = read_mail(conf, c, error);
     if (rc == 0)
-        rc = read_url(conf, c, error);
+        rc = read_web(conf, c, error);
     if (rc == 0)
         rc = read_receivers(conf, c, error);
     if (rc == 0)

@@ -33,6 +33,7 @@ struct courier_config {
     char *from;         /* as people see it */
     char *from_address; /* "alerts@example.com" */
     char url[256];      /* "": not known */
+    char operator_org[PROTO_NAME_MAX + 1]; /* of [web]; it gets the alerts on providers */
     struct address_list allowed;
     char heads_url[512]; /* "": heads are not posted */
     char *ca_file;

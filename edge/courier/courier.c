@@ -17,6 +17,7 @@
 
 #include "edge/courier/gather.h"
 #include "edge/courier/herald.h"
+#include "edge/courier/outages.h"
 #include "edge/courier/parcel.h"
 #include "edge/courier/reminder.h"
 #include "proto/base/clock.h"
@@ -69,6 +70,7 @@ struct courier {
     struct gather gather;
     struct herald herald;
     struct reminder reminder;
+    struct outages outages;
 };
 
 static void report(struct parcel *p);
@@ -149,6 +151,7 @@ static void on_lease(void *arg, const struct ledger_answer *a)
         if (c->lease_until_ms == 0)
             base_log(BASE_LOG_INFO, "courier_on_duty", NULL);
         c->lease_until_ms = c->asked_at_ms + c->asked_ttl_ms;
+        outages_told(&c->outages);
         if (c->told_expiry)
             reminder_sent(&c->reminder, uv_now(&c->loop));
         /* If the answer has shown a level at which there is more to tell, it asks again at once. */
@@ -156,6 +159,7 @@ static void on_lease(void *arg, const struct ledger_answer *a)
             c->ask_at_ms = c->asked_at_ms + c->asked_ttl_ms / LEASE_TIMEOUTS;
     } else {
         c->lease_until_ms = 0;
+        outages_forget(&c->outages);
         c->ask_at_ms = uv_now(&c->loop) + (a->result->shape == PROTO_SHAPE_leased
                                                ? until_free_ms(c, &a->result->body.leased)
                                                : REFUSED_MS);
@@ -183,6 +187,9 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
     c->told_expiry = expiry.ends_s != 0 && ledger_client_level(c->ledger) >= PROTO_LEVEL_EXPIRY;
     if (c->told_expiry)
         command.body.outbox_lease.expiry = proto_str_of(expiry.text);
+    outages_tell(&c->outages, &command.body.outbox_lease);
+    if (command.body.outbox_lease.outages.n > 0)
+        command.body.outbox_lease.operator_org = proto_str_of(c->sender.config->operator_org);
     c->asking = submit(c, &command, on_lease, c) == 0;
 }
 
@@ -360,11 +367,11 @@ static void end_read(void *arg)
 static void begin_read(struct courier *c)
 {
     c->due = reading_of(c, PROTO_QUERY_outbox);
-    /* The levels bring invitations, owners, notices, and the alerts topup_stuck and maker_left. */
+    /* The levels bring invitations, owners, notices, and further kinds of alerts. */
     const uint32_t level = ledger_client_level(c->ledger);
     c->due.query.of = (uint32_t)((level >= PROTO_LEVEL_PEOPLE) + (level >= PROTO_LEVEL_BILLING) +
                                  (level >= PROTO_LEVEL_LEAVERS) + (level >= PROTO_LEVEL_TOPUP) +
-                                 (level >= PROTO_LEVEL_MAKERS));
+                                 (level >= PROTO_LEVEL_MAKERS) + (level >= PROTO_LEVEL_ATTENTION));
     c->due.on_row = take;
     c->due.on_end = end_read;
     c->due.arg = c;
@@ -424,13 +431,15 @@ static void on_tick(uv_timer_t *tick)
         return;
     }
     take_offer(c);
-    if (!c->asking && (now_ms >= c->ask_at_ms || c->token_version != c->token->version))
+    const bool has_news = c->outages.urgent || c->token_version != c->token->version;
+    if (!c->asking && (now_ms >= c->ask_at_ms || has_news))
         ask_lease(c, lease_ms(c));
     if (!c->reading && now_ms >= c->read_at_ms && may_send(c))
         begin_read(c);
     if (may_send(c)) {
         herald_tick(&c->herald);
         reminder_tick(&c->reminder, c->ledger, now_ms);
+        outages_tick(&c->outages, c->ledger, now_ms);
     }
 }
 

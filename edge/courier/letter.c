@@ -5,6 +5,7 @@
 #include "proto/base/format.h"
 #include "proto/billing.h"
 #include "proto/budget.h"
+#include "proto/health.h"
 #include "proto/money.h"
 
 #include <ctype.h>
@@ -176,6 +177,27 @@ static void write_budget(struct letter_note *n, const struct proto_item_row *r)
         letter_fact(n, "Renews", "%s", reset);
 }
 
+static void write_own_budget(struct letter_note *n, const struct proto_item_row *r)
+{
+    char name[LETTER_NAME], when[LETTER_TIME], spent[MONEY_TEXT], limit[MONEY_TEXT];
+    which(r, name);
+    dollars(r->limit, limit);
+    const char *own = name + strlen("the ");
+    n->percent = r->percent;
+    if (r->refused) {
+        snprintf(n->title, sizeof n->title, "Your %s has refused a call", own);
+        say(n, "The call could cost more than is left. If you need more, ask an administrator to "
+               "raise the limit of budget %u.", (unsigned)r->budget);
+    } else {
+        snprintf(n->title, sizeof n->title, "You have spent %u%% of your %s", (unsigned)r->percent,
+                 own);
+        explain(n, r, limit, "");
+    }
+    letter_fact(n, "Spent", "%s of %s", dollars(r->spent, spent), limit);
+    if (r->reset_us > 0)
+        letter_fact(n, "Renews", "%s", letter_time(r->reset_us, when));
+}
+
 /* The title names no day: it would be that of UTC, and the org's own may be another. */
 static void write_forecast(struct letter_note *n, const struct proto_item_row *r)
 {
@@ -308,6 +330,23 @@ static void write_certificate(struct letter_note *n, const struct proto_item_row
     letter_fact(n, "Cause", "%.*s", (int)r->label.n, r->label.p);
 }
 
+static void write_provider_failing(struct letter_note *n, const struct proto_item_row *r)
+{
+    snprintf(n->title, sizeof n->title, "The provider %.*s is failing", (int)r->name.n, r->name.p);
+    say(n,
+        "Most of its calls have failed for %d minutes. Clients get errors, unless a fallback takes "
+        "their calls. The Overview and 'holdfastctl status' say what to do.",
+        PROTO_HEALTH_WINDOW_S / 60);
+    letter_fact(n, "Cause", "It %.*s", (int)r->label.n, r->label.p);
+}
+
+static void write_provider_healthy(struct letter_note *n, const struct proto_item_row *r)
+{
+    snprintf(n->title, sizeof n->title, "The provider %.*s is healthy again", (int)r->name.n,
+             r->name.p);
+    say(n, "It serves calls. There is nothing to do.");
+}
+
 static void write_test(struct letter_note *n, const struct proto_item_row *r)
 {
     snprintf(n->title, sizeof n->title, "Test: alerts of %.*s arrive here", (int)letter_org(r).n,
@@ -349,6 +388,12 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
         write_maker_left(n, r);
     else if (r->kind == PROTO_ALERT_certificate)
         write_certificate(n, r);
+    else if (r->kind == PROTO_ALERT_provider_failing)
+        write_provider_failing(n, r);
+    else if (r->kind == PROTO_ALERT_provider_healthy)
+        write_provider_healthy(n, r);
+    else if (r->kind == PROTO_ALERT_own_budget)
+        write_own_budget(n, r);
     else if (r->kind == PROTO_ALERT_confirm)
         write_confirm(n, r, code != NULL ? code : "");
     else
@@ -366,6 +411,8 @@ static const char *why_mailed(const struct proto_item_row *r)
         return "";
     if (r->kind == PROTO_ALERT_maker_left)
         return " You get it because you are an owner or admin.";
+    if (r->kind == PROTO_ALERT_own_budget)
+        return " You get it because this budget is yours.";
     return " You get it because you are an owner.";
 }
 

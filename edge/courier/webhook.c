@@ -80,7 +80,9 @@ static void add_alert(yyjson_mut_doc *d, yyjson_mut_val *list, const struct prot
         add_view(d, o, "name", r->name);
         add_view(d, o, "keys", r->label);
     }
-    if (r->kind == PROTO_ALERT_certificate)
+    if (r->kind == PROTO_ALERT_provider_failing || r->kind == PROTO_ALERT_provider_healthy)
+        add_view(d, o, "provider", r->name);
+    if (r->kind == PROTO_ALERT_certificate || r->kind == PROTO_ALERT_provider_failing)
         add_view(d, o, "cause", r->label);
     if (r->kind == PROTO_ALERT_low_balance) {
         yyjson_mut_obj_add_strcpy(d, o, "balance", proto_dollars(r->spent).text);

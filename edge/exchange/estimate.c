@@ -3,6 +3,7 @@
  */
 #include "edge/dialect/hosts.h"
 #include "edge/exchange/count.h"
+#include "edge/exchange/failure.h"
 #include "edge/exchange/others.h"
 
 #include "edge/exchange/output_bound.h"
@@ -154,7 +155,11 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
 {
     struct edge_call *call = &x->request.call;
     edge_call_hold_as(call, NULL);
-    if (!edge_check_token(x->request.route->provider, &x->error) || !exchange_find_price(x, found))
+    if (!edge_check_token(x->request.route->provider, &x->error)) {
+        exchange_count_missing_token(x);
+        return false;
+    }
+    if (!exchange_find_price(x, found))
         return false;
     const struct edge_price *price = *found;
     x->estimate.window = price != NULL ? price->max_input : 0;

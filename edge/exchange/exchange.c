@@ -335,6 +335,7 @@ static void free_exchange(struct edge_exchange *x)
     exchange_guard_close(x);
     free(x->options);
     free(x->plan.failure);
+    base_buf_close(&x->plan.failed_tries);
     TAILQ_REMOVE(&x->ctx->exchanges, x, entry);
     x->ctx->n_exchanges--;
     x->view->calls--;

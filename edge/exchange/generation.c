@@ -5,6 +5,7 @@
 #include "edge/cost/profile.h"
 #include "edge/guard/memo.h"
 #include "edge/shared/merge.h"
+#include "edge/target/outcomes.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -49,11 +50,24 @@ static void unshare_data(void *data)
 
 /* ---- what a new generation inherits ---- */
 
+static bool link_outcomes(struct edge_provider *p, const struct edge_provider *was, unsigned workers)
+{
+    if (was != NULL && edge_outcomes_carry_over(p, was)) {
+        p->outcomes = share(was->outcomes, 0);
+        return true;
+    }
+    p->outcomes = share(NULL, sizeof *p->outcomes + workers * sizeof *p->outcomes->workers);
+    if (p->outcomes != NULL)
+        edge_outcomes_init(p->outcomes, workers);
+    return p->outcomes != NULL;
+}
+
 static bool link_provider(struct edge_provider *p, const struct edge_targets *old, unsigned workers)
 {
     const struct edge_provider *was = edge_targets_provider(old, proto_str_of(p->name));
     p->metrics = share(was != NULL ? was->metrics : NULL, workers * sizeof *p->metrics);
-    return p->metrics != NULL && (was == NULL || edge_provider_inherit(p, was));
+    return p->metrics != NULL && link_outcomes(p, was, workers) &&
+           (was == NULL || edge_provider_inherit(p, was));
 }
 
 /* What was learnt of one server's model says nothing about another. A new API key changes neither. */
@@ -101,8 +115,10 @@ static bool link_targets(struct edge_targets *t, const struct edge_targets *old,
 
 static void unlink_targets(struct edge_targets *t)
 {
-    for (unsigned i = 0; i < t->n_providers; i++)
+    for (unsigned i = 0; i < t->n_providers; i++) {
         unshare_data(t->providers[i].metrics);
+        unshare_data(t->providers[i].outcomes);
+    }
     for (struct edge_route *r = t->routes; r < t->routes + t->n_routes; r++) {
         unshare_data(r->overruns);
         unshare_data(r->metrics);

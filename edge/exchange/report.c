@@ -3,6 +3,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/failure.h"
+
 enum { CLIENT_LEFT = 499 }; /* above it the fault is ours, mostly a ledger that is away */
 
 /* The provider's, unless the answer did not reach its end. It is no failure of the provider if we
@@ -32,7 +34,10 @@ void exchange_report_ending(struct edge_exchange *x, struct proto_command *c, ui
         return;
     if (x->reply.ended_us != 0)
         now_us = x->reply.ended_us;
-    *(settles ? &s->status : &r->status) = status_of(x);
+    const uint16_t status = status_of(x);
+    if (status >= 400 || x->reply.failure != 0 || base_buf_len(&x->plan.failed_tries) > 0)
+        exchange_report_tries(x, c, status);
+    *(settles ? &s->status : &r->status) = status;
     *(settles ? &s->took_ms : &r->took_ms) = ms_until(x, now_us);
     *(settles ? &s->first_ms : &r->first_ms) = ms_until(x, x->reply.first_byte_us);
     *(settles ? &s->provider : &r->provider) = proto_str_of(x->request.route->provider->name);
@@ -46,7 +51,9 @@ struct proto_uuid exchange_report_refusal(struct edge_exchange *x)
     const struct edge_request *r = &x->request;
     const struct edge_error *e = &x->error;
     const bool blocked = e->ceiling == EDGE_CEILING_guardrail;
-    if (x->plan.tries > 0 || x->refusal_logged || e->status == 401 || e->status >= CLIENT_LEFT)
+    const bool lacks_token = e->code != NULL && strcmp(e->code, "provider_token_missing") == 0;
+    if (x->plan.tries > 0 || x->refusal_logged || e->status == 401 ||
+        (e->status >= CLIENT_LEFT && !lacks_token))
         return x->refusal_logged || !proto_uuid_none(&x->org) ? x->reserve.id : none;
     /* Strangers must not cause commands. */
     if (!blocked && x->refusal == PROTO_OK &&
@@ -55,5 +62,10 @@ struct proto_uuid exchange_report_refusal(struct edge_exchange *x)
     struct proto_tally call = edge_refusal_tally(r, e);
     call.code = x->refusal;
     call.model = proto_str_of(x->bound.known_as);
+    if (lacks_token) {
+        call.model = proto_str_of(r->call.model);
+        call.cause.n = 1;
+        call.cause.e->label = exchange_tokenless_provider(x);
+    }
     return edge_tallies_count(&x->ctx->tallies, &r->cred, r->caller, &call);
 }

@@ -12,9 +12,11 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/dialect/amend.h"
+#include "edge/exchange/failure.h"
 #include "edge/exchange/output_bound.h"
 #include "edge/target/errors.h"
 #include "edge/target/cause.h"
+#include "edge/target/outcomes.h"
 #include "edge/translate/seals.h"
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
@@ -112,6 +114,22 @@ static uint64_t asked_wait_ms(const struct edge_exchange *x)
                                base_wall_us() / 1000000);
 }
 
+/* Returns the error's body, or the data of the stream's last event that names an error. */
+static struct proto_str error_body(struct edge_exchange *x)
+{
+    const char *text = exchange_error_text(x);
+    if (x->reply.mode != RELAY_STREAM)
+        return proto_str_of(text);
+    const size_t n = strlen(text);
+    const char *line = text + n;
+    for (size_t at = 0; (at += edge_error_find(text + at, n - at)) < n; at++)
+        line = text + at;
+    while (line > text && line[-1] != '\n')
+        line--;
+    line += strcspn(line, "{");
+    return (struct proto_str){line, (uint32_t)strcspn(line, "\n")};
+}
+
 /* Once for each try. */
 static void tell_breaker(struct edge_exchange *x, enum verdict verdict)
 {
@@ -129,8 +147,11 @@ static void tell_breaker(struct edge_exchange *x, enum verdict verdict)
         edge_breaker_rest(route->breaker, caller, uv_now(x->ctx->loop) + wait_ms);
     if (verdict != VERDICT_FAILED && verdict != VERDICT_UNKNOWN) {
         edge_breaker_answered(route->breaker, caller, x->reply.output.sent_ms);
+        if (answered && verdict != VERDICT_NOT_HERE)
+            edge_outcomes_served(route->provider->outcomes, x->ctx->metrics->worker);
         return;
     }
+    exchange_count_failure(x, error_body(x));
     edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_FAILED);
     if (edge_breaker_failed(route->breaker, caller, x->reply.output.sent_ms, uv_now(x->ctx->loop),
                             wait_ms))
@@ -202,22 +223,6 @@ struct refusal {
     bool charged;
     char words[EDGE_WORDS_BYTES];
 };
-
-/* Returns the error's body, or the data of the stream's last event that names an error. */
-static struct proto_str error_body(struct edge_exchange *x)
-{
-    const char *text = exchange_error_text(x);
-    if (x->reply.mode != RELAY_STREAM)
-        return proto_str_of(text);
-    const size_t n = strlen(text);
-    const char *line = text + n;
-    for (size_t at = 0; (at += edge_error_find(text + at, n - at)) < n; at++)
-        line = text + at;
-    while (line > text && line[-1] != '\n')
-        line--;
-    line += strcspn(line, "{");
-    return (struct proto_str){line, (uint32_t)strcspn(line, "\n")};
-}
 
 /* Changes what the edge has added. Returns a text for the log, or NULL if that cannot help. */
 static const char *change_additions(struct edge_exchange *x, const struct refusal *r,
@@ -349,6 +354,8 @@ static void skip_failover(struct edge_exchange *x, enum verdict verdict, bool ch
 void exchange_try_ends(struct edge_exchange *x, bool charged)
 {
     enum verdict verdict = verdict_of(x);
+    if (verdict != VERDICT_GOOD)
+        x->reply.failure = exchange_failure_of(x);
     const bool again = is_refused(x) && weigh_refusal(x, charged, &verdict);
     tell_breaker(x, verdict);
     if ((charged || is_given_up(x)) && !exchange_is_free(x))

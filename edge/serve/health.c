@@ -26,6 +26,12 @@ static bool awaits_token(const struct edge_view *view)
     return false;
 }
 
+bool edge_health_is_ready(const struct edge_context *ctx)
+{
+    return edge_prices_version(ctx->prices) > 0 && !ctx->view->targets->pending &&
+           !awaits_token(ctx->view);
+}
+
 /* The next connection may reach any worker, so the answer is that of the least ready one. */
 void edge_health_ready(struct edge_context *ctx, struct http_request *req, const char *rest)
 {

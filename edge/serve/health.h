@@ -11,6 +11,8 @@ struct http_request;
 
 /* Tells the other workers, by its gauges, whether this one is ready. */
 void edge_health_publish(const struct edge_context *ctx);
+/* Returns whether this worker can serve calls, given a ledger that answers. */
+bool edge_health_is_ready(const struct edge_context *ctx);
 void edge_health_alive(struct edge_context *ctx, struct http_request *req, const char *rest);
 void edge_health_ready(struct edge_context *ctx, struct http_request *req, const char *rest);
 

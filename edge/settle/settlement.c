@@ -21,7 +21,7 @@ struct edge_settlement {
     bool under_way;
     bool complained;      /* its failure was logged; that is done once */
     uint64_t retry_at_ms; /* of the loop's clock */
-    char others[];        /* of a settle */
+    char texts[];         /* the provider, the tries, and the `others` of a settle */
 };
 
 struct edge_settlements {
@@ -201,15 +201,43 @@ void edge_settlements_stop(struct edge_settlements *s)
     s->stopped = true;
 }
 
+static size_t text_bytes(const struct proto_command *c)
+{
+    if (c->head.kind == PROTO_CMD_settle)
+        return c->body.settle.provider.n + c->body.settle.tries.n + c->body.settle.others.n;
+    return c->body.release.provider.n + c->body.release.tries.n;
+}
+
+static void keep_text(char **room, struct proto_str *text)
+{
+    if (text->n == 0)
+        return;
+    text->p = memcpy(*room, text->p, text->n);
+    *room += text->n;
+}
+
+/* A settlement can outlive its call, and a reload can then free the provider. */
+static void keep_texts(struct edge_settlement *x)
+{
+    struct proto_command *c = &x->request.command;
+    char *room = x->texts;
+    if (c->head.kind == PROTO_CMD_settle) {
+        keep_text(&room, &c->body.settle.provider);
+        keep_text(&room, &c->body.settle.tries);
+        keep_text(&room, &c->body.settle.others);
+    } else {
+        keep_text(&room, &c->body.release.provider);
+        keep_text(&room, &c->body.release.tries);
+    }
+}
+
 struct edge_settlement *edge_settlement_start(struct edge_settlements *s,
                                               const struct edge_settlement_request *request,
                                               edge_settlement_done *done, void *arg)
 {
-    struct proto_str others = {0};
-    if (request->command.head.kind == PROTO_CMD_settle)
-        others = request->command.body.settle.others;
+    const size_t bytes = text_bytes(&request->command);
     struct edge_settlement *x =
-        s->count < EDGE_SETTLEMENTS_MAX ? calloc(1, sizeof *x + others.n) : NULL;
+        s->count < EDGE_SETTLEMENTS_MAX ? calloc(1, sizeof *x + bytes) : NULL;
     if (request->command.head.kind == PROTO_CMD_settle)
         edge_note_cost(request->note, &request->command.body.settle);
     else
@@ -227,8 +255,7 @@ struct edge_settlement *edge_settlement_start(struct edge_settlements *s,
     struct proto_str *option = &x->request.command.body.settle.option;
     if (request->command.head.kind == PROTO_CMD_settle && option->n > 0)
         option->p = memcpy(x->option, option->p, option->n);
-    if (others.n > 0)
-        x->request.command.body.settle.others.p = memcpy(x->others, others.p, others.n);
+    keep_texts(x);
     x->done = done;
     x->arg = arg;
     TAILQ_INSERT_TAIL(&s->all, x, entry);

@@ -37,8 +37,8 @@ static void send(struct core_machine *m, const struct proto_uuid *org_id, struct
     }
 }
 
-bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
-                      const struct core_alert *a, uint32_t channel)
+static bool store(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                  const struct core_alert *a)
 {
     if (!count(m, org))
         return false;
@@ -49,8 +49,28 @@ bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, s
     stored->time_us = core_now_us(m);
     stored->keep_until_us = m->at.clock_us + CORE_ALERT_KEEP_US;
     stored->last = org->alerts_today == CORE_ALERTS_MAX;
+    return true;
+}
+
+bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                      const struct core_alert *a, uint32_t channel)
+{
+    if (!store(m, org_id, org, a))
+        return false;
     send(m, org_id, org, channel);
     return true;
+}
+
+void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_alert *a)
+{
+    if (store(m, org_id, org, a))
+        core_outbox_add_for_owner(m, org_id, org, org->alerts, a->subject);
+}
+
+uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org)
+{
+    return org->alerts_day == (uint32_t)(core_now_us(m) / DAY_US) ? org->alerts_today : 0;
 }
 
 void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,

@@ -18,9 +18,15 @@ static inline const struct core_alert *core_alert_get(struct core_machine *m,
  * 0: all that are confirmed. False: the org has had all its alerts of this day. */
 bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       const struct core_alert *a, uint32_t channel);
-/* Whether core_alert_owners mails the alert to a user with this role. */
+/* Writes the alert, and mails it only to the member who is its subject. */
+void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_alert *a);
+uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org);
+/* Whether the alert may be mailed to a user with this role. */
 static inline bool core_alert_is_for(const struct core_alert *a, unsigned role)
 {
+    if (a->kind == PROTO_ALERT_own_budget)
+        return role != PROTO_ROLE_none;
     return role == PROTO_ROLE_owner ||
            (role == PROTO_ROLE_admin && a->kind == PROTO_ALERT_maker_left);
 }

@@ -23,7 +23,8 @@ static struct proto_people_set wanted(const struct core_command *x,
     struct proto_people_set now = {.title = core_str(people->title, people->title_n),
                                    .invite_days = people->invite_days,
                                    .key_days = people->key_days,
-                                   .sso_only = people->sso_only};
+                                   .sso_only = people->sso_only,
+                                   .budget_mails = people->budget_mails};
     proto_people_set_merge(&now, &x->c->body.people_set);
     return now;
 }
@@ -43,6 +44,7 @@ static struct proto_people_row settings(struct core_machine *m, const struct pro
         .invite_days = people->invite_days != 0 ? people->invite_days : PROTO_INVITE_DAYS,
         .key_days = people->key_days != 0 ? people->key_days : PROTO_KEY_DAYS,
         .sso_only = people->sso_only,
+        .budget_mails = people->budget_mails,
         .members = people->live_users,
         .owners = people->owners,
         .without_sso = people->live_users - people->sso_users};
@@ -59,6 +61,7 @@ static void print_settings(struct core_machine *m, const struct core_command *x,
     proto_text_put(t, " key_days=");
     proto_text_uint(t, v.key_days);
     proto_text_put(t, v.sso_only ? " sso_only" : "");
+    proto_text_put(t, v.budget_mails ? " budget_mails" : "");
 }
 
 static enum proto_code set_check(const struct proto_command *c)
@@ -109,6 +112,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
     people->invite_days = now.invite_days;
     people->key_days = now.key_days;
     people->sso_only = now.sso_only;
+    people->budget_mails = now.budget_mails;
     print_settings(m, x, &x->after);
     if (CORE_GIVES(&x->c->body.people_set, people_set, models))
         core_list_set(m, x, PROTO_LIST_org, 0, now.models);

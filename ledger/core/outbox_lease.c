@@ -5,6 +5,7 @@
 #include "ledger/core/alert.h"
 #include "ledger/core/handler.h"
 #include "ledger/core/head.h"
+#include "ledger/core/outage.h"
 #include "ledger/core/outbox.h"
 
 #define SECOND_US INT64_C(1000000)
@@ -13,6 +14,10 @@
 static enum proto_code lease_check(const struct proto_command *c)
 {
     const struct proto_outbox_lease *v = &c->body.outbox_lease;
+    for (uint32_t i = 0; i < v->outages.n; i++)
+        if (v->outages.e[i].state < PROTO_OUTAGE_FAILING ||
+            v->outages.e[i].state > PROTO_OUTAGE_REMOVED)
+            return PROTO_MALFORMED;
     return core_valid_if(!proto_uuid_none(&v->cluster) && v->holder != 0 && v->ttl_us >= 0 &&
                          v->ttl_us <= LEASE_MAX_US);
 }
@@ -54,6 +59,8 @@ static void lease_run(struct core_machine *m, struct core_command *x)
     core_outbox_tend(m, v->notices);
     if (v->expiry.n > 0)
         core_alert_expiry(m, v->expiry);
+    if (v->outages.n > 0)
+        core_outages_note(m, v);
     core_outbox_answer(m, x, PROTO_OK);
 }
 

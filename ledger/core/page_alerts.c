@@ -171,6 +171,9 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
         return true;
     if (alert.kind >= PROTO_ALERT_maker_left && p->q->kind == PROTO_QUERY_outbox && p->q->of < 5)
         return true;
+    if (alert.kind >= PROTO_ALERT_provider_failing && p->q->kind == PROTO_QUERY_outbox &&
+        p->q->of < 6)
+        return true;
     if (!(item->kind == CORE_ITEM_OWNER ? to_owner : to_channel)(p, item, &v))
         return true;
 #define X(type, name, bound) v.name = alert.name;

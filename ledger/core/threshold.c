@@ -2,6 +2,7 @@
 #include "ledger/core/threshold.h"
 
 #include "ledger/core/alert.h"
+#include "ledger/core/budget_mail.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/forecast.h"
@@ -95,33 +96,78 @@ static struct proto_str name_of(struct core_machine *m, const struct proto_uuid 
     return name ? core_str(name->text, name->text_n) : core_str("", 0); /* the shared counter */
 }
 
+static struct core_alert alert_of(struct core_machine *m, const struct proto_uuid *org_id,
+                                  const struct core_org *org, const struct core_budget *b,
+                                  const struct core_counter_ref *ref, const struct core_counter *c)
+{
+    const int64_t end_us = core_budget_window(m, org, b).end_us;
+    const struct proto_str name = name_of(m, org_id, b, ref);
+    struct core_alert a = {.kind = PROTO_ALERT_budget,
+                           .budget = b->number,
+                           .scope = b->scope,
+                           .subject = core_budget_subject(b, ref),
+                           .window = b->window,
+                           .reset_us = end_us == INT64_MAX ? 0 : end_us,
+                           .refused = c->refused,
+                           .spent = c->spent,
+                           .limit = b->limit,
+                           .label_n = b->label_n,
+                           .name_n = (uint8_t)name.n};
+    memcpy(a.label, b->label, b->label_n);
+    memcpy(a.name, name.p, name.n);
+    return a;
+}
+
 /* f: NULL, or it is an alert about this forecast. */
 static void write_alert(struct core_machine *m, const struct proto_uuid *org_id,
                         struct core_org *org, const struct core_budget *b,
                         const struct core_counter_ref *ref, const struct core_counter *c,
                         unsigned percent, const struct proto_forecast *f)
 {
-    const int64_t end_us = core_budget_window(m, org, b).end_us;
-    const struct proto_str name = name_of(m, org_id, b, ref);
-    struct core_alert a = {.kind = f ? PROTO_ALERT_forecast : PROTO_ALERT_budget,
-                           .budget = b->number,
-                           .scope = b->scope,
-                           .subject = core_budget_subject(b, ref),
-                           .window = b->window,
-                           .reset_us = end_us == INT64_MAX ? 0 : end_us,
-                           .percent = (uint8_t)percent,
-                           .refused = c->refused,
-                           .spent = c->spent,
-                           .limit = b->limit,
-                           .forecast = f ? f->amount : 0,
-                           .runs_out_us = f ? f->runs_out_us : 0,
-                           .label_n = b->label_n,
-                           .name_n = (uint8_t)name.n};
-    memcpy(a.label, b->label, b->label_n);
-    memcpy(a.name, name.p, name.n);
+    struct core_alert a = alert_of(m, org_id, org, b, ref, c);
+    a.percent = (uint8_t)percent;
+    if (f != NULL) {
+        a.kind = PROTO_ALERT_forecast;
+        a.forecast = f->amount;
+        a.runs_out_us = f->runs_out_us;
+    }
     (void)core_alert_write(m, org_id, org, &a, 0);
 }
 
+/* ---- the member's own mails ---- */
+static bool may_mail(const struct core_machine *m, const struct core_budget *b)
+{
+    return b->scope == PROTO_SCOPE_member && core_machine_level(m) >= PROTO_LEVEL_ATTENTION;
+}
+
+static struct core_alert as_mail(struct core_alert a, bool refused)
+{
+    a.kind = PROTO_ALERT_own_budget;
+    a.percent = (uint8_t)level_of(a.spent, a.limit);
+    a.refused = refused;
+    return a;
+}
+
+/* This does not depend on budget_mails, so that turning it on takes effect at once. */
+static void await_mail(const struct core_budget *b, struct core_counter *c)
+{
+    const int64_t amount = amount_of(CORE_MAIL_PERCENT, b->limit);
+    if (c->spent < amount && amount < c->alert_at)
+        c->alert_at = amount;
+}
+
+/* A refusal that ends with the running calls is not worth a mail. */
+static void mail_refusal(struct core_machine *m, struct core_command *x,
+                         const struct core_budget *b, const struct core_counter_ref *ref,
+                         struct core_counter *c)
+{
+    const struct core_alert a = as_mail(alert_of(m, &x->org_id, x->org, b, ref, c), true);
+    if (x->r->code != PROTO_BUDGET_IN_FLIGHT &&
+        core_budget_mail_is_due(m, &x->org_id, x->org, c, &a) && !core_trial_ends(x))
+        core_budget_mail(m, &x->org_id, x->org, c, &a);
+}
+
+/* ---- looking at a counter ---- */
 /* The budget of the counter, with the limits as they are raised there. Its limit is what 100 % is: a
  * throttle may have only the soft one. False: the budget does not count there any more, or is
  * replaced. */
@@ -183,17 +229,28 @@ void core_threshold_look(struct core_machine *m, const struct proto_uuid *org_id
         write_alert(m, org_id, org, &b, ref, c, due, NULL);
     if (is_watched(&b, c))
         look_ahead(m, org_id, org, &b, ref, c);
+    if (may_mail(m, &b)) {
+        const struct core_alert a = as_mail(alert_of(m, org_id, org, &b, ref, c), false);
+        core_budget_mail(m, org_id, org, c, &a);
+        await_mail(&b, c);
+    }
 }
 
 void core_threshold_refused(struct core_machine *m, struct core_command *x,
                             const struct core_counter_ref *ref, struct core_counter *c)
 {
     struct core_budget b;
+    if (!budget_of(m, &x->org_id, x->org, ref, c, &b))
+        return;
+    if (may_mail(m, &b))
+        mail_refusal(m, x, &b, ref, c);
     struct core_counter noted = *c;
-    const unsigned due = budget_of(m, &x->org_id, x->org, ref, c, &b) ? note(&b, &noted, true) : 0;
+    const unsigned due = note(&b, &noted, true);
     if (due == 0 || core_trial_ends(x))
         return;
     *c = noted;
+    if (may_mail(m, &b))
+        await_mail(&b, c);
     if (is_watched(&b, c))
         c->alert_at = 1;
     core_touch(m, c);

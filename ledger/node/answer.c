@@ -45,17 +45,25 @@ void node_answer_commands(void *ctx, struct request *r, enum proto_reply_status 
                                            : reply_frame(r, &head));
 }
 
-/* The machine's answer to a query about usage has no rows: it only allows it. */
-static bool pass_to_usage(struct node *n, struct request *r, size_t answer_n)
+/* The host has the rows of some queries. The machine's answer in `w` only allows them. Returns true
+ * if the host will also send the reply. */
+static bool pass_to_host(struct node *n, struct request *r, struct proto_writer *w)
 {
     struct proto_query q;
     struct proto_answer a;
-    if (!n->io.usage_query || !proto_query_get(r->query.p, r->query.n, &q, NULL) ||
-        !proto_query_about_usage(q.head.kind) || !proto_answer_get(n->answer, answer_n, &a, NULL) ||
-        a.code != PROTO_OK)
+    if (!proto_query_get(r->query.p, r->query.n, &q, NULL) ||
+        !proto_answer_get(n->answer, w->n, &a, NULL) || a.code != PROTO_OK)
         return false;
-    n->io.usage_query(n->io.ctx, r, &q);
-    return true;
+    if (n->io.usage_query && proto_query_about_usage(q.head.kind)) {
+        n->io.usage_query(n->io.ctx, r, &q);
+        return true;
+    }
+    if (n->io.attention_query &&
+        (q.head.kind == PROTO_QUERY_edges || q.head.kind == PROTO_QUERY_attention)) {
+        *w = proto_writer_over(n->answer, PROTO_ANSWER_MAX);
+        n->io.attention_query(n->io.ctx, &q, w);
+    }
+    return false;
 }
 
 void node_answer_query(struct node *n, struct request *r)
@@ -68,7 +76,7 @@ void node_answer_query(struct node *n, struct request *r)
         node_reply(n, r, PROTO_REPLY_unavailable, "the node is stopping");
         return;
     }
-    if (pass_to_usage(n, r, w.n))
+    if (pass_to_host(n, r, &w))
         return;
     const struct proto_reply_head head = node_reply_head(n, PROTO_REPLY_done, "");
     n->io.reply(n->io.ctx, r, reply_frame_query(r, &head, n->answer, w.n));

@@ -25,6 +25,18 @@ void disk_space_measured(struct disk_space *d, const struct node_config *config,
                  NULL);
 }
 
+void disk_space_foresee(struct disk_space *d, const struct node_config *config, uint64_t mono_ms)
+{
+    const uint64_t bound = disk_space_bound(config, d->total_bytes);
+    if (d->trend_ms == 0 || mono_ms - d->trend_ms >= DISK_SPACE_TREND_HOURS * UINT64_C(3600000)) {
+        d->trend_used = d->trend_free > d->free_bytes ? d->trend_free - d->free_bytes : 0;
+        d->trend_free = d->free_bytes;
+        d->trend_ms = mono_ms;
+    }
+    const uint64_t needed = d->trend_used * (DISK_SPACE_AHEAD_HOURS / DISK_SPACE_TREND_HOURS);
+    d->fills = d->free_bytes / 2 < bound || d->free_bytes < bound + needed;
+}
+
 static bool has_space(const struct view *v, const struct pump_peer *p)
 {
     return view_heard(v, p, DISK_SPACE_FRESH_MS) && (p->flags & NOTICE_DISK_SHORT) == 0;

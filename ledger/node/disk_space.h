@@ -17,6 +17,8 @@ enum {
     DISK_SPACE_FRESH_MS = 5000,    /* a node that was heard longer ago is not known to have space */
     DISK_SPACE_HEARD_MS = 500,     /* a new leader waits so long for the others' reports */
     DISK_SPACE_HANDOVER_MS = 5000, /* between two handovers for this reason */
+    DISK_SPACE_TREND_HOURS = 6,    /* The pace of so many hours is extended ... */
+    DISK_SPACE_AHEAD_HOURS = 72,   /* ... by so many, to see whether the disk fills up. */
 };
 
 struct disk_space {
@@ -24,6 +26,9 @@ struct disk_space {
     bool known, is_short;
     bool refuses;                  /* this node leads and takes no new work */
     uint64_t next_ms, handover_ms; /* of the next measurement; no handover before */
+    bool fills;                    /* It will soon be short. */
+    uint64_t trend_ms, trend_free; /* the measurement with which the present hours began */
+    uint64_t trend_used;           /* bytes by which the hours before them have filled it */
 };
 
 /* Free bytes that a disk of that size must have. */
@@ -31,6 +36,8 @@ uint64_t disk_space_bound(const struct node_config *config, uint64_t total_bytes
 /* A new measurement. A change is logged. */
 void disk_space_measured(struct disk_space *d, const struct node_config *config,
                          uint64_t free_bytes, uint64_t total_bytes);
+/* Sets d->fills, after a measurement: less than twice the bound is free, or the trend reaches it. */
+void disk_space_foresee(struct disk_space *d, const struct node_config *config, uint64_t mono_ms);
 /* Sets d->refuses. A change is logged. */
 void disk_space_judge(struct disk_space *d, const struct view *v);
 /* The node that should lead instead of this one, because this disk is short: a voter with space and

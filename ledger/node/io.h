@@ -60,6 +60,8 @@ struct node_io {
     void (*call)(void *ctx, const struct core_call *call);
     /* Answers a query about usage that the machine has allowed, now or later. May be NULL. */
     void (*usage_query)(void *ctx, struct request *r, const struct proto_query *q);
+    /* Answers the query `edges` or `attention`, which the machine has allowed. May be NULL. */
+    void (*attention_query)(void *ctx, const struct proto_query *q, struct proto_writer *answer);
     /* Of the usage store: the entries that it has yet to take, and its gaps. False: the node keeps
      * no usage. May be NULL. */
     bool (*usage_health)(void *ctx, int64_t *lag, int64_t *gaps);

@@ -64,8 +64,10 @@ static void check_disk(struct node *n)
 {
     uint64_t free_bytes, total_bytes;
     n->disk.next_ms = n->view.now.mono_ms + DISK_SPACE_EVERY_MS;
-    if (n->io.disk_space && n->io.disk_space(n->io.ctx, &free_bytes, &total_bytes) == 0)
+    if (n->io.disk_space && n->io.disk_space(n->io.ctx, &free_bytes, &total_bytes) == 0) {
         disk_space_measured(&n->disk, n->config, free_bytes, total_bytes);
+        disk_space_foresee(&n->disk, n->config, n->view.now.mono_ms);
+    }
     node_watch_log(n);
     uint64_t heir = disk_space_heir(&n->disk, &n->view);
     if (heir != 0) {

@@ -75,6 +75,8 @@ static void put_disk(struct filling *f, const struct disk_space *d)
         put_fact(f, "disk_total_bytes", (int64_t)d->total_bytes, "");
         put_fact(f, "disk_short", d->is_short, d->is_short ? "nearly full" : "");
     }
+    if (d->fills)
+        put_fact(f, "disk_fills", 1, "");
     put_fact(f, "refusing", d->refuses, d->refuses ? "no majority has enough free disk space" : "");
 }
 

@@ -169,6 +169,7 @@ struct node_io server_io(struct server *s)
                             .mark = mark,
                             .faults = faults,
                             .expiry = server_expiry,
+                            .attention_query = server_attention_query,
                             .call = server_usage_call,
                             .usage_query = server_usage_query,
                             .usage_health = server_usage_health};

@@ -61,13 +61,14 @@ void server_loop(struct server *s)
             node_timers(n, server_now());
         node_propose(n);
         server_expiry_turn(s);
+        server_attention_turn(s);
         server_usage_applied(s);
         if (s->usage)
             usage_keeper_collect(s->usage, n->view.now.mono_ms);
         if (s->usage && n->config->close_gaps && !n->failed)
             usage_repair_turn(&s->repair, n->machine, n->view.now.mono_ms);
         if (!n->failed)
-            server_metrics_publish(s->metrics, n, s->usage, server_now().mono_ms);
+            server_metrics_publish(s->metrics, n, s->usage, &s->watch, server_now().mono_ms);
     }
 }
 

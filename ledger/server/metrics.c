@@ -37,6 +37,7 @@ struct figures {
     struct counters counters;
     uint64_t unlogged, strangers;
     struct usage_health usage;
+    unsigned attention[ATTENTION_KIND_END];
     uint64_t stuck_ms[PUMP_SERVERS_MAX]; /* of view.peer */
 };
 
@@ -91,7 +92,8 @@ static void take(const struct node *n, struct figures *f)
 }
 
 void server_metrics_publish(struct server_metrics *m, const struct node *n,
-                            const struct usage_keeper *usage, uint64_t mono_ms)
+                            const struct usage_keeper *usage, const struct watch *watch,
+                            uint64_t mono_ms)
 {
     struct figures f;
     if (m == NULL || mono_ms < m->next_ms)
@@ -100,6 +102,8 @@ void server_metrics_publish(struct server_metrics *m, const struct node *n,
     take(n, &f);
     if (usage)
         f.usage = usage_keeper_health(usage);
+    for (unsigned kind = 1; kind < ATTENTION_KIND_END; kind++)
+        f.attention[kind] = watch_count(watch, kind);
     f.mono_ms = mono_ms;
     pthread_mutex_lock(&m->mutex);
     m->figures = f;
@@ -274,6 +278,20 @@ static void put_courier(struct metrics_text *t, const struct core_courier *c)
                 "Receivers of alerts that no courier delivers to.", c->unserved);
 }
 
+static void put_attention(struct metrics_text *t, const struct figures *f)
+{
+    static const char name[] = "holdfast_ledger_attention";
+    metrics_family(t, name, METRICS_GAUGE,
+                   "Lines in the list of what needs attention; 0 on a node that does not lead.");
+    for (unsigned kind = 1; kind < ATTENTION_KIND_END; kind++) {
+        const struct metrics_label labels[] = {
+            {"kind", attention_kind_name(kind)},
+            {"severity", attention_severity_name(attention_severity_of(kind))},
+            {NULL, NULL}};
+        metrics_sample(t, name, labels, f->attention[kind]);
+    }
+}
+
 static void put_state(struct metrics_text *t, const struct figures *f)
 {
     metrics_one(t, "holdfast_ledger_open_holds", METRICS_GAUGE, "Holds that are open.",
@@ -365,6 +383,7 @@ static void write_figures(void *arg, struct metrics_text *t)
         put_state(t, &f);
         put_alerts(t, &f.alerts);
         put_courier(t, &f.courier);
+        put_attention(t, &f);
     }
     put_disk(t, m);
     put_certificates(t, m);

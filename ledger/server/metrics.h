@@ -6,6 +6,7 @@
 #ifndef HOLDFAST_LEDGER_SERVER_METRICS_H
 #define HOLDFAST_LEDGER_SERVER_METRICS_H
 
+#include "ledger/attention/watch.h"
 #include "ledger/node/node.h"
 #include "ledger/usage/keeper.h"
 
@@ -23,7 +24,8 @@ server_metrics_open(struct server_metrics **out, const struct node_config *confi
                     char error[256]);
 /* The loop, between events. NULL: nothing. */
 void server_metrics_publish(struct server_metrics *m, const struct node *n,
-                            const struct usage_keeper *usage, uint64_t mono_ms);
+                            const struct usage_keeper *usage, const struct watch *watch,
+                            uint64_t mono_ms);
 void server_metrics_close(struct server_metrics *m);
 
 #endif

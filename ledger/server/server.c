@@ -237,6 +237,7 @@ static void close_all(struct server *s)
     peers_free(s->peers);
     node_close(&s->node);
     live_close(&s->live);
+    watch_close(&s->watch);
     server_close_directory(s);
     log_page_close(&s->page);
 }

@@ -6,6 +6,7 @@
  *   seed_port.c   questions of nodes that are being seeded
  *   usage.c       reports of who spent what
  *   expiry.c      certificates that expire soon
+ *   attention.c   the edges' reports, and what needs attention
  *   loop.c        the loop thread: events, timers, the end
  *   effects.c     what the deciding part asks for: disk, sockets, random bytes
  * All of it runs on the loop thread, but for the callbacks that post to the mailbox.
@@ -13,6 +14,7 @@
 #ifndef HOLDFAST_LEDGER_SERVER_SERVER_STATE_H
 #define HOLDFAST_LEDGER_SERVER_SERVER_STATE_H
 
+#include "ledger/attention/watch.h"
 #include "ledger/copy/seed_server.h"
 #include "ledger/node/node.h"
 #include "ledger/report/live.h"
@@ -51,6 +53,7 @@ struct server {
         struct store_why why;
     } unopened;
     struct live live;
+    struct watch watch;
     struct key_members key_members;
     /* Sockets. */
     unsigned conns_max, handshakes_max; /* of clients; of each port */
@@ -106,6 +109,10 @@ void server_usage_applied(struct server *s);
 void server_expiry_on_client(void *ctx, const struct net_conn *conn);
 struct net_expiry server_expiry(void *ctx);
 void server_expiry_turn(struct server *s);
+
+/* attention.c. The first one is node_io.attention_query. */
+void server_attention_query(void *ctx, const struct proto_query *q, struct proto_writer *answer);
+void server_attention_turn(struct server *s);
 
 /* effects.c */
 struct node_io server_io(struct server *s);

@@ -54,6 +54,29 @@ static uint8_t place_note(const struct usage_fact *f, uint32_t ordinal)
     return note <= UINT8_MAX ? (uint8_t)note : 0;
 }
 
+/* The earlier tries of a call follow the place: this byte, which MessagePack never uses, their
+ * length, and their bytes. */
+enum { TRIES_MARK = 0xc1, TRIES_HEAD = 2 };
+_Static_assert(PROTO_TRIES_BYTES <= UINT8_MAX, "the length of the tries is one byte");
+
+/* If all names are very long, the tries have no room. */
+static uint8_t *put_tries(const struct usage_fact *f, uint8_t *p, struct proto_str tries)
+{
+    const size_t used = (size_t)(p - (const uint8_t *)f);
+    if (tries.n == 0 || used + TRIES_HEAD + tries.n > USAGE_FACT_MAX - 2 * sizeof(int64_t))
+        return p;
+    *p++ = TRIES_MARK;
+    return put_name(p, tries);
+}
+
+static struct proto_str tries_at(const struct usage_fact *f, const uint8_t *p)
+{
+    const ptrdiff_t left = end_of(f) - p;
+    if (left < TRIES_HEAD || p[0] != TRIES_MARK || left < TRIES_HEAD + p[1])
+        return none;
+    return name_at(p + 1);
+}
+
 /* After finish. */
 static void put_days(struct usage_fact *f, int64_t days)
 {
@@ -171,13 +194,16 @@ static void make_beginning(struct usage_fact *f, const struct core_call *call)
 static void make_end(struct usage_fact *f, const struct core_call *call)
 {
     const unsigned kind = call->command ? call->command->head.kind : 0;
-    struct proto_str provider = none, reason = none;
+    struct proto_str provider = none, reason = none, tries = none;
+    unsigned failure = PROTO_FAILURE_NONE;
     if (kind == PROTO_CMD_settle) {
         const struct proto_settle *s = &call->command->body.settle;
         f->status = s->status;
         f->took_ms = s->took_ms;
         f->first_ms = s->first_ms;
         provider = s->provider;
+        failure = s->failure;
+        tries = s->tries;
         count_tokens(f, s->units.e, s->units.n);
     } else if (kind == PROTO_CMD_batch_settle) {
         const struct proto_batch_settle *s = &call->command->body.batch_settle;
@@ -192,9 +218,13 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
         f->took_ms = r->took_ms;
         f->first_ms = r->first_ms;
         provider = r->provider;
+        failure = r->failure;
+        tries = r->tries;
         if (r->reason == PROTO_RELEASE_COUNT)
             reason = proto_str_of(PROTO_RELEASE_COUNT_NAME);
     }
+    if (failure != PROTO_FAILURE_NONE)
+        reason = proto_str_of(proto_failure_name(failure));
     const bool was_made = kind != PROTO_CMD_release || f->status != 0;
     const bool was_counted = f->event == PROTO_EVENT_CORRECTED || f->event == PROTO_EVENT_ADJUSTED;
     f->calls = (int8_t)(was_made - was_counted);
@@ -203,6 +233,7 @@ static void make_end(struct usage_fact *f, const struct core_call *call)
     memset(f->names, 0, USAGE_NAMES - 1);
     uint8_t *p = put_name(put_name(f->names + USAGE_NAMES - 1, provider), reason);
     *p++ = call->command ? place_note(f, call->ordinal) : 0;
+    p = put_tries(f, p, tries);
     if (kind == PROTO_CMD_settle && call->command->body.settle.factor_ppm != 0)
         p = put_units(f, p, call);
     finish(f, p);
@@ -279,7 +310,7 @@ void usage_fact_join(struct usage_fact *to, const struct usage_fact *end,
     p = put_name(put_name(p, name_at(provider)), usage_fact_reason(end));
     const uint8_t *note = skip_names(own, 2);
     *p = note < end_of(end) ? *note : 0;
-    finish(to, p + 1);
+    finish(to, put_tries(to, p + 1, tries_at(end, note + 1)));
     put_days(to, usage_fact_days(end));
 }
 
@@ -327,9 +358,19 @@ uint32_t usage_fact_place(const struct usage_fact *f)
     return 1 + number_in_entry(f) + *note - PLACE_BIAS;
 }
 
+struct proto_str usage_fact_tries(const struct usage_fact *f)
+{
+    if (f->event == PROTO_EVENT_REFUSED || f->event == PROTO_EVENT_ADJUSTED)
+        return none;
+    return tries_at(f, skip_names(f->names, USAGE_NAMES + 1) + 1);
+}
+
 bool usage_fact_provisional(const struct usage_fact *f, struct proto_provisional_row *row)
 {
     const uint8_t *note = skip_names(f->names, USAGE_NAMES + 1) + (f->event != PROTO_EVENT_OPENED);
+    const struct proto_str tries = tries_at(f, note);
+    if (tries.n > 0)
+        note += TRIES_HEAD + tries.n;
     if (note >= end_of(f))
         return false;
     struct proto_reader r = proto_reader_over(note, (size_t)(end_of(f) - note));

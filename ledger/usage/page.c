@@ -141,6 +141,7 @@ static void add_call(struct usage_page *p, const struct usage_fact *f, const str
                                  PROTO_USAGE_NAMES(X)};
 #undef X
     row.cause.n = usage_fact_cause(f, row.cause.e);
+    row.tries = usage_fact_tries(f);
     proto_call_row_put(&w, &row);
     add(p, &w);
 }

@@ -36,7 +36,8 @@ static const struct admin_operation operations[] = {
          "For topup_capped, 'spent' is what was topped up, and 'limit' the cap. For taken_back, "
          "'spent' is what was taken, and 'limit' the payment. 'subject' is the payment's number. "
          "For maker_left, 'subject' is the member who has left, and 'label' lists the shared keys "
-         "that this member has made."},
+         "that this member has made. For provider_failing and provider_healthy, 'name' is the "
+         "provider. An own_budget is mailed only to its member."},
     {0}};
 
 const struct admin_noun admin_alert = {"alert", "Shows what people were told about spending.",

@@ -8,6 +8,7 @@
 #include "proto/query.h"
 
 enum { ADMIN_DELIVERY_TEXT = 320 };
+#define ADMIN_NO_INVITATION_MAIL "nothing mails invitations" /* begins that warning */
 
 /* Returns a one-line warning that says what is wrong with the courier, or NULL if nothing is wrong.
  * `courier` is the courier's state (enum proto_courier). If `for_operator` is set, the warning

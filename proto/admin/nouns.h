@@ -39,6 +39,7 @@
     X(facts)                                                                                       \
     X(live)                                                                                        \
     X(gaps)                                                                                        \
+    X(attention)                                                                                   \
     X(alert)                                                                                       \
     X(channel)                                                                                     \
     X(outbox)                                                                                      \

@@ -7,6 +7,7 @@
 #include "proto/admin/import.h"
 #include "proto/admin/openapi_route.h"
 #include "proto/admin/period.h"
+#include "proto/admin/tries.h"
 #include "proto/admin/why.h"
 
 #include <stdio.h>
@@ -196,10 +197,13 @@ static void put_advice(yyjson_mut_doc *doc, yyjson_mut_val *properties,
         put_told(doc, properties, counted);
 }
 
-/* What why.c writes. */
+/* What why.c and tries.c write. */
 static void put_why(yyjson_mut_doc *doc, yyjson_mut_val *properties)
 {
     put(doc, properties, "why", "{'type':'string','description':'for people; may have lines'}");
+    yyjson_mut_val *tries = put(doc, properties, "tries", "{'type':'array'}");
+    put_told(doc, put(doc, put(doc, tries, "items", "{'type':'object'}"), "properties", "{}"),
+             admin_try_fields);
     properties = put(doc, put(doc, properties, "refusal", "{'type':'object'}"), "properties", "{}");
     for (unsigned kind = 1; admin_why_fields(kind); kind++)
         put_told(doc, properties, admin_why_fields(kind));

@@ -210,6 +210,8 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
         return "the search by id needs feature level 6: run 'holdfastctl cluster upgrade'";
     if (kind == PROTO_QUERY_children && level < PROTO_LEVEL_CHILDREN)
         return needs_children;
+    if (kind == PROTO_QUERY_attention && level < PROTO_LEVEL_ATTENTION)
+        return "this list needs feature level 11: run 'holdfastctl cluster upgrade'";
     if (kind == PROTO_QUERY_month && level < PROTO_LEVEL_BILLING)
         return "statements need feature level 6: run 'holdfastctl cluster upgrade'";
     const bool of_people = kind >= PROTO_QUERY_members && kind <= PROTO_QUERY_refusals;
@@ -225,6 +227,9 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
 
 const char *admin_too_early(const struct proto_command *c, uint32_t level)
 {
+    if (level < PROTO_LEVEL_ATTENTION && c->head.kind == PROTO_CMD_people_set &&
+        c->body.people_set.budget_mails)
+        return "mails about budgets need feature level 11: run 'holdfastctl cluster upgrade'";
     if (level < PROTO_LEVEL_ACCESS && is_about_access(c))
         return "lists of models and blocks beyond a key, and limits for members, need feature "
                "level 8: run 'holdfastctl cluster upgrade'";

@@ -26,7 +26,7 @@ struct proto_item_row admin_outbox_shown(struct proto_item_row i)
     if (i.channel_label.n > 0)
         i.hint = i.channel_label;
     if (i.owner != 0)
-        i.hint = proto_str_of("an owner");
+        i.hint = proto_str_of(i.kind == PROTO_ALERT_own_budget ? "a member" : "an owner");
     if (i.dead)
         i.due_us = 0;
     else if (i.attempts == 0)

@@ -13,6 +13,8 @@ static const struct admin_field set[] = {
     ADMIN(people_set, "sso_only", sso_only, SWITCH,
           "nobody signs in by password or mailed link; only a session from SSO can turn it on"),
     ADMIN_MODEL_LIST(people_set, "all keys"),
+    ADMIN(people_set, "budget_mails", budget_mails, SWITCH,
+          "mail members at 80 % of their own budget, and when it refuses a call"),
     {0}};
 
 static const struct admin_field row[] = {ADMIN_COLUMN(people_row, title, TEXT),
@@ -25,6 +27,7 @@ static const struct admin_field row[] = {ADMIN_COLUMN(people_row, title, TEXT),
                                          ADMIN_COLUMN(people_row, invites_left, NUMBER),
                                          ADMIN_SPARSE(people_row, models, LIST),
                                          ADMIN_SPARSE(people_row, operator_models, LIST),
+                                         ADMIN_SPARSE(people_row, budget_mails, SWITCH),
                                          {0}};
 
 static const struct admin_operation operations[] = {

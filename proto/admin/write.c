@@ -6,6 +6,7 @@
 #include "proto/address.h"
 #include "proto/admin/org_zone.h"
 #include "proto/admin/price.h"
+#include "proto/admin/tries.h"
 #include "proto/admin/why.h"
 #include "proto/admin/word_list.h"
 #include "proto/budget.h"
@@ -218,7 +219,8 @@ static void explain_call(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct p
 {
     const struct proto_cause *cause = row->cause.e;
     const struct admin_field *fields = row->cause.n > 0 ? admin_why_fields(cause->kind) : NULL;
-    admin_why_write(doc, to, row);
+    if (!admin_tries_write(doc, to, row))
+        admin_why_write(doc, to, row);
     if (fields)
         admin_write_fields(doc, yyjson_mut_obj_add_obj(doc, to, "refusal"), fields, cause, NULL);
 }

@@ -8,6 +8,13 @@
 #include "proto/command.h"
 #include "proto/prices/prices.h"
 
+enum { PRICE_OLD_DAYS = 60 }; /* The operator is told of prices that are older. */
+
+/* Each version has a source: a text that says where its prices came from. The next two macros are
+ * prefixes of such texts. Existing ledgers contain these prefixes, so they must not change. */
+/* The date of the built-in prices follows this prefix. */
+#define PRICE_BUILT_IN "built-in prices of "
+#define PRICE_UPDATE "update from " /* The catalogue's URL follows this prefix. */
 /* The source of a rollback is this text and the restored version's number. Existing ledgers contain
  * the text, so it must not change. */
 #define PRICE_ROLLBACK "rollback to "

@@ -73,6 +73,7 @@ const CASES = [
     ['AlertsWait', { 'leader alerts_waiting': stays(1) }, 16],
     ['AlertsWait', { 'leader alerts_dead': becomes(1) }, 18],
     ['NoCourier', { 'channels_unserved': becomes(1) }],
+    ['NoEdge', { 'leader attention.*no_edge': becomes(1) }],
 ];
 
 /** The edge counts the values for these cases itself: [the rules that fire, the mock's behaviour, the model]. */
@@ -114,6 +115,7 @@ const RUNNING = {
     'peer_clock_offset_seconds': stays(0.002),
     ' disk_bytes': stays(1e11),
     ' disk_free_bytes': stays(5e10),
+    ' attention': stays(0),
 };
 const keyOf = (instance, series) => `${instance} ${series.replace(/^holdfast_(ledger|edge)_/, '')}`;
 

@@ -52,7 +52,7 @@ const READS = [
     'batch quota', 'statement', 'statement --customer globex --markup 20%', 'usage --by key', 'usage --customer Globex --since 2025-01-01',
     'statement --invoice --number 7', 'statement all', 'usage compare --month 2025-01', 'calls --key web', 'facts', 'gaps', 'alert list', 'channel list', 'outbox list', 'token list',
     'service list', 'audit', 'audit --group', 'audit --group --org acme ! usage',
-    'refusals', 'price list', 'price show small', 'heads',
+    'refusals', 'attention', 'price list', 'price show small', 'heads',
 ];
 
 // The answers of these depend on the way, the time or chance. So each row has only the error code, or

@@ -71,7 +71,7 @@ const RIGHTS = [
 
     // Reading
     [READERS, ['members', 'members by number', 'people', 'holds', 'limits', 'customers', 'guardrails', 'guardrails by name', 'bindings', 'prompts',
-        'channels', 'alerts', 'facts', 'live', 'gaps', 'provisional']],
+        'channels', 'alerts', 'facts', 'live', 'gaps', 'provisional', 'attention']],
     [READERS, ['usage', 'calls'], { http: { may: [...READERS, ...KEYS] } }], // for a key, the edge asks about that key
     [[...READERS, ...KEYS], ['keys', 'notes', 'calendar', 'budgets', 'budget', 'usage of the own key', 'calls of the own key']],
     [[...READERS, 'shared key'], ['usage of the shared key', 'calls of the shared key']],

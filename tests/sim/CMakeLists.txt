@@ -20,7 +20,7 @@ set_tests_properties(sim.mutants_of_pump PROPERTIES TIMEOUT 300)
 set(shadow billing_draw.c books.c people_draw.c people_draw_access.c shadow_access.c people_draw_keys.c secrets.c
            shadow_billing_check.c shadow_debt.c shadow_forecast.c shadow_heads.c shadow_money.c shadow_payments.c
            shadow_plans.c shadow_topup.c shadow_batches.c shadow_batches_check.c shadow_batches_quota.c shadow_notes.c
-           shadow.c shadow_alerts.c shadow_budgets.c shadow_guardrails.c
+           shadow.c shadow_alerts.c shadow_outages.c shadow_budgets.c shadow_guardrails.c
            shadow_hold.c shadow_invites.c shadow_keys.c shadow_logins.c shadow_member_budgets.c
            shadow_names.c shadow_others.c shadow_outbox.c shadow_people_check.c shadow_rates.c shadow_reserve.c
            shadow_rules.c shadow_scim.c shadow_sender.c shadow_sign_in.c shadow_standing.c shadow_users.c shadow_zone.c)

@@ -73,6 +73,10 @@ void draw_org_list(const struct draw *x)
     draw_send_by_admin(x);
     x->c->body.people_set.models = any_list(x, &x->o->access.of_org);
     x->c->body.people_set.given = BIT(people_set, models);
+    if (shadow_level(x->s) >= 11) {
+        x->c->body.people_set.budget_mails = x->s->index % 8 != 0;
+        x->c->body.people_set.given |= BIT(people_set, budget_mails);
+    }
 }
 
 void draw_operator_list(const struct draw *x)

@@ -203,6 +203,9 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if ((c->head.kind == PROTO_CMD_people_set && c->body.people_set.budget_mails) ||
+        (c->head.kind == PROTO_CMD_outbox_lease && c->body.outbox_lease.outages.n > 0))
+        return 11;
     if ((c->head.kind == PROTO_CMD_reserve && c->body.reserve.others.n > 0) ||
         (c->head.kind == PROTO_CMD_settle && settle->others_known) ||
         (c->head.kind == PROTO_CMD_outbox_lease && c->body.outbox_lease.expiry.n > 0) ||

@@ -105,7 +105,7 @@ struct shadow_channel {
 
 /* An alert on its way to a channel or an owner, or the mail of an invitation. */
 struct shadow_item {
-    bool there, dead, for_admins;
+    bool there, dead, for_admins, for_member;
     unsigned org, attempts, fresh;   /* fresh: it is of that alert of this entry, counted from 1 */
     uint32_t number, alert, channel; /* number: 0: not known yet */
     uint32_t invite, owner, notice;  /* notice: its serial among those of the user `owner` */
@@ -177,6 +177,8 @@ struct shadow_counter {
     bool told[101];                 /* percentages that need no alert */
     bool refused;                   /* a refusal counted as 100 % */
     bool foretold, watched;         /* it had its forecast alert; its last look left that open */
+    unsigned mailed;                /* to its member: 1 a large call, 2 the warning, 3 a refusal */
+    bool awaits_mail;               /* its last look found a member below 80 % */
     bool current;                   /* no budget command or raise has come since its last look */
     struct shadow_thresholds known; /* to the last call that was admitted */
 };
@@ -231,7 +233,10 @@ struct shadow_zone {
     int64_t n, from_s[SHADOW_OFFSETS], east_s[SHADOW_OFFSETS];
 };
 
+enum { SHADOW_OUTAGES = 3 };
+
 struct shadow_org {
+    int64_t outage_until_us[SHADOW_OUTAGES]; /* of each provider; 0: none is open */
     bool there, paused, operator_paused, allow_unpriced, provisional_prices, deleted;
     uint32_t revision;
     struct shadow_name name;
@@ -557,6 +562,7 @@ void shadow_look_at_balance(struct shadow *s, unsigned org);
 bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t only);
 /* To all confirmed channels, and to the owners. */
 void shadow_alert_owners(struct shadow *s, const struct shadow_alert *a);
+void shadow_outages(struct shadow *s, const struct proto_outbox_lease *v);
 /* The first alert of this entry that the machine has not written like that; NULL: they are the
  * same. */
 const char *shadow_alerts_differ(struct shadow *s, struct core_machine *m);

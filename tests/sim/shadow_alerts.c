@@ -57,7 +57,8 @@ bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t
     o->alerts++;
     s->alert[s->alerts++] = *a;
     s->first_changes |= s->ordinal == 0;
-    shadow_send(s, s->alerts - 1, only);
+    if (a->kind != PROTO_ALERT_own_budget)
+        shadow_send(s, s->alerts - 1, only);
     return true;
 }
 
@@ -109,6 +110,7 @@ static void look(struct shadow *s, struct shadow_counter *c, bool refused)
     const struct shadow_budget *b = budget_of(s, c, &end_us);
     c->watched = b && b->forecast_alert && !c->foretold;
     c->current = b != NULL;
+    c->awaits_mail = false;
     if (!b) {
         c->known = (struct shadow_thresholds){0};
         return;
@@ -120,6 +122,7 @@ static void look(struct shadow *s, struct shadow_counter *c, bool refused)
     c->refused = (c->refused && level >= 85) || (refused && level >= 90 && level < 100);
     const unsigned reached = untold(&t, c->told, c->refused ? 100 : level);
     c->known = t;
+    c->awaits_mail = b->scope == PROTO_SCOPE_member && shadow_level(s) >= 11 && level < 80;
     if (!reached && !c->watched)
         return;
     struct shadow_alert a = {.org = c->org,
@@ -148,16 +151,51 @@ static void look(struct shadow *s, struct shadow_counter *c, bool refused)
     (void)shadow_alert_write(s, &a, 0);
 }
 
+static void mail_member(struct shadow *s, struct shadow_counter *c, bool refused)
+{
+    int64_t end_us;
+    const struct shadow_org *o = &s->org[c->org];
+    const struct shadow_budget *b = budget_of(s, c, &end_us);
+    if (!b || b->scope != PROTO_SCOPE_member)
+        return;
+    const int64_t whole = thresholds(b, c).whole;
+    const struct shadow_alert a = {.org = c->org,
+                                   .kind = PROTO_ALERT_own_budget,
+                                   .scope = b->scope,
+                                   .window = b->window,
+                                   .percent = percent_of(c->spent, whole),
+                                   .budget = c->budget,
+                                   .subject = shadow_subject(b, &c->instance),
+                                   .reset_us = end_us == INT64_MAX ? 0 : end_us,
+                                   .spent = c->spent,
+                                   .limit = whole,
+                                   .refused = refused};
+    const unsigned step = (a.percent >= 80 ? 2U : 0U) + refused;
+    if (!refused && c->mailed >= 2 && a.percent < 75)
+        c->mailed = 0;
+    if (step <= c->mailed || !o->people.budget_mails ||
+        (o->alerts_day == shadow_now(s) / DAY && o->alerts_today >= 500))
+        return;
+    c->mailed = step;
+    (void)shadow_alert_write(s, &a, 0);
+    shadow_item_add(s, (struct shadow_item){
+                           .org = a.org, .fresh = s->alerts, .owner = a.subject, .for_member = true});
+    shadow_seen.member_warned += !refused;
+    shadow_seen.member_told_of_refusal += refused;
+}
+
 void shadow_look(struct shadow *s, struct shadow_counter *c)
 {
     look(s, c, false);
+    mail_member(s, c, false);
 }
 
 void shadow_look_again(struct shadow *s, struct shadow_counter *c)
 {
+    const unsigned level = percent_of(c->spent, c->known.whole);
     if (c->spent > 0 &&
-        (c->watched || untold(&c->known, c->told, percent_of(c->spent, c->known.whole))))
-        look(s, c, false);
+        (c->watched || (c->awaits_mail && level >= 80) || untold(&c->known, c->told, level)))
+        shadow_look(s, c);
 }
 
 void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsigned n,
@@ -172,6 +210,8 @@ void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsig
             (line[i].of_others && !r->body.refused.shared &&
              !proto_str_eq(proto_str_of(line[i].named), r->body.refused.instance)))
             continue; /* another model's counter in the same budget */
+        if (r->code != PROTO_BUDGET_IN_FLIGHT)
+            mail_member(s, c, true);
         const struct shadow_counter before = *c;
         const unsigned alerts = s->alerts;
         look(s, c, true);

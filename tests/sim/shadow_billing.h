@@ -138,6 +138,9 @@ struct shadow_heads {
     X(other_model_counted)                                                                         \
     X(other_model_refused)                                                                         \
     X(expiry_told)                                                                                 \
+    X(recovery_told)                                                                               \
+    X(member_warned)                                                                               \
+    X(member_told_of_refusal)                                                                      \
     X(maker_told)                                                                                  \
     X(run_ended)                                                                                   \
     X(scim_ends_duplicate)                                                                         \

@@ -58,6 +58,20 @@ static struct proto_command by_courier(unsigned kind)
     return c;
 }
 
+/* The digits of the entry's index choose the verdicts. */
+static void add_outages(struct proto_outbox_lease *v)
+{
+    static char org[PROTO_UUID_TEXT];
+    uint64_t digits = w.shadow.index;
+    const struct proto_uuid id = shadow_org_id((unsigned)(digits % SHADOW_ORGS));
+    proto_uuid_print(&id, org);
+    if (digits % 5 == 0)
+        v->operator_org = proto_str_of(org);
+    for (unsigned i = 0; i < SHADOW_OUTAGES; i++, digits /= 3)
+        v->outages.e[v->outages.n++] =
+            (struct proto_outage){.provider = {&"abc"[i], 1}, .state = (uint8_t)(1 + digits % 3)};
+}
+
 static void make_lease(void)
 {
     struct proto_command c = by_courier(PROTO_CMD_outbox_lease);
@@ -70,6 +84,8 @@ static void make_lease(void)
         c.body.outbox_lease.notices = !one_in(4);
     if (c.body.outbox_lease.notices && c.body.outbox_lease.ttl_us == 0 && later_field(10))
         c.body.outbox_lease.expiry = proto_str_of("the certificate of node 1");
+    if (shadow_level(&w.shadow) >= 11 || w.shadow.index % 64 == 0)
+        add_outages(&c.body.outbox_lease);
     if (one_in(20))
         c.body.outbox_lease.cluster = shadow_org_id(98);
     make_send(&c);

@@ -56,7 +56,9 @@ static bool is_needed(const struct shadow *s, const struct shadow_item *item)
 {
     if (item->notice)
         return shadow_notice_is_needed(s, item);
-    if (item->owner &&
+    if (item->for_member && shadow_role(&s->org[item->org], item->owner) == PROTO_ROLE_none)
+        return false;
+    if (item->owner && !item->for_member &&
         shadow_rank(shadow_role(&s->org[item->org], item->owner)) < (item->for_admins ? 3 : 4))
         return false;
     return item->invite ? shadow_invite_state(s, item->org, item->invite) == PROTO_INVITE_pending
@@ -110,6 +112,7 @@ static void lease(struct shadow *s, const struct proto_outbox_lease *v, struct p
             shadow_notices(s);
         if (v->expiry.n > 0)
             warn_of_expiry(s);
+        shadow_outages(s, v);
         leased(s, PROTO_OK, r);
     }
 }

@@ -65,6 +65,7 @@ struct shadow_people {
     uint32_t users, invites;
     char title[PROTO_NAME_MAX + 1];
     unsigned invite_days, key_days; /* For both settings, 0 selects the default. */
+    bool budget_mails;
     bool sso_only, signed_up;
     /* sso_only_us is when sso_only was turned on. The time is recorded only from feature level 8
      * on. */

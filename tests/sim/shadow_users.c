@@ -316,6 +316,8 @@ static unsigned set_settings(const struct shadow *s, struct shadow_people *p,
     p->invite_days = GIVES(people_set, v, invite_days) ? v->invite_days : p->invite_days;
     p->key_days = GIVES(people_set, v, key_days) ? v->key_days : p->key_days;
     p->sso_only = GIVES(people_set, v, sso_only) ? v->sso_only : p->sso_only;
+    if (v->given != 0 && GIVES(people_set, v, budget_mails))
+        p->budget_mails = v->budget_mails;
     return PROTO_OK;
 }
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 add_library(holdfast_ctl STATIC
-    warn.c clocks.c courier.c cmd_certs.c cmd_cluster.c cmd_heads.c cmd_hold.c cmd_import.c cmd_init.c cmd_outbox.c cmd_payment.c
-    cmd_price.c cmd_service.c cmd_status.c cmd_token.c cmd_uuid.c cmd_web.c commands.c connect.c follow.c health.c init_files.c
+    warn.c attention.c courier.c delivery.c cmd_certs.c cmd_cluster.c cmd_heads.c cmd_hold.c cmd_import.c cmd_init.c cmd_outbox.c cmd_payment.c
+    cmd_price.c cmd_service.c cmd_status.c cmd_token.c cmd_uuid.c cmd_web.c commands.c connect.c follow.c init_files.c
     child_tree.c init_plan.c libcurl.c nodes.c notice.c operations.c output.c own_edge.c print.c
     price_built_in.c price_change.c price_diff.c price_download.c price_history.c price_ledger.c price_notes.c price_set.c
     price_provisional.c price_rebate.c price_update.c price_use.c price_versions.c surplus.c

@@ -13,8 +13,8 @@
 enum { ASK_MS = 2000, POLL_NS = 100000000 };
 
 struct seen {
-    struct ctl_node nodes[LEDGER_NODES_MAX];
-    const struct ctl_node *leader;
+    struct survey_node nodes[LEDGER_NODES_MAX];
+    const struct survey_node *leader;
 };
 
 static int look(struct ctl *c, struct seen *s)
@@ -22,7 +22,7 @@ static int look(struct ctl *c, struct seen *s)
     int rv = ctl_open(c, false);
     if (rv == CTL_OK)
         rv = ctl_nodes_ask(c, s->nodes, c->timeout_ms < ASK_MS ? c->timeout_ms : ASK_MS);
-    s->leader = rv == CTL_OK ? ctl_nodes_leader(s->nodes, c->conf.ledger.cluster.n_nodes) : NULL;
+    s->leader = rv == CTL_OK ? survey_leader(s->nodes, c->conf.ledger.cluster.n_nodes) : NULL;
     return rv;
 }
 
@@ -46,7 +46,7 @@ static int wait_for(struct ctl *c, struct seen *s, bool (*done)(const struct see
 
 static void members_out(struct ctl *c, const struct seen *s)
 {
-    const struct ctl_node *l = s->leader;
+    const struct survey_node *l = s->leader;
     static const char *const columns[] = {"id",        "role",          "address",
                                           "reachable", "applied_index", "level_known",
                                           "build",     "note",          NULL};
@@ -61,7 +61,7 @@ static void members_out(struct ctl *c, const struct seen *s)
                  : l->member[i].voter       ? "voter"
                                             : "joining");
         if (node) {
-            const struct ctl_node *n = &s->nodes[node - c->conf.ledger.cluster.nodes];
+            const struct survey_node *n = &s->nodes[node - c->conf.ledger.cluster.nodes];
             out_text(c, row, "address", node->client);
             out_bool(c, row, "reachable", n->reachable);
             out_uint(c, row, "applied_index", n->s.applied_index);
@@ -209,12 +209,12 @@ static int upgrade(void *ctx, const struct args *a)
 /* Not before the change is committed: another leader could still take it back. */
 static bool votes_for_good(const struct seen *s, uint32_t node)
 {
-    return !s->leader->changing && ctl_has_vote(s->leader, node);
+    return !s->leader->changing && survey_has_vote(s->leader, node);
 }
 
 static bool is_gone_for_good(const struct seen *s, uint32_t node)
 {
-    return !s->leader->changing && !ctl_member_of(s->leader, node);
+    return !s->leader->changing && !survey_member_of(s->leader, node);
 }
 
 static int change(struct ctl *c, struct proto_command *cmd, uint32_t node, bool add)
@@ -225,7 +225,7 @@ static int change(struct ctl *c, struct proto_command *cmd, uint32_t node, bool 
     int rv = ctl_open(c, true);
     if (rv == CTL_OK && add) {
         rv = look(c, &s);
-        joining = rv == CTL_OK && ctl_member_of(s.leader, node) && !ctl_has_vote(s.leader, node);
+        joining = rv == CTL_OK && survey_member_of(s.leader, node) && !survey_has_vote(s.leader, node);
     }
     if (rv == CTL_OK && !joining)
         rv = ctl_command(c, cmd, &reply);

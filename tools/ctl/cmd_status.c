@@ -5,6 +5,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/printed.h"
+#include "tools/ctl/attention.h"
 #include "tools/ctl/courier.h"
 #include "tools/ctl/setup/renewal.h"
 
@@ -15,11 +16,11 @@
 #include <time.h>
 
 enum { ASK_MS = 2000, POLL_NS = 100000000 };
-enum { UNWELL_MAX = LEDGER_NODES_MAX * (CTL_HEALTH_TEXT + 64) + CTL_CLOCKS_TEXT + ADMIN_WHY_MAX };
+enum { UNWELL_MAX = LEDGER_NODES_MAX * (SURVEY_HEALTH_TEXT + 64) + SURVEY_CLOCKS_TEXT + ADMIN_WHY_MAX };
 
 static void node_out(struct ctl *c, yyjson_mut_val *to, const struct cluster_node *node,
-                     const struct ctl_node *n, const struct ctl_node *leader,
-                     const struct ctl_health *health)
+                     const struct survey_node *n, const struct survey_node *leader,
+                     const struct survey_health *health)
 {
     const struct proto_node_status *s = &n->s;
     out_uint(c, to, "id", node->id);
@@ -74,7 +75,7 @@ static void node_out(struct ctl *c, yyjson_mut_val *to, const struct cluster_nod
 }
 
 /* false: no two nodes are at the same index, so nothing can be compared. */
-static bool chains_compared(const struct ctl_node *nodes, unsigned n, bool *agree)
+static bool chains_compared(const struct survey_node *nodes, unsigned n, bool *agree)
 {
     bool compared = false;
     *agree = true;
@@ -89,28 +90,22 @@ static bool chains_compared(const struct ctl_node *nodes, unsigned n, bool *agre
     return compared;
 }
 
-/* A node outside the cluster may be so on purpose: it joins later, or has been removed. */
-static bool is_well(const struct ctl_health *h)
-{
-    return strcmp(h->word, "ok") == 0 || strcmp(h->word, "outside") == 0;
-}
-
 /* "node 2 is unreachable: ...; the clock of node 3 ...". Returns whether all is well. */
-static bool judge(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
-                  const char *undelivered, struct ctl_health health[LEDGER_NODES_MAX],
+static bool judge(struct ctl *c, const struct survey_node *nodes, const struct survey_node *leader,
+                  const char *undelivered, struct survey_health health[LEDGER_NODES_MAX],
                   char text[UNWELL_MAX])
 {
     const struct cluster_conf *cluster = &c->conf.ledger.cluster;
-    char clocks[CTL_CLOCKS_TEXT];
+    char clocks[SURVEY_CLOCKS_TEXT];
     struct proto_text t = proto_text_over(text, UNWELL_MAX);
     for (unsigned i = 0; i < cluster->n_nodes; i++) {
-        ctl_node_health(nodes, cluster->n_nodes, i, cluster->nodes[i].id, leader, &health[i]);
-        if (!is_well(&health[i]))
+        survey_judge(nodes, cluster->n_nodes, i, cluster->nodes[i].id, leader, &health[i]);
+        if (!survey_is_well(&health[i]))
             proto_text_printf(&t, "%snode %u is %s: %s", t.n > 0 ? "; " : "", cluster->nodes[i].id,
                               health[i].word, health[i].text);
     }
     proto_text_put(&t, ctl_nodes_start_hint(c, nodes));
-    if (!ctl_clocks_well(nodes, cluster->n_nodes, clocks))
+    if (!survey_clocks_well(nodes, cluster->n_nodes, clocks))
         proto_text_printf(&t, "%s%s", t.n > 0 ? "; " : "", clocks);
     if (undelivered)
         proto_text_printf(&t, "%s%s", t.n > 0 ? "; " : "", undelivered);
@@ -123,20 +118,18 @@ static const char *const columns[] = {
     "clock",        "clock_offset_ms", "build", "note",      "why",        NULL};
 
 /* On a machine of `setup`, the files also show the certificates that no node sees. */
-static void expiry_out(struct ctl *c)
+static struct net_expiry expiry_of_files(const struct ctl *c)
 {
     struct disk_path own = disk_format("%s", c->conf.ledger.cert_file);
     const char *dir = dirname(dirname(own.text));
     if (!disk_has(dir, PLACE_DONE))
-        return;
-    const struct net_expiry e = renewal_expiry(dir);
-    if (e.ends_s != 0)
-        out_text(c, c->out, "expiry", e.text);
+        return (struct net_expiry){0};
+    return renewal_expiry(dir);
 }
 
 /* unwell NULL: all is well. */
-static void cluster_out(struct ctl *c, const struct ctl_node *nodes, const struct ctl_node *leader,
-                        const struct proto_courier_row *courier, const struct ctl_health *health,
+static void cluster_out(struct ctl *c, const struct survey_node *nodes, const struct survey_node *leader,
+                        const struct proto_courier_row *courier, const struct survey_health *health,
                         const char *unwell)
 {
     const struct cluster_conf *cluster = &c->conf.ledger.cluster;
@@ -175,7 +168,6 @@ static void cluster_out(struct ctl *c, const struct ctl_node *nodes, const struc
     else
         out_null(c, c->out, "chains_agree");
     ctl_courier_out(c, courier);
-    expiry_out(c);
     yyjson_mut_val *list = out_table(c, "nodes", columns);
     for (unsigned i = 0; i < n; i++)
         node_out(c, out_row(c, list), &cluster->nodes[i], &nodes[i], leader, &health[i]);
@@ -184,43 +176,56 @@ static void cluster_out(struct ctl *c, const struct ctl_node *nodes, const struc
 static int status(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
-    struct ctl_node nodes[LEDGER_NODES_MAX];
-    const struct ctl_node *leader;
+    struct survey_node nodes[LEDGER_NODES_MAX];
+    const struct survey_node *leader;
     struct proto_courier_row courier;
-    struct ctl_health health[LEDGER_NODES_MAX];
+    struct survey_health health[LEDGER_NODES_MAX];
     char unwell[UNWELL_MAX];
-    bool well, strict = args_given(a, "strict");
+    bool well, passes, strict = args_given(a, "strict");
+    const bool whole_list = args_given(a, "check");
+    struct attention_list attention = {0};
     int rv = ctl_open(c, false);
+    if (rv != CTL_OK)
+        return rv;
+    const struct net_expiry expiry = expiry_of_files(c);
     uint64_t until_ms = base_mono_ms() + (uint64_t)args_number(a, "wait");
     for (;;) {
-        if (rv == CTL_OK && !c->client) /* a question without an answer has closed it */
+        if (!c->client) /* a question without an answer has closed it */
             rv = ctl_open(c, false);
         if (rv == CTL_OK)
             rv = ctl_nodes_ask(c, nodes, c->timeout_ms < ASK_MS ? c->timeout_ms : ASK_MS);
         if (rv != CTL_OK)
             return rv;
-        leader = ctl_nodes_leader(nodes, c->conf.ledger.cluster.n_nodes);
+        leader = survey_leader(nodes, c->conf.ledger.cluster.n_nodes);
         courier = leader ? ctl_courier_ask(c) : (struct proto_courier_row){0};
         well = judge(c, nodes, leader, ctl_courier_unwell(c, &courier), health, unwell);
-        if ((leader && (well || !strict)) || base_mono_ms() >= until_ms)
+        ctl_attention_ask(c, nodes, &expiry, &attention);
+        passes = (well || !strict) && (attention.n == 0 || !whole_list);
+        if ((leader && passes) || base_mono_ms() >= until_ms)
             break;
+        attention_close(&attention);
         (void)nanosleep(&(struct timespec){.tv_nsec = POLL_NS}, NULL);
     }
     cluster_out(c, nodes, leader, &courier, health, well ? NULL : unwell);
+    if (expiry.ends_s != 0)
+        out_text(c, c->out, "expiry", expiry.text);
+    ctl_attention_out(c, leader, &attention);
+    attention_close(&attention);
     if (!leader)
         return CTL_UNAVAILABLE;
-    return well || !strict ? CTL_OK : CTL_UNWELL;
+    return passes ? CTL_OK : CTL_UNWELL;
 }
 
 static const struct args_option options[] = {
     {"wait", "SECONDS",
-     .help = "wait for a leader with a majority; with --strict, until all is well",
+     .help = "wait for a leader with a majority; with --strict or --check, until that passes",
      ARGS_TIME(1000, 3600000)},
     {"strict", .help = "end with status 4 if a node is not well, or nothing delivers to a channel"},
+    {"check", .help = "end with status 4 if anything needs attention"},
     {0}};
 const struct args_command cmd_status = {
     .name = "status",
-    .summary = "Shows every ledger node: role, state, term, indexes, lag, clock, drift.",
+    .summary = "Shows what needs attention, the edges, the providers, and every ledger node.",
     .run = status,
     .options = options,
     .notes =
@@ -240,5 +245,8 @@ const struct args_command cmd_status = {
         "paused. It is a fault only if channels_unserved is above 0.\n\n"
         "expiry, also in a node's note, names a certificate that ends within 30 days. It is no "
         "fault.\n\n"
-        "This needs no operator token. Without a leader that has a majority the exit status is 3.",
+        "attention lists what is wrong, since when, and what to do. all_well and --strict cover "
+        "only nodes, clocks and the courier; --check covers the whole list.\n\n"
+        "This needs no operator token, but names organisations only with one. "
+        "Without a leader that has a majority the exit status is 3.",
     .example = "holdfastctl status --wait 20 --strict"};

@@ -33,6 +33,13 @@ static int read_token(struct ctl *c, const char *path)
     return n > 0 ? CTL_OK : ctl_fail(c, CTL_USAGE, "config", "%s: holds no token", path);
 }
 
+void ctl_try_token(struct ctl *c)
+{
+    const char *path = c->token_file ? c->token_file : c->conf.token_file;
+    if (path && read_token(c, path) != CTL_OK)
+        c->error[0] = c->code[0] = '\0';
+}
+
 static int read_config(struct ctl *c, bool with_token)
 {
     char why[BASE_CONF_ERROR], url[SESSION_URL_MAX];
@@ -182,13 +189,13 @@ static void on_answer(void *arg, const struct ledger_answer *a)
  * Returns the end of the message. */
 static const char *no_leader(struct ctl *c, char out[80])
 {
-    struct ctl_node nodes[LEDGER_NODES_MAX];
+    struct survey_node nodes[LEDGER_NODES_MAX];
     unsigned reachable = 0;
     out[0] = '\0';
     if (!c->client || ctl_nodes_ask(c, nodes, ASK_NODES_MS) != CTL_OK)
         return "";
     const unsigned n = c->conf.ledger.cluster.n_nodes;
-    if (ctl_nodes_leader(nodes, n))
+    if (survey_leader(nodes, n))
         return "";
     for (unsigned i = 0; i < n; i++)
         reachable += nodes[i].reachable;

@@ -88,6 +88,8 @@ static inline const char *ctl_copy(struct ctl *c, struct proto_str s)
 /* ---- connect.c ---- */
 /* Reads the configuration and starts the client. with_token: the operator's token is needed. */
 int ctl_open(struct ctl *c, bool with_token);
+/* After ctl_open without a token: takes the operator's token, if that can be read. */
+void ctl_try_token(struct ctl *c);
 void ctl_close(struct ctl *c);
 /* The vault of the configuration, once that is read. NULL: it names none, or that cannot be read. */
 const struct vault *ctl_vault(struct ctl *c);

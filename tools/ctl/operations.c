@@ -7,6 +7,7 @@
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
 #include "proto/vault.h"
+#include "tools/ctl/delivery.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -300,7 +301,11 @@ static int run(void *ctx, const struct args *a)
         rv = ctl_ask_if_name_is_taken(c, &command);
     if (rv != CTL_OK)
         return rv;
-    return c->url ? run_by_edge(c, verb) : run_here(c, verb, &command);
+    const uint64_t mark = ctl_delivery_mark(c, &command.head);
+    rv = c->url ? run_by_edge(c, verb) : run_here(c, verb, &command);
+    if (rv == CTL_OK)
+        ctl_delivery_tell(c, &command.head, mark);
+    return rv;
 }
 
 /* ---- making the commands ---- */
@@ -341,6 +346,7 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
         "uuid", "UUID", .help = "its identity (default: a new UUIDv7)", ARGS_UUID};
     static const struct args_option group = {
         "group", .help = "what belongs to no organisation: price imports, cluster changes"};
+    static const struct args_option all = {"group", .help = "the lines of all organisations"};
     static const struct args_option limit = {"limit", "N", .help = "at most so many rows",
                                              ARGS_NUMBER(1, INT64_MAX)};
     unsigned n = 0;
@@ -349,7 +355,7 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
     if (op->org != ADMIN_ORG_NONE)
         *o++ = op->org == ADMIN_ORG_NEW ? uuid : org;
     if (op->org == ADMIN_ORG_OR_GROUP)
-        *o++ = group;
+        *o++ = op->query == PROTO_QUERY_attention ? all : group;
     if (op->rows)
         *o++ = limit;
     for (unsigned i = 0; i < sizeof formats / sizeof *formats; i++)

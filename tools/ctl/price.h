@@ -25,16 +25,8 @@ enum {
      * rows. */
     PRICE_HAND_ROWS_MAX = 200,
     PRICE_USE_DAYS = 30,
-    /* The user gets a notice if the built-in prices are older than this many days. */
-    PRICE_OLD_DAYS = 60,
     PRICE_PATIENCE_MS = 3000, /* Optional queries to the ledger give up after this time. */
 };
-
-/* Each version has a source: a text that says where its prices came from. The next two macros are
- * prefixes of such texts. Existing ledgers contain these prefixes, so they must not change. */
-/* The date of the built-in prices follows this prefix. */
-#define PRICE_BUILT_IN "built-in prices of "
-#define PRICE_UPDATE "update from " /* The catalogue's URL follows this prefix. */
 
 #define PRICE_DRY_RUN "dry-run", .help = "show what would change, and change nothing"
 #define PRICE_YES "yes", .help = "do not ask on a terminal before models lose their price"

@@ -50,7 +50,7 @@ static bool any_has_value(yyjson_mut_val *rows, const char *name)
 void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
                         const struct proto_query *query)
 {
-    static const char *columns[ADMIN_FIELDS_MAX + 2];
+    static const char *columns[ADMIN_FIELDS_MAX + 3];
     yyjson_mut_val *rows = yyjson_mut_obj_get(c->out, op->rows);
     unsigned n = 0;
     for (const struct admin_field *f = op->row; f && f->name && !c->json; f++) {
@@ -61,6 +61,8 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
             columns[n++] = f->name;
         CHECK(n <= ADMIN_FIELDS_MAX);
     }
+    if (any_has_value(rows, "tries")) /* It comes last, so the other columns keep their places. */
+        columns[n++] = "provider";
     columns[n] = any_has_value(rows, "notice") ? "notice" : NULL;
     if (op->query == PROTO_QUERY_children && !c->json)
         ctl_child_tree(c->doc, rows);

@@ -182,12 +182,19 @@ groups:
         annotations:
           summary: "An edge reports far more cost than was held: a wrong price, or an edge that lies. The ledger's log names the organisation and the hold"
       - alert: HoldfastProviderFails
-        # "failed" includes 401, 403, 429 and 5xx. The window is longer than "for", so a burst counts.
-        expr: (sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="failed"}[10m])) >= 3) > 0.1 * sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="tried"}[10m]))
+        # "failed" includes 401, 403, 429, 5xx and a missing token. The window is longer than "for", so a burst counts.
+        # The last part is for edges before 0.14.0, which count a missing token only as an error.
+        expr: (sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="failed"}[10m])) >= 3) > 0.1 * sum by (instance, provider) (increase(holdfast_edge_target_calls_total{event="tried"}[10m])) or on(instance) label_replace(sum by (instance) (increase(holdfast_edge_errors_total{code="provider_token_missing"}[10m])) >= 3, "provider", "a provider without a token", "", "")
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "More than a tenth of the calls to {{ $labels.provider }} fail"
+      - alert: HoldfastNoEdge
+        expr: max(holdfast_ledger_attention{kind="no_edge"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No edge serves calls: 'holdfastctl status' lists the edges"
       - alert: HoldfastAlertsWait
         expr: max(holdfast_ledger_alerts_waiting) > 0 or max(delta(holdfast_ledger_alerts_dead[1h])) > 0
         for: 15m

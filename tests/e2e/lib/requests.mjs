@@ -309,6 +309,7 @@ export const REQUESTS = {
     facts: list('facts'),
     live: list('live'),
     gaps: list('gaps'),
+    attention: list('attention'),
     provisional: {},
     'export of usage': { route: 'usage', http: { format: 'csv' } },
     'export of calls': { route: 'calls', http: { format: 'ndjson' } },

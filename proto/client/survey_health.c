@@ -3,21 +3,21 @@
  * cluster with a leader and a majority may still have a node that is not well.
  */
 #include "proto/base/format.h"
-#include "tools/ctl/nodes.h"
+#include "proto/client/survey.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
 struct view {
-    const struct ctl_node *nodes, *leader; /* leader NULL: none has a majority */
+    const struct survey_node *nodes, *leader; /* leader NULL: none has a majority */
     unsigned n;
-    const struct ctl_node *node; /* the node that is judged */
+    const struct survey_node *node; /* the node that is judged */
     uint32_t id;
-    struct ctl_health *out;
+    struct survey_health *out;
 };
 
 /* Sets the node's state to `word`, with a text that explains it. */
-__attribute__((format(printf, 3, 4))) static void say(struct ctl_health *out, const char *word,
+__attribute__((format(printf, 3, 4))) static void say(struct survey_health *out, const char *word,
                                                       const char *format, ...)
 {
     out->word = word;
@@ -27,12 +27,12 @@ __attribute__((format(printf, 3, 4))) static void say(struct ctl_health *out, co
 /* ---- what the leader reports about it ---- */
 
 /* All zero: the leader reports nothing. */
-static struct ctl_other seen_by_leader(const struct view *v)
+static struct survey_other seen_by_leader(const struct view *v)
 {
     for (unsigned i = 0; v->leader && i < v->leader->n_others; i++)
         if (v->leader->other[i].id == v->id)
             return v->leader->other[i];
-    return (struct ctl_other){0};
+    return (struct survey_other){0};
 }
 
 static void add_silence(const struct view *v)
@@ -40,9 +40,9 @@ static void add_silence(const struct view *v)
     size_t used = strlen(v->out->text);
     int64_t silent_ms = seen_by_leader(v).silent_ms;
     if (v->leader && silent_ms > 0)
-        snprintf(v->out->text + used, sizeof v->out->text - used,
-                 "; not heard by leader %u for %" PRId64 " s", (unsigned)v->leader->s.id,
-                 silent_ms / 1000);
+        (void)snprintf(v->out->text + used, sizeof v->out->text - used,
+                       "; not heard by leader %u for %" PRId64 " s", (unsigned)v->leader->s.id,
+                       silent_ms / 1000);
 }
 
 static bool is_cut_off(const struct view *v)
@@ -55,7 +55,7 @@ static bool is_cut_off(const struct view *v)
 
 static void judge_absent(const struct view *v)
 {
-    if (v->leader && v->leader->n_members > 0 && !ctl_member_of(v->leader, v->id)) {
+    if (v->leader && v->leader->n_members > 0 && !survey_member_of(v->leader, v->id)) {
         v->out->word = "outside";
         return;
     }
@@ -71,7 +71,7 @@ static void judge_absent(const struct view *v)
 
 static void judge_follower(const struct view *v, bool voter)
 {
-    const struct ctl_other seen = seen_by_leader(v);
+    const struct survey_other seen = seen_by_leader(v);
     uint64_t commit = v->leader->s.commit_index, applied = v->node->s.applied_index;
     uint64_t lag = commit > applied ? commit - applied : 0;
     if (is_cut_off(v)) {
@@ -80,12 +80,12 @@ static void judge_follower(const struct view *v, bool voter)
     } else if (seen.needs_seed) {
         say(v->out, "needs_seed",
             "%" PRIu64 " entries behind, further than the log reaches: seed it", lag);
-    } else if (lag > 0 &&
-               seen.stuck_ms >= CTL_STUCK_MS) { /* less: the leader may not have its answer yet */
+    } else if (lag > 0 && seen.stuck_ms >=
+                              SURVEY_STUCK_MS) { /* less: the leader may not have its answer yet */
         say(v->out, "stuck",
             "%" PRIu64 " entries behind, and it has stored nothing for %" PRId64 " s", lag,
             seen.stuck_ms / 1000);
-    } else if (lag > CTL_BEHIND || !voter) {
+    } else if (lag > SURVEY_BEHIND || !voter) {
         say(v->out, voter ? "behind" : "joining", "%" PRIu64 " entries behind%s", lag,
             voter ? "" : ", and without a vote yet");
     }
@@ -93,8 +93,8 @@ static void judge_follower(const struct view *v, bool voter)
 
 /* What it reports about its own disk, books and stores. Such a node may follow its leader well,
  * while calls are refused or data is lost. */
-static void judge_faults(const struct ctl_node *node, const struct ctl_node *leader,
-                         struct ctl_health *out)
+static void judge_faults(const struct survey_node *node, const struct survey_node *leader,
+                         struct survey_health *out)
 {
     if (strcmp(out->word, "ok") != 0 && !node->fault_is_cause)
         return;
@@ -118,14 +118,14 @@ static void judge_faults(const struct ctl_node *node, const struct ctl_node *lea
 
 static void judge_present(const struct view *v)
 {
-    const struct ctl_member *member = ctl_member_of(v->leader, v->id);
+    const struct survey_member *member = survey_member_of(v->leader, v->id);
     bool differs = strcmp(v->node->role, "diverged") == 0 || strcmp(v->node->role, "disputed") == 0;
     if (differs) {
         const char *note = v->node->note;
         size_t n = strlen(v->node->role); /* the note may begin with the role */
         if (strncmp(note, v->node->role, n) == 0 && strncmp(note + n, ": ", 2) == 0)
             note += n + 2;
-        say(v->out, v->node->role, "%.*s", CTL_HEALTH_TEXT - 1, note);
+        say(v->out, v->node->role, "%.*s", SURVEY_HEALTH_TEXT - 1, note);
     } else if (!v->leader) {
         say(v->out, "leaderless", "no leader has a majority");
     } else if (!member && v->leader->n_members > 0) {
@@ -137,11 +137,11 @@ static void judge_present(const struct view *v)
         judge_faults(v->node, v->leader, v->out);
 }
 
-void ctl_node_health(const struct ctl_node *nodes, unsigned n, unsigned i, uint32_t id,
-                     const struct ctl_node *leader, struct ctl_health *out)
+void survey_judge(const struct survey_node *nodes, unsigned n, unsigned i, uint32_t id,
+                  const struct survey_node *leader, struct survey_health *out)
 {
     const struct view v = {nodes, leader, n, &nodes[i], id, out};
-    *out = (struct ctl_health){.word = "ok"};
+    *out = (struct survey_health){.word = "ok"};
     if (nodes[i].reachable)
         judge_present(&v);
     else

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Judges the nodes' clocks, and the ledger's time against them.
  */
-#include "tools/ctl/nodes.h"
+#include "proto/client/survey.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -9,8 +9,8 @@
 #define SECOND_US INT64_C(1000000)
 
 /* The nodes that told their clocks, from the slowest to the fastest. */
-static unsigned sort_clocks(const struct ctl_node *nodes, unsigned n,
-                            const struct ctl_node *sorted[LEDGER_NODES_MAX])
+static unsigned sort_clocks(const struct survey_node *nodes, unsigned n,
+                            const struct survey_node *sorted[LEDGER_NODES_MAX])
 {
     unsigned known = 0;
     for (unsigned i = 0; i < n; i++) {
@@ -36,8 +36,8 @@ static void print_span(char *text, size_t size, int64_t us)
 
 /* The ledger's time less the median of the clocks; of two the slower one. It stands still while
  * nothing is decided, so it may be far behind. */
-static int64_t time_ahead(const struct ctl_node *nodes, unsigned n,
-                          const struct ctl_node *const *sorted, unsigned known)
+static int64_t time_ahead(const struct survey_node *nodes, unsigned n,
+                          const struct survey_node *const *sorted, unsigned known)
 {
     int64_t ahead_us = INT64_MIN;
     for (unsigned i = 0; i < n; i++) {
@@ -50,33 +50,33 @@ static int64_t time_ahead(const struct ctl_node *nodes, unsigned n,
     return ahead_us - sorted[(known - 1) / 2]->clock_offset_us;
 }
 
-bool ctl_clocks_well(const struct ctl_node *nodes, unsigned n, char text[CTL_CLOCKS_TEXT])
+bool survey_clocks_well(const struct survey_node *nodes, unsigned n, char text[SURVEY_CLOCKS_TEXT])
 {
-    const struct ctl_node *sorted[LEDGER_NODES_MAX];
+    const struct survey_node *sorted[LEDGER_NODES_MAX];
     unsigned known = sort_clocks(nodes, n, sorted);
     char span[48];
     text[0] = '\0';
     if (known == 0)
         return true;
-    const struct ctl_node *slow = sorted[0], *fast = sorted[known - 1];
+    const struct survey_node *slow = sorted[0], *fast = sorted[known - 1];
     int64_t apart_us = fast->clock_offset_us - slow->clock_offset_us;
     int64_t ahead_us = time_ahead(nodes, n, sorted, known);
-    if (apart_us > CTL_CLOCKS_APART_S * SECOND_US) {
+    if (apart_us > SURVEY_CLOCKS_APART_S * SECOND_US) {
         print_span(span, sizeof span, apart_us);
-        (void)snprintf(text, CTL_CLOCKS_TEXT,
+        (void)snprintf(text, SURVEY_CLOCKS_TEXT,
                        "the clock of node %u is %s ahead of node %u's: correct the wrong one",
                        (unsigned)fast->s.id, span, (unsigned)slow->s.id);
     }
-    if (ahead_us > CTL_CLOCKS_APART_S * SECOND_US) {
+    if (ahead_us > SURVEY_CLOCKS_APART_S * SECOND_US) {
         size_t used = strlen(text);
         print_span(span, sizeof span, ahead_us);
-        (void)snprintf(text + used, CTL_CLOCKS_TEXT - used,
+        (void)snprintf(text + used, SURVEY_CLOCKS_TEXT - used,
                        "%sthe ledger's time is %s ahead of the nodes' clocks%s: if the clocks are "
                        "right now, run "
                        "'holdfastctl cluster set-time'",
                        used ? "; " : "", span,
-                       ahead_us > CTL_CLOCKS_REFUSED_S * SECOND_US ? ", so edges refuse calls"
-                                                                   : "");
+                       ahead_us > SURVEY_CLOCKS_REFUSED_S * SECOND_US ? ", so edges refuse calls"
+                                                                      : "");
     }
     return text[0] == '\0';
 }

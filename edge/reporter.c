@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/reporter.h"
+
+#include "edge/base/novelty.h"
+#include "edge/expiry.h"
+#include "edge/probe/quote.h"
+#include "edge/serve/health.h"
+#include "edge/shared/inbox.h"
+#include "edge/target/outcomes.h"
+#include "proto/base/clock.h"
+#include "proto/client/survey.h"
+#include "proto/providers_key.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum {
+    REPORT_MS = PROTO_EDGE_REPORT_S * 1000,
+    FAREWELL_MS = 300, /* A draining edge waits this long for the leader. */
+    SURVEY_MS = 4000,
+    HEAD_BYTES = 1024, /* of a report without its two lists */
+};
+
+struct edge_reporter {
+    const struct edge_certificates *certificates;
+    char name[PROTO_NAME_MAX + 1];
+    struct proto_edge_row sent;    /* the last report, without its error and lists */
+    uint64_t report_ms, survey_ms; /* when the next ones are due */
+    unsigned under_way;
+    bool leaving;
+    struct survey survey;
+    struct survey_node nodes[LEDGER_NODES_MAX];
+    unsigned n_nodes; /* of the survey under way; 0: there is none */
+    struct attention_list of_nodes, lines;
+    uint8_t lists[PROTO_EDGE_REPORT_MAX - HEAD_BYTES], encoded[PROTO_EDGE_REPORT_MAX];
+};
+
+/* ---- providers ---- */
+
+/* Without providers.key, the text is left out. */
+static struct proto_str seal(const struct edge_config *config, const char *text,
+                             uint8_t out[PROTO_EDGE_SEALED_MAX])
+{
+    char clean[PROTO_EDGE_ERROR_MAX + 1];
+    if (!config->has_providers_key || text[0] == '\0')
+        return proto_str_of("");
+    attention_copy_text(clean, sizeof clean, proto_str_of(text));
+    const size_t n = providers_seal_report(&config->providers_key, proto_str_of(clean), out);
+    return (struct proto_str){(const char *)out, (uint32_t)n};
+}
+
+static uint32_t count_paused(const struct edge_targets *t, const struct edge_provider *p)
+{
+    uint32_t n = 0;
+    for (unsigned i = 0; i < t->n_routes; i++)
+        if (t->routes[i].provider == p && edge_breaker_is_open(t->routes[i].breaker))
+            n++;
+    return n;
+}
+
+static void put_provider(struct proto_writer *w, const struct edge_context *ctx,
+                         const struct edge_provider *p)
+{
+    char error[EDGE_OUTCOMES_ERROR_BYTES], quote[PROBE_QUOTE_BYTES];
+    uint8_t sealed[PROTO_EDGE_SEALED_MAX];
+    struct proto_provider_report report = edge_outcomes_read(p->outcomes, uv_now(ctx->loop), error);
+    report.name = proto_str_of(p->name);
+    report.paused = count_paused(ctx->view->targets, p);
+    if (error[0] != '\0') {
+        probe_quote(p, error, quote);
+        if (!edge_provider_key_in(p, quote, strlen(quote))) /* It may quote an earlier token. */
+            report.words = seal(ctx->config, quote, sealed);
+    }
+    proto_provider_report_put(w, &report);
+}
+
+/* ---- what else needs attention ---- */
+
+static void add_credential(struct attention_list *list, const struct edge_reporter *r,
+                           const struct edge_provider *p)
+{
+    if (p->credential != NULL && edge_credential_state(p->credential).fault.cause != CLOUD_FINE)
+        attention_say(list, ATTENTION_credential, p->name, 0,
+                      "Look for token_failed in that edge's log.",
+                      "The edge %s gets no new token for the provider %s.", r->name, p->name);
+}
+
+static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
+{
+    const struct edge_targets *targets = ctx->view->targets;
+    const struct net_expiry expiry = edge_expiry_of_ports(r->certificates, ctx->config);
+    struct attention_list list = {0};
+    for (unsigned i = 0; i < targets->n_providers; i++)
+        add_credential(&list, r, &targets->providers[i]);
+    attention_append(&list, &r->of_nodes);
+    survey_expiry_line(&list, &expiry);
+    edge_novelties_list(&list);
+    attention_date(&list, &r->lines, base_wall_us());
+    attention_replace(&r->lines, &list);
+}
+
+/* What a survey finds during an election is outdated before a leader can be told. */
+static void survey_nodes(struct edge_reporter *r, const struct edge_context *ctx)
+{
+    const struct ledger_node *nodes;
+    if (r->n_nodes > 0 && r->survey.done) {
+        attention_close(&r->of_nodes);
+        if (survey_leader(r->nodes, r->n_nodes) != NULL)
+            survey_lines(&r->of_nodes, r->nodes, r->n_nodes);
+        r->n_nodes = 0;
+    }
+    if (r->n_nodes > 0 || uv_now(ctx->loop) < r->survey_ms)
+        return;
+    r->survey_ms = uv_now(ctx->loop) + SURVEY_MS;
+    r->n_nodes = ledger_client_nodes(ctx->ledger, &nodes);
+    for (unsigned i = 0; i < r->n_nodes; i++)
+        r->nodes[i].id = nodes[i].id;
+    survey_begin(&r->survey, ctx->ledger, r->nodes, r->n_nodes, REPORT_MS);
+}
+
+/* ---- the report ---- */
+
+static void on_reported(void *arg, const struct ledger_answer *a)
+{
+    struct edge_reporter *r = arg;
+    (void)a; /* The next report makes up for a lost one. */
+    r->under_way--;
+}
+
+static void on_farewell(void *arg, const struct ledger_answer *a)
+{
+    struct edge_reporter *r = arg;
+    (void)a;
+    r->leaving = false;
+}
+
+/* The providers always fit. Of the lines, the reader takes those that are complete. */
+static struct proto_str encode(struct edge_reporter *r, const struct edge_context *ctx,
+                               const char *error)
+{
+    const struct edge_targets *targets = ctx->view->targets;
+    struct proto_writer lists = proto_writer_over(r->lists, sizeof r->lists);
+    struct proto_writer w = proto_writer_over(r->encoded, sizeof r->encoded);
+    struct proto_edge_row row = r->sent;
+    uint8_t sealed[PROTO_EDGE_SEALED_MAX];
+    for (unsigned i = 0; i < targets->n_providers; i++)
+        put_provider(&lists, ctx, &targets->providers[i]);
+    row.providers = (struct proto_str){(const char *)r->lists, (uint32_t)lists.n};
+    for (unsigned i = 0; i < r->lines.n; i++) {
+        const struct proto_attention_row line = attention_row(&r->lines, i);
+        proto_attention_row_put(&lists, &line);
+    }
+    row.lines.p = row.providers.p + row.providers.n;
+    row.lines.n = (uint32_t)lists.n - row.providers.n;
+    row.error = seal(ctx->config, error, sealed);
+    proto_edge_row_put(&w, &row);
+    return (struct proto_str){(const char *)r->encoded, (uint32_t)w.n};
+}
+
+static void send_report(struct edge_reporter *r, const struct edge_context *ctx, const char *error)
+{
+    renew_lines(r, ctx);
+    const struct proto_query q = {.head.kind = PROTO_QUERY_edges, .report = encode(r, ctx, error)};
+    r->report_ms = uv_now(ctx->loop) + REPORT_MS;
+    if (ctx->draining)
+        r->leaving = ledger_client_query(ctx->ledger, &q, false, FAREWELL_MS, on_farewell, r) == 0;
+    else if (ledger_client_query(ctx->ledger, &q, false, REPORT_MS, on_reported, r) == 0)
+        r->under_way++;
+}
+
+static enum proto_edge_state state_of(const struct edge_context *ctx)
+{
+    if (ctx->draining)
+        return PROTO_EDGE_stopping;
+    return edge_health_is_ready(ctx) ? PROTO_EDGE_serving : PROTO_EDGE_not_ready;
+}
+
+void edge_reporter_tick(struct edge_reporter *r, const struct edge_context *ctx)
+{
+    struct edge_shared_status shared = {0};
+    if (ledger_client_level(ctx->ledger) < PROTO_LEVEL_ATTENTION ||
+        r->sent.state == PROTO_EDGE_stopping)
+        return;
+    survey_nodes(r, ctx);
+    if (ctx->shared != NULL)
+        shared = edge_shared_status(ctx->shared);
+    const enum proto_edge_state state = state_of(ctx);
+    const bool is_due = uv_now(ctx->loop) >= r->report_ms || state != r->sent.state ||
+                        shared.version != r->sent.version;
+    if (!is_due || (r->under_way > 0 && !ctx->draining))
+        return;
+    r->sent.state = (uint8_t)state;
+    r->sent.shares = ctx->config->has_providers_key;
+    r->sent.version = shared.version;
+    send_report(r, ctx, shared.error);
+}
+
+/* ---- life ---- */
+
+struct edge_reporter *edge_reporter_new(const struct edge_certificates *certificates,
+                                        const char *build, uint16_t port)
+{
+    char host[HOST_NAME_MAX + 1] = "";
+    struct edge_reporter *r = calloc(1, sizeof *r);
+    if (r == NULL)
+        return NULL;
+    (void)gethostname(host, sizeof host - 1);
+    (void)snprintf(r->name, sizeof r->name, "%s:%u", host, (unsigned)port);
+    r->certificates = certificates;
+    r->sent.name = proto_str_of(r->name);
+    r->sent.build = proto_str_of(build);
+    base_random(&r->sent.process, sizeof r->sent.process);
+    return r;
+}
+
+bool edge_reporter_is_leaving(const struct edge_reporter *r)
+{
+    return r->leaving;
+}
+
+void edge_reporter_free(struct edge_reporter *r)
+{
+    if (r == NULL)
+        return;
+    attention_close(&r->of_nodes);
+    attention_close(&r->lines);
+    free(r);
+}

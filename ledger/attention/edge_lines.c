@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/attention/edge_lines.h"
+
+#include "ledger/core/catalogue.h"
+#include "proto/health.h"
+#include "proto/printed.h"
+
+#include <stdlib.h>
+
+/* ---- providers ---- */
+
+static const char *advice_for(unsigned failure)
+{
+    switch (failure) {
+    case PROTO_FAILURE_key_refused:
+        return "Replace the key: on the page Providers, with 'holdfastctl provider set', or in the "
+               "file that edge.conf names.";
+    case PROTO_FAILURE_token_missing:
+        return "Look for token_failed in the edge's log.";
+    case PROTO_FAILURE_no_credit:
+        return "Add credit to the account at the provider.";
+    case PROTO_FAILURE_rate_limited:
+        return "Raise the account's limits at the provider, or add a fallback.";
+    case PROTO_FAILURE_unreachable:
+        return "Check its base URL and the network. 'holdfast-edge --check --probe' tries both.";
+    default:
+        return "Check the provider's status page, or add a fallback.";
+    }
+}
+
+static void add_provider(struct attention_list *list, const struct proto_provider_health *p)
+{
+    const struct proto_provider_report *sum = &p->sum;
+    char cause[PROTO_NAME_MAX], counts[PROTO_NAME_MAX] = "It has had no call since.";
+    enum attention_kind kind = ATTENTION_provider;
+    if (proto_health_state(p) != PROTO_HEALTH_failing && !proto_health_is_bad(sum))
+        return;
+    if (sum->failure == PROTO_FAILURE_key_refused || sum->failure == PROTO_FAILURE_token_missing)
+        kind = ATTENTION_credential;
+    if (sum->failures > 0)
+        (void)snprintf(counts, sizeof counts, "%u of its %u calls failed in the last %d minutes.",
+                       (unsigned)sum->failures, (unsigned)sum->calls, PROTO_HEALTH_WINDOW_S / 60);
+    proto_health_cause(sum, cause);
+    const int64_t since_us = sum->since_us != 0 ? sum->since_us : sum->failed_us;
+    attention_say(list, kind, p->name, since_us, advice_for(sum->failure), "The provider %s %s. %s",
+                  p->name, cause, counts);
+}
+
+static void add_providers(struct attention_list *list, const struct reports *reports)
+{
+    struct proto_health *health = malloc(sizeof *health);
+    if (health == NULL)
+        return;
+    health->n = 0;
+    for (unsigned i = 0; i < PROTO_EDGES_MAX; i++)
+        if (reports_edge(reports, i) != NULL)
+            proto_health_add(health, reports_edge(reports, i));
+    for (unsigned i = 0; i < health->n; i++)
+        add_provider(list, &health->providers[i]);
+    free(health);
+}
+
+/* ---- edges ---- */
+
+static void add_edge(struct attention_list *list, const struct proto_edge_row *edge)
+{
+    char name[PROTO_NAME_MAX + 1];
+    attention_copy_text(name, sizeof name, edge->name);
+    if (edge->state == PROTO_EDGE_silent)
+        attention_say(list, ATTENTION_edge, name, edge->seen_us,
+                      "Check that it runs, and that it reaches the ledger.",
+                      "The edge %s has stopped reporting.", name);
+    else if (edge->error.n > 0)
+        attention_say(list, ATTENTION_edge, name, 0,
+                      "'holdfastctl provider list' and the edge's log name the cause.",
+                      "The edge %s cannot load the newest shared providers.", name);
+    else if (edge->state == PROTO_EDGE_not_ready)
+        attention_say(list, ATTENTION_edge, name, 0, "Its /readyz and its log name the cause.",
+                      "The edge %s is not ready for calls.", name);
+}
+
+static void add_own_lines(struct attention_list *list, const struct proto_edge_row *edge,
+                          struct core_machine *m)
+{
+    struct proto_reader in = proto_reader_over(edge->lines.p, edge->lines.n);
+    struct proto_attention_row row;
+    while (proto_attention_row_get(&in, &row)) {
+        const bool is_priced = row.kind == ATTENTION_provisional_price &&
+                               core_price_row(m, m->group.price_version, row.subject) != 0;
+        if (row.kind < ATTENTION_channel && !is_priced)
+            attention_add(list, &row);
+    }
+}
+
+void edge_lines_add(struct attention_list *list, const struct reports *reports,
+                    struct core_machine *m, bool complete)
+{
+    bool any_serves = false;
+    add_providers(list, reports);
+    for (unsigned i = 0; i < PROTO_EDGES_MAX; i++) {
+        const struct proto_edge_row *edge = reports_edge(reports, i);
+        if (edge == NULL)
+            continue;
+        add_edge(list, edge);
+        if (edge->state != PROTO_EDGE_silent)
+            add_own_lines(list, edge, m);
+        if (edge->state == PROTO_EDGE_serving)
+            any_serves = true;
+    }
+    if (complete && !any_serves)
+        attention_say(list, ATTENTION_no_edge, "", 0,
+                      "Start holdfast-edge, or read its log. An edge before version 0.14.0 does "
+                      "not report, and is not counted.",
+                      "No edge serves calls.");
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The lines that follow from the edges' reports: about edges and providers, and those that the edges
+ * have written themselves.
+ */
+#ifndef HOLDFAST_LEDGER_ATTENTION_EDGE_LINES_H
+#define HOLDFAST_LEDGER_ATTENTION_EDGE_LINES_H
+
+#include "ledger/attention/reports.h"
+#include "ledger/core/core.h"
+#include "proto/attention.h"
+
+/* `complete` says that every running edge has had the time to report to this leader. */
+void edge_lines_add(struct attention_list *list, const struct reports *reports,
+                    struct core_machine *m, bool complete);
+
+#endif

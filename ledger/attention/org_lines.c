@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/attention/org_lines.h"
+
+#include "ledger/core/alert.h"
+#include "ledger/core/billing.h"
+#include "proto/base/format.h"
+#include "proto/printed.h"
+#include "proto/str.h"
+
+#include <sys/param.h>
+
+#define DAY_US INT64_C(86400000000)
+
+static const struct {
+    const char *redacted, *advice;
+} texts[ATTENTION_KIND_END] = {
+    [ATTENTION_channel] = {"Alerts do not reach a channel of an organisation.",
+                           "Fix the receiver or the channel's address, and test the channel."},
+    [ATTENTION_topup] = {"An automatic top-up of an organisation is stuck.",
+                         "Top up by hand. The operator finds the cause in the log of the edge "
+                         "that takes payments."},
+    [ATTENTION_key] = {"An API key of an organisation expires soon.",
+                       "Extend it with 'holdfastctl key set --expires', or replace and revoke it."},
+    [ATTENTION_token] = {"An admin token of an organisation expires soon.",
+                         "Make a new token, and revoke this one."},
+};
+
+struct scan {
+    struct attention_list *list;
+    struct core_machine *m;
+    const struct proto_uuid *id;
+    const struct core_org *org;
+    int64_t now_us;
+    unsigned records;
+};
+
+static const void *read_record(struct scan *s, enum core_table table, uint32_t number)
+{
+    s->records++;
+    return core_get_numbered(s->m, table, s->id, number);
+}
+
+/* The subject is the record's number, because labels can repeat. */
+__attribute__((format(printf, 5, 6))) static void say(struct scan *s, enum attention_kind kind,
+                                                      uint32_t number, int64_t since_us,
+                                                      const char *format, ...)
+{
+    char subject[16], text[PROTO_ATTENTION_TEXT_MAX + 1];
+    (void)snprintf(subject, sizeof subject, "%u", (unsigned)number);
+    BASE_FORMAT(text, sizeof text, format);
+    const struct proto_attention_row row = {.kind = (uint8_t)kind,
+                                            .subject = proto_str_of(subject),
+                                            .org = core_str(s->org->name, s->org->name_n),
+                                            .since_us = since_us,
+                                            .text = proto_str_of(text),
+                                            .advice = proto_str_of(texts[kind].advice)};
+    attention_add(s->list, &row);
+}
+
+static void add_channel(struct scan *s, uint32_t number, const struct core_channel *c)
+{
+    const struct core_outbox_item *item = read_record(s, CORE_TABLE_item, c->failed_item);
+    const struct core_alert *alert = item ? core_alert_get(s->m, s->id, item->alert) : NULL;
+    struct proto_str name = core_str(c->label, c->label_n);
+    if (name.n == 0)
+        name = core_str(c->hint, c->hint_n);
+    if (alert != NULL)
+        say(s, ATTENTION_channel, number, alert->time_us,
+            "Alerts do not reach the channel '%.*s': %.*s", (int)name.n, name.p, item->note_n,
+            item->note);
+}
+
+static void add_channels(struct scan *s)
+{
+    for (uint32_t number = s->org->first_channel; number != 0;) {
+        const struct core_channel *c = read_record(s, CORE_TABLE_channel, number);
+        if (c == NULL)
+            return;
+        if (c->failed_item != 0)
+            add_channel(s, number, c);
+        number = c->next;
+    }
+}
+
+static void add_topup(struct scan *s)
+{
+    const uint32_t number = s->org->topup_payment;
+    const struct core_payment *p = core_payment_get(s->m, s->id, number).p;
+    if (p != NULL && core_payment_is_stuck(s->m, p))
+        say(s, ATTENTION_topup, number, p->created_us, "The automatic top-up of $%s is stuck.",
+            proto_dollars(p->amount).text);
+}
+
+/* A secret that was made for a day or less is meant to end. */
+static void add_ending(struct scan *s, enum attention_kind kind, uint32_t number,
+                       struct proto_str label, struct proto_span life)
+{
+    if (life.end_us <= s->now_us || life.end_us - life.start_us <= DAY_US)
+        return;
+    const int64_t listed_us = life.end_us - ORG_LINES_DAYS * DAY_US;
+    if (s->now_us >= listed_us)
+        say(s, kind, number, MAX(listed_us, life.start_us),
+            "The %s '%.*s' (number %u) expires on %.10s.",
+            kind == ATTENTION_key ? "API key" : "admin token", (int)label.n, label.p,
+            (unsigned)number, proto_timestamp(life.end_us).text);
+}
+
+static void add_key(struct scan *s, uint32_t number)
+{
+    const struct core_apikey *key = read_record(s, CORE_TABLE_key, number);
+    if (key == NULL || key->revoked)
+        return;
+    const struct proto_str label = core_str(key->label, key->label_n);
+    if (!proto_str_starts_with(label, PROTO_RUN_LABEL))
+        add_ending(s, ATTENTION_key, number, label,
+                   (struct proto_span){key->created_us, key->expires_us});
+}
+
+static void add_token(struct scan *s, uint32_t number)
+{
+    const struct core_token *token = read_record(s, CORE_TABLE_token, number);
+    if (token != NULL && !token->revoked)
+        add_ending(s, ATTENTION_token, number, core_str(token->label, token->label_n),
+                   (struct proto_span){token->created_us, token->expires_us});
+}
+
+static void add_newest(struct scan *s, uint32_t last, void (*add)(struct scan *s, uint32_t number))
+{
+    for (uint32_t i = 0; i < last && i < ORG_LINES_NEWEST; i++)
+        add(s, last - i);
+}
+
+static void add_personal_keys(struct scan *s, uint32_t number)
+{
+    const struct core_user *user = read_record(s, CORE_TABLE_user, number);
+    for (unsigned i = 0; user != NULL && i < user->keys_n; i++)
+        add_key(s, user->keys[i]);
+}
+
+unsigned org_lines_add(struct attention_list *list, struct core_machine *m,
+                       const struct proto_uuid *org, struct org_viewer viewer, int64_t now_us)
+{
+    struct scan s = {list, m, org, core_org_get(m, org), now_us, 1};
+    if (s.org == NULL || s.org->paused == CORE_ORG_DELETED)
+        return s.records;
+    if (viewer.rights & PROTO_RIGHT_audit) {
+        add_channels(&s);
+        add_topup(&s);
+        add_newest(&s, s.org->keys, add_key);
+    } else if (viewer.user != 0) {
+        add_personal_keys(&s, viewer.user);
+    }
+    if (viewer.rights & PROTO_RIGHT_access)
+        add_newest(&s, s.org->tokens, add_token);
+    return s.records;
+}
+
+void org_lines_redact(struct proto_attention_row *row)
+{
+    if (texts[row->kind].redacted == NULL)
+        return;
+    row->org = row->subject = proto_str_of("");
+    row->text = proto_str_of(texts[row->kind].redacted);
+}

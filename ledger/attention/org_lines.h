@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The lines about one org: failing channels, a stuck top-up, and keys and admin tokens that end soon.
+ */
+#ifndef HOLDFAST_LEDGER_ATTENTION_ORG_LINES_H
+#define HOLDFAST_LEDGER_ATTENTION_ORG_LINES_H
+
+#include "ledger/core/core.h"
+#include "proto/attention.h"
+
+enum {
+    ORG_LINES_DAYS = 7,      /* A key or token is listed this long before it ends. */
+    ORG_LINES_NEWEST = 4096, /* Only so many of an org's newest keys, and tokens, are read. */
+};
+
+struct org_viewer {
+    uint32_t rights; /* enum proto_right */
+    uint32_t user;   /* 0: it is no member */
+};
+
+/* Adds the lines that concern the viewer. Returns the number of records that it has read. */
+unsigned org_lines_add(struct attention_list *list, struct core_machine *m,
+                       const struct proto_uuid *org, struct org_viewer viewer, int64_t now_us);
+/* Leaves only kind, time and advice of a line about an org. Other lines stay as they are. */
+void org_lines_redact(struct proto_attention_row *row);
+
+#endif

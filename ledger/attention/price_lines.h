@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The lines about the price catalogue: it is missing, or old. A price that was set by hand does not
+ * make the others newer.
+ */
+#ifndef HOLDFAST_LEDGER_ATTENTION_PRICE_LINES_H
+#define HOLDFAST_LEDGER_ATTENTION_PRICE_LINES_H
+
+#include "ledger/core/core.h"
+#include "proto/attention.h"
+
+/* The date of a version's prices, kept between calls. It begins all zero. */
+struct price_age {
+    uint32_t version;
+    int64_t date_us; /* 0: not known */
+};
+
+void price_lines_add(struct attention_list *list, struct core_machine *m, struct price_age *age,
+                     int64_t now_us);
+
+#endif

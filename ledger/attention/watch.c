@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/attention/watch.h"
+
+#include "ledger/attention/edge_lines.h"
+#include "ledger/attention/org_lines.h"
+#include "ledger/core/page.h"
+#include "proto/admin/delivery.h"
+#include "proto/str.h"
+
+#include <ctype.h>
+#include <stdio.h>
+
+enum { FRAME_BYTES = 64 }; /* of an answer, around its rows */
+
+/* ---- the list ---- */
+
+/* The text of a courier's state reads "what is wrong; what to do". */
+static void add_courier(struct attention_list *list, struct core_machine *m, int64_t now_us)
+{
+    char advice[PROTO_ATTENTION_TEXT_MAX];
+    const struct core_courier courier = core_machine_courier(m, now_us);
+    if (courier.unserved == 0)
+        return;
+    struct proto_str remedy = proto_str_of(admin_delivery_text(courier.state, true));
+    const struct proto_str fault = proto_str_take(&remedy, ';');
+    (void)snprintf(advice, sizeof advice, "To fix it,%s.", remedy.p);
+    attention_say(list, ATTENTION_courier, proto_courier_name(courier.state), 0, advice, "%c%.*s.",
+                  toupper((unsigned char)fault.p[0]), (int)fault.n - 1, fault.p + 1);
+}
+
+static void look_at_cluster(struct watch *w, struct core_machine *m, const struct watch_now *now)
+{
+    struct attention_list list = {0};
+    if (core_machine_level(m) >= PROTO_LEVEL_ATTENTION)
+        edge_lines_add(&list, &w->reports, m, now->mono_ms >= now->leader_ms + WATCH_NEW_LEADER_MS);
+    else
+        attention_say(&list, ATTENTION_level, "", 0,
+                      "Upgrade all nodes and edges, and run 'holdfastctl cluster upgrade'.",
+                      "Edges and providers are not watched below feature level %d.",
+                      PROTO_LEVEL_ATTENTION);
+    add_courier(&list, m, now->wall_us);
+    price_lines_add(&list, m, &w->prices, now->wall_us);
+    attention_date(&list, &w->of_cluster, now->wall_us);
+    attention_replace(&w->of_cluster, &list);
+}
+
+static void sweep_orgs(struct watch *w, struct core_machine *m, const struct watch_now *now)
+{
+    const struct org_viewer viewer = {.rights = proto_role_rights(PROTO_ROLE_operator)};
+    const uint64_t most = w->sweep.records + WATCH_RECORDS;
+    while (w->sweep.orgs < m->group.orgs) {
+        struct core_key k;
+        if (w->sweep.records >= most)
+            return;
+        core_key_number(&k, CORE_TABLE_org_number, ++w->sweep.orgs);
+        const struct proto_uuid *org = core_get(m, &k);
+        if (org != NULL)
+            w->sweep.records += org_lines_add(&w->sweep.found, m, org, viewer, now->wall_us);
+    }
+    attention_replace(&w->of_orgs, &w->sweep.found);
+    w->sweep.next_ms = now->mono_ms + w->sweep.records * WATCH_REST_MS;
+    w->sweep.records = w->sweep.orgs = 0;
+}
+
+static void end_reading(struct core_machine *m)
+{
+    if (m->failed == 0)
+        core_cache_trim(&m->cache);
+}
+
+void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_now *now)
+{
+    if (now->leads && core_machine_initialised(m)) {
+        reports_age(&w->reports, now->mono_ms);
+        look_at_cluster(w, m, now);
+        if (w->sweep.orgs > 0 || now->mono_ms >= w->sweep.next_ms)
+            sweep_orgs(w, m, now);
+        end_reading(m);
+    } else {
+        watch_close(w);
+    }
+    w->next_ms = now->mono_ms + WATCH_EVERY_MS;
+}
+
+unsigned watch_count(const struct watch *w, enum attention_kind kind)
+{
+    return w->of_cluster.of_kind[kind] + w->of_orgs.of_kind[kind];
+}
+
+void watch_close(struct watch *w)
+{
+    reports_close(&w->reports);
+    attention_close(&w->of_cluster);
+    attention_close(&w->of_orgs);
+    attention_close(&w->sweep.found);
+    *w = (struct watch){0};
+}
+
+/* ---- answers ---- */
+
+/* The operator's browser reads an org's data only after it has opened that org, which is audited. */
+static bool put_line(struct page *p, struct proto_attention_row row)
+{
+    const struct proto_str org = row.org;
+    const bool is_operator = p->who.role == PROTO_ROLE_operator;
+    if (proto_uuid_none(&p->q->org) && (!is_operator || p->who.login != NULL))
+        org_lines_redact(&row);
+    if (is_operator)
+        row.org = org;
+    RETURN_ROW(p, attention_row, &row)
+}
+
+static void list_lines(struct watch *w, struct page *p, const struct watch_now *now)
+{
+    struct attention_list list = {0};
+    const bool of_all = proto_uuid_none(&p->q->org);
+    p->who = core_authority_of(p->m, &p->q->cred);
+    if (of_all || p->who.role == PROTO_ROLE_operator || p->q->of == PROTO_ATTENTION_WITH_CLUSTER) {
+        look_at_cluster(w, p->m, now);
+        attention_append(&list, &w->of_cluster);
+    }
+    if (of_all) {
+        sweep_orgs(w, p->m, now);
+        attention_append(&list, &w->of_orgs);
+    } else {
+        const struct org_viewer viewer = {p->who.rights, p->who.user};
+        (void)org_lines_add(&list, p->m, &p->q->org, viewer, now->wall_us);
+    }
+    attention_sort(&list);
+    for (unsigned i = 0; i < list.n; i++)
+        (void)put_line(p, attention_row(&list, i));
+    attention_close(&list);
+}
+
+static bool put_edge(struct page *p, struct proto_edge_row row)
+{
+    row.lines = proto_str_of(""); /* The query `attention` has them. */
+    RETURN_LONG_ROW(p, edge_row, &row)
+}
+
+static void list_edges(const struct watch *w, struct page *p)
+{
+    for (uint64_t slot = p->q->after; slot < PROTO_EDGES_MAX; slot++) {
+        const struct proto_edge_row *edge = reports_edge(&w->reports, (unsigned)slot);
+        if (edge != NULL && !put_edge(p, *edge)) {
+            p->next = (uint32_t)slot;
+            return;
+        }
+    }
+}
+
+void watch_answer(struct watch *w, struct core_machine *m, const struct watch_now *now,
+                  const struct proto_query *q, struct proto_writer *out)
+{
+    struct page p = {.m = m, .q = &q->head, .code = PROTO_OK};
+    p.rows = proto_writer_over(m->rows, PROTO_ANSWER_MAX - FRAME_BYTES);
+    reports_age(&w->reports, now->mono_ms);
+    if (q->head.kind == PROTO_QUERY_attention)
+        list_lines(w, &p, now);
+    else if (q->report.n > 0)
+        p.code = reports_put(&w->reports, q->report, now->mono_ms, now->wall_us);
+    else
+        list_edges(w, &p);
+    (void)proto_answer_put(out, (uint16_t)p.code, p.next, p.n, p.rows.base, p.rows.n);
+    end_reading(m);
+}

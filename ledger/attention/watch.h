@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Puts the list of what needs attention together (proto/attention.h), from the state and the edges'
+ * reports, and answers the queries `edges` and `attention`. It runs on the leader's loop thread,
+ * between entries. It changes no record, and writes nothing to disk.
+ *
+ * The orgs are read in a *sweep*, about WATCH_RECORDS records at a time. A small cluster is swept in
+ * one step, so each answer is current. A large one answers with the lines of its last sweep.
+ */
+#ifndef HOLDFAST_LEDGER_ATTENTION_WATCH_H
+#define HOLDFAST_LEDGER_ATTENTION_WATCH_H
+
+#include "ledger/attention/price_lines.h"
+#include "ledger/attention/reports.h"
+
+enum {
+    WATCH_EVERY_MS = 2000,
+    WATCH_RECORDS = 1024,
+    WATCH_REST_MS = 10, /* Unless somebody asks, a sweep rests this long for each record it read. */
+    WATCH_NEW_LEADER_MS = 5000, /* The edges have this long to find a new leader. */
+};
+
+struct watch_now {
+    uint64_t mono_ms;
+    int64_t wall_us;
+    bool leads;
+    uint64_t leader_ms; /* when this node became the leader */
+};
+
+/* It begins all zero. */
+struct watch {
+    struct reports reports;
+    struct price_age prices;
+    struct attention_list of_cluster, of_orgs;
+    struct {
+        struct attention_list found;
+        uint32_t orgs; /* read so far; 0: no sweep is under way */
+        uint64_t records, next_ms;
+    } sweep;
+    uint64_t next_ms; /* when watch_refresh is due */
+};
+
+/* Renews the lists. Those of a node that does not lead are empty. */
+void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_now *now);
+/* Writes the answer to a query that the machine has allowed. `out` has PROTO_ANSWER_MAX bytes. */
+void watch_answer(struct watch *w, struct core_machine *m, const struct watch_now *now,
+                  const struct proto_query *q, struct proto_writer *out);
+/* Returns the number of lines of this kind. */
+unsigned watch_count(const struct watch *w, enum attention_kind kind);
+void watch_close(struct watch *w);
+
+#endif

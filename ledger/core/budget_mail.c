@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/core/budget_mail.h"
+
+#include "ledger/core/alert.h"
+#include "ledger/core/user.h"
+
+static enum core_mailed step_of(const struct core_alert *a)
+{
+    if (a->percent < CORE_MAIL_PERCENT)
+        return a->refused ? CORE_MAILED_LARGE_CALL : CORE_MAILED_NOTHING;
+    return a->refused ? CORE_MAILED_REFUSAL : CORE_MAILED_WARNING;
+}
+
+bool core_budget_mail_is_due(struct core_machine *m, const struct proto_uuid *org_id,
+                             const struct core_org *org, const struct core_counter *c,
+                             const struct core_alert *a)
+{
+    return step_of(a) > c->mailed && core_people_get(m, org_id)->budget_mails &&
+           core_alerts_today(m, org) < CORE_MAIL_ALERTS_MAX;
+}
+
+void core_budget_mail(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                      struct core_counter *c, const struct core_alert *a)
+{
+    if (c->mailed >= CORE_MAILED_WARNING && a->percent < CORE_MAIL_REARM_PERCENT)
+        c->mailed = CORE_MAILED_NOTHING;
+    if (core_budget_mail_is_due(m, org_id, org, c, a)) {
+        c->mailed = (uint8_t)step_of(a);
+        core_alert_member(m, org_id, org, a);
+    }
+    core_touch(m, c);
+}

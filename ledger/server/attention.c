@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Connects the node to the edges' reports, and to the list of what needs attention. Loop thread.
+ */
+#include "ledger/server/server_state.h"
+
+static struct watch_now now_of(const struct view *v)
+{
+    return (struct watch_now){.mono_ms = v->now.mono_ms,
+                              .wall_us = v->now.wall_us,
+                              .leads = v->role == PUMP_LEADER,
+                              .leader_ms = v->leader_ms};
+}
+
+void server_attention_query(void *ctx, const struct proto_query *q, struct proto_writer *answer)
+{
+    struct server *s = ctx;
+    const struct watch_now now = now_of(&s->node.view);
+    watch_answer(&s->watch, s->node.machine, &now, q, answer);
+}
+
+void server_attention_turn(struct server *s)
+{
+    if (s->node.failed || s->node.view.now.mono_ms < s->watch.next_ms)
+        return;
+    const struct watch_now now = now_of(&s->node.view);
+    watch_refresh(&s->watch, s->node.machine, &now);
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The list of what needs attention. Each line says what is wrong, since when, and what to do.
+ *
+ * The leader puts the list together (ledger/attention/watch.h), and `status`, the admin API and the
+ * metrics show it. A line about the cluster has no secret and no tenant's data.
+ */
+#ifndef HOLDFAST_PROTO_ATTENTION_H
+#define HOLDFAST_PROTO_ATTENTION_H
+
+#include "proto/base/buf.h"
+#include "proto/edges.h"
+
+/* X(number, name, severity). Reports hold the numbers. The kinds from `channel` on are an org's. */
+#define ATTENTION_KINDS(X)                                                                         \
+    X(1, no_edge, critical)                                                                        \
+    X(2, edge, warning)                                                                            \
+    X(3, provider, critical)                                                                       \
+    X(4, credential, critical)                                                                     \
+    X(5, node, critical)                                                                           \
+    X(6, clock, critical)                                                                          \
+    X(7, courier, warning)                                                                         \
+    X(8, no_prices, critical)                                                                      \
+    X(9, old_prices, warning)                                                                      \
+    X(10, provisional_price, warning)                                                              \
+    X(11, uncounted_usage, warning)                                                                \
+    X(12, certificate, warning)                                                                    \
+    X(13, disk, warning)                                                                           \
+    X(14, level, warning)                                                                          \
+    X(15, channel, warning)                                                                        \
+    X(16, topup, critical)                                                                         \
+    X(17, key, warning)                                                                            \
+    X(18, token, warning)
+#define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning)
+
+#define X(number, name, severity) ATTENTION_##name = (number),
+enum attention_kind { ATTENTION_KINDS(X) ATTENTION_KIND_END };
+#undef X
+#define X(number, name) ATTENTION_##name = (number),
+enum attention_severity { ATTENTION_SEVERITIES(X) };
+#undef X
+
+/* A list drops further lines of a kind. So no kind hides another, and a list fits one answer. */
+enum { ATTENTION_PER_KIND = 12 };
+
+struct attention_line {
+    enum attention_kind kind;
+    int64_t since_us; /* 0: not known; see attention_date */
+    char subject[PROTO_NAME_MAX + 1], org[PROTO_NAME_MAX + 1];
+    char text[PROTO_ATTENTION_TEXT_MAX + 1], advice[PROTO_ATTENTION_TEXT_MAX + 1];
+};
+
+/* All zero is the empty list. */
+struct attention_list {
+    struct base_buf lines;
+    unsigned n, of_kind[ATTENTION_KIND_END];
+};
+
+const char *attention_kind_name(unsigned kind);
+const char *attention_severity_name(unsigned severity);
+enum attention_severity attention_severity_of(enum attention_kind kind);
+
+/* Adds a copy of the row, with its texts cut to fit. Rows about the cluster with the same kind and
+ * subject are one line, with the first one's texts and the earliest time. Unknown kinds are dropped. */
+void attention_add(struct attention_list *list, const struct proto_attention_row *row);
+/* Adds a line about the cluster. `format` gives its text. */
+__attribute__((format(printf, 6, 7))) void
+attention_say(struct attention_list *list, enum attention_kind kind, const char *subject,
+              int64_t since_us, const char *advice, const char *format, ...);
+void attention_append(struct attention_list *list, const struct attention_list *more);
+/* Returns line i. Its texts are valid until the list changes. */
+struct proto_attention_row attention_row(const struct attention_list *list, unsigned i);
+/* Gives each line without a time that of the same line in `earlier`, or else now_us. */
+void attention_date(struct attention_list *list, const struct attention_list *earlier,
+                    int64_t now_us);
+/* Sorts by severity, kind, org and subject. */
+void attention_sort(struct attention_list *list);
+/* Frees the list, and moves `next` into its place. `next` is empty afterwards. */
+void attention_replace(struct attention_list *list, struct attention_list *next);
+void attention_close(struct attention_list *list);
+
+/* Copies as much of the text as fits. A byte that a message's STR refuses becomes '?'. */
+void attention_copy_text(char *out, size_t size, struct proto_str text);
+
+#endif

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/client/survey.h"
+
+#include "proto/base/clock.h"
+#include "proto/str.h"
+
+#include <stdio.h>
+
+/* "peer_2_stuck_ms" and the like. */
+static void read_other(struct survey_node *n, const struct proto_fact *f)
+{
+    char name[PROTO_NAME_MAX + 1], what[32];
+    unsigned id, at = 0;
+    (void)snprintf(name, sizeof name, "%.*s", (int)f->name.n, f->name.p);
+    if (sscanf(name, "peer_%9u_%31s", &id, what) != 2)
+        return;
+    while (at < n->n_others && n->other[at].id != id)
+        at++;
+    if (at == LEDGER_NODES_MAX)
+        return;
+    if (at == n->n_others)
+        n->other[n->n_others++].id = id;
+    if (strcmp(what, "silent_ms") == 0)
+        n->other[at].silent_ms = f->number;
+    else if (strcmp(what, "stuck_ms") == 0)
+        n->other[at].stuck_ms = f->number;
+    else if (strcmp(what, "needs_seed") == 0)
+        n->other[at].needs_seed = f->number != 0;
+}
+
+/* "fault_usage_damaged" and the like. The number 0 marks a note. False: the fact is no fault, or
+ * not the first one. */
+static bool read_fault(struct survey_node *n, const struct proto_fact *f)
+{
+    static const char prefix[] = "fault_";
+    const size_t skip = sizeof prefix - 1;
+    if (n->fault[0] || f->number == 0 || f->name.n <= skip || memcmp(f->name.p, prefix, skip) != 0)
+        return false;
+    (void)snprintf(n->fault, sizeof n->fault, "%.*s", (int)(f->name.n - skip), f->name.p + skip);
+    (void)snprintf(n->fault_text, sizeof n->fault_text, "%.*s", (int)f->text.n, f->text.p);
+    n->fault_is_cause = f->number > 1;
+    return true;
+}
+
+static void read_expiry(struct net_expiry *e, const struct proto_fact *f)
+{
+    e->ends_s = f->number;
+    (void)snprintf(e->text, sizeof e->text, "%.*s", (int)f->text.n, f->text.p);
+}
+
+/* Facts that this program does not know are shown if they are text. */
+static void read_fact(struct survey_node *n, const struct proto_fact *f)
+{
+    size_t used = strlen(n->note);
+    if (proto_str_is(f->name, "client"))
+        return; /* the ledger client has read it */
+    if (read_fault(n, f))
+        return;
+    if (proto_str_is(f->name, "level"))
+        n->level = f->number;
+    else if (proto_str_is(f->name, "level_known"))
+        n->level_known = f->number;
+    else if (proto_str_is(f->name, "disk_free_bytes"))
+        n->disk_free = f->number;
+    else if (proto_str_is(f->name, "disk_total_bytes"))
+        n->disk_total = f->number;
+    else if (proto_str_is(f->name, "disk_short"))
+        n->disk_short = f->number != 0;
+    else if (proto_str_is(f->name, "disk_fills"))
+        n->disk_fills = f->number != 0;
+    else if (proto_str_is(f->name, "expiry"))
+        read_expiry(&n->expiry, f);
+    else if (proto_str_is(f->name, "refusing"))
+        n->refusing = f->number != 0;
+    else if (proto_str_is(f->name, "seeding"))
+        n->seeding = f->number;
+    else if (proto_str_is(f->name, "clock"))
+        n->clock_us = f->number;
+    else if (proto_str_is(f->name, "changing"))
+        n->changing = f->number != 0;
+    else if (proto_str_is(f->name, "usage_lag"))
+        n->usage_lag = f->number;
+    else if (proto_str_is(f->name, "usage_gaps"))
+        n->usage_gaps = f->number;
+    else
+        read_other(n, f);
+    if (proto_str_is(f->name, "member") && n->n_members < LEDGER_NODES_MAX) {
+        n->member[n->n_members].id = (uint32_t)f->number;
+        n->member[n->n_members++].voter = proto_str_is(f->text, "voter");
+    } else if (f->text.n > 0) {
+        (void)snprintf(n->note + used, sizeof n->note - used, "%s%.*s: %.*s", used ? "; " : "",
+                       (int)f->name.n, f->name.p, (int)f->text.n, f->text.p);
+    }
+}
+
+static void read_facts(struct survey_node *n)
+{
+    n->usage_lag = n->usage_gaps = -1;
+    for (uint32_t i = 0; i < n->s.facts.n; i++)
+        read_fact(n, &n->s.facts.e[i]);
+}
+
+static void on_status(void *arg, const struct ledger_answer *a)
+{
+    struct survey_node *n = arg;
+    if (a->outcome == LEDGER_ANSWERED && a->status) {
+        n->reachable = true;
+        n->s = *a->status;
+        read_facts(n);
+        n->clock_offset_us = n->clock_us - base_wall_us();
+        (void)snprintf(n->role, sizeof n->role, "%.*s", (int)a->status->role.n, a->status->role.p);
+        (void)snprintf(n->build, sizeof n->build, "%.*s", (int)a->status->build.n,
+                       a->status->build.p);
+    } else {
+        (void)snprintf(n->detail, sizeof n->detail, "%s",
+                       a->detail && a->detail[0] ? a->detail : "no answer");
+    }
+    n->survey->done = --n->survey->left == 0;
+}
+
+void survey_begin(struct survey *s, struct ledger_client *client, struct survey_node *nodes,
+                  unsigned n, unsigned timeout_ms)
+{
+    *s = (struct survey){.left = n};
+    for (unsigned i = 0; i < n; i++) {
+        const uint32_t id = nodes[i].id;
+        nodes[i] = (struct survey_node){.survey = s, .id = id};
+        const int rv = ledger_client_status(client, id, timeout_ms, on_status, &nodes[i]);
+        if (rv != 0)
+            on_status(&nodes[i], &(struct ledger_answer){.outcome = LEDGER_UNAVAILABLE,
+                                                         .detail = strerror(-rv)});
+    }
+}
+
+const struct survey_member *survey_member_of(const struct survey_node *leader, uint32_t id)
+{
+    for (unsigned i = 0; leader && i < leader->n_members; i++)
+        if (leader->member[i].id == id)
+            return &leader->member[i];
+    return NULL;
+}
+
+bool survey_has_vote(const struct survey_node *leader, uint32_t id)
+{
+    const struct survey_member *member = survey_member_of(leader, id);
+    return member && member->voter;
+}
+
+/* Without a list of members, all nodes vote. */
+const struct survey_node *survey_leader(const struct survey_node *nodes, unsigned n)
+{
+    const struct survey_node *leader = NULL;
+    unsigned follow = 0, voters = 0;
+    for (unsigned i = 0; i < n; i++)
+        if (nodes[i].reachable && nodes[i].s.leader == nodes[i].s.id &&
+            (!leader || nodes[i].s.term > leader->s.term))
+            leader = &nodes[i];
+    for (unsigned i = 0; leader && i < leader->n_members; i++)
+        voters += leader->member[i].voter;
+    if (leader && leader->n_members == 0)
+        voters = n;
+    for (unsigned i = 0; leader && i < n; i++)
+        follow += nodes[i].reachable && nodes[i].s.leader == leader->s.id &&
+                  nodes[i].s.term == leader->s.term &&
+                  (leader->n_members == 0 || survey_has_vote(leader, nodes[i].s.id));
+    return follow > voters / 2 ? leader : NULL;
+}

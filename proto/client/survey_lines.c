@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Turns a survey into lines of the list of what needs attention.
+ */
+#include "proto/client/survey.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+bool survey_is_well(const struct survey_health *h)
+{
+    return strcmp(h->word, "ok") == 0 || strcmp(h->word, "outside") == 0;
+}
+
+void survey_expiry_line(struct attention_list *list, const struct net_expiry *e)
+{
+    if (e->ends_s != 0)
+        attention_say(list, ATTENTION_certificate, e->text, 0,
+                      "Renew it, and reload: see 'holdfastctl certs renew --help'.",
+                      "A certificate expires soon: %s.", e->text);
+}
+
+static void add_node(struct attention_list *list, const struct survey_node *node,
+                     const struct survey_health *health)
+{
+    char id[16];
+    const char *advice = "The manual's page Troubleshooting has the steps for this state.";
+    (void)snprintf(id, sizeof id, "%u", (unsigned)node->id);
+    if (strcmp(health->word, "unreachable") == 0)
+        advice = "Start the node, or check the network to it.";
+    if (!survey_is_well(health))
+        attention_say(list, ATTENTION_node, id, 0, advice, "Node %s is %s: %s.", id, health->word,
+                      health->text);
+    if (node->disk_fills && !node->disk_short)
+        attention_say(list, ATTENTION_disk, id, 0,
+                      "Make room on the disk of its data directory, or archive and trim its log.",
+                      "The disk of node %s will soon be full: %" PRId64 " MB are free.", id,
+                      node->disk_free >> 20);
+    survey_expiry_line(list, &node->expiry);
+}
+
+void survey_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n)
+{
+    const struct survey_node *leader = survey_leader(nodes, n);
+    char clocks[SURVEY_CLOCKS_TEXT];
+    for (unsigned i = 0; i < n; i++) {
+        struct survey_health health;
+        survey_judge(nodes, n, i, nodes[i].id, leader, &health);
+        add_node(list, &nodes[i], &health);
+    }
+    if (!survey_clocks_well(nodes, n, clocks))
+        attention_say(list, ATTENTION_clock, "", 0, "Run a time service on every node.",
+                      "A clock is wrong: %s.", clocks);
+}

@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/attention.h"
+
+#include "proto/admin/health.h"
+#include "proto/base/clock.h"
+#include "proto/base/format.h"
+#include "proto/printed.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+enum { ASK_MS = 2000, LINE_BYTES = 1024 };
+
+/* ---- asking ---- */
+
+static bool can_ask(const struct ctl *c, const struct survey_node *leader)
+{
+    return c->client != NULL && leader != NULL && leader->level_known >= PROTO_LEVEL_ATTENTION;
+}
+
+/* `status` goes on without an answer, and does not wait long for one. */
+static bool next_row(struct ctl_cursor *at)
+{
+    struct ctl *c = at->c;
+    const unsigned timeout_ms = c->timeout_ms;
+    c->timeout_ms = MIN(timeout_ms, ASK_MS);
+    const bool found = ctl_next(at);
+    c->timeout_ms = timeout_ms;
+    c->error[0] = c->code[0] = '\0';
+    return found;
+}
+
+static int read_lines(struct ctl *c, struct attention_list *list)
+{
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_attention, NULL);
+    while (next_row(&at))
+        attention_add(list, &at.row.attention);
+    return ctl_done(&at);
+}
+
+static bool ask_leader(struct ctl *c, struct attention_list *list)
+{
+    ctl_try_token(c);
+    int rv = read_lines(c, list);
+    c->cred = (struct proto_hash){0};
+    if (rv == CTL_REFUSED) /* The token is not the operator's. */
+        rv = read_lines(c, list);
+    return rv == CTL_OK;
+}
+
+void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes,
+                       const struct net_expiry *expiry, struct attention_list *list)
+{
+    const unsigned n = c->conf.ledger.cluster.n_nodes;
+    const struct survey_node *leader = survey_leader(nodes, n);
+    struct attention_list of_leader = {0};
+    survey_lines(list, nodes, n);
+    if (leader != NULL && !(can_ask(c, leader) && ask_leader(c, &of_leader)))
+        attention_say(list, ATTENTION_level, "", 0,
+                      "Ask again. If the leader runs a version before 0.14.0, upgrade it.",
+                      "The leader has not said what needs attention.");
+    for (unsigned i = 0; i < of_leader.n; i++) {
+        const struct proto_attention_row row = attention_row(&of_leader, i);
+        if (row.kind != ATTENTION_node && row.kind != ATTENTION_clock && row.kind != ATTENTION_disk)
+            attention_add(list, &row);
+    }
+    if (list->of_kind[ATTENTION_certificate] == 0)
+        survey_expiry_line(list, expiry);
+    attention_date(list, &of_leader, base_wall_us());
+    attention_sort(list);
+    attention_close(&of_leader);
+}
+
+/* ---- output. With --json a list has objects, and otherwise lines of text ---- */
+
+__attribute__((format(printf, 3, 4))) static void say(struct ctl *c, yyjson_mut_val *list,
+                                                      const char *format, ...)
+{
+    char text[LINE_BYTES];
+    BASE_FORMAT(text, sizeof text, format);
+    yyjson_mut_arr_add_strcpy(c->doc, list, text);
+}
+
+static void edge_out(struct ctl *c, yyjson_mut_val *list, const struct proto_edge_row *edge)
+{
+    if (c->json)
+        admin_edge_write(c->doc, out_row(c, list), edge, NULL);
+    else
+        say(c, list, "%.*s %s", (int)edge->name.n, edge->name.p,
+            proto_edge_state_name(edge->state));
+}
+
+static void provider_out(struct ctl *c, yyjson_mut_val *list, const struct proto_provider_health *p)
+{
+    char text[LINE_BYTES], cause[PROTO_NAME_MAX];
+    struct proto_text t = proto_text_over(text, sizeof text);
+    if (c->json) {
+        yyjson_mut_val *to = out_row(c, list);
+        out_text(c, to, "name", p->name);
+        admin_health_write(c->doc, to, p, NULL);
+        return;
+    }
+    proto_text_printf(&t, "%s %s", p->name, proto_health_state_name(proto_health_state(p)));
+    if (p->sum.calls > 0)
+        proto_text_printf(&t, ", %u of %u calls failed in %d minutes", (unsigned)p->sum.failures,
+                          (unsigned)p->sum.calls, PROTO_HEALTH_WINDOW_S / 60);
+    if (p->sum.failed_us != 0) {
+        proto_health_cause(&p->sum, cause);
+        proto_text_printf(&t, "; at %.19sZ it %s", proto_timestamp(p->sum.failed_us).text, cause);
+    }
+    say(c, list, "%s", text);
+}
+
+static void reports_out(struct ctl *c)
+{
+    struct proto_health *health = calloc(1, sizeof *health);
+    if (health == NULL)
+        return;
+    yyjson_mut_val *edges = out_list(c, "edges"), *providers = out_list(c, "providers");
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_edges, NULL);
+    while (next_row(&at)) {
+        edge_out(c, edges, &at.row.edges);
+        proto_health_add(health, &at.row.edges);
+    }
+    (void)ctl_done(&at);
+    for (unsigned i = 0; i < health->n; i++)
+        provider_out(c, providers, &health->providers[i]);
+    free(health);
+}
+
+static void line_out(struct ctl *c, yyjson_mut_val *list, const struct proto_attention_row *row)
+{
+    char path[ADMIN_PATH_MAX];
+    if (c->json) {
+        const struct admin_operation *op = ctl_operation_of(PROTO_QUERY_attention, true, path);
+        admin_write_fields(c->doc, out_row(c, list), op->row, row, NULL);
+        return;
+    }
+    say(c, list, "%s%s%s", row->org.p, row->org.n > 0 ? ": " : "", row->text.p);
+    say(c, list, "  Since %.19sZ. %s", proto_timestamp(row->since_us).text, row->advice.p);
+}
+
+void ctl_attention_out(struct ctl *c, const struct survey_node *leader,
+                       const struct attention_list *list)
+{
+    if (can_ask(c, leader))
+        reports_out(c);
+    yyjson_mut_val *lines = out_list(c, "attention");
+    for (unsigned i = 0; i < list->n; i++) {
+        const struct proto_attention_row row = attention_row(list, i);
+        line_out(c, lines, &row);
+    }
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The part of `status` that tells whether calls are served: the edges, the providers' health, and
+ * the list of what needs attention.
+ */
+#ifndef HOLDFAST_TOOLS_CTL_ATTENTION_H
+#define HOLDFAST_TOOLS_CTL_ATTENTION_H
+
+#include "tools/ctl/nodes.h"
+
+/* Fills the empty *list with the leader's. The lines about nodes come from this tool's own survey,
+ * which is newer, and needs no leader. `expiry` is of this machine's certificate files. */
+void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes,
+                       const struct net_expiry *expiry, struct attention_list *list);
+/* Adds `edges`, `providers` and `attention` to c->out. leader may be NULL. */
+void ctl_attention_out(struct ctl *c, const struct survey_node *leader,
+                       const struct attention_list *list);
+
+#endif
