@@ -54,7 +54,7 @@ static bool open_file(struct batch_spool *s)
         return open_in(s, s->config->spool_dir);
     if (open_in(s, access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp"))
         return true;
-    /* The sandbox of `holdfastctl run` closes that folder if the installation is in it. */
+    /* The sandbox of `holdfastctl run` closes that folder if Holdfast is installed in it. */
     return !s->open && errno == EACCES && s->config->state_dir && open_in(s, s->config->state_dir);
 }
 

@@ -29,7 +29,7 @@ async function whatOpens(t, name, env) {
         writeFileSync(join(bin, `holdfast-${part}`), `#!/bin/bash
             cd ${machine.dir}
             for f in ${[...OF_OPERATOR, ...OF_EDGE, ...OF_NODE].join(' ')}; do true 2>&- <$f && reads+=($f); done
-            for f in edge.conf certs/new ../new data/new; do true 2>&- >>$f && writes+=($f); done
+            for f in edge.conf certs/new ../new ${bin}/new data/new; do true 2>&- >>$f && writes+=($f); done
             echo "${part} reads \${reads[*]}; writes \${writes[*]}"
             exec sleep infinity`);
         chmodSync(join(bin, `holdfast-${part}`), 0o755);

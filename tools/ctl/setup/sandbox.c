@@ -121,6 +121,18 @@ static bool may_read(const struct sandbox *s, const char *path)
            !leads_to(setting(ctl_conf.text, "operator", "token_file").text, path);
 }
 
+/* The programs must not be replaced, even if they were unpacked in a temporary folder. */
+static bool is_scratch(const struct sandbox *s, const char *path)
+{
+    char own[PATH_MAX] = "";
+    const char *variable = getenv("TMPDIR");
+    if (variable)
+        resolve(variable, own);
+    if (is_within(s->program.text, path) || is_within(path, s->place->bin))
+        return false;
+    return is_within(path, "/tmp") || is_within(path, "/var/tmp") || is_within(path, own);
+}
+
 /* ---- the rules ---- */
 
 /* A subfolder of the installation may have copies of the secrets, as those of `grow` do. */
@@ -131,8 +143,10 @@ static void allow_entry(const struct sandbox *s, const struct landlock *l, const
         return;
     const bool is_outside = !is_within(path, s->dir) && !is_within(path, s->certs);
     const bool is_small_file = S_ISREG(st.st_mode) && st.st_size <= RULE_FILE_MAX;
-    if ((S_ISDIR(st.st_mode) && is_outside && !is_guarded(s, path)) ||
-        (is_small_file && may_read(s, path)))
+    const bool is_other_folder = S_ISDIR(st.st_mode) && is_outside && !is_guarded(s, path);
+    if (is_other_folder && is_scratch(s, path))
+        landlock_allow_writing(l, path);
+    else if (is_other_folder || (is_small_file && may_read(s, path)))
         landlock_allow_reading(l, path);
 }
 
@@ -169,14 +183,14 @@ static void allow(const struct sandbox *s, const struct landlock *l, const char 
 static bool restrict_self(const struct sandbox *s)
 {
     static const char *const of_programs[] = {".", "../lib", "../share"};
-    const char *temporary = access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp";
-    const char *const writable[] = {s->place->data.text, temporary, "/dev/null", "/dev/shm"};
+    const char *const writable[] = {s->place->data.text, "/dev/null", "/dev/shm"};
     struct landlock l;
     if (!landlock_open(&l))
         return false;
     allow_entries_up_to_root(s, &l, s->certs);
     if (!is_within(s->certs, s->dir))
         allow_entries_up_to_root(s, &l, s->dir);
+    allow_entry(s, &l, "/var/tmp");
     allow(s, &l, s->program.text, landlock_allow_reading);
     if (!s->of_node)
         allow(s, &l, disk_path(s->dir, "keys").text, landlock_allow_reading);

@@ -4,7 +4,7 @@
  * - Neither reads the keys of the CAs, the operator's token or the edit token.
  * - An edge does not read a node's key.
  * - In the installation's folder, a node reads only its data and what node.conf names.
- * - Both write only their data. So they cannot change a configuration or a program.
+ * - Both write only their data and temporary files, and so no configuration and no program.
  *
  * Landlock can only allow, and a rule for a folder covers all that is below it. So the folders with
  * secrets and their ancestors, here called *guarded*, get no rule; their harmless entries do. A rule
