@@ -4,6 +4,7 @@ add_subdirectory(hold)
 add_subdirectory(mock)
 add_subdirectory(bench)
 add_subdirectory(ctl)
+add_subdirectory(run)
 add_subdirectory(replay)
 
 # The programs of the earlier releases, in build/old. Not part of `all`: they need the git history.

@@ -471,3 +471,13 @@ test('F33_another_key_of_the_org_reaches_nothing_of_a_personal_key_on_any_route_
         }
     }
 });
+
+test('F74_a_child_key_gets_403_on_every_route_of_files_and_batches', async () => {
+    const { cred } = await newCast();
+    const routes = (await routesFor(cluster.edgeUrl(1), cred['personal key'])).filter(({ path }) => /\/(files|batches)/.test(path));
+    assert.ok(routes.length >= 14, 'the routes are found');
+    for (const route of routes) {
+        const { status, text } = await sendRoute(cluster.edgeUrl(1), cred['child key'], route);
+        assert.deepEqual([status, JSON.parse(text).error.message], [403, 'A child key cannot use batches and files.'], route.name);
+    }
+});

@@ -91,11 +91,12 @@ test('F49_without_a_key_nothing_runs_and_a_command_that_fails_to_start_leaves_no
     const ran = join(machine.home, 'ran');
     const refused = await capped(['--budget', '1', '--member', 'nobody@example.com', '--', 'touch', ran]);
     assert.deepEqual([refused.status, existsSync(ran)], [125, false]);
-    assert.match(refused.stderr, /^holdfastctl: .*member.*\nholdfast-run: nothing was run.* --sudo/);
+    assert.match(refused.stderr, /^holdfastctl: .*member.*\nholdfast-run: nothing was run\n$/);
     for (const [command, status] of [['/no/such/program', 127], [machine.home, 126]]) {
         const failed = await capped(['--budget', '1', '--', command]);
         assert.equal(failed.status, status);
         assert.ok(failed.stderr.trim().split('\n').at(-1).startsWith(`holdfast-run: ${command}: `), failed.stderr);
+        assert.doesNotMatch(failed.stderr, /no call used/);
         assert.ok((await keyOf(failed.stderr)).revoked);
     }
 });
@@ -105,6 +106,55 @@ test('F49_only_holdfastctl_runs_under_sudo', async () => {
     const { status, stderr } = await capped(['--sudo', '--budget', '1', '--', 'true']);
     assert.equal(status, 0, stderr);
     assert.deepEqual(stderr.match(/(?<=^sudo ).*/gm), ['key', 'key', 'budget', 'usage', 'budget'].map((noun) => `holdfastctl ${noun}`));
+});
+
+test('F75_the_address_and_the_ca_are_those_of_the_installation', async (t) => {
+    const other = new Machine(t, mockUrl, { ANTHROPIC_API_KEY: PROVIDER_KEY });
+    await other.setup(...FREE_PORTS, '--listen', '127.0.0.2');
+    await other.start('run').waitLine(/prices_loaded/);
+    const words = ['--budget', '5', '--', 'sh', '-c', 'echo "$HOLDFAST_URL $NODE_EXTRA_CA_CERTS"; call "$0" >/dev/null', bodyWith({})];
+    for (const [installation, scheme] of [[machine, 'http:'], [other, 'https:']]) {
+        const { stdout, stderr } = await capped(words, { HOLDFAST_URL: '', HOLDFAST_CTL_CONF: installation.dir, NODE_EXTRA_CA_CERTS: '' });
+        const [address, bundle] = stdout.split(/\s/);
+        assert.match(stderr, /^[^\n]*; calls: 1, refused: 0\n$/);
+        assert.deepEqual([address, new URL(address).protocol, existsSync(bundle)], [installation.stands.url, scheme, false]);
+    }
+    const mixed = await capped(words, { HOLDFAST_CTL_CONF: other.dir });
+    assert.deepEqual([mixed.status, mixed.stdout], [125, '']);
+    assert.match(mixed.stderr, /is not the installation that holdfastctl manages/);
+});
+
+test('F75_nothing_runs_if_no_edge_is_at_the_address', async () => {
+    for (const [address, cause] of [['http://127.0.0.1:9', /^holdfast-run: cannot connect to /], [mockUrl, /is not Holdfast's API/]]) {
+        const { status, stdout, stderr } = await capped(['--budget', '1', '--url', address, '--', 'echo', 'ran']);
+        assert.deepEqual([status, stdout], [125, '']);
+        assert.match(stderr, cause);
+    }
+});
+
+test('F75_an_admin_gets_a_child_only_on_request_or_inside_a_child', async () => {
+    const isChild = async (...words) => (await capped([...words, '--budget', '1', '--', 'printenv', 'HOLDFAST_API_KEY'], { HOLDFAST_API_KEY: machine.key }))
+        .stdout.match(/^sk-hf-\w+-(child_)?/)[1] !== undefined;
+    const inChild = ['--child', '--budget', '1', '--', program('holdfast-run')];
+    assert.deepEqual([await isChild(), await isChild('--child'), await isChild(...inChild)], [false, true, true]);
+    const escaped = await capped([...inChild, '--org', 'main', '--budget', '9', '--', 'true'], { HOLDFAST_API_KEY: machine.key });
+    assert.equal(escaped.status, 125);
+    assert.match(escaped.stderr, /is a child key, and --org would bypass its budget/);
+});
+
+test('F75_whoever_lacks_an_admins_rights_gets_a_child', async () => {
+    const { admin_token: token } = await machine.ctl('token', 'create', '--role', 'viewer', '--label', 'reports');
+    const { status, stdout, stderr } = await capped(['--budget', '1', '--', 'printenv', 'HOLDFAST_API_KEY'],
+        { HOLDFAST_API_KEY: machine.key, HOLDFAST_TOKEN: token, HOLDFAST_ADMIN_URL: new URL((await machine.ctl('web')).link).origin });
+    assert.equal(status, 0, stderr);
+    assert.match(stdout, /^sk-hf-\w+-child_/);
+});
+
+test('F75_the_table_of_budgets_has_no_ended_runs', async () => {
+    const [name] = /run-[0-9a-f]{12}/.exec((await capped(['--budget', '1', '--', 'true'])).stderr);
+    const { stdout } = await run(program('holdfastctl'), ['budget', 'list'], { env });
+    assert.ok(stdout.includes('monthly') && !stdout.includes(name), stdout);
+    assert.ok((await machine.ctl('budget', 'list')).budgets.some(({ label }) => label === name));
 });
 
 /** metadata: for the mock. */

@@ -33,6 +33,18 @@ for (const agent of Object.keys(shapes)) {
     });
 }
 
+test('F74_a_child_key_uses_as_much_of_its_budget_as_a_key', async () => {
+    const { stands, key } = site.machine;
+    async function asChild(options) {
+        const answer = await fetch(`${stands.url}/v1/keys`, {
+            method: 'POST', headers: { authorization: `Bearer ${key}` }, body: JSON.stringify({ budget: String(options.budget) }) });
+        return { ...options, key: (await answer.json()).api_key ?? assert.fail('no child key') };
+    }
+    assertUses(await alone(site, 'codex', await asChild({ budget: 5 })), 5, 5 * TARGETS.codex[5] / 100);
+    const counted = await alone(site, 'claude_code', await asChild({ budget: 1, countInput: 'all' }));
+    assertUses(counted, 1, 1 - mostLeft(counted));
+});
+
 test('F84_a_task_with_a_pdf_and_a_screenshot_finishes_under_five_dollars', async () => {
     const { calls, warnings } = await withFiles(site, { budget: 5 });
     assert.deepEqual([calls, warnings], [FILE_TURNS, []]);

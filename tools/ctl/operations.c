@@ -277,6 +277,21 @@ static int run_by_edge(struct ctl *c, const struct verb *verb)
     return rv;
 }
 
+/* Each run of holdfast-run leaves a deleted budget. Only --json shows those. */
+static void hide_ended_runs(yyjson_mut_val *budgets)
+{
+    yyjson_mut_arr_iter at = yyjson_mut_arr_iter_with(budgets);
+    for (yyjson_mut_val *row; (row = yyjson_mut_arr_iter_next(&at)) != NULL;) {
+        const char *label = yyjson_mut_get_str(yyjson_mut_obj_get(row, "label"));
+        int end = 0;
+        if (label == NULL || !admin_is_true(row, "deleted"))
+            continue;
+        (void)sscanf(label, PROTO_RUN_LABEL "%*[0-9a-f]%n", &end);
+        if (end == sizeof PROTO_RUN_LABEL "0123456789ab" - 1 && label[end] == '\0')
+            yyjson_mut_arr_iter_remove(&at);
+    }
+}
+
 static int run(void *ctx, const struct args *a)
 {
     const struct verb *verb = (const struct verb *)a->command;
@@ -305,6 +320,8 @@ static int run(void *ctx, const struct args *a)
     rv = c->url ? run_by_edge(c, verb) : run_here(c, verb, &command);
     if (rv == CTL_OK)
         ctl_delivery_tell(c, &command.head, mark);
+    if (op->query == PROTO_QUERY_budgets && !c->json)
+        hide_ended_runs(yyjson_mut_obj_get(c->out, "budgets"));
     return rv;
 }
 

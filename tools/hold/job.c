@@ -13,6 +13,7 @@
 static const int signals[] = {SIGCHLD, SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2};
 static sigset_t ours, before;
 static pid_t job;
+static bool interrupted; /* job_wait has taken SIGINT or SIGTERM. */
 
 int job_main(const struct args_program *program, int argc, char **argv)
 {
@@ -35,25 +36,29 @@ int job_main(const struct args_program *program, int argc, char **argv)
                           : args_refuse(&args, "the command must stand after --");
 }
 
-/* In the new process: becomes the command, or tells the errno through the pipe. */
-static void become(char *const argv[], int out, int tell)
+/* In the new process: becomes the command, or returns an errno. */
+static int become(char *const argv[], int out, job_prepare *prepare, const void *ctx)
 {
+    const int error = prepare != NULL ? prepare(ctx) : 0;
+    if (error != 0)
+        return error;
     (void)sigprocmask(SIG_SETMASK, &before, NULL);
     if (out == STDOUT_FILENO || dup2(out, STDOUT_FILENO) >= 0)
         (void)execvp(argv[0], argv);
-    int error = errno;
-    (void)!write(tell, &error, sizeof error);
-    _exit(127);
+    return errno;
 }
 
-int job_start(char *const argv[], int out)
+int job_start(char *const argv[], int out, job_prepare *prepare, const void *ctx)
 {
     int pipe_ends[2], error = 0;
     if (pipe2(pipe_ends, O_CLOEXEC) != 0)
         return errno;
     job = fork();
-    if (job == 0)
-        become(argv, out, pipe_ends[1]);
+    if (job == 0) {
+        error = become(argv, out, prepare, ctx);
+        (void)!write(pipe_ends[1], &error, sizeof error);
+        _exit(JOB_NOT_FOUND);
+    }
     if (job < 0)
         error = errno;
     (void)close(pipe_ends[1]);
@@ -63,6 +68,13 @@ int job_start(char *const argv[], int out)
     if (job > 0 && error != 0)
         (void)waitpid(job, NULL, 0);
     return error;
+}
+
+bool job_is_interrupted(void)
+{
+    sigset_t pending;
+    (void)sigpending(&pending);
+    return interrupted || sigismember(&pending, SIGINT) || sigismember(&pending, SIGTERM);
 }
 
 static bool has_ended(int *status)
@@ -92,6 +104,8 @@ int job_wait(unsigned every_ms, void (*work)(void *ctx), void *ctx)
                                        .tv_nsec = (long)(left_ms % 1000) * 1000000};
         siginfo_t info;
         int number = sigtimedwait(&ours, &info, &pause);
+        if (number == SIGINT || number == SIGTERM)
+            interrupted = true;
         /* A terminal sends its signals to the job, too: those are not passed on. */
         if (number > 0 && number != SIGCHLD && info.si_code != SI_KERNEL)
             (void)kill(job, number);

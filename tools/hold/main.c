@@ -193,7 +193,7 @@ static int run_job(struct hold *h)
 {
     if (!make_cost_file(h) || !reserve(h))
         return JOB_NOT_STARTED;
-    int error = job_start(h->command, STDOUT_FILENO);
+    int error = job_start(h->command, STDOUT_FILENO, NULL, NULL);
     if (error != 0) {
         release(h);
         warnx("%s: %s; nothing is charged", h->command[0], strerror(error));

@@ -82,6 +82,12 @@ export class Installation {
         return { url, edge };
     }
 
+    async #keyWith(name, budget) {
+        const { api_key: key } = await this.machine.ctl('key', 'create', '--label', name);
+        await this.machine.ctl('budget', 'put', '--scope', 'key', '--subject', name, '--limit', String(budget), '--window', 'absolute');
+        return key;
+    }
+
     async #cost({ model, usage }) {
         if (!this.#prices.has(model)) {
             this.#prices.set(model, this.machine.ctl('price', 'show', model));
@@ -93,6 +99,7 @@ export class Installation {
      * Lets `work` spend a budget. All amounts are dollars by the provider's own bill.
      * @param {object} options budget, edges, workers, countInput. billing: from billing.mjs. answerMs: the
      *   time that an answer takes. taskTokens: the context at which a task ends. aside: answers an agent's own calls.
+     *   key: is used instead of a new key with that budget.
      * @param {(client: {url: string, key: string, refused: () => boolean}) => Promise<unknown>} work
      * @returns bill: of all calls. used, calls: those that the provider had at the first refusal. needed:
      *   the refused call's input with a cache miss. piece: its first piece of output.
@@ -108,8 +115,7 @@ export class Installation {
             const deliver = (response, parts) => setTimeout(() => response.end(parts.join('')), answerMs);
             return { ...reply, prompt: usage, tokens: usage.output, deliver };
         }, billing.count);
-        const { api_key: key } = await this.machine.ctl('key', 'create', '--label', name);
-        await this.machine.ctl('budget', 'put', '--scope', 'key', '--subject', name, '--limit', String(budget), '--window', 'absolute');
+        const key = settings.key ?? await this.#keyWith(name, budget);
         const started = await Promise.all(Array.from({ length: edges }, (_, n) => this.#startEdge(`${name}-${n}`, provider.url, settings)));
         let refusal;
         const url = await startRoundRobin(this.t, started.map((each) => each.url), (body) => {

@@ -19,15 +19,20 @@ const LINES = {
 const noLoop = ({ text }) => text.includes('unproductive_state_confidence')
     && { text: '{"unproductive_state_analysis": "It reads on.", "unproductive_state_confidence": 0}' };
 
+export function homeWithParts(t) {
+    const home = temporary(t);
+    for (let n = 0; n < PARTS; n++) {
+        writeFileSync(join(home, `part-${n}`), resultOf(n).replaceAll('. ', '.\n'));
+    }
+    return home;
+}
+
 export function realAgent(site, agent, options) {
     if (skip) {
         throw new Error('the real agents need a network with only loopback: use tests/isolate');
     }
     const { stands } = site.machine;
-    const home = temporary(site.t);
-    for (let n = 0; n < PARTS; n++) {
-        writeFileSync(join(home, `part-${n}`), resultOf(n).replaceAll('. ', '.\n'));
-    }
+    const home = homeWithParts(site.t);
     return site.spend({ ...options, aside: (request) => noLoop(request) || agents[agent].aside(request) }, async ({ url, key, refused }) => {
         const lines = LINES[agent](stands).replaceAll(stands.url, url).replaceAll(stands.api_key, key);
         for (let task = 1; !refused(); task++) {

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+// Child keys, holds for tools and budgets of providers, as the clients of an edge see them.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import { Cluster } from './lib/cluster.mjs';
+import { sendRoute } from './lib/routes.mjs';
+import { startProvider } from './lib/scripted-apis.mjs';
+import { Tenant, chat, importPrices, nanos, priced, readLog } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const WAITING_EDGE = 2;
+const failure = { text: '', deliver: (response) => response.writeHead(503, { 'retry-after': '60' }).end('{"error": {"message": "Overloaded"}}') };
+const first = await startProvider({ after }, ({ text }) => (text.includes('fail now') ? failure : { text: 'first' }));
+const second = await startProvider({ after }, () => ({ text: 'second' }));
+const cluster = Cluster.make({ after }, { nodes: 1, edges: 2 });
+await cluster.init();
+for (const n of [1, 2]) {
+    const file = join(cluster.dir, `edge-${n}.conf`);
+    writeFileSync(file, [
+        readFileSync(file, 'utf8').replace('[edge]\n', `[edge]\nhold_wait_ms = ${n === WAITING_EDGE ? 600_000 : 0}\n`),
+        `[provider first]\nbase_url = ${first.url}/v1\n[provider second]\nbase_url = ${second.url}/v1`,
+        ...['routed', 'fragile'].map((model) => `[route ${model}]\nprovider = first\n[target ${model} second]\npriority = 2`),
+    ].join('\n'));
+}
+await cluster.startAll();
+const dollar = priced({ input_cost_per_request: '1' });
+await importPrices(cluster, { flat: dollar, routed: dollar, fragile: dollar, long: priced({ input_cost_per_token: '1e-9', output_cost_per_token: '0.001' }) });
+
+let orgs = 0;
+/** A new org, and a key with a budget of $10. */
+async function newRoot() {
+    const org = await Tenant.create(cluster, `org-${++orgs}`, { deposit: '100' });
+    return { org, root: (await org.key('root', '--budget', '10', '--window', 'absolute')).api_key };
+}
+
+/** route: "POST /v1/keys". Returns the fields of the body, with `http` for the status, and `headers`. */
+async function send(key, route, body, { edge = 1, headers } = {}) {
+    const [method, path] = route.split(' ');
+    const answer = await sendRoute(cluster.edgeUrl(edge), key, { method, path, body }, headers);
+    return { ...JSON.parse(answer.text), http: answer.status, headers: answer.headers };
+}
+
+async function ok(...request) {
+    const answer = await send(...request);
+    assert.equal(answer.http, 200, JSON.stringify(answer));
+    return answer;
+}
+
+const CHAT = 'POST /v1/chat/completions';
+const cut = (key, budget, more, options) => ok(key, 'POST /v1/keys', { budget, ...more }, options);
+const hold = (key, amount, options) => send(key, 'POST /v1/holds', { tool: 'search', amount }, options);
+const settle = ({ id, token }, amount, options) => send('', `POST /v1/holds/${id}/settle`, { token, amount }, options);
+const release = ({ id, token }) => send('', `POST /v1/holds/${id}/release`, { token });
+const refusal = ({ http, error }) => `${http} ${error?.code}`;
+
+test('F74_a_call_counts_in_all_ancestors_and_a_refusal_names_the_full_one', async () => {
+    const { org, root } = await newRoot();
+    const parent = await cut(root, '1.50', { label: 'review', expires: '7d' });
+    const child = await cut(parent.api_key, '9', { models: ['flat'] });
+    assert.deepEqual([parent.parent, child.parent, child.state, child.left], [null, parent.id, 'active', '9.00']);
+    const { headers } = await ok(child.api_key, CHAT, chat('flat'));
+    assert.deepEqual(['left', 'limit'].map((name) => headers.get(`x-holdfast-budget-${name}`)), ['0.50', '1.50']);
+    for (const [route, body] of [
+        [CHAT, chat('flat')], ['POST /v1/messages', chat('flat')], ['POST /v1/responses', { model: 'flat', input: 'hi' }],
+        ['POST /v1beta/models/flat:generateContent', { contents: [{ parts: [{ text: 'hi' }] }] }],
+    ]) {
+        const { http, error } = await send(child.api_key, route, body);
+        assert.equal(http, 402);
+        assert.equal(error.message, "Child key 'review' budget has $0.50 of $1.50 left. This call needs $1.00. Start again with a larger budget.");
+        assert.match(JSON.stringify(error), new RegExp(`"child":${parent.id},`));
+    }
+    const own = await ok(child.api_key, 'GET /v1/key');
+    assert.deepEqual([own.child, own.spent, own.models, own.budgets.map(({ limit, left }) => [limit, left])], [child.id, '1.00', ['flat'], [['9.00', '8.00']]]);
+    assert.deepEqual((await ok(child.api_key, 'GET /v1/models')).data.map(({ id }) => id), ['flat']);
+    const ended = await ok(root, `DELETE /v1/keys/${parent.id}`);
+    assert.deepEqual([ended.state, ended.spent, ended.calls, ended.refused, ended.api_key], ['revoked', '1.00', 1, 4, undefined]);
+    assert.equal(refusal(await send(child.api_key, CHAT, chat('flat'))), '401 key_revoked');
+    assert.equal((await org.tryCtl('key', 'revoke', '--key', child.api_key)).json.error.code, 'KEY_UNKNOWN', "a child's text does not name its root");
+    assert.equal((await ok(root, 'GET /v1/key')).spent, '1.00');
+});
+
+test('F74_a_child_reaches_nothing_of_its_parent_or_siblings', async () => {
+    const { root } = await newRoot();
+    const parent = await cut(root, '5');
+    const [child, sibling] = [await cut(parent.api_key, '2'), await cut(parent.api_key, '2')];
+    for (const route of [parent.id, sibling.id, 0, 'x', '9'.repeat(30)].flatMap((id) => [`GET /v1/keys/${id}`, `DELETE /v1/keys/${id}`])) {
+        assert.equal(refusal(await send(child.api_key, route)), '404 key_unknown', route);
+    }
+    const keys = [root, parent.api_key, child.api_key, sibling.api_key];
+    for (const owner of keys) {
+        const { id } = await ok(owner, 'POST /v1/responses', { model: 'flat', input: 'hi' }, { headers: { 'idempotency-key': 'same' } });
+        const hidden = await Promise.all(keys.map(async (key) => (await send(key, `GET /v1/responses/${id}`)).error?.code === 'response_not_found'));
+        assert.deepEqual(hidden, keys.map((key) => key !== owner));
+    }
+    assert.equal((await ok(child.api_key, `DELETE /v1/keys/${child.id}`)).state, 'revoked');
+    assert.equal((await ok(sibling.api_key, `GET /v1/keys/${sibling.id}`)).state, 'active');
+});
+
+test('F74_a_root_and_its_children_are_one_caller_for_a_pause', async () => {
+    const { org, root } = await newRoot();
+    const other = (await org.key('other')).api_key;
+    const children = [];
+    for (let n = 0; n < 6; n++) {
+        children.push((await cut(root, '5')).api_key);
+    }
+    const answerTo = async (key, text) => (await ok(key, CHAT, chat('fragile', { text }))).choices[0].message.content;
+    for (const key of children.slice(1)) {
+        assert.equal(await answerTo(key, 'fail now'), 'second');
+    }
+    assert.deepEqual([await answerTo(children[0]), await answerTo(root), await answerTo(other)], ['second', 'second', 'first']);
+});
+
+test('F74_a_new_child_has_the_guardrails_and_the_rate_limit_of_its_root', async () => {
+    const { org, root } = await newRoot();
+    await org.ctl('guardrail', 'put', '--name', 'g', '--pii', 'block');
+    await org.ctl('guardrail', 'bind', '--name', 'g', '--scope', 'key', '--subject', 'root');
+    await org.ctl('limit', 'put', '--scope', 'key', '--subject', 'root', '--parallel', '1');
+    const call = async (text) => send((await cut(root, '5')).api_key, CHAT, chat('flat', { text }));
+    assert.equal(refusal(await call('Write to a@b.org')), '400 guardrail_blocked');
+    assert.equal((await hold((await cut(root, '5')).api_key, '1')).http, 200);
+    assert.equal(refusal(await call('hi')), '429 rate_limit_exceeded');
+});
+
+test('F74_a_wrong_order_is_refused_with_its_cause', async () => {
+    const { org, root } = await newRoot();
+    for (const [path, body, status, cause] of [
+        ['keys', {}, 400, /'budget' is missing/],
+        ['keys', { budget: 5 }, 400, /'budget': expected dollars in a string/],
+        ['keys', { budget: '0' }, 400, /'budget': expected more than \$0/],
+        ['keys', { budget: 'unlimited' }, 400, /'budget': expected dollars/],
+        ...['8d', 'never', '0s', '2020-01-01', 60].map((expires) => ['keys', { budget: '1', expires }, 400, /'expires': expected a time within 7 days/]),
+        ['keys', { budget: '1', set_aside: 'yes' }, 400, /'set_aside': expected true or false/],
+        ['keys', { budget: '1', team: 'a' }, 400, /'team': no such field/],
+        ['keys', { budget: '1', label: 'x'.repeat(300) }, 400, /'label': expected/],
+        ['keys', { budget: '1', label: 'x'.repeat(17_000) }, 413, /16384 bytes/],
+        ['keys', [], 400, /must be a JSON object/],
+        ['holds', { tool: 'Search', amount: '1' }, 400, /'tool': expected 1 to 64/],
+        ['holds', { tool: 'search', amount: '-1' }, 400, /'amount': expected/],
+        ['holds', { tool: 'search', amount: '1', expires: '25h' }, 400, /within a day/],
+        ['holds/1/extend', {}, 404, /ends by POST/],
+    ]) {
+        const { http, error } = await send(root, `POST /v1/${path}`, body);
+        assert.equal(http, status, JSON.stringify(body));
+        assert.match(error.message, cause);
+    }
+    let key = root;
+    for (let level = 1; level <= 8; level++) {
+        key = (await cut(key, '1')).api_key;
+    }
+    const ninth = await send(key, 'POST /v1/keys', { budget: '1' });
+    assert.deepEqual([refusal(ninth), ninth.error.message], ['429 quota_exceeded', 'A tree of child keys can have at most 8 levels.']);
+    const page = (await org.key('page', '--budget', '5', '--children', '0')).api_key;
+    assert.deepEqual([await send(page, 'POST /v1/keys', { budget: '1' }), await hold(page, '1')].map(refusal), ['403 forbidden', '403 forbidden']);
+});
+
+test('F76_money_is_set_aside_once_and_others_get_only_the_rest', async () => {
+    const { root } = await newRoot();
+    const headers = { 'idempotency-key': 'job' };
+    const [job, again] = await Promise.all([1, 2].map((edge) => cut(root, '6', { set_aside: true }, { edge, headers })));
+    assert.deepEqual([again.id, again.api_key], [job.id, job.api_key]);
+    const other = await send(root, 'POST /v1/keys', { budget: '6', set_aside: true });
+    assert.equal(refusal(other), '402 budget_in_flight');
+    assert.match(other.error.message, /^\$6.00 cannot be set aside. Key 'root' budget of \$10.00 has \$4.00 left: .* \$6.00 is set aside for child keys.$/);
+
+    const fitted = await ok(root, CHAT, chat('long', { max_tokens: undefined, metadata: { mock_tokens: '3500' } }), { edge: WAITING_EDGE });
+    assert.equal(fitted.headers.get('x-holdfast-max-output'), '3999');
+    const kept = await send(root, CHAT, chat('flat'), { edge: WAITING_EDGE });
+    assert.deepEqual([refusal(kept), kept.error.set_aside, kept.headers.get('x-should-retry')], ['402 budget_in_flight', '6.00', 'false']);
+    assert.match(kept.error.message, /\$6.00 is set aside for child keys/);
+    await ok(job.api_key, CHAT, chat('flat'));
+    await ok(root, `DELETE /v1/keys/${job.id}`);
+    assert.equal((await ok(root, 'GET /v1/key')).budgets[0].left_nanos, nanos('9') - nanos(fitted.headers.get('x-holdfast-request-cost')));
+});
+
+test('F76_the_balance_keeps_money_that_is_set_aside', async () => {
+    const { org } = await newRoot();
+    const free = (await org.key('free')).api_key;
+    await cut(free, '99.50', { set_aside: true });
+    const kept = await send(free, CHAT, chat('flat'), { edge: WAITING_EDGE });
+    assert.equal(refusal(kept), '402 credit_in_flight');
+    assert.match(kept.error.message, /balance is set aside for child keys/);
+});
+
+test('F74_calls_wait_and_shrink_under_each_child_on_its_own', async () => {
+    const { root } = await newRoot();
+    const waits = [];
+    for (const child of [await cut(root, '1'), await cut(root, '1')]) {
+        waits.push({ child, held: await hold(child.api_key, '1'), call: ok(child.api_key, CHAT, chat('flat'), { edge: WAITING_EDGE }) });
+        await until('the call to wait', async () => (await readLog(cluster, 1)).commands
+            .some(({ result }) => result.code === 'BUDGET_IN_FLIGHT' && result.body.child === child.id));
+    }
+    for (const { child, held, call } of waits.toReversed()) {
+        await release(held);
+        await call;
+        assert.equal((await ok(root, `GET /v1/keys/${child.id}`)).refused, 0);
+    }
+    const fitted = await ok((await cut(root, '2')).api_key, CHAT, chat('long', { max_tokens: undefined }));
+    assert.equal(fitted.headers.get('x-holdfast-max-output'), '1999');
+});
+
+test('F77_only_its_token_ends_a_hold_and_it_is_charged_once', async () => {
+    const { org, root } = await newRoot();
+    const child = await cut(root, '5');
+    const headers = { 'idempotency-key': 'search' };
+    const [held, again] = await Promise.all([1, 2].map((edge) => hold(child.api_key, '2', { edge, headers })));
+    assert.deepEqual([again.http, again.id, again.token], [200, held.id, held.token]);
+    await ok(child.api_key, CHAT, chat('flat'), { headers });
+    const spare = await hold(child.api_key, '2');
+    assert.match((await hold(child.api_key, '1')).error.message, /^\$1.00 cannot be held. Child key 1 budget of \$5.00 has \$0.00 left/);
+    for (const wrong of [{ token: spare.token }, { token: child.api_key }, { token: `ho-hf-${'1'.repeat(96)}` }, { id: 'x' }]) {
+        assert.deepEqual([await settle({ ...held, ...wrong }, '0'), await release({ ...held, ...wrong })].map(refusal), ['404 hold_unknown', '404 hold_unknown']);
+    }
+    await ok(root, `DELETE /v1/keys/${child.id}`);
+    await cluster.killEdge(1);
+    await cluster.startEdge(1);
+    await cluster.edges.get(1).waitHttp(`${cluster.edgeUrl(1)}/readyz`);
+
+    const [charged, repeated] = [await settle(held, '3'), await settle(held, '1', { edge: 2 })];
+    assert.deepEqual([charged.cost, repeated.cost, repeated.receipt], ['2.00', '2.00', charged.receipt]);
+    assert.deepEqual([(await release(spare)).cost, (await release(spare)).cost], ['0.00', '0.00']);
+    assert.deepEqual([await release(held), await settle(spare, '1')].map(refusal), ['409 hold_closed', '409 hold_closed']);
+    assert.equal((await ok(root, `GET /v1/keys/${child.id}`)).spent, '3.00');
+    await org.quiet();
+    await until('the receipt to be in a checkpoint', async () => (await cluster.replay(1, '--verify-receipt', `${charged.receipt}:${charged.chain}`)).status === 0);
+});
+
+test('F78_a_full_provider_is_skipped_without_a_try', async () => {
+    const { org, root } = await newRoot();
+    await org.budget('provider', 'first', '1');
+    await org.budget('provider', 'second', '1');
+    const child = await cut(root, '5');
+    for (const provider of ['first', 'second']) {
+        const { choices, headers } = await ok(child.api_key, CHAT, chat('routed'));
+        assert.deepEqual([choices[0].message.content, headers.get('x-holdfast-tries')], [provider, '1']);
+    }
+    const last = await send(child.api_key, CHAT, chat('routed'));
+    assert.deepEqual([refusal(last), last.error.scope], ['402 budget_exceeded', 'provider']);
+    assert.match(last.error.message, /^Provider 'second' budget of \$1.00 exceeded/);
+    assert.equal((await ok(root, `GET /v1/keys/${child.id}`)).refused, 1);
+});

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Waits for a run's final cost, and prints it.
+ */
+#include "tools/run/run.h"
+
+#include "proto/base/clock.h"
+#include "proto/printed.h"
+
+#include <err.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+enum { OPEN_CALLS_MS = 10000, FIRST_PAUSE_MS = 100, LONGEST_PAUSE_MS = 900 };
+
+bool run_cost_await(const struct run *r, run_cost_reader *read_cost, struct run_cost *cost)
+{
+    const uint64_t until_ms = base_mono_ms() + OPEN_CALLS_MS;
+    unsigned pause_ms = FIRST_PAUSE_MS;
+    while (read_cost(r, cost)) {
+        if (cost->held_nanos == 0 || base_mono_ms() >= until_ms)
+            return true;
+        (void)usleep(pause_ms * 1000);
+        pause_ms = MIN(2 * pause_ms, LONGEST_PAUSE_MS);
+    }
+    return false;
+}
+
+static void print_held(const struct run *r, int64_t held_nanos)
+{
+    const struct proto_printed held = proto_dollars(held_nanos);
+    if (r->as_child)
+        warnx("$%s more is held for open calls; later, see GET %s/v1/keys/%" PRIu64, held.text,
+              r->url, r->child);
+    else
+        warnx("$%s more is held for open calls; later, see 'holdfastctl usage --key %s'", held.text,
+              r->name);
+}
+
+void run_cost_print(const struct run *r, const struct run_cost *cost, bool command_ran)
+{
+    char counts[80] = "";
+    if (cost->has_counts)
+        (void)snprintf(counts, sizeof counts, "; calls: %" PRIu64 ", refused: %" PRIu64,
+                       cost->calls, cost->refused);
+    if (cost->cut_short > 0)
+        warnx("streams that a budget or limit has cut short: %" PRIu64, cost->cut_short);
+    warnx("%s spent $%s of $%s%s", r->name, proto_dollars(cost->spent_nanos).text,
+          proto_dollars(cost->budget_nanos).text, counts);
+    if (cost->held_nanos > 0)
+        print_held(r, cost->held_nanos);
+    else if (command_ran && cost->has_counts && cost->calls + cost->refused == 0)
+        warnx("no call used the key: check the command's own settings for another address or key");
+}
