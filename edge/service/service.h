@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A service is background work that an edge (a gateway process) does on its own behalf, such as
- * sending alerts or polling batch jobs. A service authenticates to the ledger with a service token
+ * taking payments or polling batch jobs. A service authenticates to the ledger with a service token
  * (token.h).
  *
  * This file declares the driver, which runs the services. The driver asks the ledger which work is

@@ -251,7 +251,7 @@ test('F67_a_setup_that_is_killed_is_finished_by_the_next', async (t) => {
         assert.deepEqual([(await m.call()).status, (await m.call('mock-large')).status], [200, 200]);
         assert.equal((await m.ctl('whoami', '--token-file', m.file('courier.token'))).role, 'service');
         for (const noun of ['org', 'budget', 'key', 'service']) {
-            assert.equal((await m.ctl(noun, 'list'))[`${noun}s`].length, noun === 'service' ? 3 : 1, noun);
+            assert.equal((await m.ctl(noun, 'list'))[`${noun}s`].length, noun === 'service' ? 4 : 1, noun);
         }
         assert.deepEqual(readdirSync(m.dir).filter((name) => /setup/.test(name)), ['setup.done']);
         await keeper.end();

@@ -234,6 +234,11 @@ int ctl_follow(struct ctl *c, const struct admin_operation *op, const struct pro
 int ctl_remote(struct ctl *c, const struct args *a, const char *path,
                const struct admin_operation *op, yyjson_mut_val *object,
                const struct proto_query *query);
+/* A GET and a POST beside the table, with the usual credential. parameters may be NULL. The answer
+ * of the POST becomes c->out. */
+int ctl_remote_get(struct ctl *c, const char *path, yyjson_mut_val *parameters,
+                   yyjson_mut_val **answer);
+int ctl_remote_change(struct ctl *c, const char *path, yyjson_mut_val *body);
 /* One page of a list that needs no credential. */
 int ctl_remote_public(struct ctl *c, const char *path, uint64_t after, yyjson_mut_val **page);
 enum { CTL_COOKIE_MAX = 128 };

@@ -31,6 +31,7 @@ struct remote {
     char *cookie;            /* gets the answer's session; NULL: the request has a credential */
     bool by_session;         /* that credential is the stored session */
     bool is_public;          /* it needs neither */
+    bool takes_edit_token;
 };
 
 /* ---- the request ---- */
@@ -76,10 +77,14 @@ static int set_token(struct remote *r)
         path ? base_typed_key_file(path, TOKEN_FILE_MAX, why) : base_typed_key(variable, why);
     if (!token)
         return ctl_fail(r->c, CTL_USAGE, "config", "%s: %s", path ? path : "$HOLDFAST_TOKEN", why);
-    const bool fits = strncmp(token, "ad-hf-", 6) == 0 || strncmp(token, "sk-hf-", 6) == 0;
+    const bool fits = strncmp(token, "ad-hf-", 6) == 0 || strncmp(token, "sk-hf-", 6) == 0 ||
+                      (r->takes_edit_token && strncmp(token, "sv-hf-", 6) == 0);
     libcurl.easy_setopt(r->curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
     libcurl.easy_setopt(r->curl, CURLOPT_XOAUTH2_BEARER, token);
     base_typed_free(token);
+    if (!fits && r->takes_edit_token)
+        return ctl_fail(r->c, CTL_USAGE, "config",
+                        "this needs the token of edit.token, in --token-file or $HOLDFAST_TOKEN");
     return fits ? CTL_OK
                 : ctl_fail(r->c, CTL_USAGE, "config",
                            "--url needs an admin token or a key, in --token-file or "
@@ -312,6 +317,27 @@ int ctl_remote_post(struct ctl *c, const char *path, yyjson_mut_val *body,
     int rv = open_remote(&r, path);
     if (rv == CTL_OK)
         rv = change(&r, yyjson_mut_obj(c->doc), body);
+    close_remote(&r);
+    return rv;
+}
+
+int ctl_remote_get(struct ctl *c, const char *path, yyjson_mut_val *parameters,
+                   yyjson_mut_val **answer)
+{
+    struct remote r = {.c = c, .takes_edit_token = true};
+    int rv = open_remote(&r, path);
+    if (rv == CTL_OK)
+        rv = perform(&r, parameters, "unavailable", answer);
+    close_remote(&r);
+    return rv;
+}
+
+int ctl_remote_change(struct ctl *c, const char *path, yyjson_mut_val *body)
+{
+    struct remote r = {.c = c, .takes_edit_token = true};
+    int rv = open_remote(&r, path);
+    if (rv == CTL_OK)
+        rv = change(&r, NULL, body);
     close_remote(&r);
     return rv;
 }

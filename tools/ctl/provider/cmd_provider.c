@@ -1,8 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/provider/provider.h"
 
-static const struct args_command *const commands[] = {&cmd_provider_keys, NULL};
-const struct args_command cmd_provider = {.name = "provider",
-                                          .summary = "Manages providers and routes.",
-                                          .commands = commands,
-                                          .example = "holdfastctl provider keys"};
+static const struct args_command *const commands[] = {&cmd_provider_add,
+                                                      &cmd_provider_set,
+                                                      &cmd_provider_route,
+                                                      &cmd_provider_list,
+                                                      &cmd_provider_test,
+                                                      &cmd_provider_remove,
+                                                      &cmd_provider_show,
+                                                      &cmd_provider_apply,
+                                                      &cmd_provider_rollback,
+                                                      &cmd_provider_init,
+                                                      &cmd_provider_adopt,
+                                                      &cmd_provider_keys,
+                                                      NULL};
+const struct args_command cmd_provider = {
+    .name = "provider",
+    .summary = "Manages the providers and routes that all edges share.",
+    .commands = commands,
+    .notes = "The commands call the edge at [web] url, with the edit.token beside the operator "
+             "token. From elsewhere, give --url and --token-file. An edge's own edge.conf wins "
+             "over a shared provider or route of the same name. See docs/providers/routes.md.",
+    .example = "holdfastctl provider add anthropic"};

@@ -1,0 +1,379 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl provider add, set, route, remove, apply and rollback: from the command line to the
+ * body of a request. The edge checks the rest. No secret is taken from the command line, which
+ * other users and the shell's history can see.
+ */
+#include "proto/base/str.h"
+#include "proto/base/typed.h"
+#include "proto/provider/schema.h"
+#include "proto/providers.h"
+#include "tools/ctl/provider/provider.h"
+#include "tools/ctl/setup/ask.h"
+#include "tools/ctl/setup/setup.h"
+
+#define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)
+
+enum { SETTINGS_MAX = 32 };
+
+/* ---- parts of a body ---- */
+
+static void put_option(struct ctl *c, yyjson_mut_val *body, const char *field, const char *text)
+{
+    if (text)
+        out_text(c, body, field, text);
+}
+
+static int put_list(struct ctl *c, const struct args *a, yyjson_mut_val *body, const char *option)
+{
+    if (!args_given(a, option))
+        return CTL_OK;
+    yyjson_mut_val *items = yyjson_mut_obj_add_arr(c->doc, body, option);
+    for (struct proto_str list = ctl_str(a, option); list.n > 0;) {
+        const struct proto_str item = proto_plain_trim(proto_plain_item(&list, ","));
+        if (item.n > 0)
+            yyjson_mut_arr_add_strncpy(c->doc, items, item.p, item.n);
+    }
+    if (yyjson_mut_arr_size(items) == 0)
+        return refuse(c, "--%s: expected names, separated by commas", option);
+    return CTL_OK;
+}
+
+static int put_settings(struct ctl *c, const struct args *a, yyjson_mut_val *body)
+{
+    const char *text;
+    yyjson_mut_val *settings = yyjson_mut_obj_add_arr(c->doc, body, "settings");
+    for (unsigned at = 0; (text = args_next(a, "set", &at)) != NULL;) {
+        const char *sign = strchr(text, '=');
+        if (!sign)
+            return refuse(c,
+                          "--set: expected KEY=VALUE. 'holdfastctl provider keys' lists the keys");
+        const struct schema_key *key =
+            schema_find(&schema_provider, disk_format("%.*s", (int)(sign - text), text).text);
+        if (key && (key->flags & SCHEMA_NOT_IN_FILE) && sign[1] != '\0')
+            return refuse(c, "--set: %s is a secret, so give --set-file %s=FILE", key->name,
+                          key->name);
+        yyjson_mut_arr_add_strcpy(c->doc, settings, text);
+    }
+    return CTL_OK;
+}
+
+static int put_settings_of_files(struct ctl *c, const struct args *a, yyjson_mut_val *body)
+{
+    char why[BASE_TYPED_WHY], line[BASE_CONF_LINE_MAX + SCHEMA_KEY_BYTES + 1];
+    const char *text;
+    for (unsigned at = 0; (text = args_next(a, "set-file", &at)) != NULL;) {
+        const int n = (int)strcspn(text, "=");
+        if (text[n] != '=' || n >= SCHEMA_KEY_BYTES)
+            return refuse(c, "--set-file: expected KEY=FILE");
+        char *content = base_typed_read(text + n + 1, BASE_CONF_LINE_MAX, NULL, why);
+        char *value = content ? base_typed_key(content, why) : NULL;
+        base_typed_free(content);
+        if (!value)
+            return refuse(c, "--set-file %.*s: the file cannot be read: %s", n, text, why);
+        (void)snprintf(line, sizeof line, "%.*s=%s", n, text, value);
+        base_typed_free(value);
+        if (line[n + 1] == '\0')
+            return refuse(c, "--set-file %.*s: the file is empty", n, text);
+        yyjson_mut_arr_add_strcpy(c->doc, yyjson_mut_obj_get(body, "settings"), line);
+        explicit_bzero(line, sizeof line);
+    }
+    return CTL_OK;
+}
+
+static int put_key(struct ctl *c, yyjson_mut_val *body, struct provider_key_source from)
+{
+    struct provider p = {0};
+    const int rv = providers_read_key(c, from, &p);
+    if (p.key[0])
+        out_text(c, body, "api_key", p.key);
+    explicit_bzero(&p, sizeof p);
+    return rv;
+}
+
+/* Adds what `add` and `set` have in common. */
+static int put_provider(struct ctl *c, const struct args *a, yyjson_mut_val *body)
+{
+    out_text(c, body, "name", a->operand);
+    out_bool(c, body, "force", args_given(a, "force"));
+    put_option(c, body, "base_url", args_text(a, "base-url"));
+    int rv = put_list(c, a, body, "models");
+    if (rv == CTL_OK)
+        rv = put_settings(c, a, body);
+    return rv == CTL_OK ? put_settings_of_files(c, a, body) : rv;
+}
+
+static int change(struct ctl *c, const struct args *a, yyjson_mut_val *body)
+{
+    const int rv = provider_open(c);
+    if (rv != CTL_OK)
+        return rv;
+    return provider_report(c, provider_change(c, a, a->command->name, body));
+}
+
+/* ---- add ---- */
+
+static int refuse_preset(struct ctl *c)
+{
+    char names[CTL_ERROR_MAX / 2];
+    struct proto_text t = proto_text_over(names, sizeof names);
+    provider_preset_put_names(&t);
+    return refuse(c, "NAME or --preset must be one of %s. For Vertex, see docs/providers/vertex.md",
+                  names);
+}
+
+static int put_first_key(struct ctl *c, const struct args *a, const struct provider_preset *preset,
+                         yyjson_mut_val *body)
+{
+    struct provider_key_source from = {.file = args_text(a, "key-file")};
+    const bool has_other_secret = args_given(a, "set-file");
+    if (!has_other_secret && !preset->self_hosted && ask_is_possible())
+        from.ask_for = a->operand;
+    const int rv = put_key(c, body, from);
+    if (rv != CTL_OK || preset->keyless || has_other_secret || yyjson_mut_obj_get(body, "api_key"))
+        return rv;
+    return refuse(c, "%s needs a key: give --key-file FILE, or --key-file - for standard input",
+                  preset->title);
+}
+
+static yyjson_mut_val *any_route(yyjson_mut_val *list)
+{
+    JSON_EACH (route, yyjson_mut_obj_get(list, "routes"))
+        if (strcmp(admin_text_of(route, "model").p, "*") == 0)
+            return route;
+    return NULL;
+}
+
+static bool file_hides_no_wildcard(yyjson_mut_val *list, const void *unused)
+{
+    (void)unused;
+    return !yyjson_mut_is_true(yyjson_mut_obj_get(any_route(list), "replaced"));
+}
+
+static size_t count_shared(yyjson_mut_val *list)
+{
+    size_t n = 0;
+    JSON_EACH (provider, yyjson_mut_obj_get(list, "providers"))
+        if (strcmp(admin_text_of(provider, "source").p, "shared") == 0)
+            n++;
+    return n;
+}
+
+/* After a setup with a local server, such as the mock, the [route *] of edge.conf wins over that of
+ * the first shared provider. If no prefix covers all of that provider's models, it needs the route. */
+static int take_route_of_local_server(struct ctl *c)
+{
+    yyjson_mut_val *list = NULL;
+    bool removed = false;
+    const struct disk_path dir = provider_folder_of(c->conf.path);
+    if (c->url != c->conf.web_url || !disk_has(dir.text, PLACE_DONE))
+        return CTL_OK;
+    int rv = provider_get(c, "list", NULL, &list);
+    if (rv == CTL_OK && count_shared(list) == 1 && !file_hides_no_wildcard(list, NULL))
+        rv = setup_remove_local_route(c, dir.text, &removed);
+    if (rv != CTL_OK || !removed)
+        return rv;
+    if (!provider_await(c, file_hides_no_wildcard, NULL, &list)) {
+        provider_notice(
+            c, "[route *] was removed from edge.conf, but the edge has not reloaded: see its log");
+        return CTL_UNWELL;
+    }
+    provider_notice(c, "[route *] was removed from edge.conf: models without a route go to this "
+                       "provider, at their own prices");
+    return CTL_OK;
+}
+
+static int add(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    yyjson_mut_val *body = yyjson_mut_obj(c->doc);
+    const bool names_preset = args_given(a, "preset");
+    const struct provider_preset *preset =
+        provider_preset_named(names_preset ? args_text(a, "preset") : a->operand);
+    if (!preset && !names_preset && args_given(a, "base-url"))
+        preset = provider_preset_named("other");
+    if (!preset)
+        return refuse_preset(c);
+    if (!preset->base_url && !args_given(a, "base-url"))
+        return refuse(c, "the preset %s needs --base-url", preset->name);
+    out_text(c, body, "preset", preset->name);
+    int rv = put_provider(c, a, body);
+    if (rv == CTL_OK)
+        rv = provider_open(c);
+    if (rv == CTL_OK)
+        rv = put_first_key(c, a, preset, body);
+    if (rv == CTL_OK)
+        rv = provider_change(c, a, "add", body);
+    const bool needs_any_route = !preset->models || strcmp(preset->name, "openai") == 0;
+    if (rv == CTL_OK && needs_any_route && !preset->self_hosted && !args_given(a, "dry-run"))
+        rv = take_route_of_local_server(c);
+    return provider_report(c, rv);
+}
+
+#define SET_OPTION                                                                                 \
+    "set", "KEY=VALUE", .help = "a key of 'provider keys'; KEY= removes it; may be repeated",      \
+                        .repeat = SETTINGS_MAX
+#define SET_FILE_OPTION                                                                            \
+    "set-file", "KEY=FILE", .help = "the same for a secret in a file", .repeat = SETTINGS_MAX
+#define KEY_OPTION "key-file", "FILE", .help = "has the API key; - is standard input, without echo"
+
+static const struct args_option add_options[] = {
+    {"preset", "NAME", .help = "which provider it is (default: NAME, else other)"},
+    {"base-url", "URL", .help = "the address before /chat/completions (default: the preset's)"},
+    {KEY_OPTION},
+    {"models", "A,B", .help = "its models, or prefixes such as gpt-* (default: the preset's)"},
+    {SET_OPTION},
+    {SET_FILE_OPTION},
+    {PROVIDER_FORCE},
+    {PROVIDER_DRY_RUN},
+    {0}};
+const struct args_command cmd_provider_add = {
+    .name = "add",
+    .summary = "Adds a provider to all edges, after checking its key.",
+    .run = add,
+    .operand = "NAME",
+    .options = add_options,
+    .exits = provider_exits,
+    .notes = "On a terminal it asks for the key. The presets are openai, anthropic, gemini, "
+             "deepseek, mistral, xai, dashscope, groq and openrouter, and with --base-url also "
+             "azure, bedrock, ollama, vllm, llamacpp and other.\n\n"
+             "Without --models, the first provider also gets every model that has no route. For a "
+             "model that has a provider already, the new one is the last fallback.",
+    .example = "holdfastctl provider add anthropic\n"
+               "holdfastctl provider add vllm --base-url http://gpu:8000/v1 --models qwen3"};
+
+/* ---- the other changes ---- */
+
+static int set(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    yyjson_mut_val *body = yyjson_mut_obj(c->doc);
+    if (!args_given(a, "key-file") && !args_given(a, "base-url") && !args_given(a, "models") &&
+        !args_given(a, "set") && !args_given(a, "set-file"))
+        return refuse(c, "nothing to change: give --key-file, --base-url, --models or --set");
+    int rv = put_provider(c, a, body);
+    if (rv == CTL_OK)
+        rv = put_key(c, body, (struct provider_key_source){.file = args_text(a, "key-file")});
+    return rv == CTL_OK ? change(c, a, body) : rv;
+}
+
+static const struct args_option set_options[] = {
+    {KEY_OPTION},
+    {"base-url", "URL", .help = "a new address, which needs the key again"},
+    {"models", "A,B", .help = "replaces its models"},
+    {SET_OPTION},
+    {SET_FILE_OPTION},
+    {PROVIDER_FORCE},
+    {PROVIDER_DRY_RUN},
+    {0}};
+const struct args_command cmd_provider_set = {
+    .name = "set",
+    .summary = "Changes a provider's key, address, models or settings.",
+    .run = set,
+    .operand = "NAME",
+    .options = set_options,
+    .exits = provider_exits,
+    .example = "holdfastctl provider set mistral --key-file new.key"};
+
+static int route(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    yyjson_mut_val *body = yyjson_mut_obj(c->doc);
+    if (args_given(a, "to") == args_given(a, "remove"))
+        return refuse(c, "give either --to or --remove");
+    out_text(c, body, "model", a->operand);
+    if (args_given(a, "remove"))
+        (void)yyjson_mut_obj_add_arr(c->doc, body, "to");
+    int rv = put_list(c, a, body, "to");
+    if (rv == CTL_OK)
+        rv = put_settings(c, a, body);
+    return rv == CTL_OK ? change(c, a, body) : rv;
+}
+
+static const struct args_option route_options[] = {
+    {"to", "A,B",
+     .help = "the providers, in order; PROVIDER=NAME if it has another name for the model"},
+    {"remove", .help = "remove the route instead"},
+    {SET_OPTION},
+    {PROVIDER_DRY_RUN},
+    {0}};
+const struct args_command cmd_provider_route = {
+    .name = "route",
+    .summary = "Says which providers serve a model, and in which order.",
+    .run = route,
+    .operand = "MODEL",
+    .options = route_options,
+    .exits = provider_exits,
+    .notes = "MODEL is a name, a prefix such as 'gpt-*', or '*'. A later provider gets a call only "
+             "if those before it fail. --set applies to each target.",
+    .example = "holdfastctl provider route gpt-5 --to openai,azure=my-gpt-5"};
+
+static int remove_provider(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    yyjson_mut_val *body = yyjson_mut_obj(c->doc);
+    out_text(c, body, "name", a->operand);
+    return change(c, a, body);
+}
+
+static const struct args_option remove_options[] = {{PROVIDER_DRY_RUN}, {0}};
+const struct args_command cmd_provider_remove = {.name = "remove",
+                                                 .summary = "Removes a provider and its targets.",
+                                                 .run = remove_provider,
+                                                 .operand = "NAME",
+                                                 .options = remove_options,
+                                                 .exits = provider_exits,
+                                                 .example = "holdfastctl provider remove mistral"};
+
+static int apply(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    char why[BASE_TYPED_WHY];
+    yyjson_mut_val *body = yyjson_mut_obj(c->doc);
+    char *text = base_typed_read(a->operand, PROTO_PROVIDERS_TEXT_MAX, NULL, why);
+    if (!text)
+        return ctl_fail(c, CTL_USAGE, "files", "%s: %s", a->operand, why);
+    out_text(c, body, "text", text);
+    out_bool(c, body, "force", args_given(a, "force"));
+    base_typed_free(text);
+    const int rv = change(c, a, body);
+    const char *place =
+        base_after(c->error, "document:"); /* The edge does not know the file's name. */
+    if (rv == CTL_USAGE && place)
+        return ctl_fail(c, rv, "invalid", "%s:%s", a->operand, disk_format("%s", place).text);
+    return rv;
+}
+
+static const struct args_option apply_options[] = {{PROVIDER_FORCE}, {PROVIDER_DRY_RUN}, {0}};
+const struct args_command cmd_provider_apply = {
+    .name = "apply",
+    .summary = "Replaces all shared providers, routes and aliases by those of a file.",
+    .run = apply,
+    .operand = "FILE",
+    .options = apply_options,
+    .exits = provider_exits,
+    .notes = "Begin with the output of 'provider show'. Its first line has the version, so a "
+             "change that somebody has made meanwhile is not lost. A provider keeps the secrets "
+             "that the file omits, unless its base_url changes.",
+    .example = "holdfastctl provider apply providers.conf"};
+
+static int rollback(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    yyjson_mut_val *body = yyjson_mut_obj(c->doc);
+    if (args_given(a, "to"))
+        out_int(c, body, "to", args_number(a, "to"));
+    return change(c, a, body);
+}
+
+static const struct args_option rollback_options[] = {
+    {"to", "VERSION", .help = "one of the last 16 (default: the one before the newest)",
+     ARGS_NUMBER(1, UINT32_MAX)},
+    {PROVIDER_DRY_RUN},
+    {0}};
+const struct args_command cmd_provider_rollback = {
+    .name = "rollback",
+    .summary = "Stores an earlier version of the providers again, with its keys.",
+    .run = rollback,
+    .options = rollback_options,
+    .exits = provider_exits,
+    .example = "holdfastctl provider rollback --to 7"};

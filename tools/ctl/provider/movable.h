@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Finds the sections of an edge.conf that the shared document can hold, and removes them from that
+ * file's text. The edge must route every model as before, so a model's targets move only together.
+ */
+#ifndef HOLDFAST_TOOLS_CTL_PROVIDER_MOVABLE_H
+#define HOLDFAST_TOOLS_CTL_PROVIDER_MOVABLE_H
+
+#include "proto/provider/sections.h"
+#include "tools/ctl/ctl.h"
+
+/* Fills `out` with those sections, and writes their secrets into them. Adds a sentence to `stay`
+ * for each other one. A failure is in out->error. */
+void movable_find(struct ctl *c, struct base_conf *conf, struct sections *out,
+                  yyjson_mut_val *stay);
+/* Returns the text without the sections of `moved` and their comments. The caller frees it. */
+char *movable_cut(const char *text, const struct sections *moved);
+
+#endif

@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Sends the requests of `holdfastctl provider`, waits until the edges run a change, and reports it.
+ */
+#include "proto/base/clock.h"
+#include "tools/ctl/provider/provider.h"
+#include "tools/ctl/setup/document.h"
+
+#include <inttypes.h>
+#include <libgen.h>
+#include <unistd.h>
+
+enum { POLL_US = 100000 };
+enum { KEY_CHECK_MS = 10000 }; /* The edge may wait this long for a provider. */
+
+const struct args_exit provider_exits[] = {
+    {CTL_OK, "done"},
+    {CTL_REFUSED, "the edge refused the change, or the provider refused its key"},
+    {CTL_USAGE, "the command line or a setting is wrong"},
+    {CTL_UNAVAILABLE, "the edge is not available, or the outcome is unknown"},
+    {CTL_UNWELL, "the change is stored, but not every edge runs it within --timeout"},
+    {0}};
+
+struct disk_path provider_folder_of(const char *path)
+{
+    struct disk_path copy = disk_format("%s", path);
+    return disk_format("%s", dirname(copy.text));
+}
+
+struct disk_path provider_secrets_folder(const struct ctl *c)
+{
+    return provider_folder_of(c->conf.token_file ? c->conf.token_file : c->conf.path);
+}
+
+int provider_open(struct ctl *c)
+{
+    char why[BASE_CONF_ERROR];
+    if (c->url && !c->config)
+        return CTL_OK;
+    if (ctl_conf_load(&c->conf, c->config, CTL_CONF_REFUSE_OTHERS, why) != 0)
+        return ctl_fail(c, CTL_USAGE, "config", "%s", why);
+    if (!c->url && c->conf.web_url[0] == '\0')
+        return ctl_fail(
+            c, CTL_USAGE, "config",
+            "%s has no [web] url: run this beside an edge with the dashboard, or give --url",
+            c->conf.path);
+    if (!c->url)
+        c->url = c->conf.web_url;
+    if (c->token_file)
+        return CTL_OK;
+    const struct disk_path dir = provider_secrets_folder(c);
+    if (!disk_has(dir.text, DOCUMENT_TOKEN_FILE))
+        return ctl_fail(c, CTL_USAGE, "config",
+                        "%s has no " DOCUMENT_TOKEN_FILE
+                        ": run 'holdfastctl provider init' once, or give --token-file",
+                        dir.text);
+    c->token_file = ctl_copy(c, proto_str_of(disk_path(dir.text, DOCUMENT_TOKEN_FILE).text));
+    return CTL_OK;
+}
+
+int provider_get(struct ctl *c, const char *verb, yyjson_mut_val *parameters, yyjson_mut_val **out)
+{
+    return ctl_remote_get(c, disk_path("/admin/v1/provider", verb).text, parameters, out);
+}
+
+int provider_post(struct ctl *c, const char *verb, yyjson_mut_val *body)
+{
+    c->timeout_ms += KEY_CHECK_MS;
+    const int rv = ctl_remote_change(c, disk_path("/admin/v1/provider", verb).text, body);
+    c->timeout_ms -= KEY_CHECK_MS;
+    return rv;
+}
+
+/* ---- waiting for the edges ---- */
+
+static uint64_t version_of(yyjson_mut_val *object)
+{
+    return yyjson_mut_get_uint(yyjson_mut_obj_get(object, "version"));
+}
+
+static size_t count_current(yyjson_mut_val *edges, uint64_t version)
+{
+    size_t n = 0;
+    JSON_EACH (edge, edges)
+        if (version_of(edge) >= version)
+            n++;
+    return n;
+}
+
+/* A new leader knows no edge at first. */
+static bool runs_everywhere(yyjson_mut_val *list, const void *version)
+{
+    yyjson_mut_val *edges = yyjson_mut_obj_get(list, "edges");
+    const size_t n = yyjson_mut_arr_size(edges);
+    return n > 0 && count_current(edges, *(const uint64_t *)version) == n;
+}
+
+bool provider_await(struct ctl *c, bool (*is_done)(yyjson_mut_val *list, const void *arg),
+                    const void *arg, yyjson_mut_val **list)
+{
+    const uint64_t until_ms = base_mono_ms() + c->timeout_ms;
+    *list = NULL;
+    do {
+        if (provider_get(c, "list", NULL, list) == CTL_OK && is_done(*list, arg))
+            return true;
+        c->error[0] = '\0'; /* The change is stored, whatever happens here. */
+        (void)usleep(POLL_US);
+    } while (base_mono_ms() < until_ms);
+    return false;
+}
+
+int provider_change(struct ctl *c, const struct args *a, const char *verb, yyjson_mut_val *body)
+{
+    yyjson_mut_val *list;
+    out_bool(c, body, "dry_run", args_given(a, "dry-run"));
+    const int rv = provider_post(c, verb, body);
+    if (rv != CTL_OK || args_given(a, "dry-run"))
+        return rv;
+    const uint64_t version = version_of(c->out);
+    const bool runs = provider_await(c, runs_everywhere, &version, &list);
+    yyjson_mut_val *edges = out_list(c, "edges");
+    JSON_EACH (edge, yyjson_mut_obj_get(list, "edges"))
+        yyjson_mut_arr_append(edges, yyjson_mut_val_mut_copy(c->doc, edge));
+    return runs ? CTL_OK : CTL_UNWELL;
+}
+
+/* ---- for people ---- */
+
+void provider_notice(struct ctl *c, const char *text)
+{
+    yyjson_mut_val *notices = yyjson_mut_obj_get(c->out, "notices");
+    if (!notices)
+        notices = out_list(c, "notices");
+    yyjson_mut_arr_add_strcpy(c->doc, notices, text);
+}
+
+static void print_names(yyjson_mut_val *names)
+{
+    const char *separator = "";
+    if (yyjson_mut_arr_size(names) == 0)
+        (void)printf("no provider");
+    JSON_EACH (name, names) {
+        (void)printf("%s%s", separator, admin_text(name).p);
+        separator = ", ";
+    }
+}
+
+static void print_each(const struct ctl *c, const char *key, const char *before, const char *after)
+{
+    JSON_EACH (text, yyjson_mut_obj_get(c->out, key))
+        (void)printf("%s%s%s\n", before, admin_text(text).p, after);
+}
+
+static void print_edges(yyjson_mut_val *edges, uint64_t version)
+{
+    if (yyjson_mut_arr_size(edges) == 0) {
+        (void)printf("version %" PRIu64 " is stored, but no edge has reported\n", version);
+        return;
+    }
+    (void)printf("version %" PRIu64 " runs on %zu of %zu edges\n", version,
+                 count_current(edges, version), yyjson_mut_arr_size(edges));
+    JSON_EACH (edge, edges) {
+        const char *cause = admin_text_of(edge, "error").p;
+        if (cause[0] == '\0')
+            cause = "it has not reported since the change; check that it runs";
+        if (version_of(edge) < version)
+            (void)printf("edge %s runs version %" PRIu64 ": %s\n", admin_text_of(edge, "name").p,
+                         version_of(edge), cause);
+    }
+}
+
+int provider_report(struct ctl *c, int status)
+{
+    if (c->json || (status != CTL_OK && status != CTL_UNWELL))
+        return status;
+    c->printed = true;
+    if (yyjson_mut_is_false(yyjson_mut_obj_get(c->out, "changed")))
+        (void)printf("nothing changes\n");
+    JSON_EACH (move, yyjson_mut_obj_get(c->out, "moved")) {
+        (void)printf("%s goes to ", admin_text_of(move, "model").p);
+        print_names(yyjson_mut_obj_get(move, "to"));
+        (void)printf(" (before: ");
+        print_names(yyjson_mut_obj_get(move, "from"));
+        (void)printf(")\n");
+    }
+    print_each(c, "keys_changed", "the key of ", " changes");
+    print_each(c, "unpriced", "", " has no price: see 'holdfastctl price set --help'");
+    print_each(c, "warnings", "warning: ", "");
+    print_each(c, "notices", "", "");
+    yyjson_mut_val *edges = yyjson_mut_obj_get(c->out, "edges");
+    if (edges)
+        print_edges(edges, version_of(c->out));
+    else if (yyjson_mut_is_true(yyjson_mut_obj_get(c->out, "dry_run")))
+        (void)printf("dry run: nothing was stored\n");
+    return status;
+}
