@@ -23,6 +23,7 @@ struct cloud_fault {
         CLOUD_NO_TOKEN,
     } cause;
     bool is_stale;  /* The response has a pass, whose only fault is that it has expired. */
+    bool of_tls;    /* The certificate of the token server, or of the proxy, was not accepted. */
     char text[192]; /* This message contains no secret. */
 };
 

@@ -108,14 +108,24 @@ int fetch_connect_prepare(struct fetch_call *call)
     return set_proxy(e, &server->proxy) ? 0 : -ENOMEM;
 }
 
+static enum fetch_cause cause_of_tunnel(long status)
+{
+    if (status == 401 || status == 407)
+        return FETCH_PROXY_LOGIN;
+    if (status == 403)
+        return FETCH_PROXY_FORBIDS;
+    return status >= 500 ? FETCH_PROXY_NO_ROUTE : FETCH_OTHER_CAUSE;
+}
+
 /* Clients read these texts, so they name no host, file or login. */
-void fetch_connect_fault(const struct fetch_call *call, CURLcode code, char *why, size_t cap)
+void fetch_connect_fault(struct fetch_call *call, CURLcode code, char *why, size_t cap)
 {
     const bool of_proxy = shakes_with_proxy(call);
     const char *cause = curl_easy_strerror(code), *detail = NULL;
     long tunnel = 0, result = 0;
     curl_easy_getinfo(call->easy, CURLINFO_HTTP_CONNECTCODE, &tunnel);
     if (tunnel >= 300) {
+        call->fault = (struct fetch_fault){cause_of_tunnel(tunnel), .at_proxy = true};
         (void)snprintf(why, cap, "the proxy answered with status %ld", tunnel);
         return;
     }
@@ -127,11 +137,16 @@ void fetch_connect_fault(const struct fetch_call *call, CURLcode code, char *why
                           of_proxy ? CURLINFO_PROXY_SSL_VERIFYRESULT : CURLINFO_SSL_VERIFYRESULT,
                           &result);
         detail = fetch_trust_fault(result);
+        call->fault.cause = fetch_trust_blames_name(result) ? FETCH_OTHER_NAME : FETCH_UNTRUSTED;
     } else if (code == CURLE_SSL_CACERT_BADFILE) {
         detail = "the file of authorities cannot be read or has no certificate";
+        call->fault.cause = FETCH_BAD_CA_FILE;
+    } else if (code == CURLE_SSL_CONNECT_ERROR) {
+        call->fault.cause = FETCH_NO_HANDSHAKE;
     }
     const bool at_proxy = call->server->proxy.url != NULL && call->link == 0 && tunnel == 0 &&
                           (call->handshakes == 0 || of_proxy);
+    call->fault.at_proxy = at_proxy;
     (void)snprintf(why, cap, "%s%s%s%s", at_proxy ? "at the proxy: " : "", cause,
                    detail != NULL ? ": " : "", detail != NULL ? detail : "");
 }

@@ -20,6 +20,7 @@
 #ifndef HOLDFAST_EDGE_FETCH_FETCH_H
 #define HOLDFAST_EDGE_FETCH_FETCH_H
 
+#include "edge/fetch/fault.h"
 #include "proto/base/buf.h"
 
 #include <stdbool.h>
@@ -122,6 +123,7 @@ struct fetch_call {
     int status;         /* 0 until the head is complete */
     struct base_buf in; /* bytes of the body; the owner takes them */
     const bool *scarce; /* The owner may set it. It tells whether memory is scarce. */
+    struct fetch_fault fault; /* the cause that `why` describes */
     /* private */
     struct fetcher *fetcher;
     struct fetch_lane *lane;

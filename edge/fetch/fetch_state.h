@@ -45,7 +45,7 @@ void fetch_call_clean(struct fetch_call *call);  /* takes it off the dirty list 
 /* Sets up call->easy for it. 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int fetch_connect_prepare(struct fetch_call *call);
 bool fetch_connect_has_tls(const struct fetch_server *server);
-/* Writes why a call has ended with this code. */
-void fetch_connect_fault(const struct fetch_call *call, CURLcode code, char *why, size_t cap);
+/* Writes why a call has ended with this code, and sets call->fault. */
+void fetch_connect_fault(struct fetch_call *call, CURLcode code, char *why, size_t cap);
 
 #endif

@@ -190,12 +190,17 @@ CURLcode fetch_trust_apply(struct fetch_trust **list, CURL *easy, void *ssl_ctx,
     return use_store(t->store, ssl_ctx);
 }
 
-const char *fetch_trust_fault(long result)
+bool fetch_trust_blames_name(long result)
 {
     /* libcurl checks the name itself, and then has no result of OpenSSL's. */
-    return result == X509_V_OK || result == X509_V_ERR_UNSPECIFIED
-               ? "the certificate is for another host name"
-               : X509_verify_cert_error_string(result);
+    return result == X509_V_OK || result == X509_V_ERR_UNSPECIFIED;
+}
+
+const char *fetch_trust_fault(long result)
+{
+    if (fetch_trust_blames_name(result))
+        return "the certificate is for another host name";
+    return X509_verify_cert_error_string(result);
 }
 
 void fetch_trust_free(struct fetch_trust *list)

@@ -11,6 +11,7 @@
 #define HOLDFAST_EDGE_FETCH_TRUST_H
 
 #include <curl/curl.h>
+#include <stdbool.h>
 
 /* This cache is a list with one entry for each CA file. A NULL pointer is an empty cache. */
 struct fetch_trust;
@@ -41,6 +42,8 @@ const char *fetch_trust_file_fault(const char *file);
 /* Returns a message that explains why a certificate was rejected. `result` is the value of
  * CURLINFO_SSL_VERIFYRESULT. */
 const char *fetch_trust_fault(long result);
+/* Returns whether that certificate was rejected for its host name. */
+bool fetch_trust_blames_name(long result);
 void fetch_trust_free(struct fetch_trust *list);
 
 #endif

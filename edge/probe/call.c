@@ -150,6 +150,7 @@ static void on_progress(void *arg, struct fetch_call *up)
     if (!enough && up->end != FETCH_COMPLETE) {
         c->timed_out = up->timed_out;
         c->unsent = up->end == FETCH_NOT_SENT;
+        c->fault = up->fault;
         fail(c, up->why);
     }
     read_answer(c, up);

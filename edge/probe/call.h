@@ -58,6 +58,7 @@ struct probe_call {
     /* This says why the response is missing or incomplete. It is empty if the response is complete,
      * or if `closed` is set. */
     char why[160];
+    struct fetch_fault fault;
     bool timed_out;
     bool unsent; /* The call failed before the request was sent. */
     /* The call was not made, because the edge has no access token for the provider. */

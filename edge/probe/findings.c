@@ -86,7 +86,7 @@ static bool find_token(struct findings *f, const struct probe_call *c)
 static void say_no_answer(struct findings *f, const char *finding, const char *subject,
                           const struct probe_call *c)
 {
-    const char *file = strstr(c->why, "authorities") != NULL ? probe_fix_authorities(c) : NULL;
+    const char *file = c->fault.cause == FETCH_BAD_CA_FILE ? probe_fix_authorities(c) : NULL;
     const char *fault = probe_authorities_fault(file);
     if (fault != NULL)
         say(f, finding, PROBE_FAILED, "%s: the authorities cannot be read: %s: %s.\nFix: %s in %s.",

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The causes in `why` are the texts of edge/fetch/connect.c and of libcurl.
+ * Only a provider's own error is searched for words. A failed connection has its cause as an enum.
  */
 #include "edge/probe/fix.h"
 
@@ -17,37 +17,32 @@ static bool is_https(const char *url)
     return url != NULL && strncmp(url, "https:", strlen("https:")) == 0;
 }
 
-static bool failed_at_proxy(const struct probe_call *c)
-{
-    return has(c->why, "proxy");
-}
-
 const char *probe_fix_authorities(const struct probe_call *c)
 {
     const struct fetch_server *server = &c->route->provider->server;
-    return failed_at_proxy(c) ? server->proxy.ca_file : server->ca_file;
+    return c->fault.at_proxy ? server->proxy.ca_file : server->ca_file;
 }
 
 /* A server without TLS answers a handshake with an error, or waits for the end of a request. */
 static bool may_lack_tls(const struct probe_call *c, const char *url)
 {
-    return is_https(url) && c->unsent && (c->timed_out || has(c->why, "SSL connect"));
+    return is_https(url) && c->unsent && (c->timed_out || c->fault.cause == FETCH_NO_HANDSHAKE);
 }
 
 static const char *fix_of_proxy(const struct probe_call *c)
 {
-    if (has(c->why, "status 401") || has(c->why, "status 407"))
+    if (c->fault.cause == FETCH_PROXY_LOGIN)
         return "check the proxy's login: the user in proxy, and the password there or in "
                "proxy_password_file,";
-    if (has(c->why, "status 403"))
+    if (c->fault.cause == FETCH_PROXY_FORBIDS)
         return "add the provider to the proxy's allowed hosts and ports (many allow only port "
                "443), or correct base_url";
-    if (has(c->why, "status 5"))
+    if (c->fault.cause == FETCH_PROXY_NO_ROUTE)
         return "the proxy cannot reach the provider; check that the provider runs, and check "
                "base_url";
-    if (has(c->why, "another host name"))
+    if (c->fault.cause == FETCH_OTHER_NAME)
         return "use the certificate's host name for proxy";
-    if (has(c->why, "certificate"))
+    if (fetch_blames_certificate(c->fault))
         return "set proxy_ca to the file of the certificate's authority";
     if (may_lack_tls(c, c->route->provider->server.proxy.url))
         return "if the proxy's port has no TLS, use http://; else check host and port of proxy";
@@ -57,11 +52,11 @@ static const char *fix_of_proxy(const struct probe_call *c)
 const char *probe_fix_connection(const struct probe_call *c)
 {
     const char *url = c->route->provider->server.base_url;
-    if (failed_at_proxy(c))
+    if (c->fault.at_proxy)
         return fix_of_proxy(c);
-    if (has(c->why, "another host name"))
+    if (c->fault.cause == FETCH_OTHER_NAME)
         return "use the certificate's host name for base_url";
-    if (has(c->why, "certificate"))
+    if (fetch_blames_certificate(c->fault))
         return "set ca to the file of the certificate's authority";
     if (may_lack_tls(c, url))
         return "if this port has no TLS, use http://; else check the firewall, base_url and proxy";
@@ -120,7 +115,7 @@ static const char *const fixes_of_identity[] = {
 
 const char *probe_fix_token(const struct cloud_source *s, const struct cloud_fault *fault)
 {
-    const bool of_tls = has(fault->text, "certificate") || has(fault->text, "authorities");
+    const bool of_tls = fault->of_tls;
     if (s->identity != CLOUD_NO_IDENTITY && fault->cause != CLOUD_BAD_FILE && !of_tls)
         return fault->cause == CLOUD_BUSY
                    ? "the token server is busy; probe again later, or check identity_url"

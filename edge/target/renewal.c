@@ -182,6 +182,7 @@ static void on_fetched(void *arg, struct fetch_call *call)
         read_answer(r, call, &pass, &fault);
     else
         cloud_fail(&fault, CLOUD_UNREACHABLE, "the token server failed: %s", call->why);
+    fault.of_tls = fetch_blames_certificate(call->fault);
     end_request(r);
     if (fault.is_stale && cloud_source_outlasts_end(&r->credential->source))
         fault.cause = CLOUD_FINE;
