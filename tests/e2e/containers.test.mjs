@@ -72,8 +72,8 @@ async function assertSeesNone(container, texts) {
     assert.equal(stdout, '');
     assert.notEqual(status, 0);
 }
-/** The operator's token, and a line of each authority's key. */
-const operatorOnly = (dir) => [['operator.token', 0], ['certs/peer-ca.key', 1], ['certs/client-ca.key', 1]]
+/** The operator's tokens, and a line of each authority's key. */
+const operatorOnly = (dir) => [['operator.token', 0], ['edit.token', 0], ['certs/peer-ca.key', 1], ['certs/client-ca.key', 1]]
     .map(([name, line]) => readFileSync(join(dir, name), 'utf8').split('\n')[line]);
 
 async function oneMachine(t) {
@@ -143,10 +143,14 @@ async function composeFile(t) {
     await compose.up();
     const key = (await ctlIn(service('ctl'), 'key', 'create', '--org', 'main', '--label', 'first')).api_key;
     await callBoth(key);
-    assert.deepEqual((await ctlIn(service('ctl'), 'service', 'list')).services.map(({ name }) => name), ['courier', 'batches']);
+    assert.deepEqual((await ctlIn(service('ctl'), 'service', 'list')).services.map(({ name }) => name), ['courier', 'batches', 'providers']);
     await signIn(engine, /http:[^"\s]+/.exec((await service('ctl').exec(['holdfastctl', 'web'])).stdout)[0], ...compose.published());
     const secrets = operatorOnly(join(compose.volumes.get('operator'), 'cluster'));
     await Promise.all(['edge-1', 'edge-2', 'node-1'].map((name) => assertSeesNone(service(name), secrets)));
+    const [editToken, providersKey] = ['edit.token', 'providers.key'].map((name) => readFileSync(join(compose.volumes.get('operator'), 'cluster', name), 'utf8').trim());
+    await assertSeesNone(service('node-1'), [providersKey]);
+    const listed = await service('edge-1').exec(['env', `HOLDFAST_TOKEN=${editToken}`, 'holdfastctl', 'provider', 'list', '--url', 'http://127.0.0.1:7480', '--json']);
+    assert.equal(JSON.parse(listed.stdout).editable, true);
     const before = await spent(service('ctl'));
     const backup = join(place, 'compose.tar');
     await backUp(service('node-2'), backup);
@@ -194,6 +198,7 @@ async function chartLife(t) {
     writeFileSync(values, JSON.stringify({ edge: {
         config: `[provider openai]\nbase_url = ${PROVIDER_URL}\napi_key_file = ../providers/openai\n[route *]\nprovider = openai\n`,
         settings: { max_body: 8388608 },
+        sharedProviders: true,
     } }));
     const operator = engine.volume(DATA);
     const script = (...args) => engine.once(['holdfast-container', ...args], [[operator, DATA, 'rw']]);

@@ -44,6 +44,9 @@ edge:
     cpuPercent: 70
   # The Secret with the providers' keys. Each entry is a file in ../providers. An empty name: none.
   providerSecret: holdfast-providers
+  # The edges also serve the providers that the dashboard and `holdfastctl provider` manage. If the
+  # Secrets are from before 0.14.0, apply `holdfast-container secrets RELEASE` again first.
+  sharedProviders: false
   # Providers, routes, aliases and patterns, as in edge.conf.
   config: |
     [provider openai]

@@ -45,6 +45,9 @@ edge.conf: |
   {{- if and (not (hasKey ($edge.settings | default dict) "hold_wait_ms")) (or (not $installed) (contains "hold_wait_ms" $installed)) }}
   hold_wait_ms = 30000
   {{- end }}
+  {{- if $edge.sharedProviders }}
+  providers_key = ../secret/providers.key
+  {{- end }}
   {{- with $edge.trustedProxies }}
   trusted_proxies = {{ join ", " . }}
   {{- end }}
