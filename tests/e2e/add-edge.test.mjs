@@ -112,7 +112,7 @@ test('F67_add_edge_and_its_folder', async (t) => {
         const { json: made } = await addEdge(first, '--host', ELSEWHERE, '--json');
         const folder = join(first.home, made.folder), text = (name) => readFileSync(join(folder, name), 'utf8');
         assert.deepEqual(filesOf(folder), ['batches.token', 'certs/client-ca.crt', 'certs/edge-11-web.crt', 'certs/edge-11-web.key', 'certs/edge-11.pem',
-            'certs/revoked.txt', 'certs/web-ca.crt', 'cluster.conf', 'ctl.conf', 'edge.conf', 'keys/openai', 'providers.env', 'setup.edge', 'setup.pending']);
+            'certs/revoked.txt', 'certs/web-ca.crt', 'cluster.conf', 'ctl.conf', 'edge.conf', 'keys/openai', 'providers.env', 'providers.key', 'setup.edge', 'setup.pending']);
         assert.equal(statSync(folder).mode & 0o777, 0o700);
         assert.equal(text('providers.env'), 'SECOND_KEY=needed\n');
         assert.doesNotMatch(text('edge.conf'), /private/);

@@ -243,6 +243,16 @@ function onLoopback(example, name) {
     return example.replace(`base_url = https://${host}`, `${added}\nbase_url = ${CLOUD}/${name}`).replace(/_file = \/.*\//g, '_file = keys/');
 }
 
+/** The sections of a page's `provider add` and `provider route`. provider-commands.test.mjs runs the commands themselves. */
+function sectionsOf(commands) {
+    const [add, route = ''] = commands.replaceAll('\\\n', '').split('\n');
+    const after = (word, line = add) => new RegExp(` ${word} (\\S+)`).exec(line)?.[1];
+    const settings = (line) => [...line.matchAll(/--set (\w+)=(\S+)/g)].map(([, key, value]) => `${key} = ${value}\n`).join('');
+    const [secret] = (after('--set-file') ?? 'api_key').split('='), upstream = after('--to', route)?.split('=')[1];
+    return `[provider ${after('add')}]\nbase_url = ${after('--base-url')}\n${secret}_file = keys/secret\n${settings(add)}
+[route ${after('--models')}]\nprovider = ${after('add')}\nupstream_model = ${upstream ?? after('--models')}\n${settings(route)}`;
+}
+
 test('F66_every_example_of_the_clouds_pages_passes_the_probe_and_serves_a_chat', async () => {
     const google = {
         type: 'service_account', client_email: 'edge@example.com', token_uri: `${CLOUD}/google/token`,
@@ -251,8 +261,9 @@ test('F66_every_example_of_the_clouds_pages_passes_the_probe_and_serves_a_chat',
     const contents = { google_credentials: JSON.stringify(google), aws_credentials: `[default]\naws_access_key_id = AKID\naws_secret_access_key = ${SECRET}\n` };
     mkdirSync(file('keys'), { recursive: true });
     for (const page of ['bedrock', 'vertex', 'azure']) {
-        const blocks = [...readFileSync(new URL(`../../docs/providers/${page}.md`, import.meta.url), 'utf8').matchAll(/^( *)```ini\n([^`]*)/gm)]
-            .map(([, indent, block]) => block.replace(new RegExp(`^${indent}`, 'gm'), ''));
+        const blocks = [...readFileSync(new URL(`../../docs/providers/${page}.md`, import.meta.url), 'utf8').matchAll(/^( *)```(?:ini\n|sh\n(?=.* provider add))([^`]*)/gm)]
+            .map(([, indent, block]) => block.replace(new RegExp(`^${indent}`, 'gm'), ''))
+            .map((block) => (block.startsWith('sudo') ? sectionsOf(block) : block));
         assert.ok(blocks.length >= 2, page);
         // The sources of `identity` have addresses of their own, and so their own tests.
         for (const [i, block] of blocks.filter((one) => !/^identity =/m.test(one)).entries()) {

@@ -20,9 +20,8 @@ const urlOf = await startFronts({ after }, cluster.providerUrl, (name, body) => 
 });
 
 const blocksOf = (page) => [...readFileSync(join(root, `docs/providers/${page}.md`), 'utf8').matchAll(/```ini\n(.*?)```/gs)].map(([, ini]) => ini);
-const OF_SETUP = '[provider openai]\nbase_url = https://api.openai.com/v1\napi_key_file = keys/openai';
-const examples = [OF_SETUP, ...blocksOf('failover'), ...blocksOf('routes')].join('\n')
-    .replace(/\[provider (.*)\]\n *base_url = .*/g, (_, name) => `[provider ${name}]\nbase_url = ${urlOf(name)}`)
+const ADDED = ['openai', 'azure', 'openai-2'].map((name) => `[provider ${name}]\nbase_url = ${urlOf(name)}\napi_key_file = keys/${name}`);
+const examples = [...ADDED, ...blocksOf('failover'), ...blocksOf('routes')].join('\n')
     .replace('[provider azure]', '$&\ndialects = chat responses')
     .replace('[route gpt-5]', '$&\nweight = 3');
 mkdirSync(join(cluster.dir, 'keys'));

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+// F84: `holdfastctl provider` and `setup --provider`. One installation begins with the mock, as in README.md, and then
+// follows the pages of docs/providers one after the other. Every provider is a mock on loopback.
+import assert from 'node:assert/strict';
+import { appendFileSync, existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import { linesUnder } from './lib/manual.mjs';
+import { assertShows, type } from './lib/pages.mjs';
+import { program, root } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
+import { until } from './lib/wait.mjs';
+
+const LOCAL_COST = 0.000005, GPT_4O_COST = 0.000125;
+const local = await startMock({ after }), paid = await startMock({ after }, '--api-key', PROVIDER_KEY);
+const m = new Machine({ after }, paid, {});
+await m.setup(...FREE_PORTS, '--local-url', `${local}/v1`);
+await m.run();
+for (const name of ['paid.key', 'new.key', 'aws.secret']) {
+    writeFileSync(join(m.home, name), PROVIDER_KEY);
+}
+writeFileSync(join(m.home, 'wrong.key'), 'sk-of-somebody-else');
+const KEY = ['--key-file', join(m.home, 'paid.key')], PAID = ['--base-url', `${paid}/v1`], NOBODY = ['--base-url', 'http://127.0.0.1:9/v1'];
+
+const attempt = (machine, ...words) => run(program('holdfastctl'), ['provider', ...words, '--config', machine.dir], { cwd: m.home, env: m.env, check: false });
+const talk = async (words, ...dialogue) => (await run('python3', [join(root, 'tests/e2e/lib/terminal.py'), JSON.stringify(dialogue), program('holdfastctl'), ...words], { env: m.env })).json;
+const routeOf = async (model) => (await m.ctl('provider', 'list')).routes.find((route) => route.model === model);
+
+/** Returns the dollars for 10 tokens of input and 10 of output, after that many tries. */
+async function costOf(model, { machine = m, tries = 1 } = {}) {
+    const response = await machine.call(model, { max_tokens: 10, metadata: { mock_prompt_tokens: '10' } });
+    const text = await response.text();
+    assert.deepEqual([response.status, Number(response.headers.get('x-holdfast-tries') ?? 1)], [200, tries], text);
+    return Number(response.headers.get('x-holdfast-request-cost'));
+}
+
+/** Runs a page's commands of holdfastctl. A new provider gets the mock's address, and its key from a file. */
+async function follow(page, heading, more = '') {
+    let said = '';
+    const lines = linesUnder(`providers/${page}.md`, heading).join('\n').replaceAll('\\\n', '').split('\n');
+    for (let line of lines.filter((one) => one.includes('holdfastctl'))) {
+        if (line.includes('provider add')) {
+            line = `${line.replace(/--base-url \S+/, '')} ${more || [...PAID, ...KEY].join(' ')}`;
+        }
+        said += await type([m], line);
+    }
+    assertShows(said, linesUnder(`providers/${page}.md`, heading, 'text'));
+    return said;
+}
+
+test('F84_add_asks_for_the_key_and_leads_from_the_mock_to_the_true_price', async () => {
+    assert.equal(await costOf('gpt-4o'), LOCAL_COST);
+    const { shown, status } = await talk(['provider', 'add', 'openai', ...PAID, '--config', m.dir],
+        ['API key of openai', 'sk-hf-of-a-client\n'], ['a key of Holdfast', `${PROVIDER_KEY}\n`]);
+    assert.equal(status, 0, shown);
+    assert.match(shown, /gpt-\* goes to openai[^]*version 1 runs on 1 of 1 edges/);
+    assert.doesNotMatch(shown, /sk-|warning/);
+    assert.deepEqual([await costOf('gpt-4o'), await costOf('mock-small')], [GPT_4O_COST, LOCAL_COST]);
+    assert.deepEqual((await routeOf('*')).targets.map((target) => [target.provider, target.price_row]), [['openai', '*']]);
+});
+
+test('F84_a_wrong_command_has_its_exit_status_and_stores_nothing', async () => {
+    writeFileSync(join(m.home, 'file.conf'), `; version 1\n[provider x]\nbase_url = ${local}/v1\napi_key_file = paid.key\n`);
+    for (const [words, status, pattern] of [
+        [['set', 'openai', '--key-file', 'wrong.key'], 1, /key/],
+        [['set', 'openai', ...NOBODY], 2, /api_key/],
+        [['set', 'openai', '--set', 'api_key=sk-typed'], 2, /is a secret/],
+        [['set', 'openai', '--set', 'price_factor=11'], 2, /from 0.01 to 10/],
+        [['set', 'openai', '--set', 'betas=a\ntrust_cost = true'], 2, /control character/],
+        [['set', 'openai'], 2, /nothing to change/],
+        [['add', 'opnai'], 2, /one of openai, anthropic/],
+        [['add', 'azure', ...KEY], 2, /needs --base-url/],
+        [['add', 'xai', ...PAID], 2, /needs a key/],
+        [['add', 'xai', ...PAID, ...KEY, '--dry-run'], 0, /grok-\* goes to xai[^]*nothing was stored/],
+        [['route', 'gpt-*', '--to', ','], 2, /expected names/],
+        [['apply', 'file.conf'], 2, /file.conf:4: .*names no file/],
+        [['remove', 'nobody'], 1, /nobody/],
+        [['remove', 'openai', '--token-file', m.file('operator.token')], 2, /edit.token/],
+    ]) {
+        const result = await attempt(m, ...words), said = result.stdout + result.stderr;
+        assert.equal(result.status, status, `${words}: ${said}`);
+        assert.match(said, pattern);
+        assert.doesNotMatch(said, /sk-(of|typed)/);
+    }
+    assert.equal((await m.ctl('provider', 'list')).version, 1);
+});
+
+test('F84_the_guide_adds_rotates_changes_and_rolls_back', async () => {
+    assert.match(await follow('routes', 'Add a provider'), /mock-small +1 +local .* edge.conf/);
+    const cost = await costOf('mistral-medium-latest');
+    assert.ok(cost > LOCAL_COST);
+    await follow('routes', 'Rotate a provider key');
+    await follow('routes', 'Change settings, and undo a change');
+    assert.match(readFileSync(join(m.home, 'providers.conf'), 'utf8'), /; api_key is set[^]*price_factor = 0.85/);
+    assert.equal(await costOf('mistral-medium-latest'), cost);
+    assert.equal((await attempt(m, 'apply', 'providers.conf')).status, 1, 'its version is outdated');
+});
+
+test('F84_a_fallback_gets_calls_only_when_the_first_target_fails', async () => {
+    const served = async () => (await (await fetch(`${local}/mock/stats`)).json()).requests;
+    await follow('azure', 'Azure OpenAI, and Claude on Foundry', `--base-url ${local}/v1 --key-file paid.key`);
+    await follow('failover', 'Fail over to a second provider');
+    const before = await served(), cost = await costOf('gpt-5');
+    assert.equal(await served(), before);
+    await m.ctl('provider', 'set', 'openai', '--key-file', join(m.home, 'wrong.key'), '--force');
+    assert.equal((await attempt(m, 'test', 'openai')).status, 1);
+    assert.equal(await costOf('gpt-5', { tries: 2 }), cost);
+    assert.equal(await served(), before + 1);
+    assert.deepEqual((await m.ctl('provider', 'rollback')).keys_changed, ['openai']);
+});
+
+test('F84_the_other_guides_fit_on_the_same_installation', async () => {
+    await follow('own-server', 'Use your own server');
+    await follow('bedrock', 'Amazon Bedrock', `--base-url ${local}/v1 --set aws_region=us-east-1`);
+    assert.deepEqual([await costOf('qwen3:8b'), await costOf('claude-sonnet-4-6')], [0.000008, 0.000198]);
+});
+
+test('F84_adopt_moves_what_fits_and_keeps_the_rest', async () => {
+    writeFileSync(m.file('keys/old'), `${PROVIDER_KEY}\n`);
+    const stays = `; a private CA\n[provider private]\nbase_url = ${local}/v1\nca = certs/web-ca.crt\n[route both]\nprovider = old\n[target both private]\n`;
+    appendFileSync(m.file('edge.conf'), `\n[provider  old]\nbase_url = ${paid}/v1\napi_key_file = keys/old\nformer_api_key_file = ../wrong.key\n
+[route cheap]\nprovider = old\nupstream_model = gpt-4o\nprice_factor = 0.5\n[alias best]\nmodels = cheap\n${stays}`);
+    assert.match(await follow('routes', 'Providers in edge.conf'), /\[provider private\] stays in the file: ca /);
+    rmSync(m.file('keys/old'));
+    assert.ok(readFileSync(m.file('edge.conf'), 'utf8').endsWith(`batches.token\n\n${stays}`), readFileSync(m.file('edge.conf'), 'utf8'));
+    assert.deepEqual([await costOf('best'), await costOf('mock-small')], [GPT_4O_COST / 2, LOCAL_COST]);
+    assert.deepEqual([(await routeOf('cheap')).source, (await routeOf('both')).source], ['shared', 'file']);
+    assert.equal((await m.ctl('provider', 'adopt')).changed, false);
+});
+
+test('F84_init_replaces_the_token_or_the_key_and_keeps_the_providers', async () => {
+    const secrets = () => ['providers.key', 'edit.token'].map((name) => readFileSync(m.file(name), 'utf8'));
+    const [key, token] = secrets();
+    await m.ctl('provider', 'init');
+    assert.deepEqual(secrets(), [key, token]);
+    await m.ctl('service', 'revoke', '--service', 'providers', '--reason', 'leaked');
+    await m.ctl('provider', 'init');
+    assert.deepEqual([secrets()[0] === key, secrets()[1] === token], [true, false]);
+    await m.ctl('provider', 'list');
+    await m.ctl('provider', 'init', '--replace');
+    assert.notEqual(secrets()[0], key);
+    assert.equal((await m.ctl('service', 'list')).services.filter((one) => one.name === 'providers' && !one.revoked).length, 1);
+    await m.started.at(-1).end();
+    await m.run();
+    assert.equal(await costOf('gpt-4o'), GPT_4O_COST);
+    await m.ctl('provider', 'test', 'openai');
+});
+
+test('F84_other_machines_get_the_key_and_an_edge_that_is_behind_is_named', async (t) => {
+    const other = new Machine(t, paid, {});
+    await m.shell(`holdfastctl add-edge --dir holdfast --host 127.0.0.4 --plain-http`);
+    await other.setup('--join', join(m.home, 'edge-10'));
+    await other.run();
+    other.key = m.key;
+    assert.equal(await costOf('gpt-4o', { machine: other }), GPT_4O_COST);
+    assert.equal(existsSync(other.file('edit.token')), false);
+
+    // Only the other edge's file needs this provider, so only that edge cannot load a version without it.
+    appendFileSync(other.file('edge.conf'), '[route own]\nprovider = mistral\n');
+    await other.started.at(-1).end();
+    await other.run();
+    await until('both edges to report', async () => (await m.ctl('provider', 'list')).edges.length === 2);
+    const { status, stdout } = await attempt(m, 'remove', 'mistral', '--timeout', '2');
+    assert.equal(status, 4, stdout);
+    assert.match(stdout, /of 2 edges\nedge \S+ runs version/);
+
+    await m.shell('holdfastctl grow --dir holdfast --hosts 127.0.0.1,127.0.0.2,127.0.0.3 --out grown');
+    const [folder] = readdirSync(join(m.home, 'grown'));
+    for (const name of ['providers.key', 'edit.token']) {
+        assert.equal(statSync(join(m.home, 'grown', folder, name)).mode & 0o777, 0o600);
+    }
+});
+
+test('F84_setup_takes_any_provider_and_leaves_its_key_in_no_file', async (t) => {
+    const machine = new Machine(t, paid, { GEMINI_API_KEY: '' });
+    for (const [args, pattern] of [[['vertex'], /one of openai/], [['gemini', ...PAID], /needs a key/], [['azure'], /needs --base-url/],
+        [['none', ...KEY], /need --provider NAME/], [['none', '--local-url', local], /no flags of another/],
+        [['other', ...PAID, '--local-price', '1,2'], /are for ollama/]]) {
+        assert.match((await machine.trySetup([...FREE_PORTS, '--provider', ...args])).stderr, pattern);
+    }
+    const { providers, model } = await machine.setup(...FREE_PORTS, '--provider', 'gemini', ...PAID, ...KEY);
+    assert.deepEqual(providers, [{ name: 'gemini', base_url: `${paid}/v1` }]);
+    assert.equal((await run('grep', ['-rlF', PROVIDER_KEY, machine.dir], { check: false })).status, 1);
+    await machine.run();
+    assert.equal(await costOf(model, { machine }), 0.000028);
+});
+
+test('F84_check_warns_of_a_fallback_without_its_route', async () => {
+    const providers = `[provider a]\nbase_url = ${local}/v1\n[provider b]\nbase_url = ${local}/v1\n[route *]\nprovider = a\n`;
+    for (const [sections, warns] of [['[target x b]', true], ['[target x-* b]', true], ['[target * b]', false], ['[route x]\nprovider = a\n[target x b]', false]]) {
+        writeFileSync(m.file('trial.conf'), `[ledger]\ncluster = cluster.conf\nca = certs/client-ca.crt\ncert = certs/edge-1.pem\n${providers}${sections}\npriority = 2\n`);
+        const { stderr } = await run(program('holdfast-edge'), ['--config', m.file('trial.conf'), '--check']);
+        assert.equal(/this fallback is tried first.* provider = a/.test(stderr), warns, sections);
+    }
+});
