@@ -98,7 +98,7 @@ test('F84_the_guide_adds_rotates_changes_and_rolls_back', async () => {
 });
 
 test('F84_a_fallback_gets_calls_only_when_the_first_target_fails', async () => {
-    const served = async () => (await (await fetch(`${local}/mock/stats`)).json()).requests;
+    const served = async () => (await (await fetch(`${local}/mock/stats`)).json()).received;
     await follow('azure', 'Azure OpenAI, and Claude on Foundry', `--base-url ${local}/v1 --key-file paid.key`);
     await follow('failover', 'Fail over to a second provider');
     const before = await served(), cost = await costOf('gpt-5');

@@ -5,7 +5,7 @@ set(one_thread admin args backup billed captured_edge certs chat_body checkpoint
     cluster_conf conf courier crowd data_dir dead_reader disk_space divergence drift edge_config
     edge_errors estimate family forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
-    outline prices profile progress pump redact refusal refusals scan sheet sse state_sweep stripe
+    outline prices profile progress pump redact refusal refusals scan sections sheet sse state_sweep stripe
     targets typed usage usage_store usage_zones vote_store wire zone_data)
 
 # hf_unit_test(NOUN libs...): tests/unit/test_NOUN.c, run by ctest as unit.NOUN.
@@ -33,6 +33,7 @@ hf_unit_test(forecast holdfast_proto)
 hf_unit_test(family holdfast_prices)
 hf_unit_test(scan hf_scan_samples)
 hf_unit_test(wire holdfast_proto)
+hf_unit_test(sections holdfast_edge)
 hf_unit_test(conf holdfast_base)
 hf_unit_test(typed holdfast_admin)
 hf_unit_test(cluster_conf holdfast_client)

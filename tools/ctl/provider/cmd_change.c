@@ -158,6 +158,15 @@ static size_t count_shared(yyjson_mut_val *list)
     return n;
 }
 
+static void drop_warnings_on(struct ctl *c, const char *section)
+{
+    yyjson_mut_val *warning;
+    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(c->out, "warnings"));
+    while ((warning = yyjson_mut_arr_iter_next(&all)) != NULL)
+        if (strstr(admin_text(warning).p, section))
+            (void)yyjson_mut_arr_iter_remove(&all);
+}
+
 /* After a setup with a local server, such as the mock, the [route *] of edge.conf wins over that of
  * the first shared provider. If no prefix covers all of that provider's models, it needs the route. */
 static int take_route_of_local_server(struct ctl *c)
@@ -177,6 +186,7 @@ static int take_route_of_local_server(struct ctl *c)
             c, "[route *] was removed from edge.conf, but the edge has not reloaded: see its log");
         return CTL_UNWELL;
     }
+    drop_warnings_on(c, "[route *]");
     provider_notice(c, "[route *] was removed from edge.conf: models without a route go to this "
                        "provider, at their own prices");
     return CTL_OK;

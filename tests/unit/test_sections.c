@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The tables of proto/provider, and the writer that follows them.
+ */
+#include "edge/target/kind.h"
+#include "proto/base/str.h"
+#include "proto/provider/preset.h"
+#include "proto/provider/sections.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+/* Returns whether the writer takes the line. If it does, the reader must get the same back. */
+static bool is_written(const char *name, const char *key, const char *value)
+{
+    char error[BASE_CONF_ERROR];
+    struct sections written = {0}, read = {0};
+    struct base_conf *conf;
+    section_set(sections_add(&written, &schema_provider, name), key, value);
+    char *text = sections_text(&written, SECTIONS_WITH_SECRETS);
+    sections_close(&written);
+    if (text == NULL)
+        return false;
+    assert_int_equal(base_conf_parse(&conf, "document", text, error), 0);
+    sections_read(&read, conf);
+    assert_string_equal(section_get(sections_find(&read, &schema_provider, name), key), value);
+    sections_close(&read);
+    base_conf_free(conf);
+    free(text);
+    return true;
+}
+
+static void F84_a_value_is_read_back_unchanged_or_refused(void **state)
+{
+    static const char *const kept[] = {"", "a;b", "#a", "a #b", "'a'", "a=b:c", "[route *]"};
+    static const char *const refused[] = {"a\nca = b", "a\rb", ";a", "a ;b", "\"a\""};
+    char longest[BASE_CONF_LINE_MAX] = "";
+    (void)state;
+    for (size_t i = 0; i < sizeof kept / sizeof *kept; i++)
+        assert_true(is_written("a b", "api_key", kept[i]));
+    for (size_t i = 0; i < sizeof refused / sizeof *refused; i++) {
+        assert_false(is_written("a", "api_key", refused[i]));
+        assert_false(is_written(refused[i], "api_key", "a"));
+    }
+    assert_true(is_written("a", "header_8", "X: \"a\" #b"));
+    assert_false(is_written("a", "header_9", "X: a"));
+    assert_false(is_written("a]", "api_key", "a"));
+    memset(longest, 'a', BASE_CONF_LINE_MAX - strlen("api_key = "));
+    assert_true(is_written("a", "api_key", longest));
+    assert_false(is_written("a", "base_url", longest));
+}
+
+static void F84_no_shared_key_names_a_file_or_a_variable(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < schema_provider.n_keys; i++) {
+        const struct schema_key *key = &schema_provider.keys[i];
+        assert_true(strlen(key->name) + strlen("_8") < SCHEMA_KEY_BYTES);
+        if (base_ends_with(key->name, "_file") || base_ends_with(key->name, "_env") ||
+            (key->flags & (SCHEMA_FILE | SCHEMA_VARIABLE)))
+            assert_false(key->flags & SCHEMA_SHARED);
+    }
+}
+
+static void F84_each_preset_is_the_kind_of_its_url(void **state)
+{
+    (void)state;
+    for (const struct provider_preset *p = provider_presets; p->name != NULL; p++) {
+        assert_non_null(edge_kind_named(p->name));
+        assert_true(p->keyless || p->key_variable != NULL);
+        if (p->base_url != NULL)
+            assert_ptr_equal(edge_kind_of_url(p->base_url), edge_kind_named(p->name));
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(F84_a_value_is_read_back_unchanged_or_refused),
+        cmocka_unit_test(F84_no_shared_key_names_a_file_or_a_variable),
+        cmocka_unit_test(F84_each_preset_is_the_kind_of_its_url),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
