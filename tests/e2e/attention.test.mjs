@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // F80: trouble shows at once, in one list, and somebody is told. A failed call explains itself.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { appendFileSync, readFileSync, statfsSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join as path } from 'node:path';
 import { after, before, test } from 'node:test';
 import { Admin } from './lib/admin.mjs';
@@ -199,6 +201,44 @@ test('F80 a provisional price is listed until the model has its own', async () =
     assert.equal((await lineOf('provisional_price')).subject, 'gpt-6');
     await cluster.ctl('price', 'set', 'gpt-6', '--like', 'gpt-5');
     await gone('provisional_price');
+});
+
+test('F80 usage that has no price is listed, and so is a provider without a token', async (t) => {
+    const provider = createServer((request, response) => {
+        const usage = { prompt_tokens: 1, completion_tokens: 1, total_tokens: 2, dream_tokens: 7 };
+        response.writeHead(request.url === '/token' ? 400 : 200, { 'content-type': 'application/json' });
+        response.end(JSON.stringify({ choices: [{ message: { content: 'hi' }, finish_reason: 'stop' }], usage }));
+    });
+    await once(provider.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => provider.close().closeAllConnections());
+    const url = `http://127.0.0.1:${provider.address().port}`;
+    await cluster.endEdge(2);
+    appendFileSync(path(cluster.dir, 'edge-2.conf'), `
+[provider novel]
+base_url = ${url}/v1
+[route novel]
+provider = novel
+price_model = flat
+[provider cloud]
+base_url = ${url}/openai/v1
+token_url = ${url}/token
+kind = azure
+entra_tenant = tenant
+entra_client_id = edge
+entra_client_secret_env = HOLDFAST_E2E_PROVIDER_KEY
+[route cloud]
+provider = cloud
+price_model = flat
+`);
+    await cluster.startEdge(2);
+    await edgesReady(cluster);
+    assert.match((await lineOf('credential')).text, /gets no new token for the provider cloud/);
+    assert.equal((await call(2, 'novel')).status, 200);
+    assert.match((await lineOf('uncounted_usage')).text, /novel .*dream_tokens/);
+    const { headers } = await call(2, 'cloud');
+    const row = await until('the refusal', async () => (await acme.ctl('calls', '--call', headers['x-request-id'])).calls[0]);
+    assert.deepEqual(row.tries, [{ provider: 'cloud', status: 0, cause: 'token_missing' }]);
+    await statusWhen('the failure', ({ providers }) => providers.some(({ last_error: error }) => error?.cause === 'token_missing'));
 });
 
 test('F80 without an edge, status says that none serves; and prices grow old', async () => {

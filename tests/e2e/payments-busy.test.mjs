@@ -288,6 +288,7 @@ test('F41_every_api_tells_of_a_topup_and_with_a_refused_key_everybody_hears_that
     assert.equal((await send(payer, holding(40))).headers['x-should-retry'], 'false');
     await gauge('holdfast_edge_topups_stuck', (count) => count === 1);
     assert.deepEqual([(await payer.billing()).stuck, (await payer.payments()).map(({ stuck }) => stuck)], [true, [false, true]]);
+    assert.deepEqual((await payer.api('attention')).attention.map(({ kind }) => kind), ['topup']);
     await look(payer, 'stuck', { Overview: ['A top-up of $50.00 is stuck'], Alerts: ['It is tried again each minute'], Billing: ['Stuck'] });
 
     // A stream whose hold cannot grow tells it in its last message.

@@ -139,6 +139,7 @@ test('F67_without_the_keys_of_the_CAs_people_are_warned_a_month_before', async (
     await keeper.waitLine(/holdfast-edge.*certificate_expires.*\[ledger\] in edge.conf/);
     assert.match(await note(), /expiry: the certificate of the edge or tool at 127.0.0.1:\d+ is valid only until 20/);
     assert.match((await status()).expiry, /\[ledger\] in edge.conf/);
+    assert.ok((await status()).attention.some(({ kind }) => kind === 'certificate'));
     await alertAbout(/edge/);
     await clock.pass(MINUTE_MS);
     assert.equal((await m.ctl('alert', 'list')).alerts.filter(({ kind }) => kind === 'certificate').length, 1);

@@ -62,7 +62,7 @@ const RIGHTS = [
         'adjust', 'rebate', 'hold_end', 'services', 'service_revoke', 'org_resume after the operator\'s pause']],
     [['operator session'], ['org_open']],
     [[...OPERATOR, 'people service'], ['orgs of the cluster']],
-    [EVERYBODY, ['totals', 'courier']],
+    [EVERYBODY, ['totals', 'courier', 'edges']],
     [EVERYBODY, ['heads']],
     [['operator token'], ['head_close']],
     [KNOWN, ['whoami'], NO_CHILD_OVER_HTTP],

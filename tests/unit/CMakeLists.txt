@@ -6,7 +6,7 @@ set(one_thread admin args backup billed captured_edge certs chat_body checkpoint
     edge_errors estimate family forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
     outline prices profile progress pump redact refusal refusals scan sections sheet sse state_sweep stripe
-    targets typed usage usage_store usage_zones vote_store wire zone_data)
+    health targets typed usage usage_store usage_zones vote_store wire zone_data)
 
 # hf_unit_test(NOUN libs...): tests/unit/test_NOUN.c, run by ctest as unit.NOUN.
 function(hf_unit_test noun)
@@ -147,3 +147,4 @@ hf_unit_test(progress holdfast_node)
 hf_unit_test(checkpoint holdfast_node)
 hf_unit_test(node holdfast_node)
 hf_unit_test(state_sweep holdfast_store)
+hf_unit_test(health holdfast_node)

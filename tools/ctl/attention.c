@@ -48,14 +48,14 @@ static bool ask_leader(struct ctl *c, struct attention_list *list)
     return rv == CTL_OK;
 }
 
-void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes,
+void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool leader_answers,
                        const struct net_expiry *expiry, struct attention_list *list)
 {
     const unsigned n = c->conf.ledger.cluster.n_nodes;
     const struct survey_node *leader = survey_leader(nodes, n);
     struct attention_list of_leader = {0};
     survey_lines(list, nodes, n);
-    if (leader != NULL && !(can_ask(c, leader) && ask_leader(c, &of_leader)))
+    if (leader != NULL && !(leader_answers && can_ask(c, leader) && ask_leader(c, &of_leader)))
         attention_say(list, ATTENTION_level, "", 0,
                       "Ask again. If the leader runs a version before 0.14.0, upgrade it.",
                       "The leader has not said what needs attention.");
@@ -143,7 +143,7 @@ static void line_out(struct ctl *c, yyjson_mut_val *list, const struct proto_att
 void ctl_attention_out(struct ctl *c, const struct survey_node *leader,
                        const struct attention_list *list)
 {
-    if (can_ask(c, leader))
+    if (can_ask(c, leader) && list->of_kind[ATTENTION_level] == 0)
         reports_out(c);
     yyjson_mut_val *lines = out_list(c, "attention");
     for (unsigned i = 0; i < list->n; i++) {

@@ -8,8 +8,9 @@
 #include "tools/ctl/nodes.h"
 
 /* Fills the empty *list with the leader's. The lines about nodes come from this tool's own survey,
- * which is newer, and needs no leader. `expiry` is of this machine's certificate files. */
-void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes,
+ * which is newer, and needs no leader. `expiry` is of this machine's certificate files. A leader
+ * that has just left another query unanswered is not asked. */
+void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool leader_answers,
                        const struct net_expiry *expiry, struct attention_list *list);
 /* Adds `edges`, `providers` and `attention` to c->out. leader may be NULL. */
 void ctl_attention_out(struct ctl *c, const struct survey_node *leader,

@@ -199,7 +199,7 @@ static int status(void *ctx, const struct args *a)
         leader = survey_leader(nodes, c->conf.ledger.cluster.n_nodes);
         courier = leader ? ctl_courier_ask(c) : (struct proto_courier_row){0};
         well = judge(c, nodes, leader, ctl_courier_unwell(c, &courier), health, unwell);
-        ctl_attention_ask(c, nodes, &expiry, &attention);
+        ctl_attention_ask(c, nodes, courier.state != 0, &expiry, &attention);
         passes = (well || !strict) && (attention.n == 0 || !whole_list);
         if ((leader && passes) || base_mono_ms() >= until_ms)
             break;

@@ -152,6 +152,7 @@ export const REQUESTS = {
     services: list('service/list', { noOrg: true }),
     totals: { noOrg: true },
     courier: {},
+    edges: {},
     heads: { noOrg: true },
     head_close: cluster({}),
     prices: list('price/list', { noOrg: true }),
