@@ -61,7 +61,7 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
         return core_closed_get(m, &x->org_id, &c->hold) ? PROTO_HOLD_CLOSED : PROTO_HOLD_UNKNOWN;
     if (!core_short_hash_eq(&h->token, &token))
         return PROTO_UNAUTHORISED_HOLD;
-    struct core_path path;
+    struct core_path path = {0};
     enum proto_code code = check_keys(m, x, h, &path);
     if (code != PROTO_OK)
         return code;

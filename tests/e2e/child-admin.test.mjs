@@ -83,6 +83,28 @@ test('F74_an_admin_forbids_and_allows_children', async () => {
     assert.deepEqual((await acme.ctl('key', 'list')).keys.map(({ children }) => children), [100_000, 100_000, 1]);
 });
 
+test('F76_the_rules_and_the_end_of_a_member_reach_the_children', async () => {
+    const [number] = await port.join({ cred: cluster.operatorToken(), org: acme.org }, [{ role: 'member' }]);
+    const member = ['--member', String(number)];
+    await acme.ctl('budget', 'put', '--scope', 'member', '--subject', '*', '--limit', '3');
+    const [laptop, desktop] = [await acme.key('laptop', ...member), await acme.key('desktop', ...member)];
+    const before = (await acme.ctl('org', 'show')).set_aside;
+    const job = await cut(laptop.api_key, 'night', 2, { set_aside: true });
+    assert.equal(await payTool(desktop.api_key, DOLLAR + 1), 'BUDGET_IN_FLIGHT');
+    assert.equal(await payTool(desktop.api_key, DOLLAR), 'OK');
+    assert.equal(await payTool(job, DOLLAR), 'OK');
+    const [who] = (await port.query('whoami', { cred: job })).rows;
+    assert.deepEqual([who.member, who.address.length], [0, 0]);
+
+    await acme.ctl('member', 'set', ...member, '--models', 'gpt-*');
+    assert.equal(await payTool(job, 1), 'MODEL_NOT_ALLOWED');
+    await acme.ctl('member', 'set', ...member, '--role', 'viewer');
+    assert.equal(await payTool(job, 1), 'KEY_STOPPED');
+    await acme.ctl('member', 'remove', ...member);
+    assert.equal(await payTool(job, 1), 'KEY_REVOKED');
+    assert.equal((await acme.ctl('org', 'show')).set_aside, before);
+});
+
 test('F78_a_budget_of_a_provider_warns_of_older_edges', async () => {
     const put = await acme.ctl('budget', 'put', '--scope', 'provider', '--subject', 'azure', '--limit', '5', '--count-spent');
     assert.match(put.notice, /edges older than 0.14.0 pass this budget uncounted/);

@@ -65,8 +65,8 @@ const RIGHTS = [
     [EVERYBODY, ['totals', 'courier', 'edges']],
     [EVERYBODY, ['heads']],
     [['operator token'], ['head_close']],
-    [KNOWN, ['whoami'], NO_CHILD_OVER_HTTP],
-    [KNOWN, ['operations', 'price/active']],
+    [KNOWN, ['whoami', 'price/active'], NO_CHILD_OVER_HTTP],
+    [KNOWN, ['operations']],
     [EVERYBODY, ['prices'], { http: { may: KNOWN, ...NO_CHILD_OVER_HTTP.http } }],
 
     // Reading
@@ -324,7 +324,7 @@ async function state(cast) {
 /** Each FORBIDDEN of the ledger is counted once for the sender's org, and nothing else is. */
 async function miscounted(way, row, cast, refused) {
     const byEdge = ({ me, own }) => (row.kind === 'export' && ['member', 'viewer', 'invitation'].includes(me))
-        || (way === HTTP && me === 'child key' && !['session_end'].includes(row.kind))
+        || (way === HTTP && me === 'child key' && !['session_end', 'password_set'].includes(row.kind))
         || (row.kind === 'payment/portal' && own && READERS.includes(me));
     const forbidden = refused.filter((cell) => cell.wanted === 'FORBIDDEN' && !WITHOUT_ORG.includes(cell.me) && !byEdge(cell));
     const { rights, other_orgs: others } = (await port.query('refusals', cast.head)).rows[0];

@@ -74,7 +74,8 @@ static void F76_a_lowered_limit_and_a_chargeback_win(void **state)
 {
     struct rig *g = *state;
     const uint32_t job = set_aside(g, ROOT, USD(6));
-    struct proto_command c = budget_command(g, PROTO_SCOPE_key, ROOT_NUMBER, "", PROTO_WINDOW_daily, USD(3), HARD);
+    struct proto_command c =
+        budget_command(g, PROTO_SCOPE_key, ROOT_NUMBER, "", PROTO_WINDOW_daily, USD(3), HARD);
     c.body.budget_put.budget = ROOT_BUDGET;
     ACCEPTED(apply(g, &c));
     assert_room(g, job, USD(3));
@@ -180,7 +181,8 @@ static unsigned sweep_and_restart(struct rig *g, struct map *below)
             size_t n;
             for (unsigned i = 0; core_open_prefix(i, &n); i++)
                 if (e->key[0] == *(const uint8_t *)core_open_prefix(i, &n))
-                    assert_int_equal(core_machine_restore_open(g->m, e->key, e->klen, e->value, e->vlen), 0);
+                    assert_int_equal(
+                        core_machine_restore_open(g->m, e->key, e->klen, e->value, e->vlen), 0);
         }
     return kept;
 }

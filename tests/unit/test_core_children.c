@@ -79,7 +79,8 @@ static void F74_a_descendant_cannot_change_names_models_or_end(void **state)
     c = reserve_command(g, child, 1);
     c.body.reserve.candidates.e[0].model = S("model-b");
     assert_int_equal(apply(g, &c), PROTO_MODEL_NOT_ALLOWED);
-    struct proto_reader r = first_row(ask(g, child, (struct proto_query_head){.kind = PROTO_QUERY_whoami}));
+    struct proto_reader r =
+        first_row(ask(g, child, (struct proto_query_head){.kind = PROTO_QUERY_whoami}));
     struct proto_identity who;
     assert_true(proto_identity_get(&r, &who));
     assert_int_equal(proto_lists_refuse(who.lists, S("model-a"), S("")), 0);
@@ -99,13 +100,15 @@ static void F74_children_share_the_limits_and_the_block_of_their_root(void **sta
 {
     struct rig *g = *state;
     struct proto_command c = command(g, PROTO_CMD_limit_put);
-    c.body.limit_put = (struct proto_limit_put){.scope = PROTO_SCOPE_key, .subject = ROOT_NUMBER, .parallel = 1};
+    c.body.limit_put =
+        (struct proto_limit_put){.scope = PROTO_SCOPE_key, .subject = ROOT_NUMBER, .parallel = 1};
     ACCEPTED(apply(g, &c));
     const uint32_t child = cut(g, ROOT, USD(5));
     const struct proto_uuid hold = reserve(g, child, 1, PROTO_OK);
     reserve(g, cut(g, ROOT, USD(5)), 1, PROTO_LIMIT_PARALLEL);
     ACCEPTED(release(g, hold));
-    set_key(g, (struct proto_key_set){.key = ROOT_NUMBER, .given = KEY_FIELD(blocked), .blocked = true});
+    set_key(g, (struct proto_key_set){
+                   .key = ROOT_NUMBER, .given = KEY_FIELD(blocked), .blocked = true});
     reserve(g, child, 1, PROTO_KEY_BLOCKED);
     assert_false(cut(g, child, 1));
     set_key(g, (struct proto_key_set){.key = ROOT_NUMBER, .given = KEY_FIELD(blocked)});
@@ -134,7 +137,8 @@ static void F74_a_tree_has_bounds(void **state)
         reserve(g, top + n, 1, PROTO_OK);
     reserve(g, top, 1, PROTO_QUOTA_EXCEEDED);
 
-    set_key(g, (struct proto_key_set){.key = ROOT_NUMBER, .given = KEY_FIELD(children), .children = 1002});
+    set_key(g, (struct proto_key_set){
+                   .key = ROOT_NUMBER, .given = KEY_FIELD(children), .children = 1002});
     assert_bound(g, cut(g, ROOT, 1), PROTO_CHILD_BOUND_ROOT_CUTS);
     tick(g, DAY);
     assert_true(cut(g, ROOT, 1));
@@ -197,7 +201,8 @@ static void F74_the_level_before_and_its_keys_have_no_children_or_tools(void **s
         if (step == 1)
             raise_level(g, PROTO_LEVEL_CHILDREN);
         if (step == 2)
-            set_key(g, (struct proto_key_set){.key = 1, .given = KEY_FIELD(children), .children = 1});
+            set_key(g,
+                    (struct proto_key_set){.key = 1, .given = KEY_FIELD(children), .children = 1});
         struct proto_command c = cut_command(g, OLD_KEY, 1);
         assert_int_equal(apply(g, &c), codes[step]);
         c = tool_command(g, OLD_KEY, "tool:search");

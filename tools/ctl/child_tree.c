@@ -23,11 +23,12 @@ static int newest_first(const void *a, const void *b)
     return (x < y) - (x > y);
 }
 
-static void append(yyjson_mut_doc *doc, yyjson_mut_val *rows, const struct node *node, int depth)
+static void append(yyjson_mut_doc *doc, yyjson_mut_val *rows, const struct node *node,
+                   unsigned depth)
 {
     for (; node && depth < PROTO_CHILD_DEPTH_MAX; node = node->next) {
         char text[64];
-        (void)snprintf(text, sizeof text, "%*s%" PRIu64, depth * INDENT, "", node->number);
+        (void)snprintf(text, sizeof text, "%*s%" PRIu64, (int)depth * INDENT, "", node->number);
         admin_put(doc, node->row, "child", yyjson_mut_strcpy(doc, text));
         yyjson_mut_arr_append(rows, node->row);
         append(doc, rows, node->children, depth + 1);
@@ -45,7 +46,8 @@ void ctl_child_tree(yyjson_mut_doc *doc, yyjson_mut_val *rows)
         nodes[i].number = yyjson_mut_get_uint(yyjson_mut_obj_get(nodes[i].row, "child"));
     }
     for (size_t i = n; i-- > 0;) {
-        const struct node wanted = {.number = yyjson_mut_get_uint(yyjson_mut_obj_get(nodes[i].row, "parent"))};
+        const struct node wanted = {
+            .number = yyjson_mut_get_uint(yyjson_mut_obj_get(nodes[i].row, "parent"))};
         struct node *parent = bsearch(&wanted, nodes, n, sizeof *nodes, newest_first);
         if (!parent)
             parent = &top;
