@@ -78,8 +78,7 @@ static void keep_signers(struct provider_job *j, const struct edge_provider *p)
         section_set(s, "id_secret", p->signer);
     for (unsigned i = 0; edge_provider_signer(p, i) != NULL; i++)
         provider_secrets_add_former(s, edge_provider_signer(p, i));
-    if (section_get(s, "former_api_key") != NULL)
-        section_set(s, "former_api_key", NULL);
+    section_set(s, "former_api_key", NULL);
     provider_secrets_keep_ids(s, stored_provider(j, p->name));
 }
 
@@ -131,8 +130,10 @@ static void on_earlier(struct provider_job *j)
 /* A rollback also repairs a newest version that is damaged. */
 void provider_rollback(struct provider_job *j)
 {
-    yyjson_mut_val *to = provider_field(j, "to");
+    yyjson_mut_val *to = provider_field(j, "to"), *base = provider_field(j, "version");
     const bool is_damaged = j->before == NULL && j->newest > j->generation->merged->version;
+    if (base != NULL && !provider_change_follows(j, yyjson_mut_get_uint(base)))
+        return;
     if (!is_damaged && !provider_change_begin(j))
         return;
     const uint32_t version = to != NULL ? (uint32_t)yyjson_mut_get_uint(to) : j->newest - 1;

@@ -57,7 +57,7 @@ static bool is_list(yyjson_mut_val *v)
     while (yyjson_mut_arr_iter_has_next(&items))
         if (!is_text(yyjson_mut_arr_iter_next(&items)))
             return false;
-    return yyjson_mut_is_arr(v) && yyjson_mut_arr_size(v) <= EDGE_ROUTES_MAX;
+    return yyjson_mut_is_arr(v);
 }
 
 static bool is_version(yyjson_mut_val *v)
@@ -75,8 +75,10 @@ static const char *fault_of(const struct verb *verb, const char *name, yyjson_mu
         return yyjson_mut_is_bool(v) ? NULL : ": expected true or false";
     if (strcmp(name, "version") == 0 || verb->run == provider_rollback)
         return is_version(v) ? NULL : ": expected the number of a version";
+    if (yyjson_mut_arr_size(v) > EDGE_ROUTES_MAX)
+        return ": the list has more entries than an edge can have routes";
     if (edge_list_has("models settings to", name))
-        return is_list(v) ? NULL : ": expected a list of at most 1024 texts";
+        return is_list(v) ? NULL : ": expected a list of texts";
     return is_text(v) ? NULL : ": expected a text";
 }
 

@@ -4,6 +4,7 @@
 #include "proto/providers_key.h"
 
 #include <stdio.h>
+#include <strings.h>
 
 static bool has_flag(const struct section_line *line, enum schema_flag flag)
 {
@@ -31,14 +32,23 @@ static struct proto_str address_of(const struct section *s, const char *key)
     return address;
 }
 
+static bool is_host_header(const struct section_line *line)
+{
+    return line->row != NULL && strcmp(line->row->name, "header") == 0 &&
+           strncasecmp(line->value, "host:", strlen("host:")) == 0;
+}
+
 /* Returns the changed setting that would send secrets elsewhere, or NULL. The tenant is part of the
- * URL of Entra's token server. */
+ * URL of Entra's token server. Behind a CDN, the Host header chooses the server. */
 static const char *changed_address(const struct section *s, const struct section *before)
 {
     static const char *const keys[] = {"base_url", "entra_tenant"};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
         if (!proto_str_eq(address_of(s, keys[i]), address_of(before, keys[i])))
             return keys[i];
+    for (const struct section_line *line = s->lines; line != NULL; line = line->next)
+        if (is_host_header(line) && !has_value(before, line->key, line->value))
+            return "Host header";
     return NULL;
 }
 
