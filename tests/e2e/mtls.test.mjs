@@ -159,7 +159,7 @@ const toLeader = async () => toNode(await cluster.leader());
 
 test('F51_without_a_credential_nothing_is_read', async () => {
     const wire = await toLeader();
-    const OPEN = new Set(['prices', 'totals', 'courier', 'heads']); // without any org's figures
+    const OPEN = new Set(['prices', 'totals', 'courier', 'heads', 'providers']); // without any org's figures
     for (const cred of [NONE, wrong]) {
         for (const org of [NONE, victim]) {
             for (const kind of Object.keys(QUERIES)) {

@@ -31,7 +31,7 @@ const TOKENS = ['admin token', 'viewer token', 'token of a user'];
 const KEYS = ['shared key', 'personal key', 'another key']; // the last one is a shared key that has made nothing
 const CALLERS = [...KEYS, 'child key']; // it is a child of the personal key
 const otherKeys = (key) => KEYS.filter((name) => name !== key);
-const SERVICES = ['mail service', 'people service', 'billing service', 'batch service'];
+const SERVICES = ['mail service', 'people service', 'billing service', 'batch service', 'providers service'];
 const LINKS = ['unused admin link', 'unused operator link', 'unused link of a user'];
 const LEFT_LOGINS = ['removed user', 'deactivated user', ...LEAVERS.flatMap((name) => [`token of the ${name}`, `cookie from the token of the ${name}`])];
 /** A leaver's key gets this code where a working key may. Over HTTP it gets it before its rights are asked for. */
@@ -57,7 +57,7 @@ const RIGHTS = [
     // The cluster, and the operator's terms
     [[], ['genesis'], { but: { ALREADY_INITIALISED: EVERYBODY } }],
     [['operator token'], ['feature_level', 'cluster_transfer', 'cluster_add', 'cluster_remove', 'cluster_set_time', 'operator_rotate',
-        'price_import', 'service_make', 'link_make', 'member_link', 'outbox_resume', 'vault_replace']],
+        'service_make', 'link_make', 'member_link', 'outbox_resume', 'vault_replace']],
     [OPERATOR, ['org_create', 'org_set', 'audit of the cluster', 'deposit', 'grant', 'refund', 'chargeback',
         'adjust', 'rebate', 'hold_end', 'services', 'service_revoke', 'org_resume after the operator\'s pause']],
     [['operator session'], ['org_open']],
@@ -68,6 +68,14 @@ const RIGHTS = [
     [KNOWN, ['whoami', 'price/active'], NO_CHILD_OVER_HTTP],
     [KNOWN, ['operations']],
     [EVERYBODY, ['prices'], { http: { may: KNOWN, ...NO_CHILD_OVER_HTTP.http } }],
+
+    // Providers. The service's token has no HMAC, so only the ledger accepts it
+    [['providers service'], ['providers_put']],
+    [['operator token', 'providers service'], ['price_import']],
+    [EVERYBODY, ['providers']],
+    [OPERATOR, ['provider/list', 'provider/presets', 'provider/show', 'provider/test']],
+    [[], ['provider/add', 'provider/set', 'provider/remove', 'provider/route', 'provider/apply', 'provider/adopt', 'provider/rollback'],
+        { but: { edit_token_needed: KNOWN } }],
 
     // Reading
     [READERS, ['members', 'members by number', 'people', 'holds', 'limits', 'customers', 'guardrails', 'guardrails by name', 'bindings', 'prompts',
@@ -183,8 +191,8 @@ clock.set(Date.now() - 25 * 3600e3);
 await cluster.init();
 await cluster.startNode(1);
 const port = await Port.open({ after }, cluster, clock);
-const site = { port, operator: cluster.operatorToken(), mail: credential('sv'), people: credential('sv'), billing: credential('sv'), batches: credential('sv'), nowhere: `127.0.0.1:${await freePorts(1)}` };
-await port.all([[site.mail, 1], [site.people, 2], [site.billing, 4], [site.batches, 8]].map(([text, rights]) => ['service_make', { cred: site.operator }, { name: `s${rights}`, rights, secret: sha256(text) }]));
+const site = { port, operator: cluster.operatorToken(), mail: credential('sv'), people: credential('sv'), billing: credential('sv'), batches: credential('sv'), providers: credential('sv'), nowhere: `127.0.0.1:${await freePorts(1)}` };
+await port.all([[site.mail, 1], [site.people, 2], [site.billing, 4], [site.batches, 8], [site.providers, 16]].map(([text, rights]) => ['service_make', { cred: site.operator }, { name: `s${rights}`, rights, secret: sha256(text) }]));
 const unused = Array.from({ length: atPort.length + overHttp.length + 28 }, () => new Cast(site));
 for (const cast of unused) {
     await cast.found();
@@ -194,8 +202,9 @@ for (const cast of unused) {
     await cast.begin();
 }
 clock.set(Date.now());
+writeFileSync(join(cluster.dir, 'providers.key'), 'ab'.repeat(32), { mode: 0o600 });
 writeFileSync(join(cluster.dir, 'people.token'), site.people, { mode: 0o600 });
-writeFileSync(join(cluster.dir, 'edge-1.conf'), `${readFileSync(join(cluster.dir, 'edge-1.conf'), 'utf8').replace('[edge]\n', '[edge]\nlitellm_routes = true\n')}
+writeFileSync(join(cluster.dir, 'edge-1.conf'), `${readFileSync(join(cluster.dir, 'edge-1.conf'), 'utf8').replace('[edge]\n', '[edge]\nlitellm_routes = true\nproviders_key = providers.key\n')}
 [people]\ntoken_file = people.token\n`);
 /** The edge checks the vault after its start. That line of the audit trail must not fall into a row's check. */
 async function startEdge() {
@@ -325,6 +334,7 @@ async function state(cast) {
 async function miscounted(way, row, cast, refused) {
     const byEdge = ({ me, own }) => (row.kind === 'export' && ['member', 'viewer', 'invitation'].includes(me))
         || (way === HTTP && me === 'child key' && !['session_end', 'password_set'].includes(row.kind))
+        || (row.kind.startsWith('provider/') && KNOWN.includes(me))
         || (row.kind === 'payment/portal' && own && READERS.includes(me));
     const forbidden = refused.filter((cell) => cell.wanted === 'FORBIDDEN' && !WITHOUT_ORG.includes(cell.me) && !byEdge(cell));
     const { rights, other_orgs: others } = (await port.query('refusals', cast.head)).rows[0];

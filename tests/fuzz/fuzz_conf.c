@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Any bytes as the configuration file of a node, an edge or the cluster; the first byte says which.
- * The file is accepted, or refused with a cause.
+ * The file is accepted, or refused with a cause. After a 'D', the bytes are the shared providers.
  */
 #include "edge/base/config.h"
+#include "edge/shared/document.h"
 #include "ledger/node/config.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -41,6 +42,34 @@ static void make_folder(void)
     FUZZ_HOLDS(atexit(remove_all) == 0);
 }
 
+static void check_document(const struct edge_document *document, const struct edge_targets *t)
+{
+    char error[BASE_CONF_ERROR];
+    struct edge_merged *twice = NULL;
+    for (const struct edge_provider *p = t->providers; p < t->providers + t->n_providers; p++) {
+        FUZZ_HOLDS(p->server.ca_file == NULL && p->server.proxy.url == NULL);
+        FUZZ_HOLDS(p->credential == NULL || p->credential->source.file == NULL);
+    }
+    /* A file with the same sections replaces all of them. */
+    FUZZ_HOLDS(edge_document_merge(document, t, &twice, error) == 0);
+    FUZZ_HOLDS(twice->all.n_providers == t->n_providers && twice->all.n_routes == t->n_routes);
+    edge_merged_free(twice);
+}
+
+static int read_document(const uint8_t *data, size_t n, char error[BASE_CONF_ERROR])
+{
+    char *text = strndup((const char *)data, n);
+    const struct edge_document document = {.text = text};
+    struct edge_merged *merged = NULL;
+    FUZZ_HOLDS(text != NULL);
+    const int rv = edge_document_merge(&document, NULL, &merged, error);
+    if (rv == 0)
+        check_document(&document, &merged->document);
+    edge_merged_free(merged);
+    free(text);
+    return rv;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
     char error[BASE_CONF_ERROR] = "";
@@ -50,7 +79,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     if (!dir[0])
         make_folder();
     write_file(file, data + 1, n - 1);
-    if (data[0] % 3 == 0) {
+    if (data[0] == 'D') {
+        rv = read_document(data + 1, n - 1, error);
+    } else if (data[0] % 3 == 0) {
         struct node_config c;
         rv = node_config_load(&c, file, error);
         node_config_close(&c);

@@ -90,7 +90,7 @@ export class Cast {
     async complete() {
         const { head, site } = this;
         Object.assign(this.cred, { 'operator token': site.operator, 'mail service': site.mail, 'people service': site.people, 'billing service': site.billing,
-            'batch service': site.batches, nothing: '' });
+            'batch service': site.batches, 'providers service': site.providers, nothing: '' });
         await this.#users({ owner: 'owner', admin: 'admin', member: 'member', viewer: 'member', 'removed user': 'admin', maker: 'admin',
             'deactivated user': 'admin' });
         await this.port.all([

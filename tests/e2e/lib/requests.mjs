@@ -144,6 +144,11 @@ export const REQUESTS = {
     cluster_set_time: { ...cluster(() => ({ time_us: Date.now() * 1000 })), prepare: timeAhead },
     operator_rotate: cluster(({ cast }) => ({ secret: sha256(cast.site.operator) }), 'KEY_EXISTS'),
     price_import: cluster({ version: 9, first: 1, count: 1, rows: encode(['m', 0, 0, []]) }, 'VERSION_CONFLICT'),
+    providers_put: cluster({ version: 9, sealed: randomBytes(40) }, 'VERSION_CONFLICT'),
+    providers: { noOrg: true },
+    'provider/test': list('provider/test', { noOrg: true, http: { name: 'mock' } }),
+    ...Object.fromEntries(['list', 'presets', 'show', 'add', 'set', 'remove', 'route', 'apply', 'adopt', 'rollback']
+        .map((verb) => [`provider/${verb}`, list(`provider/${verb}`, { noOrg: true })])),
     vault_check: cluster(({ cast }) => ({ vault: cast.port.vault })),
     vault_replace: cluster(({ cast }) => ({ vault: cast.port.vault })),
     service_make: cluster(() => ({ name: word(), rights: 1, secret: secret() })),

@@ -1,0 +1,326 @@
+// SPDX-License-Identifier: Apache-2.0
+// The routes under /admin/v1/provider, and how an edge loads what they store.
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import test, { after } from 'node:test';
+import Ajv2020 from 'ajv/dist/2020.js';
+import { Admin } from './lib/admin.mjs';
+import { join as joinOrg } from './lib/people.mjs';
+import { Port, credential } from './lib/port.mjs';
+import { run } from './lib/process.mjs';
+import { oldPrograms } from './lib/released.mjs';
+import { hangUp, redated, reload } from './lib/reload.mjs';
+import { SharedProviders, Upstream } from './lib/shared-providers.mjs';
+import { Tenant, chat, edgesReady, post } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const upstream = await Upstream.start({ after });
+
+/** A cluster whose provider `a` serves all models, in version 1. */
+async function start(t, options) {
+    const site = await SharedProviders.start(t, upstream, options);
+    await site.change('add', upstream.provider('a'));
+    return site;
+}
+
+/** Checks that a change is refused, and that it stores no version. */
+async function refused(site, verb, body, status, message, sender = site.editor) {
+    const { version } = await site.list();
+    const answer = await sender.send(`provider/${verb}`, body);
+    assert.equal(answer.status, status, answer.text);
+    assert.match(`${answer.code}: ${answer.json.error.message}`, message);
+    assert.doesNotMatch(answer.text, /secret-key/);
+    assert.equal((await site.list()).version, version);
+}
+
+/** The section of a provider for an edge's file. */
+function inFile(site, name, at) {
+    site.write(`${at}.key`, upstream.key(at));
+    return `[provider ${name}]\nbase_url = ${upstream.url(at)}\napi_key_file = ${at}.key\n`;
+}
+
+const edgeReports = (site, version, error) => until(`an edge to report ${error}`, async () =>
+    (await site.list()).edges.some((edge) => edge.version === version && error.test(edge.error)));
+const costOf = async (site, model) => (await post(site.cluster.edgeUrl(1), site.apiKey, chat(model))).headers['x-holdfast-request-cost'];
+const check = (site, ...args) => run(site.cluster.program('holdfast-edge'), ['--config', site.path('edge-1.conf'), '--check', ...args], { check: false });
+
+test('a new key reaches three edges, and 100 running streams end with the old one', async (t) => {
+    const site = await start(t, { edges: 3 });
+    const { promise, resolve: finish } = Promise.withResolvers();
+    t.after(finish);
+    upstream.gate = promise;
+    upstream.requests.length = 0;
+    const streams = Array.from({ length: 100 }, (_, i) => post(site.cluster.edgeUrl(1 + i % 3), site.apiKey, chat('flat', { stream: true })));
+    await until('all streams to run', () => upstream.requests.length === 100);
+    const answer = await site.change('set', { name: 'a', api_key: upstream.key('a', 2) });
+    assert.deepEqual([answer.version, answer.summary, answer.keys_changed, answer.moved], [2, 'set a: api_key', ['a'], []]);
+    for (const n of [1, 2, 3]) {
+        assert.equal(await site.servedBy('flat', n), 'a');
+        assert.equal(upstream.requests.at(-1).key, upstream.key('a', 2));
+    }
+    finish();
+    for (const { body } of await Promise.all(streams)) {
+        assert.match(String(body), /cost=0\.00002\b/);
+    }
+    await until('three reports', async () => (await site.list()).edges.filter(({ version }) => version === 2).length === 3);
+});
+
+test('a fallback gets calls only when the first target fails, and the list shows both', async (t) => {
+    const site = await start(t);
+    const b = upstream.provider('b', { models: ['*', 'free'] });
+    const tried = await site.editor.ok('provider/add', { ...b, dry_run: true });
+    assert.equal((await site.list()).version, 1);
+    assert.deepEqual(tried.moved, [{ model: '*', from: ['a'], to: ['a', 'b'] }, { model: 'free', from: ['a'], to: ['b'] }]);
+    assert.deepEqual(tried.unpriced, ['free']);
+    assert.deepEqual(await site.change('add', b), { ...tried, version: 2, dry_run: false });
+    upstream.requests.length = 0;
+    await Promise.all(Array.from({ length: 30 }, (_, i) => post(site.cluster.edgeUrl(1), site.apiKey, chat('flat', { text: `talk ${i}` }))));
+    assert.deepEqual(upstream.requests.map(({ name }) => name), Array(30).fill('a'));
+
+    await site.change('route', { model: '*', to: ['a', 'b'], settings: ['price_factor=2'] });
+    await site.change('route', { model: 'flat', to: ['b=other', 'a'] });
+    assert.equal(await costOf(site, 'flat'), '0.00004');
+    assert.deepEqual(upstream.requests.at(-1), { name: 'b', path: '/chat/completions', key: upstream.key('b'), model: 'other' });
+    upstream.failing.set('b', 401);
+    t.after(() => upstream.failing.clear());
+    assert.equal(await site.servedBy(), 'a');
+    const list = await until('the health', async () => {
+        const answer = await site.list();
+        return answer.providers.map(({ state }) => state).join() === 'ok,failing' && answer;
+    });
+    assert.match(list.providers[1].last_error.message, /Nothing for the API key \[secret\]/);
+    assert.deepEqual(list.routes.map(({ model, targets }) => [model, ...targets.map((one) => `${one.provider} ${one.price_row} ${one.state}`)]),
+        [['*', 'a * ok', 'b * failing'], ['flat', 'b other failing', 'a flat ok'], ['free', 'b null failing']]);
+
+    const { paths } = await new Admin(site.editor.url).bearer(site.apiKey).ok('operations');
+    const ajv = new Ajv2020({ strict: false });
+    for (const [verb, answer] of Object.entries({ list, add: tried, presets: await site.editor.ok('provider/presets') })) {
+        const { schema } = Object.values(paths[`/admin/v1/provider/${verb}`])[0].responses[200].content['application/json'];
+        assert.ok(ajv.validate({ ...schema, additionalProperties: false }, answer), ajv.errorsText());
+    }
+    const removed = await site.change('remove', { name: 'b' });
+    assert.deepEqual(removed.moved.map(({ model, to }) => `${model} ${to}`), ['* a', 'flat a', 'free a']);
+});
+
+test('a refused key stops a change unless it is forced, and other failures only warn', async (t) => {
+    const site = await start(t);
+    const wrong = { name: 'a', api_key: upstream.key('nobody') };
+    await refused(site, 'set', wrong, 422, /^key_refused: a refuses the key \(status 401\): Nothing for the API key \[secret\]$/);
+    await site.change('set', { ...wrong, force: true });
+    assert.equal((await site.editor.ok('provider/test', { name: 'a' })).check.result, 'refused');
+    assert.deepEqual((await site.change('rollback')).keys_changed, ['a']);
+    assert.equal(await site.servedBy(), 'a');
+
+    t.after(() => upstream.failing.clear());
+    upstream.failing.set('b', 400);
+    await refused(site, 'add', upstream.provider('b', { preset: 'gemini' }), 422, /status 400/);
+    upstream.failing.set('b', 503);
+    assert.match((await site.change('add', upstream.provider('b'))).warnings.join('\n'), /status 503.*\nb serves no model/);
+    await site.change('add', upstream.provider('openrouter'));
+    assert.equal(upstream.requests.at(-1).path, '/key');
+    const { moved, check: checked } = await site.change('add', upstream.provider('anthropic'));
+    assert.deepEqual([moved, checked.result], [[{ model: 'claude-*', from: ['a'], to: ['anthropic'] }], 'ok']);
+});
+
+test('a secret is never shown, and goes only to the URL that it came with', async (t) => {
+    const site = await start(t);
+    await site.change('set', { name: 'a', settings: ['header_2=X-Extra: secret-key', 'query=k=secret-key'] });
+    const { text } = await site.editor.ok('provider/show');
+    assert.doesNotMatch(text + JSON.stringify(await site.list()), /secret-key|id_secret =/);
+    assert.equal((await site.change('apply', { text })).changed, false);
+    const moved = upstream.provider('elsewhere', { name: 'a' });
+    await refused(site, 'set', { name: 'a', base_url: moved.base_url, force: true }, 400, /a new base_url needs/);
+    await refused(site, 'set', { name: 'a', settings: [`base_url=${moved.base_url}`] }, 400, /a new base_url needs/);
+    await refused(site, 'apply', { text: text.replace(upstream.url('a'), moved.base_url) }, 400, /a new base_url needs/);
+    await refused(site, 'set', { name: 'a', settings: ['header=host: elsewhere.invalid'] }, 400, /a new Host header needs/);
+    await refused(site, 'set', moved, 400, /needs the header_2 again/);
+    assert.deepEqual(upstream.requests.filter(({ name }) => name === 'elsewhere'), []);
+    await site.change('set', { ...moved, settings: ['header_2=', 'query='] });
+    assert.equal(await site.servedBy(), 'elsewhere');
+    assert.equal(upstream.requests.at(-1).path, '/chat/completions');
+});
+
+test('bad input is refused with its cause', async (t) => {
+    const site = await start(t);
+    const head = `\n[provider a]\nbase_url = ${upstream.url('a')}\n`;
+    for (const line of [`api_key_file = ${site.path('providers.key')}`, `ca = ${site.path('none.crt')}`, 'api_key_env = HOLDFAST_E2E_PROVIDER_KEY',
+        `proxy = http://127.0.0.1:${upstream.port}`, `token_url = ${upstream.url('a')}`, '[edge]', 'colour = red', 'nonsense', 'http2 = perhaps', '[target m b]']) {
+        await refused(site, 'apply', { text: `${head}${line}\n` }, 400, /^invalid: document:4: /);
+    }
+    await site.change('apply', { text: `${head}[route flat]\nprovider = a\n[alias best]\nmodels = flat\n` });
+    assert.deepEqual([await site.servedBy('best'), await site.servedBy('other')], ['a', 404]);
+    for (const [verb, body, status, message] of [
+        ['apply', { text: '' }, 400, /has no section/],
+        ['apply', { text: `${head}${';\n'.repeat(25_000)}` }, 400, /the limit is 49152/],
+        ['set', { name: 'a', settings: [`ca=${site.path('none.crt')}`] }, 400, /\[provider a\] ca: /],
+        ['set', { name: 'a', api_key: 'secret-key\nhttp2 = true' }, 400, /line end/],
+        ['set', { name: 'a', api_key: '' }, 400, /api_key is empty/],
+        ['set', { name: 'a', settings: ['secret-key'] }, 400, /expected KEY=VALUE/],
+        ['set', { name: 'b' }, 404, /no shared provider 'b'/],
+        ['set?dry_run=true', { name: 'a' }, 400, /no such parameter/],
+        ['set', { name: 'a', dry_run: 'true' }, 400, /expected true or false/],
+        ['add', upstream.provider('a'), 409, /^provider_exists/],
+        ['add', upstream.provider('b', { name: upstream.url('b') }), 400, /name: expected/],
+        ['add', upstream.provider('b', { base_url: 'http://', preset: 'vllm' }), 400, /base_url: expected http/],
+        ['add', { name: 'vllm' }, 400, /base_url is missing/],
+        ['add', { name: 'b' }, 400, /preset: expected one of openai/],
+        ['route', { model: 'm', to: ['a', 'a'] }, 400, /twice/],
+        ['route', { model: 'm]\n[edge', to: ['a'] }, 400, /has a '\]'/],
+        ['route', { model: 'm' }, 400, /to is missing/],
+        ['remove', { name: 'a' }, 409, /^provider_in_use: \[alias best\]/],
+        ['rollback', { to: 9 }, 404, /no version 9/]]) {
+        await refused(site, verb, body, status, message);
+    }
+});
+
+test('one of two changes from the same version wins, and 16 versions are kept', async (t) => {
+    const site = await start(t);
+    const { text } = await site.editor.ok('provider/show');
+    const answers = await Promise.all(['x', 'y'].map((model) => site.editor.send('provider/apply', { text: `${text}[target ${model} a]\n` })));
+    assert.deepEqual(answers.map(({ code, json }) => code ?? json.version).sort(), [2, 'VERSION_CONFLICT']);
+    for (let version = 3; version <= 17; version++) {
+        await site.editor.ok('provider/route', { model: `m${version}`, to: ['a'] });
+    }
+    await refused(site, 'rollback', { to: 1 }, 404, /the last 16 are kept/);
+    const second = await site.editor.ok('provider/show?version=2');
+    await site.change('rollback', { to: 2 });
+    assert.equal((await site.editor.ok('provider/show')).text, second.text.replace('version 2', 'version 18'));
+});
+
+test('only the edit token changes providers, and only the operator\'s people see them', async (t) => {
+    const site = await start(t);
+    const { cluster } = site;
+    const anybody = new Admin(cluster.made.web);
+    const operator = await anybody.session((await cluster.ctl('web')).link);
+    const owner = await joinOrg(cluster, 'acme', 'owner@example.com', 'owner');
+    const admin = await joinOrg(cluster, 'acme', 'admin@example.com', 'admin');
+    const tenant = await joinOrg(cluster, (await Tenant.create(cluster, 'tenant')).org, 'tenant@example.com', 'owner');
+    for (const [who, status] of [[operator, 200], [owner, 200], [admin, 403], [tenant, 403]]) {
+        assert.equal((await who.send('provider/list')).status, status);
+        assert.equal((await who.ok('whoami')).sees_providers ?? false, status === 200);
+        await refused(site, 'remove', { name: 'a' }, 403, /^edit_token_needed/, who);
+    }
+    const withoutHmac = credential('sv');
+    await site.register(t, withoutHmac, 'other');
+    await refused(site, 'remove', { name: 'a' }, 401, /not the edit token/, anybody.bearer(withoutHmac));
+    await cluster.ctl('service', 'revoke', '--service', 'editor');
+    assert.equal((await site.editor.send('provider/remove', { name: 'a' })).status, 401);
+});
+
+test('an edge keeps its version if the ledger has a changed, repeated or lower one', async (t) => {
+    const site = await start(t);
+    const { cluster } = site;
+    await cluster.endNode(1);
+    cpSync(cluster.dataDir(1), site.path('earlier'), { recursive: true });
+    await cluster.startNode(1);
+    const port = await Port.open(t, cluster);
+    const [{ sealed }] = (await port.query('providers', {})).rows;
+    for (const [version, bytes] of [[2, sealed], [3, Buffer.from(sealed.with(30, sealed[30] ^ 1))]]) {
+        await port.all([['providers_put', { cred: site.token }, { version, sealed: bytes }]]);
+        await edgeReports(site, 1, new RegExp(`version ${version} is unreadable`));
+        assert.equal(await site.servedBy(), 'a');
+    }
+    await refused(site, 'remove', { name: 'a' }, 409, /^providers_unreadable/);
+    await site.change('rollback', { to: 1 });
+    await cluster.endNode(1);
+    rmSync(cluster.dataDir(1), { recursive: true });
+    renameSync(site.path('earlier'), cluster.dataDir(1));
+    await cluster.startNode(1);
+    await edgeReports(site, 4, /offers version 1, which is older/);
+    await refused(site, 'rollback', { to: 1 }, 409, /older than version 4/);
+});
+
+test('an edge with another key answers 503, and one without a key serves its file', async (t) => {
+    const site = await start(t, { edges: 3 });
+    const { cluster } = site;
+    const own = `${inFile(site, 'own', 'own')}[target flat own]\n`;
+    site.write('another.key', 'ab'.repeat(32));
+    site.configure(2, own, 'providers_key = another.key');
+    site.configure(3, own, '');
+    await Promise.all([2, 3].map((n) => cluster.endEdge(n).then(() => cluster.startEdge(n))));
+    assert.deepEqual([await site.servedBy('flat', 2), await site.servedBy('flat', 3), await site.servedBy('other', 3)], [503, 'own', 404]);
+    for (const path of ['/readyz', '/v1/models']) {
+        assert.equal((await fetch(cluster.edgeUrl(2) + path, { headers: { authorization: `Bearer ${site.apiKey}` } })).status, 503);
+    }
+    await edgeReports(site, 0, /unreadable/);
+    await until('two edges in the list', async () => (await site.list()).edges.length === 2);
+    site.configure(3);
+    assert.match((await hangUp(cluster.edges.get(3))).cause, /providers_key needs a restart/);
+});
+
+test('the file wins by whole names, and a new version reads no file', async (t) => {
+    const site = await start(t);
+    const edge = site.cluster.edges.get(1);
+    await site.change('set', { name: 'a', settings: ['price_factor=3'] });
+    await site.change('add', upstream.provider('b', { settings: ['price_factor=2'] }));
+    await site.change('route', { model: 'other', to: ['a'] });
+    site.configure(1, '[target other nobody]\n');
+    assert.match((await hangUp(edge)).cause, /edge-1.conf:\d+: .*no \[provider nobody\]/);
+    assert.equal((await check(site)).status, 2);
+    site.configure(1, `${inFile(site, 'a', 'own')}[target other b]\n`);
+    await reload(edge);
+    assert.deepEqual([await site.servedBy(), await costOf(site, 'flat'), await site.servedBy('other'), await costOf(site, 'other')], ['own', '0.00002', 'b', '0.00004']);
+    const { providers, routes } = await site.list();
+    assert.deepEqual([...providers, ...routes].map((one) => `${one.name ?? one.model} ${one.source} ${one.replaced}`),
+        ['a file true', 'b shared false', '* shared false', 'other file true']);
+    await refused(site, 'remove', { name: 'b' }, 400, /could not load that: .*no \[provider b\]/);
+
+    site.configure(1, '[provider half');
+    rmSync(site.path('own.key'));
+    site.write('certs/edge-1-web.crt', redated(readFileSync(site.path('certs/edge-1-web.crt'), 'utf8'), 2001, 2002));
+    assert.equal((await hangUp(edge)).event, 'reload_failed');
+    const { warnings } = await site.change('route', { model: 'new', to: ['b=flat'] });
+    assert.match(warnings.join(), /has its own \[provider a\]/);
+    assert.deepEqual([await site.servedBy('new'), await site.servedBy()], ['b', 'own']);
+});
+
+test('the ids of stored responses outlive adopt, a new key and a restart', async (t) => {
+    const site = await start(t);
+    const { cluster } = site;
+    const section = inFile(site, 'own', 'own');
+    site.configure(1, `${section}[target other own]\n`);
+    await reload(cluster.edges.get(1));
+    const stored = await Promise.all(['flat', 'other'].map((model) => post(cluster.edgeUrl(1), site.apiKey, { model, input: 'hi', max_output_tokens: 16 }, { path: '/v1/responses' })));
+    await site.change('adopt', { text: `${section.replace(/api_key_file.*/, `api_key = ${upstream.key('own')}`)}[target other own]\n` });
+    site.configure(1);
+    for (const name of ['a', 'own']) {
+        await site.change('set', { name, api_key: upstream.key(name, 2) });
+    }
+    await cluster.endEdge(1);
+    await cluster.startEdge(1);
+    await edgesReady(cluster);
+    for (const [i, name] of ['a', 'own'].entries()) {
+        const answer = await fetch(`${cluster.edgeUrl(1)}/v1/responses/${JSON.parse(stored[i].body).id}`, { headers: { authorization: `Bearer ${site.apiKey}` } });
+        assert.equal(answer.status, 200, await answer.text());
+        assert.equal(upstream.requests.at(-1).key, upstream.key(name, 2));
+    }
+});
+
+test('--probe calls the shared providers', async (t) => {
+    const site = await start(t);
+    upstream.requests.length = 0;
+    const { stdout, stderr } = await check(site, '--probe', '--model', 'flat');
+    assert.match(stdout, /^1 target: /m, stderr);
+    assert.ok(upstream.requests.some(({ model, key }) => model === 'flat' && key === upstream.key('a')));
+});
+
+test('below the level, an edge serves its file and refuses changes', async (t) => {
+    const site = await SharedProviders.make(t, upstream, { bin: oldPrograms('671ea86') });
+    const { cluster } = site;
+    site.configure(1, `${inFile(site, 'own', 'own')}[target flat own]\n`);
+    await cluster.startNode(1);
+    await cluster.leader();
+    await site.fund();
+    cluster.bin = undefined;
+    await cluster.startEdge(1);
+    await edgesReady(cluster);
+    assert.equal(await site.servedBy(), 'own');
+    await cluster.endNode(1);
+    await cluster.startNode(1);
+    await cluster.leader();
+    assert.equal((await site.editor.send('provider/add', upstream.provider('a'))).code, 'LEVEL_TOO_LOW');
+    await cluster.ctl('cluster', 'upgrade');
+    await site.register(t);
+    await site.change('add', upstream.provider('a'));
+    assert.equal(await site.servedBy('other'), 'a');
+});
