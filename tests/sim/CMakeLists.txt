@@ -21,6 +21,7 @@ set(shadow billing_draw.c books.c people_draw.c people_draw_access.c shadow_acce
            shadow_billing_check.c shadow_debt.c shadow_forecast.c shadow_heads.c shadow_money.c shadow_payments.c
            shadow_plans.c shadow_topup.c shadow_batches.c shadow_batches_check.c shadow_batches_quota.c shadow_notes.c
            shadow.c shadow_alerts.c shadow_outages.c shadow_budgets.c shadow_guardrails.c
+           shadow_aside.c shadow_child_calls.c shadow_children.c
            shadow_hold.c shadow_invites.c shadow_keys.c shadow_logins.c shadow_member_budgets.c
            shadow_names.c shadow_others.c shadow_outbox.c shadow_people_check.c shadow_rates.c shadow_reserve.c
            shadow_rules.c shadow_scim.c shadow_sender.c shadow_sign_in.c shadow_standing.c shadow_users.c shadow_zone.c)
@@ -29,6 +30,7 @@ target_link_libraries(sim_shadow PUBLIC holdfast_core)
 add_executable(core-shadow campaign.c core_shadow.c mutants_batches.c mutants_billing.c mutants_people.c
                            shadow_make.c shadow_make_credit.c shadow_make_guardrails.c shadow_make_later.c
                            shadow_make_batches.c shadow_make_logins.c shadow_make_outbox.c
+                           mutants_children.c shadow_children_check.c shadow_make_children.c
                            shadow_reach.c shadow_rig.c)
 target_link_libraries(core-shadow PRIVATE sim_shadow)
 foreach(name core_execute core_people_get core_login_valid core_invite_refusal core_authority_may_give
@@ -46,6 +48,8 @@ foreach(name core_execute core_people_get core_login_valid core_invite_refusal c
              proto_forecast_of core_payment_get core_payment_due_us
              core_topup_refused core_topup_crediting core_topup_expect core_debt_incur
              core_debt_write_off core_debt_revive core_plan_give_again
+             core_child_check core_aside_mark core_budget_check core_budget_correct core_budget_room
+             core_overrun_take core_children_end_all core_child_dead
              core_batch_tie core_batch_give_back core_batch_quota core_batch_object
              core_batch_of_id core_batch_restore core_batch_due_us core_batch_end proto_price_cost_at)
     target_link_options(core-shadow PRIVATE -Wl,--wrap=${name})
@@ -54,8 +58,9 @@ add_test(NAME sim.core_shadow COMMAND ${run_seeds} $<TARGET_FILE:core-shadow> 80
 add_test(NAME sim.mutants_of_people COMMAND core-shadow --seeds 40 --mutants 1)
 add_test(NAME sim.mutants_of_billing COMMAND core-shadow --seeds 40 --mutants 2)
 add_test(NAME sim.mutants_of_batches COMMAND core-shadow --seeds 40 --mutants 3)
+add_test(NAME sim.mutants_of_children COMMAND core-shadow --seeds 40 --mutants 4)
 set_tests_properties(sim.core_shadow sim.mutants_of_people sim.mutants_of_billing sim.mutants_of_batches
-                     PROPERTIES TIMEOUT 300)
+                     sim.mutants_of_children PROPERTIES TIMEOUT 300)
 
 # 90 days of an org's money, against the promises to its user. More: bin/billing-sim --seeds 20000
 add_executable(billing-sim billing_sim.c billing_sim_check.c billing_sim_ledger.c campaign.c command.c

@@ -5,19 +5,20 @@
  * with open holds, and rotated keys. Time jumps, and terms change. Most seeds raise the feature
  * level on their way.
  *
- *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N] [--reach 1] [--mutants 1|2|3]
+ *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N] [--reach 1] [--mutants 1..4]
  *
  * A seed ends after so many simulated hours or log entries. A failure prints the command that
- * repeats it. --reach prints how often each answer of levels 5 to 10 came, and fails if one
+ * repeats it. --reach prints how often each answer of levels 5 to 11 came, and fails if one
  * never did.
  * --mutants fails unless each bug is caught within N seeds of its kind. 1: mutants_people.c; 2:
- * mutants_billing.c; 3: mutants_batches.c.
+ * mutants_billing.c; 3: mutants_batches.c; 4: mutants_children.c.
  */
 #include "books.h"
 #include "campaign.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/record.h"
 #include "proto/money.h"
+#include "shadow_children.h"
 #include "shadow_world.h"
 
 #include <errno.h>
@@ -115,6 +116,7 @@ static void compare_results(const struct core_outcome *out)
         if (!proto_result_put(&writer, &wanted) || out->items[i].length != writer.n ||
             memcmp(out->results + out->items[i].offset, bytes, writer.n) != 0)
             differ(i, &c, &wanted, out->results + out->items[i].offset, out->items[i].length);
+        children_note(&c, &wanted);
     }
 }
 
@@ -198,21 +200,22 @@ static bool same_counter(const struct shadow_counter *c, const struct proto_uuid
     return memcmp(h.b, ref->instance.b, sizeof ref->instance) == 0 && c->spent == v->spent &&
            c->held == v->held && c->overrun == v->overrun && c->open == v->open &&
            c->used_us == v->used_until_us && c->unconfirmed == v->unconfirmed &&
-           c->raised == v->raised && c->growing == v->growing;
+           c->raised == v->raised && c->growing == v->growing &&
+           shadow_covered(&w.shadow, c) == v->covered;
 }
 
 static int compare_counter(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
 {
     struct counted *count = ctx;
     const uint8_t *k = key;
-    struct core_counter v;
+    struct core_counter v = {0};
     struct core_counter_ref ref;
     struct proto_uuid org;
     if (k[0] != CORE_TABLE_counter || core_record_dead(key, klen, value, vlen, w.shadow.clock_us))
         return 0;
-    if (klen != 17 + sizeof ref || vlen != sizeof v)
+    if (klen != 17 + sizeof ref || (vlen != sizeof v && vlen != offsetof(struct core_counter, covered)))
         shadow_fail("a counter of the wrong size");
-    memcpy(&v, value, sizeof v);
+    memcpy(&v, value, vlen);
     memcpy(org.b, k + 1, sizeof org.b);
     memcpy(&ref, k + 17, sizeof ref);
     for (unsigned i = 0; i < w.shadow.counters; i++) {
@@ -249,13 +252,18 @@ static int compare_key(void *ctx, const void *key, size_t klen, const void *valu
     return 0;
 }
 
+static int compare_record(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
+{
+    children_compare_record(key, value, vlen);
+    return compare_counter(ctx, key, klen, value, vlen) || compare_key(ctx, key, klen, value, vlen);
+}
+
 static void compare_counters(void)
 {
     static struct counted count;
     unsigned n = 0;
     memset(&count, 0, sizeof count);
-    if (core_machine_visit(w.rig.plain, compare_counter, &count) ||
-        core_machine_visit(w.rig.plain, compare_key, NULL))
+    if (core_machine_visit(w.rig.plain, compare_record, &count))
         shadow_fail("visit");
     for (unsigned i = 0; i < w.shadow.counters; i++)
         n += !shadow_forgotten(&w.shadow, &w.shadow.counter[i]);
@@ -331,11 +339,12 @@ static void entry(void)
         shadow_fail("index %llu: %u holds expired, the shadow has %u",
                     (unsigned long long)w.shadow.index, out.expired, expired);
     compare_results(&out);
-    if (w.n > 0 && out.expired == 0)
+    if (w.n > 0 && out.expired == 0 && !w.shadow.aside_returned)
         compare_trial(&out);
     compare_money();
     compare_alerts();
     compare_billing();
+    children_check();
     fail_if(shadow_batches_differ(&w.shadow, w.rig.stored)); /* the one that restarts */
     if (w.shadow.index % 64 == 0)
         compare_counters();
@@ -364,24 +373,47 @@ static uint32_t first_half_level(uint64_t seed)
         return 8;
     if (seed % 16 == 7 || seed % 16 == 9)
         return 9;
+    if (seed % 16 == 6 || seed % 16 == 11)
+        return 10;
     return PROTO_LEVEL_LATEST;
+}
+
+/* Lets all children expire, and all holds become unconfirmed and end. */
+static void outlive_children(void)
+{
+    for (int i = 0; i < 4; i++) {
+        w.clock_us = shadow_now(&w.shadow) + 8 * DAY;
+        entry();
+    }
+    compare_counters();
+    children_check_gone();
+}
+
+/* The holds are most of the shadow's bytes, and each is cleared when it is made. */
+static void clear_shadow(void)
+{
+    const size_t from = offsetof(struct shadow, hold), to = from + sizeof w.shadow.hold;
+    memset(&w.shadow, 0, from);
+    memset((char *)&w.shadow + to, 0, sizeof w.shadow - to);
 }
 
 static void run_seed(uint64_t seed)
 {
     static const int64_t scales[] = {20, 1000000000, 1000000000, 1000000000,
                                      INT64_C(200000000000000000)};
-    memset(&w.shadow, 0, sizeof w.shadow);
+    clear_shadow();
     memset(w.live_secret, 0, sizeof w.live_secret);
+    memset(w.aside_is_safe, 0, sizeof w.aside_is_safe);
     rig_open(&w.rig, seed);
     w.seed = seed;
     w.term = 1;
-    w.ids = w.secrets = w.olds = w.n = 0;
+    w.ids = w.secrets = w.child_secrets = w.olds = w.n = 0;
     w.clock_us = START_US + (int64_t)rnd(400 * (uint64_t)DAY);
     w.scale = scales[seed % 5];
     w.people = (struct people_dice){.s = &w.shadow, .below = rnd, .scale = w.scale, .longest = 200};
     int64_t end_us = w.clock_us + w.hours * HOUR;
     int64_t raise_at = (int64_t)rnd((uint64_t)w.entries * 9 / 8 + 1) / (one_in(2) ? 1 : 4);
+    const bool raises_at_once = of_people() || of_billing() || of_batches() || of_children();
     begin();
     for (int64_t i = 0; i < w.entries && w.clock_us < end_us; i++) {
         pass_time();
@@ -389,7 +421,7 @@ static void run_seed(uint64_t seed)
         for (uint64_t k = 0; k < n && w.n < BATCH; k++)
             make_one();
         const uint32_t highest = i < w.entries / 2 ? first_half_level(seed) : PROTO_LEVEL_LATEST;
-        if ((i >= raise_at || of_people() || of_billing() || of_batches()) && w.n + 2 <= BATCH &&
+        if ((i >= raise_at || raises_at_once) && w.n + 2 <= BATCH &&
             shadow_level(&w.shadow) < highest) {
             raise_at += (int64_t)rnd((uint64_t)w.entries / 3 + 1);
             make_level();
@@ -399,22 +431,26 @@ static void run_seed(uint64_t seed)
         learn_secrets();
     }
     compare_counters();
+    outlive_children();
     fail_if(books_months_wrong(&w.shadow.operator_hash));
     rig_compare_records(&w.rig);
     rig_close(&w.rig);
 }
 
-/* For each value of --mutants: the bugs, and the seeds that look for them, modulo 4. */
+/* For each value of --mutants: the bugs, and the seeds that look for them. */
 static const struct family {
     unsigned (*survive)(const struct campaign *c, unsigned seeds);
-    unsigned seeds;
-} families[] = {{mutants_survive, 3}, {billing_mutants_survive, 1}, {batch_mutants_survive, 2}};
+    unsigned first, step;
+} families[] = {{mutants_survive, 3, 4},
+                {billing_mutants_survive, 1, 4},
+                {batch_mutants_survive, 2, 4},
+                {child_mutants_survive, 8, 28}};
 static const struct family *family;
 
 static bool run_of_family(uint64_t n, uint64_t figures[CAMPAIGN_FIGURES])
 {
     (void)figures;
-    run_seed(4 * n + family->seeds);
+    run_seed(family->first + n * family->step);
     return false;
 }
 
@@ -452,10 +488,10 @@ int main(int argc, char **argv)
             argc = 0;
     }
     bool help = argc == 2 && strcmp(argv[1], "--help") == 0;
-    if (argc % 2 == 0 || w.entries > 2000 || mutants > 3) {
+    if (argc % 2 == 0 || w.entries > 2000 || mutants > 4) {
         fprintf(help ? stdout : stderr,
                 "usage: core-shadow [--first-seed N] [--seeds N] "
-                "[--hours H] [--entries N (at most 2000)] [--reach 1] [--mutants 1|2|3]\n");
+                "[--hours H] [--entries N (at most 2000)] [--reach 1] [--mutants 1..4]\n");
         return help ? 0 : 2;
     }
     const struct campaign c = {.program = "core-shadow", .jobs = 1, .run = run_of_family};

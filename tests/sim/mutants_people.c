@@ -87,6 +87,7 @@ WRAP(void, core_execute, struct core_machine *m, struct core_command *x)
     if (revived)
         org->paused = 0;
     leaving = kind >= PROTO_CMD_member_set && kind <= PROTO_CMD_member_leave;
+    w.executing = kind;
     __real_core_execute(m, x);
     leaving = false;
     if (revived)

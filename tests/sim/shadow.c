@@ -2,6 +2,7 @@
  * The shadow's commands: retries, orgs, prices.
  */
 #include "shadow.h"
+#include "shadow_children.h"
 
 #include "ledger/core/record.h"
 
@@ -183,6 +184,8 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
+    if (key[0] >= CORE_TABLE_child && key[0] <= CORE_TABLE_aside)
+        return level < 11;
     if (key[0] >= CORE_TABLE_batch_quota && key[0] <= CORE_TABLE_batch_piece)
         return level < 8;
     if (key[0] == CORE_TABLE_model_list)
@@ -205,6 +208,8 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_key_create *key = &c->body.key_create;
     if ((c->head.kind == PROTO_CMD_people_set && c->body.people_set.budget_mails) ||
         (c->head.kind == PROTO_CMD_outbox_lease && c->body.outbox_lease.outages.n > 0))
+        return 11;
+    if (shadow_children_is_new(c))
         return 11;
     if ((c->head.kind == PROTO_CMD_reserve && c->body.reserve.others.n > 0) ||
         (c->head.kind == PROTO_CMD_settle && settle->others_known) ||
@@ -367,6 +372,8 @@ static void run(struct shadow *s, unsigned org, const struct shadow_sender *by,
         break;
     case PROTO_CMD_tally:
         shadow_code(r, who ? shadow_key_state(s, org, who->key, who) : PROTO_FORBIDDEN);
+        if (who && r->code == PROTO_OK)
+            shadow_child_add_refusals(s, who->child, c->body.tally.calls);
         break;
     case PROTO_CMD_hold_end:
         shadow_hold_end(s, org, &c->body.hold_end, r);
@@ -404,7 +411,7 @@ static bool done_before(struct shadow *s, unsigned org, const struct proto_hash 
 {
     const struct shadow_done *d = NULL;
     for (unsigned i = s->dones; i-- > 0 && !d;)
-        if (s->done[i].org == org && proto_uuid_eq(&s->done[i].id, &c->head.id) &&
+        if (proto_uuid_eq(&s->done[i].id, &c->head.id) && s->done[i].org == org &&
             shadow_hash_eq(&s->done[i].cred, sender) && s->clock_us <= s->done[i].keep_us)
             d = &s->done[i];
     if (!d)
@@ -422,6 +429,8 @@ static bool done_before(struct shadow *s, unsigned org, const struct proto_hash 
     }
     if (d->shape == PROTO_SHAPE_created) {
         shadow_created(r, d->number);
+    } else if (d->shape == PROTO_SHAPE_cut) {
+        shadow_cut(org, d->number, &d->id, r);
     } else {
         *r = (struct proto_result){.shape = PROTO_SHAPE_earlier};
         r->body.earlier.index = d->index;
@@ -442,6 +451,9 @@ static bool has_whole_zone(const struct proto_org_set *v)
 /* The values that these streams get wrong on purpose. */
 static unsigned check_values(const struct proto_command *c)
 {
+    const unsigned code = shadow_children_values(c);
+    if (code != PROTO_OK)
+        return code;
     if (shadow_access_malformed(c))
         return PROTO_MALFORMED;
     switch (c->head.kind) {
@@ -538,6 +550,8 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
         shadow_free_revoked(s, org); /* of keys that were revoked before the level was raised */
     if (shadow_of_people(kind))
         run_people(s, org, by, c, r);
+    else if (shadow_of_children(kind))
+        shadow_children(s, org, by->key, c, r);
     else if (kind >= PROTO_CMD_batch_keep)
         shadow_quota(s, org, by, c, r);
     else if (kind >= PROTO_CMD_batch_open)
@@ -555,6 +569,8 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
         shadow_allowance_use(s, by, c);
     if (r->code != PROTO_OK && (shadow_for_strangers(kind) || kind == PROTO_CMD_invite_accept))
         return;
+    if (r->shape == PROTO_SHAPE_cut && !proto_uuid_eq(&r->body.cut.first, &c->head.id))
+        return; /* a repeated Idempotency-Key */
     if (s->dones == SHADOW_DONE)
         abort();
     struct shadow_done *d = &s->done[s->dones++];
@@ -569,6 +585,8 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
                                          (proto_command_hot(kind) ? HOT : COLD)};
     if (r->shape == PROTO_SHAPE_created)
         d->number = r->body.created.number;
+    if (r->shape == PROTO_SHAPE_cut)
+        d->number = (uint32_t)r->body.cut.child;
 }
 
 static void end_plan_if_over(struct shadow *s, unsigned org, unsigned kind)

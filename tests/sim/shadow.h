@@ -49,6 +49,9 @@ enum {
     SHADOW_CHANNELS = 100,
     SHADOW_ITEMS = 20000,
     SHADOW_OFFSETS = 8,
+    SHADOW_CHILDREN = 1000,
+    SHADOW_DEPTH = 8,
+    SHADOW_CHILD_NAMES = 5, /* customer, user, agent, session, env */
 };
 #define SHADOW_SHARED "\x01" /* instead of a name: the counter that new ones share */
 #define SHADOW_MEMBER "\x02" /* and the number: the counter of a member under a default */
@@ -70,6 +73,9 @@ struct shadow_key {
     bool revoked, only_a; /* only_a: it may use "model-a" only */
     bool blocked;
     int64_t expires_us, spent;
+    uint32_t daily_cuts;     /* 0: it has no children and pays no tools */
+    int64_t overlap_ends_us; /* of its last rotation, on the clock */
+    int64_t old_overlap_us;  /* the same below level 11, as a time of day; 0: none */
     struct shadow_name env, label;
 };
 
@@ -190,7 +196,10 @@ struct shadow_hold {
     enum shadow_state state;
     struct proto_uuid id;
     struct proto_hash token, digest, idempotency;
-    bool admitted, grows, by_option;
+    bool admitted, grows, by_option, ended_by_ledger, cut_short;
+    struct shadow_child *child;                    /* NULL: the root's own */
+    const struct shadow_hold *older[SHADOW_DEPTH]; /* the hold before, under each ancestor */
+    int64_t first_charge;                          /* before any correction */
     int64_t end_us, assumed_cost, assumed_fee;
     uint64_t index, settle_index;
     uint32_t settle_ordinal;
@@ -275,7 +284,7 @@ struct shadow_org {
     struct shadow_guardrail guardrail[3];
     struct shadow_binding binding, team_binding[SHADOW_TEAMS];
     uint32_t bindings;
-    uint32_t tokens, batches;
+    uint32_t tokens, batches, children;
     struct shadow_name blocked[8]; /* "": the place is free */
 };
 
@@ -286,6 +295,25 @@ struct shadow_cred {
     uint32_t maker; /* who has seen it, and is not the key's member; 0: nobody */
     bool stale;
     int64_t works_until_us; /* although it is stale */
+    struct shadow_child *child; /* NULL: the key's own secret */
+};
+
+/* See shadow_children.h. */
+struct shadow_child {
+    bool set_aside, revoked, only_a;
+    bool queued;   /* It is set aside, and has neither expired nor been revoked itself. */
+    bool promised; /* Its root's budgets and the balance keep room for it. */
+    uint32_t number, depth, team, refused;
+    struct shadow_child *parent;
+    const struct shadow_cred *cut_by;
+    const struct shadow_hold *newest; /* Of its own holds and its descendants'. */
+    int64_t end_us, taken_until_us, created_us;
+    int64_t secret_ends_us; /* When the root's secret that has cut it stops counting. */
+    int64_t budget;
+    struct shadow_cred cred;
+    struct proto_uuid command;
+    struct proto_hash idempotency;
+    struct shadow_name label, name[SHADOW_CHILD_NAMES];
 };
 
 /* An admin token, a link or a session. */
@@ -355,6 +383,9 @@ struct shadow {
     struct shadow_note note[SHADOW_NOTES];
     unsigned batches, notes;
     struct shadow_quota quota[SHADOW_ORGS];
+    struct shadow_child child[SHADOW_CHILDREN];
+    unsigned children;
+    bool aside_returned; /* at the start of this entry */
 };
 
 /* A budget that applies to a request. */
@@ -368,6 +399,8 @@ struct shadow_line {
     int64_t ahead; /* spent in windows that have not begun; it counts here */
     bool replaced, of_others;
     int64_t part; /* of_others: what is asked of it */
+    int64_t kept; /* what the call must leave for child keys */
+    bool inside;  /* the call's money was set aside in this budget */
 };
 
 /* ---- shadow.c ---- */
@@ -384,6 +417,10 @@ uint32_t shadow_org_add(struct shadow *s, unsigned org); /* with the defaults; i
 static inline bool shadow_of_people(unsigned kind)
 {
     return kind >= PROTO_CMD_invite_make && kind < PROTO_CMD_payment_start;
+}
+static inline bool shadow_of_children(unsigned kind)
+{
+    return kind >= PROTO_CMD_child_create && kind <= PROTO_CMD_child_end;
 }
 /* A service sends these, and no refusal of them is remembered. */
 static inline bool shadow_for_strangers(unsigned kind)
@@ -434,7 +471,11 @@ void shadow_created(struct proto_result *r, uint32_t number);
 __int128 shadow_with_fee(uint32_t fee_ppm, int64_t cost);
 struct shadow_hold *shadow_hold_new(struct shadow *s, unsigned org, const struct proto_uuid *id);
 void shadow_draw(struct shadow *s, struct shadow_hold *h, int64_t amount);
-unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, struct proto_result *r);
+/* inside: the amount was set aside. */
+unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, bool inside,
+                       struct proto_result *r);
+/* The budgets of an admitted hold, with its own counters. */
+void shadow_lines_of(const struct shadow *s, const struct shadow_hold *h, struct shadow_line *line);
 
 /* ---- shadow_reserve.c ---- */
 uint32_t shadow_model(struct proto_str name); /* from 1; 0: unknown */
@@ -602,10 +643,11 @@ struct shadow_line shadow_line(struct shadow *s, unsigned org, uint32_t number,
 int64_t shadow_spent(const struct shadow_line *l);
 /* Whether an answer names this one rather than the other, which may be NULL. */
 bool shadow_tighter(const struct shadow_line *l, const struct shadow_line *other);
-/* The budgets of one model. narrow: only those that depend on the model. false: too many. */
+/* The budgets of one model. only: selects some of them; NULL: all. false: too many. */
 bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
                           const struct proto_reserve *c, const struct proto_candidate *model,
-                          bool narrow, struct shadow_line *line, unsigned *n);
+                          bool (*only)(const struct shadow_budget *b), struct shadow_line *line,
+                          unsigned *n);
 /* Those of a candidate and of the other models. false: too many. */
 bool shadow_collect(struct shadow *s, unsigned org, uint32_t key, const struct proto_reserve *c,
                     uint32_t candidate, struct shadow_line *line, unsigned *n);

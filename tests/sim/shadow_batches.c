@@ -139,6 +139,8 @@ void shadow_batch_by_token(struct shadow *s, const struct proto_command *c, stru
             b->due_us = s->clock_us;
     } else if (!can_change) {
         shadow_code(r, PROTO_HOLD_UNKNOWN);
+    } else if (h->child) {
+        shadow_code(r, PROTO_FORBIDDEN);
     } else if (h->batch && !proto_batch_ended(h->batch->row.state)) {
         shadow_created(r, h->batch->row.batch);
         r->flags = PROTO_FLAG_DUPLICATE;

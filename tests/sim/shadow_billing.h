@@ -234,6 +234,24 @@ struct shadow_heads {
     X(stuck_of_older_level)                                                                        \
     X(start_uncounted)                                                                             \
     X(start_counted_again)                                                                         \
+    X(aside_returns_with_root)                                                                     \
+    X(aside_returns_at_expiry)                                                                     \
+    X(aside_returns_a_day_late)                                                                    \
+    X(aside_returns_after_overlap)                                                                 \
+    X(cut_repeated)                                                                                \
+    X(cut_too_deep)                                                                                \
+    X(cuts_of_a_day)                                                                               \
+    X(cut_during_overlap)                                                                          \
+    X(goal_of_cut)                                                                                 \
+    X(old_window_keeps)                                                                            \
+    X(old_window_keeps_nothing)                                                                    \
+    X(kept_for_hold_of_other_window)                                                               \
+    X(promise_checked_when_tight)                                                                  \
+    X(child_charged_after_end)                                                                     \
+    X(child_overruns)                                                                              \
+    X(child_corrected)                                                                             \
+    X(inside_call_ends_in_debt)                                                                    \
+    X(call_rerouted)                                                                               \
     X(month_with_debt)                                                                             \
     X(month_with_transfers)
 #define X(name) uint64_t name;

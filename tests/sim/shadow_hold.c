@@ -2,6 +2,7 @@
  * The shadow's holds: settle, release, extend, expiry.
  */
 #include "shadow.h"
+#include "shadow_children.h"
 
 #include <stdlib.h>
 
@@ -23,7 +24,7 @@ static bool visible(const struct shadow *s, const struct shadow_hold *h)
 struct shadow_hold *shadow_hold_find(struct shadow *s, unsigned org, const struct proto_uuid *id)
 {
     for (unsigned i = s->holds; i-- > 0;)
-        if (s->hold[i].org == org && proto_uuid_eq(&s->hold[i].id, id) && visible(s, &s->hold[i]))
+        if (proto_uuid_eq(&s->hold[i].id, id) && s->hold[i].org == org && visible(s, &s->hold[i]))
             return &s->hold[i];
     return NULL;
 }
@@ -62,6 +63,7 @@ static bool grows_in(const struct shadow_hold *h, unsigned i)
 static void count(struct shadow *s, struct shadow_hold *h, int64_t held, int64_t charged,
                   int64_t overrun)
 {
+    h->first_charge += charged;
     for (unsigned i = 0; i < h->lines; i++) {
         struct shadow_counter *c = h->line[i];
         const int64_t spent = spent_in(h, i, charged);
@@ -180,6 +182,7 @@ static void time_is_up(struct shadow *s, struct shadow_hold *h)
         return;
     }
     uncount(s, h);
+    h->ended_by_ledger = true;
     split(h, amount, &h->assumed_cost, &h->assumed_fee);
     if (o->waive_unconfirmed || !fits(o, h->assumed_cost, h->assumed_fee)) {
         give_back(o, h, 0);
@@ -200,19 +203,10 @@ static void time_is_up(struct shadow *s, struct shadow_hold *h)
     shadow_look_at_balance(s, h->org);
 }
 
-uint32_t shadow_entry(struct shadow *s, uint64_t term, int64_t stamp_us)
+static uint32_t expire_holds(struct shadow *s)
 {
     static struct shadow_hold *due[SHADOW_HOLDS];
     uint32_t n = 0;
-    s->index++;
-    s->alerts = 0;
-    s->first_changes = false;
-    s->ordinal = 0;
-    if (stamp_us > shadow_now(s))
-        s->clock_us = shadow_on_clock(s, stamp_us);
-    if (term != s->term)
-        s->grace_until_us = s->clock_us + GRACE;
-    s->term = term;
     if (s->clock_us < s->grace_until_us)
         return 0;
     for (unsigned i = 0; i < s->holds; i++)
@@ -225,6 +219,22 @@ uint32_t shadow_entry(struct shadow *s, uint64_t term, int64_t stamp_us)
     for (uint32_t i = 0; i < n; i++)
         time_is_up(s, due[i]);
     return n;
+}
+
+uint32_t shadow_entry(struct shadow *s, uint64_t term, int64_t stamp_us)
+{
+    s->index++;
+    s->alerts = 0;
+    s->first_changes = false;
+    s->ordinal = 0;
+    if (stamp_us > shadow_now(s))
+        s->clock_us = shadow_on_clock(s, stamp_us);
+    if (term != s->term)
+        s->grace_until_us = s->clock_us + GRACE;
+    s->term = term;
+    const uint32_t expired = expire_holds(s);
+    shadow_children_expire(s);
+    return expired;
 }
 
 /* ---- answers ---- */
@@ -288,8 +298,12 @@ unsigned shadow_short_of(struct shadow *s, unsigned org, int64_t needed, int64_t
                     : needed > balance - unconfirmed ? PROTO_CREDIT_UNCONFIRMED
                                                      : PROTO_CREDIT_IN_FLIGHT;
     *r = (struct proto_result){.code = (uint16_t)code, .shape = PROTO_SHAPE_short_of};
-    r->body.short_of = (struct proto_short_of){
-        shadow_org_id(org), needed, a[CORE_AVAILABLE], a[CORE_PROMO], a[CORE_HELD], unconfirmed, 0};
+    r->body.short_of = (struct proto_short_of){.org = shadow_org_id(org),
+                                               .needed = needed,
+                                               .available = a[CORE_AVAILABLE],
+                                               .promo = a[CORE_PROMO],
+                                               .held = a[CORE_HELD],
+                                               .unconfirmed = unconfirmed};
     if (shadow_level(s) >= 8 && line > drawn)
         r->body.short_of.credit_left = shadow_borrow(&s->org[org], line - drawn);
     return code;
@@ -302,13 +316,17 @@ void shadow_created(struct proto_result *r, uint32_t number)
 }
 
 /* Asked last: who may not spend the amount does not learn whether it is there. */
-unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, struct proto_result *r)
+unsigned shadow_afford(struct shadow *s, unsigned org, int64_t amount, bool inside,
+                       struct proto_result *r)
 {
     const struct shadow_org *o = &s->org[org];
-    if (amount <= shadow_means(o))
+    const int64_t kept = inside ? 0 : shadow_free_in_org(s, org);
+    if (amount == 0 || amount <= shadow_means(o) - kept)
         return PROTO_OK;
-    shadow_topup_lacks(s, org, amount);
-    return shadow_short_of(s, org, amount, o->credit_line, r);
+    shadow_topup_lacks(s, org, shadow_capped((__int128)amount + kept));
+    shadow_short_of(s, org, amount, o->credit_line, r);
+    r->body.short_of.set_aside = kept;
+    return r->code;
 }
 
 /* ---- settle, release, extend ---- */
@@ -369,8 +387,7 @@ static int64_t collect(struct shadow_org *o, struct shadow_hold *h, int to, int6
     return promo + rest;
 }
 
-/* The budgets of an admitted hold, with its own counters. */
-static void lines_of(const struct shadow *s, const struct shadow_hold *h, struct shadow_line *line)
+void shadow_lines_of(const struct shadow *s, const struct shadow_hold *h, struct shadow_line *line)
 {
     const struct shadow_org *o = &s->org[h->org];
     for (unsigned i = 0; i < h->lines; i++) {
@@ -396,7 +413,7 @@ static int64_t overrun(struct shadow *s, const struct shadow_hold *h, int64_t mi
     struct shadow_org *o = &s->org[h->org];
     struct shadow_line line[SHADOW_LINES];
     int64_t room = 0, day = s->clock_us / DAY;
-    lines_of(s, h, line);
+    shadow_lines_of(s, h, line);
     if (!o->paused && shadow_key_state(s, h->org, h->key, NULL) == PROTO_OK)
         room = shadow_room(line, h->lines);
     int64_t charged = shadow_least(missing, o->overrun_limit);
@@ -457,6 +474,10 @@ static void charge(struct shadow *s, struct shadow_hold *h, int64_t cost, int64_
     if (h->state != OPEN)
         flags |= PROTO_FLAG_LATE;
     const bool held = h->state <= UNCONFIRMED;
+    shadow_seen.child_charged_after_end += held && shadow_child_state(s, h->child) != PROTO_OK;
+    shadow_seen.child_overruns += held && h->child && (flags & PROTO_FLAG_OVERRUN);
+    shadow_seen.child_corrected += h->child && h->state == ASSUMED;
+    shadow_seen.inside_call_ends_in_debt += held && shadow_is_inside(h->child) && o->debt > 0;
     if (h->state == ASSUMED) {
         correct(s, h, &cost, &fee);
         paid = cost;
@@ -550,6 +571,7 @@ void shadow_settle(struct shadow *s, const struct proto_command *c, struct proto
     else {
         shadow_seen.fee_changed_twice_in_call += h->later_fees > 1;
         h->by_option = by_option;
+        h->cut_short = !h->ended_by_ledger && (v->status == 402 || v->status == 429);
         shadow_rates_end(s, h, v);
         shadow_others_ran(s, h, v);
         pay(s, h, (int64_t)cost, (int64_t)fee, flags, r);
@@ -614,7 +636,7 @@ static unsigned extend_refused(struct shadow *s, unsigned org, const struct shad
         return PROTO_UNAUTHORISED_HOLD;
     unsigned code = who ? shadow_key_state(s, org, who->key, who) : PROTO_OK;
     if (code == PROTO_OK)
-        code = shadow_key_state(s, org, h->key, NULL);
+        code = shadow_key_state(s, org, h->key, h->child ? &h->child->cred : NULL);
     if (code == PROTO_OK && h->state != OPEN)
         code = PROTO_HOLD_CLOSED;
     if (code == PROTO_OK && shadow_with_fee(h->fee_ppm, v->amount) > INT64_MAX)
@@ -622,9 +644,9 @@ static unsigned extend_refused(struct shadow *s, unsigned org, const struct shad
     if (code != PROTO_OK || v->amount == 0)
         return code;
     int64_t amount = (int64_t)shadow_with_fee(h->fee_ppm, v->amount);
-    lines_of(s, h, line);
-    code = shadow_check(line, h->lines, org, amount, true, r);
-    return code == PROTO_OK ? shadow_afford(s, org, amount, r) : code;
+    shadow_lines_of(s, h, line);
+    code = shadow_check_tree(s, org, h->child, line, h->lines, amount, true, r);
+    return code == PROTO_OK ? shadow_afford(s, org, amount, shadow_is_inside(h->child), r) : code;
 }
 
 void shadow_extend(struct shadow *s, unsigned org, const struct shadow_cred *who,
@@ -638,7 +660,7 @@ void shadow_extend(struct shadow *s, unsigned org, const struct shadow_cred *who
         if (r->code != code)
             shadow_code(r, code);
         if (h)
-            lines_of(s, h, line);
+            shadow_lines_of(s, h, line);
         shadow_look_refused(s, line, h ? h->lines : 0, r);
         shadow_seen.goal_of_extend += shadow_topup_refused(s, org);
         s->refused++;
@@ -666,7 +688,8 @@ void shadow_hold_end(struct shadow *s, unsigned org, const struct proto_hold_end
         shadow_code(r, PROTO_HOLD_UNKNOWN);
     } else if (h->state > WAIVED) {
         shadow_code(r, PROTO_HOLD_CLOSED);
-    } else if (h->state == OPEN && !h->batch && !s->org[org].key[h->key].revoked) {
+    } else if (h->state == OPEN && !h->batch && !s->org[org].key[h->key].revoked &&
+               shadow_child_state(s, h->child) == PROTO_OK) {
         shadow_code(r, PROTO_HOLD_OPEN);
     } else if (v->amount > shadow_amount(h)) {
         shadow_code(r, PROTO_ADJUST_EXCEEDS_CHARGE);

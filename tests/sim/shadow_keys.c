@@ -2,6 +2,7 @@
  * The shadow's keys and teams.
  */
 #include "shadow.h"
+#include "shadow_children.h"
 
 #include <stdlib.h>
 
@@ -43,7 +44,9 @@ unsigned shadow_key_state(const struct shadow *s, unsigned org, uint32_t key,
         return PROTO_KEY_EXPIRED;
     if (k->blocked || o->access.team[k->team].blocked || o->access.member[k->user].blocked)
         return PROTO_KEY_BLOCKED;
-    return k->user && shadow_key_stop(s, o, key) ? PROTO_KEY_STOPPED : PROTO_OK;
+    if (k->user && shadow_key_stop(s, o, key))
+        return PROTO_KEY_STOPPED;
+    return who ? shadow_child_state(s, who->child) : PROTO_OK;
 }
 
 bool shadow_maker_left(const struct shadow *s, const struct shadow_cred *who)
@@ -56,6 +59,7 @@ void shadow_key_revoke(struct shadow *s, unsigned org, uint32_t key)
     s->org[org].key[key].revoked = true;
     s->org[org].key[key].binding = (struct shadow_binding){0};
     shadow_free_revoked(s, org);
+    shadow_children_end(s, org, key);
 }
 
 struct shadow_cred *shadow_cred_find(struct shadow *s, const struct proto_hash *hash)
@@ -63,7 +67,8 @@ struct shadow_cred *shadow_cred_find(struct shadow *s, const struct proto_hash *
     for (unsigned i = 0; i < s->creds; i++)
         if (shadow_hash_eq(&s->cred[i].hash, hash))
             return &s->cred[i];
-    return NULL;
+    struct shadow_child *child = shadow_child_of_secret(s, hash);
+    return child && s->clock_us <= child->end_us + DAY ? &child->cred : NULL;
 }
 
 static void add_cred(struct shadow *s, unsigned org, uint32_t key, const struct proto_hash *hash,
@@ -155,6 +160,8 @@ static void key_create(struct shadow *s, unsigned org, const struct shadow_sende
                                             .expires_us = v->expires_us,
                                             .env = shadow_name_of(v->env),
                                             .label = shadow_name_of(v->label)};
+    if (shadow_level(s) >= 11 && !v->no_children)
+        o->key[o->keys].daily_cuts = v->children ? v->children : 100000;
     const struct proto_budget_put budget = {.scope = PROTO_SCOPE_key,
                                             .subject = o->keys,
                                             .window = v->window,
@@ -197,6 +204,7 @@ static void key_change(struct shadow *s, unsigned org, const struct shadow_sende
             old->works_until_us = old->stale || !overlap_us ? NEVER : shadow_now(s) + overlap_us;
             old->stale = true;
         }
+        shadow_children_rotate(s, org, n, overlap_us);
         add_cred(s, org, n, &c->body.key_rotate.secret, by);
         shadow_created(r, n);
     }
@@ -215,8 +223,12 @@ static void key_set(struct shadow *s, unsigned org, const struct proto_key_set *
         shadow_code(r, k->user ? PROTO_FORBIDDEN : PROTO_TEAM_UNKNOWN);
     if (r->code != PROTO_OK)
         return;
-    if (moves)
+    if (moves) {
         k->team = c->team;
+        shadow_children_end(s, org, c->key);
+    }
+    if (shadow_level(s) >= 11 && c->given >> offsetof(struct proto_key_set_nth, children) & 1)
+        shadow_children_allow(s, k, c->children);
     o->rules_version += moves;
     if (later >> offsetof(struct proto_key_set_nth, blocked) & 1)
         k->blocked = c->blocked;

@@ -62,6 +62,9 @@ static struct proto_command command(unsigned kind, unsigned org, uint32_t secret
     if (secret_n == w.operator&& w.people.secrets> 0 && kind != PROTO_CMD_cluster_set_time &&
                     one_in(6))
         c.head.cred = any_login();
+    const bool by_key = secret_n >= FIRST_KEY;
+    if (secret_n && kind != PROTO_CMD_cluster_set_time && one_in(by_key ? 4 : 100))
+        send_by_child(&c, org);
     return c;
 }
 
@@ -247,6 +250,8 @@ static void make_reserve(unsigned org)
         v->waits = v->alone % 4 == 0;
         v->least_amount = v->alone < 6 ? v->candidates.e[0].amount / 4 : 0;
     }
+    if (later_field(11))
+        add_providers(v);
     if (one_in(8)) { /* a direct client */
         v->candidates.n = 1;
         v->candidates.e[0].model = proto_str_of("");
@@ -492,6 +497,8 @@ static void make_budget(unsigned org)
         v->selector = proto_str_of(one_in(2) ? "model-a" : "fast");
     if (v->budget && one_in(3)) /* window, limit, status */
         v->given = (uint32_t)rnd(1 << 9) & (1 << 4 | 1 << 5 | 1 << 8);
+    if (later_field(11) && one_in(4))
+        limit_provider(v);
     if (later_field(5) && one_in(2))
         people_budget(&w.people, org, v);
     v->forecast_alert = later_field(6);
@@ -582,6 +589,10 @@ void make_key(unsigned org)
             c.body.key_create.budget = (int64_t)rnd((uint64_t)w.scale * 40);
         }
         c.body.key_create.blocked = w.shadow.index > 8 && later_field(7) && one_in(4);
+        if (w.shadow.index > 8 && later_field(11)) {
+            c.body.key_create.children = 5 * (uint32_t)rnd(2);
+            c.body.key_create.no_children = one_in(4);
+        }
         c.body.key_create.env = pick_name(envs, 4);
         c.body.key_create.expires_us = one_in(6) ? w.clock_us + 20 * DAY : 0;
         c.body.key_create.models.n = one_in(4);
@@ -730,7 +741,9 @@ void make_one(void)
 {
     unsigned org = (unsigned)rnd(SHADOW_FIRST_ORGS);
     uint64_t n = rnd(100);
-    if (w.people.again || one_in(shadow_level(&w.shadow) < 5 ? 50 : of_people() ? 2 : 10))
+    if (!w.people.again && one_in(of_children() && shadow_level(&w.shadow) >= 11 ? 2 : 50))
+        make_children();
+    else if (w.people.again || one_in(shadow_level(&w.shadow) < 5 ? 50 : of_people() ? 2 : 10))
         make_people();
     else if (one_in(shadow_level(&w.shadow) < 6 ? 100 : of_billing() ? 2 : 10))
         make_billing();
@@ -797,6 +810,7 @@ static void to_a_boundary(void)
                             w.shadow.grace_until_us};
     const int64_t end = of_people() && one_in(2)    ? people_boundary()
                         : of_billing() && one_in(2) ? billing_boundary()
+                        : of_children() && one_in(3) ? children_boundary()
                         : of_batches() && one_in(2) ? batch_boundary()
                                                     : ends[rnd(8)],
                   step = (int64_t)rnd(3) - 1;

@@ -31,8 +31,7 @@ int64_t new_month_at_stake(void)
     return end_us;
 }
 
-/* Returns one of the org's latest holds in this state, or NULL. */
-static const struct shadow_hold *hold_in(unsigned org, enum shadow_state state, uint64_t last_index)
+const struct shadow_hold *hold_in(unsigned org, enum shadow_state state, uint64_t last_index)
 {
     for (const struct shadow_hold *h = w.shadow.hold + w.shadow.holds; h-- > w.shadow.hold;)
         if (h->org == org && h->state == state && h->index <= last_index && !one_in(3))

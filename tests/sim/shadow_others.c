@@ -31,6 +31,11 @@ static struct shadow_line *line_for(const struct shadow_line *found, struct shad
     return l;
 }
 
+static bool depends_on_model(const struct shadow_budget *b)
+{
+    return b->scope == PROTO_SCOPE_model || b->models.n > 0;
+}
+
 static bool collect(struct shadow *s, unsigned org, uint32_t key, const struct proto_reserve *c,
                     uint32_t candidate, bool with_alerts, struct shadow_line *line, unsigned *n)
 {
@@ -40,7 +45,8 @@ static bool collect(struct shadow *s, unsigned org, uint32_t key, const struct p
     for (unsigned i = 0; i < others; i++) {
         struct shadow_line found[SHADOW_LINES];
         unsigned found_n;
-        if (!shadow_collect_model(s, org, key, c, &other[i], true, found, &found_n))
+        other[i].provider = c->candidates.e[candidate].provider;
+        if (!shadow_collect_model(s, org, key, c, &other[i], depends_on_model, found, &found_n))
             return false;
         for (unsigned k = 0; k < found_n; k++) {
             if (!with_alerts && found[k].budget->mode == PROTO_MODE_alert_only)

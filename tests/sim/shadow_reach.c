@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the seeds of core-shadow have reached of feature levels 5 to 10. A generator that stops
+ * What the seeds of core-shadow have reached of feature levels 5 to 11. A generator that stops
  * reaching a rule would let the comparison pass for nothing.
  */
 #include "shadow_world.h"
@@ -31,6 +31,16 @@ static unsigned results[PROTO_CMD_MAX][PROTO_CODE_COUNT];
     X(reserve_tells_of_a_stop)                                                                     \
     X(token_stops_with_keys)                                                                       \
     X(stop_without_sso)                                                                            \
+    X(child_holds)                                                                                 \
+    X(tool_holds)                                                                                  \
+    X(child_refuses)                                                                               \
+    X(provider_refuses)                                                                            \
+    X(kept_in_child)                                                                               \
+    X(kept_in_key)                                                                                 \
+    X(kept_in_member)                                                                              \
+    X(kept_in_team)                                                                                \
+    X(kept_in_org)                                                                                 \
+    X(kept_in_balance)                                                                             \
     X(reserve_tells_what_is_left)
 #define X(name) unsigned name;
 static struct {
@@ -122,6 +132,12 @@ static const struct {
           PROTO_TEAM_UNKNOWN, PROTO_NOT_FOUND, PROTO_REFERENCE_USED),
     CODES(team_set, PROTO_MALFORMED, PROTO_FORBIDDEN, PROTO_TEAM_UNKNOWN),
     CODES(limit_put, PROTO_FORBIDDEN, PROTO_MEMBER_UNKNOWN),
+    CODES(child_create, PROTO_MALFORMED, PROTO_AMOUNT_INVALID, PROTO_FORBIDDEN, PROTO_PAUSED,
+          PROTO_UNAUTHENTICATED, PROTO_KEY_REVOKED, PROTO_KEY_EXPIRED, PROTO_KEY_BLOCKED,
+          PROTO_KEY_STOPPED, PROTO_KEY_EXISTS, PROTO_BUDGET_IN_FLIGHT, PROTO_CREDIT_IN_FLIGHT),
+    CODES(child_revoke, PROTO_FORBIDDEN, PROTO_KEY_REVOKED, PROTO_KEY_UNKNOWN),
+    CODES(child_end, PROTO_FORBIDDEN, PROTO_KEY_UNKNOWN),
+    CODES(batch_open, PROTO_FORBIDDEN),
     CODES(limit_delete, PROTO_FORBIDDEN),
     CODES(key_set, PROTO_FORBIDDEN, PROTO_TEAM_UNKNOWN),
 };
@@ -138,6 +154,27 @@ static void note_early(const struct proto_command *c)
     seen.models_below_their_level += c->body.budget_put.models.n > 0;
 }
 
+static void note_children(const struct proto_command *c, const struct proto_result *r)
+{
+    const struct proto_refused *refused = &r->body.refused;
+    if (c->head.kind == PROTO_CMD_reserve && r->code == PROTO_OK) {
+        seen.child_holds += r->body.reserved.child != 0;
+        seen.tool_holds += c->body.reserve.flags == PROTO_RESERVE_TOOL;
+    }
+    seen.kept_in_balance += r->shape == PROTO_SHAPE_short_of && r->body.short_of.set_aside > 0;
+    if (r->shape != PROTO_SHAPE_refused)
+        return;
+    seen.child_refuses += refused->child != 0;
+    seen.provider_refuses += refused->scope == PROTO_SCOPE_provider;
+    if (refused->set_aside == 0)
+        return;
+    seen.kept_in_child += refused->child != 0;
+    seen.kept_in_key += refused->scope == PROTO_SCOPE_key && !refused->child;
+    seen.kept_in_member += refused->scope == PROTO_SCOPE_member;
+    seen.kept_in_team += refused->scope == PROTO_SCOPE_team;
+    seen.kept_in_org += refused->scope == PROTO_SCOPE_org;
+}
+
 void reach_note(const struct proto_command *c, const struct proto_result *r)
 {
     static uint64_t left_at; /* the count of commands when a user has left */
@@ -147,6 +184,7 @@ void reach_note(const struct proto_command *c, const struct proto_result *r)
     if (shadow_level(&w.shadow) < PROTO_LEVEL_PEOPLE || (r->flags & PROTO_FLAG_DUPLICATE))
         return;
     results[c->head.kind][r->code]++;
+    note_children(c, r);
     if (c->head.kind == PROTO_CMD_member_leave) {
         seen.last_owners_leave_in_one_batch +=
             r->code == PROTO_LAST_OWNER && left_at == w.commands - 1 && w.shadow.ordinal > 0;
@@ -161,7 +199,8 @@ void reach_note(const struct proto_command *c, const struct proto_result *r)
                                      r->body.limited.scope == PROTO_SCOPE_org;
     seen.reserve_names_a_member += r->shape == PROTO_SHAPE_reserved && r->body.reserved.member;
     seen.reserve_whose_maker_left +=
-        r->shape == PROTO_SHAPE_reserved && r->body.reserved.member >= PROTO_KEY_ALONE;
+        r->shape == PROTO_SHAPE_reserved && r->body.reserved.member >= PROTO_KEY_ALONE &&
+        !r->body.reserved.child;
     if (r->shape == PROTO_SHAPE_limited && r->body.limited.scope == PROTO_SCOPE_member) {
         seen.member_budget_throttles += r->body.limited.budget != 0;
         seen.limit_of_member_refuses += r->body.limited.budget == 0;

@@ -2,6 +2,7 @@
  * The shadow's reserve: which model runs, and whether limits, budgets and balance allow it.
  */
 #include "shadow.h"
+#include "shadow_children.h"
 
 #include <stdio.h>
 
@@ -79,14 +80,14 @@ static bool reserve_again(struct shadow *s, unsigned org, const struct proto_com
 }
 
 /* The last call with this Idempotency-Key within a day, unless it was released. */
-static bool made_before(struct shadow *s, unsigned org, uint32_t key, const struct proto_command *c,
-                        struct proto_result *r)
+static bool made_before(struct shadow *s, unsigned org, const struct shadow_cred *who,
+                        const struct proto_command *c, struct proto_result *r)
 {
     const struct proto_hash *value = &c->body.reserve.idempotency;
     const struct shadow_hold *h = NULL;
     for (unsigned i = s->holds; i-- > 0 && !h && !proto_hash_none(value);)
-        if (s->hold[i].org == org && s->hold[i].key == key && s->hold[i].admitted &&
-            shadow_hash_eq(&s->hold[i].idempotency, value))
+        if (s->hold[i].org == org && s->hold[i].key == who->key && s->hold[i].admitted &&
+            s->hold[i].child == who->child && shadow_hash_eq(&s->hold[i].idempotency, value))
             h = &s->hold[i];
     if (!h || s->clock_us > h->created_us + DAY || h->state == RELEASED)
         return false;
@@ -103,6 +104,7 @@ static bool made_before(struct shadow *s, unsigned org, uint32_t key, const stru
 }
 
 struct choice {
+    struct shadow_child *child;
     uint32_t model[PROTO_MAX_candidate];
     bool usable[PROTO_MAX_candidate];
     unsigned chosen, n;
@@ -118,7 +120,8 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
 {
     const struct shadow_org *o = &s->org[org];
     bool free = (c->flags & PROTO_RESERVE_FREE) != 0, named = c->candidates.e[0].model.n > 0;
-    bool only_a = o->key[key].only_a && (named || !free);
+    const bool tool = (c->flags & PROTO_RESERVE_TOOL) != 0;
+    bool only_a = (o->key[key].only_a || shadow_child_only_a(ch->child)) && (named || !free);
     if (only_a && !is_model_a(c, 0))
         return PROTO_MODEL_NOT_ALLOWED;
     const struct proto_candidate asked = shadow_plain(c, 0);
@@ -134,7 +137,7 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
         c->price_version != s->version && (s->version == 0 || c->price_version != s->version - 1);
     const bool not_provisional = c->like.n > 0 && !o->provisional_prices;
     old_prices |= not_provisional || (c->like.n > 0 && c->price_version != s->version);
-    if ((named || free) && (old_prices || c->rules_version != o->rules_version)) {
+    if (!tool && (named || free) && (old_prices || c->rules_version != o->rules_version)) {
         *r = (struct proto_result){.code = PROTO_STALE_CONFIG, .shape = PROTO_SHAPE_versions};
         r->body.versions = (struct proto_versions){shadow_org_id(org), s->version, o->rules_version,
                                                    shadow_binding(o, key), not_provisional};
@@ -146,6 +149,8 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
         ch->model[i] = priced(s, c->price_version, v->price.n > 0 ? v->price : v->model);
         if (i == 0 && c->like.n > 0)
             ch->model[i] = priced(s, c->price_version, c->like);
+        if (tool)
+            ch->model[i] = SHADOW_TOLD;
         const struct proto_candidate known = shadow_plain(c, i);
         if ((only_a && !is_model_a(c, i)) || (i > 0 && shadow_access_lacks(o, key, &known)))
             code = PROTO_MODEL_NOT_ALLOWED;
@@ -171,12 +176,12 @@ static unsigned consider(struct shadow *s, unsigned org, uint32_t key,
     ch->chosen = i;
     if (!shadow_collect(s, org, key, c, i, ch->line, &ch->n))
         return PROTO_QUOTA_EXCEEDED;
-    unsigned code = shadow_check(ch->line, ch->n, org, amount, false, r);
+    unsigned code = shadow_check_tree(s, org, ch->child, ch->line, ch->n, amount, false, r);
     shadow_rates(s, org, key, c, ch->rate, &ch->rates);
     shadow_throttle(ch->line, ch->n, amount, ch->rate, &ch->rates);
     if (code == PROTO_OK)
         code = shadow_rates_check(s, org, c, ch->rate, ch->rates, ch->replaced != NULL, r);
-    return code == PROTO_OK ? shadow_afford(s, org, amount, r) : code;
+    return code == PROTO_OK ? shadow_afford(s, org, amount, shadow_is_inside(ch->child), r) : code;
 }
 
 /* The table of modes: the cheaper models come first where a soft limit asks for them, or where the
@@ -210,6 +215,8 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     struct proto_reserved before = {0};
     if (shadow_level(s) >= 5)
         shadow_left(ch->line, ch->n, &before);
+    shadow_child_tell_left(s, ch->child, &before);
+    shadow_child_add_hold(ch->child, h);
     before.above_soft =
         shadow_level(s) >= 8 && ch->chosen == 0 &&
         shadow_wants_cheaper(ch->line, ch->n,
@@ -279,36 +286,53 @@ static struct shadow_hold *find_replaced(struct shadow *s, unsigned org, uint32_
     return h && h->state == RELEASED && h->key == key && !h->replaced ? h : NULL;
 }
 
-/* A secret whose maker has left does not stand for its member. */
+/* A child, or a secret whose maker has left, does not stand for its member. */
 static void set_apart(const struct shadow *s, const struct shadow_cred *who, struct proto_result *r)
 {
-    if (r->shape == PROTO_SHAPE_reserved && shadow_maker_left(s, who))
+    if (r->shape == PROTO_SHAPE_reserved && (who->child || shadow_maker_left(s, who)))
         r->body.reserved.member = (1u << 31) + r->body.reserved.key;
+    if (r->shape == PROTO_SHAPE_reserved && who->child)
+        r->body.reserved.child = who->child->number;
 }
 
 static bool asks_again(const struct proto_reserve *v, const struct proto_result *r)
 {
-    __int128 lacking = v->least_amount;
-    switch (r->code) {
-    case PROTO_BUDGET_IN_FLIGHT:
-    case PROTO_CREDIT_IN_FLIGHT:
-        return v->waits;
-    case PROTO_BUDGET_EXCEEDED:
-    case PROTO_BUDGET_UNCONFIRMED:
-    case PROTO_REQUEST_EXCEEDS_BUDGET:
-        lacking =
-            lacking + r->body.refused.spent + r->body.refused.unconfirmed - r->body.refused.limit;
-        break;
-    case PROTO_INSUFFICIENT_CREDIT:
-    case PROTO_CREDIT_UNCONFIRMED:
-        lacking = lacking - r->body.short_of.available - r->body.short_of.promo -
-                  r->body.short_of.credit_left;
-        lacking -= r->body.short_of.held - r->body.short_of.unconfirmed;
-        break;
-    default:
+    const struct proto_refused *budget = &r->body.refused;
+    const struct proto_short_of *org = &r->body.short_of;
+    __int128 unspent;
+    int64_t needed, kept;
+    if (r->shape == PROTO_SHAPE_refused) {
+        unspent = (__int128)budget->limit - budget->spent - budget->unconfirmed;
+        needed = budget->needed;
+        kept = budget->set_aside;
+    } else if (r->shape == PROTO_SHAPE_short_of) {
+        unspent = (__int128)org->available + org->promo + org->credit_left;
+        unspent += org->held - org->unconfirmed;
+        needed = org->needed;
+        kept = org->set_aside;
+    } else {
         return false;
     }
-    return v->least_amount > 0 && lacking <= 0;
+    const bool in_flight = r->code == PROTO_BUDGET_IN_FLIGHT || r->code == PROTO_CREDIT_IN_FLIGHT;
+    if (in_flight && (kept == 0 || needed <= unspent - kept))
+        return v->waits;
+    return v->least_amount > 0 && v->least_amount <= unspent - kept;
+}
+
+static void count_refusal(struct shadow *s, const struct proto_reserve *v, const struct choice *ch,
+                          const struct proto_result *r)
+{
+    const bool rerouted = v->reroutes && r->shape == PROTO_SHAPE_refused &&
+                          r->body.refused.scope == PROTO_SCOPE_provider;
+    shadow_seen.call_rerouted += rerouted;
+    if (asks_again(v, r))
+        return;
+    shadow_look_refused(s, ch->line, ch->n, r);
+    if (rerouted)
+        return;
+    s->refused++;
+    if (r->code != PROTO_STALE_CONFIG)
+        shadow_child_add_refusals(s, ch->child, 1);
 }
 
 void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *who,
@@ -317,13 +341,20 @@ void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *wh
 {
     static struct choice ch; /* the result's views point into it until the next command */
     memset(&ch, 0, sizeof ch);
-    if (reserve_again(s, org, c, digest, r) || made_before(s, org, who->key, c, r)) {
+    ch.child = who->child;
+    struct proto_command renamed = *c;
+    shadow_child_rename(who->child, &renamed.body.reserve);
+    c = &renamed;
+    if (reserve_again(s, org, c, digest, r) || made_before(s, org, who, c, r)) {
         set_apart(s, who, r);
         return;
     }
     unsigned code = s->org[org].paused && !s->org[org].deleted
                         ? PROTO_PAUSED
                         : shadow_key_state(s, org, who->key, who);
+    if (code == PROTO_OK && (c->body.reserve.flags & PROTO_RESERVE_TOOL) &&
+        !s->org[org].key[who->key].daily_cuts)
+        code = PROTO_FORBIDDEN;
     if (code == PROTO_OK && shadow_is_blocked(s, &s->org[org], c->body.reserve.customer))
         code = PROTO_CUSTOMER_BLOCKED;
     if (code == PROTO_OK)
@@ -338,10 +369,7 @@ void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *wh
     }
     if (r->code != code)
         shadow_code(r, code);
-    if (!asks_again(&c->body.reserve, r)) {
-        shadow_look_refused(s, ch.line, ch.n, r);
-        s->refused++;
-    }
+    count_refusal(s, &c->body.reserve, &ch, r);
     const bool asks = shadow_topup_refused(s, org);
     shadow_seen.goal_of_cheaper_model += asks && s->needed != r->body.short_of.needed;
     if (code == PROTO_STALE_CONFIG)

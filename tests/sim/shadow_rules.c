@@ -152,6 +152,9 @@ static bool falls(const struct shadow *s, const struct shadow_org *o, const stru
         if (!shadow_wild(b) && model->price.n > 0 && shadow_name_is(&b->selector, model->price))
             return true;
         break;
+    case PROTO_SCOPE_provider:
+        *name = model->provider;
+        break;
     case PROTO_SCOPE_agent:
         *name = c->agent;
         break;
@@ -198,7 +201,8 @@ struct shadow_line shadow_line(struct shadow *s, unsigned org, uint32_t number,
 
 bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
                           const struct proto_reserve *c, const struct proto_candidate *model,
-                          bool narrow, struct shadow_line *line, unsigned *n)
+                          bool (*only)(const struct shadow_budget *b), struct shadow_line *line,
+                          unsigned *n)
 {
     unsigned binding = 0;
     const struct shadow_org *o = &s->org[org];
@@ -208,7 +212,7 @@ bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
     for (uint32_t i = 1; i <= o->budgets; i++) {
         const struct shadow_budget *b = &o->budget[i];
         struct proto_str name;
-        if (narrow && b->scope != PROTO_SCOPE_model && b->models.n == 0)
+        if (only && !only(b))
             continue;
         if (!b->live || !falls(s, o, b, key, c, model, &name) || !shadow_counts_model(b, model))
             continue;
@@ -228,7 +232,7 @@ bool shadow_collect(struct shadow *s, unsigned org, uint32_t key, const struct p
                     uint32_t candidate, struct shadow_line *line, unsigned *n)
 {
     const struct proto_candidate model = shadow_plain(c, candidate);
-    return shadow_collect_model(s, org, key, c, &model, false, line, n) &&
+    return shadow_collect_model(s, org, key, c, &model, NULL, line, n) &&
            shadow_collect_others(s, org, key, c, candidate, line, n);
 }
 
@@ -263,7 +267,7 @@ static bool above_soft(const struct shadow_line *l, int64_t amount)
 
 static __int128 headroom(const struct shadow_line *l)
 {
-    __int128 u = used(l);
+    __int128 u = used(l) + l->kept;
     return limit_of(l) - (u > INT64_MAX ? INT64_MAX : u);
 }
 
@@ -289,7 +293,8 @@ static void refusal(const struct shadow_line *l, unsigned org, int64_t amount,
                                              .label = proto_str_of(b->of_run ? "run-7f3a91c2e05b" : "cap"),
                                              .window = (uint8_t)b->window,
                                              .spent = spent,
-                                             .held = l->counter ? l->counter->held : 0,
+                                             .held = shadow_capped(used(l) - spent + l->kept),
+                                             .set_aside = l->kept,
                                              .unconfirmed = unconfirmed,
                                              .limit = limit_of(l),
                                              .needed = amount,
@@ -334,7 +339,7 @@ unsigned shadow_check(const struct shadow_line *line, unsigned n, unsigned org, 
     for (unsigned i = 0; i < n; i++) {
         const struct shadow_line *l = &line[i];
         /* A new call leaves half of what growing ones hold free for them. */
-        int64_t free = running || !l->counter ? 0 : l->counter->growing / 2;
+        int64_t free = running || l->inside || !l->counter ? 0 : l->counter->growing / 2;
         if (!blocks(l) || headroom(l) - free >= asked_of(l, amount) || asked_of(l, amount) == 0)
             continue;
         if (shadow_tighter(l, worst))
@@ -379,5 +384,6 @@ void shadow_throttle(const struct shadow_line *line, unsigned n, int64_t amount,
                 rate[(*rates)++] =
                     (struct shadow_rate){.budget = number,
                                          .name = l->instance,
-                                         .each_try = l->budget->scope == PROTO_SCOPE_model};
+                                         .each_try = l->budget->scope == PROTO_SCOPE_model ||
+                                                     l->budget->scope == PROTO_SCOPE_provider};
 }

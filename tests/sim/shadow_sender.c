@@ -2,6 +2,7 @@
  * The shadow's senders: whose credential it is, which commands it may send, and how often.
  */
 #include "shadow.h"
+#include "shadow_children.h"
 
 #include <stdlib.h>
 
@@ -53,7 +54,8 @@ struct shadow_sender shadow_sender_of(struct shadow *s, const struct proto_hash 
 bool shadow_secret_taken(struct shadow *s, const struct proto_hash *secret)
 {
     return shadow_hash_eq(secret, &s->operator_hash) || shadow_cred_find(s, secret) ||
-           find_service(s, secret) || shadow_login_unexpired(s, secret);
+           find_service(s, secret) || shadow_login_unexpired(s, secret) ||
+           shadow_child_of_secret(s, secret);
 }
 
 void shadow_service(struct shadow *s, const struct proto_command *c, struct proto_result *r)
@@ -120,6 +122,7 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_key_create:
     case PROTO_CMD_key_revoke:
     case PROTO_CMD_key_rotate:
+    case PROTO_CMD_child_end:
         return rank >= 2;
     case PROTO_CMD_token_create:
         return rank >= 3 && (by->user || shadow_fresh(s, by) == PROTO_OK);
@@ -150,6 +153,8 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_extend:
     case PROTO_CMD_tally:
     case PROTO_CMD_batch_use:
+    case PROTO_CMD_child_create:
+    case PROTO_CMD_child_revoke:
     case PROTO_CMD_link_make:
     case PROTO_CMD_member_link:
     case PROTO_CMD_price_import:
@@ -169,6 +174,12 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     }
 }
 
+static bool is_only_for_keys(unsigned kind)
+{
+    return kind == PROTO_CMD_batch_use || kind == PROTO_CMD_child_create ||
+           kind == PROTO_CMD_child_revoke;
+}
+
 static bool may_send(const struct shadow *s, const struct shadow_sender *by,
                      const struct proto_command *c)
 {
@@ -182,7 +193,7 @@ static bool may_send(const struct shadow *s, const struct shadow_sender *by,
         return (by->service_rights & PROTO_SERVICE_BILLING) != 0;
     if (kind >= PROTO_CMD_batch_take && kind <= PROTO_CMD_batch_store)
         return (by->service_rights & PROTO_SERVICE_BATCHES) != 0;
-    if (kind == PROTO_CMD_batch_use && by->key)
+    if (is_only_for_keys(kind) && by->key)
         return true;
     if (by->role == PROTO_ROLE_service)
         return (by->service_rights & PROTO_SERVICE_MAIL) &&
@@ -256,7 +267,14 @@ unsigned shadow_admit(const struct shadow *s, const struct shadow_sender *by,
         return PROTO_OK;
     if (*org == SHADOW_ORGS || !s->org[*org].there)
         return PROTO_ORG_UNKNOWN;
-    if ((c->head.kind == PROTO_CMD_batch_use && !by->key) ||
+    if (c->head.kind == PROTO_CMD_child_end && by->role == PROTO_ROLE_member) {
+        const struct shadow_child *child = shadow_child_find(s, *org, c->body.child_end.child);
+        if (child && s->org[*org].key[child->cred.key].user != by->user)
+            return PROTO_FORBIDDEN;
+    }
+    if (c->head.kind == PROTO_CMD_batch_use && by->key && by->key->child)
+        return PROTO_FORBIDDEN;
+    if ((is_only_for_keys(c->head.kind) && !by->key) ||
         (c->head.kind == PROTO_CMD_batch_set && by->role != PROTO_ROLE_operator &&
          c->body.batch_set.given != 1)) /* shared_list */
         return PROTO_FORBIDDEN;
@@ -286,6 +304,8 @@ static bool stops(struct shadow *s, const struct shadow_sender *by, const struct
     const uint32_t key = c->body.key_revoke.key;
     if (c->head.kind == PROTO_CMD_key_revoke)
         return key > 0 && key <= o->keys && !o->key[key].revoked;
+    if (c->head.kind == PROTO_CMD_child_end)
+        return shadow_child_can_end(s, shadow_child_find(s, by->org, c->body.child_end.child));
     if (c->head.kind == PROTO_CMD_sessions_end)
         return !c->body.sessions_end.session &&
                shadow_session_find(s, by->org, by->user, 0, by->login);

@@ -2,6 +2,7 @@
  * The shadow's auto-topup (ledger/core/topup.h).
  */
 #include "shadow.h"
+#include "shadow_children.h"
 
 struct shadow_payment *shadow_topup_open(struct shadow *s, unsigned org)
 {
@@ -85,7 +86,8 @@ static void look_at_holds(struct shadow *s, unsigned org)
     struct shadow_billing *b = &o->billing;
     const int64_t held = o->account[CORE_HELD];
     shadow_seen.goal_outlasts_holds += b->goal && !b->asked && usable(o) >= b->threshold;
-    if (usable(o) >= b->threshold || held == 0 || b->goal)
+    const int64_t kept = shadow_free_in_org(s, org);
+    if (usable(o) - kept >= b->threshold || (held == 0 && kept == 0) || b->goal)
         return;
     shadow_seen.guard_stops_holds += spent(o) < b->guard.spent;
     shadow_seen.goal_of_holds += spent(o) >= b->guard.spent;

@@ -29,12 +29,14 @@ struct world {
     int64_t clock_us;
     int64_t scale;     /* of amounts */
     uint32_t operator; /* the number of its secret */
-    uint32_t secrets, references;
+    uint32_t secrets, child_secrets, references;
     struct people_dice people;
     uint32_t live_secret[SHADOW_ORGS][SHADOW_KEYS];
     int64_t hours, entries;
     uint64_t commands, oks;
+    bool aside_is_safe[SHADOW_ORGS]; /* see shadow_children_check.c */
     bool mutants; /* failures are expected */
+    unsigned executing; /* the kind of the command that a machine runs, for mutants */
 };
 
 extern struct world w;
@@ -84,6 +86,23 @@ int64_t new_month_at_stake(void);
 /* Returns `amount`, or for an org with auto-topup often an amount near the end of its credit. */
 int64_t near_credit(unsigned org, int64_t amount);
 void make_credit(unsigned org);
+/* Returns one of the org's latest holds in this state, or NULL. */
+const struct shadow_hold *hold_in(unsigned org, enum shadow_state state, uint64_t last_index);
+
+/* ---- shadow_make_children.c ---- */
+/* From level 11 on, half of the commands of these seeds are about child keys. */
+bool of_children(void);
+void make_children(void);
+void send_by_child(struct proto_command *c, unsigned org); /* if the org has one */
+void add_providers(struct proto_reserve *v);
+void limit_provider(struct proto_budget_put *v);
+int64_t children_boundary(void); /* a time on the clock at which something of one ends; 0: none */
+
+/* ---- shadow_children_check.c: these end the program if they find a fault ---- */
+void children_note(const struct proto_command *c, const struct proto_result *r);
+void children_check(void); /* after each entry */
+void children_compare_record(const uint8_t *key, const void *value, size_t vlen);
+void children_check_gone(void); /* when all children and holds have ended long ago */
 
 /* ---- shadow_make_logins.c ---- */
 /* These seeds reach level 5 at once, and half of their commands are about people. */
@@ -107,7 +126,8 @@ bool reach_report(void); /* false: something was never reached */
 struct campaign;
 unsigned mutants_survive(const struct campaign *c, unsigned seeds); /* how many do */
 
-/* ---- mutants_billing.c, mutants_batches.c ---- */
+/* ---- mutants_billing.c, mutants_batches.c, mutants_children.c ---- */
+unsigned child_mutants_survive(const struct campaign *c, unsigned seeds);
 unsigned batch_mutants_survive(const struct campaign *c, unsigned seeds);
 unsigned billing_mutants_survive(const struct campaign *c, unsigned seeds);
 
