@@ -169,7 +169,10 @@ static void check_admission(struct sim_world *w, uint64_t index, const struct pr
             h = &shadow.hold[i];
     for (unsigned i = 0; h && i < h->lines; i++) {
         const struct shadow_counter *c = h->line[i];
-        const struct shadow_budget *b = &shadow.org[h->org].budget[c->budget];
+        const struct shadow_org *o = &shadow.org[h->org];
+        const struct shadow_budget *b = &o->budget[c->budget];
+        if (shadow_is_replaced(&shadow, o, b, o->key[h->key].user))
+            continue; /* The default only counts, and the member's own budget binds. */
         if (b->live && b->generation == c->generation && b->mode == PROTO_MODE_hard_block &&
             c->spent + c->held > b->limit + c->raised)
             sim_fail(w, "LIMIT at entry %" PRIu64 ": budget %u admits %" PRId64 " of %" PRId64,
@@ -410,6 +413,8 @@ static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_
     CHECK(proto_result_get(logged, n, &r, NULL));
     if (rpc->version == 1 && r.shape == PROTO_SHAPE_settled)
         r.body.settled.by_option = false;
+    if (rpc->version < PROTO_LEVEL_CHILDREN && r.shape == PROTO_SHAPE_settled)
+        r.body.settled.first_index = r.body.settled.first_ordinal = 0;
     if (rpc->version < PROTO_LEVEL_CREDIT && r.shape == PROTO_SHAPE_balances)
         r.body.balances.drawn = 0;
     if (rpc->version < PROTO_LEVEL_DEBT && r.shape == PROTO_SHAPE_balances)
