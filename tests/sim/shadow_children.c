@@ -227,8 +227,8 @@ static bool cut_before(const struct shadow *s, const struct shadow_cred *who,
     if (proto_hash_none(idempotency))
         return false;
     for (const struct shadow_child *k = s->child; k < s->child + s->children; k++) {
-        if (k->cut_by == who &&
-            s->clock_us <= k->created_us + DAY && shadow_hash_eq(&k->idempotency, idempotency)) {
+        if (k->cut_by == who && s->clock_us <= k->created_us + DAY &&
+            shadow_hash_eq(&k->idempotency, idempotency)) {
             shadow_seen.cut_repeated++;
             shadow_cut(who->org, k->number, &k->command, r);
             return true;
