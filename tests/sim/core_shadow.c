@@ -381,8 +381,9 @@ static uint32_t first_half_level(uint64_t seed)
 /* Lets all children expire, and all holds become unconfirmed and end. */
 static void outlive_children(void)
 {
+    w.clock_us = w.shadow.clock_us; /* An overlap may be from before the time was set back. */
     for (int i = 0; i < 4; i++) {
-        w.clock_us = shadow_now(&w.shadow) + 8 * DAY;
+        w.clock_us += 8 * DAY;
         entry();
     }
     compare_counters();

@@ -594,6 +594,8 @@ void shadow_name_leave(struct shadow *s, const struct shadow_counter *c);
 void shadow_look(struct shadow *s, struct shadow_counter *c);
 /* The same after a settlement: a changed budget counts from the next call on. */
 void shadow_look_again(struct shadow *s, struct shadow_counter *c);
+/* The same after a reserve. A member who passed 80 % before mails were on gets none for that. */
+void shadow_look_admitted(struct shadow *s, struct shadow_counter *c);
 /* The result names a budget that has refused; line: the budgets of the call. */
 void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsigned n,
                          const struct proto_result *r);

@@ -198,6 +198,20 @@ void shadow_look_again(struct shadow *s, struct shadow_counter *c)
         shadow_look(s, c);
 }
 
+void shadow_look_admitted(struct shadow *s, struct shadow_counter *c)
+{
+    if (!c->current) {
+        shadow_look(s, c);
+        return;
+    }
+    shadow_look_again(s, c);
+    const bool awaits_mail = c->awaits_mail;
+    /* A counter that a change of the time has emptied waits for its next spending. */
+    if (c->spent > 0 || c->known.whole > 0)
+        look(s, c, false);
+    c->awaits_mail = awaits_mail;
+}
+
 void shadow_look_refused(struct shadow *s, const struct shadow_line *line, unsigned n,
                          const struct proto_result *r)
 {

@@ -262,10 +262,8 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
         ch->replaced->replaced = true;
     h->rates = ch->rates;
     memcpy(h->rate, ch->rate, sizeof h->rate);
-    /* A counter that a change of the time has emptied waits for its next spending. */
     for (unsigned i = 0; i < h->lines; i++)
-        if (!h->line[i]->current || h->line[i]->spent > 0 || h->line[i]->known.whole > 0)
-            shadow_look(s, h->line[i]);
+        shadow_look_admitted(s, h->line[i]);
     shadow_reserved(s, h, shadow_amount(h), ch->replaced ? PROTO_FLAG_REPLACES : 0, r);
     shadow_rates_answer(s, h, &r->body.reserved);
     r->body.reserved.budget = before.budget;
