@@ -28,6 +28,9 @@ const check = () => run(program('holdfast-edge'), ['--config', machine.file('edg
 const expose = (...args) => machine.ctl('expose', ...args);
 const serves = async (baseUrl) => assert.equal((await machine.call(undefined, {}, baseUrl)).status, 200);
 
+/** The commands for providers call the dashboard's port, also if this machine cannot resolve its name. */
+const listsProviders = async () => assert.deepEqual((await machine.ctl('provider', 'list')).providers.map(({ name }) => name), ['openai']);
+
 /** Runs grow on a copy of the configuration, which must keep its URLs. Returns the folder for machine 2. */
 async function growCopy(name) {
     const dir = join(machine.home, name);
@@ -74,6 +77,7 @@ test('with_the_ca_of_setup', async () => {
     await serves(`${made.local_api_url}/v1`);
     assert.match(await machine.shell(`curl -fsS --noproxy '*' --cacert ${made.ca_file} --connect-to ::${HOST}: ${made.url}`), /<title>/);
     assert.ok((await machine.ctl('web')).link.startsWith(`${made.url}/#/join/`));
+    await listsProviders();
     assert.equal((await expose('--show')).ca, text('certs/web-ca.crt'));
     assert.doesNotMatch((await check()).stderr, /lacks the name/);
 
@@ -100,6 +104,7 @@ test('with_the_certificate_of_the_operator_and_its_renewal', async (t) => {
         for (const port of [apiPort, webPort]) {
             await until('the new certificate', async () => (await handshake(`${HOST}:${port}`, { host: HOST })).serial === certificateIn(cert).serialNumber);
         }
+        await listsProviders();
     }
     assert.equal(readFileSync(join(await growCopy('public'), 'certs/public.pem'), 'utf8'), text('certs/public.pem'));
 });
@@ -112,6 +117,7 @@ test('behind_nginx_under_a_path', { skip: skipWithoutNginx }, async (t) => {
     const made = await expose('--proxy', `${url}/`, '--cert', cert, '--key', key);
     assert.deepEqual([made.url, made.base_url, made.local_api_url], [url, `${url}/api/v1`, first.api_url]);
     assert.match(made.next.join(), /redirect URI/);
+    await listsProviders();
     await startSite(t, text('nginx.conf'));
     trust(ca);
     await serves(made.base_url);
