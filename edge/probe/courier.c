@@ -72,9 +72,9 @@ static bool find_heads(const struct courier_config *c)
     if (allowed)
         probe_print("  ok        heads_url       ", "The courier may post to %s.", host);
     else
-        probe_print("  FAILED    heads_url       ",
-                    "The courier may not post to %s.\nFix: add its address to allowed in [courier].",
-                    host);
+        probe_print(
+            "  FAILED    heads_url       ",
+            "The courier may not post to %s.\nFix: add its address to allowed in [courier].", host);
     return allowed;
 }
 

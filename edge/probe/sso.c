@@ -68,15 +68,17 @@ static bool find_discovery(const struct probe_services *s, const struct sso_sect
     char url[2 * OIDC_URL_MAX];
     struct proto_text t = proto_text_over(url, sizeof url);
     const struct fetch_request request = {
-        .method = "GET", .body = "", .fields = {"Accept: application/json", "User-Agent: Holdfast"}};
+        .method = "GET",
+        .body = "",
+        .fields = {"Accept: application/json", "User-Agent: Holdfast"}};
     oidc_put_discovery_url(&t, &section->client);
     const struct answer a = ask(s, section, url, request);
     const char *fault = read_discovery(&section->client, &a, at);
     if (fault == NULL)
         probe_print("  ok        discovery       ", "The issuer matches.");
     else
-        probe_print("  FAILED    discovery       ", "%s: %s.\nFix: check issuer, ca and proxy.", url,
-                    fault);
+        probe_print("  FAILED    discovery       ", "%s: %s.\nFix: check issuer, ca and proxy.",
+                    url, fault);
     yyjson_doc_free(a.doc);
     return fault == NULL;
 }

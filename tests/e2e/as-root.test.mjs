@@ -19,6 +19,7 @@ test('F67_root_in_a_users_installation', { skip: process.getuid() !== 0 && 'it n
             for (const words of COMMANDS) {
                 await ctl(`${words} --out private`);
             }
+            await ctl('expose --host llm.example.test --listen 127.0.0.1 --force');
             assert.equal(await m.shell('ls -A private'), 'edge-10\nmachine-2\nmachine-3\n');
             assert.equal(await m.shell('find copy/* ! -uid 65534; find private/* ! -uid 4321'), '');
         });
@@ -43,7 +44,7 @@ test('F67_root_in_a_users_installation', { skip: process.getuid() !== 0 && 'it n
     });
     await t.test('root\'s files in a user\'s folder are refused', async () => {
         await prepare('chown -R 0 copy/*');
-        for (const words of [COMMANDS[0], 'certs renew']) {
+        for (const words of [COMMANDS[0], 'certs renew', 'expose --off']) {
             await assert.rejects(ctl(words), /belongs to another user/);
         }
     });

@@ -119,6 +119,10 @@ async function oneMachine(t) {
     await engine.once(['sh', '-c', 'mv data/node data/node.old && holdfast-container new-uuid . && holdfast-container restore'], mounts, { from: backup });
     const third = await start('third');
     assert.equal(await spent(third.container), once);
+    for (const how of [['--host', 'llm.example.test'], ['--off']]) {
+        assert.equal((await ctlIn(third.container, 'expose', ...how)).edge, 'restarted');
+        await healthy(third.container, config.Healthcheck.Test);
+    }
     await call(engine, base, key, ...third.published);
 }
 

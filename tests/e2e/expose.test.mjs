@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
+import Anthropic from '@anthropic-ai/sdk';
 import { makeAuthority } from './lib/authority.mjs';
 import { launchBrowser, titled, visit } from './lib/dashboard.mjs';
 import { skipWithoutNginx, startSite } from './lib/nginx.mjs';
@@ -12,11 +13,12 @@ import { startProvider } from './lib/oidc.mjs';
 import { freePorts, program, root, trust } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { certificateIn, handshake, replace } from './lib/reload.mjs';
-import { FREE_PORTS, Machine, childrenOf, startMock } from './lib/set-up.mjs';
+import { FREE_PORTS, Machine, PROVIDER_KEY, childrenOf, startMock } from './lib/set-up.mjs';
 import { until } from './lib/wait.mjs';
 
 const HOST = '127.0.0.9', NAME = 'llm.example.test';
-const machine = new Machine({ after }, await startMock({ after }));
+const mock = await startMock({ after });
+const machine = new Machine({ after }, mock, { OPENAI_API_KEY: PROVIDER_KEY, ANTHROPIC_API_KEY: PROVIDER_KEY });
 await machine.setup(...FREE_PORTS);
 const keeper = await machine.run();
 const first = await machine.ctl('expose', '--show');
@@ -29,7 +31,7 @@ const expose = (...args) => machine.ctl('expose', ...args);
 const serves = async (baseUrl) => assert.equal((await machine.call(undefined, {}, baseUrl)).status, 200);
 
 /** The commands for providers call the dashboard's port, also if this machine cannot resolve its name. */
-const listsProviders = async () => assert.deepEqual((await machine.ctl('provider', 'list')).providers.map(({ name }) => name), ['openai']);
+const listsProviders = async () => assert.deepEqual((await machine.ctl('provider', 'list')).providers.map(({ name }) => name).sort(), ['anthropic', 'openai']);
 
 /** Runs grow on a copy of the configuration, which must keep its URLs. Returns the folder for machine 2. */
 async function growCopy(name) {
@@ -122,6 +124,12 @@ test('behind_nginx_under_a_path', { skip: skipWithoutNginx }, async (t) => {
     trust(ca);
     await serves(made.base_url);
     await growCopy('proxied');
+
+    const { batches } = new Anthropic({ baseURL: made.api_url, apiKey: machine.key, maxRetries: 0 }).messages;
+    const params = { model: 'claude-haiku-4-5', max_tokens: 5, messages: [{ role: 'user', content: 'Hello' }] };
+    const { id } = await batches.create({ requests: [{ custom_id: 'a', params }] });
+    const results = await until('the end of the batch', async () => (await batches.retrieve(id)).results_url);
+    assert.equal(results, `${made.base_url}/messages/batches/${id}/results`);
 
     const shipped = readFileSync(join(root, 'tools/packaging/nginx/holdfast.conf'), 'utf8');
     const directives = shipped.match(/(?<=^ +)(proxy_(?!pass)|ssl_(?!cert)|gzip|client_)[^;]*;/gm);

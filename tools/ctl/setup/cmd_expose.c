@@ -196,6 +196,8 @@ static void report(struct expose *e, const struct own_edge *edge, const char *do
     struct ctl *c = e->c;
     const struct others others = read_others(e);
     const bool moved = strcmp(e->before.web.url, edge->web.url) != 0;
+    const bool has_grown =
+        setup_text(e->record, "node")[0] || disk_has(e->place.dir, "certs/edge-2.pem");
     const struct disk_path ports =
         disk_format("Open the ports %u and %u in your firewall", e->api_port, e->web_port);
     const struct disk_path nginx =
@@ -211,6 +213,7 @@ static void report(struct expose *e, const struct own_edge *edge, const char *do
         {e->mode == EXPOSE_PROXY, nginx.text},
         {edge->api.ca[0] != '\0', "Give your colleagues ca_file, which their clients must trust"},
         {e->cert_pem != NULL, "Repeat this command whenever the certificate is renewed"},
+        {moved && has_grown, "Repeat this command on each other machine that has a node"},
         {moved && others.has_sso, "Change the redirect URI at each identity provider of [sso]"},
         {moved && others.has_billing, "Change the webhook's URL at Stripe"},
     };
@@ -316,19 +319,24 @@ static int run(void *ctx, const struct args *a)
 static const struct args_option options[] = {
     {"host", "NAME", .help = "serve with TLS under this name or address", ARGS_TEXT(1, 200)},
     {"web-hosts", "A,B", .help = "with --host: more names for the certificate"},
-    {"cert", "FILE", .help = "your certificate chain (default: from the CA of setup; for nginx, "
-                             "certbot's)"},
+    {"cert", "FILE",
+     .help = "your certificate chain (default: from the CA of setup; for nginx, "
+             "certbot's)"},
     {"key", "FILE", .help = "its private key"},
-    {"proxy", "URL", .help = "serve behind a proxy that has the dashboard at this URL, which may "
-                             "have a path", ARGS_TEXT(1, 250)},
+    {"proxy", "URL",
+     .help = "serve behind a proxy that has the dashboard at this URL, which may "
+             "have a path",
+     ARGS_TEXT(1, 250)},
     {"api-url", "URL", .help = "where that proxy has the API (default: URL/api)",
      ARGS_TEXT(1, 250)},
     {"trusted-proxies", "A,B", .help = "the proxy's addresses or ranges (default: loopback)",
      ARGS_TEXT(1, 1000)},
-    {"listen", "ADDRESS", .help = "where the edge listens (default: all addresses with --host, "
-                                  "else loopback)"},
+    {"listen", "ADDRESS",
+     .help = "where the edge listens (default: all addresses with --host, "
+             "else loopback)"},
     {"port", "PORT", .help = "the API's port (default: unchanged)", ARGS_NUMBER(1, 65535)},
-    {"web-port", "PORT", .help = "the dashboard's port (default: unchanged)", ARGS_NUMBER(1, 65535)},
+    {"web-port", "PORT", .help = "the dashboard's port (default: unchanged)",
+     ARGS_NUMBER(1, 65535)},
     {"off", .help = "serve only this machine again, without TLS"},
     {"show", .help = "print the URLs, and change nothing"},
     {"force", .help = "do not check the ports and the rest of edge.conf first"},

@@ -286,8 +286,8 @@ static int run(void *ctx, const struct args *a)
         rv = read_public_hosts(&g);
     if (rv == CTL_OK)
         rv = write_machines(&g);
-    const bool opens = args_given(a, "open-edge") && !g.edge.proxied &&
-                       (g.on_loopback || args_given(a, "force"));
+    const bool opens =
+        args_given(a, "open-edge") && !g.edge.proxied && (g.on_loopback || args_given(a, "force"));
     if (rv == CTL_OK && opens)
         rv = issue(&g, CERTS_KIND_WEB, "edge-", g.own);
     rights_restore_for_top(&g.place);
