@@ -151,7 +151,8 @@ static void put_child(struct info *i, const struct proto_child_row *child)
     memcpy(key.models.e, child->models.e, child->models.n * sizeof *key.models.e);
     yyjson_mut_obj_add_uint(i->doc, i->out, "child", child->child);
     put_key(i, &key);
-    admin_write_fields(i->doc, yyjson_mut_arr_add_obj(i->doc, i->budgets), of_budget, &budget, NULL);
+    admin_write_fields(i->doc, yyjson_mut_arr_add_obj(i->doc, i->budgets), of_budget, &budget,
+                       NULL);
 }
 
 static void on_child(void *arg, const struct ledger_answer *a)

@@ -57,10 +57,14 @@ int run_set_environment(const void *run)
     const struct {
         const char *name, *value;
     } variables[] = {
-        {"HOLDFAST_URL", r->url},           {"HOLDFAST_API_KEY", r->key},
-        {"OPENAI_BASE_URL", v1},            {"OPENAI_API_KEY", r->key},
-        {"ANTHROPIC_BASE_URL", r->url},     {"ANTHROPIC_AUTH_TOKEN", r->key},
-        {"GOOGLE_GEMINI_BASE_URL", r->url}, {"GEMINI_API_KEY", r->key},
+        {"HOLDFAST_URL", r->url},
+        {"HOLDFAST_API_KEY", r->key},
+        {"OPENAI_BASE_URL", v1},
+        {"OPENAI_API_KEY", r->key},
+        {"ANTHROPIC_BASE_URL", r->url},
+        {"ANTHROPIC_AUTH_TOKEN", r->key},
+        {"GOOGLE_GEMINI_BASE_URL", r->url},
+        {"GEMINI_API_KEY", r->key},
     };
     remove_credentials(r);
     for (size_t i = 0; i < sizeof variables / sizeof *variables; i++)
