@@ -273,23 +273,40 @@ static bool has_target_at(const struct edge_route *route, const struct edge_prov
     return route != NULL;
 }
 
+/* Returns the route that would serve this one's models without it, or NULL. */
+static const struct edge_route *wider_route(const struct edge_targets *t,
+                                            const struct edge_route *route)
+{
+    char name[sizeof route->model];
+    if (route == t->any_route)
+        return NULL;
+    memcpy(name, route->model, sizeof name);
+    if (route->wild)
+        name[strlen(name) - 2] = '\0'; /* A prefix must not find itself. */
+    return by_prefix(t, name);
+}
+
 /* The targets of a name replace those of its prefix and of `*`. So a fallback that stands alone
  * gets all calls, although its author meant it to follow those targets. */
 static void warn_of_fallbacks(struct base_conf *conf, const struct edge_targets *t)
 {
-    char shorter[PROTO_NAME_MAX + 1], section[BASE_CONF_LINE_MAX];
+    char section[BASE_CONF_LINE_MAX];
+    const bool shares = base_conf_get(conf, "edge", "providers_key") != NULL;
     for (unsigned i = 0; i < t->n_routes; i++) {
         const struct edge_route *first = &t->routes[i];
-        if (first->priority == 1 || first == t->any_route || (i > 0 && first[-1].next == first))
+        if (first->priority == 1 || (i > 0 && first[-1].next == first))
             continue;
-        memcpy(shorter, first->model, sizeof shorter);
-        if (first->wild)
-            shorter[strlen(shorter) - 2] = '\0'; /* It must not find itself. */
-        const struct edge_route *wider = by_prefix(t, shorter);
         (void)snprintf(section, sizeof section, "target %s %s", first->model,
                        first->provider->name);
-        if (wider != NULL && !has_target_at(first, wider->provider) &&
-            base_conf_get(conf, section, "priority") != NULL)
+        if (base_conf_get(conf, section, "priority") == NULL)
+            continue; /* It is a [route]. */
+        const struct edge_route *wider = wider_route(t, first);
+        if (wider == NULL && shares && first->next == NULL)
+            base_conf_warn(conf, section, "priority",
+                           "this fallback is tried first, because no shared route applies to a "
+                           "name with a target in this file. Add [route %s] here",
+                           first->model);
+        else if (wider != NULL && !has_target_at(first, wider->provider))
             base_conf_warn(conf, section, "priority",
                            "this fallback is tried first, because [route %s] does not apply to a "
                            "name with its own target. Add [route %s] with provider = %s",

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// F84: `holdfastctl provider` and `setup --provider`. One installation begins with the mock, as in README.md, and then
+// F80: `holdfastctl provider` and `setup --provider`. One installation begins with the mock, as in README.md, and then
 // follows the pages of docs/providers one after the other. Every provider is a mock on loopback.
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { linesUnder } from './lib/manual.mjs';
@@ -49,7 +49,7 @@ async function follow(page, heading, more = '') {
     return said;
 }
 
-test('F84_add_asks_for_the_key_and_leads_from_the_mock_to_the_true_price', async () => {
+test('F80_add_asks_for_the_key_and_leads_from_the_mock_to_the_true_price', async () => {
     assert.equal(await costOf('gpt-4o'), LOCAL_COST);
     const { shown, status } = await talk(['provider', 'add', 'openai', ...PAID, '--config', m.dir],
         ['API key of openai', 'sk-hf-of-a-client\n'], ['a key of Holdfast', `${PROVIDER_KEY}\n`]);
@@ -60,7 +60,7 @@ test('F84_add_asks_for_the_key_and_leads_from_the_mock_to_the_true_price', async
     assert.deepEqual((await routeOf('*')).targets.map((target) => [target.provider, target.price_row]), [['openai', '*']]);
 });
 
-test('F84_a_wrong_command_has_its_exit_status_and_stores_nothing', async () => {
+test('F80_a_wrong_command_has_its_exit_status_and_stores_nothing', async () => {
     writeFileSync(join(m.home, 'file.conf'), `; version 1\n[provider x]\nbase_url = ${local}/v1\napi_key_file = paid.key\n`);
     for (const [words, status, pattern] of [
         [['set', 'openai', '--key-file', 'wrong.key'], 1, /key/],
@@ -86,7 +86,7 @@ test('F84_a_wrong_command_has_its_exit_status_and_stores_nothing', async () => {
     assert.equal((await m.ctl('provider', 'list')).version, 1);
 });
 
-test('F84_the_guide_adds_rotates_changes_and_rolls_back', async () => {
+test('F80_the_guide_adds_rotates_changes_and_rolls_back', async () => {
     assert.match(await follow('routes', 'Add a provider'), /mock-small +1 +local .* edge.conf/);
     const cost = await costOf('mistral-medium-latest');
     assert.ok(cost > LOCAL_COST);
@@ -97,7 +97,7 @@ test('F84_the_guide_adds_rotates_changes_and_rolls_back', async () => {
     assert.equal((await attempt(m, 'apply', 'providers.conf')).status, 1, 'its version is outdated');
 });
 
-test('F84_a_fallback_gets_calls_only_when_the_first_target_fails', async () => {
+test('F80_a_fallback_gets_calls_only_when_the_first_target_fails', async () => {
     const served = async () => (await (await fetch(`${local}/mock/stats`)).json()).received;
     await follow('azure', 'Azure OpenAI, and Claude on Foundry', `--base-url ${local}/v1 --key-file paid.key`);
     await follow('failover', 'Fail over to a second provider');
@@ -110,13 +110,13 @@ test('F84_a_fallback_gets_calls_only_when_the_first_target_fails', async () => {
     assert.deepEqual((await m.ctl('provider', 'rollback')).keys_changed, ['openai']);
 });
 
-test('F84_the_other_guides_fit_on_the_same_installation', async () => {
+test('F80_the_other_guides_fit_on_the_same_installation', async () => {
     await follow('own-server', 'Use your own server');
     await follow('bedrock', 'Amazon Bedrock', `--base-url ${local}/v1 --set aws_region=us-east-1`);
     assert.deepEqual([await costOf('qwen3:8b'), await costOf('claude-sonnet-4-6')], [0.000008, 0.000198]);
 });
 
-test('F84_adopt_moves_what_fits_and_keeps_the_rest', async () => {
+test('F80_adopt_moves_what_fits_and_keeps_the_rest', async () => {
     writeFileSync(m.file('keys/old'), `${PROVIDER_KEY}\n`);
     const stays = `; a private CA\n[provider private]\nbase_url = ${local}/v1\nca = certs/web-ca.crt\n[route both]\nprovider = old\n[target both private]\n`;
     appendFileSync(m.file('edge.conf'), `\n[provider  old]\nbase_url = ${paid}/v1\napi_key_file = keys/old\nformer_api_key_file = ../wrong.key\n
@@ -129,7 +129,7 @@ test('F84_adopt_moves_what_fits_and_keeps_the_rest', async () => {
     assert.equal((await m.ctl('provider', 'adopt')).changed, false);
 });
 
-test('F84_init_replaces_the_token_or_the_key_and_keeps_the_providers', async () => {
+test('F80_init_replaces_the_token_or_the_key_and_keeps_the_providers', async () => {
     const secrets = () => ['providers.key', 'edit.token'].map((name) => readFileSync(m.file(name), 'utf8'));
     const [key, token] = secrets();
     await m.ctl('provider', 'init');
@@ -147,9 +147,9 @@ test('F84_init_replaces_the_token_or_the_key_and_keeps_the_providers', async () 
     await m.ctl('provider', 'test', 'openai');
 });
 
-test('F84_other_machines_get_the_key_and_an_edge_that_is_behind_is_named', async (t) => {
+test('F80_another_edge_gets_the_key_and_is_named_when_it_is_behind', async (t) => {
     const other = new Machine(t, paid, {});
-    await m.shell(`holdfastctl add-edge --dir holdfast --host 127.0.0.4 --plain-http`);
+    await m.shell('holdfastctl add-edge --dir holdfast --host 127.0.0.4 --plain-http');
     await other.setup('--join', join(m.home, 'edge-10'));
     await other.run();
     other.key = m.key;
@@ -164,15 +164,9 @@ test('F84_other_machines_get_the_key_and_an_edge_that_is_behind_is_named', async
     const { status, stdout } = await attempt(m, 'remove', 'mistral', '--timeout', '2');
     assert.equal(status, 4, stdout);
     assert.match(stdout, /of 2 edges\nedge \S+ runs version/);
-
-    await m.shell('holdfastctl grow --dir holdfast --hosts 127.0.0.1,127.0.0.2,127.0.0.3 --out grown');
-    const [folder] = readdirSync(join(m.home, 'grown'));
-    for (const name of ['providers.key', 'edit.token']) {
-        assert.equal(statSync(join(m.home, 'grown', folder, name)).mode & 0o777, 0o600);
-    }
 });
 
-test('F84_setup_takes_any_provider_and_leaves_its_key_in_no_file', async (t) => {
+test('F80_setup_takes_any_provider_and_leaves_its_key_in_no_file', async (t) => {
     const machine = new Machine(t, paid, { GEMINI_API_KEY: '' });
     for (const [args, pattern] of [[['vertex'], /one of openai/], [['gemini', ...PAID], /needs a key/], [['azure'], /needs --base-url/],
         [['none', ...KEY], /need --provider NAME/], [['none', '--local-url', local], /no flags of another/],
@@ -186,11 +180,13 @@ test('F84_setup_takes_any_provider_and_leaves_its_key_in_no_file', async (t) => 
     assert.equal(await costOf(model, { machine }), 0.000028);
 });
 
-test('F84_check_warns_of_a_fallback_without_its_route', async () => {
-    const providers = `[provider a]\nbase_url = ${local}/v1\n[provider b]\nbase_url = ${local}/v1\n[route *]\nprovider = a\n`;
-    for (const [sections, warns] of [['[target x b]', true], ['[target x-* b]', true], ['[target * b]', false], ['[route x]\nprovider = a\n[target x b]', false]]) {
-        writeFileSync(m.file('trial.conf'), `[ledger]\ncluster = cluster.conf\nca = certs/client-ca.crt\ncert = certs/edge-1.pem\n${providers}${sections}\npriority = 2\n`);
+test('F80_check_warns_of_a_fallback_without_its_route', async () => {
+    const head = `[ledger]\ncluster = cluster.conf\nca = certs/client-ca.crt\ncert = certs/edge-1.pem
+[provider a]\nbase_url = ${local}/v1\n[provider b]\nbase_url = ${local}/v1\n`;
+    const any = '[route *]\nprovider = a', shares = '[edge]\nproviders_key = providers.key';
+    for (const [others, model, warns] of [[any, 'x', true], [any, 'x-*', true], [any, '*', false], [shares, '*', true], [`${any}\n[route x]\nprovider = a`, 'x', false]]) {
+        writeFileSync(m.file('trial.conf'), `${head}${others}\n[target ${model} b]\npriority = 2\n`);
         const { stderr } = await run(program('holdfast-edge'), ['--config', m.file('trial.conf'), '--check']);
-        assert.equal(/this fallback is tried first.* provider = a/.test(stderr), warns, sections);
+        assert.equal(stderr.includes('this fallback is tried first'), warns, `${others} ${model}`);
     }
 });

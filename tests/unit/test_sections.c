@@ -32,7 +32,7 @@ static bool is_written(const char *name, const char *key, const char *value)
     return true;
 }
 
-static void F84_a_value_is_read_back_unchanged_or_refused(void **state)
+static void F80_a_value_is_read_back_unchanged_or_refused(void **state)
 {
     static const char *const kept[] = {"", "a;b", "#a", "a #b", "'a'", "a=b:c", "[route *]"};
     static const char *const refused[] = {"a\nca = b", "a\rb", ";a", "a ;b", "\"a\""};
@@ -52,7 +52,7 @@ static void F84_a_value_is_read_back_unchanged_or_refused(void **state)
     assert_false(is_written("a", "base_url", longest));
 }
 
-static void F84_no_shared_key_names_a_file_or_a_variable(void **state)
+static void F80_no_shared_key_names_a_file_or_a_variable(void **state)
 {
     (void)state;
     for (size_t i = 0; i < schema_provider.n_keys; i++) {
@@ -64,7 +64,7 @@ static void F84_no_shared_key_names_a_file_or_a_variable(void **state)
     }
 }
 
-static void F84_each_preset_is_the_kind_of_its_url(void **state)
+static void F80_each_preset_is_the_kind_of_its_url(void **state)
 {
     (void)state;
     for (const struct provider_preset *p = provider_presets; p->name != NULL; p++) {
@@ -78,9 +78,9 @@ static void F84_each_preset_is_the_kind_of_its_url(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(F84_a_value_is_read_back_unchanged_or_refused),
-        cmocka_unit_test(F84_no_shared_key_names_a_file_or_a_variable),
-        cmocka_unit_test(F84_each_preset_is_the_kind_of_its_url),
+        cmocka_unit_test(F80_a_value_is_read_back_unchanged_or_refused),
+        cmocka_unit_test(F80_no_shared_key_names_a_file_or_a_variable),
+        cmocka_unit_test(F80_each_preset_is_the_kind_of_its_url),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
