@@ -353,7 +353,10 @@ static int apply(void *ctx, const struct args *a)
     return rv;
 }
 
-static const struct args_option apply_options[] = {{PROVIDER_FORCE}, {PROVIDER_DRY_RUN}, {0}};
+static const struct args_option apply_options[] = {
+    {"force", .help = "go on although the file is empty, or a provider refuses its key"},
+    {PROVIDER_DRY_RUN},
+    {0}};
 const struct args_command cmd_provider_apply = {
     .name = "apply",
     .summary = "Replaces all shared providers, routes and aliases by those of a file.",

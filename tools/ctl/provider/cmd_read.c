@@ -150,11 +150,9 @@ static int test(void *ctx, const struct args *a)
     const char *result = admin_text_of(check, "result").p,
                *message = admin_text_of(check, "message").p;
     if (strcmp(result, "refused") == 0)
-        return ctl_fail(c, CTL_REFUSED, "key_refused", "%s refuses its key: %s", a->operand,
-                        message);
+        return ctl_fail(c, CTL_REFUSED, "key_refused", "%s", message);
     if (strcmp(result, "ok") != 0)
-        return ctl_fail(c, CTL_UNAVAILABLE, "key_unchecked",
-                        "the key of %s could not be checked: %s", a->operand, message);
+        return ctl_fail(c, CTL_UNAVAILABLE, "key_unchecked", "%s", message);
     c->printed = !a->json;
     if (c->printed)
         (void)printf("%s answers, and accepts the edge's request\n", a->operand);
