@@ -50,7 +50,8 @@ static void unshare_data(void *data)
 
 /* ---- what a new generation inherits ---- */
 
-static bool link_outcomes(struct edge_provider *p, const struct edge_provider *was, unsigned workers)
+static bool link_outcomes(struct edge_provider *p, const struct edge_provider *was,
+                          unsigned workers)
 {
     if (was != NULL && edge_outcomes_carry_over(p, was)) {
         p->outcomes = share(was->outcomes, 0);
