@@ -23,7 +23,7 @@ set(shadow billing_draw.c books.c people_draw.c people_draw_access.c shadow_acce
            shadow.c shadow_alerts.c shadow_outages.c shadow_budgets.c shadow_guardrails.c
            shadow_aside.c shadow_child_calls.c shadow_children.c
            shadow_hold.c shadow_invites.c shadow_keys.c shadow_logins.c shadow_member_budgets.c
-           shadow_names.c shadow_others.c shadow_outbox.c shadow_people_check.c shadow_rates.c shadow_reserve.c
+           shadow_names.c shadow_others.c shadow_outbox.c shadow_people_check.c shadow_providers.c shadow_rates.c shadow_reserve.c
            shadow_rules.c shadow_scim.c shadow_sender.c shadow_sign_in.c shadow_standing.c shadow_users.c shadow_zone.c)
 add_library(sim_shadow OBJECT ${shadow})
 target_link_libraries(sim_shadow PUBLIC holdfast_core)
@@ -31,7 +31,7 @@ add_executable(core-shadow campaign.c core_shadow.c mutants_batches.c mutants_bi
                            shadow_make.c shadow_make_credit.c shadow_make_guardrails.c shadow_make_later.c
                            shadow_make_batches.c shadow_make_logins.c shadow_make_outbox.c
                            mutants_children.c shadow_children_check.c shadow_make_children.c
-                           shadow_reach.c shadow_rig.c)
+                           shadow_make_providers.c shadow_reach.c shadow_rig.c)
 target_link_libraries(core-shadow PRIVATE sim_shadow)
 foreach(name core_execute core_people_get core_login_valid core_invite_refusal core_authority_may_give
              core_user_sign_out core_site_accepts core_attempt_wait_us core_org_is_deleted

@@ -348,6 +348,8 @@ static void entry(void)
     fail_if(shadow_batches_differ(&w.shadow, w.rig.stored)); /* the one that restarts */
     if (w.shadow.index % 64 == 0)
         compare_counters();
+    if (of_providers())
+        fail_if(shadow_providers_differ(&w.shadow.providers, w.rig.stored));
     if (w.shadow.index % 32 == 0)
         compare_rules();
     if (w.shadow.index % 16 == 0)

@@ -38,13 +38,13 @@ static void operator_rotate(struct shadow *s, const struct proto_hash *hash, str
 }
 
 static void price_import(struct shadow *s, const struct proto_price_import *v,
-                         struct proto_result *r)
+                         const struct proto_hash *sender, struct proto_result *r)
 {
     uint32_t version = s->version + 1;
     if (v->version != version ||
         (v->first != 1 &&
          (v->first != s->pending + 1 || !shadow_name_is(&s->pending_source, v->source) ||
-          !shadow_hash_eq(&s->pending_by, &s->operator_hash)))) {
+          !shadow_hash_eq(&s->pending_by, sender)))) {
         *r = (struct proto_result){.code = PROTO_VERSION_CONFLICT, .shape = PROTO_SHAPE_versions};
         r->body.versions.prices = s->version;
         return;
@@ -70,7 +70,7 @@ static void price_import(struct shadow *s, const struct proto_price_import *v,
         s->prices[version].in_batch[m - 1][i] = p.points.e[p.points.n > 2 ? 2 + i : 0].price;
     s->pending++;
     s->pending_source = shadow_name_of(v->source);
-    s->pending_by = s->operator_hash;
+    s->pending_by = *sender;
     if (v->last) {
         s->version = version;
         s->pending = 0;
@@ -210,6 +210,8 @@ static uint32_t level_of_fields(const struct proto_command *c)
         (c->head.kind == PROTO_CMD_outbox_lease && c->body.outbox_lease.outages.n > 0))
         return 11;
     if (shadow_children_is_new(c))
+        return 11;
+    if (shadow_providers_is_new(c))
         return 11;
     if ((c->head.kind == PROTO_CMD_reserve && c->body.reserve.others.n > 0) ||
         (c->head.kind == PROTO_CMD_settle && settle->others_known) ||
@@ -365,7 +367,7 @@ static void run(struct shadow *s, unsigned org, const struct shadow_sender *by,
         shadow_limit(s, org, c, r);
         break;
     case PROTO_CMD_price_import:
-        price_import(s, &c->body.price_import, r);
+        price_import(s, &c->body.price_import, &c->head.cred, r);
         break;
     case PROTO_CMD_extend:
         shadow_extend(s, org, who, c, r);
@@ -500,6 +502,8 @@ static unsigned check_values(const struct proto_command *c)
             (c->body.settle.option.n > 0 && !strchr("@+", c->body.settle.option.p[0])))
             return PROTO_MALFORMED;
         return c->body.settle.cost >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
+    case PROTO_CMD_providers_put:
+        return c->body.providers_put.sealed.n > 0 ? PROTO_OK : PROTO_MALFORMED;
     case PROTO_CMD_note_put:
         return shadow_note_values(&c->body.note_put);
     default:
@@ -552,6 +556,8 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
         run_people(s, org, by, c, r);
     else if (shadow_of_children(kind))
         shadow_children(s, org, by->key, c, r);
+    else if (kind == PROTO_CMD_providers_put)
+        shadow_providers_put(&s->providers, &c->body.providers_put, r);
     else if (kind >= PROTO_CMD_batch_keep)
         shadow_quota(s, org, by, c, r);
     else if (kind >= PROTO_CMD_batch_open)

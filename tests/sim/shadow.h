@@ -11,6 +11,7 @@
 #include "proto/price.h"
 #include "tests/sim/shadow_access.h"
 #include "tests/sim/shadow_batches.h"
+#include "tests/sim/shadow_providers.h"
 
 #define MINUTE INT64_C(60000000)
 #define HOUR (60 * MINUTE)
@@ -369,6 +370,7 @@ struct shadow {
     uint64_t holder; /* of the outbox, until then */
     int64_t holder_until_us;
     struct shadow_site site;
+    struct shadow_providers providers;
     struct {
         unsigned org;
         struct shadow_name text;

@@ -643,6 +643,8 @@ static void make_prices(void)
     proto_price_put(&writer, &p);
     struct proto_command c = command(PROTO_CMD_price_import, 0, w.operator);
     memset(&c.head.org, 0, sizeof c.head.org);
+    if (of_providers() && one_in(3))
+        send_as_editor(&c);
     c.body.price_import =
         (struct proto_price_import){.version = w.shadow.version + (one_in(20) ? 0 : 1),
                                     .source = proto_str_of(one_in(10) ? "other" : "sim"),
@@ -745,6 +747,8 @@ void make_one(void)
         make_children();
     else if (w.people.again || one_in(shadow_level(&w.shadow) < 5 ? 50 : of_people() ? 2 : 10))
         make_people();
+    else if (of_providers() && one_in(5))
+        make_providers();
     else if (one_in(shadow_level(&w.shadow) < 6 ? 100 : of_billing() ? 2 : 10))
         make_billing();
     else if (one_in(of_batches() && shadow_level(&w.shadow) >= 7 ? 3 : 100))

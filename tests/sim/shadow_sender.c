@@ -189,6 +189,9 @@ static bool may_send(const struct shadow *s, const struct shadow_sender *by,
         return provisions && by->role == PROTO_ROLE_scim;
     if (shadow_for_strangers(kind) || kind == PROTO_CMD_vault_check)
         return (by->service_rights & PROTO_SERVICE_PEOPLE) != 0;
+    if (kind == PROTO_CMD_providers_put ||
+        (kind == PROTO_CMD_price_import && by->role == PROTO_ROLE_service))
+        return (by->service_rights & PROTO_SERVICE_PROVIDERS) != 0;
     if (kind >= PROTO_CMD_payment_try && kind <= PROTO_CMD_payment_wake)
         return (by->service_rights & PROTO_SERVICE_BILLING) != 0;
     if (kind >= PROTO_CMD_batch_take && kind <= PROTO_CMD_batch_store)
@@ -217,6 +220,7 @@ static bool needs_org(const struct proto_command *c)
     case PROTO_CMD_org_create:
     case PROTO_CMD_org_found:
     case PROTO_CMD_price_import:
+    case PROTO_CMD_providers_put:
     case PROTO_CMD_operator_rotate:
     case PROTO_CMD_outbox_lease:
     case PROTO_CMD_outbox_report:

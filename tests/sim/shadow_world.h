@@ -112,6 +112,13 @@ int64_t people_boundary(void); /* a time on the clock at which something of thei
 void make_login(unsigned org);
 struct proto_hash any_login(void); /* the secret of one of the latest */
 
+/* ---- shadow_make_providers.c ---- */
+/* These seeds change the shared providers, and import some prices with an edit token. */
+bool of_providers(void);
+void make_providers(void);
+/* Gives the command an edit token, if there is one, or now and then another service's token. */
+void send_as_editor(struct proto_command *c);
+
 /* ---- shadow_make_outbox.c ---- */
 void make_outbox(unsigned org);
 
