@@ -5,6 +5,7 @@
 #include "edge/base/config.h"
 #include "edge/shared/document.h"
 #include "ledger/node/config.h"
+#include "proto/provider/sections.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <unistd.h>
@@ -56,12 +57,39 @@ static void check_document(const struct edge_document *document, const struct ed
     edge_merged_free(twice);
 }
 
+/* Reads the sections, and writes them again. Returns NULL if either step refuses them. */
+static char *rewrite(const char *text)
+{
+    char error[BASE_CONF_ERROR];
+    struct sections all = {0};
+    struct base_conf *conf;
+    if (base_conf_parse(&conf, "document", text, error) != 0)
+        return NULL;
+    sections_read(&all, conf);
+    char *written = sections_text(&all, SECTIONS_WITH_SECRETS);
+    sections_close(&all);
+    base_conf_free(conf);
+    return written;
+}
+
+static void check_writer(const char *text)
+{
+    char *once = rewrite(text);
+    if (once == NULL)
+        return;
+    char *twice = rewrite(once);
+    FUZZ_HOLDS(twice != NULL && strcmp(once, twice) == 0);
+    free(once);
+    free(twice);
+}
+
 static int read_document(const uint8_t *data, size_t n, char error[BASE_CONF_ERROR])
 {
     char *text = strndup((const char *)data, n);
     const struct edge_document document = {.text = text};
     struct edge_merged *merged = NULL;
     FUZZ_HOLDS(text != NULL);
+    check_writer(text);
     const int rv = edge_document_merge(&document, NULL, &merged, error);
     if (rv == 0)
         check_document(&document, &merged->document);
