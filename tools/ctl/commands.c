@@ -78,7 +78,7 @@ static const char overview[] =
     "  Rules:     org, settings, provider, limit, guardrail, prompt, customer, import\n"
     "  Reports:   statement, reconcile, live, facts, gaps, heads, hold, batch\n"
     "  Alerts:    alert, channel, outbox, audit, refusals\n"
-    "  Access:    invite, login, logout, whoami, account, token, service\n"
+    "  Access:    invite, login, logout, whoami, account, token, service, child\n"
     "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
     "  Selling:   billing, payment, topup, plan\n"
     "  Machines:  run, expose, grow, add-edge, init, cluster, certs, vault, uuid\n"
