@@ -27,7 +27,7 @@ static void take_common(struct ctl *c, const struct args *a)
 static void warn_of_stale_url(const struct ctl *c)
 {
     struct own_edge edge;
-    if (!c->conf.web_url[0])
+    if (!c->conf.web_url[0] || c->printed) /* `setup --run` has printed its link long ago. */
         return;
     char *output = yyjson_mut_val_write(c->out, 0, NULL);
     const bool has_link = output && strstr(output, c->conf.web_url);

@@ -13,6 +13,13 @@ const SUDO = `sudo() {
 
 const withAddressesOf = (machine, text) => text.replaceAll('10.0.0.', '127.0.0.').replace(':7406', () => `:${new URL(machine.stands.url).port}`);
 
+/** An edge is ready when it has both the prices and the shared providers. */
+async function start(machine) {
+    await machine.start('run').waitLine(/prices_loaded/);
+    const { local_api_url: url } = await machine.ctl('expose', '--show');
+    await until('the edge to serve', () => machine.shell(`curl -fsSk --noproxy '*' ${url}/readyz && echo ready`));
+}
+
 /** Runs a line of a page on machine `at`, and returns its output. */
 export async function type(machines, line, at = machines[0]) {
     const copy = /^scp -r (\S+) 10\.0\.0\.(\d):(?: && (.*))?$/.exec(line), remote = /^ssh -t 10\.0\.0\.(\d) '(.*)'$/.exec(line);
@@ -26,7 +33,7 @@ export async function type(machines, line, at = machines[0]) {
     }
     if (line === 'sudo systemctl restart holdfast-ledger.service holdfast-edge.service') {
         await at.started.at(-1).end();
-        await at.start('run').waitLine(/prices_loaded/);
+        await start(at);
         return '';
     }
     if (line === 'sudo systemctl disable --now holdfast-edge.service') {
@@ -38,7 +45,7 @@ export async function type(machines, line, at = machines[0]) {
         .replace(' /var/lib/holdfast', ` ${at.file('data')}`).replace('chown -R holdfast', `chown -R ${process.getuid()}`);
     const said = await at.shell(`${SUDO}\n${here}`, { HOLDFAST_CTL_CONF: at.dir, KEY: at.key ?? '', TAR_OPTIONS: '--exclude=data' });
     if (line.startsWith('sudo holdfastctl setup')) {
-        await at.start('run').waitLine(/prices_loaded/);
+        await start(at);
     }
     return said;
 }
