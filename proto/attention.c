@@ -45,7 +45,8 @@ void attention_copy_text(char *out, size_t size, struct proto_str text)
 
 static struct attention_line *line_at(const struct attention_list *list, unsigned i)
 {
-    return (struct attention_line *)(void *)list->lines.base + i;
+    struct attention_line *lines = (void *)list->lines.base;
+    return &lines[i];
 }
 
 static int compare(const void *first, const void *second)

@@ -2,29 +2,33 @@
 #include "proto/client/survey.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/str.h"
 #include "proto/str.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 /* "peer_2_stuck_ms" and the like. */
 static void read_other(struct survey_node *n, const struct proto_fact *f)
 {
-    char name[PROTO_NAME_MAX + 1], what[32];
-    unsigned id, at = 0;
+    char name[PROTO_NAME_MAX + 1], *what;
+    unsigned at = 0;
     (void)snprintf(name, sizeof name, "%.*s", (int)f->name.n, f->name.p);
-    if (sscanf(name, "peer_%9u_%31s", &id, what) != 2)
+    const char *number = base_after(name, "peer_");
+    if (number == NULL)
         return;
+    const uint32_t id = (uint32_t)strtoul(number, &what, 10);
     while (at < n->n_others && n->other[at].id != id)
         at++;
     if (at == LEDGER_NODES_MAX)
         return;
     if (at == n->n_others)
         n->other[n->n_others++].id = id;
-    if (strcmp(what, "silent_ms") == 0)
+    if (strcmp(what, "_silent_ms") == 0)
         n->other[at].silent_ms = f->number;
-    else if (strcmp(what, "stuck_ms") == 0)
+    else if (strcmp(what, "_stuck_ms") == 0)
         n->other[at].stuck_ms = f->number;
-    else if (strcmp(what, "needs_seed") == 0)
+    else if (strcmp(what, "_needs_seed") == 0)
         n->other[at].needs_seed = f->number != 0;
 }
 
