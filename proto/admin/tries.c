@@ -16,9 +16,15 @@ static void add_try(yyjson_mut_doc *doc, yyjson_mut_val *list, struct proto_text
                     const struct proto_failed_try *one)
 {
     const char *phrase = "answered";
-    if (one->failure != PROTO_FAILURE_NONE)
+    yyjson_mut_val *to = yyjson_mut_arr_add_obj(doc, list);
+    yyjson_mut_obj_add_strncpy(doc, to, "provider", one->provider.p, one->provider.n);
+    yyjson_mut_obj_add_uint(doc, to, "status", one->status);
+    if (one->failure == PROTO_FAILURE_NONE) {
+        yyjson_mut_obj_add_null(doc, to, "cause");
+    } else {
+        yyjson_mut_obj_add_str(doc, to, "cause", proto_failure_name(one->failure));
         phrase = proto_failure_phrase(one->failure);
-    admin_write_fields(doc, yyjson_mut_arr_add_obj(doc, list), admin_try_fields, one, NULL);
+    }
     if (why->n > 0)
         proto_text_put(why, "\n");
     proto_text_printf(why, "Try %zu: the provider '%.*s' %s", yyjson_mut_arr_size(list),

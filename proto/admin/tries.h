@@ -6,6 +6,7 @@
 
 #include "proto/admin/admin.h"
 
+/* Describes an element of `tries` for the OpenAPI document. */
 extern const struct admin_field admin_try_fields[];
 
 /* Adds `tries` and `why` to the row's object. Returns false, and adds nothing, if no try failed. */

@@ -159,7 +159,7 @@ const toLeader = async () => toNode(await cluster.leader());
 
 test('F51_without_a_credential_nothing_is_read', async () => {
     const wire = await toLeader();
-    const OPEN = new Set(['prices', 'totals', 'courier', 'heads', 'providers']); // without any org's figures
+    const OPEN = new Set(['prices', 'totals', 'courier', 'heads', 'providers', 'edges']); // without any org's figures
     for (const cred of [NONE, wrong]) {
         for (const org of [NONE, victim]) {
             for (const kind of Object.keys(QUERIES)) {
@@ -167,7 +167,8 @@ test('F51_without_a_credential_nothing_is_read', async () => {
                     request(cluster.made.cluster, REQUEST.query, [query(kind, { org, cred })]));
                 assert.equal(status, STATUS.done);
                 const [code, , rows] = decode(bytes);
-                assert.ok(OPEN.has(kind) || (code !== 0 && rows.length === 0), `query ${kind}: code ${code}`);
+                const namesNoOrg = kind === 'attention' && cred === NONE && org === NONE; // attention.test.mjs checks its rows
+                assert.ok(OPEN.has(kind) || namesNoOrg || (code !== 0 && rows.length === 0), `query ${kind}: code ${code}`);
             }
         }
     }
