@@ -26,7 +26,7 @@ const CHANGES = [
     'team delete --team gone', 'team delete --team Lab ! TEAM_UNKNOWN',
     'member invite --email bo@example.com --team lab', 'member import --file people.csv --send', 'invite revoke --invite bo@example.com',
     'member set --member ann@example.com --team lab', 'member remove --member 9 ! MEMBER_UNKNOWN',
-    'key create --label old --team lab --env Prod', 'key set --key old --env test', 'key rotate --key old', 'key revoke --key 2',
+    'key create --label old --team lab --env Prod', 'key set --key old --env test', 'key rotate --key old', 'key revoke --key 2', 'child revoke --child 9 ! KEY_UNKNOWN',
     'customer block --name Globex', 'customer block --name gone', 'customer unblock --name gone',
     'deposit --amount 5 --reference first', 'grant --amount 1', 'refund --amount 1', 'chargeback --amount 1',
     'adjust --hold HOLD --amount 0.000001', 'rebate --day TODAY --key web --cost 0.000001', 'hold end --hold HOLD --charge 0 ! HOLD_CLOSED',
@@ -46,7 +46,7 @@ const CHANGES = [
 
 const READS = [
     'org list', 'org show', 'org show --org nobody ! ORG_UNKNOWN', 'settings show', 'member list', 'member show --member ann@example.com',
-    'invite list --all', 'team list', 'key list', 'customer list', 'billing show', 'payment list', 'payment show --payment 1 ! NOT_FOUND',
+    'invite list --all', 'team list', 'key list', 'child list', 'customer list', 'billing show', 'payment list', 'payment show --payment 1 ! NOT_FOUND',
     'plan all', 'plan list', 'budget list', 'budget show --budget each --name globex', 'limit list', 'guardrail list',
     'guardrail show --name strict', 'guardrail bindings', 'prompt list', 'hold list', 'batch list', 'batch show --batch 1 ! NOT_FOUND',
     'batch quota', 'statement', 'statement --customer globex --markup 20%', 'usage --by key', 'usage --customer Globex --since 2025-01-01',
@@ -73,6 +73,11 @@ const OTHERS = [
     ['price rebate', '', 'usage'], ['reconcile --provider mock bill.csv', 'provider', 'usage'],
     ['import litellm config.yaml --org acme --edge edge-1.conf', '', 'usage'], ['heads close', '', 'usage'], ['hold release --key 2', '', 'usage'],
     ['outbox resume', '', 'usage'], ['service make --name new --out new.token', '', 'usage'],
+    // These always call an edge. Here they lack edit.token, and the operator's session may only read.
+    ...['add gpu --preset vllm --base-url http://127.0.0.1:9/v1', 'set gpu --models a', 'route a --to gpu', 'remove gpu', 'apply edge-1.conf', 'rollback']
+        .map((words) => [`provider ${words}`, 'config', 'edit_token_needed']),
+    ['provider list', 'config', ''], ['provider show', 'config', 'no_providers_key'], ['provider test gpu', 'config', 'NOT_FOUND'],
+    ['provider adopt edge-1.conf', 'config', 'config'], ['provider keys', '', ''], ['provider init', '', 'usage'],
     ['login --link MEMBER', '', ''], ['account set --name Ann', 'FORBIDDEN', ''], ['account sessions', 'FORBIDDEN', ''], ['account end', 'FORBIDDEN', ''],
     ['account password --remove', 'sign_in_off', 'sign_in_off'], ['payment start --amount 7', 'payments_off', 'payments_off'],
     ['payment portal', 'payments_off', 'payments_off'],

@@ -77,7 +77,7 @@ static const char overview[] =
     "more commands, by topic:\n"
     "  Rules:     org, settings, provider, limit, guardrail, prompt, customer, import\n"
     "  Reports:   statement, reconcile, live, facts, gaps, heads, hold, batch\n"
-    "  Alerts:    alert, channel, outbox, audit, refusals\n"
+    "  Alerts:    attention, alert, channel, outbox, audit, refusals\n"
     "  Access:    invite, login, logout, whoami, account, token, service, child\n"
     "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
     "  Selling:   billing, payment, topup, plan\n"
