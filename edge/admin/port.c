@@ -2,6 +2,7 @@
 #include "edge/admin/port.h"
 
 #include "edge/admin/call.h"
+#include "edge/admin/price_edit.h"
 #include "edge/admin/trial.h"
 #include "edge/exchange/exchange.h"
 #include "edge/web/files.h"
@@ -50,6 +51,8 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
         {"/admin/v1/session/end", "POST", admin_session_end},
         {"/admin/v1/invite/show", "POST", admin_invitation_show},
         {"/admin/v1/invite/accept", "POST", admin_invitation_accept},
+        {"/admin/v1/price/set", "POST", admin_price_set},
+        {"/admin/v1/price/rollback", "POST", admin_price_rollback},
         {ADMIN_TRIAL_PATH, "POST", admin_trial_serve},
         {ADMIN_IMPORT_PATH, "POST", serve_import},
         {"/admin/v1/operations", "GET", serve_operations},

@@ -398,6 +398,19 @@ static const char frame[] =
 
 #define TOKEN "'token':{'type':'string','description':'the end of the link'}"
 
+#define UNIT_PRICE(number, name, fallback, is_input) TEXT(#name) ","
+#define PRICE_OPTIONS                                                                              \
+    "'dry_run':{'type':'boolean'},"                                                                \
+    "'version':{'type':'integer','description':'the change fails unless this version is active'}"
+
+static const char price_changed[] =
+    "{'type':'object','properties':{'version':{'type':'integer'},'to':{'type':'integer'},"
+    " 'dry_run':{'type':'boolean'},'changed_models':{'type':'integer'},"
+    " 'warnings':{'type':'array','items':{'type':'string'}},"
+    " 'changes':{'type':'array','description':'the first 100, with rows as in price/list',"
+    "  'items':{'type':'object','properties':{'model':{'type':'string'},"
+    "   'before':{'type':['object','null']},'after':{'type':['object','null']}}}}}}";
+
 static const struct route routes[] = {
     {"try",
      "Sends a chat completion with an API key, without streaming and with at most 256 output "
@@ -405,6 +418,16 @@ static const struct route routes[] = {
      OBJECT("'model','messages'",
             TEXT("model") ",'messages':{'type':'array','items':" EMPTY "}," COUNT("max_tokens")),
      EMPTY, true},
+    {"price/set",
+     "Changes the prices of one model, or adds it. It needs the edit token. Prices are dollars per "
+     "million, but per item for request, web_search, image and second.",
+     OBJECT("'model'", TEXT("model") "," PROTO_UNITS(UNIT_PRICE)
+                           COUNT("max_input") "," COUNT("max_output") "," PRICE_OPTIONS),
+     price_changed, true},
+    {"price/rollback",
+     "Makes a new version with the prices of the version `to`, by default the previous one. It "
+     "needs the edit token.",
+     OBJECT("", COUNT("to") "," PRICE_OPTIONS), price_changed, true},
     {"invite/show", "Shows an invitation. That does not use it up.", OBJECT("'token'", TOKEN),
      OBJECT("'state'", TEXT("state") "," TEXT("title")), false},
     {"invite/accept", "Accepts an invitation, and sets the cookie.",

@@ -40,7 +40,8 @@
         "'version':{'type':'integer','description':'the version that the change is based on'}"), \
      changed, true}
 
-static const char changed[] = OBJECT("'version','changed'",
+static const char changed[] = OBJECT(
+    "'version','changed','moved','unpriced','keys_changed','warnings'",
     COUNT("version") "," SWITCH("changed") "," SWITCH("dry_run") "," TEXT("summary") ","
     ROWS("moved", TEXT("model") "," TEXTS("from") "," TEXTS("to")) ","
     TEXTS("unpriced") "," TEXTS("keys_changed") "," TEXTS("warnings") "," KEY_CHECK);
@@ -50,7 +51,7 @@ const struct route admin_openapi_providers[] = {
      "Lists the providers with their health, each model's targets and price rows, and the edges. "
      "It is for the operator, the edit token, and the owners of [web] operator_org.",
      NULL,
-     OBJECT("'version','providers','routes','aliases','edges'",
+     OBJECT("'version','editable','providers','routes','aliases','edges'",
         COUNT("version") "," COUNT("oldest_version") "," SWITCH("editable") ","
         MAYBE_TEXT("notice") "," ROWS("providers", PROVIDER) ","
         ROWS("routes", TEXT("model") "," ORIGIN "," ROWS("targets", TARGET)) ","

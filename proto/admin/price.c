@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Everybody may read the prices. Only holdfastctl changes them, with the operator's token.
+ * Everybody may read the prices. Changes are made by holdfastctl and edge/admin/price_edit.c.
  */
 #include "proto/admin/price.h"
 

@@ -76,6 +76,8 @@ const RIGHTS = [
     [OPERATOR, ['provider/list', 'provider/presets', 'provider/show', 'provider/test']],
     [[], ['provider/add', 'provider/set', 'provider/remove', 'provider/route', 'provider/apply', 'provider/adopt', 'provider/rollback'],
         { but: { edit_token_needed: KNOWN } }],
+    [[], ['price/set', 'price/rollback'], { but: { edit_token_needed: KNOWN } }],
+    [['nothing'], ['try'], OPEN], // Like a call, it reads only an API key: see try-and-price.test.mjs.
 
     // Reading
     [READERS, ['members', 'members by number', 'people', 'holds', 'limits', 'customers', 'guardrails', 'guardrails by name', 'bindings', 'prompts',

@@ -2,7 +2,7 @@
  * Price catalogues from outside: refused with a cause, or turned into rows that are valid, encode,
  * and have no name twice.
  */
-#include "proto/prices/prices.h"
+#include "proto/prices/change.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/unit/genai_match.h"
 
@@ -24,6 +24,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     struct prices p;
     char error[PRICES_ERROR_MAX] = "";
     uint8_t *exact = fuzz_copy(data, n);
+    int64_t typed = 0;
+    if (prices_read_typed((struct proto_str){(char *)exact, (uint32_t)n}, PROTO_UNIT_input, &typed))
+        FUZZ_HOLDS(typed >= 0);
     const int rv = prices_open(&p, exact, n, "2026-01-01", error);
     free(exact); /* the rows are their own */
     if (rv != 0) {

@@ -149,6 +149,9 @@ export const REQUESTS = {
     'provider/test': list('provider/test', { noOrg: true, http: { name: 'mock' } }),
     ...Object.fromEntries(['list', 'presets', 'show', 'add', 'set', 'remove', 'route', 'apply', 'adopt', 'rollback']
         .map((verb) => [`provider/${verb}`, list(`provider/${verb}`, { noOrg: true })])),
+    'price/set': list('price/set', { noOrg: true }),
+    'price/rollback': list('price/rollback', { noOrg: true }),
+    try: list('try', { noOrg: true, gets: 'invalid_api_key' }),
     vault_check: cluster(({ cast }) => ({ vault: cast.port.vault })),
     vault_replace: cluster(({ cast }) => ({ vault: cast.port.vault })),
     service_make: cluster(() => ({ name: word(), rights: 1, secret: secret() })),

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/admin/price_preview.h"
+
+#include "edge/exchange/context.h"
+#include "proto/admin/price.h"
+#include "proto/base/format.h"
+#include "proto/prices/change.h"
+
+#include <stdio.h>
+
+static yyjson_mut_val *row_or_null(yyjson_mut_doc *doc, const struct proto_price *row)
+{
+    if (row == NULL)
+        return yyjson_mut_null(doc);
+    yyjson_mut_val *object = yyjson_mut_obj(doc);
+    admin_price_write_row(doc, object, row);
+    return object;
+}
+
+static void add_change(struct admin_call *c, struct proto_str model, const struct prices *old,
+                       const struct prices *next)
+{
+    yyjson_mut_val *changes = yyjson_mut_obj_get(c->out, "changes");
+    if (yyjson_mut_arr_size(changes) == ADMIN_PRICE_CHANGES_SHOWN)
+        return;
+    yyjson_mut_val *change = yyjson_mut_arr_add_obj(c->doc, changes);
+    yyjson_mut_obj_add_strncpy(c->doc, change, "model", model.p, model.n);
+    yyjson_mut_obj_add_val(c->doc, change, "before", row_or_null(c->doc, prices_find(old, model)));
+    yyjson_mut_obj_add_val(c->doc, change, "after", row_or_null(c->doc, prices_find(next, model)));
+}
+
+/* Models that lose their price come first, because their calls will be refused. */
+uint32_t admin_price_compare(struct admin_call *c, const struct prices *old,
+                             const struct prices *next)
+{
+    uint32_t n = 0;
+    yyjson_mut_obj_add_arr(c->doc, c->out, "changes");
+    for (uint32_t i = 0; i < old->n_rows; i++) {
+        if (prices_find(next, old->rows[i].price.model) == NULL) {
+            add_change(c, old->rows[i].price.model, old, next);
+            n++;
+        }
+    }
+    for (uint32_t i = 0; i < next->n_rows; i++) {
+        if (!prices_has_row(old, &next->rows[i].price)) {
+            add_change(c, next->rows[i].price.model, old, next);
+            n++;
+        }
+    }
+    yyjson_mut_obj_add_uint(c->doc, c->out, "changed_models", n);
+    yyjson_mut_obj_add_arr(c->doc, c->out, "warnings");
+    return n;
+}
+
+__attribute__((format(printf, 2, 3))) static void warn(struct admin_call *c, const char *format,
+                                                       ...)
+{
+    char text[4 * PROTO_NAME_MAX];
+    BASE_FORMAT(text, sizeof text, format);
+    yyjson_mut_arr_add_strcpy(c->doc, yyjson_mut_obj_get(c->out, "warnings"), text);
+}
+
+static void warn_of_amounts(struct admin_call *c, const struct prices_edit *edit)
+{
+    for (unsigned unit = 0; unit < PROTO_UNIT_COUNT; unit++) {
+        if (!prices_is_token(unit) || edit->price[unit] <= 0)
+            continue;
+        if (edit->price[unit] < PRICES_TOO_CHEAP)
+            warn(c, "The %s price looks like that of one token, but the unit is a million tokens.",
+                 proto_unit_name(unit));
+        else if (edit->price[unit] > PRICES_TOO_DEAR)
+            warn(c, "The %s price is higher than that of any known model.", proto_unit_name(unit));
+    }
+    if (edit->price[PROTO_UNIT_input] == 0 && edit->price[PROTO_UNIT_output] <= 0)
+        warn(c, "No budget limits tokens that cost $0. A rate limit does.");
+}
+
+static void warn_of_name(struct admin_call *c, const struct prices *old, const char *model)
+{
+    const struct edge_targets *targets = c->port->calls_context->view->targets;
+    const char *similar = prices_in_other_case(old, model);
+    char both[2 * PROTO_NAME_MAX + 2];
+    if (similar != NULL && prices_find(old, proto_str_of(model)) == NULL)
+        warn(c, "This is a new model. Names are case-sensitive, so %s keeps its price.", similar);
+    if (strchr(model, '*') != NULL)
+        warn(c, "* is no pattern here: only a model with exactly this name gets the price.");
+    for (size_t i = 0; i < targets->n_providers; i++) {
+        const char *provider = targets->providers[i].name;
+        (void)snprintf(both, sizeof both, "%s/%s", provider, model);
+        if (prices_find(old, proto_str_of(both)) != NULL)
+            warn(c, "Calls to %s are charged by the row %s, which keeps its price.", provider,
+                 both);
+    }
+}
+
+void admin_price_warn(struct admin_call *c, const struct prices *old,
+                      const struct prices_edit *edit)
+{
+    warn_of_amounts(c, edit);
+    warn_of_name(c, old, edit->model.p);
+}
