@@ -32,6 +32,7 @@ nav:
       - start/glossary.md
       - start/by-hand.md
   - Guides:
+      - guides/dashboard.md
       - guides/budgets.md
       - guides/developers.md
       - guides/agents.md

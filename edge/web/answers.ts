@@ -9,6 +9,8 @@ type Documented = {
         NonNullable<paths[Url]['get' | 'post']> extends Json<infer Body> ? Body : unknown;
 };
 
+type Price = Documented['price/list']['prices'][number] & { points: { unit: string, class: string, above: number, dollars_per_million: string }[] };
+type PriceChanges = { changes: { model: string, before: Price | null, after: Price | null }[] };
 type Span = { since: string, until: string };
 type InvoiceLine = { model: string, calls?: number, input_tokens?: number, output_tokens?: number, rebate?: boolean, estimated?: boolean, amount_nanos: number };
 
@@ -20,9 +22,9 @@ interface Undocumented {
         rows: (Documented['member/import']['rows'][number] & { email: string, role: string, team: string, why: string })[],
         notice?: string,
     };
-    'price/list': {
-        prices: (Documented['price/list']['prices'][number] & { points: { unit: string, class: string, above: number, dollars_per_million: string }[] })[],
-    };
+    'price/list': { prices: Price[] };
+    'price/rollback': PriceChanges;
+    'price/set': PriceChanges;
     'statement': {
         period: { first_day: string, last_day: string, time_zone: string },
         lines: InvoiceLine[],

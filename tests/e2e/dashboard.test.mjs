@@ -314,7 +314,7 @@ test('F46_the_operator_chooses_an_org_and_the_link_works_once', async () => {
     await visit(page, 'API keys');
     await act('Edit notebook', { Name: 'lab' });
     await row('lab').waitFor();
-    await visit(page, 'Access');
+    await visit(page, 'Admin tokens');
     assert.match(await secretOf('New token', { 'For whom': 'ann' }), /^ad-hf-/);
     await act('Revoke ann');
     await shows('No admin tokens');

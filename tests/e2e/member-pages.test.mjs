@@ -280,13 +280,13 @@ test('F33_no_page_offers_or_asks_what_its_role_is_refused', async () => {
     };
     const operator = signedIn(url, await stranger(url).start((await cluster.ctl('web')).link));
     for (const [who, absent, offered, only] of [
-        [viewer, ['Access', 'Audit log'], /^(Details .*)$/],
-        [mia, ['Access', 'Audit log'], /^(Details .*|New key|Connect a client|Rotate desk|Revoke (desk|<img.*))$/, ['My keys', 'API keys', 'Members', 'Usage']],
-        [await withToken('viewer'), ['My keys', 'Access'], /^(Details .*|Export CSV)$/, ['Members', 'Audit log']],
+        [viewer, ['Admin tokens', 'Audit log'], /^(Details .*)$/],
+        [mia, ['Admin tokens', 'Audit log'], /^(Details .*|New key|Connect a client|Rotate desk|Revoke (desk|<img.*))$/, ['My keys', 'API keys', 'Members', 'Usage']],
+        [await withToken('viewer'), ['My keys', 'Admin tokens'], /^(Details .*|Export CSV)$/, ['Members', 'Audit log']],
     ]) {
         await be(who, 'overview');
         const titles = await pageTitles(page);
-        assert.deepEqual(['My keys', 'Members', 'Access', 'Audit log'].filter((title) => !titles.includes(title)), absent);
+        assert.deepEqual(['My keys', 'Members', 'Admin tokens', 'Audit log'].filter((title) => !titles.includes(title)), absent);
         for (const title of only ?? titles) {
             await visit(page, title);
             const actions = await page.locator('main :is(button:not(.sort), a[download])').evaluateAll((all) => all.map((one) => one.ariaLabel ?? one.textContent));
@@ -301,7 +301,7 @@ test('F33_no_page_offers_or_asks_what_its_role_is_refused', async () => {
     ]) {
         await be(who, `members${query}`);
         assert.deepEqual(await editable(), names);
-        await visit(page, 'Access');
+        await visit(page, 'Admin tokens');
         assert.equal(await page.getByRole('button', { name: 'New token' }).count(), makesTokens);
         await shows(`By ${owner.email}`);
     }

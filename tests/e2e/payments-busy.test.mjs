@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after, afterEach } from 'node:test';
 import { toFile } from 'openai';
-import { DESKTOP, assertAccessible, launchBrowser, visit } from './lib/dashboard.mjs';
+import { DESKTOP, assertAccessible, launchBrowser, titled, visit } from './lib/dashboard.mjs';
 import { DAY, DOLLAR, MINUTE, startShop } from './lib/payments.mjs';
 import { Port } from './lib/port.mjs';
 import { CARDS } from './lib/stripe.mjs';
@@ -78,8 +78,10 @@ const gauge = (name, isRight) => until(name, async () => {
 async function look(payer, name, pages) {
     const page = await browser.newPage({ viewport: DESKTOP });
     await page.goto((await cluster.ctl('web')).link);
+    await page.getByRole('link', { name: 'All organisations' }).click();
+    await titled(page, 'Organisations');
     await page.getByRole('link', { name: payer.name, exact: true }).click();
-    await page.locator('nav a').first().waitFor();
+    await titled(page, 'Overview');
     for (const [title, texts] of Object.entries(pages)) {
         await visit(page, title);
         await Promise.all(texts.map((text) => page.getByText(text).first().waitFor()));

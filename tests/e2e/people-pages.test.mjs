@@ -108,7 +108,7 @@ test('F35_the_walk: sign up, invite, accept, make a key, call, hit the personal 
     await submit(dialog(owner), { 'E-mail address': 'max@example.com' }, 'Send invitation');
     const member = await accept(await mailed('max@example.com', 'invite'));
     await titled(member, 'My keys');
-    assert.deepEqual((await pageTitles(member)).filter((title) => ['Access', 'Settings', 'Audit log'].includes(title)), []);
+    assert.deepEqual((await pageTitles(member)).filter((title) => ['Admin tokens', 'Settings', 'Audit log'].includes(title)), []);
     await press(member, 'New key');
     await submit(dialog(member), { Name: 'laptop' }, 'Create key');
     const key = await dialog(member).locator('.secret code').first().textContent();
@@ -298,7 +298,7 @@ test('F34_without_mail_and_passwords_the_pages_say_whom_to_ask', async (t) => {
     await shows(page, 'You have no way to sign in again');
     await look(page, 'account-plain');
     wait(16);
-    await visit(page, 'Access');
+    await visit(page, 'Admin tokens');
     await press(page, 'New token');
     await submit(dialog(page), { 'For whom': 'ci' }, 'Create token');
     const command = await dialog(page, 'Sign in again').locator('code').textContent();

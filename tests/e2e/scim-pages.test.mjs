@@ -29,7 +29,7 @@ test('an owner makes and revokes a SCIM token, and sees whom it manages', async 
         }
     };
 
-    await open('access', 'Access');
+    await open('access', 'Admin tokens');
     await press('New SCIM token');
     await dialog.getByLabel('Identity provider').fill('Okta');
     await press('Create token', dialog);
@@ -54,7 +54,7 @@ test('an owner makes and revokes a SCIM token, and sees whom it manages', async 
     assert.match(await row('leo@').first().innerText(), /Changed by SCIM.*deactivated.*Okta/s);
     await look('audit');
 
-    await open('access', 'Access');
+    await open('access', 'Admin tokens');
     assert.match(await row('Okta').innerText(), /SCIM.*Active.*Never/s);
     await press('Revoke', row('Okta'));
     await press('Revoke token', dialog);

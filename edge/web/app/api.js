@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The admin API. The session is a cookie that no script can read.
-import { capital } from './format.js';
+import { sentence } from './format.js';
 import { queryString, route } from './route.js';
 
 /** @import { Answer, Noun, Path, Row } from '../answers.ts' */
@@ -8,13 +8,14 @@ import { queryString, route } from './route.js';
 const TIMEOUT_MS = 15_000;
 const SLOW_TIMEOUT_MS = 120_000;
 // An import is up to 1,000 commands, one after the other. A password waits in a queue, and is hashed at a low priority.
-const SLOW_PATHS = ['member/import', 'sign-in/password', 'account/password'];
+// A price change sends the whole catalogue, and a provider's key is checked at the provider.
+const SLOW_PATHS = ['member/import', 'sign-in/password', 'account/password', 'price/set', 'price/rollback', 'provider/add', 'provider/set', 'provider/apply'];
 const NOTICED_MAX = 2048; // limits and blocks; further ones are shown without notices
 
 export class ApiError extends Error {
     /** status 0: no answer came. code: as the API names it, such as 'NOT_FRESH'. */
     constructor(status, message, code) {
-        super(capital(message).replace(/\.?$/, '.'));
+        super(sentence(message));
         this.status = status;
         this.code = code;
         this.isRefusal = status >= 400 && status < 500 && status !== 429; // the same request would fail again
@@ -51,10 +52,26 @@ async function request(address, options, ifSilent) {
 /** @type {<P extends Path>(path: P, query?: object) => Promise<Answer<P>>} */
 export const get = (path, query) => request(url(path, query), {}, 'Holdfast does not answer.');
 
+const SILENT_CHANGE = 'Holdfast did not answer. Check whether the change was made before you try again.';
+
+/** @type {(body: object, token?: string) => RequestInit} */
+const posting = (body, token) => ({
+    method: 'POST', headers: { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) }, body: JSON.stringify(body),
+});
+
 /** @type {<P extends Path>(path: P, body?: object, query?: object) => Promise<Answer<P>>} */
-export const postOnce = (path, body = {}, query = {}) => request(url(path, query),
-    { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) },
-    'Holdfast did not answer. Check whether the change was made before you try again.');
+export const postOnce = (path, body = {}, query = {}) => request(url(path, query), posting(body), SILENT_CHANGE);
+
+/** The token counts in place of the session. @type {<P extends Path>(path: P, body: object, token: string) => Promise<Answer<P>>} */
+export const postWithToken = (path, body, token) => request(url(path, NO_ORG), posting(body, token), SILENT_CHANGE);
+
+/** Sends a chat completion. A refusal is returned like an answer, because it has headers, too. @param {object} body @param {string} key */
+export async function tryCall(body, key) {
+    const response = await fetch(url('try', NO_ORG), posting(body, key)).catch(() => {
+        throw new ApiError(0, 'Holdfast did not answer. The page Calls shows whether the call was charged.');
+    });
+    return { status: response.status, headers: response.headers, answer: await response.json().catch(() => null) };
+}
 
 /**
  * A change that needs a fresh session is sent again after the person has signed in again.

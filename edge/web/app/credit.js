@@ -19,14 +19,15 @@ export const leftToSpend = (org) => (isUnlimited(org) ? 'Unlimited' : money(left
 /** @param {Org} org */
 export function balanceFigure(org) {
     const held = org.held_nanos > 0 && [money(org.held_nanos), ` on hold for ${plural(org.open_holds, 'call')}`];
+    const aside = org.set_aside_nanos > 0 && h('div', money(org.set_aside_nanos), ' set aside for child keys');
     if (isUnlimited(org)) {
-        return figure('Spent in all', money(org.usage_nanos + org.fees_nanos), held || 'Since the first call');
+        return figure('Spent in all', money(org.usage_nanos + org.fees_nanos), [held || 'Since the first call', aside]);
     }
     if (org.credit_line_nanos > 0 || org.drawn_nanos > 0) {
-        return figure('Left to spend', money(leftNanos(org)), [money(org.drawn_nanos), ' owed on a line of ', money(org.credit_line_nanos)]);
+        return figure('Left to spend', money(leftNanos(org)), [money(org.drawn_nanos), ' owed on a line of ', money(org.credit_line_nanos), aside]);
     }
     const debt = org.debt_nanos > 0 && ['After a debt of ', money(org.debt_nanos), '. Calls hold ', money(org.held_nanos)];
-    return figure('Balance', money(org.balance_nanos - org.debt_nanos), debt || held || 'Left to spend');
+    return figure('Balance', money(org.balance_nanos - org.debt_nanos), [debt || held || 'Left to spend', aside]);
 }
 
 /**

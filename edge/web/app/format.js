@@ -15,6 +15,7 @@ export const roughly = numbers({ notation: 'compact', maximumFractionDigits: 1 }
 export const percent = (share) => (share > 0 && share < 0.01 ? '<1%' : `${Math.round(share * 100)}%`);
 export const plural = (n, word) => `${count(n)} ${word}${n === 1 ? '' : 's'}`;
 export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+export const sentence = (text) => capital(text).replace(/\.?$/, '.');
 export const duration = (ms) => (ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`);
 export const sum = (rows, value) => rows.reduce((total, row) => total + value(row), 0);
 
@@ -44,7 +45,7 @@ export const second = times({ ...DAY, ...CLOCK, second: '2-digit' });
 
 export const SCOPES = {
     org: 'Whole organisation', team: 'Team', key: 'Key', member: 'Member', customer: 'Customer', user: 'User', agent: 'Agent',
-    session: 'Session', env: 'Environment', model: 'Model',
+    session: 'Session', env: 'Environment', model: 'Model', provider: 'Provider',
 };
 
 /** Whom a budget, limit or guardrail is for: "Team Research", "Each customer". */
@@ -57,6 +58,9 @@ export function whose({ scope, name, email }) {
 
 /** A name for a command line, if no shell can misread it; else the number or id. */
 export const word = (name, id) => (/^[a-z][\w.@+-]*$/i.test(name ?? '') ? name : id);
+
+/** A paid tool is charged like a model, but has no price in the catalogue. */
+export const isTool = (model) => model?.startsWith('tool:');
 
 export const keyName = (key) => key.label || `Key ${key.public}`;
 /** How a key's text begins. That of a key from LiteLLM is not known. @param {{public: string}} key */

@@ -10,11 +10,13 @@ import { proofPage } from './pages/proof.js';
 import { joinPage, signInPage } from './pages/sign-in.js';
 import { signUpPage } from './pages/sign-up.js';
 import { ssoPage } from './pages/sso.js';
+import { forgetTrial } from './pages/try.js';
 import { aRole, canOf, rightsOf } from './rights.js';
 import { route } from './route.js';
-import { ACCOUNT, INVOICE, PAGES, alone, closeMenu, mayOpen, shell } from './shell.js';
+import { ACCOUNT, INVOICE, PAGES, PROVIDERS, TRY, alone, closeMenu, mayOpen, shell } from './shell.js';
 import { signInAgain } from './ui/again.js';
 import { update } from './ui/dom.js';
+import { forgetEditToken } from './ui/edit-token.js';
 import { closeForbidden, toast } from './ui/form.js';
 import { banner, button, heading } from './ui/parts.js';
 import { sheet } from './ui/ways.js';
@@ -33,14 +35,25 @@ let latest = 0; // of several loads under way, only the latest may show its resu
 let timer;
 
 function pageFor(me, name) {
-    const page = [...PAGES, ACCOUNT, INVOICE].find((one) => one.name === name) ?? UNKNOWN;
+    const page = [...PAGES, ACCOUNT, INVOICE, TRY].find((one) => one.name === name) ?? UNKNOWN;
     return mayOpen(me, page) ? page : FORBIDDEN;
 }
 
-/** Who can make keys but manages nothing has come for a key. */
-function goHome(me) {
-    if (location.hash.length <= '#/'.length && canOf(me)('keys') && !canOf(me)('manage')) {
-        history.replaceState(null, '', '#/my-keys');
+/** The operator of one organisation has nothing to choose. Who can make keys but manages nothing has come for a key. */
+async function homeOf(me) {
+    if (me.role === 'operator') {
+        const { orgs, next } = await get('org/list', NO_ORG);
+        const living = orgs.filter((org) => !org.deleted);
+        return living.length === 1 && !next ? `#/overview?org=${living[0].org}` : '#/overview';
+    }
+    return canOf(me)('keys') && !canOf(me)('manage') && '#/my-keys';
+}
+
+async function goHome(me) {
+    const namesNoPage = () => location.hash.length <= '#/'.length;
+    const home = namesNoPage() && await homeOf(me);
+    if (home && namesNoPage()) {
+        history.replaceState(null, '', home);
     }
 }
 
@@ -50,11 +63,11 @@ async function load(view) {
     if (me.role !== view.me?.role) {
         view.content = undefined; // its actions were those of the other role
     }
-    goHome(me);
+    await goHome(me);
     Object.assign(view, { me, hash: location.hash });
     const { page, query } = route();
     if (me.role === 'operator' && !query.org) {
-        Object.assign(view, { page: ORGS, org: null });
+        Object.assign(view, { page: page === PROVIDERS.name ? PROVIDERS : ORGS, org: null });
     } else {
         view.page = pageFor(me, page);
         const org = await get('org/show');
@@ -69,7 +82,7 @@ async function load(view) {
 
 function tellNewRole(before, me) {
     if (before && (before.org !== me.org || before.member !== me.member)) { // somebody else has signed in, in another tab
-        closeDialog();
+        forgetPerson();
     } else if (before && before.role !== me.role) {
         const lost = rightsOf(before).filter((right) => !canOf(me)(right));
         closeForbidden(lost);
@@ -94,8 +107,14 @@ function draw(view, error) {
 
 const closeDialog = () => document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
 
-async function drawSignedOut(page, mine) {
+function forgetPerson() {
     closeDialog();
+    forgetEditToken();
+    forgetTrial();
+}
+
+async function drawSignedOut(page, mine) {
+    forgetPerson();
     shown = {};
     const content = await page.catch((error) => sheet('This page did not load', error.message, button('Try again', show)));
     if (mine === latest) {

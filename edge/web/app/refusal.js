@@ -30,6 +30,8 @@ function owner({ refusal: { scope, name, subject, shared }, email }) {
 /** @param {Refusal} refusal */
 const budgetName = ({ label, budget }) => (label ? `“${label}”` : `#${budget}`);
 /** @param {Refusal} refusal */
+const childName = ({ label }) => (label ? `Child key “${label}”` : 'A child key');
+/** @param {Refusal} refusal */
 const windowOf = ({ window }) => (window === 'absolute' ? 'in total' : window);
 /** @param {Call} call @param {number} n */
 const counted = ({ reason }, n) => plural(n, ['limit_tokens', 'request_exceeds_limit'].includes(reason) ? 'token' : 'call');
@@ -60,6 +62,15 @@ const KINDS = {
             ...heldAndNeeded(refusal),
         ],
     },
+    child: {
+        line: (call, refusal) => childName(refusal),
+        facts: (call, refusal) => [
+            ['Budget', h('a', { href: link('keys', { tree: refusal.subject }) }, childName(refusal))],
+            ['Limit', exactDollars(refusal.limit_nanos)],
+            ['Spent', exactDollars(refusal.spent_nanos)],
+            ...heldAndNeeded(refusal),
+        ],
+    },
     limit: {
         line: (call) => `${owner(call)}, ${rateOf(call)}`,
         facts: (call, refusal) => [
@@ -79,12 +90,15 @@ const KINDS = {
     },
 };
 
+/** A child key's budget has no number. @param {Call} call */
+const kindOf = ({ refusal }) => (refusal?.kind === 'budget' && !refusal.budget ? KINDS.child : KINDS[refusal?.kind ?? '']);
+
 /** Which budget, limit or rule it was, in a few words. @param {Call} call */
-export const refusedBy = (call) => KINDS[call.refusal?.kind ?? '']?.line(call, call.refusal);
+export const refusedBy = (call) => kindOf(call)?.line(call, call.refusal);
 
 /** Pairs of title and value; a value may be empty. @param {Call} call */
 export function refusalFacts(call) {
-    const kind = KINDS[call.refusal?.kind ?? ''];
+    const kind = kindOf(call);
     return kind
         ? [...kind.facts(call, call.refusal), ['Counted together', call.refused > 1 && `${count(call.refused)} such calls within a second. The figures are those of the first.`]]
         : [['Why', call.why]];

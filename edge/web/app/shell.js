@@ -17,9 +17,11 @@ import { membersPage } from './pages/members.js';
 import { modelsPage } from './pages/models.js';
 import { myKeysPage } from './pages/my-keys.js';
 import { overviewPage, pausedBanner } from './pages/overview.js';
+import { providersPage } from './pages/providers.js';
 import { settingsPage } from './pages/settings.js';
 import { invoicePage } from './pages/statements.js';
 import { teamsPage } from './pages/teams.js';
+import { tryPage } from './pages/try.js';
 import { usagePage } from './pages/usage.js';
 import { canOf } from './rights.js';
 import { link } from './route.js';
@@ -28,6 +30,9 @@ import { icon } from './ui/icons.js';
 import { withNameFilters } from './ui/names.js';
 import { button } from './ui/parts.js';
 import { leave } from './ui/ways.js';
+
+/** It is about the whole installation, so it needs no organisation. */
+export const PROVIDERS = { name: 'providers', title: 'Providers', render: providersPage };
 
 /** In the order of the menu. A page with a `group` begins one. needs: the rights without which it is absent. */
 export const PAGES = [
@@ -43,8 +48,9 @@ export const PAGES = [
     { name: 'keys', title: 'API keys', render: keysPage },
     { name: 'limits', title: 'Rate limits', render: limitsPage },
     { name: 'guardrails', title: 'Guardrails', render: guardrailsPage },
+    PROVIDERS,
     { name: 'members', title: 'Members', render: membersPage },
-    { name: 'access', title: 'Access', render: accessPage, needs: ['access'] },
+    { name: 'access', title: 'Admin tokens', render: accessPage, needs: ['access'] },
     { name: 'settings', title: 'Settings', render: settingsPage, needs: ['access'] },
     { name: 'alerts', title: 'Alerts', render: alertsPage, group: 'History' },
     { name: 'audit', title: 'Audit log', render: auditPage, needs: ['audit'] },
@@ -52,8 +58,9 @@ export const PAGES = [
 
 export const ACCOUNT = { name: 'account', title: 'Account', render: accountPage, needs: ['account'] };
 export const INVOICE = { name: 'invoice', title: 'Invoice', render: invoicePage, needs: ['access'] };
+export const TRY = { name: 'try', title: 'Try a call', render: tryPage, needs: ['keys'] };
 
-export const mayOpen = (me, page) => canOf(me)(...page.needs ?? []);
+export const mayOpen = (me, page) => (page === PROVIDERS ? Boolean(me.sees_providers) : canOf(me)(...page.needs ?? []));
 
 let menuOpen = false; // on narrow screens
 
@@ -89,11 +96,11 @@ export const shell = ({ me, org, page, notice, content }, problem) => h('div.she
     h('header.side', h('div',
         button('Skip to the page', () => document.querySelector('h1')?.focus(), 'skip'),
         brand(org?.title, h('button.button', { 'aria-expanded': String(menuOpen), onclick: toggleMenu }, icon('menu'), 'Menu')),
-        h('nav', org && menu(PAGES.filter((one) => mayOpen(me, one)), page)),
+        h('nav', menu(PAGES.filter((one) => (org || one === PROVIDERS) && mayOpen(me, one)), page)),
         h('div.account',
             person(me),
             mayOpen(me, ACCOUNT) && h('a', { href: link('account'), 'aria-current': page === ACCOUNT && 'page' }, 'Account'),
-            me.role === 'operator' && h('a', { href: '#/' }, 'All organisations'),
+            me.role === 'operator' && h('a', { href: '#/overview' }, 'All organisations'),
             h('button.plain', { onclick: signOut }, 'Sign out')))),
     h('main',
         h('div.notices', problem, notice, org?.paused && pausedBanner(org, canOf(me)('manage'))),

@@ -50,7 +50,7 @@ const status = (token) => (token.stopped
 
 // A token's session has a label. It cannot make another token.
 export const accessPage = async ({ me, can }) => [
-    heading('Access', 'Admin tokens: for scripts that use the admin API, and for people without an account.',
+    heading('Admin tokens', 'For scripts that use the admin API, and for people without an account.',
         can('own') && button('New SCIM token', () => createForScim()), !me.label && addButton('New token', () => create(me))),
     card({}, table([
         ['For whom', (token) => named(token.label), '', (token) => token.label],

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Alerts about spending, and who receives them.
 import { get, post } from '../api.js';
-import { dollars, minute, money, whose, zone } from '../format.js';
+import { dollars, minute, money, sentence, whose, zone } from '../format.js';
 import { link } from '../route.js';
 import { ask, askWhy, choiceField, moneyField, onlyIf, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
 import { h } from '../ui/dom.js';
 import { doneWithNotice, secondName, sentences } from '../ui/names.js';
-import { addButton, badge, banner, button, card, empty, heading, named, pager, rowActions, table } from '../ui/parts.js';
+import { addButton, badge, banner, button, card, empty, heading, named, pager, rowActions, setting, table } from '../ui/parts.js';
 import { PER, budgetName } from './budgets.js';
 
 const KINDS = { email: 'E-mail', slack: 'Slack', teams: 'Microsoft Teams', webhook: 'Webhook' };
@@ -70,6 +70,18 @@ const setLowBalance = (org) => ask({
     done: 'Alert saved.',
 });
 
+const switchMails = (on) => ask({
+    title: on ? 'Mail members about their budgets?' : 'Stop these mails?',
+    about: on && 'This needs a mail server, which the operator sets up.',
+    submit: on ? 'Send the mails' : 'Stop the mails',
+    send: () => post('settings/set', { budget_mails: on }),
+    done: doneWithNotice('Saved.'),
+});
+
+const mailsCard = ({ budget_mails: on }, maySwitch) => card({}, setting('Mails to members', on ? 'On' : 'Off',
+    'Each member gets a mail at 80% of their own budget, and one when it refuses a call.',
+    maySwitch && button(on ? 'Switch off' : 'Switch on', () => switchMails(!on))));
+
 function budgetEvent({ refused, percent, forecast_nanos: forecast }) {
     if (forecast) {
         return badge(`On pace for ${dollars(forecast)}`, 'warn');
@@ -92,6 +104,13 @@ const withNote = (event, note) => h('div', event, note && h('div.note.failure', 
 const DESCRIBE = {
     budget: ofBudget,
     forecast: ofBudget,
+    own_budget: (alert) => ({ ...ofBudget(alert), event: withNote(budgetEvent(alert), 'Mailed only to the member.') }),
+    provider_failing: (alert) => ({
+        about: named(`Provider ${alert.name}`),
+        event: withNote(badge('Failing', 'bad'), alert.label && sentence(alert.label)),
+        amount: [],
+    }),
+    provider_healthy: (alert) => ({ about: named(`Provider ${alert.name}`), event: badge('Healthy again', 'good'), amount: [] }),
     low_balance: (alert) => ({
         about: named('Balance'),
         event: badge(`Below ${dollars(alert.limit_nanos)}`, 'bad'),
@@ -129,8 +148,9 @@ const DESCRIBE = {
     }),
 };
 
-export async function alertsPage({ org, query, mayChange }) {
-    const [{ alerts, next }, recipients] = await Promise.all([get('alert/list', { after: query.after }), get('channel/list')]);
+export async function alertsPage({ org, query, can, mayChange }) {
+    const [{ alerts, next }, recipients, settings] = await Promise.all([
+        get('alert/list', { after: query.after }), get('channel/list'), get('settings/show').catch(() => null)]); // below level 5 there are no settings
     const rows = alerts.filter(({ kind }) => Object.hasOwn(DESCRIBE, kind))
         .map((alert) => ({ time: alert.time, ...DESCRIBE[alert.kind](alert) }));
     const aboutPayments = alerts.some(({ kind }) => ['payment_failed', 'topup_capped', 'topup_stuck', 'taken_back'].includes(kind));
@@ -149,6 +169,7 @@ export async function alertsPage({ org, query, mayChange }) {
                 Delete: () => remove(channel),
             }), 'buttons'],
         ], recipients.channels, { ifEmpty: empty('Alerts appear only on this page', 'Add an e-mail address, Slack, Teams or a webhook to be told at once.') })),
+        settings && mailsCard(settings, can('access')),
         card({ title: 'Last 90 days' }, table([
             ['About', (row) => row.about],
             ['What happened', (row) => row.event],

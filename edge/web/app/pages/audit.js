@@ -11,7 +11,7 @@ const NOUNS = { org: 'organisation', channel: 'alert recipient', limit: 'rate li
 const VERBS = { put: 'saved', set: 'changed', make: 'created', bind: 'applied or removed' };
 const ACTIONS = {
     deposit: 'Money added', grant: 'Credit granted', refund: 'Money refunded', adjust: 'Charge corrected',
-    rebate: 'Overcharge given back',
+    rebate: 'Overcharge given back', child_end: 'Child key revoked',
     chargeback: 'Payment taken back', org_pause: 'All calls paused', org_resume: 'Calls resumed',
     session_start: 'Signed in', session_end: 'Signed out', org_open: 'Opened by the operator',
     invite_make: 'Person invited', invite_revoke: 'Invitation revoked', invite_accept: 'Invitation accepted',
@@ -25,6 +25,7 @@ const WORDS = {
     org: 'whole organisation', env: 'environment', pii: 'personal data', hard_block: 'refuses calls', auto_downgrade: 'cheaper model',
     by: 'with', sso: 'single sign-on', sso_only: 'single sign-on only', link_shown: 'the link was shown', no_password: 'password removed',
     invite_days: 'days of an invitation', key_days: 'days of keys without sign-in', ended: 'session',
+    children: 'child keys a day',
 };
 const METHODS = {
     mail: 'a mailed link', operator: 'the operator’s link', password: 'a password', sso: 'single sign-on', invitation: 'an invitation',

@@ -24,7 +24,8 @@ const NAMES_SHOWN = 5;
 
 const isForEach = (budget) => budget.name === '*';
 export const limitOf = (budget) => (budget.limit === null ? Infinity : budget.limit_nanos + budget.raised_nanos);
-const shareOf = (budget) => (limitOf(budget) === 0 ? 1 : (budget.spent_nanos + budget.held_nanos) / limitOf(budget));
+const takenOf = (budget) => budget.spent_nanos + budget.held_nanos + (budget.set_aside_nanos ?? 0);
+const shareOf = (budget) => (limitOf(budget) === 0 ? 1 : takenOf(budget) / limitOf(budget));
 const modelsText = (budget) => (budget.models?.length > 0 ? budget.models.join(', ') : '');
 export const modelsNote = (budget) => Boolean(modelsText(budget)) && h('div', `Only ${modelsText(budget)}`);
 export const budgetName = (budget) => budget.label || [whose(budget), modelsText(budget)].filter(Boolean).join(': ');
@@ -44,7 +45,7 @@ function idleText(budget) {
     return isForEach(budget) || budget.names?.[0].used === false ? 'No call has matched' : 'No call counted yet';
 }
 
-const isIdle = (budget) => (isForEach(budget) ? budget.matched === false : budget.spent_nanos + budget.held_nanos === 0);
+const isIdle = (budget) => (isForEach(budget) ? budget.matched === false : takenOf(budget) === 0);
 
 function stateOf(budget) {
     if (shareOf(budget) >= 1 && !(isIdle(budget) && budget.names)) {
@@ -71,7 +72,8 @@ export function amounts(budget) {
     }
     return h('div', bar(shareOf(budget), stateOf(budget).tone, budget.forecast_nanos / limitOf(budget)), h('div.spread.note',
         h('span', money(budget.spent_nanos), ' of ', money(limitOf(budget)), ` ${THIS[budget.window]}`,
-            budget.held_nanos > 0 && [', ', money(budget.held_nanos), ' on hold']),
+            budget.held_nanos > 0 && [', ', money(budget.held_nanos), ' on hold'],
+            budget.set_aside_nanos > 0 && h('div', money(budget.set_aside_nanos), ' set aside')),
         h('span', percent(shareOf(budget)))), !isIdle(budget) && forecastNote(budget));
 }
 
@@ -98,6 +100,7 @@ const budgetFields = (budget, second) => [
         value: modelsText(budget), placeholder: 'All', hint: 'Names with commas between them. * stands for any text, as in claude-opus-*.',
     }),
     choiceField('mode', 'When it runs out', MODES, { value: budget.mode }),
+    onlyIf(({ scope = budget.scope }) => scope === 'provider', h('p.muted', 'A call that this budget refuses goes to the model’s next provider, if it has one.')),
     onlyIf(({ mode }) => mode === 'auto_downgrade' || mode === 'throttle', sideBySide(
         moneyField('soft_limit', 'Begin at', {
             required: budget.mode !== 'auto_downgrade' || budget.soft_limit_nanos > 0, // such a budget may have none

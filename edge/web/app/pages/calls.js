@@ -1,37 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 // Single calls, the newest first, and the search for one.
 import { get, getPages, onStatus } from '../api.js';
-import { capital, count, duration, exactDollars, fineDollars, money, second, zone } from '../format.js';
+import { causeOf, earlierTries, hasFailed, triesList } from '../failure.js';
+import { capital, count, duration, exactDollars, fineDollars, money, second, sum, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { reasonOf, refusalFacts, refusedBy } from '../refusal.js';
 import { DIMENSIONS, csvButton, filterChips, filtersOf, gapBanner, nameOf } from '../report.js';
 import { linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { tell } from '../ui/form.js';
-import { badge, banner, card, empty, facts, heading, named, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
+import { badge, banner, card, empty, facts, heading, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
 
-const SHOW = { '': 'All calls', settled: 'Charged', refused: 'Refused', released: 'Not charged' };
+const SHOW = { '': 'All calls', settled: 'Charged', refused: 'Refused', failed: 'Failed or refused', released: 'Not charged' };
 const EVENTS = {
     settled: ['Charged', 'good'], released: ['Not charged', ''], refused: ['Refused', 'bad'],
     assumed: ['Charged without a report', 'warn'], corrected: ['Corrected', ''], adjusted: ['Credited back', ''],
 };
+const ROWS_AT_FIRST = 50;
+const CAUSES_SHOWN = 6;
 const PASTED_MAX = 160; // characters that surely fit into a parameter
 const NO_ID = 'Paste the x-holdfast-hold or the receipt of an answer, or the request id of an error, or the whole error. '
     + 'A provider’s ids, such as req_… or chatcmpl-…, are not kept.';
 const ID = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|ledger_index\D{1,5}\d+|\d+:\d+:[0-9a-f]{64}/i;
 
+const verdictOf = (call) => (hasFailed(call) ? ['Failed', 'bad'] : EVENTS[call.event]);
+
 function remark(call) {
+    if (hasFailed(call)) {
+        return causeOf(call.reason, call.status);
+    }
     if (call.reason) {
         return reasonOf(call) + (call.refused > 1 ? ` (${count(call.refused)}×)` : '');
     }
     return call.status >= 400 ? `Error ${call.status}` : call.estimated && 'Estimated';
 }
 
-const result = (call) => [EVENTS[call.event][0], remark(call)].filter(Boolean).join(': ');
+const result = (call) => [verdictOf(call)[0], remark(call)].filter(Boolean).join(': ');
 const timeOf = (call) => `${second(call.time)} ${zone()}`;
 
 const factsOf = (call) => [
-    ...refusalFacts(call),
+    ...call.tries?.length > 0 ? [['Tries', triesList(call)]] : refusalFacts(call),
     ['Charged', call.event !== 'refused' && exactDollars(call.spent_nanos)],
     ['Of that, fee', call.fee_nanos && exactDollars(call.fee_nanos)],
     ...Object.entries(DIMENSIONS).map(([name, title]) => [title, call[name] && nameOf(call, name)]),
@@ -64,13 +72,45 @@ async function found(pasted) {
     ];
 }
 
+/** A long name is cut, never broken. */
+const oneLine = (text) => (text ? h('span.one-line', { title: text }, text) : null);
+
+const resultCell = (call) => h('div.verdict', badge(...verdictOf(call)),
+    [remark(call), call.refusal && refusedBy(call), earlierTries(call)].filter(Boolean).map((text) => h('span.note', text)));
+
+/** A column of names is left out if no call has one. */
+function columnsFor(calls) {
+    const names = Object.entries({
+        Key: (call) => nameOf(call, 'key'), Member: (call) => call.email, Customer: (call) => call.customer,
+        Model: (call) => call.model, Provider: (call) => call.provider,
+    }).filter(([, of]) => calls.some(of));
+    return [
+        [`Time (${zone()})`, (call) => second(call.time), 'when', (call) => Date.parse(call.time)],
+        ...names.map(([title, of]) => [title, (call) => oneLine(of(call)), '', (call) => of(call) ?? '']),
+        ['Result', resultCell, 'wide'],
+        ['Took', (call) => call.took_ms > 0 && duration(call.took_ms), 'number', (call) => call.took_ms ?? 0],
+        ['Tokens', (call) => count(call.input_tokens + call.output_tokens), 'number', (call) => call.input_tokens + call.output_tokens],
+        ['Cost', (call) => money(call.spent_nanos, fineDollars), 'number', (call) => call.spent_nanos],
+        ['Actions', (call) => rowActions(second(call.time), { Details: () => details(call) }), 'buttons'],
+    ];
+}
+
+/** Counts the failed and refused calls by their cause. One row can stand for several refusals. */
+function causesCard(calls, areAll) {
+    const titleOf = (call) => (hasFailed(call) ? [call.provider, remark(call)].filter(Boolean).join(': ') : reasonOf(call));
+    const causes = [...Map.groupBy(calls.filter((call) => hasFailed(call) || call.event === 'refused'), titleOf)]
+        .map(([title, rows]) => ({ title, n: sum(rows, (call) => call.refused || 1) })).sort((a, b) => b.n - a.n);
+    return causes.length > 0 && card({ title: 'Most frequent causes', about: !areAll && 'Among the calls of this page.' },
+        h('ul.list.causes', causes.slice(0, CAUSES_SHOWN).map(({ title, n }) => h('li', h('strong', `${count(n)}×`), ` ${title}`))));
+}
+
 export async function callsPage({ org, query, can }) {
     const head = (...actions) => heading('Calls', 'Each call and its cost. Prompts and answers are not stored.', idBox(), actions);
     if (query.find?.trim()) {
         return [head(h('a.button', { href: linkHere({ find: undefined }) }, 'Show all calls')), await found(query.find)];
     }
     const period = periodOf(org);
-    const filters = { ...filtersOf(query), event: query.event };
+    const filters = { ...filtersOf(query), ...(query.event === 'failed' ? { failed: true } : { event: query.event }) };
     const [{ calls, next }, chips, gaps] = await Promise.all([
         get('calls', { ...period.range, ...filters, partial: true, after: query.after }), filterChips(filtersOf(query)), gapBanner(period, { sums: false })]);
     return [
@@ -78,15 +118,9 @@ export async function callsPage({ org, query, can }) {
             h('a.button', { href: linkHere({ frozen: query.frozen ? undefined : 'yes' }) }, query.frozen ? 'Show new calls' : 'Freeze the list')),
         gaps,
         h('div.actions', chips),
-        card({}, table([
-            [`Time (${zone()})`, (call) => second(call.time), 'when', (call) => Date.parse(call.time)],
-            ['Key', (call) => named(nameOf(call, 'key'), call.email || call.team), '', (call) => nameOf(call, 'key')],
-            ['Customer', (call) => call.customer || null, '', (call) => call.customer],
-            ['Model', (call) => call.model || null, '', (call) => call.model],
-            ['Result', (call) => [badge(...EVENTS[call.event]), h(call.reason ? 'div.note.failure' : 'div.note', remark(call), call.refusal && h('div', refusedBy(call)))]],
-            ['Tokens', (call) => count(call.input_tokens + call.output_tokens), 'number', (call) => call.input_tokens + call.output_tokens],
-            ['Cost', (call) => money(call.spent_nanos, fineDollars), 'number', (call) => call.spent_nanos],
-            ['Actions', (call) => rowActions(second(call.time), { Details: () => details(call) }), 'buttons'],
-        ], calls, { ifEmpty: empty('No calls found', next ? 'There may be older ones.' : 'Try a longer period.') }), pager(next)),
+        query.event && causesCard(calls, !next && !query.after),
+        card({}, table(columnsFor(calls), calls, {
+            style: 'dense', atFirst: ROWS_AT_FIRST, ifEmpty: empty('No calls found', next ? 'There may be older ones.' : 'Try a longer period.'),
+        }), calls.length <= (Number(query.rows) || ROWS_AT_FIRST) && pager(next)),
     ];
 }

@@ -5,31 +5,42 @@ import { date, keyName, keyStart, minute, money, zone } from '../format.js';
 import { STOPS, memberLink } from '../people.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
-import { ask, askWhy, choiceField, moneyField, onlyIf, sideBySide, textField, typeToConfirm } from '../ui/form.js';
+import { ask, askWhy, checkField, choiceField, moneyField, onlyIf, sideBySide, textField, typeToConfirm } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
 import { doneWithNotice, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { showKey } from '../ui/new-key.js';
 import { addButton, badge, card, empty, heading, isFound, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
 import { teamChoices } from '../ui/subject.js';
 import { WINDOWS, budgetOf, meter } from './budgets.js';
+import { treeCard, treeLink } from './child-keys.js';
 
 export const EXPIRY = { never: 'Never', '7d': 'In 7 days', '30d': 'In 30 days', '90d': 'In 90 days', '365d': 'In a year' };
 const NOTICED_MAX = 256; // the latest keys are compared with the names of calls
 const OVERLAP = { '24h': 'In 24 hours', '1h': 'In 1 hour', '7d': 'In 7 days', '30d': 'In 30 days', '': 'At once' };
+
+const CHILDREN_A_DAY = 100_000; // as for a new key
 
 const settingsFields = (key, expiry) => [
     sideBySide(
         choiceField('expires', 'Expires', expiry),
         nameField('env', 'Environment', 'env', { value: key.env, placeholder: 'Optional, such as prod' })),
     nameField('models', 'Allowed models', 'model', { value: key.models?.join(', '), placeholder: 'All', hint: 'Names with commas between them.' }),
+    checkField('may_cut', 'Allow child keys and paid tools, which agents use. Turn this off for a key in a web page', key.children !== 0),
 ];
+
+function withChildren({ may_cut, ...rest }) {
+    if (may_cut === undefined) {
+        return rest;
+    }
+    return { ...rest, children: may_cut ? CHILDREN_A_DAY : 0 };
+}
 
 const kinds = (me) => ({ shared: 'Shared', ...(me.member && { mine: 'Personal: mine' }), member: 'Personal: a member’s' });
 
 /** Personal keys of several people may well have one name. */
-async function sendCreate({ kind, ...values }, second) {
+async function sendCreate({ kind, may_cut, ...values }, second) {
     await second.check(kind === 'shared' && values.label);
-    const request = { ...withModels(values), window: values.budget && values.window, personal: kind === 'mine' || undefined };
+    const request = { ...withModels(values), window: values.budget && values.window, personal: kind === 'mine' || undefined, children: may_cut ? undefined : 0 };
     return { ...await post('key/create', request), models: request.models };
 }
 
@@ -59,7 +70,7 @@ const edit = (key, second = secondName('key')) => ask({
         second.field,
     ],
     submit: 'Save',
-    send: (_, changes) => second.check(!key.member && changes.label).then(() => post('key/set', { ...withModels(changes), key: key.key })),
+    send: (_, changes) => second.check(!key.member && changes.label).then(() => post('key/set', { ...withModels(withChildren(changes)), key: key.key })),
     done: doneWithNotice('Key saved.'),
 });
 
@@ -82,7 +93,7 @@ const unblock = (key) => ask({
 
 const revoke = (key) => askWhy('key/revoke', { key: key.key }, {
     title: `Revoke “${keyName(key)}”?`,
-    about: 'Every application that uses this key stops working at once. This cannot be undone.',
+    about: 'Every application that uses this key stops working at once, and so do its child keys. This cannot be undone.',
     fields: typeToConfirm(keyName(key)),
     submit: 'Revoke key',
     done: 'Key revoked.',
@@ -110,7 +121,7 @@ function status(key, me) {
 }
 
 const title = (key) => named(h('a', { href: link('usage', { key: `#${key.key}` }) }, keyName(key)),
-    [h('code', keyStart(key)), key.models?.length > 0 && h('div', `Only ${key.models.join(', ')}`)]);
+    [h('code', keyStart(key)), key.models?.length > 0 && h('div', `Only ${key.models.join(', ')}`), treeLink(key)]);
 
 /** A stopped key gets no new secret, as that would not work either. */
 function actions(key, { me, can }) {
@@ -138,6 +149,7 @@ export async function keysPage(view) {
     const told = new Map((await numbered('key', withNames.map(({ key }) => key))).map((key) => [key.key, key]));
     return [
         heading('API keys', 'Applications call models with these keys.', searchBox('Find a key'), can('manage') && addButton('New key', () => create(me))),
+        await treeCard(keys, view),
         card({}, table([
             ['Key', (key) => [title(key), key.member > 0 && h('div.note.personal', 'Personal key of ', memberLink(key)), nameWarning(told.get(key.key))], '', keyName],
             ['Team', (key) => [key.team_name || muted('No team'), h('div.note', key.env)], '', (key) => key.team_name],

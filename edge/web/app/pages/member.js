@@ -7,6 +7,7 @@ import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { onlyText } from '../ui/model-list.js';
 import { addButton, button, card, empty, figure, heading, setting } from '../ui/parts.js';
+import { treeCard } from './child-keys.js';
 import { personalKeysTable } from './keys.js';
 import { budgetsOf, budgetsTable, giveBudget } from './member-budgets.js';
 import { detachSso, editMember, editModels, endSessions, eraseMember, removeMember, switchBlock } from './member-dialogs.js';
@@ -47,6 +48,7 @@ export async function memberPage(view) {
     return [
         heading(member.name || addressOf(member), [h('a', { href: link('members') }, 'All members'), Boolean(member.name) && ` · ${member.email}`],
             manages(me, member.role) && actions(me, member)),
+        await treeCard(keys, view),
         h('dl.figures',
             figure('Role', withoutRole(member) || ROLES[member.role ?? ''],
                 [member.joined && `Joined ${date(member.joined)}`, SCIM_NOTES[member.scim ?? '']].filter(Boolean).join(' · ')),

@@ -1,55 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// The price catalogue. A session may not change it, so the page shows the operator's command.
+// The price catalogue. Whoever runs the installation can change it here, and others see the command.
 import { NO_ORG, get, getAll } from '../api.js';
-import { count, money } from '../format.js';
+import { PIECES, UNITS, catalogue, dollarsOf, isUsual, usual } from '../catalogue.js';
+import { count, isTool, money } from '../format.js';
 import { link, linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { allows } from '../ui/model-list.js';
-import { badge, card, empty, heading, isFound, muted, named, searchBox, table } from '../ui/parts.js';
+import { badge, button, card, empty, heading, isFound, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
+import { setPrice, undoPrices } from './price-dialogs.js';
 
 /** @import { Me, Row, View } from '../../answers.ts' */
+/** @import { Point, Price } from '../catalogue.js' */
 /**
- * @typedef {Pick<Row<'price/list'>, 'model' | 'points'> & Partial<Row<'price/list'>>} Price
- * @typedef {Price['points'][number]} Point
  * @typedef {Price & {use?: Row<'usage'>, barred?: string}} Model Without points, the catalogue lacks the model. `barred` says whose list does.
  */
 
 const USE_DAYS = 30;
-/** @type {Record<string, string>} */
-const UNITS = {
-    input: 'Input', output: 'Output', cache_read: 'Cached input', cache_write: 'Cache write', cache_write_1h: 'Cache write for an hour',
-    audio_input: 'Sound input', audio_output: 'Sound output', audio_cache_read: 'Cached sound', image_input: 'Image input',
-    image_output: 'Image output', reasoning: 'Reasoning', character: 'A million characters',
-    request: 'One request', web_search: 'One web search', image: 'One image', second: 'One second',
-};
-const PIECES = ['request', 'web_search', 'image', 'second'];
-
-/** A version never changes, and has thousands of rows. So it is read once. */
-let known = { version: 0, prices: /** @type {Price[]} */ ([]) };
-
-async function catalogue() {
-    const { version } = await get('price/active', NO_ORG);
-    if (version !== known.version) {
-        known = { version, prices: await getAll('price/list', NO_ORG) };
-    }
-    return known;
-}
-
-/**
- * The exact price. That of a piece is a millionth of what the API says.
- * @param {Point} point
- */
-function dollarsOf({ unit, dollars_per_million: text }) {
-    const [whole, fraction] = text.split('.');
-    const digits = whole.padStart(7, '0');
-    return PIECES.includes(unit) ? `$${digits.slice(0, -6)}.${(digits.slice(-6) + fraction).replace(/(?<=..)0+$/, '')}` : `$${text}`;
-}
-
-/** @param {Point} point */
-const isUsual = (point) => point.class === 'standard' && point.above === 0;
-
-/** @param {Price} row @param {string} unit */
-const usual = (row, unit) => row.points.find((point) => isUsual(point) && point.unit === unit);
 
 /** @param {string} unit */
 const priceColumn = (unit) => [UNITS[unit], (/** @type {Model} */ row) => {
@@ -76,8 +42,8 @@ function commandFor(row) {
     return row.model.startsWith('-') ? `holdfastctl price set ${prices} -- ${name}` : `holdfastctl price set ${name} ${prices}`;
 }
 
-/** @param {Model} row */
-function details(row) {
+/** @param {Model} row @param {boolean} mayEdit */
+function details(row, mayEdit) {
     const limits = [row.max_input && `${count(row.max_input)} tokens of input`, row.max_output && `${count(row.max_output)} tokens of output`];
     const about = row.points.length === 0
         ? 'Its calls are refused, unless a route gives it the price of another model, or the organisation allows unpriced models.'
@@ -89,7 +55,7 @@ function details(row) {
             ['Size of the input', (/** @type {Point} */ point) => (point.above ? `above ${count(point.above)} tokens` : 'any')],
             ['Price', dollarsOf, 'number'],
         ], row.points),
-        h('div.card-foot', h('p', muted('The operator sets its price with '), h('code', commandFor(row)))));
+        h('div.card-foot', h('p', muted('The operator sets its price with '), h('code', commandFor(row))), mayEdit && button('Change its price', () => setPrice(row.model))));
 }
 
 /** The lists that bind the viewer's keys, each with the words for a model that it lacks. @param {Me} me */
@@ -103,12 +69,15 @@ async function listsOf({ model_lists: own }) {
     });
 }
 
+/** @param {Me} me */
+const takesEdits = (me) => me.sees_providers && get('provider/list', NO_ORG).then(({ editable }) => editable, () => false);
+
 /** @param {View} view */
 export async function modelsPage({ query, me }) {
-    const [{ version, prices }, uses, lists] =
-        await Promise.all([catalogue(), getAll('usage', { by: 'model', since: `${USE_DAYS}d`, partial: true }), listsOf(me)]);
+    const [{ version, prices }, uses, lists, mayEdit] =
+        await Promise.all([catalogue(), getAll('usage', { by: 'model', since: `${USE_DAYS}d`, partial: true }), listsOf(me), takesEdits(me)]);
     const byName = new Map(prices.map((price) => [price.model, price]));
-    const used = uses.filter((use) => use.model).sort((a, b) => b.spent_nanos - a.spent_nanos)
+    const used = uses.filter((use) => use.model && !isTool(use.model)).sort((a, b) => b.spent_nanos - a.spent_nanos)
         .map((use) => ({ model: use.model, points: [], ...byName.get(use.model), use }));
     const usedNames = new Set(used.map((row) => row.model));
     /** @type {Model[]} */
@@ -118,16 +87,22 @@ export async function modelsPage({ query, me }) {
     const chosen = rows.find((row) => row.model === query.model);
     return [
         heading('Models and prices', `Dollars per million tokens. The models that you have called in the last ${USE_DAYS} days come first.`,
-            searchBox('Find a model')),
-        chosen && details(chosen),
-        card({ title: version ? `Version ${version}` : 'No prices yet', about: version > 0 && `Models with a price: ${count(prices.length)}`, action: null }, table([
+            searchBox('Find a model'), mayEdit && button('Set price', () => setPrice(), 'primary')),
+        chosen && details(chosen, mayEdit),
+        card({
+            title: version ? `Version ${version}` : 'No prices yet',
+            about: version > 0 && `Models with a price: ${count(prices.length)}`,
+            action: mayEdit && version > 1 && button('Undo', undoPrices),
+        }, table([
             ['Model', nameCell, '', (/** @type {Model} */ row) => row.model],
             priceColumn('input'), priceColumn('cache_read'), priceColumn('output'),
             [`Spent in ${USE_DAYS} days`, (/** @type {Model} */ { model, use }) =>
                 (use ? h('a', { href: link('usage', { model, period: `${USE_DAYS}d` }) }, money(use.spent_nanos)) : muted('–')), 'number',
             (/** @type {Model} */ { use }) => use?.spent_nanos ?? 0],
+            ...mayEdit ? [['Actions', (/** @type {Model} */ { model }) => rowActions(model, { 'Set price': () => setPrice(model) }), 'buttons']] : [],
         ], rows.filter((row) => isFound(row.model)), {
-            ifEmpty: empty('No model found', ['The operator adds one with ', h('code', 'holdfastctl price set MODEL --input 0.15 --output 0.60'), '.']),
+            ifEmpty: empty('No model found', mayEdit ? '“Set price” adds one.'
+                : ['The operator adds one with ', h('code', 'holdfastctl price set MODEL --input 0.15 --output 0.60'), '.']),
         })),
     ];
 }

@@ -8,8 +8,10 @@ import { h } from '../ui/dom.js';
 import { ask, choiceField, sideBySide, textField } from '../ui/form.js';
 import { showClients, showKey } from '../ui/new-key.js';
 import { addButton, banner, button, card, empty, heading } from '../ui/parts.js';
+import { treeCard } from './child-keys.js';
 import { EXPIRY, personalKeysTable } from './keys.js';
 import { budgetsOf, budgetsTable } from './member-budgets.js';
+import { tryLink } from './try.js';
 
 /** @import { Answer, Me, View } from '../../answers.ts' */
 
@@ -30,10 +32,11 @@ export async function myKeysPage(view) {
     const [keys, budgets] = await Promise.all([keysOf(me.member), budgetsOf(me)]);
     const stop = STOPS[me.keys_stopped ?? ''];
     return [
-        heading('My keys', 'Your personal keys, and what you have left to spend.', can('keys') && addButton('New key', () => create(me))),
+        heading('My keys', 'Your personal keys, and what you have left to spend.', tryLink(can), can('keys') && addButton('New key', () => create(me))),
         stop && (keys.length > 0 || me.keys_stopped === 'blocked') && banner('warn', `Your keys are stopped. ${stop.why}. ${stop.advice}`),
         me.stops && me.stops_soon && keys.length > 0 && banner('warn',
             `Your keys stop on ${minute(me.stops)} ${zone()}. ${(me.sso ? STOPS.idle : STOPS.sso_only).advice}`),
+        await treeCard(keys, view),
         card({
             title: 'Budgets', about: 'A call must fit each one that applies to it.',
             action: h('a', { href: link('usage', { member: `#${me.member}` }) }, 'My usage'),

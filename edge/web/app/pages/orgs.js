@@ -6,6 +6,7 @@ import { count, money } from '../format.js';
 import { link, route } from '../route.js';
 import { h } from '../ui/dom.js';
 import { badge, card, empty, heading, isFound, named, searchBox, table } from '../ui/parts.js';
+import { attentionCard } from './attention.js';
 
 const titleOf = (org) => org.title || org.name;
 
@@ -16,11 +17,12 @@ function status(org) {
     return org.paused ? badge('Paused', 'bad') : badge('Active', 'good');
 }
 
-export async function orgsPage() {
+export async function orgsPage({ me }) {
     const orgs = (await getAll('org/list')).filter((org) => isFound(org.name, org.title, org.org))
         .sort((a, b) => a.deleted - b.deleted || titleOf(a).localeCompare(titleOf(b)));
     return [
         heading('Organisations', 'Choose one to see its spend and change its settings.', searchBox('Find an organisation')),
+        h('div.stack', await attentionCard(me)),
         card({}, table([
             ['Organisation', (org) => named(h('a', { href: link(route().page, { org: org.org }) }, titleOf(org)),
                 [titleOf(org) !== org.name && h('div', org.name), org.org]), '', titleOf],

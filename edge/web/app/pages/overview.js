@@ -13,9 +13,11 @@ import { askWhy, typeToConfirm } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { badge, banner, bar, button, card, empty, figure, heading, table } from '../ui/parts.js';
 import { sortedPart } from '../ui/sort.js';
+import { attentionCard } from './attention.js';
 import { topupBanner } from './auto-topup.js';
 import { budgetName, countersOf, fullest, limitOf, meter, raiseFor } from './budgets.js';
 import { countersTable } from './member-spending.js';
+import { firstTryCard, tryLink } from './try.js';
 import { welcomeCard } from './welcome.js';
 
 const TOP = 6;
@@ -136,6 +138,10 @@ function forecastFigure(month, budgets) {
     return figure('Forecast', money(nanos), [`${end}: `, h('span', { class: over > 0 ? 'warning' : undefined }, verdict)]);
 }
 
+const failedFigure = ({ errors }) => (errors > 0
+    ? figure('Failed', h('span.caution', count(errors)), h('a', { href: link('calls', { event: 'failed' }) }, 'See the causes'))
+    : figure('Failed', '0', 'Errors at providers'));
+
 const questions = () => card({}, h('ul.questions', [
     ['What changed since last week?', link('usage', { period: '7d', compare: 1 })],
     ['What did each team spend last month?', link('teams', { period: 'last-month' })],
@@ -170,18 +176,22 @@ async function outlook(org, mayChange) {
     };
 }
 
-export async function overviewPage({ org, me, can, mayChange }) {
+export async function overviewPage(view) {
+    const { org, me, can, mayChange } = view;
     const period = periodOf(org);
     const byCard = await stripeOffer().then(Boolean, () => false);
-    const [{ total, models, customers, chart, problem }, live, { forecast, refused, risks, others }, billing, batches] = await Promise.all([
+    const [{ total, models, customers, chart, problem }, live, { forecast, refused, risks, others }, billing, batches, attention, tryCard] = await Promise.all([
         reports(period).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(org, mayChange), byCard && get('billing/show').catch(asProblem),
-        !period.isPast && org.open_holds > 0 && batchesCard()]);
+        !period.isPast && org.open_holds > 0 && batchesCard(), attentionCard(me), firstTryCard(view)]);
+    const aboutMoney = (me.role === 'owner' && welcomeCard(org, byCard)) || creditBanner(org, byCard);
     return [
-        heading('Overview', `What ${org.title} spends on AI models.`, period.picker,
+        heading('Overview', `What ${org.title} spends on AI models.`, period.picker, !tryCard && tryLink(can),
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
-        problem,
-        billing && topupBanner(billing, can('own') && !org.deleted),
-        (me.role === 'owner' && welcomeCard(org, byCard)) || creditBanner(org, byCard) || (!problem && firstStep(org, can)),
+        // The form below keeps its place, and so its focus, while these come and go.
+        h('div.stack', problem, billing && topupBanner(billing, can('own') && !org.deleted), aboutMoney),
+        tryCard?.(),
+        attention,
+        !aboutMoney && !problem && firstStep(org, can),
         refused,
         h('dl.figures',
             total && figure('Spent', money(total.spent_nanos), period.isPast ? period.span : period.title),
@@ -190,7 +200,8 @@ export async function overviewPage({ org, me, can, mayChange }) {
             total && figure('Calls', count(total.calls),
                 total.calls > 0 ? [money(Math.round(total.spent_nanos / total.calls)), ' on average'] : period.title),
             total && figure('Refused', count(total.refused),
-                total.refused > 0 ? h('a', { href: link('calls', { event: 'refused' }) }, 'See why') : 'Stopped before any cost')),
+                total.refused > 0 ? h('a', { href: link('calls', { event: 'refused' }) }, 'See why') : 'Stopped before any cost'),
+            total && failedFigure(total)),
         risks,
         batches,
         org.settled > 0 && questions(),

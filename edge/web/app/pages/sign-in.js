@@ -63,7 +63,7 @@ function firstStep(ways, note) {
     }
     return sheet('Sign in', about, forPeople, sheetFoot(
         ways.link ? step('No password? Mail me a link', (typed) => linkStep(ways, typed)) : step('Forgot your password?', () => forgotStep(ways)),
-        step('Use an admin token', () => sheet('Sign in', 'With a token from the page Access.', tokenForm(), back(ways))),
+        step('Use an admin token', () => sheet('Sign in', 'With a token from the page Admin tokens.', tokenForm(), back(ways))),
         ways.sign_up && h('p.muted', 'New here? ', h('a', { href: '#/sign-up' }, 'Create an organisation'))));
 }
 

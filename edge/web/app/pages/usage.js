@@ -1,15 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any measure by any dimension, over time. A click on a name narrows the page down to it.
-import { duration, percent, zone } from '../format.js';
+import { duration, isTool, percent, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { COLUMNS, DIMENSIONS, MEASURES, csvButton, filterChips, filtersOf, gapBanner, nameLink, nameOf, totalOf, usage, usageChart } from '../report.js';
 import { link, linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
-import { card, heading, muted, named, picker, table } from '../ui/parts.js';
+import { badge, card, heading, muted, named, picker, table } from '../ui/parts.js';
 import { sortedPart } from '../ui/sort.js';
 import { changesPage } from './changes.js';
 
 const TOP = 200;
+
+/** holdfast-run names its sessions run-ID. */
+function kindBadge(row, by) {
+    if (by === 'model' && isTool(row.model)) {
+        return [' ', badge('Paid tool')];
+    }
+    return by === 'session' && /^run-[0-9a-f]{12}$/.test(row.session) && [' ', badge('Run')];
+}
 
 export async function usagePage({ org, query, can }) {
     if (query.compare) {
@@ -32,11 +40,11 @@ export async function usagePage({ org, query, can }) {
         gaps,
         h('div.actions',
             picker('Show', 'show', Object.entries(MEASURES).map(([name, { title }]) => [name, title]), show),
-            picker('By', 'by', DIMENSIONS, by),
+            picker('By', 'by', { ...DIMENSIONS, model: 'Model or tool', session: 'Session or run' }, by),
             chips, chips.length > 0 && h('a.plain', { href: link('calls', filters) }, 'List these calls')),
         card({ title: `${measure.title} by ${DIMENSIONS[chartBy].toLowerCase()}`, action: h('span.note', `By the ${period.step}, ${zone()}`) }, chart),
         rows.length > 0 && card({}, table([
-            [DIMENSIONS[by], (row) => named(row === total ? 'Total' : nameLink(row, by, filters)), '', (row) => nameOf(row, by)],
+            [DIMENSIONS[by], (row) => named(row === total ? 'Total' : [nameLink(row, by, filters), kindBadge(row, by)]), '', (row) => nameOf(row, by)],
             COLUMNS.spent,
             ['Share', (row) => muted(percent(row.spent_nanos / total.spent_nanos || 0)), 'number'],
             COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused, COLUMNS.errors,

@@ -21,6 +21,8 @@ function field(label, control, hint) {
 
 export const textField = (name, label, { hint, ...attributes } = {}) =>
     field(label, h('input', { name, autocomplete: 'off', spellcheck: 'false', ...attributes }), hint);
+/** For a key or token. With autocomplete=off, browsers would fill in the person's saved password. */
+export const SECRET = { type: 'password', autocomplete: 'new-password' };
 export const numberField = (name, label, more) => textField(name, label, { type: 'number', min: 1, ...more });
 // The admin API reads the amount as it is typed, and says what is wrong with it. But it takes 1.000 for one dollar,
 // and in many countries that is a thousand.
@@ -28,6 +30,7 @@ export const moneyField = (name, label, more) => textField(name, `${label} ($)`,
     inputmode: 'decimal', pattern: '(?![\\s$]*[1-9]\\d{0,2}\\.\\d\\d0\\D*$).*',
     title: 'Dollars, such as 1000 or 12.50. Write thousands without a point.', ...more,
 });
+/** @type {(name: string, label: string, more: Record<string, unknown>) => HTMLElement} */
 export const linesField = (name, label, { hint, value, ...attributes }) =>
     field(label, h('textarea', { name, rows: 3, ...attributes }, value), hint);
 export const choiceField = (name, label, choices, { hint, value } = {}) =>

@@ -19,7 +19,7 @@ const OFFERED_MAX = 500; // those that spent most
 const OFFERED_SINCE = '60d';
 const FILTERS = {
     customer: SCOPES.customer, user: SCOPES.user, agent: SCOPES.agent, session: SCOPES.session, env: SCOPES.env,
-    model: SCOPES.model, provider: 'Provider',
+    model: SCOPES.model, provider: SCOPES.provider,
 };
 let lastId = 0;
 

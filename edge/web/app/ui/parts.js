@@ -65,18 +65,19 @@ export const isFound = (...texts) => texts.join('\n').toLowerCase().includes(rou
  * columns: [title, row => content, style, row => value to sort by]; the style 'number' aligns right, 'buttons'
  * also hides the title. The first column names the row. On a phone each row is a block.
  * list: the rows. If some keep their place, as a total does, it is a function from sort(rows) to all rows.
+ * atFirst: how many rows are shown before "Show more".
  */
-export function table(columns, list, { ifEmpty, rowStyle } = {}) {
+export function table(columns, list, { ifEmpty, rowStyle, style: tableStyle, atFirst } = {}) {
     const rows = Array.isArray(list) ? sorter(columns)(list) : list(sorter(columns));
     if (rows.length === 0) {
         return ifEmpty;
     }
-    const shown = Number(route().query.rows) || (rows.length > ROWS_AT_ONCE ? ROWS_AT_FIRST : ROWS_AT_ONCE);
+    const shown = Number(route().query.rows) || atFirst || (rows.length > ROWS_AT_ONCE ? ROWS_AT_FIRST : ROWS_AT_ONCE);
     const cell = (row, [title, content, style], i) => (i === 0
         ? h('th', { scope: 'row', class: style }, content(row))
         : h('td', { 'data-title': title, class: style }, content(row)));
     return [
-        h('table',
+        h('table', { class: tableStyle },
             h('thead', h('tr', columns.map(header))),
             h('tbody', rows.slice(0, shown).map((row) =>
                 h('tr', { class: rowStyle?.(row) }, columns.map((column, i) => cell(row, column, i)))))),

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// What needs attention: the same list as in `holdfastctl status`, as far as this person may see it.
+import { get } from '../api.js';
+import { capital, count, minute, sentence, zone } from '../format.js';
+import { link } from '../route.js';
+import { h } from '../ui/dom.js';
+import { badge, banner, card } from '../ui/parts.js';
+
+/** @import { Me, Row } from '../../answers.ts' */
+
+const LINES_OPEN = 5; // Further lines are folded away.
+
+/** The page on which each kind of trouble is fixed. @type {[kinds: string[], page: string, title: string][]} */
+const PLACES = [
+    [['provider', 'credential', 'edge', 'no_edge'], 'providers', 'Providers'],
+    [['no_prices', 'provisional_price'], 'models', 'Models and prices'],
+    [['channel'], 'alerts', 'Alerts'],
+    [['topup'], 'billing', 'Billing'],
+    [['key'], 'keys', 'API keys'],
+    [['token'], 'access', 'Admin tokens'],
+];
+
+/** The API puts commands between single quotes. @param {string} text */
+const withCode = (text) => text.split(/'(holdfast[^']*)'/).map((part, i) => (i % 2 === 1 ? h('code', part) : part));
+
+/** @param {Row<'attention'>} line @param {Me} me */
+function item({ kind, severity, org, since, text, advice }, me) {
+    const [, page, title] = PLACES.find(([kinds]) => kinds.includes(kind ?? '')) ?? [];
+    return h('li',
+        badge(capital(severity), severity === 'critical' ? 'bad' : 'warn'),
+        h('div', h('p.name', sentence(text)), h('p.note', since && `Since ${minute(since)} ${zone()}. `, withCode(sentence(advice)))),
+        page && (page !== 'providers' || me.sees_providers) && h('a', { href: link(page, me.role === 'operator' && org ? { org } : {}) }, `Open ${title}`));
+}
+
+/** The page must load even if this list does not. @param {Me} me */
+export async function attentionCard(me) {
+    const answer = await get('attention').catch((/** @type {Error} */ error) => error);
+    if (answer instanceof Error) {
+        return banner('warn', `The list of what needs attention is not available. ${answer.message}`, null);
+    }
+    const items = answer.attention.map((line) => item(line, me));
+    return items.length > 0 && card({ title: 'Needs attention' },
+        h('ul.attention', items.slice(0, LINES_OPEN)),
+        items.length > LINES_OPEN && h('details', h('summary', `${count(items.length - LINES_OPEN)} more`), h('ul.attention', items.slice(LINES_OPEN))));
+}

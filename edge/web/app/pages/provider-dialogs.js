@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+// The forms that change shared providers and their routes.
+import { NO_ORG, get, post } from '../api.js';
+import { sentence } from '../format.js';
+import { h } from '../ui/dom.js';
+import { postEdit } from '../ui/edit-token.js';
+import { SECRET, ask, checkField, choiceField, linesField, moreOptions, onlyIf, sideBySide, tell, textField, toast } from '../ui/form.js';
+import { withModels } from '../ui/model-list.js';
+
+/** @import { Answer, Path } from '../../answers.ts' */
+/**
+ * @typedef {Answer<'provider/list'>} Providers
+ * @typedef {Providers['providers'][number]} Provider
+ * @typedef {Providers['routes'][number]} Route
+ * @typedef {Answer<'provider/add'>} Change
+ * @typedef {Record<string, string | undefined>} Values
+ */
+
+/** @param {string[]} providers */
+const inOrder = (providers) => providers.join(', then ') || 'no provider';
+
+/** @param {Change} change */
+const effectsOf = ({ moved, unpriced, warnings }) => [
+    warnings.map((text) => h('p.consequence.warn', sentence(text))),
+    unpriced.length > 0 && h('p.consequence.warn', `These models have no price yet, so their calls may be refused: ${unpriced.join(', ')}.`),
+    moved.length > 0 && h('ul.verdicts', { tabindex: 0, 'aria-label': 'Models that move' },
+        moved.map(({ model, from, to }) => h('li', h('p.name', model), h('p.muted', `${inOrder(from)} → ${inOrder(to)}`)))),
+];
+
+/** A warning stays until it is read. @param {string} message */
+const report = (message) => (/** @type {Change} */ change) => {
+    if (change.warnings.length > 0 || change.unpriced.length > 0) {
+        tell(message, 'The edges load it within seconds.', effectsOf(change));
+    } else {
+        toast(change.changed ? `${message}.` : 'Nothing was changed.');
+    }
+};
+
+/** @param {object} more */
+const keyField = (more) => textField('api_key', 'API key', { ...SECRET, ...more });
+
+const moreFields = () => moreOptions(
+    linesField('settings', 'Settings', { hint: 'One key=value in each line, with the keys of [provider] in edge.conf. An empty value removes a setting.', value: '' }),
+    checkField('force', 'Save even if the provider refuses the key', false));
+
+/** @param {Values} values */
+const requestOf = ({ api_key, settings, ...rest }) => ({
+    ...withModels(rest),
+    api_key: api_key?.trim(),
+    settings: settings?.split('\n').map((line) => line.trim().replace(/\s*=\s*/, '=')).filter(Boolean),
+});
+
+/** @param {Answer<'provider/presets'>['presets'][number]} preset */
+const presetFields = ({ name, base_url, models }) => onlyIf((/** @type {Values} */ { preset }) => preset === name,
+    textField('base_url', 'Base URL', { type: 'url', required: !base_url, placeholder: base_url ?? 'Such as http://10.0.0.7:8000/v1' }),
+    textField('models', 'Models', { placeholder: models.join(', '), hint: 'Optional. Names with commas between them. A name may end with *.' }));
+
+export async function addProvider() {
+    const { presets } = await get('provider/presets', NO_ORG);
+    ask({
+        title: 'Add a provider',
+        about: 'All edges get it. If another provider serves a model already, the new one becomes its fallback.',
+        fields: [
+            sideBySide(choiceField('preset', 'Kind', presets.map(({ name, title }) => [name, title])), textField('name', 'Name', { placeholder: 'That of its kind' })),
+            keyField({ hint: 'It is checked free of charge, and never shown again. Your own server may need none.' }),
+            presets.map(presetFields),
+            moreFields(),
+        ],
+        submit: 'Add provider',
+        send: (/** @type {Values} */ values) => postEdit('provider/add', requestOf(values)),
+        done: report('Provider added'),
+    });
+}
+
+/** @param {Provider} provider */
+export const editProvider = ({ name, base_url }) => ask({
+    title: `Edit “${name}”`,
+    about: 'Running calls end with the old settings.',
+    fields: [
+        keyField({ placeholder: 'Unchanged', hint: 'Paste a new key to replace the old one. It is checked first.' }),
+        textField('base_url', 'Base URL', { type: 'url', required: true, value: base_url, hint: 'A new URL needs the key again.' }),
+        moreFields(),
+    ],
+    submit: 'Save',
+    send: (/** @type {Values} */ _, /** @type {Values} */ changes) => postEdit('provider/set', { ...requestOf(changes), name }),
+    done: report('Provider saved'),
+});
+
+/** @param {Provider} provider */
+export async function testProvider({ name }) {
+    toast(`Checking the key of ${name}…`);
+    const { check } = await post('provider/test', { name }, NO_ORG);
+    if (check?.result === 'ok') {
+        toast(`${name} accepts its key.`);
+    } else {
+        tell(check?.result === 'refused' ? `${name} refuses its key` : `The key of ${name} could not be checked`, check?.message);
+    }
+}
+
+/**
+ * Shows what a change would do, and makes it unless another change comes in between.
+ * @param {Extract<Path, 'provider/remove' | 'provider/route' | 'provider/rollback'>} path
+ * @param {object} body
+ * @param {{title: string, submit: string, done: string}} words
+ */
+async function confirm(path, body, { done, ...words }) {
+    const preview = await postEdit(path, { ...body, dry_run: true });
+    ask({
+        ...words,
+        about: preview.keys_changed.length > 0 && `This changes the API key of ${preview.keys_changed.join(', ')}.`,
+        fields: [effectsOf(preview), preview.moved.length === 0 && h('p.muted', 'No model moves to another provider.')],
+        style: 'danger',
+        send: () => postEdit(path, { ...body, version: preview.version }),
+        done,
+    });
+}
+
+/** @param {Provider} provider */
+export const removeProvider = ({ name }) => confirm('provider/remove', { name },
+    { title: `Remove “${name}”?`, submit: 'Remove provider', done: 'Provider removed.' });
+
+/** @param {Route} route */
+export const removeRoute = ({ model }) => confirm('provider/route', { model, to: [] },
+    { title: `Remove the route of ${model}?`, submit: 'Remove route', done: 'Route removed.' });
+
+/** @param {Providers} list */
+export const undoProviders = ({ version }) => confirm('provider/rollback', { version },
+    { title: `Go back to version ${version - 1}?`, submit: 'Restore providers', done: 'Providers restored.' });
+
+/**
+ * The fields of a route's i-th target. They appear when the target before it is chosen.
+ * @param {string[]} names @param {Route | undefined} route @param {number} i
+ */
+function targetFields(names, route, i) {
+    const target = route?.targets[i];
+    const choices = names.map((name) => [name, name]);
+    return onlyIf((/** @type {Values} */ values) => i === 0 || Boolean(values[`provider_${i - 1}`]), sideBySide(
+        i === 0 ? choiceField('provider_0', 'Provider', choices, { value: target?.provider })
+            : choiceField(`provider_${i}`, `Fallback ${i}`, [['', 'None'], ...choices], { value: target?.provider }),
+        textField(`model_${i}`, 'The model’s name there', { value: target?.upstream_model, placeholder: 'The same' })));
+}
+
+/** @param {Providers} list @param {Route} [route] */
+export function editRoute({ providers, version }, route) {
+    const names = providers.filter(({ source, replaced }) => source === 'shared' || replaced).map(({ name }) => name);
+    const places = [...Array(Math.max(names.length, route?.targets.length ?? 0)).keys()];
+    const sharesLoad = route && new Set(route.targets.map(({ priority }) => priority)).size < route.targets.length;
+    const targetsOf = (/** @type {Values} */ values) => places.filter((i) => values[`provider_${i}`])
+        .map((i) => [values[`provider_${i}`], values[`model_${i}`]].filter(Boolean).join('='));
+    ask({
+        title: route ? 'Edit route' : 'New route',
+        about: 'A fallback gets calls only while the providers before it fail.',
+        fields: [
+            textField('model', 'Model', { required: true, value: route?.model, readonly: Boolean(route), hint: 'The name that clients send. It may end with *.' }),
+            places.map((i) => targetFields(names, route, i)),
+            sharesLoad && h('p.consequence.warn', 'Some of these providers share the load. After saving, they are tried in this order.'),
+        ],
+        submit: 'Save',
+        send: (/** @type {Values} */ values) => postEdit('provider/route', { model: values.model, to: targetsOf(values), version }),
+        done: report('Route saved'),
+    });
+}
+
+export async function editAsText() {
+    const { text, version } = await get('provider/show', NO_ORG);
+    ask({
+        title: 'Edit as text',
+        about: 'The shared providers, routes and aliases, in the syntax of edge.conf.',
+        fields: linesField('text', `Version ${version}`, {
+            value: text, rows: 16, class: 'source', spellcheck: 'false', required: true, hint: 'Secrets are not shown, and stay as they are.',
+        }),
+        submit: 'Apply',
+        send: (/** @type {Values} */ values) => postEdit('provider/apply', { ...values, version }),
+        done: report('Providers saved'),
+    });
+}
