@@ -286,6 +286,14 @@ unsigned ledger_client_nodes(const struct ledger_client *c, const struct ledger_
     return 0;
 }
 
+/* The rig's clients run on loops that they were given, and such a client cannot wait. */
+bool ledger_client_wait(struct ledger_client *c, const bool *flag, unsigned timeout_ms)
+{
+    (void)c;
+    (void)timeout_ms;
+    return *flag;
+}
+
 int ledger_client_status(struct ledger_client *c, uint32_t id, unsigned timeout_ms,
                          ledger_done *done, void *arg)
 {
