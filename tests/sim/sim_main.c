@@ -21,14 +21,14 @@ static const struct campaign_mutant mutants[] = {
 };
 
 static const struct campaign_hint hints[] = {
-    {"guard_persisted", 258}, {"read_rides_early", 863},
+    {"guard_persisted", 258}, {"read_rides_early", 1019},
     {"no_clock_guard", 226},  {"no_clock_majority", 326},
-    {"short_minute", 250},    {"leader_refuses", 63},
-    {"mark_lost", 199},       {"seed_any_end", 706},
-    {"seed_unverified", 70},  {"gone_back_forgotten", 588},
-    {"old_majority", 48},     {"joining_votes", 40},
-    {"hasty_operator", 40},   {"change_forgotten", 180},
-    {NULL, 0}};
+    {"short_minute", 250},    {"leader_refuses", 101},
+    {"mark_lost", 565},       {"seed_any_end", 857},
+    {"seed_unverified", 215}, {"gone_back_forgotten", 751},
+    {"old_majority", 79},     {"joining_votes", 56},
+    {"hasty_operator", 40},   {"change_forgotten", 268},
+    {"stale_agreement", 194}, {NULL, 0}};
 
 static void choose(unsigned i)
 {
