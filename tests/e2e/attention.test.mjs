@@ -67,6 +67,10 @@ base_url = http://127.0.0.1:1/v1
 provider = nobody
 [target spare mock]
 priority = 2
+[route gpt-6]
+provider = nobody
+[target gpt-6 mock]
+priority = 2
 `);
     await Promise.all([cluster.startEdge(1), cluster.startEdge(2)]);
     assert.ok(kinds(await cluster.ctl('status')).includes('no_prices'));
@@ -200,6 +204,8 @@ test('F80 a provisional price is listed until the model has its own', async () =
     assert.equal((await call(1, 'gpt-6')).status, 200);
     assert.equal((await lineOf('provisional_price')).subject, 'gpt-6');
     await cluster.ctl('price', 'set', 'gpt-6', '--like', 'gpt-5');
+    // The call has failed over, so its record has both the earlier try and what the rebate needs.
+    await until('the surplus', async () => /gpt-6: its provisional price has charged .* for 1 calls/.test((await cluster.tryCtl('price', 'list')).stderr));
     await gone('provisional_price');
 });
 
