@@ -354,10 +354,12 @@ static struct core_rate_ref ref_of(const struct core_hold_rate *counted)
     return ref;
 }
 
-/* A model's throttle counts each try, because the one before may have been for another model. */
+/* The throttle of a model or provider counts each try, because the one before may have gone to
+ * another. */
 static bool is_new_call(const struct core_rate_match *match, const struct core_rate_call *call)
 {
-    return !call->counted || match->scope == PROTO_SCOPE_model;
+    return !call->counted || match->scope == PROTO_SCOPE_model ||
+           match->scope == PROTO_SCOPE_provider;
 }
 
 enum proto_code core_rate_check(struct core_machine *m, const struct core_rate_matches *matches,

@@ -323,7 +323,7 @@ static void count_refusal(struct shadow *s, const struct proto_reserve *v, const
     const bool rerouted = v->reroutes && r->shape == PROTO_SHAPE_refused &&
                           r->body.refused.scope == PROTO_SCOPE_provider;
     shadow_seen.call_rerouted += rerouted;
-    if (asks_again(v, r))
+    if (!rerouted && asks_again(v, r))
         return;
     shadow_look_refused(s, ch->line, ch->n, r);
     if (rerouted)

@@ -232,6 +232,29 @@ static void F78_a_full_provider_refuses_a_call_only_if_it_is_the_last(void **sta
     assert_int_equal(row_of(g, child).refused, 1);
 }
 
+static void F78_a_providers_throttle_counts_calls_that_fail_over_to_it(void **state)
+{
+    struct rig *g = *state;
+    struct proto_command c = command(g, PROTO_CMD_budget_put);
+    c.body.budget_put = (struct proto_budget_put){.scope = PROTO_SCOPE_provider,
+                                                  .selector = S("azure"),
+                                                  .window = PROTO_WINDOW_daily,
+                                                  .mode = PROTO_MODE_throttle,
+                                                  .limit = USD(10),
+                                                  .soft_limit = 1,
+                                                  .rpm = 1};
+    ACCEPTED(apply(g, &c));
+    static const unsigned answers[] = {PROTO_OK, PROTO_LIMIT_REQUESTS};
+    for (size_t i = 0; i < sizeof answers / sizeof *answers; i++) {
+        const struct proto_uuid failed = reserve(g, ROOT, USD(1), PROTO_OK);
+        ACCEPTED(release(g, failed));
+        c = reserve_command(g, ROOT, USD(1));
+        c.body.reserve.candidates.e[0].provider = S("azure");
+        c.body.reserve.replaces = failed;
+        assert_int_equal(apply(g, &c), answers[i]);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -246,6 +269,7 @@ int main(void)
         CHILD_TEST(F77_a_tool_costs_at_most_its_hold),
         RIG_TEST(F74_the_level_before_and_its_keys_have_no_children_or_tools),
         CHILD_TEST(F78_a_full_provider_refuses_a_call_only_if_it_is_the_last),
+        CHILD_TEST(F78_a_providers_throttle_counts_calls_that_fail_over_to_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
