@@ -32,10 +32,10 @@ enum {
  * config.yaml describes one deployment. */
 struct config_deployment {
     struct config_deployment *next;
-    const char *group;      /* The group is the entry's model_name, which clients ask for. */
-    const char *family;     /* The family is the provider's prefix: "azure" in "azure/gpt-4o". */
-    const char *model;      /* The model is the part after that prefix: "gpt-4o". */
-    const char *named;      /* This is that part unchanged. `model` is what the provider gets. */
+    const char *group;  /* The group is the entry's model_name, which clients ask for. */
+    const char *family; /* The family is the provider's prefix: "azure" in "azure/gpt-4o". */
+    const char *model;  /* The model is the part after that prefix: "gpt-4o". */
+    const char *named;  /* This is that part unchanged. `model` is what the provider gets. */
     const char *parameters, *drop_parameters; /* A target's keys of these names, or NULL. */
     const struct section *provider; /* The keys of its [provider], which has no name yet. */
     struct sections draft;          /* It owns `provider`. */
