@@ -14,7 +14,8 @@ theme:
   name: material
   font: false # web fonts would come from another host
   features: [content.code.copy, navigation.footer] # version 8 always has these
-  icon: {logo: material/anchor}
+  logo: site/logo.svg # a copy of the dashboard's
+  favicon: site/logo.svg
   palette: {primary: teal, accent: teal}
 
 markdown_extensions:
@@ -100,12 +101,16 @@ nav:
       - SECURITY.md
   - Reference:
       - reference/commands.md
+      - reference/options.md
       - reference/configuration.md
       - reference/api.md
       - reference/admin-api.md
+      - reference/admin-paths.md
       - reference/errors.md
       - reference/states.md
       - reference/metrics.md
+      - reference/alert-rules.md
+      - reference/log-events.md
       - reference/limits.md
       - reference/charging.md
       - reference/guarantees.md

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { portOf, scrape, startMetered } from './lib/metered.mjs';
 import { root } from './lib/place.mjs';
-import { adminApi, api, commands, configuration, errors, limits, metrics } from './lib/reference.mjs';
+import { adminApi, adminPaths, alertRules, api, commands, configuration, errors, limits, logEvents, metrics, options } from './lib/reference.mjs';
 
 async function compare(name, generate) {
     const path = join(root, 'docs/reference', `${name}.md`);
@@ -24,6 +24,10 @@ test('F47_the_reference_has_every_configuration_key', () => compare('configurati
 test('F47_the_reference_has_every_error', () => compare('errors', errors));
 test('F47_the_reference_has_every_path_and_header', () => compare('api', api));
 test('F47_the_reference_has_every_admin_operation', () => compare('admin-api', adminApi));
+test('F47_the_reference_has_every_option', () => compare('options', options));
+test('F47_the_reference_has_the_fields_of_every_admin_path', () => compare('admin-paths', adminPaths));
+test('F48_the_reference_has_the_logged_warnings_and_errors', () => compare('log-events', logEvents));
+test('F48_the_reference_has_every_alert_rule', () => compare('alert-rules', alertRules));
 
 test('F48_every_figure_is_explained_and_every_explained_one_is_there', async (t) => {
     const cluster = await startMetered(t);

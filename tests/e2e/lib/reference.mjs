@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // The generator of docs/reference. Each function takes a page's text, and returns it as the code says it should be.
-// reference.test.mjs compares or writes the result. A page has three kinds of generated parts:
-// - a table between <!--generated:NAME--> and <!--end-->;
+// reference.test.mjs compares or writes the result. A page has these kinds of generated parts:
+// - a table, or a series of sections, between <!--generated:NAME--> and <!--end-->;
 // - a number before <!--FILE:CONSTANT--> or <!--FILE:CONSTANT:UNIT-->;
 // - the second column of the rows of errors and of numeric configuration keys. The code has no descriptions of these,
 //   so their rows are written by hand, and a missing row is an error.
+// The meanings in the tables of log events are written by hand, too. They are kept, and a new event gets an empty one.
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { code, constant, evaluate, spoken } from './constants.mjs';
+import { eventsOf } from './log-events.mjs';
+import { manOf } from './man.mjs';
 import { program, root } from './place.mjs';
 import { run } from './process.mjs';
 
@@ -18,13 +21,28 @@ const document = (name) => JSON.parse(readFileSync(join(root, 'docs', name), 'ut
 const operationsOf = ({ paths }) => Object.entries(paths).flatMap(([path, methods]) => Object.entries(methods)
     .filter(([, one]) => one.responses).map(([method, one]) => ({ ...one, path, method: method.toUpperCase() })));
 
-/** Replaces the generated table of that name. */
-function withTable(page, name, head, rows) {
-    const place = new RegExp(`(?<=<!--generated:${name}-->\n)[^]*?(?=<!--end-->)`);
-    assert.ok(place.test(page) && rows.length > 0, `the table '${name}' has no place or no rows`);
-    const line = (cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |\n`;
-    return page.replace(place, () => `\n${line(head)}|${'---|'.repeat(head.length)}\n${rows.map(line).join('')}\n`);
+/** Turns a help text into Markdown that shows the same characters, and links the pages that it names. */
+const prose = (text) => text.replaceAll(/[\\*`[\]]|\b_/g, '\\$&').replaceAll('<', '&lt;')
+    .replaceAll(/docs\/([\w/-]+\.md)/g, '[$1](../$1)');
+
+/** A table without rows is the empty text. */
+function table(head, rows) {
+    if (rows.length === 0) {
+        return '';
+    }
+    const line = (cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+    return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].join('\n');
 }
+
+/** Replaces the generated part of that name by the blocks that are not empty. */
+function withBlocks(page, name, blocks) {
+    const place = new RegExp(`(?<=<!--generated:${name}-->\n)[^]*?(?=<!--end-->)`);
+    const text = blocks.filter(Boolean).join('\n\n');
+    assert.ok(place.test(page) && text, `the part '${name}' has no place or no content`);
+    return page.replace(place, () => `\n${text}\n\n`);
+}
+
+const withTable = (page, name, head, rows) => withBlocks(page, name, [table(head, rows)]);
 
 /** Replaces the second cell of each row for which cellOf(the names in its first cell) has a text. */
 const withSecondCells = (text, cellOf) => text.replaceAll(/^\| (`[^|]*) \|[^|]*\|/gm, (row, first) => {
@@ -47,23 +65,34 @@ export function limits(page) {
 
 const PROGRAMS = ['holdfast-ledger', 'holdfast-edge', 'holdfast-replay', 'holdfast-run', 'holdfast-hold', 'holdfast-bench', 'holdfast-mock'];
 
-/** The summary of a program, and [usage, summary] of each command that runs. Its man page has them all. */
-async function manOf(name) {
-    const man = (await run(program(name), ['--help=man'])).stdout
-        .replaceAll(/\\f[BIR]|\\&/g, '').replaceAll('\\(aq', "'").replaceAll(/\\([- ])/g, '$1');
-    const commands = [...man.matchAll(/^\.SS .*\n(.*?)(?: \[options\])?\n\.PP\n(.*)/gm)].map(([, usage, summary]) => [usage, summary]);
-    return { summary: /^\.SH NAME\n\S+ - (.*)/m.exec(man)[1], commands };
+export async function commands(page) {
+    const rows = (some) => some.filter(({ usage }) => usage).map(({ name, usage, summary }) => {
+        const shown = PROGRAMS.includes(name) ? name : usage.replace('holdfastctl ', '').replace(/ --org \S+/, '');
+        return [`[${quoted([shown])}](options.md#${name.replaceAll(' ', '-')})`, summary];
+    });
+    const others = await Promise.all(PROGRAMS.map(manOf));
+    const head = ['command', 'what it does'];
+    return withTable(withTable(page, 'holdfastctl', head, rows((await manOf('holdfastctl')).slice(1))),
+        'programs', head, rows(others.flat()));
 }
 
-export async function commands(page) {
-    const row = ([usage, summary]) => [quoted([usage.replace('holdfastctl ', '').replace(/ --org \S+/, '')]), summary];
-    const others = await Promise.all(PROGRAMS.map(async (name) => {
-        const man = await manOf(name);
-        return [[name, man.summary], ...man.commands];
-    }));
-    const head = ['command', 'what it does'];
-    return withTable(withTable(page, 'holdfastctl', head, (await manOf('holdfastctl')).commands.map(row)),
-        'programs', head, others.flat().map(row));
+/** The section of one program or command. Most commands have the same --org, which the page explains once. */
+function commandBlocks(one) {
+    const own = one.options.filter(([, help]) => help !== 'the organisation (default: $HOLDFAST_ORG)');
+    return [
+        `${one.name.includes(' ') ? '###' : '##'} ${one.name}`,
+        prose(one.summary),
+        one.usage && one.usage !== one.name && `Usage: ${quoted([one.usage])}`,
+        table(['option', 'meaning'], own.map(([option, help]) => [quoted([option]), prose(help)])),
+        ...one.notes.map(prose),
+        table(['exit status', 'meaning'], one.exits.map(([status, meaning]) => [status, prose(meaning)])),
+        one.example && ['```sh', one.example, '```'].join('\n'),
+    ];
+}
+
+export async function options(page) {
+    const described = (await Promise.all(['holdfastctl', ...PROGRAMS].map(manOf))).flat();
+    return withBlocks(page, 'options', described.filter(({ usage, notes }) => usage || notes.length > 0).flatMap(commandBlocks));
 }
 
 // --- configuration ---
@@ -189,6 +218,63 @@ export function adminApi(page) {
         ...[...rights].map(([who, some]) => [...who.split(';'), paths(some)]),
         ['see the OpenAPI file', 'see there', paths(operations.filter((one) => !one['x-roles']))],
     ]);
+}
+
+function typeOf(schema) {
+    if (schema.enum) {
+        return quoted(schema.enum);
+    }
+    if (schema.items) {
+        return `list of ${typeOf(schema.items)}`;
+    }
+    return [schema.type ?? 'object'].flat().join(' or ');
+}
+
+/** The section of one path. The page explains the parameters and fields that many paths share. */
+function pathBlocks(one) {
+    const schemaOf = (message) => message?.content?.['application/json']?.schema ?? {};
+    const body = schemaOf(one.requestBody), answer = schemaOf(one.responses[200]);
+    const fields = [
+        ...(one.parameters ?? []).filter(({ name }) => name),
+        ...Object.entries(body.properties ?? {}).map(([name, schema]) => ({ name, schema, required: body.required?.includes(name) })),
+    ];
+    const row = ({ name, schema, required }) => [quoted([name]) + (required ? ' (required)' : ''), typeOf(schema), prose(schema.description ?? '')];
+    const names = ({ properties }) => quoted(Object.keys(properties).filter((name) => !name.endsWith('_nanos')));
+    const lists = Object.entries(answer.properties ?? {}).filter(([, schema]) => schema.items?.properties);
+    return [
+        `## ${one.method} ${one.path.replace('/admin/v1/', '')}`,
+        prose(one.summary),
+        table(['field', 'type', 'meaning'], fields.map(row)),
+        answer.properties && names(answer) && `Response: ${names(answer)}.`,
+        ...lists.map(([name, { items }]) => `Each of \`${name}\`: ${names(items)}.`),
+    ];
+}
+
+export const adminPaths = (page) => withBlocks(page, 'paths', operationsOf(document('admin-openapi.json')).flatMap(pathBlocks));
+
+// --- log events and alert rules ---
+
+export function logEvents(page) {
+    const meanings = new Map([...page.matchAll(/^\| `([^`]+)` \|[^|]*\| (.*) \|$/gm)].map(([, name, meaning]) => [name, meaning]));
+    return ['edge', 'ledger', 'proto'].reduce((text, folder) => {
+        const events = Map.groupBy(globSync(`${folder}/**/*.c`, { cwd: root }).flatMap(eventsOf), ({ name }) => name);
+        const levels = (name) => [...new Set(events.get(name).map(({ level }) => level))].sort().join(', ');
+        const rows = [...events.keys()].sort().map((name) => [quoted([name]), levels(name), meanings.get(name) ?? '']);
+        return withTable(text, folder, ['event', 'level', 'meaning'], rows);
+    }, page);
+}
+
+/** The main job installs no YAML library, so this relies on the file's layout. */
+export function alertRules(page) {
+    const rules = readFileSync(join(root, 'tools/packaging/holdfast-alerts.yml'), 'utf8').split('- alert: ').slice(1);
+    const message = (summary) => prose(summary).replaceAll(/\{\{ \$(?:labels\.)?(\w+) \}\}/g, (_, name) => name.toUpperCase());
+    const row = (rule) => [
+        quoted([/^\w+/.exec(rule)[0]]),
+        /severity: (\w+)/.exec(rule)[1],
+        /^ +for: (\w+)/m.exec(rule)?.[1] ?? '',
+        message(/summary: "(.*)"/.exec(rule)[1]),
+    ];
+    return withTable(page, 'rules', ['rule', 'severity', 'after', 'message'], rules.map(row));
 }
 
 // --- metrics ---
