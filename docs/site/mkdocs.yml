@@ -113,6 +113,7 @@ nav:
       - reference/log-events.md
       - reference/limits.md
       - reference/charging.md
+      - reference/special-cases.md
       - reference/guarantees.md
       - reference/performance.md
       - reference/changelog.md
