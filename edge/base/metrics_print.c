@@ -267,7 +267,7 @@ static void put_providers(const struct page *p)
                            LABELS({"provider", p->targets->providers[i].name}, {"end", ends[e]}),
                            SUM_OF(p, p->targets->providers[i].metrics, ends[e]));
     put_provider_histogram(p, "holdfast_edge_provider_first_byte_seconds",
-                           "From sending a call to the head of the provider's answer.",
+                           "From sending a call to the provider's response headers.",
                            offsetof(struct edge_provider_metrics, first_byte));
     put_provider_histogram(p, "holdfast_edge_provider_seconds", "From sending a call to its end.",
                            offsetof(struct edge_provider_metrics, whole));

@@ -143,7 +143,7 @@ static const struct args_option options[] = {
     {"dry-run", .help = "say what the result would be, and change nothing"},
     {"without-history",
      .help = "the trimmed log is lost: begin with the node's state; on all nodes or on none"},
-    {"drop-new-entries", .help = "delete what de8a761 has written after its 'rebuild'"},
+    {"drop-new-entries", .help = "delete what the second release wrote after its 'rebuild'"},
     {"json", .help = "print the answer as JSON"},
     {"progress", .help = "show on stderr how far it is (on a terminal: always)"},
     {0}};

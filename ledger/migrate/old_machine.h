@@ -18,7 +18,7 @@
 #include <stdio.h>
 #include <sys/types.h>
 
-#define OLD_PROGRAMS_HELP "where the programs of b675346 are; default: see docs/operate/upgrade.md"
+#define OLD_PROGRAMS_HELP "the first release's programs; default: see docs/operate/upgrade.md"
 
 struct old_machine_config {
     /* This directory holds the old release's programs. If it is NULL, the default directories are

@@ -374,7 +374,7 @@ static void write_figures(void *arg, struct metrics_text *t)
         put_peers(t, &f);
         put_results(t, &f.counters);
         metrics_one(t, "holdfast_ledger_refused_unlogged_total", METRICS_COUNTER,
-                    "Refusals in a crowd, which this leader answered without a log entry.",
+                    "Refusals that this leader answered without a log entry during a flood.",
                     (int64_t)f.unlogged);
         metrics_one(t, "holdfast_ledger_strangers_refused_total", METRICS_COUNTER,
                     "Refusals without a log entry: malformed, or of no known credential or org.",
