@@ -5,12 +5,16 @@
 
 PROTO_DEFINE(cause)
 
+/* As in a budget's row, money that is set aside for child keys is neither held nor left. */
 static struct proto_cause of_budget(const struct proto_refused *r)
 {
     int64_t left;
     if (__builtin_sub_overflow(r->limit, r->spent, &left) ||
         __builtin_sub_overflow(left, r->held, &left) || left < 0)
         left = 0;
+    int64_t held = r->held;
+    if (r->set_aside > 0 && r->set_aside <= held)
+        held -= r->set_aside;
     return (struct proto_cause){.kind = PROTO_CAUSE_budget,
                                 .scope = r->scope,
                                 .subject = r->subject,
@@ -22,7 +26,7 @@ static struct proto_cause of_budget(const struct proto_refused *r)
                                 .narrowed = r->narrowed,
                                 .limit = r->limit,
                                 .spent = r->spent,
-                                .held = r->held,
+                                .held = held,
                                 .unconfirmed = r->unconfirmed,
                                 .left = left,
                                 .needed = r->needed,
@@ -41,20 +45,19 @@ static struct proto_cause of_limit(const struct proto_limited *l)
                                 .needed = l->needed};
 }
 
+/* A balance has no period, so `spent` carries the money that is set aside for child keys. */
 static struct proto_cause of_credit(const struct proto_short_of *s)
 {
     struct proto_cause c = {.kind = PROTO_CAUSE_credit,
+                            .spent = s->set_aside,
                             .held = s->held,
                             .unconfirmed = s->unconfirmed,
                             .needed = s->needed};
     if (__builtin_add_overflow(s->available, s->promo, &c.left))
         c.left = INT64_MAX;
-    /* As in a budget, money that is set aside for child keys counts as held. */
     const int64_t aside = s->set_aside < c.left ? s->set_aside : c.left;
-    if (aside > 0 && c.held <= INT64_MAX - aside) {
-        c.held += aside;
+    if (aside > 0)
         c.left -= aside;
-    }
     return c;
 }
 

@@ -114,14 +114,26 @@ static void say_whose(const struct story *s)
     }
 }
 
+/* Returns the money that was set aside for child keys, from where proto/cause.c has put it. */
+static int64_t set_aside_of(const struct proto_cause *c)
+{
+    if (c->kind == PROTO_CAUSE_credit)
+        return c->spent;
+    const __int128 rest = (__int128)c->limit - c->spent - c->held - c->left;
+    return rest > 0 && rest <= INT64_MAX ? (int64_t)rest : 0;
+}
+
 static void say_needed(const struct story *s)
 {
+    const int64_t set_aside = set_aside_of(s->cause);
+    if (set_aside > 0)
+        say_dollars(s, ", set aside for child keys ", set_aside);
     if (s->cause->unconfirmed > 0)
         say_dollars(s, ". Of what was held, no call had confirmed ", s->cause->unconfirmed);
     say_dollars(s, ". The call could cost up to ", s->cause->needed);
     say(s,
         s->code == PROTO_REQUEST_EXCEEDS_BUDGET ? ", which is more than the whole budget." : ".");
-    if (s->code == PROTO_BUDGET_IN_FLIGHT || s->code == PROTO_CREDIT_IN_FLIGHT)
+    if (set_aside == 0 && (s->code == PROTO_BUDGET_IN_FLIGHT || s->code == PROTO_CREDIT_IN_FLIGHT))
         say(s, " It would have fitted without the calls that were running.");
 }
 

@@ -54,6 +54,7 @@ const hold = (key, amount, options) => send(key, 'POST /v1/holds', { tool: 'sear
 const settle = ({ id, token }, amount, options) => send('', `POST /v1/holds/${id}/settle`, { token, amount }, options);
 const release = ({ id, token }) => send('', `POST /v1/holds/${id}/release`, { token });
 const refusal = ({ http, error }) => `${http} ${error?.code}`;
+const whyRefused = (org) => until('the refused call', async () => (await org.ctl('calls')).calls.find((call) => call.refusal)?.why);
 
 test('F74_a_call_counts_in_all_ancestors_and_a_refusal_names_the_full_one', async () => {
     const { org, root } = await newRoot();
@@ -156,7 +157,7 @@ test('F74_a_wrong_order_is_refused_with_its_cause', async () => {
 });
 
 test('F76_money_is_set_aside_once_and_others_get_only_the_rest', async () => {
-    const { root } = await newRoot();
+    const { org, root } = await newRoot();
     const headers = { 'idempotency-key': 'job' };
     const [job, again] = await Promise.all([1, 2].map((edge) => cut(root, '6', { set_aside: true }, { edge, headers })));
     assert.deepEqual([again.id, again.api_key], [job.id, job.api_key]);
@@ -169,6 +170,7 @@ test('F76_money_is_set_aside_once_and_others_get_only_the_rest', async () => {
     const kept = await send(root, CHAT, chat('flat'), { edge: WAITING_EDGE });
     assert.deepEqual([refusal(kept), kept.error.set_aside, kept.headers.get('x-should-retry')], ['402 budget_in_flight', '6.00', 'false']);
     assert.match(kept.error.message, /\$6.00 is set aside for child keys/);
+    assert.match(await whyRefused(org), /held \$0.00, left \$0.\d+, set aside for child keys \$6.00. The call could cost up to \$1.00.$/);
     await ok(job.api_key, CHAT, chat('flat'));
     await ok(root, `DELETE /v1/keys/${job.id}`);
     assert.equal((await ok(root, 'GET /v1/key')).budgets[0].left_nanos, nanos('9') - nanos(fitted.headers.get('x-holdfast-request-cost')));
@@ -181,6 +183,7 @@ test('F76_the_balance_keeps_money_that_is_set_aside', async () => {
     const kept = await send(free, CHAT, chat('flat'), { edge: WAITING_EDGE });
     assert.equal(refusal(kept), '402 credit_in_flight');
     assert.match(kept.error.message, /balance is set aside for child keys/);
+    assert.match(await whyRefused(org), /spend \$0.50, held \$0.00, set aside for child keys \$99.50. The call could cost up to \$1.00.$/);
 });
 
 test('F74_calls_wait_and_shrink_under_each_child_on_its_own', async () => {
