@@ -5,7 +5,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include "edge/trace/exporter.h"
+#include "edge/trace/names.h"
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
 #include "proto/http/request.h"
@@ -19,6 +19,7 @@ struct exchange_trace {
     const char *method; /* static text */
     uint64_t started_us;
     int64_t utc_us; /* added to a time of exchange_now_us */
+    struct trace_names *names;
     struct {
         uint64_t sent_us, ended_us; /* 0: no try waits for its span */
         uint16_t status;
@@ -88,11 +89,25 @@ static void put_callers(struct otlp_message *m, const struct edge_exchange *x)
     const struct edge_request *r = &x->request;
     put_id(m, "holdfast.org", proto_uuid_none(&x->org) ? &x->room.org : &x->org);
     otlp_text(m, "holdfast.key", r->public_part);
-    otlp_text(m, "holdfast.customer", r->call.customer);
-    otlp_text(m, "holdfast.env", r->env);
-    otlp_text(m, "user.id", r->user);
-    otlp_text(m, "gen_ai.agent.name", r->agent);
-    otlp_text(m, "gen_ai.conversation.id", r->session);
+}
+
+/* Returns NULL if memory runs out. */
+static struct trace_names *find_names(const struct edge_exchange *x)
+{
+    struct exchange_trace *t = x->trace;
+    if (t->names != NULL)
+        return t->names;
+    t->names = trace_names_new(x->ctx->exporter, &x->request);
+    if (t->names != NULL && x->request.is_child)
+        trace_names_ask(t->names, x->ctx->ledger, &x->request);
+    return t->names;
+}
+
+static void export_span(const struct edge_exchange *x, struct otlp_message *m)
+{
+    struct trace_names *names = find_names(x);
+    if (names != NULL)
+        trace_names_export(names, m);
 }
 
 /* ---- a try ---- */
@@ -207,6 +222,7 @@ void exchange_trace_sending(struct edge_exchange *x)
 {
     if (x->trace == NULL)
         return;
+    (void)find_names(x); /* By the end of the call, its child key may be revoked. */
     x->trace->try.summary = (struct edge_summary){0};
     x->reply.meter.summary = &x->trace->try.summary;
 }
@@ -262,8 +278,7 @@ void exchange_trace_try(struct edge_exchange *x)
     else if (failed)
         put_error(&m, t->try.status >= 400 ? x->error.code : "provider_error", t->try.status);
     put_settlement(&m, x);
-    otlp_span_end(&m);
-    trace_exporter_add(x->ctx->exporter, &m);
+    export_span(x, &m);
     t->try.sent_us = 0;
 }
 
@@ -323,7 +338,7 @@ void exchange_trace_end(struct edge_exchange *x)
     otlp_text(&m, "holdfast.model", x->plan.ran);
     put_callers(&m, x);
     put_decision(&m, x);
-    otlp_span_end(&m);
-    trace_exporter_add(x->ctx->exporter, &m);
+    export_span(x, &m);
+    trace_names_release(t->names);
     free(t);
 }

@@ -4,6 +4,7 @@
 #include "edge/base/config.h"
 #include "edge/dialect/path.h"
 #include "proto/base/bytes.h"
+#include "proto/child_key.h"
 #include "proto/foreign.h"
 #include "proto/http/request.h"
 #include "proto/key.h"
@@ -81,6 +82,7 @@ bool edge_key_parse(const char *key, struct edge_request *r, struct edge_error *
     memcpy(r->public_part, found.p, found.n);
     r->public_part[found.n] = '\0';
     proto_key_hash(proto_str_of(key), &r->cred);
+    r->is_child = proto_key_is_child(proto_str_of(key));
     r->caller = caller_of(r->public_part);
     return true;
 }

@@ -22,6 +22,7 @@ struct edge_request {
     /* Stands for the key in limits, pauses and shares; never 0. A root and its children have the same
      * number. So a table of what a key has sent or may read goes by `cred`. */
     uint64_t caller;
+    bool is_child; /* The key has the form of a child key. */
     char user[PROTO_NAME_MAX + 1], agent[PROTO_NAME_MAX + 1], env[PROTO_NAME_MAX + 1];
     char session[PROTO_NAME_MAX + 1];
     char customer[PROTO_NAME_MAX + 1]; /* from a header; if it is "", the body names it */

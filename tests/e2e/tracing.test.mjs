@@ -114,6 +114,19 @@ test('F73_a_call_and_its_tries_continue_the_clients_trace_with_cost_and_decision
 
 const summaryOf = ({ is }) => ['id', 'model', 'finish_reasons'].map((name) => is[`gen_ai.response.${name}`]);
 
+test('F73_spans_have_the_names_that_a_child_key_has_fixed', async () => {
+    const headers = { 'x-holdfast-agent': 'bot', 'x-holdfast-session': 'made-up' };
+    for (const [budget, status, count] of [['1', 200, 2], ['0.000000001', 402, 1]]) {
+        const cut = await post(cluster.edgeUrl(1), key.api_key, { budget, customer: 'fixed', session: 'run-1' }, { path: '/v1/keys' });
+        const answer = await traced(chat('m', { user: 'another' }), { apiKey: JSON.parse(cut.body).api_key, headers });
+        const spans = await answer.spans();
+        assert.deepEqual([answer.status, spans.length], [status, count]);
+        for (const span of spans) {
+            has(span, { 'holdfast.customer': 'fixed', 'gen_ai.conversation.id': 'run-1', 'gen_ai.agent.name': 'bot' });
+        }
+    }
+});
+
 test('F73_a_try_has_the_id_model_and_finish_reasons_of_the_provider_in_each_api', async () => {
     const contents = [{ role: 'user', parts: [{ text: 'hi' }] }];
     for (const stream of [false, true]) {
