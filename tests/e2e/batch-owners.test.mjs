@@ -87,6 +87,21 @@ const seen = [];
 const watch = async ({ method, url }) => void seen.push(`${method} ${url}`);
 rig.meddle = watch;
 
+test('F78_a_batch_counts_in_the_budget_of_its_provider', async () => {
+    const tenant = await Tenant.create(cluster, 'by-provider', { deposit: '100' });
+    const client = clientsOf(cluster, (await tenant.key('any')).api_key);
+    await tenant.budget('provider', 'mock', '1');
+    await client.inline();
+    const counted = await until('the settlement', async () => (await tenant.ctl('budget', 'list')).budgets.find((budget) => budget.spent_nanos > 0));
+    assert.deepEqual([counted.held_nanos, counted.spent_nanos], [0, ...rig.bill().values()]);
+
+    const file = await client.upload();
+    await tenant.budget('provider', '*', '0.000001');
+    await refused(client.inline(), 402, 'request_exceeds_budget', /rovider 'mock'/);
+    await refused(client.order(file), 402, 'request_exceeds_budget', /rovider 'mock'/);
+    assert.equal(rig.bill().size, 1);
+});
+
 test('F72_a_key_lists_only_its_own_batches_or_its_members', async (t) => {
     const { tenant, bobUser, payroll, cent, ann, ann2, bob } = await company(cluster);
     const [shared, personal] = [await payroll.make(), await ann.make()];
