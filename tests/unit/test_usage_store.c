@@ -110,10 +110,7 @@ static enum proto_code ask(const struct proto_query *q)
 #define QUERY(name, ...)                                                                           \
     (struct proto_query)                                                                           \
     {                                                                                              \
-        {.kind = PROTO_QUERY_##name, .org = ours},                                                 \
-        {                                                                                          \
-            __VA_ARGS__                                                                            \
-        }                                                                                          \
+        .head = {.kind = PROTO_QUERY_##name, .org = ours}, .usage = {__VA_ARGS__}                  \
     }
 
 /* Of all pages. */
@@ -455,7 +452,7 @@ static void F52_a_refusal_with_the_longest_names_keeps_its_figures(void **state)
 
 static uint32_t provisional_rows(uint32_t of)
 {
-    const struct proto_query q = {{.kind = PROTO_QUERY_provisional, .org = ours, .of = of}, {0}};
+    const struct proto_query q = {.head = {.kind = PROTO_QUERY_provisional, .org = ours, .of = of}};
     commit();
     assert_int_equal(ask(&q), PROTO_OK);
     return page.n;

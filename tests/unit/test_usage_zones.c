@@ -106,8 +106,8 @@ static void commit(int64_t now_us)
 static uint32_t ask(struct proto_span period, uint8_t step, uint32_t of)
 {
     const struct proto_query q = {
-        {.kind = PROTO_QUERY_usage, .org = org, .of = of},
-        {.since_us = period.start_us, .until_us = period.end_us, .step = step}};
+        .head = {.kind = PROTO_QUERY_usage, .org = org, .of = of},
+        .usage = {.since_us = period.start_us, .until_us = period.end_us, .step = step}};
     struct usage_page page = {0};
     usage_page_read(&page, store, &reports, &q, &zone);
     assert_true(page.code == PROTO_OK && page.next == 0);
