@@ -2,7 +2,7 @@
 // `holdfastctl run` keeps the node and the edge from the secrets that they do not need, although one user owns all.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { chmodSync, copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { program } from './lib/place.mjs';
@@ -16,7 +16,8 @@ const skip = spawnSync('perl', ['-e', LANDLOCK_VERSION]).status !== 0 && 'this k
 const OF_OPERATOR = ['certs/peer-ca.key', 'certs/client-ca.key', 'certs/web-ca.key', 'operator.token', 'edit.token'];
 const OF_EDGE = ['keys/openai', 'providers.key', 'vault.key', 'certs/edge-1.pem'], OF_NODE = ['certs/node-1.pem'];
 
-const machine = new Machine({ after }, await startMock({ after }));
+const mock = await startMock({ after });
+const machine = new Machine({ after }, mock);
 await machine.setup(...FREE_PORTS);
 const text = (name) => readFileSync(machine.file(name), 'utf8');
 
@@ -50,6 +51,30 @@ test('without_a_sandbox_it_warns_once', async (t) => {
     assert.ok(node.startsWith(`reads ${OF_OPERATOR.join(' ')}`), node);
     await keeper.waitLine(/without a sandbox.*HOLDFAST_SANDBOX is off/);
     assert.equal(keeper.lines.filter((line) => line.includes('sandbox')).length, 1);
+});
+
+test('folders_in_the_data_may_be_links_to_another_disk', { skip }, async (t) => {
+    const other = new Machine(t, mock);
+    await other.setup(...FREE_PORTS);
+    // The sandbox lets programs write to temporary folders, but not to those of the installation.
+    mkdirSync(other.file('disk'));
+    for (const name of ['log', 'usage']) {
+        renameSync(other.file(`data/node/${name}`), other.file(`disk/${name}`));
+        symlinkSync(other.file(`disk/${name}`), other.file(`data/node/${name}`));
+    }
+    const keeper = await other.run();
+    assert.equal((await other.call()).status, 200);
+    assert.doesNotMatch(keeper.lines.join('\n'), /without a sandbox|Permission denied/);
+});
+
+test('an_edge_that_is_configured_with_the_token_of_the_operator_starts', { skip }, async (t) => {
+    const conf = text('edge.conf');
+    t.after(() => replace(machine.file('edge.conf'), conf));
+    replace(machine.file('edge.conf'), conf.replace('= courier.token', '= operator.token'));
+    const keeper = machine.start('run');
+    t.after(() => keeper.end());
+    await machine.serves();
+    await keeper.waitLine(/holdfast-edge has none, because its configuration names/);
 });
 
 test('later_files_are_readable_and_later_secrets_are_not', { skip }, async () => {

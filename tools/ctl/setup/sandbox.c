@@ -180,6 +180,24 @@ static void allow(const struct sandbox *s, const struct landlock *l, const char 
         add_rule(l, real);
 }
 
+/* An operator may have moved a folder, such as the log, to another disk. A program in the sandbox
+ * cannot make such a link. */
+static void allow_linked_folders(const struct sandbox *s, const struct landlock *l,
+                                 const char *data)
+{
+    DIR *d = opendir(data);
+    if (!d)
+        return;
+    for (const struct dirent *e; (e = readdir(d)) != NULL;) {
+        const struct disk_path path = disk_path(data, e->d_name);
+        struct stat entry, target;
+        if (lstat(path.text, &entry) == 0 && S_ISLNK(entry.st_mode) &&
+            stat(path.text, &target) == 0 && S_ISDIR(target.st_mode))
+            allow(s, l, path.text, landlock_allow_writing);
+    }
+    (void)closedir(d);
+}
+
 static bool restrict_self(const struct sandbox *s)
 {
     static const char *const of_programs[] = {".", "../lib", "../share"};
@@ -201,6 +219,7 @@ static bool restrict_self(const struct sandbox *s)
     for (size_t i = 0; i < WRITTEN; i++)
         allow(s, &l, setting(s->conf.text, written[i].section, written[i].key).text,
               landlock_allow_writing);
+    allow_linked_folders(s, &l, setting(s->conf.text, "node", "data").text);
     return landlock_enforce(&l);
 }
 
@@ -312,6 +331,34 @@ static bool writes_beside_secrets(const struct sandbox *s)
     return false;
 }
 
+static bool is_hidden_file(const struct sandbox *s, const char *path)
+{
+    char real[PATH_MAX];
+    struct stat st;
+    return realpath(path, real) && stat(real, &st) == 0 && S_ISREG(st.st_mode) &&
+           !may_read(s, real);
+}
+
+/* For example, a courier works with the operator's token. */
+static bool needs_hidden_file(const struct sandbox *s)
+{
+    char why[BASE_CONF_ERROR];
+    struct base_conf *conf;
+    struct base_conf_entry entry;
+    bool needs = false;
+    if (base_conf_load(&conf, s->conf.text, why) != 0)
+        return false;
+    base_conf_on_warning(conf, ignore_warning, NULL);
+    for (unsigned i = 0; !needs && base_conf_entry(conf, i, &entry); i++) {
+        char *path = NULL;
+        if (base_conf_path_of(conf, entry.section, entry.key, false, &path, why) == 0 && path)
+            needs = is_hidden_file(s, path);
+        free(path);
+    }
+    base_conf_free(conf);
+    return needs;
+}
+
 /* Some shared file systems of virtual machines ignore rules, so that all is denied. */
 static bool passes_trial(const struct sandbox *s)
 {
@@ -337,6 +384,8 @@ const char *sandbox_obstacle(const struct sandbox *s)
         return "the folder is in /etc, so a sandbox would also hide a new /etc/resolv.conf";
     if (writes_beside_secrets(s))
         return "a folder that it writes contains the configuration";
+    if (needs_hidden_file(s))
+        return "its configuration names a secret of the operator or of a node";
     if (getxattr(s->program.text, "security.capability", NULL, 0) > 0)
         return "a sandbox would drop the capabilities of its file";
     if (!passes_trial(s))
