@@ -364,7 +364,8 @@ static int probe(const struct edge_config *config, const struct edge_merged *mer
                  const struct args *args)
 {
     const struct edge_probe_options options = {.model = args_text(args, "model"),
-                                               .timeout_ms = args_number(args, "timeout")};
+                                               .timeout_ms = args_number(args, "timeout"),
+                                               .strict = args_given(args, "strict")};
     const struct edge_targets *targets = merged != NULL ? &merged->all : &config->targets;
     char error[BASE_CONF_ERROR];
     if (merged == NULL && config->has_providers_key &&
@@ -409,6 +410,8 @@ static int run(void *ctx, const struct args *args)
         return args_refuse(args, "--probe needs --check");
     if (!args_given(args, "probe") && (args_given(args, "model") || args_given(args, "timeout")))
         return args_refuse(args, "--model and --timeout need --check --probe");
+    if (!args_given(args, "probe") && args_given(args, "strict"))
+        return args_refuse(args, "--strict needs --check --probe");
     base_log_open("holdfast-edge", BASE_LOG_INFO);
     if (!args_given(args, "check"))
         base_conf_warn_in_log();
@@ -439,6 +442,7 @@ static const struct args_option options[] = {
     {"check", .help = "read configuration and certificates, say what is wrong, and exit"},
     {"probe", .help = "with --check: call each target, and say what works; this costs a little "
                       "money outside the ledger"},
+    {"strict", .help = "with --probe: also end with status 1 if only the courier or SSO fails"},
     {"model", "NAME", .help = "probe only this model or alias", ARGS_TEXT(1, PROTO_NAME_MAX)},
     {"timeout", "SECONDS", .help = "how long the probe waits for one call", ARGS_TIME(100, 3600000),
      .preset = "30"},

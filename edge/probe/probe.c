@@ -124,6 +124,15 @@ static void run_trials(struct probe *p)
                 p->verdicts[PROBE_FAILED]);
 }
 
+/* Returns how many have failed. */
+static unsigned try_services(struct probe *p)
+{
+    const struct probe_services s = {p->ctx.config, &p->loop, p->ledger, p->ctx.fetcher,
+                                     p->ctx.timeout_ms};
+    const unsigned of_courier = probe_courier(&s);
+    return of_courier + probe_sso(&s);
+}
+
 /* ---- life ---- */
 
 static int open_services(struct probe *p, char error[BASE_CONF_ERROR])
@@ -164,6 +173,7 @@ int edge_probe_run(const struct edge_config *config, const struct edge_targets *
 {
     struct probe p = {
         .ctx = {.config = config, .targets = targets, .timeout_ms = options->timeout_ms}};
+    unsigned failed_services = 0;
     p.n_trials = choose_targets(&p, options->model);
     const bool with_services = !options->model && (config->courier.enabled || config->sso.n > 0);
     if (p.n_trials == 0 && !with_services) {
@@ -181,6 +191,8 @@ int edge_probe_run(const struct edge_config *config, const struct edge_targets *
         load_prices(&p);
         (void)choose_targets(&p, options->model);
         announce(&p);
+        if (with_services)
+            failed_services = try_services(&p);
         (void)edge_renewer_await(targets, (uint64_t)options->timeout_ms);
         run_trials(&p);
     }
@@ -188,12 +200,8 @@ int edge_probe_run(const struct edge_config *config, const struct edge_targets *
         (void)putchar('\n');
         p.verdicts[PROBE_FAILED] += !probe_stripe(&config->billing, &p.loop, options->timeout_ms);
     }
-    if (rc == 0 && with_services) {
-        const struct probe_services s = {config, &p.loop, p.ledger, p.ctx.fetcher,
-                                         options->timeout_ms};
-        p.verdicts[PROBE_FAILED] += probe_courier(&s);
-        p.verdicts[PROBE_FAILED] += probe_sso(&s);
-    }
+    if (options->strict || p.n_trials == 0)
+        p.verdicts[PROBE_FAILED] += failed_services;
     close_services(&p);
     if (!edge_renewer_close(p.renewer))
         _exit(EXIT_FAILURE);

@@ -11,6 +11,7 @@
 struct edge_probe_options {
     const char *model;  /* Only the targets of this model or alias are probed. NULL means all. */
     int64_t timeout_ms; /* Each test call may take this long. */
+    bool strict;        /* Failures of the courier and of SSO count, even if there are targets. */
 };
 
 /* Runs the probe, and returns the number of targets that failed a check. Stripe (stripe.h) counts

@@ -8,7 +8,7 @@ import { join, startWithPeople, stranger } from './lib/people.mjs';
 import { run } from './lib/process.mjs';
 import { WebReceiver } from './lib/receivers.mjs';
 import { reload, replace } from './lib/reload.mjs';
-import { Tenant } from './lib/tenant.mjs';
+import { Tenant, importPrices, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 let whole;
@@ -89,4 +89,14 @@ test('the_probe_tries_the_courier_mail_and_sso_and_sends_nothing', async () => {
         assert.equal(failed.status, 1);
     }
     assert.equal(relay.mails.length, mails);
+});
+
+test('beside_targets_the_mail_server_changes_the_exit_status_only_with_strict', async () => {
+    await importPrices(cluster, { probed: priced({ input_cost_per_token: '1e-6', output_cost_per_token: '1e-6' }) });
+    replace(file('probe.conf'), whole.replace('[route *]', '[route probed]').replace(/smtp_user = .*/, 'smtp_user = nobody'));
+    for (const [flags, expected] of [[[], 0], [['--strict'], 1]]) {
+        const { status, stdout } = await run(cluster.program('holdfast-edge'), ['--config', file('probe.conf'), '--check', '--probe', ...flags], { env: cluster.env, check: false });
+        assert.equal(status, expected, stdout);
+        assert.match(stdout, /FAILED +mail server[^]*\n1 target: .* 0 failed\.\n$/);
+    }
 });
