@@ -81,6 +81,36 @@ static void put_unpriced(const struct provider_job *j)
     }
 }
 
+static bool is_own_server(const struct edge_provider *p)
+{
+    const struct provider_preset *preset = provider_preset_named(p->kind->name);
+    return preset != NULL && preset->self_hosted;
+}
+
+static bool sends_a_bill(const struct edge_provider *p)
+{
+    const struct provider_preset *preset = provider_preset_named(p->kind->name);
+    return preset == NULL || !preset->keyless;
+}
+
+/* The operator chooses the price of an own server, and a provider may bill far more. */
+static void warn_of_own_price(struct provider_job *j, const struct edge_route *paid)
+{
+    const struct edge_route *own = edge_targets_route(&j->after->all, paid->model);
+    const struct edge_price *price = edge_prices_row(j->ctx->prices, paid, paid->model);
+    if (price == NULL || paid->price_model[0] != '\0' ||
+        have_same_providers(own, edge_targets_route(provider_job_targets(j), paid->model)))
+        return;
+    while (own != NULL && !is_own_server(own->provider))
+        own = own->next;
+    if (own != NULL && edge_prices_row(j->ctx->prices, own, own->model) == price)
+        provider_job_warn(j,
+                          "%s has the same price at %s as at your own server %s. If the bill "
+                          "differs, set a price for %s/%s",
+                          paid->model, paid->provider->name, own->provider->name,
+                          paid->provider->name, price->model);
+}
+
 /* ---- providers ---- */
 
 static bool has_target(const struct edge_targets *t, const struct edge_provider *p)
@@ -129,6 +159,9 @@ void provider_effects_write(struct provider_job *j)
     put_moved(j);
     put_unpriced(j);
     put_changed_keys(j);
+    for (unsigned i = 0; i < t->n_routes; i++)
+        if (sends_a_bill(t->routes[i].provider))
+            warn_of_own_price(j, &t->routes[i]);
     if (j->given.first != NULL)
         return; /* The adopted sections are about to leave the file. */
     for (unsigned i = 0; i < t->n_providers; i++)

@@ -102,6 +102,14 @@ test('a fallback gets calls only when the first target fails, and the list shows
     assert.deepEqual(removed.moved.map(({ model, to }) => `${model} ${to}`), ['* a', 'flat a', 'free a']);
 });
 
+test('a change warns if a paid fallback gets the price of an own server', async (t) => {
+    const site = await start(t);
+    await site.change('add', upstream.provider('vllm', { models: ['flat'] }));
+    const { warnings } = await site.change('add', upstream.provider('mistral', { models: ['flat'] }));
+    assert.match(warnings.join(), /flat has the same price at mistral as at your own server vllm.* mistral\/flat/);
+    assert.deepEqual((await site.change('route', { model: 'flat', to: ['mistral=other', 'vllm'] })).warnings, []);
+});
+
 test('a refused key stops a change unless it is forced, and other failures only warn', async (t) => {
     const site = await start(t);
     const wrong = { name: 'a', api_key: upstream.key('nobody') };
