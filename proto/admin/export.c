@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/export.h"
 
+#include "proto/admin/columns.h"
+
 #include <stdlib.h>
 
 const char *admin_format_name(enum admin_format format)
@@ -98,7 +100,8 @@ static bool put_columns(const struct admin_export *e, yyjson_mut_val *row, bool 
 {
     const char *comma = of_member ? "," : "";
     for (const struct admin_field *f = e->op->row; f->name; f++) {
-        if (!admin_shown(f, e->query) || is_of_member(e, f) != of_member)
+        if (!admin_shown(f, e->query) || !admin_is_fixed_column(e->op, f) ||
+            is_of_member(e, f) != of_member)
             continue;
         if (!put(out, comma) || !(row ? put_member(e, f, row, out) : put(out, f->name)))
             return false;

@@ -145,7 +145,8 @@ test('F80 a call names the provider and the cause of each try', async () => {
     assert.equal((await rowOf(await call(1, 'flat'))).tries, undefined);
     const served = await rowOf(await call(1, 'spare'));
     assert.equal(served.why, 'Try 1: the provider \'nobody\' could not be reached (status 502).\nTry 2: the provider \'mock\' answered (status 200).');
-    assert.match(await printed('calls', '--failed', '--org', 'acme'), /released +502 +unreachable .* nobody$/m);
+    assert.match(await onTerminal('calls', '--failed', '--org', 'acme'), /released +502 +unreachable .* nobody$/m);
+    assert.doesNotMatch(await printed('calls', '--failed', '--org', 'acme'), /PROVIDER/);
 
     const stateIs = (state) => (status) => status.providers.find(({ name }) => name === 'nobody')?.state === state;
     await reload(cluster.edges.get(1));

@@ -150,10 +150,12 @@ test('F75_whoever_lacks_an_admins_rights_gets_a_child', async () => {
     assert.match(stdout, /^sk-hf-\w+-child_/);
 });
 
-test('F75_the_table_of_budgets_has_no_ended_runs', async () => {
+test('F75_the_table_of_budgets_has_no_ended_runs_on_a_terminal', async () => {
     const [name] = /run-[0-9a-f]{12}/.exec((await capped(['--budget', '1', '--', 'true'])).stderr);
     const { stdout } = await run(program('holdfastctl'), ['budget', 'list'], { env });
-    assert.ok(stdout.includes('monthly') && !stdout.includes(name), stdout);
+    assert.ok(stdout.includes(name), stdout);
+    const { shown } = (await run('python3', [join(root, 'tests/e2e/lib/terminal.py'), '[]', program('holdfastctl'), 'budget', 'list'], { env })).json;
+    assert.ok(shown.includes('monthly') && !shown.includes(name), shown);
     assert.ok((await machine.ctl('budget', 'list')).budgets.some(({ label }) => label === name));
 });
 

@@ -90,7 +90,7 @@ test('the operator sets a zone over the admin API, and CSV keeps its columns', a
     assert.ok(Date.parse(made.time_zone_until) > Date.now() + 50 * 365 * 24 * HOUR);
     assert.deepEqual(zoneOf(await (await send('org/set?org=far', { utc_offset: '5.75' }, cookie)).json()), ['UTC+05:45', 5, 345]);
     const { stdout } = await run(program('holdfastctl'), ['org', 'list', '--csv', '--config', join(cluster.dir, 'ctl.conf')]);
-    assert.match(stdout, /^org,name,.*,billing_day,utc_offset,fee_ppm,.*,created,credit_line,drawn,credit_left,uncapped,title,deleted,provisional_prices,models,debt,set_aside\n/);
+    assert.match(stdout, /^org,name,.*,billing_day,utc_offset,fee_ppm,.*,created,credit_line,drawn,credit_left,uncapped,title,deleted,provisional_prices,models,debt\n/);
 });
 
 test('each report names its period', async () => {

@@ -11,6 +11,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 enum { OPTION_NAME_MAX = 32, EXAMPLE_MAX = 200, SECRET_FILE_MAX = 4096 };
 enum { LINES_FILE_MAX = 256 * 1024 }; /* with separators and quotes, which are not stored */
@@ -277,7 +278,7 @@ static int run_by_edge(struct ctl *c, const struct verb *verb)
     return rv;
 }
 
-/* Each run of holdfast-run leaves a deleted budget. Only --json shows those. */
+/* Each run of holdfast-run leaves a deleted budget. A terminal does not show those. */
 static void hide_ended_runs(yyjson_mut_val *budgets)
 {
     yyjson_mut_arr_iter at = yyjson_mut_arr_iter_with(budgets);
@@ -320,7 +321,7 @@ static int run(void *ctx, const struct args *a)
     rv = c->url ? run_by_edge(c, verb) : run_here(c, verb, &command);
     if (rv == CTL_OK)
         ctl_delivery_tell(c, &command.head, mark);
-    if (op->query == PROTO_QUERY_budgets && !c->json)
+    if (op->query == PROTO_QUERY_budgets && !c->json && isatty(STDOUT_FILENO))
         hide_ended_runs(yyjson_mut_obj_get(c->out, "budgets"));
     return rv;
 }

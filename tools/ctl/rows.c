@@ -3,8 +3,11 @@
  */
 #include "tools/ctl/ctl.h"
 
+#include "proto/admin/columns.h"
 #include "proto/base/check.h"
 #include "tools/ctl/child_tree.h"
+
+#include <unistd.h>
 
 const struct admin_operation *ctl_operation_of(unsigned query, bool lists,
                                                char path[ADMIN_PATH_MAX])
@@ -52,16 +55,19 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
 {
     static const char *columns[ADMIN_FIELDS_MAX + 3];
     yyjson_mut_val *rows = yyjson_mut_obj_get(c->out, op->rows);
+    const bool on_terminal = isatty(STDOUT_FILENO);
     unsigned n = 0;
     for (const struct admin_field *f = op->row; f && f->name && !c->json; f++) {
         if (!op->rows && f->sparse && !has_value(c->out, f->name))
             yyjson_mut_obj_remove_key(c->out, f->name);
+        if (!on_terminal && !admin_is_fixed_column(op, f))
+            continue;
         const bool is_empty = f->sparse && !any_has_value(rows, f->name);
         if (op->rows && !f->detail && !is_empty && admin_shown(f, query))
             columns[n++] = f->name;
         CHECK(n <= ADMIN_FIELDS_MAX);
     }
-    if (any_has_value(rows, "tries")) /* It comes last, so the other columns keep their places. */
+    if (on_terminal && any_has_value(rows, "tries"))
         columns[n++] = "provider";
     columns[n] = any_has_value(rows, "notice") ? "notice" : NULL;
     if (op->query == PROTO_QUERY_children && !c->json)

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Programs read CSV and piped tables by the positions of their columns, so those columns are fixed.
+ * A list's further fields are only in JSON, and in a table on a terminal.
+ */
+#ifndef HOLDFAST_PROTO_ADMIN_COLUMNS_H
+#define HOLDFAST_PROTO_ADMIN_COLUMNS_H
+
+#include "proto/admin/admin.h"
+
+static inline bool admin_is_fixed_column(const struct admin_operation *op,
+                                         const struct admin_field *f)
+{
+    switch (op->query) {
+    case PROTO_QUERY_orgs:
+    case PROTO_QUERY_budgets:
+        return strcmp(f->name, "set_aside") != 0;
+    case PROTO_QUERY_keys:
+        return strcmp(f->name, "children") != 0 && strcmp(f->name, "has_children") != 0;
+    default:
+        return true;
+    }
+}
+
+#endif
