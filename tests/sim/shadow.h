@@ -584,6 +584,8 @@ uint32_t shadow_subject(const struct shadow_budget *b, const struct shadow_name 
 /* From level 3 on: without the blanks at its ends. */
 struct proto_str shadow_trim(const struct shadow *s, struct proto_str name);
 int64_t shadow_today(const struct shadow *s, unsigned org); /* its start, by the org's calendar */
+/* After the time was set back by months, a counter with a hold can outlive its name. */
+bool shadow_name_is_forgotten(const struct shadow *s, const struct shadow_counter *c);
 bool shadow_has_place(const struct shadow *s, unsigned org, const char *name);
 /* A counter is used until then. made: it is new. */
 void shadow_name_use(struct shadow *s, const struct shadow_counter *c, bool made);

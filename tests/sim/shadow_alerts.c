@@ -85,7 +85,8 @@ static struct shadow_name whose(const struct shadow *s, const struct shadow_coun
         return o->team[b->subject];
     if (b->scope == PROTO_SCOPE_key)
         return o->key[b->subject].label;
-    if (strcmp(c->instance.s, SHADOW_SHARED) == 0 || b->scope == PROTO_SCOPE_member)
+    if (strcmp(c->instance.s, SHADOW_SHARED) == 0 || b->scope == PROTO_SCOPE_member ||
+        shadow_name_is_forgotten(s, c))
         return (struct shadow_name){{0}};
     return c->instance.s[0] ? c->instance : b->selector;
 }

@@ -61,6 +61,11 @@ static bool is_own(const struct shadow_counter *c)
     return shadow_is_name(&c->instance);
 }
 
+bool shadow_name_is_forgotten(const struct shadow *s, const struct shadow_counter *c)
+{
+    return is_own(c) && !find(s, c->org, c->instance.s, false);
+}
+
 bool shadow_has_place(const struct shadow *s, unsigned org, const char *name)
 {
     const struct shadow_org *o = &s->org[org];
