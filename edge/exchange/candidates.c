@@ -5,6 +5,8 @@
  */
 #include "edge/exchange/others.h"
 
+#include "edge/exchange/provider_budget.h"
+
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -94,7 +96,7 @@ static enum exchange_state bounded(struct edge_exchange *x, bool ok)
     if (x->estimate.held_whole)
         return exchange_estimate(x);
     if (!ok)
-        return exchange_has_other_target(x) ? EX_PLAN : EX_DONE;
+        return exchange_leave_target(x) ? EX_PLAN : EX_DONE;
     x->plan.again = exchange_has_lossless_target(x);
     if (x->plan.again)
         return EX_PLAN;

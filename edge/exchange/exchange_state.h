@@ -74,6 +74,13 @@ struct exchange_failure {
 
 enum { EXCHANGE_PASSED_MAX = 32 }; /* the target after so many is the last one */
 
+/* The best of the targets that their provider's budget has skipped (provider_budget.h). */
+struct exchange_way_back {
+    bool exists;
+    unsigned place;       /* This is its index in the plan's `passed`. */
+    int64_t usable_nanos; /* The budget's unspent money; 0: neither waiting nor shrinking helps. */
+};
+
 /* The call's way over its targets. */
 struct exchange_plan {
     bool begun, ended;                    /* a target was chosen; no further one is */
@@ -97,6 +104,7 @@ struct exchange_plan {
         uint32_t window;                /* Its context window; 0: unknown. */
     } full;
     const struct edge_provider *over_budget; /* Its budget has refused the call; NULL: none. */
+    struct exchange_way_back way_back;
     bool again;            /* it is not passed over */
     int64_t fitted_output; /* the edge's own bound, lowered for a strict limit or money; 0: not */
     bool strict; /* A strict limit on tokens counts the call. */

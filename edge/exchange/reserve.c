@@ -7,8 +7,8 @@
 #include "edge/exchange/count.h"
 #include "edge/exchange/fit.h"
 #include "edge/exchange/output_bound.h"
+#include "edge/exchange/provider_budget.h"
 #include "edge/exchange/wait.h"
-#include "proto/budget.h"
 #include "proto/http/request.h"
 #include "proto/tentative.h"
 
@@ -20,7 +20,7 @@ static void announce_repeats(struct edge_exchange *x, struct edge_reserve_terms 
         terms->least_amount = counts ? 1 : exchange_least_fit(x);
         terms->waits = counts || x->fit.lowered || exchange_may_wait(x);
     }
-    terms->reroutes = exchange_has_other_target(x);
+    terms->reroutes = exchange_may_reroute(x);
     x->tentative.reroutes = terms->reroutes;
     x->tentative.waits = terms->waits;
     x->tentative.least_amount = terms->least_amount;
@@ -82,18 +82,6 @@ static bool cap_hosts(struct edge_exchange *x, unsigned code)
     return true;
 }
 
-/* A provider's budget skips its target. The ledger has not counted that as a refused call. */
-static bool reroute(struct edge_exchange *x)
-{
-    if (!x->tentative.reroutes || !x->error.has_budget ||
-        x->error.budget.scope != PROTO_SCOPE_provider)
-        return false;
-    x->plan.over_budget = x->request.route->provider;
-    x->refusal = PROTO_OK;
-    x->refusal_logged = false;
-    return true;
-}
-
 static enum exchange_state refused(struct edge_exchange *x, const struct ledger_answer *a)
 {
     unsigned code = a->result->code;
@@ -108,7 +96,7 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     }
     if (x->client_gone)
         return EX_DONE;
-    if (reroute(x))
+    if (exchange_reroute(x, a->result, is_tentative(x, a->result)))
         return EX_PLAN;
     if (proto_unspent(a->result) > 0 && exchange_count_instead(x))
         return EX_ESTIMATE;
@@ -143,7 +131,7 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
         x->error = x->guard->is.error;
         return EX_DONE;
     }
-    if (is_about_target(code) && exchange_has_other_target(x))
+    if (is_about_target(code) && exchange_leave_target(x))
         return EX_PLAN;
     /* Our copy of the prices may be out of date. */
     if ((code != PROTO_STALE_CONFIG && !unpriced) || x->repriced)
