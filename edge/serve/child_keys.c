@@ -121,10 +121,27 @@ static void on_cut(void *arg, const struct ledger_answer *a)
         return;
     }
     const struct proto_cut *cut = &a->result->body.cut;
+    if (!edge_order_check_terms(o, &cut->first)) {
+        edge_order_refuse(o);
+        return;
+    }
     make_key(o, &cut->first, key);
     yyjson_mut_obj_add_strcpy(o->doc, o->answer, "api_key", key);
     sodium_memzero(key, sizeof key);
     show(o, cut->child);
+}
+
+/* The lifetime is no term: with a fixed end, it is shorter in each repeat. */
+static void add_terms(struct edge_order *o, const struct proto_child_create *cut)
+{
+    const struct proto_str names[] = {cut->label, cut->customer, cut->user,
+                                      cut->agent, cut->session,  cut->env};
+    edge_order_add_term(o, &cut->budget, sizeof cut->budget);
+    edge_order_add_term(o, &cut->set_aside, sizeof cut->set_aside);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        edge_order_add_term(o, names[i].p, names[i].n);
+    for (uint32_t i = 0; i < cut->models.n; i++)
+        edge_order_add_term(o, cut->models.e[i].model.p, cut->models.e[i].model.n);
 }
 
 void edge_child_keys_cut(struct edge_context *ctx, struct http_request *req, const char *rest)
@@ -139,6 +156,7 @@ void edge_child_keys_cut(struct edge_context *ctx, struct http_request *req, con
         return;
     }
     struct proto_child_create *cut = &o->command.body.child_create;
+    add_terms(o, cut);
     make_key(o, &o->command.head.id, key);
     proto_key_hash(proto_str_of(key), &cut->secret);
     sodium_memzero(key, sizeof key);

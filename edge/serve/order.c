@@ -3,6 +3,7 @@
 
 #include "edge/base/sender.h"
 #include "edge/serve/reply.h"
+#include "proto/hash.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 
@@ -86,6 +87,35 @@ void edge_order_refuse_long(struct edge_context *ctx, struct http_request *req)
 }
 
 /* ---- repeats ---- */
+
+/* The id keeps its time and 50 random bits. */
+enum { TERMS_BYTES = 3, TERMS_AT = sizeof(struct proto_uuid) - TERMS_BYTES };
+
+void edge_order_add_term(struct edge_order *o, const void *term, size_t size)
+{
+    struct proto_sha256 hash;
+    if (!o->repeatable)
+        return;
+    proto_sha256_init(&hash);
+    proto_sha256_add(&hash, o->request.cred.b, sizeof o->request.cred.b);
+    proto_sha256_add(&hash, o->request.idempotency.b, sizeof o->request.idempotency.b);
+    proto_sha256_add(&hash, o->terms.b, sizeof o->terms.b);
+    if (size > 0)
+        proto_sha256_add(&hash, term, size);
+    proto_sha256_out(&hash, &o->terms);
+    memcpy(o->command.head.id.b + TERMS_AT, o->terms.b, TERMS_BYTES);
+}
+
+bool edge_order_check_terms(struct edge_order *o, const struct proto_uuid *first)
+{
+    if (memcmp(first->b + TERMS_AT, o->command.head.id.b + TERMS_AT, TERMS_BYTES) == 0)
+        return true;
+    o->error = (struct edge_error){0};
+    edge_error_set(&o->error, 409, "conflict_error", "idempotency_key_reused",
+                   "This Idempotency-Key was used for a request with other values. Use a new one.");
+    o->error.no_retry = true;
+    return false;
+}
 
 struct proto_hash edge_order_secret(const struct edge_order *o, const struct proto_uuid *id)
 {

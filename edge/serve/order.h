@@ -15,7 +15,8 @@ struct edge_order {
     struct edge_context *ctx;
     struct edge_request request;
     struct proto_command command;
-    bool repeatable; /* The client has sent an Idempotency-Key. */
+    bool repeatable;         /* The client has sent an Idempotency-Key. */
+    struct proto_hash terms; /* This is the hash of the terms so far. */
     struct edge_error error;
     yyjson_mut_doc *doc;
     yyjson_mut_val *answer;
@@ -29,6 +30,12 @@ bool edge_order_read_body(struct edge_order *o);
 /* Answers a request whose body is above EDGE_ORDER_BODY_MAX. */
 void edge_order_refuse_long(struct edge_context *ctx, struct http_request *req);
 
+/* Mixes the next term of a repeatable order, such as its amount, into the end of its command's id.
+ * The ledger answers a repeat with the first id, which then shows whether the terms were the same.
+ * All terms are added before the id is used. */
+void edge_order_add_term(struct edge_order *o, const void *term, size_t size);
+/* Returns whether the command `first` had the terms of this order. */
+bool edge_order_check_terms(struct edge_order *o, const struct proto_uuid *first);
 /* Returns the value by which the ledger detects a repeat. All zero: the order is not repeatable. */
 struct proto_hash edge_order_idempotency(const struct edge_order *o);
 /* Returns the secret of the child key or hold that the command `id` makes. For a repeat, every edge

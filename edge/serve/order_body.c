@@ -134,6 +134,22 @@ static yyjson_mut_val *parse_object(yyjson_mut_doc *doc, struct proto_str body)
     return object;
 }
 
+/* Returns the type that the value should have had. NULL: the reader's own message is enough. */
+static const char *missed_type(const struct admin_field *f, yyjson_mut_val *value)
+{
+    if (f->name == NULL || strcmp(f->name, "expires") == 0)
+        return NULL;
+    if (f->kind == ADMIN_MONEY && !yyjson_mut_is_str(value))
+        return "dollars in a string, as \"5.00\"";
+    if (f->kind == ADMIN_SWITCH && !yyjson_mut_is_bool(value))
+        return "true or false";
+    if (f->kind == ADMIN_MODELS && !yyjson_mut_is_arr(value))
+        return "a list of names, as [\"gpt-5\"]";
+    if (f->kind == ADMIN_TEXT && !yyjson_mut_is_str(value))
+        return "a string";
+    return NULL;
+}
+
 static bool refuse_field(const struct admin_reader *r, const struct admin_field *f,
                          struct edge_error *error)
 {
@@ -143,12 +159,10 @@ static bool refuse_field(const struct admin_reader *r, const struct admin_field 
     if (f->name != NULL && value == NULL)
         return edge_error_of_request(error, f->name, "missing_required_parameter",
                                      "'%s' is missing.", f->name);
-    if (f->kind == ADMIN_MONEY && !yyjson_mut_is_str(value))
-        return edge_error_of_request(error, f->name, "invalid_type",
-                                     "'%s': expected dollars in a string, as \"5.00\".", f->name);
-    if (f->kind == ADMIN_SWITCH && !yyjson_mut_is_bool(value))
-        return edge_error_of_request(error, f->name, "invalid_type",
-                                     "'%s': expected true or false.", f->name);
+    const char *type = missed_type(f, value);
+    if (type != NULL)
+        return edge_error_of_request(error, f->name, "invalid_type", "'%s': expected %s.", f->name,
+                                     type);
     return edge_error_of_request(error, f->name, "invalid_value", "'%s'%s.", r->member, r->why);
 }
 

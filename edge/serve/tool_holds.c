@@ -70,10 +70,12 @@ static void on_held(void *arg, const struct ledger_answer *a)
         if (held->stops_us != 0)
             edge_key_tell_stop(o->ctx->config, o->request.http, held->stops_us);
         reply_held(o, &held->org, &o->command.head.id);
-    } else if (o->error.has_repeat) {
+    } else if (!o->error.has_repeat) {
+        refuse_hold(o, a);
+    } else if (edge_order_check_terms(o, &o->error.repeat.hold)) {
         reply_held(o, &o->error.repeat.org, &o->error.repeat.hold);
     } else {
-        refuse_hold(o, a);
+        edge_order_refuse(o);
     }
 }
 
@@ -94,6 +96,9 @@ void edge_tool_holds_open(struct edge_context *ctx, struct http_request *req, co
     }
     const struct edge_request *r = &o->request;
     struct proto_reserve *hold = &o->command.body.reserve;
+    const struct proto_candidate *tool = &hold->candidates.e[0];
+    edge_order_add_term(o, tool->model.p, tool->model.n);
+    edge_order_add_term(o, &tool->amount, sizeof tool->amount);
     hold->token = edge_order_secret(o, &o->command.head.id);
     hold->idempotency = edge_order_idempotency(o);
     hold->customer = proto_str_of(r->customer);

@@ -12,7 +12,13 @@ import { until } from './lib/wait.mjs';
 
 const WAITING_EDGE = 2;
 const failure = { text: '', deliver: (response) => response.writeHead(503, { 'retry-after': '60' }).end('{"error": {"message": "Overloaded"}}') };
-const first = await startProvider({ after }, ({ text }) => (text.includes('fail now') ? failure : { text: 'first' }));
+const stalled = Promise.withResolvers();
+const first = await startProvider({ after }, ({ text }) => {
+    if (text.includes('stall now')) {
+        return { text: '', deliver: stalled.resolve };
+    }
+    return text.includes('fail now') ? failure : { text: 'first' };
+});
 const second = await startProvider({ after }, () => ({ text: 'second' }));
 const cluster = Cluster.make({ after }, { nodes: 1, edges: 2 });
 await cluster.init();
@@ -21,12 +27,14 @@ for (const n of [1, 2]) {
     writeFileSync(file, [
         readFileSync(file, 'utf8').replace('[edge]\n', `[edge]\nhold_wait_ms = ${n === WAITING_EDGE ? 600_000 : 0}\n`),
         `[provider first]\nbase_url = ${first.url}/v1\n[provider second]\nbase_url = ${second.url}/v1`,
-        ...['routed', 'fragile'].map((model) => `[route ${model}]\nprovider = first\n[target ${model} second]\npriority = 2`),
+        ...['routed', 'fragile', 'wordy'].map((model) => `[route ${model}]\nprovider = first\n[target ${model} second]\npriority = 2`),
+        '[route lonely]\nprovider = first\n[alias either]\nmodels = lonely long\nby = order',
     ].join('\n'));
 }
 await cluster.startAll();
 const dollar = priced({ input_cost_per_request: '1' });
-await importPrices(cluster, { flat: dollar, routed: dollar, fragile: dollar, long: priced({ input_cost_per_token: '1e-9', output_cost_per_token: '0.001' }) });
+const byToken = priced({ input_cost_per_token: '1e-9', output_cost_per_token: '0.001' });
+await importPrices(cluster, { flat: dollar, routed: dollar, fragile: dollar, lonely: dollar, long: byToken, wordy: byToken });
 
 let orgs = 0;
 /** A new org, and a key with a budget of $10. */
@@ -133,6 +141,8 @@ test('F74_a_wrong_order_is_refused_with_its_cause', async () => {
         ['keys', { budget: 'unlimited' }, 400, /'budget': expected dollars/],
         ...['8d', 'never', '0s', '2020-01-01', 60].map((expires) => ['keys', { budget: '1', expires }, 400, /'expires': expected a time within 7 days/]),
         ['keys', { budget: '1', set_aside: 'yes' }, 400, /'set_aside': expected true or false/],
+        ['keys', { budget: '1', models: 'flat' }, 400, /'models': expected a list/],
+        ['keys', { budget: '1', customer: 7 }, 400, /'customer': expected a string/],
         ['keys', { budget: '1', team: 'a' }, 400, /'team': no such field/],
         ['keys', { budget: '1', label: 'x'.repeat(300) }, 400, /'label': expected/],
         ['keys', { budget: '1', label: 'x'.repeat(17_000) }, 413, /16384 bytes/],
@@ -229,6 +239,22 @@ test('F77_only_its_token_ends_a_hold_and_it_is_charged_once', async () => {
     await until('the receipt to be in a checkpoint', async () => (await cluster.replay(1, '--verify-receipt', `${charged.receipt}:${charged.chain}`)).status === 0);
 });
 
+test('F77_an_idempotency_key_confirms_no_other_order_than_its_first', async () => {
+    const { root } = await newRoot();
+    const options = { headers: { 'idempotency-key': 'reused' } };
+    for (const [route, order, same, others] of [
+        ['POST /v1/holds', { tool: 'search', amount: '1' }, { amount: '1.00' }, [{ amount: '50' }, { tool: 'fetch' }]],
+        ['POST /v1/keys', { budget: '5' }, { set_aside: false }, [{ budget: '1' }, { set_aside: true }, { models: ['flat'] }, { customer: 'b' }]],
+    ]) {
+        const { id } = await ok(root, route, order, options);
+        for (const other of others) {
+            assert.equal(refusal(await send(root, route, { ...order, ...other }, options)), '409 idempotency_key_reused', JSON.stringify(other));
+        }
+        assert.equal((await ok(root, route, { expires: '5m', ...order, ...same }, { ...options, edge: 2 })).id, id);
+    }
+    assert.equal((await ok(root, 'GET /v1/key')).budgets[0].left, '9.00');
+});
+
 test('F78_a_full_provider_is_skipped_without_a_try', async () => {
     const { org, root } = await newRoot();
     await org.budget('provider', 'first', '1');
@@ -242,4 +268,37 @@ test('F78_a_full_provider_is_skipped_without_a_try', async () => {
     assert.deepEqual([refusal(last), last.error.scope], ['402 budget_exceeded', 'provider']);
     assert.match(last.error.message, /^Provider 'second' budget of \$1.00 exceeded/);
     assert.equal((await ok(root, `GET /v1/keys/${child.id}`)).refused, 1);
+});
+
+test('F78_a_call_shrinks_for_the_provider_that_has_the_most_left', async () => {
+    for (const [limit, provider, tokens] of [['0.001', 'first', '2999'], ['2', 'first', '2999'], ['4', 'second', '3999']]) {
+        const { org, root } = await newRoot();
+        await org.budget('provider', 'first', '3');
+        await org.budget('provider', 'second', limit);
+        const { choices, headers } = await ok(root, CHAT, chat('wordy', { max_tokens: undefined }));
+        assert.deepEqual([choices[0].message.content, headers.get('x-holdfast-max-output')], [provider, tokens]);
+    }
+});
+
+test('F78_a_call_waits_for_a_busy_provider_if_the_next_one_is_full', async () => {
+    const { org, root } = await newRoot();
+    await org.budget('provider', 'first', '1');
+    await org.budget('provider', 'second', '0.25');
+    const child = await cut(root, '5');
+    const running = send(root, CHAT, chat('routed', { text: 'stall now' }));
+    const response = await stalled.promise;
+    const waiting = send(child.api_key, CHAT, chat('routed'), { edge: WAITING_EDGE });
+    await until('the second provider to refuse', async () => (await readLog(cluster, 1)).commands
+        .some(({ result }) => result.code === 'REQUEST_EXCEEDS_BUDGET' && result.body.limit === nanos('0.25')));
+    response.writeHead(400).end('{"error": {"message": "Wrong"}}');
+    assert.deepEqual([(await running).http, (await waiting).http], [400, 200]);
+    assert.equal((await ok(root, `GET /v1/keys/${child.id}`)).refused, 0);
+});
+
+test('F78_the_full_provider_is_named_if_the_next_target_cannot_take_the_call', async () => {
+    const { org, root } = await newRoot();
+    await org.budget('provider', 'first', '0.50');
+    const child = await cut(root, '5', { models: ['lonely'] });
+    const { http, error } = await send(child.api_key, CHAT, chat('either'));
+    assert.deepEqual([http, error.scope, error.instance], [402, 'provider', 'first']);
 });
