@@ -57,6 +57,28 @@ test('F75_a_stream_that_the_budget_has_cut_is_reported', async () => {
     assert.match(stderr, /^holdfast-run: streams that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
 });
 
+test('F75_a_run_says_that_its_key_has_expired', async () => {
+    const outlive = 'until curl -s "$HOLDFAST_URL/v1/models/flat" -H "Authorization: Bearer $HOLDFAST_API_KEY" | grep -q key_expired; do :; done';
+    const { stderr } = await type(await newKey('short'), 'holdfast-run --budget 1 --expires 1s -- sh -c "$WAIT"', { WAIT: outlive });
+    assert.match(stderr, /^holdfast-run: the key expired before the command ended; see --expires\n.* spent \$0.00 of .*\n$/);
+});
+
+test('F75_an_inner_run_says_that_its_key_has_ended_with_the_outer_one', async () => {
+    script('end-parent', `api() { curl -s -H "Authorization: Bearer $(cat parent)" "$@"; }
+        api -X DELETE "$HOLDFAST_URL/v1/keys/$(api "$HOLDFAST_URL/v1/key" | sed 's/.*"child":\\([0-9]*\\).*/\\1/')"`);
+    script('outer', 'printenv HOLDFAST_API_KEY >parent; holdfast-run --budget 1 -- end-parent');
+    const { stderr } = await type(await newKey('nested'), 'holdfast-run --budget 1 -- outer');
+    assert.match(stderr, /^holdfast-run: run-\w+ has ended with its parent key/);
+    assert.doesNotMatch(stderr, /may work/);
+});
+
+test('F75_failed_calls_are_not_blamed_on_the_settings_alone', async () => {
+    const failing = callWith(chat('flat', { metadata: { mock_status: '400' } }));
+    const { stderr } = await type(await newKey('failing'), 'holdfast-run --budget 1 -- sh -c "$CALL"', { CALL: failing });
+    assert.doesNotMatch(stderr, /no call used the key:/);
+    assert.match(stderr, /spent \$0.00 of/);
+});
+
 test('F76_a_ci_job_starts_whole_or_not_at_all', async () => {
     const key = await newKey('ci', '2.50');
     const job = () => type(key, recipe('A CI job'), { CI_JOB_ID: '7' });
@@ -70,6 +92,13 @@ test('F74_curl_alone_caps_a_run', async () => {
     const { status, stdout } = await type(await newKey('curl'), recipe('With only curl'));
     const { state, spent } = JSON.parse(stdout.split('\n').at(-1));
     assert.deepEqual([status, state, spent], [3, 'revoked', '5.00']);
+});
+
+test('F74_curl_alone_hides_the_parent_key_and_ends_the_child_after_a_signal', async (t) => {
+    const key = await newKey('signal'), folder = temporary(t);
+    writeFileSync(join(folder, 'claude'), '#!/bin/sh\nenv; kill $PPID\n', { mode: 0o755 });
+    const { stdout } = await type(key, `PATH=${folder}:$PATH\n${recipe('With only curl')}`, { OPENAI_API_KEY: key, GEMINI_API_KEY: key });
+    assert.deepEqual([stdout.includes(key), (await childrenOf('signal'))[0].state], [false, 'revoked']);
 });
 
 test('F74_a_program_gives_each_subagent_a_budget', async () => {

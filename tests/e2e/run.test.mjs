@@ -84,7 +84,7 @@ test('F49_a_signal_reaches_the_command_and_the_key_still_ends', async (t) => {
     const { job, key } = await waiting(t);
     assert.equal((await job.end({ deadlineMs: 60_000 })).code, 143);
     assert.ok((await key()).revoked);
-    assert.match(job.story(), /no call used the key/);
+    assert.match(job.story(), /no call used the key: check --url, its CA, and the command's own settings/);
 });
 
 test('F49_without_a_key_nothing_runs_and_a_command_that_fails_to_start_leaves_no_key', async () => {
@@ -148,6 +148,15 @@ test('F75_whoever_lacks_an_admins_rights_gets_a_child', async () => {
         { HOLDFAST_API_KEY: machine.key, HOLDFAST_TOKEN: token, HOLDFAST_ADMIN_URL: new URL((await machine.ctl('web')).link).origin });
     assert.equal(status, 0, stderr);
     assert.match(stdout, /^sk-hf-\w+-child_/);
+});
+
+test('F75_with_an_unknown_credential_the_error_names_the_other_way', async () => {
+    const { admin_token: token } = await machine.ctl('token', 'create', '--role', 'viewer', '--label', 'old');
+    const { status, stderr } = await capped(['--budget', '1', '--', 'true'], {
+        HOLDFAST_API_KEY: machine.key, HOLDFAST_TOKEN: token.replace(/.{20}$/, 'A'.repeat(20)), HOLDFAST_ADMIN_URL: new URL((await machine.ctl('web')).link).origin,
+    });
+    assert.equal(status, 125);
+    assert.match(stderr, /with --child, the run needs only \$HOLDFAST_API_KEY/);
 });
 
 test('F75_the_table_of_budgets_has_no_ended_runs_on_a_terminal', async () => {

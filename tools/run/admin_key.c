@@ -51,10 +51,13 @@ static enum run_made create_key(struct run *r)
     enum run_made made = RUN_FAILED;
     const int status = run_ctl(r, words, options, &answer);
     (void)snprintf(r->key, sizeof r->key, "%s", run_json_text(answer, "/api_key"));
+    const char *code = run_json_text(answer, "/error/code");
     if (status == 0 && r->key[0] != '\0')
         made = RUN_MADE;
-    else if (strcmp(run_json_text(answer, "/error/code"), proto_code_name(PROTO_FORBIDDEN)) == 0)
+    else if (strcmp(code, proto_code_name(PROTO_FORBIDDEN)) == 0)
         made = RUN_NO_RIGHTS;
+    else if (strcmp(code, proto_code_name(PROTO_UNAUTHENTICATED)) == 0)
+        made = RUN_NOT_SIGNED_IN;
     yyjson_doc_free(answer);
     return made;
 }

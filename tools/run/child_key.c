@@ -20,8 +20,13 @@ static bool may_pass(const struct run_response *response)
     return response->outcome != RUN_ANSWERED || response->status >= 500;
 }
 
-/* Returns the response's body, or NULL. Each request of this file is safe to repeat. */
-static yyjson_doc *ask(const struct run *r, const struct run_request *request)
+static bool has_code(const struct run_response *response, const char *code)
+{
+    return strcmp(run_json_text(response->body, "/error/code"), code) == 0;
+}
+
+/* Each request of this file is safe to repeat. */
+static struct run_response ask(const struct run *r, const struct run_request *request)
 {
     struct run_response response = run_send(r, request);
     for (unsigned tries = 1; tries < TRIES && may_pass(&response); tries++) {
@@ -29,19 +34,25 @@ static yyjson_doc *ask(const struct run *r, const struct run_request *request)
         (void)sleep(PAUSE_S);
         response = run_send(r, request);
     }
-    if (response.status == 200 && response.body != NULL)
-        return response.body;
-    if (response.status == 401)
-        warnx("$HOLDFAST_API_KEY: %s", response.why);
-    else if (strcmp(run_json_text(response.body, "/error/code"), "unknown_url") == 0)
+    return response;
+}
+
+/* Returns the body of a success. Otherwise it prints the cause, frees the body and returns NULL. */
+static yyjson_doc *take_body(const struct run *r, const struct run_response *response)
+{
+    if (response->status == 200 && response->body != NULL)
+        return response->body;
+    if (response->status == 401)
+        warnx("$HOLDFAST_API_KEY: %s", response->why);
+    else if (has_code(response, "unknown_url"))
         warnx("%s has no child keys: they need Holdfast 0.14.0 or later", r->url);
     else
-        warnx("%s", response.why);
-    yyjson_doc_free(response.body);
+        warnx("%s", response->why);
+    yyjson_doc_free(response->body);
     return NULL;
 }
 
-static yyjson_doc *ask_about_child(const struct run *r, const char *method)
+static struct run_response ask_about_child(const struct run *r, const char *method)
 {
     char path[48];
     (void)snprintf(path, sizeof path, "/v1/keys/%" PRIu64, r->child);
@@ -92,8 +103,9 @@ bool run_child_key_make(struct run *r)
                                         .body = order,
                                         .idempotency_key =
                                             proto_hash_print(&random, idempotency_key)};
-    yyjson_doc *child = ask(r, &request);
+    const struct run_response response = ask(r, &request);
     free(order);
+    yyjson_doc *child = take_body(r, &response);
     if (child == NULL)
         return false;
     (void)snprintf(r->key, sizeof r->key, "%s", run_json_text(child, "/api_key"));
@@ -104,12 +116,14 @@ bool run_child_key_make(struct run *r)
 
 static bool read_child(const struct run *r, struct run_cost *cost)
 {
-    yyjson_doc *child = ask_about_child(r, "GET");
+    const struct run_response response = ask_about_child(r, "GET");
+    yyjson_doc *child = take_body(r, &response);
     if (child == NULL)
         return false;
     *cost = (struct run_cost){.budget_nanos = (int64_t)run_json_number(child, "/budget_nanos"),
                               .spent_nanos = (int64_t)run_json_number(child, "/spent_nanos"),
                               .held_nanos = (int64_t)run_json_number(child, "/held_nanos"),
+                              .expired = strcmp(run_json_text(child, "/state"), "expired") == 0,
                               .has_counts = true,
                               .calls = run_json_number(child, "/calls"),
                               .refused = run_json_number(child, "/refused"),
@@ -120,7 +134,14 @@ static bool read_child(const struct run *r, struct run_cost *cost)
 
 bool run_child_key_end(const struct run *r, struct run_cost *cost)
 {
-    yyjson_doc *revoked = ask_about_child(r, "DELETE");
+    const struct run_response response = ask_about_child(r, "DELETE");
+    if (has_code(&response, "key_revoked") || has_code(&response, "key_expired")) {
+        warnx("%s has ended with its parent key. %s 'holdfastctl child list' shows the run's cost",
+              r->name, response.why);
+        yyjson_doc_free(response.body);
+        return false;
+    }
+    yyjson_doc *revoked = take_body(r, &response);
     if (revoked == NULL) {
         warnx("the key %s may work until it or its parent ends, and its cost is unknown", r->name);
         return false;

@@ -38,18 +38,30 @@ static void print_held(const struct run *r, int64_t held_nanos)
               r->name);
 }
 
+/* A child counts no call that has failed without a cost. */
+static void print_unused(const struct run *r)
+{
+    if (r->as_child)
+        warnx("no call used the key, or all have failed. If the command got answers, its own "
+              "settings have another address or key");
+    else
+        warnx("no call used the key: check --url, its CA, and the command's own settings");
+}
+
 void run_cost_print(const struct run *r, const struct run_cost *cost, bool command_ran)
 {
     char counts[80] = "";
     if (cost->has_counts)
         (void)snprintf(counts, sizeof counts, "; calls: %" PRIu64 ", refused: %" PRIu64,
                        cost->calls, cost->refused);
+    if (command_ran && cost->expired)
+        warnx("the key expired before the command ended; see --expires");
     if (cost->cut_short > 0)
         warnx("streams that a budget or limit has cut short: %" PRIu64, cost->cut_short);
     warnx("%s spent $%s of $%s%s", r->name, proto_dollars(cost->spent_nanos).text,
           proto_dollars(cost->budget_nanos).text, counts);
     if (cost->held_nanos > 0)
         print_held(r, cost->held_nanos);
-    else if (command_ran && cost->has_counts && cost->calls + cost->refused == 0)
-        warnx("no call used the key: check the command's own settings for another address or key");
+    else if (command_ran && !cost->expired && cost->has_counts && cost->calls + cost->refused == 0)
+        print_unused(r);
 }

@@ -83,6 +83,8 @@ static bool make_key(struct run *r)
     if (r->as_child)
         return run_child_key_make(r);
     const enum run_made made = run_admin_key_make(r);
+    if (made == RUN_NOT_SIGNED_IN && may_be_child(r))
+        warnx("with --child, the run needs only $HOLDFAST_API_KEY");
     if (made != RUN_NO_RIGHTS)
         return made == RUN_MADE;
     if (!may_be_child(r)) {

@@ -110,6 +110,7 @@ bool run_address_check(struct run *r);
 
 struct run_cost {
     int64_t budget_nanos, spent_nanos, held_nanos;
+    bool expired; /* The key ended by itself, before it was revoked. */
     bool has_counts;
     uint64_t calls, refused, cut_short;
 };
@@ -124,7 +125,7 @@ void run_cost_print(const struct run *r, const struct run_cost *cost, bool comma
 bool run_child_key_make(struct run *r);
 bool run_child_key_end(const struct run *r, struct run_cost *cost);
 
-enum run_made { RUN_MADE, RUN_NO_RIGHTS, RUN_FAILED };
+enum run_made { RUN_MADE, RUN_NO_RIGHTS, RUN_NOT_SIGNED_IN, RUN_FAILED };
 enum run_made run_admin_key_make(struct run *r);
 bool run_admin_key_end(const struct run *r, struct run_cost *cost);
 

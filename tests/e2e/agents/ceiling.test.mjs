@@ -42,7 +42,7 @@ async function follow(t, heading, aside, prepare = () => {}) {
     const result = await site.spend({ key: await personalKey(site.machine), aside }, async ({ url, key }) => {
         prepare({ home, url, key });
         told = await runAgent(home, [
-            `export PATH=${dirname(program('holdfast-run'))}:$PATH HOLDFAST_CTL_CONF=none HOLDFAST_URL=${url} HOLDFAST_API_KEY=${key} GEMINI_CLI_TRUST_WORKSPACE=true`,
+            `export PATH=${dirname(program('holdfast-run'))}:$PATH HOLDFAST_CTL_CONF=none HOLDFAST_URL=${url} HOLDFAST_API_KEY=${key}`,
             'git init -q project && mv part-* project && cd project',
             ...linesUnder('guides/agents.md', heading),
         ].join('\n'), DEADLINE_MS);
