@@ -45,7 +45,7 @@ static bool read_edit_token(struct admin_call *c)
     if (!config->has_providers_key)
         return admin_call_fail(c, 409, "no_providers_key",
                                "this edge has no providers_key in [edge]: run 'holdfastctl "
-                               "provider init', and restart the edge");
+                               "provider init', add that setting, and restart the edge");
     if (!providers_token_is_valid(&config->providers_key, token))
         return admin_call_fail(c, 401, proto_code_name(PROTO_UNAUTHENTICATED),
                                "this is not the edit token that belongs to this edge's "

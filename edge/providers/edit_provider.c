@@ -73,15 +73,6 @@ static void set_kind(struct section *s, const struct provider_preset *preset, co
         section_set(s, "kind", named->name);
 }
 
-static void append_usual_models(struct provider_job *j, const char *name, const char *list)
-{
-    char model[PROTO_NAME_MAX + 1];
-    for (int n = 0; list != NULL && sscanf(list, " %128s%n", model, &n) == 1; list += n)
-        provider_targets_append(j, model, name);
-    if (j->before->document.n_providers == 0)
-        provider_targets_append(j, "*", name);
-}
-
 static bool add_section(struct provider_job *j, const char *name,
                         const struct provider_preset *preset)
 {
@@ -115,7 +106,7 @@ void provider_add(struct provider_job *j)
     if (provider_field(j, "models") != NULL)
         append_models(j, name);
     else
-        append_usual_models(j, name, preset->models);
+        provider_usual_models_append(j, name, preset);
     j->checked = name;
     provider_change_commit(j, "add %s", name);
 }

@@ -128,6 +128,12 @@ bool provider_targets_drop(struct provider_job *j, const char *provider, yyjson_
 /* Removes all targets and the alias of that name. */
 void provider_model_drop(struct provider_job *j, const char *model);
 
+/* ---- usual_models.c ---- */
+struct provider_preset;
+/* Gives a new provider its preset's models. A second account becomes the fallback of the first. */
+void provider_usual_models_append(struct provider_job *j, const char *name,
+                                  const struct provider_preset *preset);
+
 /* ---- effects.c ---- */
 /* Adds moved, unpriced and keys_changed to the answer, and warns of what will not work. */
 void provider_effects_write(struct provider_job *j);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/provider/preset.h"
 
-#include <string.h>
+#include <strings.h>
 
 const struct provider_preset provider_presets[] = {
     {"openai", "OpenAI", "https://api.openai.com/v1",
@@ -36,7 +36,7 @@ const struct provider_preset provider_presets[] = {
 const struct provider_preset *provider_preset_named(const char *name)
 {
     for (const struct provider_preset *p = provider_presets; p->name != NULL; p++)
-        if (strcmp(p->name, name) == 0)
+        if (strcasecmp(p->name, name) == 0)
             return p;
     return NULL;
 }

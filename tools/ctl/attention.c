@@ -55,7 +55,11 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
     const struct survey_node *leader = survey_leader(nodes, n);
     struct attention_list of_leader = {0};
     survey_lines(list, nodes, n);
-    if (leader != NULL && !(leader_answers && can_ask(c, leader) && ask_leader(c, &of_leader)))
+    if (leader != NULL && leader->level > 0 && leader->level < PROTO_LEVEL_ATTENTION)
+        attention_say(list, ATTENTION_level, "", 0,
+                      "Upgrade all nodes and edges, and run 'holdfastctl cluster upgrade'.",
+                      "Only the nodes are watched below feature level %d.", PROTO_LEVEL_ATTENTION);
+    else if (leader != NULL && !(leader_answers && can_ask(c, leader) && ask_leader(c, &of_leader)))
         attention_say(list, ATTENTION_level, "", 0,
                       "Ask again. If the leader runs a version before 0.14.0, upgrade it.",
                       "The leader has not said what needs attention.");

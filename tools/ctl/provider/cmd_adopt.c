@@ -83,7 +83,7 @@ static int cut_file(struct adopt *d)
         rights_restore_for_top(&d->place);
     char *rest = movable_cut(d->text, &d->moved);
     int rv =
-        disk_write(d->c, d->dir.text, disk_format("%s.before-adopt", name).text, d->text, 0600);
+        disk_write(d->c, d->dir.text, disk_format("%s" PROVIDER_BEFORE_ADOPT, name).text, d->text, 0600);
     if (rv == CTL_OK)
         rv = disk_write(d->c, d->dir.text, name, rest, 0644);
     base_typed_free(rest);

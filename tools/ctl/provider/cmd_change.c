@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * holdfastctl provider add, set, route, remove, apply and rollback: from the command line to the
+ * holdfastctl provider add, set, route, remove and apply: from the command line to the
  * body of a request. The edge checks the rest. No secret is taken from the command line, which
  * other users and the shell's history can see.
  */
@@ -246,8 +246,9 @@ const struct args_command cmd_provider_add = {
     .notes = "On a terminal it asks for the key. The presets are openai, anthropic, gemini, "
              "deepseek, mistral, xai, dashscope, groq and openrouter, and with --base-url also "
              "azure, bedrock, ollama, vllm, llamacpp and other.\n\n"
-             "Without --models, the first provider also gets every model that has no route. For a "
-             "model that has a provider already, the new one is the last fallback.",
+             "Without --models, the first provider also gets every model that has no route. If a "
+             "route of the same name exists, the new provider is its last fallback. A name in "
+             "--models leaves a wider route, such as gpt-*; 'provider route' makes a fallback.",
     .example = "holdfastctl provider add anthropic\n"
                "holdfastctl provider add vllm --base-url http://gpu:8000/v1 --models qwen3"};
 
@@ -257,13 +258,19 @@ static int set(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
     yyjson_mut_val *body = yyjson_mut_obj(c->doc);
-    if (!args_given(a, "key-file") && !args_given(a, "base-url") && !args_given(a, "models") &&
-        !args_given(a, "set") && !args_given(a, "set-file"))
-        return refuse(c, "nothing to change: give --key-file, --base-url, --models or --set");
+    struct provider_key_source from = {.file = args_text(a, "key-file")};
+    const bool names_change = from.file || args_given(a, "base-url") || args_given(a, "models") ||
+                              args_given(a, "set") || args_given(a, "set-file");
+    if (!names_change && ask_is_possible())
+        from.ask_for = a->operand;
     int rv = put_provider(c, a, body);
     if (rv == CTL_OK)
-        rv = put_key(c, body, (struct provider_key_source){.file = args_text(a, "key-file")});
-    return rv == CTL_OK ? change(c, a, body) : rv;
+        rv = put_key(c, body, from);
+    if (rv != CTL_OK)
+        return rv;
+    if (!names_change && !yyjson_mut_obj_get(body, "api_key"))
+        return refuse(c, "nothing to change: give --key-file, --base-url, --models or --set");
+    return change(c, a, body);
 }
 
 static const struct args_option set_options[] = {
@@ -282,6 +289,7 @@ const struct args_command cmd_provider_set = {
     .operand = "NAME",
     .options = set_options,
     .exits = provider_exits,
+    .notes = "On a terminal and without options, it asks for a new key.",
     .example = "holdfastctl provider set mistral --key-file new.key"};
 
 static int route(void *ctx, const struct args *a)
@@ -368,25 +376,3 @@ const struct args_command cmd_provider_apply = {
              "change that somebody has made meanwhile is not lost. A provider keeps the secrets "
              "that the file omits, unless its base_url changes.",
     .example = "holdfastctl provider apply providers.conf"};
-
-static int rollback(void *ctx, const struct args *a)
-{
-    struct ctl *c = ctx;
-    yyjson_mut_val *body = yyjson_mut_obj(c->doc);
-    if (args_given(a, "to"))
-        out_int(c, body, "to", args_number(a, "to"));
-    return change(c, a, body);
-}
-
-static const struct args_option rollback_options[] = {
-    {"to", "VERSION", .help = "one of the last 16 (default: the one before the newest)",
-     ARGS_NUMBER(1, UINT32_MAX)},
-    {PROVIDER_DRY_RUN},
-    {0}};
-const struct args_command cmd_provider_rollback = {
-    .name = "rollback",
-    .summary = "Stores an earlier version of the providers again, with its keys.",
-    .run = rollback,
-    .options = rollback_options,
-    .exits = provider_exits,
-    .example = "holdfastctl provider rollback --to 7"};

@@ -9,7 +9,9 @@
 #include "proto/bounds.h"
 #include "tools/ctl/provider/provider.h"
 #include "tools/ctl/setup/document.h"
+#include "tools/ctl/setup/expose.h"
 #include "tools/ctl/setup/handover.h"
+#include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/rights.h"
 
@@ -164,17 +166,55 @@ static int give_key_to_edge(struct init *n)
     return owner_give_file(n->c, &n->place, disk_path(n->dir.text, DOCUMENT_KEY_FILE).text);
 }
 
-static void report(struct ctl *c, const char *dir)
+/* Adds the two settings that a new setup has. A value that the operator has set stays. */
+static int complete_edge_conf(struct init *n)
+{
+    char why[BASE_CONF_ERROR];
+    struct base_conf *conf;
+    struct ini_edit edits[3] = {{0}}, *edit = edits;
+    struct setup s = {.c = n->c, .place = n->place};
+    int rv = setup_read_record(n->c, n->dir.text, &s.record);
+    if (rv != CTL_OK)
+        return rv;
+    if (base_conf_load(&conf, disk_path(n->dir.text, "edge.conf").text, why) != 0)
+        return ctl_fail(n->c, CTL_USAGE, "config", "%s", why);
+    const char *org = setup_text(s.record, "org");
+    if (!base_conf_get(conf, "edge", "providers_key"))
+        *edit++ = (struct ini_edit){"edge", "providers_key", DOCUMENT_KEY_FILE};
+    if (org[0] && base_conf_get(conf, "web", "listen") && !base_conf_get(conf, "web", "operator_org"))
+        *edit = (struct ini_edit){"web", "operator_org", org};
+    base_conf_free(conf);
+    const bool was_untouched = setup_edge_conf_is_noted(&s);
+    rv = ini_set(n->c, n->dir.text, "edge.conf", "edge.conf", edits);
+    if (rv != CTL_OK || !was_untouched)
+        return rv;
+    setup_note_edge_conf(&s, n->dir.text);
+    return setup_update_record(&s);
+}
+
+static int restart_edge(struct init *n)
+{
+    bool done = false;
+    int rv = complete_edge_conf(n);
+    (void)rights_restore();
+    if (rv == CTL_OK)
+        rv = expose_restart_edge(n->c, &n->place, &done);
+    out_text(n->c, n->c->out, "edge", done ? "restarted" : "not_restarted");
+    return rv;
+}
+
+static void report(struct ctl *c, const char *dir, bool only_others)
 {
     out_text(c, c->out, "key_file", disk_path(dir, DOCUMENT_KEY_FILE).text);
     out_text(c, c->out, "token_file", disk_path(dir, DOCUMENT_TOKEN_FILE).text);
     yyjson_mut_val *next = out_list(c, "next");
-    handover_step(c, next, "Copy providers.key beside each edge.conf, for the edge's user only");
+    const char *files = only_others ? "the edge.conf of any other edge" : "each edge.conf";
+    handover_step(c, next, disk_format("Copy providers.key beside %s, for the edge's user only", files).text);
     handover_step(c, next, "Unless [edge] has it, add there: providers_key = providers.key");
     handover_step(c, next, "Restart each edge whose key is new");
 }
 
-static int init_cluster(struct ctl *c, bool replaces)
+static int init_cluster(struct ctl *c, const struct args *a)
 {
     static int (*const first[])(struct init *) = {check_level,      lower_rights, read_document,
                                                   read_services,    keep_key,     ensure_token,
@@ -182,16 +222,21 @@ static int init_cluster(struct ctl *c, bool replaces)
     static int (*const again[])(struct init *) = {check_level,   lower_rights,     read_document,
                                                   read_services, make_new_key,     replace_token,
                                                   seal_again,    give_key_to_edge, NULL};
-    int (*const *step)(struct init *) = replaces ? again : first;
+    int (*const *step)(struct init *) = args_given(a, "replace") ? again : first;
+    const bool restarts = args_given(a, "restart");
     int rv = ctl_open(c, true);
     struct init n = {.c = c, .dir = provider_secrets_folder(c)};
+    if (rv == CTL_OK && restarts && !disk_has(n.dir.text, PLACE_DONE))
+        return ctl_fail(c, CTL_USAGE, "usage", "--restart needs a folder of 'holdfastctl setup'");
     for (; rv == CTL_OK && *step; step++)
         rv = (*step)(&n);
+    if (rv == CTL_OK && restarts)
+        rv = restart_edge(&n);
     (void)rights_restore();
     vault_wipe(&n.key);
     base_typed_free(n.text);
     if (rv == CTL_OK)
-        report(c, n.dir.text);
+        report(c, n.dir.text, restarts);
     return rv;
 }
 
@@ -202,18 +247,19 @@ static int run(void *ctx, const struct args *a)
     if (args_given(a, "id"))
         return ctl_fail(c, CTL_USAGE, "usage", "this sends several commands, so it takes no --id");
     if (!out)
-        return init_cluster(c, args_given(a, "replace"));
-    if (args_given(a, "replace"))
-        return ctl_fail(c, CTL_USAGE, "usage", "give --out or --replace, not both");
+        return init_cluster(c, a);
+    if (args_given(a, "replace") || args_given(a, "restart"))
+        return ctl_fail(c, CTL_USAGE, "usage", "--out takes neither --replace nor --restart");
     const int rv = document_ensure_files(c, out);
     if (rv == CTL_OK)
-        report(c, out);
+        report(c, out, false);
     return rv;
 }
 
 static const struct args_option options[] = {
     {"replace",
      .help = "make both anew, and seal the providers again; without the old key they are lost"},
+    {"restart", .help = "after a setup: also complete this machine's edge.conf, and restart its edge"},
     {"out", "DIR",
      .help = "only make the missing files there; a later 'provider init' tells the ledger"},
     {0}};

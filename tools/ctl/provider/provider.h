@@ -15,6 +15,8 @@ extern const struct args_command cmd_provider, cmd_provider_add, cmd_provider_se
 
 #define PROVIDER_DRY_RUN "dry-run", .help = "only say what would change"
 #define PROVIDER_FORCE "force", .help = "go on although the provider refuses the key"
+/* `adopt` keeps a file's old text under its name with this ending. */
+#define PROVIDER_BEFORE_ADOPT ".before-adopt"
 
 /* ---- request.c ---- */
 extern const struct args_exit provider_exits[];

@@ -51,7 +51,7 @@ int provider_open(struct ctl *c)
     if (!disk_has(dir.text, DOCUMENT_TOKEN_FILE))
         return ctl_fail(c, CTL_USAGE, "config",
                         "%s has no " DOCUMENT_TOKEN_FILE
-                        ": run 'holdfastctl provider init' once, or give --token-file",
+                        ": run 'holdfastctl provider init' once (after a setup, with --restart), or give --token-file",
                         dir.text);
     c->token_file = ctl_copy(c, proto_str_of(disk_path(dir.text, DOCUMENT_TOKEN_FILE).text));
     return CTL_OK;
@@ -108,11 +108,22 @@ bool provider_await(struct ctl *c, bool (*is_done)(yyjson_mut_val *list, const v
     return false;
 }
 
+/* The SDKs of some providers take the host alone, and add the path themselves. */
+static void advise_on_path(struct ctl *c, yyjson_mut_val *body)
+{
+    yyjson_mut_val *status = yyjson_mut_obj_get(yyjson_mut_obj_get(c->out, "check"), "status");
+    const char *url = yyjson_mut_get_str(yyjson_mut_obj_get(body, "base_url"));
+    if (url && yyjson_mut_get_int(status) == 404 && !strstr(url, "/v1"))
+        provider_notice(c, "--base-url may lack its path: most end with /v1");
+}
+
 int provider_change(struct ctl *c, const struct args *a, const char *verb, yyjson_mut_val *body)
 {
     yyjson_mut_val *list;
     out_bool(c, body, "dry_run", args_given(a, "dry-run"));
     const int rv = provider_post(c, verb, body);
+    if (rv == CTL_OK)
+        advise_on_path(c, body);
     if (rv != CTL_OK || args_given(a, "dry-run"))
         return rv;
     const uint64_t version = version_of(c->out);

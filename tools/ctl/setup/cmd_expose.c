@@ -235,6 +235,20 @@ static int read_edge(const struct expose *e, struct own_edge *edge)
     return CTL_OK;
 }
 
+int expose_restart_edge(struct ctl *c, const struct place *place, bool *done)
+{
+    struct expose e = {.c = c, .place = *place};
+    const char *how = NULL;
+    int rv = rights_lower(c, place);
+    if (rv == CTL_OK)
+        rv = read_edge(&e, &e.before);
+    (void)rights_restore();
+    if (rv == CTL_OK)
+        rv = apply(&e, &e.before, true, &how);
+    *done = how != NULL;
+    return rv;
+}
+
 /* Without --dir, this shows the installation whose ctl.conf the other commands use. */
 static int show(struct ctl *c, const struct args *a)
 {

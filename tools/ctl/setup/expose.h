@@ -43,6 +43,8 @@ int expose_read_certificate(struct expose *e);
 int expose_write_certificate(struct expose *e);
 /* expose_nginx.c: writes EXPOSE_NGINX_FILE. */
 int expose_write_nginx(const struct expose *e);
+/* cmd_expose.c: restarts the edge of a setup, and waits for it. *done is false if none runs. */
+int expose_restart_edge(struct ctl *c, const struct place *place, bool *done);
 
 extern const struct args_command cmd_expose;
 

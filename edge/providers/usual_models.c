@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Chooses the routes of a provider that is added without a list of models.
+ */
+#include "edge/providers/job.h"
+
+#include "proto/provider/preset.h"
+
+#include <stdio.h>
+
+/* The kind of a provider behind a relay is often unknown, and then its name tells. */
+static const struct provider_preset *preset_of(const struct edge_provider *p)
+{
+    return provider_preset_named(p->kind->generic ? p->name : p->kind->name);
+}
+
+/* A prefix would win over `*`, and so take the calls from the first account. */
+static void follow_first_account(struct provider_job *j, const char *name,
+                                 const struct edge_route *any)
+{
+    if (any->origin == EDGE_FROM_DOCUMENT) {
+        provider_targets_append(j, "*", name);
+        return;
+    }
+    provider_job_warn(j,
+                      "%s keeps its models, because their route is in this edge's file. For a "
+                      "fallback, run 'holdfastctl provider adopt', and then route '*' to %s,%s",
+                      any->provider->name, any->provider->name, name);
+}
+
+void provider_usual_models_append(struct provider_job *j, const char *name,
+                                  const struct provider_preset *preset)
+{
+    char model[PROTO_NAME_MAX + 1];
+    const struct edge_route *any = j->before->all.any_route;
+    const struct provider_preset *of_any = NULL;
+    if (any != NULL && strcmp(any->provider->name, name) != 0)
+        of_any = preset_of(any->provider);
+    const bool is_second_account = of_any != NULL && of_any == preset;
+    const bool is_any_taken = of_any != NULL && !of_any->keyless;
+
+    bool follows = false;
+    const char *list = preset->models;
+    for (int n = 0; list != NULL && sscanf(list, " %128s%n", model, &n) == 1; list += n) {
+        if (is_second_account && edge_targets_route(&j->before->all, model) == any)
+            follows = true;
+        else
+            provider_targets_append(j, model, name);
+    }
+    if (follows)
+        follow_first_account(j, name, any);
+    else if (j->before->document.n_providers == 0 && !is_any_taken)
+        provider_targets_append(j, "*", name);
+}
