@@ -73,7 +73,7 @@ test('F80_a_second_account_is_the_fallback_of_an_adopted_provider', async () => 
     assert.equal(await serverOf('gpt-4o'), first);
     await provider('set', 'openai', ...KEY, '--force');
     assert.equal(await serverOf('gpt-4o'), second);
-    assert.deepEqual((await provider('rollback', '--dry-run')).keys_changed, ['openai']);
+    assert.match(await m.shell('holdfastctl provider rollback --dry-run --config holdfast'), /the key of openai changes, and was not checked/);
 });
 
 test('F80_set_asks_for_the_new_key', async () => {

@@ -82,8 +82,8 @@ static int cut_file(struct adopt *d)
     if (d->place.dir[0])
         rights_restore_for_top(&d->place);
     char *rest = movable_cut(d->text, &d->moved);
-    int rv =
-        disk_write(d->c, d->dir.text, disk_format("%s" PROVIDER_BEFORE_ADOPT, name).text, d->text, 0600);
+    int rv = disk_write(d->c, d->dir.text, disk_format("%s" PROVIDER_BEFORE_ADOPT, name).text,
+                        d->text, 0600);
     if (rv == CTL_OK)
         rv = disk_write(d->c, d->dir.text, name, rest, 0644);
     base_typed_free(rest);
@@ -148,7 +148,8 @@ static int run(void *ctx, const struct args *a)
     return provider_report(c, rv);
 }
 
-static const struct args_option options[] = {{PROVIDER_FORCE}, {PROVIDER_DRY_RUN}, {0}};
+static const struct args_option options[] = {
+    {"force", .help = "go on although the result does not fit edge.conf"}, {PROVIDER_DRY_RUN}, {0}};
 const struct args_command cmd_provider_adopt = {
     .name = "adopt",
     .summary = "Moves the providers and routes of an edge.conf into the shared document.",

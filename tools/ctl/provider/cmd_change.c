@@ -221,7 +221,7 @@ static int add(void *ctx, const struct args *a)
 
 #define SET_OPTION                                                                                 \
     "set", "KEY=VALUE", .help = "a key of 'provider keys'; KEY= removes it; may be repeated",      \
-                        .repeat = SETTINGS_MAX
+        .repeat = SETTINGS_MAX
 #define SET_FILE_OPTION                                                                            \
     "set-file", "KEY=FILE", .help = "the same for a secret in a file", .repeat = SETTINGS_MAX
 #define KEY_OPTION "key-file", "FILE", .help = "has the API key; - is standard input, without echo"
@@ -362,7 +362,7 @@ static int apply(void *ctx, const struct args *a)
 }
 
 static const struct args_option apply_options[] = {
-    {"force", .help = "go on although the file is empty, or a provider refuses its key"},
+    {"force", .help = "go on although the file is empty, or does not fit edge.conf"},
     {PROVIDER_DRY_RUN},
     {0}};
 const struct args_command cmd_provider_apply = {
@@ -374,5 +374,6 @@ const struct args_command cmd_provider_apply = {
     .exits = provider_exits,
     .notes = "Begin with the output of 'provider show'. Its first line has the version, so a "
              "change that somebody has made meanwhile is not lost. A provider keeps the secrets "
-             "that the file omits, unless its base_url changes.",
+             "that the file omits, unless its base_url changes. No key is checked: 'provider test' "
+             "does that.",
     .example = "holdfastctl provider apply providers.conf"};

@@ -181,7 +181,8 @@ static int complete_edge_conf(struct init *n)
     const char *org = setup_text(s.record, "org");
     if (!base_conf_get(conf, "edge", "providers_key"))
         *edit++ = (struct ini_edit){"edge", "providers_key", DOCUMENT_KEY_FILE};
-    if (org[0] && base_conf_get(conf, "web", "listen") && !base_conf_get(conf, "web", "operator_org"))
+    if (org[0] && base_conf_get(conf, "web", "listen") &&
+        !base_conf_get(conf, "web", "operator_org"))
         *edit = (struct ini_edit){"web", "operator_org", org};
     base_conf_free(conf);
     const bool was_untouched = setup_edge_conf_is_noted(&s);
@@ -209,7 +210,8 @@ static void report(struct ctl *c, const char *dir, bool only_others)
     out_text(c, c->out, "token_file", disk_path(dir, DOCUMENT_TOKEN_FILE).text);
     yyjson_mut_val *next = out_list(c, "next");
     const char *files = only_others ? "the edge.conf of any other edge" : "each edge.conf";
-    handover_step(c, next, disk_format("Copy providers.key beside %s, for the edge's user only", files).text);
+    handover_step(
+        c, next, disk_format("Copy providers.key beside %s, for the edge's user only", files).text);
     handover_step(c, next, "Unless [edge] has it, add there: providers_key = providers.key");
     handover_step(c, next, "Restart each edge whose key is new");
 }
@@ -259,7 +261,8 @@ static int run(void *ctx, const struct args *a)
 static const struct args_option options[] = {
     {"replace",
      .help = "make both anew, and seal the providers again; without the old key they are lost"},
-    {"restart", .help = "after a setup: also complete this machine's edge.conf, and restart its edge"},
+    {"restart",
+     .help = "after a setup: also complete this machine's edge.conf, and restart its edge"},
     {"out", "DIR",
      .help = "only make the missing files there; a later 'provider init' tells the ledger"},
     {0}};

@@ -51,7 +51,8 @@ int provider_open(struct ctl *c)
     if (!disk_has(dir.text, DOCUMENT_TOKEN_FILE))
         return ctl_fail(c, CTL_USAGE, "config",
                         "%s has no " DOCUMENT_TOKEN_FILE
-                        ": run 'holdfastctl provider init' once (after a setup, with --restart), or give --token-file",
+                        ": run 'holdfastctl provider init' once (after a setup, with --restart), "
+                        "or give --token-file",
                         dir.text);
     c->token_file = ctl_copy(c, proto_str_of(disk_path(dir.text, DOCUMENT_TOKEN_FILE).text));
     return CTL_OK;
@@ -193,7 +194,11 @@ int provider_report(struct ctl *c, int status)
         print_names(yyjson_mut_obj_get(move, "from"));
         (void)printf(")\n");
     }
-    print_each(c, "keys_changed", "the key of ", " changes");
+    if (yyjson_mut_is_obj(yyjson_mut_obj_get(c->out, "check")))
+        print_each(c, "keys_changed", "the key of ", " changes");
+    else
+        print_each(c, "keys_changed", "the key of ",
+                   " changes, and was not checked: see 'holdfastctl provider test'");
     print_each(c, "unpriced", "", " has no price: see 'holdfastctl price set --help'");
     print_each(c, "warnings", "warning: ", "");
     print_each(c, "notices", "", "");
