@@ -38,6 +38,7 @@ nav:
       - guides/developers.md
       - guides/agents.md
       - guides/rate-limits.md
+      - guides/org-file.md
       - guides/alerts.md
       - guides/webhooks.md
       - guides/people.md

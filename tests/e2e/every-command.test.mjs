@@ -41,7 +41,7 @@ const CHANGES = [
     'batch set --max-requests 9', 'channel put --kind email --label mail --to ops@example.com + next',
     'channel put --kind webhook --label hook --to https://hook.invalid/', 'channel test --channel hook + next',
     'channel confirm --channel mail --code wrong ! FORBIDDEN', 'outbox retry --channel hook', 'channel delete --channel mail',
-    'token create --label gone', 'token revoke --token gone', 'service revoke --service gone',
+    'token create --label gone', 'token revoke --token gone', 'service revoke --service gone', 'apply org.yaml',
 ];
 
 const READS = [
@@ -52,7 +52,7 @@ const READS = [
     'batch quota', 'statement', 'statement --customer globex --markup 20%', 'usage --by key', 'usage --customer Globex --since 2025-01-01',
     'statement --invoice --number 7', 'statement all', 'usage compare --month 2025-01', 'calls --key web', 'facts', 'gaps', 'alert list', 'channel list', 'outbox list', 'token list',
     'service list', 'audit', 'audit --group', 'audit --group --org acme ! usage',
-    'refusals', 'attention', 'price list', 'price show small', 'heads',
+    'refusals', 'attention', 'price list', 'price show small', 'heads', 'export',
 ];
 
 // The answers of these depend on the way, the time or chance. So each row has only the error code, or
@@ -112,6 +112,7 @@ async function start(t) {
     const byPort = (line) => run(program('holdfastctl'), line.trim().split(/ +/).map((word) => values[word] ?? word), { cwd: cluster.dir, env, check: false });
     const acme = (...args) => cluster.ctl(...args, '--org', 'acme');
     writeFileSync(path('people.csv'), 'email,team\nann@example.com,\ncy@example.com,lab\n');
+    writeFileSync(path('org.yaml'), 'version: 1\nteams:\n- name: filed\nrate_limits:\n- {scope: team, subject: filed, rpm: 5}\n');
     writeFileSync(path('bill.csv'), 'day,model,input_tokens,output_tokens,cost\n2025-01-01,small,0,0,0\n');
     writeFileSync(path('config.yaml'), `model_list:\n- model_name: chat\n  litellm_params: {model: openai/small, api_key: none, api_base: "${cluster.providerUrl}"}\n`);
     await importPrices(cluster, PRICES);

@@ -3,6 +3,7 @@
  */
 #include "tools/ctl/ctl.h"
 
+#include "tools/ctl/apply/commands.h"
 #include "tools/ctl/setup/expose.h"
 #include "tools/ctl/provider/provider.h"
 
@@ -36,7 +37,7 @@ static const struct args_command *const by_hand[] = {
     &cmd_setup,  &cmd_run,     &cmd_grow,      &cmd_add_edge, &cmd_init,   &cmd_certs,
     &cmd_status, &cmd_cluster, &cmd_price,     &cmd_web,      &cmd_uuid,   &cmd_vault,
     &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import,
-    &cmd_expose, &cmd_provider,
+    &cmd_expose, &cmd_provider, &cmd_export, &cmd_apply,
     NULL};
 
 static const struct args_exit exits[] = {
@@ -75,12 +76,12 @@ static const char overview[] =
     "  calls      Lists single calls, the latest first.\n"
     "  price      Manages the price catalogue.\n\n"
     "more commands, by topic:\n"
-    "  Rules:     org, settings, provider, limit, guardrail, prompt, customer, import\n"
+    "  Rules:     settings, provider, limit, guardrail, prompt, export, apply, import\n"
     "  Reports:   statement, reconcile, live, facts, gaps, heads, hold, batch\n"
     "  Alerts:    attention, alert, channel, outbox, audit, refusals\n"
-    "  Access:    invite, login, logout, whoami, account, token, service, child\n"
+    "  Access:    org, invite, login, logout, whoami, account, token, service, child\n"
     "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
-    "  Selling:   billing, payment, topup, plan\n"
+    "  Selling:   billing, payment, topup, plan, customer\n"
     "  Machines:  run, expose, grow, add-edge, init, cluster, certs, vault, uuid\n"
     "See 'holdfastctl COMMAND --help', or 'holdfastctl help all' for the full list.\n";
 

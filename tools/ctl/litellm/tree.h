@@ -64,5 +64,10 @@ yyjson_mut_val *tree_read_json(yyjson_mut_doc *doc, struct proto_str *text, bool
  * keys, the last one wins. On failure, it returns NULL and writes "line N: cause" to `error`. The
  * error never quotes the text. */
 yyjson_mut_val *tree_read_yaml(yyjson_mut_doc *doc, struct proto_str text, char error[TREE_ERROR]);
+/* Works like tree_read_yaml, but refuses duplicate keys, and keeps the line of each string. */
+yyjson_mut_val *tree_read_strict_yaml(yyjson_mut_doc *doc, struct proto_str text,
+                                      char error[TREE_ERROR]);
+/* Returns the line of a key or string from tree_read_strict_yaml. It must not be a copy. */
+size_t tree_line(yyjson_mut_val *string);
 
 #endif

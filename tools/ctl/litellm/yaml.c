@@ -3,6 +3,7 @@
  * repeat, and knows no merge keys.
  */
 #include "proto/base/check.h"
+#include "proto/base/typed.h"
 #include "tools/ctl/litellm/tree.h"
 
 #include <stdio.h>
@@ -15,6 +16,14 @@ struct reader {
     yyjson_mut_val *anchors; /* by name */
     size_t nodes;
     char *error;
+    struct proto_str text;
+    bool strict;
+};
+
+/* In a strict tree, the text of each string is a part of this struct. */
+struct located {
+    size_t line;
+    char text[];
 };
 
 __attribute__((format(printf, 2, 3))) static yyjson_mut_val *refuse(struct reader *r,
@@ -28,13 +37,35 @@ __attribute__((format(printf, 2, 3))) static yyjson_mut_val *refuse(struct reade
     return NULL;
 }
 
+/* Explains the usual slips, for which libyaml's message names no cause. */
+static const char *likely_cause(struct reader *r)
+{
+    static const struct {
+        const char *bytes, *what;
+    } slips[] = {{"\t", "a tab; indent with spaces"},
+                 {"\xC2\xA0", "a no-break space; use plain spaces"},
+                 {"```", "a Markdown fence; remove it"}};
+    if (r->parser.context && strstr(r->parser.context, "an alias"))
+        return ". A text that begins with * needs quotes, as in \"*\"";
+    for (size_t i = 0; i < sizeof slips / sizeof *slips; i++) {
+        const char *at = memmem(r->text.p, r->text.n, slips[i].bytes, strlen(slips[i].bytes));
+        if (at)
+            return tree_print(r->doc, ". Line %zu has %s",
+                              base_typed_line(r->text.p, (size_t)(at - r->text.p)), slips[i].what);
+    }
+    return "";
+}
+
 static bool advance(struct reader *r)
 {
     yaml_event_delete(&r->event);
     if (yaml_parser_parse(&r->parser, &r->event))
         return true;
     r->event.start_mark = r->parser.problem_mark;
-    return refuse(r, "this is not YAML: %s", r->parser.problem ? r->parser.problem : "no memory");
+    if (r->parser.error == YAML_READER_ERROR) /* Such an error has only an offset. */
+        r->event.start_mark.line = base_typed_line(r->text.p, r->parser.problem_offset) - 1;
+    return refuse(r, "this is not YAML: %s%s", r->parser.problem ? r->parser.problem : "no memory",
+                  r->strict ? likely_cause(r) : "");
 }
 
 static bool has_room(struct reader *r, unsigned depth)
@@ -65,6 +96,23 @@ static yyjson_mut_val *repeat(struct reader *r, yyjson_mut_val *v, unsigned dept
     return out;
 }
 
+static yyjson_mut_val *new_string(struct reader *r, const char *text)
+{
+    if (!r->strict)
+        return yyjson_mut_strcpy(r->doc, text);
+    const size_t size = strlen(text) + 1;
+    struct located *string = tree_alloc(r->doc, sizeof *string + size);
+    string->line = r->event.start_mark.line + 1;
+    memcpy(string->text, text, size);
+    return yyjson_mut_str(r->doc, string->text);
+}
+
+size_t tree_line(yyjson_mut_val *string)
+{
+    const void *start = string->uni.str - offsetof(struct located, text);
+    return ((const struct located *)start)->line;
+}
+
 static yyjson_mut_val *read_scalar(struct reader *r)
 {
     const char *text = (const char *)r->event.data.scalar.value;
@@ -72,7 +120,7 @@ static yyjson_mut_val *read_scalar(struct reader *r)
         return refuse(r, "a text has a NUL");
     if (r->event.data.scalar.plain_implicit && (!*text || tree_among(text, "~ null Null NULL")))
         return yyjson_mut_null(r->doc);
-    yyjson_mut_val *v = yyjson_mut_strcpy(r->doc, text);
+    yyjson_mut_val *v = new_string(r, text);
     v->tag |= r->event.data.scalar.plain_implicit ? 0 : TREE_QUOTED;
     return v;
 }
@@ -116,7 +164,7 @@ static bool merge(struct reader *r, yyjson_mut_val *into, yyjson_mut_val *from, 
 
 static yyjson_mut_val *read_mapping(struct reader *r, unsigned depth)
 {
-    yyjson_mut_val *out = yyjson_mut_obj(r->doc);
+    yyjson_mut_val *out = yyjson_mut_obj(r->doc), *own_keys = yyjson_mut_arr(r->doc);
     while (advance(r)) {
         if (r->event.type == YAML_MAPPING_END_EVENT)
             return out;
@@ -125,6 +173,11 @@ static yyjson_mut_val *read_mapping(struct reader *r, unsigned depth)
         yyjson_mut_val *key = read_node(r, depth + 1);
         if (key && !yyjson_mut_is_str(key))
             return refuse(r, "a key is no text. Is a template such as {{ x }} not filled in?");
+        if (key && r->strict) {
+            if (tree_lists(own_keys, yyjson_mut_get_str(key)))
+                return refuse(r, "this field is given twice. Does a new entry lack its \"- \"?");
+            yyjson_mut_arr_add_str(r->doc, own_keys, yyjson_mut_get_str(key));
+        }
         yyjson_mut_val *v = key && advance(r) ? read_node(r, depth + 1) : NULL;
         if (!v || !(plain && yyjson_mut_equals_str(key, "<<") ? merge(r, out, v, depth)
                                                               : put(r, out, key, v)))
@@ -148,7 +201,7 @@ static yyjson_mut_val *read_node(struct reader *r, unsigned depth)
                              : list ? e->data.sequence_start.tag
                                     : e->data.mapping_start.tag;
     if (tag && tag[0] == '!' && tag[1] != '\0')
-        return refuse(r, "LiteLLM reads no tags such as !include");
+        return refuse(r, "%s reads no tags such as !include", r->strict ? "Holdfast" : "LiteLLM");
     yyjson_mut_val *name = yyjson_mut_strcpy(r->doc, (const char *)anchor);
     if (!has_room(r, depth))
         return NULL;
@@ -175,9 +228,11 @@ static yyjson_mut_val *read_stream(struct reader *r)
     return NULL;
 }
 
-yyjson_mut_val *tree_read_yaml(yyjson_mut_doc *doc, struct proto_str text, char error[TREE_ERROR])
+static yyjson_mut_val *read_text(yyjson_mut_doc *doc, struct proto_str text, bool strict,
+                                 char error[TREE_ERROR])
 {
-    struct reader r = {.doc = doc, .anchors = yyjson_mut_obj(doc), .error = error};
+    struct reader r = {
+        .doc = doc, .anchors = yyjson_mut_obj(doc), .error = error, .text = text, .strict = strict};
     error[0] = '\0';
     CHECK(yaml_parser_initialize(&r.parser));
     yaml_parser_set_input_string(&r.parser, (const unsigned char *)text.p, text.n);
@@ -185,4 +240,15 @@ yyjson_mut_val *tree_read_yaml(yyjson_mut_doc *doc, struct proto_str text, char 
     yaml_event_delete(&r.event);
     yaml_parser_delete(&r.parser);
     return root;
+}
+
+yyjson_mut_val *tree_read_yaml(yyjson_mut_doc *doc, struct proto_str text, char error[TREE_ERROR])
+{
+    return read_text(doc, text, false, error);
+}
+
+yyjson_mut_val *tree_read_strict_yaml(yyjson_mut_doc *doc, struct proto_str text,
+                                      char error[TREE_ERROR])
+{
+    return read_text(doc, text, true, error);
 }

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+// F85: `holdfastctl export` and `holdfastctl apply` keep an organisation's rules in a file.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { text as readAll } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { fixedChance } from '../chaos/lib/chance.mjs';
+import { Admin } from './lib/admin.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { ceilings, KEYS, MEMBERS, randomFile } from './lib/org-files.mjs';
+import { join } from './lib/people.mjs';
+import { program, root } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const ROUNDS = 6;
+const DIFFERS = 4;
+const ADDRESSES = { HOLDFAST_CHANNEL_OPS: 'https://127.0.0.1:9/hush', HOLDFAST_CHANNEL_ON_CALL: 'https://127.0.0.1:9/hush' };
+const PRICES = { small: priced({ input_cost_per_token: 1e-6, output_cost_per_token: 2e-6, max_input_tokens: 9000, max_output_tokens: 4096 }) };
+
+const unordered = (file) => Object.entries(file).map(([name, value]) => [name, Array.isArray(value) ? new Set(value) : value]);
+
+/** Makes an org with the keys that random files name. */
+async function makeOrg(cluster, name, members = []) {
+    await cluster.ctl('org', 'create', '--name', name);
+    const ctl = (line) => cluster.ctl(...line.split(' '), '--org', name);
+    const token = (await ctl('token create --label git --role admin')).admin_token;
+    const api = new Admin(cluster.made.web).bearer(token), path = `${cluster.dir}/${name}.yaml`;
+    const env = { ...cluster.env, ...ADDRESSES, HOLDFAST_CTL_CONF: `${cluster.dir}/ctl.conf`, HOLDFAST_ORG: name, HOLDFAST_ADMIN_URL: '', HOLDFAST_TOKEN: token };
+    const command = (...args) => run(program('holdfastctl'), args, { env, check: false, deadlineMs: 120_000 });
+    for (const email of members) {
+        await join(cluster, name, email);
+    }
+    for (const label of KEYS) {
+        await api.ok('key/create', { label });
+    }
+    return {
+        ctl, api, env, command,
+        exported: async (...options) => (await command('export', ...options)).stdout,
+        budgets: async () => (await api.ok('budget/list')).budgets.filter((row) => !row.deleted),
+        /** Applies a text, bytes or an object, and expects this exit status. */
+        async apply(status, file, ...options) {
+            writeFileSync(path, file.version ? JSON.stringify(file, null, 1) : file);
+            const result = await command('apply', path, ...options);
+            assert.ok([status].flat().includes(result.status), `status ${result.status}: ${result.stderr}${result.stdout}`);
+            return result;
+        },
+    };
+}
+
+/** Serves the admin API, and waits for `afterChange` before it answers a change. If that returns false, the answer is lost. */
+async function watch(t, api, afterChange) {
+    const server = createServer(async (request, response) => {
+        const body = request.method === 'POST' ? await readAll(request) : undefined;
+        const { status, text } = await api.send(request.url.replace('/admin/v1/', ''), body);
+        if (body && !await afterChange()) {
+            response.destroy();
+        } else {
+            response.writeHead(status).end(text);
+        }
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    return `http://127.0.0.1:${server.address().port}`;
+}
+
+async function allRows(api, noun) {
+    const rows = [];
+    let after = 0;
+    do {
+        const page = await api.ok(`${noun}/list?after=${after}`);
+        rows.push(...page[`${noun}s`]);
+        after = page.next;
+    } while (after);
+    return rows;
+}
+
+test('F85_an_org_as_a_file', async (t) => {
+    const cluster = await Cluster.start(t, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'] });
+    await importPrices(cluster, PRICES);
+    const staffed = await makeOrg(cluster, 'staffed', MEMBERS), withoutRules = await staffed.exported();
+
+    await t.test('after any two files, the export equals the second, and no plan is left', async () => {
+        const org = staffed, chance = fixedChance(85);
+        for (let round = 0; round < ROUNDS; round++) {
+            const file = randomFile(chance);
+            await org.apply(0, file, '--prune');
+            assert.deepEqual(unordered(await org.ctl('export')), unordered(file));
+            await org.apply(0, file, '--prune', '--dry-run');
+            assert.equal((await org.apply(0, await org.exported(), '--prune')).stdout, 'No changes.\n');
+        }
+    });
+
+    await t.test('no step is looser than both files, and the next apply finishes an interrupted one', async (t) => {
+        const org = staffed, chance = fixedChance(61);
+        const now = async () => ceilings({ budgets: await allRows(org.api, 'budget'), limits: await allRows(org.api, 'limit') });
+        let seen, left, interruptions = 0;
+        const url = await watch(t, org.api, async () => {
+            seen.push(await now());
+            return left-- > 0;
+        });
+        for (let round = 0; round < ROUNDS; round++) {
+            const file = randomFile(chance);
+            seen = [await now()];
+            left = chance.below(40);
+            if ((await org.apply([0, 3], file, '--prune', '--url', url)).status === 3) {
+                interruptions++;
+            }
+            left = Infinity;
+            await org.apply(0, file, '--prune', '--url', url);
+            assert.deepEqual(unordered(await org.ctl('export')), unordered(file));
+            assert.doesNotMatch(JSON.stringify((await allRows(org.api, 'budget')).filter((row) => !row.deleted)), /apply/);
+            seen.forEach((state, step) => {
+                const looser = state.find(({ most }, i) => most > Math.max(seen[0][i].most, seen.at(-1)[i].most));
+                assert.equal(looser, undefined, `seed ${chance.seed}, round ${round}, step ${step}: ${JSON.stringify(looser)}`);
+            });
+        }
+        assert.ok(interruptions > 0);
+    });
+
+    await t.test('a call that both files refuse is refused after each step', async (t) => {
+        const org = staffed, statuses = new Set();
+        await org.apply(0, withoutRules, '--prune');
+        await org.ctl('deposit --amount 10');
+        const key = (await org.ctl(`key create --member ${MEMBERS[0]}`)).api_key;
+        const url = await watch(t, org.api, async () => statuses.add((await post(cluster.edgeUrl(1), key, chat('small'))).status));
+        const each = { scope: 'member', subject: '*', limit: 0 }, own = { scope: 'member', subject: 'Ann@Example.com' };
+        await org.apply(0, { version: 1, budgets: [each] });
+        for (const budgets of [[{ ...each, limit: 5 }, { ...own, limit: 5, window: 'daily' }, { ...own, limit: 0 }], [each]]) {
+            await org.apply(0, { version: 1, budgets }, '--prune', '--url', url);
+        }
+        assert.deepEqual(statuses, new Set([402]));
+    });
+
+    await t.test('a changed budget keeps its count, or the plan says that it does not', async () => {
+        const org = await makeOrg(cluster, 'counts');
+        const file = (fields) => ({ version: 1, budgets: [{ name: 'all', scope: 'org', limit: 5, ...fields }] });
+        const counts = async () => (await org.budgets()).map((row) => [row.label, row.spent_nanos]);
+        await org.ctl('deposit --amount 10');
+        await org.apply(0, file());
+        await post(cluster.edgeUrl(1), (await org.ctl('key create')).api_key, chat('small'));
+        const spent = await until('the call to be counted', async () => (await counts())[0][1]);
+        const plan = '~ budget "all"\n    limit: 5.00 -> 8.00\n\nPlan: 0 to add, 1 to change, 0 to delete.\n';
+        assert.equal((await org.apply(DIFFERS, file({ limit: 8 }), '--dry-run')).stdout, plan);
+        assert.equal((await org.apply(0, file({ limit: 8 }))).stdout, `${plan}Applied.\n`);
+        assert.match((await org.apply(DIFFERS, file({ name: 'day' }), '--dry-run')).stdout, /begins at zero[^]*"all" \(limit 8.00\).*still binds/);
+        await org.apply(0, file({ name: 'day', window: 'daily' }), '--prune');
+        assert.deepEqual(await counts(), [['day', spent]]);
+        assert.match((await org.apply(0, file({ name: 'day', scope: 'key', subject: 'web' }))).stdout, /begins at zero[^]*counted is lost/);
+        assert.deepEqual(await counts(), [['day', 0]]);
+    });
+
+    await t.test('twins and unnamed records, and what --prune leaves alone', async () => {
+        const org = await makeOrg(cluster, 'twins');
+        for (const line of ['team create --name lab', 'budget put --scope org --limit 9', 'key create --label laptop --budget 1',
+            `channel put --kind slack --to ${ADDRESSES.HOLDFAST_CHANNEL_OPS}`]) {
+            await org.ctl(line);
+            await org.ctl(line);
+        }
+        await org.ctl('budget put --scope team --subject 2 --limit 50 --override');
+        await org.ctl('team set --team 2 --blocked yes --models small');
+        await org.ctl('key create --label run-0123456789ab --budget 1 --window absolute');
+        await org.api.ok('guardrail/put', { name: 'dates', word_list: '"1. May", 5" disk' });
+        const text = await org.exported();
+        assert.doesNotMatch(text, /run-|hush/);
+        assert.match(text, /subject: "lab #2"\n.*\n {2}limit: 50.00\n {2}override: true/);
+        await org.apply(0, text, '--prune', '--dry-run');
+        await org.apply(0, text.replace('name: dates', 'name: copy'));
+        assert.equal((await org.ctl('guardrail show --name copy')).word_list, '1. May\n5" disk');
+        for (const entry of ['teams:\n- name: lab', 'budgets:\n- {scope: org, limit: 9}', 'rate_limits:\n- {scope: key, subject: laptop, rpm: 1}']) {
+            assert.match((await org.apply(2, `version: 1\n${entry}`)).stderr, /line 3: the \w+ is ambiguous.*#\d"/);
+        }
+        const few = { version: 1, teams: [{ name: 'lab #2' }], budgets: [] };
+        assert.deepEqual((await org.apply(0, few, '--json')).json, { changes: [], kept: 6, applied: true });
+        await org.apply(0, few, '--prune');
+        await org.apply(0, few, '--prune', '--dry-run');
+        assert.deepEqual((await org.budgets()).map((row) => row.label), ['run-0123456789ab']);
+        assert.equal((await org.ctl('export')).channels.length, 2);
+        await org.ctl('key create --team lab');
+        assert.match((await org.apply(2, { version: 1, teams: [] }, '--prune')).stderr, /cannot delete team "lab": it has keys/);
+    });
+
+    await t.test('a fault gets its line and cause, and nothing changes', async () => {
+        const org = await makeOrg(cluster, 'faults'), before = await org.exported();
+        for (const [rest, message] of [
+            ['budget: []', /line 4: unknown field "budget"/],
+            ['budgets:', /line 4: budgets: expected entries/],
+            ['- name: new', /line 4: team "new" is given twice, first in line 3/],
+            ['  name: other', /line 4: this field is given twice/],
+            ['\tblocked: no', /Line 4 has a tab/],
+            ['- name: #3', /line 4: name: the value is missing/],
+            ['- name: a\u0007', /line 4: .*control characters/],
+            [`- name: ${'x'.repeat(129)}`, /line 4: name: expected 1 to 128 bytes/],
+            ['budgets:\n- scope: org\n  limt: 5', /line 6: unknown field "limt"/],
+            ['budgets:\n- scope: org\n  limit: 1,000', /line 6: limit: .*comma/],
+            ['budgets:\n- scope: org', /line 5: limit is missing/],
+            ['budgets:\n- scope: member\n  subject: *', /line 6: .*needs quotes/],
+            ['budgets:\n- {scope: team, subject: old, limit: 1}', /line 5: subject: no such team/],
+            ['budgets:\n- {scope: org, limit: 1}\n- {scope: team, subject: new, limit: 2}', /line 6: .*its parent/],
+            [`budgets:${[...'abcdefghi'].map((name) => `\n- {name: ${name}, scope: org, limit: 1}`).join('')}`, /line 13: .*at most 8 budgets/],
+            ['rate_limits:\n- scope: org', /line 5: .*needs rpm/],
+            ['channels:\n- {name: unset, kind: slack}', /line 5: .*HOLDFAST_CHANNEL_UNSET is missing/],
+            ['#'.repeat(4 * 2 ** 20), /4194304|4 MiB/],
+        ]) {
+            assert.match((await org.apply(2, `version: 1\nteams:\n- name: new\n${rest}\n`)).stderr, message);
+        }
+        assert.match((await org.apply(2, '', '--prune')).stderr, /line 1: expected "version: 1"/);
+        assert.equal(await org.exported(), before);
+    });
+
+    await t.test("the guide's file, by --url with the caller's rights, and as people save it", async () => {
+        const org = await makeOrg(cluster, 'guide'), url = ['--url', cluster.made.web], admin = org.env.HOLDFAST_TOKEN;
+        const text = /```yaml\n([^]*?)```/.exec(readFileSync(`${root}/docs/guides/org-file.md`, 'utf8'))[1], before = await org.exported();
+        org.env.HOLDFAST_TOKEN = (await org.ctl('key create')).api_key;
+        assert.equal((await org.command('export', ...url, '--json')).json.error.code, 'FORBIDDEN');
+        org.env.HOLDFAST_TOKEN = (await org.ctl('token create --label look --role viewer')).admin_token;
+        await org.apply(DIFFERS, text, ...url, '--dry-run');
+        assert.equal((await org.apply(1, text, ...url, '--json')).json.error.code, 'FORBIDDEN');
+        assert.equal(await org.exported(...url), before);
+        org.env.HOLDFAST_TOKEN = admin;
+        assert.match((await org.apply(0, text, ...url)).stdout, /secret of channel "ops" is shown only once: \S{20}/);
+        for (const saved of [
+            `\ufeff${text.replaceAll('\n', '\r\n')}`, Buffer.from(`\ufeff${text}`, 'utf16le'), `---\n${text.replaceAll('\n', '  \n\n')}...`,
+            text.replace('limit: 300', '<<: {limit: 1, window: Monthly}\n    limit: $300.00').replace('80%', '240'),
+        ]) {
+            await org.apply(0, saved, '--prune', '--dry-run');
+        }
+    });
+});

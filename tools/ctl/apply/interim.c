@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The ledger changes one record at a time. If one budget is raised before another is lowered, a call
+ * can pass that both the old and the new rules refuse. So each budget and rate limit first gets
+ * *interim* values, which are as strict as its old and its new values together. Until all have them,
+ * every old ceiling holds. From then on, every new ceiling holds.
+ *
+ * Most changes only tighten or only loosen. Their interim values are the new or the old ones, and
+ * they take one command.
+ */
+#include "tools/ctl/apply/apply.h"
+
+/* ---- budgets ---- */
+
+static bool enforces(yyjson_mut_val *budget)
+{
+    return budget && !org_is(budget, "mode", "alert_only");
+}
+
+static yyjson_mut_val *models_of_both(struct apply *a, const struct apply_change *change)
+{
+    yyjson_mut_val *before = yyjson_mut_obj_get(change->before, "models");
+    yyjson_mut_val *after = yyjson_mut_obj_get(change->after, "models");
+    if (!tree_says(before) || !tree_says(after))
+        return yyjson_mut_arr(a->doc);
+    yyjson_mut_val *both = yyjson_mut_val_mut_copy(a->doc, before);
+    JSON_EACH (model, after)
+        tree_add(a->doc, both, yyjson_mut_get_str(model));
+    return org_models(a->doc, both);
+}
+
+static yyjson_mut_val *stricter_budget(struct apply *a, const struct apply_change *change)
+{
+    yyjson_mut_val *lower = change->after, *higher = change->before;
+    if (!lower ||
+        (enforces(higher) && (!enforces(lower) || org_limit(higher) < org_limit(lower)))) {
+        lower = change->before;
+        higher = change->after;
+    }
+    yyjson_mut_val *interim = yyjson_mut_val_mut_copy(a->doc, lower);
+    if (!enforces(lower) || !enforces(higher))
+        return interim;
+    if (org_window_rank(higher) > org_window_rank(lower))
+        org_set_text(a->doc, interim, "window", org_text(higher, "window"));
+    tree_put(a->doc, interim, "models", models_of_both(a, change));
+    return interim;
+}
+
+/* A member's own budget replaces the default budgets that have the same list of models. So adding a
+ * budget can lift a ceiling, and deleting one can bring a ceiling back. A mark makes the lists
+ * differ, so that both budgets bind in the interim. Returns NULL if no mark is needed. */
+static const char *mark_for(struct apply *a, const struct apply_change *change)
+{
+    const struct org_record *r = change->record;
+    if (!org_is(r->values, "scope", "member") || !*apply_budgets_of(a, "member", "*"))
+        return NULL;
+    const bool before = enforces(change->before), after = enforces(change->after);
+    bool needs_mark = before && after && !org_same(change->before, change->after, "models");
+    if (change->live && change->live->is_unfinished)
+        needs_mark = true;
+    if (r->subject && before != after)
+        needs_mark = true;
+    if (!needs_mark)
+        return NULL;
+    return r->subject ? APPLY_OWN_MARK : APPLY_DEFAULT_MARK;
+}
+
+static void add_mark(struct apply *a, yyjson_mut_val *models, const char *mark)
+{
+    if (!mark)
+        return;
+    if (yyjson_mut_arr_size(models) == 0)
+        tree_add(a->doc, models, "*");
+    tree_add(a->doc, models, mark);
+}
+
+static yyjson_mut_val *interim_budget(struct apply *a, const struct apply_change *change)
+{
+    yyjson_mut_val *interim = stricter_budget(a, change);
+    yyjson_mut_val *models = yyjson_mut_obj_get(interim, "models");
+    const char *mark = mark_for(a, change), *field;
+    add_mark(a, models, mark);
+    if (apply_try(a, change->record, interim, &field)) { /* The list has become too long. */
+        yyjson_mut_arr_clear(models);
+        add_mark(a, models, mark);
+    }
+    /* The run after an interruption finds the budget most surely by its new name. */
+    if (tree_text(change->after, "name"))
+        org_set_text(a->doc, interim, "name", org_text(change->after, "name"));
+    else if (change->live && change->live->is_replaced)
+        org_set_text(a->doc, interim, "name", APPLY_REPLACED);
+    else
+        org_set_text(a->doc, interim, "name", org_text(change->before, "name"));
+    return interim;
+}
+
+/* ---- rate limits ---- */
+
+/* Returns the values of the limit with the subject *, which binds whoever has no limit of their own.
+ * Returns NULL if there is none. */
+static yyjson_mut_val *default_limit(struct apply *a, const struct org_record *r, bool at_the_end)
+{
+    if (!tree_among(org_text(r->values, "scope"), "member customer"))
+        return NULL;
+    const struct org_record each = {
+        .kind = r->kind, .values = yyjson_mut_val_mut_copy(a->doc, r->values), .unique_name = ""};
+    org_set_text(a->doc, each.values, "subject", "*");
+    const struct org_record *found = *apply_unnamed(a, &each);
+    if (at_the_end && !(found && apply_is_final(a, found)))
+        found = *apply_in_file(a, &each);
+    return found ? found->values : NULL;
+}
+
+static yyjson_mut_val *interim_limit(struct apply *a, const struct apply_change *change)
+{
+    static const char *const rates[] = {"rpm", "tpm", "parallel"};
+    yyjson_mut_val *interim = yyjson_mut_val_mut_copy(a->doc, change->record->values);
+    yyjson_mut_val *other = change->before;
+    if (!change->before || !change->after)
+        other = default_limit(a, change->record, !change->after);
+    if (!other)
+        return interim;
+    for (size_t i = 0; i < sizeof rates / sizeof *rates; i++) {
+        yyjson_mut_val *own = yyjson_mut_obj_get(interim, rates[i]);
+        const uint64_t rate = yyjson_mut_get_uint(yyjson_mut_obj_get(other, rates[i]));
+        if (rate != 0 && (yyjson_mut_get_uint(own) == 0 || rate < yyjson_mut_get_uint(own)))
+            yyjson_mut_set_uint(own, rate);
+    }
+    if (admin_is_true(other, "strict"))
+        tree_put(a->doc, interim, "strict", yyjson_mut_true(a->doc));
+    if (!admin_is_true(other, "skip_cache_reads"))
+        tree_put(a->doc, interim, "skip_cache_reads", yyjson_mut_false(a->doc));
+    return interim;
+}
+
+yyjson_mut_val *apply_interim(struct apply *a, const struct apply_change *change)
+{
+    if (change->record->kind == ORG_BUDGET)
+        return interim_budget(a, change);
+    return interim_limit(a, change);
+}

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Reads an organisation's rules from the ledger, and gives each record a unique name.
+ *
+ * Whatever belongs to a revoked key, a removed member or a key of holdfast-run is left out. So it is
+ * never exported, and --prune cannot take the budget from a running agent.
+ */
+#include "tools/ctl/apply/apply.h"
+
+static uint32_t number_in(yyjson_mut_val *row, const char *field)
+{
+    return (uint32_t)yyjson_mut_get_uint(yyjson_mut_obj_get(row, field));
+}
+
+static struct org_record **numbered(struct apply *a, enum org_kind kind, uint32_t number)
+{
+    return apply_slot(a, "number %s %u", org_sections[kind].name, (unsigned)number);
+}
+
+static bool is_left_out(enum org_kind kind, yyjson_mut_val *row)
+{
+    if (admin_is_true(row, "deleted") || admin_is_true(row, "revoked") ||
+        admin_is_true(row, "removed"))
+        return true;
+    const char *label = org_text(row, "label");
+    return kind == ORG_KEY && strlen(label) == strlen(PROTO_RUN_LABEL "0123456789ab") &&
+           tree_matches(label, PROTO_RUN_LABEL "+([0-9a-f])");
+}
+
+/* Removes the mark that an interrupted apply may have left. */
+static yyjson_mut_val *load_models(struct apply *a, struct org_record *r, yyjson_mut_val *list)
+{
+    const char *last = admin_text(yyjson_mut_arr_get_last(list)).p;
+    if (r->kind == ORG_BUDGET && tree_among(last, APPLY_OWN_MARK " " APPLY_DEFAULT_MARK)) {
+        r->is_unfinished = true;
+        yyjson_mut_arr_remove_last(list);
+    }
+    return org_models(a->doc, list);
+}
+
+static void load_values(struct apply *a, struct org_record *r)
+{
+    const struct org_section *s = &org_sections[r->kind];
+    for (const struct org_field *f = s->fields; f->name; f++) {
+        yyjson_mut_val *v = yyjson_mut_obj_get(r->row, f->name);
+        if (strcmp(f->name, "name") == 0)
+            v = yyjson_mut_obj_get(r->row, s->name_field);
+        else if (strcmp(f->name, "models") == 0)
+            v = load_models(a, r, v);
+        else if (strcmp(f->name, "word_list") == 0)
+            v = org_words(a->doc, v);
+        else if (strcmp(f->name, "subject") == 0 && r->subject)
+            v = yyjson_mut_str(a->doc, r->subject->unique_name);
+        else if (strcmp(f->name, "subject") == 0)
+            v = yyjson_mut_obj_get(r->row, "selector");
+        if (!v || yyjson_mut_is_null(v))
+            v = org_default(a->doc, r, f);
+        tree_put(a->doc, r->values, f->name, v);
+    }
+}
+
+static void load_row(struct apply *a, enum org_kind kind, yyjson_mut_val *row)
+{
+    const char *number_field = org_sections[kind].number_field;
+    const enum org_kind subject_kind = apply_subject_kind(row);
+    struct org_record *subject = NULL;
+    if (is_left_out(kind, row))
+        return;
+    if (subject_kind != ORG_KINDS && number_in(row, "subject") != 0) {
+        subject = *numbered(a, subject_kind, number_in(row, "subject"));
+        if (!subject)
+            return;
+    }
+    struct org_record *r = org_add(a->doc, &a->live, kind);
+    r->row = row;
+    r->subject = subject;
+    load_values(a, r);
+    r->unique_name = org_text(r->values, "name");
+    if (number_field) {
+        r->number = number_in(row, number_field);
+        *numbered(a, kind, r->number) = r;
+    }
+    if (kind == ORG_KEY)
+        r->team = *numbered(a, ORG_TEAM, number_in(row, "team"));
+    if (kind == ORG_BUDGET) {
+        struct org_record **siblings = apply_siblings(a, r);
+        r->sibling = *siblings;
+        *siblings = r;
+        r->is_replaced = org_is(r->values, "name", APPLY_REPLACED);
+    }
+}
+
+/* `owner` is a key or a member, or NULL for the organisation. */
+static void load_model_list(struct apply *a, const struct org_record *owner, yyjson_mut_val *of)
+{
+    yyjson_mut_val *models = yyjson_mut_obj_get(of, "models");
+    if (yyjson_mut_arr_size(models) == 0)
+        return;
+    yyjson_mut_val *row = yyjson_mut_obj(a->doc);
+    tree_put(a->doc, row, "models", models);
+    org_set_text(a->doc, row, "scope", owner ? org_sections[owner->kind].singular : "org");
+    if (owner)
+        yyjson_mut_obj_add_uint(a->doc, row, "subject", owner->number);
+    load_row(a, ORG_MODEL_LIST, row);
+}
+
+/* ---- names ---- */
+
+/* Every record also answers to "NAME #NUMBER", so a file stays valid when a twin is deleted. */
+static void add_numbered_name(struct apply *a, struct org_record *r)
+{
+    const char *name = r->unique_name;
+    const bool lacks_name = !name[0] && r->kind != ORG_BUDGET;
+    do
+        name = tree_print(a->doc, "%s%s#%u", name, name[0] ? " " : "", (unsigned)r->number);
+    while (*apply_named(a, r->kind, name));
+    *apply_named(a, r->kind, name) = r;
+    if (r->has_twin || lacks_name)
+        r->unique_name = name;
+}
+
+static void index_names(struct apply *a, enum org_kind kind)
+{
+    ORG_EACH (r, &a->live, kind) {
+        struct org_record **slot =
+            r->unique_name[0] ? apply_named(a, kind, r->unique_name) : apply_unnamed(a, r);
+        if (*slot)
+            r->has_twin = (*slot)->has_twin = true;
+        else
+            *slot = r;
+    }
+    ORG_EACH (r, &a->live, kind)
+        if (r->number != 0)
+            add_numbered_name(a, r);
+}
+
+int apply_load(struct apply *a)
+{
+    static const enum org_kind subjects_first[ORG_KINDS] = {
+        ORG_TEAM,       ORG_KEY,       ORG_MEMBER,  ORG_BUDGET, ORG_RATE_LIMIT,
+        ORG_MODEL_LIST, ORG_GUARDRAIL, ORG_BINDING, ORG_CHANNEL};
+    for (unsigned i = 0; i < ORG_KINDS; i++) {
+        const enum org_kind kind = subjects_first[i];
+        yyjson_mut_val *rows;
+        const int rv = apply_list(a, kind, &rows);
+        if (rv != CTL_OK)
+            return rv;
+        if (kind == ORG_MODEL_LIST)
+            load_model_list(a, NULL, rows);
+        JSON_EACH (row, rows)
+            load_row(a, kind, row);
+        index_names(a, kind);
+        if (kind == ORG_KEY || kind == ORG_MEMBER)
+            ORG_EACH (owner, &a->live, kind)
+                load_model_list(a, owner, owner->row);
+    }
+    return CTL_OK;
+}

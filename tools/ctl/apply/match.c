@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Decides which record of the ledger each record of the file means, and lists the differences.
+ * A record is identified by its name, or else by its scope and subject. A budget without a name is
+ * also identified by its window and models.
+ */
+#include "tools/ctl/apply/apply.h"
+
+#include "proto/address.h"
+
+int apply_refuse(struct apply *a, const struct org_record *r, const char *field, const char *format,
+                 ...)
+{
+    va_list ap;
+    va_start(ap, format);
+    const char *cause = tree_vprint(a->doc, format, ap);
+    va_end(ap);
+    return ctl_fail(a->c, CTL_USAGE, "invalid", "%s: line %zu: %s", a->path,
+                    org_line(r->entry, field), cause);
+}
+
+bool apply_deletes(const struct apply *a, const struct org_record *r)
+{
+    if (!r->row || r->peer || r->kind >= ORG_SECTIONS)
+        return false;
+    if (r->subject && apply_deletes(a, r->subject))
+        return true; /* The ledger deletes a team's rules with the team. */
+    return a->wanted.has_section[r->kind] && (a->prune || r->is_replaced);
+}
+
+bool apply_is_final(const struct apply *a, const struct org_record *r)
+{
+    return r->entry || (!r->peer && !apply_deletes(a, r));
+}
+
+/* ---- names ---- */
+
+static int refuse_twins(struct apply *a, const struct org_record *r, const char *field,
+                        const struct org_record *twin)
+{
+    return apply_refuse(a, r, field,
+                        "the %s is ambiguous: several %s match. Add the number, in quotes, as in "
+                        "%s: \"%s\". 'holdfastctl export' shows all",
+                        field, org_sections[twin->kind].name, field, twin->unique_name);
+}
+
+/* Looks up the name in a field of `r`. *found is NULL if no record has it. */
+static int find(struct apply *a, const struct org_record *r, const char *field, enum org_kind kind,
+                struct org_record **found)
+{
+    const char *name = org_text(r->values, field);
+    char address[PROTO_ADDRESS_MAX + 1];
+    if (kind == ORG_MEMBER && address_read(proto_str_of(name), address) == NULL)
+        name = address;
+    *found = *apply_named(a, kind, name);
+    if (*found && (*found)->has_twin && org_is((*found)->values, "name", name))
+        return refuse_twins(a, r, field, *found);
+    return CTL_OK;
+}
+
+/* The record that the field names must exist when the file has been applied. */
+static int resolve(struct apply *a, struct org_record *r, const char *field, enum org_kind kind,
+                   struct org_record **found)
+{
+    const int rv = find(a, r, field, kind, found);
+    if (rv != CTL_OK)
+        return rv;
+    const char *noun = org_sections[kind].singular;
+    if (!*found) /* The text is not repeated, because it may be an API key. */
+        return apply_refuse(a, r, field, "%s: no such %s ('%s list' shows all)", field, noun, noun);
+    if (apply_deletes(a, *found))
+        return apply_refuse(a, r, field, "%s is not under \"%s\", so --prune would delete it",
+                            org_title(a->doc, *found), org_sections[kind].name);
+    org_set_text(a->doc, r->values, field, (*found)->unique_name);
+    return CTL_OK;
+}
+
+/* The ledger drops the spaces around a new subject. A record of an early release may have some. */
+static void trim_subject(struct apply *a, struct org_record *r)
+{
+    const struct proto_str typed = admin_text_of(r->values, "subject");
+    const struct proto_str trimmed = proto_name_trim(typed);
+    if (trimmed.n == 0 || trimmed.n == typed.n)
+        return;
+    const bool is_stored = r->kind == ORG_BUDGET ? *apply_siblings(a, r) : *apply_unnamed(a, r);
+    if (!is_stored)
+        org_set_text(a->doc, r->values, "subject", admin_copy(a->doc, trimmed).p);
+}
+
+static int resolve_names(struct apply *a, struct org_record *r)
+{
+    const enum org_kind kind = apply_subject_kind(r->values);
+    struct org_record *guardrail;
+    int rv = CTL_OK;
+    if (kind != ORG_KINDS)
+        rv = resolve(a, r, "subject", kind, &r->subject);
+    else if (r->kind == ORG_MODEL_LIST && org_is(r->values, "subject", "*"))
+        rv = apply_refuse(a, r, "subject", "a model list is for one member; use the scope org");
+    else
+        trim_subject(a, r);
+    if (rv == CTL_OK && r->kind == ORG_BINDING)
+        rv = resolve(a, r, "guardrail", ORG_GUARDRAIL, &guardrail);
+    return rv;
+}
+
+/* ---- pairs ---- */
+
+static void pair(struct org_record *wanted, struct org_record *live)
+{
+    wanted->peer = live;
+    wanted->number = live->number;
+    live->peer = wanted;
+}
+
+/* A team's block and its list of models are not deleted without --prune. */
+static void keep_omitted(struct apply *a, struct org_record *team)
+{
+    JSON_KEYS (key, team->peer->values)
+        if (!yyjson_mut_obj_get(team->entry, yyjson_mut_get_str(key)))
+            tree_put(a->doc, team->values, yyjson_mut_get_str(key), JSON_VALUE(key));
+}
+
+static int find_live(struct apply *a, const struct org_record *r, struct org_record **live)
+{
+    *live = NULL;
+    if (r->kind == ORG_BUDGET && org_is(r->values, "name", APPLY_REPLACED))
+        return apply_refuse(a, r, "name", "this name is reserved; give the budget another one");
+    if (r->unique_name[0])
+        return find(a, r, "name", r->kind, live);
+    *live = *apply_unnamed(a, r);
+    if (*live && (*live)->has_twin)
+        return refuse_twins(a, r, "name", *live);
+    return CTL_OK;
+}
+
+static int match_record(struct apply *a, struct org_record *r)
+{
+    struct org_record *live = NULL;
+    int rv = resolve_names(a, r);
+    if (rv == CTL_OK)
+        rv = find_live(a, r, &live);
+    if (rv != CTL_OK)
+        return rv;
+    struct org_record **earlier = apply_in_file(a, live ? live : r);
+    if (*earlier)
+        return apply_refuse(a, r, "name", "%s is given twice, first in line %zu",
+                            org_title(a->doc, r), org_line((*earlier)->entry, "name"));
+    *earlier = r;
+    if (!live) {
+        if (r->unique_name[0])
+            *apply_named(a, r->kind, r->unique_name) = r;
+    } else if (r->kind == ORG_BUDGET && apply_siblings(a, r) != apply_siblings(a, live)) {
+        /* Moving the budget would leave its old subject without a ceiling too early. */
+        live->is_replaced = true;
+    } else {
+        pair(r, live);
+        if (r->unique_name[0])
+            org_set_text(a->doc, r->values, "name", org_text(live->values, "name"));
+        if (r->kind == ORG_TEAM && !a->prune)
+            keep_omitted(a, r);
+    }
+    return CTL_OK;
+}
+
+/* A new budget takes over one that counts the same calls and would be deleted. So a budget keeps
+ * its counter when it is renamed. The list of siblings ends with the oldest, which is preferred. */
+static void take_over_budgets(struct apply *a, bool needs_same_window)
+{
+    ORG_EACH (r, &a->wanted, ORG_BUDGET) {
+        struct org_record *found = NULL;
+        if (r->peer)
+            continue;
+        for (struct org_record *old = *apply_siblings(a, r); old; old = old->sibling)
+            if (apply_deletes(a, old) && org_same(r->values, old->values, "models") &&
+                (!needs_same_window || org_same(r->values, old->values, "window")))
+                found = old;
+        if (found)
+            pair(r, found);
+    }
+}
+
+static void complete_budgets(struct apply *a)
+{
+    take_over_budgets(a, true);
+    take_over_budgets(a, false);
+    ORG_EACH (r, &a->wanted, ORG_BUDGET) {
+        struct org_record **siblings = apply_siblings(a, r);
+        r->sibling = *siblings;
+        *siblings = r;
+        if (r->peer) /* The ledger does not store `override`, so it is never a difference. */
+            tree_put(a->doc, r->peer->values, "override",
+                     yyjson_mut_obj_get(r->values, "override"));
+    }
+}
+
+/* ---- changes ---- */
+
+static bool differs(const struct org_record *wanted)
+{
+    if (wanted->peer)
+        return wanted->peer->is_unfinished ||
+               !yyjson_mut_equals(wanted->values, wanted->peer->values);
+    return wanted->kind != ORG_MODEL_LIST ||
+           tree_says(yyjson_mut_obj_get(wanted->values, "models"));
+}
+
+static struct apply_change **add_change(struct apply *a, struct apply_change **end,
+                                        struct org_record *r)
+{
+    struct apply_change *change = tree_alloc(a->doc, sizeof *change);
+    change->record = r;
+    change->live = r->row ? r : r->peer;
+    if (change->live)
+        change->present = change->before = change->live->values;
+    if (r->entry)
+        change->after = r->values;
+    r->changes = true;
+    *end = change;
+    return &change->next;
+}
+
+int apply_match(struct apply *a)
+{
+    for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++)
+        ORG_EACH (r, &a->wanted, kind) {
+            const int rv = match_record(a, r);
+            if (rv != CTL_OK)
+                return rv;
+        }
+    complete_budgets(a);
+    struct apply_change **end = &a->changes;
+    for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++) {
+        ORG_EACH (r, &a->wanted, kind)
+            if (differs(r))
+                end = add_change(a, end, r);
+        ORG_EACH (r, &a->live, kind) {
+            if (apply_deletes(a, r))
+                end = add_change(a, end, r);
+            else if (!r->peer && a->wanted.has_section[kind])
+                a->kept++;
+        }
+    }
+    return CTL_OK;
+}

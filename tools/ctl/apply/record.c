@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Reads, compares and describes the values of an org file's records.
+ */
+#include "tools/ctl/apply/org_file.h"
+
+#include "proto/budget.h"
+#include "proto/money.h"
+#include "proto/plain.h"
+#include "proto/window.h"
+
+#include <stdlib.h>
+
+struct org_record *org_add(yyjson_mut_doc *doc, struct org_records *to, enum org_kind kind)
+{
+    struct org_record *r = tree_alloc(doc, sizeof *r);
+    *r = (struct org_record){.kind = kind, .values = yyjson_mut_obj(doc), .unique_name = ""};
+    if (to->last[kind])
+        to->last[kind]->next = r;
+    else
+        to->first[kind] = r;
+    to->last[kind] = r;
+    return r;
+}
+
+const char *org_text(yyjson_mut_val *values, const char *field)
+{
+    return admin_text_of(values, field).p;
+}
+
+void org_set_text(yyjson_mut_doc *doc, yyjson_mut_val *values, const char *field, const char *text)
+{
+    tree_put(doc, values, field, yyjson_mut_str(doc, text));
+}
+
+bool org_is(yyjson_mut_val *values, const char *field, const char *text)
+{
+    return strcmp(org_text(values, field), text) == 0;
+}
+
+bool org_same(yyjson_mut_val *a, yyjson_mut_val *b, const char *field)
+{
+    return yyjson_mut_equals(yyjson_mut_obj_get(a, field), yyjson_mut_obj_get(b, field));
+}
+
+int64_t org_limit(yyjson_mut_val *budget)
+{
+    int64_t nanos;
+    if (proto_money_parse(admin_text_of(budget, "limit"), &nanos) != 0)
+        return PROTO_NO_LIMIT;
+    return nanos;
+}
+
+unsigned org_window_rank(yyjson_mut_val *budget)
+{
+    for (unsigned window = 1; window <= PROTO_WINDOW_LAST; window++)
+        if (org_is(budget, "window", proto_window_name(window)))
+            return proto_window_rank(window);
+    return 0;
+}
+
+static int compare_texts(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+yyjson_mut_val *org_models(yyjson_mut_doc *doc, yyjson_mut_val *list)
+{
+    const char **names = (const char **)tree_alloc(doc, yyjson_mut_arr_size(list) * sizeof *names);
+    yyjson_mut_val *sorted = yyjson_mut_arr(doc);
+    size_t n = 0;
+    JSON_EACH (name, list)
+        names[n++] = admin_copy(doc, proto_plain_trim(admin_text(name))).p;
+    qsort((void *)names, n, sizeof *names, compare_texts);
+    for (size_t i = 0; i < n; i++)
+        if (i == 0 || strcmp(names[i - 1], names[i]) != 0)
+            yyjson_mut_arr_add_str(doc, sorted, names[i]);
+    if (yyjson_mut_arr_size(sorted) == 1 && tree_lists(sorted, "*"))
+        yyjson_mut_arr_clear(sorted);
+    return sorted;
+}
+
+const char *org_show(yyjson_mut_doc *doc, yyjson_mut_val *value)
+{
+    const struct proto_str text = admin_text(value);
+    if (text.n > 0 && proto_utf8_clean(text))
+        return admin_copy(doc, text).p;
+    if (yyjson_mut_is_arr(value)) {
+        yyjson_mut_val *items = yyjson_mut_arr(doc);
+        JSON_EACH (item, value)
+            yyjson_mut_arr_add_str(doc, items, org_show(doc, item));
+        return tree_print(doc, "[%s]", tree_join(doc, items, ", "));
+    }
+    char *json = yyjson_mut_val_write(value, 0, NULL);
+    const char *shown = tree_print(doc, "%s", json ? json : "?");
+    free(json);
+    return shown;
+}
+
+const char *org_whose(yyjson_mut_doc *doc, const struct org_record *r)
+{
+    if (org_is(r->values, "scope", "org"))
+        return "the organisation";
+    return tree_print(doc, "%s \"%s\"", org_text(r->values, "scope"),
+                      org_text(r->values, "subject"));
+}
+
+const char *org_title(yyjson_mut_doc *doc, const struct org_record *r)
+{
+    const char *noun = org_sections[r->kind].singular;
+    if (r->unique_name[0])
+        return tree_print(doc, "%s \"%s\"", noun, r->unique_name);
+    const char *title = tree_print(doc, "%s of %s", noun, org_whose(doc, r));
+    if (r->kind != ORG_BUDGET)
+        return title;
+    title = tree_print(doc, "%s, %s", title, org_text(r->values, "window"));
+    yyjson_mut_val *models = yyjson_mut_obj_get(r->values, "models");
+    if (yyjson_mut_arr_size(models) == 0)
+        return title;
+    return tree_print(doc, "%s, for %s", title, org_show(doc, models));
+}
+
+size_t org_line(yyjson_mut_val *entry, const char *field)
+{
+    JSON_KEYS (key, entry)
+        if (yyjson_mut_equals_str(key, field))
+            return tree_line(key);
+    yyjson_mut_val *first = admin_first_key(entry);
+    return first ? tree_line(first) : 1;
+}
+
+yyjson_mut_val *org_default(yyjson_mut_doc *doc, const struct org_record *r,
+                            const struct org_field *f)
+{
+    const char *text = f->preset;
+    if (!text)
+        return NULL;
+    if (strcmp(f->name, "alert_at") == 0 && org_is(r->values, "subject", "*"))
+        text = "100";
+    return admin_value(doc, org_field_type(r->kind, f), text);
+}

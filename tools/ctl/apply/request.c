@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Turns records into admin operations, and runs those by the ledger's port or by --url. Requests
+ * have numbers instead of names, because each lookup of a name would read a whole list.
+ */
+#include "tools/ctl/apply/apply.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+struct request {
+    const struct admin_noun *noun;
+    const char *verb;
+    yyjson_mut_val *body;
+};
+
+/* ---- running ---- */
+
+static int on_step(struct ctl *c, struct admin_task *t, enum admin_task_step step,
+                   const struct ctl_reply *reply)
+{
+    (void)c;
+    (void)reply;
+    if (step == ADMIN_TASK_ANSWERED)
+        t->then = NULL; /* Notices cost queries, and would describe a half-applied file. */
+    return CTL_OK;
+}
+
+static int run_here(struct apply *a, const struct request *q, const struct admin_operation *op)
+{
+    struct proto_command command = {.head.id = a->c->command_id};
+    struct admin_task t = ctl_task(a->c, op, a->org);
+    t.then = admin_task_read;
+    t.noun = q->noun;
+    t.reader.object = q->body;
+    t.command = &command;
+    const int rv = ctl_run(a->c, &t, on_step);
+    if (t.field)
+        return ctl_fail(a->c, CTL_USAGE, "invalid", "%s%s", t.field, t.why);
+    return rv;
+}
+
+static int run(struct apply *a, const struct request *q, yyjson_mut_val **answer)
+{
+    struct ctl *c = a->c;
+    const struct admin_operation *op = org_operation(q->noun, q->verb);
+    yyjson_mut_val *out = c->out;
+    char path[ADMIN_PATH_MAX];
+    admin_path(q->noun, op, path);
+    ledger_new_id(&c->command_id);
+    c->out = yyjson_mut_obj(c->doc);
+    const int rv = c->url ? ctl_remote(c, c->args, path, op, q->body, NULL) : run_here(a, q, op);
+    *answer = c->out;
+    c->out = out;
+    yyjson_mut_doc_set_root(c->doc, out);
+    return rv;
+}
+
+int apply_list(struct apply *a, enum org_kind kind, yyjson_mut_val **rows)
+{
+    const struct org_section *s = &org_sections[kind];
+    const struct request q = {s->noun, s->list, yyjson_mut_obj(a->doc)};
+    const char *name = org_operation(s->noun, s->list)->rows;
+    const int rv = run(a, &q, rows);
+    if (name)
+        *rows = yyjson_mut_obj_get(*rows, name);
+    return rv;
+}
+
+/* ---- building ---- */
+
+/* The channel "on call" has its address in HOLDFAST_CHANNEL_ON_CALL. */
+static const char *address_variable(struct apply *a, const struct org_record *channel)
+{
+    const char *name = "HOLDFAST_CHANNEL_";
+    for (const unsigned char *p = (const unsigned char *)channel->unique_name; *p; p++) {
+        if (!isascii(*p))
+            name = tree_print(a->doc, "%s%02X", name, *p);
+        else
+            name = tree_print(a->doc, "%s%c", name, isalnum(*p) ? toupper(*p) : '_');
+    }
+    return name;
+}
+
+static void set_number(struct apply *a, yyjson_mut_val *body, const char *field, uint32_t number)
+{
+    tree_put(a->doc, body, field, yyjson_mut_uint(a->doc, number));
+}
+
+static void rename_field(struct apply *a, yyjson_mut_val *body, const char *from, const char *to)
+{
+    tree_put(a->doc, body, to, yyjson_mut_obj_remove_key(body, from));
+}
+
+static void complete_budget(struct apply *a, const struct org_record *r, yyjson_mut_val *body)
+{
+    /* An edge compares each label that it gets with those of other budgets, which takes time. */
+    if (r->peer && !r->peer->is_replaced && org_same(r->values, r->peer->values, "name"))
+        yyjson_mut_obj_remove_key(body, "label");
+    org_set_text(a->doc, body, "limit", tree_dollars(a->doc, org_limit(body)));
+    if (!tree_text(body, "downgrade_to"))
+        yyjson_mut_obj_remove_key(body, "downgrade_to");
+    if (yyjson_mut_get_uint(yyjson_mut_obj_get(body, "rpm")) == 0)
+        yyjson_mut_obj_remove_key(body, "rpm");
+    /* A child may exceed its parent between two steps. check.c has compared the final limits. */
+    tree_put(a->doc, body, "override", yyjson_mut_true(a->doc));
+}
+
+/* A list of models is a setting of its owner. */
+static struct request list_request(struct apply *a, const struct org_record *r,
+                                   yyjson_mut_val *values)
+{
+    const struct org_section *owner = &org_sections[r->subject ? r->subject->kind : r->kind];
+    const struct request q = {owner->noun, owner->put, yyjson_mut_obj(a->doc)};
+    tree_put(a->doc, q.body, "models", org_models(a->doc, yyjson_mut_obj_get(values, "models")));
+    if (r->subject)
+        set_number(a, q.body, owner->number_field, r->subject->number);
+    return q;
+}
+
+static void complete_subject(struct apply *a, const struct org_record *r, yyjson_mut_val *body)
+{
+    if (r->subject)
+        set_number(a, body, "subject", r->subject->number);
+    else if (!tree_text(body, "subject"))
+        yyjson_mut_obj_remove_key(body, "subject");
+}
+
+/* With the number 0, the request makes a new record. */
+static struct request put_request(struct apply *a, const struct org_record *r,
+                                  yyjson_mut_val *values, uint32_t number)
+{
+    const struct org_section *s = &org_sections[r->kind];
+    if (r->kind == ORG_MODEL_LIST)
+        return list_request(a, r, values);
+    struct request q = {s->noun, s->put, yyjson_mut_val_mut_copy(a->doc, values)};
+    complete_subject(a, r, q.body);
+    if (s->name_field)
+        rename_field(a, q.body, "name", s->name_field);
+    if (number != 0)
+        set_number(a, q.body, s->number_field, number);
+    if (r->kind == ORG_TEAM && number == 0) {
+        q.verb = "create";
+        yyjson_mut_obj_remove_key(q.body, "blocked");
+    } else if (r->kind == ORG_TEAM) {
+        yyjson_mut_obj_remove_key(q.body, "name");
+    } else if (r->kind == ORG_BUDGET) {
+        complete_budget(a, r, q.body);
+    } else if (r->kind == ORG_BINDING) {
+        rename_field(a, q.body, "guardrail", "name");
+    } else if (r->kind == ORG_CHANNEL) {
+        yyjson_mut_obj_add_strcpy(a->doc, q.body, "to", getenv(address_variable(a, r)));
+    }
+    return q;
+}
+
+static struct request delete_request(struct apply *a, const struct org_record *r)
+{
+    const struct org_section *s = &org_sections[r->kind];
+    if (r->kind == ORG_MODEL_LIST)
+        return list_request(a, r, NULL);
+    const struct request q = {s->noun, s->remove, yyjson_mut_obj(a->doc)};
+    if (s->number_field) {
+        set_number(a, q.body, s->number_field, r->number);
+    } else if (s->name_field) {
+        org_set_text(a->doc, q.body, s->name_field, org_text(r->values, "name"));
+    } else {
+        org_set_text(a->doc, q.body, "scope", org_text(r->values, "scope"));
+        org_set_text(a->doc, q.body, "subject", org_text(r->values, "subject"));
+        complete_subject(a, r, q.body);
+    }
+    return q;
+}
+
+const char *apply_try(struct apply *a, const struct org_record *r, yyjson_mut_val *values,
+                      const char **field)
+{
+    const struct request q = put_request(a, r, values, 0);
+    const struct admin_operation *op = org_operation(q.noun, q.verb);
+    struct admin_reader reader = {0};
+    struct proto_command command;
+    memset(&command, 0, sizeof command);
+    command.head.kind = op->command;
+    *field = "name";
+    if (admin_read(&reader, op, a->doc, q.body, &command.body)) {
+        if (!a->c->client)
+            return NULL;
+        if (r->kind == ORG_CHANNEL && !ctl_vault(a->c))
+            return "a channel needs vault.key, which cannot be read";
+        return admin_too_early(&command, ledger_client_level(a->c->client));
+    }
+    if (strcmp(reader.member, "to") == 0) {
+        /* The job that plans a pull request usually gets no secrets. */
+        if (!tree_text(q.body, "to") && args_given(a->c->args, "dry-run"))
+            return NULL;
+        return tree_print(a->doc, "the channel's address in the environment variable %s%s",
+                          address_variable(a, r), reader.why);
+    }
+    if (strcmp(reader.member, "label") != 0)
+        *field = reader.member;
+    return tree_print(a->doc, "%s%s", *field, reader.why);
+}
+
+int apply_send(struct apply *a, struct org_record *r, yyjson_mut_val *values)
+{
+    const struct request q = values ? put_request(a, r, values, r->number) : delete_request(a, r);
+    const char *number_field = org_sections[r->kind].number_field;
+    yyjson_mut_val *answer;
+    const int rv = run(a, &q, &answer);
+    if (rv != CTL_OK)
+        return rv;
+    if (number_field && r->number == 0)
+        r->number = (uint32_t)yyjson_mut_get_uint(yyjson_mut_obj_get(answer, number_field));
+    const char *secret = tree_text(answer, "secret");
+    if (secret)
+        out_text(a->c, r->report, "secret", secret);
+    if (secret && !a->c->json) {
+        printf("The signing secret of %s is shown only once: %s\n", org_title(a->doc, r), secret);
+        (void)fflush(stdout);
+    }
+    return CTL_OK;
+}

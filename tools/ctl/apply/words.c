@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The admin API drops bullets, numbers and quotes from a word list that it reads. So the stored
+ * phrase `1. May` would become `May` if it were sent again. An org file has such a list in quotes.
+ */
+#include "tools/ctl/apply/org_file.h"
+
+#include "proto/admin/word_list.h"
+#include "proto/guardrail.h"
+
+#include <stdlib.h>
+
+static const char *as_stored(yyjson_mut_doc *doc, const char *list)
+{
+    char why[BASE_TYPED_WHY];
+    char *stored = admin_words_convert(list, why);
+    if (stored)
+        list = tree_print(doc, "%s", stored);
+    free(stored);
+    return list;
+}
+
+static const char *quote_if_needed(yyjson_mut_doc *doc, const char *list)
+{
+    if (strcmp(as_stored(doc, list), list) == 0)
+        return list;
+    struct proto_str rest = proto_str_of(list);
+    yyjson_mut_val *lines = yyjson_mut_arr(doc);
+    for (struct proto_str word; (word = proto_words_next(&rest)).n > 0;) {
+        char *line = tree_alloc(doc, 2 * (size_t)word.n + sizeof "\"\""), *end = line;
+        *end++ = '"';
+        for (uint32_t i = 0; i < word.n; i++) {
+            if (word.p[i] == '"')
+                *end++ = '"';
+            *end++ = word.p[i];
+        }
+        *end = '"';
+        yyjson_mut_arr_add_str(doc, lines, line);
+    }
+    return tree_join(doc, lines, "\n");
+}
+
+yyjson_mut_val *org_words(yyjson_mut_doc *doc, yyjson_mut_val *stored)
+{
+    /* A list from an early release may have signs that today's form spells differently. */
+    const char *list = as_stored(doc, quote_if_needed(doc, admin_text(stored).p));
+    return yyjson_mut_str(doc, quote_if_needed(doc, list));
+}
