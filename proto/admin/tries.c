@@ -50,6 +50,9 @@ bool admin_tries_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct pro
     const struct proto_failed_try own = own_try(row);
     if (own.failure == PROTO_FAILURE_NONE && row->tries.n == 0)
         return false;
+    /* Programs rely on an empty `reason` for a provider's failure, so only `tries` names it. */
+    if (own.failure != PROTO_FAILURE_NONE && row->event != PROTO_EVENT_REFUSED)
+        (void)yyjson_mut_set_str(yyjson_mut_obj_get(to, "reason"), "");
     char text[WHY_MAX];
     struct proto_text why = proto_text_over(text, sizeof text);
     struct proto_reader in = proto_reader_over(row->tries.p, row->tries.n);

@@ -139,9 +139,9 @@ test('F80 a call names the provider and the cause of each try', async () => {
     const causes = { 400: 'request_refused', 401: 'key_refused', 402: 'no_credit', 404: 'not_found', 429: 'rate_limited', 500: 'provider_error', 504: 'timeout' };
     for (const [status, cause] of Object.entries(causes)) {
         const row = await rowOf(await call(1, 'flat', { mock_status: status }));
-        assert.deepEqual([row.reason, row.tries], [cause, [{ provider: 'mock', status: Number(status), cause }]]);
+        assert.deepEqual([row.reason, row.tries], ['', [{ provider: 'mock', status: Number(status), cause }]]);
     }
-    assert.equal((await rowOf(await call(1, 'flat', { mock_cut_after: '0' }))).reason, 'broken_answer');
+    assert.equal((await rowOf(await call(1, 'flat', { mock_cut_after: '0' }))).tries[0].cause, 'broken_answer');
     assert.equal((await rowOf(await call(1, 'flat'))).tries, undefined);
     const served = await rowOf(await call(1, 'spare'));
     assert.equal(served.why, 'Try 1: the provider \'nobody\' could not be reached (status 502).\nTry 2: the provider \'mock\' answered (status 200).');

@@ -50,6 +50,19 @@ static bool any_has_value(yyjson_mut_val *rows, const char *name)
     return false;
 }
 
+/* A call that failed at a provider gets the cause of its last try as its reason. */
+static void show_causes(yyjson_mut_val *rows)
+{
+    yyjson_mut_arr_iter each = yyjson_mut_arr_iter_with(rows);
+    yyjson_mut_val *row;
+    while ((row = yyjson_mut_arr_iter_next(&each)) != NULL) {
+        yyjson_mut_val *last = yyjson_mut_arr_get_last(yyjson_mut_obj_get(row, "tries"));
+        const char *cause = yyjson_mut_get_str(yyjson_mut_obj_get(last, "cause"));
+        if (cause != NULL && !has_value(row, "reason"))
+            (void)yyjson_mut_set_str(yyjson_mut_obj_get(row, "reason"), cause);
+    }
+}
+
 void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
                         const struct proto_query *query)
 {
@@ -67,8 +80,10 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
             columns[n++] = f->name;
         CHECK(n <= ADMIN_FIELDS_MAX);
     }
-    if (on_terminal && any_has_value(rows, "tries"))
+    if (on_terminal && !c->json && any_has_value(rows, "tries")) {
+        show_causes(rows);
         columns[n++] = "provider";
+    }
     columns[n] = any_has_value(rows, "notice") ? "notice" : NULL;
     if (op->query == PROTO_QUERY_children && !c->json)
         ctl_child_tree(c->doc, rows);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Why a call failed at a provider, from the fields `status`, `reason` and `tries` of its row.
+// Why a call failed at a provider, from the fields `status` and `tries` of its row.
 import { capital } from './format.js';
 import { h } from './ui/dom.js';
 

@@ -27,7 +27,7 @@ const verdictOf = (call) => (hasFailed(call) ? ['Failed', 'bad'] : EVENTS[call.e
 
 function remark(call) {
     if (hasFailed(call)) {
-        return causeOf(call.reason, call.status);
+        return causeOf(call.tries?.at(-1)?.cause ?? call.reason, call.status);
     }
     if (call.reason) {
         return reasonOf(call) + (call.refused > 1 ? ` (${count(call.refused)}×)` : '');
