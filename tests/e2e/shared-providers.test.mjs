@@ -246,6 +246,7 @@ test('an edge with another key answers 503, and one without a key serves its fil
     site.configure(2, own, 'providers_key = another.key');
     site.configure(3, own, '');
     await Promise.all([2, 3].map((n) => cluster.endEdge(n).then(() => cluster.startEdge(n))));
+    await cluster.edges.get(3).waitHttp(`${cluster.edgeUrl(3)}/readyz`);
     assert.deepEqual([await site.servedBy('flat', 2), await site.servedBy('flat', 3), await site.servedBy('other', 3)], [503, 'own', 404]);
     for (const path of ['/readyz', '/v1/models']) {
         assert.equal((await fetch(cluster.edgeUrl(2) + path, { headers: { authorization: `Bearer ${site.apiKey}` } })).status, 503);

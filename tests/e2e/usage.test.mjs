@@ -232,7 +232,7 @@ test('F40_F43_a_seeded_node_tells_what_it_lacks_until_it_is_rebuilt', async () =
     assert.deepEqual((await acme.ctl('gaps')).gaps.map((gap) => gap.since), [null]);
     assert.equal(await refusal('facts'), 'USAGE_INCOMPLETE');
     await restart('usage = on', () => shell(`holdfast-ledger backup --config node-2.conf --to backup
-        ${rebuildNode1.trim()} --archive backup/log`));
+        ${rebuildNode1.replace('holdfast-replay', '$& --archive backup/log')}`));
     const rebuilt = await usage('--by', 'customer');
     await lead(2);
     assert.deepEqual(rebuilt, await usage('--by', 'customer'));
