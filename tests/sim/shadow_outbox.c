@@ -65,13 +65,22 @@ static bool is_needed(const struct shadow *s, const struct shadow_item *item)
                         : item->keep_us >= s->clock_us;
 }
 
+/* Items that are due at the same time go by their numbers. Those of the current entry have no
+ * number yet, and come last. */
+static bool comes_before(const struct shadow_item *a, const struct shadow_item *b)
+{
+    if (a->due_us != b->due_us)
+        return a->due_us < b->due_us;
+    return a->number != 0 && (b->number == 0 || a->number < b->number);
+}
+
 /* At most 256 with each lease. */
 static void forget(struct shadow *s)
 {
     for (int n = 0; n < 256; n++) {
         struct shadow_item *first = NULL;
         for (unsigned i = 0; i < s->items; i++)
-            if (s->item[i].there && (!first || s->item[i].due_us < first->due_us))
+            if (s->item[i].there && (!first || comes_before(&s->item[i], first)))
                 first = &s->item[i];
         if (!first || first->due_us > s->clock_us || is_needed(s, first))
             return;
