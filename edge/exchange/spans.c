@@ -5,7 +5,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include "edge/trace/names.h"
+#include "edge/exchange/span_names.h"
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
 #include "proto/http/request.h"

@@ -85,10 +85,11 @@ static void check_writer(const char *text)
 
 static int read_document(const uint8_t *data, size_t n, char error[BASE_CONF_ERROR])
 {
-    char *text = strndup((const char *)data, n);
+    char *text = calloc(n + 1, 1);
     const struct edge_document document = {.text = text};
     struct edge_merged *merged = NULL;
     FUZZ_HOLDS(text != NULL);
+    memcpy(text, data, n);
     check_writer(text);
     const int rv = edge_document_merge(&document, NULL, &merged, error);
     if (rv == 0)

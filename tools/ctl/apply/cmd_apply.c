@@ -100,7 +100,7 @@ const struct args_command cmd_export = {
     .options = (const struct args_option[]){{CTL_ORG}, {0}},
     .notes = "The file also has rate limits, lists of models, guardrails and channels, but no "
              "secrets. 'holdfastctl apply' reads it. To export calls, see 'holdfastctl facts'.",
-    .example = "holdfastctl export --org acme > acme.yaml"};
+    .example = "holdfastctl export --org acme"};
 
 static const struct args_option apply_options[] = {
     {CTL_ORG},

@@ -52,7 +52,7 @@ const requestOf = ({ api_key, settings, ...rest }) => ({
 
 /** @param {Answer<'provider/presets'>['presets'][number]} preset */
 const presetFields = ({ name, base_url, models }) => onlyIf((/** @type {Values} */ { preset }) => preset === name,
-    textField('base_url', 'Base URL', { type: 'url', required: !base_url, placeholder: base_url ?? 'Such as http://10.0.0.7:8000/v1' }),
+    textField('base_url', 'Base URL', { type: 'url', required: !base_url, placeholder: base_url ?? 'The server’s address, usually ending in /v1' }),
     textField('models', 'Models', { placeholder: models.join(', '), hint: 'Optional. Names with commas between them. A name may end with *.' }));
 
 export async function addProvider() {

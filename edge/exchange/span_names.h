@@ -4,8 +4,8 @@
  * A child key's fixed names replace those of the call, and only the ledger knows them. The spans
  * wait here for its answer, so the call itself never does. Without an answer they get no names.
  */
-#ifndef HOLDFAST_EDGE_TRACE_NAMES_H
-#define HOLDFAST_EDGE_TRACE_NAMES_H
+#ifndef HOLDFAST_EDGE_EXCHANGE_SPAN_NAMES_H
+#define HOLDFAST_EDGE_EXCHANGE_SPAN_NAMES_H
 
 #include "edge/stage/stage.h"
 #include "edge/trace/exporter.h"

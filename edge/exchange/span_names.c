@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/trace/names.h"
+#include "edge/exchange/span_names.h"
 
 #include "edge/base/config.h"
 
