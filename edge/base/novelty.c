@@ -112,11 +112,12 @@ void edge_novelties_print(struct metrics_text *t)
 
 static void list_provisional(struct attention_list *list, const struct counter *c)
 {
-    attention_say(list, ATTENTION_provisional_price, c->first, c->first_us,
-                  "Set its price: on the page Models and prices, or with 'holdfastctl price update' "
-                  "or 'holdfastctl price set'.",
-                  "The model %s has no price, and is charged a provisional one, based on %s.",
-                  c->first, c->second);
+    attention_say(
+        list, ATTENTION_provisional_price, c->first, c->first_us,
+        "Set its price: on the page Models and prices, or with 'holdfastctl price update' "
+        "or 'holdfastctl price set'.",
+        "The model %s has no price, and is charged a provisional one, based on %s.", c->first,
+        c->second);
 }
 
 static void list_uncounted(struct attention_list *list, const struct counter *c)

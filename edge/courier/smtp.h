@@ -16,7 +16,7 @@
 struct smtp_order {
     uv_loop_t *loop;
     const struct courier_config *config; /* It is copied. */
-    const char *password; /* This is the password of config->smtp_user. */
+    const char *password;                /* This is the password of config->smtp_user. */
     const char *to;
     /* This is the part of the Message-ID before the @. A retry must use the same id. */
     const char *id;

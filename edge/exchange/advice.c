@@ -205,7 +205,8 @@ void exchange_explain_extend(struct edge_exchange *x, const struct proto_result 
                          MAX(x->hold.first_nanos, 1);
     __int128 spare; /* after the extension, if nothing were held */
     if (e->has_budget)
-        spare = (__int128)e->budget.limit - e->budget.spent - e->budget.set_aside - e->budget.needed;
+        spare =
+            (__int128)e->budget.limit - e->budget.spent - e->budget.set_aside - e->budget.needed;
     else
         spare = (__int128)room_of(e, r) + s->held - s->needed;
     if (own > spare)

@@ -35,7 +35,7 @@ struct sso {
     struct fetcher *fetcher;
     struct sso_known {
         struct oidc_endpoints at;
-        uint64_t until_ms; /* The cached endpoints expire at this time of the loop's clock. */
+        uint64_t until_ms;     /* The cached endpoints expire at this time of the loop's clock. */
     } known[SSO_SECTIONS_MAX]; /* The discovery cache has one entry for each section [sso]. */
 };
 

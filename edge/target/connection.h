@@ -11,11 +11,9 @@
 
 /* Reads all connection settings except the credential into *server, which must be zeroed. Call
  * edge_connection_close afterwards, even on failure. */
-__attribute__((warn_unused_result)) int edge_connection_read(struct fetch_server *server,
-                                                             const struct schema_provider_values *v,
-                                                             struct base_conf *conf,
-                                                             const char *section,
-                                                             char error[BASE_CONF_ERROR]);
+__attribute__((warn_unused_result)) int
+edge_connection_read(struct fetch_server *server, const struct schema_provider_values *v,
+                     struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR]);
 /* Works like edge_connection_read, but reads only the CA file and the proxy settings. */
 __attribute__((warn_unused_result)) int edge_connection_read_way(struct fetch_server *server,
                                                                  struct base_conf *conf,

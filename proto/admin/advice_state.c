@@ -31,9 +31,9 @@ const char *advice_cause(unsigned code)
 uint8_t advice_dimension(unsigned scope)
 {
     static const uint8_t of_scope[PROTO_SCOPE_LAST + 1] = {
-        [PROTO_SCOPE_env] = PROTO_BY_env,     [PROTO_SCOPE_model] = PROTO_BY_model,
-        [PROTO_SCOPE_agent] = PROTO_BY_agent, [PROTO_SCOPE_customer] = PROTO_BY_customer,
-        [PROTO_SCOPE_user] = PROTO_BY_user,   [PROTO_SCOPE_session] = PROTO_BY_session,
+        [PROTO_SCOPE_env] = PROTO_BY_env,          [PROTO_SCOPE_model] = PROTO_BY_model,
+        [PROTO_SCOPE_agent] = PROTO_BY_agent,      [PROTO_SCOPE_customer] = PROTO_BY_customer,
+        [PROTO_SCOPE_user] = PROTO_BY_user,        [PROTO_SCOPE_session] = PROTO_BY_session,
         [PROTO_SCOPE_provider] = PROTO_BY_provider};
     return scope <= PROTO_SCOPE_LAST ? of_scope[scope] : 0;
 }

@@ -17,18 +17,13 @@ static const struct admin_field set[] = {
           "mail members at 80 % of their own budget, and when it refuses a call"),
     {0}};
 
-static const struct admin_field row[] = {ADMIN_COLUMN(people_row, title, TEXT),
-                                         ADMIN_COLUMN(people_row, invite_days, NUMBER),
-                                         ADMIN_COLUMN(people_row, key_days, NUMBER),
-                                         ADMIN_COLUMN(people_row, sso_only, SWITCH),
-                                         ADMIN_COLUMN(people_row, members, NUMBER),
-                                         ADMIN_COLUMN(people_row, owners, NUMBER),
-                                         ADMIN_COLUMN(people_row, without_sso, NUMBER),
-                                         ADMIN_COLUMN(people_row, invites_left, NUMBER),
-                                         ADMIN_SPARSE(people_row, models, LIST),
-                                         ADMIN_SPARSE(people_row, operator_models, LIST),
-                                         ADMIN_SPARSE(people_row, budget_mails, SWITCH),
-                                         {0}};
+static const struct admin_field row[] = {
+    ADMIN_COLUMN(people_row, title, TEXT),          ADMIN_COLUMN(people_row, invite_days, NUMBER),
+    ADMIN_COLUMN(people_row, key_days, NUMBER),     ADMIN_COLUMN(people_row, sso_only, SWITCH),
+    ADMIN_COLUMN(people_row, members, NUMBER),      ADMIN_COLUMN(people_row, owners, NUMBER),
+    ADMIN_COLUMN(people_row, without_sso, NUMBER),  ADMIN_COLUMN(people_row, invites_left, NUMBER),
+    ADMIN_SPARSE(people_row, models, LIST),         ADMIN_SPARSE(people_row, operator_models, LIST),
+    ADMIN_SPARSE(people_row, budget_mails, SWITCH), {0}};
 
 static const struct admin_operation operations[] = {
     {"show", "Shows the settings, and how many members there are.", .query = PROTO_QUERY_people,

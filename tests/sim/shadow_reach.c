@@ -199,9 +199,9 @@ void reach_note(const struct proto_command *c, const struct proto_result *r)
                                      r->shape == PROTO_SHAPE_limited &&
                                      r->body.limited.scope == PROTO_SCOPE_org;
     seen.reserve_names_a_member += r->shape == PROTO_SHAPE_reserved && r->body.reserved.member;
-    seen.reserve_whose_maker_left +=
-        r->shape == PROTO_SHAPE_reserved && r->body.reserved.member >= PROTO_KEY_ALONE &&
-        !r->body.reserved.child;
+    seen.reserve_whose_maker_left += r->shape == PROTO_SHAPE_reserved &&
+                                     r->body.reserved.member >= PROTO_KEY_ALONE &&
+                                     !r->body.reserved.child;
     if (r->shape == PROTO_SHAPE_limited && r->body.limited.scope == PROTO_SCOPE_member) {
         seen.member_budget_throttles += r->body.limited.budget != 0;
         seen.limit_of_member_refuses += r->body.limited.budget == 0;

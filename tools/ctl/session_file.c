@@ -83,8 +83,7 @@ int session_file_begin(struct session_draft *d)
 int session_file_finish(struct session_draft *d, const char *url, const char *cookie)
 {
     const struct proto_str base = session_file_base(url);
-    const bool stored = cookie &&
-                        dprintf(d->fd, "%.*s\n%s\n", (int)base.n, base.p, cookie) > 0 &&
+    const bool stored = cookie && dprintf(d->fd, "%.*s\n%s\n", (int)base.n, base.p, cookie) > 0 &&
                         rename(d->draft, d->path) == 0;
     const int rv = stored || !cookie ? 0 : -errno;
     if (!stored)
