@@ -50,8 +50,9 @@ static void put_row(struct edge_order *o, const struct proto_child_row *row)
     admin_write_fields(o->doc, o->answer, shown, row, NULL);
 }
 
-/* A change that is made is no failure. A new key would be lost with the money that is set aside for
- * it, and a child that has revoked itself can read nothing. */
+/* Answers when the child's record cannot be read. A change that the ledger has made still counts as
+ * a success. Otherwise the client would lose a new key and the money set aside for it. Also, a child
+ * that has revoked itself can no longer read its record. */
 static void end_without_row(struct edge_order *o)
 {
     if (o->command.head.kind == 0) {

@@ -18,8 +18,9 @@ static void put_text(struct edge_order *o, const char *name, const char *text)
 
 /* ---- holding ---- */
 
-/* Nobody gets the token of this hold, so it would be charged in full. With an Idempotency-Key, a
- * repeat may have got the token already. `org` may be none. */
+/* Releases a hold whose token reaches no client, because it would be charged in full. A hold with
+ * an Idempotency-Key stays open: a repeated request may have received its token. `org` is all zeros
+ * if it is not known. */
 static void release_lost_hold(const struct edge_order *o, struct proto_uuid org)
 {
     if (o->repeatable)

@@ -39,7 +39,7 @@ struct watch {
     uint64_t next_ms; /* when watch_refresh is due */
 };
 
-/* Renews the lists. Those of a node that does not lead are empty. */
+/* Recomputes the lists in `w`. They are empty unless this node is the leader. */
 void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_now *now);
 /* Writes the answer to a query that the machine has allowed. `out` has PROTO_ANSWER_MAX bytes. */
 void watch_answer(struct watch *w, struct core_machine *m, const struct watch_now *now,

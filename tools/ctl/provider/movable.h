@@ -8,8 +8,8 @@
 #include "proto/provider/sections.h"
 #include "tools/ctl/ctl.h"
 
-/* Fills `out` with those sections, and writes their secrets into them. Adds a sentence to `stay`
- * for each other one. A failure is in out->error. */
+/* Fills `out` with the sections that can be shared, including their secrets. For each section that
+ * must stay in the file, it adds a sentence to `stay`. On failure, it sets out->error. */
 void movable_find(struct ctl *c, struct base_conf *conf, struct sections *out,
                   yyjson_mut_val *stay);
 /* Returns the text without the sections of `moved` and their comments. The caller frees it. */
