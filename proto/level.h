@@ -51,7 +51,8 @@ enum {
     PROTO_LEVEL_PROVIDERS = 11,  /* the sealed document of providers that all edges share */
     PROTO_LEVEL_ATTENTION = 11,  /* alerts on providers; mail to members; why a try has failed */
     PROTO_LEVEL_CHILDREN = 11,   /* child keys, paid tools, money set aside, providers' budgets */
-    PROTO_LEVEL_LATEST = 11,
+    PROTO_LEVEL_NAMES = 12,      /* a team can be renamed */
+    PROTO_LEVEL_LATEST = 12,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 
