@@ -323,6 +323,7 @@ static int read_cost(const struct reading *r, struct edge_provider *p)
 {
     const struct schema_provider_values *v = &r->values;
     p->bills_all = v->bills_all.number;
+    p->may_bill_all = p->kind->chooses_hosts && v->bills_all.text == NULL;
     p->retry_unknown = v->retry_unknown.number;
     p->priority_tier = v->priority_tier.number;
     p->trust_zeros = v->trust_zeros.number;
