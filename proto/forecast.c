@@ -5,7 +5,8 @@
 #include "proto/fields.h"
 #include "proto/money.h"
 
-#define MINUTE_US INT64_C(60000000)
+#define SECOND_US INT64_C(1000000)
+#define MINUTE_US (60 * SECOND_US)
 #define HOUR_US (60 * MINUTE_US)
 #define DAY_US (24 * HOUR_US)
 
@@ -38,11 +39,14 @@ struct proto_forecast proto_forecast_of(const struct proto_spending *s)
     const int64_t wait_us = length_us[s->window] / 10, counted_us = s->now_us - s->since_us;
     const int64_t left_us =
         s->window == PROTO_WINDOW_absolute ? length_us[s->window] : s->end_us - s->now_us;
-    if (counted_us < wait_us && s->spent < s->limit - s->spent)
-        return (struct proto_forecast){
-            .outlook = PROTO_OUTLOOK_too_early,
-            .from_us = wait_us - counted_us < left_us ? s->since_us + wait_us : 0};
-    const int64_t took_us = counted_us > wait_us ? counted_us : wait_us;
+    const bool is_early = counted_us < wait_us;
+    const struct proto_forecast too_early = {
+        .outlook = PROTO_OUTLOOK_too_early,
+        .from_us = wait_us - counted_us < left_us ? s->since_us + wait_us : 0};
+    if (is_early && s->spent < s->limit - s->spent)
+        return too_early;
+    const int64_t least_us = s->damped ? wait_us : SECOND_US;
+    const int64_t took_us = counted_us > least_us ? counted_us : least_us;
     /* INT64_MAX would mean "no limit". */
     const int64_t spent = s->spent < INT64_MAX ? s->spent : INT64_MAX - 1;
     struct proto_forecast f = {
@@ -53,6 +57,8 @@ struct proto_forecast proto_forecast_of(const struct proto_spending *s)
         f.outlook = PROTO_OUTLOOK_at_risk;
         f.runs_out_us = (at_us + MINUTE_US - 1) / MINUTE_US * MINUTE_US;
     }
+    if (is_early && f.outlook == PROTO_OUTLOOK_on_track)
+        return too_early;
     return f;
 }
 

@@ -6,7 +6,7 @@
  *
  *   counted  = now - since
  *   wait     = length / 10, where the window's length is an hour, a day, 7 days or 30 days
- *   pace     = spent / max(counted, wait)
+ *   pace     = spent / max(counted, 1 second)
  *   forecast = spent + pace * (end - now)
  *   runs out = now + (limit - spent) / pace
  *
@@ -18,7 +18,7 @@
  * rounded up to a whole minute.
  *
  * The pace is unreliable shortly after `since`. So there is no forecast while counted < wait,
- * unless at least half of the limit is spent.
+ * unless at least half of the limit is spent and the forecast exceeds the limit.
  */
 #ifndef HOLDFAST_PROTO_FORECAST_H
 #define HOLDFAST_PROTO_FORECAST_H
@@ -43,6 +43,8 @@ struct proto_spending {
     int64_t since_us;
     int64_t now_us, end_us;
     unsigned window; /* The kind of window is an enum proto_window. */
+    /* The pace is spent / max(counted, wait). Alerts below PROTO_LEVEL_REFUSING need this. */
+    bool damped;
 };
 
 struct proto_forecast {

@@ -104,13 +104,17 @@ PROTO_DECLARE(query_head)
     /* one page, of head.org or of all. Also without a credential; then it names no org */         \
     X(53, attention, attention_row, read, none)                                                    \
     X(54, children, child_row, read, none)          /* see child.h for both */                     \
-    X(55, child, child_row, read, call)
+    X(55, child, child_row, read, call)                                                            \
+    /* for each member, the budgets that bind them; after: a member's number */                    \
+    X(58, member_budgets, budget_row, read, none)                                                  \
+    /* the budgets that refuse calls; of: the counters of this `*` budget that do */               \
+    X(59, refusing, budget_row, read, none)
 
 /* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org. */
 enum { PROTO_BUDGETS_BINDING = 1 };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
-enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 55 };
+enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 59 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all.
@@ -304,7 +308,9 @@ PROTO_DECLARE(customer_row)
  * key_revoked: it is the budget of a revoked key. member, address: whose budget or counter it is. The
  * query `budget` takes a member's number in decimal as the name.
  * From outlook on: see forecast.h; all 0 if the row has no counter, or no call can count in it.
- * set_aside: what is kept for child keys. It is part of neither `held` nor `left`. */
+ * set_aside: what is kept for child keys. It is part of neither `held` nor `left`.
+ * state: see budget_state.h. The fields from refusing_count on sum up the subjects of a `*` budget.
+ * refusing_more: the count may be too low. compared_all: no other subject can be the fullest. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \
     F(U32, budget, 0)                                                                              \
     F(U32, generation, 0)                                                                          \
@@ -343,7 +349,19 @@ PROTO_DECLARE(customer_row)
     F(I64, forecast_from_us, 0)                                                                    \
     F(I64, counts_since_us, 0)                                                                     \
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
-    F(I64, set_aside, 0)
+    F(I64, set_aside, 0)                                                                           \
+    F(LEVEL, states, PROTO_LEVEL_REFUSING)                                                         \
+    F(U8, state, 0)                                                                                \
+    F(I64, refusing_since_us, 0)                                                                   \
+    F(U32, refusing_count, 0)                                                                      \
+    F(BOOL, refusing_more, 0)                                                                      \
+    F(BOOL, compared_all, 0)                                                                       \
+    F(STR, fullest_name, PROTO_NAME_MAX)                                                           \
+    F(U32, fullest_member, 0)                                                                      \
+    F(BIN, fullest_address, PROTO_SEALED_ADDRESS_MAX)                                              \
+    F(I64, fullest_spent, 0)                                                                       \
+    F(I64, fullest_limit, 0)                                                                       \
+    F(I64, fullest_left, 0)
 PROTO_DECLARE(budget_row)
 
 /* bound: to how many of the org, its teams and its keys. */

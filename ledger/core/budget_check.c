@@ -61,6 +61,17 @@ void core_budget_find_member(struct core_machine *m, const struct proto_uuid *or
     end_match(m, org_id, org, match);
 }
 
+void core_budget_find_instance(struct core_machine *m, const struct proto_uuid *org_id,
+                               const struct core_org *org, struct core_budget *b,
+                               const struct core_short_hash *instance,
+                               struct core_budget_match *match)
+{
+    begin_match(m, org, b, no_name, match);
+    match->ref.instance = *instance;
+    match->counter = core_counter_get(m, org_id, &match->ref);
+    end_match(m, org_id, org, match);
+}
+
 void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, struct core_budget *b, struct proto_str name,
                       struct core_budget_match *match)
@@ -325,10 +336,9 @@ static int64_t unconfirmed_of(const struct core_budget_match *match)
 }
 
 /* A new hold leaves free half of what the growing ones hold, so that running calls can finish. */
-static int64_t spared(const struct core_budget_matches *matches,
-                      const struct core_budget_match *match)
+static int64_t spared(bool running, const struct core_budget_match *match)
 {
-    return matches->running || match->inside || !match->counter ? 0 : match->counter->growing / 2;
+    return running || match->inside || !match->counter ? 0 : match->counter->growing / 2;
 }
 
 static int64_t raised(const struct core_budget_match *match)
@@ -408,6 +418,16 @@ static int64_t needed_of(const struct core_budget_match *match, int64_t amount)
     return match->of_others ? match->part : amount;
 }
 
+static inline bool refuses(const struct core_budget_match *match, bool running, int64_t needed)
+{
+    return blocks(match) && needed > headroom(match) - spared(running, match) && needed > 0;
+}
+
+bool core_budget_refuses(const struct core_budget_match *match, int64_t needed)
+{
+    return refuses(match, false, needed);
+}
+
 enum proto_code core_budget_check(struct core_machine *m, const struct core_budget_matches *matches,
                                   const struct proto_uuid *org, int64_t amount,
                                   struct proto_result *r)
@@ -416,8 +436,7 @@ enum proto_code core_budget_check(struct core_machine *m, const struct core_budg
     for (uint32_t i = 0; i < matches->n && amount > 0; i++) {
         const struct core_budget_match *match = &matches->e[i];
         const int64_t needed = needed_of(match, amount);
-        if (blocks(match) && needed > headroom(match) - spared(matches, match) && needed > 0 &&
-            (!tightest || tighter(match, tightest)))
+        if (refuses(match, matches->running, needed) && (!tightest || tighter(match, tightest)))
             tightest = match;
     }
     return tightest ? refuse(m, tightest, org, needed_of(tightest, amount), r) : PROTO_OK;
@@ -455,7 +474,7 @@ int64_t core_budget_room(const struct core_budget_matches *matches)
         const struct core_budget_match *match = &matches->e[i];
         if (!blocks(match) || match->of_others)
             continue;
-        const int64_t left = headroom(match) - spared(matches, match);
+        const int64_t left = headroom(match) - spared(matches->running, match);
         if (left < room)
             room = left;
     }
@@ -501,6 +520,9 @@ struct core_counter *core_budget_use(struct core_machine *m, const struct proto_
 void core_budget_hold(struct core_machine *m, const struct core_subject *s,
                       struct core_budget_matches *matches, int64_t amount, struct core_hold *h)
 {
+    uint8_t bits = 0;
+    if (amount > 0 && m->group.level >= PROTO_LEVEL_REFUSING)
+        bits = core_amount_bits(amount);
     for (uint32_t i = 0; i < matches->n; i++) {
         struct core_budget_match *match = &matches->e[i];
         struct core_counter *c = core_budget_use(m, &s->org_id, match);
@@ -513,6 +535,8 @@ void core_budget_hold(struct core_machine *m, const struct core_subject *s,
         if (h->grows && !match->of_others)
             c->growing += amount;
         c->open++;
+        if (bits != 0)
+            c->admitted_bits = bits;
         h->counter[i] = match->ref;
         if (c->revision != match->budget->revision || match->replaced)
             core_threshold_look(m, &s->org_id, &match->ref, c);

@@ -51,6 +51,11 @@ void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
 void core_budget_find_member(struct core_machine *m, const struct proto_uuid *org_id,
                              const struct core_org *org, struct core_budget *b, uint32_t user,
                              struct core_budget_match *match);
+/* The same for one counter of a `*` budget. */
+void core_budget_find_instance(struct core_machine *m, const struct proto_uuid *org_id,
+                               const struct core_org *org, struct core_budget *b,
+                               const struct core_short_hash *instance,
+                               struct core_budget_match *match);
 /* Whether it is the counter that new names share (name.h). */
 bool core_budget_is_shared(const struct core_counter_ref *ref);
 /* The name that a refusal gives; empty if several names share the counter, or there is none. */
@@ -60,6 +65,11 @@ int64_t core_budget_limit(const struct core_budget_match *match);
 /* The counter of a match, which is made if it is not there, and is kept for the window. */
 struct core_counter *core_budget_use(struct core_machine *m, const struct proto_uuid *org_id,
                                      struct core_budget_match *match);
+/* The number of binary digits of a positive amount, as in core_counter.admitted_bits. */
+static inline uint8_t core_amount_bits(int64_t amount)
+{
+    return (uint8_t)(64 - __builtin_clzll((uint64_t)amount));
+}
 /* What counts against the limit. */
 int64_t core_budget_spent(const struct core_budget_match *match);
 int64_t core_budget_held(const struct core_budget_match *match);
@@ -80,6 +90,8 @@ void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org
 enum proto_code core_budget_check(struct core_machine *m, const struct core_budget_matches *matches,
                                   const struct proto_uuid *org, int64_t amount,
                                   struct proto_result *r);
+/* Whether this budget refuses a new hold that needs so much of it. */
+bool core_budget_refuses(const struct core_budget_match *match, int64_t needed);
 /* The code for an amount that does not fit a budget with these figures. */
 static inline enum proto_code core_budget_code(int64_t amount, int64_t limit, int64_t spent,
                                                int64_t unconfirmed)

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The queries `budgets` and `budget`: budgets with what they have counted.
+ * The queries that list budgets with what they have counted.
  */
-#include "ledger/core/aside.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/budget_member.h"
-#include "ledger/core/forecast.h"
+#include "ledger/core/budget_state.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/page.h"
+#include "ledger/core/refusing.h"
 #include "ledger/core/user.h"
 
 /* The user whose personal key asks; 0: none. */
@@ -24,17 +24,57 @@ static bool binds_member(struct page *p, const struct core_budget *b, uint32_t u
     return b->wildcard ? !core_budget_is_replaced(p->m, &p->q->org, b, user) : b->subject == user;
 }
 
-static void add_forecast(struct page *p, const struct core_budget_match *found,
-                         struct proto_budget_row *v)
+/* counts: the row is about the counter of `found`, and not about a `*` budget as a whole. */
+static void fill_row(struct page *p, struct core_budget_match *found, struct proto_str name,
+                     bool counts, struct proto_budget_row *v)
 {
-    const int64_t limit = v->limit == PROTO_NO_LIMIT ? v->soft_limit : v->limit;
-    const struct proto_forecast f = core_forecast(p->m, found->budget, &found->window, v->spent,
-                                                  core_add_capped(limit, v->raised));
-    v->outlook = f.outlook;
-    v->forecast = f.amount;
-    v->runs_out_us = f.runs_out_us;
-    v->forecast_from_us = f.from_us;
-    v->counts_since_us = core_forecast_since(p->m, found->budget, &found->window);
+    struct core_budget *b = found->budget;
+    *v = (struct proto_budget_row){
+        .budget = b->number,
+        .generation = b->generation,
+        .deleted = b->deleted,
+        .scope = b->scope,
+        .subject = b->subject,
+        .selector = core_str(b->selector, b->selector_n),
+        .name = name,
+        .window = b->window,
+        .limit = b->limit,
+        .left = b->limit,
+        .soft_limit = b->soft_limit,
+        .mode = b->mode,
+        .status = b->status,
+        .label = core_str(b->label, b->label_n),
+        .window_start_us = found->window.start_us,
+        .reset_us = found->window.end_us == INT64_MAX ? 0 : found->window.end_us,
+        .downgrade_to = core_str(b->downgrade, b->downgrade_n),
+        .rpm = b->rpm,
+        .forecast_alert = b->forecast_alert,
+        .alerts = core_str((const char *)b->alerts, b->alerts_n)};
+    if (name.n == 0)
+        v->name = core_name_of(p->m, &p->q->org, b->scope, b->subject, v->selector);
+    if (b->scope == PROTO_SCOPE_key) {
+        const struct core_apikey *key =
+            core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, b->subject);
+        v->key_revoked = key && key->revoked;
+    }
+    v->models.n = core_models_of_budget(b, v->models.e);
+    if (b->scope == PROTO_SCOPE_member)
+        v->member = core_budget_subject(b, &found->ref);
+    v->address = core_user_address(p->m, &p->q->org, v->member);
+    if (counts)
+        core_budget_state(p, found, v);
+    else if (!b->deleted)
+        core_budget_state_of_each(p, b, v);
+}
+
+static bool add_row(struct page *p, struct core_budget_match *found, struct proto_str name,
+                    bool counts)
+{
+    struct proto_budget_row v;
+    fill_row(p, found, name, counts, &v);
+    if (p->q->kind == PROTO_QUERY_refusing && v.refusing_since_us == 0)
+        return true;
+    RETURN_ROW(p, budget_row, &v)
 }
 
 /* name, user: whose counter is shown, if the budget has one for each. */
@@ -50,59 +90,12 @@ static bool budget_row_of(struct page *p, uint32_t number, struct proto_str name
         if (!of_this_key && !binds_member(p, b, user))
             return true;
     }
-    const bool personal = b->scope == PROTO_SCOPE_member;
-    if (personal) {
-        name = core_str("", 0);
+    if (b->scope == PROTO_SCOPE_member) {
         core_budget_find_member(p->m, &p->q->org, p->org, b, user, &found);
-    } else {
-        core_budget_find(p->m, &p->q->org, p->org, b, name, &found);
+        return add_row(p, &found, core_str("", 0), !b->wildcard || user != 0);
     }
-    const bool counts = !b->wildcard || (personal ? user != 0 : name.n > 0);
-    struct proto_budget_row v = {
-        .budget = number,
-        .generation = b->generation,
-        .deleted = b->deleted,
-        .scope = b->scope,
-        .subject = b->subject,
-        .selector = core_str(b->selector, b->selector_n),
-        .name = name.n > 0 ? name
-                           : core_name_of(p->m, &p->q->org, b->scope, b->subject,
-                                          core_str(b->selector, b->selector_n)),
-        .window = b->window,
-        .limit = b->limit,
-        .soft_limit = b->soft_limit,
-        .mode = b->mode,
-        .status = b->status,
-        .label = core_str(b->label, b->label_n),
-        .window_start_us = found.window.start_us,
-        .reset_us = found.window.end_us == INT64_MAX ? 0 : found.window.end_us,
-        .spent = counts ? core_budget_spent(&found) : 0,
-        .held = counts ? core_budget_held(&found) : 0,
-        .raised = counts && found.counter ? found.counter->raised : 0,
-        .shared = counts && core_budget_is_shared(&found.ref),
-        .downgrade_to = core_str(b->downgrade, b->downgrade_n),
-        .rpm = b->rpm,
-        .forecast_alert = b->forecast_alert,
-        .alerts = core_str((const char *)b->alerts, b->alerts_n)};
-    if (b->scope == PROTO_SCOPE_key) {
-        const struct core_apikey *key =
-            core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, b->subject);
-        v.key_revoked = key && key->revoked;
-    }
-    v.models.n = core_models_of_budget(b, v.models.e);
-    v.member = personal ? core_budget_subject(b, &found.ref) : 0;
-    v.address = core_user_address(p->m, &p->q->org, v.member);
-    if (v.limit != PROTO_NO_LIMIT)
-        v.left = core_add_capped(v.limit, v.raised) - v.spent - v.held;
-    else
-        v.left = PROTO_NO_LIMIT;
-    if (counts && !v.deleted)
-        v.set_aside = core_aside_kept(p->m, &p->q->org, p->org, &found);
-    if (v.limit != PROTO_NO_LIMIT)
-        v.left = v.left > v.set_aside ? v.left - v.set_aside : 0;
-    if (counts && !v.deleted && !v.key_revoked)
-        add_forecast(p, &found, &v);
-    RETURN_ROW(p, budget_row, &v)
+    core_budget_find(p->m, &p->q->org, p->org, b, name, &found);
+    return add_row(p, &found, name, !b->wildcard || name.n > 0);
 }
 
 static bool budget_row(struct page *p, uint32_t number)
@@ -118,6 +111,17 @@ static void list_binding(struct page *p, const struct core_budget_index *index, 
         if (b && binds_member(p, b, user))
             (void)budget_row_of(p, b->number, core_str("", 0), user);
     }
+}
+
+/* A page has all rows of a member, or none. */
+static bool list_of_member(struct page *p, uint32_t user)
+{
+    enum { ROWS_MAX = 2 * CORE_BUDGETS_PER_SUBJECT, BYTES_MAX = ROWS_MAX * CORE_ROW_MAX };
+    if (p->n + ROWS_MAX > PROTO_ANSWER_ROWS || p->rows.n + BYTES_MAX > p->rows.cap)
+        return false;
+    list_binding(p, core_member_budgets(p->m, &p->q->org, user), user);
+    list_binding(p, core_member_budgets(p->m, &p->q->org, 0), user);
+    return true;
 }
 
 static void list_of_key(struct page *p)
@@ -138,8 +142,7 @@ static void read_budgets(struct page *p)
     if (p->q->of == 0) {
         core_page_list(p, p->org->budgets, budget_row);
     } else if (core_user_get(p->m, &p->q->org, user)) {
-        list_binding(p, core_member_budgets(p->m, &p->q->org, user), user);
-        list_binding(p, core_member_budgets(p->m, &p->q->org, 0), user);
+        (void)list_of_member(p, user);
     }
 }
 
@@ -153,3 +156,40 @@ static void read_budget(struct page *p)
 }
 
 const struct core_reader core_read_budget = {.rows = read_budget};
+
+static bool list_of_live_member(struct page *p, uint32_t user)
+{
+    return !core_user_live(p->m, &p->q->org, user) || list_of_member(p, user);
+}
+
+static void read_member_budgets(struct page *p)
+{
+    core_page_list(p, core_people_get(p->m, &p->q->org)->users, list_of_live_member);
+}
+
+const struct core_reader core_read_member_budgets = {.rows = read_member_budgets};
+
+static void list_refused(struct page *p, struct core_budget *b)
+{
+    struct core_streak_walk walk = core_streak_walk(p->m, &p->q->org, p->org, b);
+    struct core_budget_match found;
+    for (uint32_t i = 0; core_streak_next(p->m, &p->q->org, p->org, b, &walk, &found); i++) {
+        if (i >= p->after && !add_row(p, &found, found.instance, true)) {
+            p->next = i;
+            return;
+        }
+    }
+}
+
+static void read_refusing(struct page *p)
+{
+    if (p->q->of == 0) {
+        core_page_list(p, p->org->budgets, budget_row);
+        return;
+    }
+    struct core_budget *b = core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, p->q->of);
+    if (b != NULL)
+        list_refused(p, b);
+}
+
+const struct core_reader core_read_refusing = {.rows = read_refusing};

@@ -49,17 +49,17 @@ static inline int64_t core_forecast_since(const struct core_machine *m, const st
                                                                            : window->start_us;
 }
 
-static inline struct proto_forecast core_forecast(const struct core_machine *m,
+static inline struct proto_spending core_spending(const struct core_machine *m,
                                                   const struct core_budget *b,
                                                   const struct proto_span *window, int64_t spent,
                                                   int64_t limit)
 {
-    return proto_forecast_of(&(struct proto_spending){.spent = spent,
-                                                      .limit = limit,
-                                                      .since_us = core_forecast_since(m, b, window),
-                                                      .now_us = core_now_us(m),
-                                                      .end_us = window->end_us,
-                                                      .window = b->window});
+    return (struct proto_spending){.spent = spent,
+                                   .limit = limit,
+                                   .since_us = core_forecast_since(m, b, window),
+                                   .now_us = core_now_us(m),
+                                   .end_us = window->end_us,
+                                   .window = b->window};
 }
 
 /* Moves the budget's since_us back to the given time. Call it after adding earlier spending to the

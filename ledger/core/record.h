@@ -101,7 +101,8 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   scim          org                                 its SCIM tokens and counts (scim_entry.h)
  *   scim_entry    org, number of a user               what the identity provider has told
  *   scim_id       org, id of an attribute             -> number
- *   child ... aside                                   see record_child.h */
+ *   child ... aside                                   see record_child.h
+ *   streak        as counter                          the calls that it has refused (refusing.h) */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting, struct core_group, fixed, never)                                   \
     X(2, org, org, lasting, struct core_org, fixed, never)                                         \
@@ -175,10 +176,11 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(70, child_repeat, org, brief, struct core_child_repeat, fixed, by_time)                      \
     X(71, child_due, org, brief, struct core_child_due, fixed, never)                              \
     X(72, cuts, org, lasting, struct core_cuts, fixed, never)                                      \
-    X(73, aside, org, lasting, struct core_aside, fixed, never)
+    X(73, aside, org, lasting, struct core_aside, fixed, never)                                    \
+    X(74, streak, org, lasting, struct core_streak, fixed, by_time)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 73 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 74 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };
@@ -566,7 +568,8 @@ struct core_counter {
     uint8_t refused;       /* a refusal counts as 100 % */
     uint8_t forecast_told; /* it has had its alert of the kind forecast */
     uint8_t mailed;        /* enum core_mailed (budget_mail.h) */
-    uint8_t pad[4];
+    uint8_t admitted_bits; /* size of its last hold; 0: it has refused a call since (refusing.h) */
+    uint8_t pad[3];
     int64_t covered; /* the part of `held` that was set aside (aside.h) */
 };
 
@@ -575,6 +578,18 @@ struct core_counter_ref {
     uint32_t budget, generation;
     struct core_short_hash instance; /* of the name, for a `*` budget; else zero */
     int64_t start_us;                /* of the window that it began in */
+};
+
+struct core_streak {
+    int64_t keep_until_us;
+    int64_t since_us;            /* of the first refusal */
+    int64_t least, limit;        /* the smallest refused amount, and the limit that refused it */
+    struct core_short_hash next; /* the next instance in the list of a `*` budget */
+    uint32_t listed;             /* in the head of that list: its length */
+    uint8_t calls, refusing;
+    uint8_t usual_bits; /* the counter's admitted_bits before the streak */
+    uint8_t name_n;
+    char name[PROTO_NAME_MAX];
 };
 
 struct core_name {
@@ -1020,6 +1035,7 @@ _Static_assert(sizeof(struct core_budget_index) == 36, "budget index record");
 _Static_assert(sizeof(struct core_limit_index) == 56, "limit index record");
 _Static_assert(sizeof(struct core_counter) == 88, "counter record");
 _Static_assert(sizeof(struct core_counter_ref) == 32, "a hold's counter");
+_Static_assert(sizeof(struct core_streak) == 184, "streak record");
 _Static_assert(sizeof(struct core_name) == 144, "name record");
 _Static_assert(sizeof(struct core_limit) == 20, "limit record");
 _Static_assert(sizeof(struct core_limit_subject) == 136, "limit's subject record");

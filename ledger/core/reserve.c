@@ -14,6 +14,7 @@
 #include "ledger/core/hold.h"
 #include "ledger/core/idempotency.h"
 #include "ledger/core/rate.h"
+#include "ledger/core/refusing.h"
 #include "ledger/core/topup.h"
 #include "proto/tentative.h"
 
@@ -530,8 +531,10 @@ static void refuse(struct core_machine *m, struct core_command *x, const struct 
     const bool rerouted = v->reroutes && x->r->shape == PROTO_SHAPE_refused &&
                           x->r->body.refused.scope == PROTO_SCOPE_provider;
     const bool counts = !tentative && !rerouted;
-    if (!tentative || rerouted)
+    if (x->r->shape == PROTO_SHAPE_refused && (!tentative || rerouted)) {
         core_budget_tell_refusal(m, x, &a->budgets);
+        core_refusing_note(m, x, &a->budgets, a->amount[0]);
+    }
     core_topup_refused(m, x);
     if (x->trial)
         return;

@@ -201,7 +201,9 @@ static void look_ahead(struct core_machine *m, const struct proto_uuid *org_id,
                        const struct core_counter_ref *ref, struct core_counter *c)
 {
     const struct proto_span window = core_budget_window(m, org, b);
-    const struct proto_forecast f = core_forecast(m, b, &window, c->spent, b->limit);
+    struct proto_spending spending = core_spending(m, b, &window, c->spent, b->limit);
+    spending.damped = core_machine_level(m) < PROTO_LEVEL_REFUSING;
+    const struct proto_forecast f = proto_forecast_of(&spending);
     if (f.outlook != PROTO_OUTLOOK_at_risk) {
         c->alert_at = 1; /* a forecast changes with the time, so no amount can stand for it */
         return;
