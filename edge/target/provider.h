@@ -52,14 +52,14 @@ struct edge_provider {
     bool cache_marks;      /* A translation to chat completions passes cache_control on. */
     unsigned counters;     /* The edge may ask these EDGE_COUNTS_ counters. */
     bool counts_text;      /* count_input = all */
-    uint32_t factor_ppm;   /* price_factor, as in proto/price.h; 0: none */
-    bool has_factor;       /* The configuration has that key. */
-    bool trust_cost;       /* charge that cost */
+    uint32_t factor_ppm; /* price_factor, as in proto/price.h; 0: none */
+    bool has_factor;     /* The configuration has that key. */
+    bool trust_cost;     /* charge that cost */
     bool trust_cost_given; /* The configuration has that key. */
-    bool bills_all;        /* bills a whole answer even if its caller leaves before the end */
-    bool may_bill_all;     /* Some of its hosts do, and the configuration has no bills_all. */
-    bool retry_unknown; /* a call that it may bill and has not answered goes to the next target */
-    bool trust_zeros;   /* a report of no tokens is true: a cache in front answers for nothing */
+    bool bills_all;      /* bills a whole answer even if its caller leaves before the end */
+    bool may_bill_all;   /* Some of its hosts do, and the configuration has no bills_all. */
+    bool retry_unknown;  /* a call that it may bill and has not answered goes to the next target */
+    bool trust_zeros;    /* a report of no tokens is true: a cache in front answers for nothing */
     enum edge_bound_member bound_member; /* max_output_field; AS_SENT: it is not set */
     bool priority_tier; /* bills its priority tier, also if a request does not name it */
     /* Earlier values of `signer`, the newest first; NULL ends them. They are never sent.
