@@ -108,13 +108,14 @@ PROTO_DECLARE(query_head)
     /* for each member, the budgets that bind them; after: a member's number */                    \
     X(58, member_budgets, budget_row, read, none)                                                  \
     /* the budgets that refuse calls; of: the counters of this `*` budget that do */               \
-    X(59, refusing, budget_row, read, none)
+    X(59, refusing, budget_row, read, none)                                                        \
+    X(60, duty, duty_row, deliver, none) /* one row */
 
 /* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org. */
 enum { PROTO_BUDGETS_BINDING = 1 };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
-enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 59 };
+enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 60 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all.
@@ -425,6 +426,17 @@ PROTO_DECLARE(service_row)
     F(U32, unserved, 0)                                                                            \
     F(BOOL, operator, 0)
 PROTO_DECLARE(courier_row)
+
+/* Tells a courier whether it needs a lease (ledger/core/duty.h). The query has the courier's `holder`
+ * as `after`. With PROTO_DUTY_NOTICES as `of`, the ledger also looks for notices that are due.
+ * own: the asker is on duty. take_lease: it has work, or nobody is on duty.
+ * until_us: when the duty ends unless its courier is heard again. */
+enum { PROTO_DUTY_NOTICES = 1 };
+#define PROTO_FIELDS_duty_row(F)                                                                   \
+    F(BOOL, own, 0)                                                                                \
+    F(BOOL, take_lease, 0)                                                                         \
+    F(I64, until_us, 0)
+PROTO_DECLARE(duty_row)
 
 /* confirmed: alerts go there. state: enum proto_channel_state. failure: the note of the last attempt,
  * if that has failed. */

@@ -217,6 +217,12 @@ struct core_courier {
     uint32_t unserved; /* channels that get nothing because of it */
 };
 struct core_courier core_machine_courier(struct core_machine *m, int64_t now_us);
+/* The heartbeats of an idle courier reach only the leader (duty.h). While the first function returns
+ * true there, the followers call the second one. */
+bool core_machine_hears_courier(const struct core_machine *m, int64_t now_us);
+void core_machine_courier_heard(struct core_machine *m, int64_t now_us);
+/* Gives the courier some time to be heard. A node calls this when it starts. */
+void core_machine_await_courier(struct core_machine *m, int64_t now_us);
 /* When the next hold expires: at its deadline, but not before the grace period is over. INT64_MAX:
  * none. The leader proposes an empty batch when its clock has passed this time. It is earlier if
  * the money of a child key returns before. */

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/courier.h"
 
+#include "ledger/core/duty.h"
 #include "ledger/core/page.h"
 
 #define SECOND_US INT64_C(1000000)
 
 enum {
-    LEASE_S = 30,    /* the default, for a lease whose length is not noted */
     SLACK_S = 2,     /* for another courier's question to arrive */
     NEW_TERM_S = 10, /* for a courier to find a new leader */
 };
@@ -23,14 +23,15 @@ static bool is_revoked(struct core_machine *m)
 }
 
 /* A courier that stands by asks at least once in the length of a lease. Without a leader nobody can
- * ask, so each term gives some time anew. */
+ * ask, so each term gives some time anew. So does a restart, which loses the heartbeats. */
 static bool may_come(const struct core_machine *m, int64_t clock_us)
 {
     const struct core_group *g = &m->group;
-    const int64_t lease_s = g->outbox_lease_s > 0 ? g->outbox_lease_s : LEASE_S;
+    const int64_t asked_by_us = core_duty_until_us(m, clock_us) + core_duty_lease_us(m);
     const int64_t term_began_us = g->grace_until_us - CORE_HOLD_GRACE_US;
-    return clock_us < g->outbox_until_us + (lease_s + SLACK_S) * SECOND_US ||
-           g->grace_term != m->at.term || clock_us < term_began_us + NEW_TERM_S * SECOND_US;
+    return clock_us < asked_by_us + SLACK_S * SECOND_US || g->grace_term != m->at.term ||
+           clock_us < term_began_us + NEW_TERM_S * SECOND_US ||
+           clock_us < m->duty.awaited_us + NEW_TERM_S * SECOND_US;
 }
 
 enum proto_courier core_courier_state(struct core_machine *m, int64_t clock_us)
@@ -42,11 +43,12 @@ enum proto_courier core_courier_state(struct core_machine *m, int64_t clock_us)
         return PROTO_COURIER_revoked;
     if (g->outbox_until_us == 0)
         return PROTO_COURIER_none;
-    if (clock_us >= g->outbox_until_us && !may_come(m, clock_us))
+    const bool on_duty = clock_us < core_duty_until_us(m, clock_us);
+    if (!on_duty && !may_come(m, clock_us))
         return PROTO_COURIER_gone;
     if (g->outbox_no_mail)
         return PROTO_COURIER_no_mail;
-    return clock_us < g->outbox_until_us ? PROTO_COURIER_ok : PROTO_COURIER_changing;
+    return on_duty ? PROTO_COURIER_ok : PROTO_COURIER_changing;
 }
 
 void core_courier_count(struct core_machine *m, unsigned kind, int by)
@@ -89,7 +91,7 @@ struct core_courier core_courier_at(struct core_machine *m, int64_t clock_us)
 
 struct core_courier core_machine_courier(struct core_machine *m, int64_t now_us)
 {
-    return core_courier_at(m, now_us > core_now_us(m) ? core_on_clock(m, now_us) : m->at.clock_us);
+    return core_courier_at(m, core_clock_at(m, now_us));
 }
 
 /* ---- queries ---- */

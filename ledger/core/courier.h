@@ -3,8 +3,9 @@
  * "courier" is the part of a gateway process that reads the outbox and sends the messages. Only one
  * courier does so at a time: the one that holds a lease (a lock that expires) from the ledger.
  *
- * The ledger derives the courier's state, such as `ok` or `gone`, from that lease. So monitoring
- * adds nothing to the Raft log. No command's result depends on this file.
+ * The ledger derives the courier's state, such as `ok` or `gone`, from that lease and from the
+ * courier's heartbeats (duty.h). So monitoring adds nothing to the Raft log. No command's result
+ * depends on this file.
  */
 #ifndef HOLDFAST_LEDGER_CORE_COURIER_H
 #define HOLDFAST_LEDGER_CORE_COURIER_H

@@ -52,28 +52,54 @@ struct core_notice core_notice_of_item(struct core_machine *m, const struct prot
     return notice;
 }
 
-/* The user's number in the org that the search has reached; 0: that org has no further user. */
-static uint32_t look_at_next(struct core_machine *m, const struct core_site *at,
-                             core_notice_add *add, unsigned *steps)
+/* A pass over all users of all orgs. */
+struct search {
+    uint32_t next_org, next_user; /* So many have been passed. */
+    unsigned steps;
+    /* The user whom it has found, and the date to announce: */
+    const struct proto_uuid *org_id;
+    struct core_org *org;
+    struct core_user *user;
+    int64_t stops_us;
+};
+
+/* Returns false if the org that the search has reached has no further user. */
+static bool read_next(struct core_machine *m, struct search *s)
 {
     struct core_key k;
-    core_key_number(&k, CORE_TABLE_org_number, at->next_org + 1);
-    const struct proto_uuid *id = core_get(m, &k);
-    const uint32_t user = at->next_user + 1;
-    struct core_user *u = id ? core_user_get(m, id, user) : NULL;
-    struct core_org *org = u ? core_org_get(m, id) : NULL;
-    if (!org || org->paused == CORE_ORG_DELETED)
-        return 0;
-    const struct core_notice notice = next_stop(m, id, u);
-    const bool not_told_yet = notice.standing.soon && notice.standing.stops_us != u->told_us;
-    if (not_told_yet && org->items < CORE_NOTICE_ITEMS_MAX &&
-        (notice.keys || has_token(m, id, user, u, steps)) &&
-        add(m, id, org, user, u->notices + 1)) {
-        u->notices++;
-        u->told_us = notice.standing.stops_us;
-        core_touch(m, u);
+    core_key_number(&k, CORE_TABLE_org_number, s->next_org + 1);
+    s->org_id = core_get(m, &k);
+    s->user = s->org_id ? core_user_get(m, s->org_id, s->next_user + 1) : NULL;
+    s->org = s->user ? core_org_get(m, s->org_id) : NULL;
+    return s->org && s->org->paused != CORE_ORG_DELETED;
+}
+
+static bool needs_notice(struct core_machine *m, struct search *s)
+{
+    const struct core_notice notice = next_stop(m, s->org_id, s->user);
+    s->stops_us = notice.standing.stops_us;
+    const bool not_told_yet = notice.standing.soon && s->stops_us != s->user->told_us;
+    return not_told_yet && s->org->items < CORE_NOTICE_ITEMS_MAX &&
+           (notice.keys || has_token(m, s->org_id, s->next_user + 1, s->user, &s->steps));
+}
+
+/* Stops before the next user who needs a notice. Returns false if the steps or the users run out. */
+static bool find_next(struct core_machine *m, struct search *s)
+{
+    while (s->steps < CORE_NOTICE_STEPS && s->next_org < m->group.orgs) {
+        s->steps++;
+        if (!read_next(m, s)) {
+            s->next_org++;
+            s->next_user = 0;
+        } else if (needs_notice(m, s)) {
+            return true;
+        } else {
+            s->next_user++;
+        }
     }
-    return user;
+    if (s->next_org == m->group.orgs)
+        s->next_org = 0;
+    return false;
 }
 
 void core_notice_search(struct core_machine *m, core_notice_add *add)
@@ -81,15 +107,26 @@ void core_notice_search(struct core_machine *m, core_notice_add *add)
     struct core_site *site = core_site_get(m);
     if (!site)
         return;
-    struct core_site at = *site;
-    for (unsigned steps = 0; steps < CORE_NOTICE_STEPS && at.next_org < m->group.orgs; steps++) {
-        at.next_user = look_at_next(m, &at, add, &steps);
-        at.next_org += at.next_user == 0;
+    struct search s = {.next_org = site->next_org, .next_user = site->next_user};
+    for (; find_next(m, &s); s.next_user++) {
+        if (add(m, s.org_id, s.org, s.next_user + 1, s.user->notices + 1)) {
+            s.user->notices++;
+            s.user->told_us = s.stops_us;
+            core_touch(m, s.user);
+        }
     }
-    if (at.next_org == m->group.orgs)
-        at.next_org = 0;
-    if (at.next_org != site->next_org || at.next_user != site->next_user) {
-        *site = at;
+    if (s.next_org != site->next_org || s.next_user != site->next_user) {
+        site->next_org = s.next_org;
+        site->next_user = s.next_user;
         core_touch(m, site);
     }
+}
+
+bool core_notice_is_due(struct core_machine *m)
+{
+    struct search s = {.next_org = m->duty.next_org, .next_user = m->duty.next_user};
+    const bool found = core_site_get(m) && find_next(m, &s);
+    m->duty.next_org = s.next_org;
+    m->duty.next_user = s.next_user;
+    return found;
 }

@@ -3,7 +3,7 @@
  * tokens will stop working unless they sign in (standing.h).
  *
  * Notices wait in the *outbox*, the ledger's queue of messages to deliver. A *courier* is a service
- * in a gateway process that delivers these messages. The courier regularly asks the ledger for a
+ * in a gateway process that delivers these messages. The courier asks the ledger for a
  * lease, which entitles it to deliver them. Whenever the ledger grants a lease to a courier that
  * can send notices, it also runs core_notice_search. Each search checks some users for credentials
  * that will soon stop working. Successive searches cycle through all users of the cluster.
@@ -45,5 +45,8 @@ typedef bool core_notice_add(struct core_machine *m, const struct proto_uuid *or
  * previous one stopped. It stops after CORE_NOTICE_STEPS records, or after the last user of the
  * last org. In the second case, the next search begins again with the first org. */
 void core_notice_search(struct core_machine *m, core_notice_add *add);
+/* Returns true if it finds a user who needs a notice. It searches in the same way, but changes no
+ * record, and has its own position in memory. It stays at such a user until the notice is queued. */
+bool core_notice_is_due(struct core_machine *m);
 
 #endif

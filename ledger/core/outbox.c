@@ -406,6 +406,7 @@ static void resume_run(struct core_machine *m, struct core_command *x)
     proto_text_uuid(&x->before, &g->outbox_cluster);
     g->outbox_cluster = x->c->body.outbox_resume.cluster;
     g->outbox_holder = 0;
+    m->duty.heard_us = 0;
     /* If there was a courier, it needs some time to ask again. That is no fault (courier.h). */
     const bool awaited = core_machine_level(m) >= PROTO_LEVEL_CREDIT && g->outbox_until_us != 0;
     g->outbox_until_us = awaited ? m->at.clock_us : 0;

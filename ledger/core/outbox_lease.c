@@ -53,6 +53,7 @@ static void lease_run(struct core_machine *m, struct core_command *x)
         return;
     g->outbox_holder = v->holder;
     g->outbox_until_us = m->at.clock_us + v->ttl_us;
+    m->duty.heard_us = 0;
     if (core_machine_level(m) >= PROTO_LEVEL_CREDIT)
         note_holder(m, x->c);
     core_head_posted(m, v->posted);

@@ -16,17 +16,22 @@
 struct core_machine {
     struct core_cache cache;
     struct core_expiry_queue expiry;
-    struct core_expiry_queue outbox; /* see outbox.h */
-    struct core_expiry_queue due;    /* see billing.h */
-    struct core_expiry_queue batches; /* see batch.h */
+    struct core_expiry_queue outbox;   /* see outbox.h */
+    struct core_expiry_queue due;      /* see billing.h */
+    struct core_expiry_queue batches;  /* see batch.h */
     struct core_expiry_queue children; /* see child_end.h */
-    uint32_t outbox_others;          /* its items that are no alerts */
-    struct proto_uuid host_cluster;  /* core_config.cluster */
+    uint32_t outbox_others;            /* its items that are no alerts */
+    struct proto_uuid host_cluster;    /* core_config.cluster */
     struct {
         bool counted; /* false: nobody has needed the numbers yet */
         uint32_t all, mail;
     } channels; /* of all orgs; in memory only (courier.c) */
-    struct core_refusals *refusals; /* in memory only; NULL: there was none yet (refusals.h) */
+    struct {
+        int64_t heard_us;   /* on the clock: the last heartbeat since the last lease; 0: none */
+        int64_t awaited_us; /* on the clock: when the node started */
+        uint32_t next_org, next_user; /* the position of core_notice_is_due */
+    } duty;                           /* of the courier; in memory only (duty.h) */
+    struct core_refusals *refusals;   /* in memory only; NULL: there was none yet (refusals.h) */
     struct core_observer observer;
     struct core_group group; /* saved as a record after every entry */
     struct core_position at;
@@ -97,6 +102,11 @@ static inline int64_t core_now_us(const struct core_machine *m)
 static inline int64_t core_on_clock(const struct core_machine *m, int64_t time_us)
 {
     return core_add_capped(time_us, m->group.behind_us);
+}
+/* Returns the clock that an entry with this stamp would have. */
+static inline int64_t core_clock_at(const struct core_machine *m, int64_t now_us)
+{
+    return now_us > core_now_us(m) ? core_on_clock(m, now_us) : m->at.clock_us;
 }
 static inline int64_t core_time_of_day(const struct core_machine *m, int64_t clock_us)
 {

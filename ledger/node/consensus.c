@@ -101,6 +101,8 @@ static void notice(void *ctx, uint64_t peer, struct notice *out)
     out->level = proto_level_known();
     out->flags = (n->disk.is_short ? NOTICE_DISK_SHORT : 0) |
                  (n->divergence.verdict == DIVERGENCE_DISPUTED ? NOTICE_DOUBT : 0);
+    if (n->view.role == PUMP_LEADER && core_machine_hears_courier(n->machine, n->view.now.wall_us))
+        out->flags |= NOTICE_COURIER;
     out->client = proto_str_of(n->config->self->client);
     out->applied = at.index;
     out->index = divergence_index_for(&n->divergence, peer, at.index);
@@ -123,6 +125,8 @@ static void on_notice(void *ctx, uint64_t peer, const struct notice *in)
     divergence_heard(&n->divergence, peer, in, known ? &ours : NULL);
     addresses_heard(&n->addresses, peer, in->client);
     round_heard(&n->round, peer, in);
+    if ((in->flags & NOTICE_COURIER) != 0 && n->view.role != PUMP_LEADER)
+        core_machine_courier_heard(n->machine, n->view.now.wall_us);
     n->quarantine.heard = true;
     n->quarantine.asked |= (in->flags & NOTICE_DOUBT) != 0;
 }

@@ -275,6 +275,7 @@ int node_start(struct node *n, struct pump_now now, const struct node_start *sta
 {
     n->view.now = now;
     n->view.role_ms = n->redial_ms = now.mono_ms; /* first of all it learns where the others are */
+    core_machine_await_courier(n->machine, now.wall_us);
     if (n->io.disk_space)
         check_disk(n);
     node_pump_result(n, pump_start(n->pump, now, start->log));

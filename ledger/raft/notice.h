@@ -26,6 +26,7 @@ enum notice_flag {
     NOTICE_DOUBT = 2, /* another node's chain differs, and the sender cannot tell which is right */
     NOTICE_NO_LEDGER = 4, /* the sender has not applied the genesis */
     NOTICE_GONE_BACK = 8, /* the sender has gone back to an old copy, and has not caught up */
+    NOTICE_COURIER = 16,  /* the sender leads, and has just heard the idle courier */
 };
 
 /* The last entry of a log. */

@@ -176,7 +176,7 @@ const RIGHTS = [
     [[...READERS, ...KEYS], ['batch_quota']],
     [OPERATOR, ['batch_set of the quota']],
     [MANAGERS, ['batch_set of shared_list']],
-    [['mail service', 'operator token'], ['outbox', 'outbox_lease', 'outbox_report']],
+    [['mail service', 'operator token'], ['outbox', 'duty', 'outbox_lease', 'outbox_report']],
 ];
 /** An edge does not pass these on. */
 const NOT_OVER_HTTP = ['operator token', 'scim token', ...SERVICES];

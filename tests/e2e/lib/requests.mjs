@@ -305,6 +305,7 @@ export const REQUESTS = {
     alerts: list('alert/list'),
     items: list('outbox/list'),
     outbox: { noOrg: true },
+    duty: { noOrg: true },
     outbox_retry: { route: 'outbox/retry' },
     outbox_lease: cluster(lease),
     outbox_report: { ...cluster({ holder: 7, reports: [{ item: 9999, outcome: 1 }] }),
