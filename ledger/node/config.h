@@ -10,11 +10,12 @@
  *   [tls]     peer_ca, peer_cert, client_ca, client_cert   PEM; a cert file holds its key too
  *             revoked = FILE             keys whose certificates are refused (proto/net/revoked.h)
  *   [raft]    election_timeout_ms = 500  heartbeat_ms = 100
- *             gather_ms = 4              under steady load, commands wait so long to share an entry
+ *             gather_ms = 4              under steady load, settles and releases wait so long to
+ *                                        share an entry; if it is set, all commands do
  *   [limits]  in_flight = 128            requests of edges and tools taken at once
  *             cache_records = 2500000    records kept in memory, 240 to 400 bytes each
  *             checkpoint_ms              time between checkpoints; without it a second, and up to
- *                                        30 seconds while entries keep coming
+ *                                        30 seconds while calls keep coming
  *             checkpoint_records = 65536 so many changed records start a checkpoint earlier
  *             clock_bound_ms = 500       a leader whose clock is further from the median hands over
  *             segment_mb = 1024          size of a log segment
@@ -47,6 +48,7 @@ struct node_config {
     char metrics_host[PROTO_NAME_MAX + 1]; /* "": no metrics are served */
     uint16_t metrics_port;
     unsigned election_timeout_ms, heartbeat_ms, gather_ms;
+    bool gather_given; /* gather_ms is in the file */
     unsigned in_flight;
     uint64_t cache_records;
     bool cache_given; /* cache_records is in the file */

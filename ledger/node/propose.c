@@ -50,6 +50,8 @@ static bool entry_is_due(const struct node *n)
 
 static bool commands_gather(const struct node *n)
 {
+    if (n->intake.normal.n > 0 && !n->config->gather_given)
+        return false; /* Only settles and releases wait, and they have the other queue. */
     const unsigned waiting = intake_waiting(&n->intake);
     const bool one_client = n->lone && waiting == 1 && n->intake.flights == 0;
     return waiting > 0 && waiting < PROPOSE_ENOUGH && !one_client &&

@@ -4,8 +4,12 @@
  * allows it.
  *
  * A commit writes five to seven pages on every node, however small its entry is. So under steady
- * load a leader makes one entry in gather_ms, unless PROPOSE_ENOUGH commands wait. Nothing waits in
- * a short burst, or if a single client sends one command after the other.
+ * load, settles and releases wait for the next entry, up to gather_ms after the last one. Any other
+ * command starts an entry at once, because a call's first byte waits for its hold. If the operator
+ * has set gather_ms, all commands wait.
+ *
+ * Nothing waits in a short burst, if PROPOSE_ENOUGH commands have come, or if a single client sends
+ * one command after the other.
  */
 #ifndef HOLDFAST_LEDGER_NODE_PROPOSE_H
 #define HOLDFAST_LEDGER_NODE_PROPOSE_H

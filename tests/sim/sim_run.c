@@ -430,6 +430,7 @@ static void make_node(struct sim_world *w, int id, const uint8_t *conf, size_t l
         .election_timeout_ms = 500,
         .heartbeat_ms = 100,
         .gather_ms = id % 2 == 0 ? 4 : 50, /* the load here is too light to reach the default */
+        .gather_given = id % 3 == 0,
         .cache_records = sim_permille(&w->random, 500) ? 64 : 100000,
         .checkpoint_ms = (50 + sim_below(&w->random, 1500)) * (w->rate.wipe > 0 ? 2 : 1),
         .checkpoint_records = sim_permille(&w->random, 150) ? 20 : 65536,

@@ -588,7 +588,8 @@ static void F43_an_accepted_change_of_members_outlives_its_leader(void **state)
     close_node();
 }
 
-static void ask_deposit(void)
+/* Only the kind matters, so the ledger may refuse the command. */
+static void ask_for(enum proto_command_kind kind)
 {
     uint8_t bytes[512], encoded[256];
     struct request_refusal refusal;
@@ -597,8 +598,7 @@ static void ask_deposit(void)
     const struct proto_request_head head = {.version = PROTO_ENVELOPE_VERSION,
                                             .cluster = one.config.cluster.uuid,
                                             .kind = PROTO_REQUEST_COMMANDS};
-    struct proto_command c = command(&one.rig, PROTO_CMD_deposit);
-    c.body.deposit.amount = USD(1);
+    struct proto_command c = command(&one.rig, kind);
     assert_true(proto_command_put(&item, &c));
     proto_request_begin(&w, &head, 1);
     proto_put_bin(&w, encoded, item.n);
@@ -609,12 +609,13 @@ static void ask_deposit(void)
 }
 
 /* Sends so many commands in each millisecond, and rests. Returns the entries that they took. */
-static uint64_t entries_for(unsigned commands, unsigned ms)
+static uint64_t entries_for(enum proto_command_kind kind, unsigned commands, unsigned ms)
 {
     const uint64_t before = pump_last_index(one.node.pump);
     for (unsigned at = 0; at < ms + 100; at++) {
         for (unsigned i = 0; i < commands && at < ms; i++)
-            ask_deposit();
+            ask_for(kind);
+        memset(&one.node.crowds, 0, sizeof one.node.crowds); /* Refusals stay in the log. */
         turn();
         answer(NULL);
         turn();
@@ -626,18 +627,56 @@ static uint64_t entries_for(unsigned commands, unsigned ms)
     return pump_last_index(one.node.pump) - before;
 }
 
+static void assert_shares_entries(enum proto_command_kind kind)
+{
+    assert_int_equal(entries_for(kind, 2, PROPOSE_BURST), PROPOSE_BURST);
+    assert_in_range(entries_for(kind, 2, 400), 100, 100 + PROPOSE_BURST + 1);
+    assert_int_equal(entries_for(kind, 1, 400), 400);
+    assert_int_equal(entries_for(kind, PROPOSE_ENOUGH, 100), 100);
+}
+
 static void F43_only_steady_load_of_several_clients_waits_to_share_entries(void **state)
 {
     (void)state;
     open_node(PEER);
     lead();
     (void)turns_in(1000, NULL);
-    assert_int_equal(entries_for(2, PROPOSE_BURST), PROPOSE_BURST);
-    assert_in_range(entries_for(2, 400), 100, 100 + PROPOSE_BURST + 1);
-    assert_int_equal(entries_for(1, 400), 400);
-    assert_int_equal(entries_for(PROPOSE_ENOUGH, 100), 100);
+    assert_shares_entries(PROTO_CMD_settle);
+    assert_shares_entries(PROTO_CMD_release);
+    close_node();
+}
+
+static void F43_a_hold_starts_an_entry_at_once_and_takes_waiting_settles_along(void **state)
+{
+    (void)state;
+    open_node(PEER);
+    lead();
+    (void)turns_in(1000, NULL);
+    assert_int_equal(entries_for(PROTO_CMD_reserve, 2, 400), 400);
+    assert_int_equal(entries_for(PROTO_CMD_extend, 2, 400), 400);
+    for (unsigned i = 0; i < 2 * PROPOSE_BURST && intake_waiting(&one.node.intake) == 0; i++) {
+        ask_for(PROTO_CMD_settle);
+        ask_for(PROTO_CMD_release);
+        turn();
+        answer(NULL);
+        turn();
+    }
+    assert_int_equal(intake_waiting(&one.node.intake), 2);
+    assert_int_equal(entries_for(PROTO_CMD_reserve, 1, 1), 1);
+    close_node();
+}
+
+static void F43_a_configured_gather_time_applies_to_all_commands(void **state)
+{
+    (void)state;
+    open_node(PEER);
+    lead();
+    (void)turns_in(1000, NULL);
+    one.config.gather_given = true;
+    assert_shares_entries(PROTO_CMD_reserve);
+    assert_shares_entries(PROTO_CMD_deposit);
     one.config.gather_ms = 0;
-    assert_int_equal(entries_for(2, 400), 400);
+    assert_int_equal(entries_for(PROTO_CMD_settle, 2, 400), 400);
     close_node();
 }
 
@@ -647,6 +686,8 @@ int main(void)
         cmocka_unit_test(F43_a_new_leader_hears_the_others_before_it_refuses),
         cmocka_unit_test(F43_a_node_that_is_not_elected_goes_on_learning_where_the_others_are),
         cmocka_unit_test(F43_only_steady_load_of_several_clients_waits_to_share_entries),
+        cmocka_unit_test(F43_a_hold_starts_an_entry_at_once_and_takes_waiting_settles_along),
+        cmocka_unit_test(F43_a_configured_gather_time_applies_to_all_commands),
         cmocka_unit_test(F50_a_node_in_dispute_waits),
         cmocka_unit_test(F50_a_leader_in_dispute_waits_with_holds_that_are_due),
         cmocka_unit_test(F43_a_node_is_gone_once_that_is_committed),
