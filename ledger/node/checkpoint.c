@@ -30,9 +30,23 @@ void checkpoint_applied(struct checkpoint *c, uint64_t mono_ms, uint64_t index)
         c->few_ms = mono_ms;
 }
 
+static bool is_small(const struct checkpoint *c)
+{
+    return core_machine_changed(c->machine) < CHECKPOINT_SMALL;
+}
+
+/* When a lull would start the next one. */
+static uint64_t lull_ms(const struct checkpoint *c)
+{
+    const uint64_t at = c->applied_ms + c->config.every_ms / 2;
+    if (at < c->next_small_ms && is_small(c))
+        return c->next_small_ms;
+    return at;
+}
+
 uint64_t checkpoint_due_ms(const struct checkpoint *c)
 {
-    const uint64_t lull = c->applied_ms + c->config.every_ms / 2;
+    const uint64_t lull = lull_ms(c);
     const uint64_t latest = c->last_ms + c->config.longest_ms;
     uint64_t at = c->last_ms + c->config.every_ms;
     if (c->writing)
@@ -76,6 +90,9 @@ int checkpoint_start(struct checkpoint *c, uint64_t mono_ms, const struct log_co
     core_machine_position(c->machine, &at);
     if (c->writing || at.index <= c->index)
         return 0;
+    c->next_small_ms = 0;
+    if (is_small(c) && !c->awaited)
+        c->next_small_ms = mono_ms + CHECKPOINT_SMALL_MS;
     state_changes_clear(&c->changes);
     int rv = core_machine_changes(c->machine, add_change, &c->changes);
     if (rv != 0)

@@ -10,6 +10,8 @@
  * - With changed_records, which bound the work that a restart must redo.
  * - Else every_ms after the last one, but only in a lull: no entry came for half that time. While
  *   entries keep coming, it waits up to longest_ms, because it would write the same pages again.
+ * - Lone calls have a lull after each of them. So after a small checkpoint, another small one waits
+ *   for CHECKPOINT_SMALL_MS, or for longest_ms if that is shorter.
  * - Under load in CHECKPOINT_PIECES smaller ones instead, because the log's next sync has to wait
  *   for all that a checkpoint writes. Each node has another phase, so that nodes on one machine, or
  *   a leader and its followers, do not write at the same moment.
@@ -32,6 +34,8 @@ enum {
     CHECKPOINT_PIECES = 4, /* in every_ms */
     /* Changed records that are worth a piece. Each piece writes all busy orgs again. */
     CHECKPOINT_WORTH = 16384,
+    CHECKPOINT_SMALL = 1024, /* A small one has fewer changed records. */
+    CHECKPOINT_SMALL_MS = 20000,
     CHECKPOINT_LONG_MS = 150,
     CHECKPOINT_REST = 3,
     CHECKPOINT_REST_MAX_MS = 6000,
@@ -54,6 +58,7 @@ struct checkpoint {
     uint64_t writing_index;
     uint64_t last_ms;
     uint64_t rest_until_ms;
+    uint64_t next_small_ms;             /* No lull starts a small one before this time. */
     uint64_t few_ms;                    /* until then fewer than CHECKPOINT_WORTH had changed */
     uint64_t applied_index, applied_ms; /* the last entry, and when it was applied */
     bool writing;

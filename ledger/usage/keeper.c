@@ -31,12 +31,13 @@ struct usage_keeper {
     struct job jobs[USAGE_QUERIES_MAX];
     _Atomic uint64_t asked, done;
     _Atomic uint64_t stored, gaps, gaps_end; /* copies of the store's figures */
-    bool called;                   /* to drain the spool; guarded by the thread's mutex */
+    bool called;                             /* to drain the spool; guarded by the thread's mutex */
     struct usage_inspector inspector;
     enum usage_fault fault; /* it and its cause are guarded by the thread's mutex */
     struct store_why cause;
     /* of the loop */
     uint64_t collected, applied, applied_ms, drain_ms;
+    uint64_t next_small_ms; /* No small drain begins before this time. */
     struct usage_notes notes;
     /* of the thread */
     pthread_mutex_t store_mutex; /* lends the store to usage_keeper_replace */
@@ -239,6 +240,30 @@ static void close_page(struct usage_page *page)
     free(page->members.of_key);
 }
 
+static bool drain_is_small(const struct usage_keeper *k)
+{
+    const int64_t lag = usage_keeper_health(k).lag;
+    return lag > 0 && lag < USAGE_SMALL;
+}
+
+static bool drain_is_due(struct usage_keeper *k, uint64_t now_ms)
+{
+    struct store_why why;
+    const uint64_t waited_ms = now_ms - k->drain_ms;
+    if (waited_ms < USAGE_DRAIN_MS)
+        return false;
+    /* Waiting must neither fill the backlog, nor leave more than a query has time to store. */
+    const bool much =
+        k->spool.bytes >= USAGE_BATCH_BYTES || k->spool.bytes >= k->config.spool.backlog_bytes / 8;
+    if (much || waited_ms >= USAGE_STEADY_MS)
+        return true;
+    if (now_ms < k->applied_ms + USAGE_LULL_MS)
+        return false;
+    /* Only a drain shows that a failing store works again. */
+    return now_ms >= k->next_small_ms || !drain_is_small(k) ||
+           usage_keeper_fault(k, &why) == USAGE_FAILING;
+}
+
 void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
 {
     for (; k->collected < k->done; k->collected++) {
@@ -251,12 +276,10 @@ void usage_keeper_collect(struct usage_keeper *k, uint64_t now_ms)
         if (now_ms >= j->until_ms)
             complete(k, j, &(struct usage_page){.code = PROTO_USAGE_BUSY});
     }
-    const bool lull = now_ms >= k->applied_ms + USAGE_LULL_MS;
-    /* Waiting must neither fill the backlog, nor leave more than a query has time to store. */
-    const bool much = k->spool.bytes >= USAGE_BATCH_BYTES ||
-                      k->spool.bytes >= k->config.spool.backlog_bytes / 8;
-    if (now_ms - k->drain_ms >= (lull || much ? USAGE_DRAIN_MS : USAGE_STEADY_MS)) {
+    if (drain_is_due(k, now_ms)) {
         k->drain_ms = now_ms;
+        if (drain_is_small(k))
+            k->next_small_ms = now_ms + USAGE_SMALL_MS;
         wake(k, true);
     }
 }

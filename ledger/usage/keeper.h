@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The thread that owns the usage store. It drains the spool every USAGE_DRAIN_MS, or every
- * USAGE_STEADY_MS while entries keep coming and the spool is small. It also drains it before a query
- * that needs it. So an answer has every call that had ended when the query came.
+ * USAGE_STEADY_MS while entries keep coming and the spool is small. Lone calls are drained every
+ * USAGE_SMALL_MS. It also drains the spool before a query that needs it. So an answer has every call
+ * that had ended when the query came.
  *
  * All functions are for the loop thread, and do not wait for the store, unless they say otherwise.
  *
@@ -18,7 +19,9 @@
 enum {
     USAGE_DRAIN_MS = 5000,
     USAGE_STEADY_MS = 30000,
-    USAGE_LULL_MS = 500, /* without an entry */
+    USAGE_LULL_MS = 500,    /* without an entry */
+    USAGE_SMALL = 256,      /* A small drain has fewer entries. */
+    USAGE_SMALL_MS = 20000, /* between two small drains */
     USAGE_WAIT_MS = 1500,
     USAGE_QUERIES_MAX = 32, /* that wait; half of them may be of one org */
 };
@@ -63,7 +66,7 @@ usage_keeper_replace(struct usage_keeper *k, struct usage_store *rebuilt, struct
 
 struct usage_health {
     int64_t backlog_bytes, gaps;
-    int64_t lag; /* entries that are applied, and not yet in the store */
+    int64_t lag;       /* entries that are applied, and not yet in the store */
     uint64_t gaps_end; /* as in struct usage_store */
 };
 struct usage_health usage_keeper_health(const struct usage_keeper *k);
