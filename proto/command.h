@@ -174,13 +174,16 @@ PROTO_DECLARE(org_resume)
     F(STR, models, PROTO_LIST_MAX)
 PROTO_DECLARE(team_create)
 /* Changes the fields that are `given` (fields.h), which must not be 0. blocked: its keys get
- * KEY_BLOCKED, with the cause team_blocked (people.h). Refusal: TEAM_UNKNOWN, also for a deleted team. */
+ * KEY_BLOCKED, with the cause team_blocked (people.h). Refusal: TEAM_UNKNOWN, also for a deleted team.
+ * name: the new name, whatever `given` says; empty: the name stays. */
 #define PROTO_FIELDS_team_set(F)                                                                   \
     F(U32, team, 0)                                                                                \
     F(STR, models, PROTO_LIST_MAX)                                                                 \
     F(BOOL, blocked, 0)                                                                            \
     F(STR, reason, PROTO_REASON_MAX)                                                               \
-    F(U32, given, 0)
+    F(U32, given, 0)                                                                               \
+    F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
+    F(STR, name, PROTO_NAME_MAX)
 PROTO_DECLARE(team_set)
 #define PROTO_FIELDS_team_delete(F) F(U32, team, 0)
 PROTO_DECLARE(team_delete)
@@ -342,6 +345,8 @@ PROTO_DECLARE(rebate)
  *     Both fields count whatever `given` says. A member's name is the number in decimal.
  * models: it counts only calls of these (proto_model_matches); empty: all. At most
  *     PROTO_PATTERNS_BYTES, with one more byte for each.
+ * invited: only for a new budget of the scope member. `subject` is then the number of a pending
+ *     invitation, and the budget is for the member that this person will be. Refusal: MEMBER_UNKNOWN.
  * A budget that exists changes in the fields that are `given` (fields.h). */
 #define PROTO_NO_LIMIT INT64_MAX
 #define PROTO_FIELDS_budget_put(F)                                                                 \
@@ -366,7 +371,9 @@ PROTO_DECLARE(rebate)
     F(LEVEL, people, PROTO_LEVEL_PEOPLE)                                                           \
     F(LIST, models, allowed)                                                                       \
     F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
-    F(BOOL, forecast_alert, 0)
+    F(BOOL, forecast_alert, 0)                                                                     \
+    F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
+    F(BOOL, invited, 0)
 PROTO_DECLARE(budget_put)
 #define PROTO_FIELDS_budget_delete(F)                                                              \
     F(U32, budget, 0)                                                                              \

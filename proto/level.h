@@ -51,9 +51,9 @@ enum {
     PROTO_LEVEL_PROVIDERS = 11,  /* the sealed document of providers that all edges share */
     PROTO_LEVEL_ATTENTION = 11,  /* alerts on providers; mail to members; why a try has failed */
     PROTO_LEVEL_CHILDREN = 11,   /* child keys, paid tools, money set aside, providers' budgets */
-    PROTO_LEVEL_NAMES = 12,      /* a team can be renamed */
     PROTO_LEVEL_REFUSING = 12,   /* since when a budget refuses; early alerts use the real pace */
     PROTO_LEVEL_DUTY = 12,       /* an idle courier polls the query `duty`, and renews no lease */
+    PROTO_LEVEL_NAMES = 12,      /* renamed teams, keys that follow a member, budgets of invitees */
     PROTO_LEVEL_LATEST = 12,
     PROTO_LEVEL_MAX = UINT16_MAX
 };

@@ -152,7 +152,9 @@ PROTO_DECLARE(invite_accept)
  *               list get FORBIDDEN, unless they have the role owner.
  *   blocked     reduces the user's rights to those of a viewer. Calls with the user's personal keys
  *               then get KEY_BLOCKED. Changing `blocked` needs the same rights as changing the
- *               role. Users who try to block or unblock themselves get FORBIDDEN. */
+ *               role. Users who try to block or unblock themselves get FORBIDDEN.
+ *   move_keys   moves the user's personal keys into the user's team, as key_set moves a shared key.
+ *               It counts whatever `given` says. */
 #define PROTO_FIELDS_member_set(F)                                                                 \
     F(U32, member, 0)                                                                              \
     F(U8, role, 0)                                                                                 \
@@ -163,7 +165,9 @@ PROTO_DECLARE(invite_accept)
     F(U32, given, 0)                                                                               \
     F(LEVEL, access, PROTO_LEVEL_ACCESS)                                                           \
     F(STR, models, PROTO_LIST_MAX)                                                                 \
-    F(BOOL, blocked, 0)
+    F(BOOL, blocked, 0)                                                                            \
+    F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
+    F(BOOL, move_keys, 0)
 PROTO_DECLARE(member_set)
 /* member_remove removes a user, revokes the user's personal keys and deletes the budgets that apply
  * to that user alone. If `erase` is set, the command also deletes the user's e-mail address and

@@ -439,7 +439,9 @@ enum { PROTO_DUTY_NOTICES = 1 };
 PROTO_DECLARE(duty_row)
 
 /* confirmed: alerts go there. state: enum proto_channel_state. failure: the note of the last attempt,
- * if that has failed. */
+ * if that has failed. sealed: as in channel_put; only for the right `manage`, and only if the query
+ * has PROTO_CHANNELS_SEALED as `of`. */
+enum { PROTO_CHANNELS_SEALED = 1 };
 #define PROTO_FIELDS_channel_row(F)                                                                \
     F(U32, channel, 0)                                                                             \
     F(U8, kind, 0)                                                                                 \
@@ -449,7 +451,9 @@ PROTO_DECLARE(duty_row)
     F(I64, created_us, 0)                                                                          \
     F(LEVEL, courier, PROTO_LEVEL_CREDIT)                                                          \
     F(U8, state, 0)                                                                                \
-    F(STR, failure, PROTO_NAME_MAX)
+    F(STR, failure, PROTO_NAME_MAX)                                                                \
+    F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
+    F(BIN, sealed, PROTO_SEALED_MAX)
 PROTO_DECLARE(channel_row)
 
 /* Something that people are told. alert: its number in the org. kind: enum proto_alert. The next

@@ -112,7 +112,8 @@ unsigned proto_usage_columns(const struct proto_usage_query *q);
 /* other: the sum of all that is not among the `top`. member, address: of the key; 0: it is shared.
  * given_back: the rebates, adjustments and corrections that have lowered `spent`.
  * estimated: what estimated and assumed calls were charged.
- * Both lack what a release before 0.10.0 has added up. */
+ * Both lack what a release before 0.10.0 has added up.
+ * key_public: the public part of the key's present text. */
 #define PROTO_FIELDS_usage_row(F)                                                                  \
     PROTO_USAGE_FIGURES(F)                                                                         \
     F(I64, mean_ms, 0)                                                                             \
@@ -125,7 +126,9 @@ unsigned proto_usage_columns(const struct proto_usage_query *q);
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
     F(LEVEL, parts, PROTO_LEVEL_DEBT)                                                              \
     F(I64, given_back, 0)                                                                          \
-    F(I64, estimated, 0)
+    F(I64, estimated, 0)                                                                           \
+    F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
+    F(STR, key_public, PROTO_PUBLIC_MAX)
 PROTO_DECLARE(usage_row)
 
 /* One event of a call. id: the same on every node; it rises with the log.
@@ -147,7 +150,9 @@ PROTO_DECLARE(usage_row)
     F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
     F(LIST, cause, cause)                                                                          \
     F(LEVEL, attention, PROTO_LEVEL_ATTENTION)                                                     \
-    F(BIN, tries, PROTO_TRIES_BYTES)
+    F(BIN, tries, PROTO_TRIES_BYTES)                                                               \
+    F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
+    F(STR, key_public, PROTO_PUBLIC_MAX)
 PROTO_DECLARE(call_row)
 
 /* The last 60 seconds. negative_attempts: refused because the balance was too small. */

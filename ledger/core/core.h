@@ -265,6 +265,9 @@ struct proto_str core_machine_name(struct core_machine *m, const struct proto_uu
 
 /* The last number that the org has given to a key. */
 uint32_t core_machine_keys(struct core_machine *m, const struct proto_uuid *org);
+/* The public part of a key; empty: there is no such key. Valid as a name is. */
+struct proto_str core_machine_key_public(struct core_machine *m, const struct proto_uuid *org,
+                                         uint32_t key);
 /* The user whose personal key it is; 0: it is shared. */
 uint32_t core_machine_key_user(struct core_machine *m, const struct proto_uuid *org, uint32_t key);
 /* A user's sealed address; empty: there is none. Valid as a name is. */

@@ -100,6 +100,7 @@ struct admin_field {
     bool detail;        /* of a row: not a column of the table that people see */
     bool sparse;        /* of a row: people see it only if some row has a value */
     const char *words;  /* what is accepted, as "org|team". NULL: all; not for NAMED */
+    const char *second; /* of NAMED: "a,b" gives b to this field, which is the next member */
     const char *preset; /* the value where the request has none, as an option's text */
     int64_t min, max;   /* of a NUMBER, or bytes of a TEXT; max 0: as much as the member takes.
                            The max of a MONEY is called "unlimited" */
@@ -245,11 +246,13 @@ struct admin_reader {
     bool options;                          /* messages name members as options: --since */
     const char *web_url;                   /* of the dashboard, for links; NULL or "": not known */
     bool shows_links;                      /* whoever invites may see the link */
+    const char *kept_secret;               /* a webhook keeps this one; NULL: it gets a new one */
     /* Set by admin_read(). */
     struct proto_str link; /* for the answer; empty: none */
     yyjson_mut_doc *doc;
     yyjson_mut_val *object;
     uint32_t given;
+    bool found_invitee; /* `find` has given the number of an invitation in place of a member's */
     char secret[PROTO_KEY_TEXT_LEN + 1]; /* a new one, or "". Show it once, then wipe it */
     /* What admin_read() refuses, as "rpm" and ": expected a number from 1 to 9". */
     const char *member;

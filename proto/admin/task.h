@@ -122,6 +122,7 @@ struct admin_task {
     /* This is the id of a budget that must be fetched before the request can be parsed, or 0. */
     uint32_t wanted_budget;
     struct proto_budget_row budget;
+    struct admin_update *update; /* The state of a request with `update` (update.h), or NULL. */
     /* The code for documents, imports and notices keeps its state in `own`. `release` frees that
      * state. */
     void *own;

@@ -48,6 +48,8 @@ struct args_option {
     const char *preset; /* the value where none is given; the help shows it */
     unsigned repeat;    /* how many values it takes; 0: one */
     bool required;
+    /* The command's operand may give the value: `revoke NAME` means `revoke --key NAME`. */
+    bool is_operand;
     bool plain;     /* the type and args_text() get the value as proto_plain() writes it */
     const void *of; /* for the type */
 };
@@ -92,15 +94,22 @@ struct args_command {
     const struct args_exit *exits;              /* NULL: the program's */
 };
 
-/* A command or "--option" that people try although the program lacks it. */
+/* A command or "--option" that people try although the program lacks it. Words of the command
+ * line may stand before it, as in "key show" and "key set --budget". */
 struct args_elsewhere {
     const char *word; /* NULL ends a table */
     const char *advice;
 };
 
+/* A group of commands that lacks the command `word` runs its command `means` instead. */
+struct args_alias {
+    const char *word, *means; /* NULL ends a table */
+};
+
 struct args_program {
     struct args_command command;            /* its name is the program's */
     const struct args_elsewhere *elsewhere; /* NULL: none */
+    const struct args_alias *aliases;       /* NULL: none */
     const char *version;
     const char *overview; /* if set, --help shows this text, and only "help all" the whole help */
     const struct args_option *common; /* options of every command; NULL: none */
