@@ -91,6 +91,8 @@ void edge_error_advise(struct edge_error *e, const char *cause, const char *smal
     const char *usual = e->has_limit ? ". " SEND_LESS : ". " LOWER;
     if (!e->has_budget && !e->has_credit && !e->has_limit)
         return;
+    if (e->has_budget && edge_error_left(e) < EDGE_NOTHING_NANOS)
+        smaller = "";
     char *place = find_last(e, usual);
     if (place != NULL && smaller != NULL)
         replace_remedy(e, place + 2, strlen(usual) - 2, cause, smaller);

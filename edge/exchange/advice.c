@@ -55,12 +55,12 @@ static int64_t room_of(const struct edge_error *e, const struct proto_result *r)
     const struct proto_short_of *s = &r->body.short_of;
     if (e->has_credit)
         return s->available + s->promo + s->credit_left - s->set_aside;
-    return r->code == PROTO_REQUEST_EXCEEDS_BUDGET ? e->budget.limit : edge_error_left(e);
+    return edge_error_left(e);
 }
 
 int64_t exchange_money_left(const struct edge_exchange *x, const struct proto_result *r)
 {
-    return x->error.has_budget ? edge_error_left(&x->error) : room_of(&x->error, r);
+    return room_of(&x->error, r);
 }
 
 /* A part of the hold, with its share of the fee. */
@@ -320,11 +320,12 @@ void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
         edge_error_add(e, " The budget counts a fallback or tool model of this call. Without that "
                           "model, it does not apply.");
     } else if (e->has_budget || e->has_credit) {
-        const char *remedy;
-        if (e->has_budget && x->ctx->config->nm_budget_errors) /* Its clients know the text. */
-            remedy = spend_less(x, room_of(e, r), lower, &cause);
-        else
+        /* The clients of nm_budget_errors know the text, so only the remedy depends on the call. */
+        const char *remedy = "";
+        if (!e->has_budget || !x->ctx->config->nm_budget_errors)
             remedy = explain_money(x, r, lower, &cause);
+        else if (room_of(e, r) >= smallest_hold(x))
+            remedy = spend_less(x, room_of(e, r), lower, &cause);
         edge_error_advise(e, text, remedy, x->ctx->config->batches.enabled);
         name_allowance(x);
     }

@@ -29,27 +29,27 @@ static void fill_row(struct page *p, struct core_budget_match *found, struct pro
                      bool counts, struct proto_budget_row *v)
 {
     struct core_budget *b = found->budget;
-    *v = (struct proto_budget_row){
-        .budget = b->number,
-        .generation = b->generation,
-        .deleted = b->deleted,
-        .scope = b->scope,
-        .subject = b->subject,
-        .selector = core_str(b->selector, b->selector_n),
-        .name = name,
-        .window = b->window,
-        .limit = b->limit,
-        .left = b->limit,
-        .soft_limit = b->soft_limit,
-        .mode = b->mode,
-        .status = b->status,
-        .label = core_str(b->label, b->label_n),
-        .window_start_us = found->window.start_us,
-        .reset_us = found->window.end_us == INT64_MAX ? 0 : found->window.end_us,
-        .downgrade_to = core_str(b->downgrade, b->downgrade_n),
-        .rpm = b->rpm,
-        .forecast_alert = b->forecast_alert,
-        .alerts = core_str((const char *)b->alerts, b->alerts_n)};
+    *v = (struct proto_budget_row){.budget = b->number,
+                                   .generation = b->generation,
+                                   .deleted = b->deleted,
+                                   .scope = b->scope,
+                                   .subject = b->subject,
+                                   .selector = core_str(b->selector, b->selector_n),
+                                   .name = name,
+                                   .window = b->window,
+                                   .limit = b->limit,
+                                   .left = b->limit,
+                                   .soft_limit = b->soft_limit,
+                                   .mode = b->mode,
+                                   .status = b->status,
+                                   .label = core_str(b->label, b->label_n),
+                                   .window_start_us = found->window.start_us,
+                                   .reset_us =
+                                       found->window.end_us == INT64_MAX ? 0 : found->window.end_us,
+                                   .downgrade_to = core_str(b->downgrade, b->downgrade_n),
+                                   .rpm = b->rpm,
+                                   .forecast_alert = b->forecast_alert,
+                                   .alerts = core_str((const char *)b->alerts, b->alerts_n)};
     if (name.n == 0)
         v->name = core_name_of(p->m, &p->q->org, b->scope, b->subject, v->selector);
     if (b->scope == PROTO_SCOPE_key) {

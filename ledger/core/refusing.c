@@ -100,7 +100,9 @@ static void add_call(struct core_streak *s, const struct core_budget_match *matc
     s->least = MIN(s->least, needed);
     s->calls++;
     s->refusing = core_amount_bits(needed) <= s->usual_bits + 1 || s->calls == CORE_STREAK_CALLS;
-    const int64_t little = s->limit / CORE_LITTLE_PART + 1;
+    int64_t little = s->limit / CORE_LITTLE_PART + 1;
+    if (s->usual_bits == 0)
+        little = MAX(little, CORE_LITTLE_NANOS);
     if (!s->refusing && core_budget_refuses(match, little)) {
         s->refusing = true;
         s->least = MIN(s->least, little); /* Holds may end, and leave a healthy budget. */

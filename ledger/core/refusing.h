@@ -20,7 +20,8 @@
 
 enum {
     CORE_STREAK_CALLS = 3,
-    CORE_LITTLE_PART = 10, /* Little is left: the limit divided by this, or less. */
+    CORE_LITTLE_PART = 10,        /* Little is left: the limit divided by this, or less. */
+    CORE_LITTLE_NANOS = 10000000, /* Before the first admitted call, so is less than a cent. */
     /* A query reads so many streaks of a list. Names are free to make up, so a list of this length
      * takes only names that have a counter. */
     CORE_STREAKS_LISTED = 1000,

@@ -1,21 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0
- * `budget list --at-risk`: adds a row for each name that is at risk under a budget with the subject `*`.
+ * The names under budgets with the subject `*`. `budget list --at-risk` gets a row for each name that
+ * is refused or at risk. In other answers, the budget's own row gets its fullest name.
  *
- * The ledger cannot list the counters of such a budget. So the usage store tells which names have spent
- * most in the window, and the ledger is asked for the counter of each.
+ * The ledger can list only the refused names. So the usage store tells which names have spent most in
+ * the window, and the ledger is asked for the counter and state of each.
  */
 #include "proto/admin/advice_state.h"
 
-#include "proto/budget.h"
+#include "proto/admin/budget_state.h"
+#include "proto/budget_state.h"
 
 #include <stdlib.h>
 
-enum stage { BEGINS, BUDGETS, NAMES, COUNTER };
+enum stage { BEGINS, BUDGETS, KNOWN, NAMES, COUNTER };
 
 struct each {
     uint32_t budget;
     uint8_t scope;
     int64_t since_us;
+    bool needs_names;
+    yyjson_mut_val *object; /* its row in the answer; NULL with --at-risk */
 };
 
 struct name {
@@ -28,7 +32,8 @@ struct advice_risk {
     struct name name[ADMIN_RISK_NAMES];
     unsigned budgets, at_budget; /* at_budget: the one whose names these are */
     unsigned names, at_name;
-    unsigned found; /* of these names */
+    unsigned found;                  /* of these names */
+    struct proto_budget_row summary; /* of the present budget, if it has an object */
 };
 
 static const struct each *present(const struct admin_advice *a)
@@ -42,14 +47,17 @@ static bool keep_budget(struct admin_advice *a, const union admin_row *row)
 {
     const struct proto_budget_row *b = &row->budgets;
     struct advice_risk *r = a->risk;
-    if (b->deleted || !advice_is_star(b->selector) || b->window == PROTO_WINDOW_absolute)
+    if (b->deleted || !advice_is_star(b->selector))
         return true;
     if (r->budgets == ADMIN_RISK_BUDGETS) {
         advice_say(a, a->out, "names were looked at only under the first %d budgets for each name",
                    ADMIN_RISK_BUDGETS);
         return false;
     }
-    r->budget[r->budgets++] = (struct each){b->budget, b->scope, b->window_start_us};
+    r->budget[r->budgets++] = (struct each){.budget = b->budget,
+                                            .scope = b->scope,
+                                            .since_us = b->window_start_us,
+                                            .needs_names = b->window != PROTO_WINDOW_absolute};
     return true;
 }
 
@@ -73,20 +81,65 @@ static bool keep_name(struct admin_advice *a, const union admin_row *any)
     return r->names < ADMIN_RISK_NAMES;
 }
 
-static bool add_counter(struct admin_advice *a, const union admin_row *row)
+/* Returns the row that has just come, with strings that last. */
+static struct proto_budget_row copy_row(struct admin_advice *a)
 {
-    if (row->budget.budget != present(a)->budget)
-        return true;
+    union admin_row copy;
+    if (!admin_row_get(PROTO_QUERY_budget, admin_copy(a->doc, a->task->encoded), &copy))
+        return (struct proto_budget_row){0};
+    return copy.budget;
+}
+
+static bool keep_summary(struct admin_advice *a, const union admin_row *row)
+{
+    struct each *b = &a->risk->budget[a->risk->at_budget];
+    a->risk->summary = copy_row(a);
+    b->scope = row->budget.scope;
+    b->since_us = row->budget.window_start_us;
+    b->needs_names = !row->budget.compared_all;
+    return false;
+}
+
+static bool add_if_at_risk(struct admin_advice *a, const union admin_row *row)
+{
     yyjson_mut_val *object = yyjson_mut_obj(a->doc);
     (void)admin_write_row(a->doc, object, a->op, &a->task->asked, row, a->task->reader.vault);
     if (admin_keeps(a->op, a->task->reader.object, object)) {
         yyjson_mut_arr_append(yyjson_mut_obj_get(a->out, a->op->rows), object);
         a->risk->found++;
     }
+    return true;
+}
+
+static bool add_counter(struct admin_advice *a, const union admin_row *row)
+{
+    struct advice_risk *r = a->risk;
+    if (row->budget.budget != present(a)->budget)
+        return true;
+    if (present(a)->object != NULL) {
+        const struct proto_budget_row one = copy_row(a);
+        proto_budget_add_subject(&r->summary, &one);
+        admin_budget_state_write(a->doc, present(a)->object, &r->summary, a->task->reader.vault);
+    } else if (row->budget.refusing_since_us != 0) { /* It is listed already. */
+        r->found++;
+    } else {
+        (void)add_if_at_risk(a, row);
+    }
     return false;
 }
 
 /* ---- questions ---- */
+
+/* Asks what the ledger itself knows of the present budget. True: there is nothing to ask. */
+static bool ask_for_known(struct admin_advice *a)
+{
+    struct proto_query q = {.head = {.kind = PROTO_QUERY_budget, .of = present(a)->budget}};
+    a->stage = KNOWN;
+    if (present(a)->object != NULL)
+        return advice_ask(a, &q, keep_summary);
+    q.head.kind = PROTO_QUERY_refusing;
+    return a->level < PROTO_LEVEL_REFUSING || advice_ask(a, &q, add_if_at_risk);
+}
 
 /* One more than is needed: calls without a name have a row, too. */
 static bool ask_for_names(struct admin_advice *a)
@@ -119,21 +172,57 @@ static bool ask_for_counter(struct admin_advice *a)
 
 /* ---- the part ---- */
 
+static bool is_about_risk(const struct admin_advice *a)
+{
+    return admin_is_true(a->task->reader.object, "at_risk");
+}
+
+/* If a name is refused, the ledger has found the fullest one. */
+static void keep_object(struct admin_advice *a, yyjson_mut_val *row)
+{
+    struct advice_risk *r = a->risk;
+    const bool is_summary =
+        advice_is_star(admin_text_of(row, "selector")) && yyjson_mut_obj_get(row, "state") != NULL;
+    if (!is_summary || yyjson_mut_obj_get(row, "refusing_since") != NULL ||
+        r->budgets == ADMIN_RISK_BUDGETS)
+        return;
+    const uint32_t budget = (uint32_t)yyjson_mut_get_uint(yyjson_mut_obj_get(row, "budget"));
+    r->budget[r->budgets++] = (struct each){.budget = budget, .object = row};
+}
+
+static bool next_budget(struct admin_advice *a)
+{
+    for (struct advice_risk *r = a->risk; r->at_budget < r->budgets; r->at_budget++) {
+        if (!ask_for_known(a))
+            return false;
+        if (present(a)->needs_names)
+            return ask_for_names(a);
+    }
+    return true;
+}
+
 static bool begin(struct admin_advice *a)
 {
     const struct proto_query_head *q = &a->task->asked.head;
-    if (a->op->query != PROTO_QUERY_budgets || q->of != 0 || q->after != 0 ||
-        !admin_is_true(a->task->reader.object, "at_risk"))
+    const bool lists = a->op->query == PROTO_QUERY_budgets && q->of == 0;
+    const bool shows = a->op->query == PROTO_QUERY_budget && q->name.n == 0;
+    if (!(lists || shows) || (is_about_risk(a) && q->after != 0))
         return true;
-    if (a->level < PROTO_LEVEL_BILLING)
-        advice_say(a, a->out,
-                   "the cluster is below feature level 6: a node before 0.6.0 has no forecasts, so "
-                   "the list may lack budgets");
     a->risk = calloc(1, sizeof *a->risk);
     if (!a->risk) {
         advice_say(a, a->out, "budgets for each name are left out: out of memory");
         return true;
     }
+    if (!is_about_risk(a)) {
+        keep_object(a, a->out);
+        JSON_EACH (row, yyjson_mut_obj_get(a->out, "budgets"))
+            keep_object(a, row);
+        return next_budget(a);
+    }
+    if (a->level < PROTO_LEVEL_BILLING)
+        advice_say(a, a->out,
+                   "the cluster is below feature level 6: a node before 0.6.0 has no forecasts, so "
+                   "the list may lack budgets");
     a->stage = BUDGETS;
     return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_budgets}, keep_budget);
 }
@@ -144,18 +233,21 @@ bool advice_risk(struct admin_advice *a)
     if (a->stage == BEGINS)
         return begin(a);
     if (a->code != PROTO_OK) {
-        advice_say(a, a->out, "more names may be at risk under the budgets for each name: %s",
-                   advice_cause(a->code));
+        if (is_about_risk(a))
+            advice_say(a, a->out, "more names may be at risk under the budgets for each name: %s",
+                       advice_cause(a->code));
         return true;
     }
+    if (a->stage == KNOWN && present(a)->needs_names)
+        return ask_for_names(a);
     if (r->at_name < r->names)
         return ask_for_counter(a);
-    if (r->found == ADMIN_RISK_NAMES)
+    if (a->stage == COUNTER && r->found == ADMIN_RISK_NAMES)
         advice_say(a, a->out,
                    "more names may be at risk under budget %u: only the %d that spent most were "
                    "looked at",
                    (unsigned)present(a)->budget, ADMIN_RISK_NAMES);
     if (a->stage != BUDGETS)
         r->at_budget++;
-    return r->at_budget == r->budgets || ask_for_names(a);
+    return next_budget(a);
 }

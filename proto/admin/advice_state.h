@@ -161,7 +161,7 @@ bool advice_spent(struct admin_advice *a);
 bool advice_same(struct admin_advice *a);
 /* Completes the answer of `budget list --at-risk`. A budget for `*` limits each name (such as each
  * customer) separately. This part adds a row for each name that has used up such a budget, or will
- * do so at its present pace. */
+ * do so at its present pace. Without --at-risk, it finds such a budget's fullest name. */
 bool advice_risk(struct admin_advice *a);
 
 /* Warns of each model pattern of the budget that matches no model in the price catalogue. */

@@ -49,7 +49,7 @@ static const struct admin_field row[] = {
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER,
           "only the member budgets that bind this member (or: me), with that member's counters"),
-    ADMIN_ASIDE("at_risk", FLAG, "only those that are used up, or will be at their present pace"),
+    ADMIN_ASIDE("at_risk", FLAG, "only those that refuse calls, are used up, or will be at their pace"),
     {0}};
 
 static bool keeps(yyjson_mut_val *request, yyjson_mut_val *budget)
@@ -135,6 +135,8 @@ static const struct admin_operation operations[] = {
      .notes = "'budget show' has also the soft limit, the cheaper model and when alerts come. "
               "--at-risk also lists single names under budgets with the subject *, but not in CSV "
               "and NDJSON. See docs/guides/reports.md."},
+    {"members", "Lists what each member has spent and left of the budgets for members.",
+     .query = PROTO_QUERY_member_budgets, .row = row, .rows = "budgets"},
     {"show", "Shows what is left of a budget, also for one name under a budget with subject *.",
      .query = PROTO_QUERY_budget, .fields = show, .complete = complete_show, .row = row,
      .example = "--budget 4 --name customer-17"},

@@ -4,6 +4,7 @@
  * the paths that an edge serves itself.
  */
 #include "proto/admin/advice.h"
+#include "proto/admin/budget_state.h"
 #include "proto/admin/import.h"
 #include "proto/admin/openapi_route.h"
 #include "proto/admin/period.h"
@@ -273,6 +274,8 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
         put(doc, properties, "forecast", "{'type':'string','description':'only with month=this'}");
         put(doc, properties, "forecast_nanos", "{'type':'integer'}");
     }
+    if (admin_has_budget_rows(op->query))
+        put_told(doc, properties, admin_budget_state_fields);
     if (op->query == PROTO_QUERY_calls)
         put_why(doc, properties);
     if (op->query == PROTO_QUERY_whoami)

@@ -210,6 +210,8 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
         return "the search by id needs feature level 6: run 'holdfastctl cluster upgrade'";
     if (kind == PROTO_QUERY_children && level < PROTO_LEVEL_CHILDREN)
         return needs_children;
+    if (kind == PROTO_QUERY_member_budgets && level < PROTO_LEVEL_REFUSING)
+        return "this list needs feature level 12: run 'holdfastctl cluster upgrade'";
     if (kind == PROTO_QUERY_attention && level < PROTO_LEVEL_ATTENTION)
         return "this list needs feature level 11: run 'holdfastctl cluster upgrade'";
     if (kind == PROTO_QUERY_month && level < PROTO_LEVEL_BILLING)

@@ -4,6 +4,7 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/address.h"
+#include "proto/admin/budget_state.h"
 #include "proto/admin/org_zone.h"
 #include "proto/admin/price.h"
 #include "proto/admin/tries.h"
@@ -210,7 +211,7 @@ static void name_person(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct pr
 /* A forecast of $0 is one only if the budget is on track. */
 static bool lacks_forecast(unsigned query, const union admin_row *row)
 {
-    if (query == PROTO_QUERY_budget || query == PROTO_QUERY_budgets)
+    if (admin_has_budget_rows(query))
         return row->budget.forecast == 0 && row->budget.outlook != PROTO_OUTLOOK_on_track;
     return query == PROTO_QUERY_alerts && row->alerts.forecast == 0;
 }
@@ -244,6 +245,8 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
             opened &= write_opened(doc, to, f, row, vault);
     if (op->query == PROTO_QUERY_orgs)
         admin_zone_write_row(doc, to, &row->orgs, op->rows == NULL);
+    if (admin_has_budget_rows(op->query))
+        admin_budget_state_write(doc, to, &row->budget, vault);
     if (lacks_forecast(op->query, row)) {
         admin_put(doc, to, "forecast", yyjson_mut_null(doc));
         yyjson_mut_obj_remove_key(to, "forecast_nanos");

@@ -82,7 +82,7 @@ test('F70_will_we_pass_the_budget', async () => {
     await walk(link('Budgets'));
     await titled(page, 'Budgets');
     assert.match(await row('Whole organisation').innerText(), note);
-    assert.match(await row('Each customer').innerText(), /Alder Health: [^]*1 at risk/);
+    assert.match(await row('Each customer').innerText(), /Alder Health: [^]*At risk/);
     await look('budgets');
 });
 

@@ -62,7 +62,8 @@ test('F70_a_burst_in_the_first_hour_is_no_alarm_unless_it_takes_half_of_the_limi
 
     const small = await put('customer', 'runaway', '4');
     await spend(2, 'runaway');
-    assert.deepEqual(await outlook(small), ['at_risk', 22, 3]); // as if it had taken three days
+    const burst = await show(small);
+    assert.deepEqual([burst.outlook, dayOf(burst.runs_out)], ['at_risk', 0]);
     await spend(2, 'runaway');
     assert.equal((await show(small)).outlook, 'used_up');
     assert.deepEqual(await atRisk(), ['runaway']);

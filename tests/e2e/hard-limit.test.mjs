@@ -69,6 +69,14 @@ test('F17_the_message_calls_a_budget_exceeded_although_money_is_left', async () 
         /budget of \$0\.201 exceeded\. \$0\.19\d+ of it is left, and this call can cost up to \$0\.2\d+\. Lower max_tokens, wait until /);
 });
 
+test('F17_a_budget_with_nothing_left_does_not_advise_a_smaller_call', async () => {
+    const { org, budget, apiKey } = await limited('emptied', '5');
+    await apis.chat({ model: 'tiny', metadata: { mock_tokens: '1000' } }, 2, apiKey);
+    await org.quiet();
+    await org.ctl('budget', 'put', '--budget', String(budget), '--limit', '0.002');
+    await assert.rejects(apis.chat({ model: 'tiny' }, 2, apiKey), /can cost up to \$[\d.]+\. Ask an administrator to raise the limit\./);
+});
+
 test('F17_F53_a_stream_that_a_budget_stops_ends_with_that_error', async () => {
     async function stopped(api, edge) {
         const { org, budget, apiKey } = await limited(`${api} ${edge}`, '5');

@@ -163,7 +163,7 @@ test('F69_a_refused_member_comes_first_until_a_raise_in_the_table_of_members', a
     await answers(key, 402);
     await row('tiny').getByText('1 refused').waitFor();
     const members = page.locator('.card', { has: page.getByRole('heading', { name: 'Members' }) }).locator('tbody tr');
-    assert.match(await members.first().innerText(), /^mia@example.com\s+tiny.*Refused since today\s+Today/s);
+    assert.match(await members.first().innerText(), /^mia@example.com\s+tiny.*Refusing since \d\d:\d\d\s+Today/s);
     assert.match(await members.last().innerText(), /None in 31 days/);
     await look('budgets-of-members');
     await visit(page, 'Overview');

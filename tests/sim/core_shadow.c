@@ -201,6 +201,7 @@ static bool same_counter(const struct shadow_counter *c, const struct proto_uuid
            c->held == v->held && c->overrun == v->overrun && c->open == v->open &&
            c->used_us == v->used_until_us && c->unconfirmed == v->unconfirmed &&
            c->raised == v->raised && c->growing == v->growing &&
+           (c->last_hold > 0) == (v->admitted_bits > 0) &&
            shadow_covered(&w.shadow, c) == v->covered;
 }
 
@@ -255,6 +256,9 @@ static int compare_key(void *ctx, const void *key, size_t klen, const void *valu
 static int compare_record(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
 {
     children_compare_record(key, value, vlen);
+    if (*(const uint8_t *)key == CORE_TABLE_streak && !shadow_has_streak(&w.shadow, value))
+        shadow_fail("index %llu: the shadow has no such streak",
+                    (unsigned long long)w.shadow.index);
     return compare_counter(ctx, key, klen, value, vlen) || compare_key(ctx, key, klen, value, vlen);
 }
 

@@ -184,6 +184,8 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
+    if (key[0] == CORE_TABLE_streak)
+        return level < 12;
     if (key[0] >= CORE_TABLE_child && key[0] <= CORE_TABLE_aside)
         return level < 11;
     if (key[0] >= CORE_TABLE_batch_quota && key[0] <= CORE_TABLE_batch_piece)

@@ -188,6 +188,16 @@ struct shadow_counter {
     bool awaits_mail;               /* its last look found a member below 80 % */
     bool current;                   /* no budget command or raise has come since its last look */
     struct shadow_thresholds known; /* to the last call that was admitted */
+    int64_t last_hold;              /* 0: it has refused a call since */
+};
+
+struct shadow_streak {
+    unsigned org, calls;
+    uint32_t budget, generation;
+    struct shadow_name instance;
+    int64_t start_us, end_us, used_us; /* as in a counter */
+    int64_t since_us, least, limit, last_hold;
+    bool refusing;
 };
 
 enum shadow_state { OPEN, UNCONFIRMED, ASSUMED, WAIVED, REFUSED, CANCELLED, SETTLED, RELEASED };
@@ -348,6 +358,8 @@ struct shadow {
     unsigned logins;
     struct shadow_counter counter[SHADOW_COUNTERS];
     unsigned counters;
+    struct shadow_streak streak[SHADOW_COUNTERS];
+    unsigned streaks;
     struct shadow_hold hold[SHADOW_HOLDS];
     unsigned holds;
     struct shadow_done done[SHADOW_DONE];
@@ -404,6 +416,13 @@ struct shadow_line {
     int64_t kept; /* what the call must leave for child keys */
     bool inside;  /* the call's money was set aside in this budget */
 };
+
+/* ---- shadow_refusing.c ---- */
+void shadow_streaks_note(struct shadow *s, unsigned org, const struct shadow_line *line, unsigned n,
+                         int64_t amount);
+/* The budget's present window has become this one. */
+void shadow_streaks_move(struct shadow *s, unsigned org, uint32_t budget, struct proto_span window);
+bool shadow_has_streak(const struct shadow *s, const void *record);
 
 /* ---- shadow.c ---- */
 struct proto_uuid shadow_org_id(unsigned org);

@@ -101,6 +101,7 @@ static void move_counters(struct shadow *s, unsigned org, uint32_t number)
         c->start_us = present ? start_us : NEVER;
         c->end_us = present ? end_us : c->end_us;
     }
+    shadow_streaks_move(s, org, number, (struct proto_span){start_us, end_us});
 }
 
 void shadow_calendar(struct shadow *s, unsigned org, const int64_t *start_us)

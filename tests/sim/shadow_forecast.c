@@ -33,7 +33,8 @@ bool shadow_at_risk(const struct shadow *s, const struct shadow_budget *b, struc
     if (!since_us || (endless && shadow_wild(b)) || a->spent >= a->limit ||
         (early && 2 * (__int128)a->spent < a->limit))
         return false;
-    const __int128 took_us = early ? length_us / 10 : now_us - since_us;
+    const int64_t least_us = shadow_level(s) >= 12 ? MINUTE / 60 : length_us / 10;
+    const __int128 took_us = now_us - since_us < least_us ? least_us : now_us - since_us;
     const __int128 left_us = endless ? length_us : a->reset_us - now_us;
     int64_t forecast = shadow_capped(a->spent + a->spent * left_us / took_us);
     if (forecast >= DOLLAR)

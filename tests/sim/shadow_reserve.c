@@ -256,6 +256,8 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     shadow_draw(s, h, (int64_t)shadow_with_fee(o->fee_ppm, v->candidates.e[ch->chosen].amount));
     for (unsigned i = 0; i < h->lines; i++)
         h->line[i]->growing += h->grows && !h->part[i].of_others ? shadow_amount(h) : 0;
+    for (unsigned i = 0; i < h->lines && shadow_level(s) >= 12 && shadow_amount(h) > 0; i++)
+        h->line[i]->last_hold = shadow_amount(h);
     shadow_rates_claim(s, h, v->tokens);
     h->replaces = ch->replaced != NULL;
     if (ch->replaced)
@@ -317,8 +319,8 @@ static bool asks_again(const struct proto_reserve *v, const struct proto_result 
     return v->least_amount > 0 && v->least_amount <= unspent - kept;
 }
 
-static void count_refusal(struct shadow *s, const struct proto_reserve *v, const struct choice *ch,
-                          const struct proto_result *r)
+static void count_refusal(struct shadow *s, unsigned org, const struct proto_reserve *v,
+                          const struct choice *ch, const struct proto_result *r)
 {
     const bool rerouted = v->reroutes && r->shape == PROTO_SHAPE_refused &&
                           r->body.refused.scope == PROTO_SCOPE_provider;
@@ -326,6 +328,9 @@ static void count_refusal(struct shadow *s, const struct proto_reserve *v, const
     if (!rerouted && asks_again(v, r))
         return;
     shadow_look_refused(s, ch->line, ch->n, r);
+    const int64_t amount = (int64_t)shadow_with_fee(s->org[org].fee_ppm, v->candidates.e[0].amount);
+    if (r->shape == PROTO_SHAPE_refused)
+        shadow_streaks_note(s, org, ch->line, ch->n, amount);
     if (rerouted)
         return;
     s->refused++;
@@ -367,7 +372,7 @@ void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *wh
     }
     if (r->code != code)
         shadow_code(r, code);
-    count_refusal(s, &c->body.reserve, &ch, r);
+    count_refusal(s, org, &c->body.reserve, &ch, r);
     const bool asks = shadow_topup_refused(s, org);
     shadow_seen.goal_of_cheaper_model += asks && s->needed != r->body.short_of.needed;
     if (code == PROTO_STALE_CONFIG)

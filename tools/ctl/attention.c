@@ -4,12 +4,16 @@
 #include "proto/admin/health.h"
 #include "proto/base/clock.h"
 #include "proto/base/format.h"
+#include "proto/budget.h"
 #include "proto/printed.h"
+#include "tools/ctl/terminal/detect.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
 
 enum { ASK_MS = 2000, LINE_BYTES = 1024 };
+/* `status` looks for refusing budgets in so many orgs, and lists so many budgets. */
+enum { REFUSING_ORGS = 32, REFUSING_BUDGETS = 20 };
 
 /* ---- asking ---- */
 
@@ -144,11 +148,59 @@ static void line_out(struct ctl *c, yyjson_mut_val *list, const struct proto_att
     say(c, list, "  Since %.19sZ. %s", proto_timestamp(row->since_us).text, row->advice.p);
 }
 
+static void budget_out(struct ctl *c, yyjson_mut_val *list, struct proto_str org,
+                       const struct ctl_cursor *at)
+{
+    const struct proto_budget_row *b = &at->row.refusing;
+    char path[ADMIN_PATH_MAX];
+    if (c->json) {
+        yyjson_mut_val *to = out_row(c, list);
+        out_str(c, to, "org", org);
+        (void)admin_write_row(c->doc, to, ctl_operation_of(PROTO_QUERY_budgets, true, path),
+                              &at->query, &at->row, ctl_vault(c));
+        return;
+    }
+    struct proto_str name = b->label;
+    if (name.n == 0)
+        name = proto_str_of(proto_scope_name(b->scope));
+    say(c, list, "%.*s: budget %u (%.*s), refusing since %.19sZ", (int)org.n, org.p,
+        (unsigned)b->budget, (int)name.n, name.p, proto_timestamp(b->refusing_since_us).text);
+}
+
+/* A budget that refuses does its job. So it is not in `attention`, and changes no exit status. */
+static void budgets_out(struct ctl *c)
+{
+    yyjson_mut_val *list = yyjson_mut_arr(c->doc);
+    struct ctl_cursor orgs = ctl_cursor(c, PROTO_QUERY_orgs, NULL);
+    int rv = CTL_OK;
+    for (unsigned n = 0; n < REFUSING_ORGS && rv == CTL_OK && next_row(&orgs); n++) {
+        struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_refusing, &orgs.row.orgs.org);
+        while (yyjson_mut_arr_size(list) < REFUSING_BUDGETS && next_row(&at))
+            budget_out(c, list, orgs.row.orgs.name, &at);
+        rv = ctl_done(&at);
+    }
+    if (ctl_done(&orgs) == CTL_OK && rv == CTL_OK && (c->json || yyjson_mut_arr_size(list) > 0))
+        admin_put(c->doc, c->out, "refusing_budgets", list);
+}
+
+static void try_budgets_out(struct ctl *c, const struct survey_node *leader)
+{
+    if (!can_ask(c, leader) || leader->level < PROTO_LEVEL_REFUSING ||
+        !(c->json || terminal_is_at(STDOUT_FILENO)))
+        return;
+    ctl_try_token(c);
+    if (!proto_hash_none(&c->cred))
+        budgets_out(c);
+    c->cred = (struct proto_hash){0};
+}
+
 void ctl_attention_out(struct ctl *c, const struct survey_node *leader,
                        const struct attention_list *list)
 {
-    if (can_ask(c, leader) && list->of_kind[ATTENTION_level] == 0)
+    if (can_ask(c, leader) && list->of_kind[ATTENTION_level] == 0) {
         reports_out(c);
+        try_budgets_out(c, leader);
+    }
     yyjson_mut_val *lines = out_list(c, "attention");
     for (unsigned i = 0; i < list->n; i++) {
         const struct proto_attention_row row = attention_row(list, i);

@@ -3,9 +3,11 @@
  */
 #include "tools/ctl/ctl.h"
 
+#include "proto/admin/budget_state.h"
 #include "proto/admin/columns.h"
 #include "proto/base/check.h"
 #include "tools/ctl/child_tree.h"
+#include "tools/ctl/terminal/detect.h"
 
 #include <unistd.h>
 
@@ -69,6 +71,10 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
     static const char *columns[ADMIN_FIELDS_MAX + 3];
     yyjson_mut_val *rows = yyjson_mut_obj_get(c->out, op->rows);
     const bool on_terminal = isatty(STDOUT_FILENO);
+    const bool shows_budget =
+        op->query == PROTO_QUERY_budget || op->command == PROTO_CMD_budget_raise;
+    if (shows_budget && !c->json && !terminal_is_at(STDOUT_FILENO))
+        admin_budget_state_remove(c->out);
     unsigned n = 0;
     for (const struct admin_field *f = op->row; f && f->name && !c->json; f++) {
         if (!op->rows && f->sparse && !has_value(c->out, f->name))

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// On which days members and keys have called, and which members a budget refuses. The ledger keeps
-// neither, so both come from the usage store. If that does not answer, they are unknown.
-import { ApiError, get, getAll, getPages } from './api.js';
+// On which days members and keys have called. That comes from the usage store. If it does not answer, the days are unknown.
+import { ApiError, getAll } from './api.js';
 import { date, day } from './format.js';
 import { muted } from './ui/parts.js';
 import { instantOf, localOf } from './zone.js';
@@ -10,7 +9,7 @@ import { instantOf, localOf } from './zone.js';
 /**
  * @typedef {Row<'usage'> & { time: string }} Day
  * @typedef {Map<number, Day[]> | null} Activity the days with calls, the latest first, by the number of the member or key
- * @typedef {Row<'budget/list'> & { member: number, email: string, refusedSince?: number }} Counter a member's, under one budget
+ * @typedef {Row<'budget/list'> & { member: number, email: string }} Counter a member's, under one budget
  */
 
 const ACTIVITY_DAYS = 31;
@@ -75,36 +74,4 @@ export function lastDayText(activity, time) {
         return muted(activity ? `None in ${ACTIVITY_DAYS} days` : 'Unknown');
     }
     return isToday(time) ? 'Today' : day(time);
-}
-
-/** @param {number} since */
-export const refusedText = (since) => `Refused since ${isToday(since) ? 'today' : day(since)}`;
-
-/**
- * A budget refuses a member if it has refused them in this window, and that call would still not fit.
- * That counts from the first day with a refusal since the last day on which a call was served.
- * @param {Org} org @param {number} member @param {Day[]} days @returns {Promise<Counter[]>}
- */
-async function refusing(org, member, days) {
-    const [{ time, refused }] = days;
-    const until = new Date(instantOf(localOf(Date.parse(time)) + DAY_MS)).toISOString();
-    const { rows } = await remember(`refusals of ${member}`, [org.org, time, refused],
-        () => getPages('calls', { member: `#${member}`, event: 'refused', since: time, until, partial: true }, ({ length }) => length > 0));
-    const refusal = rows.find((call) => call.refusal?.kind === 'budget' && call.refusal.scope === 'member')?.refusal;
-    const isMember = refusal && (await get('member/show', { member })).role; // people who have left keep their counters
-    const counter = isMember && (await get('budget/list', { member })).budgets.find(({ budget }) => budget === refusal.budget);
-    if (!refusal || !counter || counter.mode === 'alert_only' || counter.limit === null || (counter.reset ?? null) !== (refusal.reset ?? null)
-        || (refusal.needed_nanos ?? 0) <= counter.left_nanos + counter.held_nanos) {
-        return [];
-    }
-    const served = days.findIndex((one) => one.calls > 0);
-    const first = days.slice(0, served < 0 ? undefined : served + 1).findLast((one) => one.refused > 0) ?? days[0];
-    return [{ ...counter, member, email: counter.email ?? '', refusedSince: Math.max(Date.parse(first.time), Date.parse(counter.window_start ?? '') || 0) }];
-}
-
-/** The counters that refuse their members, the longest first. @param {Org} org @param {Activity} activity */
-export async function refusedMembers(org, activity) {
-    const candidates = [...activity ?? []].filter(([, [latest]]) => latest.refused > 0);
-    const found = await askEach(candidates, ([member, days]) => refusing(org, member, days).catch(asUnknown));
-    return found.flatMap((counters) => counters ?? []).sort((a, b) => Number(a.refusedSince) - Number(b.refusedSince));
 }

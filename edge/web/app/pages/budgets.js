@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets, and the meter that other pages show of them.
-import { activityOf, refusedMembers, refusedText } from '../activity.js';
+import { activityOf } from '../activity.js';
 import { get, list, post } from '../api.js';
-import { forecastNote, namesAtRisk, onDay } from '../forecast.js';
+import { byUrgency, forecastNote, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { h } from '../ui/dom.js';
@@ -19,7 +19,6 @@ export const PER = { monthly: 'a month', weekly: 'a week', daily: 'a day', hourl
 export const MODES = {
     hard_block: 'Refuse calls', auto_downgrade: 'Use a cheaper model', throttle: 'Slow calls down', alert_only: 'Only send an alert',
 };
-const NEARLY = 0.8;
 const NAMES_SHOWN = 5;
 
 const isForEach = (budget) => budget.name === '*';
@@ -30,8 +29,9 @@ const modelsText = (budget) => (budget.models?.length > 0 ? budget.models.join('
 export const modelsNote = (budget) => Boolean(modelsText(budget)) && h('div', `Only ${modelsText(budget)}`);
 export const budgetName = (budget) => budget.label || [whose(budget), modelsText(budget)].filter(Boolean).join(': ');
 
-/** The budgets that have one counter, the fullest first. */
-export const fullest = (budgets) => budgets.filter((budget) => !isForEach(budget)).sort((a, b) => shareOf(b) - shareOf(a));
+/** The budgets that have one counter, first those that refuse, and then the fullest. */
+export const fullest = (budgets) => budgets.filter((budget) => !isForEach(budget))
+    .sort((a, b) => isRefusing(b) - isRefusing(a) || shareOf(b) - shareOf(a));
 
 /** The fullest budget of the organisation (no subject), of a team or key (its number), or of a name. */
 export const budgetOf = (budgets, scope, subject = 0) =>
@@ -45,36 +45,25 @@ function idleText(budget) {
     return isForEach(budget) || budget.names?.[0].used === false ? 'No call has matched' : 'No call counted yet';
 }
 
-const isIdle = (budget) => (isForEach(budget) ? budget.matched === false : takenOf(budget) === 0);
-
-function stateOf(budget) {
-    if (shareOf(budget) >= 1 && !(isIdle(budget) && budget.names)) {
-        return { text: 'Used up', tone: 'bad' };
+function isIdle(budget) {
+    if (isRefusing(budget)) {
+        return false;
     }
-    if (isNearMiss(budget)) {
-        return { text: 'Check the name', tone: 'warn' };
-    }
-    if (isIdle(budget)) {
-        return { text: idleText(budget), tone: '' };
-    }
-    if (budget.outlook === 'at_risk') {
-        return { text: 'At risk', tone: 'warn' };
-    }
-    return shareOf(budget) >= NEARLY ? { text: 'Running low', tone: 'warn' } : { text: 'Within budget', tone: 'good' };
+    return isForEach(budget) ? budget.matched === false : takenOf(budget) === 0;
 }
 
 export function amounts(budget) {
     if (budget.limit === null) {
-        return [muted(['Slower from ', money(budget.soft_limit_nanos), ` ${PER[budget.window]}`]), !isIdle(budget) && forecastNote(budget)];
+        return [muted(['Slower from ', money(budget.soft_limit_nanos), ` ${PER[budget.window]}`]), forecastNote(budget), subjectsNote(budget)];
     }
     if (isForEach(budget)) {
-        return muted([money(budget.limit_nanos), ` ${PER[budget.window]} each`]);
+        return [muted([money(budget.limit_nanos), ` ${PER[budget.window]} each`]), subjectsNote(budget)];
     }
     return h('div', bar(shareOf(budget), stateOf(budget).tone, budget.forecast_nanos / limitOf(budget)), h('div.spread.note',
         h('span', money(budget.spent_nanos), ' of ', money(limitOf(budget)), ` ${THIS[budget.window]}`,
             budget.held_nanos > 0 && [', ', money(budget.held_nanos), ' on hold'],
             budget.set_aside_nanos > 0 && h('div', money(budget.set_aside_nanos), ' set aside')),
-        h('span', percent(shareOf(budget)))), !isIdle(budget) && forecastNote(budget));
+        h('span', percent(shareOf(budget)))), forecastNote(budget));
 }
 
 const warning = (budget) => (isNearMiss(budget) || budget.selector.includes('*')) && nameWarning(budget);
@@ -204,53 +193,47 @@ const modeNote = (budget) => ({
     throttle: `${budget.rpm} a minute from ${dollars(budget.soft_limit_nanos)}`,
 })[budget.mode];
 
-/** A budget refuses a call that does not fit, so it may never be full. Its alert tells of that. */
-function status(budget, alerts, [refused]) {
-    if (refused) {
-        return badge(refusedText(refused.refusedSince), 'bad');
+/** The state, unless the budget's name or key explains better why it counts nothing. */
+function status(budget) {
+    if (isRefusing(budget) || (budget.state === 'used_up' && !(isIdle(budget) && budget.names))) {
+        return stateBadge(budget);
     }
-    const { text, tone } = stateOf(budget);
-    const hasRefused = alerts.some((alert) => alert.refused && alert.budget === budget.budget
-        && alert.resets === budget.reset && alert.limit_nanos === limitOf(budget));
-    return hasRefused && (tone === 'warn' || tone === '') ? badge('Calls refused', 'bad') : badge(text, tone);
+    if (isNearMiss(budget)) {
+        return badge('Check the name', 'warn');
+    }
+    return isIdle(budget) ? badge(idleText(budget)) : stateBadge(budget);
 }
 
 /** Under a budget for each name. */
 const nameAtRisk = (counter) => h('div.note.warning', `${counter.name}: `,
-    counter.runs_out ? ['on pace for ', money(counter.forecast_nanos), `, runs out ${onDay(counter.runs_out)}`] : 'used up');
+    counter.runs_out ? ['on pace for ', money(counter.forecast_nanos), `, runs out ${onDay(counter.runs_out)}`] : stateOf(counter).text);
 
-function statusOfEach(budget, counters, refused) {
-    const atRisk = counters.length > 0 && badge(`${counters.length} at risk`, 'warn');
-    return refused.length > 0 ? [badge(`${refused.length} refused`, 'bad'), ' ', atRisk] : atRisk || (isIdle(budget) && badge(idleText(budget)));
-}
-
-/** The members' activity, the counters that refuse them, and those of names and members that are at risk but not refused. */
+/** The members' activity, the counters that refuse members, and the other counters of names and members that are at risk. */
 export async function countersOf(org, budgets) {
     const [names, activity] = await Promise.all([namesAtRisk(budgets), budgets.some(({ scope }) => scope === 'member') ? activityOf(org, 'member') : null]);
-    const refused = await refusedMembers(org, activity);
-    const isRefused = (counter) => refused.some(({ budget, member }) => budget === counter.budget && member === counter.member);
+    const isRefused = (counter) => isRefusing(counter) && counter.member > 0;
+    const refused = [...budgets, ...names].filter(isRefused).sort(byUrgency);
     return { activity, refused, isRefused, names: names.filter((counter) => !isRefused(counter)) };
 }
 
 export async function budgetsPage({ org, mayChange }) {
-    const [budgets, { alerts }] = await Promise.all([list('budget'), get('alert/list')]);
+    const budgets = await list('budget');
     const { names, activity, refused } = await countersOf(org, budgets);
     const namesOf = ({ budget }) => names.filter((counter) => counter.budget === budget);
-    const refusedBy = ({ budget }) => refused.filter((counter) => counter.budget === budget);
     return [
         heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', () => addBudget())),
         card({}, table([
             ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget)]), '', budgetName],
-            ['Spent and forecast', (budget) => [amounts(refusedBy(budget).length > 0 ? { ...budget, outlook: 'used_up' } : budget), warning(budget),
+            ['Spent and forecast', (budget) => [amounts(budget), warning(budget),
                 !isForMembers(budget) && namesOf(budget).slice(0, NAMES_SHOWN).map(nameAtRisk)], 'meter', (budget) => budget.spent_nanos],
-            ['Status', (budget) => (isForEach(budget) ? statusOfEach(budget, namesOf(budget), refusedBy(budget)) : status(budget, alerts, refusedBy(budget)))],
+            ['Status', status],
             ['When it runs out', (budget) => [MODES[budget.mode], h('div.note', modeNote(budget))]],
             [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : WINDOWS[budget.window]), 'when', (budget) => Date.parse(budget.reset) || Infinity],
             ['Actions', (budget) => mayChange && rowActions(budgetName(budget), {
                 'Fix name': isNearMiss(budget) && isIdle(budget) && (() => respell(budget, budget.names[0].similar[0])),
                 Raise: () => raiseBudget(budget), Edit: () => editBudget(budget), Delete: () => removeBudget(budget),
             }), 'buttons'],
-        ], budgets.toSorted((a, b) => refusedBy(b).length - refusedBy(a).length), {
+        ], budgets.toSorted((a, b) => isRefusing(b) - isRefusing(a)), {
             ifEmpty: empty('No budgets yet', 'Only the balance or credit line limits spending. Begin with a monthly budget for the whole organisation.'),
         })),
         budgets.some(isForMembers) && await memberSpendingCard(refused, activity, mayChange && raiseFor),

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // What members have left of their budgets. Each member's counters take a request, so the table
 // begins with those who are refused or have spent most, and reads only the rows that it shows.
-import { askEach, lastDay, lastDayText, refusedText } from '../activity.js';
+import { askEach, lastDay, lastDayText } from '../activity.js';
 import { get, getAll } from '../api.js';
-import { onDay } from '../forecast.js';
+import { onDay, stateBadge } from '../budget-state.js';
 import { count, money, sum } from '../format.js';
 import { addressOf, memberLink } from '../people.js';
 import { choose, route } from '../route.js';
 import { h } from '../ui/dom.js';
-import { badge, button, card, empty, isFound, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
+import { button, card, empty, isFound, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
 import { sortedPart } from '../ui/sort.js';
 
 /** @import { Activity, Counter } from '../activity.js' */
@@ -21,9 +21,10 @@ const budgetText = ({ label, selector, models }) =>
     [label || (selector !== '*' && 'Own budget'), models.length > 0 && `Only ${models.join(', ')}`].filter(Boolean).join(' · ');
 
 /** @param {Counter} counter */
-function forecast({ refusedSince, outlook, forecast_nanos: nanos, runs_out: runsOut }) {
-    if (refusedSince || outlook === 'used_up') {
-        return badge(refusedSince ? refusedText(refusedSince) : 'Used up', 'bad');
+function forecast(counter) {
+    const { outlook, forecast_nanos: nanos, runs_out: runsOut } = counter;
+    if (outlook === 'used_up') {
+        return stateBadge(counter);
     }
     return nanos ? [money(nanos), runsOut && h('div.note.warning', `Runs out ${onDay(runsOut)}`)] : muted(outlook === 'too_early' ? 'Too early' : 'None');
 }
@@ -35,7 +36,7 @@ export function countersTable(counters, activity, raise) {
         ['Member', (row) => named(memberLink(row), budgetText(row)), 'who', addressOf],
         ['Spent', (row) => money(row.spent_nanos), 'number', (row) => row.spent_nanos],
         ['Left', (row) => (row.limit === null ? muted('No limit') : money(row.left_nanos)), 'number', (row) => (row.limit === null ? Infinity : row.left_nanos)],
-        ['Forecast', forecast, 'when', (row) => (row.refusedSince || row.outlook === 'used_up' ? Infinity : row.forecast_nanos ?? 0)],
+        ['Forecast', forecast, 'when', (row) => (row.outlook === 'used_up' ? Infinity : row.forecast_nanos ?? 0)],
         ['Last call', (row) => lastDayText(activity, lastDay(activity, row.member)), 'when', (row) => lastDay(activity, row.member)],
         ['Actions', (row) => raise && rowActions(`for ${addressOf(row)} ${budgetText(row)}`.trim(), { Raise: () => raise(row) }), 'buttons'],
     ];

@@ -2,7 +2,7 @@
 // The first page: the money, the budgets at risk, what happens right now, and the switch that stops all calls.
 import { ApiError, get, list } from '../api.js';
 import { balanceFigure, creditBanner } from '../credit.js';
-import { isAtRisk, onDay } from '../forecast.js';
+import { isAtRisk, onDay } from '../budget-state.js';
 import { count, day, minute, money, plural, sum, whose, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { MEASURES, gapBanner, nameLink, totalOf, usage, usageChart } from '../report.js';
@@ -166,7 +166,7 @@ async function reports(period) {
 async function outlook(org, mayChange) {
     const [budgets, month] = await Promise.all([list('budget'), get('usage', { month: 'this', partial: true }).catch(asProblem)]);
     const { names, activity, refused, isRefused } = await countersOf(org, budgets);
-    const risks = [...budgets.filter((budget) => isAtRisk(budget) && !isRefused(budget)), ...names];
+    const risks = [...fullest(budgets).filter((budget) => isAtRisk(budget) && !isRefused(budget)), ...names];
     const others = fullest(budgets).filter((budget) => !isAtRisk(budget) && !isRefused(budget));
     return {
         forecast: forecastFigure(month, budgets),

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+// A budget's state and forecast in words. The ledger decides both; nothing is computed here.
+import { get } from './api.js';
+import { clock, count, date, day, minute, money, plural } from './format.js';
+import { h } from './ui/dom.js';
+import { badge } from './ui/parts.js';
+
+/** @import { Row } from '../answers.ts' */
+/** @typedef {Row<'budget/list'>} Budget */
+
+/** The worst state comes first. @type {Record<string, { text: string, tone: string }>} */
+const STATES = {
+    refusing: { text: 'Refusing', tone: 'bad' },
+    used_up: { text: 'Used up', tone: 'bad' },
+    at_risk: { text: 'At risk', tone: 'warn' },
+    low: { text: 'Running low', tone: 'warn' },
+    unknown: { text: 'Not known yet', tone: '' },
+    on_track: { text: 'On track', tone: 'good' },
+    unused: { text: 'No call counted yet', tone: '' },
+};
+
+/** Nodes before 0.15.0 tell only an outlook. @param {Budget} budget */
+const nameOf = ({ state, outlook }) => [state, outlook].find((name) => name && name in STATES) ?? 'unknown';
+
+/** @param {Budget} budget */
+export const isRefusing = ({ state }) => state === 'refusing';
+
+/** @param {Budget} budget */
+export const isAtRisk = (budget) => ['refusing', 'used_up', 'at_risk'].includes(nameOf(budget));
+
+/** Sorts the worst state first, and then the earliest refusal or end. @param {Budget} a @param {Budget} b */
+export function byUrgency(a, b) {
+    const rank = (/** @type {Budget} */ budget) => Object.keys(STATES).indexOf(nameOf(budget));
+    const time = (/** @type {Budget} */ budget) => Date.parse(budget.refusing_since ?? budget.runs_out ?? '') || 0;
+    return rank(a) - rank(b) || time(a) - time(b);
+}
+
+/** @param {string} time */
+const isToday = (time) => date(time) === date(Date.now());
+
+/** "on Dec 30", or "today at 17:05". @param {string} time */
+export const onDay = (time) => (isToday(time) ? `today at ${clock(time)}` : `on ${day(time)}`);
+
+/** @param {Budget} budget */
+export function stateOf(budget) {
+    const since = budget.refusing_since;
+    if (since) {
+        return { ...STATES.refusing, text: `Refusing since ${isToday(since) ? clock(since) : minute(since)}` };
+    }
+    if (budget.key_revoked) {
+        return { text: 'Key revoked', tone: '' };
+    }
+    return STATES[nameOf(budget)];
+}
+
+/** @param {Budget} budget */
+export function stateBadge(budget) {
+    const { text, tone } = stateOf(budget);
+    return badge(text, tone);
+}
+
+/** The line below a budget's bar. @param {Budget} budget */
+export function forecastNote(budget) {
+    const { outlook, forecast_nanos: nanos, runs_out: runsOut, forecast_from: from, window, mode, limit } = budget;
+    if (outlook === 'used_up' && mode !== 'alert_only' && limit !== null) { // no more is spent
+        return h('div.note.caution', stateOf(budget).text);
+    }
+    if (outlook === 'too_early' && budget.state !== 'unused') {
+        return h('div.note', from ? `First forecast: ${minute(from)}` : 'Too early for a forecast');
+    }
+    if (!nanos) {
+        return null;
+    }
+    return h('div.note', { class: outlook === 'on_track' ? undefined : 'warning' },
+        'On pace for ', money(nanos), window === 'absolute' && ' in 30 days',
+        runsOut && `, ${limit === null ? 'slower' : 'runs out'} ${onDay(runsOut)}`);
+}
+
+/** The lines below a budget for each member or name. @param {Budget} budget */
+export function subjectsNote(budget) {
+    const { fullest_name: name, fullest_email: email, fullest_member: member, refusing_count: refused } = budget;
+    const whom = name ?? email ?? (member ? `member ${member}` : 'new names');
+    return [
+        budget.fullest_limit && h('div.note', `Fullest: ${whom}, `, money(budget.fullest_spent_nanos), ' of ', money(budget.fullest_limit_nanos)),
+        refused && h('div.note.caution', `${budget.refusing_more ? 'At least ' : ''}${count(refused)} refused`),
+    ];
+}
+
+/** What can be said if no budget is at risk. @param {Budget[]} budgets */
+export function noRiskText(budgets) {
+    const open = budgets.filter(({ state, outlook }) => state === 'unknown' || (state === 'low' && outlook !== 'on_track')).length;
+    if (open > 0) {
+        return { title: 'Budgets at risk: not known yet', about: `It is too early for the forecast of ${plural(open, 'budget')}.` };
+    }
+    return { title: 'No budget is at risk', about: 'None is on pace to run out.' };
+}
+
+/**
+ * The counters that refuse or are at risk under budgets for each name. Only the first page of the list has them.
+ * @param {Budget[]} budgets all of the organisation
+ * @returns {Promise<Budget[]>}
+ */
+export async function namesAtRisk(budgets) {
+    if (!budgets.some(({ selector }) => selector === '*')) {
+        return [];
+    }
+    const page = await get('budget/list', { at_risk: 'yes' });
+    return page.budgets.filter(({ selector }) => selector === '*').map((row) => {
+        const name = row.shared ? '(new names)' : row.email ?? '(erased)';
+        return row.name === '*' ? { ...row, name } : row;
+    });
+}

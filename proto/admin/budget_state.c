@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/admin/budget_state.h"
+
+#include "proto/budget_state.h"
+
+#include <stdio.h>
+
+const struct admin_field admin_budget_state_fields[] = {
+    ADMIN(budget_row, "state", state, NAMED, NULL, .name_of = proto_budget_state_name),
+    ADMIN(budget_row, "refusing_since", refusing_since_us, TIME, NULL),
+    ADMIN_COLUMN(budget_row, refusing_count, NUMBER),
+    ADMIN_COLUMN(budget_row, refusing_more, SWITCH),
+    ADMIN_COLUMN(budget_row, fullest_name, TEXT),
+    ADMIN_COLUMN(budget_row, fullest_member, NUMBER),
+    ADMIN(budget_row, "fullest_email", fullest_address, SEALED, NULL),
+    ADMIN_COLUMN(budget_row, fullest_spent, MONEY),
+    ADMIN_COLUMN(budget_row, fullest_limit, MONEY),
+    ADMIN_COLUMN(budget_row, fullest_left, MONEY),
+    {0}};
+
+bool admin_has_budget_rows(unsigned query)
+{
+    return query == PROTO_QUERY_budget || query == PROTO_QUERY_budgets ||
+           query == PROTO_QUERY_member_budgets;
+}
+
+static bool applies(const struct admin_field *f, const struct proto_budget_row *row)
+{
+    const void *value = (const char *)row + f->at;
+    if (f->kind == ADMIN_MONEY)
+        return proto_budget_has_fullest(row);
+    if (f->kind == ADMIN_TEXT || f->kind == ADMIN_SEALED)
+        return ((const struct proto_str *)value)->n > 0;
+    return !proto_zero(value, f->size);
+}
+
+void admin_budget_state_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                              const struct proto_budget_row *row, const struct vault *vault)
+{
+    if (yyjson_mut_obj_get(to, "state") != NULL)
+        admin_budget_state_remove(to);
+    for (const struct admin_field *f = admin_budget_state_fields; f->name != NULL; f++) {
+        const struct admin_field only[] = {*f, {0}};
+        if (applies(f, row))
+            admin_write_fields(doc, to, only, row, vault);
+    }
+}
+
+void admin_budget_state_remove(yyjson_mut_val *from)
+{
+    for (const struct admin_field *f = admin_budget_state_fields; f->name != NULL; f++) {
+        char exact[PROTO_NAME_MAX];
+        (void)snprintf(exact, sizeof exact, "%s_nanos", f->name);
+        yyjson_mut_obj_remove_key(from, f->name);
+        yyjson_mut_obj_remove_key(from, exact);
+    }
+}

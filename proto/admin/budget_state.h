@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The JSON fields for a budget's state. They are absent where they do not apply, and are no columns
+ * of CSV or of piped output.
+ */
+#ifndef HOLDFAST_PROTO_ADMIN_BUDGET_STATE_H
+#define HOLDFAST_PROTO_ADMIN_BUDGET_STATE_H
+
+#include "proto/admin/admin.h"
+
+extern const struct admin_field admin_budget_state_fields[];
+
+/* Whether the query's rows are of the type proto_budget_row. */
+bool admin_has_budget_rows(unsigned query);
+/* Replaces those fields in `to`. */
+void admin_budget_state_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                              const struct proto_budget_row *row, const struct vault *vault);
+void admin_budget_state_remove(yyjson_mut_val *from);
+
+#endif
