@@ -145,7 +145,7 @@ test('F80 a call names the provider and the cause of each try', async () => {
     assert.equal((await rowOf(await call(1, 'flat'))).tries, undefined);
     const served = await rowOf(await call(1, 'spare'));
     assert.equal(served.why, 'Try 1: the provider \'nobody\' could not be reached (status 502).\nTry 2: the provider \'mock\' answered (status 200).');
-    assert.match(await onTerminal('calls', '--failed', '--org', 'acme'), /released +502 +unreachable .* nobody$/m);
+    assert.match(await onTerminal('calls', '--failed', '--org', 'acme'), / 502 .*\s+nobody: unreachable$/m);
     assert.doesNotMatch(await printed('calls', '--failed', '--org', 'acme'), /PROVIDER/);
 
     const stateIs = (state) => (status) => status.providers.find(({ name }) => name === 'nobody')?.state === state;
@@ -259,7 +259,7 @@ test('F80 without an edge, status says that none serves; and prices grow old', a
     assert.deepEqual(kinds(await cluster.ctl('status')), ['no_edge', 'courier', 'channel']);
     await days(2);
     await lineOf('old_prices');
-    assert.match(await onTerminal('member', 'invite', '--org', 'acme', '--email', 'new@acme.example'), /Not mailed. Send this link:\s+link +http/);
+    assert.match(await onTerminal('member', 'invite', '--org', 'acme', '--email', 'new@acme.example'), /Not mailed. Send this link:\nhttp/);
 });
 
 test('F80 the admin port lists what status knows of the nodes, and reports write nothing', async (t) => {

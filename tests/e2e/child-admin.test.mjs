@@ -48,7 +48,7 @@ const onTerminal = async (...args) => (await run('python3',
     [`${import.meta.dirname}/lib/terminal.py`, '[]', program('holdfastctl'), ...args, '--org', 'acme', '--config', cluster.dir], { env: cluster.env })).json.shown;
 
 test('F74_child_list_shows_the_tree_and_usage_shows_runs_and_tools', async () => {
-    assert.doesNotMatch(await onTerminal('budget', 'list'), /SET ASIDE/);
+    assert.doesNotMatch(await onTerminal('budget', 'list'), /set aside/);
     const job = await cut(root, 'job', 6, { set_aside: true, session: 'run-1' });
     await cut((await acme.key('other')).api_key, 'beside', 1);
     const review = await cut(job, 'review', 2);
@@ -67,7 +67,7 @@ test('F74_child_list_shows_the_tree_and_usage_shows_runs_and_tools', async () =>
 test('F76_budgets_and_the_org_show_money_set_aside_until_the_revoke', async () => {
     const [budget] = (await acme.ctl('budget', 'list')).budgets;
     assert.deepEqual([budget.set_aside, budget.left], ['5.00', '4.00']);
-    assert.match(await onTerminal('budget', 'list'), /SET ASIDE/);
+    assert.match(await onTerminal('budget', 'list'), /set aside: \$5\b/);
     assert.doesNotMatch(await printed('budget', 'list'), /SET ASIDE/);
     assert.match(await printed('budget', 'list', '--csv'), /^.*,forecast_alert\n/);
     assert.match(await printed('key', 'list', '--csv'), /^.*,maker\n/);

@@ -16,6 +16,7 @@ add_subdirectory(litellm)
 add_subdirectory(apply)
 add_subdirectory(provider)
 add_subdirectory(setup)
+add_subdirectory(terminal)
 
 add_executable(holdfastctl main.c)
 target_link_libraries(holdfastctl PRIVATE holdfast_ctl)

@@ -4,6 +4,7 @@
 #include "proto/admin/delivery.h"
 #include "proto/base/clock.h"
 #include "proto/str.h"
+#include "tools/ctl/terminal/answer.h"
 
 #include <stdio.h>
 #include <time.h>
@@ -84,6 +85,8 @@ static void tell_unmailed(struct ctl *c)
     yyjson_mut_val *notice = yyjson_mut_obj_remove_key(c->out, "notice");
     if (link != NULL)
         text = "Not mailed. Send this link:";
+    else if (terminal_is_used(c))
+        text = "Not mailed. The notice above says why.";
     yyjson_mut_obj_remove_key(c->out, "mail");
     out_text(c, c->out, "mail", text);
     yyjson_mut_obj_add_val(c->doc, c->out, "link", link);

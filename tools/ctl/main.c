@@ -6,6 +6,7 @@
 #include "proto/base/log.h"
 #include "proto/base/shipped.h"
 #include "tools/ctl/own_edge.h"
+#include "tools/ctl/terminal/answer.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,6 +41,24 @@ static void warn_of_stale_url(const struct ctl *c)
                       c->conf.web_url, c->conf.path, edge.web.url);
 }
 
+static int print_answer(struct ctl *c, const struct args *a, int status)
+{
+    const bool failed = status != CTL_OK && c->error[0];
+    if (!failed && !c->printed && !c->format && terminal_is_used(c)) {
+        warn_of_stale_url(c);
+        terminal_print(c, a->path);
+        return fflush(stdout) != 0 && status == CTL_OK ? CTL_USAGE : status;
+    }
+    if (failed)
+        terminal_adapt_error(c);
+    if (status == CTL_USAGE && strcmp(c->code, "usage") == 0)
+        status = args_refuse(a, "%s", c->error);
+    else
+        status = ctl_print(c, status);
+    warn_of_stale_url(c);
+    return status;
+}
+
 static int run(const struct args *a)
 {
     struct ctl c = {.doc = yyjson_mut_doc_new(NULL)};
@@ -49,12 +68,7 @@ static int run(const struct args *a)
     if (!c.out)
         return args_refuse(a, "no memory");
     yyjson_mut_doc_set_root(c.doc, c.out);
-    status = a->command->run(&c, a);
-    if (status == CTL_USAGE && strcmp(c.code, "usage") == 0)
-        status = args_refuse(a, "%s", c.error);
-    else
-        status = ctl_print(&c, status);
-    warn_of_stale_url(&c);
+    status = print_answer(&c, a, a->command->run(&c, a));
     ctl_close(&c);
     yyjson_mut_doc_free(c.doc);
     return status;

@@ -8,6 +8,9 @@
 #include "proto/base/typed.h"
 #include "proto/vault.h"
 #include "tools/ctl/delivery.h"
+#include "tools/ctl/terminal/answer.h"
+#include "tools/ctl/terminal/change.h"
+#include "tools/ctl/terminal/lists.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -182,6 +185,21 @@ static int read_follow(struct ctl *c, const struct args *a)
     return CTL_OK;
 }
 
+static int read_follow_calls(struct ctl *c, const struct args *a)
+{
+    c->follow = args_given(a, "follow");
+    if (!c->follow)
+        return CTL_OK;
+    if (args_given(a, "until") || args_given(a, "month") || args_given(a, "call"))
+        return ctl_fail(c, CTL_USAGE, "usage", "--follow takes no --until, --month or --call");
+    if (!args_given(a, "since")) /* A gap in old usage must not hide new calls. */
+        admin_put(c->doc, c->request, "partial", yyjson_mut_true(c->doc));
+    if (!c->format)
+        c->format = c->json ? ADMIN_NDJSON : ADMIN_PLAIN;
+    c->printed = true;
+    return CTL_OK;
+}
+
 static int read_page(struct ctl *c, uint64_t after, yyjson_mut_val **page, void *ctx)
 {
     const struct admin_task *list = ctx;
@@ -210,6 +228,10 @@ static int begin_export(struct ctl *c, struct admin_task *t)
 
 static int print_output(struct ctl *c, struct base_buf *bytes)
 {
+    if (c->format == ADMIN_PLAIN && terminal_is_used(c)) {
+        terminal_print_document(c, bytes);
+        return CTL_OK;
+    }
     const size_t n = base_buf_len(bytes);
     const bool ok =
         n == 0 || (fwrite(base_buf_at(bytes), n, 1, stdout) == 1 && fflush(stdout) == 0);
@@ -278,7 +300,7 @@ static int run_by_edge(struct ctl *c, const struct verb *verb)
     return rv;
 }
 
-/* Each run of holdfast-run leaves a deleted budget. A terminal does not show those. */
+/* Each run of holdfast-run leaves a deleted budget. Even $HOLDFAST_PLAIN does not show those. */
 static void hide_ended_runs(yyjson_mut_val *budgets)
 {
     yyjson_mut_arr_iter at = yyjson_mut_arr_iter_with(budgets);
@@ -311,6 +333,8 @@ static int run(void *ctx, const struct args *a)
                     stderr);
     if (rv == CTL_OK && op->query == PROTO_QUERY_facts)
         rv = read_follow(c, a);
+    if (rv == CTL_OK && op->query == PROTO_QUERY_calls)
+        rv = read_follow_calls(c, a);
     if (rv == CTL_OK)
         rv = read_org(c, a, op, &command.head.org);
     if (rv == CTL_OK)
@@ -318,10 +342,18 @@ static int run(void *ctx, const struct args *a)
     if (rv != CTL_OK)
         return rv;
     const uint64_t mark = ctl_delivery_mark(c, &command.head);
+    const struct proto_uuid org = command.head.org;
+    yyjson_mut_val *before = terminal_is_used(c) ? change_read(c, &org) : NULL;
     rv = c->url ? run_by_edge(c, verb) : run_here(c, verb, &command);
     if (rv == CTL_OK)
         ctl_delivery_tell(c, &command.head, mark);
-    if (op->query == PROTO_QUERY_budgets && !c->json && isatty(STDOUT_FILENO))
+    if (rv != CTL_OK || c->json || !isatty(STDOUT_FILENO))
+        return rv;
+    if (terminal_is_used(c) && op->command)
+        change_describe(c, op, &org, before);
+    else if (terminal_is_used(c))
+        terminal_adapt(c, op);
+    else if (op->query == PROTO_QUERY_budgets && !args_given(a, "all"))
         hide_ended_runs(yyjson_mut_obj_get(c->out, "budgets"));
     return rv;
 }
@@ -382,6 +414,11 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
                 (struct args_option){admin_format_name(formats[i].format), .help = formats[i].help};
     if (op->query == PROTO_QUERY_facts)
         *o++ = (struct args_option){"follow", .help = "go on, and print new rows every second"};
+    if (op->query == PROTO_QUERY_calls)
+        *o++ = (struct args_option){
+            "follow", .help = "print the last 10 calls (or --limit, --since), then each new one"};
+    if (list_has_ended_rows(op))
+        *o++ = (struct args_option){"all", .help = "on a terminal, also deleted and revoked rows"};
     for (const struct admin_field *f = op->fields; f && f->name; f++, n++) {
         CHECK(n < ADMIN_FIELDS_MAX);
         name_option(f->name, v->names[n]);

@@ -5,6 +5,7 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/admin/paper.h"
+#include "tools/ctl/terminal/answer.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -65,6 +66,10 @@ void ctl_print_table(yyjson_mut_val *rows, const char *const *columns)
     int width[COLUMNS_MAX];
     unsigned n = 0;
     char cell[CELL_MAX];
+    if (terminal_is_at(STDOUT_FILENO)) {
+        terminal_print_table(rows, columns);
+        return;
+    }
     for (; n < COLUMNS_MAX && columns[n]; n++) {
         width[n] = paper_width(columns[n]);
         JSON_EACH (row, rows) {

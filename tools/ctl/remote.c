@@ -9,6 +9,7 @@
 #include "tools/ctl/libcurl.h"
 #include "tools/ctl/own_edge.h"
 #include "tools/ctl/session_file.h"
+#include "tools/ctl/terminal/answer.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -27,6 +28,7 @@ struct remote {
     struct curl_slist connect_to;
     struct base_buf text;    /* of the answer */
     bool exports;            /* the edge writes the lines, and they are printed as they come */
+    bool fits_document;      /* they are kept in `text` instead, and fitted to the terminal */
     yyjson_mut_val *filters; /* of --follow */
     char *cookie;            /* gets the answer's session; NULL: the request has a credential */
     bool by_session;         /* that credential is the stored session */
@@ -113,7 +115,7 @@ static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
     struct remote *r = arg;
     long status = 0;
     libcurl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
-    if (r->exports && status == 200)
+    if (r->exports && !r->fits_document && status == 200)
         return fwrite(p, one, n, stdout);
     return base_buf_add(&r->text, p, n) == 0 ? n : 0;
 }
@@ -296,7 +298,7 @@ static int open_remote(struct remote *r, const char *path)
         return ctl_fail(r->c, CTL_USAGE, "config", "--url needs libcurl: %s", missing);
     r->curl = libcurl.easy_init();
     r->url = libcurl.url();
-    r->text.limit = ANSWER_MAX;
+    r->text.limit = r->fits_document ? UINT32_MAX : ANSWER_MAX;
     return prepare(r, path);
 }
 
@@ -357,7 +359,7 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
                const struct proto_query *query)
 {
     const int64_t limit = op->rows && query ? args_number(a, "limit") : 0;
-    if (limit > 0 && c->format)
+    if (limit > 0 && c->format && !c->follow)
         return ctl_fail(c, CTL_USAGE, "usage", "with --url, CSV and NDJSON take no --limit");
     struct remote r = {.c = c};
     yyjson_mut_val *parameters = op->command ? yyjson_mut_obj(c->doc) : object;
@@ -368,6 +370,7 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     else if (org && org[0]) /* the token of another org is refused */
         out_text(c, parameters, "org", org);
     r.exports = (c->format && !c->follow) || op->author;
+    r.fits_document = op->author && c->format == ADMIN_PLAIN && terminal_is_used(c);
     if (r.exports)
         out_text(c, parameters, "format", admin_format_name(c->format));
     int rv = open_remote(&r, path);
@@ -379,6 +382,8 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
         rv = list(&r, op->rows, parameters, limit);
     else if (rv == CTL_OK)
         rv = perform(&r, parameters, "unavailable", &c->out);
+    if (rv == CTL_OK && r.fits_document)
+        terminal_print_document(c, &r.text);
     c->printed |= rv == CTL_OK && op->author;
     if (rv == CTL_OK && admin_is_report(op))
         ctl_report_for_people(c, op);

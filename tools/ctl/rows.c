@@ -7,7 +7,7 @@
 #include "proto/admin/columns.h"
 #include "proto/base/check.h"
 #include "tools/ctl/child_tree.h"
-#include "tools/ctl/terminal/detect.h"
+#include "tools/ctl/terminal/answer.h"
 
 #include <unistd.h>
 
@@ -86,7 +86,7 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
             columns[n++] = f->name;
         CHECK(n <= ADMIN_FIELDS_MAX);
     }
-    if (on_terminal && !c->json && any_has_value(rows, "tries")) {
+    if (on_terminal && !c->json && !terminal_is_used(c) && any_has_value(rows, "tries")) {
         show_causes(rows);
         columns[n++] = "provider";
     }

@@ -3,6 +3,7 @@
 
 Runs a program on a terminal. DIALOGUE is JSON: pairs of a text to wait for, and the keys to press
 then. Prints as JSON what the terminal has shown, the exit status, and whether echo is on at the end.
+Keys are pressed at a prompt, and Ctrl-C at any time. $WINDOW_COLUMNS is the window's width.
 """
 
 import json
@@ -14,6 +15,7 @@ import termios
 dialogue = json.loads(sys.argv[1])
 pid, terminal = pty.fork()
 if pid == 0:
+    termios.tcsetwinsize(1, (24, int(os.environ.get("WINDOW_COLUMNS", "80"))))
     os.execv(sys.argv[2], sys.argv[2:])
 
 shown, seen = b"", 0
@@ -25,7 +27,8 @@ while True:
     if not piece:
         break
     shown += piece
-    if dialogue and dialogue[0][0].encode() in shown[seen:] and shown.endswith(b"]: "):
+    is_due = dialogue and dialogue[0][0].encode() in shown[seen:]
+    if is_due and (shown.endswith(b"]: ") or dialogue[0][1] == "\x03"):
         os.write(terminal, dialogue.pop(0)[1].encode())
         seen = len(shown)
 

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs Holdfast's programs on a pseudo-terminal.
+import { program } from './place.mjs';
+import { run } from './process.mjs';
+
+/** Returns {shown, status}. terminal.py explains `dialogue`. */
+export async function onTerminal(name, args, { columns = 80, dialogue = [], env, cwd } = {}) {
+    const words = [`${import.meta.dirname}/terminal.py`, JSON.stringify(dialogue), program(name), ...args];
+    return (await run('python3', words, { cwd, env: { LC_ALL: 'C.UTF-8', HOLDFAST_PLAIN: '', ...env, WINDOW_COLUMNS: String(columns) } })).json;
+}
+
+/** Returns the columns that a line takes. Of the wide characters it knows only the Chinese ones. */
+export const widthOf = (line) => [...line.replace(/\p{M}/gu, '').replace(/\p{Script=Han}/gu, '..')].length;

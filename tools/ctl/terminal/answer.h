@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Prints a command's answer on a terminal: first its warnings, then the sentence about a change with
+ * any secret or link, then the other fields, and then the table. print.c serves pipes and --json.
+ */
+#ifndef HOLDFAST_TOOLS_CTL_TERMINAL_ANSWER_H
+#define HOLDFAST_TOOLS_CTL_TERMINAL_ANSWER_H
+
+#include "tools/ctl/ctl.h"
+#include "tools/ctl/terminal/detect.h"
+
+static inline bool terminal_is_used(const struct ctl *c)
+{
+    return !c->json && terminal_is_at(STDOUT_FILENO);
+}
+
+/* Adapts the answer of an admin operation that has succeeded and changes nothing. */
+void terminal_adapt(struct ctl *c, const struct admin_operation *op);
+/* Prints c->out. `path` is the command, as "holdfastctl price set". */
+void terminal_print(struct ctl *c, const char *path);
+/* Prints one of several tables, with exact amounts. `columns` ends with NULL. */
+void terminal_print_table(yyjson_mut_val *rows, const char *const *columns);
+/* Prints the text of a document, such as a statement. */
+void terminal_print_document(struct ctl *c, struct base_buf *text);
+/* Escapes c->error for a terminal. If the command has failed for lack of a setup, it says that. */
+void terminal_adapt_error(struct ctl *c);
+
+#endif
