@@ -21,7 +21,7 @@ static const struct view {
      "left resets=reset held forecast", cells_of_budget},
     {"calls facts", NULL, "id time status who model spent",
      "in=input_tokens out=output_tokens ms=took_ms customer provider", cells_of_call},
-    {"channels", NULL, "id=channel name=label kind to state", "confirmed failure", NULL},
+    {"channels", NULL, "id=channel name=label kind to state confirmed", "failure", NULL},
     {"children", NULL, "id=child name=label state budget spent left",
      "key=key_label expires calls refused held set_aside session", NULL},
     {"invites", NULL, "id=invite email role state mail",

@@ -13,6 +13,8 @@ static const char sentences[] =
     "reason remark source text why";
 /* These sentences are clear without their column's title. */
 static const char untitled[] = "advice change detail notice remark text why";
+/* These switches get a column only if one row has them. */
+static const char rare_switches[] = "blocked deleted other paused removed revoked stopped stuck";
 static const char never_shortened[] = "action address base_url file hash hold intent limit public "
                                       "state time uuid";
 
@@ -43,9 +45,10 @@ static void measure(struct table_column *c, const struct screen *s, yyjson_mut_v
     const enum value_kind kind = value_kind(row, c->field);
     const int width = paper_width(screen_escape(s, value_cell(s, row, c->field)));
     const bool is_number = kind == VALUE_NUMBER || kind == VALUE_MONEY;
+    const bool zero_counts = !c->optional && !fields_have(rare_switches, c->field);
     if (width > c->widest)
         c->widest = width;
-    c->has_value |= value_is_set(row, c->field) || (is_number && !c->optional);
+    c->has_value |= value_is_set(row, c->field) || (width > 0 && zero_counts);
     c->has_numbers |= is_number;
     c->has_times |= kind == VALUE_UTC_TIME || kind == VALUE_LOCAL_TIME;
     c->has_utc |= kind == VALUE_UTC_TIME;
