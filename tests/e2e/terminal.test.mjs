@@ -40,7 +40,7 @@ async function screen(command, env = acme.local, { columns = 80, dialogue } = {}
 }
 
 const piped = async (command, env) => (await run(program('holdfastctl'), command.split(' '), { env: { ...acme.local, ...env } })).stdout;
-const call = async (key, customer = 'c') => (await post(cluster.edgeUrl(1), key, chat(MODEL), { headers: { 'x-holdfast-customer': customer } })).status;
+const call = async (key, customer = 'c') => (await post(cluster.edgeUrl(1), key, chat(MODEL, { metadata: { customer_id: customer } }))).status;
 const listed = (count, ...filter) => until('the calls to be listed', async () => (await acme.ctl('calls', ...filter)).calls.length === count);
 
 /** Each command must print its sentence, which only warnings may precede. */
@@ -88,14 +88,14 @@ test('changes_of_the_operator_have_sentences_and_warnings_come_first', async () 
         ['plan create --name pro --fee-ppm 5', /^Created plan pro/],
         ['token create --label terraform --role admin', /^Created token terraform \(#2\): role admin\n.*\nad-hf-\S+$/],
         ['channel put --kind webhook --to https://127.0.0.1:9/hook --label ops', /^Created channel ops .*only once:\nwhsec_\S+$/s],
-        ['price set other --input 1.875 --output 2', /^Version \d of the prices is active$/m],
+        ['price set other --input 1.875 --output 2', /^Version \d of the prices is active: 1 added, 0 changed, 0 dropped$/m],
     ]);
     assert.match(await screen('member invite --email bo@acme.example', acme.local, { columns: 40 }),
         /^! .*\nInvited bo@acme.example as member\nNot mailed. Send this link:\nhttp\S+wb-hf-[\w-]{43}\n$/s);
 });
 
 test('lists_show_small_costs_states_and_the_ids_that_commands_take', async () => {
-    const key = /sk-hf-\S+/.exec(await screen('key create --label laptop --member ann@acme.example', acme.local, { columns: 72 }))[0];
+    const key = /sk-hf-\S+/.exec(await screen('key create --label laptop --member ann@acme.example'))[0];
     assert.equal(await call(key), 200);
     assert.equal(await call((await acme.key('laptop')).api_key), 200);
     await acme.budget('customer', 'poor', '0.000001', '--label', 'tiny');

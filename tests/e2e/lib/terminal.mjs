@@ -3,10 +3,13 @@
 import { program } from './place.mjs';
 import { run } from './process.mjs';
 
+// `python3` may be a wrapper script, which takes much longer than the command under test.
+const python = (await run('python3', ['-c', 'import sys; print(sys.executable)'])).stdout.trim();
+
 /** Returns {shown, status}. terminal.py explains `dialogue`. */
 export async function onTerminal(name, args, { columns = 80, dialogue = [], env, cwd } = {}) {
-    const words = [`${import.meta.dirname}/terminal.py`, JSON.stringify(dialogue), program(name), ...args];
-    return (await run('python3', words, { cwd, env: { LC_ALL: 'C.UTF-8', HOLDFAST_PLAIN: '', ...env, WINDOW_COLUMNS: String(columns) } })).json;
+    const words = ['-S', `${import.meta.dirname}/terminal.py`, JSON.stringify(dialogue), program(name), ...args];
+    return (await run(python, words, { cwd, env: { LC_ALL: 'C.UTF-8', HOLDFAST_PLAIN: '', ...env, WINDOW_COLUMNS: String(columns) } })).json;
 }
 
 /** Returns the columns that a line takes. Of the wide characters it knows only the Chinese ones. */

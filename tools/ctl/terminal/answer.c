@@ -82,7 +82,7 @@ static void replace_receipt(struct ctl *c, const struct screen *s, const char *p
     if (wording == NULL || wording->sentence == NULL || !value_is_set(c->out, "chain"))
         return;
     out_text(c, c->out, "sentence", wording_fill(s, wording->sentence, "", c->out));
-    remove_fields(s, c->out, "index ordinal chain duplicate");
+    remove_fields(s, c->out, "index ordinal chain duplicate dry_run model");
 }
 
 /* A secret or a link has a line of its own, so that it is easy to copy. */
@@ -91,9 +91,10 @@ static void print_change(struct ctl *c, const struct screen *s)
     const char *secret = take_text(c, "secret");
     screen_wrap(s, "", take_text(c, "sentence"));
     screen_wrap(s, "", take_text(c, "link"));
-    if (secret[0] != '\0')
-        screen_wrap(s, "",
-                    screen_format(s, "Copy this secret now. It is shown only once:\n%s", secret));
+    if (secret[0] != '\0') {
+        screen_wrap(s, "", "Copy this secret now. It is shown only once:");
+        (void)puts(screen_escape(s, secret));
+    }
 }
 
 /* Returns the lines of a field, or "" if it is not for people. */
@@ -106,7 +107,7 @@ static const char *lines_of(const struct screen *s, yyjson_mut_val *object, cons
     if (strchr(admin_text(yyjson_mut_arr_get_first(v)).p, ' ') == NULL)
         return value_text(s, object, field);
     JSON_EACH (sentence, v)
-        lines = screen_join(s, lines, "\n", admin_text(sentence).p);
+        lines = screen_join(s, lines, "\n", value_with_times(s, admin_text(sentence).p));
     return lines;
 }
 

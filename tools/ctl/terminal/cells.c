@@ -68,6 +68,16 @@ void cells_of_limit(const struct screen *s, yyjson_mut_val *row)
             yyjson_mut_obj_remove_key(row, field);
 }
 
+void cells_of_guardrail(const struct screen *s, yyjson_mut_val *row)
+{
+    const char *detectors = "pii secrets injection words patterns moderation attachments";
+    const char *checks = "";
+    for (const char *field; (field = fields_next(s, &detectors)) != NULL;)
+        if (!is(row, field, "off"))
+            checks = screen_join(s, checks, ", ", screen_join(s, field, " ", value_text(s, row, field)));
+    put(s, row, "checks", checks);
+}
+
 void cells_of_alert(const struct screen *s, yyjson_mut_val *row)
 {
     cells_of_rule(s, row);
@@ -110,8 +120,8 @@ static void show_fullest(const struct screen *s, yyjson_mut_val *row)
     const char *fullest = first_of(s, row, "fullest_email fullest_member fullest_name");
     put(s, row, "spent", "");
     put(s, row, "left", "");
-    remark_on(s, row, admin_is_true(row, "refusing_more") ? "refuses at least" : "refuses",
-              "refusing_count");
+    if (yyjson_mut_get_uint(yyjson_mut_obj_get(row, "refusing_count")) > 1)
+        remark(s, row, screen_format(s, "%s%s are refused", admin_is_true(row, "refusing_more") ? "at least " : "", value_text(s, row, "refusing_count")));
     if (fullest[0] != '\0')
         remark(s, row,
                screen_format(s, "fullest: %s, %s of %s", fullest,
@@ -228,15 +238,6 @@ static const char *next_word(const struct screen *s, struct proto_str *rest)
     return admin_copy(s->doc, word).p;
 }
 
-static const char *with_readable_time(const struct screen *s, const char *word)
-{
-    struct proto_str value = proto_str_of(word);
-    const char *name = admin_copy(s->doc, proto_str_take(&value, '=')).p;
-    yyjson_mut_val *pair = yyjson_mut_obj(s->doc);
-    admin_put_text(s->doc, pair, name, value);
-    return screen_join(s, name, "=", value_cell(s, pair, name));
-}
-
 /* Returns the words of `text` that `other` lacks. */
 static const char *own_words(const struct screen *s, struct proto_str text, struct proto_str other)
 {
@@ -244,7 +245,7 @@ static const char *own_words(const struct screen *s, struct proto_str text, stru
     while (text.n > 0) {
         const char *word = next_word(s, &text);
         if (strstr(padded, screen_format(s, " %s ", word)) == NULL)
-            own = screen_join(s, own, " ", with_readable_time(s, word));
+            own = screen_join(s, own, " ", value_with_times(s, word));
     }
     return own;
 }
@@ -254,13 +255,11 @@ void cells_of_audit(const struct screen *s, yyjson_mut_val *row)
     struct proto_str before = admin_text_of(row, "before"), after = admin_text_of(row, "after");
     const char *from = own_words(s, before, after), *to = own_words(s, after, before);
     put(s, row, "who", first_of(s, row, "who role"));
-    if (before.n == 0 || after.n == 0) {
-        put(s, row, "change", screen_join(s, from, "", to));
+    if (before.n == 0 || after.n == 0 || proto_str_eq(before, after)) {
+        put(s, row, "change", value_with_times(s, first_of(s, row, "after before")));
         return;
     }
-    const char *change = "unchanged";
-    if (from[0] != '\0' || to[0] != '\0')
-        change = screen_arrow(s, from[0] != '\0' ? from : "-", to[0] != '\0' ? to : "-");
+    const char *change = screen_arrow(s, from[0] != '\0' ? from : "-", to[0] != '\0' ? to : "-");
     const char *record = next_word(s, &before);
     if (strcmp(record, next_word(s, &after)) == 0)
         change = screen_join(s, record, ": ", change);

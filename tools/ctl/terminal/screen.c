@@ -176,15 +176,26 @@ static size_t word_size(const char *text)
     return (size_t)(at - text);
 }
 
+/* A word that is wider than `room` is broken, unless it is a command, link, path or credential. */
+static const char *first_word(const struct screen *s, const char *text, int room)
+{
+    const char *word = screen_format(s, "%.*s", (int)word_size(text), text);
+    const char *end = screen_skip(word, room);
+    if (end == word || strpbrk(word, " /") != NULL || strstr(word, "-hf-") != NULL)
+        return word;
+    return screen_format(s, "%.*s", (int)(end - word), word);
+}
+
 static void wrap_line(const struct screen *s, int indent, const char *text)
 {
     int column = indent;
+    indent += (int)strspn(text, " ");
     for (;;) {
         int spaces = (int)strspn(text, " ");
         text += spaces;
         if (*text == '\0')
             break;
-        const char *word = screen_format(s, "%.*s", (int)word_size(text), text);
+        const char *word = first_word(s, text, s->width - indent);
         const int width = paper_width(word);
         if (column > indent && column + spaces + width > s->width) {
             (void)fputc('\n', s->out);

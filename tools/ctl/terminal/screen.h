@@ -38,7 +38,7 @@ const char *screen_skip(const char *text, int width);
 /* Shortens an escaped text in the middle, because similar names often differ at their ends. */
 const char *screen_shorten(const struct screen *s, const char *text, int width);
 /* Prints `prefix` and the text, which it escapes and wraps. Further lines are indented like the
- * first. It never breaks a word or a holdfastctl command, so those can be copied. */
+ * first. It never breaks a link or a holdfastctl command, so those can be copied. */
 void screen_wrap(const struct screen *s, const char *prefix, const char *text);
 
 #endif

@@ -9,7 +9,7 @@
 enum { GAP = 2, NAME_WIDTH_MIN = 12 };
 
 static const char sentences[] =
-    "advice causes change detail error failure mail_failure note notice "
+    "advice causes change checks detail error failure mail_failure note notice "
     "reason remark source text why";
 /* These sentences are clear without their column's title. */
 static const char untitled[] = "advice change detail notice remark text why";

@@ -122,6 +122,23 @@ static const char *time_text(const struct screen *s, const char *rfc3339)
     return screen_format(s, "%s", text);
 }
 
+const char *value_with_times(const struct screen *s, const char *sentence)
+{
+    const char *done = "", *rest = sentence;
+    for (const char *at = sentence; *at != '\0'; at++) {
+        struct tm unused;
+        const int n = (int)strspn(at, "0123456789-:.T");
+        if (at < rest || at[n] != 'Z')
+            continue;
+        const char *word = screen_format(s, "%.*sZ", n, at);
+        if (read_time(word, &unused)) {
+            done = screen_format(s, "%s%.*s%s UTC", done, (int)(at - rest), rest, time_text(s, word));
+            rest = at + strlen(word);
+        }
+    }
+    return screen_join(s, done, "", rest);
+}
+
 /* ---- any field ---- */
 
 enum value_kind value_kind(yyjson_mut_val *row, const char *field)

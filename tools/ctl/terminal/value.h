@@ -28,5 +28,7 @@ const char *value_cell(const struct screen *s, yyjson_mut_val *row, const char *
 const char *value_text(const struct screen *s, yyjson_mut_val *row, const char *field);
 /* The same, with a word such as "none" or "never" for an empty field. */
 const char *value_phrase(const struct screen *s, yyjson_mut_val *row, const char *field);
+/* Makes the UTC times in a sentence readable. */
+const char *value_with_times(const struct screen *s, const char *sentence);
 
 #endif

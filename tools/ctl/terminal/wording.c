@@ -4,6 +4,7 @@
 #include "proto/str.h"
 
 #define BALANCES "balance drawn debt"
+#define PRICES "Version {version} of the prices is active: {added} added, {changed} changed, {dropped} dropped"
 
 static const struct wording wordings[] = {
     {"account end", NULL, "Signed out elsewhere", NULL},
@@ -58,10 +59,10 @@ static const struct wording wordings[] = {
     {"plan cancel", "billing show", "Cancelled the plan", "plan fee_ppm"},
     {"plan create", "plan all", NULL, NULL},
     {"plan retire", NULL, "Retired plan {name}", NULL},
-    {"price import", NULL, "Version {version} of the prices is active", NULL},
-    {"price rollback", NULL, "Version {version} of the prices is active", NULL},
-    {"price set", NULL, "Version {version} of the prices is active", NULL},
-    {"price update", NULL, "Version {version} of the prices is active", NULL},
+    {"price import", NULL, PRICES, NULL},
+    {"price rollback", NULL, PRICES, NULL},
+    {"price set", NULL, PRICES, NULL},
+    {"price update", NULL, PRICES, NULL},
     {"prompt delete", "prompt list", "Deleted {}", NULL},
     {"prompt put", "prompt list", NULL, NULL},
     {"rebate", "org show", "Gave a rebate to {}", BALANCES},
