@@ -55,7 +55,8 @@ static void explain_no_access(const struct run *r, enum run_access access)
         warnx("$HOLDFAST_TOKEN needs the dashboard's address in $HOLDFAST_ADMIN_URL");
     else if (r->parent_key[0] == '\0' && run_variable("HOLDFAST_URL") == NULL &&
              terminal_is_at(STDERR_FILENO))
-        warnx(TERMINAL_NOT_SET_UP "\nFor another installation, set $HOLDFAST_URL and $HOLDFAST_API_KEY.");
+        warnx(TERMINAL_NOT_SET_UP
+              "\nFor another installation, set $HOLDFAST_URL and $HOLDFAST_API_KEY.");
     else if (option != NULL)
         warnx("--%s needs an admin's rights: set $HOLDFAST_ADMIN_URL and $HOLDFAST_TOKEN", option);
     else

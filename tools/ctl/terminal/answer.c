@@ -75,11 +75,13 @@ static void print_warnings(const struct screen *s, const char *lines)
         screen_wrap(s, "! ", admin_copy(s->doc, proto_str_take(&rest, '\n')).p);
 }
 
-/* A command that is no admin operation has changed something if its answer has a receipt. */
+/* A command that is no admin operation has changed something if its answer has a receipt.
+ * `hold release` sends many commands, and counts them instead. */
 static void replace_receipt(struct ctl *c, const struct screen *s, const char *path)
 {
     const struct wording *wording = wording_of(path);
-    if (wording == NULL || wording->sentence == NULL || !value_is_set(c->out, "chain"))
+    const bool is_done = value_is_set(c->out, "chain") || value_is_set(c->out, "holds");
+    if (wording == NULL || wording->sentence == NULL || !is_done)
         return;
     out_text(c, c->out, "sentence", wording_fill(s, wording->sentence, "", c->out));
     remove_fields(s, c->out, "index ordinal chain duplicate dry_run model");

@@ -74,7 +74,8 @@ void cells_of_guardrail(const struct screen *s, yyjson_mut_val *row)
     const char *checks = "";
     for (const char *field; (field = fields_next(s, &detectors)) != NULL;)
         if (!is(row, field, "off"))
-            checks = screen_join(s, checks, ", ", screen_join(s, field, " ", value_text(s, row, field)));
+            checks =
+                screen_join(s, checks, ", ", screen_join(s, field, " ", value_text(s, row, field)));
     put(s, row, "checks", checks);
 }
 
@@ -121,7 +122,10 @@ static void show_fullest(const struct screen *s, yyjson_mut_val *row)
     put(s, row, "spent", "");
     put(s, row, "left", "");
     if (yyjson_mut_get_uint(yyjson_mut_obj_get(row, "refusing_count")) > 1)
-        remark(s, row, screen_format(s, "%s%s are refused", admin_is_true(row, "refusing_more") ? "at least " : "", value_text(s, row, "refusing_count")));
+        remark(s, row,
+               screen_format(s, "%s%s are refused",
+                             admin_is_true(row, "refusing_more") ? "at least " : "",
+                             value_text(s, row, "refusing_count")));
     if (fullest[0] != '\0')
         remark(s, row,
                screen_format(s, "fullest: %s, %s of %s", fullest,

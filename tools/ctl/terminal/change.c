@@ -7,7 +7,7 @@
 #include "tools/ctl/terminal/wording.h"
 
 enum {
-    READ_TIMEOUT_MS = 3000, /* An unavailable ledger must not double the command's timeout. */
+    READ_TIMEOUT_MS = 5000, /* An unavailable ledger must not double the command's timeout. */
     LONG_TEXT_WIDTH = 48,   /* Prompts and word lists are shortened to this. */
 };
 

@@ -132,7 +132,8 @@ const char *value_with_times(const struct screen *s, const char *sentence)
             continue;
         const char *word = screen_format(s, "%.*sZ", n, at);
         if (read_time(word, &unused)) {
-            done = screen_format(s, "%s%.*s%s UTC", done, (int)(at - rest), rest, time_text(s, word));
+            done =
+                screen_format(s, "%s%.*s%s UTC", done, (int)(at - rest), rest, time_text(s, word));
             rest = at + strlen(word);
         }
     }

@@ -4,7 +4,9 @@
 #include "proto/str.h"
 
 #define BALANCES "balance drawn debt"
-#define PRICES "Version {version} of the prices is active: {added} added, {changed} changed, {dropped} dropped"
+#define PRICES                                                                                     \
+    "Version {version} of the prices is active: {added} added, {changed} changed, {dropped} "      \
+    "dropped"
 
 static const struct wording wordings[] = {
     {"account end", NULL, "Signed out elsewhere", NULL},
@@ -36,6 +38,7 @@ static const struct wording wordings[] = {
     {"guardrail unbind", "guardrail bindings", "Took the guardrail off {}", NULL},
     {"heads close", NULL, "Closed head {head}", NULL},
     {"hold end", NULL, "Ended the hold: charged {charged}, released {released}", NULL},
+    {"hold release", NULL, "Released {released} from {holds} of the key's holds", NULL},
     {"invite revoke", "invite list", "Revoked {}", NULL},
     {"key create", "key list", NULL, NULL},
     {"key revoke", "key list", "Revoked {}", NULL},
