@@ -72,6 +72,15 @@ static yyjson_mut_val *parameters_for(struct ctl *c, const struct admin_operatio
     return parameters;
 }
 
+/* Gives an org's settings the form of their options. The offset follows from the time zone. */
+static void adapt_org(struct ctl *c, yyjson_mut_val *org)
+{
+    out_uint(c, org, "unconfirmed_hours",
+             yyjson_mut_get_uint(yyjson_mut_obj_get(org, "unconfirmed_s")) / 3600);
+    if (yyjson_mut_obj_get(c->request, "utc_offset") == NULL)
+        yyjson_mut_obj_remove_key(org, "utc_offset");
+}
+
 yyjson_mut_val *change_read(struct ctl *c, const struct proto_uuid *org)
 {
     const struct wording *wording = wording_of(c->args->path);
@@ -89,6 +98,8 @@ yyjson_mut_val *change_read(struct ctl *c, const struct proto_uuid *org)
         rv = ctl_remote(c, c->args, path, op, parameters_for(c, op), NULL);
     else
         rv = read_from_ledger(c, op, org, parameters_for(c, op));
+    if (op->query == PROTO_QUERY_orgs)
+        adapt_org(c, c->out);
     yyjson_mut_val *found = op->rows != NULL ? yyjson_mut_obj_get(c->out, op->rows) : c->out;
     c->out = answer;
     c->timeout_ms = timeout_ms;

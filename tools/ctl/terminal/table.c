@@ -202,6 +202,8 @@ const char *table_legend(const struct table *t, const struct screen *s)
     for (const struct table_column *c = t->columns; c < t->columns + t->n; c++) {
         if (c->place == TABLE_IN_ROW && c->has_utc)
             zone = "Times are in UTC.";
+        else if (c->place == TABLE_IN_ROW && c->has_times)
+            zone = "Times are in the organisation's time zone.";
         if (c->place == TABLE_LEFT_OUT || (c->place == TABLE_IN_ROW && c->width < c->widest))
             more = "A wider window, or --json, shows more.";
     }
