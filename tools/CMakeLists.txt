@@ -6,6 +6,7 @@ add_subdirectory(bench)
 add_subdirectory(ctl)
 add_subdirectory(run)
 add_subdirectory(replay)
+add_subdirectory(demo)
 
 # The programs of the earlier releases, in build/old. Not part of `all`: they need the git history.
 add_custom_target(old-programs

@@ -44,6 +44,7 @@ ENTRYPOINT ["holdfastctl", "setup", "--yes", "--run", "--container", "--dir", "/
 FROM image AS demo
 COPY --chown=7400:7400 tools/quickstart /demo/tools/
 COPY --chown=7400:7400 tools/demo /demo/tools/demo/
+COPY --from=package /src/build/package/bin/holdfast-demo-clock.so /usr/bin/
 WORKDIR /demo
 ENV HOLDFAST_DEMO_PREFIX=/usr
 STOPSIGNAL SIGKILL
