@@ -92,8 +92,8 @@ static void change_members(struct node *n)
     if (step != MEMBERS_CHANGE)
         return;
     int rv = pump_change(n->pump, n->view.now, member, k, &index);
-    base_log(BASE_LOG_WARN, "the members of the cluster change", BASE_I("members", k),
-             BASE_I("result", rv), NULL);
+    base_log(rv == 0 ? BASE_LOG_INFO : BASE_LOG_WARN, "the members of the cluster change",
+             BASE_I("members", k), BASE_I("result", rv), NULL);
     node_pump_result(n, rv == -EBUSY || rv == PUMP_NOT_LEADER ? 0 : rv);
 }
 

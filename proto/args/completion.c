@@ -5,6 +5,9 @@
  *   "holdfastctl org"                   its commands and options
  *   "holdfastctl org set --over-budget" the values of that option
  * Names and values in the tables have no character that a shell would read, except "|".
+ *
+ * If the program has the command `completion`, the scripts also offer what `completion names`
+ * prints. Other users have chosen those names, so a script must never expand them.
  */
 #include "proto/args/forms.h"
 
@@ -31,6 +34,14 @@ static void put_choices(const char *value)
 static bool names_file(const char *value)
 {
     return value && (strstr(value, "FILE") || strstr(value, "DIR") || strstr(value, "PATH"));
+}
+
+static bool offers_names(const struct args_program *program)
+{
+    for (const struct args_command *const *at = program->command.commands; at && *at; at++)
+        if (strcmp((*at)->name, "completion") == 0)
+            return true;
+    return false;
 }
 
 typedef void put_command(const struct args_program *program, const struct args_command *c,
@@ -109,21 +120,43 @@ static void put_next(const struct args_program *program)
                  name, name, name, name, name);
 }
 
+/* COMP_WORDS is also split inside addresses and URLs, so this reads the line itself. bash replaces
+ * only $2, the last piece of the typed word. xargs removes quotes, and expands nothing. */
+static void put_bash_names(const char *name)
+{
+    (void)printf(
+        "    local name last_word='^(.*[^\\])[ =](.*)$' line=${COMP_LINE:0:COMP_POINT}\n"
+        "    COMPREPLY=()\n"
+        "    if [[ $current != -* && $line =~ $last_word && ${BASH_REMATCH[2]} == *\"$2\" ]]; "
+        "then\n"
+        "        local before=${BASH_REMATCH[1]} typed=${BASH_REMATCH[2]}\n"
+        "        while IFS= read -r name; do\n"
+        "            printf -v name %%q \"$name\"\n"
+        "            [[ $name != \"$typed\"* ]] || COMPREPLY+=(\"${name:${#typed}-${#2}}\")\n"
+        "        done < <(xargs %s completion names -- <<<\"$before\" 2>/dev/null)\n"
+        "    fi\n"
+        "    [[ ${#COMPREPLY[@]} -eq 0 ]] || return 0\n",
+        name);
+}
+
 /* bash hands "--name=value" over as three words. */
 static void put_bash(const struct args_program *program)
 {
     const char *name = program->command.name;
     put_next(program);
     (void)printf("_%s() {\n"
-                 "    local current=${COMP_WORDS[COMP_CWORD]} n=$((COMP_CWORD - 1)) words files\n"
-                 "    [[ $current != = ]] || current=\n"
+                 "    local current=${COMP_WORDS[COMP_CWORD]} n=$((COMP_CWORD - 1)) words files\n",
+                 name);
+    if (offers_names(program))
+        put_bash_names(name);
+    (void)printf("    [[ $current != = ]] || current=\n"
                  "    [[ ${COMP_WORDS[n]} != = ]] || n=$((n - 1))\n"
                  "    _%s_next \"$current\" \"${COMP_WORDS[@]:1:n}\"\n"
                  "    mapfile -t COMPREPLY < <(compgen -W \"$words\" -- \"$current\")\n"
                  "    [[ -z $files ]] || compopt -o default 2>/dev/null\n"
                  "}\n"
                  "complete -F _%s %s\n",
-                 name, name, name, name);
+                 name, name, name);
 }
 
 /* In zsh, `words` is the command line. */
@@ -139,9 +172,13 @@ static void put_zsh(const struct args_program *program)
                  "}\n"
                  "local files found before=(\"${(@)words[2,CURRENT-1]}\")\n"
                  "compset -P 1 '--*=' && before+=(\"${IPREFIX%%=}\")\n"
-                 "_%s_find \"$PREFIX\" \"${before[@]}\"\n"
-                 "compadd -a found || { [[ -n $files ]] && _files }\n",
+                 "_%s_find \"$PREFIX\" \"${before[@]}\"\n",
                  name, name, name);
+    if (offers_names(program))
+        (void)printf("local ask=(%s completion names -- %s \"${(@Q)before}\")\n"
+                     "[[ $PREFIX != -* ]] && compadd -- ${(f)\"$($ask 2>/dev/null)\"} && return\n",
+                     name, name);
+    (void)puts("compadd -a found || { [[ -n $files ]] && _files }");
 }
 
 /* ---- fish ---- */
@@ -163,15 +200,18 @@ static void put_fish_rule(const char *name, const char *path, const char *behind
     (void)printf("complete -c %s -n '__%s_at \"%s%s\"'", name, name, path + strlen(name), behind);
 }
 
-static void put_fish_options(const char *name, const struct args_option *options, const char *path,
-                             const char *behind)
+static void put_fish_options(const struct args_program *program, const struct args_option *options,
+                             const char *path, const char *behind)
 {
+    const char *name = program->command.name;
     for (const struct args_option *o = options; o && o->name; o++) {
         put_fish_rule(name, path, behind);
         (void)printf(" -l %s", o->name);
         if (o->value) {
             (void)printf(" %s -a '", names_file(o->value) ? "-rF" : "-x");
             put_choices(o->value);
+            if (offers_names(program))
+                (void)printf(" (__%s_names --%s)", name, o->name);
             (void)putchar('\'');
         }
         put_fish_description(o->help);
@@ -187,8 +227,8 @@ static void put_fish_command(const struct args_program *program, const struct ar
         (void)printf(" -a %s", (*at)->name);
         put_fish_description((*at)->summary);
     }
-    put_fish_options(name, c->options, path, behind);
-    put_fish_options(name, c->run ? program->common : NULL, path, behind);
+    put_fish_options(program, c->options, path, behind);
+    put_fish_options(program, c->run ? program->common : NULL, path, behind);
     if (names_file(c->operand)) {
         put_fish_rule(name, path, behind);
         (void)puts(" -F");
@@ -207,6 +247,14 @@ static void put_fish(const struct args_program *program)
                  "complete -c %s -l help -s h -d 'show the help'\n"
                  "complete -c %s -l version -d 'show the version'\n",
                  name, name, name, name);
+    if (offers_names(program))
+        (void)printf("function __%s_names\n"
+                     "    set -l words (commandline -opc)\n"
+                     "    test \"$words[-1]\" = \"$argv\"; or set -a words $argv\n"
+                     "    %s completion names -- $words 2>/dev/null\n"
+                     "end\n"
+                     "complete -c %s -a '(__%s_names)'\n",
+                     name, name, name, name);
     walk(program, &program->command, name, put_fish_command);
 }
 

@@ -5,7 +5,7 @@ add_library(holdfast_ctl STATIC
     child_tree.c init_plan.c libcurl.c nodes.c notice.c operations.c output.c own_edge.c print.c
     price_built_in.c price_change.c price_diff.c price_download.c price_history.c price_ledger.c price_notes.c price_set.c
     price_provisional.c price_rebate.c price_update.c price_use.c price_versions.c surplus.c
-    cmd_login.c cmd_vault.c session_file.c remote.c resolve.c rows.c)
+    cmd_completion.c cmd_login.c cmd_vault.c session_file.c remote.c resolve.c rows.c)
 target_compile_definitions(holdfast_ctl PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast_ctl PUBLIC holdfast_admin holdfast_args holdfast_prices holdfast_certs holdfast_client holdfast_vault
                                           hf::yyjson ${CMAKE_DL_LIBS})

@@ -4,6 +4,7 @@
 #include "tools/ctl/ctl.h"
 
 #include "tools/ctl/apply/commands.h"
+#include "tools/ctl/cmd_completion.h"
 #include "tools/ctl/setup/expose.h"
 #include "tools/ctl/provider/provider.h"
 
@@ -37,7 +38,7 @@ static const struct args_command *const by_hand[] = {
     &cmd_setup,  &cmd_run,     &cmd_grow,      &cmd_add_edge, &cmd_init,   &cmd_certs,
     &cmd_status, &cmd_cluster, &cmd_price,     &cmd_web,      &cmd_uuid,   &cmd_vault,
     &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import,
-    &cmd_expose, &cmd_provider, &cmd_export, &cmd_apply,
+    &cmd_expose, &cmd_provider, &cmd_export, &cmd_apply, &cmd_completion,
     NULL};
 
 static const struct args_exit exits[] = {
@@ -63,7 +64,7 @@ static const struct args_elsewhere elsewhere[] = {
 
 /* The overview names every command, and fits a terminal of 24 lines and 80 columns. */
 static const char overview[] =
-    "usage: holdfastctl COMMAND [options]\n\n"
+    "usage: holdfastctl COMMAND [options]\n"
     "usual commands:\n"
     "  setup      Sets Holdfast up on this machine.\n"
     "  status     Shows whether the ledger's nodes are healthy.\n"
@@ -83,6 +84,7 @@ static const char overview[] =
     "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
     "  Selling:   billing, payment, topup, plan, customer\n"
     "  Machines:  run, expose, grow, add-edge, init, cluster, certs, vault, uuid\n"
+    "  Shell:     completion\n"
     "See 'holdfastctl COMMAND --help', or 'holdfastctl help all' for the full list.\n";
 
 const struct args_program *ctl_program(void)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/report.h"
 
+#include "proto/base/terminal.h"
 #include "proto/printed.h"
 
 #include <inttypes.h>
@@ -112,12 +113,29 @@ static void print_spend_table(const struct replay *r)
     }
 }
 
+/* Fits 80 columns. On credit, sum and balance stay 0, and only the spend says anything. */
+static void print_terminal_table(const struct replay *r)
+{
+    static const char format[] = "%-16s %15s %15s %15s %5s  %s\n";
+    (void)printf(format, "name", "spend", "sum", "balance", "drift", "status");
+    for (const struct replay_book *k = r->books.first; k; k = k->next) {
+        if (!shown(r, k))
+            continue;
+        const struct row w = row_of(k, moment_of(r));
+        (void)printf(format, k->name, proto_dollars(charges_of(r, k)->spend).text,
+                     proto_dollars(w.tally->sum).text, proto_dollars(w.balance).text,
+                     drift_text(&w).text, status_word(&w));
+    }
+}
+
 static void print_table(const struct replay *r)
 {
     if (r->o->has_at)
         (void)printf("balances as of %s\n", proto_timestamp(r->o->at_us).text);
     if (r->o->spend)
         print_spend_table(r);
+    else if (base_is_for_person(STDOUT_FILENO))
+        print_terminal_table(r);
     else
         print_balance_table(r);
     (void)putchar('\n');

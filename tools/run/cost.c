@@ -4,6 +4,7 @@
 #include "tools/run/run.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/terminal.h"
 #include "proto/printed.h"
 
 #include <err.h>
@@ -51,6 +52,8 @@ static void print_unused(const struct run *r)
 void run_cost_print(const struct run *r, const struct run_cost *cost, bool command_ran)
 {
     char counts[80] = "";
+    if (!command_ran && base_is_for_person(STDERR_FILENO))
+        return;
     if (cost->has_counts)
         (void)snprintf(counts, sizeof counts, "; calls: %" PRIu64 ", refused: %" PRIu64,
                        cost->calls, cost->refused);

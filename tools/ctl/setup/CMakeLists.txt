@@ -5,4 +5,4 @@ target_sources(holdfast_ctl PRIVATE
     answers.c ask.c child.c cmd_add_edge.c cmd_grow.c cmd_run.c cmd_setup.c contents.c disk.c
     edge_folder.c files.c handover.c ini.c join.c keeper.c owner.c place.c providers.c reach.c
     cmd_renew.c record.c recover.c renewal.c report.c stands.c unapplied.c units.c
-    add_provider.c document.c provider_files.c rights.c)
+    add_provider.c delayed_log.c document.c provider_files.c rights.c)

@@ -3,6 +3,7 @@
  * steps, and those that start programs. setup.h says how a setup survives being killed.
  */
 #include "proto/base/clock.h"
+#include "proto/base/terminal.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
 #include "tools/ctl/setup/units.h"
@@ -71,7 +72,11 @@ static int open_keeper(struct setup *s)
     const bool runs = args_given(s->a, "run");
     if (s->systemd || (!runs && keeper_is_taken(&s->place)))
         return CTL_OK;
-    return keeper_open(s->c, &s->keeper, &s->place, !runs);
+    const int rv = keeper_open(s->c, &s->keeper, &s->place, !runs);
+    const bool for_person = base_is_for_person(STDOUT_FILENO) && base_is_for_person(STDERR_FILENO);
+    if (rv == CTL_OK && runs && for_person && !s->c->json)
+        delayed_log_open(&s->keeper.delayed);
+    return rv;
 }
 
 /* Fails if a program has ended, or the time is up. */

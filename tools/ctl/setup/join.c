@@ -275,6 +275,9 @@ int setup_add_node(struct setup *s)
     yyjson_mut_val *status = NULL;
     int rv = ask_status(s, s->place.dir, &status);
     yyjson_mut_val *row = rv == CTL_OK ? member(status, own_id(s)) : NULL;
+    s->n_nodes = yyjson_mut_arr_size(yyjson_mut_obj_get(status, "members"));
+    if (!row)
+        s->n_nodes++;
     if (rv == CTL_OK && (!row || strcmp(setup_text(row, "role"), "joining") == 0))
         rv = SETUP_CALL(s, NULL, "cluster", "add", "--node", setup_text(s->record, "node"));
     if (rv == CTL_REFUSED && strcmp(s->c->code, proto_code_name(PROTO_CLUSTER_NOT_READY)) == 0) {

@@ -237,12 +237,18 @@ void keeper_start(struct keeper *k, enum keeper_part part)
         return;
     const struct disk_path program = disk_path(k->place->bin, parts[part].program);
     const struct disk_path conf = disk_path(k->place->dir, parts[part].conf);
-    const int err = k->captured > 0 ? k->captured : STDERR_FILENO;
+    int out = STDOUT_FILENO, err = STDERR_FILENO;
+    if (k->captured > 0)
+        out = err = k->captured;
+    else if (k->delayed.write_fd > 0)
+        out = err = k->delayed.write_fd;
+    else if (k->json)
+        out = err;
     struct sandbox sandbox;
     sandbox_init(&sandbox, k->place, parts[part].program, parts[part].conf);
     const struct child child = {.argv = (const char *[]){program.text, "--config", conf.text, NULL},
                                 .user = owner_of(k->place),
-                                .out = k->captured > 0 || k->json ? err : STDOUT_FILENO,
+                                .out = out,
                                 .err = err,
                                 .lock = k->lock,
                                 .keys = part == KEEPER_EDGE,
@@ -321,6 +327,7 @@ static bool is_one_of_several(const struct place *p)
 
 int keeper_keep(struct ctl *c, struct keeper *k)
 {
+    delayed_log_release(&k->delayed);
     while (!k->stop) {
         uint64_t wait_ms = IDLE_MS;
         enum keeper_part down = KEEPER_PARTS;
@@ -360,6 +367,7 @@ void keeper_close(struct keeper *k)
     k->stop = true;
     stop_child(k, KEEPER_EDGE);
     stop_child(k, KEEPER_NODE);
+    delayed_log_close(&k->delayed);
     if (k->captured > 0)
         (void)close(k->captured);
     if (k->lock > 0)

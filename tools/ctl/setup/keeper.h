@@ -12,6 +12,7 @@
 #define HOLDFAST_TOOLS_CTL_SETUP_KEEPER_H
 
 #include "tools/ctl/setup/child.h"
+#include "tools/ctl/setup/delayed_log.h"
 #include "tools/ctl/setup/place.h"
 
 enum keeper_part { KEEPER_NODE, KEEPER_EDGE, KEEPER_PARTS };
@@ -22,6 +23,7 @@ struct keeper {
     /* `captured` is the descriptor of the file that collects the children's output. If it is 0, the
      * children write to holdfastctl's own output. */
     int captured;
+    struct delayed_log delayed; /* If the caller opens it, keeper_keep() releases it. */
     bool json; /* If true, stdout is reserved for JSON, and the children write to stderr. */
     bool stop; /* This is true once a signal or keeper_close() has told the keeper to stop. */
     int64_t renewal_day; /* Certificates were last checked for renewal on this day. */

@@ -4,6 +4,8 @@
  */
 #include "tools/ctl/setup/setup.h"
 
+#include "proto/base/terminal.h"
+
 #include <stdarg.h>
 #include <stdlib.h>
 
@@ -219,6 +221,17 @@ static void say_block(const char *title, yyjson_mut_val *lines, const char *othe
         say("  %s\n", yyjson_mut_get_str(line));
 }
 
+/* An even number of nodes survives no more losses than one node fewer does. */
+static void say_cluster_size(size_t n)
+{
+    if (n == 2)
+        say("  Cluster       2 of 3 nodes: join the next machine. Two survive no loss.\n");
+    else if (n % 2 == 0)
+        say("  Cluster       %zu of %zu nodes: join the next machine.\n", n, n + 1);
+    else
+        say("  Cluster       %zu nodes; it survives the loss of %zu.\n", n, n / 2);
+}
+
 static void say_facts(const struct setup *s, yyjson_mut_val *out)
 {
     if (s->found == PLACE_INSTALLED && !setup_recovers(s) && !setup_has_added(s))
@@ -230,6 +243,8 @@ static void say_facts(const struct setup *s, yyjson_mut_val *out)
     if (s->found != PLACE_INSTALLED && setup_joins(s))
         say("  Node          %s has joined the cluster, and votes\n",
             setup_text(s->record, "node"));
+    if (s->n_nodes > 1 && base_is_for_person(STDOUT_FILENO))
+        say_cluster_size(s->n_nodes);
     if (setup_is_edge_only(s))
         say("  Edge          %s has joined the cluster, and accepts all its keys\n",
             setup_text(out, "edge"));

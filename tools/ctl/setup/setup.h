@@ -34,6 +34,7 @@ struct setup {
     struct keeper keeper;
     struct providers providers; /* The providers that this run writes. */
     bool added[PROVIDERS];      /* A second setup has added these. */
+    size_t n_nodes;             /* The size of the cluster, if this run has joined one. */
     /* The fields from here to `forwarded` are set only for a new installation. */
     struct init_plan plan;
     const char *provider_sections; /* The end of edge.conf. */

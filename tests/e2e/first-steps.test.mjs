@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a person sees in a terminal after installing: setup, completion, a mistyped run, replay and joins.
+import assert from 'node:assert/strict';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after } from 'node:test';
+import { type } from './lib/pages.mjs';
+import { program, root } from './lib/place.mjs';
+import { Program, run } from './lib/process.mjs';
+import { FREE_PORTS, Machine, childrenOf, startMock } from './lib/set-up.mjs';
+
+const mock = await startMock({ after });
+const first = new Machine({ after }, mock);
+await first.setup(...FREE_PORTS);
+await first.run();
+
+const onTerminal = async (words, { dialogue = [], env = {} } = {}) => (await run('python3',
+    [join(root, 'tests/e2e/lib/terminal.py'), JSON.stringify(dialogue), ...words],
+    { cwd: first.home, env: { ...first.env, HOLDFAST_CTL_CONF: first.dir, ...env } })).json;
+
+/** Starts `setup --run` on a terminal, and returns its lines once the welcome and the edge's log are there. */
+async function setUpAndRun(t, flags) {
+    let terminal;
+    t.after(async () => {
+        process.kill(childrenOf(terminal.pid).holdfastctl, 'SIGTERM');
+        assert.equal((await terminal.exited).code, 0);
+    });
+    const machine = new Machine(t, mock);
+    terminal = new Program('script', ['-qefc', `exec holdfastctl setup --yes --run --dir ${machine.dir} ${flags}`, '/dev/null'],
+        { cwd: first.home, env: { ...machine.env, SHELL: '/bin/sh' } });
+    await terminal.waitLine(/^Holdfast runs until/);
+    await terminal.waitLine(/prices_loaded/);
+    return terminal.lines.join('\n');
+}
+
+test('F67_setup_run_prints_the_welcome_before_the_log', async (t) => {
+    const [welcome, log] = (await setUpAndRun(t, FREE_PORTS.join(' '))).split('Holdfast runs until');
+    assert.doesNotMatch(welcome, /"level"|^ready /m);
+    assert.match(log, /^ready node=/m);
+});
+
+test('F67_bash_completes_names_and_never_expands_them', async () => {
+    const odd = 'odd $(touch expanded) "name"';
+    await first.ctl('team', 'create', '--name', 'data science');
+    await first.ctl('member', 'invite', '--email', 'lead@example.com', '--mail', 'no');
+    for (const label of [odd, 'old']) {
+        await first.ctl('key', 'create', '--label', label);
+    }
+    await first.ctl('key', 'revoke', '--key', 'old');
+    const cases = [
+        ['budget put --budget mo', 'monthly'],
+        ['budget put --budget=mo', '--budget=monthly'],
+        ['budget put --scope team --subject data\\ s', 'data science'],
+        ['budget put --window wee', 'weekly'],
+        ['key create --budget mo', 'mo'],
+        ['key revoke --key o', odd],
+        ['invite revoke --invite lead@ex', 'lead@example.com'],
+        ['usage --org ma', 'main'],
+        ["usage --org 'main' --team d", 'data science'],
+        ['usage --org other --team d', 'd'],
+        ['usage --config nowhere --team d', 'd'],
+    ];
+    // The function prints the completed word. The script gives a busy machine more time for the names.
+    writeFileSync(join(first.home, 'bashrc'), `PS1='[ready]: ' HISTFILE=
+        source <(holdfastctl completion bash | sed 's/completion names/& --timeout 20/')
+        holdfastctl() { echo "got <\${*: -1}>"; }`);
+    const lines = [...cases.map(([line]) => `holdfastctl ${line}\t\n`), 'exit\n'];
+    const { shown } = await onTerminal(['/bin/bash', '--rcfile', 'bashrc'],
+        { dialogue: lines.map((line) => ['[ready', line]), env: { TERM: 'dumb', INPUTRC: '/dev/null', COLUMNS: '200' } });
+    assert.deepEqual([...shown.matchAll(/got <(.*)>/g)].map(([, word]) => word), cases.map(([, word]) => word));
+    assert.equal(existsSync(join(first.home, 'expanded')), false);
+});
+
+test('F67_a_missing_program_gets_only_its_cause', async () => {
+    const words = [program('holdfast-run'), '--url', first.stands.url, '--budget', '1', '--', '/no/such/program'];
+    const { shown, status } = await onTerminal(words);
+    assert.deepEqual([shown, status], ['holdfast-run: /no/such/program: No such file or directory\n', 127]);
+    assert.match((await onTerminal(words, { env: { HOLDFAST_PLAIN: '1' } })).shown, / spent \$0\.00 /);
+});
+
+test('F67_the_table_of_replay_has_the_spend', async () => {
+    const cost = (await first.call()).headers.get('x-holdfast-request-cost');
+    await first.started.at(-1).end(); // The node writes a checkpoint when it stops.
+    const { shown } = await onTerminal([program('holdfast-replay'), '--data', first.file('data/node')]);
+    await first.run();
+    assert.match(shown, new RegExp(`name +spend +sum +balance +drift +status\nmain +${cost} +0.00 +0.00 +0 +ok$`, 'm'));
+});
+
+test('F67_a_join_tells_what_the_cluster_survives_and_is_no_warning', async (t) => {
+    await type([first], 'sudo holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3');
+    await type([first], 'sudo systemctl restart holdfast-ledger.service holdfast-edge.service');
+    assert.match(await setUpAndRun(t, '--join machine-2'), /2 of 3 nodes: join the next machine/);
+    const [line] = await first.started.at(-1).waitLine(/.*the members of the cluster change.*"result":0.*/);
+    assert.equal(JSON.parse(line).level, 'info');
+    assert.match(await setUpAndRun(t, '--join machine-3'), /3 nodes; it survives the loss of 1/);
+});
