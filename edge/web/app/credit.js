@@ -5,7 +5,7 @@ import { link } from './route.js';
 import { h } from './ui/dom.js';
 import { banner, figure } from './ui/parts.js';
 
-/** @import { Org } from '../answers.ts' */
+/** @import { Org, Row } from '../answers.ts' */
 
 /** @param {Org} org */
 const isUnlimited = (org) => org.credit_line === 'unlimited';
@@ -13,13 +13,36 @@ const isUnlimited = (org) => org.credit_line === 'unlimited';
 /** @param {Org} org */
 const leftNanos = (org) => org.balance_nanos + org.credit_left_nanos - org.debt_nanos;
 
+/** Whether the budget refuses any call of the organisation at its limit. @param {Row<'budget/list'>} budget */
+const capsAll = ({ scope, models, mode, limit, deleted }) => scope === 'org' && models.length === 0 && mode !== 'alert_only' && limit !== null && !deleted;
+
+/** The budget that ends all calls first, unless the money ends before it. @param {Org} org @param {Row<'budget/list'>[]} budgets */
+export const bindingBudget = (org, budgets) => budgets
+    .filter((budget) => capsAll(budget) && (isUnlimited(org) || budget.left_nanos <= leftNanos(org)))
+    .sort((a, b) => a.left_nanos - b.left_nanos).at(0);
+
+/** @param {Org} org @param {Row<'budget/list'>[]} [budgets] absent if they were not read */
+export function leftToSpend(org, budgets) {
+    const budget = bindingBudget(org, budgets ?? []);
+    if (budget) {
+        return money(budget.left_nanos);
+    }
+    if (isUnlimited(org)) {
+        return org.uncapped ? 'Unlimited' : 'Up to its budget';
+    }
+    return [!budgets && 'At most ', money(leftNanos(org))];
+}
+
 /** @param {Org} org */
-export const leftToSpend = (org) => (isUnlimited(org) ? 'Unlimited' : money(leftNanos(org)));
+export const asideNote = (org) => org.set_aside_nanos > 0 && h('div', money(org.set_aside_nanos), ' set aside for child keys');
+
+/** @param {Org} org */
+export const balanceNote = (org) => !isUnlimited(org) && h('div', org.credit_line_nanos > 0 ? 'Credit left: ' : 'Balance: ', money(leftNanos(org)));
 
 /** @param {Org} org */
 export function balanceFigure(org) {
     const held = org.held_nanos > 0 && [money(org.held_nanos), ` on hold for ${plural(org.open_holds, 'call')}`];
-    const aside = org.set_aside_nanos > 0 && h('div', money(org.set_aside_nanos), ' set aside for child keys');
+    const aside = asideNote(org);
     if (isUnlimited(org)) {
         return figure('Spent in all', money(org.usage_nanos + org.fees_nanos), [held || 'Since the first call', aside]);
     }

@@ -52,7 +52,7 @@ const heldAndNeeded = (refusal) => [
 /** @type {Record<string, { line: (call: Call, refusal: Refusal) => string, facts: (call: Call, refusal: Refusal) => unknown[][] }>} */
 const KINDS = {
     budget: {
-        line: (call, refusal) => `${owner(call)}, ${windowOf(refusal)} ${budgetName(refusal)}`,
+        line: (call, refusal) => `${refusal.scope === 'member' ? 'Member' : owner(call)}, ${windowOf(refusal)} ${budgetName(refusal)}`,
         facts: (call, refusal) => [
             ['Budget', to('budgets', budgetName(refusal))],
             ['For', owner(call) + (refusal.some_models ? ', only some models' : '')],

@@ -34,8 +34,18 @@ export const COLUMNS = {
     errors: ['Failed', (row) => (row.errors ? count(row.errors) : muted('0')), 'number', MEASURES.errors.of],
 };
 
+/**
+ * Sets `isTwin` in the rows of keys that share both their name and their member with another key.
+ * @type {<T>(rows: T[]) => T[]}
+ */
+export function markTwins(rows) {
+    const sameName = Map.groupBy(rows.filter((row) => row.key), (row) => JSON.stringify([row.key, row.key_email ?? row.email]));
+    const twins = new Set([...sameName.values()].filter((group) => group.some((row) => row.key_number !== group[0].key_number)).flat());
+    return rows.map((row) => (twins.has(row) ? { ...row, isTwin: true } : row));
+}
+
 /** Gives what there is, also if records are missing. Show gapBanner with it. */
-export const usage = (period, query) => getAll('usage', { ...period.range, partial: true, ...query });
+export const usage = (period, query) => getAll('usage', { ...period.range, partial: true, ...query }).then(markTwins);
 
 export const totalOf = (rows) => Object.fromEntries(['spent_nanos', 'calls', 'refused', 'errors', 'input_tokens', 'output_tokens']
     .map((name) => [name, sum(rows, (row) => row[name])]));
@@ -75,6 +85,10 @@ export function nameOf(row, by) {
     if (by === 'member' && !row.other) {
         return row.member ? addressOf(row) : 'Shared keys';
     }
+    if (by === 'key' && row.key && (row.key_email || row.isTwin)) {
+        const marks = [row.key_email, row.isTwin && (row.key_public || idOf(row, by))];
+        return `${row.key} (${marks.filter(Boolean).join(', ')})`;
+    }
     return row.other ? 'All others' : row[by] || idOf(row, by) || `No ${DIMENSIONS[by].toLowerCase()}`;
 }
 
@@ -89,7 +103,8 @@ export const filtersOf = (query) => Object.fromEntries(Object.entries(query).fil
 export const filterChips = (filters) => Promise.all(Object.entries(filters).map(async ([by, id]) => {
     const record = by === 'member' ? await get('member/show', { member: id })
         : ['team', 'key'].includes(by) && (await numbered(by, [Number(id.slice(1))])).find((row) => `#${row[by]}` === id);
-    const text = `${DIMENSIONS[by]}: ${record?.email || record?.name || record?.label || id}`;
+    const name = record?.label ? nameOf({ key: record.label, key_email: record.email }, by) : record?.email || record?.name;
+    const text = `${DIMENSIONS[by]}: ${name || id}`;
     return h('a.chip', { href: linkHere({ [by]: undefined, after: undefined }), 'aria-label': `Remove the filter ${text}` }, `${text} ×`);
 }));
 

@@ -175,6 +175,6 @@ export async function alertsPage({ org, query, can, mayChange }) {
             ['What happened', (row) => row.event],
             ['At that time', (row) => row.amount],
             [`Time (${zone()})`, (row) => minute(row.time), 'when'],
-        ], rows, { ifEmpty: empty('No alerts', 'By default a budget sends one at 50%, 80% and 100% of its limit.') }), pager(next)),
+        ], rows, { ifEmpty: empty('No alerts', 'By default a budget sends one at 50%, 80% and 100% of its limit.'), foot: pager(next) })),
     ];
 }

@@ -84,8 +84,8 @@ function change(entry, names) {
 function sender({ who, email, member, role, ip }) {
     const token = who !== email && who; // without a token, `who` is the address
     const person = email || (member > 0 && `Member #${member}`);
-    return named(token || person || capital(role), [
-        Boolean(token || person) && h('div', token ? `${role === 'scim' ? 'SCIM' : capital(role)} token${person ? ` of ${person}` : ''}` : capital(role)), ip]);
+    const kind = token ? `${role === 'scim' ? 'SCIM' : capital(role)} token${person ? ` of ${person}` : ''}` : person && capital(role);
+    return named(token || person || capital(role), [kind, ip].filter(Boolean).join(' · '));
 }
 
 const refusalsCard = (refusals) => refusals && card({ title: 'Refused in the last 24 hours' }, h('dl.signals.few',
@@ -119,15 +119,16 @@ export async function auditPage({ query, can }) {
         heading('Audit log', 'Every change to money, people and settings. Entries cannot be edited or deleted.', searchBox('Find an entry'), can('export') && csvButton('audit')),
         refusalsCard(refusals),
         card({}, table([
-            ['Action', (entry) => named(titleOf(entry), entry.about), 'who', titleOf],
+            ['Action', (entry) => named(titleOf(entry), entry.about), 'who address', titleOf],
             ['Details', (entry) => [isRefusal(entry) ? capital(entry.after) : change(entry, names),
                 entry.reason && h('div.note', `Reason: ${entry.reason}`)], 'wide'],
-            ['By', sender, 'who', (entry) => entry.who || entry.email || entry.role],
+            ['By', sender, 'who address', (entry) => entry.who || entry.email || entry.role],
             [`Time (${zone()})`, (entry) => second(entry.time), 'when', (entry) => entry.number],
         ], audit, {
             ifEmpty: query.find
                 ? empty('No entry matches', next ? 'There may be older ones.' : 'The search covers actions, people, IP addresses, reasons and recorded values.')
                 : empty('No older entries'),
-        }), pager(next)),
+            foot: pager(next),
+        })),
     ];
 }

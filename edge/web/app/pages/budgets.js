@@ -6,7 +6,7 @@ import { byUrgency, forecastNote, isRefusing, namesAtRisk, onDay, stateBadge, st
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { h } from '../ui/dom.js';
-import { ask, askWhy, checkField, choiceField, moneyField, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
+import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
 import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
@@ -81,10 +81,7 @@ const canCountSpent = (budget, { scope = budget.scope, models }) => !scope?.star
 /** A member's own budget takes over the count of the default that it replaces. */
 const isOneMembers = (budget, { scope = budget.scope }) => scope === 'member' && budget.selector !== '*';
 
-const budgetFields = (budget, second) => [
-    sideBySide(
-        moneyField('limit', 'Limit', { value: budget.limit, required: budget.limit !== null }),
-        choiceField('window', 'Starts again', WINDOWS, { value: budget.window })),
+const rareFields = (budget) => [
     nameField('models', 'Only these models', 'model', {
         value: modelsText(budget), placeholder: 'All', hint: 'Names with commas between them. * stands for any text, as in claude-opus-*.',
     }),
@@ -106,12 +103,19 @@ const budgetFields = (budget, second) => [
     }),
     checkField('forecast_alert', 'Also alert when the forecast passes the limit', budget.forecast_alert),
     textField('label', 'Name', { value: budget.label, hint: 'Optional. Alerts and refusals show it.' }),
-    second.field,
     onlyIf((values) => canCountSpent(budget, values), checkField('count_spent', 'Count what was already spent in this window', !budget.budget)),
+    checkField('override', 'Allow a higher limit than the team or organisation has'),
+];
+
+const budgetFields = (budget, second) => [
+    sideBySide(
+        moneyField('limit', 'Limit', { value: budget.limit, required: budget.limit !== null }),
+        choiceField('window', 'Starts again', WINDOWS, { value: budget.window })),
     onlyIf((values) => !canCountSpent(budget, values) && !isOneMembers(budget, values), h('p.muted', 'It counts only the calls made while it applies.')),
     onlyIf((values) => !budget.budget && isOneMembers(budget, values),
         h('p.muted', 'If it replaces a budget for each member that has the same window, it goes on with what is spent.')),
-    checkField('override', 'Allow a higher limit than the team or organisation has'),
+    moreOptions(rareFields(budget)),
+    second.field,
 ];
 
 const percentages = (text) => (text.match(/\d+/g) ?? []).map(Number).sort((a, b) => a - b);

@@ -2,21 +2,20 @@
 // Single calls, the newest first, and the search for one.
 import { get, getPages, onStatus } from '../api.js';
 import { causeOf, earlierTries, hasFailed, triesList } from '../failure.js';
-import { capital, count, duration, exactDollars, fineDollars, money, second, sum, zone } from '../format.js';
+import { capital, clock, count, day, duration, exactDollars, fineDollars, money, second, sum, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { reasonOf, refusalFacts, refusedBy } from '../refusal.js';
-import { DIMENSIONS, csvButton, filterChips, filtersOf, gapBanner, nameOf } from '../report.js';
+import { DIMENSIONS, csvButton, filterChips, filtersOf, gapBanner, markTwins, nameOf } from '../report.js';
 import { linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { tell } from '../ui/form.js';
-import { badge, banner, card, empty, facts, heading, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
+import { badge, banner, card, empty, facts, heading, oneLine, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
 
 const SHOW = { '': 'All calls', settled: 'Charged', refused: 'Refused', failed: 'Failed or refused', released: 'Not charged' };
 const EVENTS = {
     settled: ['Charged', 'good'], released: ['Not charged', ''], refused: ['Refused', 'bad'],
     assumed: ['Charged without a report', 'warn'], corrected: ['Corrected', ''], adjusted: ['Credited back', ''],
 };
-const ROWS_AT_FIRST = 50;
 const CAUSES_SHOWN = 6;
 const PASTED_MAX = 160; // characters that surely fit into a parameter
 const NO_ID = 'Paste the x-holdfast-hold or the receipt of an answer, or the request id of an error, or the whole error. '
@@ -28,6 +27,9 @@ const verdictOf = (call) => (hasFailed(call) ? ['Failed', 'bad'] : EVENTS[call.e
 function remark(call) {
     if (hasFailed(call)) {
         return causeOf(call.tries?.at(-1)?.cause ?? call.reason, call.status);
+    }
+    if (call.repeats) {
+        return `${reasonOf(call)} (${count(call.repeats)}× since ${clock(call.since)})`;
     }
     if (call.reason) {
         return reasonOf(call) + (call.refused > 1 ? ` (${count(call.refused)}×)` : '');
@@ -72,25 +74,33 @@ async function found(pasted) {
     ];
 }
 
-/** A long name is cut, never broken. */
-const oneLine = (text) => (text ? h('span.one-line', { title: text }, text) : null);
+/** Equal refusals of one day become one row: the newest, with their number in `repeats` and the first one's time in `since`. */
+function foldRefusals(calls) {
+    const likeness = (call) => JSON.stringify([day(call.time), call.key_number, call.customer, call.model, call.provider, call.reason, refusedBy(call)]);
+    const groups = Map.groupBy(calls, (call) => (call.event === 'refused' ? likeness(call) : call));
+    return [...groups.values()].map((rows) =>
+        (rows.length === 1 ? rows[0] : { ...rows[0], repeats: sum(rows, (call) => call.refused), since: rows.at(-1).time }));
+}
 
 const resultCell = (call) => h('div.verdict', badge(...verdictOf(call)),
     [remark(call), call.refusal && refusedBy(call), earlierTries(call)].filter(Boolean).map((text) => h('span.note', text)));
 
-/** A column of names is left out if no call has one. */
+/** A column of names is left out if no call has one, and so are the figures if all calls were refused. */
 function columnsFor(calls) {
     const names = Object.entries({
         Key: (call) => nameOf(call, 'key'), Member: (call) => call.email, Customer: (call) => call.customer,
         Model: (call) => call.model, Provider: (call) => call.provider,
     }).filter(([, of]) => calls.some(of));
+    const figures = [
+        ['Took', (call) => call.took_ms > 0 && duration(call.took_ms), 'number', (call) => call.took_ms ?? 0],
+        ['Tokens', (call) => count(call.input_tokens + call.output_tokens), 'number', (call) => call.input_tokens + call.output_tokens],
+        ['Cost', (call) => money(call.spent_nanos, fineDollars), 'number', (call) => call.spent_nanos],
+    ];
     return [
         [`Time (${zone()})`, (call) => second(call.time), 'when', (call) => Date.parse(call.time)],
         ...names.map(([title, of]) => [title, (call) => oneLine(of(call)), '', (call) => of(call) ?? '']),
         ['Result', resultCell, 'wide'],
-        ['Took', (call) => call.took_ms > 0 && duration(call.took_ms), 'number', (call) => call.took_ms ?? 0],
-        ['Tokens', (call) => count(call.input_tokens + call.output_tokens), 'number', (call) => call.input_tokens + call.output_tokens],
-        ['Cost', (call) => money(call.spent_nanos, fineDollars), 'number', (call) => call.spent_nanos],
+        ...calls.every((call) => call.event === 'refused') ? [] : figures,
         ['Actions', (call) => rowActions(second(call.time), { Details: () => details(call) }), 'buttons'],
     ];
 }
@@ -119,8 +129,8 @@ export async function callsPage({ org, query, can }) {
         gaps,
         h('div.actions', chips),
         query.event && causesCard(calls, !next && !query.after),
-        card({}, table(columnsFor(calls), calls, {
-            style: 'dense', atFirst: ROWS_AT_FIRST, ifEmpty: empty('No calls found', next ? 'There may be older ones.' : 'Try a longer period.'),
-        }), calls.length <= (Number(query.rows) || ROWS_AT_FIRST) && pager(next)),
+        card({}, table(columnsFor(calls), markTwins(query.event ? foldRefusals(calls) : calls), {
+            style: 'dense', foot: pager(next), ifEmpty: empty('No calls found', next ? 'There may be older ones.' : 'Try a longer period.'),
+        })),
     ];
 }

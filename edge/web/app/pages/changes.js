@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page Usage, as a comparison: what has changed since the period before, and who explains most of it.
-import { get } from '../api.js';
+import { get, numbered } from '../api.js';
 import { count, day, dollars, minute, money, percent, zone } from '../format.js';
 import { periodOf } from '../period.js';
-import { DIMENSIONS, csvButton, filterChips, filtersOf, gapBanner, nameLink } from '../report.js';
+import { DIMENSIONS, csvButton, filterChips, filtersOf, gapBanner, markTwins, nameLink, nameOf as reportName } from '../report.js';
 import { linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { badge, banner, card, empty, figure, heading, muted, named, picker, table } from '../ui/parts.js';
@@ -46,6 +46,15 @@ function causes(answer, groups, filters) {
         largest.map((row, i) => [i > 0 && ', ', `${TITLES[row.by].toLowerCase()} `, nameOf(row, filters), ' (', change(row), ')']), '.');
 }
 
+/** Names each key as other reports do, so that keys of one name differ. @param {Change[]} changes */
+async function withKeyNames(changes) {
+    const numbers = changes.filter(({ by }) => by === 'key').map(({ number }) => number);
+    const keys = (await numbered('key', numbers)).filter(({ key }) => numbers.includes(key))
+        .map((key) => ({ key: key.label, key_number: key.key, key_email: key.email, key_public: key.public }));
+    const names = new Map(markTwins(keys).map((key) => [key.key_number, reportName(key, 'key')]));
+    return changes.map((row) => (row.by === 'key' ? { ...row, name: names.get(row.number) ?? row.name } : row));
+}
+
 /** @param {View} view */
 export async function changesPage({ org, query, can }) {
     const period = periodOf(org, '7d');
@@ -55,7 +64,7 @@ export async function changesPage({ org, query, can }) {
     const request = { ...filters, by, ...(period.name.includes('_') ? period.whole : { period: period.name }) };
     const [answer, chips] = await Promise.all([get('usage/compare', { ...request, partial: true }), filterChips(filters)]);
     const missing = await gapBanner({ range: { since: answer.before.since, until: answer.period.until }, step: period.step }, { sums: false });
-    const { changes } = answer;
+    const changes = await withKeyNames(answer.changes);
     const groups = [...new Set(changes.map((row) => row.by))].map((name) => changes.filter((row) => row.by === name));
     const wholeDays = period.step === 'day' && !answer.running;
     return [

@@ -83,6 +83,6 @@ export async function invitationsPage({ me, query }) {
     const { rows, next } = await pending(ROWS, query.after);
     return [
         heading('Pending invitations', h('a', { href: link('members') }, 'All members'), searchBox('Find an invitation')),
-        card({}, table(columns(me), rows, { ifEmpty: empty('No pending invitation found', '') }), pager(next)),
+        card({}, table(columns(me), rows, { ifEmpty: empty('No pending invitation found', ''), foot: pager(next) })),
     ];
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // API keys: made with a budget, changed, rotated, revoked.
+import { activityOf, lastDay, lastDayText } from '../activity.js';
 import { list, numbered, post } from '../api.js';
 import { date, keyName, keyStart, minute, money, zone } from '../format.js';
 import { STOPS, memberLink } from '../people.js';
@@ -9,7 +10,7 @@ import { ask, askWhy, checkField, choiceField, moneyField, onlyIf, sideBySide, t
 import { withModels } from '../ui/model-list.js';
 import { doneWithNotice, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { showKey } from '../ui/new-key.js';
-import { addButton, badge, card, empty, heading, isFound, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
+import { addButton, badge, card, empty, heading, isFound, muted, named, picker, rowActions, searchBox, table } from '../ui/parts.js';
 import { teamChoices } from '../ui/subject.js';
 import { WINDOWS, budgetOf, meter } from './budgets.js';
 import { treeCard, treeLink } from './child-keys.js';
@@ -17,6 +18,9 @@ import { treeCard, treeLink } from './child-keys.js';
 export const EXPIRY = { never: 'Never', '7d': 'In 7 days', '30d': 'In 30 days', '90d': 'In 90 days', '365d': 'In a year' };
 const NOTICED_MAX = 256; // the latest keys are compared with the names of calls
 const OVERLAP = { '24h': 'In 24 hours', '1h': 'In 1 hour', '7d': 'In 7 days', '30d': 'In 30 days', '': 'At once' };
+
+const SHOW = { '': 'Valid keys', shared: 'Shared', personal: 'Personal', ended: 'Revoked or expired' };
+const KEYS_AT_FIRST = 25;
 
 const CHILDREN_A_DAY = 100_000; // as for a new key
 
@@ -99,9 +103,19 @@ const revoke = (key) => askWhy('key/revoke', { key: key.key }, {
     done: 'Key revoked.',
 });
 
+const isAhead = (time) => Date.parse(time) > Date.now();
+const hasEnded = (key) => key.revoked || (key.expires && !isAhead(key.expires));
+
+/** A search also finds revoked and expired keys, unless a kind is chosen. */
+function isShown(key, { show, find }) {
+    if (hasEnded(key)) {
+        return show === 'ended' || (!show && Boolean(find));
+    }
+    return !show || show === (key.member > 0 ? 'personal' : 'shared');
+}
+
 function status(key, me) {
-    const isAhead = (time) => Date.parse(time) > Date.now();
-    if (key.revoked || (key.expires && !isAhead(key.expires))) {
+    if (hasEnded(key)) {
         return badge(key.revoked ? 'Revoked' : 'Expired');
     }
     if (key.blocked) {
@@ -123,6 +137,11 @@ function status(key, me) {
 const title = (key) => named(h('a', { href: link('usage', { key: `#${key.key}` }) }, keyName(key)),
     [h('code', keyStart(key)), key.models?.length > 0 && h('div', `Only ${key.models.join(', ')}`), treeLink(key)]);
 
+const holder = (key) => [
+    key.member > 0 ? h('div.one-line', { title: key.email }, memberLink(key)) : muted('Shared key'),
+    h('div.note', [key.team_name, key.env].filter(Boolean).join(' · ')),
+];
+
 /** A stopped key gets no new secret, as that would not work either. */
 function actions(key, { me, can }) {
     const mayEnd = can('manage') || (can('keys') && key.member === me.member);
@@ -140,27 +159,33 @@ export const personalKeysTable = (keys, view, ifEmpty) => table([
     ['Actions', (key) => actions(key, view), 'buttons'],
 ], keys, { ifEmpty });
 
+function noKeys(keys, { find }) {
+    if (find) {
+        return empty('No key matches', 'The search covers names, members, teams, environments and the visible part of a key.');
+    }
+    return keys.length > 0 ? empty('No such keys', 'Choose another kind under Show.')
+        : empty('No keys yet', 'Create one, and put it into your application in place of the provider’s key.');
+}
+
 export async function keysPage(view) {
-    const { query, me, can } = view;
-    const [keys, budgets] = await Promise.all([list('key'), list('budget')]);
-    const rows = keys.filter((key) => isFound(key.label, keyStart(key), key.team_name, key.env, key.email))
+    const { org, query, me, can } = view;
+    const [keys, budgets, activity] = await Promise.all([list('key'), list('budget'), activityOf(org, 'key')]);
+    const rows = keys.filter((key) => isShown(key, query) && isFound(key.label, keyStart(key), key.team_name, key.env, key.email))
         .sort((a, b) => a.revoked - b.revoked || b.key - a.key);
     const withNames = rows.filter((key) => !key.revoked && (key.env || key.models.length > 0)).slice(0, NOTICED_MAX);
     const told = new Map((await numbered('key', withNames.map(({ key }) => key))).map((key) => [key.key, key]));
     return [
-        heading('API keys', 'Applications call models with these keys.', searchBox('Find a key'), can('manage') && addButton('New key', () => create(me))),
+        heading('API keys', 'Applications call models with these keys.', picker('Show', 'show', SHOW, query.show), searchBox('Find a key'),
+            can('manage') && addButton('New key', () => create(me))),
         await treeCard(keys, view),
         card({}, table([
-            ['Key', (key) => [title(key), key.member > 0 && h('div.note.personal', 'Personal key of ', memberLink(key)), nameWarning(told.get(key.key))], '', keyName],
-            ['Team', (key) => [key.team_name || muted('No team'), h('div.note', key.env)], '', (key) => key.team_name],
+            ['Key', (key) => [title(key), nameWarning(told.get(key.key))], 'key', keyName],
+            ['Member and team', holder, '', (key) => `${key.team_name} ${key.email ?? ''}`],
             ['Status', (key) => status(key, me)],
             ['Spent in all', (key) => money(key.spent_nanos), 'number', (key) => key.spent_nanos],
-            ['Own budget', (key) => meter(budgetOf(budgets, 'key', key.key)), 'meter'],
+            ['Last use', (key) => lastDayText(activity, lastDay(activity, key.key)), 'when', (key) => lastDay(activity, key.key)],
+            ['Own budget', (key) => meter(budgetOf(budgets, 'key', key.key)), 'meter narrow'],
             ['Actions', (key) => actions(key, view), 'buttons'],
-        ], rows, {
-            ifEmpty: query.find
-                ? empty('No key matches', 'The search covers names, members, teams, environments and the visible part of a key.')
-                : empty('No keys yet', 'Create one, and put it into your application in place of the provider’s key.'),
-        })),
+        ], rows, { atFirst: KEYS_AT_FIRST, ifEmpty: noKeys(keys, query) })),
     ];
 }

@@ -88,4 +88,4 @@ export const paymentsCard = ({ payments, next }) => card({ title: 'Payments' }, 
     ['Amount', (/** @type {Payment} */ one) => money(one.amount_nanos), 'number'],
     ['Status', status, 'wide'],
     ['Receipt', receipt, 'buttons'],
-], payments, { ifEmpty: empty('No payment yet', 'Payments by card are listed here, with their receipts.') }), pager(next));
+], payments, { ifEmpty: empty('No payment yet', 'Payments by card are listed here, with their receipts.'), foot: pager(next) }));

@@ -2,16 +2,20 @@
 // Spend as a tree: the organisation, its teams, their keys. Each line is the sum of those below it.
 import { activityOf, lastDay, lastDayText } from '../activity.js';
 import { getAll, list, post } from '../api.js';
-import { money, percent } from '../format.js';
+import { count, money, percent } from '../format.js';
 import { memberLink } from '../people.js';
 import { periodOf } from '../period.js';
 import { COLUMNS, csvButton, gapBanner, nameLink, totalOf, usage } from '../report.js';
+import { linkHere, route } from '../route.js';
 import { h } from '../ui/dom.js';
 import { ask, checkField, reasonField, textField } from '../ui/form.js';
 import { modelsField, onlyText, withModels } from '../ui/model-list.js';
 import { doneWithNotice, secondName } from '../ui/names.js';
 import { addButton, badge, card, heading, named, rowActions, table } from '../ui/parts.js';
 import { addBudget, budgetOf, editBudget, meter } from './budgets.js';
+
+const KEYS_SHOWN = 5;
+const LINES_AT_FIRST = 100;
 
 function create() {
     const second = secondName('team');
@@ -34,18 +38,26 @@ const remove = ({ name, subject }) => ask({
     done: 'Team deleted.',
 });
 
-const editAccess = ({ name, subject, models, blocked }) => ask({
-    title: `Access of “${name}”`,
-    about: 'This binds all keys of the team at once, and those that come later.',
-    fields: [modelsField(models), checkField('blocked', 'Blocked: refuse all its calls', blocked), reasonField()],
+async function save(team, changes, second) {
+    await second.check(changes.name);
+    return (changes.name ?? changes.models ?? changes.blocked) !== undefined && post('team/set', { ...withModels(changes), team });
+}
+
+const edit = ({ name, subject, models, blocked }, second = secondName('team')) => ask({
+    title: `Edit “${name}”`,
+    about: 'The models and the block bind all keys of the team at once, and those that come later.',
+    fields: [
+        textField('name', 'Name', { required: true, value: name }), second.field,
+        modelsField(models), checkField('blocked', 'Blocked: refuse all its calls', blocked), reasonField(),
+    ],
     submit: 'Save',
-    send: (_, changes) => (changes.models ?? changes.blocked) !== undefined && post('team/set', { ...withModels(changes), team: subject }),
+    send: (_, changes) => save(subject, changes, second),
     done: doneWithNotice('Team saved.'),
 });
 
 const keyLine = (row) => ({
     ...row, scope: 'key', subject: row.key_number, name: row.key,
-    title: [nameLink(row, 'key'), row.record && h('div.note', row.record.member > 0 ? memberLink(row.record) : 'Shared key', row.record.revoked && ', revoked')],
+    title: [nameLink({ ...row, key_email: null }, 'key'), row.record && h('div.note', row.record.member > 0 ? memberLink(row.record) : 'Shared key', row.record.revoked && ', revoked')],
 });
 
 const teamLine = (team, rows) => ({
@@ -63,13 +75,23 @@ const teamLine = (team, rows) => ({
     below: rows.map(keyLine),
 });
 
+/** A team's first keys, and one line for the rest. The address can name a team that shows all. */
+function foldKeys(team, keys) {
+    const rest = keys.slice(KEYS_SHOWN);
+    if (rest.length <= 1 || route().query.open === String(team.subject)) {
+        return keys;
+    }
+    const title = h('a.tree-link', { href: linkHere({ open: team.subject }) }, `${count(rest.length)} more keys`);
+    return [...keys.slice(0, KEYS_SHOWN), { ...totalOf(rest), scope: 'rest', isFixed: true, title }];
+}
+
 function tree(org, teams, rows) {
     const byTeam = Map.groupBy(rows, (row) => row.team_number);
     const lines = [...teams, { team: 0, name: '' }].map((team) => teamLine(team, byTeam.get(team.team) ?? []))
         .filter((line) => !line.isFixed || line.below.length > 0)
         .sort((a, b) => b.spent_nanos - a.spent_nanos);
     const top = { ...totalOf(rows), scope: 'org', name: org.title, title: named(org.title, 'Whole organisation') };
-    return (sort) => [top, ...sort(lines).flatMap((line) => [line, ...sort(line.below)])];
+    return (sort) => [top, ...sort(lines).flatMap((line) => [line, ...foldKeys(line, sort(line.below))])];
 }
 
 export async function teamsPage({ org, can, mayChange }) {
@@ -90,12 +112,12 @@ export async function teamsPage({ org, can, mayChange }) {
             COLUMNS.calls,
             COLUMNS.refused,
             ['Last use', (line) => line.scope === 'key' && lastDayText(activity, line.last), '', (line) => line.last],
-            ...period.isPast ? [] : [['Own budget', (line) => meter(budget(line)), 'meter']],
+            ...period.isPast ? [] : [['Own budget', (line) => line.scope !== 'rest' && meter(budget(line)), 'meter']],
             ['Actions', (line) => mayChange && !line.isFixed && rowActions(line.name, {
                 Delete: line.mayDelete && (() => remove(line)),
-                Access: line.scope === 'team' && (() => editAccess(line)),
+                Edit: line.scope === 'team' && (() => edit(line)),
                 'Set budget': !period.isPast && (() => (budget(line) ? editBudget(budget(line)) : addBudget(line))),
             }), 'buttons'],
-        ], lines, { rowStyle: ({ scope }) => ({ org: 'total', team: 'parent', key: 'child' })[scope] })),
+        ], lines, { atFirst: LINES_AT_FIRST, rowStyle: ({ scope }) => ({ org: 'total', team: 'parent', key: 'child', rest: 'child' })[scope] })),
     ];
 }

@@ -50,7 +50,7 @@ export async function usagePage({ org, query, can }) {
             COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused, COLUMNS.errors,
             ['Average time', (row) => time(row.mean_ms), 'number', (row) => row.mean_ms],
             ['95% within', (row) => time(row.p95_ms), 'number', (row) => row.p95_ms],
-        ], (sort) => [...sort(rows.filter((row) => !row.other)), ...others, total], { rowStyle: (row) => row === total && 'total' }),
+        ], (sort) => [total, ...sort(rows.filter((row) => !row.other)), ...others], { rowStyle: (row) => row === total && 'total' }),
         others.length > 0 && query.sort && h('div.card-foot', sortedPart())),
     ];
 }

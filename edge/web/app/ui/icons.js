@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Line icons on a grid of 20 x 20. They only decorate: a word always stands beside them.
+// Line icons on a grid of 20 x 20. They only decorate: their link or button has a name of its own.
 import { h } from './dom.js';
 
 const PATHS = {
@@ -24,6 +24,7 @@ const PATHS = {
     pause: 'M7 4v12M13 4v12',
     plus: 'M10 4v12M4 10h12',
     download: 'M10 3v10M6 9l4 4l4-4M4 17h12',
+    more: 'M4 10h.01M10 10h.01M16 10h.01',
     menu: 'M3 5h14M3 10h14M3 15h14',
 };
 

@@ -6,8 +6,10 @@ import { h } from './dom.js';
 import { icon } from './icons.js';
 import { header, sortedPart, sorter } from './sort.js';
 
-const ROWS_AT_ONCE = 256; // as many as a page of the API has
-const ROWS_AT_FIRST = 100; // of a longer list: drawing takes more time than reading
+export { rowActions } from './row-menu.js';
+
+const ROWS_AT_FIRST = 50;
+const MORE_ROWS = 256; // as many as a page of the API has
 
 export const heading = (title, about, ...actions) => h('div.heading',
     h('div', h('h1', { tabindex: -1 }, title), h('p.muted', about)),
@@ -26,6 +28,9 @@ export const named = (name, note) => h('div', h('div.name', name), note && h('di
 export const empty = (title, advice) => h('div.empty', h('p.name', title), h('p.muted', advice));
 export const banner = (tone, text, action) => h(`div.banner.${tone}`, { role: 'alert' }, h('p', text), action);
 
+/** A long name is cut, never broken. */
+export const oneLine = (text) => (text ? h('span.one-line', { title: text }, text) : null);
+
 /** A list of [title, value]. A pair without a value is left out. */
 export const facts = (...pairs) => h('dl.facts', pairs.map(([title, value]) => Boolean(value) && [h('dt', title), h('dd', value)]));
 
@@ -35,10 +40,6 @@ export const setting = (label, value, note, ...actions) => h('div.setting',
 
 export const button = (text, onclick, style = '') => h(`button.button.${style}`, { type: 'button', onclick }, text);
 export const addButton = (text, onclick, style = 'primary') => button([icon('plus'), text], onclick, style);
-
-/** The buttons of a row, from { Edit: function, Delete: false }. Screen readers also get the row's name. */
-export const rowActions = (name, actions) => h('div.row-actions', Object.entries(actions).map(([text, onclick]) =>
-    onclick && h('button.plain', { type: 'button', onclick, 'aria-label': `${text} ${name}` }, text)));
 
 const width = (share) => ({ style: `width: ${Math.min(share, 1) * 100}%` });
 
@@ -65,14 +66,14 @@ export const isFound = (...texts) => texts.join('\n').toLowerCase().includes(rou
  * columns: [title, row => content, style, row => value to sort by]; the style 'number' aligns right, 'buttons'
  * also hides the title. The first column names the row. On a phone each row is a block.
  * list: the rows. If some keep their place, as a total does, it is a function from sort(rows) to all rows.
- * atFirst: how many rows are shown before "Show more".
+ * atFirst: how many rows are shown before "Show more". foot: it takes the place of that button when all rows are shown.
  */
-export function table(columns, list, { ifEmpty, rowStyle, style: tableStyle, atFirst } = {}) {
+export function table(columns, list, { ifEmpty, rowStyle, style: tableStyle, atFirst, foot } = {}) {
     const rows = Array.isArray(list) ? sorter(columns)(list) : list(sorter(columns));
     if (rows.length === 0) {
-        return ifEmpty;
+        return [ifEmpty, foot];
     }
-    const shown = Number(route().query.rows) || atFirst || (rows.length > ROWS_AT_ONCE ? ROWS_AT_FIRST : ROWS_AT_ONCE);
+    const shown = Number(route().query.rows) || atFirst || ROWS_AT_FIRST;
     const cell = (row, [title, content, style], i) => (i === 0
         ? h('th', { scope: 'row', class: style }, content(row))
         : h('td', { 'data-title': title, class: style }, content(row)));
@@ -82,7 +83,8 @@ export function table(columns, list, { ifEmpty, rowStyle, style: tableStyle, atF
             h('tbody', rows.slice(0, shown).map((row) =>
                 h('tr', { class: rowStyle?.(row) }, columns.map((column, i) => cell(row, column, i)))))),
         rows.length > shown && h('div.card-foot', muted(`${count(shown)} of ${count(rows.length)}`),
-            button('Show more', () => choose({ rows: shown + ROWS_AT_ONCE }))),
+            button('Show more', () => choose({ rows: shown + MORE_ROWS }))),
+        rows.length <= shown && foot,
     ];
 }
 
