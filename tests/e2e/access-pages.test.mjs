@@ -55,7 +55,7 @@ test('the pages set lists of models, blocks and the limits of members', async (t
     await shows('The operator allows only a-*, b-1.');
     await look('settings');
     await be(admin, 'teams');
-    await act('Access research', models('a-1, a-2, *-4'));
+    await act('Edit research', models('a-1, a-2, *-4'));
     await be(admin, `members?member=${mia.member}`);
     await act('Change models', models('a-1, a-4*'));
     await be(admin, 'limits');
@@ -73,7 +73,7 @@ test('the pages set lists of models, blocks and the limits of members', async (t
     await look('models');
 
     await be(admin, 'teams');
-    await act('Access research', () => dialog.getByLabel('Blocked').check());
+    await act('Edit research', () => dialog.getByLabel('Blocked').check());
     await shows('Blocked');
     await look('teams');
     await be(admin, `members?member=${mia.member}`);

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test, { after, afterEach } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
-import { DESKTOP, PHONE, WITH_DASHBOARD, assertAccessible, companyCalls, launchBrowser, makeCompany, pageTitles, signOut, titled, upToDate, visit } from './lib/dashboard.mjs';
+import { DESKTOP, PHONE, WITH_DASHBOARD, assertAccessible, companyCalls, launchBrowser, makeCompany, pageTitles, pressButton, signOut, titled, unfold, upToDate, visit } from './lib/dashboard.mjs';
 import { Tenant, chat, nanos, post } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -28,7 +28,7 @@ const row = (name) => page.locator('.card > table tr', { has: page.locator('th')
 const figure = (name) => page.locator('.figure', { has: page.getByText(name, { exact: true }) }).locator('.value');
 const amount = async (place) => Number(await place.locator('data').first().getAttribute('value'));
 const total = (selector) => page.locator(selector).evaluateAll((all) => all.reduce((sum, { value }) => sum + Number(value), 0));
-const press = (name, place = page) => place.getByRole('button', { name, exact: true }).click();
+const press = (name, place = page) => pressButton(place, name);
 const shows = (text) => page.locator('main').getByText(text).first().waitFor();
 const call = (key, more) => post(cluster.edgeUrl(1), key, chat('gpt-4o', more));
 const answers = (key, status, more) => until(`status ${status}`, async () => (await call(key, more)).status === status);
@@ -38,6 +38,7 @@ async function send(button, fields = {}, more) {
     await upToDate(page);
     await press(button);
     for (const [label, value] of Object.entries(fields)) {
+        await unfold(dialog, label);
         const field = dialog.getByLabel(label).filter({ visible: true }).first();
         await (await field.evaluate((element) => element.matches('select')) ? field.selectOption({ label: value }) : field.fill(value));
     }
@@ -75,8 +76,9 @@ test('F46_the_figures_are_those_of_the_ledger', async () => {
     assert.ok(statuses.filter((status) => status === 200).length >= 10, String(statuses));
     const org = await acme.quiet();
     const spent = org.usage_nanos + org.fees_nanos;
-    await until('the overview', async () => await amount(figure('Spent')) === spent && await amount(figure('Balance')) === org.balance_nanos
-        && await figure('Charged').textContent() === String(org.settled) && await total('details data') === spent);
+    const left = Math.min(org.balance_nanos, (await acme.counter(1)).left_nanos);
+    await until('the overview', async () => await amount(figure('Spent')) === spent && await amount(page.locator('.figures .value').first()) === left
+        && await figure('Charged').textContent() === String(org.settled) && await total('details table data') === spent);
     assert.equal(await figure('Spent').textContent(), `$${(Math.round(spent / 1e7) / 100).toFixed(2)}`);
     assert.equal(await amount(figure('Unaccounted')), 0);
 
@@ -265,6 +267,7 @@ test('F46_the_keyboard_is_enough_and_new_figures_leave_the_focus_alone', async (
     await page.keyboard.press('Tab');
     await page.keyboard.type('typed');
     await shows('No key matches');
+    await page.keyboard.press('Tab'); // to the filter
     await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
     await dialog.waitFor();

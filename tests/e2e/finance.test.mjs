@@ -67,8 +67,8 @@ test('F70_will_we_pass_the_budget', async () => {
     assert.equal(soFar, spent(calls.filter(({ time }) => time >= month.start)));
 
     await walk();
-    assert.deepEqual((await page.locator('.figures dt').allTextContents()).slice(0, 2), ['Spent', 'Forecast']);
-    assert.deepEqual((await page.locator('main h2').allTextContents()).slice(0, 3), ['Budgets at risk', 'Spend by team', 'Live: the last 60 seconds']);
+    assert.deepEqual(await page.locator('.figures dt').allTextContents(), ['Left to spend', 'Spent', 'Forecast', 'Failed', 'Refused']);
+    assert.deepEqual((await page.locator('main h2').allTextContents()).slice(1, 4), ['Budgets at risk', 'Top keys', 'Spend by team']);
     const [shown, over, limit] = await amounts(page.locator('.figure', { hasText: 'Forecast' }));
     assert.ok(Math.abs(shown / 1e9 - forecast) < 0.03); // it falls while no call comes
     assert.deepEqual([over, limit], [shown - 55e9, 55e9]);
@@ -88,6 +88,7 @@ test('F70_will_we_pass_the_budget', async () => {
 
 test('F70_the_form_switches_the_alert_on_a_forecast_on', async () => {
     await walk(link('Budgets'), page.getByRole('button', { name: 'Edit Team support' }));
+    await page.getByText('More options').click();
     await page.getByLabel('Also alert when the forecast').check();
     await page.getByRole('button', { name: 'Save' }).click();
     await page.locator('dialog').waitFor({ state: 'detached' });

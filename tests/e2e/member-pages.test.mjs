@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
 import test, { after, afterEach } from 'node:test';
-import { DESKTOP, LOOKS, assertAccessible, launchBrowser, makeCompany, pageTitles, titled, upToDate, visit } from './lib/dashboard.mjs';
+import { DESKTOP, LOOKS, assertAccessible, launchBrowser, makeCompany, pageTitles, pressButton, titled, unfold, upToDate, visit } from './lib/dashboard.mjs';
 import { join, secretOf, signedIn, startWithPeople, stranger } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
@@ -37,7 +37,7 @@ afterEach(() => assert.deepEqual(complaints.splice(0), []));
 const dialog = page.locator('dialog[open]');
 const row = (text) => page.locator('.card > table tbody tr', { has: page.locator('th').getByText(text) });
 const amount = async (place) => Number(await place.locator('data').first().getAttribute('value'));
-const press = (name, place = page) => place.getByRole('button', { name, exact: true }).click();
+const press = (name, place = page) => pressButton(place, name);
 const shows = (text) => page.locator('main').getByText(text).first().waitFor();
 const call = (key, model = 'gpt-4o') => post(cluster.edgeUrl(1), key, chat(model, { max_tokens: 40 }));
 const answers = (key, status) => until(`status ${status}`, async () => (await call(key)).status === status);
@@ -58,6 +58,7 @@ async function fill(button, fields = {}) {
     await press(button);
     await dialog.waitFor();
     for (const [label, value] of Object.entries(fields)) {
+        await unfold(dialog, label);
         const field = dialog.getByLabel(label).filter({ visible: true }).first();
         await (await field.evaluate((element) => element.matches('select')) ? field.selectOption({ label: value }) : field.fill(value));
     }
@@ -167,8 +168,8 @@ test('F69_a_refused_member_comes_first_until_a_raise_in_the_table_of_members', a
     assert.match(await members.last().innerText(), /None in 31 days/);
     await look('budgets-of-members');
     await visit(page, 'Overview');
-    assert.equal(await page.locator('main h2').first().textContent(), 'Members who are refused');
-    assert.equal(await page.locator('.at-risk').getByText(mia.email).count(), 0);
+    assert.equal(await page.locator('main h2').first().textContent(), 'Who is refused');
+    assert.equal(await page.locator('.card', { hasText: /^(Who is refused|Budgets at risk)/ }).getByText(mia.email).count(), 1);
     await look('overview-refused');
     await visit(page, 'Budgets');
     await act(`Raise for ${mia.email} tiny · Only gpt-4o`, { 'Extra amount': '3' });
@@ -212,7 +213,7 @@ test('F33_a_change_of_team_names_the_keys_that_stop_and_their_user_is_told_why',
     await be(mia, 'my-keys');
     await shows('It was made in another team. Make a new key');
     await be(admin, 'keys');
-    assert.match(await row(`Personal key of ${mia.email}`).innerText(), /Stopped/);
+    assert.match(await row(HOSTILE).innerText(), /mia@example.com.*Stopped/s);
     await fill('New key', { Name: 'desk', Kind: 'Personal: a member’s', 'Which member': mia.email });
     key = await secret();
     await press('Done');
@@ -281,8 +282,8 @@ test('F33_no_page_offers_or_asks_what_its_role_is_refused', async () => {
     const operator = signedIn(url, await stranger(url).start((await cluster.ctl('web')).link));
     for (const [who, absent, offered, only] of [
         [viewer, ['Admin tokens', 'Audit log'], /^(Details .*)$/],
-        [mia, ['Admin tokens', 'Audit log'], /^(Details .*|New key|Connect a client|Rotate desk|Revoke (desk|<img.*))$/, ['My keys', 'API keys', 'Members', 'Usage']],
-        [await withToken('viewer'), ['My keys', 'Admin tokens'], /^(Details .*|Export CSV)$/, ['Members', 'Audit log']],
+        [mia, ['Admin tokens', 'Audit log'], /^(Details .*|New key|Connect a client|More actions for desk|Revoke <img.*)$/, ['My keys', 'API keys', 'Members', 'Usage']],
+        [await withToken('viewer'), ['My keys', 'Admin tokens'], /^(Details .*|Export CSV|Show more)$/, ['Members', 'Audit log']],
     ]) {
         await be(who, 'overview');
         const titles = await pageTitles(page);
@@ -339,7 +340,7 @@ test('F37_removing_lists_the_keys_and_the_audit_log_names_people', async () => {
     await act('End sessions');
     assert.equal((await viewer.send('whoami')).status, 401);
     assert.equal((await mia.send('token/list')).status, 403);
-    await visit(page, 'Audit log');
+    await be(admin, 'audit?rows=256');
     assert.match(await row('Member changed').last().innerText(), /mia@example.com.*research → none.*adam@example.com\s+Admin\s+127.0.0.1/s);
     assert.equal(await page.locator('.figure', { hasText: 'Beyond their role' }).locator('.value').textContent(), '1');
     assert.doesNotMatch(await row('Invitation accepted').first().innerText(), /actor/);
@@ -354,7 +355,7 @@ test('F37_removing_lists_the_keys_and_the_audit_log_names_people', async () => {
     await acme.budget('member', '*', '0.000001');
     await answers(key, 402);
     await visit(page, 'Overview');
-    await shows('Members who are refused');
+    await shows('Who is refused');
     await visit(page, 'Members');
     await fill(`Remove ${mia.email}`);
     assert.equal(await dialog.locator('.consequence li').count(), 2);
@@ -365,7 +366,7 @@ test('F37_removing_lists_the_keys_and_the_audit_log_names_people', async () => {
     await page.getByLabel('Show').selectOption('all');
     await row(`Member #${mia.member}`).getByText('Removed').waitFor();
     await visit(page, 'Overview');
-    assert.equal(await page.getByText('Members who are refused').count(), 0);
+    assert.equal(await page.getByText('Who is refused').count(), 0);
 });
 
 test('F69_api_url_is_the_address_of_a_load_balancer_and_safe_in_a_shell', async () => {

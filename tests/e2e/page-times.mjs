@@ -51,7 +51,7 @@ test('F46_every_page_is_ready_in_under_a_second', async (t) => {
         t.diagnostic(`${view.slice(2, -1)}: ${Math.round(times.at(-1))} ms`);
         assert.deepEqual(await page.locator('.banner.warn').allTextContents(), []);
         if (view.includes('overview')) {
-            const shown = await page.locator('.figure', { hasText: /^Calls/ }).locator('.value').textContent();
+            const shown = (await page.locator('.figures').innerText()).match(/([\d,]+) calls/)[1];
             assert.ok(Number(shown.replaceAll(',', '')) > 0.9 * calls, `only ${shown} calls`);
         }
     }

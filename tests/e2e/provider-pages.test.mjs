@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after, afterEach } from 'node:test';
-import { DESKTOP, LOOKS, assertAccessible, launchBrowser, titled, upToDate, visit } from './lib/dashboard.mjs';
+import { DESKTOP, LOOKS, assertAccessible, launchBrowser, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
 import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
 import { ANSWER, startKeyedProvider } from './lib/keyed-provider.mjs';
 import { WebReceiver } from './lib/receivers.mjs';
@@ -38,7 +38,7 @@ const noDialog = () => page.locator('dialog').first().waitFor({ state: 'detached
 
 async function press(name) {
     await upToDate(page);
-    await main.getByRole('button', { name, exact: true }).click();
+    await pressButton(main, name);
 }
 
 /** Fills a dialog's fields by their labels, and sends it. */

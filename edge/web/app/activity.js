@@ -9,12 +9,10 @@ import { instantOf, localOf } from './zone.js';
 /**
  * @typedef {Row<'usage'> & { time: string }} Day
  * @typedef {Map<number, Day[]> | null} Activity the days with calls, the latest first, by the number of the member or key
- * @typedef {Row<'budget/list'> & { member: number, email: string }} Counter a member's, under one budget
  */
 
 const ACTIVITY_DAYS = 31;
 const DAY_MS = 86400e3;
-const REQUESTS_AT_ONCE = 6; // the edge refuses a person who has too many under way
 
 /** @type {Map<string, { version: string, answer: Promise<unknown> }>} */
 const remembered = new Map();
@@ -33,16 +31,7 @@ function remember(name, version, ask) {
 }
 
 /** @param {unknown} error */
-const asUnknown = (error) => (error instanceof ApiError && ![0, 401].includes(error.status) ? null : Promise.reject(error));
-
-/** @type {<T, R>(items: T[], ask: (item: T) => Promise<R>) => Promise<R[]>} */
-export async function askEach(items, ask) {
-    const answers = [];
-    for (let i = 0; i < items.length; i += REQUESTS_AT_ONCE) {
-        answers.push(...await Promise.all(items.slice(i, i + REQUESTS_AT_ONCE).map(ask)));
-    }
-    return answers;
-}
+export const asUnknown = (error) => (error instanceof ApiError && ![0, 401].includes(error.status) ? null : Promise.reject(error));
 
 /** @param {Org} org @param {'member' | 'key'} by @returns {Promise<Activity>} */
 export async function activityOf(org, by) {

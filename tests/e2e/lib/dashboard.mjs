@@ -39,6 +39,30 @@ export const titled = (page, name) => page.getByRole('heading', { level: 1, name
 /** Waits until the page shows its address and the last change. Before that it is dimmed, and a button may pass to another row. */
 export const upToDate = (page) => page.locator('#app.loading').waitFor({ state: 'detached' });
 
+/** Presses a button. One such as "Delete NAME" can be in its row's menu, which is then opened first. */
+export async function pressButton(place, name) {
+    const named = (text) => place.getByRole('button', { name: text, exact: true });
+    const [, row] = /^(?:Rotate|Delete|Revoke|Remove) (.*)/.exec(name) ?? [];
+    if (row === undefined) {
+        await named(name).click();
+        return;
+    }
+    await named(name).or(named(`More actions for ${row}`)).click();
+    const menu = named(name).page().locator('.row-menu');
+    if (await menu.isVisible()) {
+        await menu.getByRole('button', { name, exact: true }).click();
+    }
+}
+
+/** Opens "More options" if the dialog's field of this label is folded away there. */
+export async function unfold(dialog, label) {
+    await dialog.waitFor();
+    const fields = dialog.getByLabel(label);
+    if (await fields.filter({ visible: true }).count() === 0) {
+        await dialog.getByText('More options').click();
+    }
+}
+
 /** Signing out loads the dashboard anew. */
 export const signOut = (page) => Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Sign out', exact: true }).click()]);
 

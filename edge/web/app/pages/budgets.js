@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets, and the meter that other pages show of them.
-import { activityOf } from '../activity.js';
 import { get, list, post } from '../api.js';
-import { byUrgency, forecastNote, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
+import { forecastNote, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { h } from '../ui/dom.js';
@@ -14,7 +13,7 @@ import { subjectFields, withSubject } from '../ui/subject.js';
 import { memberSpendingCard } from './member-spending.js';
 
 export const WINDOWS = { monthly: 'Every month', weekly: 'Every week', daily: 'Every day', hourly: 'Every hour', absolute: 'Never' };
-const THIS = { monthly: 'this month', weekly: 'this week', daily: 'today', hourly: 'this hour', absolute: 'in total' };
+export const THIS = { monthly: 'this month', weekly: 'this week', daily: 'today', hourly: 'this hour', absolute: 'in total' };
 export const PER = { monthly: 'a month', weekly: 'a week', daily: 'a day', hourly: 'an hour', absolute: 'in total' };
 export const MODES = {
     hard_block: 'Refuse calls', auto_downgrade: 'Use a cheaper model', throttle: 'Slow calls down', alert_only: 'Only send an alert',
@@ -107,6 +106,19 @@ const rareFields = (budget) => [
     checkField('override', 'Allow a higher limit than the team or organisation has'),
 ];
 
+/** They are open at first if the budget does not simply refuse all calls at its limit. */
+function foldedFields(budget) {
+    const details = moreOptions(rareFields(budget));
+    details.open = Boolean(modelsText(budget)) || (budget.mode ?? 'hard_block') !== 'hard_block';
+    return details;
+}
+
+/** The ledger's reason can name a field that is folded away. */
+function unfoldAndThrow(error) {
+    document.querySelector('dialog[open] details')?.setAttribute('open', '');
+    throw error;
+}
+
 const budgetFields = (budget, second) => [
     sideBySide(
         moneyField('limit', 'Limit', { value: budget.limit, required: budget.limit !== null }),
@@ -114,7 +126,7 @@ const budgetFields = (budget, second) => [
     onlyIf((values) => !canCountSpent(budget, values) && !isOneMembers(budget, values), h('p.muted', 'It counts only the calls made while it applies.')),
     onlyIf((values) => !budget.budget && isOneMembers(budget, values),
         h('p.muted', 'If it replaces a budget for each member that has the same window, it goes on with what is spent.')),
-    moreOptions(rareFields(budget)),
+    foldedFields(budget),
     second.field,
 ];
 
@@ -122,7 +134,7 @@ const percentages = (text) => (text.match(/\d+/g) ?? []).map(Number).sort((a, b)
 
 async function put({ alert_at, ...rest }, second) {
     await second.check(rest.label);
-    return post('budget/put', { ...withModels(rest), alert_at: alert_at && percentages(alert_at) });
+    return post('budget/put', { ...withModels(rest), alert_at: alert_at && percentages(alert_at) }).catch(unfoldAndThrow);
 }
 
 const counted = (answer) => answer.counted && answer.spent_before_nanos > 0
@@ -166,7 +178,8 @@ const isForMembers = (budget) => budget.scope === 'member' && budget.selector ==
 /** A member's counter has the member's number as its name. */
 async function sendRaise(budget, { email, ...values }) {
     const member = isForMembers(budget) && (budget.member || (await get('member/show', { member: email })).member);
-    return post('budget/raise', { ...values, budget: budget.budget, ...(member && { name: String(member) }) });
+    const name = budget.selector === '*' && !isForEach(budget) ? budget.name : undefined;
+    return post('budget/raise', { name, ...values, budget: budget.budget, ...(member && { name: String(member) }) });
 }
 
 export const raiseBudget = (budget) => ask({
@@ -212,17 +225,9 @@ function status(budget) {
 const nameAtRisk = (counter) => h('div.note.warning', `${counter.name}: `,
     counter.runs_out ? ['on pace for ', money(counter.forecast_nanos), `, runs out ${onDay(counter.runs_out)}`] : stateOf(counter).text);
 
-/** The members' activity, the counters that refuse members, and the other counters of names and members that are at risk. */
-export async function countersOf(org, budgets) {
-    const [names, activity] = await Promise.all([namesAtRisk(budgets), budgets.some(({ scope }) => scope === 'member') ? activityOf(org, 'member') : null]);
-    const isRefused = (counter) => isRefusing(counter) && counter.member > 0;
-    const refused = [...budgets, ...names].filter(isRefused).sort(byUrgency);
-    return { activity, refused, isRefused, names: names.filter((counter) => !isRefused(counter)) };
-}
-
 export async function budgetsPage({ org, mayChange }) {
     const budgets = await list('budget');
-    const { names, activity, refused } = await countersOf(org, budgets);
+    const names = await namesAtRisk(budgets.filter((budget) => !isForMembers(budget)));
     const namesOf = ({ budget }) => names.filter((counter) => counter.budget === budget);
     return [
         heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', () => addBudget())),
@@ -237,9 +242,9 @@ export async function budgetsPage({ org, mayChange }) {
                 'Fix name': isNearMiss(budget) && isIdle(budget) && (() => respell(budget, budget.names[0].similar[0])),
                 Raise: () => raiseBudget(budget), Edit: () => editBudget(budget), Delete: () => removeBudget(budget),
             }), 'buttons'],
-        ], budgets.toSorted((a, b) => isRefusing(b) - isRefusing(a)), {
+        ], budgets.toSorted((a, b) => isRefusing(b) - isRefusing(a) || isAtRisk(b) - isAtRisk(a) || a.key_revoked - b.key_revoked), {
             ifEmpty: empty('No budgets yet', 'Only the balance or credit line limits spending. Begin with a monthly budget for the whole organisation.'),
         })),
-        budgets.some(isForMembers) && await memberSpendingCard(refused, activity, mayChange && raiseFor),
+        budgets.some(isForMembers) && await memberSpendingCard(org, mayChange && raiseFor),
     ];
 }

@@ -105,6 +105,13 @@ function columnsFor(calls) {
     ];
 }
 
+/** A refused call has no figures, so its cause takes their place. */
+function cellsOfRefusal(columns) {
+    const kept = columns.filter(([, , style]) => style !== 'number');
+    const span = 1 + columns.length - kept.length;
+    return kept.map(([title, content, style]) => [title, content, style, null, content === resultCell && span]);
+}
+
 /** Counts the failed and refused calls by their cause. One row can stand for several refusals. */
 function causesCard(calls, areAll) {
     const titleOf = (call) => (hasFailed(call) ? [call.provider, remark(call)].filter(Boolean).join(': ') : reasonOf(call));
@@ -123,13 +130,15 @@ export async function callsPage({ org, query, can }) {
     const filters = { ...filtersOf(query), ...(query.event === 'failed' ? { failed: true } : { event: query.event }) };
     const [{ calls, next }, chips, gaps] = await Promise.all([
         get('calls', { ...period.range, ...filters, partial: true, after: query.after }), filterChips(filtersOf(query)), gapBanner(period, { sums: false })]);
+    const columns = columnsFor(calls);
     return [
         head(picker('Show', 'event', SHOW, query.event), period.picker, can('export') && csvButton('calls', period, { ...filters, with_member: true }),
             h('a.button', { href: linkHere({ frozen: query.frozen ? undefined : 'yes' }) }, query.frozen ? 'Show new calls' : 'Freeze the list')),
         gaps,
         h('div.actions', chips),
         query.event && causesCard(calls, !next && !query.after),
-        card({}, table(columnsFor(calls), markTwins(query.event ? foldRefusals(calls) : calls), {
+        card({}, table(columns, markTwins(query.event ? foldRefusals(calls) : calls), {
+            cellsOf: (call) => (call.event === 'refused' ? cellsOfRefusal(columns) : columns),
             style: 'dense', foot: pager(next), ifEmpty: empty('No calls found', next ? 'There may be older ones.' : 'Try a longer period.'),
         })),
     ];

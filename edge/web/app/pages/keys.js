@@ -10,7 +10,7 @@ import { ask, askWhy, checkField, choiceField, moneyField, onlyIf, sideBySide, t
 import { withModels } from '../ui/model-list.js';
 import { doneWithNotice, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { showKey } from '../ui/new-key.js';
-import { addButton, badge, card, empty, heading, isFound, muted, named, picker, rowActions, searchBox, table } from '../ui/parts.js';
+import { addButton, badge, card, empty, heading, isFound, muted, named, oneLine, picker, rowActions, searchBox, table } from '../ui/parts.js';
 import { teamChoices } from '../ui/subject.js';
 import { WINDOWS, budgetOf, meter } from './budgets.js';
 import { treeCard, treeLink } from './child-keys.js';
@@ -139,7 +139,7 @@ const title = (key) => named(h('a', { href: link('usage', { key: `#${key.key}` }
 
 const holder = (key) => [
     key.member > 0 ? h('div.one-line', { title: key.email }, memberLink(key)) : muted('Shared key'),
-    h('div.note', [key.team_name, key.env].filter(Boolean).join(' · ')),
+    h('div.note', oneLine([key.team_name, key.env].filter(Boolean).join(' · '))),
 ];
 
 /** A stopped key gets no new secret, as that would not work either. */
@@ -175,7 +175,7 @@ export async function keysPage(view) {
     const withNames = rows.filter((key) => !key.revoked && (key.env || key.models.length > 0)).slice(0, NOTICED_MAX);
     const told = new Map((await numbered('key', withNames.map(({ key }) => key))).map((key) => [key.key, key]));
     return [
-        heading('API keys', 'Applications call models with these keys.', picker('Show', 'show', SHOW, query.show), searchBox('Find a key'),
+        heading('API keys', 'Applications call models with these keys.', searchBox('Find a key'), picker('Show', 'show', SHOW, query.show),
             can('manage') && addButton('New key', () => create(me))),
         await treeCard(keys, view),
         card({}, table([
@@ -183,7 +183,7 @@ export async function keysPage(view) {
             ['Member and team', holder, '', (key) => `${key.team_name} ${key.email ?? ''}`],
             ['Status', (key) => status(key, me)],
             ['Spent in all', (key) => money(key.spent_nanos), 'number', (key) => key.spent_nanos],
-            ['Last use', (key) => lastDayText(activity, lastDay(activity, key.key)), 'when', (key) => lastDay(activity, key.key)],
+            ['Last use', (key) => lastDayText(activity, lastDay(activity, key.key)), 'when day', (key) => lastDay(activity, key.key)],
             ['Own budget', (key) => meter(budgetOf(budgets, 'key', key.key)), 'meter narrow'],
             ['Actions', (key) => actions(key, view), 'buttons'],
         ], rows, { atFirst: KEYS_AT_FIRST, ifEmpty: noKeys(keys, query) })),

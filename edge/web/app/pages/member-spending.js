@@ -1,59 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
-// What members have left of their budgets. Each member's counters take a request, so the table
-// begins with those who are refused or have spent most, and reads only the rows that it shows.
-import { askEach, lastDay, lastDayText } from '../activity.js';
-import { get, getAll } from '../api.js';
-import { onDay, stateBadge } from '../budget-state.js';
-import { count, money, sum } from '../format.js';
+// What each member has left of each budget, for the page Budgets.
+import { activityOf, asUnknown, lastDay, lastDayText } from '../activity.js';
+import { getAll } from '../api.js';
+import { isAtRisk, isRefusing, stateBadge } from '../budget-state.js';
+import { money } from '../format.js';
 import { addressOf, memberLink } from '../people.js';
-import { choose, route } from '../route.js';
-import { h } from '../ui/dom.js';
-import { button, card, empty, isFound, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
-import { sortedPart } from '../ui/sort.js';
+import { route } from '../route.js';
+import { card, empty, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
 
-/** @import { Activity, Counter } from '../activity.js' */
-/** @typedef {false | ((counter: Counter) => void)} Raise */
+/** @import { Org, Row } from '../../answers.ts' */
+/** @typedef {Row<'budget/members'> & { member: number, email: string }} Counter */
 
-const MEMBERS_AT_ONCE = 25;
+const ROWS_AT_FIRST = 15;
 
 /** @param {Counter} counter */
 const budgetText = ({ label, selector, models }) =>
     [label || (selector !== '*' && 'Own budget'), models.length > 0 && `Only ${models.join(', ')}`].filter(Boolean).join(' · ');
 
 /** @param {Counter} counter */
-function forecast(counter) {
-    const { outlook, forecast_nanos: nanos, runs_out: runsOut } = counter;
-    if (outlook === 'used_up') {
-        return stateBadge(counter);
-    }
-    return nanos ? [money(nanos), runsOut && h('div.note.warning', `Runs out ${onDay(runsOut)}`)] : muted(outlook === 'too_early' ? 'Too early' : 'None');
+const urgency = (counter) => Number(isRefusing(counter)) + Number(isAtRisk(counter));
+
+/** The counters of the members that the search box finds. */
+async function foundCounters() {
+    const search = route().query.find?.trim();
+    const [counters, members] = await Promise.all([getAll('budget/members'), search ? getAll('member/list', { search }) : []]);
+    const found = new Set(members.map(({ member }) => member));
+    return /** @type {Counter[]} */ (counters).filter(({ member }) => !search || found.has(member));
 }
 
-/** A row for each member and budget. @param {Counter[]} counters @param {Activity} activity @param {Raise} raise */
-export function countersTable(counters, activity, raise) {
+/** @param {Org} org @param {false | ((counter: Counter) => void)} raise */
+export async function memberSpendingCard(org, raise) {
+    const [counters, activity] = await Promise.all([foundCounters().catch(asUnknown), activityOf(org, 'member')]);
+    if (!counters) { // A cluster that is not upgraded does not have the list.
+        return card({ title: 'Members' }, empty('This list is not available', 'Each member’s own page shows what is left.'));
+    }
     /** @type {import('../ui/sort.js').Column<Counter>[]} */
     const columns = [
         ['Member', (row) => named(memberLink(row), budgetText(row)), 'who', addressOf],
         ['Spent', (row) => money(row.spent_nanos), 'number', (row) => row.spent_nanos],
         ['Left', (row) => (row.limit === null ? muted('No limit') : money(row.left_nanos)), 'number', (row) => (row.limit === null ? Infinity : row.left_nanos)],
-        ['Forecast', forecast, 'when', (row) => (row.outlook === 'used_up' ? Infinity : row.forecast_nanos ?? 0)],
+        ['Forecast', (row) => (row.forecast_nanos ? money(row.forecast_nanos) : null), 'number', (row) => row.forecast_nanos ?? 0],
+        ['Status', stateBadge, 'wide'],
         ['Last call', (row) => lastDayText(activity, lastDay(activity, row.member)), 'when', (row) => lastDay(activity, row.member)],
         ['Actions', (row) => raise && rowActions(`for ${addressOf(row)} ${budgetText(row)}`.trim(), { Raise: () => raise(row) }), 'buttons'],
     ];
-    return table(columns, counters, { ifEmpty: empty('No member found', 'The search covers addresses and names.') });
-}
-
-/** @param {Counter[]} refused @param {Activity} activity @param {Raise} raise */
-export async function memberSpendingCard(refused, activity, raise) {
-    const shown = Number(route().query.members) || MEMBERS_AT_ONCE;
-    const spent = (/** @type {number} */ member) => sum(activity?.get(member) ?? [], (/** @type {{ spent_nanos: number }} */ day) => day.spent_nanos);
-    const members = (await getAll('member/list')).filter(({ role, email, name }) => role && isFound(email, name))
-        .map(({ member }) => member).sort((a, b) => spent(b) - spent(a));
-    const first = refused.filter(({ member }) => members.includes(member));
-    const others = (await askEach(members.slice(0, shown), (member) => get('budget/list', { member }))).flatMap(({ budgets }) => budgets)
-        .filter((row) => !first.some(({ member, budget }) => member === row.member && budget === row.budget));
-    return card({ title: 'Members', about: 'Those who are refused come first, then those who have spent most lately.', action: searchBox('Find a member') },
-        countersTable([...first, .../** @type {Counter[]} */ (others)], activity, raise),
-        members.length > shown && h('div.card-foot.wraps', muted(`${count(shown)} of ${count(members.length)} members`), sortedPart(),
-            button('Show more', () => choose({ members: shown + MEMBERS_AT_ONCE }))));
+    return card({ title: 'Members', about: 'Those who are refused or at risk come first, then those who have spent most.', action: searchBox('Find a member') },
+        table(columns, counters.sort((a, b) => urgency(b) - urgency(a) || b.spent_nanos - a.spent_nanos),
+            { atFirst: ROWS_AT_FIRST, ifEmpty: empty('No member found', 'The search covers addresses and names.') }));
 }

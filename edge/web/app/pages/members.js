@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // The roster. The edge searches, and the page holds only the rows that it shows.
-import { getPages } from '../api.js';
+import { asUnknown } from '../activity.js';
+import { getAll, getPages } from '../api.js';
+import { isRefusing } from '../budget-state.js';
 import { count, date, money } from '../format.js';
 import { ROLES, SCIM_NOTES, STOPS, addressOf, manages, memberLink, withoutRole } from '../people.js';
 import { h } from '../ui/dom.js';
 import { addButton, badge, button, card, empty, heading, muted, named, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
+import { amounts, fullest, modelsNote } from './budgets.js';
 import { invitationsCard, invitationsPage, invite } from './invitations.js';
 import { editMember, removeMember } from './member-dialogs.js';
 import { importMembers } from './member-import.js';
 import { memberPage } from './member.js';
 
-/** @import { Me, Member, View } from '../../answers.ts' */
+/** @import { Me, Member, Row, View } from '../../answers.ts' */
+/** @typedef {Member & { month?: number, budget?: Row<'budget/members'> }} Spender `month` is this month's spend, if it is known */
 
 const ROWS = 50;
 const SHOW = { '': 'Everybody', owner: 'Owners', admin: 'Admins', member: 'Members', viewer: 'Viewers', all: 'Removed ones, too' };
@@ -21,10 +25,46 @@ async function roster({ find, show, after }) {
     const filter = { search: find?.trim(), ...(show === 'all' ? { all: 'yes' } : { role: show }) };
     const { rows } = await getPages('member/list', { ...filter, after },
         ({ length }) => length > ROWS || location.hash !== hash); // another letter ends this search
-    return { rows: rows.slice(0, ROWS), next: rows.length > ROWS && rows[ROWS - 1].member };
+    return { rows: await withSpend(rows.slice(0, ROWS)), next: rows.length > ROWS && rows[ROWS - 1].member };
 }
 
-/** @param {Me} me @returns {import('../ui/sort.js').Column<Member>[]} */
+/** @param {Row<'budget/members'>} budget */
+const countsTheMonth = ({ window, models, limit }) => window === 'monthly' && models.length === 0 && limit !== null;
+
+/**
+ * Adds the month's spend and one budget: the one that refuses the member, or else the monthly one, or else the fullest.
+ * @param {Member[]} members in the order of their numbers, like the list of their budgets
+ * @returns {Promise<Spender[]>}
+ */
+async function withSpend(members) {
+    if (members.length === 0) {
+        return [];
+    }
+    const last = members[members.length - 1].member;
+    const [counters, usage] = await Promise.all([
+        getPages('budget/members', { after: members[0].member - 1 }, (rows) => Number(rows.at(-1)?.member) >= last).catch(asUnknown),
+        getAll('usage', { by: 'member', month: 'this', partial: true }).catch(asUnknown)]);
+    const spent = usage && new Map(usage.map((row) => [row.member, row.spent_nanos]));
+    return members.map((member) => {
+        const own = counters?.rows.filter((row) => row.member === member.member) ?? [];
+        const budgets = fullest(own.map((row) => ({ ...row, name: addressOf(member) })));
+        const budget = budgets.find(isRefusing) ?? budgets.find(countsTheMonth) ?? budgets[0];
+        if (budget && countsTheMonth(budget)) {
+            return { ...member, budget, month: budget.spent_nanos };
+        }
+        return { ...member, budget, month: spent ? spent.get(member.member) ?? 0 : undefined };
+    });
+}
+
+/** @param {Spender} member */
+function monthCell({ month, budget }) {
+    if (budget && countsTheMonth(budget)) {
+        return amounts(budget);
+    }
+    return [month === undefined ? muted('Unknown') : money(month), budget && [amounts(budget), h('div.note', modelsNote(budget))]];
+}
+
+/** @param {Me} me @returns {import('../ui/sort.js').Column<Spender>[]} */
 const columns = (me) => [
     ['Member', (member) => named([memberLink(member, member.name || undefined), member.member === me.member && [' ', badge('You')]],
         Boolean(member.name) && member.email), '', (member) => member.name || addressOf(member)],
@@ -33,7 +73,7 @@ const columns = (me) => [
     ['Team', (member) => member.team_name || muted('No team'), '', (member) => member.team_name],
     ['Keys', (member) => [count(member.keys), member.keys > 0 && Object.hasOwn(STOPS, member.keys_stopped ?? '') && h('div.note.warning', 'Stopped')], 'number',
         (member) => member.keys],
-    ['Spent in all', (member) => money(member.spent_nanos), 'number', (member) => member.spent_nanos],
+    ['This month', monthCell, 'meter narrow', (member) => member.month ?? 0],
     ['Last sign-in', (member) => [member.signed_in ? date(member.signed_in) : muted('Never'), member.sso && h('div.note', 'Single sign-on')], 'when',
         (member) => Date.parse(member.signed_in ?? '') || 0],
     ['Actions', (member) => !member.removed && manages(me, member.role) && rowActions(addressOf(member), {

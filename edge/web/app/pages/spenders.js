@@ -25,15 +25,16 @@ async function ranking(period, by) {
 function topCard({ by, top }) {
     const href = by === 'customer' ? link('customers') : link('usage', { by });
     return top.length > 0 && card({ title: `Top ${by}s`, action: h('a', { href }, `All ${by}s`) },
-        h('ul.list', top.map((row) => h('li',
+        h('ul.list.ranking', top.map((row) => h('li',
             h('div.spread', h('span.name.one-line', { title: nameOf(row, by) }, nameLink(row, by)), money(row.spent_nanos)),
             bar(row.spent_nanos / top[0].spent_nanos)))));
 }
 
 /** Members are the main spenders if they have spent at least half; otherwise keys are. @param {Period} period */
 export async function spendReports(period) {
-    const [teams, members, keys, customers, models, problem] = await Promise.all([ranking(period, 'team'), ranking(period, 'member'),
-        ranking(period, 'key'), ranking(period, 'customer'), ranking(period, 'model'), gapBanner(period)]);
+    // The requests go in two groups, because the edge refuses a person who has too many under way.
+    const [teams, members, keys] = await Promise.all([ranking(period, 'team'), ranking(period, 'member'), ranking(period, 'key')]);
+    const [customers, models, problem] = await Promise.all([ranking(period, 'customer'), ranking(period, 'model'), gapBanner(period)]);
     const total = totalOf(models.all);
     const ofMembers = totalOf(members.all.filter((row) => row.member || row.other)).spent_nanos;
     const main = members.top.length > 0 && 2 * ofMembers >= total.spent_nanos ? members : keys;

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the Overview shows of the present: what is left, the forecast, who is refused, and the budgets at risk.
+import { byUrgency, forecastNote, isAtRisk, isRefusing, noRiskText, onDay, stateOf } from '../budget-state.js';
+import { asideNote, balanceFigure, balanceNote, bindingBudget } from '../credit.js';
+import { day, money, whose } from '../format.js';
+import { link } from '../route.js';
+import { h } from '../ui/dom.js';
+import { bar, card, empty, figure, oneLine, rowActions } from '../ui/parts.js';
+import { THIS, budgetName, fullest, limitOf, meter, raiseBudget, raiseFor } from './budgets.js';
+
+/** @import { Answer, Org, Row } from '../../answers.ts' */
+/** @typedef {Row<'budget/list'>} Budget */
+
+const BUDGETS_SHOWN = 3;
+const COUNTS_ALL = 0.99; // A budget and a report are not read at the same instant.
+
+/** Shows whichever ends first: a budget of the whole organisation, or its money. @param {Org} org @param {Budget[]} budgets */
+export function leftFigure(org, budgets) {
+    const budget = bindingBudget(org, budgets);
+    if (!budget) {
+        return balanceFigure(org);
+    }
+    return figure('Left to spend', money(budget.left_nanos), [
+        bar(1 - (budget.left_nanos / limitOf(budget) || 0), stateOf(budget).tone),
+        'Of ', money(limitOf(budget)), ` ${THIS[/** @type {keyof THIS} */ (budget.window)]}`,
+        isRefusing(budget) && forecastNote(budget), balanceNote(org), asideNote(org),
+    ]);
+}
+
+/**
+ * The lowest monthly budget that counts all calls. One that was made in this month may lack the earlier ones.
+ * @param {Budget[]} budgets @param {number} spent
+ */
+const budgetOfMonth = (budgets, spent) => budgets
+    .filter((one) => one.scope === 'org' && one.window === 'monthly' && one.models.length === 0 && one.limit !== null && one.outlook)
+    .filter((one) => one.spent_nanos >= COUNTS_ALL * spent)
+    .sort((a, b) => limitOf(a) - limitOf(b)).at(0);
+
+/** @param {Partial<Answer<'usage'>>} month this month's usage; empty if reports do not work @param {Budget[]} budgets */
+export function forecastFigure(month, budgets) {
+    const [all] = month.usage ?? [];
+    const budget = budgetOfMonth(budgets, all?.spent_nanos ?? 0);
+    if (budget?.reset && budget.outlook === 'used_up' && budget.mode !== 'alert_only') {
+        return figure('Forecast', h('span.words', stateOf(budget).text), h('span.warning', 'The budget of ', money(limitOf(budget)), ` starts again ${onDay(budget.reset)}`));
+    }
+    const nanos = (budget ?? all)?.forecast_nanos;
+    if (nanos === undefined) {
+        return (budget || month.usage) && figure('Forecast', h('span.words', 'Not known yet'),
+            budget?.forecast_from ? `It comes ${onDay(budget.forecast_from)}` : 'It needs three days of calls');
+    }
+    const end = `By ${day(Date.parse(budget?.reset ?? month.period?.until ?? '') - 1)}`;
+    if (!budget) {
+        return figure('Forecast', money(nanos), `${end}, at this pace`);
+    }
+    const over = nanos - limitOf(budget);
+    const verdict = [money(Math.abs(over)), over > 0 ? ' over' : ' under', ' the budget of ', money(limitOf(budget))];
+    return figure('Forecast', money(nanos), [`${end}: `, h('span', { class: over > 0 && 'warning' }, verdict)]);
+}
+
+/** A counter under a budget for each member or name is called after that one. @param {Budget} budget */
+const titleOf = (budget) => budget.email || (budget.selector === '*' ? whose(budget) : budgetName(budget));
+
+/** @param {Budget} budget */
+const raiseButton = (budget) => rowActions(titleOf(budget), { Raise: () => (budget.member ? raiseFor(budget) : raiseBudget(budget)) });
+
+/** @param {string} title @param {Budget[]} budgets @param {boolean} [mayRaise] */
+function listCard(title, budgets, mayRaise) {
+    const linkText = budgets.length > BUDGETS_SHOWN ? 'See the others' : 'All budgets';
+    return budgets.length > 0 && card({ title, action: h('a', { href: link('budgets') }, linkText) },
+        h('ul.list', budgets.slice(0, BUDGETS_SHOWN).map((budget) => h('li',
+            h('div.spread', h('span.name', oneLine(titleOf(budget))), h('div', mayRaise && !budget.shared && raiseButton(budget))), meter(budget)))));
+}
+
+/** Takes the place of the budgets at risk when there are none. @param {Budget[]} budgets all @param {Budget[]} calm those with one counter */
+function calmCard(budgets, calm) {
+    const action = h('a', { href: link('budgets') }, 'All budgets');
+    if (budgets.length === 0) {
+        return card({ title: 'Budgets', action }, empty('No budgets yet', 'A budget stops calls before they overspend.'));
+    }
+    const shown = [...calm, ...budgets.filter(({ name }) => name === '*')].slice(0, BUDGETS_SHOWN);
+    return card({ ...noRiskText(budgets), action }, h('ul.list', shown.map((budget) => h('li', h('div.name', budgetName(budget)), meter(budget)))));
+}
+
+/** A budget that stops more people comes earlier. @param {Budget} budget */
+const reach = ({ scope }) => ['team', 'org'].indexOf(scope ?? '');
+
+/** @param {Budget[]} budgets @param {Budget[]} names the counters at risk under budgets for each name @param {boolean} mayChange */
+export function budgetCards(budgets, names, mayChange) {
+    /** @type {Budget[]} */
+    const single = fullest(budgets.filter((budget) => !budget.key_revoked));
+    const urgent = [...single.filter(isAtRisk), ...names].sort((a, b) => reach(b) - reach(a) || byUrgency(a, b));
+    const calm = single.filter((budget) => !isAtRisk(budget));
+    if (urgent.length === 0) {
+        return { risks: calmCard(budgets, calm) };
+    }
+    const refused = listCard('Who is refused', urgent.filter(isRefusing), mayChange);
+    const risks = listCard('Budgets at risk', urgent.filter((budget) => !isRefusing(budget)));
+    const others = listCard('Other budgets', calm);
+    return risks ? { refused, risks, others } : { refused, risks: others };
+}
