@@ -155,14 +155,22 @@ static void on_reserved(void *arg, const struct ledger_answer *a)
     settle(c, now);
 }
 
+static uint64_t draw_key(struct thread *t)
+{
+    const struct population *p = t->load->population;
+    const uint64_t keys = (uint64_t)p->orgs * p->keys_per_org;
+    if (t->load->o->zipf)
+        return load_random_zipf(&t->random, keys);
+    return load_random_next(&t->random) % keys;
+}
+
 static bool begin_cycle(struct thread *t, uint64_t due_ns)
 {
     const struct cycle_load *l = t->load;
     const struct population *p = l->population;
     struct cycle *c = t->free;
     struct proto_command cmd;
-    uint64_t keys = (uint64_t)p->orgs * p->keys_per_org;
-    uint64_t key = load_random_next(&t->random) % keys;
+    uint64_t key = draw_key(t);
     unsigned org = (unsigned)(key / p->keys_per_org);
     c->due_ns = due_ns;
     c->measured = due_ns >= t->schedule.measure_ns;

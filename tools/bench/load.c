@@ -3,6 +3,7 @@
 
 #include "proto/base/clock.h"
 
+#include <math.h>
 #include <sys/random.h>
 
 void load_schedule_init(struct load_schedule *s, const struct bench_options *o, uint64_t start_ns,
@@ -56,4 +57,22 @@ uint64_t load_random_next(struct load_random *r)
     a ^= a << 23;
     r->s[1] = a ^ b ^ (a >> 18) ^ (b >> 5);
     return r->s[1] + b;
+}
+
+/* Draws a number that is at least 0 and less than 1. */
+static double random_fraction(struct load_random *r)
+{
+    return (double)(load_random_next(r) >> 11) * 0x1p-53;
+}
+
+/* Rejection sampling: the rank k is proposed in proportion to log(1 + 1/k), and is accepted in
+ * proportion to 1/k divided by that. */
+uint64_t load_random_zipf(struct load_random *r, uint64_t n)
+{
+    const uint64_t prime = 2654435761; /* It exceeds n, so no two ranks get the same number. */
+    double rank;
+    do {
+        rank = floor(pow((double)n + 1, random_fraction(r)));
+    } while (random_fraction(r) * rank * log1p(1 / rank) > M_LN2);
+    return (uint64_t)rank * prime % n;
 }

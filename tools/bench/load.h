@@ -32,5 +32,8 @@ struct load_random {
 };
 void load_random_init(struct load_random *r);
 uint64_t load_random_next(struct load_random *r);
+/* Draws a number below n by Zipf's law with the exponent 1. The frequent numbers are scattered over
+ * the whole range. n is from 1 to BENCH_KEYS_MAX. */
+uint64_t load_random_zipf(struct load_random *r, uint64_t n);
 
 #endif

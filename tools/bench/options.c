@@ -74,6 +74,8 @@ const struct args_option bench_ledger_options[] = {
     {"limits", .help = "limit calls and tokens of each org, team and key, too, far above the load"},
     {"population", "NAME", .help = "a name for these orgs and keys, so that runs can share them"},
     {"reuse", .help = "the population exists: make nothing"},
+    {"zipf", .help = "draw keys by Zipf's law: the n-th busiest has 1/n of the calls of the busiest "
+                     "(default: all alike)"},
     {"in-flight", "N", .help = "requests that a thread may have open at once", ARGS_NUMBER(1, 64),
      .preset = "8"},
     {"record", "FILE", .help = "write a line for every acknowledged command"},
@@ -131,6 +133,7 @@ static void read_ledger(struct bench_options *o, const struct args *a)
     o->limits = args_given(a, "limits");
     o->population = args_text(a, "population");
     o->reuse = args_given(a, "reuse");
+    o->zipf = args_given(a, "zipf");
     o->in_flight = (unsigned)args_number(a, "in-flight");
     o->record = args_text(a, "record");
 }

@@ -35,6 +35,7 @@ struct bench_options {
     const char *config, *token_file, *record, *population;
     unsigned orgs, keys_per_org, in_flight;
     bool reuse;  /* the population exists */
+    bool zipf;   /* keys are drawn by Zipf's law */
     bool limits; /* on calls and tokens of all orgs, teams and keys that are made */
     /* http, streams */
     const char *url, *key_file, *body_file, *ca_file;
