@@ -36,3 +36,9 @@ target_link_libraries(usage-bench PRIVATE holdfast_usage)
 add_library(bench-writes SHARED writes.c)
 target_link_libraries(bench-writes PRIVATE ${CMAKE_DL_LIBS})
 set_target_properties(bench-writes PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+# Finds the machine's stalls beside each load.
+add_executable(bench-stalls stalls.c)
+target_link_libraries(bench-stalls PRIVATE Threads::Threads)
+# Only passes calls on, which shows the least that an edge could cost.
+add_executable(bench-relay relay.c ${CMAKE_SOURCE_DIR}/edge/fetch/sockets.c)
+target_link_libraries(bench-relay PRIVATE holdfast_http hf::curl)

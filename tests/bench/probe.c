@@ -2,7 +2,7 @@
  * bench-probe: what this machine gives at best to one command that waits for its answer: a bare
  * LMDB commit of one small record (to a file that grows, and to one whose blocks were written
  * before, as the log's are), a bare flush, and a round trip of one small frame over loopback with
- * mutual TLS and without. tests/bench judges a lone client's latency by them. One JSON object.
+ * mutual TLS and without. tests/bench shows a lone client's latency beside them. One JSON object.
  *
  *   bench-probe SCRATCH_DIR CA_FILE SERVER_PEM SERVER_NAME CLIENT_PEM ROUNDS
  */

@@ -12,8 +12,10 @@ import { warmUp } from '../bench/lib/calls.mjs';
 import { chart } from '../bench/lib/chart.mjs';
 import { family } from '../bench/lib/machine.mjs';
 import { writePages } from '../bench/lib/pages.mjs';
-import { alternating, judge, ratios } from '../bench/lib/pairs.mjs';
+import { alternating, judge, noteRuns, ratios } from '../bench/lib/pairs.mjs';
 import { divide } from '../bench/lib/profile.mjs';
+import { withStalls } from '../bench/lib/stalls.mjs';
+import { plain } from '../bench/lib/table.mjs';
 import { makeAuthority } from './lib/authority.mjs';
 import { preloading, program, root, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
@@ -40,6 +42,9 @@ test('every_scenario_of_the_benchmark_runs', async (t) => {
     const [buyers, tables] = read();
     assert.match(buyers, /^\| 20 \| [\d.,]+ KB \|/m);
     assert.match(buyers, /^A round trip of 40 ms to the leader adds -?\d+ ms/m);
+    assert.match(buyers, /Without calls,.*\n.*With one call a second,.* [\d.]+ GB a day/);
+    assert.match(tables, /^\| bare libcurl relay \| \d/m);
+    assert.match(tables, /^\| 100 keys, Zipf \| \d/m);
     for (const name of names) {
         const result = JSON.parse(readFileSync(join(root, 'build/bench/quick', `${name}-0.json`), 'utf8'));
         assert.ok(tables.includes(`### ${result.title}`), name);
@@ -70,44 +75,80 @@ test('a_verdict_is_the_median_of_the_ratios_of_alternating_pairs', async () => {
     assert.equal(Math.round(ours / theirs), 4);
 });
 
+/** Lets a scenario judge rows, which are given as {id: runs}. */
+async function judged(scenario, runsById, settings = {}) {
+    const rows = Object.entries(runsById).map(([id, runs]) => ({ id, name: id, runs }));
+    const result = { rows, settings, notes: [], verdicts: [] };
+    (await import(`../bench/scenarios/${scenario}.mjs`)).default.judge(result);
+    return { ...result, met: [...new Set(result.verdicts.map((verdict) => verdict.met))] };
+}
+
 test('no_bar_is_met_without_its_measurement', async () => {
-    async function verdicts(scenario, names, runs) {
-        const result = { rows: names.map((name) => ({ name, runs })), verdicts: [] };
-        (await import(`../bench/scenarios/${scenario}.mjs`)).default.judge(result);
-        return result.verdicts;
-    }
-    const good = { per_second: 50_000, p50: 1, reserve_p50: 1, reserve_p99: 1, gap: 1, ready: 1, growth: 0, served: 1000, cpu: 1 };
-    const idle = { ...good, per_second: 0, served: 0, cpu: Infinity }; // nothing was served, so nothing was slow
-    const names = ['reserve', 'settle', 'bare LMDB', 'loopback round trip, mutual'];
-    for (const scenario of ['burst', 'failover', 'lone', 'restart', 'slow', 'soak']) {
-        for (const [runs, met] of [[[good], true], [[idle], false], [[good, {}, {}], false]]) {
-            assert.deepEqual(new Set((await verdicts(scenario, names, runs)).map((one) => one.met)), new Set([met]), scenario);
+    const good = { per_second: 1000, failed: 0, ready: 1, kb: 18 };
+    for (const scenario of ['restart', 'writes']) {
+        for (const [runs, met] of [[[good], true], [[{ ...good, per_second: 0 }], false], [[good, {}, {}], false],
+            [[{ ...good, ready: 3001, kb: 20 }], false]]) {
+            assert.deepEqual((await judged(scenario, { 'holdfast, 1000': runs })).met, [met], scenario);
         }
+    }
+    for (const [limited, grown, aged] of [[true, 0, true], [false, 0, false], [true, 9, false]]) {
+        assert.equal((await judged('old', { old: [{ grown }], new: [{ grown: 10 }] }, { limited })).settings.aged, aged);
     }
 });
 
 test('no_comparison_is_met_without_both_of_its_rows', async () => {
-    const good = { per_second: 50_000, failed: 0, kb: 1, reserve_p99: 1, keys: 1e6, made: 1, own: 1, grown: 0 };
-    const worse = { ...good, per_second: 20_000, kb: 4, reserve_p99: 4 };
-    async function met(scenario, [ours, theirs], [run, other], settings = { limited: true }) {
-        const rows = [...ours.map((id) => ({ id, runs: [run] })), ...other ? theirs.map((id) => ({ id, runs: [other] })) : []];
-        const result = { rows, settings, notes: [], verdicts: [] };
-        (await import(`../bench/scenarios/${scenario}.mjs`)).default.judge(result);
-        return result.verdicts.map((verdict) => verdict.met);
+    const good = { per_second: 50_000, per_cpu_second: 2, failed: 0, kb: 1, gb_a_day: 0, reserve_p50: 1, rise: 1 };
+    const worse = { per_second: 20_000, per_cpu_second: 1, failed: 0, kb: 4, gb_a_day: 1, reserve_p50: 4, rise: 4 };
+    const endings = { agent: ['', ', redacted'], small: [''], streams: [''], cycles: [''], neighbours: [''], offered: [', 1000'], quiet: [', 1', ', used', ', idle'] };
+    async function met(scenario, ours, theirs) {
+        const rows = endings[scenario].flatMap((end) => [[`holdfast${end}`, [ours]], [`671ea86${end}`, theirs ? [theirs] : []]]);
+        return (await judged(scenario, Object.fromEntries(rows))).met;
     }
-    const atRates = (...rates) => ['holdfast', 'dafd1f6'].map((id) => rates.map((rate) => `${id}, ${rate}`));
-    const pairs = { writes: atRates(20, 1000), offered: atRates(1000, 10_000), cycles: [['holdfast'], ['dafd1f6']], old: [['old'], ['new']] };
-    for (const [scenario, ids] of Object.entries(pairs)) {
-        for (const [runs, expected] of [[[good, worse], true], [[worse, good], false], [[good], null], [[{ ...good, failed: 1 }, worse], false],
-            [[{ ...good, per_second: 10 }, worse], false], [[good, { ...worse, per_second: 0 }], false]]) {
-            assert.deepEqual(new Set(await met(scenario, ids, runs)), new Set([expected]), scenario);
+    for (const scenario of Object.keys(endings)) {
+        for (const [ours, theirs, expected] of [[good, worse, true], [worse, good, false], [good, null, null], [{}, worse, false], [good, {}, false]]) {
+            assert.deepEqual(await met(scenario, ours, theirs), [expected], scenario);
         }
     }
-    assert.deepEqual(await met('writes', pairs.writes, [{ ...good, kb: 0 }, worse]), [false, false], 'nothing was counted');
-    assert.deepEqual(await met('old', pairs.old, [good, worse], { limited: false }), [null]);
-    assert.deepEqual(await met('old', pairs.old, [{ ...good, grown: 9 }, { ...worse, grown: 10 }]), [null]);
-    assert.deepEqual(await met('keys', [['many'], ['few']], [good, worse]), [true, true, true]);
-    assert.deepEqual(await met('keys', [['many'], ['few']], [{ ...good, keys: 200_000 }, worse]), [null, null, null]);
+    for (const scenario of ['cycles', 'offered']) {
+        for (const runs of [[{ ...good, failed: 1 }, worse], [{ ...good, per_second: 10 }, worse], [good, { ...worse, per_second: 0 }]]) {
+            assert.deepEqual(await met(scenario, ...runs), [false], scenario);
+        }
+    }
+});
+
+test('no_p99_of_a_stalled_run_is_judged', async () => {
+    const [low, high, stalled] = [{ rise: 1 }, { rise: 4 }, { rise: 90, stalled: true }];
+    assert.deepEqual((await judged('neighbours', { holdfast: [low, stalled], '671ea86': [high, high] })).met, [true]);
+    const result = await judged('neighbours', { holdfast: [low, stalled], '671ea86': [stalled, stalled] });
+    const text = plain({ ...result, columns: [{ key: 'rise', head: 'rise', tail: true, single: true }] });
+    assert.match(text, /^holdfast +1\n671ea86 +90, stalled\n {2}not judged: .* 2 of 2 pairs were stalled$/m);
+});
+
+test('the_timer_reports_a_time_in_which_it_could_not_run', async () => {
+    const { stalls } = await withStalls(async () => {
+        const timer = family(process.pid).find((pid) => cmdline(pid).includes('bench-stalls'));
+        const isStopped = (task) => readFileSync(`/proc/${timer}/task/${task}/stat`, 'latin1').includes(') T ');
+        process.kill(timer, 'SIGSTOP');
+        await until('the timer to stand still', () => readdirSync(`/proc/${timer}/task`).every(isStopped));
+        const since = performance.now();
+        await until('the stall to last 100 ms', () => performance.now() - since >= 100);
+        process.kill(timer, 'SIGCONT');
+    });
+    assert.ok(stalls.count > 0 && stalls.longest_ms >= 50, JSON.stringify(stalls));
+});
+
+test('an_error_in_one_row_leaves_the_figures_of_the_others', async () => {
+    const errors = [];
+    const fail = (error) => errors.push(error.message) && { error: error.message };
+    const rows = await alternating({ runs: 4, fail }, [
+        { name: 'broken', measure: (round) => Promise.reject(new Error(`round ${round}`)) },
+        { name: 'short', runs: 3, measure: (round) => ({ round }) },
+    ]);
+    const result = { rows, notes: [] };
+    noteRuns(result);
+    assert.deepEqual(errors, ['round 0', 'round 1']);
+    assert.deepEqual(rows[1].runs, [{ round: 0 }, { round: 1 }, { round: 2 }]);
+    assert.deepEqual(result.notes, ['broken: 4 of 4 runs ended with an error, and have no figures']);
 });
 
 test('the_pages_have_only_figures_of_the_newest_programs', (t) => {
@@ -128,8 +169,8 @@ test('the_pages_have_only_figures_of_the_newest_programs', (t) => {
     assert.deepEqual(writePages(docs, runs, names), ['small']);
     const [buyers, tables] = read();
     assert.match(buyers, /holds and charges 8,800 calls/);
-    assert.match(tables, /\| fast cycles \| 8800; earlier, missed: 6600 \| met \|/);
-    assert.doesNotMatch(buyers + tables, /7,?700|NaN|fast small|performance\.svg\)/);
+    assert.match(tables, /\| holdfast \| 8,800 \|/);
+    assert.doesNotMatch(buyers + tables, /7,?700|6,?600|NaN|undefined times|fast (small|cycles)|performance\.svg\)/);
     assert.ok(!existsSync(join(docs, 'reference/performance.svg')));
 });
 
@@ -233,6 +274,8 @@ test('an_interrupted_benchmark_ends_what_it_started', async (t) => {
         return pids.some(isLoad) && pids;
     });
     assert.ok(started.length >= 4, 'three nodes and the load');
+    const environment = readFileSync(`/proc/${started.find(isLoad)}/environ`, 'latin1');
+    assert.match(environment, /\bOPENSSL_CONF=[^=]*tests\/bench\/openssl\.cnf/);
     runner.signal('SIGINT');
     assert.equal((await runner.exited).code, 130, runner.story());
     await until('all of it to end', () => !started.some(runs), { deadlineMs: 5000 });

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
 import { memory, OTHERS_MAX, watch } from './machine.mjs';
+import { withStalls } from './stalls.mjs';
 import { figure } from './table.mjs';
 import { MODEL } from './web.mjs';
 
@@ -49,14 +50,14 @@ export async function endOf(load) {
     return { json, failed: failures.reduce((sum, [, n]) => sum + n, 0) };
 }
 
-async function measure(ctx, target, mode, args, whileRunning) {
+async function measureLoad(ctx, target, { mode, args, whileRunning, timerSeconds }) {
     const pids = target.pids();
     const watched = { ...pids, load: 0 };
     const meanwhile = watch(pids);
     const load = startLoad(target, mode, [...args, ...Object.values(watched).flatMap((pid) => ['--watch', pid])]);
     const more = await whileRunning?.(load);
     const { json, failed } = await endOf(load);
-    const { others } = meanwhile.end(json.cpu_seconds);
+    const { others } = meanwhile.end(json.cpu_seconds + timerSeconds());
     const done = json.calls ?? json.chunks;
     const us = Object.fromEntries(Object.keys(watched).map((name, i) => [name, json.watched_cpu_seconds[i] * 1e6 / done]));
     ctx.say(`${target.name}: ${figure(json.per_second)}/s; CPU each, µs: `
@@ -70,6 +71,9 @@ async function measure(ctx, target, mode, args, whileRunning) {
         us, failed, others, bench: json, ...more };
 }
 
+const measure = (ctx, target, mode, args, whileRunning) =>
+    withStalls((timerSeconds) => measureLoad(ctx, target, { mode, args, whileRunning, timerSeconds }));
+
 /** One run of calls. args: further options of `holdfast-bench http`. */
 export async function calls(ctx, target, args, { seconds = ctx.seconds, warmup = ctx.warmup } = {}) {
     const run = await measure(ctx, target, 'http', [...args, '--timeout', TIMEOUT_MS, '--seconds', seconds.toFixed(3), '--warmup', warmup.toFixed(3)]);
@@ -80,7 +84,7 @@ export async function calls(ctx, target, args, { seconds = ctx.seconds, warmup =
 /** Some calls before the first run, so that each gateway has its caches, its connections and its compiled code. */
 export async function warmUp(ctx, targets, args) {
     for (const target of targets) {
-        const seconds = target.warmUpSeconds ?? Math.min(ctx.seconds, 1);
+        const seconds = target.warmUpSeconds ?? Math.min(ctx.seconds, 0.5);
         await endOf(startLoad(target, 'http', [...args, '--warmup', 0, '--seconds', seconds, '--watch', 0])); // then late answers count
     }
 }

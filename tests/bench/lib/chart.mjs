@@ -47,7 +47,7 @@ export function chart(results) {
         }
     }
     const note = (at, content) => text(MARGIN, y + at, content, ` font-size="12" fill="${FAINT}"`);
-    parts.push(note(36, 'nginx only passes bytes on. Holdfast also holds and charges the money for each call.'),
+    parts.push(note(36, 'Only Holdfast holds and charges the money for each call here. nginx only passes bytes on.'),
         note(54, "Holdfast's figures are those of its edge. The CPU time of its ledger nodes is extra."));
     const height = y + 74;
     return [`<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img" `

@@ -3,6 +3,7 @@
 // and a line with a NaN is left out.
 import { HOLDFAST } from './ledger.mjs';
 import { ratios, REACHED, series } from './pairs.mjs';
+import { GATEWAYS } from './peers.mjs';
 import { figure, median } from './table.mjs';
 
 const USED = 0.5; // of a core in the sizing; the rest is for peaks
@@ -21,7 +22,10 @@ function table(head, rows) {
     return lines.length > 0 ? [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...lines].join('\n') : '';
 }
 
-/** Reads figures by scenario, id of the row, and key. atRate has a figure only if Holdfast has reached that rate. */
+/**
+ * Reads figures by scenario, id of the row, and key. atRate has a figure only if Holdfast has reached that rate.
+ * calm leaves out stalled runs.
+ */
 function readerOf(results) {
     const result = (name) => results.find((one) => one.name === name) ?? { rows: [], settings: {} };
     const at = (name, id, key) => median(series(result(name), id, key));
@@ -29,35 +33,71 @@ function readerOf(results) {
         result,
         at,
         atRate: (name, rate, key) => (at(name, `${HOLDFAST}, ${rate}`, 'per_second') >= REACHED * rate ? at(name, `${HOLDFAST}, ${rate}`, key) : NaN),
+        calm: (name, id, key) => median(series(result(name), id, key).filter((_, i) => !series(result(name), id, 'stalled')[i])),
         most: (name, ids, key) => Math.max(...ids.flatMap((id) => series(result(name), id, key))),
         ratio: (name, id, otherId, key) => median(ratios(result(name), id, otherId, key)),
     };
 }
 
-function headlines({ result, at, atRate, most, ratio }) {
+function headlines({ result, at, atRate, calm, most, ratio }) {
     const turns = (id) => about(at('agent', id, 'per_cpu_second'));
     const later = (key) => about(at('first-byte', HOLDFAST, key) - at('first-byte', 'direct', key));
-    const beside = (peer) => ['small', 'agent', 'streams'].map((name) => about(ratio(name, HOLDFAST, peer, 'per_cpu_second')));
-    const reserve = (key) => about(atRate('offered', 1000, key));
+    const p99 = measuredOnly([` The p99 is ${about(calm('offered', `${HOLDFAST}, 1000`, 'reserve_p99'))} ms.`]).join('');
     return list([
         `**Small calls:** ${about(at('small', HOLDFAST, 'per_second'))} a second, with answers of 16 words. The money for each is held and then charged, both on disk.`,
         `**Coding agents:** one second of an edge's CPU serves ${turns(HOLDFAST)} turns of 200 KB. It serves ${turns(`${HOLDFAST}, redacted`)} `
             + `with redaction, and ${turns(`${HOLDFAST}, translated`)} with translation to another API.`,
         `**Streams:** one second of CPU relays ${about(at('streams', HOLDFAST, 'per_cpu_second'))} events.`,
         `**Delay:** without other load, a stream's first byte comes ${later('small')} ms later than without a gateway, or ${later('large')} ms for a turn of 200 KB.`,
-        ...[['nginx', 'nginx'], ['portkey', 'Portkey'], ['litellm', 'LiteLLM']].map(([id, name]) => {
-            const [small, agent, streams] = beside(id);
-            return `**Beside ${name},** which holds no money here, an edge serves ${small} times the small calls, ${agent} times the turns `
-                + `and ${streams} times the events with the same CPU. The ledger's CPU is extra.`;
-        }),
         `**The ledger alone** holds and charges ${about(at('cycles', HOLDFAST, 'per_second'))} calls a second.`,
-        `**A hold** takes ${reserve('reserve_p50')} ms at 1,000 calls a second. The p99 is ${reserve('reserve_p99')} ms.`,
-        `**With ${figure(at('keys', 'many', 'keys'))} keys,** the ledger has ${about(100 * ratio('keys', 'many', 'few', 'per_second'))} % `
-            + `of its speed with 1,000: ${about(at('keys', 'many', 'per_second'))} calls a second, each with a random key.`,
-        `**An old ledger** whose state is four times its memory has ${about(result('old').settings.aged ? 100 * ratio('old', 'old', 'new', 'per_second') : NaN)} % `
+        `**A hold** takes ${about(atRate('offered', 1000, 'reserve_p50'))} ms at 1,000 calls a second.${p99}`,
+        `**An old ledger** whose state is ${result('old').settings.times_memory} times its memory has ${about(result('old').settings.aged ? 100 * ratio('old', 'old', 'new', 'per_second') : NaN)} % `
             + "of a new one's speed.",
         `**If the leader dies,** calls go on after ${about(at('failover', 'kills', 'gap') / 1000)} s.`,
         `**A crashed node** was ready again within ${about(most('restart', ['light', 'full'], 'ready') / 1000)} s.`,
+    ]);
+}
+
+function comparison({ result, at }) {
+    const orDash = (value, unit = '') => (Number.isFinite(value) ? about(value) + unit : '–');
+    const rows = result('small').rows.filter(({ id }) => id === HOLDFAST || GATEWAYS.includes(id)).map(({ id, name }) => [
+        name,
+        id === HOLDFAST ? 'yes' : 'no',
+        ...['small', 'agent', 'streams'].map((scenario) => orDash(at(scenario, id, 'per_cpu_second'))),
+        ...['small', 'large'].map((key) => orDash(at('first-byte', id, key) - at('first-byte', 'direct', key), ' ms later')),
+    ]);
+    const withLedger = (name) => about(1e6 / (1e6 / at(name, HOLDFAST, 'per_cpu_second') + at(name, HOLDFAST, 'ledger_us')));
+    return measuredOnly([
+        table(['gateway', 'holds money here', 'small calls', 'turns of 200 KB', 'stream events', 'first byte, small call', 'first byte, turn'], rows),
+        `Holdfast's row counts the CPU of its edge. With that of all three ledger nodes, it is ${withLedger('small')} small calls or ${withLedger('agent')} turns.`,
+    ]).join('\n\n');
+}
+
+function quiet({ at }) {
+    const idle = (key) => at('quiet', `${HOLDFAST}, idle`, key);
+    const written = idle('bytes') === 0
+        ? `wrote nothing in the ${about(idle('seconds'))} seconds that were counted`
+        : `writes ${about(idle('gb_a_day') * 1000)} MB a day`;
+    const used = (key) => at('quiet', `${HOLDFAST}, used`, key);
+    return list([
+        `**Without calls,** an installation of \`holdfastctl setup\` ${written}.`,
+        `**With one call a second,** day and night, it writes ${about(used('kb'))} KB for each call, or ${about(used('gb_a_day'))} GB a day.`,
+    ]);
+}
+
+/** What three decisions of the design cost. */
+function costs({ at, atRate, most, ratio }) {
+    const share = (id) => about(100 * ratio('keys', id, 'few', 'per_second'));
+    return list([
+        '**The log is in LMDB,** with no log file in front of it. Each commit writes several whole pages and flushes twice. '
+            + `So a node writes ${about(atRate('quiet', 20, 'kb'))} KB for a call at 20 calls a second, and ${about(atRate('writes', 1000, 'kb'))} KB at 1,000.`,
+        '**A connection to a provider carries one call at a time,** also with HTTP/2, because libcurl resent requests with multiplexing. '
+            + `So ${figure(at('burst', 'HTTP/2', 'served'))} calls at once need ${figure(at('burst', 'HTTP/2', 'connections'))} connections. `
+            + `A call on a new connection takes ${about(at('burst', 'HTTP/2', 'cpu'))} ms of CPU.`,
+        `**Very many keys slow the ledger down.** With ${figure(at('keys', 'many', 'keys'))} keys, it has ${share('zipf')} % of its speed with 1,000 `
+            + `if their use follows Zipf's law, and ${share('many')} % if all are used alike. `
+            + `That is ${about(at('keys', 'zipf', 'per_second'))} and ${about(at('keys', 'many', 'per_second'))} calls a second. `
+            + `A node then needs ${about(most('keys', ['many', 'zipf'], 'own') / 1024)} GiB.`,
     ]);
 }
 
@@ -76,8 +116,8 @@ function sizing({ at, atRate, most }) {
 }
 
 const disk = ({ atRate }) => table(['calls a second', 'written for each call', 'a day', 'a year', 'writes a second (IOPS)', 'flushes a second'],
-    [20, 200, 400, 1000].map((rate) => {
-        const [kb, gb, requests, flushes] = ['kb', 'gb_a_day', 'requests', 'flushes'].map((key) => atRate('writes', rate, key));
+    [['quiet', 1], ['quiet', 20], ['writes', 200], ['writes', 400], ['writes', 1000]].map(([name, rate]) => {
+        const [kb, gb, requests, flushes] = ['kb', 'gb_a_day', 'requests', 'flushes'].map((key) => atRate(name, rate, key));
         return [figure(rate), `${about(kb)} KB`, `${about(gb)} GB`, `${about(gb * 365 / 1000)} TB`, about(requests), about(flushes)];
     }));
 
@@ -97,5 +137,5 @@ function far({ at }) {
 /** The blocks of the page, by their names. */
 export function buyersFigures(results) {
     const reader = readerOf(results);
-    return Object.fromEntries([headlines, sizing, disk, overhead, ceiling, far].map((block) => [block.name, block(reader)]));
+    return Object.fromEntries([headlines, comparison, quiet, costs, sizing, disk, overhead, ceiling, far].map((block) => [block.name, block(reader)]));
 }

@@ -7,7 +7,8 @@ import { Cluster } from '../../e2e/lib/cluster.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
 import { nodesAgree } from '../../e2e/lib/tenant.mjs';
 import { cpuSeconds, memory, OTHERS_MAX, quiet, watch } from './machine.mjs';
-import { installed, OLD } from './peers.mjs';
+import { installed, RELEASES, VERSIONS } from './peers.mjs';
+import { withStalls } from './stalls.mjs';
 
 export const NO_PROVIDER = 'http://127.0.0.1:9/v1'; // nothing is forwarded
 export const HOLDFAST = 'holdfast';
@@ -19,7 +20,7 @@ const STOP_MS = 120_000; // for the last checkpoint
 export const CYCLES = [
     { key: 'per_second', head: 'cycles/s' },
     { key: 'reserve_p50', head: 'reserve p50, ms', digits: 1, single: true },
-    { key: 'reserve_p99', head: 'p99, ms', digits: 1, single: true },
+    { key: 'reserve_p99', head: 'p99, ms', digits: 1, single: true, tail: true },
     { key: 'nodes_us', head: 'CPU of three nodes a cycle, µs', digits: 1, single: true },
 ];
 
@@ -29,11 +30,13 @@ export const THREADS = [['holdfast-ledger', 'of it: loop'], ['log', 'log'], ['ch
 
 export const NODES = [1, 2, 3];
 
-/** The releases that are compared, as {id, name, bin}: this one, and the earlier one if it was chosen as a peer. */
+/** The releases that are compared, as {id, name, bin}: this one, and the earlier ones that were chosen as peers. */
 export const releases = (ctx) => [{ id: HOLDFAST, name: 'Holdfast' },
-    ...ctx.peers.includes(OLD) ? [{ id: OLD, name: OLD, bin: installed(OLD, 'bin') }] : []];
+    ...RELEASES.filter((id) => ctx.peers.includes(id)).map((id) => ({ id, name: `Holdfast ${VERSIONS[id]}`, bin: installed(id, 'bin') }))];
 
 export class Ledger {
+    #cpuAtEnd = null; // of the last run
+
     constructor(ctx, cluster) {
         this.ctx = ctx;
         this.cluster = cluster;
@@ -43,7 +46,7 @@ export class Ledger {
     static async start(ctx, { configure = (text) => text, ...options } = {}) {
         const cluster = Cluster.make(ctx.t, { nodes: 3, edges: 0, providerUrl: NO_PROVIDER, ...options });
         await cluster.init();
-        for (const file of NODES.map((n) => join(cluster.dir, `node-${n}.conf`))) {
+        for (const file of NODES.slice(0, cluster.size.nodes).map((n) => join(cluster.dir, `node-${n}.conf`))) {
             writeFileSync(file, configure(readFileSync(file, 'utf8')));
         }
         await cluster.startAll();
@@ -79,10 +82,10 @@ export class Ledger {
         return Object.fromEntries([...this.cluster.nodes].map(([n, node]) => [`node-${n}`, node.pid]));
     }
 
-    #loadArgs(population, { clients = 32, inFlight = 16, rate, seconds, warmup }) {
+    #loadArgs(population, { clients = 32, inFlight = 16, rate, zipf, seconds, warmup }) {
         return ['ledger', '--config', join(this.cluster.dir, 'ctl.conf'), '--reuse', '--population', population.name,
             '--orgs', population.orgs, '--keys-per-org', population.keysPerOrg, '--clients', clients, '--in-flight', inFlight,
-            '--seconds', seconds.toFixed(3), '--warmup', warmup, '--json', ...rate ? ['--rate', rate] : []].map(String);
+            '--seconds', seconds.toFixed(3), '--warmup', warmup, '--json', ...rate ? ['--rate', rate] : [], ...zipf ? ['--zipf'] : []].map(String);
     }
 
     /** A node that has ended is an error. After SIGKILL, the likely cause is a limit of its memory. */
@@ -91,6 +94,12 @@ export class Ledger {
         if (ended) {
             throw new Error(ended.story());
         }
+    }
+
+    /** The CPU time of all nodes so far: the whole, and then that of each of THREADS. */
+    #cpuSeconds() {
+        const sum = (thread) => Object.values(this.pids()).reduce((all, pid) => all + cpuSeconds(pid, thread), 0);
+        return [sum(), ...THREADS.map(({ key }) => sum(key))];
     }
 
     /** Starts cycles that go on for an hour, or until the returned program is ended. */
@@ -102,20 +111,27 @@ export class Ledger {
     /**
      * Measures one run. Returns figures by the keys of CYCLES; `bench` has those of holdfast-bench.
      * drain: also waits until the nodes have summed up the run's usage, so that this work disturbs no later run.
+     * carry: does not wait, but counts the CPU time since the end of the last run, and so the work that it has left.
+     * timer: false leaves out the timer for stalls.
      */
-    async cycles(population, { seconds = this.ctx.seconds, warmup = this.ctx.warmup, drain, ...load } = {}) {
+    async cycles(population, { seconds = this.ctx.seconds, warmup = this.ctx.warmup, drain, carry, timer = true, ...load } = {}) {
         const { ctx, cluster } = this;
         const meanwhile = watch(this.pids());
-        const ofThread = ({ key }) => Object.values(this.pids()).reduce((sum, pid) => sum + cpuSeconds(pid, key), 0);
-        const before = THREADS.map(ofThread);
+        const before = (carry && this.#cpuAtEnd) || this.#cpuSeconds();
         const once = () => run(cluster.program('holdfast-bench'), this.#loadArgs(population, { ...load, seconds, warmup }),
             { deadlineMs: Math.ceil(seconds + warmup + 60) * 1000, env: cluster.env }).finally(() => this.#checkRunning());
-        const { json } = await (ctx.quick ? once().catch(once) : once()); // one stall of a busy machine can take a whole quick run
+        const measure = async (timerSeconds) => {
+            const { json } = await (ctx.quick ? once().catch(once) : once()); // one stall of a busy machine can take a whole quick run
+            return { json, loadSeconds: json.cpu_seconds + timerSeconds() };
+        };
+        const { json, loadSeconds, stalls, stalled } = await (timer ? withStalls(measure) : measure(() => 0));
         if (drain) {
             await pause(USAGE_DRAIN_MS);
             await quiet(DRAIN_MOST_MS);
         }
-        const { cpu, others } = meanwhile.end(json.cpu_seconds);
+        const { cpu, others } = meanwhile.end(loadSeconds);
+        this.#cpuAtEnd = this.#cpuSeconds();
+        const [nodesSeconds, ...threadSeconds] = this.#cpuAtEnd.map((after, i) => after - before[i]);
         const us = (value) => value * 1e6 / json.begun;
         const { cycle, reserve, settle } = json.latency_us;
         const figures = {
@@ -124,15 +140,15 @@ export class Ledger {
             reserve_p50: reserve.p50 / 1000, reserve_p99: reserve.p99 / 1000,
             longest: reserve.max / 1000,
             settle_p50: settle.p50 / 1000, settle_p99: settle.p99 / 1000,
-            nodes_us: us(Object.values(cpu).reduce((a, b) => a + b, 0)),
-            ...Object.fromEntries(THREADS.map((thread, i) => [thread.key, us(ofThread(thread) - before[i])])),
+            nodes_us: us(nodesSeconds),
+            ...Object.fromEntries(THREADS.map((thread, i) => [thread.key, us(threadSeconds[i])])),
             cores: us(Math.max(...Object.values(cpu))) * json.per_second / 1e6, // of the busiest node
             load_us: us(json.cpu_seconds),
-            others, failed: failures(json.counts),
+            others, stalls, stalled, failed: failures(json.counts),
             memory: Object.fromEntries(Object.entries(this.pids()).map(([name, pid]) => [name, memory(pid)])),
             cpu, bench: json,
         };
-        ctx.say(`${cluster.bin ? `${OLD}: ` : ''}${Math.round(json.per_second)} cycles/s; `
+        ctx.say(`${cluster.bin ? 'earlier release: ' : ''}${Math.round(json.per_second)} cycles/s; `
             + `reserve p50 ${figures.reserve_p50.toFixed(2)} ms, p99 ${figures.reserve_p99.toFixed(2)} ms`
             + `${others > OTHERS_MAX ? `; others took ${others.toFixed(0)} % of the CPU` : ''}`);
         return figures;

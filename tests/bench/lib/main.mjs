@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the scenarios one after the other, prints their tables and stores their figures as JSON.
+// A scenario is {name, title, run(ctx), judge(result), runs, long, comparesReleases, preparesBeside}.
+//
+// A scenario that only waits and counts calls ctx.shareMachine(). The one that names it in `preparesBeside` then
+// begins, and awaits ctx.alone before it measures.
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../e2e/lib/place.mjs';
@@ -22,6 +26,16 @@ if (given.keep) {
     process.env.HOLDFAST_KEEP = '1';
 }
 
+let failed = 0;
+
+/** Reports an error, which makes the exit status 1. Returns a run without figures. */
+function fail(what, error) {
+    failed++;
+    say(`${what} FAILED: ${error.stack}`);
+    return { error: error.message };
+}
+process.on('unhandledRejection', (error) => fail('work in the background', error));
+
 /** Calls that are made at the end, in their order, even after a failure. */
 class Ends {
     #calls = [];
@@ -32,12 +46,17 @@ class Ends {
 
     async run() {
         for (const call of this.#calls.splice(0)) {
-            await call();
+            try {
+                await call();
+            } catch (error) {
+                fail('cleaning up', error);
+            }
         }
     }
 }
 
-async function measure(scenario) {
+async function measure(scenario, { shareMachine = () => {}, alone } = {}) {
+    const started = performance.now();
     const ends = new Ends();
     const { seconds, warmup, quick } = given;
     const runs = given.runs ?? scenario.runs ?? RUNS;
@@ -47,10 +66,15 @@ async function measure(scenario) {
         columns: [], rows: [], notes: [], verdicts: [],
     };
     try {
-        await scenario.run({ ...given, runs, t: ends, result, say: (text) => say(`${scenario.name}: ${text}`) });
+        await scenario.run({
+            ...given, runs, result, shareMachine, alone, t: ends, peers: given.peersFor(scenario),
+            say: (text) => say(`${scenario.name}: ${text}`),
+            fail: (error) => fail(`a run of ${scenario.name}`, error),
+        });
     } finally {
         await ends.run();
     }
+    say(`${scenario.name} took ${Math.round((performance.now() - started) / 1000)} s`);
     scenario.judge?.(result);
     for (const row of result.rows) {
         row.summary = Object.fromEntries(result.columns.map(({ key }) => [key, of(row, key)]));
@@ -80,20 +104,32 @@ function print(result, first) {
 }
 
 mkdirSync(folder, { recursive: true });
-let failed = 0;
 const results = [];
 const earlier = given.report ? stored() : [];
-for (const scenario of scenarios.filter((one) => given.chosen.includes(one.name))) {
+
+async function show(scenario, sharing) {
     try {
-        const result = given.report ? earlier.findLast(({ name }) => name === scenario.name) : await measure(scenario);
+        const result = given.report ? earlier.findLast(({ name }) => name === scenario.name) : await measure(scenario, sharing);
         if (result) {
             results.push(result);
             print(result, results[0]);
         }
     } catch (error) {
-        failed++;
-        say(`${scenario.name} FAILED: ${error.stack}`);
+        fail(scenario.name, error);
     }
+}
+
+async function showBoth(waiting, preparing) {
+    const shared = Promise.withResolvers();
+    const alone = show(waiting, { shareMachine: shared.resolve });
+    await Promise.race([shared.promise, alone]);
+    await Promise.all([show(preparing, { alone }), alone]);
+}
+
+const chosen = scenarios.filter((one) => given.chosen.includes(one.name));
+for (const scenario of chosen.filter(({ name }) => !chosen.some((one) => one.preparesBeside === name))) {
+    const waiting = chosen.find(({ name }) => name === scenario.preparesBeside);
+    await (waiting ? showBoth(waiting, scenario) : show(scenario));
 }
 if (results.filter((result) => result.verdicts.length > 0).length > 1) {
     console.log(['## Targets', '', ...results.flatMap((result) => result.verdicts).map((verdict) => `- ${verdictLine(verdict)}`)].join('\n'));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The command line of tests/bench/run.
 import { parseArgs } from 'node:util';
-import { isInstalled, PEERS } from './peers.mjs';
+import { GATEWAYS, isInstalled, OLD, PEERS, RELEASES } from './peers.mjs';
 
 export const RUNS = 10;
 const OWN_OPTIONS = { soak: 'soak', keys: 'keys', memory: 'old' }; // options that only one scenario reads
@@ -15,12 +15,15 @@ chain and checkpoints. Calls have TLS on both sides of the gateway.
 options:
   --only NAME[,...]  only these scenarios
   --list             list the scenarios
-  --peers            also measure ${PEERS.join(', ')}, and judge
+  --peers            also measure ${[OLD, ...GATEWAYS].join(', ')}, and judge
                      the targets. tests/bench/peers installs them. All then
-                     runs in a network namespace that has only loopback
-  --with NAME[,...]  the same, with only these peers
+                     runs in a network namespace that has only loopback. The
+                     earlier release runs only where a target needs it
+  --with NAME[,...]  the same, with only these peers, in each scenario that
+                     suits them. dafd1f6 is a peer, too
   --runs N           measured runs of each row; the tables show the median, and
-                     the lowest and highest run (default: ${RUNS}, or fewer)
+                     the lowest and highest run (default: ${RUNS}, or fewer).
+                     Beside rows with a target, other rows have at most 3
   --seconds SECONDS  how long a run of calls is measured; some scenarios take a
                      multiple of it (default: 1.5)
   --warmup SECONDS   how long it runs before that (default: 0.3)
@@ -46,6 +49,8 @@ options:
 The figures of every run are in build/bench/SCENARIO-TIME.json. The load
 generator, the nodes, the edge and the mock share the machine, so nothing else
 should run. A run is marked if other processes took more than 5 % of the CPU.
+A timer finds the machine's stalls, and no p99 of a stalled run is judged.
+A scenario that fails does not stop the others. Repeat it with --only.
 
 exit status:
   0  measured
@@ -93,17 +98,18 @@ export function options(scenarios) {
     if (unknown !== undefined) {
         usageError(`unknown scenario: ${unknown}`);
     }
-    const peers = values.with?.split(',') ?? (values.peers ? PEERS : []);
+    const peers = values.with?.split(',') ?? (values.peers ? [RELEASES.find(isInstalled) ?? OLD, ...GATEWAYS] : []);
     for (const peer of values.report ? [] : peers) {
         if (!PEERS.includes(peer)) {
             usageError(`unknown peer: ${peer}`);
         }
         if (!isInstalled(peer)) {
-            usageError(`${peer} is not installed: run '${peer === 'nginx' ? 'tools/setup --tests' : 'tests/bench/peers'}'`);
+            usageError(`${peer} is not installed: run '${peer === 'nginx' ? 'tools/setup --tests' : `tests/bench/peers ${peer}`}'`);
         }
     }
     return {
-        chosen, quick, runs, peers,
+        chosen, quick, runs,
+        peersFor: ({ comparesReleases }) => peers.filter((id) => values.with || comparesReleases || GATEWAYS.includes(id)),
         seconds: number('seconds', quick ? 0.5 : 1.5, 0.1),
         warmup: number('warmup', quick ? 0.2 : 0.3, 0.1),
         streams: number('streams', quick ? 50 : 500, 20),

@@ -31,17 +31,6 @@ function fill(file, blocks) {
     writeFileSync(file, text);
 }
 
-/** A row for each verdict of the last runs. It also has the figures of earlier runs. */
-function targets(last, all) {
-    const rows = last.flatMap((result) => result.verdicts.map(({ goal, measured, met }) => {
-        const earlier = all.filter((one) => one.name === result.name && one !== result)
-            .flatMap((one) => one.verdicts.filter((verdict) => verdict.goal === goal && verdict.met !== null));
-        const figures = [...met === null ? [] : [measured], ...earlier.map((one) => `earlier, ${one.met ? 'met' : 'missed'}: ${one.measured}`)];
-        return `| ${goal} | ${figures.join('; ')} | ${met === null ? 'not measured' : met ? 'met' : '**missed**'} |`;
-    }));
-    return rows.length > 0 ? ['| target | measured | |', '|---|---|---|', ...rows].join('\n') : '';
-}
-
 /**
  * Writes the pages below the folder `docs`. runs: all stored results. names: of all scenarios.
  * Returns the names of the scenarios that the pages have no figures of.
@@ -51,17 +40,17 @@ export function writePages(docs, runs, names) {
     const last = names.flatMap((name) => all.findLast((result) => result.name === name) ?? []);
     const missing = names.filter((name) => !last.some((result) => result.name === name));
     const newest = all.at(-1);
+    const { costs, ...buyers } = buyersFigures(last);
     const svg = chart(last);
     const tls = last.find((result) => result.settings.tls)?.settings.tls;
     fill(join(docs, 'reference/performance.md'), {
         machine: newest ? `The machine has ${newest.machine.cores} cores (${newest.machine.cpu}) and ${newest.machine.memory_gib} GiB of memory.` : '',
         chart: svg ? CHART : '',
-        ...buyersFigures(last),
+        ...buyers,
     });
     fill(join(docs, 'develop/benchmarks.md'), {
         machine: newest ? `${[heading(newest), tls, newest.when.slice(0, 10)].filter(Boolean).join('; ')}.` : '',
-        targets: [targets(last, all), missing.length > 0 && `Not run, so their targets are not measured: ${missing.map((name) => `\`${name}\``).join(', ')}.`]
-            .filter(Boolean).join('\n\n'),
+        costs,
         tables: last.map((result) => markdown({ ...result, verdicts: [] })).join('\n\n'),
     });
     const file = join(docs, 'reference/performance.svg');

@@ -1,23 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the rows of a table in turn, and judges two rows by the ratios of their runs in the same round.
 import { OTHERS_MAX, quiet } from './machine.mjs';
-import { figure, median, summary } from './table.mjs';
+import { OLD, OLD_NAME } from './peers.mjs';
+import { figure, summary } from './table.mjs';
 
 /** A run is evidence for an offered rate only if it has reached this part of it. */
 export const REACHED = 0.9;
 
+/** The runs of a row that no target judges. */
+export const FEW_RUNS = 3;
+const ERRORS_MAX = 2; // After so many errors, a row is not run again.
+
+/** An error costs only the figures of this run. */
+async function nextRun(ctx, { measure }, earlier) {
+    if (earlier.filter((run) => run.error).length >= ERRORS_MAX) {
+        return earlier.at(-1);
+    }
+    await quiet();
+    try {
+        return await measure(earlier.length);
+    } catch (error) {
+        return ctx.fail(error);
+    }
+}
+
 /**
  * Runs all cases once, then all again in the opposite order, and so on. Changes of the machine over time then
  * affect all of them alike. Returns a row for each case.
- * @param {{id?: string, name: string, measure: (round: number) => Promise<object>}[]} cases
+ * @param {{id?: string, name: string, runs?: number, measure: (round: number) => Promise<object>}[]} cases
+ *   runs: the case takes part only in so many rounds
  */
 export async function alternating(ctx, cases) {
     const rows = cases.map(({ id, name }) => ({ id, name, runs: [] }));
     const order = [...cases.keys()];
     for (let round = 0; round < ctx.runs; round++, order.reverse()) {
         for (const at of order) {
-            await quiet();
-            rows[at].runs.push(await cases[at].measure(round));
+            if (round < (cases[at].runs ?? ctx.runs)) {
+                rows[at].runs.push(await nextRun(ctx, cases[at], rows[at].runs));
+            }
         }
     }
     return rows;
@@ -47,7 +67,7 @@ export function spread(values, unit = '') {
 }
 
 /** Whether the median meets a bar, which is least or most. A round without a figure counts as the worst. */
-export function meets(values, { least = -Infinity, most = Infinity }) {
+function meets(values, { least = -Infinity, most = Infinity }) {
     const worst = most < Infinity ? Number.MAX_SAFE_INTEGER : Number.MIN_SAFE_INTEGER;
     const middle = summary(values.map((value) => (Number.isFinite(value) ? value : worst)))?.median;
     return middle >= least && middle <= most;
@@ -58,38 +78,51 @@ export function judge(result, goal, values, bar) {
     result.verdicts.push(values.length > 0 ? { goal, measured: spread(values, bar.unit), met: meets(values, bar) } : { goal, met: null });
 }
 
-/** The median of a row's column, for a verdict. It is NaN unless every run has that figure, and did at least `perSecond`. */
-export function measured(row, key, perSecond) {
-    const counts = (run) => Number.isFinite(run[key]) && (perSecond === undefined || run.per_second >= perSecond);
-    return row.runs.every(counts) ? median(row.runs.map((run) => run[key])) : NaN;
-}
-
-/** Adds a verdict on one figure. If it is NaN, the bar is not met. null: this run does not measure it. */
-export function judgeFigure(result, goal, value, { unit = '', digits = 0, ...bar }) {
-    if (value === null) {
+/** As judge, for values that come from the p99 of these rows. Stalled rounds are left out, and half of all must remain. */
+export function judgeTail(result, goal, values, { rows, ...bar }) {
+    const calm = values.filter((_, round) => !rows.some((id) => series(result, id, 'stalled')[round]));
+    const stalled = `${values.length - calm.length} of ${values.length} pairs were stalled`;
+    if (values.length === 0) {
         judge(result, goal, [], bar);
-        return;
-    }
-    const text = Number.isFinite(value) ? figure(value, digits) + unit : 'nothing: a run failed, was too short, or missed its rate';
-    result.verdicts.push({ goal, measured: text, met: meets([value], bar) });
-}
-
-/** The bar against those of these gateways that were measured. what: the unit that is counted. */
-export function judgeGateways(result, id, what, gateways = ['portkey', 'litellm']) {
-    for (const { id: peer, name } of result.rows.filter((row) => gateways.includes(row.id))) {
-        judge(result, `${what} for each CPU second: at least 10 times those of ${name}`,
-            ratios(result, id, peer, 'per_cpu_second'), { least: 10 });
+    } else if (calm.length < values.length / 2) {
+        result.verdicts.push({ goal, measured: `${spread(values)}, but ${stalled}`, met: null });
+    } else {
+        result.verdicts.push({ goal, measured: `${spread(calm)}; ${stalled}`, met: meets(calm, bar) });
     }
 }
 
-/** Adds notes about disturbed runs and about failures. */
+/** Judges the work for each CPU second of the row `id` against the same row of the earlier release. */
+export function judgeWork(result, what, id, least, oldId = OLD) {
+    judge(result, `${what} for each CPU second: at least ${least} times ${OLD_NAME}'s`, ratios(result, id, oldId, 'per_cpu_second'), { least });
+}
+
+/** Adds a note that compares the work for each CPU second of the row `id` with that of those other rows that were measured. */
+export function noteShares(result, id, otherIds) {
+    const shares = result.rows.filter((row) => otherIds.includes(row.id))
+        .map((row) => `${spread(ratios(result, id, row.id, 'per_cpu_second'))} beside ${row.name}`);
+    if (shares.length > 0) {
+        result.notes.push(`${result.rows.find((row) => row.id === id).name}, as a ratio for each CPU second: ${shares.join('; ')}`);
+    }
+}
+
+/** Adds notes about disturbed and stalled runs, and about failures. */
 export function noteRuns(result) {
     const all = result.rows.flatMap((row) => row.runs);
     const disturbed = all.filter((one) => one.others > OTHERS_MAX).length;
     if (disturbed) {
         result.notes.push(`In ${disturbed} of ${all.length} runs, other processes took more than ${OTHERS_MAX} % of the CPU`);
     }
+    const timed = all.filter((one) => one.stalls);
+    if (timed.length > 0) {
+        const longest = Math.max(...timed.map((one) => one.stalls.longest_ms));
+        result.notes.push(`${timed.filter((one) => one.stalled).length} of ${timed.length} runs were stalled`
+            + (longest > 0 ? `. The machine's longest stall took ${figure(longest)} ms` : ''));
+    }
     for (const row of result.rows) {
+        const errors = row.runs.filter((one) => one.error).length;
+        if (errors) {
+            result.notes.push(`${row.name}: ${errors} of ${row.runs.length} runs ended with an error, and have no figures`);
+        }
         const failed = row.runs.reduce((sum, one) => sum + (one.failed ?? 0), 0);
         if (failed) {
             result.notes.push(`${row.name}: ${figure(failed)} commands or calls failed, and do not count`);

@@ -4,16 +4,31 @@
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nginxCommand } from '../../e2e/lib/nginx.mjs';
-import { freePorts, root, temporary } from '../../e2e/lib/place.mjs';
+import { freePorts, program, root, temporary } from '../../e2e/lib/place.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
 
-export const OLD = 'dafd1f6';
-export const PEERS = [OLD, 'nginx', 'portkey', 'litellm'];
+/** The versions of Holdfast's earlier releases, by their commits. The targets compare with OLD. */
+export const VERSIONS = { '671ea86': '0.12.0', dafd1f6: '0.8.0' };
+export const RELEASES = Object.keys(VERSIONS);
+export const [OLD] = RELEASES;
+export const OLD_NAME = VERSIONS[OLD];
+export const GATEWAYS = ['nginx', 'portkey', 'litellm'];
+export const PEERS = [...RELEASES, ...GATEWAYS];
+export const RELAY = 'relay';
 const START_MS = 180_000;
 
 export const installed = (...path) => join(root, 'build/peers', ...path);
 
 export const isInstalled = (name) => (name === 'nginx' ? Boolean(nginxCommand) : existsSync(installed(name, 'installed')));
+
+function relay({ port, provider, tls }) {
+    return {
+        name: 'bare libcurl relay',
+        note: "The relay is the floor for an edge: it has the edge's HTTP server and libcurl, and only passes bytes on",
+        command: program('bench-relay'),
+        args: [String(port), tls.cert, tls.key, `${provider.url}/v1/chat/completions`, tls.ca],
+    };
+}
 
 async function nginx({ dir, port, provider, tls }) {
     const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((one) => `${one}_temp_path ${join(dir, one)};`);
@@ -65,7 +80,7 @@ async function portkey({ port, provider, tls }) {
     const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     return {
         name: `Portkey ${version}`,
-        note: `Portkey runs on Node.js ${(await run(node, ['-p', 'process.versions.node'])).stdout.trim()}. `
+        note: `Portkey holds no money here. It runs on Node.js ${(await run(node, ['-p', 'process.versions.node'])).stdout.trim()}. `
             + 'It cannot serve TLS, so its clients use plain HTTP',
         scheme: 'http',
         command: node,
@@ -91,7 +106,7 @@ function litellm({ dir, port, provider, tls, model }) {
     writeFileSync(join(dir, 'log.json'), JSON.stringify({ version: 1, loggers: { 'uvicorn.access': { level: 'ERROR', propagate: false } } }));
     return {
         name: `LiteLLM ${version}`,
-        note: 'LiteLLM has no database here, so it keeps no budgets',
+        note: 'LiteLLM has no database here, so it holds no money and keeps no budgets',
         command: installed('litellm/bin/litellm'),
         args: ['--config', join(dir, 'config.yaml'), '--host', '127.0.0.1', '--port', String(port), '--telemetry', 'False',
             '--num_workers', '1', '--keepalive_timeout', '600', '--log_config', join(dir, 'log.json'),
@@ -99,21 +114,22 @@ function litellm({ dir, port, provider, tls, model }) {
         env: { PYTHONPATH: installed('litellm/stubs'), SSL_CERT_FILE: tls.ca, HOME: dir,
             LITELLM_LOCAL_MODEL_COST_MAP: 'True', LITELLM_MODE: 'PRODUCTION', LITELLM_LOG: 'ERROR' },
         key,
+        warmUpSeconds: 2, // it imports modules during its first calls
     };
 }
 
 /**
- * Starts nginx, portkey or litellm. Returns a target (calls.mjs).
+ * Starts the relay, nginx, portkey or litellm. Returns a target (calls.mjs).
  * @param {{provider: object, tls: {ca: string, cert: string, key: string}, model: string}} setting
  */
 export async function startPeer(ctx, id, setting) {
-    let program = null;
-    ctx.t.after(() => program?.kill());
+    let gateway = null;
+    ctx.t.after(() => gateway?.kill());
     const dir = temporary(ctx.t, `holdfast-bench-${id}-`);
     const [port] = await freePorts(1);
-    const { command, args, env, scheme = 'https', ...peer } = await { nginx, portkey, litellm }[id]({ ...setting, dir, port });
-    program = new Program(command, args, { name: id, cwd: dir, env: { ...env, no_proxy: '*', NO_PROXY: '*' }, log: join(dir, `${id}.log`) });
+    const { command, args, env, scheme = 'https', ...peer } = await { relay, nginx, portkey, litellm }[id]({ ...setting, dir, port });
+    gateway = new Program(command, args, { name: id, cwd: dir, env: { ...env, no_proxy: '*', NO_PROXY: '*' }, log: join(dir, `${id}.log`) });
     const url = `${scheme}://127.0.0.1:${port}`;
-    await program.waitHttp(`${url}/health/liveliness`, { accept: () => true, deadlineMs: START_MS }); // any status: it listens
-    return { id, url, ca: setting.tls.ca, key: 'none', pids: () => ({ gateway: program.pid, provider: setting.provider.pid }), ...peer };
+    await gateway.waitHttp(`${url}/health/liveliness`, { accept: () => true, deadlineMs: START_MS }); // any status: it listens
+    return { id, url, ca: setting.tls.ca, key: 'none', pids: () => ({ gateway: gateway.pid, provider: setting.provider.pid }), ...peer };
 }

@@ -6,6 +6,7 @@ import { temporary } from '../../e2e/lib/place.mjs';
 import { run } from '../../e2e/lib/process.mjs';
 import { calls, warmUp } from './calls.mjs';
 import { series } from './pairs.mjs';
+import { RELAY } from './peers.mjs';
 import { median } from './table.mjs';
 
 const SECONDS = 4;
@@ -36,14 +37,14 @@ async function stacksOf(ctx, target, args) {
     return (await perf('script', '-i', file, '-F', 'ip,sym', '--no-inline')).stdout;
 }
 
-/** With --profile, adds the target's row to the result's second table. least: the share of nginx's work that it should do. */
-export async function profile(ctx, target, args, least) {
+/** With --profile, adds the target's row to the result's second table. */
+export async function profile(ctx, target, args) {
     const { result } = ctx;
     if (!ctx.profile) {
         return;
     }
     const usOf = (id) => 1e6 / median(series(result, id, 'per_cpu_second'));
-    const figures = { ...divide(await stacksOf(ctx, target, args), usOf(target.id)), sum: usOf(target.id), 'the target allows': usOf('nginx') / least };
+    const figures = { ...divide(await stacksOf(ctx, target, args), usOf(target.id)), sum: usOf(target.id), 'the bare relay': usOf(RELAY) };
     result.profile ??= { corner: 'CPU of the edge, µs', columns: Object.keys(figures).map((key) => ({ key, head: key })), rows: [] };
     result.profile.rows.push({ name: target.name, runs: [figures] });
 }

@@ -7,8 +7,9 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { freePorts, program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
-import { HOLDFAST, NO_PROVIDER, NODES } from './ledger.mjs';
-import { installed, OLD, PEERS, startPeer } from './peers.mjs';
+import { HOLDFAST, NO_PROVIDER, NODES, releases } from './ledger.mjs';
+import { FEW_RUNS } from './pairs.mjs';
+import { GATEWAYS, OLD, PEERS, RELAY, startPeer } from './peers.mjs';
 import { MODEL, Web } from './web.mjs';
 
 export const DIRECT = 'direct';
@@ -48,7 +49,7 @@ async function sameTls(web) {
 }
 
 const directTarget = (provider) => ({ id: DIRECT, name: 'the provider directly', url: provider.url, ca: provider.ca, key: 'none',
-    pids: () => ({ provider: provider.pid }) });
+    runs: FEW_RUNS, pids: () => ({ provider: provider.pid }) });
 
 const holdfastTarget = (id, name, web, provider) => ({ id, name, web, url: web.cluster.edgeUrl(1), ca: web.tls.ca, key: web.key,
     pids: () => ({ gateway: web.edge.pid, provider: provider.pid, ...web.nodePids() }) });
@@ -56,23 +57,31 @@ const holdfastTarget = (id, name, web, provider) => ({ id, name, web, url: web.c
 /**
  * Returns {targets, providers, file}. targets (calls.mjs): the provider directly, Holdfast, and the peers.
  * file(name, body) writes a request's body and returns its path.
- * @param {{asIf?: object, peers?: string[], providers?: number, nodeConf?: string}} options peers: those that suit the scenario.
- *   providers: with 2, OTHER_MODEL has a mock of its own. nodeConf: more settings for this release's nodes
+ * @param {{asIf?: object, peers?: string[], providers?: number, nodeConf?: string, relay?: boolean}} options
+ *   peers: those that suit the scenario. relay: the bare relay is a target, too.
+ *   providers: with 2, OTHER_MODEL has a mock of its own. nodeConf: more settings for the nodes of this release and of OLD
  */
-export async function setStage(ctx, { asIf, peers = PEERS, providers: count = 1, nodeConf = '' } = {}) {
+export async function setStage(ctx, { asIf, peers = PEERS, providers: count = 1, nodeConf = '', relay = false } = {}) {
     const web = await Web.make(ctx, { providerUrl: NO_PROVIDER });
-    NODES.forEach((n) => appendFileSync(join(web.cluster.dir, `node-${n}.conf`), nodeConf));
+    const configure = ({ cluster }) => NODES.forEach((n) => appendFileSync(join(cluster.dir, `node-${n}.conf`), nodeConf));
+    configure(web);
     const providers = await Promise.all(Array.from({ length: count }, () => startProvider(ctx, web.tls, asIf)));
     const [provider] = providers;
     await web.start(providers);
-    const start = async (id) => {
-        if (id !== OLD) {
-            return startPeer(ctx, id, { provider, tls: web.tls, model: MODEL });
+    const startRelease = async ({ id, name, bin }) => {
+        const old = await Web.make(ctx, { providerUrl: NO_PROVIDER, bin });
+        if (id === OLD) {
+            configure(old);
         }
-        const old = await Web.make(ctx, { providerUrl: NO_PROVIDER, bin: installed(OLD, 'bin') });
-        return holdfastTarget(OLD, `Holdfast ${OLD}`, await old.start(providers), provider);
+        return holdfastTarget(id, name, await old.start(providers), provider);
     };
-    const others = await Promise.all(peers.filter((id) => ctx.peers.includes(id)).map(start));
+    const start = (id) => startPeer(ctx, id, { provider, tls: web.tls, model: MODEL });
+    const isChosen = (id) => peers.includes(id) && ctx.peers.includes(id);
+    const others = await Promise.all([
+        ...releases(ctx).filter(({ id }) => isChosen(id)).map(startRelease),
+        ...relay ? [start(RELAY)] : [],
+        ...GATEWAYS.filter(isChosen).map(async (id) => ({ ...await start(id), runs: FEW_RUNS })),
+    ]);
     const tls = await sameTls(web);
     ctx.result.settings.tls = tls.name;
     const file = (name, body) => {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints the figures of several runs as tables. The result of a scenario is
-//   {name, title, about, columns: [{key, head, digits, single, most}], rows: [{name, runs: [{key: number}]}],
+//   {name, title, about, columns: [{key, head, digits, single, most, tail}], rows: [{name, runs: [{key: number}]}],
 //    notes: [], verdicts: [{goal, measured, met}]}
 // Its `profile`, if any, is a second table: {corner, columns, rows}.
-// met is null for a target that was not measured.
+// met is null for a target that was not measured, or that stalls did not allow to judge.
 // single: the table shows the median without its range. most: it shows only the highest figure.
+// tail: the figure is a p99 or the like, so stalled runs are left out. If all were stalled, the figure is marked.
 
 export function summary(values) {
     const sorted = values.filter((value) => Number.isFinite(value)).sort((a, b) => a - b);
@@ -26,8 +27,16 @@ export function figure(value, digits = 0) {
     return whole.replace(/\B(?=(\d{3})+$)/g, ',') + (part ? `.${part}` : '');
 }
 
-function cell(row, { key, digits = 0, single, most }) {
-    const found = of(row, key);
+function cell(row, column) {
+    const all = of(row, column.key);
+    if (!all || !column.tail) {
+        return cellOf(all, column);
+    }
+    const calm = of({ runs: row.runs.filter((run) => !run.stalled) }, column.key);
+    return calm ? cellOf(calm, column) : `${cellOf(all, column)}, stalled`;
+}
+
+function cellOf(found, { digits = 0, single, most }) {
     if (!found) {
         return '–';
     }
@@ -40,7 +49,12 @@ function cells(result) {
         ...result.rows.map((row) => [row.name, ...result.columns.map((column) => cell(row, column))])];
 }
 
-export const verdictLine = ({ goal, measured, met }) => (met === null ? `not measured: ${goal}` : `${met ? 'met' : 'NOT met'}: ${goal}; measured ${measured}`);
+export function verdictLine({ goal, measured, met }) {
+    if (met === null) {
+        return measured ? `not judged: ${goal}; measured ${measured}` : `not measured: ${goal}`;
+    }
+    return `${met ? 'met' : 'NOT met'}: ${goal}; measured ${measured}`;
+}
 
 function tail(result, mark) {
     const lines = result.notes.map((note) => `${mark}${note[0].toUpperCase()}${note.slice(1)}.`);
@@ -66,8 +80,16 @@ function markdownTable(result) {
     return [head.replace('|  |', '| |'), `|${'---|'.repeat(result.columns.length + 1)}`, ...lines];
 }
 
+function runsOf({ rows }) {
+    const { min, max } = summary(rows.map((row) => row.runs.length));
+    if (min < max) {
+        return `${min} to ${max} runs`;
+    }
+    return max > 1 ? `${max} runs` : '1 run';
+}
+
 export function markdown(result) {
-    const text = [`### ${result.title}`, '', `\`${result.command}\` (${result.settings.runs} run${result.settings.runs > 1 ? 's' : ''})`, '', ...(result.about ? [result.about, ''] : []),
+    const text = [`### ${result.title}`, '', `\`${result.command}\` (${runsOf(result)})`, '', ...(result.about ? [result.about, ''] : []),
         ...tables(result, markdownTable)];
     const more = tail(result, '- ');
     return [...text, ...(more.length ? ['', ...more] : [])].join('\n');

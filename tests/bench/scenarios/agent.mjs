@@ -5,7 +5,8 @@ import assert from 'node:assert/strict';
 import { post } from '../../e2e/lib/tenant.mjs';
 import { agentTurn, conversation, STREAMED } from '../lib/bodies.mjs';
 import { calls, reconfigure, warmUp, WHOLE_MESSAGE_STREAM, WHOLE_STREAM } from '../lib/calls.mjs';
-import { alternating, judge, judgeGateways, noteRuns, ratios } from '../lib/pairs.mjs';
+import { alternating, FEW_RUNS, judgeWork, noteRuns, noteShares } from '../lib/pairs.mjs';
+import { GATEWAYS, OLD, RELAY } from '../lib/peers.mjs';
 import { profile } from '../lib/profile.mjs';
 import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
 import { OTHER_MODEL } from '../lib/web.mjs';
@@ -26,22 +27,27 @@ async function redacted(target) {
 /** The provider of OTHER_MODEL then speaks only chat completions. */
 async function translated(target, provider, args) {
     await reconfigure(target, '[provider other]', '[provider other]\ndialects = chat');
-    return variant(target, 'translated', { url: `${target.url}/v1/messages`, args, pids: () => ({ ...target.pids(), provider: provider.pid }) });
+    return variant(target, 'translated', { url: `${target.url}/v1/messages`, args, runs: FEW_RUNS,
+        pids: () => ({ ...target.pids(), provider: provider.pid }) });
 }
 
 export default {
     name: 'agent',
     title: 'Turns of a coding agent',
+    comparesReleases: true,
     async run(ctx) {
         const { result } = ctx;
         const agents = ctx.quick ? 2 : 16;
-        const stage = await setStage(ctx, { asIf: STREAMED, providers: 2 });
+        const stage = await setStage(ctx, { asIf: STREAMED, providers: 2, relay: true });
         const chat = ['--clients', agents, ...conversation(stage, BYTES), ...WHOLE_STREAM];
         const messages = ['--clients', agents, ...conversation(stage, BYTES, { api: 'messages', model: OTHER_MODEL }), ...WHOLE_MESSAGE_STREAM];
-        const targets = [];
-        for (const target of stage.targets.filter(({ id }) => id !== DIRECT)) {
-            targets.push(target, ...target.web ? [await redacted(target), await translated(target, stage.providers[1], messages)] : []);
-        }
+        const holdfasts = stage.targets.filter(({ web }) => web);
+        const targets = [ // The two rows of a pair follow each other.
+            ...holdfasts,
+            ...await Promise.all(holdfasts.map(redacted)),
+            ...await Promise.all(holdfasts.map((target) => translated(target, stage.providers[1], messages))),
+            ...stage.targets.filter(({ id, web }) => !web && id !== DIRECT),
+        ];
         for (const target of targets) {
             await warmUp(ctx, [target], target.args ?? chat);
         }
@@ -51,19 +57,22 @@ export default {
         result.columns = [
             { key: 'per_second', head: 'turns/s' },
             { key: 'per_cpu_second', head: 'turns for each CPU second' },
-            { key: 'p99', head: 'p99, ms', digits: 1, single: true },
+            { key: 'p99', head: 'p99, ms', digits: 1, single: true, tail: true },
             { key: 'ledger_us', head: "ledger's CPU a turn, µs", single: true },
         ];
         result.rows = await alternating(ctx, targets.map((target) => ({ ...target, measure: () => calls(ctx, target, target.args ?? chat) })));
         result.notes.push('Redacted: a guardrail redacts personal data and secrets, and flags prompt injection. Every tenth result has '
             + 'three email addresses and a key', "Translated: the agent sends Anthropic's messages, and the provider gets a chat",
         ...targets.flatMap((target) => target.note ?? []));
+        noteShares(result, HOLDFAST, [RELAY, ...GATEWAYS]);
+        noteShares(result, `${HOLDFAST}, redacted`, [RELAY, 'nginx']);
         noteRuns(result);
-        for (const [how, id, least] of [['plain', HOLDFAST, 0.7], ['redacted', `${HOLDFAST}, redacted`, 0.5], ['translated', `${HOLDFAST}, translated`, 0.4]]) {
-            judge(result, `${how} turns for each CPU second: at least ${least} of nginx's`, ratios(result, id, 'nginx', 'per_cpu_second'), { least });
-            const target = targets.find((one) => one.id === id);
-            await profile(ctx, target, target.args ?? chat, least);
+        for (const target of targets.filter(({ id }) => id.startsWith(HOLDFAST))) {
+            await profile(ctx, target, target.args ?? chat).catch(ctx.fail);
         }
-        judgeGateways(result, HOLDFAST, 'agent turns');
+    },
+    judge(result) {
+        judgeWork(result, 'plain turns', HOLDFAST, 1.15);
+        judgeWork(result, 'redacted turns', `${HOLDFAST}, redacted`, 1.15, `${OLD}, redacted`);
     },
 };

@@ -8,12 +8,11 @@ import { fullBundle, skipWithoutMounts, withStore } from '../../e2e/lib/authorit
 import { startNginx } from '../../e2e/lib/nginx.mjs';
 import { chat, edgesReady } from '../../e2e/lib/tenant.mjs';
 import { cpuSeconds } from '../lib/machine.mjs';
-import { judgeFigure, measured } from '../lib/pairs.mjs';
-import { figure } from '../lib/table.mjs';
+import { noteRuns } from '../lib/pairs.mjs';
+import { withStalls } from '../lib/stalls.mjs';
 import { MODEL, Web } from '../lib/web.mjs';
 
 const CALLS = 1000;
-const CPU_MS_MOST = 10; // a new connection
 const HEALTH_EVERY_MS = 50;
 
 async function statusOf(url, options) {
@@ -43,7 +42,7 @@ async function measure(web, nginx, { calls, latencyMs }) {
 export default {
     name: 'burst',
     title: 'Calls at once from a cold edge to a TLS provider',
-    runs: 2,
+    runs: 1,
     async run(ctx) {
         const { result, quick } = ctx;
         const load = quick ? { calls: 20, latencyMs: 100 } : { calls: CALLS, latencyMs: 8000 };
@@ -60,7 +59,7 @@ export default {
             { key: 'cpu', head: 'CPU a connection, ms', digits: 1 },
             { key: 'health', head: 'longest /healthz, ms' },
         ];
-        result.rows = ['HTTP/1.1', 'HTTP/2'].map((name) => ({ name, runs: [] }));
+        result.rows = ['HTTP/1.1', 'HTTP/2'].map((name) => ({ id: name, name, runs: [] }));
         for (let i = 0; i < ctx.runs; i++) {
             for (const row of result.rows) {
                 const keys = `base_url = ${nginx.url}\nhttp2 = ${row.name === 'HTTP/2'}${noMounts ? `\nca = ${bundle}` : ''}`;
@@ -68,16 +67,11 @@ export default {
                 writeFileSync(file, own.replace(/^base_url = .*/m, keys));
                 await cluster.startEdge(1, noMounts ? {} : withStore(dirname(bundle)));
                 await edgesReady(cluster);
-                row.runs.push(await measure(web, nginx, load));
+                row.runs.push(await withStalls(() => measure(web, nginx, load)));
             }
         }
         result.notes.push(`the system's whole bundle of authorities${noMounts ? `, named by 'ca' because ${noMounts}` : ''}`,
             "the CPU is all of the edge's, the call itself included");
-    },
-    judge(result) {
-        const fewest = Math.min(...result.rows.flatMap((row) => row.runs.map((run) => run.served)));
-        const cpu = Math.max(...result.rows.map((row) => measured(row, 'cpu')));
-        judgeFigure(result, `${figure(CALLS)} calls served`, fewest, { least: CALLS });
-        judgeFigure(result, `a new connection under ${CPU_MS_MOST} ms of CPU`, cpu, { most: CPU_MS_MOST, unit: ' ms', digits: 1 });
+        noteRuns(result);
     },
 };

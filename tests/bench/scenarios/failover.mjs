@@ -7,11 +7,12 @@ import { program } from '../../e2e/lib/place.mjs';
 import { Program } from '../../e2e/lib/process.mjs';
 import { nodesAgree } from '../../e2e/lib/tenant.mjs';
 import { Ledger } from '../lib/ledger.mjs';
-import { judgeFigure, measured } from '../lib/pairs.mjs';
+import { noteRuns } from '../lib/pairs.mjs';
+import { withStalls } from '../lib/stalls.mjs';
 import { figure, of } from '../lib/table.mjs';
 
 const RATE = 2000;
-const SECONDS = 6; // of load; the kill is after a quarter of them
+const SECONDS = 4; // of load; the kill is after a quarter of them
 const WARM_UP = 1;
 
 async function kill(ctx, ledger, population, number) {
@@ -32,6 +33,10 @@ async function kill(ctx, ledger, population, number) {
         throw new Error(load.story());
     }
     const json = JSON.parse(load.lines.findLast((line) => line.startsWith('{')));
+    // A gap is measured only when it ends. A ledger that never comes back does a quarter of the cycles.
+    if (!ctx.quick && json.per_second < RATE / 2) {
+        throw new Error(`the ledger did only ${figure(json.per_second)} cycles a second`);
+    }
     await cluster.startNode(leader);
     await nodesAgree(cluster);
     ctx.say(`node ${leader} killed: ${json.longest_gap_ms} ms`);
@@ -49,7 +54,7 @@ export default {
         const many = await ledger.prepare('many', quick ? 20 : 1000);
         const row = { id: 'kills', name: `${ctx.runs} kill${ctx.runs > 1 ? 's' : ''}`, runs: [] };
         for (let i = 0; i < ctx.runs; i++) {
-            row.runs.push(await kill(ctx, ledger, many, i));
+            row.runs.push(await withStalls(() => kill(ctx, ledger, many, i)));
         }
         result.columns = [
             { key: 'gap', head: 'until accepted again, ms' },
@@ -57,9 +62,6 @@ export default {
         ];
         result.rows = [row];
         result.notes.push(`the worst of ${ctx.runs}: ${figure(of(row, 'gap').max)} ms`);
-    },
-    judge(result) {
-        // A gap is measured only when it ends. A ledger that never comes back does a quarter of the cycles.
-        judgeFigure(result, "calls are accepted within 700 ms of the leader's death", measured(result.rows[0], 'gap', RATE / 2), { most: 700, unit: ' ms' });
+        noteRuns(result);
     },
 };

@@ -5,6 +5,7 @@ import { Lines } from '../../chaos/lib/lines.mjs';
 import { calls, warmUp, WHOLE, WHOLE_STREAM } from '../lib/calls.mjs';
 import { NODES } from '../lib/ledger.mjs';
 import { alternating, noteRuns } from '../lib/pairs.mjs';
+import { stallsOf } from '../lib/stalls.mjs';
 import { Web } from '../lib/web.mjs';
 
 const ROUND_TRIP_MS = 40;
@@ -22,7 +23,7 @@ export default {
         await web.start();
         const target = { url: web.cluster.edgeUrl(1), ca: web.tls.ca, key: web.key, pids: () => ({ gateway: web.edge.pid, ...web.nodePids() }) };
         const [whole, stream] = [['--clients', 1, ...WHOLE], ['--clients', 1, '--stream', ...WHOLE_STREAM]];
-        const time = { seconds: ctx.seconds, warmup: 0.1 };
+        const time = { seconds: Math.max(0.5, ctx.seconds / 2), warmup: 0.1 };
         await warmUp(time, [target], whole);
         const caseOf = (id, ms) => ({
             id,
@@ -31,7 +32,7 @@ export default {
                 await lines.set(NODES.flatMap((n) => [[EDGE, n], [n, EDGE]]), { delayMs: ms / 2 });
                 const named = { ...target, name: id };
                 const [answer, events] = [await calls(ctx, named, whole, time), await calls(ctx, named, stream, time)];
-                return { round_trip: ms, first: events.first, stream: events.p50, whole: answer.p50,
+                return { round_trip: ms, first: events.first, stream: events.p50, whole: answer.p50, ...stallsOf(answer, events),
                     failed: answer.failed + events.failed, others: Math.max(answer.others, events.others) };
             },
         });

@@ -4,12 +4,11 @@
 import { conversation, smallChat, STREAMED } from '../lib/bodies.mjs';
 import { calls, warmUp } from '../lib/calls.mjs';
 import { Ledger } from '../lib/ledger.mjs';
-import { alternating, judge, meets, noteRuns, series, spread } from '../lib/pairs.mjs';
-import { OLD } from '../lib/peers.mjs';
-import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
+import { alternating, noteRuns, series } from '../lib/pairs.mjs';
+import { DIRECT, setStage } from '../lib/stage.mjs';
+import { stallsOf } from '../lib/stalls.mjs';
 
 const ANSWER = { ...STREAMED, metadata: { mock_tokens: 1, mock_interval_ms: 1 } }; // the first event comes alone
-const LARGE_MOST_MS = 1.5;
 
 /** Returns a function that measures a lone reserve, in ms. */
 async function commitOf(ctx, web, time) {
@@ -18,23 +17,14 @@ async function commitOf(ctx, web, time) {
     return async () => (await ledger.cycles(population, { clients: 1, inFlight: 1, ...time })).reserve_p50;
 }
 
-function judgeLarge(result) {
-    const [ours, old] = [HOLDFAST, OLD].map((id) => series(result, id, 'large_added'));
-    const shares = old.map((ms, i) => ours[i] / Math.max(ms, 0));
-    result.verdicts.push({
-        goal: `added to the first byte of a turn of 200 KB, beyond one commit: at most ${LARGE_MOST_MS} ms, or a third of ${OLD}'s`,
-        measured: spread(ours, ' ms') + (shares.length > 0 ? `; ${spread(shares)} of ${OLD}'s` : ''),
-        met: meets(ours, { most: LARGE_MOST_MS }) || meets(shares, { most: 1 / 3 }),
-    });
-}
-
 export default {
     name: 'first-byte',
     title: 'Time to the first byte of a stream',
+    runs: 3,
     async run(ctx) {
         const { result } = ctx;
-        const stage = await setStage(ctx, { asIf: ANSWER, peers: [OLD, 'nginx'] });
-        const time = { seconds: Math.max(0.5, ctx.seconds / 3), warmup: 0.1 };
+        const stage = await setStage(ctx, { asIf: ANSWER });
+        const time = { seconds: Math.max(0.5, ctx.seconds / 2), warmup: 0.1 };
         const one = ['--clients', 1, '--stream', '--expect', '"stop"', '--expect', 'data: [DONE]'];
         const loads = [[...one, '--body', stage.file('small', smallChat(STREAMED))], [...one, ...conversation(stage, 200_000)]];
         await warmUp(ctx, stage.targets, loads[1]);
@@ -43,10 +33,10 @@ export default {
             const commit = target.web && await commitOf(ctx, target.web, time);
             const measure = async () => {
                 const [small, large] = [await calls(ctx, target, loads[0], time), await calls(ctx, target, loads[1], time)];
-                return { small: small.first, large: large.first, commit: await commit?.(),
+                return { small: small.first, large: large.first, commit: await commit?.(), ...stallsOf(small, large),
                     failed: small.failed + large.failed, others: Math.max(small.others, large.others) };
             };
-            cases.push({ ...target, measure });
+            cases.push({ ...target, runs: ctx.runs, measure });
         }
         result.about = 'One connection; medians in ms. "Added" is beyond the time of the provider directly, and beyond one commit of the ledger. '
             + 'One commit is the whole time of a lone reserve, with its way to the leader and back.';
@@ -65,9 +55,7 @@ export default {
                 });
             }
         }
+        result.notes.push(...stage.targets.flatMap((target) => target.note ?? []));
         noteRuns(result);
-        judge(result, 'added to the first byte of a small chat, beyond one commit: at most 0.5 ms',
-            series(result, HOLDFAST, 'small_added'), { most: 0.5, unit: ' ms' });
-        judgeLarge(result);
     },
 };

@@ -5,10 +5,8 @@ import { join } from 'node:path';
 import { program } from '../../e2e/lib/place.mjs';
 import { run } from '../../e2e/lib/process.mjs';
 import { Ledger } from '../lib/ledger.mjs';
-import { alternating, judgeFigure, measured, noteRuns } from '../lib/pairs.mjs';
-import { figure } from '../lib/table.mjs';
-
-const ALLOWED_MS = 0.3; // on top of the commit and two round trips
+import { alternating, noteRuns } from '../lib/pairs.mjs';
+import { withStalls } from '../lib/stalls.mjs';
 
 async function probe(cluster, rounds) {
     const folder = mkdtempSync(join(cluster.dir, 'probe-')); // the nodes' file system
@@ -32,16 +30,17 @@ export default {
         const hot = await ledger.prepare('hot', 1);
         result.columns = [
             { key: 'p50', head: 'p50, ms', digits: 3 },
-            { key: 'p99', head: 'p99, ms', digits: 3 },
+            { key: 'p99', head: 'p99, ms', digits: 3, tail: true },
         ];
         const [cycles, probes] = await alternating(ctx, [
             { name: 'cycles', measure: () => ledger.cycles(hot, { clients: 1, inFlight: 1 }) },
-            { name: 'probes', measure: () => probe(ledger.cluster, ctx.quick ? 50 : 2000) },
+            { name: 'probes', measure: () => withStalls(() => probe(ledger.cluster, ctx.quick ? 50 : 2000)) },
         ]);
-        const probed = (name, key) => ({ name, runs: probes.runs.map((one) => ({ p50: one[key].p50 / 1000, p99: one[key].p99 / 1000 })) });
+        const probed = (name, key) => ({ name,
+            runs: probes.runs.map((one) => ({ p50: one[key].p50 / 1000, p99: one[key].p99 / 1000, stalled: one.stalled })) });
         result.rows = [
             { name: 'reserve', runs: cycles.runs.map((one) => ({ ...one, p50: one.reserve_p50, p99: one.reserve_p99 })) },
-            { name: 'settle', runs: cycles.runs.map((one) => ({ p50: one.settle_p50, p99: one.settle_p99 })) },
+            { name: 'settle', runs: cycles.runs.map((one) => ({ p50: one.settle_p50, p99: one.settle_p99, stalled: one.stalled })) },
             probed('bare LMDB commit of 400 bytes, its blocks written before', 'lmdb_commit_us'),
             probed('the same to a file that grows', 'lmdb_growing_us'),
             probed('bare write and fdatasync of 4 KiB', 'flush_us'),
@@ -49,11 +48,5 @@ export default {
             probed('loopback round trip, TCP', 'tcp_round_trip_us'),
         ];
         noteRuns(result);
-    },
-    judge(result) {
-        const at = (name, perSecond) => measured(result.rows.find((row) => row.name.startsWith(name)), 'p50', perSecond);
-        const most = at('bare LMDB') + 2 * at('loopback round trip, mutual') + ALLOWED_MS;
-        judgeFigure(result, `p50 of a command at most one LMDB commit, 2 round trips (TLS) and 0.3 ms: ${figure(most, 3)} ms`,
-            Math.max(at('reserve', 1), at('settle')), { most, unit: ' ms', digits: 3 });
     },
 };

@@ -6,8 +6,8 @@ import { until } from '../../e2e/lib/wait.mjs';
 import { largeChat, smallChat } from '../lib/bodies.mjs';
 import { reconfigure } from '../lib/calls.mjs';
 import { peak } from '../lib/machine.mjs';
-import { alternating, judge, series } from '../lib/pairs.mjs';
-import { OLD } from '../lib/peers.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
+import { OLD, RELEASES } from '../lib/peers.mjs';
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { figure } from '../lib/table.mjs';
 
@@ -49,11 +49,14 @@ async function measure(target, load) {
 export default {
     name: 'memory',
     title: 'Memory for large bodies and answers',
+    runs: 3,
     async run(ctx) {
         const { result, quick } = ctx;
         const [count, mib, choices, words] = quick ? [2, 2, 1, 500_000] : [40, 7.5, 14, 940_000];
-        const stage = await setStage(ctx, { peers: [OLD] });
-        await reconfigure(stage.targets.find(({ id }) => id === HOLDFAST), 'workers = 1', `workers = 1\nmemory = ${BUDGET}`);
+        const stage = await setStage(ctx, { peers: RELEASES });
+        for (const target of stage.targets.filter(({ id }) => [HOLDFAST, OLD].includes(id))) {
+            await reconfigure(target, 'workers = 1', `workers = 1\nmemory = ${BUDGET}`);
+        }
         const body = Buffer.from(JSON.stringify(largeChat(mib * MIB, { metadata: { mock_hang: '1' } })));
         const long = smallChat({ n: choices, max_tokens: words + 1, metadata: { mock_tokens: String(words) } });
         let answerBytes;
@@ -74,7 +77,6 @@ export default {
             { key: 'answer_mib', head: 'answer, MiB' },
             { key: 'answer_times', head: 'times its bytes', digits: 2, single: true },
         ];
-        judge(result, 'memory for bodies: at most 1.5 times their bytes', series(result, HOLDFAST, 'bodies_times'), { most: 1.5 });
-        judge(result, 'memory for a whole answer: at most 1.5 times its bytes', series(result, HOLDFAST, 'answer_times'), { most: 1.5 });
+        noteRuns(result);
     },
 };

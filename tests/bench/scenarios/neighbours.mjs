@@ -2,17 +2,16 @@
 // Whether one org's large bodies delay another org's small calls. Both loads have a fixed rate, and latency counts
 // from the time when a call was due. The ledger's files are in memory, because a disk's delays would hide the edge's.
 // The large bodies go to a second mock. So the row of the provider shows what sharing the machine costs by itself.
-// In the last row, the sender and the receiver of the large bodies get only idle CPU time, as if they ran elsewhere.
 import { readFileSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { run as runProgram } from '../../e2e/lib/process.mjs';
 import { until } from '../../e2e/lib/wait.mjs';
 import { largeChat } from '../lib/bodies.mjs';
 import { calls, endOf, startLoad, warmUp, WHOLE } from '../lib/calls.mjs';
 import { quiet } from '../lib/machine.mjs';
-import { alternating, judge, noteRuns, REACHED, series } from '../lib/pairs.mjs';
-import { OLD } from '../lib/peers.mjs';
+import { alternating, judgeTail, noteRuns, REACHED, series } from '../lib/pairs.mjs';
+import { OLD, OLD_NAME, RELEASES } from '../lib/peers.mjs';
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
+import { stallsOf } from '../lib/stalls.mjs';
 import { OTHER_MODEL } from '../lib/web.mjs';
 
 const LARGE_A_SECOND = 4;
@@ -31,20 +30,16 @@ async function setStageIn(folder, ctx, options) {
     return setStage(ctx, options).finally(() => Object.assign(process.env, { TMPDIR: before }));
 }
 
-/** A quick run shares its machine with other tests, which would leave an idle process no time at all. */
-const toIdlePriority = (ctx, pid) => ctx.quick || runProgram('chrt', ['--idle', '--all-tasks', '--pid', '0', String(pid)]);
-
 const SIGTERM_BIT = 1 << 14;
 const handlesSigterm = (pid) => parseInt(/^SigCgt:.*(.{4})$/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))[1], 16) & SIGTERM_BIT;
 
 async function beside(ctx, target, neighbour, { small, large }) {
     const load = startLoad(neighbour, 'http', [...large, '--warmup', 0, '--seconds', 3600, '--watch', 0]);
     const run = await until('the neighbour to start', () => handlesSigterm(load.pid))
-        .then(() => neighbour.idle && toIdlePriority(ctx, load.pid))
         .then(() => calls(ctx, target, small)).finally(() => load.signal('SIGTERM'));
     const { json, failed } = await endOf(load);
     const disturbed = failed === 0 && json.per_second >= LARGE_A_SECOND - 1; // refused or late bodies disturb less
-    return { p99: disturbed ? run.p99 : NaN, failed: run.failed + failed, large: json.per_second };
+    return { ...run, p99: disturbed ? run.p99 : NaN, failed: run.failed + failed, large: json.per_second };
 }
 
 /** Both runs of a round. Each comes first in every other round. */
@@ -55,23 +50,21 @@ async function measure(ctx, target, neighbour, loads, round) {
         runs[at] = await (at ? beside(ctx, target, neighbour, loads) : calls(ctx, target, loads.small));
     }
     const [alone, disturbed] = runs;
-    const times = alone.per_second >= REACHED * loads.rate ? disturbed.p99 / alone.p99 : NaN; // a backlog would hide the delay
-    return { alone: alone.p99, beside: disturbed.p99, times, large: disturbed.large,
+    const rise = alone.per_second >= REACHED * loads.rate ? disturbed.p99 - alone.p99 : NaN; // a backlog would hide the delay
+    return { alone: alone.p99, beside: disturbed.p99, rise, large: disturbed.large, ...stallsOf(alone, disturbed),
         failed: alone.failed + disturbed.failed, others: alone.others };
 }
 
 export default {
     name: 'neighbours',
     title: "Small calls beside another org's large bodies",
+    comparesReleases: true,
     async run(ctx) {
         const { result, quick } = ctx;
         const [rate, mb] = quick ? [50, 1] : [1000, 10];
         const inMemory = hasMemory();
-        const stageWith = (peers) => setStageIn(inMemory ? MEMORY : tmpdir(), ctx, { asIf: {}, peers, providers: 2, nodeConf: NO_GATHERING });
-        const [stage, apart] = [await stageWith([OLD]), await stageWith([])];
-        await toIdlePriority(ctx, apart.providers[1].pid);
-        const targets = [...stage.targets,
-            { ...apart.targets.find(({ id }) => id === HOLDFAST), id: 'idle', name: 'Holdfast, neighbour at idle priority', idle: true }];
+        const stage = await setStageIn(inMemory ? MEMORY : tmpdir(), ctx, { asIf: {}, peers: RELEASES, providers: 2, nodeConf: NO_GATHERING });
+        const { targets } = stage;
         const loads = {
             rate,
             small: ['--clients', quick ? 4 : 64, '--rate', rate, ...WHOLE],
@@ -85,17 +78,19 @@ export default {
         }
         result.about = `One org sends ${rate.toLocaleString('en')} small calls a second. Another sends ${LARGE_A_SECOND} bodies of ${mb} MB a second.`;
         result.columns = [
-            { key: 'alone', head: 'p99 alone, ms', digits: 1 },
-            { key: 'beside', head: 'p99 beside them, ms', digits: 1 },
-            { key: 'times', head: 'times', digits: 1, single: true },
+            { key: 'alone', head: 'p99 alone, ms', digits: 1, tail: true },
+            { key: 'beside', head: 'p99 beside them, ms', digits: 1, tail: true },
+            { key: 'rise', head: 'rise, ms', digits: 1, single: true, tail: true },
             { key: 'large', head: 'large bodies/s', digits: 1, single: true },
         ];
         result.rows = await alternating(ctx, cases);
         noteRuns(result);
         result.notes.push(inMemory ? "The ledger's files are in memory" : `${MEMORY} has less than 2 GiB free, so the ledger's files are on disk`);
-        result.notes.push('The nodes have `gather_ms = 0`. With the default, the p99 alone is higher, and the ratio looks better than it is');
-        result.notes.push('At idle priority, the programs that send and receive the large bodies take no core from the others');
-        judge(result, `p99 of small calls beside bodies of ${mb} MB, with the ledger's files in memory: at most 3 times that without`,
-            inMemory ? series(result, HOLDFAST, 'times') : [], { most: 3 });
+        result.notes.push("The nodes have `gather_ms = 0`, because a wait for a shared commit would hide the edge's delays");
+    },
+    judge(result) {
+        const ours = series(result, HOLDFAST, 'rise');
+        const shares = series(result, OLD, 'rise').map((old, round) => (old > 0 ? ours[round] / old : NaN));
+        judgeTail(result, `rise of small calls' p99 beside large bodies: at most half of ${OLD_NAME}'s`, shares, { rows: [HOLDFAST, OLD], most: 0.5 });
     },
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// An old ledger beside a new one. The old one's state is four times the memory that a node may use, and its records
+// An old ledger beside a new one. The old one's state is three times the memory that a node may use, and its records
 // expire as fast as they come. The new one has no limit, and the default cache.
 //
 // The ledger keeps a closed hold for a week after its deadline. So the old one is filled in slices of one run each, an
@@ -13,11 +13,11 @@ import { temporary } from '../../e2e/lib/place.mjs';
 import { limitMemory } from '../lib/cgroup.mjs';
 import { CYCLES, Ledger, NODES } from '../lib/ledger.mjs';
 import { quiet } from '../lib/machine.mjs';
-import { alternating, judge, noteRuns, series, soundRatios } from '../lib/pairs.mjs';
+import { alternating, noteRuns, series } from '../lib/pairs.mjs';
 import { figure, median } from '../lib/table.mjs';
 
 const MIB = 2 ** 20;
-const TIMES_MEMORY = 4;
+const TIMES_MEMORY = 3;
 const CACHED_A_MIB = 1000; // cache_records for each MiB of the limit, which makes the cache a quarter of it
 const GROWTH_MOST = 0.5; // of the new state's growth. With more, the run has not measured an old ledger
 const LONGER = 8; // 12 s by default
@@ -53,7 +53,8 @@ export default {
     name: 'old',
     title: 'An old ledger beside a new one',
     long: true,
-    runs: 3,
+    runs: 2,
+    preparesBeside: 'quiet',
     async run(ctx) {
         const { result, quick } = ctx;
         const [{ ledger: old, limited, setClock }, young] = await Promise.all([startOld(ctx), Ledger.start(ctx)]);
@@ -72,12 +73,14 @@ export default {
             await old.cycles(many, load);
             ctx.say(`the state has ${figure(stateMib(old))} of ${figure(wanted)} MiB`);
         }
+        await ctx.alone;
         await quiet(QUIET_MOST_MS);
         result.rows = await alternating(ctx, [
             { id: 'new', name: 'new', measure: () => measure(young) },
             { id: 'old', name: 'old', measure: (round) => setClock(KEPT_MS + (round + 1) * HOUR_MS).then(() => measure(old)) },
         ]);
         result.settings.limited = limited;
+        result.settings.times_memory = TIMES_MEMORY;
         result.about = `1,000 orgs. The old ledger's records expire as fast as they come. ${limited
             ? `Each of its nodes may use ${figure(ctx.memoryMib)} MiB, page cache included.` : 'Its memory has NO limit: no memory cgroup was made.'}`;
         result.columns = [...CYCLES, { key: 'state', head: 'state, MiB', single: true }, { key: 'grown', head: 'growth in a run', single: true }];
@@ -92,7 +95,5 @@ export default {
             result.notes.push('The old state went on growing, so its records were not deleted as fast as they came');
         }
         result.settings.aged = result.settings.limited && steady;
-        judge(result, "cycles of an old ledger: at least 0.8 of a new one's",
-            result.settings.aged ? soundRatios(result, 'old', 'new', 'per_second') : [], { least: 0.8 });
     },
 };

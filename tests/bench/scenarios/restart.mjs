@@ -8,12 +8,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { nodesAgree } from '../../e2e/lib/tenant.mjs';
 import { until } from '../../e2e/lib/wait.mjs';
 import { Ledger, NODES } from '../lib/ledger.mjs';
-import { judgeFigure, noteRuns } from '../lib/pairs.mjs';
+import { judge, noteRuns } from '../lib/pairs.mjs';
+import { withStalls } from '../lib/stalls.mjs';
 import { figure } from '../lib/table.mjs';
 
 const READY_MOST_MS = 3000;
 const LOADS = [ // times: how many of --seconds lie between two kills
-    { id: 'light', name: '1,000 cycles/s', load: { rate: 1000 }, kills: 3, times: 12 },
+    { id: 'light', name: '1,000 cycles/s', load: { rate: 1000 }, kills: 3, times: 6 },
     { id: 'full', name: 'full load', load: { clients: 1024 }, kills: 6, times: 2 },
 ];
 
@@ -58,7 +59,7 @@ export default {
             try {
                 for (let i = 0; i < kills; i++) {
                     await pause(times * ctx.seconds * 1000);
-                    row.runs.push(await crash(ctx, cluster, NODES[i % NODES.length], readers));
+                    row.runs.push(await withStalls(() => crash(ctx, cluster, NODES[i % NODES.length], readers)));
                 }
             } finally {
                 await program.end({ deadlineMs: 60_000 });
@@ -79,6 +80,6 @@ export default {
     },
     judge(result) {
         const times = result.rows.flatMap((row) => row.runs.map((run) => (run.per_second > 0 ? run.ready : NaN)));
-        judgeFigure(result, 'a crashed node is ready within 3 s, after each kill', Math.max(...times), { most: READY_MOST_MS, unit: ' ms' });
+        judge(result, 'a crashed node is ready within 3 s, after each kill', [Math.max(...times)], { most: READY_MOST_MS, unit: ' ms' });
     },
 };

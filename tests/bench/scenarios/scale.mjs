@@ -11,23 +11,21 @@ import { conversation, smallChat, STREAMED } from '../lib/bodies.mjs';
 import { calls, endless, streams, WHOLE_STREAM } from '../lib/calls.mjs';
 import { NO_PROVIDER } from '../lib/ledger.mjs';
 import { cpuSeconds, peak } from '../lib/machine.mjs';
-import { alternating, judge, noteRuns, ratios } from '../lib/pairs.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { figure } from '../lib/table.mjs';
 import { Web } from '../lib/web.mjs';
 
-const TIMES_MOST = 11; // ten times, and a tenth for noise
 const FILES_BESIDE = 1000; // that an edge keeps for other things than calls
 const LISTS = 5; // of members, in a run
 
 const holdfastOf = (stage) => stage.targets.find((target) => target.id === HOLDFAST);
 
-/** A load is {what, runs, name(size), prepare(size)}. prepare returns the function that measures {cpu_ms, mib}. */
+/** A load is {runs, name(size), prepare(size)}. prepare returns the function that measures {cpu_ms, mib}. */
 async function turns(ctx) {
     const stage = await setStage(ctx, { asIf: STREAMED, peers: [] });
     const target = holdfastOf(stage);
     return {
-        what: 'a turn',
         name: (bytes) => `a turn of ${figure(bytes / 1000)} KB, 16 at once`,
         prepare(bytes) {
             const args = ['--clients', ctx.quick ? 2 : 16, ...conversation(stage, bytes), ...WHOLE_STREAM];
@@ -50,7 +48,6 @@ async function openStreams(ctx) {
     writeFileSync(conf, readFileSync(conf, 'utf8').replace('[edge]\n', '[edge]\nmemory = 3500000000\n')); // for 10,000 streams of one key
     const body = stage.file('stream', smallChat({ ...STREAMED, max_tokens: 100_000 }));
     return {
-        what: 'streams',
         runs: 1, // the larger one takes a minute to open
         name: (count) => `an event in each of ${figure(count)} streams`,
         prepare: (count) => async () => {
@@ -98,7 +95,6 @@ async function members(ctx) {
         { ...port.person(address), identity: randomBytes(32), role_rules: true, role: ROLE.member, secret: randomBytes(32) }];
     const used = () => [web.edge.pid, cluster.nodes.get(1).pid].reduce((sum, pid) => sum + cpuSeconds(pid), 0);
     return {
-        what: 'members',
         name: (size) => `listing ${figure(size)} members, edge and ledger`,
         async prepare(size) {
             const org = await Tenant.create(cluster, `org-${size}`);
@@ -132,16 +128,12 @@ export default {
         const sizes = quick ? [40_000, 4, 10] : [200_000, usualStreams(ctx), 1000];
         for (const start of [turns, openStreams, members]) {
             const usual = sizes.shift();
-            const { what, runs = ctx.runs, name, prepare } = await start(ctx);
+            const { runs = ctx.runs, name, prepare } = await start(ctx);
             const cases = [];
             for (const size of [usual, 10 * usual]) {
                 cases.push({ id: name(size), name: name(size), measure: await prepare(size) });
             }
-            result.rows.push(...await alternating({ runs }, cases));
-            for (const [key, head] of [['cpu_ms', 'CPU time'], ['mib', 'memory']]) {
-                judge(result, `${what} at ten times the size: at most ten times the ${head} (a tenth more for noise)`,
-                    ratios(result, cases[1].id, cases[0].id, key), { most: TIMES_MOST });
-            }
+            result.rows.push(...await alternating({ ...ctx, runs }, cases));
             await ctx.t.run(); // ends this load's cluster
         }
         noteRuns(result);

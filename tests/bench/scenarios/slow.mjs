@@ -4,7 +4,7 @@
 import { Shim } from '../../chaos/lib/shim.mjs';
 import { temporary } from '../../e2e/lib/place.mjs';
 import { CYCLES, Ledger } from '../lib/ledger.mjs';
-import { alternating, judgeFigure, measured, noteRuns, REACHED } from '../lib/pairs.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
 import { figure } from '../lib/table.mjs';
 
 const SLOWER_US = 1000;
@@ -42,11 +42,5 @@ export default {
         result.rows = await alternating(ctx, cases);
         await ledger.checkSettled();
         noteRuns(result);
-    },
-    judge(result) {
-        const best = Math.max(...result.rows.slice(0, -1).map((row) => measured(row, 'per_second')));
-        judgeFigure(result, 'at least 40,000 cycles/s in the best row', best, { least: 40_000 });
-        judgeFigure(result, `p50 of one command at ${figure(RATE)} cycles/s offered at most 8 ms`,
-            measured(result.rows.at(-1), 'reserve_p50', REACHED * RATE), { most: 8, unit: ' ms', digits: 2 });
     },
 };

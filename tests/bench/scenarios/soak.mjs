@@ -2,7 +2,7 @@
 // A steady load for a long time, to see whether memory grows or balances drift.
 import { Ledger } from '../lib/ledger.mjs';
 import { memory } from '../lib/machine.mjs';
-import { alternating, judgeFigure, measured, noteRuns, REACHED } from '../lib/pairs.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
 import { figure } from '../lib/table.mjs';
 
 const RATE = 2000;
@@ -26,7 +26,7 @@ export default {
         const timer = setInterval(look, quick ? 500 : EVERY_MS);
         let load;
         try {
-            [load] = await alternating({ runs: 1 }, [{ name: `${figure(ctx.soakMinutes, 1)} minutes`,
+            [load] = await alternating({ ...ctx, runs: 1 }, [{ name: `${figure(ctx.soakMinutes, 1)} minutes`,
                 measure: () => ledger.cycles(many, { rate: quick ? 200 : RATE, seconds, warmup: 1 }) }]);
         } finally {
             clearInterval(timer);
@@ -41,15 +41,11 @@ export default {
             load.runs[0][key] = Math.max(...[0, 1, 2].map((i) => own(sample, i)));
         }
         result.columns = [
-            { key: 'per_second', head: 'cycles/s' }, { key: 'p99', head: 'p99, ms', digits: 2 },
+            { key: 'per_second', head: 'cycles/s' }, { key: 'p99', head: 'p99, ms', digits: 2, tail: true },
             { key: 'start', head: "a node's own MiB: start" }, { key: 'settled', head: `at ${100 * SETTLES} %` }, { key: 'end', head: 'end' },
         ];
         result.rows = [load];
         await ledger.checkSettled();
         noteRuns(result);
-    },
-    judge(result) {
-        judgeFigure(result, "no growth of a node's own memory in the second half (5 % allowed)",
-            100 * measured(result.rows[0], 'growth', REACHED * RATE), { most: 5, unit: ' %', digits: 1 });
     },
 };

@@ -3,7 +3,8 @@
 // The mock writes into each event when it was sent.
 import { smallChat, STREAMED } from '../lib/bodies.mjs';
 import { endless, streams } from '../lib/calls.mjs';
-import { alternating, judge, judgeGateways, noteRuns, ratios } from '../lib/pairs.mjs';
+import { alternating, judgeWork, noteRuns, noteShares } from '../lib/pairs.mjs';
+import { GATEWAYS } from '../lib/peers.mjs';
 import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { figure } from '../lib/table.mjs';
 
@@ -13,6 +14,7 @@ const SHARE = { portkey: 0.5, litellm: 0.1 }; // of the streams. These keep them
 export default {
     name: 'streams',
     title: 'Many long streams',
+    comparesReleases: true,
     async run(ctx) {
         const { result } = ctx;
         const stage = await setStage(ctx, { asIf: endless(INTERVAL_MS) });
@@ -37,13 +39,15 @@ export default {
             { key: 'streams', head: 'streams', single: true },
             { key: 'per_second', head: 'events/s', single: true },
             { key: 'per_cpu_second', head: 'events for each CPU second' },
-            { key: 'delay_p99', head: 'delay p99, ms', digits: 1, single: true },
+            { key: 'delay_p99', head: 'delay p99, ms', digits: 1, single: true, tail: true },
             { key: 'kib', head: 'KiB a stream', single: true },
         ];
         result.rows = await alternating(ctx, cases);
         result.notes.push(...stage.targets.flatMap((target) => target.note ?? []));
+        noteShares(result, HOLDFAST, GATEWAYS);
         noteRuns(result);
-        judge(result, "stream events for each CPU second: at least 0.5 of nginx's", ratios(result, HOLDFAST, 'nginx', 'per_cpu_second'), { least: 0.5 });
-        judgeGateways(result, HOLDFAST, 'stream events', ['litellm']);
+    },
+    judge(result) {
+        judgeWork(result, 'stream events', HOLDFAST, 0.95);
     },
 };

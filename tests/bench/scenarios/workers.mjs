@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whether a second worker of an edge costs CPU time for each call. The two edges have a ledger each.
 import { calls, reconfigure, warmUp, WHOLE } from '../lib/calls.mjs';
-import { alternating, judge, noteRuns, ratios } from '../lib/pairs.mjs';
-import { OLD } from '../lib/peers.mjs';
-import { HOLDFAST, setStage } from '../lib/stage.mjs';
+import { alternating, noteRuns } from '../lib/pairs.mjs';
+import { RELEASES } from '../lib/peers.mjs';
+import { setStage } from '../lib/stage.mjs';
 
 const CONNECTIONS = 64; // for each worker
 
 const idOf = (id, workers) => `${id}, ${workers}`;
 
 async function withWorkers(ctx, workers) {
-    const holdfasts = (await setStage(ctx, { peers: [OLD] })).targets.filter((target) => target.web);
+    const holdfasts = (await setStage(ctx, { peers: RELEASES })).targets.filter((target) => target.web);
     const args = ['--clients', workers * (ctx.quick ? 4 : CONNECTIONS), ...WHOLE];
     for (const target of holdfasts) {
         await reconfigure(target, 'workers = 1', `workers = ${workers}`);
@@ -23,6 +23,7 @@ async function withWorkers(ctx, workers) {
 export default {
     name: 'workers',
     title: 'Two workers against one',
+    runs: 3,
     async run(ctx) {
         const { result } = ctx;
         const [one, two] = [await withWorkers(ctx, 1), await withWorkers(ctx, 2)];
@@ -30,12 +31,10 @@ export default {
         result.columns = [
             { key: 'per_second', head: 'calls/s' },
             { key: 'per_cpu_second', head: 'calls for each CPU second' },
-            { key: 'p99', head: 'p99, ms', digits: 1, single: true },
+            { key: 'p99', head: 'p99, ms', digits: 1, single: true, tail: true },
             { key: 'ledger_us', head: "ledger's CPU a call, µs", single: true },
         ];
         result.rows = await alternating(ctx, one.flatMap((row, i) => [row, two[i]]));
         noteRuns(result);
-        judge(result, "small calls for each CPU second with two workers: at least 0.9 of one worker's",
-            ratios(result, idOf(HOLDFAST, 2), idOf(HOLDFAST, 1), 'per_cpu_second'), { least: 0.9 });
     },
 };

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Counts what programs write to their disk, with ../writes.c.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { preloading, temporary } from '../../e2e/lib/place.mjs';
+import { Ledger } from './ledger.mjs';
+
+const COUNTS = 3; // in struct counts
+const DAY_SECONDS = 86_400;
+
+export class WriteCounter {
+    /** The programs that get `env` are counted together. */
+    constructor(ctx) {
+        this.file = join(temporary(ctx.t, 'holdfast-bench-'), 'counts');
+        writeFileSync(this.file, Buffer.alloc(8 * COUNTS));
+        this.env = { ...preloading('bench-writes.so'), HOLDFAST_WRITES: this.file };
+    }
+
+    #read() {
+        return [...new BigUint64Array(new Uint8Array(readFileSync(this.file)).buffer)].map(Number);
+    }
+
+    /** Counts from now on. The returned function takes the seconds that have passed, and gives the figures of one node. */
+    start(nodes = 1) {
+        const before = this.#read();
+        if (before[0] === 0) {
+            throw new Error('no write was counted while the programs started, so bench-writes.so does not work in them');
+        }
+        return (seconds) => {
+            const [bytes, requests, flushes] = this.#read().map((count, i) => (count - before[i]) / nodes);
+            return { seconds, bytes, gb_a_day: bytes / seconds * DAY_SECONDS / 1e9, requests: requests / seconds, flushes: flushes / seconds };
+        };
+    }
+}
+
+/**
+ * Makes a ledger whose writes are counted, and leaves it stopped. Returns {start, measure}.
+ *
+ * A run begins after a clean start and ends with a clean stop. So it includes the checkpoint of all its calls, however
+ * rarely a release takes one. That last checkpoint comes early, which counts against a release that would wait longer.
+ */
+export async function countedLedger(ctx, { bin, nodes, orgs }) {
+    const counter = new WriteCounter(ctx);
+    const ledger = await Ledger.start(ctx, { bin, nodes, launch: () => ({ env: counter.env }) });
+    const population = await ledger.prepare('many', orgs);
+    await ledger.stop();
+    return {
+        start: () => ledger.cluster.startAll(),
+        async measure(load) {
+            const end = counter.start(nodes);
+            const { per_second, failed, stalls, stalled, bench } = await ledger.cycles(population, { ...load, warmup: 0 }).finally(() => ledger.stop());
+            const written = end(load.seconds);
+            return { ...written, per_second, failed, stalls, stalled, kb: written.bytes / 1000 / bench.counts['settle OK'] };
+        },
+    };
+}
