@@ -198,6 +198,8 @@ int ledger_client_submit(struct ledger_client *c, const struct proto_command *co
     if (!item)
         return -ENOMEM;
     item->urgent = urgent;
+    item->ends_hold =
+        command->head.kind == PROTO_CMD_settle || command->head.kind == PROTO_CMD_release;
     enqueue(c, urgent ? &c->urgent : &c->normal, item);
     return 0;
 }

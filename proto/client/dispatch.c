@@ -8,7 +8,8 @@ enum {
     REQUEST_HEAD_MAX = 64,
     BIN_HEAD_MAX = 5,
     GATHER_COMMANDS = 32,
-    GATHER_MS = 2
+    GATHER_MS = 2,
+    DENSE_MS = 3, /* Holds that are this far apart never wait. */
 };
 
 static int free_slot(const struct ledger_client *c, unsigned from, unsigned to)
@@ -82,12 +83,35 @@ static void unfill(struct ledger_client *c, struct ledger_attempt *a)
     }
 }
 
+/* Whether a command waits for which the leader starts a commit at once (ledger/node/propose.h). */
+static bool starts_commit(const struct ledger_client *c)
+{
+    if (c->normal.first)
+        return true;
+    const struct ledger_item *item = c->urgent.first;
+    for (unsigned i = 0; item && i < GATHER_COMMANDS; i++, item = item->next)
+        if (!item->ends_hold)
+            return true;
+    return false;
+}
+
 /* A request costs every node a wake-up and a flush, however few commands it has. So while one is under
- * way, a few commands wait for its answer or for others, GATHER_MS at most. */
+ * way, a few commands wait for its answer or for others, GATHER_MS at most. But that request may be a
+ * settle which the leader keeps for the next hold. So a hold waits only if it closely follows another. */
+static uint64_t gather_until_ms(const struct ledger_client *c)
+{
+    if (c->commands_under_way == 0 || c->urgent.n + c->normal.n >= GATHER_COMMANDS)
+        return 0;
+    const uint64_t any_ms = c->commands_sent_ms + GATHER_MS;
+    const uint64_t hold_ms = c->commit_started_ms + DENSE_MS;
+    if (hold_ms < any_ms && starts_commit(c))
+        return hold_ms;
+    return any_ms;
+}
+
 static uint64_t send_at_ms(const struct ledger_client *c)
 {
-    const bool gathers = c->commands_under_way > 0 && c->urgent.n + c->normal.n < GATHER_COMMANDS;
-    const uint64_t at_ms = gathers ? c->commands_sent_ms + GATHER_MS : 0;
+    const uint64_t at_ms = gather_until_ms(c);
     return at_ms > c->not_before_ms ? at_ms : c->not_before_ms;
 }
 
@@ -107,6 +131,8 @@ static void send_commands(struct ledger_client *c, uint64_t now_ms)
             return;
         struct ledger_attempt *a = &c->attempt[slot];
         size_t bytes = 0;
+        if (starts_commit(c))
+            c->commit_started_ms = now_ms;
         a->n = 0;
         fill(a, &c->urgent, &bytes);
         fill(a, &c->normal, &bytes);

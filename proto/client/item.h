@@ -18,6 +18,7 @@ struct ledger_item {
     enum ledger_kind kind;
     unsigned node; /* index of the node that a status request is for */
     bool urgent, stale;
+    bool ends_hold; /* a settle or a release */
     bool tried; /* an attempt may have reached the log */
     uint32_t n;
     uint8_t bytes[]; /* encoded */

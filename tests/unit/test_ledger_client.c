@@ -4,6 +4,7 @@
  */
 #include "proto/base/check.h"
 #include "proto/client/client.h"
+#include "proto/client/client_state.h"
 #include "proto/net/listener.h"
 #include "tests/unit/free_port.h"
 #include "tests/unit/store_tmp.h"
@@ -478,6 +479,35 @@ static void F1_settlements_go_before_reserves(void **state)
     world_free(w);
 }
 
+/* Returns whether the command leaves at now_ms. The loop does not run, so no answer comes. */
+static bool leaves_at(struct world *w, enum proto_command_kind kind, uint64_t now_ms)
+{
+    struct proto_command c = {.head.kind = (uint8_t)kind};
+    const bool urgent = kind != PROTO_CMD_reserve;
+    ledger_new_id(&c.head.id);
+    assert_int_equal(ledger_client_submit(w->client, &c, WAIT_MS, urgent, NULL, NULL), 0);
+    (void)ledger_dispatch(w->client, now_ms);
+    return w->client->urgent.n + w->client->normal.n == 0;
+}
+
+static void F43_a_hold_does_not_wait_for_the_answer_to_a_settle(void **state)
+{
+    (void)state;
+    const struct step done = {PROTO_REPLY_done, 0};
+    const enum proto_command_kind kinds[] = {PROTO_CMD_reserve, PROTO_CMD_extend};
+    for (unsigned i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        struct world *w = world_new(&done, 1, &done, 1);
+        struct outcome o;
+        (void)submit(w, &o, WAIT_MS, false); /* It finds the leader. */
+        assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
+        const uint64_t later_ms = w->client->commands_sent_ms + WAIT_MS;
+        assert_true(leaves_at(w, PROTO_CMD_settle, later_ms));
+        assert_false(leaves_at(w, PROTO_CMD_release, later_ms));
+        assert_true(leaves_at(w, kinds[i], later_ms));
+        world_free(w);
+    }
+}
+
 /* Node 1 led and now hangs; node 2 says that it leads. Attempts time out only after ten seconds. */
 static void F43_a_silent_leader_is_doubted(void **state)
 {
@@ -581,6 +611,7 @@ int main(void)
         cmocka_unit_test(F43_busy_without_a_time_is_asked_again_after_a_pause),
         cmocka_unit_test(F43_the_other_node_answers_when_one_is_gone),
         cmocka_unit_test(F1_settlements_go_before_reserves),
+        cmocka_unit_test(F43_a_hold_does_not_wait_for_the_answer_to_a_settle),
         cmocka_unit_test(F43_a_silent_leader_is_doubted),
         cmocka_unit_test(F43_a_refused_frame_is_not_retried),
         cmocka_unit_test(F6_a_refusal_after_an_unknown_outcome_is_unknown),
