@@ -12,6 +12,9 @@
  * Each invitation is a parcel of its own, in a third lane. So a thousand of them delay no alert.
  * The same holds for the notices that tell members when their keys stop.
  * An owner who is mailed about a payment counts as a channel.
+ *
+ * A renewal is a log entry. So unless the courier has news for the ledger, it first asks whether it
+ * needs a lease at all (ledger/core/duty.h). It stays on duty without one, but sends nothing then.
  */
 #include "edge/courier/courier.h"
 
@@ -32,6 +35,7 @@
 enum {
     TICK_MS = 100,
     READ_MS = 500,      /* between two questions what is due */
+    DUTY_MS = 400,      /* between two questions whether a lease is needed */
     REFUSED_MS = 10000, /* after a refusal of the lease that waiting does not end */
     MAILS_MAX = 64,     /* under way at once; each has a thread */
     POSTS_MAX = 1024,   /* the same for webhooks, Slack and Teams */
@@ -57,9 +61,12 @@ struct courier {
     const struct edge_token *token;
     unsigned token_version; /* The last request for the lease used this version. */
     uint64_t holder;
-    uint64_t lease_until_ms; /* 0: we have none */
+    uint64_t lease_until_ms; /* 0: we are not on duty */
     uint64_t ask_at_ms, asked_at_ms, asked_ttl_ms;
-    bool asking;       /* for the lease */
+    uint64_t search_at_ms; /* when an idle courier next has the ledger look for notices */
+    uint32_t told_posted;  /* herald.posted, in the last request for the lease */
+    bool must_renew;       /* The ledger may lack something that a request for the lease tells. */
+    bool asking;           /* for the lease, or whether one is needed */
     bool told_no_mail, told_notices, told_expiry; /* in the last question for it */
     bool reading, returned, closing;
     uint64_t read_at_ms;
@@ -100,8 +107,10 @@ static void take_offer(struct courier *c)
     if (fresh == NULL)
         return;
     const struct courier_config *old = c->sender.config;
-    if ((old->smtp == NULL) != (fresh->smtp == NULL) || old->timeout_ms != fresh->timeout_ms)
-        c->ask_at_ms = 0; /* The lease tells the ledger of both. */
+    if ((old->smtp == NULL) != (fresh->smtp == NULL) || old->timeout_ms != fresh->timeout_ms) {
+        c->must_renew = true; /* The lease tells the ledger of both. */
+        c->ask_at_ms = 0;
+    }
     courier_config_free(c->reloaded);
     c->sender.config = c->reloaded = fresh;
     c->sender.secrets = fresh->secrets;
@@ -122,10 +131,10 @@ static bool may_send(const struct courier *c)
 }
 
 /* Until another one's lease ends, if it is not renewed. The ledger's clock may differ from ours. */
-static uint64_t until_free_ms(const struct courier *c, const struct proto_leased *l)
+static uint64_t until_free_ms(const struct courier *c, int64_t until_us)
 {
     const int64_t most = (int64_t)lease_ms(c), least = most / LEASE_TIMEOUTS;
-    const int64_t left = (l->until_us - base_wall_us()) / 1000 + TICK_MS;
+    const int64_t left = (until_us - base_wall_us()) / 1000 + TICK_MS;
     return (uint64_t)(left < least ? least : left > most ? most : left);
 }
 
@@ -140,15 +149,33 @@ static bool tells_notices(const struct courier *c)
     return c->sender.config->smtp != NULL && ledger_client_level(c->ledger) >= PROTO_LEVEL_LEAVERS;
 }
 
+static bool tells_expiry(const struct courier *c, const struct net_expiry *expiry)
+{
+    return expiry->ends_s != 0 && ledger_client_level(c->ledger) >= PROTO_LEVEL_EXPIRY;
+}
+
+static bool is_on_duty(const struct courier *c)
+{
+    return c->lease_until_ms != 0;
+}
+
+static void stand_by(struct courier *c, uint64_t wait_ms)
+{
+    c->lease_until_ms = 0;
+    outages_forget(&c->outages);
+    c->ask_at_ms = uv_now(&c->loop) + wait_ms;
+}
+
 static void on_lease(void *arg, const struct ledger_answer *a)
 {
     struct courier *c = arg;
     const unsigned code = a->outcome == LEDGER_ANSWERED ? a->result->code : PROTO_OK;
     c->asking = false;
     if (a->outcome != LEDGER_ANSWERED) {
+        c->must_renew = true;
         c->ask_at_ms = uv_now(&c->loop) + TICK_MS;
     } else if (code == PROTO_OK) {
-        if (c->lease_until_ms == 0)
+        if (!is_on_duty(c))
             base_log(BASE_LOG_INFO, "courier_on_duty", NULL);
         c->lease_until_ms = c->asked_at_ms + c->asked_ttl_ms;
         outages_told(&c->outages);
@@ -157,14 +184,11 @@ static void on_lease(void *arg, const struct ledger_answer *a)
         /* If the answer has shown a level at which there is more to tell, it asks again at once. */
         if (c->told_no_mail == tells_no_mail(c) && c->told_notices == tells_notices(c))
             c->ask_at_ms = c->asked_at_ms + c->asked_ttl_ms / LEASE_TIMEOUTS;
+    } else if (a->result->shape == PROTO_SHAPE_leased) {
+        stand_by(c, until_free_ms(c, a->result->body.leased.until_us));
     } else {
-        c->lease_until_ms = 0;
-        outages_forget(&c->outages);
-        c->ask_at_ms = uv_now(&c->loop) + (a->result->shape == PROTO_SHAPE_leased
-                                               ? until_free_ms(c, &a->result->body.leased)
-                                               : REFUSED_MS);
-        if (code != PROTO_OUTBOX_LEASED)
-            base_log_seldom(BASE_LOG_WARN, "courier_refused", proto_code_text(code), NULL);
+        stand_by(c, REFUSED_MS);
+        base_log_seldom(BASE_LOG_WARN, "courier_refused", proto_code_text(code), NULL);
     }
 }
 
@@ -175,6 +199,7 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
     renew_secrets(c);
     c->told_no_mail = tells_no_mail(c);
     c->told_notices = tells_notices(c);
+    c->told_posted = c->herald.posted;
     command.body.outbox_lease = (struct proto_outbox_lease){.cluster = c->sender.cluster,
                                                             .holder = c->holder,
                                                             .ttl_us = (int64_t)ttl_ms * 1000,
@@ -184,13 +209,83 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
     c->asked_at_ms = uv_now(&c->loop);
     c->asked_ttl_ms = ttl_ms;
     const struct net_expiry expiry = reminder_due(&c->reminder, c->asked_at_ms);
-    c->told_expiry = expiry.ends_s != 0 && ledger_client_level(c->ledger) >= PROTO_LEVEL_EXPIRY;
+    c->told_expiry = tells_expiry(c, &expiry);
     if (c->told_expiry)
         command.body.outbox_lease.expiry = proto_str_of(expiry.text);
     outages_tell(&c->outages, &command.body.outbox_lease);
     if (command.body.outbox_lease.outages.n > 0)
         command.body.outbox_lease.operator_org = proto_str_of(c->sender.config->operator_org);
     c->asking = submit(c, &command, on_lease, c) == 0;
+    c->must_renew = !c->asking;
+}
+
+/* ---- whether a lease is needed ---- */
+
+/* Whether the courier has a reason of its own, which the ledger cannot know. */
+static bool needs_lease(struct courier *c)
+{
+    if (c->must_renew || ledger_client_level(c->ledger) < PROTO_LEVEL_DUTY)
+        return true;
+    if (!is_on_duty(c))
+        return false;
+    if (c->told_no_mail != tells_no_mail(c) || c->told_notices != tells_notices(c))
+        return true;
+    if (herald_has_head(&c->herald) || c->told_posted != c->herald.posted)
+        return true;
+    const struct net_expiry expiry = reminder_due(&c->reminder, uv_now(&c->loop));
+    return tells_expiry(c, &expiry) || outages_untold(&c->outages);
+}
+
+static bool read_duty(struct proto_answer *answer, struct proto_duty_row *duty)
+{
+    struct proto_str bytes;
+    if (answer->code != PROTO_OK || !proto_answer_row(answer, &bytes))
+        return false;
+    struct proto_reader in = proto_reader_over(bytes.p, bytes.n);
+    return proto_duty_row_get(&in, duty);
+}
+
+static void on_duty_answer(void *arg, const struct ledger_answer *a)
+{
+    struct courier *c = arg;
+    struct proto_duty_row duty;
+    c->asking = false;
+    if (a->outcome != LEDGER_ANSWERED || atomic_load(&c->stops) > 0)
+        return;
+    if (!read_duty(a->answer, &duty)) {
+        ask_lease(c, lease_ms(c)); /* on_lease handles the refusal. */
+        return;
+    }
+    if (!duty.own)
+        stand_by(c, until_free_ms(c, duty.until_us));
+    if (duty.take_lease || (duty.own && !is_on_duty(c)))
+        ask_lease(c, lease_ms(c));
+}
+
+static void ask_duty(struct courier *c, uint64_t now_ms)
+{
+    struct proto_query q = {
+        .head = {.kind = PROTO_QUERY_duty, .cred = edge_token_cred(c->token), .after = c->holder}};
+    if (now_ms >= c->search_at_ms) {
+        c->search_at_ms = now_ms + lease_ms(c) / LEASE_TIMEOUTS;
+        renew_secrets(c); /* A bad file is logged before a delivery needs it. */
+        if (tells_notices(c))
+            q.head.of = PROTO_DUTY_NOTICES;
+    }
+    c->ask_at_ms = now_ms + DUTY_MS;
+    c->asking =
+        ledger_client_query(c->ledger, &q, false, COURIER_LEDGER_MS, on_duty_answer, c) == 0;
+}
+
+static void tend_lease(struct courier *c, uint64_t now_ms)
+{
+    const bool is_urgent = c->outages.urgent || c->token_version != c->token->version;
+    if (c->asking || (now_ms < c->ask_at_ms && !is_urgent))
+        return;
+    if (is_urgent || needs_lease(c))
+        ask_lease(c, lease_ms(c));
+    else
+        ask_duty(c, now_ms);
 }
 
 /* ---- parcels ---- */
@@ -413,7 +508,7 @@ static void stop(struct courier *c, uint64_t now_ms)
     if (atomic_load(&c->stops) > 1 || now_ms > c->stop_until_ms) {
         close_all(c);
     } else if (!has_work(c) && !c->asking && !c->reading) {
-        if (c->lease_until_ms == 0 || c->returned) {
+        if (!is_on_duty(c) || c->returned) {
             close_all(c);
         } else {
             c->returned = true;
@@ -431,13 +526,11 @@ static void on_tick(uv_timer_t *tick)
         return;
     }
     take_offer(c);
-    const bool has_news = c->outages.urgent || c->token_version != c->token->version;
-    if (!c->asking && (now_ms >= c->ask_at_ms || has_news))
-        ask_lease(c, lease_ms(c));
+    tend_lease(c, now_ms);
     if (!c->reading && now_ms >= c->read_at_ms && may_send(c))
         begin_read(c);
-    if (may_send(c)) {
-        herald_tick(&c->herald);
+    if (is_on_duty(c)) {
+        herald_tick(&c->herald, may_send(c));
         reminder_tick(&c->reminder, c->ledger, now_ms);
         outages_tick(&c->outages, c->ledger, now_ms);
     }

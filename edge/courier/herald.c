@@ -81,12 +81,17 @@ static void ask(struct herald *h)
     h->busy = ledger_client_query(h->ledger, &q, false, COURIER_LEDGER_MS, on_heads, h) == 0;
 }
 
-void herald_tick(struct herald *h)
+bool herald_has_head(const struct herald *h)
+{
+    return h->next.number != 0 && h->sender->config->heads_url[0] != '\0';
+}
+
+void herald_tick(struct herald *h, bool may_send)
 {
     if (h->busy || h->sender->config->heads_url[0] == '\0' ||
         ledger_client_level(h->ledger) < PROTO_LEVEL_BILLING)
         return;
-    if (h->next.number != 0)
+    if (herald_has_head(h) && may_send)
         post(h);
     else if (uv_now(h->sender->loop) >= h->wake_at_ms)
         ask(h);

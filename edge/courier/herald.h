@@ -32,8 +32,10 @@ struct herald {
 };
 
 /* Reads the next head from the ledger, or posts it, if it is time to do so. Call this function
- * often, but only while the courier's lease has enough time left for one delivery attempt. */
-void herald_tick(struct herald *h);
+ * often while the courier is on duty. may_send: its lease has enough time left for one attempt. */
+void herald_tick(struct herald *h, bool may_send);
+/* Returns true if a head waits to be posted. */
+bool herald_has_head(const struct herald *h);
 /* Cancels a running delivery. Call it after the ledger client has been freed. */
 void herald_close(struct herald *h);
 

@@ -87,6 +87,14 @@ void outages_tick(struct outages *o, struct ledger_client *ledger, uint64_t now_
     o->reading = ledger_client_query(ledger, &q, false, COURIER_LEDGER_MS, on_page, o) == 0;
 }
 
+bool outages_untold(const struct outages *o)
+{
+    for (unsigned i = 0; i < o->n; i++)
+        if (o->of[i].verdict != o->of[i].told)
+            return true;
+    return false;
+}
+
 /* A request without an answer may have reached the ledger. So `told` is unknown until then. */
 void outages_tell(struct outages *o, struct proto_outbox_lease *lease)
 {

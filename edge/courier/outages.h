@@ -26,8 +26,10 @@ struct outages {
     struct proto_health health;
 };
 
-/* Reads the reports when that is due. Call it only while the courier has the lease. */
+/* Reads the reports when that is due. Call it only while the courier is on duty. */
 void outages_tick(struct outages *o, struct ledger_client *ledger, uint64_t now_ms);
+/* Returns true if there is a verdict that the ledger has not confirmed. */
+bool outages_untold(const struct outages *o);
 /* Adds new verdicts to a request for the lease. */
 void outages_tell(struct outages *o, struct proto_outbox_lease *lease);
 /* The ledger has granted that request. */

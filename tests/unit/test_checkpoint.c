@@ -166,12 +166,41 @@ static void F43_steady_load_delays_each_checkpoint_that_nobody_awaits(void **sta
     make_one(&c, &g, 1000, 1010);
     assert_int_equal(due_under_load(&c, UINT64_MAX), 31000);
     make_one(&c, &g, 31000, 31010);
-    assert_int_equal(due_under_load(&c, 35000), 35500);
-    make_one(&c, &g, 35500, 35510);
+    assert_int_equal(due_under_load(&c, 55000), 55500);
+    make_one(&c, &g, 55500, 55510);
     c.awaited = true;
-    assert_int_equal(due_under_load(&c, UINT64_MAX), 36500);
+    assert_int_equal(due_under_load(&c, UINT64_MAX), 56500);
     checkpoint_close(&c);
     core_machine_free(g.m);
+}
+
+/* Applies one entry in each second of a minute. Returns the number of checkpoints. */
+static unsigned checkpoints_of_lone_calls(unsigned longest_ms)
+{
+    const struct checkpoint_config config = {
+        .every_ms = 1000, .longest_ms = longest_ms, .changed_records = 65536};
+    const unsigned before = written;
+    struct checkpoint c;
+    struct rig g;
+    rig_begin(&g);
+    rig_open(&g);
+    rig_ready(&g);
+    checkpoint_init(&c, &config, g.m, &io, 1);
+    for (uint64_t ms = 1000; ms < 61000; ms += 100) {
+        checkpoint_applied(&c, ms, ms / 1000);
+        if (checkpoint_due(&c, ms))
+            make_one(&c, &g, ms, ms);
+    }
+    checkpoint_close(&c);
+    core_machine_free(g.m);
+    return written - before;
+}
+
+static void F43_lone_calls_share_checkpoints_unless_their_time_is_configured(void **state)
+{
+    (void)state;
+    assert_int_equal(checkpoints_of_lone_calls(30000), 3);
+    assert_int_equal(checkpoints_of_lone_calls(1000), 60);
 }
 
 int main(void)
@@ -181,6 +210,7 @@ int main(void)
         cmocka_unit_test(F43_much_is_written_in_pieces_and_each_node_has_its_phase),
         cmocka_unit_test(F43_a_long_checkpoint_is_followed_by_a_rest),
         cmocka_unit_test(F43_steady_load_delays_each_checkpoint_that_nobody_awaits),
+        cmocka_unit_test(F43_lone_calls_share_checkpoints_unless_their_time_is_configured),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

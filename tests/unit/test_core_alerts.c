@@ -2,6 +2,7 @@
  * Alerts and the outbox, case by case (F19, F20). The shadow model (tests/sim) tries combinations.
  */
 #include "core_rig.h"
+#include "ledger/core/duty.h"
 #include "ledger/core/outbox.h"
 
 enum { KEY = 100, COURIER = 500, CODE = 900 };
@@ -22,7 +23,7 @@ static struct proto_answer ask(struct rig *g, unsigned kind, struct proto_uuid o
     struct proto_answer a;
     assert_true(proto_query_put(&w, &q));
     assert_true(proto_query_seal(bytes, w.n, NULL));
-    assert_int_equal(core_machine_query(g->m, bytes, w.n, 0, &out), 0);
+    assert_int_equal(core_machine_query(g->m, bytes, w.n, g->clock_us, &out), 0);
     assert_true(proto_answer_get(answer_bytes, out.n, &a, NULL));
     return a;
 }
@@ -483,6 +484,43 @@ static void F20_a_courier_is_missed_only_when_no_other_can_come(void **state)
     assert_int_equal(courier_after(g, 2 * MINUTE), PROTO_COURIER_gone);
 }
 
+static struct proto_duty_row duty(struct rig *g, uint32_t holder)
+{
+    struct proto_answer a = ask(g, PROTO_QUERY_duty, no_org, secret(COURIER), holder);
+    struct proto_str row;
+    struct proto_duty_row v;
+    assert_true(proto_answer_row(&a, &row));
+    struct proto_reader r = proto_reader_over(row.p, row.n);
+    assert_true(proto_duty_row_get(&r, &v));
+    return v;
+}
+
+static void F20_an_idle_courier_stays_on_duty_while_it_is_heard(void **state)
+{
+    struct rig *g = *state;
+    g->clock_us += 5 * MINUTE;
+    assert_int_equal(courier_after(g, 0), PROTO_COURIER_gone);
+    core_machine_await_courier(g->m, g->clock_us);
+    assert_int_equal(courier_after(g, 0), PROTO_COURIER_changing);
+    assert_true(duty(g, 7).own && !duty(g, 7).take_lease);
+    assert_false(duty(g, 8).own || duty(g, 8).take_lease);
+    assert_int_equal(courier_after(g, 29 * SECOND), PROTO_COURIER_ok);
+    g->clock_us += 30 * SECOND;
+    assert_true(duty(g, 8).take_lease);
+    g->clock_us += CORE_DUTY_IDLE_S * SECOND;
+    assert_true(duty(g, 7).take_lease);
+
+    /* A heartbeat changes no result. So an older courier, which never asks, gets the lease. */
+    assert_int_equal(lease(g, 8, uuid_of(0xcc), MINUTE), PROTO_OK);
+    assert_int_equal(channel(g, PROTO_CHANNEL_slack), PROTO_OK);
+    assert_false(duty(g, 8).take_lease);
+    assert_int_equal(on_channel(g, PROTO_CMD_channel_test, 1), PROTO_OK);
+    assert_true(duty(g, 8).take_lease);
+    assert_false(duty(g, 7).own || duty(g, 7).take_lease);
+    assert_int_equal(lease(g, 8, uuid_of(0xcc), 0), PROTO_OK); /* it stops */
+    assert_true(duty(g, 7).take_lease);
+}
+
 static void F36_a_service_does_nothing_else(void **state)
 {
     struct rig *g = *state;
@@ -517,6 +555,7 @@ int main(void)
         TEST(F20_channels_are_limited_and_take_their_items_with_them),
         TEST(F20_every_channel_gets_its_oldest_items_however_many_wait_for_others),
         TEST(F20_a_courier_is_missed_only_when_no_other_can_come),
+        TEST(F20_an_idle_courier_stays_on_duty_while_it_is_heard),
         TEST(F36_a_service_does_nothing_else),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

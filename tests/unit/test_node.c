@@ -31,6 +31,7 @@ struct one {
     unsigned n_sent;
     uint64_t appended_first, appended_last; /* the last write, until it is persisted; 0: none */
     uint64_t sequence;
+    uint32_t flags;     /* of the peers' notices */
     uint64_t last_peer; /* nodes 2 to last_peer answer */
     int64_t ahead_us;   /* the peers' clocks minus ours */
     unsigned learned;   /* how often the node told its process where a node is */
@@ -280,6 +281,7 @@ static void hear(uint64_t peer, const struct raft_message *m, unsigned kind,
                                       .sequence = ++one.sequence,
                                       .clock_us = one.now.wall_us + one.ahead_us,
                                       .notice = {.level = 1,
+                                                 .flags = one.flags,
                                                  .applied = at.index,
                                                  .index = at.index,
                                                  .chain = chain ? *chain : at.chain}};
@@ -680,6 +682,29 @@ static void F43_a_configured_gather_time_applies_to_all_commands(void **state)
     close_node();
 }
 
+static bool tells_of_courier(void)
+{
+    struct notice told = {0};
+    node_pump_io(&one.node).notice(&one.node, PEER, &told);
+    return (told.flags & NOTICE_COURIER) != 0;
+}
+
+static void F20_only_the_leader_passes_on_the_heartbeat_of_a_courier(void **state)
+{
+    (void)state;
+    open_node(PEER);
+    one.flags = NOTICE_COURIER;
+    hear(PEER, &note, MESSAGE_NOTICE, NULL);
+    assert_true(core_machine_hears_courier(one.node.machine, one.now.wall_us));
+    assert_false(tells_of_courier());
+    lead();
+    (void)turns_in(2000, NULL);
+    assert_false(tells_of_courier());
+    core_machine_courier_heard(one.node.machine, one.now.wall_us);
+    assert_true(tells_of_courier());
+    close_node();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -688,6 +713,7 @@ int main(void)
         cmocka_unit_test(F43_only_steady_load_of_several_clients_waits_to_share_entries),
         cmocka_unit_test(F43_a_hold_starts_an_entry_at_once_and_takes_waiting_settles_along),
         cmocka_unit_test(F43_a_configured_gather_time_applies_to_all_commands),
+        cmocka_unit_test(F20_only_the_leader_passes_on_the_heartbeat_of_a_courier),
         cmocka_unit_test(F50_a_node_in_dispute_waits),
         cmocka_unit_test(F50_a_leader_in_dispute_waits_with_holds_that_are_due),
         cmocka_unit_test(F43_a_node_is_gone_once_that_is_committed),
