@@ -10,7 +10,7 @@ add_library(holdfast_core STATIC
     customer.c login.c migration.c session.c team.c token.c threshold.c upgrade.c
     month.c month_row.c note.c note_rows.c
     budget_rows.c org_rows.c rebate.c refusals.c whoami.c
-    attempt.c budget_member.c invitation.c invite.c job.c member.c member_rows.c notice.c org_people.c sign_in.c site.c sso.c standing.c user.c
+    attempt.c budget_member.c invitation.c invite.c invitee.c job.c member.c member_rows.c notice.c org_people.c sign_in.c site.c sso.c standing.c user.c
     batch.c batch_keep.c batch_life.c batch_quota.c batch_rows.c batch_settle.c
     billing.c billing_rows.c debt.c fee.c payment.c payment_report.c plan.c topup.c
     scim.c scim_address.c scim_entry.c scim_rows.c providers.c

@@ -279,10 +279,12 @@ static enum proto_code may_move(struct core_machine *m, const struct core_comman
 }
 
 /* The new team may have another guardrail or prompt, so edges must read the key's rules again. */
-static void move(struct core_machine *m, struct core_command *x, struct core_apikey *key,
-                 uint32_t team)
+void core_apikey_move(struct core_machine *m, struct core_command *x, uint32_t number,
+                      uint32_t team)
 {
-    const uint32_t number = x->c->body.key_set.key;
+    struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, number);
+    if (!key || key->team == team)
+        return;
     core_children_end_all(m, &x->org_id, number);
     core_budget_index_key(m, x, number, false);
     count_in_team(m, x, key->team, -1);
@@ -317,8 +319,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
     if (code != PROTO_OK)
         return;
     print_key(&x->before, number, key);
-    if (head.team != key->team)
-        move(m, x, key, head.team);
+    core_apikey_move(m, x, number, head.team);
     const bool sets_children = core_machine_level(m) >= PROTO_LEVEL_CHILDREN &&
                                CORE_GIVES(&x->c->body.key_set, key_set, children);
     if (sets_children) {

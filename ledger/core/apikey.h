@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Revokes API keys. The commands that remove a member from an org use this file to revoke that
- * member's keys.
+ * Revokes and moves API keys, for the commands that remove or move the keys' member.
  */
 #ifndef HOLDFAST_LEDGER_CORE_APIKEY_H
 #define HOLDFAST_LEDGER_CORE_APIKEY_H
@@ -10,5 +9,8 @@
 /* Revokes the API key of x->org whose numeric id is `number`. The key must not be revoked
  * already. */
 void core_apikey_revoke(struct core_machine *m, struct core_command *x, uint32_t number);
+/* Moves such a key into a live team, or with 0 into none. A key of that team stays as it is. */
+void core_apikey_move(struct core_machine *m, struct core_command *x, uint32_t number,
+                      uint32_t team);
 
 #endif

@@ -4,6 +4,7 @@
 #include "ledger/core/budget_count.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/counter.h"
+#include "ledger/core/invitee.h"
 #include "ledger/core/limit_index.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
@@ -282,6 +283,8 @@ static enum proto_code put_check(const struct proto_command *c)
     const struct proto_budget_put *b = &c->body.budget_put;
     if (!models_are_valid(b))
         return PROTO_MALFORMED;
+    if (b->invited && (b->budget != 0 || b->scope != PROTO_SCOPE_member || b->subject == 0))
+        return PROTO_MALFORMED;
     return is_partial(b) ? PROTO_OK : settings_check(b); /* put_run checks the whole budget */
 }
 
@@ -429,6 +432,9 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
 {
     bool same = old && same_subject(old, b);
     enum proto_code code = core_budget_scope_check(m, &x->org_id, b->scope, b->subject);
+    if (code == PROTO_MEMBER_UNKNOWN &&
+        (x->c->body.budget_put.invited || core_invitee_waits(m, &x->org_id, b->subject)))
+        code = PROTO_OK;
     if (code != PROTO_OK)
         return code;
     const struct core_budget *from = if_counted(m, x, old), *to = if_counted(m, x, b);
@@ -525,6 +531,11 @@ static void put_run(struct core_machine *m, struct core_command *x)
         b = *old;
         print_budget(&x->before, old);
     }
+    if (c->invited) {
+        now.subject = core_invitee_number(m, &x->org_id, c->subject);
+        if (now.subject == 0)
+            code = PROTO_MEMBER_UNKNOWN;
+    }
     if (is_partial(c)) {
         now = settings(old);
         proto_budget_put_merge(&now, c);
@@ -548,6 +559,8 @@ static void put_run(struct core_machine *m, struct core_command *x)
         core_answer_refusal(x, code);
         return;
     }
+    if (c->invited)
+        core_invitee_add(m, &x->org_id, c->subject);
     store(m, x, old, &b);
     print_budget(&x->after, &b);
     proto_text_put(&x->after, overridden ? " override" : "");

@@ -204,6 +204,8 @@ static bool channel_row(struct page *p, uint32_t number, const struct core_chann
                                   .state = channel_state(p, c, failed),
                                   .failure = failed ? core_str(failed->note, failed->note_n)
                                                     : core_str("", 0)};
+    if (p->q->of == PROTO_CHANNELS_SEALED && (p->who.rights & PROTO_RIGHT_manage))
+        v.sealed = core_str((const char *)c->sealed, c->sealed_n);
     RETURN_ROW(p, channel_row, &v)
 }
 

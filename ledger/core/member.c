@@ -104,6 +104,11 @@ static void set_run(struct core_machine *m, struct core_command *x)
         core_user_sign_out(m, u, 0);
     core_user_print(&x->after, v->member, u);
     proto_text_put(&x->after, now.sign_out ? " signed_out" : "");
+    if (v->move_keys) {
+        for (unsigned i = 0; i < u->keys_n; i++)
+            core_apikey_move(m, x, u->keys[i], core_team_if_live(m, &x->org_id, u->team));
+        proto_text_put(&x->after, " keys_moved");
+    }
     if (CORE_GIVES(v, member_set, models))
         core_list_set(m, x, PROTO_LIST_member, v->member, v->models);
     core_answer(x, PROTO_OK);
@@ -146,6 +151,8 @@ static void erase_address(struct core_machine *m, struct core_command *x, uint32
         core_invite_end(m, x, address->invite, PROTO_INVITE_revoked);
         core_drop(m, address);
     }
+    if (core_machine_level(m) >= PROTO_LEVEL_NAMES) /* An invited person can have budgets. */
+        (void)core_budget_delete_all(m, x, PROTO_SCOPE_member, number);
     core_list_drop(m, &x->org_id, PROTO_LIST_member, number);
     core_limit_delete_of(m, x, PROTO_SCOPE_member, number);
     u->person = (struct proto_hash){{0}};

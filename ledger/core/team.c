@@ -62,6 +62,12 @@ static void set_run(struct core_machine *m, struct core_command *x)
         return;
     }
     print_team(&x->before, v->team, core_str(t->name, t->name_n));
+    if (v->name.n > 0) {
+        t->name_n = (uint8_t)v->name.n;
+        memset(t->name, 0, sizeof t->name);
+        memcpy(t->name, v->name.p, v->name.n);
+        core_touch(m, t);
+    }
     print_team(&x->after, v->team, core_str(t->name, t->name_n));
     proto_text_put(&x->before, t->limited.blocked ? " blocked" : "");
     if (CORE_GIVES(v, team_set, blocked)) {

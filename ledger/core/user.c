@@ -121,6 +121,13 @@ uint32_t core_machine_key_user(struct core_machine *m, const struct proto_uuid *
     return k ? k->user : 0;
 }
 
+struct proto_str core_machine_key_public(struct core_machine *m, const struct proto_uuid *org,
+                                         uint32_t key)
+{
+    const struct core_apikey *k = key != 0 ? core_get_numbered(m, CORE_TABLE_key, org, key) : NULL;
+    return k ? core_str(k->public, k->public_n) : core_str("", 0);
+}
+
 struct proto_str core_machine_address(struct core_machine *m, const struct proto_uuid *org,
                                       uint32_t user)
 {

@@ -47,6 +47,7 @@ static bool put_labelled(struct core_machine *m, const struct proto_query_head *
     } else if (q->kind == PROTO_QUERY_usage && proto_usage_row_get(&r, &sum)) {
         sum.team_name = core_machine_name(m, &q->org, PROTO_SCOPE_team, sum.team);
         sum.key_label = core_machine_name(m, &q->org, PROTO_SCOPE_key, sum.key);
+        sum.key_public = core_machine_key_public(m, &q->org, sum.key);
         if (sum.key != 0)
             sum.member = core_machine_key_user(m, &q->org, sum.key);
         sum.address = core_machine_address(m, &q->org, sum.member);
@@ -56,6 +57,7 @@ static bool put_labelled(struct core_machine *m, const struct proto_query_head *
             hide_balance(m, q, call.cause.e);
         call.team_name = core_machine_name(m, &q->org, PROTO_SCOPE_team, call.team);
         call.key_label = core_machine_name(m, &q->org, PROTO_SCOPE_key, call.key);
+        call.key_public = core_machine_key_public(m, &q->org, call.key);
         call.member = core_machine_key_user(m, &q->org, call.key);
         call.address = core_machine_address(m, &q->org, call.member);
         proto_call_row_put(w, &call);
@@ -69,7 +71,7 @@ static bool put_page(struct core_machine *m, const struct proto_query_head *q,
     struct proto_reader rows = proto_reader_over(page->n ? page->rows.base : "", page->rows.end);
     (void)proto_answer_put(w, PROTO_OK, page->next, page->n, "", 0);
     for (uint32_t i = 0; i < page->n; i++) {
-        uint8_t bytes[USAGE_ROW_MAX];
+        uint8_t bytes[2 * USAGE_ROW_MAX]; /* with room for the labels */
         struct proto_writer labelled = proto_writer_over(bytes, sizeof bytes);
         struct proto_str row;
         if (!proto_get_bin(&rows, &row, USAGE_ROW_MAX) || !put_labelled(m, q, row, &labelled))

@@ -187,6 +187,7 @@ static void member_set(const struct draw *x)
     v->team = draw_any_team(x);
     v->detach_sso = rare(x, 2);
     v->sign_out = rare(x, 2);
+    v->move_keys = shadow_level(x->s) >= 11 && rare(x, 3);
     v->given = rare(x, 2) ? 2 : below(x, 32);
 }
 

@@ -51,6 +51,8 @@ void draw_team_set(const struct draw *x)
     if (v->team == 0)
         v->team = rare(x, 5) ? draw_any_team(x) : any_key(x)->team;
     v->models = any_list(x, &teams[v->team]);
+    if (shadow_level(x->s) >= 11 && rare(x, 4))
+        v->name = proto_str_of(rare(x, 2) ? "lab" : "a longer name");
     v->blocked = !teams[v->team].blocked && rare(x, 3);
     v->given = rare(x, 20) ? 0 : BIT(team_set, blocked) | below(x, 2) * BIT(team_set, models);
 }

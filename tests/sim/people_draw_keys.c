@@ -113,6 +113,10 @@ void draw_budget_put(const struct draw *x)
     v->budget = rare(x, 4) ? member_budget(x) : 0;
     v->given = v->budget ? 1 << offsetof(struct proto_budget_put_nth, limit) : 0;
     people_budget(x->d, x->org, v);
+    const uint32_t invites = x->o->people.invites;
+    v->invited = shadow_level(x->s) >= 11 && !v->budget && v->subject && invites > 0 && rare(x, 2);
+    if (v->invited)
+        v->subject = rare(x, 3) ? 1 + below(x, invites + 1) : invites;
 }
 
 void draw_budget_delete(const struct draw *x)

@@ -208,6 +208,10 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if ((c->head.kind == PROTO_CMD_team_set && c->body.team_set.name.n > 0) ||
+        (c->head.kind == PROTO_CMD_member_set && c->body.member_set.move_keys) ||
+        (c->head.kind == PROTO_CMD_budget_put && budget->invited))
+        return 12;
     if ((c->head.kind == PROTO_CMD_people_set && c->body.people_set.budget_mails) ||
         (c->head.kind == PROTO_CMD_outbox_lease && c->body.outbox_lease.outages.n > 0))
         return 11;

@@ -128,6 +128,8 @@ void shadow_access_take(struct shadow_org *o, const struct proto_command *c)
         break;
     case PROTO_CMD_team_set:
         take_list(&a->team[team->team], GIVES(team_set, team, models), team->models);
+        if (team->name.n > 0)
+            o->team[team->team] = shadow_name_of(team->name);
         if (GIVES(team_set, team, blocked))
             a->team[team->team].blocked = team->blocked;
         break;

@@ -50,8 +50,6 @@ static unsigned put_refused(const struct shadow_org *o, uint32_t number,
         return PROTO_TEAM_UNKNOWN;
     if (b->scope == PROTO_SCOPE_key && (b->subject == 0 || b->subject > o->keys))
         return PROTO_KEY_UNKNOWN;
-    if (b->scope == PROTO_SCOPE_member && b->subject && !shadow_role(o, b->subject))
-        return PROTO_MEMBER_UNKNOWN;
     for (uint32_t i = 1; i <= o->budgets; i++)
         siblings += i != number && o->budget[i].live && same_thing(&o->budget[i], b);
     return !same && siblings >= 8 ? PROTO_QUOTA_EXCEEDED : PROTO_OK;
@@ -231,8 +229,18 @@ static void note_times(const struct shadow *s, unsigned org, const struct shadow
     b->moved_start_us = old ? shadow_budget_start(s, org, old) : 0;
 }
 
-void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget_put *c,
-                       struct proto_result *r)
+static bool takes_budgets(const struct shadow *s, unsigned org, uint32_t user)
+{
+    const struct shadow_org *o = &s->org[org];
+    if (user == 0 || shadow_role(o, user))
+        return true;
+    return shadow_level(s) >= 12 && user <= o->people.users &&
+           shadow_invite_state(s, org, shadow_invite_of(o, &o->people.user[user].person)) ==
+               PROTO_INVITE_pending;
+}
+
+static void put_for_subject(struct shadow *s, unsigned org, const struct proto_budget_put *c,
+                            struct proto_result *r)
 {
     struct shadow_org *o = &s->org[org];
     struct shadow_budget b = {.live = true,
@@ -283,6 +291,8 @@ void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget
     b.freed = is_free(s, o, &b);
     bool same = old && same_thing(old, &b) && old->window == b.window;
     unsigned code = put_refused(o, number, &b, same);
+    if (b.scope == PROTO_SCOPE_member && !c->invited && !takes_budgets(s, org, b.subject))
+        code = PROTO_MEMBER_UNKNOWN;
     if (change_names(o, number, &b, &renamed) > 3 && code == PROTO_OK)
         code = PROTO_QUOTA_EXCEEDED;
     if (code != PROTO_OK) {
@@ -319,6 +329,28 @@ void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget
     *r = (struct proto_result){.code = PROTO_OK, .shape = PROTO_SHAPE_created};
     r->flags = way ? PROTO_FLAG_OVERRIDE : 0;
     r->body.created.number = number;
+}
+
+void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget_put *c,
+                       struct proto_result *r)
+{
+    struct shadow_org *o = &s->org[org];
+    if (!c->invited) {
+        put_for_subject(s, org, c, r);
+        return;
+    }
+    if (c->subject > o->people.invites ||
+        shadow_invite_state(s, org, c->subject) != PROTO_INVITE_pending) {
+        shadow_code(r, PROTO_MEMBER_UNKNOWN);
+        return;
+    }
+    const struct proto_hash *person = &o->people.invite[c->subject].person;
+    const uint32_t known = shadow_known_as(o, person);
+    struct proto_budget_put put = *c;
+    put.subject = known ? known : o->people.users + 1;
+    put_for_subject(s, org, &put, r);
+    if (r->code == PROTO_OK && !known)
+        (void)shadow_join(o, person, 0, 0);
 }
 
 void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budget_raise *c,

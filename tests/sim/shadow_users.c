@@ -189,6 +189,18 @@ bool shadow_is_last_owner(const struct shadow_org *o, uint32_t user)
            (o->access.member[user].blocked ? shadow_owners(o) : able) == 1;
 }
 
+static void move_keys(struct shadow *s, unsigned org, uint32_t user, uint32_t team)
+{
+    struct shadow_org *o = &s->org[org];
+    for (uint32_t i = 1; i <= o->keys; i++) {
+        if (o->key[i].user != user || o->key[i].revoked || o->key[i].team == team)
+            continue;
+        o->key[i].team = team;
+        o->rules_version++;
+        shadow_children_end(s, org, i);
+    }
+}
+
 static unsigned set(struct shadow *s, unsigned org, const struct proto_member_set *v)
 {
     struct shadow_org *o = &s->org[org];
@@ -203,6 +215,8 @@ static unsigned set(struct shadow *s, unsigned org, const struct proto_member_se
         return PROTO_LAST_OWNER;
     u->team = team;
     u->role = role;
+    if (v->move_keys)
+        move_keys(s, org, v->member, shadow_has_team(o, team) ? team : 0);
     if (GIVES(member_set, v, detach_sso) && v->detach_sso) {
         u->detached |= shadow_level(s) >= 8 && !proto_hash_none(&u->identity);
         u->identity = none;
@@ -234,15 +248,20 @@ void shadow_end_access(struct shadow *s, unsigned org, uint32_t user)
     u->no_rule = false;
 }
 
-void shadow_take_all(struct shadow *s, unsigned org, uint32_t user)
+static void delete_budgets(struct shadow *s, unsigned org, uint32_t user)
 {
     struct shadow_org *o = &s->org[org];
     struct proto_result unused;
-    shadow_end_access(s, org, user);
     for (uint32_t i = 1; i <= o->budgets; i++)
         if (o->budget[i].scope == PROTO_SCOPE_member && o->budget[i].subject == user)
             shadow_budget_delete(s, org, i, &unused);
-    o->people.user[user].team = 0;
+}
+
+void shadow_take_all(struct shadow *s, unsigned org, uint32_t user)
+{
+    shadow_end_access(s, org, user);
+    delete_budgets(s, org, user);
+    s->org[org].people.user[user].team = 0;
 }
 
 static unsigned remove_user(struct shadow *s, unsigned org, uint32_t user, bool erase)
@@ -259,6 +278,7 @@ static unsigned remove_user(struct shadow *s, unsigned org, uint32_t user, bool 
     shadow_scim_removed(&u->entry, erase);
     if (erase) {
         shadow_invite_end(s, org, shadow_invite_of(o, &u->person), PROTO_INVITE_revoked);
+        delete_budgets(s, org, user);
         u->person = none;
     }
     return PROTO_OK;
