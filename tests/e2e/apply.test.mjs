@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { fixedChance } from '../chaos/lib/chance.mjs';
 import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { ceilings, KEYS, MEMBERS, randomFile } from './lib/org-files.mjs';
+import { ceilings, KEYS, MEMBERS, permissions, randomFile } from './lib/org-files.mjs';
 import { join } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
@@ -133,6 +133,46 @@ test('F85_an_org_as_a_file', async (t) => {
             await org.apply(0, { version: 1, budgets }, '--prune', '--url', url);
         }
         assert.deepEqual(statuses, new Set([402]));
+    });
+
+    await t.test('lists of models, guardrails and throttles are never looser than both files, also after an interruption', async (t) => {
+        const org = await makeOrg(cluster, 'swaps'), whole = { scope: 'org' }, web = { scope: 'key', subject: 'web' };
+        const empty = await org.ctl('export');
+        const lists = (...models) => ({ model_lists: [whole, web].map((whose, i) => ({ ...whose, models: models[i] })) });
+        const throttles = (...rpms) => ({ budgets: rpms.map((rpm, i) => ({ name: `t${i}`, ...whole, window: 'daily', mode: 'throttle', soft_limit: '1.00', rpm })) });
+        const rails = (a, b, ...bound) => ({
+            guardrails: [{ name: 'a', ...a }, { name: 'b', ...b }],
+            guardrail_bindings: bound.map((guardrail, i) => ({ ...[whole, web][i], guardrail })),
+        });
+        const pii = { pii: 'block', words: 'block', word_list: 'heron', always: true }, words = { words: 'block', word_list: 'kestrel', always: true };
+        const now = async () => {
+            const file = await org.ctl('export');
+            return [...permissions(file), { what: 'rpm', most: Math.min(...file.budgets.map(({ rpm }) => rpm)) }];
+        };
+        let seen, left;
+        const url = await watch(t, org.api, async () => {
+            seen.push(await now());
+            return --left !== 0;
+        });
+        const looser = [];
+        for (const [name, from, to] of [
+            ['lists', lists(['large'], ['small']), lists(['small'], ['large'])],
+            ['throttles', throttles(1, 9), throttles(9, 1)],
+            ['rules', rails(pii, words, 'a', 'b'), rails(words, pii, 'a', 'b')],
+            ['bindings', rails(pii, words, 'a', 'b'), rails(pii, words, 'b', 'a')],
+            ['inherited', rails({ pii: 'block' }, { secrets: 'block' }, 'a'), rails({ pii: 'block' }, { secrets: 'block' }, 'b', 'a')],
+        ]) {
+            await org.apply(0, { ...empty, ...from }, '--prune');
+            seen = [await now()];
+            left = 2;
+            await org.apply(3, { version: 1, ...to }, '--url', url);
+            await org.apply(0, { version: 1, ...to }, '--url', url);
+            assert.deepEqual(unordered(await org.ctl('export')), unordered({ ...empty, ...to }));
+            if (seen.some((state) => state.some(({ most }, i) => most > Math.max(seen[0][i].most, seen.at(-1)[i].most)))) {
+                looser.push(name);
+            }
+        }
+        assert.deepEqual(looser, []);
     });
 
     await t.test('a changed budget keeps its count, or the plan says that it does not', async () => {

@@ -74,3 +74,21 @@ export function ceilings({ budgets, limits }) {
         ];
     });
 }
+
+const ACTIONS = ['block', 'redact', 'flag', 'off'];
+
+/** Lists what the lists of models and the guardrails of an exported file let pass: [{call, what, most}]. Higher is looser. */
+export function permissions(file) {
+    return product({ key: KEYS, member: [null, MEMBERS[0]] }).flatMap((call) => {
+        const applying = (rows) => rows.filter((row) => row.scope === 'org' || row.subject === call[row.scope]);
+        const bindings = applying(file.guardrail_bindings), hasOwn = bindings.some(({ scope }) => scope === 'key');
+        const rails = bindings.map(({ scope, guardrail }) => ({ scope, ...file.guardrails.find(({ name }) => name === guardrail) }))
+            .filter((rail) => rail.scope === 'key' || rail.always || !hasOwn);
+        const loosest = (actions) => Math.min(...['off', ...actions].map((action = 'off') => ACTIONS.indexOf(action)));
+        return [
+            ...MODELS.map((what) => ({ call, what, most: Number(applying(file.model_lists).every(({ models }) => models.includes(what))) })),
+            ...['pii', 'secrets', 'injection', 'patterns', 'attachments'].map((what) => ({ call, what, most: loosest(rails.map((rail) => rail[what])) })),
+            { call, what: 'kestrel', most: loosest(rails.filter((rail) => rail.word_list?.includes('kestrel')).map((rail) => rail.words)) },
+        ];
+    });
+}

@@ -2,7 +2,7 @@
  * What the parts of `holdfastctl export` and `holdfastctl apply` share.
  *
  *   the ledger -- load.c ------> live ---+
- *                                        +-- match.c -- check.c -- report.c -- steps.c
+ *                                        +-- match.c -- check.c -- interim.c -- report.c -- steps.c
  *   the file -- file_read.c --> wanted --+
  *
  * Only steps.c changes anything. No state is kept between runs: the run after an interrupted one
@@ -19,6 +19,8 @@
 /* These patterns match no model. interim.c says why a member's budget has one for a moment. */
 #define APPLY_OWN_MARK "~apply-own"
 #define APPLY_DEFAULT_MARK "~apply-default"
+/* The name of a temporary guardrail (interim_guardrails.c) is this text and a number. */
+#define APPLY_BRIDGE "~apply-"
 
 /* `before` is NULL for a new record, and `after` is NULL for a deletion. */
 struct apply_change {
@@ -26,6 +28,7 @@ struct apply_change {
     struct org_record *live;   /* The ledger's record, or NULL. */
     yyjson_mut_val *before, *after;
     yyjson_mut_val *present; /* The values that the ledger has at this moment. */
+    yyjson_mut_val *interim; /* See interim.c. NULL: the record changes in one step. */
     struct apply_change *next;
 };
 
@@ -36,6 +39,7 @@ struct apply {
     const char *path;
     bool prune;
     struct org_records live, wanted;
+    struct org_records bridges; /* The temporary guardrails that this run makes. */
     void *index;
     struct apply_change *changes;
     unsigned kept; /* The number of records that only --prune would delete. */
@@ -82,6 +86,9 @@ int apply_match(struct apply *a);
 bool apply_deletes(const struct apply *a, const struct org_record *r);
 /* Tells whether a record has values that the organisation will have in the end. */
 bool apply_is_final(const struct apply *a, const struct org_record *r);
+/* Returns the record with the scope and subject of `r`, as it is now or will be, or NULL. */
+const struct org_record *apply_record_like(struct apply *a, const struct org_record *r,
+                                           bool at_the_end);
 /* Fails with the line of a field of the file's record `r`. */
 int apply_refuse(struct apply *a, const struct org_record *r, const char *field, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));
@@ -93,11 +100,13 @@ int apply_check(struct apply *a);
 /* Returns a parent of the budget that will have a lower limit, or NULL. */
 const struct org_record *apply_lower_parent(struct apply *a, const struct org_record *budget);
 
-/* ---- interim.c ---- */
+/* ---- interim.c, interim_guardrails.c ---- */
 
-/* For a budget or a rate limit, returns values that are at least as strict as both the old and the
- * new ones. */
-yyjson_mut_val *apply_interim(struct apply *a, const struct apply_change *change);
+/* Gives the changes their interim values. */
+void apply_find_interims(struct apply *a);
+/* Both return NULL if no values are as strict as both the old and the new ones. */
+yyjson_mut_val *apply_interim_guardrail(struct apply *a, const struct apply_change *change);
+yyjson_mut_val *apply_interim_binding(struct apply *a, const struct apply_change *change);
 
 /* ---- report.c, steps.c ---- */
 

@@ -73,6 +73,7 @@ static int apply_file(struct apply *a)
         rv = apply_check(a);
     if (rv != CTL_OK)
         return rv;
+    apply_find_interims(a);
     apply_report(a);
     if (a->changes)
         rv = dry_run ? APPLY_DIFFERS : apply_steps(a);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The ledger changes one record at a time. If one budget is raised before another is lowered, a call
- * can pass that both the old and the new rules refuse. So each budget and rate limit first gets
+ * can pass that both the old and the new rules refuse. So each changed rule first gets
  * *interim* values, which are as strict as its old and its new values together. Until all have them,
  * every old ceiling holds. From then on, every new ceiling holds.
  *
@@ -28,6 +28,28 @@ static yyjson_mut_val *models_of_both(struct apply *a, const struct apply_change
     return org_models(a->doc, both);
 }
 
+/* Throttles as early and as much as either budget does. A budget has only one mode, so one that
+ * downgrades keeps that mode. */
+static void add_throttle(struct apply *a, yyjson_mut_val *interim, yyjson_mut_val *other)
+{
+    if (!org_is(other, "mode", "throttle") || org_is(interim, "mode", "auto_downgrade"))
+        return;
+    uint64_t rpm = yyjson_mut_get_uint(yyjson_mut_obj_get(other, "rpm"));
+    int64_t from = org_dollars(other, "soft_limit");
+    if (from > org_limit(interim))
+        return;
+    if (org_is(interim, "mode", "throttle")) {
+        const uint64_t own_rpm = yyjson_mut_get_uint(yyjson_mut_obj_get(interim, "rpm"));
+        if (own_rpm < rpm)
+            rpm = own_rpm;
+        if (org_dollars(interim, "soft_limit") < from)
+            from = org_dollars(interim, "soft_limit");
+    }
+    org_set_text(a->doc, interim, "mode", "throttle");
+    org_set_text(a->doc, interim, "soft_limit", tree_dollars(a->doc, from));
+    tree_put(a->doc, interim, "rpm", yyjson_mut_uint(a->doc, rpm));
+}
+
 static yyjson_mut_val *stricter_budget(struct apply *a, const struct apply_change *change)
 {
     yyjson_mut_val *lower = change->after, *higher = change->before;
@@ -42,6 +64,7 @@ static yyjson_mut_val *stricter_budget(struct apply *a, const struct apply_chang
     if (org_window_rank(higher) > org_window_rank(lower))
         org_set_text(a->doc, interim, "window", org_text(higher, "window"));
     tree_put(a->doc, interim, "models", models_of_both(a, change));
+    add_throttle(a, interim, higher);
     return interim;
 }
 
@@ -104,9 +127,7 @@ static yyjson_mut_val *default_limit(struct apply *a, const struct org_record *r
     const struct org_record each = {
         .kind = r->kind, .values = yyjson_mut_val_mut_copy(a->doc, r->values), .unique_name = ""};
     org_set_text(a->doc, each.values, "subject", "*");
-    const struct org_record *found = *apply_unnamed(a, &each);
-    if (at_the_end && !(found && apply_is_final(a, found)))
-        found = *apply_in_file(a, &each);
+    const struct org_record *found = apply_record_like(a, &each, at_the_end);
     return found ? found->values : NULL;
 }
 
@@ -132,9 +153,60 @@ static yyjson_mut_val *interim_limit(struct apply *a, const struct apply_change 
     return interim;
 }
 
-yyjson_mut_val *apply_interim(struct apply *a, const struct apply_change *change)
+/* ---- lists of models, and blocked teams ---- */
+
+/* Adds the entries of `list` that `other` allows. A pattern that matches the text of another one
+ * matches all names that the other one does. */
+static void add_allowed(struct apply *a, yyjson_mut_val *to, yyjson_mut_val *list,
+                        yyjson_mut_val *other, unsigned owner)
 {
-    if (change->record->kind == ORG_BUDGET)
+    const struct proto_str allowed = proto_str_of(tree_join(a->doc, other, ","));
+    JSON_EACH (entry, list)
+        if (proto_list_allows(allowed, owner, admin_text(entry), proto_str_of("")))
+            tree_add(a->doc, to, yyjson_mut_get_str(entry));
+}
+
+static yyjson_mut_val *interim_list(struct apply *a, const struct apply_change *change)
+{
+    yyjson_mut_val *interim = yyjson_mut_val_mut_copy(a->doc, change->record->values);
+    yyjson_mut_val *before = yyjson_mut_obj_get(change->before, "models");
+    yyjson_mut_val *after = yyjson_mut_obj_get(change->after, "models");
+    yyjson_mut_val *common = yyjson_mut_arr(a->doc);
+    const unsigned owner = org_is(interim, "scope", "key") ? PROTO_LIST_key : PROTO_LIST_org;
+    const char *field;
+    add_allowed(a, common, before, after, owner);
+    add_allowed(a, common, after, before, owner);
+    if (!tree_says(common) && (tree_says(before) || tree_says(after)))
+        tree_add(a->doc, common, PROTO_NO_MODEL); /* An empty list would allow all. */
+    tree_put(a->doc, interim, "models", org_models(a->doc, common));
+    if (admin_is_true(change->before, "blocked"))
+        tree_put(a->doc, interim, "blocked", yyjson_mut_true(a->doc));
+    return apply_try(a, change->record, interim, &field) ? NULL : interim;
+}
+
+static yyjson_mut_val *interim_of(struct apply *a, const struct apply_change *change)
+{
+    switch (change->record->kind) {
+    case ORG_BUDGET:
         return interim_budget(a, change);
-    return interim_limit(a, change);
+    case ORG_RATE_LIMIT:
+        return interim_limit(a, change);
+    case ORG_TEAM:
+    case ORG_MODEL_LIST:
+        return interim_list(a, change);
+    case ORG_GUARDRAIL:
+        return apply_interim_guardrail(a, change);
+    case ORG_BINDING:
+        return apply_interim_binding(a, change);
+    default:
+        return change->record->values;
+    }
+}
+
+void apply_find_interims(struct apply *a)
+{
+    if (!a->changes || !a->changes->next)
+        return; /* A single change leads from the old rules straight to the new ones. */
+    for (struct apply_change *change = a->changes; change; change = change->next)
+        change->interim = interim_of(a, change);
 }

@@ -22,6 +22,8 @@ bool apply_deletes(const struct apply *a, const struct org_record *r)
 {
     if (!r->row || r->peer || r->kind >= ORG_SECTIONS)
         return false;
+    if (r->is_leftover)
+        return true;
     if (r->subject && apply_deletes(a, r->subject))
         return true; /* The ledger deletes a team's rules with the team. */
     return a->wanted.has_section[r->kind] && (a->prune || r->is_replaced);
@@ -30,6 +32,15 @@ bool apply_deletes(const struct apply *a, const struct org_record *r)
 bool apply_is_final(const struct apply *a, const struct org_record *r)
 {
     return r->entry || (!r->peer && !apply_deletes(a, r));
+}
+
+const struct org_record *apply_record_like(struct apply *a, const struct org_record *r,
+                                           bool at_the_end)
+{
+    const struct org_record *found = *apply_unnamed(a, r);
+    if (at_the_end && !(found && apply_is_final(a, found)))
+        return *apply_in_file(a, r);
+    return found;
 }
 
 /* ---- names ---- */
@@ -192,6 +203,19 @@ static void complete_budgets(struct apply *a)
     }
 }
 
+static void find_leftovers(struct apply *a)
+{
+    const struct org_records *const sides[] = {&a->live, &a->wanted};
+    ORG_EACH (r, &a->live, ORG_GUARDRAIL) {
+        r->is_leftover = tree_matches(r->unique_name, APPLY_BRIDGE "+([0-9])");
+        for (size_t i = 0; r->is_leftover && i < sizeof sides / sizeof *sides; i++)
+            ORG_EACH (binding, sides[i], ORG_BINDING)
+                if (apply_is_final(a, binding) &&
+                    org_is(binding->values, "guardrail", r->unique_name))
+                    r->is_leftover = false;
+    }
+}
+
 /* ---- changes ---- */
 
 static bool differs(const struct org_record *wanted)
@@ -227,6 +251,7 @@ int apply_match(struct apply *a)
                 return rv;
         }
     complete_budgets(a);
+    find_leftovers(a);
     struct apply_change **end = &a->changes;
     for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++) {
         ORG_EACH (r, &a->wanted, kind)

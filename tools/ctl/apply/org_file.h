@@ -64,6 +64,7 @@ struct org_record {
     bool has_twin;              /* Another record of the ledger has the same name. */
     bool is_replaced;           /* The file gives this budget's name to another subject. */
     bool is_unfinished;         /* An interrupted apply has left a mark in this budget's models. */
+    bool is_leftover;           /* An interrupted apply has left this temporary guardrail. */
     bool changes;               /* The plan adds, changes or deletes the record. */
     yyjson_mut_val *report;     /* The record's row in the plan, or NULL. */
 };
@@ -95,7 +96,8 @@ const char *org_text(yyjson_mut_val *values, const char *field);
 void org_set_text(yyjson_mut_doc *doc, yyjson_mut_val *values, const char *field, const char *text);
 bool org_is(yyjson_mut_val *values, const char *field, const char *text);
 bool org_same(yyjson_mut_val *a, yyjson_mut_val *b, const char *field);
-/* Returns a budget's limit in nano-dollars, or PROTO_NO_LIMIT. */
+/* Both return an amount of a budget in nano-dollars, or PROTO_NO_LIMIT. */
+int64_t org_dollars(yyjson_mut_val *budget, const char *field);
 int64_t org_limit(yyjson_mut_val *budget);
 /* Returns a higher number for a budget with a longer window. */
 unsigned org_window_rank(yyjson_mut_val *budget);
@@ -114,6 +116,8 @@ size_t org_line(yyjson_mut_val *entry, const char *field);
 
 /* Returns the canonical form of a stored word list: a text that is read as the same words. */
 yyjson_mut_val *org_words(yyjson_mut_doc *doc, yyjson_mut_val *stored);
+/* Joins two lists in canonical form. Returns `list` itself if it has all words of `other`. */
+const char *org_words_of_both(yyjson_mut_doc *doc, const char *list, const char *other);
 
 /* ---- file_read.c, file_write.c ---- */
 

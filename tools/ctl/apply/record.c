@@ -42,12 +42,17 @@ bool org_same(yyjson_mut_val *a, yyjson_mut_val *b, const char *field)
     return yyjson_mut_equals(yyjson_mut_obj_get(a, field), yyjson_mut_obj_get(b, field));
 }
 
-int64_t org_limit(yyjson_mut_val *budget)
+int64_t org_dollars(yyjson_mut_val *budget, const char *field)
 {
     int64_t nanos;
-    if (proto_money_parse(admin_text_of(budget, "limit"), &nanos) != 0)
+    if (proto_money_parse(admin_text_of(budget, field), &nanos) != 0)
         return PROTO_NO_LIMIT;
     return nanos;
+}
+
+int64_t org_limit(yyjson_mut_val *budget)
+{
+    return org_dollars(budget, "limit");
 }
 
 unsigned org_window_rank(yyjson_mut_val *budget)

@@ -40,6 +40,13 @@ static yyjson_mut_val *notes_of(struct apply *a, const struct apply_change *chan
     yyjson_mut_val *notes = yyjson_mut_arr(a->doc);
     if (r->kind == ORG_CHANNEL && org_is(change->after, "kind", "email"))
         tree_add(a->doc, notes, "The address gets a code for 'holdfastctl channel confirm'.");
+    if (!change->interim && a->changes->next)
+        tree_add(a->doc, notes,
+                 "Its old and new rules cannot be combined, so it changes in one step.");
+    if (r->kind == ORG_TEAM && !change->after)
+        ORG_EACH (member, &a->live, ORG_MEMBER)
+            if (org_same(member->row, r->row, "team"))
+                tree_add(a->doc, notes, "Its members will have no team.");
     if (r->kind != ORG_BUDGET)
         return notes;
     note_counter(a, change, notes);

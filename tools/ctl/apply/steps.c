@@ -6,48 +6,22 @@
 
 enum phase {
     PREPARE,  /* Makes what other records refer to, and frees the names of replaced budgets. */
-    TIGHTEN,  /* Sets interim values (interim.c), blocks teams, and shortens lists of models. */
-    EXCHANGE, /* Makes the changes that are neither stricter nor looser. */
+    TIGHTEN,  /* Sets interim values (interim.c). */
+    EXCHANGE, /* Makes the changes that have no interim values. */
     LOOSEN,   /* Sets the final values, and deletes rules. */
-    CLEAN_UP, /* Deletes what other records referred to. */
+    CLEAN_UP, /* Loosens or deletes what other records referred to. */
     PHASES,
 };
-
-/* An empty list allows all models. */
-static bool allows_no_more(yyjson_mut_val *values, yyjson_mut_val *than)
-{
-    yyjson_mut_val *list = yyjson_mut_obj_get(values, "models");
-    yyjson_mut_val *other = yyjson_mut_obj_get(than, "models");
-    if (admin_is_true(values, "blocked") || admin_is_true(than, "blocked"))
-        return admin_is_true(values, "blocked");
-    if (!tree_says(other))
-        return true;
-    JSON_EACH (model, list)
-        if (!tree_lists(other, yyjson_mut_get_str(model)))
-            return false;
-    return tree_says(list);
-}
 
 /* Returns the phase in which the record gets its final values, or is deleted. */
 static enum phase final_phase(const struct apply_change *change)
 {
     const enum org_kind kind = change->record->kind;
-    if (!change->after)
-        return kind == ORG_TEAM || kind == ORG_GUARDRAIL ? CLEAN_UP : LOOSEN;
-    switch (kind) {
-    case ORG_TEAM:
-    case ORG_MODEL_LIST:
-        if (allows_no_more(change->after, change->before))
-            return TIGHTEN;
-        return allows_no_more(change->before, change->after) ? LOOSEN : EXCHANGE;
-    case ORG_GUARDRAIL:
-    case ORG_BINDING:
+    if (!change->after && (kind == ORG_TEAM || kind == ORG_GUARDRAIL))
+        return CLEAN_UP;
+    if (!change->interim)
         return EXCHANGE;
-    case ORG_CHANNEL:
-        return PREPARE;
-    default:
-        return LOOSEN;
-    }
+    return kind == ORG_GUARDRAIL ? CLEAN_UP : LOOSEN;
 }
 
 static int set_values(struct apply *a, struct apply_change *change, yyjson_mut_val *values)
@@ -62,15 +36,18 @@ static int set_values(struct apply *a, struct apply_change *change, yyjson_mut_v
 
 static int prepare(struct apply *a, struct apply_change *change)
 {
-    if (change->record->kind == ORG_TEAM && !change->before) {
+    const enum org_kind kind = change->record->kind;
+    if (kind == ORG_TEAM && !change->before) {
         yyjson_mut_val *team = yyjson_mut_val_mut_copy(a->doc, change->after);
         /* `team create` cannot block the team. */
         tree_put(a->doc, team, "blocked", yyjson_mut_false(a->doc));
         return set_values(a, change, team);
     }
-    if (change->live && change->live->is_replaced &&
+    if ((kind == ORG_CHANNEL && change->after) || (kind == ORG_GUARDRAIL && !change->before))
+        return set_values(a, change, change->after);
+    if (change->interim && change->live && change->live->is_replaced &&
         !org_is(change->before, "name", APPLY_REPLACED)) {
-        yyjson_mut_val *budget = apply_interim(a, change);
+        yyjson_mut_val *budget = yyjson_mut_val_mut_copy(a->doc, change->interim);
         org_set_text(a->doc, budget, "name", APPLY_REPLACED);
         return set_values(a, change, budget);
     }
@@ -79,28 +56,38 @@ static int prepare(struct apply *a, struct apply_change *change)
 
 static int run_phase(struct apply *a, struct apply_change *change, enum phase phase)
 {
-    const enum org_kind kind = change->record->kind;
-    const bool is_only_change = a->changes->next == NULL;
     if (phase == final_phase(change))
         return set_values(a, change, change->after);
     if (phase == PREPARE)
         return prepare(a, change);
-    if (phase == TIGHTEN && !is_only_change && (kind == ORG_BUDGET || kind == ORG_RATE_LIMIT))
-        return set_values(a, change, apply_interim(a, change));
+    if (phase == TIGHTEN && change->interim)
+        return set_values(a, change, change->interim);
     return CTL_OK;
+}
+
+static int stop_at(struct apply *a, const struct org_record *r, int rv)
+{
+    struct ctl *c = a->c;
+    return ctl_fail(c, rv, tree_print(a->doc, "%s", c->code),
+                    "stopped at %s: %s. The next apply of this file does what is left",
+                    org_title(a->doc, r), tree_print(a->doc, "%s", c->error));
 }
 
 int apply_steps(struct apply *a)
 {
-    struct ctl *c = a->c;
-    for (enum phase phase = 0; phase < PHASES; phase++)
+    for (enum phase phase = 0; phase < PHASES; phase++) {
         for (struct apply_change *change = a->changes; change; change = change->next) {
             const int rv = run_phase(a, change, phase);
-            if (rv == CTL_OK)
-                continue;
-            return ctl_fail(c, rv, tree_print(a->doc, "%s", c->code),
-                            "stopped at %s: %s. The next apply of this file does what is left",
-                            org_title(a->doc, change->record), tree_print(a->doc, "%s", c->error));
+            if (rv != CTL_OK)
+                return stop_at(a, change->record, rv);
         }
+        if (phase != PREPARE && phase != CLEAN_UP)
+            continue;
+        ORG_EACH (bridge, &a->bridges, ORG_GUARDRAIL) {
+            const int rv = apply_send(a, bridge, phase == PREPARE ? bridge->values : NULL);
+            if (rv != CTL_OK)
+                return stop_at(a, bridge, rv);
+        }
+    }
     return CTL_OK;
 }

@@ -45,3 +45,19 @@ yyjson_mut_val *org_words(yyjson_mut_doc *doc, yyjson_mut_val *stored)
     const char *list = as_stored(doc, quote_if_needed(doc, admin_text(stored).p));
     return yyjson_mut_str(doc, quote_if_needed(doc, list));
 }
+
+const char *org_words_of_both(yyjson_mut_doc *doc, const char *list, const char *other)
+{
+    const char *const lists[] = {list, other};
+    yyjson_mut_val *words = yyjson_mut_arr(doc);
+    size_t before = 0;
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
+        struct proto_str rest = proto_str_of(as_stored(doc, lists[i]));
+        before = yyjson_mut_arr_size(words);
+        for (struct proto_str word; (word = proto_words_next(&rest)).n > 0;)
+            tree_add(doc, words, admin_copy(doc, word).p);
+    }
+    if (yyjson_mut_arr_size(words) == before)
+        return list;
+    return quote_if_needed(doc, tree_join(doc, words, "\n"));
+}
