@@ -55,11 +55,11 @@ static void on_result(struct admin_call *c, const struct ledger_answer *a)
     }
     c->task.on_result(&c->task, a->result);
     if (!c->task.takes_failures) {
-        yyjson_mut_obj_add_uint(c->doc, c->out, "index", a->index);
-        yyjson_mut_obj_add_uint(c->doc, c->out, "ordinal", a->ordinal);
-        yyjson_mut_obj_add_strcpy(c->doc, c->out, "chain", proto_hash_print(&a->chain, chain));
-        yyjson_mut_obj_add_bool(c->doc, c->out, "duplicate",
-                                a->result->flags & PROTO_FLAG_DUPLICATE);
+        admin_put(c->doc, c->out, "index", yyjson_mut_uint(c->doc, a->index));
+        admin_put(c->doc, c->out, "ordinal", yyjson_mut_uint(c->doc, a->ordinal));
+        admin_put_text(c->doc, c->out, "chain", proto_str_of(proto_hash_print(&a->chain, chain)));
+        admin_put(c->doc, c->out, "duplicate",
+                  yyjson_mut_bool(c->doc, a->result->flags & PROTO_FLAG_DUPLICATE));
     }
     go_on(c);
 }

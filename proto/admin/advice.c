@@ -26,6 +26,12 @@ static bool read_budget(struct admin_advice *a)
         return advice_ask(
             a, &(struct proto_query){.head = {.kind = PROTO_QUERY_budget, .of = a->number}},
             keep_budget);
+    return true;
+}
+
+static bool tell_of_budget(struct admin_advice *a)
+{
+    const unsigned kind = a->op->command;
     if (a->budget.key_revoked)
         advice_say(a, a->out, "the key is revoked: no call will count in this budget");
     else if (a->budget.forecast_alert && a->budget.window == PROTO_WINDOW_absolute &&
@@ -75,10 +81,10 @@ static bool compare_payments(struct admin_advice *a)
 /* ---- life ---- */
 
 static bool (*const parts[])(struct admin_advice *a) = {
-    advice_delivery,   read_budget,     advice_user, advice_find_subjects, advice_read_names,
-    advice_tell_names, advice_spent,    advice_same, advice_patterns,      advice_defaults,
-    advice_stopped,    advice_credit,   advice_risk, advice_search,        miss_webhook,
-    advice_made_keys,  compare_payments};
+    read_budget,          advice_same,       advice_delivery,   tell_of_budget, advice_user,
+    advice_find_subjects, advice_read_names, advice_tell_names, advice_spent,   advice_patterns,
+    advice_defaults,      advice_stopped,    advice_credit,     advice_risk,    advice_search,
+    miss_webhook,         advice_made_keys,  compare_payments};
 
 static admin_stage run_parts, after_question;
 

@@ -126,6 +126,8 @@ bool advice_defaults(struct admin_advice *a)
         advice_say(a, a->out,
                    "this default does not bind a member whose own budget replaces it: %u %s",
                    a->replacing, a->replacing == 1 ? "budget does" : "budgets do");
+    if (a->command.body.budget_put.invited)
+        advice_say(a, a->out, "this person is invited, and has this budget from the first call on");
     if (a->command.body.budget_put.budget == 0)
         advice_say(a, a->out,
                    "it counts calls with personal keys only; shared keys are not limited by it");

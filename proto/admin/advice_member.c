@@ -49,6 +49,9 @@ bool advice_stopped(struct admin_advice *a)
              a->stop == PROTO_KEY_STOP_viewer
                  ? "a viewer makes no calls"
                  : "a key stays in the team in which it was made. The member can make a new one");
+        if (a->stop == PROTO_KEY_STOP_team && a->level >= PROTO_LEVEL_NAMES)
+            advice_say(a, a->out, "to let the keys follow: 'member set %u --move-keys'",
+                       (unsigned)set->member);
         return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_tokens}, count_token);
     default:
         tell(a, "admin token", "a token works only while its maker is an owner or admin");

@@ -3,6 +3,9 @@
  */
 #include "proto/admin/advice_state.h"
 
+#include "proto/printed.h"
+#include "proto/window.h"
+
 struct proto_str admin_given_name(const struct proto_command *c, enum admin_kind *kind)
 {
 #define NAMES(command, member, is)                                                                 \
@@ -12,6 +15,7 @@ struct proto_str admin_given_name(const struct proto_command *c, enum admin_kind
     switch (c->head.kind) {
         NAMES(org_create, name, UUID);
         NAMES(team_create, name, TEAM);
+        NAMES(team_set, name, TEAM);
         NAMES(key_create, label, KEY);
         NAMES(key_set, label, KEY);
         NAMES(budget_put, label, BUDGET);
@@ -23,10 +27,29 @@ struct proto_str admin_given_name(const struct proto_command *c, enum admin_kind
 #undef NAMES
 }
 
-static bool is_new_budget(const struct admin_advice *a)
+/* A budget that only alerts is no ceiling. With `override`, the sender expects lower limits. */
+static bool sets_ceiling(const struct admin_advice *a)
 {
-    return a->budget.budget != 0 && a->op->command == PROTO_CMD_budget_put &&
-           a->command.body.budget_put.budget == 0;
+    const struct proto_budget_put *put = &a->command.body.budget_put;
+    if (a->budget.budget == 0 || a->op->command != PROTO_CMD_budget_put ||
+        a->budget.mode == PROTO_MODE_alert_only)
+        return false;
+    return put->budget == 0 ||
+           (!put->override &&
+            proto_is_given(put->given, offsetof(struct proto_budget_put_nth, limit)));
+}
+
+static void note_sibling(struct admin_advice *a, const struct proto_budget_row *b)
+{
+    if (a->sibling == 0 && a->command.body.budget_put.budget == 0)
+        a->sibling = b->budget;
+    const bool binds = b->limit < a->budget.limit &&
+                       proto_window_rank(b->window) >= proto_window_rank(a->budget.window);
+    if (binds && (a->binding.budget == 0 || b->limit < a->binding.limit)) {
+        a->binding.budget = b->budget;
+        a->binding.window = b->window;
+        a->binding.limit = b->limit;
+    }
 }
 
 static bool compare(struct admin_advice *a, const union admin_row *row)
@@ -37,12 +60,13 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
     a->same_name += name.n > 0 && proto_str_eq(proto_name_trim(admin_lookup_name(kind, row)), name);
     if (kind == ADMIN_KEY && row->keys.key == a->number && row->keys.member != 0)
         a->same_name = 0; /* the label of a personal key is for its member */
-    if (!is_new_budget(a) || b->deleted || b->budget == made->budget)
+    if (!sets_ceiling(a) || b->deleted || b->mode == PROTO_MODE_alert_only ||
+        b->budget == made->budget)
         return true;
     const bool same_subject = b->scope == made->scope && b->subject == made->subject &&
                               proto_str_eq(b->selector, made->selector);
-    if (a->sibling == 0 && same_subject && advice_same_models(b, made))
-        a->sibling = b->budget;
+    if (same_subject && advice_same_models(b, made))
+        note_sibling(a, b);
     return true;
 }
 
@@ -51,7 +75,7 @@ bool advice_same(struct admin_advice *a)
     enum admin_kind kind = ADMIN_BUDGET;
     struct admin_lookup l;
     const struct proto_str name = admin_given_name(&a->command, &kind);
-    if (name.n == 0 && !is_new_budget(a))
+    if (name.n == 0 && !sets_ceiling(a))
         return true;
     (void)admin_lookup_begin(&l, kind, name);
     if (a->stage++ == 0) {
@@ -61,6 +85,12 @@ bool advice_same(struct admin_advice *a)
                           compare);
     }
     /* Somebody who raises a limit may forget --budget, and wonder why calls are still refused. */
+    if (a->binding.budget != 0 && a->budget.limit != PROTO_NO_LIMIT)
+        advice_say(a, a->out,
+                   "$%s still binds (budget %u, %s): delete one of the two. With --update, 'budget "
+                   "put' changes a budget instead of adding one",
+                   proto_dollars(a->binding.limit).text, (unsigned)a->binding.budget,
+                   proto_window_name(a->binding.window));
     if (a->sibling != 0)
         advice_say(a, a->out,
                    "budget %u limits the same, and calls must fit both; to change it: 'budget put "

@@ -84,6 +84,13 @@ struct admin_advice {
     /* `sibling` is the id of an existing budget that limits the same calls as the new budget, or 0
      * if there is none. */
     uint32_t sibling;
+    /* Of such budgets, `binding` is the one with the lowest limit, if that keeps the new limit from
+     * being reached. Otherwise its id is 0. */
+    struct {
+        uint32_t budget;
+        uint8_t window;
+        int64_t limit;
+    } binding;
 
     /* ---- state of advice_budget.c and advice_member.c ---- */
     /* Bit i is set if the budget's model pattern i matches no model in the price catalogue. */

@@ -51,6 +51,7 @@ const struct admin_field admin_budget_put[] = {
           "count only these models; * in a name stands for any text (default:\t*, all)"),
     ADMIN(budget_put, "forecast_alert", forecast_alert, SWITCH,
           "tell once in a window when the forecast passes the limit (default:\tno)"),
+    ADMIN_UPDATE("if a budget has this label, or else this subject and window, change that one"),
     {0}};
 
 PROTO_DEFINE_MERGE(budget_put)
@@ -114,7 +115,11 @@ static bool read_subject(struct admin_reader *r, unsigned former_scope, struct p
     if (!admin_member(r, f.name) && b->scope == former_scope)
         return true;
     r->given |= BIT(scope) | BIT(subject) | BIT(selector);
-    return admin_read_member(r, &f, b);
+    if (!admin_read_member(r, &f, b))
+        return false;
+    b->invited = r->found_invitee;
+    return !b->invited || b->budget == 0 ||
+           admin_refuse(r, f.name, ": an invited person can only get a new budget");
 }
 
 /* A new mode drops what only the former one needed. */
@@ -192,10 +197,15 @@ bool admin_budget_complete(struct admin_reader *r, void *body)
     const unsigned former_scope = b->scope;
     read_template(r, b);
     proto_budget_put_merge(b, &asked);
+    /* With `update`, the rest is checked when the budget has been searched for. */
+    const bool only_identifies = admin_is_true(r->object, "update");
+    if (only_identifies && (b->scope != 0 || !admin_member(r, "subject")))
+        return read_subject(r, former_scope, b);
     if (b->scope == 0)
         return admin_refuse(r, "scope",
                             " is missing: a new budget needs a template, or a scope and a limit. "
-                            "To change a budget, name it");
+                            "To change a budget, name it%s",
+                            r->options && b->label.n > 0 ? " with --budget" : "");
     drop_former_mode(r, b);
     if (!read_soft_limit(r, b) || !check_mode(r, b) || !check_count_spent(r, b) ||
         !read_subject(r, former_scope, b))

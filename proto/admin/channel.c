@@ -70,9 +70,12 @@ static bool seal(struct admin_reader *r, const char *to, struct proto_channel_pu
     uint8_t sealed[VAULT_SEALED_MAX];
     if (!r->vault)
         return admin_refuse(r, "to", " cannot be sealed: the configuration names no vault");
-    if (p->kind == PROTO_CHANNEL_webhook)
+    const char *secret = r->secret;
+    if (p->kind == PROTO_CHANNEL_webhook && r->kept_secret)
+        secret = r->kept_secret;
+    else if (p->kind == PROTO_CHANNEL_webhook)
         make_secret(r);
-    snprintf(text, sizeof text, "%s%s%s", to, r->secret[0] ? "\n" : "", r->secret);
+    snprintf(text, sizeof text, "%s%s%s", to, secret[0] ? "\n" : "", secret);
     const size_t n = vault_seal(r->vault, &r->head->id, proto_str_of(text), sealed);
     explicit_bzero(text, sizeof text);
     if (!admin_keep(r, sealed, n, &p->sealed))
@@ -107,6 +110,7 @@ static const struct admin_field put[] = {
     ADMIN_ASIDE("to", TEXT, "an e-mail address or a URL", .must = true, .secret = true),
     ADMIN(channel_put, "label", label, TEXT, "its name, as finance"),
     ADMIN(channel_put, "channel", channel, CHANNEL, "replaces that channel (default:\ta new one)"),
+    ADMIN_UPDATE("if a channel has this label, change that one; its secret stays"),
     {0}};
 static const struct admin_field told[] = {ADMIN(channel_put, "to", hint, TEXT, NULL), {0}};
 

@@ -16,6 +16,10 @@ static inline bool admin_is_fixed_column(const struct admin_operation *op,
         return strcmp(f->name, "set_aside") != 0;
     case PROTO_QUERY_keys:
         return strcmp(f->name, "children") != 0 && strcmp(f->name, "has_children") != 0;
+    case PROTO_QUERY_usage:
+    case PROTO_QUERY_calls:
+    case PROTO_QUERY_facts:
+        return strcmp(f->name, "key_public") != 0 && strcmp(f->name, "key_email") != 0;
     default:
         return true;
     }

@@ -50,6 +50,7 @@ static const struct admin_field put[] = {
           .name_of = proto_restore_name, .words = "all|text|none"),
     ADMIN(guardrail_put, "always", always, SWITCH,
           "it also counts for teams and keys that have a guardrail of their own"),
+    ADMIN_ALWAYS_UPDATES,
     {0}};
 
 static const struct admin_field row[] = {
@@ -113,7 +114,8 @@ static const struct admin_field prompt_put[] = {WHOSE(prompt_put),
                                                       "what the model is told", .must = true,
                                                       .max = PROTO_PROMPT_MAX),
                                                 ADMIN_REASON(prompt_put),
-                                                {0}};
+                                                ADMIN_ALWAYS_UPDATES,
+    {0}};
 static const struct admin_field prompt_delete[] = {
     WHOSE(prompt_put), ADMIN_REASON(prompt_put), {0}};
 static const struct admin_field prompt_row[] = {

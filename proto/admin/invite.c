@@ -16,6 +16,7 @@ const struct admin_field admin_invite_make[] = {
           .max = PROTO_INVITE_DAYS_MAX * INT64_C(86400)),
     ADMIN(invite_make, "mail", mail, SWITCH, "a courier mails the link", .preset = "yes"),
     ADMIN(invite_make, "keep", keep, FLAG, "do not replace a pending invitation of this address"),
+    ADMIN_UPDATE("change role and team of a member, and keep a pending invitation that has them"),
     {0}};
 
 bool admin_invite_complete(struct admin_reader *r, void *body)

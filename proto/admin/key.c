@@ -30,6 +30,7 @@ static const struct admin_field create[] = {
           "it is your own, and your budgets as a member count it; a member's key always is"),
     ADMIN(key_create, "member", member, MEMBER, "it is a personal key of this member"),
     CHILDREN(key_create),
+    ADMIN_UPDATE("if a key of the same owner has this label, change that one; its text stays"),
     {0}};
 static const struct admin_field set[] = {
     WHICH(key_set),
@@ -93,6 +94,8 @@ void admin_make_secret(struct admin_reader *r,
 static bool complete_create(struct admin_reader *r, void *body)
 {
     struct proto_key_create *k = body;
+    if (admin_is_true(r->object, "update") && proto_name_trim(k->label).n == 0)
+        return admin_refuse(r, "label", " is missing: it says which key to update");
     if (!admin_member(r, "budget") && k->window != 0)
         return admin_refuse(r, "budget", " is missing: a window belongs to a budget");
     if (admin_member(r, "budget") && k->window == 0)

@@ -21,6 +21,7 @@ static const struct admin_field put[] = {
           "tpm"),
     ADMIN(limit_put, "skip_cache_reads", skip_cache_reads, SWITCH,
           "tokens that the provider reads from its cache do not count towards tpm"),
+    ADMIN_ALWAYS_UPDATES,
     {0}};
 
 static const struct admin_field row[] = {

@@ -99,6 +99,8 @@ static const struct admin_field set[] = {
           .words = ADMIN_USER_ROLES),
     ADMIN(member_set, "team", team, TEAM, "the member's team"),
     ADMIN_ASIDE("no_team", FLAG, "takes the member out of the team"),
+    ADMIN(member_set, "move_keys", move_keys, FLAG,
+          "moves the personal keys into the member's team, so that they keep working"),
     ADMIN(member_set, "detach_sso", detach_sso, FLAG, "forgets the member's SSO identity"),
     ADMIN(member_set, "sign_out", sign_out, FLAG, "ends all sessions of the member"),
     ADMIN_MODEL_LIST(member_set, "the personal keys"),
@@ -155,7 +157,7 @@ static const struct admin_operation operations[] = {
     {"set", "Changes a member's role, team or list of models, or blocks the member.",
      ADMIN_CHANGE(member_set), .fields = set, .complete = complete_set,
      .notes = "The change acts at once. The personal keys of a viewer stop, and so do those of "
-              "another team than the member's.",
+              "another team than the member's, unless you give --move-keys.",
      .example = "--member ann@example.com --role viewer"},
     {"remove", "Removes a member, and revokes the member's personal keys.",
      .command = PROTO_CMD_member_remove, .fields = removal, .now = {"removed", true},

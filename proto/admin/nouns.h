@@ -66,6 +66,10 @@ ADMIN_NOUNS(X)
      .kind = ADMIN_##is,                                                                           \
      .help = __VA_ARGS__}
 
+/* The field of each `create` and `put` that makes it safe to repeat (update.h). */
+#define ADMIN_UPDATE(help) ADMIN_ASIDE("update", FLAG, help)
+#define ADMIN_ALWAYS_UPDATES ADMIN_UPDATE("has no effect, because this command always updates")
+
 #define ADMIN_USER_ROLES "owner|admin|member|viewer"
 
 /* ---- for `complete` ---- */

@@ -288,6 +288,9 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
         put(doc, schema, "$ref", "'#/components/schemas/Receipt'");
     if (op->org != ADMIN_ORG_NEW && op->verb && strcmp(op->verb, "create") == 0)
         put(doc, properties, noun->name, "{'type':'integer'}");
+    for (const struct admin_field *f = op->fields; f && f->name; f++)
+        if (strcmp(f->name, "update") == 0)
+            put(doc, properties, "existed", "{'type':'boolean','description':'only with update'}");
     if (op->makes)
         put(doc, properties, op->makes, "{'type':'integer'}");
     if (op->command == PROTO_CMD_invite_make || op->command == PROTO_CMD_member_link)

@@ -52,7 +52,8 @@
         ADMIN_MODEL_LIST(org_set, "the org, whatever its own lists say,")
 
 static const struct admin_field create[] = {
-    ADMIN(org_set, "name", name, TEXT, "a name of at most 128 bytes", .must = true), SETTINGS, {0}};
+    ADMIN(org_set, "name", name, TEXT, "a name of at most 128 bytes", .must = true), SETTINGS, ADMIN_UPDATE("if an organisation has this name, change that one"),
+    {0}};
 static const struct admin_field set[] = {
     ADMIN(org_set, "name", name, TEXT, "a name of at most 128 bytes", .min = 1), SETTINGS, {0}};
 
@@ -229,6 +230,12 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
 
 const char *admin_too_early(const struct proto_command *c, uint32_t level)
 {
+    if (level < PROTO_LEVEL_NAMES && c->head.kind == PROTO_CMD_team_set &&
+        c->body.team_set.name.n > 0)
+        return "renaming a team needs feature level 12: run 'holdfastctl cluster upgrade'";
+    if (level < PROTO_LEVEL_NAMES && c->head.kind == PROTO_CMD_member_set &&
+        c->body.member_set.move_keys)
+        return "moving personal keys needs feature level 12: run 'holdfastctl cluster upgrade'";
     if (level < PROTO_LEVEL_ATTENTION && c->head.kind == PROTO_CMD_people_set &&
         c->body.people_set.budget_mails)
         return "mails about budgets need feature level 11: run 'holdfastctl cluster upgrade'";

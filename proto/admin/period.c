@@ -85,6 +85,16 @@ static void take_billing_month(struct admin_period *p, const struct proto_org_ro
     report->usage.until_us = w.end_us;
 }
 
+static void take_day(const struct admin_period *p, struct proto_str word, int64_t *time_us)
+{
+    const int64_t today_us =
+        proto_zone_window(zone_of(p), PROTO_WINDOW_daily, 1, base_wall_us()).start_us;
+    if (proto_plain_word("today", word).n > 0)
+        *time_us = today_us;
+    else if (proto_plain_word("yesterday", word).n > 0)
+        *time_us = proto_zone_window(zone_of(p), PROTO_WINDOW_daily, 1, today_us - 1).start_us;
+}
+
 bool admin_period_begin(struct admin_period *p, const struct proto_org_row *org,
                         yyjson_mut_val *request, struct proto_query *report)
 {
@@ -104,6 +114,8 @@ bool admin_period_begin(struct admin_period *p, const struct proto_org_row *org,
         q->since_us = proto_zone_instant(list, month.start_us);
         q->until_us = proto_zone_instant(list, month.end_us);
     }
+    take_day(p, admin_text_of(request, "since"), &q->since_us);
+    take_day(p, admin_text_of(request, "until"), &q->until_us);
     p->asked = p->added = (struct proto_span){q->since_us, q->until_us};
     p->plain_date = is_utc_date(p, yyjson_mut_obj_get(request, "since"), q->since_us) ||
                     is_utc_date(p, yyjson_mut_obj_get(request, "until"), q->until_us);

@@ -22,6 +22,7 @@ static const struct admin_field create[] = {
           "new organisations get it, and those whose plan ends"),
     ADMIN(plan_put, "sign_up_credit", sign_up_credit, MONEY,
           "of the default: what an organisation gets when it signs up"),
+    ADMIN_UPDATE("if a plan has this name and these terms, keep that one"),
     {0}};
 
 /* "4%", "2.5 %". Without the sign, 0.5 could mean either. */

@@ -12,6 +12,7 @@
 #include "proto/budget.h"
 #include "proto/money.h"
 #include "proto/vault.h"
+#include "proto/window.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -88,6 +89,18 @@ static bool read_word(struct admin_reader *r, const struct admin_field *f, struc
             return true;
         }
     return expect_word(r, f->words);
+}
+
+/* "key", or "key,model" if the field has a `second`. */
+static bool read_words(struct admin_reader *r, const struct admin_field *f, struct proto_str s,
+                       uint8_t *to)
+{
+    if (!f->second || !memchr(s.p, ',', s.n))
+        return read_word(r, f, s, to);
+    const struct proto_str first = proto_plain_item(&s, ",");
+    if (memchr(s.p, ',', s.n) || admin_member(r, f->second))
+        return expect(r, "at most two in all, as key,model");
+    return read_word(r, f, first, &to[0]) && read_word(r, f, s, &to[1]);
 }
 
 static bool read_set(struct admin_reader *r, const struct admin_field *f, yyjson_mut_val *v,
@@ -184,12 +197,17 @@ static bool read_time(struct admin_reader *r, struct proto_str s, int64_t *to)
            expect(r, "a time to come, as 30d, 12h, 2027-01-31 or 2027-01-31T10:00:00Z, or never");
 }
 
-/* A date, a time, or how long ago it is. */
+/* A date, a time, or how long ago it is. A report moves `today` into the org's time zone. */
 static bool read_past(struct admin_reader *r, struct proto_str s, int64_t *to)
 {
     const char *text = strlen(s.p) == s.n ? s.p : "";
     double ms;
-    if (args_span_parse(text, "", &ms) && ms < 1e14)
+    const int64_t today_us = proto_window_utc(PROTO_WINDOW_daily, 1, base_wall_us()).start_us;
+    if (is_one_of("today", s))
+        *to = today_us;
+    else if (is_one_of("yesterday", s))
+        *to = proto_window_utc(PROTO_WINDOW_daily, 1, today_us - 1).start_us;
+    else if (args_span_parse(text, "", &ms) && ms < 1e14)
         *to = base_wall_us() - (int64_t)(ms * 1000);
     else if (!args_date_parse(text, to))
         *to = -1;
@@ -369,7 +387,7 @@ bool admin_read_value(struct admin_reader *r, const struct admin_field *f, yyjso
     case ADMIN_SECRET:
         return read_code(r, s, to);
     case ADMIN_NAMED:
-        return read_word(r, f, s, to);
+        return read_words(r, f, s, to);
         ADMIN_NOUN_KINDS(ADMIN_CASE)
         return read_named(r, f->kind, v, s, to);
     case ADMIN_SUBJECT:

@@ -212,7 +212,8 @@ static const struct saying of_commands[] = {
              "is not used any more, 'member remove' lifts this"},
     /* rights; see also lacking() */
     {OF(key_set, FORBIDDEN),
-     .text = "a personal key is in its member's team, and cannot move ('member set --team')"},
+     .text = "a personal key is in its member's team, and cannot move ('member set --team'). "
+             "With --move-keys, that command takes the member's keys along"},
     {OF(channel_confirm, FORBIDDEN), .text = "the code is wrong"},
     {OF(org_resume, FORBIDDEN),
      .text = "this needs an admin, or the operator if the operator has paused the organisation"},

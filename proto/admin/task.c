@@ -3,7 +3,10 @@
  */
 #include "proto/admin/task.h"
 
+#include "proto/admin/update.h"
+
 #include <stdio.h>
+#include <stdlib.h>
 
 void admin_task_yield(struct admin_task *t, enum admin_task_step step, admin_stage *then)
 {
@@ -76,6 +79,10 @@ void admin_task_close(struct admin_task *t)
 {
     if (t->own)
         t->release(t->own);
+    if (t->update)
+        explicit_bzero(t->update->opened, sizeof t->update->opened);
+    free(t->update);
+    t->update = NULL;
     base_buf_close(&t->output);
     explicit_bzero(t->reader.secret, sizeof t->reader.secret);
 }

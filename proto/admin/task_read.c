@@ -6,6 +6,7 @@
  */
 #include "proto/admin/advice.h"
 #include "proto/admin/document.h"
+#include "proto/admin/update.h"
 
 /* ---- names ---- */
 
@@ -39,12 +40,35 @@ static void end_lookup(struct admin_task *t)
     t->then = t->op ? admin_task_read : NULL;
 }
 
+static bool see_invitee(struct admin_task *t, const union admin_row *row)
+{
+    if (!row->invites.ended) {
+        t->lookup.number = row->invites.invite;
+        t->lookup.hits = 1;
+        t->reader.found_invitee = true;
+    }
+    return false;
+}
+
+/* A budget can be made for a person who has not accepted the invitation yet. */
+static void look_up_invitee(struct admin_task *t)
+{
+    const struct admin_lookup *l = &t->lookup;
+    const struct proto_query q = {.head = {.kind = PROTO_QUERY_invites, .name = l->name}};
+    const bool is_for_budget = t->op && t->op->command == PROTO_CMD_budget_put;
+    if (is_for_budget && l->query == PROTO_QUERY_members && l->hits == 0 &&
+        t->level >= PROTO_LEVEL_NAMES)
+        admin_task_ask(t, &q, see_invitee, end_lookup);
+    else
+        end_lookup(t);
+}
+
 void admin_task_look_up(struct admin_task *t)
 {
     struct proto_query q = {.head = {.kind = t->lookup.query, .name = t->lookup.name}};
     if (t->lookup.kind == ADMIN_KEY)
         q.head.of = t->key_owner;
-    admin_task_ask(t, &q, compare_name, end_lookup);
+    admin_task_ask(t, &q, compare_name, look_up_invitee);
 }
 
 /* ---- the budget that a request changes ---- */
@@ -77,6 +101,7 @@ static void lack_budget(struct admin_task *t)
 
 static void write_change(struct admin_task *t, const struct proto_result *result)
 {
+    admin_update_tell(t);
     admin_write_change(t->out, &t->reader, t->noun, t->op, t->command, result);
     admin_advice_begin(t, result);
 }
@@ -103,6 +128,9 @@ void admin_task_read(struct admin_task *t)
 {
     const struct admin_operation *op = t->op;
     struct admin_reader *r = &t->reader;
+    const struct update_kind *update = admin_update_kind(t);
+    if (update)
+        admin_update_prepare(t, update);
     r->find = find;
     r->budget = find_budget;
     r->ctx = t;
@@ -113,7 +141,10 @@ void admin_task_read(struct admin_task *t)
     t->command->head.org = t->org;
     memset(&t->command->body, 0, sizeof t->command->body);
     if (admin_read(r, op, r->doc, r->object, op->command ? (void *)&t->command->body : &t->asked)) {
-        admin_task_yield(t, ADMIN_TASK_READ, start_work);
+        if (update)
+            admin_update_begin(t, update, admin_task_read);
+        else
+            admin_task_yield(t, ADMIN_TASK_READ, start_work);
     } else if (!r->why[0] && t->wanted_budget != 0) {
         const struct proto_query q = {.head = {.kind = PROTO_QUERY_budget, .of = t->wanted_budget}};
         admin_task_ask(t, &q, keep_budget, lack_budget);

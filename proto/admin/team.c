@@ -4,10 +4,12 @@
 static const struct admin_field create[] = {
     ADMIN(team_create, "name", name, TEXT, "a name of at most 128 bytes", .must = true),
     ADMIN_MODEL_LIST(team_create, "its keys"),
+    ADMIN_UPDATE("if a team has this name, change that one"),
     {0}};
 
 static const struct admin_field set[] = {
     ADMIN(team_set, "team", team, TEAM, "the team", .must = true),
+    ADMIN(team_set, "name", name, TEXT, "its new name", .min = 1),
     ADMIN_MODEL_LIST(team_set, "its keys"),
     ADMIN(team_set, "blocked", blocked, SWITCH, "all its keys are refused, until you say no again"),
     ADMIN_REASON(team_set),
@@ -16,7 +18,7 @@ static const struct admin_field set[] = {
 static bool complete_set(struct admin_reader *r, void *body)
 {
     (void)body;
-    return admin_member(r, "models") || admin_member(r, "blocked") ||
+    return admin_member(r, "models") || admin_member(r, "blocked") || admin_member(r, "name") ||
            admin_refuse(r, "models", " is missing, or something else to change");
 }
 
@@ -37,7 +39,7 @@ static const struct admin_operation operations[] = {
      .fields = create, .example = "--name research"},
     {"list", "Lists the teams of an organisation.", .query = PROTO_QUERY_teams, .row = row,
      .rows = "teams"},
-    {"set", "Changes a team's list of models, or blocks the team.", ADMIN_CHANGE(team_set),
+    {"set", "Changes a team's name or list of models, or blocks the team.", ADMIN_CHANGE(team_set),
      .fields = set, .complete = complete_set,
      .notes = "The change binds all keys of the team at once, and those that come later.",
      .example = "--team research --models gpt-4o-mini"},

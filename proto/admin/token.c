@@ -8,6 +8,7 @@ static const struct admin_field create[] = {
           .name_of = proto_role_name, .words = "admin|viewer|scim", .preset = "admin"),
     ADMIN(token_create, "expires", expires_us, TIME, "a date, a time, 30d, 12h, or never",
           .preset = "90d"),
+    ADMIN_UPDATE("if a token has this label, keep that one"),
     {0}};
 static const struct admin_field created[] = {ADMIN_COLUMN(token_create, public, TEXT), {0}};
 

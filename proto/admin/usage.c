@@ -7,7 +7,7 @@
 #define ASK ADMIN_ASK
 #define ONLY(name) ASK(#name, name, TEXT, "only calls of this " #name, .min = 1),
 #define FILTERS                                                                                    \
-    ASK("since", since_us, PAST, "from this time on: 7d or 90m ago, a date (UTC), or a time"),     \
+    ASK("since", since_us, PAST, "from this time on: today, 7d (ago), a date (UTC), or a time"),   \
         ASK("until", until_us, PAST, "before this time"),                                          \
         ADMIN_ASIDE(                                                                               \
             "month", TEXT,                                                                         \
@@ -24,7 +24,7 @@
 
 /* ---- sums ---- */
 static const struct admin_field usage_fields[] = {
-    ASK("by", by, NAMED, "a row for each of these", DIMENSIONS),
+    ASK("by", by, NAMED, "a row for each of these; also two, as key,model", DIMENSIONS, .second = "and"),
     ASK("and", also_by, NAMED, "and for each of these", DIMENSIONS),
     ASK("step", step, NAMED, "and for each such span of time", .words = "minute|hour|day",
         .name_of = proto_step_name),
@@ -40,6 +40,8 @@ static const struct admin_field usage_row[] = {
     ADMIN(usage_row, "team_number", team, NUMBER, NULL, .column = PROTO_BY(team), .detail = true),
     ADMIN(usage_row, "key", key_label, TEXT, NULL, .column = PROTO_BY(key)),
     ADMIN(usage_row, "key_number", key, NUMBER, NULL, .column = PROTO_BY(key), .detail = true),
+    ADMIN(usage_row, "key_public", key_public, TEXT, NULL, .column = PROTO_BY(key), .detail = true),
+    ADMIN(usage_row, "key_email", address, SEALED, NULL, .column = PROTO_BY(key), .detail = true),
     ADMIN(usage_row, "email", address, SEALED, NULL, .column = PROTO_BY(member)),
     ADMIN(usage_row, "member", member, NUMBER, NULL, .column = PROTO_BY(member), .detail = true),
     PROTO_USAGE_NAMES(BY) /* customer to provider */
@@ -160,6 +162,7 @@ static const struct admin_field call_row[] = {
     ADMIN_DETAIL(call_row, late, SWITCH),
     ADMIN_DETAIL(call_row, member, NUMBER),
     ADMIN(call_row, "email", address, SEALED, NULL, .detail = true),
+    ADMIN_DETAIL(call_row, key_public, TEXT),
     {0}};
 
 static const struct admin_operation calls[] = {

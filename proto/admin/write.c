@@ -243,6 +243,10 @@ const char *admin_write_row(yyjson_mut_doc *doc, yyjson_mut_val *to,
     for (const struct admin_field *f = op->row; f->name; f++)
         if (admin_shown(f, q))
             opened &= write_opened(doc, to, f, row, vault);
+    if (op->query == PROTO_QUERY_facts) /* They are loaded into tables with fixed columns. */
+        yyjson_mut_obj_remove_key(to, "key_public");
+    if (op->query == PROTO_QUERY_usage && !(proto_usage_columns(&q->usage) & PROTO_BY(member)))
+        opened = true; /* Without `key_email`, `key_public` still tells the keys apart. */
     if (op->query == PROTO_QUERY_orgs)
         admin_zone_write_row(doc, to, &row->orgs, op->rows == NULL);
     if (admin_has_budget_rows(op->query))

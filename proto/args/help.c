@@ -107,6 +107,9 @@ static void put_usage(const struct args *a)
         (void)put_words("[options]", indent, at);
         (void)putchar('\n');
     }
+    for (const struct args_option *o = c->options; o && o->name; o++)
+        if (o->is_operand)
+            (void)printf("       %s %s ...\n", a->path, o->value);
     if (c->commands)
         (void)printf("%s %s COMMAND [options]\n", c->run ? "      " : "usage:", a->path);
 }

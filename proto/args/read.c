@@ -80,10 +80,15 @@ static int find_known(const struct args *a, const char *name)
 
 /* ---- options ---- */
 
+/* An entry without the command's words is for every option, but only for a first command. */
 static const char *advice_for(const struct args *a, const char *word)
 {
+    char line[2 * ARGS_PATH_MAX];
+    const int n = (int)strcspn(word, "=");
+    (void)snprintf(line, sizeof line, "%s %.*s", a->path, n, word);
+    const char *words = line + strlen(a->program->command.name) + 1;
     for (const struct args_elsewhere *e = a->program->elsewhere; e && e->word; e++)
-        if (strcmp(e->word, word) == 0)
+        if (strcmp(e->word, words) == 0 || (word[0] == '-' && strcmp(e->word, word) == 0))
             return e->advice;
     return NULL;
 }
@@ -216,9 +221,19 @@ static int unexpected(const struct args *a, const char *word)
     return args_refuse(a, "unexpected argument: %s", word);
 }
 
-static int keep_operand(struct args *a, const char *word)
+/* An option that may be left out takes only the first word. A later one is more likely the rest of a
+ * value, as in `--limit 1 000`. */
+static int keep_operand(struct args *a, const char *word, bool is_first)
 {
     const char *name = a->command->operand;
+    const struct args_option *o;
+    for (unsigned i = 0; (o = option_at(a, i)); i++) {
+        if (!o->is_operand || a->value[i].given || !(is_first || o->required))
+            continue;
+        if (proto_plain_dash(proto_str_of(word)) > 0)
+            return unexpected(a, word);
+        return keep_value(a, o, &a->value[i], word);
+    }
     if (!name || (a->operand && !strstr(name, "...")))
         return unexpected(a, word);
     if (a->n_operands == ARGS_OPERANDS_MAX)
@@ -230,6 +245,7 @@ static int keep_operand(struct args *a, const char *word)
 
 static int read_words(struct args *a, char **argv, int at)
 {
+    const int first = at;
     bool options = true;
     for (int rv = ARGS_RUN; argv[at]; at++) {
         if (options && strcmp(argv[at], "--") == 0)
@@ -237,7 +253,7 @@ static int read_words(struct args *a, char **argv, int at)
         else if (options && argv[at][0] == '-' && argv[at][1] != '\0')
             rv = read_option(a, argv, &at);
         else
-            rv = keep_operand(a, argv[at]);
+            rv = keep_operand(a, argv[at], at == first);
         if (rv != ARGS_RUN)
             return rv;
     }
@@ -269,7 +285,7 @@ static int unknown_command(const struct args *a, const char *word)
 {
     if (check_pasted(a, word) != ARGS_RUN)
         return ARGS_WRONG;
-    if (a->command == &a->program->command && advice_for(a, word))
+    if (advice_for(a, word))
         return args_refuse(a, "unknown command: %s (%s)", word, advice_for(a, word));
     struct near near = near_to(word);
     for (const struct args_command *const *c = a->command->commands; *c; c++)
@@ -292,23 +308,38 @@ static int missing_command(const struct args *a, const char *word)
     return args_refuse(a, "a command is missing: %s", names);
 }
 
+static const struct args_command *command_called(const struct args *a, const char *word)
+{
+    const struct args_command *const *c = a->command->commands;
+    while (*c && strcmp((*c)->name, word) != 0)
+        c++;
+    return *c;
+}
+
+static const struct args_command *find_command(const struct args *a, const char *word)
+{
+    const struct args_command *found = command_called(a, word);
+    for (const struct args_alias *alias = a->program->aliases; alias && alias->word; alias++)
+        if (!found && strcmp(alias->word, word) == 0)
+            found = command_called(a, alias->means);
+    return found;
+}
+
 /* Follows the words from argv[1] on through the tables; *at is then the first one behind them. */
 static int read_command(struct args *a, char **argv, int *at)
 {
     for (*at = 1; a->command->commands && argv[*at] && argv[*at][0] != '-'; ++*at) {
-        const struct args_command *const *c = a->command->commands;
         if (strcmp(argv[*at], "help") == 0 || (a->help && strcmp(argv[*at], "all") == 0)) {
             a->help_all = strcmp(argv[*at], "all") == 0;
             a->help = true;
             continue;
         }
-        while (*c && strcmp((*c)->name, argv[*at]) != 0)
-            c++;
-        if (!*c)
+        const struct args_command *c = find_command(a, argv[*at]);
+        if (!c)
             return unknown_command(a, argv[*at]);
         size_t n = strlen(a->path);
-        (void)snprintf(a->path + n, sizeof a->path - n, " %s", (*c)->name);
-        a->command = *c;
+        (void)snprintf(a->path + n, sizeof a->path - n, " %s", c->name);
+        a->command = c;
     }
     return ARGS_RUN;
 }

@@ -49,6 +49,10 @@ static const struct args_exit exits[] = {
     {CTL_UNWELL, "status --strict: a node is not well, or alerts are not delivered"},
     {0}};
 
+static const struct args_alias aliases[] = {
+    {"create", "put"}, {"delete", "revoke"}, {"delete", "remove"}, {0}};
+
+#define BUDGET_OF(scope) "use 'budget put --update --scope " scope " --subject NAME --limit DOLLARS'"
 static const struct args_elsewhere elsewhere[] = {
     {"start", "use 'systemctl start holdfast-ledger holdfast-edge', or 'holdfastctl run'"},
     {"stop", "use 'systemctl stop holdfast-edge holdfast-ledger', or end 'holdfastctl run'"},
@@ -59,6 +63,19 @@ static const struct args_elsewhere elsewhere[] = {
     {"open", "see 'holdfastctl expose --help', and 'holdfastctl web' for the dashboard"},
     {"edge", "see 'holdfastctl add-edge --help'"},
     {"version", "use --version"},
+    {"logs", "for calls, use 'holdfastctl calls'; for the log, 'journalctl -u holdfast-edge'"},
+    {"diff", "use 'holdfastctl apply FILE --dry-run'"},
+    {"key show", "'key list' shows the settings, and 'usage --key NAME' the spend"},
+    {"team show", "'team list' shows the settings, and 'usage --team NAME' the spend"},
+    {"key rename", "use 'key set NAME --label NEW'"},
+    {"team rename", "use 'team set NAME --name NEW'"},
+    {"budget set", "use 'budget put --budget NAME'"},
+    {"member add", "use 'member invite ADDRESS'"},
+    {"key set --budget", BUDGET_OF("key")},
+    {"team create --budget", BUDGET_OF("team")},
+    {"team set --budget", BUDGET_OF("team")},
+    {"member invite --budget", BUDGET_OF("member")},
+    {"member set --budget", BUDGET_OF("member")},
     {"--dir", "here --config names the folder of a setup"},
     {0}};
 
@@ -95,6 +112,7 @@ const struct args_program *ctl_program(void)
         .overview = overview,
         .common = common,
         .elsewhere = elsewhere,
+        .aliases = aliases,
         .exits = exits,
         .strict = true,
         .command = {.name = "holdfastctl",

@@ -455,6 +455,8 @@ static int send_for_task(struct ctl *c, struct admin_task *t, struct ctl_reply *
 {
     struct waiting w = {.reply = reply, .outcome = LEDGER_UNKNOWN};
     if (!t->takes_failures) {
+        if (t->update) /* It derives the ids of its commands from --id. */
+            c->command_id = t->command->head.id;
         const int rv = ctl_command(c, t->command, reply);
         if (rv == CTL_OK)
             t->on_result(t, &reply->result);

@@ -388,6 +388,23 @@ static bool check_value(const struct args_option *o, const char *text, int64_t *
     return ok;
 }
 
+/* The operand names the record that the command makes or is about. Its option is the first of
+ * `names` that the command has. Lists and commands that move money take no operand. */
+static void choose_operand(struct verb *v)
+{
+    const char *verb = v->op->verb;
+    if (!verb || v->op->rows || v->op->author)
+        return;
+    const bool makes = strcmp(verb, "create") == 0 || strcmp(verb, "put") == 0;
+    const char *const names[] = {makes ? "label" : v->noun->name, "name", "email"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        for (struct args_option *o = v->options; o->name; o++)
+            if (strcmp(o->name, names[i]) == 0 && (i == 0 || o->required)) {
+                o->is_operand = true;
+                return;
+            }
+}
+
 static void make_verb(struct verb *v, const struct admin_noun *noun,
                       const struct admin_operation *op)
 {
@@ -437,6 +454,7 @@ static void make_verb(struct verb *v, const struct admin_noun *noun,
                                      .help = "reads it from a file, or with - from standard input"};
         }
     }
+    choose_operand(v);
     (void)snprintf(v->example, sizeof v->example, "holdfastctl %s%s%s%s%s%s", noun->name,
                    op->verb ? " " : "", op->verb ? op->verb : "",
                    op->org == ADMIN_ORG_NEW || op->org == ADMIN_ORG_NONE ||

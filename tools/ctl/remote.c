@@ -284,6 +284,8 @@ static int follow(struct remote *r, const struct admin_operation *op, yyjson_mut
 {
     r->filters = parameters;
     yyjson_mut_obj_remove_key(parameters, "after");
+    if (proto_plain_word("today|yesterday", admin_text_of(parameters, "since")).n > 0)
+        return ctl_fail(r->c, CTL_USAGE, "usage", "with --follow and --url, give --since a time");
     yyjson_mut_obj_remove_key(parameters, "since");
     if (query->usage.since_us > 0) /* a fixed time: "5m" would skip rows after an outage */
         out_time(r->c, parameters, "since", query->usage.since_us);

@@ -55,6 +55,8 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct proto_command *command)
     enum admin_kind kind = ADMIN_TEAM;
     struct admin_lookup lookup;
     const struct proto_str name = admin_given_name(command, &kind);
+    if (admin_is_true(c->request, "update"))
+        return CTL_OK;
     if (name.n == 0 || c->json || !isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) ||
         !isatty(STDERR_FILENO))
         return CTL_OK;
@@ -72,6 +74,8 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct proto_command *command)
         if (!has_name || is_dead || is_personal ||
             is_changed(row, lookup.what, name, admin_text_of(c->request, lookup.what)))
             continue;
+        if (!yyjson_mut_obj_get(c->request, lookup.what))
+            (void)fprintf(stderr, "To use the existing %s instead, give --update.\n", lookup.what);
         (void)fprintf(stderr,
                       "Another %s is called '%.*s'. Commands will need the %s to tell them apart. "
                       "Go on? [y/N] ",
