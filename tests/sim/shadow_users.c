@@ -3,6 +3,7 @@
  * about their org.
  */
 #include "shadow.h"
+#include "shadow_children.h"
 
 #include <stdlib.h>
 
