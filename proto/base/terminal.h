@@ -9,6 +9,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#define BASE_NOT_SET_UP "Holdfast is not set up here: run 'holdfastctl setup'"
+
 /* Returns true for a terminal, unless HOLDFAST_PLAIN asks for the output that a pipe gets. */
 static inline bool base_is_for_person(int fd)
 {

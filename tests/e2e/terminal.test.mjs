@@ -55,7 +55,7 @@ for (const [route, env, ann] of [['locally', acme.local, 'ann@acme.example'], ['
     test(`a_change_prints_one_sentence_with_old_and_new_values_${route}`, () => checkSentences(env, [
         ['budget put --scope org --limit 100 --label monthly', 'Created budget monthly (#1): $100/month for org'],
         ['budget put --budget monthly --limit 2000', 'monthly: $100 → $2,000'],
-        ['budget put --budget monthly --limit 2000', 'monthly: unchanged, limit $2,000'],
+        ['budget put --update --scope org --label monthly --limit 2000', 'monthly: unchanged, limit $2,000'],
         ['budget raise --budget monthly --by 0.125', /^monthly: \$2,000 → \$2,000\.125 until \w{3} 01 00:00 UTC$/],
         ['budget put --scope member --subject * --limit 200 --label developers', 'Created budget developers (#2): $200/month for each member'],
         [`budget raise --budget developers --member ${ann} --by 50`, new RegExp(`^developers: \\$200 → \\$250 for ${ann} until`)],
@@ -65,7 +65,7 @@ for (const [route, env, ann] of [['locally', acme.local, 'ann@acme.example'], ['
         ['key create --label ci --team research', /^Created key ci \(#1\): team research\n.*only once:\nsk-hf-\S+$/],
         ['key set --key ci --no-team --env prod', 'key ci: env none → prod, team research → none'],
         ['key rotate --key ci', /^Rotated key ci: public \w+ → (\w+)\n.*\nsk-hf-\1\S+$/],
-        ['key revoke --key ci', 'Revoked key ci'],
+        ['key revoke ci', 'Revoked key ci'],
         ['limit put --scope team --subject research --rpm 60', 'Created limit for team research: rpm 60'],
         ['limit put --scope team --subject research --rpm 1200', 'limit for team research: rpm 60 → 1,200'],
         [`member set --member ${ann} --team research`, `member ${ann}: team none → research`],
@@ -84,6 +84,7 @@ test('changes_of_the_operator_have_sentences_and_warnings_come_first', async () 
         [`deposit --amount 50 --id ${id}`, 'Deposited $50 for org acme: balance $5,000 → $5,050'],
         [`deposit --amount 50 --id ${id}`, /^Nothing changed/],
         ['org create --name gamma', /^Created org gamma \([\da-f-]{36}\)$/],
+        ['member invite ann@acme.example --role admin --update', 'member ann@acme.example: role member → admin'],
         ['org set --max-rpm 9000', 'org acme: max rpm unlimited → 9,000'],
         ['plan create --name pro --fee-ppm 5', /^Created plan pro/],
         ['token create --label terraform --role admin', /^Created token terraform \(#2\): role admin\n.*\nad-hf-\S+$/],
@@ -92,6 +93,7 @@ test('changes_of_the_operator_have_sentences_and_warnings_come_first', async () 
     ]);
     assert.match(await screen('member invite --email bo@acme.example', acme.local, { columns: 40 }),
         /^! .*\nInvited bo@acme.example as member\nNot mailed. Send this link:\nhttp\S+wb-hf-[\w-]{43}\n$/s);
+    assert.equal(await screen('member invite bo@acme.example --update'), 'bo@acme.example is invited already\n');
 });
 
 test('lists_show_small_costs_states_and_the_ids_that_commands_take', async () => {
@@ -106,7 +108,7 @@ test('lists_show_small_costs_states_and_the_ids_that_commands_take', async () =>
     assert.match(budgets, /^1 +monthly +org +\$2,000\/month +\$0\.0000[1-9]\d? /m);
     assert.match(budgets, /^2 +developers +each member +\$200\/month +- [^]*fullest: ann@acme.example, \$0\.0+[1-9]\d? of \$250/m);
     assert.match(budgets, /refusing since \w{3} \d\d \d\d:\d\d UTC/);
-    assert.match(await screen('usage --by key'), /^laptop \(#2\) /m);
+    assert.match(await screen('usage --by key'), /^laptop \(ann@acme.example\) /m);
     const failed = await screen('calls --failed');
     assert.match(failed, /402 +ann@acme.example .*\s+request_exceeds_budget; budget tiny/);
     assert.match(await screen(`calls --call ${/^\d+/m.exec(failed)[0]}`), /^why .*'tiny'/);

@@ -4,9 +4,9 @@
 #include "proto/admin/health.h"
 #include "proto/base/clock.h"
 #include "proto/base/format.h"
+#include "proto/base/terminal.h"
 #include "proto/budget.h"
 #include "proto/printed.h"
-#include "tools/ctl/terminal/detect.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -186,7 +186,7 @@ static void budgets_out(struct ctl *c)
 static void try_budgets_out(struct ctl *c, const struct survey_node *leader)
 {
     if (!can_ask(c, leader) || leader->level < PROTO_LEVEL_REFUSING ||
-        !(c->json || terminal_is_at(STDOUT_FILENO)))
+        !(c->json || base_is_for_person(STDOUT_FILENO)))
         return;
     ctl_try_token(c);
     if (!proto_hash_none(&c->cred))

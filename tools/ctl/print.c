@@ -66,7 +66,7 @@ void ctl_print_table(yyjson_mut_val *rows, const char *const *columns)
     int width[COLUMNS_MAX];
     unsigned n = 0;
     char cell[CELL_MAX];
-    if (terminal_is_at(STDOUT_FILENO)) {
+    if (base_is_for_person(STDOUT_FILENO)) {
         terminal_print_table(rows, columns);
         return;
     }

@@ -73,7 +73,7 @@ void ctl_choose_columns(struct ctl *c, const struct admin_operation *op,
     const bool on_terminal = isatty(STDOUT_FILENO);
     const bool shows_budget =
         op->query == PROTO_QUERY_budget || op->command == PROTO_CMD_budget_raise;
-    if (shows_budget && !c->json && !terminal_is_at(STDOUT_FILENO))
+    if (shows_budget && !c->json && !base_is_for_person(STDOUT_FILENO))
         admin_budget_state_remove(c->out);
     unsigned n = 0;
     for (const struct admin_field *f = op->row; f && f->name && !c->json; f++) {

@@ -4,9 +4,9 @@
 #include "tools/run/run.h"
 
 #include "proto/base/random.h"
+#include "proto/base/terminal.h"
 #include "proto/base/typed.h"
 #include "proto/command.h"
-#include "tools/ctl/terminal/detect.h"
 #include "tools/hold/job.h"
 
 #include <err.h>
@@ -54,8 +54,8 @@ static void explain_no_access(const struct run *r, enum run_access access)
     else if (run_variable("HOLDFAST_TOKEN") != NULL)
         warnx("$HOLDFAST_TOKEN needs the dashboard's address in $HOLDFAST_ADMIN_URL");
     else if (r->parent_key[0] == '\0' && run_variable("HOLDFAST_URL") == NULL &&
-             terminal_is_at(STDERR_FILENO))
-        warnx(TERMINAL_NOT_SET_UP
+             base_is_for_person(STDERR_FILENO))
+        warnx(BASE_NOT_SET_UP
               "\nFor another installation, set $HOLDFAST_URL and $HOLDFAST_API_KEY.");
     else if (option != NULL)
         warnx("--%s needs an admin's rights: set $HOLDFAST_ADMIN_URL and $HOLDFAST_TOKEN", option);

@@ -48,11 +48,11 @@ void terminal_adapt_error(struct ctl *c)
 {
     const struct screen s = screen_open(c->doc);
     char url[SESSION_URL_MAX];
-    if (c->json || !terminal_is_at(STDERR_FILENO))
+    if (c->json || !base_is_for_person(STDERR_FILENO))
         return;
     if (c->conf.missing && c->url == NULL && !session_file_url(url))
         (void)ctl_fail(c, CTL_USAGE, "config",
-                       TERMINAL_NOT_SET_UP
+                       BASE_NOT_SET_UP
                        "\n%s does not exist. For another installation, give --config or --url.",
                        c->conf.path);
     const char *escaped = "";

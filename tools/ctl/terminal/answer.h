@@ -5,12 +5,12 @@
 #ifndef HOLDFAST_TOOLS_CTL_TERMINAL_ANSWER_H
 #define HOLDFAST_TOOLS_CTL_TERMINAL_ANSWER_H
 
+#include "proto/base/terminal.h"
 #include "tools/ctl/ctl.h"
-#include "tools/ctl/terminal/detect.h"
 
 static inline bool terminal_is_used(const struct ctl *c)
 {
-    return !c->json && terminal_is_at(STDOUT_FILENO);
+    return !c->json && base_is_for_person(STDOUT_FILENO);
 }
 
 /* Adapts the answer of an admin operation that has succeeded and changes nothing. */

@@ -110,7 +110,7 @@ static const char *state_of_budget(const struct screen *s, yyjson_mut_val *row)
         return "deleted";
     if (admin_is_true(row, "key_revoked"))
         return "key revoked";
-    if (is(row, "state", "unknown"))
+    if (fields_have("unknown too_early", first_of(s, row, "state outlook")))
         return "not known yet";
     return value_words(s, first_of(s, row, "state outlook")); /* An older node has no state. */
 }

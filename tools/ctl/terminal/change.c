@@ -274,9 +274,9 @@ static const char *say_updated(const struct change *h)
     }
     if (text[0] == '\0' && (h->old == NULL || h->now == NULL))
         return screen_format(s, "Saved %s", record_name(h));
-    if (text[0] == '\0' || !has(h->c->out, "index")) /* Without an index, no command was needed. */
+    if (text[0] == '\0' || !value_is_set(h->c->out, "index")) /* No command was needed. */
         return screen_join(s, heading(h), ": ",
-                           screen_join(s, "unchanged", ", ", given_values(h, "name label")));
+                           screen_join(s, "unchanged", ", ", given_values(h, "name label email")));
     return screen_join(s, heading(h), ": ", text);
 }
 
@@ -315,8 +315,11 @@ static const char *say(struct change *h, bool was_read)
     yyjson_mut_val *answer = h->c->out;
     if (admin_is_true(answer, "duplicate"))
         return "Nothing changed: this command was carried out before";
-    if (h->op->command == PROTO_CMD_invite_make && !has(answer, "index"))
-        return screen_format(&h->s, "%s: unchanged", value_text(&h->s, h->c->request, "email"));
+    if (h->op->command == PROTO_CMD_invite_make && value_is_set(answer, "member"))
+        return say_updated(h);
+    if (h->op->command == PROTO_CMD_invite_make && !value_is_set(answer, "index"))
+        return screen_format(&h->s, "%s is invited already",
+                             value_text(&h->s, h->c->request, "email"));
     if (h->op->command == PROTO_CMD_budget_raise && h->old != NULL && h->now != NULL)
         return say_raised(h);
     if (h->wording->sentence != NULL)

@@ -46,7 +46,7 @@ static const struct wording wordings[] = {
     {"key set", "key list", NULL, NULL},
     {"limit delete", "limit list", "Deleted {}", NULL},
     {"limit put", "limit list", NULL, NULL},
-    {"member invite", NULL, "Invited {email} as {role}", NULL},
+    {"member invite", "member list", "Invited {email} as {role}", NULL},
     {"member link", "member list", "Made a sign-in link for {}", NULL},
     {"member remove", "member list", "Removed {}", NULL},
     {"member set", "member list", NULL, NULL},
