@@ -236,7 +236,7 @@ test('the_dashboard_offers_names_warns_and_counts', async () => {
     await visit(page, 'Budgets');
     await press('Fix name Customer globex');
     await press('Change name');
-    await row('Customer Globex').locator('.badge.good').waitFor();
+    await row('Customer Globex').locator('.badge', { hasText: 'Not known yet' }).waitFor();
 
     await visit(page, 'Teams');
     await press('Set budget research');
