@@ -206,6 +206,7 @@ test('F33_a_change_of_team_names_the_keys_that_stop_and_their_user_is_told_why',
     await be(admin, 'members');
     await fill(`Edit ${mia.email}`, { Team: 'No team' });
     assert.deepEqual(await dialog.getByLabel('Role').locator('option').allTextContents(), ['Viewer', 'Member', 'Admin']);
+    await dialog.getByLabel('Move the personal keys').uncheck();
     assert.match(await dialog.locator('.consequence:visible').innerText(), /will stop:\s+<img/);
     await look('edit-member');
     await finish();
@@ -341,7 +342,7 @@ test('F37_removing_lists_the_keys_and_the_audit_log_names_people', async () => {
     assert.equal((await viewer.send('whoami')).status, 401);
     assert.equal((await mia.send('token/list')).status, 403);
     await be(admin, 'audit?rows=256');
-    assert.match(await row('Member changed').last().innerText(), /mia@example.com.*research → none.*adam@example.com\s+Admin\s+127.0.0.1/s);
+    assert.match(await row('Member changed').last().innerText(), /mia@example.com.*research → none.*adam@example.com\s+Admin · 127.0.0.1/s);
     assert.equal(await page.locator('.figure', { hasText: 'Beyond their role' }).locator('.value').textContent(), '1');
     assert.doesNotMatch(await row('Invitation accepted').first().innerText(), /actor/);
     await page.getByLabel('Find an entry').fill('nothing of this kind');

@@ -66,7 +66,7 @@ const columns = (me) => [
     ['Team', (row) => row.team_name || muted('No team')],
     ['Mail', (row) => [badge(...MAIL[row.mail ?? '']), Boolean(row.mail_failure) && h('div.note.failure', row.mail_failure)]],
     ['Expires', (row) => date(row.expires), 'when'],
-    ['Actions', (row) => manages(me, row.role) && rowActions(row.email, { 'Invite again': () => invite(me, row), Revoke: () => revoke(row) }), 'buttons'],
+    ['Actions', (row) => manages(me, row.role) && rowActions(row.email ?? '', { 'Invite again': () => invite(me, row), Revoke: () => revoke(row) }), 'buttons'],
 ];
 
 /** @param {Me} me */

@@ -10,7 +10,7 @@ import { doneWithNotice } from '../ui/names.js';
 import { teamChoices } from '../ui/subject.js';
 
 /** @import { Me, Member, Row } from '../../answers.ts' */
-/** @typedef {{ role: string, team?: string }} Place */
+/** @typedef {{ role: string, team?: string, move_keys?: boolean }} Place */
 
 const ROLE_HINT = 'Viewers only look. Members also have personal keys. Admins manage keys, budgets and people. Owners also appoint owners.';
 
@@ -42,14 +42,16 @@ export async function editMember(me, member) {
             place,
             working.length > 0 && [
                 onlyIf((/** @type {Place} */ now) => now.role === 'viewer', keysWarning('A viewer makes no calls. These keys will stop:', working)),
-                onlyIf((/** @type {Place} */ now) => now.role !== 'viewer' && moves(now), keysWarning('A key stays in its team. These keys will stop:', working)),
+                onlyIf((/** @type {Place} */ now) => now.role !== 'viewer' && moves(now),
+                    checkField('move_keys', 'Move the personal keys to the new team', true),
+                    onlyIf((/** @type {Place} */ now) => !now.move_keys, keysWarning('The keys stay in the old team, so they will stop:', working))),
             ],
             isAdmin(member.role) && onlyIf((/** @type {Place} */ now) => !isAdmin(now.role), h('p.consequence.warn', TOKENS_STOP)),
             reasonField(),
         ],
         submit: 'Save',
-        send: (/** @type {Place} */ _, /** @type {Partial<Place>} */ { role, team, ...rest }) => (role ?? team) !== undefined
-            && post('member/set', { ...rest, member: member.member, role, ...(team === '' ? { no_team: true } : { team }) }),
+        send: (/** @type {Place} */ { move_keys }, /** @type {Partial<Place>} */ { role, team, ...rest }) => (role ?? team) !== undefined
+            && post('member/set', { ...rest, member: member.member, role, move_keys: move_keys || undefined, ...(team === '' ? { no_team: true } : { team }) }),
         done: 'Member saved.',
     });
 }

@@ -9,7 +9,7 @@ import { route } from '../route.js';
 import { card, empty, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
 
 /** @import { Org, Row } from '../../answers.ts' */
-/** @typedef {Row<'budget/members'> & { member: number, email: string }} Counter */
+/** @typedef {Row<'budget/list'> & { member: number, email: string }} Counter */
 
 const ROWS_AT_FIRST = 15;
 

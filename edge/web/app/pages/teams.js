@@ -47,6 +47,7 @@ const edit = ({ name, subject, models, blocked }, second = secondName('team')) =
     title: `Edit “${name}”`,
     about: 'The models and the block bind all keys of the team at once, and those that come later.',
     fields: [
+        textField('name', 'Name', { required: true, value: name }), second.field,
         modelsField(models), checkField('blocked', 'Blocked: refuse all its calls', blocked), reasonField(),
     ],
     submit: 'Save',
