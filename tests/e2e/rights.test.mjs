@@ -81,7 +81,7 @@ const RIGHTS = [
 
     // Reading
     [READERS, ['members', 'members by number', 'people', 'holds', 'limits', 'customers', 'guardrails', 'guardrails by name', 'bindings', 'prompts',
-        'channels', 'alerts', 'facts', 'live', 'gaps', 'provisional', 'attention']],
+        'channels', 'alerts', 'facts', 'live', 'gaps', 'provisional', 'attention', 'member_budgets', 'refusing']],
     [READERS, ['usage', 'calls'], { http: { may: [...READERS, ...KEYS] } }], // for a key, the edge asks about that key
     [[...READERS, ...KEYS], ['keys', 'notes', 'calendar', 'budgets', 'budget', 'usage of the own key', 'calls of the own key']],
     [[...READERS, 'shared key'], ['usage of the shared key', 'calls of the shared key']],

@@ -281,6 +281,8 @@ export const REQUESTS = {
     budget_raise: { route: 'budget/raise', body: { budget: 1, amount: DOLLAR }, http: { budget: 1, by: '1' } },
     budget_delete: { route: 'budget/delete', prepare: aBudget },
     budgets: list('budget/list'),
+    member_budgets: list('budget/members'),
+    refusing: {},
     budget: list('budget/show', { body: (on) => ({ of: ownNumber(on) }), http: (on) => ({ budget: `#${ownNumber(on)}` }) }),
     limit_put: { route: 'limit/put', body: { ...org, rpm: 5 }, http: { scope: 'org', rpm: 5 } },
     limit_delete: { route: 'limit/delete', body: org, http: { scope: 'org' }, prepare: async (cast) => void await cast.make('limit_put', { ...org, rpm: 5 }) },
