@@ -157,6 +157,14 @@ void edge_body_edit_number(const struct edge_call *call, const char *field, int6
     edge_body_edit_set(members, edge_member_of(call->root, field), field, digits, edits);
 }
 
+void edge_body_edit_bound(const struct edge_call *call, const char *name, int64_t max_output,
+                          const struct edge_members *members, struct edge_edits *edits)
+{
+    int64_t sent;
+    if (!edge_json_count(yyjson_obj_get(call->root, name), &sent) || sent > max_output)
+        edge_body_edit_number(call, name, max_output, members, edits);
+}
+
 void edge_body_edit_remove(const struct edge_members *members, int member, int kept,
                            struct edge_edits *edits)
 {

@@ -86,6 +86,9 @@ void edge_body_edit_set(const struct edge_members *members, int member, const ch
 /* Sets a member of the body, which is added if it is absent. */
 void edge_body_edit_number(const struct edge_call *call, const char *name, int64_t n,
                            const struct edge_members *members, struct edge_edits *edits);
+/* Sets a member of the body to this output bound, unless its value is within that bound. */
+void edge_body_edit_bound(const struct edge_call *call, const char *name, int64_t max_output,
+                          const struct edge_members *members, struct edge_edits *edits);
 
 /* Removes a member with its comma. kept: another member that stays, the same for all that are removed
  * from this object; -1: there is none. */

@@ -131,17 +131,18 @@ static void edit_bound(const struct edge_call *call, const struct edge_route *ro
     const char *field = older ? "max_tokens" : "max_completion_tokens";
     const char *other = older ? "max_completion_tokens" : "max_tokens";
     const int place = edge_member_of(call->root, other);
-    if (member == EDGE_BOUND_AS_SENT || call->amends.no_bound)
+    if (call->amends.no_bound)
         return;
-    if (place >= 0 && edge_member_of(call->root, field) < 0) {
+    if (member == EDGE_BOUND_AS_SENT) { /* The client has sent both fields. */
+        edge_body_edit_bound(call, other, max_output, members, edits);
+    } else if (place >= 0 && edge_member_of(call->root, field) < 0) {
         edge_edits_put(edits, members->name[place],
                        older ? "\"max_tokens\"" : "\"max_completion_tokens\"");
         field = other;
     } else if (place >= 0) {
         edge_body_edit_remove(members, place, edge_body_kept(call), edits);
     }
-    if (!edge_json_given(yyjson_obj_get(call->root, field)))
-        edge_body_edit_number(call, field, max_output, members, edits);
+    edge_body_edit_bound(call, field, max_output, members, edits);
 }
 
 static void edit_chat(const struct edge_call *call, const struct edge_route *route,

@@ -30,8 +30,8 @@ static void edit_completions(const struct edge_call *call, const struct edge_rou
                              struct edge_edits *edits)
 {
     (void)route;
-    if (call->max_output == 0 && !call->amends.no_bound)
-        edge_body_edit_number(call, "max_tokens", max_output, members, edits);
+    if (!call->amends.no_bound)
+        edge_body_edit_bound(call, "max_tokens", max_output, members, edits);
     edge_openai_edit_stream(call, members, edits);
 }
 

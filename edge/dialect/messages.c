@@ -293,8 +293,7 @@ static void edit_messages(const struct edge_call *call, const struct edge_route 
 {
     (void)route;
     edge_diagnostics_edit(call, found, edits);
-    if (!edge_json_given(yyjson_obj_get(call->root, "max_tokens")))
-        edge_body_edit_number(call, "max_tokens", max_output, found, edits);
+    edge_body_edit_bound(call, "max_tokens", max_output, found, edits);
     if (call->parts.hosted > 0 && yyjson_is_arr(yyjson_obj_get(call->root, "tools")))
         edit_tools(call, found->value[edge_member_of(call->root, "tools")], edits);
 }

@@ -120,6 +120,14 @@ static int64_t count_of(const struct edge_call *call, const char *name, int64_t 
     return edge_json_number_up(value, &n) && n <= most ? n : -1;
 }
 
+/* Returns whether the call's API has this field for its output bound. Chats have two. */
+static bool is_bound_field(const struct edge_call *call, const char *name)
+{
+    if (call->dialect->schema == EDGE_SCHEMA_CHAT)
+        return strcmp(name, "max_tokens") == 0 || strcmp(name, "max_completion_tokens") == 0;
+    return strcmp(name, call->dialect->bound_field) == 0;
+}
+
 /* llama.cpp takes these members in each API, before the API's own. vLLM refuses a bound below
  * min_tokens. */
 void edge_openai_read_lifts(struct edge_call *call)
@@ -129,7 +137,7 @@ void edge_openai_read_lifts(struct edge_call *call)
     static const char *const counts[] = {"n", "n_cmpl"};
     for (size_t i = 0; i < sizeof names / sizeof *names && call->lifted_output >= 0; i++) {
         const int64_t n = count_of(call, names[i], EDGE_OUTPUT_MAX);
-        if (n < 0 || n > call->lifted_output)
+        if ((n < 0 || n > call->lifted_output) && !is_bound_field(call, names[i]))
             call->lifted_output = n;
     }
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {

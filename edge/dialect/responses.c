@@ -379,8 +379,8 @@ static void edit_responses(const struct edge_call *call, const struct edge_route
                            struct edge_edits *edits)
 {
     edit_ids(call, route, max_output, found, edits);
-    if (call->max_output == 0 && !call->amends.no_bound)
-        edge_body_edit_number(call, "max_output_tokens", max_output, found, edits);
+    if (!call->amends.no_bound)
+        edge_body_edit_bound(call, "max_output_tokens", max_output, found, edits);
     if (call->parts.hosted > 0 && !edge_json_given(yyjson_obj_get(call->root, "max_tool_calls")))
         edge_body_edit_number(call, "max_tool_calls", call->hosted_calls, found, edits);
 }

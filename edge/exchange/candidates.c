@@ -4,6 +4,7 @@
  * If the ledger takes a cheaper one, the exchange goes on as if the client had named that model.
  */
 #include "edge/exchange/others.h"
+#include "edge/exchange/output_bound.h"
 
 #include "edge/exchange/provider_budget.h"
 
@@ -91,8 +92,9 @@ static enum exchange_state bounded(struct edge_exchange *x, bool ok)
         x->error = (struct edge_error){0};
         return exchange_estimate(x); /* new prices came while a long body was read */
     }
-    x->estimate.held_whole =
-        ok && x->estimate.raised && (x->bound.flags & PROTO_RESERVE_GROWS) == 0;
+    x->estimate.held_whole = ok && x->estimate.raised &&
+                             (x->bound.flags & PROTO_RESERVE_GROWS) == 0 &&
+                             !exchange_holds_raised_bound(x);
     if (x->estimate.held_whole)
         return exchange_estimate(x);
     if (!ok)

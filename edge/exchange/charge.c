@@ -6,6 +6,7 @@
 #include "edge/exchange/others.h"
 
 #include "edge/exchange/count.h"
+#include "edge/exchange/output_bound.h"
 #include "edge/target/errors.h"
 
 #include <sys/param.h>
@@ -130,6 +131,18 @@ static int64_t unreported_rounds(const struct edge_exchange *x, const struct pro
                EDGE_TOKENS_MAX);
 }
 
+/* Returns whether the provider may bill all the output that the edge has not read. For a stream that
+ * is only assumed if its client can have made the edge give up. */
+static bool runs_to_end(const struct edge_exchange *x)
+{
+    const struct exchange_reply *r = &x->reply;
+    if (x->request.route->provider->bills_all)
+        return true;
+    if (exchange_is_unstoppable(x))
+        return r->left && (r->deserted || r->client_is_slow || r->lacked_memory);
+    return r->left && !x->request.call.stream && !r->cancelled;
+}
+
 int64_t exchange_estimate_output(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
@@ -143,9 +156,7 @@ int64_t exchange_estimate_output(const struct edge_exchange *x)
     const int64_t allowed =
         exchange_is_past_bound(x) ? x->bound.most_output : x->bound.allowed_output;
     const int64_t most = call->choices * allowed + call->extra_output;
-    const bool runs_to_end =
-        x->request.route->provider->bills_all || (r->left && !call->stream && !r->cancelled);
-    if (r->past_bound || (!r->whole && runs_to_end))
+    if (r->past_bound || (!r->whole && runs_to_end(x)))
         return most;
     int64_t tokens =
         MAX(edge_profile_tokens_at_most(r->output.profile, meter->text_bytes, meter->plain_bytes),

@@ -86,7 +86,7 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
     const struct edge_call *call = &x->request.call;
     /* A form's sound is no text. */
     size_t bytes = call->form == NULL ? exchange_body_bytes(x) : call->body_len;
-    if (x->bound.default_output == 0)
+    if (x->bound.default_output == 0 || exchange_is_unstoppable(x))
         return find_cover(x, price, bytes);
     const int64_t raised = x->bound.max_output;
     bytes -= digits_of(raised) - digits_of(x->bound.default_output);
@@ -174,7 +174,7 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
     x->bound.max_output =
         edge_call_max_output(call, x->request.route, x->ctx->config,
                              price != NULL ? price->max_output : 0, x->estimate.window);
-    if (x->plan.fitted_output > 0)
+    if (x->plan.fitted_output > 0 && (call->max_output == 0 || exchange_is_unstoppable(x)))
         x->bound.max_output = MIN(x->bound.max_output, x->plan.fitted_output);
     exchange_raise_bound(x, price);
     x->bound.tells_context =

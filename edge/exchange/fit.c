@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/fit.h"
+#include "edge/exchange/output_bound.h"
 #include "proto/tentative.h"
 
 /* Only Responses ends a stream at its bound in a way that agents do not take for success. */
@@ -7,7 +8,12 @@ static bool lowers_bound(const struct edge_exchange *x)
 {
     char text[EXCHANGE_NUMBER_TEXT];
     const struct edge_call *call = &x->request.call;
-    if (call->lifted_output != 0 || exchange_own_bound(x, text) == NULL)
+    if (call->lifted_output != 0)
+        return false;
+    const bool is_gemini = call->dialect->action != NULL; /* OpenRouter does not serve that API. */
+    if (exchange_is_unstoppable(x) && !is_gemini)
+        return call->bounds_output && !call->amends.no_bound;
+    if (exchange_own_bound(x, text) == NULL)
         return false;
     return !call->stream || call->dialect->schema == EDGE_SCHEMA_RESPONSES;
 }

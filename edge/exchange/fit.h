@@ -6,6 +6,9 @@
  * The same applies to a stream of Responses whose first piece of output does not fit. Any other
  * stream keeps its bound, and gets a smaller first piece (exchange_least_piece).
  *
+ * A stream that the edge cannot stop is the exception to both rules. Its bound becomes what the money
+ * buys even if the client has named it, so it ends where any other stream would be cut.
+ *
  * The ledger has tried the cheaper models before it refuses. A top-up also comes first, so a call
  * that lacks credit goes through EX_TOPUP between these two functions.
  */

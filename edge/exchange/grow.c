@@ -7,6 +7,7 @@
  * answer after the stream has ended.
  */
 #include "edge/exchange/count.h"
+#include "edge/exchange/output_bound.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -33,7 +34,8 @@ struct exchange_extend {
 bool exchange_may_grow(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
-    return call->stream && call->choices == 1 && !x->request.route->provider->bills_all;
+    return call->stream && call->choices == 1 && !x->request.route->provider->bills_all &&
+           !exchange_is_unstoppable(x);
 }
 
 _Static_assert(LEAST_S * 1000 > CUT_MS + ANSWER_MS, "a failed extend is known before the cut is due");

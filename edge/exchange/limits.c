@@ -238,7 +238,7 @@ void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_
 
 const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT])
 {
-    if (x->bound.max_output == 0 || x->request.call.max_output > 0 ||
+    if (x->bound.max_output == 0 || x->bound.max_output == x->request.call.max_output ||
         x->request.call.amends.no_bound)
         return NULL;
     struct proto_text t = proto_text_over(out, EXCHANGE_NUMBER_TEXT);

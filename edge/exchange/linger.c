@@ -9,6 +9,7 @@
 
 #include "edge/exchange/deadline.h"
 #include "edge/exchange/others.h"
+#include "edge/exchange/output_bound.h"
 
 #include <sys/param.h>
 
@@ -167,7 +168,11 @@ static enum exchange_state bar(struct edge_exchange *x)
     const struct proto_result r = {.code = (uint16_t)x->barred};
     edge_error_of_result(&x->error, &r, x->barred_index);
     x->error.stop = x->barred_stop;
-    return x->request.call.stream ? exchange_cut(x) : dismiss(x);
+    /* A key's holder can revoke its child keys, and must not get a free answer that way. */
+    const bool reads_on = x->barred == PROTO_KEY_REVOKED && exchange_is_unstoppable(x);
+    if (x->request.call.stream && !reads_on)
+        return exchange_cut(x);
+    return dismiss(x);
 }
 
 enum exchange_state exchange_watch(struct edge_exchange *x)

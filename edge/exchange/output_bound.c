@@ -2,6 +2,7 @@
 #include "edge/exchange/output_bound.h"
 
 #include "edge/dialect/amend.h"
+#include "proto/tentative.h"
 
 #include <sys/param.h>
 
@@ -31,10 +32,11 @@ static bool may_raise(struct edge_exchange *x)
 {
     if (x->state == EX_MODERATE) /* The call has its hold, so the decision stands. */
         return x->bound.default_output > 0;
-    if (!exchange_may_grow(x) || x->estimate.held_whole || !has_default_bound(x) ||
-        rests_on_bound(x))
+    const bool unstoppable = exchange_is_unstoppable(x) && x->request.call.choices == 1;
+    if ((!exchange_may_grow(x) && !unstoppable) || x->estimate.held_whole ||
+        !has_default_bound(x) || rests_on_bound(x))
         return false;
-    if (x->plan.fitted_output > 0 || exchange_knows_strict_limit(x))
+    if ((x->plan.fitted_output > 0 && !unstoppable) || exchange_knows_strict_limit(x))
         x->plan.strict = true;
     return !x->plan.strict;
 }
@@ -53,8 +55,10 @@ void exchange_raise_bound(struct edge_exchange *x, const struct edge_price *pric
     b->default_output = b->late_input = 0;
     if (!raises)
         return;
-    const int64_t raised = edge_call_own_bound(&x->request.call, x->request.route,
-                                               longest_answer(price), price->max_input);
+    int64_t raised = edge_call_own_bound(&x->request.call, x->request.route, longest_answer(price),
+                                         price->max_input);
+    if (x->plan.fitted_output > 0)
+        raised = MIN(raised, x->plan.fitted_output);
     if (raised <= b->max_output)
         return;
     b->default_output = b->max_output;
@@ -77,4 +81,18 @@ void exchange_start_unraised(struct edge_exchange *x, const struct edge_bound *u
     b->amount_nanos = edge_cover_nanos(c, c->tokens);
     b->late_input = b->input_tokens - unraised->input_tokens;
     b->input_tokens = unraised->input_tokens;
+}
+
+bool exchange_holds_raised_bound(const struct edge_exchange *x)
+{
+    return x->bound.default_output > 0 && x->bound.flags == 0 && exchange_is_unstoppable(x);
+}
+
+bool exchange_drop_raised_bound(struct edge_exchange *x, const struct proto_result *r)
+{
+    if (!exchange_holds_raised_bound(x) || !proto_only_holds_refuse(r))
+        return false;
+    x->plan.fitted_output = x->bound.default_output;
+    exchange_withdraw_refusal(x);
+    return true;
 }

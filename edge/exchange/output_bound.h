@@ -6,16 +6,31 @@
  * Only the ledger knows the limits. A reserve with a raised bound therefore claims unlimited tokens,
  * which exactly the strict limits refuse. The call is then reserved again with the default, and the
  * worker remembers that for the key.
+ *
+ * A stream that the edge cannot stop holds all of its raised bound. It returns to the default bound
+ * if the holds of other calls leave no room for that.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_OUTPUT_BOUND_H
 #define HOLDFAST_EDGE_EXCHANGE_OUTPUT_BOUND_H
 
 #include "edge/exchange/exchange_state.h"
 
+/* Returns whether the call is a stream that may be billed in full after the edge has closed it, as
+ * at some of OpenRouter's hosts. Only its output bound can keep it within a budget. */
+static inline bool exchange_is_unstoppable(const struct edge_exchange *x)
+{
+    return x->request.call.stream && x->request.route->provider->may_bill_all;
+}
+
 /* Raises x->bound.max_output if that is safe, and sets x->bound.default_output. price may be NULL. */
 void exchange_raise_bound(struct edge_exchange *x, const struct edge_price *price);
 /* Makes the raised x->bound hold as much as `unraised` until the output passes the default bound. */
 void exchange_start_unraised(struct edge_exchange *x, const struct edge_bound *unraised);
+/* Returns whether the call holds all of a raised bound. */
+bool exchange_holds_raised_bound(const struct edge_exchange *x);
+/* Returns whether only open holds have refused such a call. If so, the refusal is withdrawn, and the
+ * call must be estimated again, with the default bound. */
+bool exchange_drop_raised_bound(struct edge_exchange *x, const struct proto_result *r);
 
 /* ---- strict_limit.c ---- */
 

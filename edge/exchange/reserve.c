@@ -18,7 +18,8 @@ static void announce_repeats(struct edge_exchange *x, struct edge_reserve_terms 
     if (!x->tentative.is_last && ledger_client_level(x->ctx->ledger) >= PROTO_LEVEL_TENTATIVE) {
         const bool counts = exchange_counts_if_refused(x);
         terms->least_amount = counts ? 1 : exchange_least_fit(x);
-        terms->waits = counts || x->fit.lowered || exchange_may_wait(x);
+        terms->waits =
+            counts || x->fit.lowered || exchange_may_wait(x) || exchange_holds_raised_bound(x);
     }
     terms->reroutes = exchange_may_reroute(x);
     x->tentative.reroutes = terms->reroutes;
@@ -99,6 +100,8 @@ static enum exchange_state refused(struct edge_exchange *x, const struct ledger_
     if (exchange_reroute(x, a->result, is_tentative(x, a->result)))
         return EX_PLAN;
     if (proto_unspent(a->result) > 0 && exchange_count_instead(x))
+        return EX_ESTIMATE;
+    if (exchange_drop_raised_bound(x, a->result))
         return EX_ESTIMATE;
     const bool fits = exchange_find_fit(x, a->result);
     if (!fits && exchange_join_queue(x, a->result))

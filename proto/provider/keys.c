@@ -105,8 +105,10 @@ static const struct schema_key provider_keys[] = {
      .help = "when the edge [asks the provider to count](charging.md#counting-the-input) a call's "
              "input. A kind without a known counter is asked only if this is set"},
     {PROVIDER(bills_all), BOOL, .flags = SCHEMA_SHARED,
-     .help = "the provider bills a whole response even if it is closed early, so the edge reads to "
-             "the end"},
+     .help =
+         "the provider bills a whole response even if it is closed early, so the edge reads to "
+         "the end. Without the key, [OpenRouter](../providers/probe.md#openrouters-hosts) has its "
+         "own rule"},
     {PROVIDER(max_output_field), CHOICE(output_fields), .flags = SCHEMA_SHARED, .usual = "by kind",
      .help = "the field that carries the output bound"},
     {"id_secret", .flags = INLINE_SECRET | SCHEMA_SIGNS_IDS, .usual = "a random one",

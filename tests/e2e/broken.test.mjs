@@ -28,9 +28,11 @@ for (const [name, lines] of Object.entries(SERVERS)) {
     appendFileSync(join(cluster.dir, 'edge-1.conf'),
         `[provider ${name}]\nbase_url = ${cluster.providerUrl}\n${lines}\n[route ${name}]\nprovider = ${name}\nupstream_model = m\n`);
 }
+appendFileSync(join(cluster.dir, 'edge-1.conf'), '[route long-at-openrouter]\nprovider = openrouter\nupstream_model = long\n');
 await cluster.startAll();
 await importPrices(cluster, {
     m: priced({ input_cost_per_token: dollars(INPUT), output_cost_per_token: dollars(OUTPUT), search_context_cost_per_query: { low: 0.01 } }),
+    long: priced({ input_cost_per_token: dollars(INPUT), output_cost_per_token: dollars(OUTPUT), max_output_tokens: 100_000 }),
 });
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
 
@@ -122,3 +124,30 @@ for (const [name, [path, body]] of Object.entries(OPEN_COSTS)) {
         assert.equal((await mockStats(cluster)).in_flight, before + 1);
     });
 }
+
+function streamAtOpenRouter(key, more) {
+    return fetch(`${cluster.edgeUrl(1)}/v1/chat/completions`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' },
+        body: JSON.stringify({ ...chat('openrouter', { stream: true, metadata: HANGS }), max_tokens: undefined, ...more }),
+    });
+}
+
+test('F53_the_bounds_of_all_open_streams_at_openrouter_fit_their_budget', async () => {
+    const key = await keyWith('parallel', 125_000 * OUTPUT);
+    const answers = [];
+    for (let i = 0; i < 3; i++) {
+        answers.push(await streamAtOpenRouter(key, { model: 'long-at-openrouter' }));
+    }
+    assert.deepEqual(answers.map((answer) => answer.status), [200, 200, 402]);
+    assert.deepEqual(answers.slice(0, 2).map((answer) => answer.headers.get('x-holdfast-max-output')), ['100000', '16384']);
+    await Promise.all(answers.map((answer) => answer.body.cancel()));
+});
+
+test('F61_a_stream_at_openrouter_is_read_on_when_its_key_is_revoked', async () => {
+    const { key, api_key: apiKey } = await tenant.key('revoked');
+    const answer = await streamAtOpenRouter(apiKey, { max_tokens: 16_000 });
+    await tenant.ctl('key', 'revoke', '--key', key);
+    await clock.pass(20_000);
+    assert.match(await answer.text(), /key_revoked[^]*settlement=pending/);
+});
