@@ -24,7 +24,7 @@ bool admin_has_budget_rows(unsigned query)
            query == PROTO_QUERY_member_budgets;
 }
 
-static bool applies(const struct admin_field *f, const struct proto_budget_row *row)
+bool admin_budget_state_applies(const struct admin_field *f, const struct proto_budget_row *row)
 {
     const void *value = (const char *)row + f->at;
     if (f->kind == ADMIN_MONEY)
@@ -32,18 +32,6 @@ static bool applies(const struct admin_field *f, const struct proto_budget_row *
     if (f->kind == ADMIN_TEXT || f->kind == ADMIN_SEALED)
         return ((const struct proto_str *)value)->n > 0;
     return !proto_zero(value, f->size);
-}
-
-void admin_budget_state_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
-                              const struct proto_budget_row *row, const struct vault *vault)
-{
-    if (yyjson_mut_obj_get(to, "state") != NULL)
-        admin_budget_state_remove(to);
-    for (const struct admin_field *f = admin_budget_state_fields; f->name != NULL; f++) {
-        const struct admin_field only[] = {*f, {0}};
-        if (applies(f, row))
-            admin_write_fields(doc, to, only, row, vault);
-    }
 }
 
 void admin_budget_state_remove(yyjson_mut_val *from)

@@ -11,7 +11,8 @@ extern const struct admin_field admin_budget_state_fields[];
 
 /* Whether the query's rows are of the type proto_budget_row. */
 bool admin_has_budget_rows(unsigned query);
-/* Replaces those fields in `to`. */
+bool admin_budget_state_applies(const struct admin_field *f, const struct proto_budget_row *row);
+/* Replaces those fields in `to`. It is defined in write.c. */
 void admin_budget_state_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
                               const struct proto_budget_row *row, const struct vault *vault);
 void admin_budget_state_remove(yyjson_mut_val *from);

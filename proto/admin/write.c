@@ -198,6 +198,16 @@ void admin_write_fields(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct ad
         write_opened(doc, to, f, message, vault);
 }
 
+void admin_budget_state_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                              const struct proto_budget_row *row, const struct vault *vault)
+{
+    if (yyjson_mut_obj_get(to, "state") != NULL)
+        admin_budget_state_remove(to);
+    for (const struct admin_field *f = admin_budget_state_fields; f->name != NULL; f++)
+        if (admin_budget_state_applies(f, row))
+            write_opened(doc, to, f, row, vault);
+}
+
 /* A token has its label as `who`. A user has the address, or else the number. */
 static void name_person(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_audit_row *row)
 {
