@@ -10,14 +10,16 @@
 /* The lifetimes at the ordinary price: Anthropic's and OpenAI's. */
 static const char *const short_lifetimes[] = {"5m", "30m", NULL};
 
-/* Matches "tl" before a quote in either case, an escape \u0, and few other bytes. */
+/* Matches "tl" before a quote, and the escapes from \u0040 to \u007f, in either case. It
+ * matches few other bytes. */
 static inline edge_lanes may_be_ttl(const char *p, const void *arg)
 {
     (void)arg;
-    const edge_bytes first = edge_bytes_at(p) | (('t' ^ '\\') | ('t' ^ 'T'));
-    const edge_bytes second = edge_bytes_at(p + 1) | (('l' ^ 'u') | ('l' ^ 'L'));
-    const edge_bytes third = edge_bytes_at(p + 2) | ('"' ^ '0');
-    return (edge_lanes)((first == ('t' | '\\')) & (second == ('l' | 'u')) & (third == ('"' | '0')));
+    const edge_bytes first = edge_bytes_at(p), second = edge_bytes_at(p + 1) | ('a' ^ 'A');
+    const edge_bytes third = edge_bytes_at(p + 2);
+    return (edge_lanes)((((first | ('a' ^ 'A')) == 't') & (second == 'l') & (third == '"')) |
+                        ((first == '\\') & (second == 'u') & (edge_bytes_at(p + 3) == '0') &
+                         (edge_bytes_at(p + 4) - '4' <= '7' - '4')));
 }
 
 /* Moves *at behind the word, if the body has it there in either case. */
@@ -45,7 +47,7 @@ static bool may_be_long_at(const struct edge_call *call, size_t at)
     return !take(call, &at, "\"5m\"") && !take(call, &at, "\"30m\"");
 }
 
-/* Whether the body may have a `ttl` that is not short. This is faster than has_hour_mark. */
+/* Whether the body may have a `ttl` that is not short. */
 static bool mentions_hour(const struct edge_call *call)
 {
     const size_t n = call->body_len;
@@ -68,6 +70,12 @@ static bool is_tool_data(yyjson_val *name, yyjson_val *value)
            (yyjson_equals_str(name, "input") && yyjson_is_obj(value));
 }
 
+static inline bool is_ttl(yyjson_val *value)
+{
+    const char *s = yyjson_get_str(value);
+    return s != NULL && yyjson_get_len(value) >= 3 && s[3] == '\0' && strcasecmp(s, "ttl") == 0;
+}
+
 /* Providers differ in where they take a mark, and in its spelling. `parent` is the name of the field
  * that has `value`. A body is nested EDGE_JSON_DEPTH_MAX deep at most. */
 static bool has_hour_mark(const char *parent, yyjson_val *value)
@@ -75,10 +83,9 @@ static bool has_hour_mark(const char *parent, yyjson_val *value)
     JSON_EACH_ITEM (item, value)
         if (has_hour_mark("", item))
             return true;
-    const bool is_mark = yyjson_is_obj(value) && strcasestr(parent, "cache") != NULL;
     JSON_EACH_FIELD (key, item, value) {
         const char *name = unsafe_yyjson_get_str(key);
-        if (is_mark && strcasecmp(name, "ttl") == 0 && edge_json_given(item) &&
+        if (is_ttl(key) && strcasestr(parent, "cache") != NULL && edge_json_given(item) &&
             !edge_json_among(item, short_lifetimes))
             return true;
         if (yyjson_is_ctn(item) && !is_tool_data(key, item) && has_hour_mark(name, item))
@@ -87,9 +94,21 @@ static bool has_hour_mark(const char *parent, yyjson_val *value)
     return false;
 }
 
+/* Whether any name or string is "ttl". This is much faster than a search of the body's bytes.
+ * yyjson keeps all that is in a value directly behind it. */
+static bool has_ttl(yyjson_val *root)
+{
+    for (yyjson_val *value = root, *end = unsafe_yyjson_get_next(root); value < end; value++)
+        if (is_ttl(value))
+            return true;
+    return false;
+}
+
 bool edge_asks_hour_cache(const struct edge_call *call)
 {
-    return mentions_hour(call) && (call->doc == NULL || has_hour_mark("", call->root));
+    if (call->doc == NULL)
+        return mentions_hour(call);
+    return has_ttl(call->root) && has_hour_mark("", call->root) && mentions_hour(call);
 }
 
 void edge_meter_hour_cache(const struct edge_call *call, struct edge_usage *u)
