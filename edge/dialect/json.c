@@ -115,6 +115,8 @@ bool edge_json_nests(yyjson_val *value, unsigned depth)
         return false;
     if (depth == 0)
         return true;
+    if ((size_t)(unsafe_yyjson_get_next(value) - value) <= depth)
+        return false; /* It has too few values, which yyjson keeps directly behind it. */
     JSON_EACH_ITEM (item, value)
         if (edge_json_nests(item, depth - 1))
             return true;

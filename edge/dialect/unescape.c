@@ -62,27 +62,28 @@ static inline bool take_code(struct cursor *c)
     return code >= 0;
 }
 
-/* Takes a block, and the rest of an escape that begins in it. False: it has stopped earlier, at the
- * closing quote or at a fault. Plain bytes are copied a whole block at a time, and what is too much
- * is overwritten. So no branch depends on the length of a line. */
-static inline bool take_block(struct cursor *c)
+/* Takes the rest of a block from c->from on, and of an escape that begins in it. `stops` marks the
+ * block's bytes that are not plain. False: it has stopped earlier, at the closing quote or at a fault.
+ * Plain bytes are copied a whole block at a time, and what is too much is overwritten. So no branch
+ * depends on the length of a line. */
+static inline bool take_block(struct cursor *c, const char *block, uint64_t stops)
 {
     static const char letters[256] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',
                                       ['f'] = '\f', ['n'] = '\n',  ['r'] = '\r', ['t'] = '\t'};
-    const char *end = c->from + EDGE_BLOCK;
-    uint64_t stops = edge_block_whole(c->from, edge_needs_escape, NULL); /* bit 0 is at c->from */
+    const char *end = block + EDGE_BLOCK;
+    stops &= UINT64_MAX << (c->from - block);
     memcpy(c->to, c->from, EDGE_BLOCK);
     while (stops != 0) {
-        const size_t plain = edge_block_first(stops);
-        const char *stop = c->from + plain, letter = letters[(unsigned char)stop[1]];
+        const char *stop = block + edge_block_first(stops),
+                   letter = letters[(unsigned char)stop[1]];
+        c->to += stop - c->from;
         c->from = stop;
-        c->to += plain;
         if (*stop != '\\')
             return false;
         if (letter != 0) {
             *c->to++ = letter;
             c->from += 2;
-            stops = stops >> plain >> 2;
+            stops &= (stops ^ -stops) << 1; /* This clears the lowest set bit and the next bit. */
         } else {
             do {
                 if (!is_code(c->from) || !take_code(c)) {
@@ -90,14 +91,31 @@ static inline bool take_block(struct cursor *c)
                     return false;
                 }
             } while (c->from < end && is_code(c->from));
-            stops = c->from < end ? stops >> plain >> (c->from - stop) : 0;
+            stops = c->from < end ? stops & UINT64_MAX << (c->from - block) : 0;
         }
         memcpy(c->to, c->from, EDGE_BLOCK);
     }
-    const ptrdiff_t rest = c->from < end ? end - c->from : 0;
-    c->from += rest;
-    c->to += rest;
+    if (c->from < end) {
+        c->to += end - c->from;
+        c->from = end;
+    }
     return true;
+}
+
+/* Takes the blocks that can be read before `end`. False: as for take_block. The processor seldom
+ * predicts how many escapes a block has. It recovers sooner if the next block is tested already. */
+static bool take_blocks(struct cursor *cursor, const char *end)
+{
+    struct cursor c = *cursor; /* A copy can stay in registers. */
+    uint64_t stops = edge_block_whole(c.from, edge_needs_escape, NULL);
+    bool more = true;
+    for (const char *block = c.from; more && end - block >= STEP_READS; block += EDGE_BLOCK) {
+        const uint64_t next = edge_block_whole(block + EDGE_BLOCK, edge_needs_escape, NULL);
+        more = take_block(&c, block, stops);
+        stops = next;
+    }
+    *cursor = c;
+    return more;
 }
 
 size_t edge_unescape(const char *text, size_t n, char *out, size_t *length)
@@ -105,15 +123,12 @@ size_t edge_unescape(const char *text, size_t n, char *out, size_t *length)
     char padded[2 * STEP_READS]; /* the text's last bytes; the zeros behind them are a fault */
     struct cursor c = {text, out};
     const char *end = text + n;
-    bool last = false;
-    do {
-        if (!last && end - c.from < STEP_READS) {
-            const size_t left = (size_t)(end - c.from);
-            c.from = memcpy(memset(padded, 0, sizeof padded), c.from, left);
-            end = padded + left;
-            last = true;
-        }
-    } while (take_block(&c));
+    if (n < STEP_READS || take_blocks(&c, end)) {
+        const size_t left = (size_t)(end - c.from);
+        c.from = memcpy(memset(padded, 0, sizeof padded), c.from, left);
+        end = padded + left;
+        (void)take_blocks(&c, padded + sizeof padded);
+    }
     *length = (size_t)(c.to - out);
     return *c.from == '"' ? n - (size_t)(end - c.from) + 1 : 0;
 }
@@ -141,11 +156,26 @@ static inline edge_lanes is_wrong(const char *p, const void *arg)
                         ((before == 0xf4) & (c >= 0x90)));
 }
 
+static inline edge_lanes is_not_ascii(const char *p, const void *arg)
+{
+    (void)arg;
+    return (edge_lanes)edge_bytes_at(p);
+}
+
+/* Returns how many bytes at the start of the text are ASCII. */
+static size_t count_ascii(const char *text, size_t n)
+{
+    size_t i = edge_block_skip(text, n, 0, is_not_ascii, NULL);
+    while (i + EDGE_LANES <= n && edge_lanes_bits(is_not_ascii(text + i, NULL)) == 0)
+        i += EDGE_LANES;
+    while (i < n && (unsigned char)text[i] < 0x80)
+        i++;
+    return i;
+}
+
 bool edge_is_utf8(const char *text, size_t n)
 {
-    size_t ascii = edge_block_skip(text, n, 0, is_high, NULL);
-    while (ascii < n && (unsigned char)text[ascii] < 0x80)
-        ascii++;
+    const size_t ascii = count_ascii(text, n);
     if (ascii == n) /* the tests of a text's two ends take longer than this */
         return true;
     text += ascii;
