@@ -7,9 +7,15 @@
 
 #include "edge/dialect/error.h"
 
+#include <nettle/base64.h>
 #include <sodium.h>
+#include <sys/param.h>
+#include <zlib.h>
 
-enum { PRELUDE = 12, CRC = 4, STRING_HEADER = 7, SHORT_BODY = 1024 };
+enum { PRELUDE = 12, CRC = 4, STRING_HEADER = 7, SHORT_BODY = 1024, BASE64_STEP = 256 };
+
+static const char chunk_start[] = "{\"bytes\":\"";
+enum { CHUNK_START = sizeof chunk_start - 1 };
 
 /* ---- errors ---- */
 
@@ -65,15 +71,20 @@ static bool put_exception(struct base_buf *out, struct proto_str name, struct pr
            edge_buf_put(out, "\n\n");
 }
 
+static void blank_out(char *text, size_t n, char c)
+{
+    for (char *p = text; (p = memchr(p, c, n - (size_t)(p - text))) != NULL;)
+        *p = ' ';
+}
+
 /* An event without a usable type is left out. In JSON, a line break is only white space. */
 static bool put_event(struct base_buf *out, char *json, size_t n)
 {
     yyjson_doc *doc = edge_json_read_answer(json, n);
     const struct proto_str type = edge_json_text(yyjson_doc_get_root(doc), "type");
     bool ok = doc != NULL;
-    for (size_t i = 0; i < n; i++)
-        if (json[i] == '\n' || json[i] == '\r')
-            json[i] = ' ';
+    blank_out(json, n, '\n');
+    blank_out(json, n, '\r');
     if (type.n > 0 && strcspn(type.p, "\r\n") == type.n)
         ok = edge_buf_put(out, "event: ") && edge_buf_put(out, type.p) &&
              edge_buf_put(out, "\ndata: ") && base_buf_add(out, json, n) == 0 &&
@@ -82,16 +93,46 @@ static bool put_event(struct base_buf *out, char *json, size_t n)
     return ok;
 }
 
-static bool put_chunk(struct base_buf *out, struct proto_str base64)
+/* Decodes in place as much as it can of the first n bytes of a payload that begins as AWS writes it.
+ * It stops before padding, an escape or the closing quote, and leaves those to put_chunk. */
+static void decode_ahead(struct edge_frame_progress *p, char *payload, size_t n)
 {
+    if (p->read == 0 && n >= CHUNK_START && memcmp(payload, chunk_start, CHUNK_START) == 0)
+        p->read = CHUNK_START;
+    for (; p->read > 0 && n - p->read >= BASE64_STEP; p->read += BASE64_STEP) {
+        const char *text = payload + p->read;
+        uint8_t bytes[BASE64_DECODE_LENGTH(BASE64_STEP)];
+        size_t length = sizeof bytes;
+        struct base64_decode_ctx base64;
+        base64_decode_init(&base64);
+        /* Padding and white space make the result shorter. */
+        if (!base64_decode_update(&base64, &length, bytes, BASE64_STEP, text) ||
+            length != (size_t)BASE64_STEP / 4 * 3)
+            return;
+        memcpy(payload + p->decoded, bytes, length);
+        p->decoded += (uint32_t)length;
+    }
+}
+
+/* Parses a payload without the base64 that is decoded already. */
+static yyjson_doc *parse_rest(const struct edge_frame_progress *p, char *payload, size_t n)
+{
+    if (p->read == 0)
+        return edge_json_parse(payload, n);
+    const size_t at = p->read - CHUNK_START;
+    memcpy(payload + at, chunk_start, CHUNK_START);
+    return edge_json_parse(payload + at, n - at);
+}
+
+/* `json` has the event's first `decoded` bytes, and room for `rest`, which is still base64. */
+static bool put_chunk(struct base_buf *out, char *json, size_t decoded, yyjson_val *rest)
+{
+    const struct proto_str base64 = edge_json_str(rest);
     size_t n;
-    char *json = base64.n > 0 ? malloc(base64.n) : NULL;
-    const bool ok = json != NULL &&
-                    sodium_base642bin((uint8_t *)json, base64.n, base64.p, base64.n, NULL, &n, NULL,
-                                      sodium_base64_VARIANT_ORIGINAL) == 0 &&
-                    put_event(out, json, n);
-    free(json);
-    return ok;
+    return base64.p != NULL &&
+           sodium_base642bin((uint8_t *)json + decoded, base64.n, base64.p, base64.n, NULL, &n,
+                             NULL, sodium_base64_VARIANT_ORIGINAL) == 0 &&
+           put_event(out, json, decoded + n);
 }
 
 /* ---- frames ---- */
@@ -104,16 +145,26 @@ static uint32_t number_at(const uint8_t *p, size_t bytes)
     return n;
 }
 
-/* Returns whether the n bytes are followed by their CRC-32 (RFC 1952). */
-static bool has_crc(const uint8_t *p, size_t n)
+static size_t payload_at(const uint8_t *frame)
 {
-    uint32_t crc = UINT32_MAX;
-    for (size_t i = 0; i < n; i++) {
-        crc ^= p[i];
-        for (int bit = 0; bit < 8; bit++)
-            crc = crc >> 1 ^ (crc & 1) * 0xEDB88320U;
-    }
-    return ~crc == number_at(p + n, CRC);
+    return PRELUDE + (size_t)number_at(frame + 4, 4);
+}
+
+static bool has_valid_prelude(const uint8_t *frame)
+{
+    const size_t n = number_at(frame, 4);
+    return crc32(0, frame, PRELUDE - CRC) == number_at(frame + PRELUDE - CRC, CRC) &&
+           n <= EDGE_FRAME_MAX && n >= payload_at(frame) + CRC;
+}
+
+/* Goes on to the frame's first n bytes, which do not include its last CRC. */
+static void advance(struct edge_frame_progress *p, uint8_t *frame, size_t n)
+{
+    const size_t at = payload_at(frame);
+    p->crc = (uint32_t)crc32_z(p->crc, frame + p->checked, n - p->checked);
+    p->checked = (uint32_t)n;
+    if (n > at)
+        decode_ahead(p, (char *)frame + at, n - at);
 }
 
 /* Returns the text of a header. It is empty if the header is missing or cannot be reached. */
@@ -121,7 +172,7 @@ static struct proto_str header(const uint8_t *frame, const char *name)
 {
     /* This is the size of a value of each type. A size of -1 stands in the value's first 2 bytes. */
     static const int sizes[] = {0, 0, 1, 2, 4, 8, -1, -1, 8, 16};
-    const size_t end = PRELUDE + number_at(frame + 4, 4);
+    const size_t end = payload_at(frame);
     for (size_t at = PRELUDE, size; at < end; at += size) {
         const struct proto_str key = {(const char *)frame + at + 1, frame[at]};
         at += 2 + key.n;
@@ -137,16 +188,18 @@ static struct proto_str header(const uint8_t *frame, const char *name)
 }
 
 /* Events other than chunks are left out, as AWS's SDKs do. */
-static bool put_frame(struct base_buf *out, const uint8_t *frame, size_t n)
+static bool put_frame(struct base_buf *out, const struct edge_frame_progress *p, uint8_t *frame,
+                      size_t n)
 {
-    const size_t at = PRELUDE + number_at(frame + 4, 4);
+    const size_t at = payload_at(frame);
+    char *payload = (char *)frame + at;
     const struct proto_str type = header(frame, ":message-type");
-    yyjson_doc *doc = edge_json_parse((const char *)frame + at, n - at - CRC);
+    yyjson_doc *doc = parse_rest(p, payload, n - at - CRC);
     bool ok = type.n > 0;
     if (ok && !proto_str_eq(type, proto_str_of("event")))
         ok = put_exception(out, header(frame, ":exception-type"), message_of(doc));
     else if (ok && proto_str_eq(header(frame, ":event-type"), proto_str_of("chunk")))
-        ok = put_chunk(out, edge_json_text(yyjson_doc_get_root(doc), "bytes"));
+        ok = put_chunk(out, payload, p->decoded, yyjson_obj_get(yyjson_doc_get_root(doc), "bytes"));
     yyjson_doc_free(doc);
     return ok;
 }
@@ -158,13 +211,17 @@ void edge_frames_feed(struct edge_frames *f, struct base_buf *bytes, bool last)
     base_buf_clear(bytes);
     struct base_buf events = {0};
     while (!f->broken && base_buf_len(&f->held) >= PRELUDE) {
-        const uint8_t *frame = (const uint8_t *)base_buf_at(&f->held);
-        const uint64_t n = number_at(frame, 4), headers = number_at(frame + 4, 4);
-        f->broken =
-            !has_crc(frame, PRELUDE - CRC) || n > EDGE_FRAME_MAX || n < PRELUDE + headers + CRC;
-        if (f->broken || base_buf_len(&f->held) < n)
+        uint8_t *frame = (uint8_t *)base_buf_at(&f->held);
+        const size_t n = number_at(frame, 4);
+        f->broken = !has_valid_prelude(frame);
+        if (f->broken)
             break;
-        f->broken = !has_crc(frame, n - CRC) || !put_frame(&events, frame, n);
+        advance(&f->progress, frame, MIN(base_buf_len(&f->held), n - CRC));
+        if (base_buf_len(&f->held) < n)
+            break;
+        f->broken = f->progress.crc != number_at(frame + n - CRC, CRC) ||
+                    !put_frame(&events, &f->progress, frame, n);
+        f->progress = (struct edge_frame_progress){0};
         base_buf_take(&f->held, n);
     }
     f->broken |= last && base_buf_len(&f->held) > 0;

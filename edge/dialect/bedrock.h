@@ -12,10 +12,18 @@
 #define EDGE_FRAMES_TYPE "application/vnd.amazon.eventstream"
 enum { EDGE_FRAME_MAX = 16 << 20 }; /* A longer frame breaks the stream. */
 
+/* A frame is checked and decoded while it arrives, so that little work is left at its end. */
+struct edge_frame_progress {
+    uint32_t checked, crc; /* `crc` covers so many bytes of the frame. */
+    uint32_t read;         /* The base64 up to this offset in the payload is decoded; 0: none is. */
+    uint32_t decoded;      /* The result has so many bytes, and has replaced the payload's start. */
+};
+
 /* A reader starts as all zeros. Its owner closes `held`. */
 struct edge_frames {
     struct base_buf held; /* These bytes are the start of an unfinished frame. */
     bool broken;          /* A frame was damaged or cut off, or memory ran out. */
+    struct edge_frame_progress progress;
 };
 
 /* Replaces the next bytes of the stream, which may be cut anywhere, by the events of the frames
