@@ -5,15 +5,12 @@
  */
 #include "edge/exchange/checker.h"
 
+#include "edge/exchange/priority.h"
 #include "proto/base/check.h"
 
 #include <pthread.h>
 #include <stdlib.h>
 #include <sys/param.h>
-#include <sys/resource.h>
-
-/* A thread with this nice value gets a tenth of a busy core. With less it could starve. */
-enum { NICE = 10 };
 
 TAILQ_HEAD(queue, edge_check);
 
@@ -103,8 +100,8 @@ static void *run(void *arg)
     struct edge_checker *c = t->checker;
     edge_scanner_meter(t->scanner, c->meter);
     (void)pthread_setname_np(pthread_self(), c->yields ? "aside" : "checker");
-    if (c->yields) /* on Linux this is about the calling thread alone */
-        (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + NICE);
+    if (c->yields)
+        edge_priority_lower();
     pthread_mutex_lock(&c->lock);
     for (struct edge_check *check; (check = take_turn(c)) != NULL;) {
         t->check = check;
