@@ -3,8 +3,8 @@
  * on with other calls. The exchange stays in its state meanwhile.
  *
  * While x->aside.busy is set, the driver runs no step. The thread then owns the request with its
- * guard, bound and error; in EX_RELAY, only the answer and its meter. The work must not use what the
- * loop owns, such as prices, rules and profiles.
+ * guard, bound and error; in EX_RELAY, only the answer with its meter and guard. The work must not
+ * use what the loop owns, such as prices, rules and profiles.
  */
 #include "edge/exchange/exchange_state.h"
 

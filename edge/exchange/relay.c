@@ -295,6 +295,30 @@ static bool read_answer(struct edge_exchange *x, struct edge_scanner *scanner)
     return true;
 }
 
+static enum exchange_state settle_answer(struct edge_exchange *x, bool shown)
+{
+    const bool complete = x->reply.fetch->end == FETCH_COMPLETE;
+    if (!x->reply.began)
+        return settle(x, complete, shown ? FINISH_ANSWER : FINISH_ERROR);
+    return settle(x, complete, shown ? FINISH_STREAM : FINISH_BROKEN);
+}
+
+/* Applies the guardrails to a whole answer, on any thread and with that thread's scanner. */
+static bool check_answer(struct edge_exchange *x, struct edge_scanner *scanner)
+{
+    x->guard->is.scanner = scanner;
+    const bool ok = exchange_guard_answer(x);
+    x->guard->is.scanner = x->ctx->scanner;
+    return ok;
+}
+
+static enum exchange_state pass_checked(struct edge_exchange *x, bool ok)
+{
+    if (ok)
+        pass_as_event(x);
+    return settle_answer(x, ok);
+}
+
 static enum exchange_state pass_answer(struct edge_exchange *x, bool readable)
 {
     const bool complete = x->reply.fetch->end == FETCH_COMPLETE;
@@ -306,13 +330,11 @@ static enum exchange_state pass_answer(struct edge_exchange *x, bool readable)
     if (locked)
         fail(x, "provider_misconfigured", "The provider did not accept the gateway's call.");
     bool shown = readable && !locked && !(x->reply.shows_key && withhold(x, &x->reply.answer));
-    const bool waits = shown && is_charged(x) && exchange_keep_answer(x);
-    shown = shown && (waits || exchange_guard_answer(x));
-    if (shown && !waits)
-        pass_as_event(x);
-    if (!x->reply.began)
-        return settle(x, complete, shown ? FINISH_ANSWER : FINISH_ERROR);
-    return settle(x, complete, shown ? FINISH_STREAM : FINISH_BROKEN);
+    if (!shown || (is_charged(x) && exchange_keep_answer(x)))
+        return settle_answer(x, shown);
+    if (!exchange_guards_answer(x))
+        return pass_checked(x, true);
+    return exchange_aside(x, base_buf_len(&x->reply.answer), check_answer, pass_checked);
 }
 
 /* Status 424 says that the model has failed, so it counts as a failure of the target. */

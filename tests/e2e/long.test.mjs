@@ -98,6 +98,23 @@ test('F29_a_long_body_is_edited_anew_for_the_next_try', async () => {
     assert.deepEqual(got, ['max_tokens', 'max_completion_tokens'].map((name) => digest(`{"${name}":16384,${body.slice(1)}`)));
 });
 
+test('F25_a_long_answer_is_restored_or_blocked_and_then_charged', async () => {
+    const tenant = await Tenant.create(cluster, 'guarded', { deposit: '100' });
+    await tenant.ctl('guardrail', 'put', '--name', 'all', '--pii', 'redact', '--words', 'block', '--word-list', 'kestrel');
+    await tenant.ctl('guardrail', 'bind', '--name', 'all', '--scope', 'org');
+    const { api_key: guarded } = await tenant.key('guarded');
+    const endingIn = (/** @type {string} */ word) => `{"choices":[{"message":{"content":"${'some text '.repeat(60_000)}${word}"}}],${USAGE}}`;
+    const call = () => post(cluster.edgeUrl(1), guarded, chat('Write to ada@lovelace.org'));
+
+    answer = endingIn('<EMAIL_1>');
+    assert.equal(digest(String((await call()).body)), digest(endingIn('ada@lovelace.org')));
+    answer = endingIn('kestrel');
+    const blocked = await call();
+    assert.equal(blocked.status, 400);
+    assert.match(String(blocked.body), /'all' blocked/);
+    assert.equal(blocked.headers['x-holdfast-request-cost'], '0.004');
+});
+
 test('F36_clients_leave_and_the_edge_reloads_and_ends_while_threads_read_long_calls', async () => {
     const tenant = await Tenant.create(cluster, 'leaving', { deposit: '100' });
     const { api_key: leaving } = await tenant.key('leaving');
