@@ -45,6 +45,7 @@
 #include "edge/exchange/wait.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
+#include "proto/http/discard.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 
@@ -342,6 +343,7 @@ static void free_exchange(struct edge_exchange *x)
     edge_call_close(&x->request.call);
     edge_form_close(&x->request.form);
     exchange_reset_reply(&x->reply);
+    http_discard(x->ctx->loop, x->ctx->memory, &x->forwarded);
     exchange_drop_body(x);
     base_buf_close(&x->tools);
     http_claim_close(&x->room.claim);

@@ -16,10 +16,12 @@
 #include "edge/guard/document.h"
 #include "edge/guard/memo.h"
 #include "proto/base/log.h"
+#include "proto/http/discard.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <time.h>
 
 enum {
     LONG_BYTES = 16384,  /* the loop scans so much of a request, usually in less than 0.1 ms */
@@ -40,7 +42,7 @@ static void drop(struct edge_exchange *x)
     edge_metrics_add(&x->ctx->metrics->remembered_bytes, g->checked - MIN(g->scanned, g->checked));
     edge_guard_stream_free(g->stream);
     edge_guard_close(&g->is);
-    base_buf_close(&g->body);
+    http_discard(x->ctx->loop, x->ctx->memory, &g->body);
     free(g);
     x->guard = NULL;
 }
@@ -111,14 +113,22 @@ static bool may_try_on_loop(const struct edge_exchange *x, const struct proto_uu
            !edge_pace_too_fast(&x->ctx->slow_checks, org, uv_now(x->ctx->loop));
 }
 
+/* Returns the CPU time of this thread. A check is not slow because the kernel has preempted it. */
+static uint64_t cpu_us(void)
+{
+    struct timespec t;
+    (void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t); /* cannot fail */
+    return (uint64_t)t.tv_sec * 1000000 + (uint64_t)t.tv_nsec / 1000;
+}
+
 /* False: too much of it is new. The guard is then as it was before. */
 static bool check_on_loop(struct edge_exchange *x, const struct edge_rule_set *rules)
 {
     struct exchange_guard *g = x->guard;
-    const uint64_t began_us = exchange_now_us();
+    const uint64_t began_us = cpu_us();
     const bool done =
         check_request(x, x->ctx->scanner, g->original.n < LONG_BYTES ? SIZE_MAX : LONG_BYTES);
-    const uint64_t took_us = exchange_now_us() - began_us;
+    const uint64_t took_us = cpu_us() - began_us;
     if (took_us >= SLOW_US)
         edge_pace_use(&x->ctx->slow_checks, &rules->org, uv_now(x->ctx->loop),
                       took_us * SLOW_PARTS / 1000);

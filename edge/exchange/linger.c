@@ -10,6 +10,7 @@
 #include "edge/exchange/deadline.h"
 #include "edge/exchange/others.h"
 #include "edge/exchange/output_bound.h"
+#include "proto/http/discard.h"
 
 #include <sys/param.h>
 
@@ -182,6 +183,7 @@ enum exchange_state exchange_watch(struct edge_exchange *x)
     exchange_keep_stream(x);
     if (base_buf_len(&x->forwarded) > 0 && fetch_body_sent(x->reply.fetch) &&
         !exchange_wants_late_count(x)) {
+        http_discard(x->ctx->loop, x->ctx->memory, &x->forwarded);
         exchange_drop_body(x); /* another try writes its own */
         x->reply.body_dropped = true;
     }

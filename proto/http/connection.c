@@ -33,6 +33,7 @@
 #include "proto/http/connection.h"
 
 #include "proto/base/check.h"
+#include "proto/http/discard.h"
 #include "proto/http/response_head.h"
 
 #include <stdio.h>
@@ -157,6 +158,18 @@ void http_connection_mark(struct http_connection *c)
 
 /* ---- the end ---- */
 
+static void discard(const struct http_connection *c, struct base_buf *buf)
+{
+    http_discard(c->server->loop, c->claim.memory, buf);
+}
+
+/* Call this before the request is cleared, which would free a long body at once. */
+static void discard_long_body(struct http_connection *c)
+{
+    if (c->req.body.cap >= HTTP_DISCARD_LONG)
+        discard(c, &c->req.body);
+}
+
 static void connection_free(struct http_connection *c)
 {
     struct http_server *server = c->server;
@@ -166,7 +179,8 @@ static void connection_free(struct http_connection *c)
     server->connections_count--;
     if (c->is_paced)
         TAILQ_REMOVE(&server->paced, c, paced);
-    base_buf_close(&c->rest);
+    discard(c, &c->rest);
+    discard_long_body(c);
     http_request_free(&c->req);
     http_transport_free(&c->transport);
     http_claim_close(&c->claim);
@@ -557,6 +571,7 @@ static void read_unread(struct http_connection *c, enum http_parsed parsed)
 /* From FLUSH back to IDLE, and on with the input that is there. */
 static void next_request(struct http_connection *c)
 {
+    discard_long_body(c);
     http_request_clear(&c->req);
     if (c->claim.borrowed > 0) /* The loan was for the answer that has left. */
         http_claim_set(&c->claim, 0, 0);
@@ -578,6 +593,7 @@ static void finish(struct http_connection *c)
     } else if (c->after == HTTP_AFTER_CUT || (t->ended && !t->tls)) {
         http_connection_close(c);
     } else {
+        discard_long_body(c);
         http_request_clear(&c->req);
         http_connection_set_state(c, CONN_LINGER);
         if (http_transport_shutdown(&c->transport) != 0)
@@ -622,7 +638,7 @@ static void add_piece(struct http_connection *c)
     http_transport_add(&c->transport, base_buf_at(&c->rest), n);
     base_buf_take(&c->rest, n);
     if (base_buf_len(&c->rest) == 0) {
-        base_buf_close(&c->rest);
+        discard(c, &c->rest);
         return;
     }
     wait_one_turn(c);
@@ -698,8 +714,10 @@ void http_connection_advance(struct http_connection *c)
         if (c->state == CONN_FLUSH && c->after != HTTP_AFTER_KEEP && !queued(c))
             finish(c);
     } while (may_start_next(c));
-    if (c->state == CONN_FLUSH) /* the client is slow to read its answer */
+    if (c->state == CONN_FLUSH) { /* the client is slow to read its answer */
+        discard_long_body(c);
         http_request_drop_body(&c->req);
+    }
     if (c->state == CONN_FLUSH && takes_piece(c)) /* this flush has made room */
         http_connection_mark(c);
     count(c);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/http/request_state.h"
 
+#include "proto/base/pages.h"
 #include "proto/http/decoder.h"
+#include "proto/http/discard.h"
 
 #include <errno.h>
 #include <llhttp.h>
@@ -10,6 +12,7 @@
 #include <sys/param.h>
 
 enum { GROWTH = 16 }; /* of the buffer for a body whose length is known */
+enum { PREFAULT_BYTES = 128 << 10 };
 
 enum http_method http_request_method(const struct http_request *req)
 {
@@ -182,6 +185,14 @@ void http_request_drop_decoder(struct http_request *req)
     req->body_arrived = false;
 }
 
+/* A long buffer has fresh pages. Whenever n more bytes reach a new slice, it is mapped as a whole. */
+static void prefault(const struct base_buf *body, size_t n)
+{
+    const size_t slice = (body->end + n) / PREFAULT_BYTES * PREFAULT_BYTES;
+    if (body->cap >= HTTP_DISCARD_LONG && slice > body->end && slice < body->cap)
+        base_pages_prefault(body->base + slice, MIN(PREFAULT_BYTES, body->cap - slice));
+}
+
 /* The buffer grows in few steps, of which the last one ends at the announced length. So hardly a byte
  * moves, and a client that only announces a long body gets no room for it. */
 int http_request_add_body(struct http_request *req, const char *bytes, size_t n)
@@ -197,6 +208,7 @@ int http_request_add_body(struct http_request *req, const char *bytes, size_t n)
             cap /= GROWTH;
         rc = base_buf_grow(&req->body, cap);
     }
+    prefault(&req->body, n);
     if (rc == 0)
         rc = base_buf_add(&req->body, bytes, n);
     http_request_count_body(req);

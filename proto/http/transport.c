@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 
 enum { FULL_READS_MAX = 4 }; /* in a row; from then on, one in each turn of the loop */
+enum { FLUSH_RECORDS_MAX = 24 }; /* A flush encrypts so many TLS records, and then lets others run. */
 
 static bool is_closing(const struct http_transport *t)
 {
@@ -215,6 +216,18 @@ static void on_written(uv_write_t *write_req, int status)
     t->calls->on_ready(t);
 }
 
+/* Nothing more is sent until the loop calls on_written. */
+static int start_write(struct http_transport *t, uv_buf_t buf)
+{
+    t->write_req.data = t;
+    int rv = uv_write(&t->write_req, (uv_stream_t *)&t->tcp, &buf, 1, on_written);
+    if (rv)
+        return rv;
+    t->writing = true;
+    t->sent_bytes += buf.len;
+    return 0;
+}
+
 /* Returns how many bytes the socket took, 0 if a uv_write now sends all n, or a negative code. */
 static ssize_t send_bytes(struct http_transport *t, char *p, size_t n)
 {
@@ -226,13 +239,7 @@ static ssize_t send_bytes(struct http_transport *t, char *p, size_t n)
     }
     if (rv != UV_EAGAIN && rv != 0)
         return rv;
-    t->write_req.data = t;
-    rv = uv_write(&t->write_req, (uv_stream_t *)&t->tcp, &buf, 1, on_written);
-    if (rv)
-        return rv;
-    t->writing = true;
-    t->sent_bytes += n;
-    return 0;
+    return start_write(t, buf);
 }
 
 static int flush_plain(struct http_transport *t)
@@ -271,6 +278,13 @@ static int send_record(struct http_transport *t)
     return 0;
 }
 
+/* As send_record, but the flush ends with this record, even if the socket would take more. */
+static int send_last_record(struct http_transport *t)
+{
+    unsigned char *p = br_ssl_engine_sendrec_buf(&t->tls->server.eng, &t->tls->sending);
+    return start_write(t, uv_buf_init((char *)p, (unsigned)t->tls->sending));
+}
+
 static void encrypt(struct http_transport *t)
 {
     br_ssl_engine_context *engine = &t->tls->server.eng;
@@ -301,6 +315,7 @@ static void log_handshake(int error)
 /* Runs the engine until it can do nothing without the socket. */
 static int flush_tls(struct http_transport *t)
 {
+    unsigned records = 0;
     while (!is_closing(t)) {
         unsigned can = br_ssl_engine_current_state(&t->tls->server.eng);
         if (can & BR_SSL_CLOSED) { /* failed, or the peer's close_notify: it wants no more bytes */
@@ -309,7 +324,8 @@ static int flush_tls(struct http_transport *t)
             return -ECONNRESET;
         }
         if ((can & BR_SSL_SENDREC) && !t->writing) {
-            int rv = send_record(t);
+            records++;
+            int rv = records < FLUSH_RECORDS_MAX ? send_record(t) : send_last_record(t);
             if (rv)
                 return rv;
             continue;

@@ -6,7 +6,7 @@ set(one_thread admin args backup billed captured_edge certs chat_body checkpoint
     edge_errors estimate family forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
     outline prices profile progress pump redact refusal refusals scan sections sheet sse state_sweep stripe
-    health targets typed usage usage_store usage_zones vote_store wire zone_data)
+    health slices targets typed usage usage_store usage_zones vote_store wire zone_data)
 
 # hf_unit_test(NOUN libs...): tests/unit/test_NOUN.c, run by ctest as unit.NOUN.
 function(hf_unit_test noun)
@@ -71,6 +71,7 @@ hf_unit_test(running_calls hf_edge_rig)
 add_dependencies(test_running_calls holdfast-mock)
 hf_unit_test(billed holdfast_edge)
 hf_unit_test(long_texts holdfast_edge)
+hf_unit_test(slices holdfast_edge hf::zlib)
 hf_unit_test(stripe holdfast_edge)
 hf_unit_test(profile holdfast_edge)
 hf_unit_test(refusals holdfast_edge)
