@@ -26,7 +26,8 @@ const provider = createServer(async (request, response) => {
     got.push(hash.digest('hex'));
     const refusal = refusals.shift();
     response.statusCode = refusal ? 400 : 200;
-    response.setHeader('content-type', 'application/json').end(refusal ?? await answer);
+    const text = refusal ?? await answer;
+    response.setHeader('content-type', text.startsWith('data:') ? 'text/event-stream' : 'application/json').end(text);
 }).listen(0, '127.0.0.1');
 await once(provider, 'listening');
 const { port } = /** @type {import('node:net').AddressInfo} */ (provider.address());
@@ -96,6 +97,15 @@ test('F29_a_long_body_is_edited_anew_for_the_next_try', async () => {
     refusals.push('{"error":{"message":"Unsupported parameter: max_tokens"}}');
     assert.equal((await post(cluster.edgeUrl(1), key, body)).status, 200);
     assert.deepEqual(got, ['max_tokens', 'max_completion_tokens'].map((name) => digest(`{"${name}":16384,${body.slice(1)}`)));
+});
+
+test('F36_long_events_pass_whole_through_tls', async () => {
+    const event = `data: {"choices":[{"delta":{"content":"${'some text '.repeat(200_000)}"}}]}\n\n`;
+    const events = `${event}${event}data: {"choices":[{"delta":{},"finish_reason":"stop"}],${USAGE}}\n\ndata: [DONE]\n\n`;
+    answer = events;
+    assert.match(cluster.edgeUrl(1), /^https:/);
+    const call = await post(cluster.edgeUrl(1), key, { ...JSON.parse(chat('hello')), stream: true, max_tokens: 10_000_000 });
+    assert.equal(digest(String(call.body).slice(0, events.length)), digest(events));
 });
 
 test('F25_a_long_answer_is_restored_or_blocked_and_then_charged', async () => {
