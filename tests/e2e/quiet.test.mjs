@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // An installation with few calls or none writes little, and its idle courier still does its job.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
+import { WriteCounter } from '../bench/lib/writes.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
-import { program, temporary } from './lib/place.mjs';
+import { program } from './lib/place.mjs';
 import { addCourier, environment, startReceivers } from './lib/receivers.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
 import { Tenant } from './lib/tenant.mjs';
@@ -14,15 +13,13 @@ import { until } from './lib/wait.mjs';
 
 /** Adds ../bench/writes.c to the clock's environment. during(work) returns what all programs wrote meanwhile. */
 function countWrites(t, clock) {
-    const file = join(temporary(t), 'counts');
-    writeFileSync(file, Buffer.alloc(4096));
-    const read = () => [...new BigUint64Array(new Uint8Array(readFileSync(file)).buffer)].map(Number);
+    const counter = new WriteCounter({ t });
     return {
-        env: { ...clock.env, LD_PRELOAD: `${clock.env.LD_PRELOAD}:${program('bench-writes.so')}`, HOLDFAST_WRITES: file },
+        env: { ...counter.env, ...clock.env, LD_PRELOAD: `${clock.env.LD_PRELOAD} ${program('bench-writes.so')}` },
         async during(work) {
-            const before = read();
+            const end = counter.start();
             await work();
-            const [bytes, , flushes] = read().map((count, i) => count - before[i]);
+            const { bytes, flushes } = end(1);
             return { bytes, flushes };
         },
     };
