@@ -5,7 +5,7 @@ import test from 'node:test';
 import { startDemo } from './lib/demo.mjs';
 
 // A calendar month would be empty at this time, and the month before it is the shortest.
-const START = process.env.HOLDFAST_DEMO_DATE ?? '2027-03-01T00:10:00Z';
+const START = '2027-03-01T00:10:00Z';
 
 test('F49_the_demo_opens_with_a_month_of_history_that_replays', async (t) => {
     const ahead = Number(process.env.HOLDFAST_CALENDAR_S ?? 0) + Math.round((Date.parse(START) - Date.now()) / 1000);
@@ -24,5 +24,6 @@ test('F49_the_demo_opens_with_a_month_of_history_that_replays', async (t) => {
     const monthly = (await ctl('budget', 'list')).budgets.filter(({ window }) => window === 'monthly');
     const full = monthly.filter(({ spent, limit }) => spent > 0.9 * limit);
     assert.deepEqual(full.map(({ email }) => email), ['ml-engineer@example.com']);
+    assert.ok(full[0].refusing_since);
     assert.ok(full[0].spent > 29.99 && full[0].spent <= 30, full[0].spent);
 });

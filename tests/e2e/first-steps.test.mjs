@@ -53,7 +53,7 @@ test('F67_bash_completes_names_and_never_expands_them', async () => {
         ['budget put --scope team --subject data\\ s', 'data science'],
         ['budget put --window wee', 'weekly'],
         ['key create --budget mo', 'mo'],
-        ['key revoke --key o', odd],
+        ['key revoke o', odd],
         ['invite revoke --invite lead@ex', 'lead@example.com'],
         ['usage --org ma', 'main'],
         ["usage --org 'main' --team d", 'data science'],
