@@ -158,7 +158,7 @@ test('F32_what_ends_a_captured_edge_and_a_stolen_token', async (t) => {
 
 test('F49_quickstart_exports_what_the_demo_s_example_reads', () => {
     const used = blocks('docs/start/install.md', 'sh', '## Try the demo')[0].match(/HOLDFAST_[A-Z_]+/g);
-    const exported = /^export (.*)$/m.exec(text('tools/quickstart').replace(/^export MOCK.*$/m, ''))[1].split(' ');
+    const exported = /^export (.*)\nENV$/m.exec(text('tools/quickstart'))[1].split(' ');
     for (const name of new Set(used)) {
         assert.ok(exported.includes(name), `${name} is not exported by demo.env`);
     }

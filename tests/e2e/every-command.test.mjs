@@ -64,6 +64,8 @@ const OTHERS = [
     ['setup --dir people.csv/x', 'files', 'usage'], ['run --dir nowhere', 'not_set_up', 'not_set_up'],
     ['grow --dir nowhere --hosts 127.0.0.1,127.0.0.2,127.0.0.3', 'not_set_up', 'not_set_up'],
     ['expose --show', '', ''],
+    ['completion bash', 'usage', 'usage'], ['completion zsh', 'usage', 'usage'], ['completion fish', 'usage', 'usage'], // They refuse --json.
+    ['completion names holdfastctl key revoke', '', ''],
     ['add-edge --dir nowhere --port 7416', 'not_set_up', 'not_set_up'],
     ['cluster status', '', 'usage'], ['cluster transfer --to 1', '', 'usage'], ['cluster upgrade', '', 'usage'],
     ['cluster add --node 2', 'config', 'usage'], ['cluster remove --node 2', 'CLUSTER_NOT_READY', 'usage'],

@@ -109,23 +109,35 @@ static int print_names(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
     const struct source *source = next_source(a);
+    yyjson_mut_val *rows = NULL;
     if (source) {
         const int rv = run_list(c, a, source);
         if (rv != CTL_OK)
             return rv;
-        JSON_EACH (row, yyjson_mut_obj_get(c->out, source->rows)) {
-            const struct proto_str name = admin_text_of(row, source->field);
-            if (name.n > 0 && !admin_is_true(row, "deleted") && !admin_is_true(row, "revoked"))
-                (void)puts(name.p);
-        }
+        rows = yyjson_mut_obj_get(c->out, source->rows);
     }
-    c->printed = true;
+    yyjson_mut_obj_clear(c->out);
+    yyjson_mut_val *found = out_list(c, "names");
+    c->printed = !c->json;
+    if (!rows)
+        return CTL_OK;
+    JSON_EACH (row, rows) {
+        const struct proto_str name = admin_text_of(row, source->field);
+        if (name.n == 0 || admin_is_true(row, "deleted") || admin_is_true(row, "revoked"))
+            continue;
+        if (c->json)
+            yyjson_mut_arr_add_str(c->doc, found, name.p);
+        else
+            (void)puts(name.p);
+    }
     return CTL_OK;
 }
 
 static int print_script(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
+    if (c->json)
+        return ctl_fail(c, CTL_USAGE, "usage", "--json: a shell script has no JSON form");
     c->printed = args_completion(a->program, a->command->name);
     return CTL_OK;
 }
