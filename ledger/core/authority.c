@@ -136,7 +136,7 @@ bool core_authority_may(const struct core_machine *m, const struct core_authorit
 
 bool core_authority_may_read(const struct core_authority *who, unsigned kind)
 {
-    if (who->login && kind == PROTO_QUERY_outbox)
+    if (who->login && (kind == PROTO_QUERY_outbox || kind == PROTO_QUERY_duty))
         return false;
     if (who->child) /* The other queries of a key would show the root's usage and batches. */
         return kind == PROTO_QUERY_whoami || kind == PROTO_QUERY_rules ||
