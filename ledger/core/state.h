@@ -16,12 +16,12 @@
 struct core_machine {
     struct core_cache cache;
     struct core_expiry_queue expiry;
-    struct core_expiry_queue outbox;   /* see outbox.h */
-    struct core_expiry_queue due;      /* see billing.h */
-    struct core_expiry_queue batches;  /* see batch.h */
+    struct core_expiry_queue outbox; /* see outbox.h */
+    struct core_expiry_queue due;    /* see billing.h */
+    struct core_expiry_queue batches; /* see batch.h */
     struct core_expiry_queue children; /* see child_end.h */
-    uint32_t outbox_others;            /* its items that are no alerts */
-    struct proto_uuid host_cluster;    /* core_config.cluster */
+    uint32_t outbox_others;          /* its items that are no alerts */
+    struct proto_uuid host_cluster;  /* core_config.cluster */
     struct {
         bool counted; /* false: nobody has needed the numbers yet */
         uint32_t all, mail;

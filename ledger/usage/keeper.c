@@ -31,7 +31,7 @@ struct usage_keeper {
     struct job jobs[USAGE_QUERIES_MAX];
     _Atomic uint64_t asked, done;
     _Atomic uint64_t stored, gaps, gaps_end; /* copies of the store's figures */
-    bool called;                             /* to drain the spool; guarded by the thread's mutex */
+    bool called;                   /* to drain the spool; guarded by the thread's mutex */
     struct usage_inspector inspector;
     enum usage_fault fault; /* it and its cause are guarded by the thread's mutex */
     struct store_why cause;

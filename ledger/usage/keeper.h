@@ -66,7 +66,7 @@ usage_keeper_replace(struct usage_keeper *k, struct usage_store *rebuilt, struct
 
 struct usage_health {
     int64_t backlog_bytes, gaps;
-    int64_t lag;       /* entries that are applied, and not yet in the store */
+    int64_t lag; /* entries that are applied, and not yet in the store */
     uint64_t gaps_end; /* as in struct usage_store */
 };
 struct usage_health usage_keeper_health(const struct usage_keeper *k);
