@@ -381,6 +381,8 @@ static uint32_t first_half_level(uint64_t seed)
         return 9;
     if (seed % 16 == 6 || seed % 16 == 11)
         return 10;
+    if (seed % 32 == 15 || seed % 32 == 18)
+        return 11;
     return PROTO_LEVEL_LATEST;
 }
 

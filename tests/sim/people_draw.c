@@ -178,11 +178,24 @@ static void invite_accept(const struct draw *x)
     x->c->body.invite_accept.name = proto_str_of(rare(x, 2) ? "n" : "");
 }
 
+/* Often an admin who has made the secret of another member's key. */
+static uint32_t any_user_or_maker(const struct draw *x)
+{
+    for (const struct shadow_cred *c = x->s->cred; c < x->s->cred + x->s->creds; c++) {
+        if (c->org != x->org || shadow_rank(shadow_role(x->o, c->maker)) < 3)
+            continue;
+        const struct shadow_key *key = &x->o->key[c->key];
+        if (key->user && key->user != c->maker && !key->revoked && rare(x, 2))
+            return c->maker;
+    }
+    return draw_any_user(x);
+}
+
 static void member_set(const struct draw *x)
 {
     struct proto_member_set *v = &x->c->body.member_set;
     draw_send_by_admin(x);
-    v->member = draw_any_user(x);
+    v->member = any_user_or_maker(x);
     v->role = any_role(x);
     v->team = draw_any_team(x);
     v->detach_sso = rare(x, 2);

@@ -19,7 +19,7 @@ void draw_key_create(const struct draw *x)
     struct proto_key_create *v = &x->c->body.key_create;
     const struct shadow_login *l = rare(x, 4) ? NULL : draw_send_by(x, RANKS(2, 4));
     draw_new_key(x, &v->public, &v->secret);
-    v->member = !l || rare(x, 8) ? draw_any_user(x) : 0;
+    v->member = !l || rare(x, 3) ? draw_any_user(x) : 0;
     v->personal = !rare(x, 4);
     v->team = rare(x, 5) ? draw_any_team(x) : 0;
     v->label = proto_str_of("cap");
