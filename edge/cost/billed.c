@@ -13,6 +13,7 @@ enum {
     WAYS = 4,             /* entries in which a tag can be: a cache line */
     TOKEN_BYTES_MAX = 12, /* of a whole prompt, on average */
     CALLERS = 1 << 14,    /* several credentials may share one */
+    STEPS = 32,           /* So many prefixes are looked up together. */
 };
 
 struct entry {
@@ -215,6 +216,35 @@ static bool bounds_images(const struct edge_call *call, int64_t images)
     return call->parts.images == images && call->parts.windows == 0 && call->image_tokens > 0;
 }
 
+/* A prefix that is read, but not yet looked up. `images` and `opaque` describe its last message. */
+struct step {
+    uint64_t tag;
+    int64_t size, images;
+    bool opaque;
+};
+
+struct steps {
+    struct step e[STEPS];
+    size_t n;
+};
+
+/* Reads the next prefixes, and returns whether more follow. Their entries are seldom in the
+ * processor's cache, and fetching them together takes little longer than fetching one. */
+static bool read_steps(struct edge_billed *t, struct edge_prefix *p, bool lossy,
+                       struct edge_billed_call *out, struct steps *steps)
+{
+    bool more = true;
+    for (steps->n = 0; more && steps->n < STEPS; steps->n++) {
+        steps->e[steps->n] =
+            (struct step){p->tag, p->size + p->unsteady, p->last.images, p->last.opaque};
+        keep(out, p, lossy);
+        more = edge_prefix_next(p);
+    }
+    for (size_t i = 0; i < steps->n; i++)
+        __builtin_prefetch(set_of(t, steps->e[i].tag));
+    return more;
+}
+
 /* Goes from the first prefix to the last one, and sets out->bound by the best that is known. */
 static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
                           struct edge_prefix *p, bool lossy, struct edge_billed_call *out)
@@ -224,23 +254,21 @@ static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
     struct known before_files = {0};  /* Anything follows it. */
     int64_t images = 0;
     for (bool more = true; more;) {
-        const uint64_t tag = p->tag;
-        const int64_t size = p->size + p->unsteady;
-        if (p->last.opaque) /* only what came with its data tells what that costs */
-            before_images.tokens = 0;
-        if (p->last.opaque || p->last.images > 0)
-            best.tokens = 0;
-        images += p->last.images;
-        keep(out, p, lossy);
-        /* The entry is seldom in the processor's cache. It comes while the next message is read. */
-        __builtin_prefetch(set_of(t, tag));
-        more = edge_prefix_next(p);
-        const int64_t tokens = find(t, tag);
-        const struct known found = {tokens, tokens - size};
-        take_if_better(&best, found);
-        take_if_better(&before_images, found);
-        if (best.tokens > 0)
-            before_files = best;
+        struct steps steps;
+        more = read_steps(t, p, lossy, out, &steps);
+        for (const struct step *s = steps.e; s < steps.e + steps.n; s++) {
+            if (s->opaque) /* only what came with its data tells what that costs */
+                before_images.tokens = 0;
+            if (s->opaque || s->images > 0)
+                best.tokens = 0;
+            images += s->images;
+            const int64_t tokens = find(t, s->tag);
+            const struct known found = {tokens, tokens - s->size};
+            take_if_better(&best, found);
+            take_if_better(&before_images, found);
+            if (best.tokens > 0)
+                before_files = best;
+        }
     }
     before_images.offset += call->image_tokens;
     if (bounds_images(call, images))

@@ -4,6 +4,7 @@
 #include "edge/dialect/gemini.h"
 #include "edge/guard/encoded.h"
 #include "edge/guard/marks.h"
+#include "edge/guard/memo.h"
 #include "edge/guard/prompt.h"
 
 #include <errno.h>
@@ -98,12 +99,36 @@ static bool comes_first(const struct edge_text *t)
            (t->place == PROTO_PLACE_system && (t->item < 0 || strcmp(t->top, "system") == 0));
 }
 
+static bool is_due(const struct edge_text *t, bool first)
+{
+    return (t->traits & EDGE_TEXT_LATER) == 0 && comes_first(t) == first;
+}
+
+/* Tells the memo which texts from the i-th on come next, and returns the index behind them. Messages
+ * with several parts are left out, because a copy of them is scanned. */
+static size_t announce(const struct job *j, size_t i, bool first)
+{
+    struct edge_memo_text next[EDGE_MEMO_AHEAD] = {0};
+    size_t n = 0;
+    for (; i < j->texts->n && n < EDGE_MEMO_AHEAD; i++) {
+        const struct edge_text *t = &j->texts->e[i];
+        if (is_due(t, first) && t->text.n > 0 && t->next == 0 &&
+            j->g->policy->at[t->place].actions != 0)
+            next[n++] = (struct edge_memo_text){t->text, t->place, edge_marks_kinds(j->g, t)};
+    }
+    edge_memo_expect(j->g->memo, next, n);
+    return i;
+}
+
 static void check_all(struct job *j, bool first)
 {
+    size_t announced = 0;
     for (size_t i = 0; i < j->texts->n && edge_guard_ok(j->g); i++) {
         const struct edge_text *t = &j->texts->e[i];
-        if ((t->traits & EDGE_TEXT_LATER) != 0 || comes_first(t) != first)
+        if (!is_due(t, first))
             continue;
+        if (j->g->memo != NULL && i >= announced)
+            announced = announce(j, i, first);
         if (t->text.n > 0 || t->next > 0)
             check_parts(j, t);
         else if (j->scans)

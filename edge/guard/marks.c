@@ -95,17 +95,24 @@ uint32_t edge_marks_restore(struct edge_marks *m, struct edge_guard *g, const st
 
 /* ---- findings ---- */
 
+uint32_t edge_marks_kinds(const struct edge_guard *g, const struct edge_text *t)
+{
+    uint32_t kinds = g->policy->at[t->place].query.kinds;
+    if (t->place == PROTO_PLACE_user &&
+        (t->traits & (EDGE_TEXT_MODELS | EDGE_TEXT_TOOL | EDGE_TEXT_LABEL | EDGE_TEXT_FIXED)) != 0)
+        kinds &= ~EDGE_SCAN_BIT(EDGE_SCAN_INJECTION);
+    if ((t->traits & EDGE_TEXT_LINK) != 0)
+        kinds &= ~EDGE_SCAN_BIT(EDGE_SCAN_URL);
+    return kinds;
+}
+
 static struct edge_scan_findings scan(struct edge_guard *g, const struct edge_text *t,
                                       struct edge_span read)
 {
     const struct edge_policy_place *place = &g->policy->at[t->place];
     struct edge_scan_query query = place->query;
     struct edge_scan_findings found = {0};
-    if (t->place == PROTO_PLACE_user &&
-        (t->traits & (EDGE_TEXT_MODELS | EDGE_TEXT_TOOL | EDGE_TEXT_LABEL | EDGE_TEXT_FIXED)) != 0)
-        query.kinds &= ~EDGE_SCAN_BIT(EDGE_SCAN_INJECTION);
-    if ((t->traits & EDGE_TEXT_LINK) != 0)
-        query.kinds &= ~EDGE_SCAN_BIT(EDGE_SCAN_URL);
+    query.kinds = edge_marks_kinds(g, t);
     if (g->abandoned)
         edge_guard_fail(g, 503, "the client has left");
     if (place->actions == 0 || !edge_guard_ok(g))

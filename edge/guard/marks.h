@@ -49,4 +49,7 @@ void edge_marks_sort(struct edge_marks *m);
 bool edge_marks_write(struct edge_marks *m, struct edge_guard *g, const struct edge_text *t,
                       struct edge_span piece, struct base_buf *out);
 
+/* Returns the kinds of findings for which this text is scanned. */
+uint32_t edge_marks_kinds(const struct edge_guard *g, const struct edge_text *t);
+
 #endif

@@ -4,6 +4,7 @@
  */
 #include "edge/guard/memo.h"
 
+#include "proto/base/check.h"
 #include "proto/base/pages.h"
 #include "proto/base/random.h"
 
@@ -106,6 +107,7 @@ void edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
     v->allowance = allowance;
     v->spent = false;
     v->scanned = v->remembered = v->added = 0;
+    v->n_expected = v->next_expected = 0;
     v->memo = m;
     v->umac = m->umac;
     crypto_shorthash_siphashx24(v->key, (const uint8_t *)both, sizeof both, m->key);
@@ -200,6 +202,34 @@ static void put(struct edge_memo *m, struct name name, struct edge_scan_findings
 
 /* ---- a scan ---- */
 
+void edge_memo_expect(struct edge_memo_visit *v, const struct edge_memo_text *texts, size_t n)
+{
+    struct name names[EDGE_MEMO_AHEAD];
+    CHECK(n <= EDGE_MEMO_AHEAD);
+    for (size_t i = 0; i < n; i++) {
+        names[i] = name_of(v, texts[i].place, texts[i].kinds, texts[i].text);
+        v->expected[i] = texts[i];
+        memcpy(v->expected_names[i], &names[i], sizeof *names);
+    }
+    for (size_t i = 0; i < n; i++)
+        __builtin_prefetch(set_of(shard_of(v->memo, names[i]), names[i]));
+    v->n_expected = n;
+    v->next_expected = 0;
+}
+
+/* Works like name_of, but does not hash an expected text again. */
+static struct name take_name(struct edge_memo_visit *v, enum proto_place place, uint32_t kinds,
+                             struct proto_str text)
+{
+    const struct edge_memo_text *next = v->expected + v->next_expected;
+    if (v->next_expected == v->n_expected || next->text.p != text.p || next->text.n != text.n ||
+        next->place != place || next->kinds != kinds)
+        return name_of(v, place, kinds, text);
+    struct name name;
+    memcpy(&name, v->expected_names[v->next_expected++], sizeof name);
+    return name;
+}
+
 static bool spend(struct edge_memo_visit *v, size_t bytes)
 {
     v->spent |= bytes > v->allowance;
@@ -211,7 +241,7 @@ int edge_memo_scan(struct edge_memo_visit *v, struct edge_scanner *scanner, enum
                    const struct edge_scan_query *query, struct proto_str text,
                    struct edge_scan_findings *found)
 {
-    const struct name name = name_of(v, place, query->kinds, text);
+    const struct name name = take_name(v, place, query->kinds, text);
     if (get(v, name, found)) {
         v->remembered += text.n;
     } else {

@@ -47,12 +47,20 @@ enum {
     EDGE_MEMO_TEXT_FINDINGS = 1024,  /* A text with more findings than this is not cached. */
     EDGE_MEMO_REQUEST_TEXTS = 16384, /* One request adds at most this many texts. */
     EDGE_MEMO_NAME_BYTES = 16,
+    EDGE_MEMO_AHEAD = 32, /* edge_memo_expect takes at most this many texts. */
 };
 
 struct edge_memo;
 
 struct edge_memo *edge_memo_new(void);    /* Returns NULL if memory ran out. */
 void edge_memo_free(struct edge_memo *m); /* `m` may be NULL. */
+
+/* The arguments of a later call of edge_memo_scan. */
+struct edge_memo_text {
+    struct proto_str text;
+    enum proto_place place;
+    uint32_t kinds;
+};
 
 /* A visit holds the state of one request while it uses the memo. It belongs to one thread. */
 struct edge_memo_visit {
@@ -70,6 +78,9 @@ struct edge_memo_visit {
     unsigned added;
     uint8_t key[EDGE_MEMO_NAME_BYTES];
     struct umac128_ctx umac;
+    struct edge_memo_text expected[EDGE_MEMO_AHEAD];
+    uint8_t expected_names[EDGE_MEMO_AHEAD][EDGE_MEMO_NAME_BYTES];
+    size_t n_expected, next_expected;
     struct edge_scan_finding found[EDGE_MEMO_TEXT_FINDINGS];
 };
 
@@ -78,6 +89,10 @@ struct edge_memo_visit {
 void edge_memo_begin(struct edge_memo_visit *v, struct edge_memo *m,
                      const struct proto_hash *policy, const struct proto_hash *cred,
                      size_t allowance);
+/* Announces texts in the order in which they will be scanned; other texts may come between them.
+ * Their entries are then fetched from memory together, which affects only speed. Their bytes must
+ * stay unchanged until the visit ends. */
+void edge_memo_expect(struct edge_memo_visit *v, const struct edge_memo_text *texts, size_t n);
 /* Scans `text` like edge_scan, but uses cached findings if there are any. The findings are valid
  * until the next use of `v` or of the scanner. `query` says what to search for. Except for
  * query->kinds, it must equal the query that the guardrail policy defines for `place`. Returns

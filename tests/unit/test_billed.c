@@ -84,6 +84,23 @@ static void F53_a_conversation_costs_what_it_did_and_what_is_new(void **state)
     assert_in_range(bound(FIRST), 4000, 4000 + MOST_NEW);
 }
 
+/* Prefixes are looked up in groups. The last bill counts at each place in a group. */
+static void F53_each_turn_of_a_long_conversation_is_known(void **state)
+{
+    (void)state;
+    enum { TURNS = 100 };
+    static const char message[] = "," USER("Go on.");
+    char body[sizeof FIRST + TURNS * sizeof message] = FIRST;
+    bill(body, 5000);
+    const int64_t first = bound(body);
+    for (int64_t turn = 1; turn <= TURNS; turn++) {
+        const size_t at = strlen(body) - strlen("]}");
+        (void)snprintf(body + at, sizeof body - at, "%s]}", message);
+        bill(body, 5000 + turn);
+        assert_int_equal(bound(body), first + turn);
+    }
+}
+
 static void F53_only_the_same_beginning_counts(void **state)
 {
     (void)state;
@@ -298,6 +315,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TABLE_TEST(F53_a_conversation_costs_what_it_did_and_what_is_new),
+        TABLE_TEST(F53_each_turn_of_a_long_conversation_is_known),
         TABLE_TEST(F53_only_the_same_beginning_counts),
         TABLE_TEST(F1_only_a_mark_of_a_message_is_left_out),
         TABLE_TEST(F1_every_byte_counts),

@@ -18,7 +18,7 @@
 #define COUNT(list) (sizeof(list) / sizeof *(list))
 #define ANY(list) (list)[samples_random(&r->seed, COUNT(list))]
 
-enum { THREADS = 3, CONVERSATIONS = 150, TURNS = 24 };
+enum { THREADS = 3, CONVERSATIONS = 50, TURNS = 2 * EDGE_MEMO_AHEAD };
 
 /* Few, so that the same text comes in other roles and places. Some findings span two of them. */
 /* clang-format off */
