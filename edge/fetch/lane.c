@@ -8,7 +8,7 @@ static void act(struct fetch_lane *lane, curl_socket_t fd, int flags)
 {
     CURLMsg *message;
     int n;
-    curl_multi_socket_action(lane->multi, fd, flags, &n);
+    fetch_sockets_act(&lane->sockets, lane->multi, fd, flags);
     while ((message = curl_multi_info_read(lane->multi, &n)) != NULL) {
         struct fetch_call *call = NULL;
         if (message->msg != CURLMSG_DONE)

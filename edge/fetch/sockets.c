@@ -18,6 +18,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+enum { EAGER_WRITES = 4 }; /* libcurl writes at most 64 KiB each time. */
+
 struct fetch_watch {
     uv_poll_t poll;
     struct fetch_sockets *sockets;
@@ -46,6 +48,8 @@ static void end_watch(struct fetch_sockets *s, curl_socket_t fd)
     struct fetch_socket *one = find(s, fd);
     if (one == NULL)
         return;
+    if (s->upload == one->watch)
+        s->upload = NULL;
     uv_poll_stop(&one->watch->poll);
     uv_close((uv_handle_t *)&one->watch->poll, free_watch);
     *one = s->all[--s->n];
@@ -128,6 +132,14 @@ static void cork(struct fetch_watch *w, bool corked)
     w->corked = corked;
 }
 
+static int poll_for(struct fetch_watch *w, int events)
+{
+    if (events == w->polled)
+        return 0;
+    w->polled = events;
+    return uv_poll_start(&w->poll, events, on_poll) < 0 ? -1 : 0;
+}
+
 /* libcurl says which events it waits for. */
 static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void *of_socket)
 {
@@ -151,10 +163,10 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void 
     w->wanted = true;
     if (!(events & UV_WRITABLE))
         cork(w, false);
-    if (events == w->polled)
-        return 0;
-    w->polled = events;
-    return uv_poll_start(&w->poll, events, on_poll) < 0 ? -1 : 0;
+    if (w != s->upload)
+        return poll_for(w, events);
+    s->upload_events = events;
+    return 0;
 }
 
 static int close_socket(void *arg, curl_socket_t fd)
@@ -173,6 +185,25 @@ void fetch_sockets_use(struct fetch_sockets *s, CURL *easy)
 {
     curl_easy_setopt(easy, CURLOPT_CLOSESOCKETFUNCTION, close_socket);
     curl_easy_setopt(easy, CURLOPT_CLOSESOCKETDATA, s);
+}
+
+static bool is_uploading(const struct fetch_sockets *s)
+{
+    return s->upload != NULL && s->upload->wanted && (s->upload_events & UV_WRITABLE) != 0;
+}
+
+/* The socket nearly always has room for an agent's whole request. Writing it at once saves two changes
+ * of the poller, and finds the buffers still in the processor's cache. Without flags, libcurl tests
+ * the socket itself, so it also sees an early answer. */
+void fetch_sockets_act(struct fetch_sockets *s, CURLM *multi, curl_socket_t fd, int flags)
+{
+    int running;
+    curl_multi_socket_action(multi, fd, flags, &running);
+    for (unsigned i = 0; i < EAGER_WRITES && is_uploading(s); i++)
+        curl_multi_socket_action(multi, s->upload->fd, 0, &running);
+    if (s->upload != NULL && s->upload->wanted) /* If this fails, the call's timeout ends it. */
+        (void)poll_for(s->upload, s->upload_events);
+    s->upload = NULL;
 }
 
 uint64_t fetch_sockets_link(const char *remote, int remote_port, int local_port)
@@ -212,9 +243,13 @@ void fetch_sockets_check(struct fetch_sockets *s, uint64_t link)
 /* Only a socket that libcurl does not watch now: then it is sure to say what it waits for next. */
 void fetch_sockets_cork(struct fetch_sockets *s, uint64_t link)
 {
-    for (unsigned i = 0; i < s->n; i++)
-        if (s->all[i].link == link && !s->all[i].watch->wanted)
-            cork(s->all[i].watch, true);
+    for (unsigned i = 0; i < s->n; i++) {
+        if (s->all[i].link != link || s->all[i].watch->wanted)
+            continue;
+        cork(s->all[i].watch, true);
+        if (s->upload == NULL)
+            s->upload = s->all[i].watch;
+    }
 }
 
 void fetch_sockets_close(struct fetch_sockets *s)

@@ -26,12 +26,17 @@ struct fetch_sockets {
         struct fetch_watch *watch;
     } *all;
     unsigned n, room;
+    /* These two are set only inside fetch_sockets_act. */
+    struct fetch_watch *upload; /* It has begun a long body, and the poller is not told yet. */
+    int upload_events;          /* libcurl waits for these events on it. */
 };
 
 /* loop, the callbacks and arg are set. Has multi tell s which events it waits for. */
 void fetch_sockets_init(struct fetch_sockets *s, CURLM *multi);
 /* Has easy close its sockets through s. Every handle that is added to multi needs this. */
 void fetch_sockets_use(struct fetch_sockets *s, CURL *easy);
+/* Must be called in place of curl_multi_socket_action. */
+void fetch_sockets_act(struct fetch_sockets *s, CURLM *multi, curl_socket_t fd, int flags);
 uint64_t fetch_sockets_link(const char *remote, int remote_port, int local_port);
 /* Notes that a new connection is complete. false: fd is not its socket. */
 bool fetch_sockets_connected(struct fetch_sockets *s, curl_socket_t fd, uint64_t link);

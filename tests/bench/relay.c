@@ -144,7 +144,7 @@ static void on_event(void *arg, curl_socket_t fd, int flags)
     struct relay *relay = arg;
     const CURLMsg *done;
     int left;
-    curl_multi_socket_action(relay->multi, fd, flags, &left);
+    fetch_sockets_act(&relay->sockets, relay->multi, fd, flags);
     while ((done = curl_multi_info_read(relay->multi, &left)) != NULL) {
         struct call *call = NULL;
         curl_easy_getinfo(done->easy_handle, CURLINFO_PRIVATE, (char **)&call);
