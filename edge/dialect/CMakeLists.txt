@@ -7,5 +7,5 @@ target_sources(holdfast_edge PRIVATE amend.c anthropic.c anthropic_error.c audio
     aac.c aac_tables.c mp4_samples.c
     prefix.c recording.c recording_containers.c recording_frames.c refusal.c rerank.c responses.c
     search.c speech.c sse.c stream_end.c summary.c transcription.c uncounted.c unescape.c units.c unsigned.c
-    hosts.c input_media.c usage.c cache_mark.c counted_files.c counter.c diagnostics.c turn.c)
+    hosts.c input_media.c usage.c cache_mark.c counted_files.c counter.c diagnostics.c thinking.c turn.c)
 target_link_libraries(holdfast_edge PRIVATE hf::zlib)

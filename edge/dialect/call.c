@@ -6,6 +6,7 @@
 #include "edge/dialect/body.h"
 #include "edge/dialect/compat.h"
 #include "edge/dialect/hosts.h"
+#include "edge/dialect/thinking.h"
 #include "edge/dialect/unsigned.h"
 
 static bool parse(struct edge_call *call, const struct edge_parsed *like, struct edge_error *error)
@@ -218,6 +219,8 @@ bool edge_call_find_edits(const struct edge_call *call, const struct edge_route 
     edge_unsigned_remove(call, &members, edits);
     if (call->parts.hosts.given)
         edge_hosts_edit(call, route, &members, edits);
+    if (call->stream && route->provider->may_bill_all)
+        edge_thinking_fit(call, max_output, &members, edits);
     if (call->dialect->edit != NULL)
         call->dialect->edit(call, route, max_output, &members, edits);
     return true;
