@@ -174,7 +174,25 @@ static bool see_key(struct admin_task *t, const union admin_row *row)
     const uint32_t owner = t->update->owner;
     if (row->keys.member != owner || (t->command->body.key_create.personal && owner == 0))
         return true;
-    return update_note(t, row, row->keys.key, update_fit_of(t, admin_lookup_name(ADMIN_KEY, row)));
+    const uint32_t team = row->keys.team;
+    const bool in_other_team =
+        is_given(t, "team") && team != 0 && team != t->command->body.key_create.team;
+    enum update_fit fit = update_fit_of(t, admin_lookup_name(ADMIN_KEY, row));
+    if (fit == UPDATE_BY_NAME && in_other_team)
+        fit = UPDATE_NAME_TAKEN;
+    return update_note(t, row, row->keys.key, fit);
+}
+
+/* Many teams call a key "prod". Moving another team's key would free it from that team's budgets. */
+static void decide_key(struct admin_task *t)
+{
+    if (t->update->fit == UPDATE_NAME_TAKEN)
+        update_conflict(t,
+                        "key %u has this name, but is in another team: choose another name, or "
+                        "move that key first",
+                        (unsigned)t->update->number);
+    else
+        update_decide(t);
 }
 
 /* Many members call a key "laptop", so a label counts only among the keys of one owner. */
@@ -190,7 +208,7 @@ static bool see_caller(struct admin_task *t, const union admin_row *row)
 static void search_keys_of_owner(struct admin_task *t)
 {
     const struct proto_query_head keys = {.kind = PROTO_QUERY_keys, .of = t->update->owner};
-    update_search(t, keys, see_key, update_decide);
+    update_search(t, keys, see_key, decide_key);
 }
 
 static void search_key(struct admin_task *t)
@@ -342,13 +360,28 @@ static bool see_member(struct admin_task *t, const union admin_row *row)
     return row->members.role == 0 || update_note(t, row, row->members.member, UPDATE_BY_NAME);
 }
 
+/* The new invitation takes from the one that it replaces what the request leaves out. */
+static void inherit_terms(struct admin_task *t, const struct proto_invite_row *old)
+{
+    yyjson_mut_doc *doc = t->reader.doc;
+    yyjson_mut_val *request = t->update->request;
+    if (!is_given(t, "role"))
+        admin_put_text(doc, request, "role", proto_str_of(proto_role_name(old->role)));
+    if (!is_given(t, "team") && old->team != 0)
+        admin_put(doc, request, "team", yyjson_mut_uint(doc, old->team));
+}
+
 static bool see_invitation(struct admin_task *t, const union admin_row *row)
 {
     const struct proto_invite_make *wanted = &t->command->body.invite_make;
     const struct proto_invite_row *invite = &row->invites;
-    if (invite->ended || (is_given(t, "role") && invite->role != wanted->role) ||
-        (is_given(t, "team") && invite->team != wanted->team))
+    if (invite->ended)
         return true;
+    if ((is_given(t, "role") && invite->role != wanted->role) ||
+        (is_given(t, "team") && invite->team != wanted->team)) {
+        inherit_terms(t, invite);
+        return false;
+    }
     return update_note(t, row, invite->invite, UPDATE_BY_NAME);
 }
 

@@ -95,6 +95,28 @@ test('F85_a_name_identifies_a_record', async (t) => {
         assert.equal((await api.ok('team/create', { name: 'a', update: true })).team, 2);
     });
 
+    await t.test("another team's key is not taken for the wanted one", async () => {
+        const { ok, refuses, limits } = await makeOrg(cluster, 'teams');
+        await ok('team create lab');
+        await ok('team create shop');
+        await ok('key create prod --team lab --budget 5 --update');
+        await refuses('key create prod --team shop --budget 500 --update', /conflict: key 1 .*another team/);
+        await ok('key create prod --team shop --budget 500');
+        assert.equal((await ok('key create prod --team shop --budget 600 --update')).key, 2);
+        assert.deepEqual(await limits(), ['5.00', '600.00']);
+    });
+
+    await t.test('an invitation that is replaced keeps the role and team that are left out', async () => {
+        const { ok } = await makeOrg(cluster, 'invitations');
+        const { team } = await ok('team create lab');
+        for (const [name, first, second] of [['di', '--role viewer', '--team lab'], ['ed', '--team lab', '--role viewer']]) {
+            await ok(`member invite ${name}@example.com --mail no ${first}`);
+            const { link } = await ok(`member invite ${name}@example.com --mail no ${second} --update`);
+            await stranger(cluster.made.web).ok('invite/accept', { token: secretOf(link) });
+        }
+        assert.deepEqual((await ok('member list')).members.map((row) => [row.role, row.team]), [['viewer', team], ['viewer', team]]);
+    });
+
     await t.test('a twin is announced first, with the limit that still binds', async () => {
         const { ok } = await makeOrg(cluster, 'twins');
         const put = async (options) => (await ok(`budget put --scope agent --subject bot ${options}`)).notice ?? '';
