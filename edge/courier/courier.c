@@ -221,7 +221,7 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
 
 /* ---- whether a lease is needed ---- */
 
-/* Whether the courier has a reason of its own, which the ledger cannot know. */
+/* Returns whether the courier needs a lease for a reason that the ledger cannot know. */
 static bool needs_lease(struct courier *c)
 {
     if (c->must_renew || ledger_client_level(c->ledger) < PROTO_LEVEL_DUTY)

@@ -24,7 +24,7 @@ static bool binds_member(struct page *p, const struct core_budget *b, uint32_t u
     return b->wildcard ? !core_budget_is_replaced(p->m, &p->q->org, b, user) : b->subject == user;
 }
 
-/* counts: the row is about the counter of `found`, and not about a `*` budget as a whole. */
+/* If `counts` is set, the row describes the counter of `found`. Otherwise it sums up a `*` budget. */
 static void fill_row(struct page *p, struct core_budget_match *found, struct proto_str name,
                      bool counts, struct proto_budget_row *v)
 {

@@ -24,7 +24,7 @@ static void add_amounts(const struct core_budget_match *match, struct proto_budg
     row->left = unheld > row->set_aside ? unheld - row->set_aside : 0;
 }
 
-/* A counter that refuses has no pace. */
+/* A counter that refuses calls gets no forecast, because its spending has stopped. */
 static void add_forecast(struct page *p, const struct core_budget_match *match,
                          struct proto_budget_row *row)
 {
@@ -60,7 +60,8 @@ static uint8_t state_of(const struct proto_budget_row *row)
     return PROTO_BUDGET_STATE_unknown;
 }
 
-/* Members keep their counters when they leave, or get a budget of their own. */
+/* Returns whether the counter still limits calls. A member's counter outlasts that if the member
+ * leaves, or gets a budget of their own. */
 static bool binds(struct page *p, const struct core_budget_match *match)
 {
     const struct core_budget *b = match->budget;
@@ -90,7 +91,7 @@ void core_budget_state(struct page *p, struct core_budget_match *match,
 
 /* ---- budgets for each member or name ---- */
 
-/* Returns since when the subject is refused, or 0. */
+/* Adds one member or name to the row `each`. Returns since when its calls are refused, or 0. */
 static int64_t compare(struct page *p, struct core_budget_match *match,
                        struct proto_budget_row *each)
 {

@@ -7,7 +7,7 @@
 #define SECOND_US INT64_C(1000000)
 
 enum {
-    LEASE_S = 30, /* the default, for a lease whose length is not noted */
+    LEASE_S = 30, /* This length is assumed if the last lease has not recorded its own. */
     RECENT_S = 1, /* The leader tells the followers of a heartbeat for this long. */
 };
 

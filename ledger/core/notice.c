@@ -54,7 +54,7 @@ struct core_notice core_notice_of_item(struct core_machine *m, const struct prot
 
 /* A pass over all users of all orgs. */
 struct search {
-    uint32_t next_org, next_user; /* So many have been passed. */
+    uint32_t next_org, next_user; /* These count the orgs and users that it has passed. */
     unsigned steps;
     /* The user whom it has found, and the date to announce: */
     const struct proto_uuid *org_id;

@@ -24,7 +24,7 @@ static struct core_streak *put(struct core_machine *m, const struct proto_uuid *
     return core_put(m, &k, sizeof(struct core_streak));
 }
 
-/* A window can become longer, so a streak outlives it as its counter does. */
+/* A change of the calendar can extend a window, so a streak is kept as long as its counter is. */
 static void keep(struct core_machine *m, struct core_streak *s, const struct proto_span *window)
 {
     s->keep_until_us = core_add_capped(core_on_clock(m, window->end_us), CORE_COUNTER_KEEP_US);
@@ -38,6 +38,7 @@ static struct core_counter_ref head_of(struct core_counter_ref ref)
     return ref;
 }
 
+/* Returns whether a new streak may be stored (see CORE_STREAKS_LISTED). */
 static bool has_place(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_budget_match *match)
 {
@@ -75,6 +76,7 @@ static bool has_admitted(const struct core_budget_match *match)
     return match->counter != NULL && match->counter->admitted_bits != 0;
 }
 
+/* Returns whether the streak exists and has not ended. */
 static bool goes_on(const struct core_streak *s, const struct core_budget_match *match)
 {
     return s != NULL && !has_admitted(match) && core_budget_limit(match) <= s->limit &&

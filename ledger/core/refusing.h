@@ -20,8 +20,10 @@
 
 enum {
     CORE_STREAK_CALLS = 3,
-    CORE_LITTLE_PART = 10,        /* Little is left: the limit divided by this, or less. */
-    CORE_LITTLE_NANOS = 10000000, /* Before the first admitted call, so is less than a cent. */
+    /* "Little is left" means at most the limit divided by CORE_LITTLE_PART. Before the first
+     * admitted call, any amount below CORE_LITTLE_NANOS also counts as little. */
+    CORE_LITTLE_PART = 10,
+    CORE_LITTLE_NANOS = 10000000,
     /* A query reads so many streaks of a list. Names are free to make up, so a list of this length
      * takes only names that have a counter. */
     CORE_STREAKS_LISTED = 1000,
@@ -36,13 +38,13 @@ int64_t core_refusing_since(struct core_machine *m, const struct proto_uuid *org
 
 /* A position in the list of a `*` budget. The list also has the streaks that have ended. */
 struct core_streak_walk {
-    struct core_counter_ref ref; /* of the next streak */
+    struct core_counter_ref ref; /* This is the key of the next streak. */
     uint32_t left;
-    bool is_cut; /* the list may lack names */
+    bool is_cut; /* The list may lack some refused names. */
 };
 struct core_streak_walk core_streak_walk(struct core_machine *m, const struct proto_uuid *org_id,
                                          const struct core_org *org, const struct core_budget *b);
-/* Fills *match with the counter of the next streak. False: the list has ended. */
+/* Fills *match with the counter of the next streak. Returns false at the end of the list. */
 bool core_streak_next(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, struct core_budget *b,
                       struct core_streak_walk *walk, struct core_budget_match *match);
