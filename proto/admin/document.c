@@ -54,6 +54,7 @@ static bool print_csv(const struct admin_document *d, enum admin_format format,
 static void print(struct admin_task *t, const struct admin_document *d)
 {
     struct paper p = {.out = &t->output, .html = t->format == ADMIN_HTML, .decimals = 2};
+    p.small_amounts = admin_is_true(d->request, "small_amounts");
     if (admin_is_export(t->format))
         p.failed = !print_csv(d, t->format, &t->output);
     else

@@ -77,4 +77,8 @@ static inline const char *admin_text_at(yyjson_mut_val *v, const char *pointer)
     return yyjson_mut_get_str(yyjson_mut_ptr_get(v, pointer));
 }
 
+/* Each document has this parameter. holdfastctl sets it on a terminal. */
+#define ADMIN_SMALL_AMOUNTS                                                                        \
+    ADMIN_ASIDE("small_amounts", FLAG, "in text and HTML, show exactly what would round to zero")
+
 #endif

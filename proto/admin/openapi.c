@@ -291,6 +291,10 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
     for (const struct admin_field *f = op->fields; f && f->name; f++)
         if (strcmp(f->name, "update") == 0)
             put(doc, properties, "existed", "{'type':'boolean','description':'only with update'}");
+    if (op->command == PROTO_CMD_key_create) {
+        put(doc, properties, "old_budget", "{'type':'string','description':'only with update'}");
+        put(doc, properties, "old_budget_nanos", "{'type':'integer'}");
+    }
     if (op->makes)
         put(doc, properties, op->makes, "{'type':'integer'}");
     if (op->command == PROTO_CMD_invite_make || op->command == PROTO_CMD_member_link)

@@ -3,6 +3,7 @@
 
 #include "proto/admin/json.h"
 #include "proto/base/check.h"
+#include "proto/printed.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -121,6 +122,30 @@ yyjson_mut_val *paper_round(yyjson_mut_doc *doc, const struct paper_column *colu
     return total;
 }
 
+int64_t paper_amount(const struct paper *p, int64_t rounded, int64_t exact)
+{
+    if (p->small_amounts && rounded == 0)
+        return exact;
+    return rounded;
+}
+
+void paper_restore_small(const struct paper *p, const struct paper_column *columns,
+                         yyjson_mut_val *rounded, yyjson_mut_val *exact)
+{
+    if (yyjson_mut_is_arr(rounded)) {
+        yyjson_mut_arr_iter exact_rows = yyjson_mut_arr_iter_with(exact);
+        JSON_EACH (row, rounded)
+            paper_restore_small(p, columns, row, yyjson_mut_arr_iter_next(&exact_rows));
+        return;
+    }
+    for (const struct paper_column *c = columns; c->title; c++) {
+        yyjson_mut_val *cell = yyjson_mut_obj_get(rounded, c->member);
+        const int64_t nanos = yyjson_mut_get_sint(yyjson_mut_obj_get(exact, c->member));
+        if (c->cell == PAPER_DOLLARS)
+            yyjson_mut_set_sint(cell, paper_amount(p, yyjson_mut_get_sint(cell), nanos));
+    }
+}
+
 void paper_print_grouped(struct proto_text *t, uint64_t n)
 {
     char group[8];
@@ -142,6 +167,10 @@ static void print_number(const struct paper *p, enum paper_cell cell, int64_t n,
         return;
     }
     proto_text_put(t, "$");
+    if (p->small_amounts && size > 0 && size < unit) {
+        proto_text_put(t, proto_dollars((int64_t)size).text);
+        return;
+    }
     paper_print_grouped(t, units / ten_to(p->decimals));
     (void)snprintf(fraction, sizeof fraction, ".%0*" PRIu64, (int)p->decimals,
                    units % ten_to(p->decimals));

@@ -21,7 +21,8 @@ enum { PAPER_COLUMNS_MAX = 9, PAPER_CENT = 10000000 /* nano-dollars */ };
 struct paper {
     struct base_buf *out;
     bool html;
-    unsigned decimals; /* Amounts are rounded to this many decimals, from 2 to 9. */
+    unsigned decimals;  /* Amounts are rounded to this many decimals, from 2 to 9. */
+    bool small_amounts; /* An amount that would be rounded to zero is shown exactly. */
     unsigned sheets;
     bool failed; /* Memory has run out, so the output is incomplete. */
 };
@@ -67,6 +68,11 @@ int64_t paper_cents(int64_t *sum, int64_t nanos);
 /* Rounds the amounts in `rows` like this, from the sum `first` on. Returns the row of totals. */
 yyjson_mut_val *paper_round(yyjson_mut_doc *doc, const struct paper_column *columns,
                             yyjson_mut_val *rows, int64_t first);
+/* Returns the amount to show: `rounded`, unless that hides a small amount that `p` wants. */
+int64_t paper_amount(const struct paper *p, int64_t rounded, int64_t exact);
+/* Applies paper_amount() to the amounts of a rounded row, or of an array of such rows. */
+void paper_restore_small(const struct paper *p, const struct paper_column *columns,
+                         yyjson_mut_val *rounded, yyjson_mut_val *exact);
 /* Returns how many columns of a terminal the string takes. A combining accent takes none, and a
  * Chinese character takes two. */
 int paper_width(const char *s);

@@ -309,6 +309,7 @@ static const struct admin_field fields[] = {
     ADMIN_ASIDE("due", TEXT, "the date by which it must be paid"),
     ADMIN_ASIDE("note", TEXT, "stands under the total, such as how to pay"),
     ADMIN_ASK("partial", partial, FLAG, "answer also if a part of the month's usage is missing"),
+    ADMIN_SMALL_AMOUNTS,
     {0}};
 
 #define NAME(json) {.name = (json), .kind = ADMIN_TEXT}
@@ -329,6 +330,7 @@ static const struct admin_field members[] = {
 static const struct admin_field of_all[] = {
     ADMIN_ASIDE("month", TEXT, "the billing months that begin in this one: 2026-11, this or last"),
     ADMIN_ASK("partial", partial, FLAG, "answer also if a part of the month's usage is missing"),
+    ADMIN_SMALL_AMOUNTS,
     {0}};
 
 static const struct admin_operation statement[] = {

@@ -150,14 +150,17 @@ static void lay_out(const struct admin_document *d, struct paper *p)
                                                   DOLLARS("Written off", "written_off"),
                                                   DOLLARS("Closing", "closing_balance"),
                                                   {0}};
-    yyjson_mut_val *rows = ((const struct overview *)d->own)->printed;
+    const struct overview *o = d->own;
     char text[32];
     (void)snprintf(text, sizeof text, "All organisations %s", admin_text_at(d->out, "/month"));
     paper_begin(p, text);
     paper_sheet(p, text);
     paper_note(p, "Each row has the organisation's billing month that begins in this month.");
     paper_note(p, admin_text_at(d->out, "/notice"));
-    paper_table(p, columns, rows, paper_round(d->doc, columns, rows, 0));
+    yyjson_mut_val *total = paper_round(d->doc, columns, o->printed, 0);
+    paper_restore_small(p, columns, o->printed, o->rows);
+    paper_restore_small(p, columns, total, d->out);
+    paper_table(p, columns, o->printed, total);
     paper_end(p);
 }
 

@@ -188,11 +188,14 @@ void statement_lay_out_lines(const struct admin_document *d, struct paper *p,
                              int64_t owed)
 {
     bool any_estimated = false;
+    uint64_t sum = 0;
+    yyjson_mut_val *const exact = lines;
     lines = yyjson_mut_val_mut_copy(d->doc, lines);
     JSON_EACH (line, lines) {
         const bool rebate = admin_is_true(line, "rebate");
         const char *model = admin_text_of(line, "model").p;
         char text[PROTO_NAME_MAX + 16];
+        sum += (uint64_t)statement_number(line, "amount_nanos");
         if (!rebate && !admin_is_true(line, "estimated"))
             continue;
         (void)snprintf(text, sizeof text, rebate ? "Rebate: %s" : "%s *",
@@ -203,7 +206,10 @@ void statement_lay_out_lines(const struct admin_document *d, struct paper *p,
                 yyjson_mut_obj_remove_key(line, c->member);
         any_estimated |= !rebate;
     }
-    paper_table(p, columns, lines, paper_round(d->doc, columns, lines, owed));
+    yyjson_mut_val *total = paper_round(d->doc, columns, lines, owed);
+    paper_restore_small(p, columns, lines, exact);
+    paper_restore_small(p, columns, total, statement_item(d, NULL, "Total", (int64_t)sum));
+    paper_table(p, columns, lines, total);
     if (any_estimated)
         paper_note(p, "* Partly estimated: the exact usage of some calls was not known.");
 }
@@ -222,13 +228,14 @@ static void lay_out_balances(const struct admin_document *d, struct paper *p)
     yyjson_mut_val *rows = yyjson_mut_arr(d->doc);
     int64_t owed = 0;
     for (const struct item *item = items; item < items + ITEMS; item++) {
-        const int64_t cents = -paper_cents(&owed, -item->sign * amount_of(m, item));
+        const int64_t exact = item->sign * amount_of(m, item);
+        const int64_t cents = -paper_cents(&owed, -exact);
         if (!item->rare || amount_of(m, item) != 0)
-            statement_item(d, rows, item->title, cents);
+            statement_item(d, rows, item->title, paper_amount(p, cents, exact));
     }
-    statement_lay_out_items(
-        p, "Balance", rows,
-        statement_item(d, NULL, "Closing balance", -paper_cents(&(int64_t){0}, owed)));
+    const int64_t closing = paper_amount(p, -paper_cents(&(int64_t){0}, owed), m->closing);
+    statement_lay_out_items(p, "Balance", rows,
+                            statement_item(d, NULL, "Closing balance", closing));
     rows = yyjson_mut_arr(d->doc);
     if (m->promo != 0)
         statement_item(d, rows, "Granted credit that is left", m->promo);

@@ -252,6 +252,8 @@ static void put_budget_of_key(struct admin_task *t)
                      1U << offsetof(struct proto_budget_put_nth, window);
         if (!is_given(t, "window"))
             put->window = old->window;
+        if (old->limit != PROTO_NO_LIMIT)
+            admin_put_money(t->reader.doc, u->answer, "old_budget", old->limit);
     }
     admin_put_money(t->reader.doc, u->answer, "budget", put->limit);
     admin_put_text(t->reader.doc, u->answer, "window",

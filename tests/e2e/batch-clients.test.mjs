@@ -16,6 +16,7 @@ import { Cluster } from './lib/cluster.mjs';
 import { WITH_DASHBOARD, assertAccessible, launchBrowser } from './lib/dashboard.mjs';
 import { inspectable } from './lib/place.mjs';
 import { Tenant, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
+import { screenOf } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 
 const LARGE_MB = Number(process.env.HOLDFAST_BATCH_MB ?? 12);
@@ -336,6 +337,7 @@ test('F72_the_whole_batch_stands_under_the_ceilings', async () => {
     await refused(held(Array(9).fill(long)), 402, 'insufficient_credit', /Send fewer requests, lower max_tokens, or ask/);
     await refused(held(Array(7).fill(long)), 402, 'credit_in_flight', /A batch holds its money until it ends/);
     assert.match((await tenant.ctl('hold', 'list')).next, /holdfastctl batch list/);
+    assert.match(await screenOf(tenant, 'batch list'), /^\d+ .* tiered +\$0\.\d*[1-9]/m);
     await tenant.budget('customer', 'ann', '0.2');
     await refused(held([long, long], { user: 'ann' }), 402, 'request_exceeds_budget');
     assert.equal(posts.length, before, 'not even a file has reached the provider');

@@ -11,6 +11,7 @@ import { DAY, DOLLAR, HOUR, MINUTE, addBilling, startShop } from './lib/payments
 import { join as joinOrg } from './lib/people.mjs';
 import { CARDS } from './lib/stripe.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { screenOf } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 
 const shop = await startShop({ after });
@@ -293,6 +294,8 @@ test('F41_the_operator_ends_a_payment_that_stripe_does_not_know', async () => {
     unhook();
     await payer.until(3, { state: 'paid', automatic: true }, shop.minutes());
     assert.deepEqual([(await payer.until(2, { state: 'cancelled' })).next_try, payer.charges()], [null, [5, 10]]);
+    assert.match(await screenOf(payer, 'payment list'), /^3 .* \$10 +paid\b[^]*^2 .* \$10 +cancelled\b/m);
+    assert.match(await screenOf(payer, 'payment show 3'), /^amount +\$10$/m);
     stripe.requests.splice(0);
 });
 

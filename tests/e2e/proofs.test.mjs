@@ -18,6 +18,7 @@ import { files } from './lib/programs.mjs';
 import { WebReceiver, addCourier, environment } from './lib/receivers.mjs';
 import { Clock, openFixture } from './lib/released.mjs';
 import { Tenant, chat, closingComment, importPrices, nanos, post, priced, readLog } from './lib/tenant.mjs';
+import { screenOf } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 import { bytesOf } from './lib/wire.mjs';
 
@@ -147,7 +148,8 @@ test('F59_F36_each_way_to_end_a_call_has_a_proof_that_shows_nothing_else', async
     const reach = (count) => until('holds to expire', async () => (await acme.ctl('hold', 'list')).holds.length === count);
     clock.set(clock.now() + 60e3);
     await reach(3);
-    await acme.ctl('hold', 'end', '--hold', ended.id, '--charge', '0.0005');
+    assert.match(await screenOf(acme, 'hold list'), /^HOLD +HELD +KEY +ENDS BY ITSELF.*\n([\da-f-]{36} +\$0\.\d+ .*\n){3}/m);
+    assert.match(await screenOf(acme, `hold end --hold ${ended.id} --charge 0.0005`), /^Ended the hold: charged \$0\.0005, released \$0\.\d+$/m);
     clock.set(clock.now() + 25 * HOUR);
     await until('the ledger to end the holds', async () => (await acme.show()).held_nanos === 0);
     const assumed = await prove(late.id, await closeHead(), '--head', (await heads()).at(-1).hash);

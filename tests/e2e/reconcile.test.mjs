@@ -13,6 +13,7 @@ import { Port } from './lib/port.mjs';
 import { Program, run } from './lib/process.mjs';
 import { Clock } from './lib/released.mjs';
 import { RESERVE_TOOL, SOURCE, Tenant, UNIT, dollars, importPrices, priced } from './lib/tenant.mjs';
+import { onTerminal } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 
 const FIRST = Math.ceil(Date.now() / DAY_MS) * DAY_MS;
@@ -134,6 +135,8 @@ test('F57_each_difference_has_its_cause', async () => {
     const { stdout } = await printed(...filesOf(openai));
     assert.match(stdout, new RegExp(`^${day(1)} +gpt-y +0 +0 +0 +500 +0 +50 +key used outside Holdfast$`, 'm'));
     assert.match(stdout, /^result +5 of 5 days differ by more than 1%$/m);
+    const { shown } = await onTerminal('holdfastctl', [...ARGS, ...filesOf(openai), '--config', cluster.dir], { env: cluster.env });
+    assert.match(shown, /^DAY +CHARGED +BILLED +DIFFERENCE +REBATED +DUE +WITHIN.*\n\S+ .* \$0\.0132 [^]*^ {4}causes: estimates$/m);
     const csv = (await printed(...filesOf(openai), '--csv')).stdout.split('\n');
     assert.equal(csv[0], 'day,model,calls,uncertain,input,billed_input,output,billed_output,charged,billed,difference,rebated,due,within,ready_on,causes');
     assert.ok(csv.includes(`${day(2)},,0,0,0,500,0,50,0.00,0.0007,-0.0007,0.00,0.00,false,${day(11)},calls across midnight`), csv.join('\n'));

@@ -119,6 +119,33 @@ test('lists_show_small_costs_states_and_the_ids_that_commands_take', async () =>
     assert.equal(await screen('statement', acme.remote, { columns: 60 }), await screen('statement', acme.local, { columns: 60 }));
 });
 
+test('a_statement_shows_a_small_cost_only_on_a_terminal', async () => {
+    const statement = await screen('statement');
+    assert.match(statement, /^Spend on calls +-\$0\.0000[1-9]/m);
+    assert.match(statement, /^research .* \$0\.0+[1-9][^]*^Total .* \$0\.0000[1-9]/m);
+    assert.match(await screen('statement all', acme.local, { columns: 200 }), /^acme .* \$0\.0000[1-9][^]*^Total .* \$0\.0000[1-9]/m);
+    assert.match(await piped('statement'), /^Spend on calls +\$0\.00$/m);
+});
+
+test('a_repeated_change_names_what_it_replaces', () => checkSentences(beta.remote, [
+    ['key create nightly-evaluation-of-all-models --budget 10 --update', /^Created key/],
+    ['key create nightly-evaluation-of-all-models --budget 20 --update', 'key nightly-evaluation-of-all-models: budget $10 → $20'],
+    ['key create nightly-evaluation-of-all-models --budget 20 --update', 'key nightly-evaluation-of-all-models: unchanged, budget $20'],
+    ['budget raise monthly --by 5', /^monthly: \$2,000\.125 → \$2,005 .*earlier\sraise\sby\s\$0\.125$/s],
+    ['member set ann@beta.example --move-keys', /personal keys moved/],
+]));
+
+test('lists_keep_what_is_left_and_leave_out_empty_values', async () => {
+    const budgets = await screen('budget list', beta.local);
+    assert.match(budgets, /^\d +nightly.* \$20\/month +\$0 +unused +\$20$/m);
+    assert.doesNotMatch(budgets, /no call has counted/);
+    assert.equal(await screen('budget list --at-risk', beta.local), 'No budget is known to be at risk.\n');
+    assert.match(await screen('plan all'), /^pro +0\.0005% /m);
+    await acme.ctl('channel', 'test', '--channel', 'ops');
+    assert.match(await screen('alert list'), /\d +test[ -]*$/m);
+    assert.match(await screen('outbox list'), /^\d+ +ops /m);
+});
+
 test('only_a_terminal_hides_deleted_rows_and_HOLDFAST_PLAIN_shows_what_a_pipe_gets', async () => {
     for (const [command, ended] of [['budget list', / old /], ['key list', / ci /]]) {
         assert.doesNotMatch(await screen(command), ended);

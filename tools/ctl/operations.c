@@ -284,6 +284,18 @@ static int run_here(struct ctl *c, const struct verb *verb, struct proto_command
     return t.field ? refuse_field(c, t.field, t.why) : rv;
 }
 
+/* An edge before 0.15.0 refuses `small_amounts`, so it is asked again without that parameter. */
+static int fetch_document(struct ctl *c, const char *path, const struct admin_operation *op,
+                          const struct proto_query *q)
+{
+    const int rv = ctl_remote(c, c->args, path, op, yyjson_mut_val_mut_copy(c->doc, c->request), q);
+    if (rv == CTL_OK || strstr(c->error, "small_amounts") == NULL)
+        return rv;
+    yyjson_mut_obj_remove_key(c->request, "small_amounts");
+    c->error[0] = c->code[0] = '\0';
+    return ctl_remote(c, c->args, path, op, c->request, q);
+}
+
 static int run_by_edge(struct ctl *c, const struct verb *verb)
 {
     const struct admin_operation *op = verb->op;
@@ -295,6 +307,8 @@ static int run_by_edge(struct ctl *c, const struct verb *verb)
     admin_path(verb->noun, op, path);
     if (op->rows && c->format)
         ctl_warn_export(c, op, &q);
+    if (op->author)
+        return fetch_document(c, path, op, &q);
     rv = ctl_remote(c, c->args, path, op, c->request, &q);
     ctl_choose_columns(c, op, &q);
     return rv;
@@ -341,6 +355,8 @@ static int run(void *ctx, const struct args *a)
         rv = ctl_ask_if_name_is_taken(c, &command);
     if (rv != CTL_OK)
         return rv;
+    if (op->author && c->format == ADMIN_PLAIN && terminal_is_used(c))
+        admin_put(c->doc, c->request, "small_amounts", yyjson_mut_true(c->doc));
     const uint64_t mark = ctl_delivery_mark(c, &command.head);
     const struct proto_uuid org = command.head.org;
     yyjson_mut_val *before = terminal_is_used(c) ? change_read(c, &org) : NULL;

@@ -12,5 +12,15 @@ export async function onTerminal(name, args, { columns = 80, dialogue = [], env,
     return (await run(python, words, { cwd, env: { LC_ALL: 'C.UTF-8', HOLDFAST_PLAIN: '', ...env, WINDOW_COLUMNS: String(columns) } })).json;
 }
 
+/** Returns what a command of the operator shows for this tenant. */
+export async function screenOf({ cluster, org }, command) {
+    const env = { ...cluster.env, HOLDFAST_CTL_CONF: cluster.dir, HOLDFAST_ORG: org };
+    const { shown } = await onTerminal('holdfastctl', command.split(' '), { env });
+    if (process.env.HOLDFAST_SHOW) {
+        console.log(`$ ${command}\n${shown}`);
+    }
+    return shown;
+}
+
 /** Returns the columns that a line takes. Of the wide characters it knows only the Chinese ones. */
 export const widthOf = (line) => [...line.replace(/\p{M}/gu, '').replace(/\p{Script=Han}/gu, '..')].length;

@@ -145,6 +145,8 @@ void terminal_print(struct ctl *c, const char *path)
         legend = screen_join(&s, legend, " ", list_print(&s, c->table, rows, c->columns));
     else if (rows != NULL && strcmp(c->table, "attention") == 0)
         (void)puts("Nothing needs attention.");
+    else if (rows != NULL && admin_is_true(c->request, "at_risk"))
+        (void)puts("No budget is known to be at risk.");
     else if (rows != NULL)
         (void)printf("No %s.\n", c->table);
     if (legend[0] != '\0')

@@ -83,9 +83,21 @@ void cells_of_alert(const struct screen *s, yyjson_mut_val *row)
 {
     cells_of_rule(s, row);
     put(s, row, "budget", first_of(s, row, "label budget"));
+    if (!value_is_set(row, "percent"))
+        put(s, row, "percent", "");
+    if (!value_is_set(row, "spent") && !value_is_set(row, "limit")) {
+        put(s, row, "spent", "");
+        put(s, row, "limit", "");
+    }
     if (admin_is_true(row, "refused"))
         remark(s, row, "calls were refused");
     remark_on(s, row, "runs out", "runs_out");
+}
+
+void cells_of_plan(const struct screen *s, yyjson_mut_val *row)
+{
+    const double ppm = (double)yyjson_mut_get_uint(yyjson_mut_obj_get(row, "fee_ppm"));
+    put(s, row, "fee", screen_format(s, "%.7g%%", ppm / 1e4));
 }
 
 /* ---- budgets ---- */
@@ -111,7 +123,7 @@ static const char *state_of_budget(const struct screen *s, yyjson_mut_val *row)
     if (admin_is_true(row, "key_revoked"))
         return "key revoked";
     if (fields_have("unknown too_early", first_of(s, row, "state outlook")))
-        return "not known yet";
+        return "too early";
     return value_words(s, first_of(s, row, "state outlook")); /* An older node has no state. */
 }
 
@@ -137,6 +149,8 @@ void cells_of_budget(const struct screen *s, yyjson_mut_val *row)
 {
     cells_of_rule(s, row);
     put(s, row, "state", state_of_budget(s, row));
+    if (is(row, "notice", "no call has counted in this window")) /* SPENT says the same. */
+        put(s, row, "notice", "");
     remark_on(s, row, "refusing since", "refusing_since");
     remark_on(s, row, "runs out", "runs_out");
     if (proto_str_starts_with(admin_text_of(row, "for"), "each "))
@@ -164,6 +178,11 @@ void cells_of_key(const struct screen *s, yyjson_mut_val *row)
     remark_on(s, row, "expires", "expires");
     if (admin_is_true(row, "maker_left"))
         remark(s, row, "its maker has left");
+}
+
+void cells_of_hold(const struct screen *s, yyjson_mut_val *row)
+{
+    put(s, row, "key", first_of(s, row, "label key"));
 }
 
 void cells_of_sum(const struct screen *s, yyjson_mut_val *row)

@@ -264,14 +264,31 @@ static const char *say_created(const struct change *h)
     return screen_join(s, text, ": ", values);
 }
 
+/* A key's budget is no part of its record, so the answer has the old limit. */
+static const char *updated_value(const struct change *h, const struct admin_field *f)
+{
+    const struct screen *s = &h->s;
+    yyjson_mut_val *answer = h->c->out;
+    if (strcmp(f->name, "budget") == 0 && has(answer, "old_budget")) {
+        if (value_nanos(answer, "old_budget") == value_nanos(answer, "budget"))
+            return "";
+        return screen_join(
+            s, "budget", " ",
+            screen_arrow(s, value_text(s, answer, "old_budget"), value_text(s, answer, "budget")));
+    }
+    if (strcmp(f->name, "move_keys") == 0 && has(h->c->request, f->name))
+        return "personal keys moved to the member's team";
+    if (h->old != NULL && has(h->now, f->name) && !f->secret)
+        return difference(h, f->name);
+    return given_value(h, f);
+}
+
 static const char *say_updated(const struct change *h)
 {
     const struct screen *s = &h->s;
     const char *text = "";
-    for (const struct admin_field *f = h->op->fields; f->name != NULL; f++) {
-        const bool can_compare = h->old != NULL && has(h->now, f->name) && !f->secret;
-        text = screen_join(s, text, ", ", can_compare ? difference(h, f->name) : given_value(h, f));
-    }
+    for (const struct admin_field *f = h->op->fields; f->name != NULL; f++)
+        text = screen_join(s, text, ", ", updated_value(h, f));
     if (text[0] == '\0' && (h->old == NULL || h->now == NULL))
         return screen_format(s, "Saved %s", record_name(h));
     if (text[0] == '\0' || !value_is_set(h->c->out, "index")) /* No command was needed. */
@@ -296,6 +313,9 @@ static const char *say_raised(const struct change *h)
         text = screen_join(s, text, " for ", cells_subject(s, h->now));
     if (value_is_set(h->now, "raised"))
         text = screen_join(s, text, " until ", value_text(s, h->now, "reset"));
+    if (value_is_set(h->old, "raised") && value_is_set(h->now, "raised"))
+        text = screen_format(s, "%s, in place of the earlier raise by %s", text,
+                             value_text(s, h->old, "raised"));
     return screen_join(s, heading(h), ": ", text);
 }
 

@@ -14,7 +14,8 @@ static const char sentences[] =
 /* These sentences are clear without their column's title. */
 static const char untitled[] = "advice change detail notice remark text why";
 /* These switches get a column only if one row has them. */
-static const char rare_switches[] = "blocked deleted other paused removed revoked stopped stuck";
+static const char rare_switches[] =
+    "blocked deleted other paused removed retired revoked stopped stuck";
 static const char never_shortened[] = "action address base_url file hash hold intent limit public "
                                       "state time uuid";
 
