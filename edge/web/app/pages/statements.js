@@ -159,7 +159,7 @@ function linesTable({ lines, total_nanos: total }) {
         ['Model', (/** @type {Line} */ row) => named(row.rebate ? `Rebate: ${row.model || 'Unknown'}` : row.model || 'Unknown', row.estimated && 'Partly estimated')],
         figure('Calls', 'calls'), figure('Input tokens', 'input_tokens'), figure('Output tokens', 'output_tokens'),
         ['Amount', (/** @type {Line} */ row) => exactDollars(row.amount_nanos), 'number'],
-    ], [...lines, last], { rowStyle: (/** @type {Line} */ row) => row === last && 'total' });
+    ], [...lines, last], { atFirst: Infinity, rowStyle: (/** @type {Line} */ row) => row === last && 'total' });
 }
 
 /** @param {Invoice[]} invoices @param {Query} request */
