@@ -54,6 +54,7 @@ struct ledger_client {
     struct ledger_attempt attempt[LEDGER_SLOTS_MAX];
     uint64_t commands_sent_ms;         /* the last request with commands */
     uint64_t commit_started_ms;        /* the last one with more than settles and releases */
+    uint64_t earlier_commit_ms;        /* the one of that kind before it */
     unsigned commands_under_way;       /* attempts with commands */
     uint64_t earliest_ms;              /* no item's deadline is before this */
     char cause[PROTO_REASON_MAX + 64]; /* of the last failed attempt */

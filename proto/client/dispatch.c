@@ -97,11 +97,17 @@ static bool starts_commit(const struct ledger_client *c)
 
 /* A request costs every node a wake-up and a flush, however few commands it has. So while one is under
  * way, a few commands wait for its answer or for others, GATHER_MS at most. But that request may be a
- * settle which the leader keeps for the next hold. So a hold waits only if it closely follows another. */
+ * settle which the leader keeps for the next hold. So a hold waits only if it closely follows another.
+ *
+ * A fast disk would still take a commit for each hold. So several commands also wait if two commits
+ * have begun within DENSE_MS. A lone caller never waits. */
 static uint64_t gather_until_ms(const struct ledger_client *c)
 {
-    if (c->commands_under_way == 0 || c->urgent.n + c->normal.n >= GATHER_COMMANDS)
+    const unsigned waiting = c->urgent.n + c->normal.n;
+    if (waiting >= GATHER_COMMANDS)
         return 0;
+    if (c->commands_under_way == 0)
+        return waiting > 1 ? c->earlier_commit_ms + DENSE_MS : 0;
     const uint64_t any_ms = c->commands_sent_ms + GATHER_MS;
     const uint64_t hold_ms = c->commit_started_ms + DENSE_MS;
     if (hold_ms < any_ms && starts_commit(c))
@@ -131,8 +137,10 @@ static void send_commands(struct ledger_client *c, uint64_t now_ms)
             return;
         struct ledger_attempt *a = &c->attempt[slot];
         size_t bytes = 0;
-        if (starts_commit(c))
+        if (starts_commit(c)) {
+            c->earlier_commit_ms = c->commit_started_ms;
             c->commit_started_ms = now_ms;
+        }
         a->n = 0;
         fill(a, &c->urgent, &bytes);
         fill(a, &c->normal, &bytes);
