@@ -200,6 +200,8 @@ int ledger_client_submit(struct ledger_client *c, const struct proto_command *co
     item->urgent = urgent;
     item->ends_hold =
         command->head.kind == PROTO_CMD_settle || command->head.kind == PROTO_CMD_release;
+    if (!item->ends_hold)
+        ledger_note_arrival(c);
     enqueue(c, urgent ? &c->urgent : &c->normal, item);
     return 0;
 }

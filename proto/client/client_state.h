@@ -55,6 +55,8 @@ struct ledger_client {
     uint64_t commands_sent_ms;         /* the last request with commands */
     uint64_t commit_started_ms;        /* the last one with more than settles and releases */
     uint64_t earlier_commit_ms;        /* the one of that kind before it */
+    bool last_starts_commit;           /* The last request with commands was of that kind. */
+    unsigned crowding;                 /* It rises when a hold finds a commit under way. */
     unsigned commands_under_way;       /* attempts with commands */
     uint64_t earliest_ms;              /* no item's deadline is before this */
     char cause[PROTO_REASON_MAX + 64]; /* of the last failed attempt */
@@ -128,5 +130,7 @@ uint64_t ledger_ask_members_at(const struct ledger_client *c); /* UINT64_MAX: no
 
 /* Sends what may be sent now. Returns when to call it again; UINT64_MAX: after the next event. */
 uint64_t ledger_dispatch(struct ledger_client *c, uint64_t now_ms);
+/* Call this for each new command that is no settle or release. */
+void ledger_note_arrival(struct ledger_client *c);
 
 #endif

@@ -3,6 +3,8 @@
  */
 #include "proto/base/check.h"
 #include "proto/client/client_state.h"
+#include <sys/param.h>
+
 enum {
     REQUEST_BYTES = 256 * 1024, /* of the commands merged into one request */
     REQUEST_HEAD_MAX = 64,
@@ -10,6 +12,7 @@ enum {
     GATHER_COMMANDS = 32,
     GATHER_MS = 2,
     DENSE_MS = 3, /* Holds that are this far apart never wait. */
+    CROWDING_MAX = 32,
 };
 
 static int free_slot(const struct ledger_client *c, unsigned from, unsigned to)
@@ -95,19 +98,38 @@ static bool starts_commit(const struct ledger_client *c)
     return false;
 }
 
+/* Returns whether a request with more than settles and releases waits for its answer. */
+static bool commit_is_under_way(const struct ledger_client *c)
+{
+    return c->commands_under_way > 0 && c->last_starts_commit;
+}
+
+void ledger_note_arrival(struct ledger_client *c)
+{
+    if (commit_is_under_way(c))
+        c->crowding = MIN(c->crowding + 1, CROWDING_MAX);
+    else if (c->crowding > 0)
+        c->crowding--;
+}
+
+/* Returns whether most of the recent holds have found a commit under way. */
+static bool is_crowded(const struct ledger_client *c)
+{
+    return c->crowding > CROWDING_MAX / 2;
+}
+
 /* A request costs every node a wake-up and a flush, however few commands it has. So while one is under
  * way, a few commands wait for its answer or for others, GATHER_MS at most. But that request may be a
  * settle which the leader keeps for the next hold. So a hold waits only if it closely follows another.
  *
- * A fast disk would still take a commit for each hold. So several commands also wait if two commits
- * have begun within DENSE_MS. A lone caller never waits. */
+ * When holds come faster than their answers, the disks would commit without a pause. Then only two
+ * commits begin within DENSE_MS. */
 static uint64_t gather_until_ms(const struct ledger_client *c)
 {
-    const unsigned waiting = c->urgent.n + c->normal.n;
-    if (waiting >= GATHER_COMMANDS)
+    if (c->urgent.n + c->normal.n >= GATHER_COMMANDS)
         return 0;
     if (c->commands_under_way == 0)
-        return waiting > 1 ? c->earlier_commit_ms + DENSE_MS : 0;
+        return is_crowded(c) && starts_commit(c) ? c->earlier_commit_ms + DENSE_MS : 0;
     const uint64_t any_ms = c->commands_sent_ms + GATHER_MS;
     const uint64_t hold_ms = c->commit_started_ms + DENSE_MS;
     if (hold_ms < any_ms && starts_commit(c))
@@ -137,7 +159,8 @@ static void send_commands(struct ledger_client *c, uint64_t now_ms)
             return;
         struct ledger_attempt *a = &c->attempt[slot];
         size_t bytes = 0;
-        if (starts_commit(c)) {
+        c->last_starts_commit = starts_commit(c);
+        if (c->last_starts_commit) {
             c->earlier_commit_ms = c->commit_started_ms;
             c->commit_started_ms = now_ms;
         }

@@ -508,22 +508,26 @@ static void F43_a_hold_does_not_wait_for_the_answer_to_a_settle(void **state)
     }
 }
 
-static void F43_after_two_quick_commits_only_a_lone_hold_leaves_at_once(void **state)
+static void F43_a_third_quick_commit_waits_only_if_holds_outpace_their_answers(void **state)
 {
     (void)state;
+    enum { CROWD = 24 };
     const struct step done = {PROTO_REPLY_done, 0};
-    for (unsigned others = 0; others <= 1; others++) {
+    for (unsigned crowded = 0; crowded <= 1; crowded++) {
         struct world *w = world_new(&done, 1, &done, 1);
-        struct outcome o;
-        for (unsigned i = 0; i < 2; i++) {
-            (void)submit(w, &o, WAIT_MS, false);
-            assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
+        struct outcome o[CROWD];
+        for (unsigned i = 0; i < CROWD; i++) {
+            (void)submit(w, &o[i], WAIT_MS, false);
+            if (!crowded || i == 0) /* The first one finds the leader. */
+                assert_true(ledger_client_wait(w->client, &o[i].done, WAIT_MS));
+            else
+                (void)ledger_dispatch(w->client, w->client->commands_sent_ms);
         }
+        for (unsigned i = 0; i < CROWD; i++)
+            assert_true(ledger_client_wait(w->client, &o[i].done, WAIT_MS));
         const uint64_t first_ms = w->client->earlier_commit_ms;
-        if (others > 0)
-            (void)submit(w, &o, WAIT_MS, false);
-        assert_int_equal(leaves_at(w, PROTO_CMD_reserve, first_ms + 2), others == 0);
-        if (others > 0)
+        assert_int_equal(leaves_at(w, PROTO_CMD_reserve, first_ms + 2), !crowded);
+        if (crowded)
             assert_true(leaves_at(w, PROTO_CMD_reserve, first_ms + 3));
         world_free(w);
     }
@@ -633,7 +637,7 @@ int main(void)
         cmocka_unit_test(F43_the_other_node_answers_when_one_is_gone),
         cmocka_unit_test(F1_settlements_go_before_reserves),
         cmocka_unit_test(F43_a_hold_does_not_wait_for_the_answer_to_a_settle),
-        cmocka_unit_test(F43_after_two_quick_commits_only_a_lone_hold_leaves_at_once),
+        cmocka_unit_test(F43_a_third_quick_commit_waits_only_if_holds_outpace_their_answers),
         cmocka_unit_test(F43_a_silent_leader_is_doubted),
         cmocka_unit_test(F43_a_refused_frame_is_not_retried),
         cmocka_unit_test(F6_a_refusal_after_an_unknown_outcome_is_unknown),
