@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/fetch/fetch_state.h"
+#include "proto/http/throttle.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -324,6 +325,15 @@ static void set_reader(struct fetch_call *call, const struct fetch_request *r)
     curl_easy_setopt(call->easy, CURLOPT_SEEKDATA, call);
 }
 
+/* A long body leaves no faster than it may arrive, for the same reason. A worker with a single
+ * connection to its providers has no other calls to delay. */
+static void throttle(struct fetch_call *call, const struct fetch_request *r)
+{
+    const curl_off_t bytes_per_s = (curl_off_t)HTTP_THROTTLE_BYTES_PER_MS * 1000;
+    if (r->body_len > HTTP_THROTTLE_FROM && call->fetcher->lanes.first->sockets.n > 1)
+        curl_easy_setopt(call->easy, CURLOPT_MAX_SEND_SPEED_LARGE, bytes_per_s);
+}
+
 static void set_http(struct fetch_call *call, const struct fetch_request *r)
 {
     CURL *e = call->easy;
@@ -338,6 +348,7 @@ static void set_http(struct fetch_call *call, const struct fetch_request *r)
     } else {
         curl_easy_setopt(e, CURLOPT_POST, 1L);
         curl_easy_setopt(e, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)r->body_len);
+        throttle(call, r);
         if (r->body_file != NULL || r->pieces != NULL)
             set_reader(call, r);
         else

@@ -2,6 +2,6 @@
 # HTTP/1.1 server: listen, connection, TLS, parser glue, answers. Knows nothing above HTTP.
 add_library(holdfast_http STATIC
     compressed.c connection.c decoder.c discard.c memory.c parser.c places.c request.c response.c
-    response_head.c rules.c server.c server_tls.c transport.c turns.c)
+    response_head.c rules.c server.c server_tls.c transport.c throttle.c turns.c)
 target_link_libraries(holdfast_http PUBLIC holdfast_net hf::uv hf::llhttp hf::bearssl Threads::Threads)
 target_link_libraries(holdfast_http PRIVATE hf::zlib hf::zstd)

@@ -204,6 +204,7 @@ static void end(struct http_connection *c, bool reset)
     http_transport_close(&c->transport, reset);
     server->open_count--;
     http_turns_remove(&server->turns, c);
+    http_throttle_forget(&c->throttled);
     http_connection_set_state(c, CONN_CLOSED);
     if (!c->req.held)
         return;
@@ -548,6 +549,13 @@ static size_t read_request(struct http_connection *c, const char *p, size_t n,
     return used;
 }
 
+/* Only a server that divides its memory among its clients also divides its time. */
+static bool delays_others(const struct http_connection *c)
+{
+    return c->state == CONN_BODY_IN && base_buf_len(&c->req.body) > HTTP_THROTTLE_FROM &&
+           c->server->config.memory != NULL && c->server->connections_count > 1;
+}
+
 /* What comes after the last request of this connection is dropped. */
 static size_t on_input(struct http_transport *t, const char *p, size_t n)
 {
@@ -555,6 +563,8 @@ static size_t on_input(struct http_transport *t, const char *p, size_t n)
     if (c->state == CONN_HELD || c->body_begins)
         return 0; /* it comes behind what is unread */
     size_t used = wants_request(c) ? read_request(c, p, n, HTTP_PARSED_PART) : 0;
+    if (delays_others(c))
+        http_throttle_count(&c->server->throttle, &c->throttled, t, used);
     if (used < n || wants_request(c)) /* The bytes stay in memory, so they must be counted. */
         http_connection_mark(c);
     return c->after == HTTP_AFTER_KEEP || c->state == CONN_HELD || c->req.body_arrived ? used : n;

@@ -7,6 +7,7 @@
 #include "proto/http/memory.h"
 #include "proto/http/parser.h"
 #include "proto/http/places.h"
+#include "proto/http/throttle.h"
 #include "proto/http/transport.h"
 #include "proto/http/turns.h"
 
@@ -46,6 +47,7 @@ struct http_connection {
     TAILQ_ENTRY(http_connection) dirty;
     TAILQ_ENTRY(http_connection) waiting;
     TAILQ_ENTRY(http_connection) turn;
+    struct http_throttled throttled;
     TAILQ_ENTRY(http_connection) paced;
     bool is_paced;              /* its next piece waits for the loop's next turn */
     struct base_buf rest;       /* of a long answer; the transport has what comes before */
@@ -98,6 +100,7 @@ struct http_server {
     size_t connections_count;
     size_t open_count; /* of them, those with a socket */
     struct http_places places;
+    struct http_throttle throttle;
     struct http_turns turns;
     struct http_stats stats;
     struct http_owner guests;      /* It owns the claims that no handler has assigned. */

@@ -78,6 +78,7 @@ static void check_end(struct http_server *server)
         uv_close((uv_handle_t *)&server->sweep, on_handle_closed);
         uv_close((uv_handle_t *)&server->shaker, on_handle_closed);
         uv_close((uv_handle_t *)&server->pacer, on_handle_closed);
+        uv_close((uv_handle_t *)&server->throttle.timer, on_handle_closed);
         server->closing = false; /* once */
     }
     if (on_drained)
@@ -348,9 +349,10 @@ int http_server_new(struct http_server **out, uv_loop_t *loop, const struct http
     CHECK(uv_timer_init(loop, &server->sweep) == 0);
     CHECK(uv_idle_init(loop, &server->shaker) == 0);
     CHECK(uv_idle_init(loop, &server->pacer) == 0);
-    server->handles = 5;
+    CHECK(uv_timer_init(loop, &server->throttle.timer) == 0);
+    server->handles = 6;
     server->listener.data = server->prepare.data = server->sweep.data = server;
-    server->shaker.data = server->pacer.data = server;
+    server->shaker.data = server->pacer.data = server->throttle.timer.data = server;
     rv = listen_on(server);
     if (rv == 0)
         rv = uv_prepare_start(&server->prepare, on_prepare);

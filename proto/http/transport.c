@@ -187,7 +187,7 @@ int http_transport_watch(struct http_transport *t)
     bool want = base_buf_len(&t->unread) < HTTP_PIPELINE_MAX;
     if (t->tls && !t->discarding)
         want = want && (br_ssl_engine_current_state(&t->tls->server.eng) & BR_SSL_RECVREC) != 0;
-    want = want && !t->ended && !t->paused && !t->shakes;
+    want = want && !t->ended && !t->paused && !t->throttled && !t->shakes;
     if (want == t->reading)
         return 0;
     t->reading = want;

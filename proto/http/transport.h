@@ -48,6 +48,7 @@ struct http_transport {
     struct base_buf unread;       /* input that the owner has not used yet */
     bool ended;                   /* set by the owner: nothing more is read */
     bool paused;                  /* set by the owner: nothing is read for now */
+    bool throttled;               /* It reads nothing until the next millisecond: throttle.h. */
     bool broken;                  /* output is lost or wrong: the next flush fails */
     bool open;                    /* the TLS handshake is done */
     bool shakes;                  /* on_handshake was called: nothing is read until its turn */

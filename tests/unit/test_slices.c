@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Work that grows with a long input is done in slices: decoding a frame of Bedrock, and freeing a
- * buffer.
+ * Work that grows with a long input is done in slices: decoding a frame of Bedrock, reading a body,
+ * and freeing a buffer.
  */
 #include "edge/dialect/bedrock.h"
 #include "proto/http/discard.h"
+#include "proto/http/throttle.h"
+#include "proto/http/transport.h"
 
 #include <setjmp.h>
 #include <sodium.h>
@@ -126,12 +128,49 @@ static void a_long_buffer_is_freed_in_slices_unless_memory_is_scarce(void **stat
     assert_int_equal(turns_to_free(HTTP_DISCARD_LONG - 1, false), 0);
 }
 
+static unsigned resumed;
+
+static void on_gave_way(struct http_transport *transport)
+{
+    assert_false(transport->throttled);
+    resumed++;
+}
+
+static void a_body_waits_when_it_has_used_its_share_of_a_millisecond(void **state)
+{
+    static const struct http_transport_calls calls = {.on_gave_way = on_gave_way};
+    struct http_transport transports[2] = {{.calls = &calls}, {.calls = &calls}};
+    struct http_throttled bodies[2] = {0};
+    struct http_throttle throttle = {0};
+    uv_loop_t loop;
+    (void)state;
+    assert_int_equal(uv_loop_init(&loop), 0);
+    assert_int_equal(uv_timer_init(&loop, &throttle.timer), 0);
+    for (unsigned i = 0; i < 2; i++) {
+        http_throttle_count(&throttle, &bodies[i], &transports[i], HTTP_THROTTLE_BYTES_PER_MS - 1);
+        assert_false(transports[i].throttled);
+        http_throttle_count(&throttle, &bodies[i], &transports[i], 1);
+        assert_true(transports[i].throttled);
+    }
+
+    http_throttle_forget(&bodies[1]); /* Its connection closes. */
+    uv_run(&loop, UV_RUN_DEFAULT);
+    assert_int_equal(resumed, 1);
+    http_throttle_count(&throttle, &bodies[0], &transports[0], 1);
+    assert_false(transports[0].throttled);
+
+    uv_close((uv_handle_t *)&throttle.timer, NULL);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    assert_int_equal(uv_loop_close(&loop), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_frame_is_decoded_while_it_arrives),
         cmocka_unit_test(damage_anywhere_in_a_frame_breaks_the_stream),
         cmocka_unit_test(a_long_buffer_is_freed_in_slices_unless_memory_is_scarce),
+        cmocka_unit_test(a_body_waits_when_it_has_used_its_share_of_a_millisecond),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
