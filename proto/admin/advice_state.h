@@ -69,14 +69,13 @@ struct admin_advice {
     bool gap;          /* The usage store has no data for part of the last query's period. */
     bool silent;       /* The ledger has failed to answer, so nothing more is sent. */
     bool count_spent;
+    /* `about_mail` is true if the operation concerns an alert channel (a destination for alerts)
+     * that uses e-mail. */
+    bool about_mail;
 
     /* This is the budget that the command is about. The budget's id, budget.budget, is 0 until the
      * budget has been read from the ledger. */
     struct proto_budget_row budget;
-
-    /* `about_mail` is true if the operation concerns an alert channel (a destination for alerts)
-     * that uses e-mail. */
-    bool about_mail;
 
     /* `same_name` detects duplicate names. For example, if the command has named a team "sales",
      * `same_name` counts the teams that are called "sales". */
