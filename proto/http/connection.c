@@ -549,7 +549,7 @@ static size_t read_request(struct http_connection *c, const char *p, size_t n,
     return used;
 }
 
-/* Only a server that divides its memory among its clients also divides its time. */
+/* Returns whether to throttle this body. Only servers with a memory budget do that. */
 static bool delays_others(const struct http_connection *c)
 {
     return c->state == CONN_BODY_IN && base_buf_len(&c->req.body) > HTTP_THROTTLE_FROM &&

@@ -50,7 +50,7 @@ async function startUsed(ctx, mock, bin) {
     };
 }
 
-/** Sends no call. Returns the function that measures this. */
+/** Leaves the installation idle. Returns a function that measures its writes. */
 async function startIdle(ctx, mock, bin) {
     const { machine, counter } = await startSetup(ctx, mock, bin);
     return async (seconds) => {

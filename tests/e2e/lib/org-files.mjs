@@ -77,7 +77,7 @@ export function ceilings({ budgets, limits }) {
 
 const ACTIONS = ['block', 'redact', 'flag', 'off'];
 
-/** Lists what the lists of models and the guardrails of an exported file let pass: [{call, what, most}]. Higher is looser. */
+/** Returns what an exported file's model lists and guardrails allow: [{call, what, most}]. Higher is looser. */
 export function permissions(file) {
     return product({ key: KEYS, member: [null, MEMBERS[0]] }).flatMap((call) => {
         const applying = (rows) => rows.filter((row) => row.scope === 'org' || row.subject === call[row.scope]);
