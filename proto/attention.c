@@ -22,6 +22,11 @@ enum attention_severity attention_severity_of(enum attention_kind kind)
     return severities[kind];
 }
 
+bool attention_is_of_cluster(unsigned kind)
+{
+    return kind < ATTENTION_channel || kind > ATTENTION_token;
+}
+
 /* Returns the length of the text's first character, or 0 if that is not allowed. */
 static uint32_t character_length(const char *p, uint32_t left)
 {
@@ -80,7 +85,7 @@ void attention_add(struct attention_list *list, const struct proto_attention_row
     attention_copy_text(line.subject, sizeof line.subject, row->subject);
     attention_copy_text(line.org, sizeof line.org, row->org);
     struct attention_line *same = find(list, &line);
-    if (same != NULL && line.kind < ATTENTION_channel) {
+    if (same != NULL && attention_is_of_cluster(line.kind)) {
         if (line.since_us != 0 && (same->since_us == 0 || line.since_us < same->since_us))
             same->since_us = line.since_us;
         return;

@@ -10,7 +10,7 @@
 #include "proto/base/buf.h"
 #include "proto/edges.h"
 
-/* X(number, name, severity). Reports hold the numbers. The kinds from `channel` on are an org's. */
+/* X(number, name, severity). Reports hold the numbers. */
 #define ATTENTION_KINDS(X)                                                                         \
     X(1, no_edge, critical)                                                                        \
     X(2, edge, warning)                                                                            \
@@ -29,7 +29,10 @@
     X(15, channel, warning)                                                                        \
     X(16, topup, critical)                                                                         \
     X(17, key, warning)                                                                            \
-    X(18, token, warning)
+    X(18, token, warning)                                                                          \
+    X(19, history, warning)                                                                        \
+    X(20, backup, warning)                                                                         \
+    X(21, drift, critical)
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning)
 
 #define X(number, name, severity) ATTENTION_##name = (number),
@@ -58,6 +61,8 @@ struct attention_list {
 const char *attention_kind_name(unsigned kind);
 const char *attention_severity_name(unsigned severity);
 enum attention_severity attention_severity_of(enum attention_kind kind);
+/* Lines of the kinds from `channel` to `token` are about an org, and all others about the cluster. */
+bool attention_is_of_cluster(unsigned kind);
 
 /* Adds a copy of the row, with its texts cut to fit. Rows about the cluster with the same kind and
  * subject are one line, with the first one's texts and the earliest time. Unknown kinds are dropped. */

@@ -87,7 +87,7 @@ static void add_own_lines(struct attention_list *list, const struct proto_edge_r
     while (proto_attention_row_get(&in, &row)) {
         const bool is_priced = row.kind == ATTENTION_provisional_price &&
                                core_price_row(m, m->group.price_version, row.subject) != 0;
-        if (row.kind < ATTENTION_channel && !is_priced)
+        if (attention_is_of_cluster(row.kind) && !is_priced)
             attention_add(list, &row);
     }
 }
