@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-enum { LINES_MAX = (ATTENTION_KIND_END - 1) * ATTENTION_PER_KIND, UTF8_MAX = 4, FRAMING = 32 };
+enum { LINES_MAX = ATTENTION_LONG_LIST + ATTENTION_KIND_END, UTF8_MAX = 4, FRAMING = 32 };
 _Static_assert(LINES_MAX <= (int)PROTO_ANSWER_ROWS &&
                    LINES_MAX * (sizeof(struct attention_line) + FRAMING) < PROTO_ANSWER_MAX,
                "the longest list fits one answer");
@@ -76,10 +76,16 @@ static struct attention_line *find(const struct attention_list *list,
     return NULL;
 }
 
+static bool has_room(const struct attention_list *list, unsigned kind)
+{
+    if (list->n >= ATTENTION_LONG_LIST)
+        return list->of_kind[kind] == 0;
+    return list->of_kind[kind] < ATTENTION_PER_KIND;
+}
+
 void attention_add(struct attention_list *list, const struct proto_attention_row *row)
 {
-    if (row->kind == 0 || row->kind >= ATTENTION_KIND_END ||
-        list->of_kind[row->kind] == ATTENTION_PER_KIND)
+    if (row->kind == 0 || row->kind >= ATTENTION_KIND_END || !has_room(list, row->kind))
         return;
     struct attention_line line = {.kind = row->kind, .since_us = row->since_us};
     attention_copy_text(line.subject, sizeof line.subject, row->subject);

@@ -42,8 +42,9 @@ enum attention_kind { ATTENTION_KINDS(X) ATTENTION_KIND_END };
 enum attention_severity { ATTENTION_SEVERITIES(X) };
 #undef X
 
-/* A list drops further lines of a kind. So no kind hides another, and a list fits one answer. */
-enum { ATTENTION_PER_KIND = 12 };
+/* A list drops further lines of a kind, and a long list takes only the first line of a new kind. So
+ * no kind hides another, and a list fits one answer. */
+enum { ATTENTION_PER_KIND = 12, ATTENTION_LONG_LIST = 200 };
 
 struct attention_line {
     enum attention_kind kind;
