@@ -3,11 +3,14 @@
  * single certificate more. The first one is done twice: to look for existing files, then to write.
  */
 #include "tools/certs/layout.h"
+#include "tools/certs/names.h"
 #include "tools/certs/revoke.h"
 #include "tools/certs/store.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum ca { CA_PEER, CA_CLIENT, CA_WEB, CA_COUNT };
@@ -52,6 +55,7 @@ struct walk {
     struct certs_files *files;
     struct certs_error *error;
     bool look;
+    bool keeps_hosts; /* A web certificate gets the hosts of the one that it replaces. */
 };
 
 int certs_kind_parse(const char *name, enum certs_kind *kind)
@@ -110,19 +114,36 @@ static int put_bundle(struct walk *walk, const struct role *role, const char *na
     return rc;
 }
 
+/* Returns whether the folder has this certificate from an earlier walk, and gives its names. */
+static bool read_old(const struct walk *walk, const struct role *role, const char *name,
+                     struct certs_names *old)
+{
+    char path[CERTS_PATH_MAX], common_name[CERTS_HOST_MAX + 1];
+    if (snprintf(path, sizeof path, "%s/%s%s%s", walk->options->dir, name, role->suffix,
+                 role->split ? ".crt" : ".pem") >= (int)sizeof path)
+        return false;
+    (void)snprintf(common_name, sizeof common_name, "%s.%s", name, role->domain);
+    certs_read_names(path, old);
+    return old->n > 0 && strcmp(old->name[0], common_name) == 0;
+}
+
 static int issue(const struct walk *walk, const struct role *role, const char *name,
                  struct certs_pair *pair)
 {
     const struct certs_options *options = walk->options;
     const char *hosts[CERTS_HOSTS_MAX];
     char common_name[CERTS_NAME_MAX + 1];
+    struct certs_names old;
     size_t n = 0;
     int len = snprintf(common_name, sizeof common_name, "%s.%s", name, role->domain);
     if (len < 0 || (size_t)len >= sizeof common_name)
         return certs_fail(walk->error, -EINVAL, "the name %.80s is too long for a certificate",
                           name);
     hosts[n++] = common_name;
-    if (role->web) {
+    if (role->web && walk->keeps_hosts && read_old(walk, role, name, &old)) {
+        for (; n < old.n; n++)
+            hosts[n] = old.name[n];
+    } else if (role->web) {
         for (size_t i = 0; i < WEB_HOSTS; i++)
             hosts[n++] = web_hosts[i];
         if (options->n_hosts > CERTS_HOSTS_MAX - n)
@@ -195,6 +216,57 @@ static int put_cluster(struct walk *walk, int nodes, int edges)
     return rc;
 }
 
+static bool is_written(const struct walk *walk, const char *file)
+{
+    for (size_t i = 0; i < walk->files->n; i++)
+        if (strcmp(walk->files->name[i], file) == 0)
+            return true;
+    return false;
+}
+
+/* Issues the file again if it is a certificate of ours that still has the old CA. */
+static int put_again(struct walk *walk, const char *file)
+{
+    for (const struct role *role = roles; role < roles + ROLES; role++) {
+        struct certs_names old;
+        char end[16], name[CERTS_NAME_MAX + 1] = "";
+        (void)snprintf(end, sizeof end, "%s%s", role->suffix, role->split ? ".crt" : ".pem");
+        if (strlen(file) <= strlen(end))
+            continue;
+        const size_t n = strlen(file) - strlen(end);
+        if (n > CERTS_NAME_MAX || strcmp(file + n, end) != 0)
+            continue;
+        memcpy(name, file, n);
+        if (!is_written(walk, file) && read_old(walk, role, name, &old))
+            return put_role(walk, role, name);
+    }
+    return 0;
+}
+
+/* `grow`, `add-edge` and `certs issue` add certificates that a new cluster does not have. */
+static int replace_cluster(struct walk *walk, int nodes, int edges)
+{
+    const char *dir = walk->options->dir;
+    struct dirent **old = NULL;
+    const int n = scandir(dir, &old, NULL, alphasort);
+    if (n < 0)
+        return certs_fail(walk->error, -errno, "%s: %s", dir, strerror(errno));
+    int rc;
+    walk->keeps_hosts = walk->options->n_hosts == 0;
+    if (n - 2 > CERTS_OLD_FILES_MAX) /* "." and ".." do not count. */
+        rc = certs_fail(walk->error, -E2BIG, "%s has more than %d files: delete unused ones", dir,
+                        CERTS_OLD_FILES_MAX);
+    else
+        rc = put_cluster(walk, nodes, edges);
+    for (int i = 0; i < n; i++) {
+        if (rc == 0)
+            rc = put_again(walk, old[i]->d_name);
+        free(old[i]);
+    }
+    free((void *)old);
+    return rc;
+}
+
 /* Wipes the CAs' keys. After a failure it removes what was written, unless files were replaced. */
 static int walk_close(struct walk *walk, int rc)
 {
@@ -224,7 +296,9 @@ int certs_layout_init(const struct certs_options *options, int nodes, int edges,
     if (rc == 0)
         rc = put_cluster(&walk, nodes, edges);
     walk.look = false;
-    if (rc == 0)
+    if (rc == 0 && options->force)
+        rc = replace_cluster(&walk, nodes, edges);
+    else if (rc == 0)
         rc = put_cluster(&walk, nodes, edges);
     return walk_close(&walk, rc);
 }

@@ -26,7 +26,8 @@
 #define CERTS_NODES_MAX 9
 #define CERTS_EDGES_MAX 64
 #define CERTS_FILE_MAX (CERTS_NAME_MAX + 16)
-#define CERTS_FILES_MAX (6 + 2 * CERTS_NODES_MAX + 3 * CERTS_EDGES_MAX + 2)
+#define CERTS_OLD_FILES_MAX 1024 /* in a folder that gets new CAs */
+#define CERTS_FILES_MAX (6 + 2 * CERTS_NODES_MAX + 3 * CERTS_EDGES_MAX + 2 + CERTS_OLD_FILES_MAX)
 #define CERTS_DAYS_DEFAULT 825
 
 enum certs_kind { CERTS_KIND_NODE, CERTS_KIND_EDGE, CERTS_KIND_CTL, CERTS_KIND_WEB };
@@ -47,7 +48,8 @@ struct certs_files {
 
 /* Makes the folder, three CAs, and all certificates for nodes (1..CERTS_NODES_MAX) and edges
  * (0..CERTS_EDGES_MAX). Without force it writes nothing if one of the files exists, and removes
- * after a failure what it has written. */
+ * after a failure what it has written. With force, it also issues each other certificate of the
+ * folder again. A web certificate then keeps its hosts, unless the options have some. */
 int certs_layout_init(const struct certs_options *options, int nodes, int edges,
                       struct certs_files *files, struct certs_error *error)
     __attribute__((warn_unused_result));
