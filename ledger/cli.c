@@ -231,7 +231,8 @@ int cli_backup(void *config, const struct args *args)
     struct seed_client client;
     if (seed_client_open_all(&client, node, &why) != 0)
         seed_client_close(&client); /* A backup also works without certificates: it asks nobody. */
-    const struct committed_sources sources = {seed_client_link(&client), client.node, client.n};
+    const struct committed_sources sources = {seed_client_link(&client), client.node, client.n,
+                                              args_given(args, "uncommitted")};
     int rv = backup_take(node->data, to, &id, &sources, &watch, &m, &why);
     seed_client_close(&client);
     if (rv == -EEXIST) /* the directory that --to names */

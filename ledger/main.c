@@ -160,6 +160,7 @@ static const struct args_command init_command = {
 static const struct args_option backup_options[] = {
     {OPTION_CONFIG},
     {"to", "DIR", .help = "the new directory, which must not exist", .required = true},
+    {"uncommitted", .help = "take every stored entry; for the last node of a lost cluster"},
     {OPTION_JSON},
     {OPTION_PROGRESS},
     {0}};

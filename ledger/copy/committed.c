@@ -96,6 +96,10 @@ int committed_find(struct log_store *log, const struct node_identity *id,
 {
     struct search s = {.log = log, .id = id, .sources = sources};
     *out = (struct committed){0};
+    if (sources->takes_all) {
+        out->index = log_store_last(log);
+        return 0;
+    }
     const int rv = find_alone(&s, out, why);
     if (rv || out->current)
         return rv;

@@ -18,6 +18,7 @@ struct committed_sources {
     struct seed_link link;
     const uint64_t *nodes; /* all nodes of the cluster */
     unsigned n;
+    bool takes_all; /* The other nodes are lost, so every stored entry counts as committed. */
 };
 
 struct committed {
