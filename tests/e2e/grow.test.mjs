@@ -58,7 +58,6 @@ test('F67_the_recipe_grows_one_machine_into_three', async (t) => {
     const said = await follow(PAGE, 'Grow from one to three', machines);
     assert.match(said, /Node +2 has joined[^]*Node +3 has joined[^]*all_well +yes[^]*gpt-4o-mini/);
     assert.deepEqual((await second.ctl('cluster', 'status')).members.map((member) => member.role).sort(), ['leader', 'voter', 'voter']);
-    assert.deepEqual(readdirSync(second.file('certs')).filter((name) => /-ca\.key|-[13]\b/.test(name)), []);
 
     trust(first.file('certs/web-ca.crt'));
     const call = async (n) => (await post(`https://127.0.0.${n}:${new URL(first.stands.url).port}`, first.key, chat('gpt-4o-mini'))).status;
@@ -88,17 +87,17 @@ test('F67_the_recipe_grows_one_machine_into_three', async (t) => {
     await t.test('F43_the_first_machine_comes_back_with_the_copy_of_its_configuration', async () => {
         await backUp(first);
         machines[0] = await lose(t, first, 'holdfast-config.tar.gz', 'backup');
-        await follow(PAGE, 'Replace a lost machine', machines);
+        await follow(PAGE, 'From a copy of its configuration', machines);
         await leadsWithAllReports();
     });
 
     await t.test('F43_the_first_machine_comes_back_with_only_the_keys_of_the_CAs', async () => {
         machines[0] = await lose(t, machines[0]);
+        await second.shell('cd holdfast/certs && rm *-ca.key ctl.pem *-[13][.-]*'); // As without --share-ca.
         await assert.rejects(type(machines, `sudo holdfastctl grow --hosts ${HOSTS}`, second), /lacks the keys of the authorities. Copy/);
-        const own = readdirSync(second.file('certs'));
-        await second.shell(`mkdir ca-keys && cp ${first.dir}/certs/*-ca.key ca-keys`);
-        await follow(PAGE, 'Without a copy of its configuration', machines, second);
-        assert.deepEqual(readdirSync(second.file('certs')), own);
+        await second.shell(`cp ${first.dir}/certs/*-ca.key holdfast/certs`);
+        await type(machines, `sudo holdfastctl grow --hosts ${HOSTS}`, second);
+        await type(machines, "scp -r machine-1 10.0.0.1: && ssh -t 10.0.0.1 'sudo holdfastctl setup --join machine-1 --seed'", second);
         assert.deepEqual(readdirSync(machines[0].file('certs')).filter((name) => /-ca\.key|-[23]\b/.test(name)), []);
         await leadsWithAllReports();
         assert.equal(await call(1), 200);

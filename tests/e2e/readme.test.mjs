@@ -38,7 +38,7 @@ test('F49_F67_the_readme_leads_to_a_call_and_a_refusal', async (t) => {
             .replace('http://127.0.0.1:7406/v1', '$OPENAI_BASE_URL').replace('$KEY', '$OPENAI_API_KEY');
         writeFileSync(join(first.home, 'claude'), `#!/bin/sh\n${agent}\n`, { mode: 0o755 });
         const [line] = linesUnder(README, 'Cap one run of an agent');
-        assert.match(await type(machines, `HOME=$PWD PATH=$PWD:$PATH HOLDFAST_URL=${first.stands.base_url} ${line.replace('--sudo', '')} 2>&1`),
+        assert.match(await type(machines, `HOME=$PWD PATH=$PWD:$PATH ${line.replace('--sudo', '')} 2>&1`),
             /HTTP\/1.1 200 .*holdfast-run: run-\w+ spent \$0\.0*[1-9]\d* of \$5\.00; calls: 1, refused: 0\n$/s);
     });
 });

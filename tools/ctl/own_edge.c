@@ -4,6 +4,7 @@
 #include "proto/base/str.h"
 #include "proto/base/url.h"
 #include "tools/certs/names.h"
+#include "tools/ctl/setup/reach.h"
 
 #include <libgen.h>
 #include <stdio.h>
@@ -26,19 +27,10 @@ static const char *scheme_of(const struct own_port *p)
     return p->cert[0] ? "https://" : "http://";
 }
 
-static const char *local_host(const struct own_port *p)
-{
-    if (strcmp(p->listen, "0.0.0.0") == 0)
-        return "127.0.0.1";
-    if (strcmp(p->listen, "::") == 0)
-        return "::1";
-    return p->listen;
-}
-
 static void find_local_url(struct own_port *p)
 {
     char named[OWN_HOST_MAX];
-    const char *host = local_host(p);
+    const char *host = reach_local(p->listen);
     print_address(p->connect_to, "::", host, p->port);
     if (p->cert[0] && !certs_has_name(p->cert, host) && base_url_host(p->url, named, sizeof named))
         host = named;
@@ -79,7 +71,7 @@ static int read_edge(struct own_edge *e, struct base_conf *conf, char *error)
     e->proxied = base_starts_with(e->web.url, "https://") && !e->web.cert[0];
     e->exposed = e->proxied || (e->api.url[0] && e->web.cert[0]);
     if (!base_url_host(e->web.url, host, sizeof host))
-        (void)snprintf(host, sizeof host, "%s", local_host(&e->api));
+        (void)snprintf(host, sizeof host, "%s", reach_local(e->api.listen));
     if (!e->api.url[0])
         print_address(e->api.url, scheme_of(&e->api), host, e->api.port);
     find_local_url(&e->api);

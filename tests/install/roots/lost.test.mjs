@@ -82,7 +82,7 @@ for (const release of ['12', '13']) {
         await machine.sh('apt-get -qy purge holdfast && rm -r /etc/holdfast /var/lib/holdfast /backup', PATIENT);
         await machine.sh(`${INSTALL} /srv/holdfast.deb`, PATIENT);
 
-        assert.match(await follow(machine, THREE, 'Replace a lost machine'), /all_well +yes/);
+        assert.match(await follow(machine, THREE, 'From a copy of its configuration'), /all_well +yes/);
         assert.deepEqual(await states(machine, 'is-enabled'), ['enabled', 'enabled']);
         assert.equal(await machine.sh('find /etc/holdfast /srv/2 /srv/3 -name "*-ca.key" -printf "%h %u %m\\n" | uniq'), '/etc/holdfast/certs root 600');
         await holdfast.ctl('cluster', 'transfer', '--to', '1');

@@ -6,6 +6,7 @@
  * --node-host, its cluster.conf changes, too.
  */
 #include "proto/base/loopback.h"
+#include "tools/certs/revoke.h"
 #include "tools/ctl/setup/edge_folder.h"
 #include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/ini.h"
@@ -20,6 +21,7 @@ struct add_edge {
     struct edge_folder folder;
     unsigned number;
     struct disk_path url;
+    struct certs_keys keys; /* By its key, any machine can revoke the new certificate. */
     /* Clients call the edge by these names: first --host, and then --web-hosts. */
     const char *hosts[1 + INIT_LIST_MAX];
     size_t n_hosts;
@@ -157,6 +159,8 @@ static int issue_certificates(struct add_edge *e)
         rc = certs_layout_issue(&for_clients, CERTS_KIND_WEB, name, &files, &why);
     if (rc == 0)
         rc = certs_layout_issue(&for_ledger, CERTS_KIND_EDGE, name, &files, &why);
+    if (rc == 0)
+        rc = certs_keys_find(dir.text, disk_path(dir.text, files.name[0]).text, &e->keys, &why);
     if (rc != 0)
         return ctl_fail(e->c, CTL_USAGE, "files", "%s", why.text);
     return CTL_OK;
@@ -255,9 +259,9 @@ static int report(struct add_edge *e)
     out_text(c, c->out, "edge", e->folder.name.text);
     out_text(c, c->out, "url", e->url.text);
     out_text(c, c->out, "folder", e->folder.dir.text);
+    out_text(c, c->out, "key_id", e->keys.one[0].key);
     yyjson_mut_obj_add_val(c->doc, c->out, "left_out", e->folder.left_out);
-    if (c->json || yyjson_mut_arr_size(e->folder.not_copied) > 0)
-        yyjson_mut_obj_add_val(c->doc, c->out, "not_copied", e->folder.not_copied);
+    handover_out_not_copied(c, e->folder.not_copied);
     report_steps(e);
     return CTL_OK;
 }

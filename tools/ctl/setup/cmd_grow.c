@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0
- * holdfastctl grow: makes the files for more machines, on the machine of a setup. It works on files
- * alone. `setup --join` on each new machine changes the membership.
+ * holdfastctl grow: makes the files for more machines, or for a replacement, on any machine that has
+ * the CA keys. It works on files alone. `setup --join` on each new machine changes the cluster.
  *
  * The log keeps naming node 1 by its address on loopback. That does no harm: a node takes an
- * address from the log only if its cluster.conf lacks it.
+ * address from the log only if it knows no other.
  */
 #include "tools/ctl/setup/expose.h"
 #include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/ini.h"
-#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/machine_certs.h"
+#include "tools/ctl/setup/named_files.h"
 #include "tools/ctl/setup/rights.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <stdlib.h>
-#include <unistd.h>
 
 struct grow {
     struct ctl *c;
@@ -29,19 +29,31 @@ struct grow {
     char hosts[INIT_LIST_TEXT], names[INIT_LIST_TEXT];
     const char *name[INIT_LIST_MAX + 2]; /* of --web-hosts, and the public ones */
     int n_names;
+    struct cluster_conf before; /* cluster.conf as it was found */
+    yyjson_mut_val *not_copied; /* as in named_files.h */
 };
 
 #define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)
 
 /* ---- the plan ---- */
 
+/* A replacement must serve under the load balancer's name, also if nobody repeats that name. */
+static const char *read_web_hosts(struct grow *g)
+{
+    if (args_given(g->a, "web-hosts")) {
+        (void)yyjson_mut_obj_remove_key(g->record, "web_hosts");
+        out_text(g->c, g->record, "web_hosts", args_text(g->a, "web-hosts"));
+    }
+    return yyjson_mut_get_str(yyjson_mut_obj_get(g->record, "web_hosts"));
+}
+
 static int read_hosts(struct grow *g)
 {
     const char *items[INIT_LIST_MAX];
     const int n = init_split(args_text(g->a, "hosts"), g->hosts, items);
-    g->n_names = init_split(args_text(g->a, "web-hosts"), g->names, g->name);
+    g->n_names = init_split(read_web_hosts(g), g->names, g->name);
     if (n < 3 || n > LEDGER_NODES_MAX)
-        return refuse(g->c, "--hosts: expected 3 to %d addresses, this machine's first",
+        return refuse(g->c, "--hosts: expected 3 to %d addresses, in the order of the nodes",
                       LEDGER_NODES_MAX);
     if (g->n_names < 0 || g->n_names > SETUP_HOSTS_MAX)
         return refuse(g->c, "--web-hosts: at most %d names", SETUP_HOSTS_MAX);
@@ -64,11 +76,10 @@ static int read_hosts(struct grow *g)
 /* Every machine gets the ports of this one. */
 static int read_ports(struct grow *g)
 {
-    struct cluster_conf cluster;
     struct base_conf *edge = NULL;
     char why[BASE_CONF_ERROR], host[REACH_HOST_MAX];
     uint16_t peer = 0, client = 0;
-    int rc = cluster_conf_load(&cluster, disk_path(g->place.dir, "cluster.conf").text, why);
+    int rc = cluster_conf_load(&g->before, disk_path(g->place.dir, "cluster.conf").text, why);
     if (rc == 0)
         rc = base_conf_load(&edge, disk_path(g->place.dir, "edge.conf").text, why);
     if (rc == 0)
@@ -79,19 +90,48 @@ static int read_ports(struct grow *g)
     if (rc != 0)
         return ctl_fail(g->c, CTL_USAGE, "config", "%s", why);
     g->on_loopback = reach_is_loopback(host);
-    (void)base_address_split(cluster.nodes[0].peer, host, sizeof host, &peer);
-    (void)base_address_split(cluster.nodes[0].client, host, sizeof host, &client);
+    (void)base_address_split(g->before.nodes[0].peer, host, sizeof host, &peer);
+    (void)base_address_split(g->before.nodes[0].client, host, sizeof host, &client);
     for (unsigned i = 0; i < g->plan.nodes; i++)
         g->plan.peer_port[i] = peer, g->plan.client_port[i] = client;
-    const bool must_match = cluster.n_nodes > 1 && !args_given(g->a, "force");
-    for (unsigned i = 0; must_match && i < cluster.n_nodes; i++)
-        if (i >= g->plan.nodes ||
-            strcmp(cluster.nodes[i].peer, reach_address("", g->plan.node_host[i], peer).text) != 0)
-            return ctl_fail(g->c, CTL_USAGE, "exists",
-                            "cluster.conf has node %u at %s. If no machine has joined yet, --force "
-                            "replaces the addresses",
-                            cluster.nodes[i].id, cluster.nodes[i].peer);
     return CTL_OK;
+}
+
+/* Returns whether --hosts leaves this address of node `id` as it is. */
+static bool stays(const struct grow *g, uint32_t id, const char *address, const uint16_t *ports)
+{
+    return id <= g->plan.nodes &&
+           strcmp(address, reach_address("", g->plan.node_host[id - 1], ports[id - 1]).text) == 0;
+}
+
+static int check_moves(struct grow *g)
+{
+    if (g->before.n_nodes == 1 || args_given(g->a, "force"))
+        return CTL_OK;
+    for (unsigned i = 0; i < g->before.n_nodes; i++) {
+        const struct cluster_node *node = &g->before.nodes[i];
+        if (!stays(g, node->id, node->peer, g->plan.peer_port))
+            return ctl_fail(g->c, CTL_USAGE, "exists",
+                            "cluster.conf has node %u at %s. If it has a new address, add --force",
+                            node->id, node->peer);
+    }
+    return CTL_OK;
+}
+
+static bool own_node_moves(const struct grow *g)
+{
+    const struct cluster_node *node = cluster_conf_node(&g->before, g->own);
+    return !node || !stays(g, g->own, node->peer, g->plan.peer_port) ||
+           !stays(g, g->own, node->client, g->plan.client_port);
+}
+
+/* An edge learns new addresses from any node that it still reaches. */
+static bool all_nodes_move(const struct grow *g)
+{
+    for (unsigned i = 0; i < g->before.n_nodes; i++)
+        if (stays(g, g->before.nodes[i].id, g->before.nodes[i].client, g->plan.client_port))
+            return false;
+    return true;
 }
 
 /* Every edge's certificate gets the names by which colleagues call this one. */
@@ -109,31 +149,38 @@ static int read_public_hosts(struct grow *g)
 
 /* ---- the files ---- */
 
-/* Only a web certificate names a host, so only it is made again. So is one that cannot be read:
- * up to 0.12.0, a grow with sudo left root's files in a user's folder. */
-static int issue(struct grow *g, enum certs_kind kind, const char *prefix, unsigned n)
+static int issue(struct grow *g, enum certs_kind kind, unsigned n)
 {
-    static struct certs_files files;
-    struct certs_error why;
     const char *hosts[SETUP_HOSTS_MAX + 3] = {g->plan.node_host[n - 1]};
-    const struct disk_path dir = disk_path(g->place.dir, "certs");
-    const struct certs_options options = {.dir = dir.text,
-                                          .hosts = hosts,
-                                          .n_hosts =
-                                              kind == CERTS_KIND_WEB ? 1 + (size_t)g->n_names : 0,
-                                          .days = CERTS_DAYS_DEFAULT,
-                                          .force = true};
-    const char *last = kind == CERTS_KIND_NODE ? "-client.pem" : ".pem";
     memcpy((void *)(hosts + 1), (void *)g->name, (size_t)g->n_names * sizeof *hosts);
-    const struct disk_path path = disk_format("%s/%s%u%s", dir.text, prefix, n, last);
-    if (kind != CERTS_KIND_WEB && euidaccess(path.text, R_OK) == 0)
-        return CTL_OK;
-    if (certs_layout_issue(&options, kind, disk_format("%s%u", prefix, n).text, &files, &why) != 0)
-        return ctl_fail(g->c, CTL_USAGE, "files", "%s", why.text);
+    const struct machine_cert cert = {kind, n, n == g->own, hosts, 1 + (size_t)g->n_names};
+    return machine_certs_ensure(g->c, &g->place, &cert);
+}
+
+/* All certificates are made before the first folder, because --share-ca gives each folder all. The
+ * first machine uses ctl.pem, but its replacement will use ctl-1.pem. */
+static int issue_all(struct grow *g)
+{
     int rv = CTL_OK;
-    for (size_t i = 0; n == g->own && rv == CTL_OK && i < files.n; i++)
-        rv = owner_give_file(g->c, &g->place, disk_path(dir.text, files.name[i]).text);
+    if (args_given(g->a, "share-ca"))
+        rv = issue(g, CERTS_KIND_CTL, g->own);
+    for (unsigned n = 1; n <= g->plan.nodes; n++)
+        for (enum certs_kind kind = CERTS_KIND_NODE; kind <= CERTS_KIND_WEB; kind++)
+            if (rv == CTL_OK && n != g->own)
+                rv = issue(g, kind, n);
     return rv;
+}
+
+/* A node that is known by an IP address listens there without a setting. */
+static int open_node(struct grow *g, const char *dir, unsigned n)
+{
+    const char *listen = handover_listen_host(g->plan.node_host[n - 1]);
+    if (!reach_is_any(listen))
+        return CTL_OK;
+    const struct disk_path peer = reach_address("", listen, g->plan.peer_port[n - 1]);
+    const struct disk_path client = reach_address("", listen, g->plan.client_port[n - 1]);
+    return INI_SET(g->c, dir, "node.conf", {"node", "client_listen", client.text},
+                   {"node", "peer_listen", peer.text});
 }
 
 /* Lets the edge of machine n serve API and dashboard to other machines, with TLS. The public URLs
@@ -175,15 +222,7 @@ static int write_members(struct grow *g, const char *dir)
 
 static int give_identity(struct grow *g, const char *dir, unsigned n)
 {
-    int rv = issue(g, CERTS_KIND_NODE, "node-", n);
-    if (rv == CTL_OK)
-        rv = issue(g, CERTS_KIND_EDGE, "edge-", n);
-    if (rv == CTL_OK)
-        rv = issue(g, CERTS_KIND_CTL, "ctl-", n);
-    if (rv == CTL_OK)
-        rv = issue(g, CERTS_KIND_WEB, "edge-", n);
-    if (rv == CTL_OK)
-        rv = INI_SET(g->c, dir, "node.conf", {"node", "id", disk_format("%u", n).text},
+    int rv = INI_SET(g->c, dir, "node.conf", {"node", "id", disk_format("%u", n).text},
                      {"tls", "peer_cert", disk_format("certs/node-%u.pem", n).text},
                      {"tls", "client_cert", disk_format("certs/node-%u-client.pem", n).text});
     if (rv == CTL_OK)
@@ -201,6 +240,11 @@ static int write_record(struct grow *g, const char *dir, unsigned n)
     (void)yyjson_mut_obj_remove_key(record, "node");
     (void)yyjson_mut_obj_remove_key(record, "timer");
     (void)yyjson_mut_obj_remove_key(record, "has_data");
+    (void)yyjson_mut_obj_remove_key(record, "survivor");
+    (void)yyjson_mut_obj_remove_key(record, "seeds");
+    /* Only the founder of a cluster is sure to have the log from its first entry on. */
+    if (g->before.n_nodes > 1 || g->own > 1 || disk_has(g->place.data.text, "node/ORIGIN"))
+        out_bool(g->c, record, "seeds", true);
     out_text(g->c, record, "node", disk_format("%u", n).text);
     return setup_write_record(g->c, dir, record);
 }
@@ -211,6 +255,7 @@ static int write_machine(void *ctx, const char *dir)
     static const char *const others[] = {"certs/web-ca.crt", "providers.env", "edit.token"};
     struct grow *g = ctx;
     const unsigned n = g->machine;
+    const struct named_files named = {g->place.dir, dir, g->not_copied};
     int rv = disk_folders(g->c, dir);
     for (size_t i = 0; rv == CTL_OK && i < sizeof confs / sizeof *confs; i++)
         rv = disk_copy(g->c, g->place.dir, dir, confs[i]);
@@ -219,11 +264,15 @@ static int write_machine(void *ctx, const char *dir)
     if (rv == CTL_OK)
         rv = give_identity(g, dir, n);
     if (rv == CTL_OK)
+        rv = open_node(g, dir, n);
+    if (rv == CTL_OK)
         rv = open_edge(g, dir, n);
     for (size_t i = 0; rv == CTL_OK && i < sizeof confs / sizeof *confs; i++)
-        rv = ini_copy_named(g->c, g->place.dir, dir, confs[i]);
+        rv = named_files_copy(g->c, &named, confs[i]);
     for (size_t i = 0; rv == CTL_OK && i < sizeof others / sizeof *others; i++)
         rv = disk_copy(g->c, g->place.dir, dir, others[i]);
+    if (rv == CTL_OK && args_given(g->a, "share-ca"))
+        rv = machine_certs_share(g->c, &g->place, dir);
     if (rv == CTL_OK)
         rv = write_record(g, dir, n);
     return rv;
@@ -238,6 +287,8 @@ static int write_machines(struct grow *g)
     for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++)
         if (n != g->own)
             rv = handover_check_out(c, out, disk_format("machine-%u", n).text);
+    if (rv == CTL_OK)
+        rv = issue_all(g);
     for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++) {
         if (n == g->own)
             continue;
@@ -249,72 +300,115 @@ static int write_machines(struct grow *g)
     return rv;
 }
 
-static void report(struct grow *g, bool opens)
+static bool opens_own_edge(const struct grow *g)
+{
+    return args_given(g->a, "open-edge") && !g->edge.proxied &&
+           (g->on_loopback || args_given(g->a, "force"));
+}
+
+/* cluster.conf comes last, so that a repeated command still sees what moves. */
+static int write_own_files(struct grow *g)
+{
+    const char *dir = g->place.dir;
+    int rv = CTL_OK;
+    if (opens_own_edge(g))
+        rv = issue(g, CERTS_KIND_WEB, g->own);
+    rights_restore_for_top(&g->place);
+    if (rv == CTL_OK && opens_own_edge(g))
+        rv = open_edge(g, dir, g->own);
+    if (rv == CTL_OK && own_node_moves(g))
+        rv = open_node(g, dir, g->own);
+    if (rv == CTL_OK && args_given(g->a, "web-hosts"))
+        rv = setup_update_record(&(struct setup){.c = g->c, .place = g->place, .record = g->record});
+    if (rv == CTL_OK)
+        rv = write_members(g, dir);
+    return rv;
+}
+
+/* ---- the command ---- */
+
+static void report_steps(struct grow *g)
 {
     struct ctl *c = g->c;
-    yyjson_mut_val *edges = out_list(c, "edges"), *next = out_list(c, "next");
+    const bool has_grown = g->before.n_nodes > 1, shares = args_given(g->a, "share-ca");
+    const struct disk_path reminder =
+        disk_format("Copy %s/certs/*-ca.key to a safe place, or repeat this with --share-ca. "
+                    "Without these keys, no other machine can replace a lost one",
+                    g->place.dir);
+    const struct {
+        bool applies;
+        const char *text;
+    } steps[] = {
+        {true, "Copy each folder to its machine. It has secrets"},
+        {yyjson_mut_arr_size(g->not_copied) > 0, "Also bring the files under not_copied"},
+        {true, "There, one machine at a time: sudo holdfastctl setup --join FOLDER"},
+        {g->edge.proxied, "This edge stays behind its proxy, which does not know the new edges. To "
+                          "give each a proxy, repeat 'holdfastctl expose' there"},
+        {has_grown, "Add --seed where a machine replaces a lost one"},
+        {has_grown && shares, "A machine that has joined needs its folder only to get the CA keys"},
+        {has_grown && !shares, "A machine that has joined needs no folder"},
+        {true, "Delete all copies of the folders"},
+        {!shares, reminder.text},
+    };
+    yyjson_mut_val *next = out_list(c, "next");
+    if (!has_grown || own_node_moves(g) || opens_own_edge(g))
+        handover_step_restart(c, next, &g->place);
+    if (all_nodes_move(g) && handover_next_edge(&g->place) > HANDOVER_FIRST_EDGE)
+        handover_step_update_edges(c, next, &g->place);
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++)
+        if (steps[i].applies)
+            handover_step(c, next, steps[i].text);
+}
+
+static void report(struct grow *g)
+{
+    struct ctl *c = g->c;
+    yyjson_mut_val *edges = out_list(c, "edges");
     for (unsigned i = 0; i < g->plan.nodes; i++)
-        if (opens || i + 1 != g->own)
+        if (opens_own_edge(g) || i + 1 != g->own)
             yyjson_mut_arr_add_strcpy(
                 c->doc, edges,
                 reach_address("https://", g->plan.node_host[i], g->plan.edge_port[0]).text);
-    handover_step_restart(c, next, &g->place);
-    if (handover_next_edge(&g->place) > HANDOVER_FIRST_EDGE)
-        handover_step_update_edges(c, next, &g->place);
-    handover_step(c, next, "Copy each folder to its machine. It has secrets");
-    handover_step(c, next, "There, one machine at a time: sudo holdfastctl setup --join FOLDER");
-    if (g->edge.proxied)
-        handover_step(c, next,
-                      "This edge stays behind its proxy, which does not know the new edges. To "
-                      "give each a proxy, repeat 'holdfastctl expose' there");
+    handover_out_not_copied(c, g->not_copied);
+    report_steps(g);
     if (g->edge.exposed)
         out_text(c, c->out, "url", g->edge.web.url);
 }
 
 static int run(void *ctx, const struct args *a)
 {
+    static int (*const steps[])(struct grow *) = {
+        read_hosts, read_ports, check_moves, read_public_hosts, write_machines, write_own_files};
     static struct grow g;
     struct ctl *c = ctx;
-    g = (struct grow){.c = c, .a = a};
+    g = (struct grow){.c = c, .a = a, .not_copied = yyjson_mut_arr(c->doc)};
     int rv = handover_open(c, a, &g.place, &g.record);
     g.own = MAX(1, (unsigned)strtoul(setup_text(g.record, "node"), NULL, 10));
-    if (rv == CTL_OK)
-        rv = read_hosts(&g);
-    if (rv == CTL_OK)
-        rv = read_ports(&g);
-    if (rv == CTL_OK)
-        rv = read_public_hosts(&g);
-    if (rv == CTL_OK)
-        rv = write_machines(&g);
-    const bool opens =
-        args_given(a, "open-edge") && !g.edge.proxied && (g.on_loopback || args_given(a, "force"));
-    if (rv == CTL_OK && opens)
-        rv = issue(&g, CERTS_KIND_WEB, "edge-", g.own);
-    rights_restore_for_top(&g.place);
-    if (rv == CTL_OK && opens)
-        rv = open_edge(&g, g.place.dir, g.own);
-    if (rv == CTL_OK)
-        rv = write_members(&g, g.place.dir);
+    for (size_t i = 0; rv == CTL_OK && i < sizeof steps / sizeof *steps; i++)
+        rv = steps[i](&g);
     (void)rights_restore();
     if (rv == CTL_OK)
-        report(&g, opens);
+        report(&g);
     return rv;
 }
 
 static const struct args_option options[] = {
-    {"hosts", "A,B,C", .help = "each machine's address, in the order of nodes", .required = true},
+    {"hosts", "A,B,C", .help = "each machine's name or address, in the order of nodes", .required = true},
     {"out", "DIR", .help = "where the folders machine-2, machine-3 ... are written", .preset = "."},
+    {"share-ca", .help = "give each machine the CA keys, so that it can replace any other"},
     {"open-edge", .help = "move this machine's edge from loopback to its address, with TLS"},
     {"web-hosts", "A,B", .help = "more names for the edges' certificates, as of a load balancer"},
-    {"force", .help = "replace the addresses of an earlier grow, before any machine has joined"},
+    {"force", .help = "give nodes other addresses than cluster.conf has"},
     {PLACE_DIR_OPTION},
     {0}};
 const struct args_command cmd_grow = {
     .name = "grow",
-    .summary = "Makes the files for more machines, on the machine of a setup.",
+    .summary = "Makes the files for more machines, or for the replacement of a lost one.",
     .run = run,
     .options = options,
     .notes = "Each new machine gets a node and an edge, with this machine's ports, providers and "
-             "operator token. This machine's node moves to the first address when it is restarted. "
+             "operator token. This machine's node moves to its address when it is restarted. "
+             "With --share-ca, the theft of any machine means new CAs for all. "
              "See docs/operate/three-machines.md.",
-    .example = "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --open-edge"};
+    .example = "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --share-ca --open-edge\n"
+               "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.5 --share-ca --force"};

@@ -233,6 +233,7 @@ static const struct {
     enum when when;
 } steps[] = {
     {look, ALWAYS},
+    {setup_check_survivor_flags, ALWAYS},
     {setup_check_recovery, ALWAYS},
     {check_machine, ALWAYS},
     {read_wishes, NEW},
@@ -241,6 +242,8 @@ static const struct {
     {read_record, ALWAYS},
     {setup_check_join, ALWAYS},
     {setup_check_edge_flags, EDGE_ONLY},
+    {setup_take_ca_keys, INSTALLED},
+    {setup_survive, INSTALLED},
     {setup_check_data, HAD_DATA},
     {setup_add_providers, INSTALLED},
     {open_keeper, ALWAYS},
@@ -343,6 +346,9 @@ static const struct args_option options[] = {
     {"restore", "DIR", .help = "make the data from this backup, for a configuration that is there"},
     {"uuid", "UUID", .help = "with --restore on several machines: the same new one", ARGS_UUID},
     {"seed", .help = "copy the data from the other nodes, for a machine that has lost its own"},
+    {"survivor", .help = "the majority is lost: make a new cluster of this node alone"},
+    {"others-are-off-for-good",
+     .help = "with --survivor: the other nodes will never run again; else budgets are spent twice"},
     {0}};
 const struct args_command cmd_setup = {
     .name = "setup",

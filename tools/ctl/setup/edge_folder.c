@@ -3,6 +3,7 @@
 
 #include "proto/base/typed.h"
 #include "tools/ctl/setup/ini.h"
+#include "tools/ctl/setup/named_files.h"
 #include "tools/ctl/setup/reach.h"
 
 #include <fnmatch.h>
@@ -70,19 +71,6 @@ static int write_edge_conf(struct ctl *c, const struct edge_folder *f)
 
 /* ---- what the new edge.conf names ---- */
 
-static void list_files_outside(struct ctl *c, const struct edge_folder *f, struct base_conf *conf)
-{
-    static const char of_files[] = "@(*_file|ca|*_ca|foreign_keys|providers_key|revoked)";
-    struct base_conf_entry entry;
-    for (unsigned i = 0; base_conf_entry(conf, i, &entry); i++) {
-        if (fnmatch(of_files, entry.key, FNM_EXTMATCH) != 0)
-            continue;
-        const char *value = base_conf_get(conf, entry.section, entry.key);
-        if (value[0] == '/' || strstr(value, "..") || !disk_has(f->dir.text, value))
-            yyjson_mut_arr_add_strcpy(c->doc, f->not_copied, value);
-    }
-}
-
 static bool names_variable(struct base_conf *conf, const char *variable)
 {
     struct base_conf_entry entry;
@@ -125,8 +113,8 @@ static int copy_named(struct ctl *c, const struct edge_folder *f)
     char why[BASE_CONF_ERROR];
     if (base_conf_load(&conf, disk_path(f->dir.text, "edge.conf").text, why) != 0)
         return ctl_fail(c, CTL_USAGE, "config", "%s", why);
-    int rv = ini_copy_named(c, f->from, f->dir.text, "edge.conf");
-    list_files_outside(c, f, conf);
+    const struct named_files files = {f->from, f->dir.text, f->not_copied};
+    int rv = named_files_copy(c, &files, "edge.conf");
     if (rv == CTL_OK && disk_has(f->from, VARIABLES))
         rv = copy_variables(c, f, conf);
     base_conf_free(conf);

@@ -86,7 +86,7 @@ static int issue(struct expose *e)
     if (!disk_has(dir.text, "web-ca.key"))
         return ctl_fail(e->c, CTL_USAGE, "files",
                         "a new certificate needs %s/web-ca.key. Copy it there for this command, "
-                        "from the first machine or from your safe copy, or give --cert and --key",
+                        "from another machine or from your safe copy, or give --cert and --key",
                         dir.text);
     const struct certs_options options = {.dir = dir.text,
                                           .hosts = e->host,

@@ -51,7 +51,10 @@ static const char *usual_listen(const struct expose *e)
         return "127.0.0.1";
     if (!reach_is_loopback(e->before.api.listen))
         return e->before.api.listen;
-    return strchr(args_text(e->a, "host"), ':') ? "::" : "0.0.0.0";
+    const char *host = args_text(e->a, "host");
+    if (!reach_is_ip(host))
+        return reach_any();
+    return strchr(host, ':') ? "::" : "0.0.0.0";
 }
 
 /* Root could listen there, but the edge's user cannot. */

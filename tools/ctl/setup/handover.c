@@ -23,11 +23,12 @@ int handover_open(struct ctl *c, const struct args *a, struct place *p, yyjson_m
         return rv;
     if (disk_has(p->dir, PLACE_EDGE_ONLY))
         return ctl_fail(c, CTL_USAGE, "not_set_up",
-                        "%s has only an edge: run this on the cluster's first machine", p->dir);
+                        "%s has only an edge: run this on a machine with a node", p->dir);
     if (!disk_has(p->dir, "certs/peer-ca.key"))
         return ctl_fail(c, CTL_USAGE, "files",
                         "%s/certs lacks the keys of the authorities. Copy the three *-ca.key there "
-                        "for this command, from the first machine or from your safe copy",
+                        "for this command, from the first machine or from your safe copy. "
+                        "'grow --share-ca' gives them to every machine",
                         p->dir);
     rv = rights_lower(c, p);
     if (rv == CTL_OK)
@@ -37,12 +38,12 @@ int handover_open(struct ctl *c, const struct args *a, struct place *p, yyjson_m
     return place_lock(c, p, &lock);
 }
 
-/* Debian resolves a machine's own name to loopback, so an edge cannot listen on a name. */
+/* Debian resolves a machine's own name to loopback, and a name's addresses can change. */
 const char *handover_listen_host(const char *host)
 {
     if (reach_is_ip(host))
         return host;
-    return "0.0.0.0";
+    return reach_any();
 }
 
 static int give_to_caller(const char *path, const struct stat *st, int kind, struct FTW *at)
@@ -182,6 +183,12 @@ void handover_step_update_edges(struct ctl *c, yyjson_mut_val *next, const struc
     const struct disk_path step = disk_format(
         "Copy %s/cluster.conf to each edge that you added earlier, and restart that edge", p->dir);
     handover_step(c, next, step.text);
+}
+
+void handover_out_not_copied(struct ctl *c, yyjson_mut_val *files)
+{
+    if (c->json || yyjson_mut_arr_size(files) > 0)
+        yyjson_mut_obj_add_val(c->doc, c->out, "not_copied", files);
 }
 
 unsigned handover_next_edge(const struct place *p)

@@ -14,7 +14,7 @@ enum { HANDOVER_FIRST_EDGE = LEDGER_NODES_MAX + 1 };
  * program ends. Fails unless it has a node and the keys of the CAs. Root then has the rights of
  * the installation's user (rights.h), until the caller restores its own. */
 int handover_open(struct ctl *c, const struct args *a, struct place *p, yyjson_mut_val **record);
-/* Returns the address on which an edge listens if its clients call it by this address or name. */
+/* Returns the address on which a server listens if its clients call it by this address or name. */
 const char *handover_listen_host(const char *host);
 
 /* Fails unless the folder OUT/NAME is new, and can be made. */
@@ -35,6 +35,8 @@ void handover_step(struct ctl *c, yyjson_mut_val *next, const char *text);
 void handover_step_restart(struct ctl *c, yyjson_mut_val *next, const struct place *p);
 /* Appends the step that brings a changed cluster.conf to the edges that `add-edge` has made. */
 void handover_step_update_edges(struct ctl *c, yyjson_mut_val *next, const struct place *p);
+/* Adds the list of named_files.h to the output. People see it only if it has a file. */
+void handover_out_not_copied(struct ctl *c, yyjson_mut_val *files);
 /* Returns the number for the next edge of `add-edge`: the first one without a certificate. */
 unsigned handover_next_edge(const struct place *p);
 

@@ -3,9 +3,6 @@
 
 #include "proto/base/typed.h"
 
-#include <libgen.h>
-#include <sys/stat.h>
-
 /* Whether the line has the word, with blanks around it, and then one of the characters. */
 static bool has_word(const char *line, const char *word, const char *then)
 {
@@ -61,36 +58,6 @@ int ini_set(struct ctl *c, const char *dir, const char *name, const char *as,
         text = next;
     }
     const int rv = disk_write(c, dir, as, text, 0644);
-    base_typed_free(text);
-    return rv;
-}
-
-static int copy_value(struct ctl *c, const char *from, const char *to, char *value)
-{
-    struct stat st;
-    value += strspn(value, " \t\"'");
-    value[strcspn(value, " \t\"'")] = '\0';
-    if (value[0] == '/' || strstr(value, "..") || disk_has(to, value) ||
-        stat(disk_path(from, value).text, &st) != 0 || !S_ISREG(st.st_mode))
-        return CTL_OK;
-    struct disk_path target = disk_path(to, value);
-    const int rv = disk_folders(c, dirname(target.text));
-    return rv == CTL_OK ? disk_copy(c, from, to, value) : rv;
-}
-
-int ini_copy_named(struct ctl *c, const char *from, const char *to, const char *name)
-{
-    char why[BASE_TYPED_WHY], *save = NULL;
-    char *text = base_typed_read_loose(disk_path(to, name).text, DISK_FILE_MAX, NULL, why);
-    if (!text)
-        return ctl_fail(c, CTL_USAGE, "files", "%s/%s: %s", to, name, why);
-    int rv = CTL_OK;
-    for (char *line = strtok_r(text, "\n", &save); line && rv == CTL_OK;
-         line = strtok_r(NULL, "\n", &save)) {
-        char *sign = line + strcspn(line, ";#[=");
-        if (*sign == '=')
-            rv = copy_value(c, from, to, sign + 1);
-    }
     base_typed_free(text);
     return rv;
 }

@@ -19,9 +19,5 @@ int ini_set(struct ctl *c, const char *dir, const char *name, const char *as,
             const struct ini_edit *edits);
 #define INI_SET(c, dir, name, ...)                                                                 \
     ini_set(c, dir, name, name, (const struct ini_edit[]){__VA_ARGS__, {0}})
-/* Copies the files that a configuration file refers to by relative paths, from the folder `from` to
- * the folder `to`. The configuration file is called `name`, and must already be in `to`. No
- * existing file is overwritten. */
-int ini_copy_named(struct ctl *c, const char *from, const char *to, const char *name);
 
 #endif

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * setup --join: the files of this machine come from a folder that `grow` or `add-edge` has made.
  */
+#include "proto/base/clock.h"
+#include "proto/base/str.h"
 #include "tools/ctl/setup/ini.h"
+#include "tools/ctl/setup/machine_certs.h"
+#include "tools/ctl/setup/named_files.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
 
@@ -9,6 +13,8 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <unistd.h>
+
+enum { ASK_AGAIN_US = 500000, ELECTION_MS = 4000 };
 
 static int refuse_other_flags(struct setup *s)
 {
@@ -26,9 +32,9 @@ static int check_address(struct setup *s, const char *address)
 {
     char host[REACH_HOST_MAX];
     uint16_t port;
-    const char *why = address && base_address_split(address, host, sizeof host, &port)
-                          ? reach_cannot_listen(host, port)
-                          : NULL;
+    if (!address || !base_address_split(address, host, sizeof host, &port))
+        return CTL_OK;
+    const char *why = reach_cannot_listen(strcmp(host, "::") == 0 ? reach_any() : host, port);
     if (!why)
         return CTL_OK;
     return ctl_fail(s->c, CTL_USAGE, "ports", "cannot listen on %s: %s. Is %s for this machine?",
@@ -48,13 +54,23 @@ static int check_edge_addresses(struct setup *s, const char *dir)
     return rv;
 }
 
+static uint64_t number(yyjson_mut_val *object, const char *key)
+{
+    return yyjson_mut_get_uint(yyjson_mut_obj_get(object, key));
+}
+
+static yyjson_mut_val *row_of(yyjson_mut_val *status, const char *list, uint32_t id)
+{
+    JSON_EACH (row, yyjson_mut_obj_get(status, list))
+        if (number(row, "id") == id)
+            return row;
+    return NULL;
+}
+
 /* The row of that node in the answer of `cluster status`; NULL: it is no member. */
 static yyjson_mut_val *member(yyjson_mut_val *status, uint32_t id)
 {
-    JSON_EACH (row, yyjson_mut_obj_get(status, "members"))
-        if (yyjson_mut_get_uint(yyjson_mut_obj_get(row, "id")) == id)
-            return row;
-    return NULL;
+    return row_of(status, "members", id);
 }
 
 static uint32_t own_id(const struct setup *s)
@@ -75,18 +91,35 @@ static int ask_status(struct setup *s, const char *dir, yyjson_mut_val **status)
     return rv == CTL_OK ? rv : setup_call_at(s, dir, status, words);
 }
 
+/* The machine that is being replaced may have led until a moment ago. */
+static int await_status(struct setup *s, const char *dir, yyjson_mut_val **status)
+{
+    const uint64_t until_ms = base_mono_ms() + ELECTION_MS;
+    int rv;
+    while ((rv = ask_status(s, dir, status)) == CTL_UNAVAILABLE && base_mono_ms() < until_ms)
+        (void)usleep(ASK_AGAIN_US);
+    return rv;
+}
+
 /* A node that is a member may have voted. On an empty directory it would have forgotten that. */
 static int check_cluster(struct setup *s, const char *dir, yyjson_mut_val **status)
 {
-    if (ask_status(s, dir, status) != CTL_OK) {
+    if (await_status(s, dir, status) != CTL_OK) {
         char cause[CTL_ERROR_MAX];
         memcpy(cause, s->c->error, sizeof cause);
         return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
                         "the cluster does not answer. Was the first machine restarted after "
-                        "'holdfastctl grow', and does its firewall let this one in? (%s)",
+                        "'holdfastctl grow', and does its firewall let this one in? If the "
+                        "majority is lost for good, see 'setup --survivor' (%s)",
                         cause);
     }
-    if (!member(*status, own_id(s)) || args_given(s->a, "seed"))
+    yyjson_mut_val *row = member(*status, own_id(s));
+    if (yyjson_mut_get_bool(yyjson_mut_obj_get(row, "reachable")))
+        return ctl_fail(s->c, CTL_REFUSED, "exists",
+                        "node %u is a member already, and still runs. Two machines must never be "
+                        "the same node: turn the old one off for good, and then join with --seed",
+                        own_id(s));
+    if (!row || args_given(s->a, "seed"))
         return CTL_OK;
     return ctl_fail(s->c, CTL_REFUSED, "exists",
                     "node %u is a member already. If its machine was lost, add --seed", own_id(s));
@@ -94,7 +127,7 @@ static int check_cluster(struct setup *s, const char *dir, yyjson_mut_val **stat
 
 int setup_check_edge_flags(struct setup *s)
 {
-    static const char *const of_nodes[] = {"seed", "restore", "price-timer"};
+    static const char *const of_nodes[] = {"seed", "restore", "price-timer", "survivor"};
     for (size_t i = 0; i < sizeof of_nodes / sizeof *of_nodes; i++)
         if (args_given(s->a, of_nodes[i]))
             return ctl_fail(s->c, CTL_USAGE, "usage", "--%s needs a node, and %s has none",
@@ -190,6 +223,37 @@ int setup_check_join(struct setup *s)
                     s->place.dir, dir, s->place.data.text);
 }
 
+int setup_take_ca_keys(struct setup *s)
+{
+    const char *folder = args_text(s->a, "join");
+    if (!folder || !machine_certs_has_ca_keys(folder))
+        return CTL_OK;
+    s->took_ca_keys = !machine_certs_has_ca_keys(s->place.dir);
+    return machine_certs_take(s->c, &s->place, folder);
+}
+
+/* The machine that has made the folder may have IPv6, while this one has not. */
+static int listen_on_ipv4(struct setup *s, const char *draft, const char *name)
+{
+    static const char any[] = "[::]:";
+    struct base_conf *conf = NULL;
+    struct base_conf_entry entry;
+    char why[BASE_CONF_ERROR];
+    if (reach_is_dual_stack() || !disk_has(draft, name))
+        return CTL_OK;
+    if (base_conf_load(&conf, disk_path(draft, name).text, why) != 0)
+        return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+    int rv = CTL_OK;
+    for (unsigned i = 0; rv == CTL_OK && base_conf_entry(conf, i, &entry); i++) {
+        if (!strstr(entry.key, "listen") || !base_starts_with(entry.value, any))
+            continue;
+        const struct disk_path address = disk_format("0.0.0.0:%s", entry.value + strlen(any));
+        rv = INI_SET(s->c, draft, name, {entry.section, entry.key, address.text});
+    }
+    base_conf_free(conf);
+    return rv;
+}
+
 int setup_copy_join(struct setup *s, const char *draft)
 {
     const char *dir = args_text(s->a, "join");
@@ -202,7 +266,11 @@ int setup_copy_join(struct setup *s, const char *draft)
     if (d)
         (void)closedir(d);
     if (rv == CTL_OK) /* A key can lie in a deeper folder than disk_copy() reaches. */
-        rv = ini_copy_named(s->c, dir, draft, "edge.conf");
+        rv = named_files_copy(s->c, &(struct named_files){.from = dir, .to = draft}, "edge.conf");
+    if (rv == CTL_OK)
+        rv = listen_on_ipv4(s, draft, "edge.conf");
+    if (rv == CTL_OK)
+        rv = listen_on_ipv4(s, draft, "node.conf");
     if (rv == CTL_OK && !setup_is_edge_only(s))
         rv = INI_SET(s->c, draft, "node.conf",
                      {"node", "data", system ? PLACE_SYSTEM_DATA "/node" : "data/node"});
@@ -250,7 +318,7 @@ static int seed(struct setup *s, yyjson_mut_val *status)
     (void)sigemptyset(&none);
     (void)sigprocmask(SIG_SETMASK, &none, &blocked); /* it can take long, so Ctrl-C must end it */
     if (rv == CTL_OK)
-        rv = setup_run_ledger(s, "seed", SEED_NODE, NULL);
+        rv = SETUP_RUN_LEDGER(s, SEED_NODE, "seed");
     (void)sigprocmask(SIG_SETMASK, &blocked, NULL);
     (void)unlink(disk_path(s->place.dir, SEED_NODE).text);
     (void)unlink(disk_path(s->place.dir, SEED_CLUSTER).text);
@@ -263,10 +331,33 @@ int setup_make_joining_data(struct setup *s)
     const int rv = check_cluster(s, s->place.dir, &status);
     if (rv != CTL_OK)
         return rv;
+    const bool seeds = yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "seeds"));
     /* The log begins with a cluster of node 1 alone, so that node must not start on a part of it. */
-    if (args_given(s->a, "seed") || own_id(s) == 1 || logs_are_trimmed(s))
+    if (seeds || args_given(s->a, "seed") || own_id(s) == 1 || logs_are_trimmed(s))
         return seed(s, status);
     return owner_run(s->c, &s->place, "holdfast-ledger", "init", "node.conf", "--join");
+}
+
+/* A replacement has its vote from the start, also if no other node can reach it. */
+static int check_follows(struct setup *s)
+{
+    static const char *const lagging[] = {"cut_off", "needs_seed", "stuck", "behind", "joining"};
+    yyjson_mut_val *status = NULL;
+    const int rv = SETUP_CALL(s, &status, "status");
+    if (rv != CTL_OK)
+        return rv;
+    yyjson_mut_val *row = row_of(status, "nodes", own_id(s));
+    bool follows = number(row, "leader") == number(status, "leader");
+    for (size_t i = 0; i < sizeof lagging / sizeof *lagging; i++)
+        if (strcmp(setup_text(row, "state"), lagging[i]) == 0)
+            follows = false;
+    if (follows)
+        return CTL_OK;
+    (void)usleep(ASK_AGAIN_US);
+    return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
+                    "node %u has not joined yet, because it is %s: %s. Can the other nodes reach "
+                    "this machine?",
+                    own_id(s), setup_text(row, "state"), setup_text(row, "why"));
 }
 
 /* CTL_UNAVAILABLE: not yet. */
@@ -284,5 +375,5 @@ int setup_add_node(struct setup *s)
         (void)sleep(1); /* the leader has answered at once */
         return CTL_UNAVAILABLE;
     }
-    return rv;
+    return rv == CTL_OK ? check_follows(s) : rv;
 }

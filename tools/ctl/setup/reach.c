@@ -12,6 +12,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+enum { CONNECT_S = 2 };
+
 bool reach_is_loopback(const char *host)
 {
     return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "::1") == 0 ||
@@ -21,6 +23,33 @@ bool reach_is_loopback(const char *host)
 bool reach_is_any(const char *host)
 {
     return strcmp(host, "0.0.0.0") == 0 || strcmp(host, "::") == 0;
+}
+
+bool reach_is_dual_stack(void)
+{
+    int only_six = 1;
+    socklen_t size = sizeof only_six;
+    const int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0)
+        return false;
+    (void)getsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only_six, &size);
+    (void)close(fd);
+    return !only_six;
+}
+
+const char *reach_any(void)
+{
+    return reach_is_dual_stack() ? "::" : "0.0.0.0";
+}
+
+/* A machine can listen on :: although IPv6 is turned off, and then has no ::1. */
+const char *reach_local(const char *listen)
+{
+    if (!reach_is_any(listen))
+        return listen;
+    if (strchr(listen, ':') && !reach_is_dual_stack())
+        return "::1";
+    return "127.0.0.1";
 }
 
 bool reach_is_ip(const char *text)
@@ -57,6 +86,33 @@ const char *reach_cannot_listen(const char *host, uint16_t port)
         (void)close(fd);
     freeaddrinfo(list);
     return why;
+}
+
+static bool accepts(const struct addrinfo *a)
+{
+    const struct timeval patience = {.tv_sec = CONNECT_S}; /* It also limits connect(). */
+    const int fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0)
+        return false;
+    (void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+    const bool connected = connect(fd, a->ai_addr, a->ai_addrlen) == 0;
+    (void)close(fd);
+    return connected;
+}
+
+bool reach_is_open(const char *address)
+{
+    struct addrinfo *list = NULL, hints = {.ai_socktype = SOCK_STREAM};
+    char host[REACH_HOST_MAX];
+    uint16_t port;
+    if (!base_address_split(address, host, sizeof host, &port) ||
+        getaddrinfo(host, disk_format("%u", port).text, &hints, &list) != 0)
+        return false;
+    bool open = false;
+    for (const struct addrinfo *a = list; a && !open; a = a->ai_next)
+        open = accepts(a);
+    freeaddrinfo(list);
+    return open;
 }
 
 struct disk_path reach_address(const char *prefix, const char *host, uint16_t port)

@@ -14,11 +14,19 @@ enum { REACH_HOST_MAX = 254, REACH_WHY_MAX = 256 };
 bool reach_is_loopback(const char *host);
 /* Returns whether the host is the wildcard address 0.0.0.0 or ::. */
 bool reach_is_any(const char *host);
+/* Returns whether a listener on :: gets both IPv6 and IPv4 on this machine. */
+bool reach_is_dual_stack(void);
+/* Returns the widest wildcard address of this machine: :: with a dual stack, or else 0.0.0.0. */
+const char *reach_any(void);
+/* Returns the address by which this machine calls its own listener on `listen`. */
+const char *reach_local(const char *listen);
 bool reach_is_ip(const char *text);
 /* Returns whether the text is an IP address or a DNS name that is valid in a certificate. */
 bool reach_is_host(const char *text);
 /* Returns why a server cannot listen on this host and port now, or NULL if it can. */
 const char *reach_cannot_listen(const char *host, uint16_t port);
+/* Returns whether HOST:PORT accepts a TCP connection. It waits 2 seconds for each IP address. */
+bool reach_is_open(const char *address);
 /* Returns `prefix`, such as "https://", and then HOST:PORT. An IPv6 address gets brackets. */
 struct disk_path reach_address(const char *prefix, const char *host, uint16_t port);
 /* Copies the host of a URL, without IPv6 brackets. Returns false if the URL has no host. */

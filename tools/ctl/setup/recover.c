@@ -2,6 +2,7 @@
  * setup --restore and --seed: the configuration is there, perhaps copied to a new machine, and the
  * node's data are lost. holdfast-ledger brings the data back, and the later steps start the programs.
  */
+#include "proto/base/check.h"
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
@@ -28,12 +29,17 @@ int setup_check_recovery(struct setup *s)
     return CTL_OK;
 }
 
-int setup_run_ledger(struct setup *s, const char *verb, const char *conf, const char *from)
+int setup_run_ledger(struct setup *s, const char *conf, const char *const *words)
 {
+    enum { WORDS_MAX = 8 };
     const struct disk_path path = disk_path(s->place.bin, "holdfast-ledger");
     const struct disk_path file = disk_path(s->place.dir, conf);
-    const char *argv[] = {path.text, verb, "--config", file.text, from ? "--from" : NULL,
-                          from,      NULL};
+    const char *verb = *words++;
+    const char *argv[WORDS_MAX + 1] = {path.text, verb, "--config", file.text};
+    for (size_t n = 4; *words; n++) {
+        CHECK(n < WORDS_MAX);
+        argv[n] = *words++;
+    }
     const pid_t pid = child_start(
         &(struct child){argv, owner_of(&s->place), .out = STDERR_FILENO, .err = STDERR_FILENO});
     int waited = 0;
@@ -60,7 +66,7 @@ static int restore(struct setup *s)
     proto_uuid_print(&cluster.uuid, old);
     int rv = INI_SET(s->c, dir, "cluster.conf", {"cluster", "uuid", given ? given : made});
     if (rv == CTL_OK)
-        rv = setup_run_ledger(s, "restore", "node.conf", args_text(s->a, "restore"));
+        rv = SETUP_RUN_LEDGER(s, "node.conf", "restore", "--from", args_text(s->a, "restore"));
     if (rv != CTL_OK)
         (void)INI_SET(s->c, dir, "cluster.conf", {"cluster", "uuid", old});
     return rv;
@@ -94,7 +100,7 @@ static int recover(struct setup *s, const char *data)
         rv = owner_give_files(s->c, &s->place, s->place.dir);
     if (rv != CTL_OK)
         return rv;
-    return args_given(s->a, "seed") ? setup_run_ledger(s, "seed", "node.conf", NULL) : restore(s);
+    return args_given(s->a, "seed") ? SETUP_RUN_LEDGER(s, "node.conf", "seed") : restore(s);
 }
 
 /* An empty ledger must not take the place of one that was lost. */
@@ -108,6 +114,8 @@ int setup_check_data(struct setup *s)
         rv = ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
     else if (setup_recovers(s) && s->found == PLACE_INSTALLED)
         rv = recover(s, data);
+    else if (!disk_has(data, "vote") && setup_survivor_is_unfinished(s))
+        rv = ctl_fail(s->c, CTL_USAGE, "exists", "'setup --survivor' was interrupted: repeat it");
     else if (!disk_has(data, "vote"))
         rv = ctl_fail(s->c, CTL_USAGE, "exists",
                       "%s is set up, but %s has no data. Nothing was changed. Bring the data back, "

@@ -156,6 +156,27 @@ static void add_clients(struct setup *s, const struct setup_stands *t)
     add_agents(s, t, key, ca.text);
 }
 
+static void add_survivor_notices(struct setup *s, yyjson_mut_val *notices)
+{
+    struct ctl *c = s->c;
+    yyjson_mut_val *facts = yyjson_mut_obj_get(s->record, "survivor");
+    yyjson_mut_obj_add_val(c->doc, c->out, "survivor", yyjson_mut_val_mut_copy(c->doc, facts));
+    add_line(c, notices, "This node is now a cluster of one, with its log up to %s.",
+             setup_text(facts, "last_time"));
+    add_line(c, notices,
+             "What only the other nodes had stored is lost: later calls are not charged, and keys "
+             "that were revoked later work again.");
+    add_line(c, notices, "The old data stay in %s.", setup_text(facts, "old_data"));
+    add_line(c, notices,
+             "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart it.",
+             s->place.dir);
+    if (yyjson_mut_get_bool(yyjson_mut_obj_get(facts, "needs_new_archive")))
+        add_line(c, notices,
+                 "Name a new archive in node.conf, and restart the node. Keep the old one.");
+    add_line(c, notices, "Alerts and card payments wait. Enter any lost payments, then run: %s",
+             place_command(&s->place, "outbox resume").text);
+}
+
 static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mut_val *notices)
 {
     struct ctl *c = s->c;
@@ -195,6 +216,10 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "Alerts and card payments wait. Enter any payments since the backup, then run: %s",
                  place_command(&s->place, "outbox resume").text);
     }
+    if (args_given(s->a, "survivor"))
+        add_survivor_notices(s, notices);
+    if (s->took_ca_keys)
+        add_line(c, notices, "This machine now has the CA keys, and renews its own certificates.");
     if (t->forwarded)
         add_line(c, notices,
                  "API and dashboard have no TLS. Publish their ports on 127.0.0.1 only.");
@@ -234,7 +259,9 @@ static void say_cluster_size(size_t n)
 
 static void say_facts(const struct setup *s, yyjson_mut_val *out)
 {
-    if (s->found == PLACE_INSTALLED && !setup_recovers(s) && !setup_has_added(s))
+    const bool changed =
+        setup_recovers(s) || setup_has_added(s) || s->took_ca_keys || args_given(s->a, "survivor");
+    if (s->found == PLACE_INSTALLED && !changed)
         say("Holdfast is set up already in %s. That stays as it is.\n\n", s->place.dir);
     else
         say("Holdfast is set up in %s.\n\n", s->place.dir);

@@ -35,6 +35,7 @@ struct setup {
     struct providers providers; /* The providers that this run writes. */
     bool added[PROVIDERS];      /* A second setup has added these. */
     size_t n_nodes;             /* The size of the cluster, if this run has joined one. */
+    bool took_ca_keys;          /* A second join has brought them. */
     /* The fields from here to `forwarded` are set only for a new installation. */
     struct init_plan plan;
     const char *provider_sections; /* The end of edge.conf. */
@@ -50,7 +51,9 @@ struct setup {
      * updates the prices. `flags` holds the command line. If the user runs a local model server,
      * `models` lists its models, and `input` and `output` are its token prices. If this machine
      * joins a cluster, `node` is its node id. `has_data` is set once the node's data directory
-     * exists. An installation without a node has `edge`, the name of its edge. */
+     * exists. An installation without a node has `edge`, the name of its edge. `seeds` says that
+     * a joining node needs a copy of the state. `web_hosts` is that option of the last `grow`.
+     * `survivor` describes what `setup --survivor` has kept. */
     yyjson_mut_val *record;
     /* This is the new API key to show to the user, or "" if there is none. */
     char key[PROTO_KEY_TEXT_LEN + 1];
@@ -127,14 +130,22 @@ bool setup_edge_conf_is_noted(const struct setup *s);
 
 /* ---- recover.c: finds the node's data, or brings them back ---- */
 setup_step setup_check_recovery, setup_check_data;
-/* Runs `holdfast-ledger VERB --config CONF`, with `--from` unless that is NULL, and shows its
- * progress and warnings on stderr. */
-int setup_run_ledger(struct setup *s, const char *verb, const char *conf, const char *from);
+/* Runs `holdfast-ledger WORDS --config CONF`, and shows its progress and warnings on stderr. The
+ * words end with NULL. */
+int setup_run_ledger(struct setup *s, const char *conf, const char *const *words);
+#define SETUP_RUN_LEDGER(s, conf, ...)                                                             \
+    setup_run_ledger(s, conf, (const char *const[]){__VA_ARGS__, NULL})
+
+/* ---- survivor.c: makes a cluster of one from the last node of a cluster ---- */
+setup_step setup_check_survivor_flags, setup_survive;
+bool setup_survivor_is_unfinished(const struct setup *s);
 
 /* ---- join.c: adds this machine to an existing cluster ---- */
 setup_step setup_read_join, setup_add_node;
 /* Fails if --join is given, but this machine is already set up as a different node or edge. */
 setup_step setup_check_join;
+/* Takes the CA keys from the folder of --join, on a machine that has joined before. */
+setup_step setup_take_ca_keys;
 /* Fails if an installation without a node is given a flag that needs one. */
 setup_step setup_check_edge_flags;
 /* Makes the data directory for a node that joins an existing cluster. */

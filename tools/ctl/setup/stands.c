@@ -15,7 +15,7 @@ static int read_urls(struct base_conf *conf, struct setup_stands *out, char *why
         base_conf_address(conf, "edge", "listen", host, sizeof host, &port, why) != 0)
         return -1;
     const char *cert = base_conf_get(conf, "tls", "cert"), *web = base_conf_get(conf, "web", "url");
-    const char *own = !reach_is_any(host) ? host : strchr(host, ':') ? "::1" : "127.0.0.1";
+    const char *own = reach_local(host);
     const bool named =
         !reach_is_loopback(host) && web && reach_host_of(web, known) && !reach_is_loopback(known);
     out->own_url = reach_address(cert ? "https://" : "http://", own, port);

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/setup/machine_certs.h"
+
+#include "proto/net/revoked.h"
+#include "proto/net/tls.h"
+#include "tools/certs/renew.h"
+#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/rights.h"
+
+#include <dirent.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+
+static const char *const cas[] = {"peer-ca", "client-ca", "web-ca"};
+enum { CAS = sizeof cas / sizeof *cas };
+
+/* ---- issuing ---- */
+
+static bool renew_and_check(const char *dir, const char *ca, struct disk_path name)
+{
+    struct certs_error error;
+    char why[256];
+    const struct disk_path ca_file = disk_path(dir, ca), file = disk_path(dir, name.text);
+    struct net_tls_files files = {.ca_file = ca_file.text, .cert_file = file.text};
+    if (certs_renew(dir, file.text, &error) < 0)
+        return false;
+    if (net_revoked_open(&files.revoked, disk_path(dir, "revoked.txt").text, why) != 0)
+        files.revoked = NULL;
+    const bool valid = net_tls_check(&files, NULL, why) == 0;
+    net_revoked_close(files.revoked);
+    return valid;
+}
+
+static bool can_keep(const char *dir, enum certs_kind kind, const char *name)
+{
+    if (kind == CERTS_KIND_WEB)
+        return false;
+    if (kind != CERTS_KIND_NODE)
+        return renew_and_check(dir, "client-ca.crt", disk_format("%s.pem", name));
+    return renew_and_check(dir, "peer-ca.crt", disk_format("%s.pem", name)) &&
+           renew_and_check(dir, "client-ca.crt", disk_format("%s-client.pem", name));
+}
+
+int machine_certs_ensure(struct ctl *c, const struct place *p, const struct machine_cert *cert)
+{
+    static const char *const holders[] = {[CERTS_KIND_NODE] = "node",
+                                          [CERTS_KIND_EDGE] = "edge",
+                                          [CERTS_KIND_CTL] = "ctl",
+                                          [CERTS_KIND_WEB] = "edge"};
+    static struct certs_files files;
+    struct certs_error why;
+    const struct disk_path dir = disk_path(p->dir, "certs");
+    const struct disk_path name = disk_format("%s-%u", holders[cert->kind], cert->machine);
+    const struct certs_options options = {.dir = dir.text,
+                                          .hosts = cert->hosts,
+                                          .n_hosts = cert->n_hosts,
+                                          .days = CERTS_DAYS_DEFAULT,
+                                          .force = true};
+    if (can_keep(dir.text, cert->kind, name.text))
+        return CTL_OK;
+    if (certs_layout_issue(&options, cert->kind, name.text, &files, &why) != 0)
+        return ctl_fail(c, CTL_USAGE, "files", "%s", why.text);
+    int rv = CTL_OK;
+    for (size_t i = 0; cert->own && rv == CTL_OK && i < files.n; i++)
+        rv = owner_give_file(c, p, disk_path(dir.text, files.name[i]).text);
+    return rv;
+}
+
+/* ---- sharing ---- */
+
+bool machine_certs_has_ca_keys(const char *dir)
+{
+    for (size_t i = 0; i < CAS; i++)
+        if (!disk_has(dir, disk_format("certs/%s.key", cas[i]).text))
+            return false;
+    return true;
+}
+
+/* People's certificates, and whatever else lies in certs/, stay where they are. */
+static int is_shared(const struct dirent *e)
+{
+    static const char names[] =
+        "@(@(peer|client|web)-ca.key|ctl.pem|@(node|edge|ctl)-+([0-9])?(-client).pem|"
+        "edge-+([0-9])-web.crt)";
+    return fnmatch(names, e->d_name, FNM_EXTMATCH) == 0;
+}
+
+/* A copy has the mode 0600. In a system installation it belongs to root, so no server reads it. */
+static int copy_missing(struct ctl *c, const char *from, const char *to)
+{
+    const struct disk_path source = disk_path(from, "certs"), target = disk_path(to, "certs");
+    struct dirent **names = NULL;
+    const int n = scandir(source.text, &names, is_shared, alphasort);
+    if (n < 0)
+        return disk_fail(c, "read", source.text);
+    int rv = CTL_OK;
+    for (int i = 0; i < n; i++) {
+        if (rv == CTL_OK && !disk_has(target.text, names[i]->d_name))
+            rv = disk_copy(c, source.text, target.text, names[i]->d_name);
+        free(names[i]);
+    }
+    free((void *)names);
+    return rv;
+}
+
+int machine_certs_share(struct ctl *c, const struct place *p, const char *folder)
+{
+    return copy_missing(c, p->dir, folder);
+}
+
+static int check_same_ca(struct ctl *c, const struct place *p, const char *folder, const char *ca)
+{
+    uint8_t own[NET_KEY_ID_BYTES], other[NET_KEY_ID_BYTES];
+    char why[256];
+    const struct disk_path name = disk_format("certs/%s.crt", ca);
+    if (net_revoked_key_id(own, disk_path(p->dir, name.text).text, why) != 0 ||
+        net_revoked_key_id(other, disk_path(folder, name.text).text, why) != 0)
+        return ctl_fail(c, CTL_USAGE, "files", "%s", why);
+    if (memcmp(own, other, sizeof own) != 0)
+        return ctl_fail(c, CTL_USAGE, "files",
+                        "%s has another %s than this machine, so its CA keys are of no use here",
+                        folder, name.text);
+    return CTL_OK;
+}
+
+int machine_certs_take(struct ctl *c, const struct place *p, const char *folder)
+{
+    int rv = rights_lower_or_refuse(c, p);
+    for (size_t i = 0; rv == CTL_OK && i < CAS; i++)
+        rv = check_same_ca(c, p, folder, cas[i]);
+    if (rv == CTL_OK)
+        rv = copy_missing(c, folder, p->dir);
+    (void)rights_restore();
+    return rv;
+}
