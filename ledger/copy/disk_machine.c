@@ -6,6 +6,9 @@
 #include <errno.h>
 #include <inttypes.h>
 
+static const struct state_sweep_rules sweep_rules = {
+    .ranges = CORE_DEAD_RANGES, .range = core_dead_range, .dead = core_record_dead};
+
 static int get_from_view(void *ctx, const void *key, size_t klen, const void **value, size_t *vlen)
 {
     return state_reader_get(ctx, key, klen, value, vlen);
@@ -84,6 +87,7 @@ int disk_machine_open(struct disk_machine *m, const struct disk_machine_config *
     int rv = 0;
     *m = (struct disk_machine){.position_only = config->position_only};
     state_changes_init(&m->changes);
+    state_sweep_init(&m->sweep, &sweep_rules);
     if (config->store && !config->position_only)
         rv = format_check_state(config->store, "the state", why);
     if (rv == 0 && config->store)
@@ -98,6 +102,7 @@ void disk_machine_close(struct disk_machine *m)
     core_machine_free(m->core);
     state_reader_close(&m->view);
     state_changes_close(&m->changes);
+    state_sweep_close(&m->sweep);
     *m = (struct disk_machine){0};
 }
 
@@ -144,20 +149,42 @@ int disk_machine_apply(struct disk_machine *m, const struct log_entry *e, struct
 
 static int add_change(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
 {
-    return state_changes_add(ctx, key, klen, value, vlen);
+    struct disk_machine *m = ctx;
+    return state_changes_add(&m->changes, key, klen, value, vlen);
 }
 
-int disk_machine_checkpoint(struct disk_machine *m, struct store_why *why)
+/* A record that has died since it changed is deleted at once, and need not be written first. */
+static int add_live_change(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
+{
+    struct disk_machine *m = ctx;
+    if (!value || !core_record_dead(key, klen, value, vlen, m->at.clock_us))
+        return add_change(m, key, klen, value, vlen);
+    m->sweep.swept++;
+    return add_change(m, key, klen, NULL, 0);
+}
+
+static int checkpoint(struct disk_machine *m, core_change_visit *add, struct state_sweep *sweep,
+                      struct store_why *why)
 {
     const struct state_meta meta = {m->at.index, m->at.term, m->at.clock_us, m->at.chain, m->conf};
     state_changes_clear(&m->changes);
-    int rv = core_machine_changes(m->core, add_change, &m->changes);
+    int rv = core_machine_changes(m->core, add, m);
     if (rv)
         return store_why_set(why, rv, "the changed records cannot be collected: %s", strerror(-rv));
-    rv = state_store_write(m->store, &m->changes, &meta, why);
+    rv = state_store_checkpoint(m->store, &m->changes, &meta, sweep, why);
     if (rv)
         return rv;
     core_machine_written(m->core);
     rv = state_reader_refresh(&m->view);
     return rv ? store_why_set(why, rv, "the state cannot be read: %s", strerror(-rv)) : 0;
+}
+
+int disk_machine_checkpoint(struct disk_machine *m, struct store_why *why)
+{
+    return checkpoint(m, add_change, NULL, why);
+}
+
+int disk_machine_sweep(struct disk_machine *m, struct store_why *why)
+{
+    return checkpoint(m, add_live_change, &m->sweep, why);
 }

@@ -32,6 +32,7 @@ struct disk_machine {
     struct state_reader view;  /* of the last checkpoint */
     bool position_only;
     struct state_changes changes;
+    struct state_sweep sweep; /* sweep.swept counts the dead records that were deleted. */
 };
 
 struct disk_machine_config {
@@ -76,6 +77,9 @@ static inline size_t disk_machine_changed(const struct disk_machine *m)
 /* Writes the changed records and the position to the store, in one transaction. */
 __attribute__((warn_unused_result)) int disk_machine_checkpoint(struct disk_machine *m,
                                                                 struct store_why *why);
+/* A checkpoint that also deletes dead records, so that the store grows only with the live ones. */
+__attribute__((warn_unused_result)) int disk_machine_sweep(struct disk_machine *m,
+                                                           struct store_why *why);
 
 /* For a core_machine that reads its records through `view` and writes none. */
 struct core_backing disk_machine_backing(struct state_reader *view);

@@ -79,7 +79,7 @@ static int apply(void *ctx, const struct log_entry *e, struct store_why *why)
         r->untold.time_us = time_us;
     const size_t changed = disk_machine_changed(&r->machine);
     if (changed >= CHANGED_MAX || changed >= r->cache_records)
-        rv = disk_machine_checkpoint(&r->machine, why);
+        rv = disk_machine_sweep(&r->machine, why);
     if (rv == 0 && r->usage && (r->notes.facts.end >= USAGE_BATCH_BYTES || e->index == r->last))
         rv = replayer_store(r, (struct usage_mark){e->index, time_us}, why);
     if (rv == 0 && !copy_watch_report(r->watch, "usage", e->index, r->last))

@@ -14,7 +14,7 @@ declare -A stack=(
 )
 declare -A uses=([proto]='' [ledger]='proto' [edge]='proto' [tools]='proto' [tests]='proto ledger edge tools')
 # Beyond that: holdfast-replay executes a node's log again.
-declare -A also=([tools/replay]='ledger/core ledger/store ledger/usage ledger/copy ledger/migrate')
+declare -A also=([tools/replay]='ledger/core ledger/store ledger/raft ledger/usage ledger/copy ledger/migrate')
 
 # level_of FILE: its part, the folder of the stack that holds it, and how high that stands.
 level_of() {

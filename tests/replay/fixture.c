@@ -1,17 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/replay/fixture.h"
 
+#include "ledger/copy/backup.h"
 #include "ledger/copy/disk_machine.h"
+#include "ledger/raft/configuration.h"
 #include "ledger/store/data_dir.h"
 #include "proto/base/check.h"
 #include "proto/budget.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum { ORGS = 4, KEYS = 3, OPEN_MAX = 64 };
 #define START_US INT64_C(1790000000000000)
 #define STEP_US INT64_C(250000)
+#define HOUR_US INT64_C(3600000000)
 
 struct open_hold {
     struct proto_uuid org, id;
@@ -21,6 +25,8 @@ struct open_hold {
 struct maker {
     const struct fixture_options *o;
     struct fixture *out;
+    const char *path;
+    struct node_identity id;
     struct data_dir dir;
     struct disk_machine m;
     int64_t clock_us;
@@ -154,8 +160,40 @@ static void checkpoint(struct maker *k)
 {
     struct store_why why = {{0}};
     need(disk_machine_checkpoint(&k->m, &why) == 0, "checkpoint", why.text);
+    for (uint64_t swept = UINT64_MAX; k->o->sweeps && swept != k->m.sweep.swept;) {
+        swept = k->m.sweep.swept;
+        need(disk_machine_sweep(&k->m, &why) == 0, "sweep", why.text);
+    }
     k->out->applied = k->m.at.index;
     k->out->applied_chain = k->m.at.chain;
+}
+
+static void open_node(struct maker *k)
+{
+    struct store_why why = {{0}};
+    const struct data_dir_config config = {.log = {.segment_bytes = k->o->segment_bytes}};
+    need(data_dir_open(&k->dir, k->path, &k->id, &config, &why) == 0, "open", why.text);
+    const struct disk_machine_config machine = {.store = k->dir.state};
+    need(disk_machine_open(&k->m, &machine, &why) == 0, "machine", why.text);
+}
+
+static void close_node(struct maker *k)
+{
+    disk_machine_close(&k->m);
+    data_dir_close(&k->dir);
+}
+
+/* The node is closed meanwhile, because a process must not open an LMDB file twice. */
+static void back_up(struct maker *k, unsigned number)
+{
+    char to[PATH_MAX];
+    struct backup_manifest manifest;
+    struct store_why why = {{0}};
+    (void)snprintf(to, sizeof to, "%s.%u", k->path, number);
+    checkpoint(k);
+    close_node(k);
+    need(backup_take(k->path, to, NULL, NULL, NULL, &manifest, &why) == 0, "backup", why.text);
+    open_node(k);
 }
 
 /* ---- the script ---- */
@@ -165,7 +203,7 @@ static void begin_ledger(struct maker *k)
     struct proto_command c = {.head = {.kind = PROTO_CMD_genesis}};
     struct proto_hash cred = operator_cred();
     c.body.genesis = (struct proto_genesis){
-        .cluster = {{7, 7, 7}}, .machine = PROTO_MACHINE_VERSION, .seed = hash_of("seed", 0, 0)};
+        .cluster = k->id.cluster, .machine = PROTO_MACHINE_VERSION, .seed = hash_of("seed", 0, 0)};
     proto_sha256_of(cred.b, sizeof cred.b, &c.body.genesis.operator_hash);
     add(k, &c);
     end_entry(k);
@@ -341,6 +379,9 @@ static void curiosities(struct maker *k, unsigned round)
         add_money(k, 3, PROTO_CMD_deposit, 1, "payment-3"); /* a reference used before */
     if (round == k->o->rounds / 3)
         k->clock_us += INT64_C(700000000); /* past the hot horizon: some records are dead */
+    if (k->o->seed != 0 && next_random(k) % 8 == 0)
+        k->clock_us += (int64_t)(next_random(k) % 200) * HOUR_US;
+    k->clock_us += k->o->pause_us;
 }
 
 static void run(struct maker *k)
@@ -359,37 +400,41 @@ static void run(struct maker *k)
             end_entry(k); /* an empty batch */
         if (!k->o->no_checkpoint && (round == k->o->rounds / 2 || round + 1 == after))
             checkpoint(k);
+        for (unsigned i = 0; i < FIXTURE_BACKUPS; i++)
+            if (k->o->backup_after[i] == round + 1)
+                back_up(k, i);
     }
 }
 
 void fixture_make(const char *dir, const struct fixture_options *o, struct fixture *out)
 {
-    static const uint8_t conf[] = "three servers";
+    uint8_t conf[ENTRY_CONF_MAX] = "three servers";
+    int conf_n = sizeof "three servers";
+    if (o->alone)
+        conf_n = configuration_encode(&(struct pump_member){1, "127.0.0.1:1", false}, 1, conf);
+    need(conf_n > 0, "configuration", "cannot be encoded");
     struct maker *k = calloc(1, sizeof *k);
     struct store_why why = {{0}};
-    struct node_identity id = {{{7, 7, 7}}, 0, 1};
-    struct data_dir_config config = {.log = {.segment_bytes = o->segment_bytes}};
     need(k != NULL, "fixture", "no memory");
     *out = (struct fixture){.org = org_of(0)};
     k->o = o;
     k->scale = o->scale ? o->scale : 1;
     k->out = out;
     k->clock_us = START_US;
-    k->random = 1;
+    k->path = dir;
+    k->id = (struct node_identity){{{7, 7, 7, o->cluster}}, 0, 1};
+    k->random = 1 + o->seed;
     k->settle_ordinal = UINT32_MAX;
     k->commands = proto_writer_over(k->payload, sizeof k->payload);
-    need(data_dir_create(dir, &id, conf, sizeof conf, &why) == 0, "create", why.text);
-    need(data_dir_open(&k->dir, dir, &id, &config, &why) == 0, "open", why.text);
-    const struct disk_machine_config machine = {.store = k->dir.state};
-    const struct log_entry first = {1, 1, conf, sizeof conf, ENTRY_CHANGE}; /* in the log already */
+    need(data_dir_create(dir, &k->id, conf, (size_t)conf_n, &why) == 0, "create", why.text);
+    open_node(k);
+    const struct log_entry first = {1, 1, conf, (uint32_t)conf_n, ENTRY_CHANGE}; /* in the log */
     struct core_outcome none;
-    need(disk_machine_open(&k->m, &machine, &why) == 0, "machine", why.text);
     need(disk_machine_apply(&k->m, &first, &none, &why) == 0, "first entry", why.text);
     begin_ledger(k);
     for (unsigned org = 0; org < ORGS; org++)
         begin_org(k, org);
     run(k);
-    disk_machine_close(&k->m);
-    data_dir_close(&k->dir);
+    close_node(k);
     free(k);
 }

@@ -9,6 +9,8 @@
 
 #include "proto/types.h"
 
+enum { FIXTURE_BACKUPS = 4 };
+
 struct fixture_options {
     unsigned rounds;      /* of traffic; each gives one entry */
     unsigned per_entry;   /* cycles in each */
@@ -18,6 +20,13 @@ struct fixture_options {
     bool no_checkpoint;
     uint64_t liar_first, liar_last; /* entries that name a wrong chain; 0: none */
     uint64_t segment_bytes;         /* of the log; 0: default */
+    uint64_t seed;                  /* other than 0: other traffic, with pauses of hours and days */
+    int64_t pause_us;               /* added to the clock in each round */
+    uint8_t cluster;                /* other than 0: another cluster */
+    bool alone;                     /* the node is the cluster's only member */
+    bool sweeps;                    /* checkpoints delete dead records */
+    /* The backup DIR.i is taken after so many rounds; 0: none. */
+    unsigned backup_after[FIXTURE_BACKUPS];
 };
 
 /* Facts to compare with the report of replay. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * replay-fixture DIR [ROUNDS [PER_ENTRY [TAIL]]]: makes a data directory to try holdfast-replay on.
- * With many rounds it is large enough to measure the speed.
+ * replay-fixture DIR [ROUNDS [PER_ENTRY [TAIL [PER_DAY]]]]: makes a data directory to try
+ * holdfast-replay on. With many rounds it is large enough to measure the speed. PER_DAY rounds then
+ * take a day, and the backups DIR.0 and DIR.1 are taken before and after the last day.
  */
 #include "proto/text.h"
 #include "tests/replay/fixture.h"
@@ -13,8 +14,8 @@ int main(int argc, char **argv)
 {
     struct fixture_options o = {.rounds = 300, .per_entry = 4, .tail = 5};
     struct fixture f;
-    if (argc < 2 || argc > 5) {
-        (void)fputs("usage: replay-fixture DIR [ROUNDS [PER_ENTRY [TAIL]]]\n", stderr);
+    if (argc < 2 || argc > 6) {
+        (void)fputs("usage: replay-fixture DIR [ROUNDS [PER_ENTRY [TAIL [PER_DAY]]]]\n", stderr);
         return 2;
     }
     if (argc > 2)
@@ -23,6 +24,13 @@ int main(int argc, char **argv)
         o.per_entry = (unsigned)strtoul(argv[3], NULL, 10);
     if (argc > 4)
         o.tail = (unsigned)strtoul(argv[4], NULL, 10);
+    const unsigned per_day = argc > 5 ? (unsigned)strtoul(argv[5], NULL, 10) : 0;
+    if (per_day > 0) {
+        o.pause_us = INT64_C(86400000000) / per_day;
+        o.sweeps = true;
+        o.backup_after[0] = o.rounds - per_day;
+        o.backup_after[1] = o.rounds;
+    }
     o.scale = 1 + o.rounds * (int64_t)o.per_entry / 1000; /* enough money for all rounds */
     fixture_make(argv[1], &o, &f);
     char hash[PROTO_HASH_TEXT];

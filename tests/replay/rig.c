@@ -17,25 +17,17 @@ char sound[400], work[400];
 struct fixture fixture;
 char output[1 << 21];
 
-int replay(const char *dir, const char *a, const char *b, const char *c, const char *d)
+int replay_with(const char *dir, const char *const *more)
 {
-    char *argv[] = {(char *)(uintptr_t)program,
-                    (char *)(uintptr_t) "--data",
-                    (char *)(uintptr_t)dir,
-                    NULL,
-                    NULL,
-                    NULL,
-                    NULL,
-                    NULL,
-                    NULL,
-                    NULL};
-    const char *more[] = {a, b, c, d};
+    enum { ARGS_MAX = 20 };
+    char *argv[ARGS_MAX + 1] = {(char *)(uintptr_t)program, (char *)(uintptr_t) "--data",
+                                (char *)(uintptr_t)dir};
     unsigned n = 3;
     if (memory) {
         argv[n++] = (char *)(uintptr_t) "--memory";
         argv[n++] = (char *)(uintptr_t)memory;
     }
-    for (unsigned i = 0; i < 4 && more[i]; i++)
+    for (unsigned i = 0; n < ARGS_MAX && more[i]; i++)
         argv[n++] = (char *)(uintptr_t)more[i];
     char out[500];
     posix_spawn_file_actions_t actions;
@@ -55,6 +47,11 @@ int replay(const char *dir, const char *a, const char *b, const char *c, const c
     output[fread(output, 1, sizeof output - 1, f)] = '\0';
     (void)fclose(f);
     return WIFSIGNALED(status) ? -WTERMSIG(status) : WEXITSTATUS(status);
+}
+
+int replay(const char *dir, const char *a, const char *b, const char *c, const char *d)
+{
+    return REPLAY(dir, a, b, c, d);
 }
 
 int replay0(const char *dir)

@@ -31,6 +31,9 @@ int rig_close(int failed);
 
 /* Runs replay on dir with up to 4 further arguments; its exit code, or -signal. */
 int replay(const char *dir, const char *a, const char *b, const char *c, const char *d);
+/* The same with any arguments; NULL ends them. */
+int replay_with(const char *dir, const char *const *more);
+#define REPLAY(dir, ...) replay_with(dir, (const char *[]){__VA_ARGS__, NULL})
 int replay0(const char *dir);
 void expect_output(const char *text);
 struct damage_table table(const char *dir, const char *env, const char *name);

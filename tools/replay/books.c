@@ -109,6 +109,17 @@ void replay_books_name(struct replay_books *b, const struct proto_uuid *org, str
     k->name[name.n] = '\0';
 }
 
+void replay_books_carry(struct replay_books *b, const struct proto_uuid *org,
+                        const int64_t account[CORE_ACCOUNTS], int64_t sum)
+{
+    struct replay_book *k = find_or_make(b, org);
+    if (!k)
+        return;
+    struct replay_tally *now = &k->tally[REPLAY_NOW];
+    memcpy(now->account, account, sizeof now->account);
+    now->sum = sum;
+}
+
 void replay_books_keep(struct replay_books *b, struct core_machine *m, enum replay_moment moment)
 {
     for (struct replay_book *k = b->first; k; k = k->next) {

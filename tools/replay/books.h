@@ -22,8 +22,8 @@ struct replay_tally {
     struct replay_charges charges;
 };
 
-/* The books as they are now, as they were at the index of the node's state, and at --at. */
-enum replay_moment { REPLAY_NOW, REPLAY_APPLIED, REPLAY_AT, REPLAY_MOMENTS };
+/* The books as they are now, as they were at the last committed entry, and at --at. */
+enum replay_moment { REPLAY_NOW, REPLAY_COMMITTED, REPLAY_AT, REPLAY_MOMENTS };
 
 struct replay_book {
     struct proto_uuid org; /* the first member: the tree compares it */
@@ -46,6 +46,9 @@ struct replay_books {
 void replay_books_close(struct replay_books *b);
 void replay_books_transfer(struct replay_books *b, const struct core_transfer *t);
 void replay_books_name(struct replay_books *b, const struct proto_uuid *org, struct proto_str name);
+/* Sets an org's opening balances. `sum` is that of its earlier transactions. */
+void replay_books_carry(struct replay_books *b, const struct proto_uuid *org,
+                        const int64_t account[CORE_ACCOUNTS], int64_t sum);
 struct replay_book *replay_books_find(const struct replay_books *b,
                                       const struct proto_uuid *org); /* NULL: none */
 /* Copies the current tallies of all orgs to `moment`, and the machine's balances with them. */

@@ -2,7 +2,7 @@
 #include "tools/replay/compare.h"
 
 #include "proto/hash.h"
-#include "tools/replay/execute.h"
+#include "tools/replay/digest.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -17,6 +17,7 @@ struct comparison {
     uint64_t matched;            /* of these, equal in the state */
     uint64_t dead;               /* of these, deleted from the state, and rightly so */
     uint64_t theirs;             /* records of the state */
+    uint64_t forgotten;          /* of these, dead ones that the machine no longer has */
     uint8_t last[STATE_KEY_MAX]; /* key that was counted last */
     size_t last_n;
     /* The sorted SHA-256 hashes of the machine's keys, if all its records are in memory. Only made
@@ -45,8 +46,6 @@ static int match(void *ctx, const void *key, size_t klen, const void *value, siz
     struct comparison *c = ctx;
     const void *theirs;
     size_t n;
-    if (!value)
-        return 0; /* deleted */
     c->ours++;
     int rv = state_reader_get(c->view, key, klen, &theirs, &n);
     if (rv == -ENOENT) {
@@ -67,21 +66,18 @@ static int match(void *ctx, const void *key, size_t klen, const void *value, siz
     return 0;
 }
 
-static bool match_all(struct comparison *c)
-{
-    struct replay *r = c->r;
-    int rv = 0;
-    if (!r->scratch)
-        rv = core_machine_visit(r->machine.core, match, c);
-    else if (replay_spill(r)) /* then the scratch has them all */
-        rv = state_reader_scan(&r->machine.view, NULL, 0, NULL, 0, match, c);
-    if (rv < 0)
-        (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
-                          "the records of the machine cannot be read: %s", strerror(-rv));
-    return !r->verdict.set;
-}
-
 /* ---- the state's records in the machine ---- */
+
+/* A machine that began at a backup, or has swept its scratch store, lacks some dead records. */
+static bool is_forgotten(struct replay *r, const void *key, size_t klen, const void *value,
+                         size_t vlen)
+{
+    const void *ours;
+    size_t n;
+    return (r->facts.start.index > 0 || r->machine.sweep.swept > 0) &&
+           core_record_dead(key, klen, value, vlen, r->machine.at.clock_us) &&
+           state_reader_get(&r->machine.view, key, klen, &ours, &n) == -ENOENT;
+}
 
 /* Also checks that the keys ascend: damaged pages could lead a scan in circles. */
 static int count(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
@@ -89,7 +85,6 @@ static int count(void *ctx, const void *key, size_t klen, const void *value, siz
     struct comparison *c = ctx;
     size_t n = klen < c->last_n ? klen : c->last_n;
     int order = n > 0 ? memcmp(key, c->last, n) : 0;
-    (void)value, (void)vlen;
     if (klen == 0 || klen > sizeof c->last ||
         (c->last_n > 0 && (order < 0 || (order == 0 && klen <= c->last_n)))) {
         (void)replay_fail(&c->r->verdict, REPLAY_MISMATCH, 0,
@@ -99,6 +94,8 @@ static int count(void *ctx, const void *key, size_t klen, const void *value, siz
     memcpy(c->last, key, klen);
     c->last_n = klen;
     c->theirs++;
+    if (is_forgotten(c->r, key, klen, value, vlen))
+        c->forgotten++;
     return 0;
 }
 
@@ -122,8 +119,9 @@ static int find_foreign(void *ctx, const void *key, size_t klen, const void *val
     struct proto_hash hash;
     const void *ours;
     size_t n;
+    if (is_forgotten(c->r, key, klen, value, vlen))
+        return 0;
     proto_sha256_of(key, klen, &hash);
-    /* The machine never deletes dead records, so it has every record of an honest state. */
     bool known = c->r->scratch ? state_reader_get(&c->r->machine.view, key, klen, &ours, &n) == 0
                                : bsearch(&hash, c->key, c->keys, sizeof hash, hash_order) != NULL;
     return known ? 0
@@ -157,9 +155,12 @@ static bool find_all_foreign(struct comparison *c)
 static bool compare_records(struct replay *r, struct state_reader *view)
 {
     struct comparison c = {.r = r, .view = view};
-    bool ok = match_all(&c) && scan(&c, count) && (c.theirs == c.matched || find_all_foreign(&c));
+    bool ok = replay_digest(r, match, &c, &r->facts.digest) && scan(&c, count) &&
+              (c.theirs == c.matched + c.forgotten || find_all_foreign(&c));
     r->facts.records = c.matched;
     r->facts.records_dead = c.dead;
+    if (r->machine.sweep.swept > c.forgotten)
+        r->facts.records_dead += r->machine.sweep.swept - c.forgotten;
     return ok;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Prints lines while the log is executed: entries, commands and results for --log, transfers for
- * --transactions. The caller checks these options. confirmed: the node's state covers the entry;
+ * --transactions. The caller checks these options. confirmed: the entry is committed;
  * false in the tail.
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_DUMP_H

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/execute.h"
 
+#include "tools/replay/digest.h"
 #include "tools/replay/dump.h"
 #include "tools/replay/scratch.h"
 
@@ -138,6 +139,13 @@ bool replay_check_claims(struct replay *r, const struct core_position *at)
 
 /* ---- one entry ---- */
 
+struct core_position replay_position(const struct replay *r)
+{
+    struct core_position at = r->machine.at;
+    at.clock_us = core_machine_time(r->machine.core);
+    return at;
+}
+
 /* --at: keeps the books as they are before the first entry with a later time. */
 static void keep_books_at(struct replay *r, int64_t stamp_us)
 {
@@ -153,6 +161,8 @@ bool replay_apply(struct replay *r, const struct log_entry *e, struct core_outco
 {
     struct store_why why;
     int rv = disk_machine_apply(&r->machine, e, out, &why);
+    if (rv == -EIO && r->facts.start.index > 0) /* The backup's records contradict each other. */
+        rv = -EUCLEAN;
     if (rv == -ENOTSUP)
         (void)replay_fail_store(&r->verdict, rv, &why);
     else if (rv)
@@ -176,15 +186,14 @@ bool replay_execute(struct replay *r, const struct log_entry *e)
     r->facts.entries++;
     r->facts.commands += out.n;
     r->facts.holds_expired += out.expired;
-    struct core_position at = r->machine.at;
-    at.clock_us = core_machine_time(r->machine.core);
+    const struct core_position at = replay_position(r);
     if (r->o->log)
         dump_entry(e, &at, out.n, out.expired, !r->tail);
     if (r->books.error)
         (void)replay_fail(&r->verdict, REPLAY_MISMATCH, r->books.error_index,
                           "entry %" PRIu64 ": %s", r->books.error_index, r->books.error);
     if (r->verdict.set || (command && !check_leader(r, &batch.header)) ||
-        !replay_check_claims(r, &at))
+        !replay_check_claims(r, &at) || !replay_check_digest(r))
         return false;
     return disk_machine_changed(&r->machine) < r->changed_records || replay_spill(r);
 }
@@ -212,12 +221,12 @@ bool replay_spill(struct replay *r)
     struct store_why why;
     int rv = 0;
     if (!r->scratch) {
-        rv = scratch_open(&r->scratch, NULL, &why);
+        rv = scratch_open(&r->scratch, &why);
         if (rv == 0)
             rv = disk_machine_attach(&r->machine, r->scratch, &why);
     }
     if (rv == 0)
-        rv = disk_machine_checkpoint(&r->machine, &why);
+        rv = disk_machine_sweep(&r->machine, &why);
     if (rv)
         (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
                           "the records need more memory than --memory allows, and cannot be "

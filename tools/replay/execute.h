@@ -9,10 +9,13 @@
 
 /* What r->machine reports to, while it applies an entry. */
 struct core_observer replay_observer(struct replay *r);
+/* The position of r->machine, with the time of day in clock_us. */
+struct core_position replay_position(const struct replay *r);
 /* Executes the next entry. false: the verdict has the reason. */
 bool replay_execute(struct replay *r, const struct log_entry *e);
 /* Writes the changed records of the machine to the scratch store, which is made if there is none
- * yet. Execute does this when there are changed_records. false: the verdict has the reason. */
+ * yet, and deletes dead ones there. Execute does this when there are changed_records.
+ * false: the verdict has the reason. */
 bool replay_spill(struct replay *r);
 /* Compares the chain after an entry with --expect-head and --verify-receipt. */
 bool replay_check_claims(struct replay *r, const struct core_position *at);

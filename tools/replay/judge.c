@@ -13,6 +13,11 @@ void judge_reach(struct replay *r)
         (void)replay_fail(&r->verdict, REPLAY_MISMATCH, last + 1,
                           "the log ends at entry %" PRIu64 ", before the expected head %" PRIu64,
                           last, o->head_index);
+    if (o->has_digest && !r->facts.digest_met)
+        (void)replay_fail(&r->verdict, REPLAY_MISMATCH, last + 1,
+                          "the log ends at entry %" PRIu64 ", before entry %" PRIu64
+                          " of the expected digest",
+                          last, o->digest_index);
     if (o->has_receipt && !r->facts.receipt_met)
         (void)replay_fail(&r->verdict, REPLAY_MISMATCH, last + 1,
                           "the log ends at entry %" PRIu64 ", before entry %" PRIu64
@@ -24,13 +29,15 @@ void judge_emptiness(struct replay *r)
 {
     if (r->o->allow_empty)
         return;
-    if (!core_machine_initialised(r->machine.core))
+    if (!core_machine_initialised(r->machine.core)) {
+        r->verdict.reason = REPLAY_EMPTY;
         (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
                           "nothing has been written to this ledger yet");
-    else if (!r->facts.compared)
+    } else if (!r->facts.compared) {
         (void)replay_fail(&r->verdict, REPLAY_MISMATCH, 0,
                           "the state has no checkpoint to compare with. If the node ran for a "
                           "moment only, use --allow-empty");
+    }
 }
 
 void judge_identity(struct replay *r)
@@ -38,7 +45,8 @@ void judge_identity(struct replay *r)
     const struct replay_source *s = &r->source;
     const struct proto_uuid *genesis = core_machine_cluster(r->machine.core);
     struct proto_uuid origin;
-    bool known = core_machine_initialised(r->machine.core) && s->has_identity;
+    /* A backup does not say whether its cluster was restored from another one. */
+    bool known = core_machine_initialised(r->machine.core) && s->has_identity && s->log;
     if (known && !proto_uuid_eq(&s->identity.cluster, genesis) &&
         (origin_read(r->o->dir, &origin) != 0 || !proto_uuid_eq(&origin, genesis)))
         (void)replay_fail(&r->verdict, REPLAY_MISMATCH, 0,

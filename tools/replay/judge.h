@@ -6,7 +6,7 @@
 
 #include "tools/replay/replay.h"
 
-/* The log must reach the head and the receipt that the user gave. */
+/* The log must reach the head, the digest and the receipt that the user gave. */
 void judge_reach(struct replay *r);
 /* A ledger without commands, or a node without a checkpoint, proves nothing; --allow-empty. */
 void judge_emptiness(struct replay *r);

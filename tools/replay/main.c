@@ -25,7 +25,7 @@ static int scan(const struct replay_options *o, struct replay_trace *trace)
     static char out[1 << 16];
     (void)setvbuf(stdout, out, _IOFBF, sizeof out);
     int code = replay_run(&r, o, trace);
-    bool opened = r.machine.core != NULL;
+    bool opened = r.began && r.machine.core;
     if (!opened)
         report_verdict(o, &r.verdict);
     else if (o->json)
@@ -118,11 +118,12 @@ static const struct args_program program = {
     .exits = exits,
     .command = {
         .name = "holdfast-replay",
-        .summary = "Executes the log of a ledger node again and compares the result with the "
-                   "node's state. Also makes and checks the proof of one charge.",
+        .summary = "Executes the log of a ledger node or a backup again and compares the result "
+                   "with its state. Also makes and checks the proof of one charge.",
         .run = run,
         .options = replay_options_table,
         .example = "holdfast-replay --data /var/lib/holdfast/node\n"
+                   "holdfast-replay --data NEW --from-backup OLD --expect-digest INDEX:HASH\n"
                    "holdfast-replay --data DIR --prove RECEIPT --org UUID --out charge.proof\n"
                    "holdfast-replay --check-proof charge.proof --head HASH"}};
 

@@ -7,8 +7,10 @@
 #include "ledger/migrate/old_machine.h"
 #include "proto/printed.h"
 #include "proto/text.h"
+#include "tools/replay/digest.h"
 #include "tools/replay/dump.h"
 #include "tools/replay/execute.h"
+#include "tools/replay/scratch.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -102,11 +104,7 @@ static int on_event(void *ctx, const struct log_entry *entry, const struct old_e
 /* ---- entries 1 to N ---- */
 static int read_page(struct replay *r, uint64_t first, uint64_t last)
 {
-    const int got = source_read(&r->source, first, last, &r->verdict);
-    if (got == 0)
-        (void)replay_fail(&r->verdict, REPLAY_MISMATCH, first,
-                          "entry %" PRIu64 " is missing in the log", first);
-    return got > 0 ? 0 : -ECANCELED;
+    return source_need(&r->source, first, last, &r->verdict) ? 0 : -ECANCELED;
 }
 
 static int execute(struct replay *r, struct old_machine *m, uint64_t last, struct store_why *why)
@@ -161,6 +159,47 @@ static int compare(struct replay *r, struct old_machine *m, const struct core_mi
     return rv;
 }
 
+/* ---- a backup of the first format ---- */
+static int add_item(void *writer, struct proto_str item)
+{
+    const size_t klen = (uint8_t)item.p[0];
+    return scratch_add(writer, item.p + 1, klen, item.p + 1 + klen, item.n - 1 - klen);
+}
+
+static int convert_state(struct state_store **out, struct state_reader *old,
+                         const struct state_meta *meta, struct store_why *why)
+{
+    const struct convert_input in = {.old = old, .clock_us = meta->clock_us, .from_state = true};
+    struct core_migration_head head;
+    const int rv = scratch_open(out, why);
+    if (rv)
+        return rv;
+    struct scratch_writer writer = {.store = *out, .meta = *meta, .why = why};
+    return scratch_finish(&writer, convert(&in, add_item, &writer, &head, why));
+}
+
+/* Converts the old machine's state and the backup's, so that they can be compared like any others. */
+static int convert_both(struct replay *r, struct old_machine *m, struct store_why *why)
+{
+    const struct state_meta ours = {m->at.index, m->at.term, m->at.clock_us, m->at.chain,
+                                    r->machine.conf};
+    struct state_store *converted = NULL;
+    struct state_reader view;
+    struct state_meta theirs;
+    if (source_view(&r->source, &view, &theirs, &r->verdict) != 0)
+        return -ECANCELED;
+    int rv = convert_state(&converted, &view, &theirs, why);
+    state_reader_close(&view);
+    source_replace_state(&r->source, converted);
+    if (rv == 0)
+        rv = convert_state(&r->scratch, &m->view, &ours, why);
+    if (rv)
+        return rv;
+    disk_machine_close(&r->machine);
+    return replay_open_machine(r, replay_observer(r)) && replay_check_digest(r) ? 0 : -ECANCELED;
+}
+
+/* ---- the whole ---- */
 static bool prove(struct replay *r, const struct core_migration *named)
 {
     struct old_machine m;
@@ -168,7 +207,7 @@ static bool prove(struct replay *r, const struct core_migration *named)
     void (*const on_sigpipe)(int) = signal(SIGPIPE, SIG_IGN); /* the child may end */
     int rv = execute(r, &m, named->last, &why);
     if (rv == 0)
-        rv = compare(r, &m, named, &why);
+        rv = r->source.first_format ? convert_both(r, &m, &why) : compare(r, &m, named, &why);
     if (rv == 0)
         r->usage.begins = (struct usage_mark){named->last, m.at.clock_us};
     old_machine_close(&m);
@@ -179,12 +218,11 @@ static bool prove(struct replay *r, const struct core_migration *named)
     return rv == 0;
 }
 
-/* ---- the whole ---- */
 /* The state tells where the migration is. If it does not, the log is searched. */
 static int find(struct replay *r, struct core_migration *out, struct store_why *why)
 {
     const uint8_t key = CORE_TABLE_migration;
-    const struct whole_log log = {r->source.log, r->source.archive};
+    const struct whole_log log = {.log = r->source.log, .archive = r->source.part[0]};
     struct migrated found = {0};
     struct state_reader view;
     const void *value;
@@ -216,9 +254,17 @@ bool replay_old_log(struct replay *r)
     int rv = find(r, &named, &why);
     if (rv)
         return !replay_fail_store(&r->verdict, rv, &why);
+    if (r->source.first_format)
+        named.last = source_last(&r->source);
     if (named.last == 0 || !core_machine_expect_migration(r->machine.core, named.last, named.id))
         return true;
     r->trace->phase = REPLAY_EXECUTING;
     r->facts.migrated = named.last;
-    return prove(r, &named);
+    if (!prove(r, &named))
+        return false;
+    if (r->o->has_digest && !r->facts.digest_met && r->o->digest_index <= named.last)
+        return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
+                           "--expect-digest names an entry from before the migration: give the "
+                           "chain of that audit to --expect-head instead");
+    return true;
 }

@@ -7,6 +7,9 @@
  * machine, and convert the resulting state to the current format. The converted state and the chain
  * hash (the running hash over the log) must match what the migration has recorded. The current
  * state machine then replays the rest of the log.
+ *
+ * A backup that the old release made has only old entries. Its own state is converted, too, and
+ * takes the place of the snapshot.
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_OLD_LOG_H
 #define HOLDFAST_TOOLS_REPLAY_OLD_LOG_H

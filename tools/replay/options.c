@@ -33,6 +33,12 @@ static bool read_head(const char *s, struct replay_options *o)
            read_hash(s, &o->head);
 }
 
+static bool read_digest(const char *s, struct replay_options *o)
+{
+    return read_number(&s, UINT64_MAX, &o->digest_index) && o->digest_index > 0 &&
+           read_hash(s, &o->digest);
+}
+
 static bool read_receipt(const char *s, struct replay_options *o)
 {
     uint64_t ordinal;
@@ -91,12 +97,14 @@ int replay_options_check(const struct args *a)
         if ((checks || proves) && !is_among(fitting, o->name))
             return args_refuse(a, "--%s and --%s exclude each other",
                                checks ? "check-proof" : "prove", o->name);
-        if (!checks && !proves && is_among(" from-backup head out ", o->name))
+        if (!checks && !proves && is_among(" head out ", o->name))
             return args_refuse(a, "--%s needs --prove", o->name);
     }
     if (args_given(a, "since") && args_given(a, "at") &&
         args_number(a, "since") > args_number(a, "at"))
         return args_refuse(a, "--since is later than --at");
+    if (args_given(a, "usage") && args_given(a, "from-backup"))
+        return args_refuse(a, "--usage needs the whole log: leave out --from-backup");
     if (checks && !args_given(a, "head"))
         return args_refuse(a, "--head HASH is missing: the hash of a head that you have saved");
     if (proves && !args_given(a, "org")) /* a changed receipt can be another org's */
@@ -113,6 +121,7 @@ static const struct form {
     bool (*read)(const char *s, struct replay_options *o);
     const char *expected;
 } head_form = {read_head, "an index from 1 on, ':' and 64 hex digits"},
+  digest_form = {read_digest, "an index from 1 on, ':' and 64 hex digits"},
   receipt_form = {read_receipt, "an index from 1 on, ':', an ordinal, ':' and 64 hex digits"},
   call_form = {read_call, "INDEX:ORDINAL:CHAIN, INDEX:ORDINAL, a hold's UUID, or the id of a call"},
   hash_form = {read_saved_head, "the hash of a head: 64 hex digits"};
@@ -127,8 +136,13 @@ static bool form_type(const struct args_option *option, const char *text, int64_
 }
 
 const struct args_option replay_options_table[] = {
-    {"data", "DIR", .help = "a node's data directory, live or copied; for --prove also a backup"},
-    {"archive", "DIR", .help = "the archive of the log's first segments; of any node"},
+    {"data", "DIR", .help = "a node's data directory, live or copied, or a backup"},
+    {"archive", "DIR", .help = "the archive of the log's first segments, or a backup; of any node"},
+    {"from-backup", "DIR",
+     .help = "begin at this earlier backup, and execute only the entries after it"},
+    {"expect-digest", "INDEX:HASH",
+     .help = "the digest that an earlier audit printed; it checks the backup of --from-backup",
+     .type = form_type, .of = &digest_form},
     {"old-programs", "DIR", .help = OLD_PROGRAMS_HELP},
     {"copy", .help = "nobody writes to the directory: touch no lock file"},
     {"allow-empty", .help = "accept a new node without commands or checkpoint"},
@@ -152,8 +166,6 @@ const struct args_option replay_options_table[] = {
     {"prove", "RECEIPT",
      .help = "write the proof of one charge; takes a receipt, a hold, or the id of a call",
      .type = form_type, .of = &call_form, .plain = true},
-    {"from-backup", "DIR",
-     .help = "for --prove: begin at this backup, which is older than the call"},
     {"out", "FILE", .help = "for --prove: where the proof goes (default: standard output)"},
     {"check-proof", "FILE", .help = "check a proof against --head; needs no log and no network"},
     {"head", "HASH", .help = "the saved head at which the proof ends", .type = form_type,
@@ -178,6 +190,7 @@ void replay_options_read(struct replay_options *o, const struct args *a)
                                  .allow_empty = args_given(a, "allow-empty"),
                                  .copy = args_given(a, "copy"),
                                  .spend = args_given(a, "spend"),
+                                 .has_since = args_given(a, "since"),
                                  .since_us = args_number(a, "since"),
                                  .has_at = args_given(a, "at"),
                                  .at_us = args_number(a, "at")};
@@ -186,6 +199,8 @@ void replay_options_read(struct replay_options *o, const struct args *a)
     o->has_org = org && proto_uuid_parse(proto_str_of(org), &o->org);
     o->has_head = head && read_head(head, o);
     o->has_receipt = receipt && read_receipt(receipt, o);
+    const char *digest = args_text(a, "expect-digest");
+    o->has_digest = digest && read_digest(digest, o);
     const char *call = args_text(a, "prove"), *saved = args_text(a, "head");
     o->has_prove = call && read_call(call, o);
     o->has_saved_head = saved && read_saved_head(saved, o);

@@ -24,6 +24,7 @@ struct replay_options {
     const char *usage;   /* NULL: no usage store is made */
     uint64_t memory_mib;
     bool json, transactions, rates, log, progress, allow_empty, copy, spend;
+    bool has_since;
     int64_t since_us; /* 0: from the beginning */
     bool has_org;
     struct proto_uuid org;
@@ -32,6 +33,9 @@ struct replay_options {
     bool has_head; /* --expect-head: the chain as it was kept elsewhere */
     uint64_t head_index;
     struct proto_hash head;
+    bool has_digest; /* --expect-digest: what an earlier audit printed */
+    uint64_t digest_index;
+    struct proto_hash digest;
     bool has_receipt;
     uint64_t receipt_index;
     uint32_t receipt_ordinal;

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/prove.h"
 
-#include "ledger/copy/manifest.h"
 #include "proto/printed.h"
 #include "tools/replay/execute.h"
 #include "tools/replay/old_log.h"
 #include "tools/replay/run.h"
-#include "tools/replay/scratch.h"
+#include "tools/replay/start.h"
 #include "tools/replay/tracer.h"
 
 #include <inttypes.h>
@@ -25,21 +24,11 @@ struct prover {
 
 /* ---- the beginning ---- */
 
-static bool open_backup(struct prover *p)
-{
-    struct replay *r = &p->r;
-    struct backup_manifest manifest;
-    struct store_why why = {""};
-    int rv = backup_manifest_read(r->o->from_backup, &manifest, &why);
-    if (rv == 0)
-        rv = scratch_open(&r->scratch, r->o->from_backup, &why);
-    return rv == 0 || !replay_fail_store(&r->verdict, rv, &why);
-}
-
 static bool begin(struct prover *p)
 {
     struct replay *r = &p->r;
-    if (source_open(&r->source, r->o, &r->verdict) != 0 || (r->o->from_backup && !open_backup(p)) ||
+    if (source_open(&r->source, r->o, &r->verdict) != 0 ||
+        (r->o->from_backup && !replay_start_load(r)) ||
         !replay_open_machine(r, tracer_observer(&p->tracer)))
         return false;
     p->start = r->machine.at.index;
@@ -100,8 +89,8 @@ static bool find_hold(struct prover *p)
                     p->start, index);
     if (index == 0 || p->receipt->fact != 0)
         return true;
-    if (source_read(&r->source, index, index, &r->verdict) <= 0)
-        return FAIL(p, REPLAY_MISMATCH, "entry %" PRIu64 " is missing in the log", index);
+    if (!source_need(&r->source, index, index, &r->verdict))
+        return false;
     const struct log_entry *e = &r->source.page.entries[0];
     bool found = e->kind == ENTRY_COMMAND && proto_batch_open(&batch, e->data, e->len) &&
                  p->receipt->ordinal < batch.n;
@@ -188,9 +177,8 @@ static bool execute_log(struct prover *p)
     struct replay *r = &p->r;
     const uint64_t last = source_last(&r->source);
     while (r->machine.at.index < last && !is_decided(p)) {
-        const uint64_t next = r->machine.at.index + 1;
-        if (source_read(&r->source, next, last, &r->verdict) <= 0)
-            return FAIL(p, REPLAY_MISMATCH, "entry %" PRIu64 " is missing in the log", next);
+        if (!source_need(&r->source, r->machine.at.index + 1, last, &r->verdict))
+            return false;
         for (unsigned i = 0; i < r->source.page.n && !is_decided(p); i++)
             if (!execute(p, &r->source.page.entries[i]))
                 return false;

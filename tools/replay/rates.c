@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/rates.h"
 
+#include "ledger/core/limit.h"
 #include "proto/base/buf.h"
 #include "proto/budget.h"
 
@@ -116,6 +117,30 @@ static void set_org(struct replay_rates *r, const struct proto_command *c)
     e->max_rpm = now.max_rpm;
     e->max_tpm = now.max_tpm;
     e->max_parallel = now.max_parallel;
+}
+
+void replay_rates_carry(struct replay_rates *r, struct core_machine *m, const struct proto_uuid *id,
+                        struct core_org *org)
+{
+    struct whose of = whose(id, PROTO_SCOPE_org, 0, (struct proto_str){0});
+    struct tally *e = get(r, &of, true);
+    if (!e)
+        return;
+    e->max_rpm = org->max_rpm;
+    e->max_tpm = org->max_tpm;
+    e->max_parallel = org->max_parallel;
+    for (uint32_t i = 0; i < org->limits; i++) {
+        const struct core_limit_subject *s;
+        const struct core_limit *limit = core_limit_numbered(m, id, org, i + 1, &s);
+        if (!limit || s->selector_n > sizeof s->selector)
+            continue;
+        of = whose(id, s->scope, s->subject, core_str(s->selector, s->selector_n));
+        e = get(r, &of, true);
+        if (!e)
+            return;
+        e->live = true;
+        e->rpm = limit->rpm;
+    }
 }
 
 /* ---- the calls ---- */

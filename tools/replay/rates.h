@@ -9,6 +9,8 @@
 
 #include "ledger/core/core.h"
 
+struct core_org;
+
 /* Memory: a tally for each limit, and for each customer that a limit `*` has counted; and 8 bytes
  * for each call of their last minute. */
 struct replay_rates {
@@ -24,6 +26,9 @@ struct replay_rates {
 };
 
 void replay_rates_close(struct replay_rates *r);
+/* Takes an org's limits from the state at which the replay begins. Earlier calls are not counted. */
+void replay_rates_carry(struct replay_rates *r, struct core_machine *m, const struct proto_uuid *id,
+                        struct core_org *org);
 /* A command and its result, as core_observer gives them. */
 void replay_rates_result(struct replay_rates *r, uint64_t index, int64_t time_us,
                          const struct proto_command *c, const struct proto_result *result);

@@ -3,9 +3,12 @@
  *
  *   main.c      forks the scanning process, and judges its death by a signal
  *   run.c       the steps: to the state's index, compare there, to the end of the log
+ *   start.c     the beginning: entry 1, or an earlier backup
  *   execute.c   one entry: applied, and its chain compared with what others noted
  *   old_log.c   the entries of b675346, in a migrated log
  *   compare.c   machine and books against the node's state
+ *   digest.c    the hash of the chain and the whole state
+ *   committed.c the entries after the checkpoint that the sums include
  *   judge.c     what can be said only at the end
  *   report.c    the output, from what the others have left here
  *
@@ -40,13 +43,17 @@ struct replay_facts {
     /* The machine at the index of the node's state, and at the end of the log. clock_us: replicated
      * time (core_machine_time). */
     struct core_position applied, last;
+    /* The same at the backup of --from-backup (else all zero), and at the last committed entry. */
+    struct core_position start, committed;
+    struct proto_uuid start_cluster;        /* that took that backup */
+    struct proto_hash start_digest, digest; /* at `start`, and at `applied` */
     uint64_t confirmed;    /* up to here the chain is equal to the state's, a later leader's or the
                            given head */
     bool compared;         /* with the node's state, which was equal unless the verdict says */
     uint64_t records;      /* equal in machine and state */
     uint64_t records_dead; /* in the machine only: the node has deleted them already */
     uint32_t open_holds;   /* at `applied` */
-    bool at_kept, head_met, receipt_met;
+    bool at_kept, head_met, digest_met, receipt_met;
     bool tail_replaced;      /* the node replaced entries of the tail while they were read */
     bool marked;             /* the node is marked as diverged ... */
     char mark[DIVERGED_MAX]; /* ... with these words */
@@ -68,7 +75,8 @@ struct replay {
     struct replay_usage usage;
     struct replay_leaders leaders; /* those that named another chain */
     const struct log_entry *entry; /* the one that is being executed */
-    bool tail;                     /* past the index of the node's state */
+    bool began;                    /* false: there is only a verdict to report */
+    bool tail;                     /* past the last committed entry */
     struct term_runs tail_terms;   /* of the entries executed there, to see whether they change */
     bool progress;                 /* show it on stderr */
     uint64_t started_ns, progress_ns, progress_commands;

@@ -3,6 +3,7 @@
 
 #include "proto/base/terminal.h"
 #include "proto/printed.h"
+#include "tools/replay/scope.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -12,7 +13,7 @@ static enum replay_moment moment_of(const struct replay *r)
 {
     if (r->o->has_at)
         return REPLAY_AT;
-    return r->facts.compared ? REPLAY_APPLIED : REPLAY_NOW;
+    return r->facts.compared ? REPLAY_COMMITTED : REPLAY_NOW;
 }
 
 /* The ledger's time can be set back, so a period's charges can follow entries with later times. */
@@ -62,7 +63,7 @@ static const char *result_word(const struct replay *r)
 {
     if (r->verdict.exit != REPLAY_PROVEN)
         return failure_word(&r->verdict);
-    if (r->facts.head_met)
+    if (r->facts.head_met || r->facts.digest_met)
         return "proven";
     return "consistent";
 }
@@ -113,18 +114,39 @@ static void print_spend_table(const struct replay *r)
     }
 }
 
-/* Fits 80 columns. On credit, sum and balance stay 0, and only the spend says anything. */
+/* Fits 80 columns. A long name gets a line of its own. */
+static void print_terminal_row(const char *name, const struct proto_printed amounts[3],
+                               const char *drift, const char *status)
+{
+    enum { NAME_COLUMNS = 16 };
+    if (strlen(name) > NAME_COLUMNS) {
+        (void)puts(name);
+        name = "";
+    }
+    (void)printf("%-*s %15s %15s %15s %5s  %s\n", NAME_COLUMNS, name, amounts[0].text,
+                 amounts[1].text, amounts[2].text, drift, status);
+}
+
+/* On credit, sum and balance stay 0, so the table always has the spend. */
 static void print_terminal_table(const struct replay *r)
 {
-    static const char format[] = "%-16s %15s %15s %15s %5s  %s\n";
-    (void)printf(format, "name", "spend", "sum", "balance", "drift", "status");
+    static const struct proto_printed balance_heads[] = {{"spend"}, {"sum"}, {"balance"}};
+    static const struct proto_printed spend_heads[] = {{"spend"}, {"fee"}, {"given_back"}};
+    print_terminal_row("name", r->o->spend ? spend_heads : balance_heads, "drift", "status");
     for (const struct replay_book *k = r->books.first; k; k = k->next) {
         if (!shown(r, k))
             continue;
         const struct row w = row_of(k, moment_of(r));
-        (void)printf(format, k->name, proto_dollars(charges_of(r, k)->spend).text,
-                     proto_dollars(w.tally->sum).text, proto_dollars(w.balance).text,
-                     drift_text(&w).text, status_word(&w));
+        const struct replay_charges *charges = charges_of(r, k);
+        struct proto_printed amounts[] = {proto_dollars(charges->spend),
+                                          proto_dollars(w.tally->sum), proto_dollars(w.balance)};
+        if (r->o->spend) {
+            amounts[1] = proto_dollars(charges->fee);
+            amounts[2] = proto_dollars(charges->given_back);
+        }
+        const struct proto_printed id = proto_uuid_string(&k->org);
+        print_terminal_row(k->name[0] ? k->name : id.text, amounts, drift_text(&w).text,
+                           status_word(&w));
     }
 }
 
@@ -132,10 +154,10 @@ static void print_table(const struct replay *r)
 {
     if (r->o->has_at)
         (void)printf("balances as of %s\n", proto_timestamp(r->o->at_us).text);
-    if (r->o->spend)
-        print_spend_table(r);
-    else if (base_is_for_person(STDOUT_FILENO))
+    if (base_is_for_person(STDOUT_FILENO))
         print_terminal_table(r);
+    else if (r->o->spend)
+        print_spend_table(r);
     else
         print_balance_table(r);
     (void)putchar('\n');
@@ -151,6 +173,8 @@ static void print_total_spend(const struct replay *r)
                  proto_dollars(total.fee).text, proto_dollars(total.given_back).text);
     if (r->o->since_us != 0)
         (void)printf(", since %s", proto_timestamp(r->o->since_us).text);
+    else if (r->facts.start.index > 0)
+        (void)printf(", after entry %" PRIu64, r->facts.start.index);
     (void)putchar('\n');
 }
 
@@ -167,23 +191,34 @@ static void print_accounts(const struct replay *r)
     }
 }
 
+static void print_committed(const struct replay_facts *f)
+{
+    if (f->committed.index > f->applied.index)
+        (void)printf("sums     include the committed entries %" PRIu64 " to %" PRIu64
+                     ", which are newer than the state\n",
+                     f->applied.index + 1, f->committed.index);
+    if (f->confirmed > f->applied.index && f->confirmed > f->start.index)
+        (void)printf("         confirmed up to %" PRIu64
+                     " by the chains in later entries or by the given head\n",
+                     f->confirmed);
+}
+
 static void print_tail(const struct replay *r)
 {
     const struct replay_facts *f = &r->facts;
     char hash[PROTO_HASH_TEXT];
-    if (f->tail_replaced)
+    if (f->tail_replaced) {
         (void)puts(
             "tail     the node replaced entries while they were read: run again to check them");
-    else if (f->last.index > f->applied.index)
+    } else if (f->last.index > f->committed.index) {
         (void)printf("tail     entries %" PRIu64 " to %" PRIu64
                      " are newer than the node's state; they were executed, too\n"
-                     "         chain %" PRIu64 ":%s\n",
-                     f->applied.index + 1, f->last.index, f->last.index,
-                     proto_hash_print(&f->last.chain, hash));
-    if (f->confirmed > f->applied.index)
-        (void)printf("         confirmed up to %" PRIu64
-                     " by the chains in later entries or by the given head\n",
-                     f->confirmed);
+                     "         chain %" PRIu64 ":%s\n"
+                     "         nothing confirms them yet%s\n",
+                     f->committed.index + 1, f->last.index, f->last.index,
+                     proto_hash_print(&f->last.chain, hash),
+                     moment_of(r) == REPLAY_COMMITTED ? ", so the sums leave them out" : "");
+    }
 }
 
 static void print_leaders(const struct replay *r)
@@ -219,6 +254,8 @@ static void print_result(const struct replay *r)
                          v->after, v->index);
     } else if (f->head_met) {
         (void)printf("result   proven against head %" PRIu64 "\n", r->o->head_index);
+    } else if (f->digest_met) {
+        (void)printf("result   proven against digest %" PRIu64 "\n", r->o->digest_index);
     } else {
         (void)puts(
             "result   internally consistent\n"
@@ -259,11 +296,14 @@ void report_text(const struct replay *r)
         (void)printf("rates    %" PRIu64 " calls under limits; the fullest minute had %" PRIu32
                      " of %" PRIu32 "\n",
                      r->rates.calls, r->rates.most, r->rates.most_of);
+    print_committed(f);
     print_tail(r);
     print_leaders(r);
     if (r->o->has_receipt && f->receipt_met && r->verdict.exit == REPLAY_PROVEN)
         (void)printf("receipt  %" PRIu64 ":%" PRIu32 " stands in this log: %s\n",
                      r->o->receipt_index, r->o->receipt_ordinal, f->receipt);
+    if (r->verdict.exit == REPLAY_PROVEN)
+        scope_text(r);
     print_result(r);
 }
 
@@ -358,11 +398,18 @@ static int64_t put_orgs(const struct replay *r)
 static void put_verdict(const struct replay_options *o, const struct replay_verdict *v,
                         const char *word)
 {
+    static const char *const reasons[] = {[REPLAY_BAD_START] = "bad_start",
+                                          [REPLAY_MISSING_HISTORY] = "missing_history",
+                                          [REPLAY_EMPTY] = "empty"};
     (void)printf("{\"result\":\"%s\",\"exit\":%d", word, (int)v->exit);
     put_string("data", o->dir && strlen(o->dir) < 600 ? o->dir : "");
     if (v->exit == REPLAY_PROVEN)
         return;
     put_string("cause", v->text);
+    if (v->reason != REPLAY_NO_REASON)
+        put_string("reason", reasons[v->reason]);
+    if (v->reason == REPLAY_MISSING_HISTORY)
+        (void)printf(",\"first_entry\":%" PRIu64, v->first_entry);
     if (v->exit == REPLAY_MISMATCH)
         (void)printf(",\"good_up_to\":%" PRIu64 ",\"first_bad\":%" PRIu64, v->after, v->index);
 }
@@ -386,7 +433,10 @@ void report_json(const struct replay *r)
     if (f->migrated > 0)
         (void)printf(",\"migrated_after\":%" PRIu64, f->migrated);
     put_position("applied", &f->applied);
+    put_position("committed", &f->committed);
     put_position("last", &f->last);
+    if (r->verdict.exit == REPLAY_PROVEN)
+        scope_json(r);
     put_leaders(r);
     if (r->o->rates)
         (void)printf(",\"rates\":{\"calls\":%" PRIu64 ",\"fullest_minute\":%" PRIu32

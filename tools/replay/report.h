@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The report of a replay on stdout: a table and a few lines, or one JSON object. A log is "proven"
- * only against a head that was kept elsewhere; without one it is "internally consistent".
+ * only against a head or digest that was kept elsewhere; else it is "internally consistent".
  */
 #ifndef HOLDFAST_TOOLS_REPLAY_REPORT_H
 #define HOLDFAST_TOOLS_REPLAY_REPORT_H

@@ -2,11 +2,13 @@
 #include "tools/replay/run.h"
 
 #include "proto/base/clock.h"
+#include "tools/replay/committed.h"
 #include "tools/replay/compare.h"
 #include "tools/replay/dump.h"
 #include "tools/replay/execute.h"
 #include "tools/replay/judge.h"
 #include "tools/replay/old_log.h"
+#include "tools/replay/start.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -53,12 +55,8 @@ static bool execute_page(struct replay *r)
 static bool execute_to(struct replay *r, uint64_t last)
 {
     while (r->machine.at.index < last) {
-        const uint64_t next = r->machine.at.index + 1;
-        int got = source_read(&r->source, next, last, &r->verdict);
-        if (got == 0)
-            (void)replay_fail(&r->verdict, REPLAY_MISMATCH, next,
-                              "entry %" PRIu64 " is missing in the log", next);
-        if (got <= 0 || !execute_page(r))
+        if (!source_need(&r->source, r->machine.at.index + 1, last, &r->verdict) ||
+            !execute_page(r))
             return false;
         replay_show_progress(r, last);
     }
@@ -70,7 +68,9 @@ static bool execute_to(struct replay *r, uint64_t last)
 static bool check_reach(struct replay *r, uint64_t to)
 {
     const uint64_t last = source_last(&r->source);
-    if (to > last && r->source.archive && log_store_first(r->source.log) == 0)
+    if (to == r->machine.at.index)
+        return true;
+    if (to > last && r->source.log && r->source.parts > 0 && log_store_first(r->source.log) == 0)
         (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
                           "the archive ends at entry %" PRIu64 ", the node was seeded at entry "
                           "%" PRIu64 " and has no log yet",
@@ -103,13 +103,6 @@ static bool reach_state(struct replay *r, struct state_reader *view, struct stat
                        "the node writes faster than its log can be replayed here");
 }
 
-static struct core_position position(const struct replay *r)
-{
-    struct core_position at = r->machine.at;
-    at.clock_us = core_machine_time(r->machine.core);
-    return at;
-}
-
 static bool compare_state(struct replay *r)
 {
     struct state_reader view = {0};
@@ -118,8 +111,9 @@ static bool compare_state(struct replay *r)
     if (!reach_state(r, &view, &meta))
         return false;
     r->trace->phase = REPLAY_COMPARING;
-    r->facts.applied = position(r);
-    replay_books_keep(&r->books, r->machine.core, REPLAY_APPLIED);
+    r->facts.applied = replay_position(r);
+    r->facts.committed = r->facts.applied;
+    replay_books_keep(&r->books, r->machine.core, REPLAY_COMMITTED);
     bool ok = true;
     if (meta.applied_index > 0) {
         ok = replay_compare(r, &view, &meta);
@@ -149,17 +143,26 @@ static bool tail_was_replaced(struct replay *r)
     return false;
 }
 
+static bool execute_committed(struct replay *r)
+{
+    r->trace->phase = REPLAY_TAIL;
+    if (!execute_to(r, replay_committed(r)))
+        return false;
+    r->facts.committed = replay_position(r);
+    replay_books_keep(&r->books, r->machine.core, REPLAY_COMMITTED);
+    return replay_compare_books(r, r->machine.core, "the machine");
+}
+
 static bool execute_tail(struct replay *r)
 {
     r->tail = true;
-    r->trace->phase = REPLAY_TAIL;
     if (!execute_to(r, source_last(&r->source))) {
         if (!tail_was_replaced(r))
             return false;
         r->facts.tail_replaced = true;
         r->verdict = (struct replay_verdict){0};
     }
-    r->facts.last = position(r);
+    r->facts.last = replay_position(r);
     replay_books_keep(&r->books, r->machine.core, REPLAY_NOW);
     if (r->facts.tail_replaced) /* the machine has executed entries that are gone */
         return true;
@@ -175,35 +178,14 @@ static bool execute_tail(struct replay *r)
 
 /* ---- the whole ---- */
 
-/* The first entry of the log. A seeded node may have a state and no log yet: then it is the entry
- * after the state. 0: nothing was ever written. */
-static bool find_beginning(struct replay *r, uint64_t *first)
-{
-    struct state_reader view;
-    struct state_meta meta;
-    *first = source_first(&r->source);
-    if (*first != 0)
-        return true;
-    if (source_view(&r->source, &view, &meta, &r->verdict) != 0)
-        return false;
-    state_reader_close(&view);
-    *first = meta.applied_index > 0 ? meta.applied_index + 1 : 0;
-    return true;
-}
-
 static bool begin(struct replay *r)
 {
-    uint64_t first;
-    if (source_open(&r->source, r->o, &r->verdict) != 0 || !find_beginning(r, &first))
+    if (source_open(&r->source, r->o, &r->verdict) != 0 || !replay_start(r))
         return false;
-    if (first <= 1)
-        return replay_open_machine(r, replay_observer(r)) &&
-               (!r->o->usage || replay_usage_open(&r->usage, r->o->usage, &r->verdict));
-    return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
-                       "the %s begins at entry %" PRIu64
-                       ": earlier entries were trimmed, or the node was seeded; --archive DIR says "
-                       "where they are",
-                       r->o->archive ? "archive" : "log", first);
+    r->began = true;
+    if (r->o->usage && !replay_usage_open(&r->usage, r->o->usage, &r->verdict))
+        return false;
+    return r->o->from_backup || replay_old_log(r);
 }
 
 int replay_run(struct replay *r, const struct replay_options *o, struct replay_trace *trace)
@@ -217,12 +199,13 @@ int replay_run(struct replay *r, const struct replay_options *o, struct replay_t
     term_runs_init(&r->tail_terms);
     if (o->transactions && !o->json)
         dump_transfer_head(!o->has_org);
-    if (begin(r) && replay_old_log(r) && compare_state(r) && execute_tail(r)) {
+    if (begin(r) && compare_state(r) && execute_committed(r) && execute_tail(r)) {
         judge_emptiness(r);
         judge_identity(r);
         judge_rates(r);
     }
     judge_leaders(r);
+    replay_start_judge(r);
     if (o->has_at && !r->facts.at_kept && r->machine.core)
         replay_books_keep(&r->books, r->machine.core, REPLAY_AT);
     if (r->progress)

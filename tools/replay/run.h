@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Runs one replay: executes the log from its first entry with the node's own state machine,
+ * Runs one replay: executes the log from the start (start.h) with the node's own state machine,
  * compares the result with the node's state at that state's index, and goes on to the end of the
  * log. Scanning process, one thread.
  */

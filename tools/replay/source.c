@@ -3,6 +3,7 @@
 
 #include "ledger/copy/format.h"
 #include "ledger/store/files.h"
+#include "tools/replay/backup.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -10,6 +11,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 /* LMDB files have a mark at byte 16. A file without it was never part of a ledger, which is not the
@@ -63,8 +65,8 @@ static int check_log(struct replay_source *s, const char *dir, struct replay_ver
     (void)closedir(d);
     if (rv == 0 && found == 0)
         rv = replay_fail(v, REPLAY_UNUSABLE, 0,
-                         "%s has no segment of a log; if this is a backup, restore it first: "
-                         "holdfast-ledger restore",
+                         "%s has no segment of a log; if this is a backup, it is incomplete: "
+                         "it has no MANIFEST",
                          path);
     return rv;
 }
@@ -84,21 +86,46 @@ static int read_vote(struct replay_source *s, const char *dir, struct replay_ver
     return rv ? replay_fail_store(v, rv, &why) : 0;
 }
 
-/* ---- the archive ---- */
+/* ---- the parts of the log ---- */
 
-/* The log must continue where the archive ends, with the same terms. But after a restore, the old
- * cluster's archive may end with entries that this cluster never had. They are not read. */
-static int check_archive(struct replay_source *s, const char *dir, struct replay_verdict *v)
+static uint64_t log_first(const struct replay_source *s)
 {
-    unsigned n = archive_files(s->archive);
+    return s->log ? log_store_first(s->log) : 0;
+}
+
+uint64_t source_first(const struct replay_source *s)
+{
+    uint64_t first = log_first(s);
+    for (unsigned i = 0; i < s->parts; i++)
+        if (first == 0 || archive_first(s->part[i]) < first)
+            first = archive_first(s->part[i]);
+    return first;
+}
+
+uint64_t source_last(const struct replay_source *s)
+{
+    uint64_t last = s->log ? log_store_last(s->log) : 0;
+    return last == 0 && s->parts > 0 ? archive_last(s->part[s->parts - 1]) : last;
+}
+
+/* The directory's own entries begin at `first`. They must continue where the archive ends, with the
+ * same terms. But after a restore, the old cluster's archive may end with entries that this cluster
+ * never had. They are not read. */
+static int check_archive(struct replay_source *s, uint64_t first, const char *dir,
+                         struct replay_verdict *v)
+{
+    unsigned n = archive_files(s->part[0]);
     if (n == 0)
         return replay_fail(v, REPLAY_UNUSABLE, 0, "%s has no log files", dir);
-    const struct log_file_facts *end = archive_facts(s->archive, n - 1);
-    uint64_t first = log_store_first(s->log), term = log_store_term(s->log, end->last);
-    if (first > end->last + 1)
+    const struct log_file_facts *end = archive_facts(s->part[0], n - 1);
+    uint64_t term = s->log ? log_store_term(s->log, end->last) : 0;
+    if (first > end->last + 1) {
+        v->reason = REPLAY_MISSING_HISTORY;
+        v->first_entry = first;
         return replay_fail(v, REPLAY_UNUSABLE, 0,
                            "the archive ends at entry %" PRIu64 ", the log begins at %" PRIu64,
                            end->last, first);
+    }
     const bool own = s->has_identity && proto_uuid_eq(&end->cluster, &s->identity.cluster);
     if (own && term != 0 && term != end->last_term)
         return replay_fail(v, REPLAY_MISMATCH, end->last,
@@ -108,41 +135,35 @@ static int check_archive(struct replay_source *s, const char *dir, struct replay
     return 0;
 }
 
-static int open_parts(struct replay_source *s, const struct replay_options *o,
-                      struct replay_verdict *v)
+static int open_archive(struct replay_source *s, const char *dir, struct replay_verdict *v)
 {
     char path[PATH_MAX];
     struct store_why why = {{0}};
-    int rv = log_store_open(&s->log, files_path(o->dir, "log", path),
-                            s->live ? LOG_STORE_LIVE : LOG_STORE_COPY, NULL, &why);
-    if (rv == 0)
-        rv = state_store_open(&s->state, files_path(o->dir, "state", path),
-                              s->live ? STATE_STORE_LIVE : STATE_STORE_COPY, NULL, &why);
-    if (rv == 0 && o->archive)
-        rv = archive_open(&s->archive, o->archive, ARCHIVE_READ, &why);
+    struct archive *archive;
+    const uint64_t first = source_first(s);
+    if (replay_is_backup(dir))
+        dir = files_path(dir, "log", path);
+    const int rv = archive_open(&archive, dir, ARCHIVE_READ, &why);
     if (rv)
         return replay_fail_store(v, rv, &why);
-    return o->archive ? check_archive(s, o->archive, v) : 0;
+    s->part[1] = s->part[0];
+    s->part[0] = archive;
+    s->parts++;
+    return check_archive(s, first, dir, v);
 }
 
-/* Entries before this one come from the archive. */
-static uint64_t log_begins(const struct replay_source *s)
-{
-    uint64_t first = s->log ? log_store_first(s->log) : 0;
-    return first > 0 ? first : UINT64_MAX;
-}
+/* ---- the directory ---- */
 
-uint64_t source_first(const struct replay_source *s)
+static int open_stores(struct replay_source *s, const char *dir, struct replay_verdict *v)
 {
-    uint64_t first = s->log ? log_store_first(s->log) : 0;
-    uint64_t archived = s->archive ? archive_first(s->archive) : 0;
-    return archived > 0 && (first == 0 || archived < first) ? archived : first;
-}
-
-uint64_t source_last(const struct replay_source *s)
-{
-    uint64_t last = s->log ? log_store_last(s->log) : 0;
-    return last == 0 && s->archive ? archive_last(s->archive) : last;
+    char path[PATH_MAX];
+    struct store_why why = {{0}};
+    int rv = log_store_open(&s->log, files_path(dir, "log", path),
+                            s->live ? LOG_STORE_LIVE : LOG_STORE_COPY, NULL, &why);
+    if (rv == 0)
+        rv = state_store_open(&s->state, files_path(dir, "state", path),
+                              s->live ? STATE_STORE_LIVE : STATE_STORE_COPY, NULL, &why);
+    return rv ? replay_fail_store(v, rv, &why) : 0;
 }
 
 /* Data of another age would look like a changed log. */
@@ -158,37 +179,29 @@ static int check_formats(const struct replay_options *o, struct replay_verdict *
     return rv ? replay_fail_store(v, rv, &why) : 0;
 }
 
-static bool is_backup(const char *dir)
-{
-    char path[PATH_MAX];
-    return snprintf(path, sizeof path, "%s/MANIFEST", dir) < (int)sizeof path &&
-           access(path, F_OK) == 0;
-}
-
-/* Only --prove reads one: it needs no state to compare with. */
 static int open_backup(struct replay_source *s, const struct replay_options *o,
                        struct replay_verdict *v)
 {
-    char path[PATH_MAX];
+    struct backup_manifest manifest;
     struct store_why why = {{0}};
-    if (o->archive)
-        return replay_fail(v, REPLAY_UNUSABLE, 0,
-                           "%s is a backup: --archive needs a node's directory", o->dir);
-    int rv = archive_open(&s->archive, files_path(o->dir, "log", path), ARCHIVE_READ, &why);
+    int rv = backup_manifest_read(o->dir, &manifest, &why);
     if (rv == 0)
-        rv = state_store_open(&s->state, files_path(o->dir, "state", path), STATE_STORE_COPY, NULL,
-                              &why);
-    return rv ? replay_fail_store(v, rv, &why) : 0;
+        rv = replay_backup_state(&s->state, o->dir, &manifest, &why);
+    if (rv == 0)
+        rv = replay_backup_log(&s->part[s->parts++], o->dir, &manifest, &why);
+    if (rv)
+        return replay_fail_store(v, rv, &why);
+    s->identity = manifest.taken_from;
+    s->has_identity = true;
+    s->first_format = format_check_state(s->state, o->dir, &why) == -ENOEXEC;
+    if (s->first_format && !o->has_prove && !o->from_backup)
+        return 0;
+    return check_formats(o, v); /* Open stores do not disturb it, because a backup has no locks. */
 }
 
-int source_open(struct replay_source *s, const struct replay_options *o, struct replay_verdict *v)
+static int open_node(struct replay_source *s, const struct replay_options *o,
+                     struct replay_verdict *v)
 {
-    *s = (struct replay_source){.hold = -1};
-    log_page_init(&s->page);
-    if (access(o->dir, F_OK) != 0)
-        return replay_fail(v, REPLAY_UNUSABLE, 0, "open %s: %s", o->dir, strerror(errno));
-    if (o->has_prove && is_backup(o->dir))
-        return open_backup(s, o, v);
     /* Next to a running node, LMDB readers must write into its reader table. */
     s->live = !o->copy && access(o->dir, W_OK) == 0;
     int rv = check_formats(o, v);
@@ -198,35 +211,60 @@ int source_open(struct replay_source *s, const struct replay_options *o, struct 
         rv = check_file(o->dir, "state", v);
     if (rv == 0)
         rv = read_vote(s, o->dir, v);
-    return rv ? rv : open_parts(s, o, v);
+    return rv ? rv : open_stores(s, o->dir, v);
+}
+
+int source_open(struct replay_source *s, const struct replay_options *o, struct replay_verdict *v)
+{
+    *s = (struct replay_source){.hold = -1};
+    log_page_init(&s->page);
+    if (access(o->dir, F_OK) != 0)
+        return replay_fail(v, REPLAY_UNUSABLE, 0, "open %s: %s", o->dir, strerror(errno));
+    const int rv = replay_is_backup(o->dir) ? open_backup(s, o, v) : open_node(s, o, v);
+    return rv == 0 && o->archive ? open_archive(s, o->archive, v) : rv;
 }
 
 void source_close(struct replay_source *s)
 {
     log_page_close(&s->page);
-    archive_close(s->archive);
+    for (unsigned i = 0; i < s->parts; i++)
+        archive_close(s->part[i]);
     log_store_close(s->log);
     log_store_unhold(s->hold);
     state_store_close(s->state);
     *s = (struct replay_source){0};
 }
 
-int source_read(struct replay_source *s, uint64_t first, uint64_t last, struct replay_verdict *v)
+void source_replace_state(struct replay_source *s, struct state_store *state)
+{
+    state_store_close(s->state);
+    s->state = state;
+}
+
+/* ---- reading ---- */
+
+/* This and read_log return the number of entries, or -1 with the verdict. */
+static int read_files(struct replay_source *s, uint64_t first, uint64_t max,
+                      struct replay_verdict *v)
 {
     struct store_why why = {{0}};
-    uint64_t max = last - first + 1;
-    if (max > SOURCE_PAGE_ENTRIES)
-        max = SOURCE_PAGE_ENTRIES;
-    if (s->archive && first < log_begins(s)) {
-        uint64_t before = log_begins(s) - first;
-        int rv = archive_read(s->archive, first, (unsigned)(max < before ? max : before),
-                              SOURCE_PAGE_BYTES, &s->page, &why);
-        if (rv >= 0)
-            return rv;
-        (void)replay_fail(v, rv == -EUCLEAN ? REPLAY_MISMATCH : REPLAY_UNUSABLE, first,
-                          "the archive, at entry %" PRIu64 " or after it: %s", first, why.text);
-        return -1;
-    }
+    unsigned i = s->parts - 1;
+    if (log_first(s) > 0)
+        max = MIN(max, log_first(s) - first);
+    for (; i > 0 && first < archive_first(s->part[i]); i--)
+        max = MIN(max, archive_first(s->part[i]) - first);
+    int got = archive_read(s->part[i], first, (unsigned)max, SOURCE_PAGE_BYTES, &s->page, &why);
+    if (got >= 0)
+        return got;
+    (void)replay_fail(v, got == -EUCLEAN ? REPLAY_MISMATCH : REPLAY_UNUSABLE, first,
+                      "the %s, at entry %" PRIu64 " or after it: %s", s->log ? "archive" : "log",
+                      first, why.text);
+    return -1;
+}
+
+static int read_log(struct replay_source *s, uint64_t first, uint64_t max, struct replay_verdict *v)
+{
+    struct store_why why = {{0}};
     int got = log_store_read(s->log, first, (unsigned)max, SOURCE_PAGE_BYTES, &s->page, &why);
     if (got == -EUCLEAN && max > 1) /* to name the damaged entry */
         got = log_store_read(s->log, first, 1, SOURCE_PAGE_BYTES, &s->page, &why);
@@ -235,6 +273,17 @@ int source_read(struct replay_source *s, uint64_t first, uint64_t last, struct r
     (void)replay_fail(v, got == -EUCLEAN ? REPLAY_MISMATCH : REPLAY_UNUSABLE, first,
                       "entry %" PRIu64 " cannot be read: %s", first, why.text);
     return -1;
+}
+
+bool source_need(struct replay_source *s, uint64_t first, uint64_t last, struct replay_verdict *v)
+{
+    const uint64_t max = MIN(last - first + 1, SOURCE_PAGE_ENTRIES);
+    const bool in_files = s->parts > 0 && (log_first(s) == 0 || first < log_first(s));
+    const int got = in_files ? read_files(s, first, max, v) : read_log(s, first, max, v);
+    if (got == 0)
+        (void)replay_fail(v, REPLAY_MISMATCH, first, "entry %" PRIu64 " is missing in the log",
+                          first);
+    return got > 0;
 }
 
 int source_refresh(struct replay_source *s, struct replay_verdict *v)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads a node's data directory: log, state and identity; and, with --archive, the earlier part of
- * the log. If the node is running, each read is one short LMDB transaction, except for the view of
+ * Reads a node's data directory or a backup: log, state and identity; and, with --archive, the
+ * earlier part of the log.
+ * If the node is running, each read is one short LMDB transaction, except for the view of
  * the state that is compared. Scanning process only: reading damaged pages may end the process.
  *
  * Functions that return an int give 0, or the exit code after they have filled the verdict.
@@ -17,12 +18,17 @@
 enum {
     SOURCE_PAGE_ENTRIES = 4096,          /* entries read at once, at most ... */
     SOURCE_PAGE_BYTES = 4 * 1024 * 1024, /* ... and about so many bytes of them */
+    SOURCE_PARTS = 2,
 };
 
 struct replay_source {
-    struct log_store *log;   /* NULL: it is a backup, whose log is the archive */
-    struct archive *archive; /* NULL: none was given */
-    int hold;                /* keeps the node from trimming its log meanwhile */
+    struct log_store *log; /* NULL: it is a backup */
+    /* The log files before `log`, oldest first: those of --archive, then the directory's own. Where
+     * two overlap, the later one is read. */
+    struct archive *part[SOURCE_PARTS];
+    unsigned parts;
+    int hold;          /* keeps the node from trimming its log meanwhile */
+    bool first_format; /* a backup that b675346 made */
     struct state_store *state;
     bool live;         /* the node may be running */
     bool has_identity; /* false: a copy without the vote */
@@ -39,10 +45,12 @@ void source_close(struct replay_source *s);
 uint64_t source_first(const struct replay_source *s);
 uint64_t source_last(const struct replay_source *s);
 
-/* Reads entries from `first` on into s->page, at most up to `last`. Returns their number (0: entry
- * `first` is missing), or -1 with the verdict. */
-__attribute__((warn_unused_result)) int source_read(struct replay_source *s, uint64_t first,
-                                                    uint64_t last, struct replay_verdict *v);
+/* Reads entry `first` and some after it into s->page, at most up to `last`. false: it is missing or
+ * cannot be read, as the verdict says. */
+__attribute__((warn_unused_result)) bool source_need(struct replay_source *s, uint64_t first,
+                                                     uint64_t last, struct replay_verdict *v);
+/* Closes the state, and reads this one from now on. The source owns it. */
+void source_replace_state(struct replay_source *s, struct state_store *state);
 /* Makes entries visible that the node has written since. */
 __attribute__((warn_unused_result)) int source_refresh(struct replay_source *s,
                                                        struct replay_verdict *v);

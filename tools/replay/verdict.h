@@ -19,9 +19,19 @@ enum replay_exit {
 /* Why sound data is unusable for this program. */
 enum replay_age { REPLAY_OUR_AGE, REPLAY_FIRST_FORMAT, REPLAY_NEWER };
 
+/* The failures that a script may want to handle. */
+enum replay_reason {
+    REPLAY_NO_REASON,
+    REPLAY_BAD_START,       /* The backup of --from-backup is at fault. */
+    REPLAY_MISSING_HISTORY, /* The log begins too late, at `first_entry`. */
+    REPLAY_EMPTY,           /* Nothing has been written to the ledger. */
+};
+
 struct replay_verdict {
     enum replay_exit exit;
     enum replay_age age;
+    enum replay_reason reason;
+    uint64_t first_entry;
     bool set;       /* there is a failure; later ones are ignored */
     uint64_t index; /* first bad entry; 0: unknown, or no entry is bad */
     uint64_t after; /* all entries up to this one are proven */
