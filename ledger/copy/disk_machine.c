@@ -6,8 +6,20 @@
 #include <errno.h>
 #include <inttypes.h>
 
+static bool long_dead(const void *key, size_t klen, const void *value, size_t vlen,
+                      int64_t clock_us)
+{
+    return core_record_dead(key, klen, value, vlen, clock_us - DISK_MACHINE_KEEP_US);
+}
+
+static void long_dead_range(unsigned i, int64_t clock_us, uint8_t *from, size_t *from_n,
+                            uint8_t *to, size_t *to_n)
+{
+    core_dead_range(i, clock_us - DISK_MACHINE_KEEP_US, from, from_n, to, to_n);
+}
+
 static const struct state_sweep_rules sweep_rules = {
-    .ranges = CORE_DEAD_RANGES, .range = core_dead_range, .dead = core_record_dead};
+    .ranges = CORE_DEAD_RANGES, .range = long_dead_range, .dead = long_dead};
 
 static int get_from_view(void *ctx, const void *key, size_t klen, const void **value, size_t *vlen)
 {
@@ -157,7 +169,7 @@ static int add_change(void *ctx, const void *key, size_t klen, const void *value
 static int add_live_change(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
 {
     struct disk_machine *m = ctx;
-    if (!value || !core_record_dead(key, klen, value, vlen, m->at.clock_us))
+    if (!value || !long_dead(key, klen, value, vlen, m->at.clock_us))
         return add_change(m, key, klen, value, vlen);
     m->sweep.swept++;
     return add_change(m, key, klen, NULL, 0);

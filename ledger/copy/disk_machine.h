@@ -77,7 +77,9 @@ static inline size_t disk_machine_changed(const struct disk_machine *m)
 /* Writes the changed records and the position to the store, in one transaction. */
 __attribute__((warn_unused_result)) int disk_machine_checkpoint(struct disk_machine *m,
                                                                 struct store_why *why);
-/* A checkpoint that also deletes dead records, so that the store grows only with the live ones. */
+/* A checkpoint that also deletes dead records, so that the store grows only with the live ones.
+ * It keeps those of the last hour: a node may still have them, and replay then compares them. */
+#define DISK_MACHINE_KEEP_US INT64_C(3600000000)
 __attribute__((warn_unused_result)) int disk_machine_sweep(struct disk_machine *m,
                                                            struct store_why *why);
 
