@@ -10,6 +10,7 @@ import { json } from 'node:stream/consumers';
 import test from 'node:test';
 import { warmUp } from '../bench/lib/calls.mjs';
 import { chart } from '../bench/lib/chart.mjs';
+import { outcomes } from '../bench/lib/ledger.mjs';
 import { family } from '../bench/lib/machine.mjs';
 import { writePages } from '../bench/lib/pages.mjs';
 import { alternating, judge, noteRuns, ratios } from '../bench/lib/pairs.mjs';
@@ -75,6 +76,14 @@ test('a_verdict_is_the_median_of_the_ratios_of_alternating_pairs', async () => {
     assert.equal(Math.round(ours / theirs), 4);
 });
 
+test('a_repeated_command_is_no_failure_and_each_failure_has_its_kind', () => {
+    const counts = { 'reserve OK': 5000, 'settle OK': 5000, 'answered as duplicate': 1024, 'unavailable': 3, 'unfinished': 0 };
+    const result = { rows: [{ name: 'keys', runs: [outcomes(counts)] }], notes: [] };
+    noteRuns(result);
+    assert.deepEqual(result.notes, ['keys: 3 commands or calls failed, and do not count; unavailable: 3',
+        'keys: 1,024 commands were sent again, and got their first answer']);
+});
+
 /** Lets a scenario judge rows, which are given as {id: runs}. */
 async function judged(scenario, runsById, settings = {}) {
     const rows = Object.entries(runsById).map(([id, runs]) => ({ id, name: id, runs }));
@@ -101,7 +110,7 @@ test('no_comparison_is_met_without_both_of_its_rows', async () => {
     const worse = { per_second: 20_000, per_cpu_second: 1, failed: 0, kb: 4, gb_a_day: 1, reserve_p50: 4, rise: 4 };
     const endings = { agent: ['', ', redacted'], small: [''], streams: [''], cycles: [''], neighbours: [''], offered: [', 1000'], quiet: [', 1', ', used', ', idle'] };
     async function met(scenario, ours, theirs) {
-        const rows = endings[scenario].flatMap((end) => [[`holdfast${end}`, [ours]], [`671ea86${end}`, theirs ? [theirs] : []]]);
+        const rows = endings[scenario].flatMap((end) => [[`holdfast${end}`, [ours]], [`c5cb549${end}`, theirs ? [theirs] : []]]);
         return (await judged(scenario, Object.fromEntries(rows))).met;
     }
     for (const scenario of Object.keys(endings)) {
@@ -118,10 +127,10 @@ test('no_comparison_is_met_without_both_of_its_rows', async () => {
 
 test('no_p99_of_a_stalled_run_is_judged', async () => {
     const [low, high, stalled] = [{ rise: 1 }, { rise: 4 }, { rise: 90, stalled: true }];
-    assert.deepEqual((await judged('neighbours', { holdfast: [low, stalled], '671ea86': [high, high] })).met, [true]);
-    const result = await judged('neighbours', { holdfast: [low, stalled], '671ea86': [stalled, stalled] });
+    assert.deepEqual((await judged('neighbours', { holdfast: [low, stalled], c5cb549: [high, high] })).met, [true]);
+    const result = await judged('neighbours', { holdfast: [low, stalled], c5cb549: [stalled, stalled] });
     const text = plain({ ...result, columns: [{ key: 'rise', head: 'rise', tail: true, single: true }] });
-    assert.match(text, /^holdfast +1\n671ea86 +90, stalled\n {2}not judged: .* 2 of 2 pairs were stalled$/m);
+    assert.match(text, /^holdfast +1\nc5cb549 +90, stalled\n {2}not judged: .* 2 of 2 pairs were stalled$/m);
 });
 
 test('the_timer_reports_a_time_in_which_it_could_not_run', async () => {

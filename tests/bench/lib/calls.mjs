@@ -47,7 +47,7 @@ export async function endOf(load) {
     }
     const json = JSON.parse(load.lines.findLast((line) => line.startsWith('{')));
     const failures = Object.entries(json.counts).filter(([name]) => name !== 'status 200' && name !== 'open at the end');
-    return { json, failed: failures.reduce((sum, [, n]) => sum + n, 0) };
+    return { json, failures, failed: failures.reduce((sum, [, n]) => sum + n, 0) };
 }
 
 async function measureLoad(ctx, target, { mode, args, whileRunning, timerSeconds }) {
@@ -56,7 +56,7 @@ async function measureLoad(ctx, target, { mode, args, whileRunning, timerSeconds
     const meanwhile = watch(pids);
     const load = startLoad(target, mode, [...args, ...Object.values(watched).flatMap((pid) => ['--watch', pid])]);
     const more = await whileRunning?.(load);
-    const { json, failed } = await endOf(load);
+    const { json, failed, failures } = await endOf(load);
     const { others } = meanwhile.end(json.cpu_seconds + timerSeconds());
     const done = json.calls ?? json.chunks;
     const us = Object.fromEntries(Object.keys(watched).map((name, i) => [name, json.watched_cpu_seconds[i] * 1e6 / done]));
@@ -65,10 +65,10 @@ async function measureLoad(ctx, target, { mode, args, whileRunning, timerSeconds
         + (failed ? `; FAILED: ${JSON.stringify(json.counts)}` : '')
         + (others > OTHERS_MAX ? `; others took ${figure(others)} % of the CPU` : ''));
     if (failed > FAILED_MAX * (json.calls ?? json.settings.clients)) {
-        return { failed, others, bench: json };
+        return { failed, failures, others, bench: json };
     }
     return { per_second: json.per_second, per_cpu_second: 1e6 / us.gateway, ledger_us: us['node-1'] + us['node-2'] + us['node-3'],
-        us, failed, others, bench: json, ...more };
+        us, failed, failures, others, bench: json, ...more };
 }
 
 const measure = (ctx, target, mode, args, whileRunning) =>

@@ -15,6 +15,7 @@ export const HOLDFAST = 'holdfast';
 const SETUP_MS = 3_600_000;
 const [USAGE_DRAIN_MS, DRAIN_MOST_MS] = [5000, 60_000];
 const STOP_MS = 120_000; // for the last checkpoint
+const SUCCESSES = ['reserve OK', 'settle OK', 'status 200', 'open at the end'];
 
 /** The columns of tables about cycles. */
 export const CYCLES = [
@@ -144,7 +145,7 @@ export class Ledger {
             ...Object.fromEntries(THREADS.map((thread, i) => [thread.key, us(threadSeconds[i])])),
             cores: us(Math.max(...Object.values(cpu))) * json.per_second / 1e6, // of the busiest node
             load_us: us(json.cpu_seconds),
-            others, stalls, stalled, failed: failures(json.counts),
+            others, stalls, stalled, ...outcomes(json.counts),
             memory: Object.fromEntries(Object.entries(this.pids()).map(([name, pid]) => [name, memory(pid)])),
             cpu, bench: json,
         };
@@ -163,7 +164,8 @@ export class Ledger {
     }
 }
 
-function failures(counts) {
-    return Object.entries(counts).reduce((sum, [name, n]) =>
-        (['reserve OK', 'settle OK', 'status 200', 'open at the end'].includes(name) ? sum : sum + n), 0);
+/** Sorts holdfast-bench's counts. A command that was sent again during a stall has succeeded, so it is no failure. */
+export function outcomes({ 'answered as duplicate': repeated = 0, ...counts }) {
+    const failures = Object.entries(counts).filter(([name, n]) => n > 0 && !SUCCESSES.includes(name));
+    return { repeated, failed: failures.reduce((sum, [, n]) => sum + n, 0), failures };
 }

@@ -123,9 +123,13 @@ export function noteRuns(result) {
         if (errors) {
             result.notes.push(`${row.name}: ${errors} of ${row.runs.length} runs ended with an error, and have no figures`);
         }
-        const failed = row.runs.reduce((sum, one) => sum + (one.failed ?? 0), 0);
-        if (failed) {
-            result.notes.push(`${row.name}: ${figure(failed)} commands or calls failed, and do not count`);
+        const total = (key) => row.runs.reduce((sum, one) => sum + (one[key] ?? 0), 0);
+        if (total('failed')) {
+            const kinds = row.runs.flatMap((one) => one.failures ?? []).map(([kind, n]) => `; ${kind}: ${figure(n)}`);
+            result.notes.push(`${row.name}: ${figure(total('failed'))} commands or calls failed, and do not count${kinds.join('')}`);
+        }
+        if (total('repeated')) {
+            result.notes.push(`${row.name}: ${figure(total('repeated'))} commands were sent again, and got their first answer`);
         }
     }
 }

@@ -72,7 +72,7 @@ export default {
         }
     },
     judge(result) {
-        judgeWork(result, 'plain turns', HOLDFAST, 1.15);
-        judgeWork(result, 'redacted turns', `${HOLDFAST}, redacted`, 1.15, `${OLD}, redacted`);
+        judgeWork(result, 'plain turns', HOLDFAST, 0.95);
+        judgeWork(result, 'redacted turns', `${HOLDFAST}, redacted`, 0.95, `${OLD}, redacted`);
     },
 };

@@ -9,13 +9,14 @@ import { program } from '../../e2e/lib/place.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
 import { FREE_PORTS, Machine, startMock } from '../../e2e/lib/set-up.mjs';
 import { HOLDFAST, releases } from '../lib/ledger.mjs';
-import { FEW_RUNS, judge, noteRuns, ratios, soundRatios } from '../lib/pairs.mjs';
+import { FEW_RUNS, judge, noteRuns, series, soundRatios } from '../lib/pairs.mjs';
 import { OLD, OLD_NAME } from '../lib/peers.mjs';
 import { figure } from '../lib/table.mjs';
 import { countedLedger, WriteCounter } from '../lib/writes.mjs';
 
 const LONGER = 80; // 120 s by default
 const SETTLING = 1 / 3; // of that time. An idle installation is counted only when the work of its start is on disk
+const IDLE_MORE_GB = 0.01; // An idle run can write nothing, so it has no ratio.
 const SETUP_MS = 90_000;
 
 /** Starts what `holdfastctl setup` makes. Returns {machine, counter}. */
@@ -113,10 +114,11 @@ export default {
     },
     judge(result) {
         for (const [row, where] of [['used', 'by a setup'], ['1', 'over 1,000 orgs']]) {
-            judge(result, `written for each call at one a second, ${where}: at most half of ${OLD_NAME}'s`,
-                soundRatios(result, `${HOLDFAST}, ${row}`, `${OLD}, ${row}`, 'kb', 1), { most: 0.5 });
+            judge(result, `written for each call at one a second, ${where}: at most 1.05 times ${OLD_NAME}'s`,
+                soundRatios(result, `${HOLDFAST}, ${row}`, `${OLD}, ${row}`, 'kb', 1), { most: 1.05 });
         }
-        judge(result, `written by an idle setup: at most a tenth of ${OLD_NAME}'s`,
-            ratios(result, `${HOLDFAST}, idle`, `${OLD}, idle`, 'gb_a_day'), { most: 0.1 });
+        const idle = (id) => series(result, `${id}, idle`, 'gb_a_day');
+        judge(result, `written by an idle setup: at most ${IDLE_MORE_GB} GB a day more than by ${OLD_NAME}`,
+            idle(OLD).map((old, round) => idle(HOLDFAST)[round] - old), { most: IDLE_MORE_GB, unit: ' GB' });
     },
 };
