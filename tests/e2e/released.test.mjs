@@ -15,7 +15,7 @@ import { startStripe } from './lib/stripe.mjs';
 import { chat, edgesReady, nanos, nodesAgree, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const LEVELS = { 'de8a761': 1, 'dafd1f6': 7, '671ea86': 9 };
+const LEVELS = { 'de8a761': 1, 'dafd1f6': 7, '671ea86': 9, 'c5cb549': 12 };
 const NODES = [1, 2, 3];
 /** These change while the test runs: a forecast, and the state of a channel whose courier has gone. */
 const BY_THE_CLOCK = /\.forecast(_nanos)?: was "?[\d.]+"?, is "?[\d.]+"?$|\.state: was "(failing|given_up)", is "unserved"$/;
@@ -255,7 +255,7 @@ async function serviceGoesOn(t, release) {
     await proveAll(cluster, stored);
 }
 
-for (const release of ['dafd1f6', '671ea86']) {
+for (const release of ['dafd1f6', '671ea86', 'c5cb549']) {
     test(`F43_the_people_payments_and_batches_of_${release}_go_on_at_the_highest_level`, (t) => serviceGoesOn(t, release));
 }
 
@@ -280,5 +280,28 @@ test('F43_the_access_rules_provisional_prices_and_debts_of_671ea86_go_on_at_the_
     const [{ code }] = await direct.send([releaseOf(holds.owed)]);
     await direct.close();
     assert.deepEqual([code, (await cluster.ctl('org', 'show', '--org', orgs.indebted)).balance_nanos], ['OK', 0], 'the hold pays the debt');
+    await proveAll(cluster, stored);
+});
+
+test('F43_the_child_keys_tools_and_shared_providers_of_c5cb549_go_on_at_the_highest_level', async (t) => {
+    const { cluster, stored } = await openFixture(t, 'c5cb549'), { keys, orgs, service: { tool, providers } } = stored;
+    const stark = (...words) => cluster.ctl(...words, '--org', orgs.stark);
+    await start(cluster);
+    await cluster.ctl('cluster', 'upgrade');
+    await startEdge(cluster);
+
+    const before = await stark('org', 'show');
+    assert.equal((await call(cluster, keys.job, `/v1/holds/${tool.id}/settle`, { token: tool.token, amount: '0.03' })).status, 200);
+    assert.equal((await stark('org', 'show')).usage_nanos, before.usage_nanos + nanos('0.03'));
+    for (const [name, wanted] of Object.entries({ 'subagent': 200, 'poor child': 402, 'refused': 402, 'revoked child': 401, 'ended child': 401 })) {
+        assert.equal((await call(cluster, keys[name])).status, wanted, name);
+    }
+    assert.ok(before.set_aside_nanos > 0);
+    await stark('child', 'revoke', '--child', String(keys.job.child));
+    assert.equal((await stark('org', 'show')).set_aside_nanos, 0);
+    assert.equal((await call(cluster, keys.subagent)).status, 401);
+
+    assert.deepEqual(differences(providers, await cluster.ctl('provider', 'show')), []);
+    assert.equal((await cluster.ctl('provider', 'rollback')).version, providers.version + 1);
     await proveAll(cluster, stored);
 });

@@ -39,7 +39,7 @@ async function beginWith(t, release, initArgs = []) {
     cluster.bin = NEW;
     oldLevel = (await status()).level;
 }
-await beginWith({ after }, '671ea86', ['--web-port', '0']); // an invitation needs the dashboard's address
+await beginWith({ after }, 'c5cb549', ['--web-port', '0']); // an invitation needs the dashboard's address
 
 let drained = null; // an edge that gets no new calls
 const balancer = { size: { edges: 2 }, edgeUrl: (n) => cluster.edgeUrl(n === drained ? 3 - n : n) };
@@ -279,6 +279,15 @@ async function upgradeUnderLoad(t) {
         assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, true);
     });
 }
+
+test('F43_an_upgrade_from_671ea86_skips_the_releases_between', async (t) => {
+    await beginWith(t, '671ea86', ['--web-port', '0']);
+    await cluster.ctl('plan', 'create', '--name', 'basic', '--fee-ppm', '900');
+    await administer(NEW, 'new-tools');
+    await upgradeUnderLoad(t);
+    await administer(OLD, 'old-tools');
+    await oldNodeRefuses();
+});
 
 test('F43_an_upgrade_from_dafd1f6_skips_the_releases_between', async (t) => {
     await beginWith(t, 'dafd1f6', ['--web-port', '0']);

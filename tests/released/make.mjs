@@ -10,6 +10,7 @@ import { environment } from '../e2e/lib/receivers.mjs';
 import { Clock, oldPrograms, setBootOfJournals } from '../e2e/lib/released.mjs';
 import { FLAG, nodesAgree, readLog } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
+import { AGENT_READS } from './agents.mjs';
 import { Direct } from './direct.mjs';
 import { history } from './history.mjs';
 import { LATER_READS } from './later.mjs';
@@ -182,7 +183,7 @@ async function answers(w) {
         ...'team key customer user agent session env model provider'.split(' ').map((by) => `usage ${span} --by ${by}`)]) {
         await ask('acme', words);
     }
-    for (const [org, words] of [...w.service ? SERVICE_READS : [], ...w.has('scim_put') ? LATER_READS : []]) {
+    for (const [org, words] of [...w.service ? SERVICE_READS : [], ...w.has('scim_put') ? LATER_READS : [], ...w.has('child_create') ? AGENT_READS : []]) {
         await ask(org, words.replaceAll('YEAR', YEAR));
     }
     return asked;

@@ -11,7 +11,7 @@ import { gather } from './names/gather.mjs';
 import { Names } from './names/list.mjs';
 
 /** Commands without --json, and `plan all`, which aborts in dafd1f6. */
-const SILENT = /^(holdfastctl (run|plan all)|holdfast-(hold|run|mock|edge|bench|bench prepare|ledger|ledger (init|rebuild)))$/;
+const SILENT = /^(holdfastctl (run|plan all|completion \w+)|holdfast-(hold|run|mock|edge|bench|bench prepare|ledger|ledger (init|rebuild)))$/;
 
 /** Each word in quotes in the files that read configuration. */
 function quotedWords(source) {

@@ -14,6 +14,7 @@ import { addCourier, startReceivers } from '../e2e/lib/receivers.mjs';
 import { CARDS, startStripe } from '../e2e/lib/stripe.mjs';
 import { chat } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
+import { agentService, nameProvidersKey, outages } from './agents.mjs';
 import { CENT, HOUR_US, about, hold, release, settle, units } from './holds.mjs';
 import { laterService } from './later.mjs';
 
@@ -182,6 +183,10 @@ export async function paidService(w) {
     stripe.webhookUrl = `${web}/stripe/webhook`;
     await addBilling(cluster, stripe);
     appendFileSync(conf, '\n[batches]\ntoken_file = batches.token\npoll_ms = 200\n[people]\ntoken_file = people.token\n');
+    if (w.has('child_create')) {
+        await w.ctl(null, 'provider init');
+        nameProvidersKey(cluster);
+    }
     const kept = readFileSync(conf, 'utf8');
     appendFileSync(conf, `sign_up = open\n${provider.section(kept, 'org = hooli\nmember = groups:staff')}`);
     await w.ctl(null, 'service revoke --service courier');
@@ -198,7 +203,13 @@ export async function paidService(w) {
     if (w.has('scim_put')) {
         await laterService(w);
     }
+    if (w.has('child_create')) {
+        await agentService(w);
+    }
     await cluster.endEdge(1);
+    if (w.has('child_create')) {
+        await outages(w);
+    }
     writeFileSync(conf, kept.replace(/^api_url = .*\nca = .*$/m, 'api_url = http://127.0.0.1:9'));
     w.service.stripe = [...stripe.objects.values()];
 

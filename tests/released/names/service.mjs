@@ -17,6 +17,8 @@ import { FREE_PORTS } from '../../e2e/lib/set-up.mjs';
 import { startStripe } from '../../e2e/lib/stripe.mjs';
 import { edgesReady, priced } from '../../e2e/lib/tenant.mjs';
 import { until } from '../../e2e/lib/wait.mjs';
+import { nameProvidersKey } from '../agents.mjs';
+import { gatherChildren, gatherOrgFile, gatherProviders } from './agents.mjs';
 import { gatherBatches, gatherLaterApis, gatherLitellm } from './apis.mjs';
 import { addAnswer, ask, gatherMetrics } from './http.mjs';
 import { PRICES, each } from './tour.mjs';
@@ -67,6 +69,9 @@ export class ServiceTour {
             rerank: priced({ mode: 'rerank', input_cost_per_token: 1e-6, max_input_tokens: 8000 }),
         }));
         await cluster.ctl('price', 'import', join(cluster.dir, 'prices.json'));
+        if (await this.ctl('provider init')) {
+            nameProvidersKey(cluster);
+        }
         await cluster.startEdge(1);
         await edgesReady(cluster);
         await this.commands.signIn(cluster.made.web);
@@ -181,6 +186,11 @@ export class ServiceTour {
             await each(orgs, (one) => this.later(one));
             await this.ctl('price rebate');
         }
+        if (this.names.has('commands', 'holdfastctl child list')) {
+            await each(orgs, (one) => gatherChildren(this, one));
+            await gatherProviders(this);
+            await gatherOrgFile(this);
+        }
         for (const { send, name } of orgs) {
             await cluster.ctl('org', 'create', '--name', `${name}-gone`);
             await send(`org delete --org ${name}-gone --confirm ${name}-gone`);
@@ -220,6 +230,7 @@ export class ServiceTour {
         Object.assign(cluster.env, {
             OPENAI_API_KEY: 'sk-of-the-mock', OPENAI_BASE_URL: cluster.providerUrl, ANTHROPIC_API_KEY: '', ANTHROPIC_BASE_URL: 'http://127.0.0.1:9',
         });
-        await each([`setup --dir machine ${FREE_PORTS.join(' ')}`, 'grow --dir machine --hosts 127.0.0.1,127.0.0.2,127.0.0.3'], this.ctl);
+        await each([`setup --dir machine ${FREE_PORTS.join(' ')}`, 'grow --dir machine --hosts 127.0.0.1,127.0.0.2,127.0.0.3',
+            'add-edge --dir machine --host 127.0.0.4', 'certs renew --dir machine', 'expose --dir machine --host localhost --listen 127.0.0.1'], this.ctl);
     }
 }

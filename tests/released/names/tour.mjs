@@ -255,6 +255,8 @@ export class Tour {
         await program(`${replay} --verify-receipt ${this.receipt}`);
         await each(['--transactions', '--log', '--rates'], (flag) => program(`${replay} ${flag}`, ` ${flag}`));
         this.names.places.delete('json holdfast-replay --log: extend'); // only a slow call extends its hold
+        const lease = this.names.places.get('json holdfast-replay --log: outbox_lease');
+        lease?.forEach((_, name) => name.includes('.outages[]') && lease.delete(name)); // a fast tour ends before the first verdict
         await run(cluster.program('holdfastctl'), ['init', '--out', this.path('restored'), '--ports', 'auto', '--provider-url', cluster.providerUrl]);
         await each([`${replay} --expect-head 2:${this.receipt.split(':')[2]} # another head`,
             ...['backup --config node-1.conf --to backup', 'backup --config node-1.conf --to backup # it exists',
