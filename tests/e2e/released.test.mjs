@@ -110,7 +110,8 @@ for (const [release, level] of Object.entries(LEVELS)) {
         for (const n of NODES) {
             const { json } = await succeeds(cluster.replay(n, ...toHead(cluster, stored)));
             const varying = { seconds: 0, data: '' };
-            assert.deepEqual(differences({ ...stored.replays[n - 1], ...varying }, { ...json, ...varying }), []);
+            const { orgs } = stored.replays[0]; // for the killed node 2, the release left committed entries out of its sums
+            assert.deepEqual(differences({ ...stored.replays[n - 1], orgs, ...varying }, { ...json, ...varying }), []);
         }
         const { chains, commands } = await readLog(cluster, 1);
         assert.ok(stored.receipts.length > 100);
