@@ -486,6 +486,27 @@ test('F67_units_name_the_programs_of_any_prefix', { skip: !hasOwnSystem && 'need
     assert.match(stdout, /--now holdfast-ledger.service\n.*--now holdfast-edge.service\n.*--now holdfast-prices.timer\n.*systemd runs Holdfast already/);
 });
 
+test('F86_a_system_keeps_shared_CA_keys_for_root_and_survives_under_systemd', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const m = new Machine(t, await startMock(t));
+    const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}
+        cd /run/home && holdfastctl setup --dir first ${FREE_PORTS.join(' ')} >/dev/null
+        holdfastctl grow --dir first --hosts 127.0.0.1,127.0.0.2,127.0.0.3 --share-ca >/dev/null
+        holdfastctl run --dir first >/dev/null 2>&1 &
+        holdfastctl status --config first --wait 30 >/dev/null && holdfastctl setup --join machine-2 >/dev/null
+        kill $! && wait
+        mkdir -p /run/systemd/system /etc/systemd/system /run/path /run/lib/systemd/system
+        echo "$SYSTEMCTL" >/run/path/systemctl && chmod 755 /run/path/systemctl && PATH=/run/path:$PATH
+        rm -f /etc/systemd/system/holdfast-* && cp "$UNITS"/*.{service,timer} /run/lib/systemd/system && touch /run/active
+        umask 077 && holdfastctl setup --survivor --others-are-off-for-good >/dev/null
+        holdfastctl key list >/dev/null && grep stop /run/asked && find /var/lib/holdfast/node* ! -user holdfast
+        cd /etc/holdfast/certs && rm web-ca.key node-3.pem
+        cp ../cluster.conf ~/machine-2 && holdfastctl setup --join ~/machine-2 >/dev/null
+        stat -c '%n %U %a' *-ca.key node-?.pem`],
+    { env: { ...m.env, SYSTEMCTL, BIN: dirname(program('holdfastctl')), UNITS: join(root, 'tools/packaging') }, deadlineMs: 90_000 });
+    assert.deepEqual(stdout.trim().split('\n'), ['stop holdfast-edge.service holdfast-ledger.service', 'client-ca.key root 600', 'peer-ca.key root 600',
+        'web-ca.key root 600', 'node-1.pem root 600', 'node-2.pem holdfast 600', 'node-3.pem root 600']);
+});
+
 test('F67_root_renews_for_the_services_which_cannot_read_a_CA_key', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
     const m = new Machine(t, await startMock(t));
     const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}

@@ -117,7 +117,7 @@ static int stop_programs(struct survivor *v)
     if (keeper_is_taken(&v->s->place))
         return ctl_fail(v->s->c, CTL_USAGE, "busy",
                         "first stop 'holdfastctl run'. Then repeat this command with --run");
-    if (!v->s->systemd)
+    if (!units_active(&v->s->place))
         return CTL_OK;
     const char *const argv[] = {"systemctl", "stop", UNITS_EDGE, UNITS_NODE, NULL};
     return child_need(v->s->c, argv, (struct child_user){0});
