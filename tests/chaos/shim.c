@@ -7,6 +7,7 @@
  *   bytes 16..23  what statvfs says is free, bytes (int64); 0: the truth
  *   bytes 24..27  microseconds that every flush takes longer: fsync, fdatasync, msync with MS_SYNC,
  *                 and writes to files opened with O_DSYNC or O_SYNC (uint32); for measurements
+ *   byte  28      1: every flush hangs until this is 0 again
  *   bytes 32..47  two values (int64) to add to the monotonic and the real time, microseconds
  *   byte  48      which of them counts; the test writes the other, so no reader sees half a value
  *   byte  49      1: the test is stepping that time
@@ -46,6 +47,7 @@ struct control {
     volatile int32_t write_errno;
     volatile int64_t free_bytes;
     volatile uint32_t flush_us;
+    volatile uint8_t hung;
     volatile int64_t passed_us[2];
     volatile uint8_t passed_slot;
     volatile uint8_t stepping;
@@ -126,12 +128,15 @@ static void flush_slowly(void)
     struct timespec left = {us / 1000000, us % 1000000 * 1000L};
     while (us && nanosleep(&left, &left) != 0 && errno == EINTR)
         ;
+    while (control->hung)
+        (void)nanosleep(&(struct timespec){.tv_nsec = 10000000}, NULL);
 }
 
 /* A write to a file that flushes each. LMDB writes its meta pages so. */
 static void write_slowly(int fd)
 {
-    if (control->flush_us && (fcntl(fd, F_GETFL) & O_DSYNC)) /* O_SYNC has this bit, too */
+    const bool delays = control->flush_us || control->hung;
+    if (delays && (fcntl(fd, F_GETFL) & O_DSYNC)) /* O_SYNC has this bit, too */
         flush_slowly();
 }
 

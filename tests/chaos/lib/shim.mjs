@@ -72,6 +72,11 @@ export class Shim {
         this.#put(value, 24);
     }
 
+    /** While this is on, no flush ends. */
+    hang(on) {
+        this.#put(Buffer.of(Number(on)), 28);
+    }
+
     mend() {
         this.#put(Buffer.alloc(FAULT_BYTES), 0);
     }
