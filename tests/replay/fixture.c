@@ -381,7 +381,8 @@ static void curiosities(struct maker *k, unsigned round)
         k->clock_us += INT64_C(700000000); /* past the hot horizon: some records are dead */
     if (k->o->seed != 0 && next_random(k) % 8 == 0)
         k->clock_us += (int64_t)(next_random(k) % 200) * HOUR_US;
-    k->clock_us += k->o->pause_us;
+    if (k->o->per_day != 0 && round % k->o->per_day == 0)
+        k->clock_us += 24 * HOUR_US;
 }
 
 static void run(struct maker *k)

@@ -21,7 +21,7 @@ struct fixture_options {
     uint64_t liar_first, liar_last; /* entries that name a wrong chain; 0: none */
     uint64_t segment_bytes;         /* of the log; 0: default */
     uint64_t seed;                  /* other than 0: other traffic, with pauses of hours and days */
-    int64_t pause_us;               /* added to the clock in each round */
+    unsigned per_day;               /* a day passes after every so many rounds; 0: never */
     uint8_t cluster;                /* other than 0: another cluster */
     bool alone;                     /* the node is the cluster's only member */
     bool sweeps;                    /* checkpoints delete dead records */

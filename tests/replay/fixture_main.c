@@ -24,11 +24,10 @@ int main(int argc, char **argv)
         o.per_entry = (unsigned)strtoul(argv[3], NULL, 10);
     if (argc > 4)
         o.tail = (unsigned)strtoul(argv[4], NULL, 10);
-    const unsigned per_day = argc > 5 ? (unsigned)strtoul(argv[5], NULL, 10) : 0;
-    if (per_day > 0) {
-        o.pause_us = INT64_C(86400000000) / per_day;
+    if (argc > 5) {
+        o.per_day = (unsigned)strtoul(argv[5], NULL, 10);
         o.sweeps = true;
-        o.backup_after[0] = o.rounds - per_day;
+        o.backup_after[0] = o.rounds - o.per_day;
         o.backup_after[1] = o.rounds;
     }
     o.scale = 1 + o.rounds * (int64_t)o.per_entry / 1000; /* enough money for all rounds */

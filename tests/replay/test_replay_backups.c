@@ -395,7 +395,7 @@ static void F87_temporary_files_grow_only_with_the_live_state(void **state)
 {
     (void)state;
     const struct fixture_options o = {
-        .rounds = 300, .per_entry = 100, .scale = 100, .pause_us = INT64_C(43200000000)};
+        .rounds = 300, .per_entry = 100, .scale = 100, .per_day = 2};
     const struct history h = make("node", o);
     struct rlimit before;
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &before), 0);

@@ -90,7 +90,9 @@ static struct replay_charges charges_of(const struct core_transfer *t)
 
 void replay_books_transfer(struct replay_books *b, const struct core_transfer *t)
 {
-    struct replay_book *k = find_or_make(b, &t->org);
+    if (!b->recent || !proto_uuid_eq(&b->recent->org, &t->org))
+        b->recent = find_or_make(b, &t->org);
+    struct replay_book *k = b->recent;
     if (!k || b->error)
         return;
     b->error = move(&k->tally[REPLAY_NOW], t);

@@ -37,6 +37,7 @@ struct replay_book {
 struct replay_books {
     struct replay_book *first, *last; /* in the order in which they appear in the log */
     void *tree;                       /* of the same books, by their org (search.h) */
+    struct replay_book *recent;       /* of the last transfer; one command makes several */
     const char *error; /* NULL, or why the transfers cannot be right (static text) */
     uint64_t error_index;
     /* The tallies' charges count only the transfers of this period, which includes both ends. */

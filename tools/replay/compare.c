@@ -3,6 +3,7 @@
 
 #include "proto/hash.h"
 #include "tools/replay/digest.h"
+#include "tools/replay/execute.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -64,6 +65,20 @@ static int match(void *ctx, const void *key, size_t klen, const void *value, siz
                            vlen);
     c->matched++;
     return 0;
+}
+
+static bool match_all(struct comparison *c)
+{
+    struct replay *r = c->r;
+    int rv = 0;
+    if (!r->scratch)
+        rv = core_machine_visit(r->machine.core, match, c);
+    else if (replay_spill(r)) /* then the scratch has them all */
+        rv = state_reader_scan(&r->machine.view, NULL, 0, NULL, 0, match, c);
+    if (rv < 0)
+        (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
+                          "the records of the machine cannot be read: %s", strerror(-rv));
+    return !r->verdict.set;
 }
 
 /* ---- the state's records in the machine ---- */
@@ -129,9 +144,10 @@ static int find_foreign(void *ctx, const void *key, size_t klen, const void *val
                                value, vlen);
 }
 
+/* Also computes the digest, which is that of the machine if the comparison succeeds. */
 static bool scan(struct comparison *c, state_visit *visit)
 {
-    int rv = state_reader_scan(c->view, NULL, 0, NULL, 0, visit, c);
+    int rv = replay_digest_scan(&c->r->machine, c->view, visit, c, &c->r->facts.digest);
     if (rv < 0)
         (void)replay_fail(&c->r->verdict, REPLAY_MISMATCH, 0, "the state cannot be read: %s",
                           strerror(-rv));
@@ -155,7 +171,7 @@ static bool find_all_foreign(struct comparison *c)
 static bool compare_records(struct replay *r, struct state_reader *view)
 {
     struct comparison c = {.r = r, .view = view};
-    bool ok = replay_digest(r, match, &c, &r->facts.digest) && scan(&c, count) &&
+    bool ok = match_all(&c) && scan(&c, count) &&
               (c.theirs == c.matched + c.forgotten || find_all_foreign(&c));
     r->facts.records = c.matched;
     r->facts.records_dead = c.dead;

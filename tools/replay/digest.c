@@ -2,10 +2,9 @@
 #include "tools/replay/digest.h"
 
 #include "proto/hash_many.h"
+#include "tools/replay/execute.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 struct digest {
     struct proto_sha256 hash;
@@ -44,72 +43,42 @@ static void flush(struct digest *d)
 static int add_record(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
 {
     struct digest *d = ctx;
-    if (!core_record_dead(key, klen, value, vlen, d->clock_us)) {
-        const unsigned i = d->waiting++;
-        base_put_be(d->key_lengths[i], klen, 2);
-        d->jobs[i] = (struct proto_hash_job){
-            {{(const char *)d->key_lengths[i], 2}, {key, (uint32_t)klen}, {value, (uint32_t)vlen}},
-            &d->leaves[i]};
-        if (d->waiting == PROTO_HASH_LANES)
-            flush(d);
-    }
-    return d->visit ? d->visit(d->ctx, key, klen, value, vlen) : 0;
+    const int rv = d->visit ? d->visit(d->ctx, key, klen, value, vlen) : 0;
+    if (rv || core_record_dead(key, klen, value, vlen, d->clock_us))
+        return rv;
+    const unsigned i = d->waiting++;
+    base_put_be(d->key_lengths[i], klen, 2);
+    d->jobs[i] = (struct proto_hash_job){
+        {{(const char *)d->key_lengths[i], 2}, {key, (uint32_t)klen}, {value, (uint32_t)vlen}},
+        &d->leaves[i]};
+    if (d->waiting == PROTO_HASH_LANES)
+        flush(d);
+    return 0;
 }
 
-/* The list has only the address of each value, which saves a second copy of the state. */
-static int list_record(void *list, const void *key, size_t klen, const void *value, size_t vlen)
+int replay_digest_scan(const struct disk_machine *m, struct state_reader *view, state_visit *visit,
+                       void *ctx, struct proto_hash *out)
 {
-    const struct proto_str address = {value, (uint32_t)vlen};
-    return state_changes_add(list, key, klen, &address, sizeof address);
-}
-
-static int add_from_memory(struct digest *d, struct core_machine *machine)
-{
-    struct state_changes list;
-    struct state_change_place *sorted = NULL;
-    size_t n = 0;
-    state_changes_init(&list);
-    int rv = core_machine_visit(machine, list_record, &list);
-    if (rv == 0 && list.count > 0) {
-        sorted = state_changes_sort(&list, &n);
-        if (!sorted)
-            rv = -ENOMEM;
-    }
-    for (size_t i = 0; rv == 0 && i < n; i++) {
-        const struct state_change record = state_change_at(sorted[i].at);
-        struct proto_str value;
-        memcpy(&value, record.next - sizeof value, sizeof value);
-        rv = add_record(d, record.key, record.klen, value.p, value.n);
-    }
-    flush(d);
-    free(sorted);
-    state_changes_close(&list);
-    return rv;
-}
-
-static int add_from_scratch(struct digest *d, struct replay *r)
-{
-    struct store_why why;
-    int rv = disk_machine_checkpoint(&r->machine, &why);
-    if (rv)
-        return replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
-                           "the records cannot be written to $TMPDIR: %s", why.text);
-    rv = state_reader_scan(&r->machine.view, NULL, 0, NULL, 0, add_record, d);
-    flush(d);
-    return rv;
-}
-
-bool replay_digest(struct replay *r, state_visit *visit, void *ctx, struct proto_hash *out)
-{
-    struct digest d = {.clock_us = r->machine.at.clock_us, .visit = visit, .ctx = ctx};
+    struct digest d = {.clock_us = m->at.clock_us, .visit = visit, .ctx = ctx};
     proto_sha256_init(&d.hash);
-    add_position(&d, &r->machine);
-    const int rv = r->scratch ? add_from_scratch(&d, r) : add_from_memory(&d, r->machine.core);
-    if (rv < 0)
+    add_position(&d, m);
+    const int rv = state_reader_scan(view, NULL, 0, NULL, 0, add_record, &d);
+    if (rv)
+        return rv;
+    flush(&d);
+    proto_sha256_out(&d.hash, out);
+    return 0;
+}
+
+bool replay_digest(struct replay *r, struct proto_hash *out)
+{
+    if (!replay_spill(r)) /* Only the scratch store has the records in the order of their keys. */
+        return false;
+    const int rv = replay_digest_scan(&r->machine, &r->machine.view, NULL, NULL, out);
+    if (rv)
         return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
                            "the records of the machine cannot be read: %s", strerror(-rv));
-    proto_sha256_out(&d.hash, out);
-    return rv == 0;
+    return true;
 }
 
 bool replay_check_digest(struct replay *r)
@@ -119,7 +88,7 @@ bool replay_check_digest(struct replay *r)
         return true;
     const bool at_start = index == r->facts.start.index;
     struct proto_hash digest = r->facts.start_digest;
-    if (!at_start && !replay_digest(r, NULL, NULL, &digest))
+    if (!at_start && !replay_digest(r, &digest))
         return false;
     if (memcmp(&digest, &r->o->digest, sizeof digest) == 0) {
         r->facts.digest_met = true;

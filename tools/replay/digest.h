@@ -11,10 +11,14 @@
 
 #include "tools/replay/replay.h"
 
-/* Computes the digest of r->machine. `visit` may be NULL. It sees every record in the order of keys,
- * dead ones too, and stops the scan by setting the verdict and returning a positive number.
- * Returns false with the reason in the verdict. */
-bool replay_digest(struct replay *r, state_visit *visit, void *ctx, struct proto_hash *out);
+/* Computes the digest of m's position and the records of `view`. `visit`, which may be NULL, sees
+ * every record first. Returns what state_reader_scan does. */
+__attribute__((warn_unused_result)) int replay_digest_scan(const struct disk_machine *m,
+                                                           struct state_reader *view,
+                                                           state_visit *visit, void *ctx,
+                                                           struct proto_hash *out);
+/* Computes the digest of r->machine. false: the verdict has the reason. */
+bool replay_digest(struct replay *r, struct proto_hash *out);
 /* Compares the machine with --expect-digest, if that names the machine's entry. */
 bool replay_check_digest(struct replay *r);
 

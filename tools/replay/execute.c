@@ -219,6 +219,7 @@ bool replay_open_machine(struct replay *r, struct core_observer observer)
 bool replay_spill(struct replay *r)
 {
     struct store_why why;
+    const bool full = disk_machine_changed(&r->machine) >= r->changed_records;
     int rv = 0;
     if (!r->scratch) {
         rv = scratch_open(&r->scratch, &why);
@@ -229,8 +230,8 @@ bool replay_spill(struct replay *r)
         rv = disk_machine_sweep(&r->machine, &why);
     if (rv)
         (void)replay_fail(&r->verdict, REPLAY_UNUSABLE, 0,
-                          "the records need more memory than --memory allows, and cannot be "
-                          "written to $TMPDIR: %s",
+                          "the records %scannot be written to $TMPDIR: %s",
+                          full ? "need more memory than --memory allows, and " : "",
                           why.text);
     return rv == 0;
 }

@@ -17,7 +17,7 @@
 
 enum {
     SOURCE_PAGE_ENTRIES = 4096,          /* entries read at once, at most ... */
-    SOURCE_PAGE_BYTES = 4 * 1024 * 1024, /* ... and about so many bytes of them */
+    SOURCE_PAGE_BYTES = 256 * 1024,      /* ... and about so many bytes, to stay in the CPU's cache */
     SOURCE_PARTS = 2,
 };
 

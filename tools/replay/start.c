@@ -238,7 +238,7 @@ static bool start_at_backup(struct replay *r, const struct audited *audited)
     f->start = replay_position(r);
     f->confirmed = f->start.index - 1; /* The log has yet to confirm the backup's own chain. */
     r->trace->index = f->start.index;
-    if (!check_options(r) || !replay_digest(r, NULL, NULL, &f->start_digest))
+    if (!check_options(r) || !replay_digest(r, &f->start_digest))
         return false;
     if (!replay_check_digest(r) || !replay_check_claims(r, &f->start) || !open_books(r))
         return blame_start(r);
