@@ -4,10 +4,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { linesUnder } from './lib/manual.mjs';
-import { assertShows, checkpointed, follow, type } from './lib/pages.mjs';
+import { assertShows, follow, type } from './lib/pages.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
+import { onTerminal } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 
 const PAGE = 'guides/audit.md';
@@ -18,7 +19,6 @@ test('F44_the_guide_audits_the_books', async (t) => {
     await machine.run();
     await machine.ctl('limit', 'put', '--scope', 'org', '--rpm', '600');
     [, machine.env.RECEIPT] = /^x-holdfast-receipt: (\S+)/m.exec(await machine.shell(`${machine.stands.curl} -si`));
-    await checkpointed(machine);
     for (const heading of ['Check the balances', 'Follow one call', 'Detect a rewritten log', 'Check the rate limits']) {
         await t.test(heading, () => follow(PAGE, heading, [machine]));
     }
@@ -31,6 +31,22 @@ test('F44_the_guide_audits_the_books', async (t) => {
             said += await type([machine], line.replace('2026-12-31', period.last_day).replaceAll('2026-12', month));
         }
         assertShows(said, linesUnder(PAGE, heading, 'text'));
+    });
+
+    await t.test('F87: the sums have a call that was just made, and the table fits a terminal', async () => {
+        await machine.shell(machine.stands.curl);
+        const { shown } = await onTerminal('holdfast-replay', ['--data', machine.file('data/node'), '--spend']);
+        assert.match(shown, /^spend +0.0000134,/m);
+        assert.match(shown, /^(?=.{1,80}$)main +0.0000134 +0.00 +0.00 +0 +ok$/m);
+    });
+
+    await t.test('Audit a backup', async ({ name: heading }) => {
+        for (const day of ['monday', 'tuesday']) {
+            await machine.shell(machine.stands.curl);
+            await run(program('holdfast-ledger'), ['backup', '--config', machine.file('node.conf'), '--to', `${machine.home}/${day}`]);
+        }
+        const lines = linesUnder(PAGE, heading).join('\n').replaceAll('/backup/', `${machine.home}/`);
+        assertShows(await type([machine], lines), linesUnder(PAGE, heading, 'text'));
     });
 
     await t.test('exit codes', async () => {

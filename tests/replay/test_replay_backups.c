@@ -345,7 +345,8 @@ static void F87_options_are_right_from_a_start_or_refused(void **state)
     expect(REPLAY(last, "--from-backup", second, "--since", at.text), 2, "--since is too early");
     expect(REPLAY(last, "--from-backup", second, "--at", since.text), 2, "--at is too early");
 
-    expect(REPLAY(last, "--from-backup", second, "--expect-head", head_of(first)), 2, "names entry");
+    expect(REPLAY(last, "--from-backup", second, "--expect-head", head_of(first)), 2,
+           "names entry");
     expect(REPLAY(last, "--from-backup", second, "--expect-head", head_of(second)), 0, "proven");
     expect(REPLAY(last, "--from-backup", second, "--expect-head", head_of(last)), 0, "proven");
     expect(REPLAY(last, "--from-backup", second, "--expect-digest", text(AUDIT(first), "/digest")),
@@ -394,8 +395,7 @@ static void F87_the_sums_include_all_committed_entries(void **state)
 static void F87_temporary_files_grow_only_with_the_live_state(void **state)
 {
     (void)state;
-    const struct fixture_options o = {
-        .rounds = 300, .per_entry = 100, .scale = 100, .per_day = 2};
+    const struct fixture_options o = {.rounds = 300, .per_entry = 100, .scale = 100, .per_day = 2};
     const struct history h = make("node", o);
     struct rlimit before;
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &before), 0);

@@ -178,7 +178,7 @@ static int convert_state(struct state_store **out, struct state_reader *old,
     return scratch_finish(&writer, convert(&in, add_item, &writer, &head, why));
 }
 
-/* Converts the old machine's state and the backup's, so that they can be compared like any others. */
+/* Converts the old machine's state and the backup's, to compare them like any others. */
 static int convert_both(struct replay *r, struct old_machine *m, struct store_why *why)
 {
     const struct state_meta ours = {m->at.index, m->at.term, m->at.clock_us, m->at.chain,

@@ -40,7 +40,7 @@ static void print_proved(const struct replay *r)
 static void print_assumed(const struct replay *r)
 {
     const struct replay_facts *f = &r->facts;
-    const uint64_t known = 
+    const uint64_t known =
         MAX(f->head_met ? r->o->head_index : 0, f->digest_met ? r->o->digest_index : 0);
     const char *label = "assumed";
     if (f->start.index > 0) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads a node's data directory or a backup: log, state and identity; and, with --archive, the
- * earlier part of the log.
- * If the node is running, each read is one short LMDB transaction, except for the view of
- * the state that is compared. Scanning process only: reading damaged pages may end the process.
+ * earlier part of the log. If the node is running, each read is one short LMDB transaction, except
+ * for the view of the state that is compared. Scanning process only: reading damaged pages may end
+ * the process.
  *
  * Functions that return an int give 0, or the exit code after they have filled the verdict.
  */
@@ -16,8 +16,8 @@
 #include "tools/replay/verdict.h"
 
 enum {
-    SOURCE_PAGE_ENTRIES = 4096,          /* entries read at once, at most ... */
-    SOURCE_PAGE_BYTES = 256 * 1024,      /* ... and about so many bytes, to stay in the CPU's cache */
+    SOURCE_PAGE_ENTRIES = 4096,     /* entries read at once, at most ... */
+    SOURCE_PAGE_BYTES = 256 * 1024, /* ... and about so many bytes, to stay in the CPU's cache */
     SOURCE_PARTS = 2,
 };
 

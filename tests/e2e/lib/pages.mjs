@@ -72,7 +72,7 @@ export async function follow(page, heading, machines, at = machines[0]) {
     return said;
 }
 
-/** Waits until the first node's checkpoint, which replay's table shows, has all that is committed. */
+/** Waits until the first node's checkpoint has all that is committed, so that replay has no tail. */
 export async function checkpointed(machine) {
     const goal = Math.max(...(await machine.ctl('status')).nodes.map((node) => node.commit_index));
     await until('a checkpoint', async () => (await machine.ctl('status')).nodes[0].checkpoint_index >= goal);
