@@ -30,6 +30,7 @@
 #include "proto/http/server_tls.h"
 #include "proto/metrics/port.h"
 #include "proto/net/keyring.h"
+#include "proto/client/recall.h"
 #include "proto/net/revoked.h"
 
 #include <curl/curl.h>
@@ -241,7 +242,7 @@ static void defer_sighup(void)
 }
 
 /* Runs until it is cancelled, in sigtimedwait(). Between signals it looks after the file of revoked
- * keys, and after the dates of certificates. */
+ * keys, the roster, and the dates of certificates. */
 static void *wait_for_signals(void *arg)
 {
     struct edge *edge = arg;
@@ -256,6 +257,7 @@ static void *wait_for_signals(void *arg)
             drain_all(edge);
         } else {
             net_revoked_refresh(edge->config->ledger.revoked, number == SIGHUP);
+            recall_save(edge->config->ledger.recall);
         }
         if (number == SIGHUP)
             edge_reload_ask(&edge->reload);
@@ -275,6 +277,7 @@ static unsigned join(struct edge *edge, pthread_t waiter)
         abandoned += edge_worker_join(edge->workers[i]);
     pthread_cancel(waiter); /* a late signal must not find a freed worker */
     pthread_join(waiter, NULL);
+    recall_save(edge->config->ledger.recall);
     metrics_port_free(edge->port);
     for (unsigned i = 0; i < edge->n_workers; i++) {
         edge_worker_free(edge->workers[i]);

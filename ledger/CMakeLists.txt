@@ -34,7 +34,7 @@ target_link_libraries(holdfast_ports PUBLIC holdfast_node)
 
 add_executable(holdfast-ledger
     cli.c copy/seed_client.c main.c migrate/command.c prepare.c
-    server/attention.c server/directory.c server/effects.c server/loop.c
+    server/attention.c server/directory.c server/effects.c server/gossip.c server/rivals.c server/loop.c
     server/certificates.c server/expiry.c server/key_members.c server/memory.c server/usage_repair.c
     server/metrics.c server/seed_port.c server/server.c server/threads.c server/usage.c)
 target_compile_definitions(holdfast-ledger PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")

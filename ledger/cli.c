@@ -321,7 +321,6 @@ int cli_seed(void *config, const struct args *args)
     struct seed_config seed = {.data = node->data,
                                .id = identity_of(node),
                                .segment_bytes = node->segment_bytes,
-                               .incarnation = (uint64_t)time(NULL),
                                .patience = UINT_MAX, /* on_waiting() ends it, by the clock */
                                .usage = node->usage,
                                .watch = &watch,
@@ -332,6 +331,7 @@ int cli_seed(void *config, const struct args *args)
         return failed(&job, rv, &why);
     rv = seed_client_open(&client, node, &why);
     seed.link = seed_client_link(&client);
+    seed.incarnation = seed_client_incarnation(&client, node);
     seed.n_others = client.n;
     memcpy(seed.others, client.node, sizeof seed.others);
     if (rv == 0)

@@ -4,6 +4,7 @@
 #include "edge/base/config.h"
 
 #include "proto/base/loopback.h"
+#include "proto/client/recall.h"
 #include "proto/money.h"
 #include "proto/text.h"
 
@@ -261,6 +262,7 @@ static int read_ledger(struct base_conf *conf, struct edge_config *c, char *erro
         rc = base_conf_ints(conf, "ledger", numbers, sizeof numbers / sizeof *numbers, error);
     if (rc < 0)
         return rc;
+    c->ledger.recall = recall_for_edge(c->ledger.gossip, &c->ledger.cluster, c->state_dir);
     ledger_conf_apply(&c->ledger, &c->link);
     c->link.in_flight = (unsigned)in_flight;
     c->link.request_timeout_ms = (unsigned)request_timeout_ms;
@@ -484,6 +486,7 @@ void edge_config_free(struct edge_config *c)
     free(c->spool_dir);
     free(c->tls_cert);
     free(c->tls_key);
+    recall_free(c->ledger.recall);
     ledger_conf_close(&c->ledger);
     free(c);
 }

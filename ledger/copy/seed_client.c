@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/copy/seed_client.h"
 
+#include "proto/client/gossip.h"
+#include "proto/client/recall.h"
 #include "proto/net/blocking_client.h"
 #include "proto/net/revoked.h"
 
@@ -8,6 +10,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <time.h>
 
 enum {
@@ -24,13 +27,16 @@ static int open_without(struct seed_client *c, const struct node_config *config,
 {
     char error[256];
     *c = (struct seed_client){0};
-    if (config->revoked && net_revoked_open(&c->revoked, config->revoked, error) != 0)
+    if (net_revoked_open(&c->revoked, config->revoked, error) != 0)
         return store_why_set(why, -EINVAL, "%s", error);
-    for (unsigned i = 0; i < config->cluster.n_nodes; i++) {
-        const struct cluster_node *node = &config->cluster.nodes[i];
-        if (node->id == left_out)
+    struct cluster_conf cluster = config->cluster;
+    cluster_conf_recall_with(&cluster, config->cluster_file, config->data, c->revoked);
+    for (unsigned i = 0; i < cluster.n_nodes; i++) {
+        const struct cluster_node *node = &cluster.nodes[i];
+        if (node->id == left_out || (left_out != 0 && c->n == SEED_OTHERS_MAX))
             continue;
         const struct net_blocking_client_config client = {.address = node->peer,
+                                                          .announced = node->announced_peer,
                                                           .server_name = node->peer_name,
                                                           .tls = {.ca_file = config->peer_ca,
                                                                   .cert_file = config->peer_cert,
@@ -53,6 +59,23 @@ int seed_client_open_all(struct seed_client *c, const struct node_config *config
                          struct store_why *why)
 {
     return open_without(c, config, 0, why);
+}
+
+uint64_t seed_client_incarnation(struct seed_client *c, const struct node_config *config)
+{
+    const struct gossip_message ask = {.cluster = config->cluster.uuid};
+    struct gossip_message answer = {0};
+    bool answered = false;
+    char error[256];
+    for (unsigned i = 0; !answered && i < c->n; i++) {
+        struct net_frame *request = gossip_encode(&ask), *reply = NULL;
+        if (request &&
+            net_blocking_client_ask(c->connection[i], request, GOSSIP_EVERY_MS, &reply, error) == 0)
+            answered = gossip_decode(reply->bytes, reply->len, &answer);
+        net_frame_free(reply);
+    }
+    const uint64_t now_s = (uint64_t)time(NULL);
+    return answered ? MAX(now_s, roster_find(&answer.roster, config->id)->claim.since) : now_s;
 }
 
 void seed_client_close(struct seed_client *c)

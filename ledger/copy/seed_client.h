@@ -11,8 +11,8 @@
 struct net_blocking_client;
 
 struct seed_client {
-    struct net_revoked *revoked;    /* NULL: not configured */
-    uint64_t node[LEDGER_NODES_MAX]; /* of cluster.conf */
+    struct net_revoked *revoked;
+    uint64_t node[LEDGER_NODES_MAX]; /* of cluster.conf and of the roster */
     struct net_blocking_client *connection[LEDGER_NODES_MAX];
     unsigned n;
     struct net_frame *reply; /* the last answer, whose views point into it */
@@ -25,6 +25,9 @@ seed_client_open(struct seed_client *c, const struct node_config *config, struct
 __attribute__((warn_unused_result)) int seed_client_open_all(struct seed_client *c,
                                                              const struct node_config *config,
                                                              struct store_why *why);
+/* Returns the incarnation for a seeded directory: the time in seconds, or more if the machine before
+ * it had a clock that was ahead of ours (proto/client/roster.h). */
+uint64_t seed_client_incarnation(struct seed_client *c, const struct node_config *config);
 void seed_client_close(struct seed_client *c);
 struct seed_link seed_client_link(struct seed_client *c);
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/node/addresses.h"
 
+#include "proto/base/log.h"
+
 #include <string.h>
 
 /* PUMP_SERVERS_MAX: it is not there. */
@@ -10,6 +12,16 @@ static unsigned find(const struct addresses *a, uint64_t node)
     while (i < PUMP_SERVERS_MAX && a->of[i].node != node)
         i++;
     return i;
+}
+
+bool addresses_accept(const struct addresses *a, uint64_t node, struct proto_str client)
+{
+    const struct roster_claim *claim = &roster_find(&a->roster, node)->claim;
+    if (claim->since == 0 || proto_str_eq(client, proto_str_of(claim->client)))
+        return true;
+    base_log_seldom(BASE_LOG_WARN, "a replaced machine is ignored", "its node has another address",
+                    BASE_I("node", node), BASE_S("address", claim->peer), NULL);
+    return false;
 }
 
 void addresses_heard(struct addresses *a, uint64_t node, struct proto_str client)

@@ -6,6 +6,7 @@
 #define HOLDFAST_LEDGER_NODE_ADDRESSES_H
 
 #include "ledger/raft/pump.h"
+#include "proto/client/roster.h"
 
 struct addresses {
     struct {
@@ -13,8 +14,12 @@ struct addresses {
         char client[PROTO_NAME_MAX + 1];
     } of[PUMP_SERVERS_MAX];
     unsigned next; /* the place that a new node takes */
+    struct roster roster; /* The host keeps it current. */
 };
 
+/* Returns false if the node has moved away from the machine with this client address. The messages
+ * of such a machine must be dropped, or its node would have two votes. */
+bool addresses_accept(const struct addresses *a, uint64_t node, struct proto_str client);
 void addresses_heard(struct addresses *a, uint64_t node, struct proto_str client);
 const char *addresses_client(const struct addresses *a, uint64_t node); /* "": it did not tell */
 

@@ -70,6 +70,17 @@ static enum proto_code admit_set_time(struct node *n, int64_t time_us)
     return PROTO_OK;
 }
 
+/* A removed node may come back at the address that it announces, so it stays in the list. */
+static enum proto_code admit_change(struct node *n, const struct proto_command *command)
+{
+    struct cluster_conf conf = n->config->cluster;
+    struct roster roster = n->addresses.roster;
+    for (unsigned i = 0; i < roster.n; i++)
+        roster.row[i].index = 0;
+    (void)cluster_conf_follow(&conf, &roster);
+    return members_admit(&n->members, &n->view, &conf, command, n->reason);
+}
+
 static enum proto_code admit_cluster(struct node *n, const struct request_command *c)
 {
     struct proto_command command;
@@ -83,7 +94,7 @@ static enum proto_code admit_cluster(struct node *n, const struct request_comman
     case PROTO_CMD_cluster_set_time:
         return admit_set_time(n, command.body.cluster_set_time.time_us);
     default:
-        return members_admit(&n->members, &n->view, &n->config->cluster, &command, n->reason);
+        return admit_change(n, &command);
     }
 }
 

@@ -42,17 +42,15 @@ static int read_listen(struct base_conf *f, const char *key, const char *def,
 
 static int read_node(struct base_conf *f, struct node_config *c, char error[BASE_CONF_ERROR])
 {
-    char *path = NULL;
     int64_t id;
     const char *text;
     int rv = base_conf_need(f, "node", "id", &text, error);
     if (rv == 0)
         rv = read_number(f, "node", "id", 1, 999999999, 0, &id, error);
     if (rv == 0)
-        rv = base_conf_path_of(f, "node", "cluster", true, &path, error);
+        rv = base_conf_path_of(f, "node", "cluster", true, &c->cluster_file, error);
     if (rv == 0)
-        rv = cluster_conf_load(&c->cluster, path, error);
-    free(path);
+        rv = cluster_conf_load(&c->cluster, c->cluster_file, error);
     if (rv != 0)
         return rv;
     c->id = (uint32_t)id;
@@ -221,7 +219,7 @@ void node_config_warn_of_loopback(const struct node_config *c)
 void node_config_close(struct node_config *c)
 {
     char **const texts[] = {&c->data,        &c->peer_ca, &c->peer_cert, &c->client_ca,
-                            &c->client_cert, &c->revoked, &c->archive};
+                            &c->client_cert, &c->revoked, &c->archive,   &c->cluster_file};
     for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         free(*texts[i]);
         *texts[i] = NULL;

@@ -40,6 +40,7 @@ struct node_config {
     uint32_t id;
     struct cluster_conf cluster;
     const struct cluster_node *self; /* in cluster */
+    char *cluster_file;
     char *data;
     char *peer_ca, *peer_cert, *client_ca, *client_cert;
     char *revoked; /* NULL: there is no list */

@@ -114,7 +114,9 @@ static void notice(void *ctx, uint64_t peer, struct notice *out)
 
 static bool accepts(void *ctx, uint64_t peer, const struct notice *in)
 {
-    return lineage_accepts(((struct node *)ctx)->machine, peer, in);
+    struct node *n = ctx;
+    return lineage_accepts(n->machine, peer, in) &&
+           addresses_accept(&n->addresses, peer, in->client);
 }
 
 static void on_notice(void *ctx, uint64_t peer, const struct notice *in)

@@ -30,6 +30,17 @@ static enum proto_code refuse(char reason[PROTO_REASON_MAX], const char *format,
     return PROTO_CLUSTER_NOT_READY;
 }
 
+/* The log keeps the address with which a node has joined, also after the node has moved. */
+static bool is_at(const struct cluster_conf *conf, uint64_t id, const char *logged,
+                  struct proto_str address)
+{
+    const struct cluster_node *node = cluster_conf_node(conf, (uint32_t)id);
+    const char *now = logged;
+    if (node)
+        now = node->announced_peer[0] ? node->announced_peer : node->peer;
+    return proto_str_eq(proto_str_of(now), address);
+}
+
 static enum proto_code admit_add(const struct view *v, const struct cluster_conf *conf,
                                  const struct proto_cluster_add *c, char reason[PROTO_REASON_MAX])
 {
@@ -38,14 +49,15 @@ static enum proto_code admit_add(const struct view *v, const struct cluster_conf
         return refuse(reason, "node %llu is in the cluster already", c->node);
     if (v->n + 1 >= PUMP_SERVERS_MAX)
         return refuse(reason, "the cluster has %llu nodes, which is the maximum", PUMP_SERVERS_MAX);
-    if (proto_str_eq(proto_str_of(v->address), c->address))
+    if (is_at(conf, v->self, v->address, c->address))
         return refuse(reason, "node %llu has that address", v->self);
     for (unsigned i = 0; i < v->n; i++)
         if (!v->peer[i].voter)
             return refuse(reason, "node %llu is joining: one at a time", v->peer[i].id);
-        else if (proto_str_eq(proto_str_of(v->peer[i].address), c->address))
+        else if (is_at(conf, v->peer[i].id, v->peer[i].address, c->address))
             return refuse(reason, "node %llu has that address", v->peer[i].id);
-    if (node && !proto_str_eq(proto_str_of(node->peer), c->address))
+    if (node && !proto_str_eq(proto_str_of(node->peer), c->address) &&
+        !is_at(conf, c->node, "", c->address))
         return refuse(reason, "the leader's cluster.conf has another address for node %llu",
                       c->node);
     return PROTO_OK;

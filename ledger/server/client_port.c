@@ -36,6 +36,12 @@ static void on_frame(void *ctx, struct net_frame *f)
     }
 }
 
+static struct net_frame *at_once(void *ctx, const struct net_conn *conn, const struct net_frame *f)
+{
+    const struct client_port *p = ctx;
+    return p->config.at_once ? p->config.at_once(p->config.ctx, conn, f) : NULL;
+}
+
 static void on_open(void *ctx, const struct net_conn *conn)
 {
     const struct client_port *p = ctx;
@@ -71,6 +77,7 @@ int client_port_open(struct client_port **out, struct net_thread *thread,
         .in_flight = config->in_flight,
         .ctx = p,
         .on_request = on_frame,
+        .at_once = at_once,
         .on_open = on_open};
     int rv = net_service_open(&p->service, thread, &service, error);
     if (rv != 0) {

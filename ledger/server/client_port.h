@@ -30,6 +30,7 @@ struct client_port_config {
     /* On the port's thread. false: the node is stopping, and the request stays the port's. */
     bool (*on_request)(void *ctx, struct request *r);
     void (*on_open)(void *ctx, const struct net_conn *conn); /* may be NULL */
+    net_service_at_once *at_once;                            /* may be NULL */
 };
 
 /* The port runs on `thread`, which must outlive it. */

@@ -136,6 +136,7 @@ static void faults(void *ctx, struct faults *f)
     struct store_why why;
     const bool loses = s->node.config->trim_unarchived;
     server_usage_faults(s, f);
+    server_gossip_faults(s, f);
     if (map_is_short(s))
         faults_set(f, FAULT_map_full, FAULT_CAUSE,
                    "its state fills its map of %" PRIu64

@@ -61,6 +61,7 @@ void server_loop(struct server *s)
             node_timers(n, server_now());
         node_propose(n);
         server_expiry_turn(s);
+        server_gossip_turn(s);
         server_attention_turn(s);
         server_usage_applied(s);
         if (s->usage)

@@ -13,6 +13,7 @@ struct peer {
     struct peers *peers;
     uint64_t id;
     struct net_dialer *dialer;
+    struct gossip_link link;
     char learned[PUMP_ADDRESS_MAX]; /* its address in the log; "": it is in our configuration */
     uint64_t named;                 /* peers.turn when the log named it last */
 };
@@ -61,14 +62,14 @@ void peers_redial(struct peers *p, uint64_t id)
 static void on_open(void *ctx, struct net_conn *c)
 {
     struct peer *q = ctx;
-    (void)c;
+    gossip_link_open(&q->link, q->peers->config.gossip, q->peers->config.client_ring, c);
     base_log(BASE_LOG_INFO, "peer connected", BASE_I("node", q->id), NULL);
 }
 
 static void on_closed(void *ctx, struct net_conn *c, const char *cause)
 {
     struct peer *q = ctx;
-    (void)c;
+    gossip_link_closed(&q->link, c);
     if (net_dialer_conn(q->dialer))
         return; /* there is a newer one already */
     base_log(BASE_LOG_WARN, "peer disconnected", BASE_I("node", q->id), BASE_S("cause", cause),
@@ -77,12 +78,14 @@ static void on_closed(void *ctx, struct net_conn *c, const char *cause)
         q->peers->config.on_gone(q->peers->config.ctx, q->id);
 }
 
-/* Peers send nothing on the connection that we made. */
+/* Peers send only gossip on the connection that we made. */
 static void on_answer(void *ctx, struct net_conn *c, struct net_frame *f)
 {
-    (void)ctx;
-    (void)c;
+    struct peer *q = ctx;
+    gossip_link_answered(&q->link, c, f);
     net_frame_free(f);
+    if (gossip_link_is_outdated(&q->link))
+        net_dialer_redial(q->dialer);
 }
 
 static void on_message(void *ctx, struct net_frame *f)
@@ -99,6 +102,12 @@ static void on_request(void *ctx, struct net_frame *f)
         p->config.on_request(p->config.ctx, f);
     else
         net_service_answer(f, NULL);
+}
+
+static struct net_frame *at_once(void *ctx, const struct net_conn *conn, const struct net_frame *f)
+{
+    const struct peers *p = ctx;
+    return p->config.at_once ? p->config.at_once(p->config.ctx, conn, f) : NULL;
 }
 
 /* Members get in before strangers. */
@@ -184,6 +193,29 @@ void peers_learn(struct peers *p, uint64_t id, const char *address)
                  BASE_S("address", address), NULL);
 }
 
+void peers_gossip(struct peers *p, const struct roster *roster, uint64_t self)
+{
+    for (const struct roster_row *row = roster->row; row < roster->row + roster->n; row++)
+        if (row->member && row->claim.since > 0 && row->claim.id != self && !find(p, row->claim.id))
+            peers_learn(p, row->claim.id, row->claim.peer);
+    for (struct peer *q = p->peer; q < p->peer + p->n; q++) {
+        const struct roster_claim *claim = &roster_find(roster, q->id)->claim;
+        net_dialer_announce(q->dialer, claim->peer);
+        if (gossip_link_is_outdated(&q->link))
+            net_dialer_redial(q->dialer);
+        else
+            (void)gossip_link_ask(&q->link);
+    }
+}
+
+const char *peers_rivals(const struct peers *p)
+{
+    for (unsigned i = 0; p && i < p->n; i++)
+        if (p->peer[i].link.rivals[0])
+            return p->peer[i].link.rivals;
+    return "";
+}
+
 static int open_port(struct peers *p)
 {
     const struct net_service_config config = {.address = p->config.listen,
@@ -197,6 +229,7 @@ static int open_port(struct peers *p)
                                               .ctx = p,
                                               .on_request = on_request,
                                               .on_message = on_message,
+                                              .at_once = at_once,
                                               .is_known = is_known};
     return net_service_open(&p->port, p->thread, &config, p->error);
 }

@@ -14,6 +14,7 @@
 #define HOLDFAST_LEDGER_SERVER_PEERS_H
 
 #include "ledger/raft/pump.h"
+#include "proto/client/gossip.h"
 #include "proto/net/service.h"
 
 enum {
@@ -39,6 +40,9 @@ struct peers_config {
     /* To be answered as in proto/net/service.h. NULL: requests are refused. */
     void (*on_request)(void *ctx, struct net_frame *request);
     void (*on_gone)(void *ctx, uint64_t id); /* our connection to it was lost; may be NULL */
+    net_service_at_once *at_once;            /* may be NULL */
+    struct gossip *gossip;                   /* NULL: the peers are not asked for news */
+    struct net_keyring *client_ring;         /* has the CA that signs revocations */
 };
 
 struct peers;
@@ -59,6 +63,10 @@ void peers_send(struct peers *p, uint64_t id, const void *head, size_t head_len,
  * other node of the cluster: a peer that was not named for the longest time gives its place to a
  * new one. */
 void peers_learn(struct peers *p, uint64_t id, const char *address);
+/* Also dials the addresses that the other nodes announce, and asks each peer for news. */
+void peers_gossip(struct peers *p, const struct roster *roster, uint64_t self);
+/* Two machines that claim to be this node, as a peer reports them; or "". */
+const char *peers_rivals(const struct peers *p);
 /* Closes a connection that may be dead, and dials again. After a network partition TCP alone could
  * wait for minutes. */
 void peers_redial(struct peers *p, uint64_t id);

@@ -7,6 +7,7 @@
 
 #include "proto/base/descriptors.h"
 #include "proto/base/log.h"
+#include "proto/client/recall.h"
 #include "proto/net/listener.h"
 #include "proto/net/revoked.h"
 
@@ -69,7 +70,7 @@ static int open_revoked(struct server *s)
 {
     const char *file = s->node.config->revoked;
     char error[256];
-    int rv = file ? net_revoked_open(&s->revoked, file, error) : 0;
+    int rv = net_revoked_open(&s->revoked, file, error);
     return rv == 0 ? 0 : refuse(s, -EINVAL, "revoked keys", error);
 }
 
@@ -92,6 +93,9 @@ static int open_peers(struct server *s)
                                   .ctx = s,
                                   .on_message = on_peer_message,
                                   .on_request = server_on_seed_request,
+                                  .at_once = server_gossip_with_peer,
+                                  .gossip = s->gossip.known,
+                                  .client_ring = s->certificates.client.ring,
                                   .on_gone = on_peer_gone};
     for (unsigned i = 0; i < c->cluster.n_nodes; i++) {
         const struct cluster_node *node = &c->cluster.nodes[i];
@@ -130,6 +134,7 @@ static int open_port(struct server *s)
                                               .handshakes_max = s->handshakes_max,
                                               .ctx = s,
                                               .on_request = on_request,
+                                              .at_once = server_gossip_with_client,
                                               .on_open = server_expiry_on_client};
     int rv = client_port_open(&s->port, s->net, &config, error);
     return rv == 0 ? 0 : refuse(s, rv, "client port", error);
@@ -162,6 +167,7 @@ static void *wait_for_signal(void *arg)
             net_revoked_refresh(s->revoked, signal == SIGHUP);
         if (signal == SIGHUP)
             server_certificates_reload(&s->certificates, s->revoked);
+        recall_save(s->gossip.recall);
     }
     return NULL;
 }
@@ -201,7 +207,8 @@ static int open_parts(struct server *s, const struct log_recovered *log)
     if (server_open_state(s, &state) != 0 ||
         node_open(&s->node, s->node.config, &io, &start) != 0 || server_find_migration(s) != 0 ||
         server_open_threads(s) != 0 || server_open_seeds(s) != 0 || open_revoked(s) != 0 ||
-        open_certificates(s) != 0 || open_peers(s) != 0 ||
+        open_certificates(s) != 0 || server_open_gossip(s, log->incarnation) != 0 ||
+        open_peers(s) != 0 ||
         node_start(&s->node, server_now(), &start) != 0 || open_port(s) != 0 ||
         open_metrics(s) != 0 || open_signals(s) != 0)
         return -EIO;
@@ -222,8 +229,8 @@ static int open_all(struct server *s)
 }
 
 /* Also after a failure to open. All threads end before what they use is freed. The mailbox, the
- * keyrings and the revoked keys are never freed: the signal thread may still use them, and the process ends right
- * after. */
+ * keyrings, the gossip and the revoked keys are never freed: the signal thread may still use them,
+ * and the process ends right after. */
 static void close_all(struct server *s)
 {
     if (s->mailbox && s->node.machine)
@@ -233,6 +240,7 @@ static void close_all(struct server *s)
     seed_server_stop(s->seeds);
     s->seeds = NULL;
     net_thread_stop(s->net);
+    recall_save(s->gossip.recall);
     client_port_free(s->port);
     peers_free(s->peers);
     node_close(&s->node);

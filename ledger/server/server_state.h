@@ -7,6 +7,7 @@
  *   usage.c       reports of who spent what
  *   expiry.c      certificates that expire soon
  *   attention.c   the edges' reports, and what needs attention
+ *   gossip.c      nodes that have moved or left, and revocations
  *   loop.c        the loop thread: events, timers, the end
  *   effects.c     what the deciding part asks for: disk, sockets, random bytes
  * All of it runs on the loop thread, but for the callbacks that post to the mailbox.
@@ -24,6 +25,7 @@
 #include "ledger/server/mailbox.h"
 #include "ledger/server/metrics.h"
 #include "ledger/server/peers.h"
+#include "ledger/server/rivals.h"
 #include "ledger/server/usage_repair.h"
 #include "ledger/store/archive_thread.h"
 #include "ledger/store/checkpoint_thread.h"
@@ -57,12 +59,20 @@ struct server {
     struct key_members key_members;
     /* Sockets. */
     unsigned conns_max, handshakes_max; /* of clients; of each port */
-    struct net_revoked *revoked;        /* NULL: not configured */
+    struct net_revoked *revoked;
     struct server_certificates certificates;
     struct {
         struct net_expiry client; /* from a recent handshake */
         uint64_t client_until_ms, look_ms, log_ms;
     } expiry;
+    struct {
+        struct gossip *known;
+        struct recall *recall;
+        unsigned version; /* of the roster that the node has */
+        bool has_news;    /* The peers have yet to get that roster. */
+        uint64_t conf;    /* the index of the configuration that was announced last */
+        struct rivals rivals;
+    } gossip;
     struct peers *peers;
     struct client_port *port;
     struct server_metrics *metrics; /* NULL: not configured */
@@ -113,6 +123,12 @@ void server_expiry_turn(struct server *s);
 /* attention.c. The first one is node_io.attention_query. */
 void server_attention_query(void *ctx, const struct proto_query *q, struct proto_writer *answer);
 void server_attention_turn(struct server *s);
+
+/* gossip.c */
+__attribute__((warn_unused_result)) int server_open_gossip(struct server *s, uint64_t incarnation);
+net_service_at_once server_gossip_with_client, server_gossip_with_peer;
+void server_gossip_turn(struct server *s);
+void server_gossip_faults(const struct server *s, struct faults *f);
 
 /* effects.c */
 struct node_io server_io(struct server *s);

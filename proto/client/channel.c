@@ -2,6 +2,7 @@
 #include "proto/client/channel.h"
 
 #include "proto/base/check.h"
+#include "proto/client/gossip.h"
 #include "proto/net/dialer.h"
 
 #include <errno.h>
@@ -31,6 +32,7 @@ struct slot {
 struct node {
     struct ledger_channel *channel;
     struct net_dialer *dialer;
+    struct gossip_link link;
 };
 
 struct ledger_channel {
@@ -45,6 +47,8 @@ struct ledger_channel {
     void *ctx;
     struct node node[LEDGER_NODES_MAX];
     unsigned n_nodes;
+    struct gossip *gossip; /* may be NULL */
+    unsigned gossiped;     /* the node that was asked last */
     struct slot slot[LEDGER_SLOTS_MAX];
     struct slot *first, **end; /* arrivals */
     unsigned handles;          /* not closed yet: ours, and one for the net loop */
@@ -153,6 +157,47 @@ static void on_timeout(uv_timer_t *timer)
         set_timeout(c, next_ms);
 }
 
+/* ---- gossip ---- */
+
+static void leave_if_replaced(struct node *n)
+{
+    if (gossip_link_is_outdated(&n->link))
+        net_dialer_redial(n->dialer);
+}
+
+static void on_gossip(struct node *n, const struct net_conn *conn, struct net_frame *f)
+{
+    gossip_link_answered(&n->link, conn, f);
+    net_frame_free(f);
+    leave_if_replaced(n);
+    ledger_channel_wake(n->channel);
+}
+
+void ledger_channel_announce(struct ledger_channel *c, unsigned node, const char *address)
+{
+    net_dialer_announce(c->node[node].dialer, address);
+    leave_if_replaced(&c->node[node]);
+}
+
+const char *ledger_channel_address(const struct ledger_channel *c, unsigned node)
+{
+    return net_dialer_address(c->node[node].dialer);
+}
+
+void ledger_channel_gossip(struct ledger_channel *c)
+{
+    for (unsigned i = 0; i < c->n_nodes; i++) {
+        c->gossiped = (c->gossiped + 1) % c->n_nodes;
+        if (gossip_link_ask(&c->node[c->gossiped].link))
+            return;
+    }
+}
+
+bool ledger_channel_informed(const struct ledger_channel *c, unsigned node)
+{
+    return c->node[node].link.informed;
+}
+
 /* ---- connections ---- */
 
 static unsigned index_of(const struct node *n)
@@ -177,6 +222,7 @@ static void on_open(void *ctx, struct net_conn *conn)
 {
     struct node *n = ctx;
     struct ledger_channel *c = n->channel;
+    gossip_link_open(&n->link, c->gossip, net_tls_keyring(c->tls), conn);
     for (struct slot *s = c->slot; s < c->slot + LEDGER_SLOTS_MAX; s++)
         if (s->busy && s->frame && s->node == index_of(n))
             send_now(c, s, conn);
@@ -188,8 +234,10 @@ static void on_frame(void *ctx, struct net_conn *conn, struct net_frame *f)
     struct ledger_channel *c = ((struct node *)ctx)->channel;
     unsigned slot = f->tag & ((1U << SLOT_BITS) - 1);
     struct slot *s = &c->slot[slot < LEDGER_SLOTS_MAX ? slot : 0];
-    if (slot < LEDGER_SLOTS_MAX && s->busy && s->sent && s->conn == conn &&
-        (f->tag >> SLOT_BITS & COUNT_MAX) == s->count)
+    if (f->tag == GOSSIP_TAG)
+        on_gossip(ctx, conn, f);
+    else if (slot < LEDGER_SLOTS_MAX && s->busy && s->sent && s->conn == conn &&
+             (f->tag >> SLOT_BITS & COUNT_MAX) == s->count)
         arrive(c, s, LEDGER_FATE_REPLY, f, "");
     else
         net_frame_free(f); /* late: its request has timed out */
@@ -206,6 +254,7 @@ static void on_closed(void *ctx, struct net_conn *conn, const char *cause)
 {
     struct ledger_channel *c = ((struct node *)ctx)->channel;
     (void)cause; /* net_dialer_cause has it */
+    gossip_link_closed(&((struct node *)ctx)->link, conn);
     for (struct slot *s = c->slot; s < c->slot + LEDGER_SLOTS_MAX; s++)
         if (s->busy && s->sent && s->conn == conn)
             lose(c, s, "the connection was lost");
@@ -333,6 +382,7 @@ int ledger_channel_new(struct ledger_channel **out, const struct ledger_client_c
         return rv;
     }
     c->uv = uv;
+    c->gossip = config->gossip;
     c->work = work;
     c->ctx = ctx;
     c->end = &c->first;

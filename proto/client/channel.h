@@ -46,6 +46,13 @@ __attribute__((warn_unused_result)) int ledger_channel_point(struct ledger_chann
                                                              const struct ledger_node *to,
                                                              char error[256]);
 
+/* Also dials this address of the node, and leaves a machine that was replaced. */
+void ledger_channel_announce(struct ledger_channel *c, unsigned node, const char *address);
+const char *ledger_channel_address(const struct ledger_channel *c, unsigned node);
+/* Gossips with the next node in turn. */
+void ledger_channel_gossip(struct ledger_channel *c);
+bool ledger_channel_informed(const struct ledger_channel *c, unsigned node);
+
 /* node: index in config.nodes, and on. */
 bool ledger_channel_connected(const struct ledger_channel *c, unsigned node);
 /* Why it is not connected; "" if no attempt has ended yet. */

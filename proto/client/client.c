@@ -33,6 +33,7 @@ static void run(void *ctx)
     const uint64_t now_ms = base_mono_ms();
     c->running = true;
     c->woken = false;
+    ledger_gossip(c, now_ms);
     while (ledger_channel_take(c->channel, &arrival))
         ledger_arrived(c, &arrival, now_ms);
     ledger_expire(c, now_ms);
@@ -107,6 +108,7 @@ static struct ledger_client *make(const struct ledger_client_config *config)
         return NULL;
     c->cluster = config->cluster;
     c->group = config->group;
+    c->gossip = config->gossip;
     c->n_nodes = c->n_configured = config->n_nodes;
     memcpy(c->nodes, config->nodes, sizeof c->nodes);
     c->in_flight = config->in_flight ? config->in_flight : IN_FLIGHT_DEFAULT;
@@ -143,6 +145,7 @@ int ledger_client_new(struct ledger_client **out, const struct ledger_client_con
         release(c);
         return rv;
     }
+    ledger_gossip(c, base_mono_ms());
     *out = c;
     return 0;
 }
@@ -268,10 +271,4 @@ uint32_t ledger_client_level(const struct ledger_client *c)
 unsigned ledger_client_queued(const struct ledger_client *c)
 {
     return c->urgent.n + c->normal.n + c->others.n;
-}
-
-unsigned ledger_client_nodes(const struct ledger_client *c, const struct ledger_node **out)
-{
-    *out = c->nodes;
-    return c->n_nodes;
 }

@@ -4,9 +4,9 @@
  * again, with the same ids, until their deadline. It never reports a lost leader as a refusal: a
  * command is answered, or its outcome is unknown.
  *
- * Nodes that joined the cluster after the configuration was written are learned from the others.
- * Their certificates must have the default name, node-N.ledger.holdfast. The nodes of the
- * configuration keep their addresses and names, whatever an answer says.
+ * Nodes that have joined, moved or left since the configuration was written are learned from the
+ * others. A new node's certificate must have the default name, node-N.ledger.holdfast. A node of the
+ * configuration keeps its name, and its configured address is always tried, too.
  *
  * Threads: all calls and callbacks are on the thread that runs the libuv loop it was given. A tool
  * without a loop gives none, and runs the client's own with ledger_client_wait.
@@ -52,6 +52,7 @@ struct ledger_client_config {
     const char *ca_file;         /* CA of the client ports' certificates */
     const char *cert_file;       /* our certificate and its key, in one PEM file */
     struct net_revoked *revoked; /* keys of nodes to refuse (proto/net/revoked.h); NULL: none */
+    struct gossip *gossip;       /* shared by the clients of a process (gossip.h); NULL: none */
     struct net_keyring
         *keyring; /* if set, used instead of the two files; must outlive the client */
     unsigned in_flight;          /* requests with commands under way at once; 0: 8 */
@@ -118,9 +119,11 @@ uint32_t ledger_client_leader(const struct ledger_client *c); /* node id; 0: not
 /* The feature level in force, by the replies so far; 1 before the first. Send no field above it. */
 uint32_t ledger_client_level(const struct ledger_client *c);
 unsigned ledger_client_queued(const struct ledger_client *c);
-/* The nodes of the configuration, in its order, then those learned. Returns their number. *out is
- * valid until the loop runs again. */
-unsigned ledger_client_nodes(const struct ledger_client *c, const struct ledger_node **out);
+/* The nodes of the configuration, in its order, then those learned, each with its current address.
+ * Removed nodes are left out. Returns their number. *out is valid until the loop runs again. */
+unsigned ledger_client_nodes(struct ledger_client *c, const struct ledger_node **out);
+/* The number of those nodes that have got our signed revocations. */
+unsigned ledger_client_informed(const struct ledger_client *c);
 
 /* A new id for a command or a record: a UUIDv7 of now. */
 void ledger_new_id(struct proto_uuid *out);

@@ -12,7 +12,7 @@
  * doubt.c     asks another node when the leader is silent
  * deadline.c  ends what gets no answer
  * leader.c    which node to ask, and when
- * learn.c     nodes that are not in the configuration
+ * learn.c     nodes that have joined, moved or left
  */
 #ifndef HOLDFAST_PROTO_CLIENT_CLIENT_STATE_H
 #define HOLDFAST_PROTO_CLIENT_CLIENT_STATE_H
@@ -41,6 +41,10 @@ struct ledger_client {
     uint16_t group;
     struct ledger_node nodes[LEDGER_NODES_MAX]; /* `node` is an index into this, everywhere here */
     unsigned n_nodes, n_configured;             /* the others were learned */
+    bool removed[LEDGER_NODES_MAX];
+    struct ledger_node listed[LEDGER_NODES_MAX]; /* the result of ledger_client_nodes */
+    struct gossip *gossip;                       /* may be NULL */
+    unsigned roster_version;                     /* that the nodes follow */
     unsigned in_flight, request_timeout_ms;
     struct ledger_channel *channel;
     uv_loop_t *loop, own; /* own: used if the owner gave none */
@@ -122,6 +126,8 @@ uint64_t ledger_doubt_at(const struct ledger_client *c); /* when that is; UINT64
 /* A node of the cluster, as another one tells. Nothing happens if it is known. */
 void ledger_learn(struct ledger_client *c, uint32_t id, struct proto_str address);
 void ledger_learn_members(struct ledger_client *c, const struct proto_node_status *status);
+/* Follows the changes of the roster, and asks a node for news if it is time to. */
+void ledger_gossip(struct ledger_client *c, uint64_t now_ms);
 /* Asks the leader for the members, if it is time to. */
 void ledger_ask_members(struct ledger_client *c, uint64_t now_ms);
 uint64_t ledger_ask_members_at(const struct ledger_client *c); /* UINT64_MAX: not known */

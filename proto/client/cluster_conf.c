@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/cluster_conf.h"
 
+#include "proto/client/gossip.h"
 #include "proto/net/revoked.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -158,11 +160,63 @@ bool cluster_conf_learn(struct cluster_conf *c, const struct ledger_node *node)
     return true;
 }
 
+static void add_member(struct cluster_conf *c, const struct roster_claim *claim)
+{
+    struct cluster_node n = {.id = claim->id};
+    memcpy(n.peer, claim->peer, sizeof n.peer);
+    memcpy(n.client, claim->client, sizeof n.client);
+    (void)snprintf(n.peer_name, sizeof n.peer_name, "node-%u.peer.holdfast", (unsigned)n.id);
+    (void)snprintf(n.client_name, sizeof n.client_name, "node-%u.ledger.holdfast", (unsigned)n.id);
+    insert(c, &n);
+}
+
+bool cluster_conf_follow(struct cluster_conf *c, const struct roster *roster)
+{
+    const unsigned before = c->n_nodes;
+    bool differs = false;
+    c->n_nodes = 0;
+    for (unsigned i = 0; i < before; i++) {
+        struct cluster_node n = c->nodes[i];
+        const struct roster_claim *claim = &roster_find(roster, n.id)->claim;
+        const bool removed = roster_is_removed(roster, n.id);
+        if (strcmp(n.peer, claim->peer) != 0)
+            memcpy(n.announced_peer, claim->peer, sizeof n.announced_peer);
+        if (strcmp(n.client, claim->client) != 0)
+            memcpy(n.announced_client, claim->client, sizeof n.announced_client);
+        differs |= removed || n.announced_peer[0] || n.announced_client[0];
+        if (!removed)
+            c->nodes[c->n_nodes++] = n;
+    }
+    for (const struct roster_row *row = roster->row; row < roster->row + roster->n; row++) {
+        if (row->member && row->claim.since > 0 && !cluster_conf_node(c, row->claim.id) &&
+            c->n_nodes < LEDGER_NODES_MAX) {
+            add_member(c, &row->claim);
+            differs = true;
+        }
+    }
+    if (c->n_nodes == 0)
+        c->n_nodes = before;
+    return differs;
+}
+
+/* ctl.conf usually names no list. Without this one, a tool would remember a revocation that the
+ * operator has deleted from all lists, and spread it again. */
+static bool open_list_beside_ca(struct ledger_conf *out)
+{
+    char path[PATH_MAX], why[256];
+    const char *slash = strrchr(out->ca_file, '/');
+    const int n = slash ? (int)(slash + 1 - out->ca_file) : 0;
+    return snprintf(path, sizeof path, "%.*srevoked.txt", n, out->ca_file) < (int)sizeof path &&
+           net_revoked_open(&out->revoked, path, why) == 0;
+}
+
 static int read_revoked(struct ledger_conf *out, struct base_conf *c, char error[BASE_CONF_ERROR])
 {
     char *path = NULL, why[256];
     int rv = base_conf_path_of(c, "ledger", "revoked", false, &path, error);
-    if (rv == 0 && path && net_revoked_open(&out->revoked, path, why) != 0)
+    if (rv == 0 && !path && open_list_beside_ca(out))
+        return 0;
+    if (rv == 0 && net_revoked_open(&out->revoked, path, why) != 0)
         rv = base_conf_fail(c, "ledger", "revoked", error, "%s", why);
     free(path);
     return rv;
@@ -170,27 +224,31 @@ static int read_revoked(struct ledger_conf *out, struct base_conf *c, char error
 
 int ledger_conf_read(struct ledger_conf *out, struct base_conf *c, char error[BASE_CONF_ERROR])
 {
-    char *path = NULL;
     *out = (struct ledger_conf){0};
-    int rv = base_conf_path_of(c, "ledger", "cluster", true, &path, error);
+    int rv = base_conf_path_of(c, "ledger", "cluster", true, &out->cluster_file, error);
     if (rv == 0)
-        rv = cluster_conf_load(&out->cluster, path, error);
+        rv = cluster_conf_load(&out->cluster, out->cluster_file, error);
     if (rv == 0)
         rv = base_conf_path_of(c, "ledger", "ca", true, &out->ca_file, error);
     if (rv == 0)
         rv = base_conf_path_of(c, "ledger", "cert", true, &out->cert_file, error);
     if (rv == 0)
         rv = read_revoked(out, c, error);
-    free(path);
-    return rv;
+    if (rv != 0)
+        return rv;
+    out->gossip = gossip_new(&out->cluster.uuid, out->revoked);
+    return out->gossip ? 0 : base_conf_fail(c, "ledger", "cluster", error, "out of memory");
 }
 
 void ledger_conf_close(struct ledger_conf *c)
 {
+    gossip_free(c->gossip);
+    free(c->cluster_file);
     free(c->ca_file);
     free(c->cert_file);
     net_revoked_close(c->revoked);
-    c->ca_file = c->cert_file = NULL;
+    c->cluster_file = c->ca_file = c->cert_file = NULL;
+    c->gossip = NULL;
     c->revoked = NULL;
 }
 
@@ -202,6 +260,7 @@ void ledger_conf_apply(const struct ledger_conf *c, struct ledger_client_config 
     out->ca_file = c->ca_file;
     out->cert_file = c->cert_file;
     out->revoked = c->revoked;
+    out->gossip = c->gossip;
     for (unsigned i = 0; i < out->n_nodes; i++) {
         const struct cluster_node *from = &c->cluster.nodes[i];
         struct ledger_node *to = &out->nodes[i];

@@ -25,6 +25,8 @@ struct cluster_node {
     char client[PROTO_NAME_MAX + 1];
     char peer_name[PROTO_NAME_MAX + 1];
     char client_name[PROTO_NAME_MAX + 1];
+    /* cluster_conf_follow sets each if the node announces another address than the above. */
+    char announced_peer[PROTO_NAME_MAX + 1], announced_client[PROTO_NAME_MAX + 1];
 };
 
 struct cluster_conf {
@@ -41,14 +43,20 @@ const struct cluster_node *cluster_conf_node(const struct cluster_conf *c, uint3
 /* Adds a node that the ledger client has learned, without its peer address. false: it is there
  * already, or there are LEDGER_NODES_MAX. */
 bool cluster_conf_learn(struct cluster_conf *c, const struct ledger_node *node);
+/* Adds the roster's members, drops its removed nodes, and sets the announced addresses. One node
+ * always stays. Returns whether the roster says anything that the file does not. */
+struct roster;
+bool cluster_conf_follow(struct cluster_conf *c, const struct roster *roster);
 
 /* The section [ledger]: cluster = cluster.conf, ca = client-ca.crt, cert = edge-1.pem, and, if there
  * is a list of revoked keys (proto/net/revoked.h), revoked = FILE. Relative paths are relative to
  * the file with the section. */
 struct ledger_conf {
     struct cluster_conf cluster;
-    char *ca_file, *cert_file;
-    struct net_revoked *revoked; /* NULL: there is no list */
+    char *cluster_file, *ca_file, *cert_file;
+    struct net_revoked *revoked;
+    struct gossip *gossip;
+    struct recall *recall; /* The program opens and frees it (recall.h); may be NULL. */
 };
 /* 0, or a negative code. Close *out in either case. */
 __attribute__((warn_unused_result)) int

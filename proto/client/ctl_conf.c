@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/ctl_conf.h"
 
+#include "proto/client/recall.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -81,11 +83,17 @@ int ctl_conf_load(struct ctl_conf *out, const char *path, enum ctl_conf_others o
     if (rv == 0 && others == CTL_CONF_REFUSE_OTHERS)
         rv = base_conf_done(file, error);
     base_conf_free(file);
+    struct ledger_conf *ledger = &out->ledger;
+    if (rv == 0)
+        ledger->recall = recall_for_tool(ledger->gossip, &ledger->cluster, ledger->cluster_file);
     return rv;
 }
 
 void ctl_conf_close(struct ctl_conf *c)
 {
+    recall_save(c->ledger.recall);
+    recall_free(c->ledger.recall);
+    c->ledger.recall = NULL;
     ledger_conf_close(&c->ledger);
     free(c->token_file);
     free(c->vault_file);

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Nodes that joined the cluster after our configuration was written. A reply that names such a
- * leader says where it is, and the leader is asked for all members now and then.
+ * Nodes that have joined, moved or left since our configuration was written. The roster tells of them
+ * (gossip.h). Nodes before 0.16.0 do not gossip, so there are two more sources for joined nodes: a
+ * reply that names a leader says where it is, and the leader is asked for all members now and then.
  *
  * A wrong answer costs a place among the learned nodes at most. The configured ones stay, and so
  * does a node that is connected: its certificate has proved its name.
  */
 #include "proto/base/log.h"
 #include "proto/client/client_state.h"
+#include "proto/client/gossip.h"
 
 #include <stdio.h>
 
@@ -30,6 +32,9 @@ static int free_place(const struct ledger_client *c)
 {
     if (c->n_nodes < LEDGER_NODES_MAX)
         return (int)c->n_nodes;
+    for (unsigned i = 0; i < c->n_nodes; i++)
+        if (c->removed[i] && !is_in_use(c, i))
+            return (int)i;
     for (unsigned i = c->n_configured; i < c->n_nodes; i++)
         if (!is_in_use(c, i))
             return (int)i;
@@ -69,6 +74,8 @@ void ledger_learn(struct ledger_client *c, uint32_t id, struct proto_str address
     if (at == (int)c->n_nodes)
         c->n_nodes++;
     c->nodes[at] = node;
+    c->removed[at] = false;
+    c->roster_version = 0; /* The roster may know better. */
     base_log_seldom(BASE_LOG_INFO, "ledger_node_learned", "it is not in our cluster.conf",
                     BASE_I("node", id), BASE_S("address", node.address), NULL);
 }
@@ -81,6 +88,59 @@ void ledger_learn_members(struct ledger_client *c, const struct proto_node_statu
             f->number <= UINT32_MAX)
             ledger_learn(c, (uint32_t)f->number, f->text);
     }
+}
+
+/* ---- the roster ---- */
+
+/* A removed node is still dialled, so that no roster can cut us off from the configured nodes. */
+static void follow_roster(struct ledger_client *c)
+{
+    struct gossip_message known;
+    const unsigned version = gossip_version(c->gossip);
+    gossip_snapshot(c->gossip, &known);
+    const struct roster *roster = &known.roster;
+    for (unsigned i = 0; i < c->n_nodes; i++)
+        c->removed[i] = roster_is_removed(roster, c->nodes[i].id);
+    for (const struct roster_row *row = roster->row; row < roster->row + roster->n; row++)
+        if (row->member && ledger_node_of(c, row->claim.id) < 0)
+            ledger_learn(c, row->claim.id, proto_str_of(row->claim.client));
+    for (unsigned i = 0; i < c->n_nodes; i++)
+        ledger_channel_announce(c->channel, i, roster_find(roster, c->nodes[i].id)->claim.client);
+    c->roster_version = version;
+}
+
+void ledger_gossip(struct ledger_client *c, uint64_t now_ms)
+{
+    if (!c->gossip)
+        return;
+    if (c->roster_version != gossip_version(c->gossip))
+        follow_roster(c);
+    if (gossip_is_due(c->gossip, now_ms))
+        ledger_channel_gossip(c->channel);
+}
+
+unsigned ledger_client_nodes(struct ledger_client *c, const struct ledger_node **out)
+{
+    unsigned n = 0;
+    for (unsigned i = 0; i < c->n_nodes; i++) {
+        if (c->removed[i])
+            continue;
+        struct ledger_node *node = &c->listed[n++];
+        *node = c->nodes[i];
+        (void)snprintf(node->address, sizeof node->address, "%s",
+                       ledger_channel_address(c->channel, i));
+    }
+    *out = n > 0 ? c->listed : c->nodes;
+    return n > 0 ? n : c->n_nodes;
+}
+
+unsigned ledger_client_informed(const struct ledger_client *c)
+{
+    unsigned n = 0;
+    for (unsigned i = 0; i < c->n_nodes; i++)
+        if (!c->removed[i] && ledger_channel_informed(c->channel, i))
+            n++;
+    return n;
 }
 
 /* ---- asking ---- */

@@ -104,7 +104,10 @@ static int open_dialer(struct net_blocking_client *c,
                                                       .frame_max = config->frame_max,
                                                       .queue_max = QUEUE_MAX,
                                                       .calls = {c, on_open, on_frame, on_closed}}};
-    return net_dialer_new(&c->dialer, c->loop, &dialer, error);
+    rv = net_dialer_new(&c->dialer, c->loop, &dialer, error);
+    if (rv == 0 && config->announced)
+        net_dialer_announce(c->dialer, config->announced);
+    return rv;
 }
 
 int net_blocking_client_new(struct net_blocking_client **out,

@@ -13,6 +13,7 @@ struct net_blocking_client;
 
 struct net_blocking_client_config {
     const char *address;     /* "host:port" */
+    const char *announced;   /* a second address (dialer.h); may be NULL */
     const char *server_name; /* that the server's certificate must have */
     struct net_tls_files tls;
     enum net_pattern pattern;

@@ -9,8 +9,7 @@
 /* Loop thread, all three.
  * on_end is called once for each connection, from the loop and before on_closed, even if it was
  * never open. A loop that closes does not call it: the maker closes, too.
- * The other two are only for listeners, and NULL for dialers:
- * on_bytes: the handshake has bytes to work on, and waits for net_conn_shake.
+ * on_bytes: the handshake has bytes to work on, and waits for net_conn_shake. NULL for dialers.
  * on_finished: the handshake is done. false: there is no place for the connection, and it ends. */
 struct net_conn_maker {
     void *ctx;

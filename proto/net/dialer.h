@@ -4,13 +4,17 @@
  *
  *   waiting -> resolving -> dialling -> open
  *      ^-----------'-----------'---------'      pause: NET_REDIAL_MIN_MS, doubled up to _MAX_MS
+ *
+ * A server may have two addresses: the configured one, and the one that it announces. Either may
+ * drop all packets, so both are dialled, and the first finished handshake wins (as in RFC 8305). The
+ * configured address has a head start, unless net_dialer_redial has just given it up.
  */
 #ifndef HOLDFAST_PROTO_NET_DIALER_H
 #define HOLDFAST_PROTO_NET_DIALER_H
 
 #include "proto/net/conn.h"
 
-enum { NET_REDIAL_MIN_MS = 20, NET_REDIAL_MAX_MS = 400 };
+enum { NET_REDIAL_MIN_MS = 20, NET_REDIAL_MAX_MS = 400, NET_HEAD_START_MS = 100 };
 
 struct net_dialer;
 
@@ -32,6 +36,11 @@ void net_dialer_redial(struct net_dialer *d);
  * net_dialer_new; after a failure nothing has changed. */
 __attribute__((warn_unused_result)) int net_dialer_move(struct net_dialer *d, const char *address,
                                                         const char *server_name, char error[256]);
+/* Sets the announced address. An empty or malformed one, or the configured one, means none. Only a
+ * connection to the formerly announced address ends. */
+void net_dialer_announce(struct net_dialer *d, const char *address);
+/* The address of the open connection. Without one, the announced address, or else the configured. */
+const char *net_dialer_address(const struct net_dialer *d);
 struct net_conn *net_dialer_conn(struct net_dialer *d); /* NULL: not open */
 /* Whether the server has this address (its port aside), as far as was resolved. */
 bool net_dialer_dials(const struct net_dialer *d, const struct sockaddr *address);

@@ -20,7 +20,10 @@ struct net_listener {
     struct net_member member;
     struct net_loop *loop;
     struct net_listener_config config;
-    uv_tcp_t tcp;
+    uv_tcp_t *tcp;
+    struct in6_addr bound; /* the address of `tcp` */
+    uv_getaddrinfo_t resolve;
+    uint64_t resolve_ms; /* when to resolve the name again; UINT64_MAX: not now */
     uv_timer_t rest;   /* runs while handshakes rest */
     uv_timer_t accept; /* runs from the first connection taken until more may be */
     bool closing;
@@ -78,7 +81,7 @@ static void take_offered(struct net_listener *n)
         return;
     }
     n->accepts++;
-    net_conn_accept(c, (uv_stream_t *)&n->tcp, &a);
+    net_conn_accept(c, (uv_stream_t *)n->tcp, &a);
     const bool known = n->config.is_known && n->config.is_known(n->config.ctx, from);
     struct net_conn *out = net_handshakes_add(&n->handshakes, c, from, known);
     if (out)
@@ -137,7 +140,92 @@ static void on_rested(uv_timer_t *timer)
     shake(timer->data);
 }
 
+/* ---- the socket ---- */
+
+static void on_socket_closed(uv_handle_t *handle)
+{
+    const struct net_listener *n = handle->data;
+    free(handle);
+    net_loop_drop(n->loop);
+}
+
+static void close_socket(uv_tcp_t *tcp)
+{
+    if (tcp)
+        uv_close((uv_handle_t *)tcp, on_socket_closed);
+}
+
+/* Replaces the socket. After a failure the old one stays. */
+static int listen_on(struct net_listener *n, const struct sockaddr *address)
+{
+    uv_tcp_t *tcp = malloc(sizeof *tcp);
+    if (!tcp)
+        return -ENOMEM;
+    (void)uv_tcp_init(net_loop_uv(n->loop), tcp); /* cannot fail: it makes no socket yet */
+    tcp->data = n;
+    net_loop_hold(n->loop);
+    int rv = uv_tcp_bind(tcp, address, 0);
+    if (rv == 0)
+        rv = uv_listen((uv_stream_t *)tcp, BACKLOG, on_connection);
+    if (rv != 0) {
+        close_socket(tcp);
+        return rv;
+    }
+    close_socket(n->tcp);
+    n->tcp = tcp;
+    n->bound = net_address_of(address);
+    n->untaken = false;
+    return 0;
+}
+
+static void follow_name(struct net_listener *n, const struct addrinfo *info)
+{
+    int rv = -EADDRNOTAVAIL;
+    for (const struct addrinfo *a = info; a; a = a->ai_next) {
+        const struct in6_addr address = net_address_of(a->ai_addr);
+        if (memcmp(&address, &n->bound, sizeof address) == 0)
+            return;
+    }
+    for (const struct addrinfo *a = info; a && rv != 0; a = a->ai_next)
+        rv = listen_on(n, a->ai_addr);
+    if (rv == 0)
+        base_log(BASE_LOG_INFO, "port_moved", BASE_S("port", n->config.address), NULL);
+    else
+        base_log_seldom(BASE_LOG_WARN, "port_not_moved", uv_strerror(rv),
+                        BASE_S("port", n->config.address), NULL);
+}
+
+static void on_resolved(uv_getaddrinfo_t *req, int status, struct addrinfo *info)
+{
+    struct net_listener *n = req->data;
+    if (status == 0 && !n->closing)
+        follow_name(n, info);
+    n->resolve_ms = uv_now(req->loop) + NET_RESOLVE_MS;
+    uv_freeaddrinfo(info);
+    net_loop_drop(n->loop);
+}
+
 /* ---- the loop's calls ---- */
+
+static void on_sweep(struct net_member *m, uint64_t now_ms)
+{
+    struct net_listener *n = (struct net_listener *)m;
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+    char host[NI_MAXHOST], service[8];
+    struct in6_addr number;
+    uint16_t port;
+    if (n->closing || now_ms < n->resolve_ms)
+        return;
+    n->resolve_ms = UINT64_MAX;
+    if (!base_address_split(n->config.address, host, sizeof host, &port) ||
+        uv_inet_pton(AF_INET, host, &number) == 0 || uv_inet_pton(AF_INET6, host, &number) == 0)
+        return;
+    (void)snprintf(service, sizeof service, "%u", port);
+    if (uv_getaddrinfo(net_loop_uv(n->loop), &n->resolve, on_resolved, host, service, &hints) == 0)
+        net_loop_hold(n->loop);
+    else
+        n->resolve_ms = now_ms + NET_RESOLVE_MS;
+}
 
 static void on_flush(struct net_member *m)
 {
@@ -158,7 +246,7 @@ static void on_loop_close(struct net_member *m)
     if (n->closing)
         return;
     n->closing = true;
-    uv_close((uv_handle_t *)&n->tcp, on_handle_closed);
+    close_socket(n->tcp);
     uv_close((uv_handle_t *)&n->rest, on_handle_closed);
     uv_close((uv_handle_t *)&n->accept, on_handle_closed);
 }
@@ -190,24 +278,18 @@ static int resolve(struct addrinfo **out, const char *text, char error[256])
     return 0;
 }
 
-static int listen_on(struct net_listener *n, const struct sockaddr *address)
-{
-    int rv = uv_tcp_bind(&n->tcp, address, 0);
-    return rv != 0 ? rv : uv_listen((uv_stream_t *)&n->tcp, BACKLOG, on_connection);
-}
-
 int net_listener_open(struct net_loop *l, const struct net_listener_config *config, char error[256])
 {
     static const struct net_member_calls calls = {
-        .flush = on_flush, .close = on_loop_close, .free = on_loop_closed};
+        .flush = on_flush, .sweep = on_sweep, .close = on_loop_close, .free = on_loop_closed};
     struct addrinfo *info = NULL;
     int rv = resolve(&info, config->address, error);
     if (rv != 0)
         return rv;
     struct net_listener *n = calloc(1, sizeof *n);
     char *address = strdup(config->address);
-    rv = n && address ? uv_tcp_init(net_loop_uv(l), &n->tcp) : -ENOMEM;
-    if (rv != 0) {
+    if (!n || !address) {
+        rv = -ENOMEM;
         free(address);
         free(n);
         goto out;
@@ -217,10 +299,10 @@ int net_listener_open(struct net_loop *l, const struct net_listener_config *conf
     n->config.address = address;
     (void)uv_timer_init(net_loop_uv(l), &n->rest); /* these cannot fail */
     (void)uv_timer_init(net_loop_uv(l), &n->accept);
-    n->tcp.data = n->rest.data = n->accept.data = n;
+    n->resolve.data = n->rest.data = n->accept.data = n;
     n->handshakes.max = config->handshakes_max ? config->handshakes_max : NET_HANDSHAKES_MAX;
     net_loop_join(l, &n->member, &calls);
-    for (unsigned handles = 0; handles < 3; handles++)
+    for (unsigned handles = 0; handles < 2; handles++)
         net_loop_hold(l);
     rv = listen_on(n, info->ai_addr);
     if (rv != 0)

@@ -10,6 +10,9 @@
  *     quarter of the thread's time at most.
  *   - NET_ACCEPTS_MAX connections are taken from the kernel in NET_ACCEPTS_MS.
  * Without descriptors or memory, new connections wait until there are some again.
+ *
+ * A name is resolved again every NET_RESOLVE_MS. If it has lost the address of the port, the port
+ * moves to its new one. Open connections stay.
  */
 #ifndef HOLDFAST_PROTO_NET_LISTENER_H
 #define HOLDFAST_PROTO_NET_LISTENER_H
@@ -21,6 +24,7 @@ enum {
     NET_HANDSHAKE_WORK_MS = 2,
     NET_ACCEPTS_MAX = 16,
     NET_ACCEPTS_MS = 5,
+    NET_RESOLVE_MS = 5000,
 };
 
 struct net_listener_config {

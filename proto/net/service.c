@@ -86,14 +86,20 @@ static void end_request(struct client *c)
 
 /* ---- answers ---- */
 
+static void send_or_close(struct net_conn *conn, struct net_frame *f)
+{
+    if (net_conn_send(conn, f) != 0) {
+        net_frame_free(f);
+        net_conn_close(conn, "the client does not read its replies");
+    }
+}
+
 static void send_reply(struct client *c, struct net_frame *f)
 {
-    if (!c->conn) {
+    if (c->conn)
+        send_or_close(c->conn, f);
+    else
         net_frame_free(f);
-    } else if (net_conn_send(c->conn, f) != 0) {
-        net_frame_free(f);
-        net_conn_close(c->conn, "the client does not read its replies");
-    }
     end_request(c);
 }
 
@@ -157,6 +163,19 @@ static void on_open(void *ctx, struct net_conn *conn)
         c->service->config.on_open(c->service->config.ctx, conn);
 }
 
+static bool answer_at_once(const struct net_service *s, struct net_conn *conn,
+                           const struct net_frame *request)
+{
+    if (!s->config.at_once)
+        return false;
+    struct net_frame *reply = s->config.at_once(s->config.ctx, conn, request);
+    if (!reply)
+        return false;
+    reply->tag = request->tag;
+    send_or_close(conn, reply);
+    return true;
+}
+
 static void on_frame(void *ctx, struct net_conn *conn, struct net_frame *f)
 {
     struct net_service *s = ctx;
@@ -164,7 +183,7 @@ static void on_frame(void *ctx, struct net_conn *conn, struct net_frame *f)
     const bool asks = (f->tag & NET_TAG_ASKS) != 0;
     if (!asks && s->config.on_message) {
         s->config.on_message(s->config.ctx, f);
-    } else if (!asks) {
+    } else if (!asks || answer_at_once(s, conn, f)) {
         net_frame_free(f);
     } else if (s->in_flight < s->config.in_flight && TAILQ_EMPTY(&s->waiting)) {
         take(c, f);

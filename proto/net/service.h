@@ -21,6 +21,11 @@
 struct net_conn;
 struct net_service;
 
+/* Returns the answer to a request that needs no waiting, or NULL for any other. Such a request does
+ * not count as open, so it never pauses its connection. */
+typedef struct net_frame *net_service_at_once(void *ctx, const struct net_conn *conn,
+                                              const struct net_frame *request);
+
 struct net_service_config {
     const char *address; /* "host:port" to listen on */
     struct net_tls_files tls;
@@ -33,6 +38,7 @@ struct net_service_config {
     /* Both take the frame, on the service's thread. on_message NULL: such frames are dropped. */
     void (*on_request)(void *ctx, struct net_frame *request);
     void (*on_message)(void *ctx, struct net_frame *message);
+    net_service_at_once *at_once;                             /* may be NULL */
     bool (*is_known)(void *ctx, const struct sockaddr *from); /* as in listener.h; may be NULL */
     void (*on_open)(void *ctx, const struct net_conn *conn);  /* after a handshake; may be NULL */
 };

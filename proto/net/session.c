@@ -42,6 +42,11 @@ int net_tls_load(struct net_tls **out, const struct net_tls_files *files, char e
     return 0;
 }
 
+struct net_keyring *net_tls_keyring(const struct net_tls *tls)
+{
+    return tls->ring;
+}
+
 void net_tls_free(struct net_tls *tls)
 {
     if (!tls)

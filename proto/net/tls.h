@@ -37,6 +37,7 @@ __attribute__((warn_unused_result)) int net_tls_check(const struct net_tls_files
 __attribute__((warn_unused_result)) int net_tls_read_checked(struct net_keyring **out,
                                                              const struct net_tls_files *files,
                                                              const char *name, char error[256]);
+struct net_keyring *net_tls_keyring(const struct net_tls *tls);
 /* Wipes the key. Call it after the last connection that uses it has closed. */
 void net_tls_free(struct net_tls *tls);
 

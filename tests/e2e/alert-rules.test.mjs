@@ -35,6 +35,7 @@ const CASES = [
     ['Drift', { 'follower diverged': becomes(1) }],
     ['NoRoom', { 'leader refusing': becomes(1) }],
     ['NoRoom', { '(leader|follower) room_short': becomes(1) }],
+    ['DuplicateNode', { 'follower fault.*duplicate': becomes(1) }],
     ['MapFull', { 'follower fault.*map_full': becomes(1) }],
     ['DiskStalls', { 'follower fault.*stalled': becomes(1) }],
     ['GoneBack', { 'follower fault.*gone_back': becomes(1) }],

@@ -139,8 +139,7 @@ test('F43_after_all_changes_every_log_tells_the_same_story', async (t) => {
     const gone = await notLeader();
     await cluster.ctl('cluster', 'remove', '--node', String(gone), '--timeout', '60');
     await load.servedMore(20);
-    const outside = (await cluster.ctl('status')).nodes.find((node) => node.id === gone);
-    t.diagnostic(`the removed node says: ${outside.role}, ${outside.note ?? ''}`);
+    assert.equal((await cluster.ctl('status')).nodes.find((node) => node.id === gone), undefined);
     await cluster.endNode(gone);
     const [two] = [await notLeader()]; // three are left: one may fail
     await cluster.killNode(two);

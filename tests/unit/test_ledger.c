@@ -279,7 +279,7 @@ unsigned ledger_client_queued(const struct ledger_client *c)
 }
 
 /* This ledger has no nodes that could be asked for their status. */
-unsigned ledger_client_nodes(const struct ledger_client *c, const struct ledger_node **out)
+unsigned ledger_client_nodes(struct ledger_client *c, const struct ledger_node **out)
 {
     (void)c;
     (void)out;

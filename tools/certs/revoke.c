@@ -12,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { LIST_BYTES_MAX = 4 * 1024 * 1024, LINE_BYTES_MAX = CERTS_PATH_MAX + 128 };
+enum { LIST_BYTES_MAX = 4 * 1024 * 1024, LINE_BYTES_MAX = CERTS_PATH_MAX + 256 };
 
 const char certs_revoked_head[] =
     "# Certificates with these keys are refused. 'holdfastctl certs revoke' adds to this list.\n"
@@ -37,8 +37,8 @@ static int add_file(struct certs_keys *keys, const char *path, struct certs_erro
     return 0;
 }
 
-int certs_keys_find(const char *dir, const char *what, struct certs_keys *keys,
-                    struct certs_error *error)
+static int find_keys(const char *dir, const char *what, struct certs_keys *keys,
+                     struct certs_error *error)
 {
     static const char *const ends[] = {".pem", "-client.pem"};
     char path[CERTS_PATH_MAX];
@@ -65,6 +65,45 @@ int certs_keys_find(const char *dir, const char *what, struct certs_keys *keys,
     return rc;
 }
 
+static void sign(const char *dir, struct certs_keys *keys)
+{
+    char cert[CERTS_PATH_MAX], key[CERTS_PATH_MAX];
+    struct net_identity ca = {0};
+    (void)snprintf(cert, sizeof cert, "%s/client-ca.crt", dir);
+    (void)snprintf(key, sizeof key, "%s/client-ca.key", dir);
+    keys->not_signed[0] = '\0';
+    const int rc = net_identity_load(&ca, cert, key, keys->not_signed, sizeof keys->not_signed);
+    for (size_t i = 0; rc == 0 && i < keys->n; i++) {
+        struct net_revocation *r = &keys->one[i].revocation;
+        for (size_t k = 0; k < sizeof r->key; k++) {
+            const char digits[] = {keys->one[i].key[2 * k], keys->one[i].key[2 * k + 1], '\0'};
+            r->key[k] = (uint8_t)strtoul(digits, NULL, 16);
+        }
+        if (!net_revocation_sign(r, &ca))
+            (void)snprintf(keys->not_signed, sizeof keys->not_signed,
+                           "the key of the client CA is not on the curve P-256");
+    }
+    net_identity_close(&ca);
+}
+
+int certs_keys_find(const char *dir, const char *what, struct certs_keys *keys,
+                    struct certs_error *error)
+{
+    const int rc = find_keys(dir, what, keys, error);
+    if (rc == 0)
+        sign(dir, keys);
+    return rc;
+}
+
+enum { SIGNATURE_TEXT = sizeof NET_REVOKED_MARK + (size_t)2 * NET_SIGNATURE_BYTES };
+
+static void print_signature(const struct net_revocation *r, char out[SIGNATURE_TEXT])
+{
+    char *digits = stpcpy(out, NET_REVOKED_MARK);
+    for (size_t i = 0; i < sizeof r->signature; i++)
+        (void)snprintf(digits + 2 * i, 3, "%02x", r->signature[i]);
+}
+
 int certs_keys_revoke(const char *dir, const struct certs_keys *keys, struct certs_error *error)
 {
     char path[CERTS_PATH_MAX], day[16], why[BASE_TYPED_WHY];
@@ -85,10 +124,14 @@ int certs_keys_revoke(const char *dir, const struct certs_keys *keys, struct cer
     }
     int at = snprintf(text, size, "%s%s", head, n > 0 && old[n - 1] != '\n' ? "\n" : "");
     (void)strftime(day, sizeof day, "%Y-%m-%d", gmtime_r(&now, &tm));
-    for (size_t i = 0; i < keys->n; i++)
-        if (!strstr(text, keys->one[i].key))
-            at += snprintf(text + at, size - (size_t)at, "%s  %s %s\n", keys->one[i].key, day,
-                           keys->one[i].file);
+    for (size_t i = 0; i < keys->n; i++) {
+        char signature[SIGNATURE_TEXT] = "";
+        if (!keys->not_signed[0])
+            print_signature(&keys->one[i].revocation, signature);
+        if (!strstr(text, keys->one[i].key) || !strstr(text, signature))
+            at += snprintf(text + at, size - (size_t)at, "%s  %s %s%s\n", keys->one[i].key, day,
+                           keys->one[i].file, signature);
+    }
     int rc = certs_store_write(dir, CERTS_REVOKED, text, 0644, true, error);
     free(text);
     free(old);

@@ -4,6 +4,7 @@
  */
 #include "tools/ctl/ctl.h"
 
+#include "proto/net/revoked.h"
 #include "tools/certs/layout.h"
 #include "tools/certs/revoke.h"
 #include "tools/certs/show.h"
@@ -97,6 +98,59 @@ static int issue(void *ctx, const struct args *a)
     return status;
 }
 
+/* The default ctl.conf may be that of a cluster with another CA. */
+static bool is_for_our_cluster(const struct ctl *c, const struct net_revocation *revocation)
+{
+    struct net_anchors cas = {0};
+    char why[256];
+    const bool ours = net_anchors_load(&cas, c->conf.ledger.ca_file, why, sizeof why) == 0 &&
+                      net_revocation_verify(revocation, &cas);
+    net_anchors_close(&cas);
+    return ours;
+}
+
+/* Returns the number of nodes that have got the revocations. *all gets the number of nodes. */
+static unsigned tell_nodes(struct ctl *c, const struct certs_keys *keys, unsigned *all)
+{
+    enum { WAIT_MS = 3000, STEP_MS = 20 };
+    const struct ledger_node *nodes;
+    const bool never = false;
+    if (ctl_open(c, false) != CTL_OK || !is_for_our_cluster(c, &keys->one[0].revocation)) {
+        c->error[0] = c->code[0] = '\0';
+        return 0;
+    }
+    for (size_t i = 0; i < keys->n; i++)
+        net_revoked_learn(c->conf.ledger.revoked, &keys->one[i].revocation);
+    for (unsigned waited_ms = 0; waited_ms < WAIT_MS; waited_ms += STEP_MS) {
+        (void)ledger_client_wait(c->client, &never, STEP_MS);
+        *all = ledger_client_nodes(c->client, &nodes);
+        if (ledger_client_informed(c->client) == *all)
+            break;
+    }
+    return ledger_client_informed(c->client);
+}
+
+static void spread(struct ctl *c, const struct certs_keys *keys)
+{
+    char text[CERTS_ERROR_MAX + 160];
+    unsigned all = 0;
+    const unsigned told = keys->not_signed[0] ? 0 : tell_nodes(c, keys, &all);
+    if (keys->not_signed[0])
+        (void)snprintf(text, sizeof text,
+                       "it is not signed (%s). Repeat this where the CA keys are, or copy the list "
+                       "to every node and edge: they read it at once",
+                       keys->not_signed);
+    else if (told == 0)
+        (void)snprintf(text, sizeof text,
+                       "no node has confirmed it. It spreads once a node or an edge of 0.16.0 or "
+                       "later reads this list. Otherwise repeat this with the cluster's --config");
+    else
+        (void)snprintf(text, sizeof text,
+                       "%u of %u nodes have it, and pass it on to all nodes and edges", told, all);
+    out_uint(c, c->out, "nodes_told", told);
+    out_text(c, c->out, "notice", text);
+}
+
 static int revoke_keys(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
@@ -114,7 +168,7 @@ static int revoke_keys(void *ctx, const struct args *a)
     yyjson_mut_val *list = out_list(c, "revoked_keys");
     for (size_t i = 0; i < keys.n; i++)
         yyjson_mut_arr_add_strcpy(c->doc, list, keys.one[i].key);
-    out_text(c, c->out, "notice", "copy the list to every node and edge: they read it at once");
+    spread(c, &keys);
     return CTL_OK;
 }
 
@@ -216,8 +270,8 @@ static const struct args_command certs_revoke_command = {
     .notes = "NAME: as edge-3, of a certificate in the folder; node-2 has two. FILE: a certificate "
              "in PEM. KEY: 64 hex digits, as 'certs issue --force' prints them for what it "
              "replaces.\n\n"
-             "Copy the list to every node and edge, to the file that 'revoked' in their "
-             "configuration names. Connections with the certificate end within two seconds.",
+             "The revocation is signed with client-ca.key, and spreads to all nodes and edges, also "
+             "to those that are down now. Connections with the certificate end within seconds.",
     .example = "holdfastctl certs revoke edge-3 --out certs"};
 
 static const struct args_command *const commands[] = {

@@ -254,8 +254,9 @@ static int add(void *ctx, const struct args *a)
     if (!node)
         return ctl_fail(c, CTL_USAGE, "config", "cluster.conf has no [node %u]: add it first",
                         (unsigned)id);
+    const struct cluster_node added = *node; /* Asking the nodes rewrites the list. */
     struct proto_command cmd = {.head.kind = PROTO_CMD_cluster_add,
-                                .body.cluster_add = {id, proto_str_of(node->peer)}};
+                                .body.cluster_add = {id, proto_str_of(added.peer)}};
     return change(c, &cmd, id, true);
 }
 
@@ -325,7 +326,7 @@ static const struct args_command cluster_add = {
     .run = add,
     .options = add_options,
     .notes =
-        "The node must be running, and every edge and tool must have the new cluster.conf; see "
+        "The node must be running. Other nodes, edges and tools learn of it by themselves; see "
         "docs/operate/three-machines.md. If the node is joining already, this only waits for its vote.",
     .example = "holdfastctl cluster add --node 4 --timeout 600"};
 

@@ -16,18 +16,25 @@ static int ask(struct ctl *c, struct survey_node nodes[LEDGER_NODES_MAX], unsign
     return CTL_OK;
 }
 
-/* Adds the nodes that the ledger client has learned. Returns whether there are any. */
+/* Takes the ledger client's nodes and addresses. Returns whether the set of nodes has changed. */
 static bool learn(struct ctl *c)
 {
+    struct cluster_conf *cluster = &c->conf.ledger.cluster;
+    const struct cluster_conf before = *cluster;
     const struct ledger_node *nodes;
-    bool any = false;
-    for (unsigned i = 0, n = ledger_client_nodes(c->client, &nodes); i < n; i++)
-        any = cluster_conf_learn(&c->conf.ledger.cluster, &nodes[i]) || any;
-    return any;
+    const unsigned n = ledger_client_nodes(c->client, &nodes);
+    bool changed = n != before.n_nodes;
+    cluster->n_nodes = 0;
+    for (unsigned i = 0; i < n; i++) {
+        (void)cluster_conf_learn(cluster, &nodes[i]);
+        changed |= !cluster_conf_node(&before, nodes[i].id);
+    }
+    return changed;
 }
 
 int ctl_nodes_ask(struct ctl *c, struct survey_node nodes[LEDGER_NODES_MAX], unsigned timeout_ms)
 {
+    (void)learn(c);
     int rv = ask(c, nodes, timeout_ms);
     return rv == CTL_OK && learn(c) ? ask(c, nodes, timeout_ms) : rv;
 }

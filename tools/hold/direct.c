@@ -2,6 +2,7 @@
 #include "tools/hold/direct.h"
 
 #include "proto/base/clock.h"
+#include "proto/client/recall.h"
 #include "proto/net/pem.h"
 
 #include <errno.h>
@@ -70,25 +71,43 @@ static int configure_tls(const struct direct *d, nng_dialer dialer, const char *
     return rv;
 }
 
+static bool dial(struct direct *d, nng_socket socket, const char *address, const char *name)
+{
+    char url[PROTO_NAME_MAX + 16];
+    nng_dialer dialer;
+    (void)snprintf(url, sizeof url, "tls+tcp://%s", address);
+    return !fails(d, address, nng_dialer_create(&dialer, socket, url)) &&
+           !fails(d, "certificates", configure_tls(d, dialer, name)) &&
+           !fails(d, address, nng_dialer_start(dialer, NNG_FLAG_NONBLOCK));
+}
+
+/* The next attempt gets a new socket. */
+static void forget_link(struct direct *d, uint32_t node)
+{
+    for (struct link *l = d->link; l < d->link + LEDGER_NODES_MAX; l++) {
+        if (l->node == node) {
+            memmove(l, l + 1, (size_t)(d->link + LEDGER_NODES_MAX - l - 1) * sizeof *l);
+            d->link[LEDGER_NODES_MAX - 1].node = 0;
+        }
+    }
+}
+
 /* The socket of the node to ask. NULL: a file or an address is wrong, so trying again is no use. */
 static struct link *connect_node(struct direct *d)
 {
     const struct cluster_node *node = cluster_conf_node(&d->conf->cluster, d->node);
-    char url[PROTO_NAME_MAX + 16];
-    nng_dialer dialer;
     struct link *l = d->link;
     while (l->node != 0 && l->node != node->id)
         l++; /* there are as many places as a cluster can have nodes */
     if (l->node == node->id)
         return l;
-    (void)snprintf(url, sizeof url, "tls+tcp://%s", node->client);
     if (fails(d, "socket", nng_req0_open(&l->socket)) ||
         fails(d, "socket", nng_socket_set_ms(l->socket, NNG_OPT_SENDTIMEO, ATTEMPT_MS)) ||
         fails(d, "socket", nng_socket_set_ms(l->socket, NNG_OPT_RECVTIMEO, ATTEMPT_MS)) ||
-        fails(d, node->client, nng_dialer_create(&dialer, l->socket, url)) ||
-        fails(d, "certificates", configure_tls(d, dialer, node->client_name)) ||
-        fails(d, node->client, nng_dialer_start(dialer, NNG_FLAG_NONBLOCK)))
+        !dial(d, l->socket, node->client, node->client_name))
         return NULL;
+    if (node->announced_client[0]) /* The socket uses the address that connects. */
+        (void)dial(d, l->socket, node->announced_client, node->client_name);
     l->node = node->id;
     return l;
 }
@@ -131,8 +150,7 @@ static bool exchange(struct direct *d, struct link *l, const uint8_t *command, s
     if (!fails(d, "no connection: is the address right, and our certificate valid?", rv) &&
         !fails(d, "no answer", nng_recvmsg(l->socket, &d->reply, 0)))
         return true;
-    memmove(l, l + 1, (size_t)(d->link + LEDGER_NODES_MAX - l - 1) * sizeof *l);
-    d->link[LEDGER_NODES_MAX - 1].node = 0; /* the next attempt gets a new socket */
+    forget_link(d, l->node);
     return false;
 }
 
@@ -145,6 +163,20 @@ static void go_to_next(struct direct *d)
     d->node = cluster->nodes[(unsigned)(node + 1 - cluster->nodes) % cluster->n_nodes].id;
 }
 
+/* The leader may have joined or moved after cluster.conf was written. */
+static void learn(struct direct *d, const struct ledger_node *leader)
+{
+    struct cluster_conf *cluster = &d->conf->cluster;
+    (void)cluster_conf_learn(cluster, leader);
+    for (struct cluster_node *n = cluster->nodes; n < cluster->nodes + cluster->n_nodes; n++) {
+        if (n->id == leader->id && strcmp(n->client, leader->address) != 0 &&
+            strcmp(n->announced_client, leader->address) != 0) {
+            memcpy(n->announced_client, leader->address, sizeof n->announced_client);
+            forget_link(d, n->id);
+        }
+    }
+}
+
 /* To the leader that the node names, or to the next node. */
 static void follow(struct direct *d, const struct proto_reply_head *head)
 {
@@ -153,8 +185,8 @@ static void follow(struct direct *d, const struct proto_reply_head *head)
                    head->leader_address.n ? head->leader_address.p : "");
     (void)snprintf(leader.server_name, sizeof leader.server_name, "node-%u.ledger.holdfast",
                    (unsigned)leader.id);
-    if (leader.id > 0 && leader.address[0]) /* it may have joined after cluster.conf was written */
-        (void)cluster_conf_learn(&d->conf->cluster, &leader);
+    if (leader.id > 0 && leader.address[0])
+        learn(d, &leader);
     if (leader.id != d->node && cluster_conf_node(&d->conf->cluster, leader.id))
         d->node = leader.id;
     else
@@ -199,6 +231,7 @@ struct direct *direct_open(struct ledger_conf *conf)
     struct direct *d = calloc(1, sizeof *d);
     if (d) {
         d->conf = conf;
+        cluster_conf_recall(&conf->cluster, conf->cluster_file, NULL);
         d->node = conf->cluster.nodes[0].id;
     }
     return d;

@@ -44,6 +44,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Node {{ $labels.instance }} was put back to an old copy of its data, which can lose charges. Seed a node instead; 'holdfastctl status' says whether it has caught up"
+      - alert: HoldfastDuplicateNode
+        expr: holdfast_ledger_fault{name="duplicate"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "Two machines claim to be node {{ $labels.instance }}: stop the copy. 'holdfastctl status' has their addresses"
       - alert: HoldfastTimeAhead
         expr: max(holdfast_ledger_clock_seconds) - time() > 300
         for: 1m

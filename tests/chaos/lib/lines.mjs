@@ -12,6 +12,7 @@ import { Worker } from 'node:worker_threads';
 import { program } from '../../e2e/lib/place.mjs';
 import { run } from '../../e2e/lib/process.mjs';
 
+const NOWHERE = '127.0.0.254';
 const numbers = (count) => Array.from({ length: count }, (_, i) => i + 1);
 /** Where cluster.conf says that a node answers; key: peer or client. */
 const place = (n, key) => new RegExp(`(\\[node ${n}\\][^[]*?\\n${key} *= *)(\\S+)`);
@@ -58,6 +59,11 @@ export class Lines {
             await run(program('holdfast-ledger'), ['init', '--config', config]);
             cluster.started.add(n);
             change(config, /^cluster *=.*$/gm, bookOf(n, nodes.filter((m) => m !== n), 'peer'));
+            // The others would bypass their lines by the addresses that the node announces.
+            for (const key of ['peer', 'client']) {
+                change(config, /^\[node\]$/gm, `[node]\n${key}_listen = ${address(n, key)}`);
+                change(join(cluster.dir, `cluster-${n}.conf`), address(n, key), address(n, key).replace(/^[^:]*/, NOWHERE));
+            }
         }
         for (const edge of callers) {
             const config = join(cluster.dir, `${edge}.conf`);

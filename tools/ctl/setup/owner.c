@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/owner.h"
 
+#include "proto/client/recall.h"
 #include "proto/base/typed.h"
 
 #include <dirent.h>
@@ -157,8 +158,13 @@ int owner_give_files(struct ctl *c, const struct place *p, const char *dir)
 int owner_make_state(struct ctl *c, const struct place *p)
 {
     const struct child_user user = owner_of(p);
-    /* Where /run cannot be written, the edge serves without notes, and logs that. */
-    if (!p->system || !user.other || (mkdir(PLACE_SYSTEM_STATE, 0700) != 0 && errno != EEXIST))
+    static const char *const folders[] = {PLACE_SYSTEM_STATE, RECALL_LASTING_DIR};
+    int rv = CTL_OK;
+    if (!p->system || !user.other)
         return CTL_OK;
-    return give(c, PLACE_SYSTEM_STATE, user.uid, user.gid, 0700);
+    /* Where a folder cannot be made, the edge serves without it. */
+    for (size_t i = 0; rv == CTL_OK && i < sizeof folders / sizeof *folders; i++)
+        if (mkdir(folders[i], 0700) == 0 || errno == EEXIST)
+            rv = give(c, folders[i], user.uid, user.gid, 0700);
+    return rv;
 }

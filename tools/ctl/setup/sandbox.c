@@ -2,6 +2,7 @@
 #include "tools/ctl/setup/sandbox.h"
 
 #include "proto/base/broker.h"
+#include "proto/client/recall.h"
 #include "tools/ctl/setup/landlock.h"
 #include "tools/ctl/setup/reach.h"
 
@@ -219,6 +220,8 @@ static bool restrict_self(const struct sandbox *s)
     for (size_t i = 0; i < WRITTEN; i++)
         allow(s, &l, setting(s->conf.text, written[i].section, written[i].key).text,
               landlock_allow_writing);
+    if (!s->of_node)
+        allow(s, &l, RECALL_LASTING_DIR, landlock_allow_writing);
     allow_linked_folders(s, &l, setting(s->conf.text, "node", "data").text);
     return landlock_enforce(&l);
 }

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+// Changes of the cluster spread by themselves (F86): moved, added and removed nodes, and revocations.
+// No program shares a file with another, and no test copies one.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { randomBytes, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { appendFileSync, cpSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import test from 'node:test';
+import { Apart } from './lib/apart.mjs';
+import { run } from './lib/process.mjs';
+import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { until, within } from './lib/wait.mjs';
+
+/** Returns a key, and a function that gives the status of a call through an edge. */
+async function customer(cluster) {
+    await importPrices(cluster, { flat: priced({ input_cost_per_request: 0.001 }) });
+    const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
+    const { api_key: key } = await tenant.key('k');
+    return { key, call: async (edge) => (await post(cluster.edgeUrl(edge), key, chat('flat'))).status };
+}
+
+/** An edge refuses calls until it has loaded the prices. */
+const ready = (cluster, n) => cluster.edges.get(n).waitHttp(`${cluster.edgeUrl(n)}/readyz`);
+const allWell = (cluster) => cluster.ctl('status', '--strict', '--wait', '20');
+
+function remembers(apart, name, bytes) {
+    const file = apart.path(`data/${name}/roster`);
+    return until(`${name} to remember`, () => existsSync(file) && readFileSync(file).includes(bytes));
+}
+
+/** Accepts connections at an address and never answers, as if its packets were dropped. */
+async function swallow(t, address) {
+    const [host, port] = address.split(':');
+    const server = createServer((socket) => socket.on('error', () => socket.destroy()).resume());
+    t.after(() => server.close());
+    await once(server.listen(Number(port), host), 'listening');
+}
+
+test('F86_all_machines_are_replaced_and_nobody_touches_the_edge', async (t) => {
+    const apart = await Apart.make(t, { nodes: 3, edges: 1 });
+    const { cluster } = apart;
+    const beside = apart.toolsBeside(1);
+    await cluster.startAll();
+    const { key, call } = await customer(cluster);
+    for (const n of [1, 2, 3]) {
+        await cluster.killNode(n);
+        apart.clone(n, `old-${n}`);
+        renameSync(cluster.dataDir(n), apart.path(`old-${n}/data`));
+        for (let moved = 1; moved <= n; moved++) {
+            apart.point(`node-${n}`, moved, `127.0.0.1${moved}`);
+        }
+        const seeded = await cluster.ledger('seed', n);
+        assert.equal(seeded.status, 0, seeded.stderr);
+        await cluster.startNode(n);
+        await allWell(cluster);
+        await cluster.lead(n);
+        assert.equal(await call(1), 200);
+        await remembers(apart, 'edge-1', `127.0.0.1${n}:`);
+    }
+
+    await t.test('a replaced machine ends, and does not give its node a vote', async () => {
+        await Promise.all([1, 2, 3].map((n) => cluster.killNode(n)));
+        await cluster.startNode(1); // Its file has the old address of node 3.
+        for (const start of ['told by node 1', 'by its own memory']) {
+            const old = apart.launch('old-3');
+            await within('the old machine to end', old.exited);
+            assert.equal(old.exit.code, 3, start);
+            assert.match(old.story(), /this machine was replaced.*node 3 is now at 127\.0\.0\.13:/);
+            assert.equal(/"ready"/.test(old.story()), start === 'told by node 1');
+        }
+        assert.doesNotMatch(cluster.nodes.get(1).story(100), /"leader":[1-9]/);
+    });
+
+    await t.test('all work after a reboot, although the old addresses hang', async () => {
+        await cluster.killEdge(1);
+        await Promise.all([1, 2, 3].map((n) => swallow(t, apart.address('edge-1', n, 'client'))));
+        await Promise.all([cluster.startNode(2), cluster.startNode(3)]);
+        const status = await beside('holdfastctl', ['status', '--strict', '--wait', '20', '--json']);
+        assert.equal(status.status, 0, status.stdout);
+        assert.deepEqual(status.json.nodes.map((node) => node.address.split(':')[0]), ['127.0.0.11', '127.0.0.12', '127.0.0.13']);
+        await cluster.startEdge(1);
+        await ready(cluster, 1);
+        assert.equal(await call(1), 200);
+        const held = await beside('holdfast-hold', ['--max', '1', '--', 'true'], { HOLDFAST_API_KEY: key });
+        assert.equal(held.status, 0, held.stderr);
+        await cluster.lead(3);
+        const backup = await cluster.ledger('backup', 1, '--to', apart.path('backup'));
+        assert.equal(backup.status, 0, backup.stderr);
+    });
+
+    await t.test('the memory belongs to one cluster', async () => {
+        const uuid = /uuid = \S+/;
+        const [own] = uuid.exec(apart.read('cluster.conf'));
+        apart.edit('edge-1/cluster.conf', uuid, `uuid = ${randomUUID()}`);
+        const { json } = await beside('holdfastctl', ['status', '--timeout', '1', '--json']);
+        assert.deepEqual(json.nodes.map((node) => node.address.split(':')[0]), Array(3).fill('127.0.0.1'));
+        apart.edit('edge-1/cluster.conf', uuid, own);
+    });
+
+    await t.test('one edited address is enough after all nodes have moved at once', async () => {
+        await cluster.endEdge(1);
+        await Promise.all([1, 2, 3].map((n) => cluster.endNode(n)));
+        for (const n of [1, 2, 3]) {
+            apart.point(`node-${n}`, 1, '127.0.0.21');
+            apart.point(`node-${n}`, n, `127.0.0.2${n}`);
+        }
+        apart.point('edge-1', 1, '127.0.0.21');
+        apart.point('.', 1, '127.0.0.21');
+        writeFileSync(apart.path('data/node-2/roster'), 'damaged');
+        await cluster.startAll();
+        await cluster.nodes.get(2).waitLine(/roster_not_read/);
+        await allWell(cluster);
+        await cluster.lead(2);
+        await ready(cluster, 1);
+        assert.equal(await call(1), 200);
+    });
+});
+
+test('F86_a_removed_node_leaves_the_lists_and_may_return_at_another_address', async (t) => {
+    const apart = await Apart.make(t, { nodes: 3, edges: 1 });
+    const { cluster } = apart;
+    const beside = apart.toolsBeside(1);
+    const listed = async () => (await beside('holdfastctl', ['status', '--json'])).json;
+    await cluster.startAll();
+    await cluster.lead(1);
+    await cluster.killNode(3);
+    await cluster.ctl('cluster', 'remove', '--node', '3');
+    assert.deepEqual((await listed()).nodes.map((node) => node.id), [1, 2]);
+    await until('no line about node 3', async () => !/Node 3/.test(JSON.stringify(await cluster.ctl('status'))));
+
+    renameSync(cluster.dataDir(3), apart.path('lost'));
+    apart.point('node-3', 3, '127.0.0.13');
+    apart.point('.', 3, '127.0.0.13');
+    assert.equal((await cluster.ledger('init', 3, '--join')).status, 0);
+    cluster.started.add(3);
+    await cluster.startNode(3);
+    await cluster.nodes.get(1).waitLine(/node_moved.*127\.0\.0\.13/);
+    await cluster.ctl('cluster', 'add', '--node', '3', '--timeout', '25');
+    assert.deepEqual((await listed()).nodes.map((node) => node.reachable), [true, true, true]);
+});
+
+test('F86_a_signed_revocation_reaches_everybody_and_is_remembered', async (t) => {
+    const apart = await Apart.make(t, { nodes: 3, edges: 2 });
+    const { cluster } = apart;
+    const revoke = (what, folder = 'certs') => cluster.ctl('certs', 'revoke', what, '--out', apart.path(folder));
+    apart.edit('edge-2.conf', '[ledger]', '[ledger]\nreserve_timeout_ms = 2000');
+    await cluster.startAll();
+    const { call } = await customer(cluster);
+
+    // A revocation by another CA stays in the one file where somebody has put it.
+    await cluster.ctl('certs', 'init', '--out', apart.path('foreign'));
+    const foreign = await revoke(apart.path('certs/edge-1.pem'), 'foreign');
+    appendFileSync(apart.path('edge-2/revoked.txt'), apart.read('foreign/revoked.txt'));
+    await cluster.endEdge(2);
+    await cluster.startEdge(2);
+    await ready(cluster, 2);
+    assert.equal(await call(2), 200);
+
+    for (let i = 0; i < 17; i++) { // One message holds 16.
+        await revoke(randomBytes(32).toString('hex'));
+    }
+    await cluster.endNode(3);
+    await cluster.endEdge(1);
+    const revoked = await revoke('edge-2');
+    await until('the open connections to end', async () => await call(2) === 503);
+    assert.deepEqual([foreign.nodes_told, revoked.nodes_told], [0, 2]);
+
+    await Promise.all([cluster.startNode(3), cluster.startEdge(1)]);
+    for (const name of ['node-3', 'edge-1']) {
+        await remembers(apart, name, Buffer.from(revoked.revoked_keys[0], 'hex'));
+    }
+    await ready(cluster, 1);
+    assert.equal(await call(1), 200);
+    await cluster.endEdge(1);
+    await Promise.all([1, 2, 3].map((n) => cluster.killNode(n)));
+    await cluster.startNode(3);
+    await cluster.nodes.get(3).waitLine(/connection refused.*certificate is revoked/);
+    await cluster.killEdge(2);
+
+    renameSync(apart.path('certs/client-ca.key'), apart.path('away.key'));
+    assert.match((await revoke('edge-1')).notice, /not signed.*client-ca\.key/);
+});
+
+test('F86_two_machines_that_claim_to_be_one_node_are_reported', async (t) => {
+    const apart = await Apart.make(t, { nodes: 3, edges: 1 });
+    const { cluster } = apart;
+    await cluster.startAll();
+    await cluster.lead(1);
+    await cluster.endNode(3);
+    apart.clone(3, 'copy');
+    cpSync(cluster.dataDir(3), apart.path('copy/data'), { recursive: true });
+    await cluster.startNode(3);
+    await allWell(cluster);
+    const listen = ['peer', 'client'].map((key) => `${key}_listen = ${apart.address('copy', 3, key).replace('.1:', '.9:')}`);
+    apart.edit('copy.conf', '[node]', ['[node]', ...listen].join('\n'));
+    const copy = apart.launch('copy');
+    await cluster.nodes.get(1).waitLine(/two machines claim to be one node.*"node":3/);
+    await until('status to tell', async () => /Node 3 is duplicate: two machines/.test(JSON.stringify(await cluster.ctl('status'))));
+    await copy.end();
+    await allWell(cluster);
+});
+
+const OWN_HOSTS = ['unshare', '-rm', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"'];
+const skip = spawnSync(OWN_HOSTS[0], [...OWN_HOSTS.slice(1), '/etc/hosts', 'true']).status !== 0 && 'no namespaces here';
+
+test('F86_a_node_listens_at_the_new_address_of_its_name', { skip }, async (t) => {
+    const apart = await Apart.make(t, { nodes: 1, edges: 1 });
+    const { cluster } = apart;
+    const hosts = apart.path('hosts');
+    const status = () => run(OWN_HOSTS[0], [...OWN_HOSTS.slice(1), hosts, cluster.program('holdfastctl'),
+        'status', '--wait', '20', '--config', cluster.dir], { check: false });
+    apart.point('node-1', 1, 'one.test');
+    apart.point('.', 1, 'one.test');
+    cluster.launch = () => ({ before: [...OWN_HOSTS, hosts] });
+    writeFileSync(hosts, '127.0.0.11 one.test\n');
+    await cluster.startNode(1);
+    assert.equal((await status()).status, 0);
+    writeFileSync(hosts, '127.0.0.12 one.test\n', { flag: 'r+' });
+    assert.equal((await status()).status, 0);
+});
