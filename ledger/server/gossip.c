@@ -12,10 +12,19 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+/* A newer claim with our own addresses may be ours, if the disk was rolled back (gone_back.h). But
+ * if a second machine is running, that one has taken over our DNS name. */
+static bool is_replaced(const struct server *s, const struct gossip_message *known)
+{
+    if (peers_rivals(s->peers)[0])
+        return roster_find(&known->roster, known->sender.id)->claim.since > known->sender.since;
+    return roster_outranks(&known->roster, &known->sender);
+}
+
 static int end_if_replaced(struct server *s, const struct gossip_message *known)
 {
     char why[PROTO_NAME_MAX + 160];
-    if (!roster_outranks(&known->roster, &known->sender))
+    if (!is_replaced(s, known))
         return 0;
     (void)snprintf(why, sizeof why,
                    "node %u is now at %s. Turn this machine off. To use it again, stop the other "
@@ -44,7 +53,7 @@ int server_open_gossip(struct server *s, uint64_t incarnation)
     memcpy(own.client, c->self->client, sizeof own.client);
     own.since = last.since;
     if (!roster_same_addresses(&own, &last))
-        own.since = MAX(incarnation, last.since + 1);
+        own.since = MAX(incarnation, roster_find(&known.roster, own.id)->claim.since + 1);
     gossip_claim(s->gossip.known, &own);
     recall_save(s->gossip.recall);
     return 0;
@@ -70,7 +79,6 @@ static void follow_roster(struct server *s)
         recall_save(s->gossip.recall);
     }
     *before = known.roster;
-    (void)end_if_replaced(s, &known);
 }
 
 static void announce_members(struct server *s)
@@ -93,11 +101,15 @@ static void announce_members(struct server *s)
 
 void server_gossip_turn(struct server *s)
 {
+    struct gossip_message known;
     announce_members(s);
     follow_roster(s);
-    if (gossip_is_due(s->gossip.known, s->node.view.now.mono_ms) || s->gossip.has_news)
-        peers_gossip(s->peers, &s->node.addresses.roster, s->node.config->id);
+    if (!gossip_is_due(s->gossip.known, s->node.view.now.mono_ms) && !s->gossip.has_news)
+        return;
     s->gossip.has_news = false;
+    gossip_snapshot(s->gossip.known, &known);
+    if (end_if_replaced(s, &known) == 0)
+        peers_gossip(s->peers, &known.roster, known.sender.id);
 }
 
 struct net_frame *server_gossip_with_client(void *ctx, const struct net_conn *conn,

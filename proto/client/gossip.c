@@ -103,10 +103,6 @@ void gossip_merge(struct gossip *g, const struct roster *from)
     pthread_mutex_lock(&g->mutex);
     if (roster_merge(&g->known.roster, from))
         atomic_fetch_add(&g->version, 1);
-    /* A disk that was rolled back may have an older version of the same claim. */
-    const struct roster_claim *best = &roster_find(&g->known.roster, g->known.sender.id)->claim;
-    if (roster_same_addresses(best, &g->known.sender))
-        g->known.sender.since = best->since;
     pthread_mutex_unlock(&g->mutex);
 }
 

@@ -178,6 +178,12 @@ static int listen_on(struct net_listener *n, const struct sockaddr *address)
     return 0;
 }
 
+static bool is_loopback(struct in6_addr a)
+{
+    return IN6_IS_ADDR_LOOPBACK(&a) || (IN6_IS_ADDR_V4MAPPED(&a) && a.s6_addr[12] == IN_LOOPBACKNET);
+}
+
+/* A resolver may fall back to loopback for the machine's own name. The port does not follow there. */
 static void follow_name(struct net_listener *n, const struct addrinfo *info)
 {
     int rv = -EADDRNOTAVAIL;
@@ -187,7 +193,8 @@ static void follow_name(struct net_listener *n, const struct addrinfo *info)
             return;
     }
     for (const struct addrinfo *a = info; a && rv != 0; a = a->ai_next)
-        rv = listen_on(n, a->ai_addr);
+        if (is_loopback(n->bound) || !is_loopback(net_address_of(a->ai_addr)))
+            rv = listen_on(n, a->ai_addr);
     if (rv == 0)
         base_log(BASE_LOG_INFO, "port_moved", BASE_S("port", n->config.address), NULL);
     else

@@ -200,6 +200,16 @@ test('F86_two_machines_that_claim_to_be_one_node_are_reported', async (t) => {
     await until('status to tell', async () => /Node 3 is duplicate: two machines/.test(JSON.stringify(await cluster.ctl('status'))));
     await copy.end();
     await allWell(cluster);
+
+    // Once the node is seeded again, the copy is a replaced machine with the same DNS name.
+    await cluster.endNode(3);
+    renameSync(cluster.dataDir(3), apart.path('lost'));
+    assert.equal((await cluster.ledger('seed', 3)).status, 0);
+    await cluster.startNode(3);
+    const old = apart.launch('copy');
+    await within('the old machine to end', old.exited);
+    assert.match(old.story(), /this machine was replaced/);
+    assert.equal(cluster.nodes.get(3).exit, null);
 });
 
 const OWN_HOSTS = ['unshare', '-rm', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"'];

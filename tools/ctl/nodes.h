@@ -8,7 +8,8 @@
 #include "proto/client/survey.h"
 #include "tools/ctl/ctl.h"
 
-/* Fills nodes in the order of c->ledger.cluster. Nodes that are not in it are added there. */
+/* Fills nodes in the order of c->ledger.cluster. That list is rewritten: it gets the current nodes
+ * with their client addresses, and no peer addresses. */
 int ctl_nodes_ask(struct ctl *c, struct survey_node nodes[LEDGER_NODES_MAX], unsigned timeout_ms);
 /* The end of a message: how to start the node of a ledger of one, if it is down. Else "". */
 const char *ctl_nodes_start_hint(const struct ctl *c, const struct survey_node *nodes);
