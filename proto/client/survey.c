@@ -3,6 +3,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/str.h"
+#include "proto/client/survey_daily.h"
 #include "proto/str.h"
 
 #include <stdio.h>
@@ -58,7 +59,7 @@ static void read_fact(struct survey_node *n, const struct proto_fact *f)
     size_t used = strlen(n->note);
     if (proto_str_is(f->name, "client"))
         return; /* the ledger client has read it */
-    if (read_fault(n, f))
+    if (survey_daily_read(&n->daily, f) || read_fault(n, f))
         return;
     if (proto_str_is(f->name, "level"))
         n->level = f->number;

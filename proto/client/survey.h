@@ -7,6 +7,7 @@
 
 #include "proto/attention.h"
 #include "proto/client/client.h"
+#include "proto/daily.h"
 #include "proto/net/expiry.h"
 
 struct survey {
@@ -35,6 +36,7 @@ struct survey_node {
     int64_t usage_lag, usage_gaps; /* lag in log entries; -1: it keeps no usage */
     bool disk_short, disk_fills, refusing;
     struct net_expiry expiry;
+    struct daily_facts daily;
     /* Its worst fault (ledger/node/faults.h); "": it has none. */
     char fault[32], fault_text[PROTO_REASON_MAX + 1];
     bool fault_is_cause; /* of whatever else is wrong with it */

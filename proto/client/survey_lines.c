@@ -2,6 +2,7 @@
  * Turns a survey into lines of the list of what needs attention.
  */
 #include "proto/client/survey.h"
+#include "proto/client/survey_daily.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -36,6 +37,7 @@ static void add_node(struct attention_list *list, const struct survey_node *node
                       "The disk of node %s will soon be full: %" PRId64 " MB are free.", id,
                       node->disk_free >> 20);
     survey_expiry_line(list, &node->expiry);
+    survey_daily_lines(list, id, &node->daily);
 }
 
 void survey_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n)

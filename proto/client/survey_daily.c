@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/client/survey_daily.h"
+
+#include "proto/str.h"
+
+#include <sys/param.h>
+
+static const struct {
+    const char *what, *advice;
+} lines[DAILY_STATES] = {
+    [DAILY_FLAWED] = {"is good, but has found a problem",
+                      "See the manual's page Backup and restore. The next good run ends this line."},
+    [DAILY_SKIPPED] = {"was skipped", "Make room, or name another disk on its machine: "
+                                      "'holdfastctl backup --daily on --to DIR'."},
+    [DAILY_FAILED] = {"has failed", "Fix the cause, and run 'holdfastctl daily' on its machine."},
+    [DAILY_OVERDUE] = {"is overdue", "Run 'holdfastctl daily' on its machine. Under systemd, also "
+                                     "check 'systemctl status holdfast-daily.timer'."},
+};
+
+bool survey_daily_read(struct daily_facts *daily, const struct proto_fact *f)
+{
+    const size_t skip = strlen(DAILY_FACT_BACKUP);
+    if (proto_str_is(f->name, DAILY_FACT_AUDITED)) {
+        daily->audited_us = f->number;
+        daily->drift = f->text.n > 0;
+        return true;
+    }
+    if (f->name.n <= skip || memcmp(f->name.p, DAILY_FACT_BACKUP, skip) != 0)
+        return false;
+    const struct proto_str state = {f->name.p + skip, (uint32_t)(f->name.n - skip)};
+    if (!daily_state_parse(state, &daily->state))
+        return false;
+    daily->backup_us = f->number;
+    attention_copy_text(daily->problem, sizeof daily->problem, f->text);
+    return true;
+}
+
+struct daily_facts survey_daily_of(const struct survey_node *nodes, unsigned n)
+{
+    struct daily_facts all = {0};
+    for (unsigned i = 0; i < n; i++) {
+        const struct daily_facts *one = &nodes[i].daily;
+        all.backup_us = MAX(all.backup_us, one->backup_us);
+        all.audited_us = MAX(all.audited_us, one->audited_us);
+        all.drift = all.drift || one->drift;
+        if (one->state > all.state) {
+            all.state = one->state;
+            memcpy(all.problem, one->problem, sizeof all.problem);
+        }
+    }
+    return all;
+}
+
+void survey_daily_lines(struct attention_list *list, const char *id,
+                        const struct daily_facts *daily)
+{
+    if (lines[daily->state].what)
+        attention_say(list, ATTENTION_backup, id, 0, lines[daily->state].advice,
+                      "The daily backup of node %s %s: %s.", id, lines[daily->state].what,
+                      daily->problem);
+    if (daily->drift)
+        attention_say(list, ATTENTION_drift, id, 0,
+                      "'holdfastctl daily' on its machine shows the finding. The manual's page "
+                      "Backup and restore has the next steps.",
+                      "A daily audit has found that the books of node %s differ from its log.", id);
+}

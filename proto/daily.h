@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What a node publishes about its daily backup and audit (ledger/daily). Its status has two facts:
+ *
+ *   backup_STATE   the time of the last good backup, and the problem as text
+ *   audited        the time up to which the books are audited, and a text if an audit found drift
+ */
+#ifndef HOLDFAST_PROTO_DAILY_H
+#define HOLDFAST_PROTO_DAILY_H
+
+#include "proto/types.h"
+
+#define DAILY_FACT_BACKUP "backup_"
+#define DAILY_FACT_AUDITED "audited"
+/* Each node has a subfolder in the folder for backups. This format takes that and the node's id. */
+#define DAILY_NODE_FOLDER "%s/node-%u"
+
+/* A scheduler offers the job a start once in each such period of the clock. */
+enum { DAILY_TICK_S = 600 };
+
+/* The states from DAILY_FLAWED on need attention. */
+enum daily_state {
+    DAILY_OFF,
+    DAILY_WAITING, /* The job is on, and has not run yet. */
+    DAILY_OK,
+    DAILY_FLAWED, /* The new backup is good, but an earlier one is damaged, or entries are lost. */
+    DAILY_SKIPPED,
+    DAILY_FAILED,
+    DAILY_OVERDUE,
+    DAILY_STATES,
+};
+
+struct daily_facts {
+    enum daily_state state;
+    int64_t backup_us, audited_us; /* 0: none yet */
+    bool drift;
+    char problem[PROTO_REASON_MAX + 1];
+};
+
+const char *daily_state_name(enum daily_state state);
+/* Returns false, and leaves *out alone, if no state has this name. */
+bool daily_state_parse(struct proto_str name, enum daily_state *out);
+
+#endif
