@@ -31,7 +31,7 @@ test('F67_common_mistakes_are_told_the_next_step', async (t) => {
     const m = new Machine(t, await startMock(t));
     await m.setup(...FREE_PORTS);
     const ctl = (...args) => attempt(m, 'holdfastctl', ...args).then(({ stdout, stderr }) => stdout + stderr);
-    for (const [words, advice] of [['reload', /systemctl reload holdfast-edge/], ['backup', /holdfast-ledger backup/],
+    for (const [words, advice] of [['reload', /systemctl reload holdfast-edge/], ['restore', /holdfast-ledger restore/],
         ['provider add', /NAME is missing/], ['status --dir x', /--config/]]) {
         assert.match(await ctl(...words.split(' ')), advice);
     }

@@ -14,6 +14,7 @@ target_include_directories(holdfast_ctl SYSTEM PRIVATE $<TARGET_PROPERTY:hf::cur
 add_subdirectory(reconcile)
 add_subdirectory(litellm)
 add_subdirectory(apply)
+add_subdirectory(daily)
 add_subdirectory(provider)
 add_subdirectory(setup)
 add_subdirectory(terminal)

@@ -5,6 +5,7 @@
 
 #include "tools/ctl/apply/commands.h"
 #include "tools/ctl/cmd_completion.h"
+#include "tools/ctl/daily/commands.h"
 #include "tools/ctl/setup/expose.h"
 #include "tools/ctl/provider/provider.h"
 
@@ -39,6 +40,7 @@ static const struct args_command *const by_hand[] = {
     &cmd_status, &cmd_cluster, &cmd_price,     &cmd_web,      &cmd_uuid,   &cmd_vault,
     &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import,
     &cmd_expose, &cmd_provider, &cmd_export, &cmd_apply, &cmd_completion,
+    &cmd_backup, &cmd_replay,
     NULL};
 
 static const struct args_exit exits[] = {
@@ -58,7 +60,6 @@ static const struct args_elsewhere elsewhere[] = {
     {"stop", "use 'systemctl stop holdfast-edge holdfast-ledger', or end 'holdfastctl run'"},
     {"restart", "use 'systemctl restart holdfast-edge', or start 'holdfastctl run' again"},
     {"reload", "use 'systemctl reload holdfast-edge', or send SIGHUP to 'holdfastctl run'"},
-    {"backup", "see 'holdfast-ledger backup --help'"},
     {"restore", "see 'holdfast-ledger restore --help'"},
     {"open", "see 'holdfastctl expose --help', and 'holdfastctl web' for the dashboard"},
     {"edge", "see 'holdfastctl add-edge --help'"},
@@ -101,7 +102,7 @@ static const char overview[] =
     "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
     "  Selling:   billing, payment, topup, plan, customer\n"
     "  Machines:  run, expose, grow, add-edge, init, cluster, certs, vault, uuid\n"
-    "  Shell:     completion\n"
+    "  Upkeep:    backup, replay, completion\n"
     "See 'holdfastctl COMMAND --help', or 'holdfastctl help all' for the full list.\n";
 
 const struct args_program *ctl_program(void)
@@ -119,6 +120,7 @@ const struct args_program *ctl_program(void)
                     .summary = "Administers a Holdfast cluster.",
                     .commands = commands,
                     .example = "holdfastctl org list"}};
+    cmd_replay_init();
     memcpy(commands, by_hand, sizeof by_hand);
     ctl_operations(commands + sizeof by_hand / sizeof *by_hand - 1);
     return &program;

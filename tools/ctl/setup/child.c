@@ -73,6 +73,25 @@ pid_t child_start(const struct child *child)
     _exit(CHILD_CANNOT_RUN);
 }
 
+int child_attend(const struct child *child)
+{
+    sigset_t awaited, before;
+    int waited = 0;
+    (void)sigemptyset(&awaited);
+    (void)sigaddset(&awaited, SIGINT);
+    (void)sigaddset(&awaited, SIGTERM);
+    (void)sigaddset(&awaited, SIGCHLD);
+    (void)sigprocmask(SIG_BLOCK, &awaited, &before);
+    const pid_t pid = child_start(child);
+    while (pid > 0 && waitpid(pid, &waited, WNOHANG) == 0) {
+        const int number = sigwaitinfo(&awaited, NULL);
+        if (number == SIGINT || number == SIGTERM)
+            (void)kill(pid, number);
+    }
+    (void)sigprocmask(SIG_SETMASK, &before, NULL);
+    return pid > 0 ? child_status(waited) : CHILD_CANNOT_RUN;
+}
+
 int child_status(int waited)
 {
     return WIFEXITED(waited) ? WEXITSTATUS(waited) : 128 + WTERMSIG(waited);

@@ -33,6 +33,9 @@ struct child {
 
 /* Starts the child and returns its process id. On failure it returns -1 and sets errno. */
 pid_t child_start(const struct child *child);
+/* Runs the child to its end, and returns its exit status. SIGINT and SIGTERM are passed on to it, so
+ * that it can clean up. */
+int child_attend(const struct child *child);
 /* Converts a status from waitpid() to an exit status. Death by signal N gives 128 + N. */
 int child_status(int waited);
 /* Creates an in-memory file for the output of children, and returns its descriptor. */

@@ -17,6 +17,7 @@
 
 #define PLACE_USER "holdfast"
 #define PLACE_SYSTEM_DATA "/var/lib/holdfast"
+#define PLACE_BACKUPS "backups" /* the default folder for backups, beside the node's data */
 #define PLACE_SYSTEM_STATE "/run/holdfast-edge"
 /* The setup saves the user's answers to its questions in a file (see setup.h). That file is named
  * PLACE_PENDING while the setup runs, and PLACE_DONE afterwards. */

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl replay: runs holdfast-replay with the paths and the user of this machine's node.
+ */
+#include "proto/base/check.h"
+#include "tools/ctl/daily/commands.h"
+#include "tools/ctl/daily/own_node.h"
+#include "tools/ctl/setup/rights.h"
+#include "tools/replay/options.h"
+
+#include <dirent.h>
+#include <fnmatch.h>
+
+#define FIRST_SEGMENT "log/00000000000000000001"
+
+static struct args_option options[ARGS_OPTIONS_MAX];
+
+/* Every command of holdfastctl has --json, and a proof is checked without an installation. */
+static bool is_passed_on(const struct args_option *o)
+{
+    return strcmp(o->name, "json") != 0 && strcmp(o->name, "check-proof") != 0;
+}
+
+void cmd_replay_init(void)
+{
+    unsigned n = 0;
+    options[n++] = (struct args_option){PLACE_DIR_OPTION};
+    for (const struct args_option *o = replay_options_table; o->name; o++) {
+        CHECK(n + 1 < ARGS_OPTIONS_MAX);
+        if (is_passed_on(o))
+            options[n++] = *o;
+    }
+}
+
+/* Replay refuses an archive without files, and a whole log needs none. */
+static bool needs_archive(const struct own_node *node, const char *data)
+{
+    if (disk_has(data, FIRST_SEGMENT) || disk_has(data, FIRST_SEGMENT ".hflog"))
+        return false;
+    DIR *d = opendir(node->archive.text);
+    if (!d)
+        return false;
+    bool has_files = false;
+    for (const struct dirent *e; !has_files && (e = readdir(d)) != NULL;)
+        has_files = fnmatch("*.hflog", e->d_name, 0) == 0;
+    (void)closedir(d);
+    return has_files;
+}
+
+static int run(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    struct own_node node;
+    struct own_node_command command = {.program = "holdfast-replay"};
+    const int rv = own_node_find(c, a, &node);
+    if (rv != CTL_OK)
+        return rv;
+    for (const struct args_option *o = replay_options_table; o->name; o++) {
+        if (!is_passed_on(o) || !args_given(a, o->name))
+            continue;
+        const char *flag = ctl_copy(c, proto_str_of(disk_format("--%s", o->name).text));
+        CHECK(flag != NULL);
+        own_node_add(&command, flag, o->value ? args_text(a, o->name) : NULL);
+    }
+    const char *data = args_text(a, "data");
+    if (!data) {
+        data = node.data.text;
+        own_node_add(&command, "--data", data);
+    }
+    rights_resume(node.user);
+    if (!args_given(a, "archive") && needs_archive(&node, data))
+        own_node_add(&command, "--archive", node.archive.text);
+    (void)rights_restore();
+    return own_node_run(c, &node, &command);
+}
+
+static const struct args_exit exits[] = {
+    {0, "all is proven"},
+    {1, "a mismatch or damage was found; the report says where"},
+    {2, "the command line is wrong, or the data cannot be checked"},
+    {0}};
+const struct args_command cmd_replay = {
+    .name = "replay",
+    .summary = "Audits the books of this machine's node by executing its log again.",
+    .run = run,
+    .options = options,
+    .exits = exits,
+    .notes = "It runs holdfast-replay as the node's user. --data and --archive default to the "
+             "node's own.",
+    .example = "holdfastctl replay\n"
+               "holdfastctl replay --from-backup /backup/2026-11-22"};
