@@ -31,6 +31,8 @@ int main(int argc, char **argv)
         o.backup_after[1] = o.rounds;
     }
     o.scale = 1 + o.rounds * (int64_t)o.per_entry / 1000; /* enough money for all rounds */
+    if (o.per_day > 0) /* Refusals would make the live state of a long history smaller. */
+        o.scale *= 100;
     fixture_make(argv[1], &o, &f);
     char hash[PROTO_HASH_TEXT];
     struct proto_text t = proto_text_over(hash, sizeof hash);

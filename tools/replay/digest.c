@@ -2,9 +2,6 @@
 #include "tools/replay/digest.h"
 
 #include "proto/hash_many.h"
-#include "tools/replay/execute.h"
-
-#include <inttypes.h>
 
 struct digest {
     struct proto_sha256 hash;
@@ -68,36 +65,4 @@ int replay_digest_scan(const struct disk_machine *m, struct state_reader *view, 
     flush(&d);
     proto_sha256_out(&d.hash, out);
     return 0;
-}
-
-bool replay_digest(struct replay *r, struct proto_hash *out)
-{
-    if (!replay_spill(r)) /* Only the scratch store has the records in the order of their keys. */
-        return false;
-    const int rv = replay_digest_scan(&r->machine, &r->machine.view, NULL, NULL, out);
-    if (rv)
-        return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
-                           "the records of the machine cannot be read: %s", strerror(-rv));
-    return true;
-}
-
-bool replay_check_digest(struct replay *r)
-{
-    const uint64_t index = r->machine.at.index;
-    if (!r->o->has_digest || index != r->o->digest_index)
-        return true;
-    const bool at_start = index == r->facts.start.index;
-    struct proto_hash digest = r->facts.start_digest;
-    if (!at_start && !replay_digest(r, &digest))
-        return false;
-    if (memcmp(&digest, &r->o->digest, sizeof digest) == 0) {
-        r->facts.digest_met = true;
-        return true;
-    }
-    char expected[PROTO_HASH_TEXT], found[PROTO_HASH_TEXT];
-    return REPLAY_FAIL(&r->verdict, REPLAY_MISMATCH, 0,
-                       "digest at entry %" PRIu64 ": --expect-digest says %s, %s gives %s", index,
-                       proto_hash_print(&r->o->digest, expected),
-                       at_start ? "the backup of --from-backup" : "the log",
-                       proto_hash_print(&digest, found));
 }

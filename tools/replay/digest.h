@@ -9,7 +9,7 @@
 #ifndef HOLDFAST_TOOLS_REPLAY_DIGEST_H
 #define HOLDFAST_TOOLS_REPLAY_DIGEST_H
 
-#include "tools/replay/replay.h"
+#include "ledger/copy/disk_machine.h"
 
 /* Computes the digest of m's position and the records of `view`. `visit`, which may be NULL, sees
  * every record first. Returns what state_reader_scan does. */
@@ -17,9 +17,5 @@ __attribute__((warn_unused_result)) int replay_digest_scan(const struct disk_mac
                                                            struct state_reader *view,
                                                            state_visit *visit, void *ctx,
                                                            struct proto_hash *out);
-/* Computes the digest of r->machine. false: the verdict has the reason. */
-bool replay_digest(struct replay *r, struct proto_hash *out);
-/* Compares the machine with --expect-digest, if that names the machine's entry. */
-bool replay_check_digest(struct replay *r);
 
 #endif

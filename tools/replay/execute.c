@@ -137,6 +137,40 @@ bool replay_check_claims(struct replay *r, const struct core_position *at)
     return check_head(r, at) && check_receipt(r, at);
 }
 
+/* ---- the digest ---- */
+
+bool replay_digest(struct replay *r, struct proto_hash *out)
+{
+    if (!replay_spill(r)) /* Only the scratch store has the records in the order of their keys. */
+        return false;
+    const int rv = replay_digest_scan(&r->machine, &r->machine.view, NULL, NULL, out);
+    if (rv)
+        return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
+                           "the records of the machine cannot be read: %s", strerror(-rv));
+    return true;
+}
+
+bool replay_check_digest(struct replay *r)
+{
+    const uint64_t index = r->machine.at.index;
+    if (!r->o->has_digest || index != r->o->digest_index)
+        return true;
+    const bool at_start = index == r->facts.start.index;
+    struct proto_hash digest = r->facts.start_digest;
+    if (!at_start && !replay_digest(r, &digest))
+        return false;
+    if (memcmp(&digest, &r->o->digest, sizeof digest) == 0) {
+        r->facts.digest_met = true;
+        return true;
+    }
+    char expected[PROTO_HASH_TEXT], found[PROTO_HASH_TEXT];
+    return REPLAY_FAIL(&r->verdict, REPLAY_MISMATCH, 0,
+                       "digest at entry %" PRIu64 ": --expect-digest says %s, %s gives %s", index,
+                       proto_hash_print(&r->o->digest, expected),
+                       at_start ? "the backup of --from-backup" : "the log",
+                       proto_hash_print(&digest, found));
+}
+
 /* ---- one entry ---- */
 
 struct core_position replay_position(const struct replay *r)

@@ -19,6 +19,10 @@ bool replay_execute(struct replay *r, const struct log_entry *e);
 bool replay_spill(struct replay *r);
 /* Compares the chain after an entry with --expect-head and --verify-receipt. */
 bool replay_check_claims(struct replay *r, const struct core_position *at);
+/* Computes the digest of r->machine. false: the verdict has the reason. */
+bool replay_digest(struct replay *r, struct proto_hash *out);
+/* Compares the machine with --expect-digest, if that names the machine's entry. */
+bool replay_check_digest(struct replay *r);
 /* The machine begins where r->scratch stands; without one, before entry 1. */
 bool replay_open_machine(struct replay *r, struct core_observer observer);
 /* Only applies the entry. */

@@ -7,7 +7,6 @@
 #include "ledger/migrate/old_machine.h"
 #include "proto/printed.h"
 #include "proto/text.h"
-#include "tools/replay/digest.h"
 #include "tools/replay/dump.h"
 #include "tools/replay/execute.h"
 #include "tools/replay/scratch.h"

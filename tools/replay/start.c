@@ -6,7 +6,6 @@
 #include "proto/printed.h"
 #include "tools/replay/backup.h"
 #include "tools/replay/compare.h"
-#include "tools/replay/digest.h"
 #include "tools/replay/execute.h"
 #include "tools/replay/scratch.h"
 
@@ -185,7 +184,8 @@ static bool check_history(struct replay *r, const struct audited *audited)
     return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0,
                        "the %s begins at entry %" PRIu64
                        ": earlier entries were trimmed, or the node was seeded; --archive DIR says "
-                       "where they are. If they are lost, audit from now on: take a backup with "
+                       "where they are. 'holdfastctl status' shows whether the node still fetches "
+                       "them. If they are lost, audit from now on: take a backup with "
                        "'holdfastctl backup', and give it to --from-backup DIR",
                        name, first);
 }
