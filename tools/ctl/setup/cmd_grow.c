@@ -5,6 +5,7 @@
  * The log keeps naming node 1 by its address on loopback. That does no harm: a node takes an
  * address from the log only if it knows no other.
  */
+#include "proto/client/recall.h"
 #include "tools/ctl/setup/expose.h"
 #include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/ini.h"
@@ -104,13 +105,17 @@ static bool stays(const struct grow *g, uint32_t id, const char *address, const 
            strcmp(address, reach_address("", g->plan.node_host[id - 1], ports[id - 1]).text) == 0;
 }
 
+/* cluster.conf is stale if a `grow` on another machine has moved or added a node. */
 static int check_moves(struct grow *g)
 {
     if (g->before.n_nodes == 1 || args_given(g->a, "force"))
         return CTL_OK;
-    for (unsigned i = 0; i < g->before.n_nodes; i++) {
-        const struct cluster_node *node = &g->before.nodes[i];
-        if (!stays(g, node->id, node->peer, g->plan.peer_port))
+    struct cluster_conf known = g->before;
+    cluster_conf_recall(&known, disk_path(g->place.dir, "cluster.conf").text, NULL);
+    for (unsigned i = 0; i < known.n_nodes; i++) {
+        const struct cluster_node *node = &known.nodes[i];
+        if (!stays(g, node->id, node->peer, g->plan.peer_port) &&
+            !stays(g, node->id, node->announced_peer, g->plan.peer_port))
             return ctl_fail(g->c, CTL_USAGE, "exists",
                             "cluster.conf has node %u at %s. If it has a new address, add --force",
                             node->id, node->peer);
@@ -319,7 +324,8 @@ static int write_own_files(struct grow *g)
     if (rv == CTL_OK && own_node_moves(g))
         rv = open_node(g, dir, g->own);
     if (rv == CTL_OK && args_given(g->a, "web-hosts"))
-        rv = setup_update_record(&(struct setup){.c = g->c, .place = g->place, .record = g->record});
+        rv =
+            setup_update_record(&(struct setup){.c = g->c, .place = g->place, .record = g->record});
     if (rv == CTL_OK)
         rv = write_members(g, dir);
     return rv;
@@ -393,7 +399,8 @@ static int run(void *ctx, const struct args *a)
 }
 
 static const struct args_option options[] = {
-    {"hosts", "A,B,C", .help = "each machine's name or address, in the order of nodes", .required = true},
+    {"hosts", "A,B,C", .help = "each machine's name or address, in the order of nodes",
+     .required = true},
     {"out", "DIR", .help = "where the folders machine-2, machine-3 ... are written", .preset = "."},
     {"share-ca", .help = "give each machine the CA keys, so that it can replace any other"},
     {"open-edge", .help = "move this machine's edge from loopback to its address, with TLS"},

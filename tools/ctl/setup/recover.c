@@ -114,7 +114,7 @@ int setup_check_data(struct setup *s)
         rv = ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
     else if (setup_recovers(s) && s->found == PLACE_INSTALLED)
         rv = recover(s, data);
-    else if (!disk_has(data, "vote") && setup_survivor_is_unfinished(s))
+    else if (!disk_has(data, "vote") && disk_has(s->place.dir, SETUP_NEXT_CLUSTER))
         rv = ctl_fail(s->c, CTL_USAGE, "exists", "'setup --survivor' was interrupted: repeat it");
     else if (!disk_has(data, "vote"))
         rv = ctl_fail(s->c, CTL_USAGE, "exists",

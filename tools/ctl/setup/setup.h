@@ -22,6 +22,8 @@
 #define SETUP_KEY_FILE "setup.key"
 /* The first version of the shared providers waits in this file until the ledger has it. */
 #define SETUP_DOCUMENT_FILE "setup.providers"
+/* The next cluster.conf waits in this file until `setup --survivor` has replaced the data. */
+#define SETUP_NEXT_CLUSTER "survivor-cluster.conf"
 enum { SETUP_HOSTS_MAX = 16 };
 
 struct setup {
@@ -138,7 +140,6 @@ int setup_run_ledger(struct setup *s, const char *conf, const char *const *words
 
 /* ---- survivor.c: makes a cluster of one from the last node of a cluster ---- */
 setup_step setup_check_survivor_flags, setup_survive;
-bool setup_survivor_is_unfinished(const struct setup *s);
 
 /* ---- join.c: adds this machine to an existing cluster ---- */
 setup_step setup_read_join, setup_add_node;

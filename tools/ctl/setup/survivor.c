@@ -11,6 +11,7 @@
  * Step 3 decides. Before it, the old node can still run and store entries, so a second run begins
  * anew. From there to step 5 no node can start, and a second run does only the rest.
  */
+#include "proto/client/recall.h"
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
@@ -21,7 +22,6 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#define NEXT_CLUSTER "survivor-cluster.conf"
 #define NEXT_NODE "survivor-node.conf"
 #define CONSENT "others-are-off-for-good"
 
@@ -75,29 +75,28 @@ static int refuse_if_open(struct survivor *v, uint32_t id, const char *address)
                     id, address);
 }
 
-/* `status` also knows the nodes that have moved or joined since cluster.conf was written. */
 static int check_others_are_silent(struct survivor *v)
 {
-    yyjson_mut_val *status = NULL;
-    int rv = SETUP_CALL(v->s, &status, "status");
-    if (rv != CTL_OK && rv != CTL_UNAVAILABLE)
-        return rv;
-    v->s->c->error[0] = '\0';
-    const bool has_leader = rv == CTL_OK;
-    JSON_EACH (row, yyjson_mut_obj_get(status, "nodes")) {
-        const uint32_t id = (uint32_t)yyjson_mut_get_uint(yyjson_mut_obj_get(row, "id"));
-        rv = refuse_if_open(v, id, setup_text(row, "address"));
-        if (rv != CTL_OK)
-            return rv;
+    struct cluster_conf known = v->cluster;
+    cluster_conf_recall(&known, disk_path(v->s->place.dir, "cluster.conf").text, NULL);
+    int rv = CTL_OK;
+    for (unsigned i = 0; i < known.n_nodes; i++) {
+        const struct cluster_node *node = &known.nodes[i];
+        const char *const addresses[] = {node->peer, node->client, node->announced_peer,
+                                         node->announced_client};
+        for (size_t k = 0; rv == CTL_OK && k < sizeof addresses / sizeof *addresses; k++)
+            rv = refuse_if_open(v, node->id, addresses[k]);
     }
-    for (unsigned i = 0; i < v->cluster.n_nodes; i++) {
-        rv = refuse_if_open(v, v->cluster.nodes[i].id, v->cluster.nodes[i].peer);
-        if (rv != CTL_OK)
-            return rv;
-    }
-    if (has_leader)
+    return rv;
+}
+
+/* The other nodes of cluster.conf may never have joined. */
+static int check_leaderless(struct survivor *v)
+{
+    if (SETUP_CALL(v->s, NULL, "cluster", "status") == CTL_OK)
         return ctl_fail(v->s->c, CTL_REFUSED, "exists",
                         "the cluster has a leader and serves, so nothing was changed");
+    v->s->c->error[0] = '\0';
     return CTL_OK;
 }
 
@@ -140,7 +139,7 @@ static int move(struct survivor *v, const char *from, const char *to)
 static int remove_temporary_files(struct survivor *v)
 {
     (void)unlink(disk_path(v->s->place.dir, NEXT_NODE).text);
-    (void)unlink(disk_path(v->s->place.dir, NEXT_CLUSTER).text);
+    (void)unlink(disk_path(v->s->place.dir, SETUP_NEXT_CLUSTER).text);
     return RUN_AS_OWNER(v, "rm", "-rf", "--", v->work.text);
 }
 
@@ -159,17 +158,18 @@ static int write_next_configuration(struct survivor *v)
         if (v->cluster.nodes[i].id != v->id)
             of_cluster[n++].section = sections[i].text;
     }
-    const int rv = ini_set(v->s->c, dir, "cluster.conf", NEXT_CLUSTER, of_cluster);
+    const int rv = ini_set(v->s->c, dir, "cluster.conf", SETUP_NEXT_CLUSTER, of_cluster);
     if (rv != CTL_OK)
         return rv;
-    if (cluster_conf_load(&next, disk_path(dir, NEXT_CLUSTER).text, why) != 0 || next.n_nodes != 1)
+    if (cluster_conf_load(&next, disk_path(dir, SETUP_NEXT_CLUSTER).text, why) != 0 ||
+        next.n_nodes != 1)
         return ctl_fail(v->s->c, CTL_USAGE, "config",
                         "cannot take the other nodes out of %s/cluster.conf: write each section "
                         "as [node N], without quotes",
                         dir);
     const struct disk_path data = disk_path(v->work.text, "node");
     const struct ini_edit of_node[] = {
-        {"node", "cluster", NEXT_CLUSTER}, {"node", "data", data.text}, {0}};
+        {"node", "cluster", SETUP_NEXT_CLUSTER}, {"node", "data", data.text}, {0}};
     return ini_set(v->s->c, dir, "node.conf", NEXT_NODE, of_node);
 }
 
@@ -242,7 +242,7 @@ static int finish(struct survivor *v)
     if (rv == CTL_OK)
         rv = ini_set(v->s->c, dir, "cluster.conf", v->old_conf.text, no_edits);
     if (rv == CTL_OK)
-        rv = ini_set(v->s->c, dir, NEXT_CLUSTER, "cluster.conf", no_edits);
+        rv = ini_set(v->s->c, dir, SETUP_NEXT_CLUSTER, "cluster.conf", no_edits);
     if (rv == CTL_OK)
         rv = remove_temporary_files(v);
     return rv;
@@ -282,6 +282,8 @@ int setup_survive(struct setup *s)
                         "lost ones there, put them back");
     rv = check_others_are_silent(&v);
     if (rv == CTL_OK)
+        rv = check_leaderless(&v);
+    if (rv == CTL_OK)
         rv = check_consent(&v);
     if (rv == CTL_OK)
         rv = stop_programs(&v);
@@ -290,9 +292,4 @@ int setup_survive(struct setup *s)
     if (rv == CTL_OK)
         rv = finish(&v);
     return rv;
-}
-
-bool setup_survivor_is_unfinished(const struct setup *s)
-{
-    return disk_has(s->place.dir, NEXT_CLUSTER);
 }
