@@ -5,9 +5,14 @@
 #define HOLDFAST_EDGE_CERTIFICATE_NAMES_H
 
 #include "edge/base/config.h"
+#include "proto/attention.h"
 
-/* Warns of each certificate that lacks its name. That is no error, because a load balancer may
- * show clients another certificate. With trusted_proxies that is expected, so nothing is compared. */
-void edge_certificate_names_warn(const struct edge_config *config);
+/* Warns of each certificate that lacks its name, and sets config->missing_name. That is no error,
+ * because a load balancer may show clients another certificate. With trusted_proxies that is
+ * expected, so nothing is compared. */
+void edge_certificate_names_warn(struct edge_config *config);
+/* Adds the line about config->missing_name, if there is one. `edge` is this edge's name. */
+void edge_certificate_names_list(struct attention_list *list, const struct edge_config *config,
+                                 const char *edge);
 
 #endif

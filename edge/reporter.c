@@ -2,6 +2,7 @@
 #include "edge/reporter.h"
 
 #include "edge/base/novelty.h"
+#include "edge/certificate_names.h"
 #include "edge/expiry.h"
 #include "edge/probe/quote.h"
 #include "edge/serve/health.h"
@@ -95,19 +96,22 @@ static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
         add_credential(&list, r, &targets->providers[i]);
     attention_append(&list, &r->of_nodes);
     survey_expiry_line(&list, &expiry);
+    edge_certificate_names_list(&list, ctx->view->generation->config, r->name);
     edge_novelties_list(&list);
     attention_date(&list, &r->lines, base_wall_us());
     attention_replace(&r->lines, &list);
 }
 
-/* What a survey finds during an election is outdated before a leader can be told. */
+/* What a survey finds during an election is outdated before a leader can be told. The earlier
+ * lines stay then, because nothing shows that their causes have ended. */
 static void survey_nodes(struct edge_reporter *r, const struct edge_context *ctx)
 {
     const struct ledger_node *nodes;
     if (r->n_nodes > 0 && r->survey.done) {
-        attention_close(&r->of_nodes);
-        if (survey_leader(r->nodes, r->n_nodes) != NULL)
+        if (survey_leader(r->nodes, r->n_nodes) != NULL) {
+            attention_close(&r->of_nodes);
             survey_lines(&r->of_nodes, r->nodes, r->n_nodes);
+        }
         r->n_nodes = 0;
     }
     if (r->n_nodes > 0 || uv_now(ctx->loop) < r->survey_ms)

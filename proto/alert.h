@@ -20,17 +20,20 @@
     X(9, topup_stuck)  /* an automatic payment is stuck (billing.h). spent: its amount */          \
     /* This one goes to the admins, too. subject: the member. label: a list of the keys. */        \
     X(10, maker_left) /* a member has left, and shared keys that the member made still work */      \
-    /* This one goes to the first org. label: a sentence that names it, and its last day. */       \
+    /* This one goes to the operator's org. label: a sentence that names it, and its last day. */  \
     X(11, certificate) /* a certificate of the cluster expires soon */                             \
     /* These two go to the operator's org. name: the provider. */                                  \
     X(12, provider_failing) /* most of its calls have failed for five minutes. label: why */       \
     X(13, provider_healthy)                                                                        \
     /* This one goes only to the member, by mail. Its fields are those of `budget`. */             \
-    X(14, own_budget)
+    X(14, own_budget)                                                                              \
+    /* These two go to the operator's org. label, name: the line's kind and subject. */            \
+    X(15, trouble) /* a line about the cluster stays in the list of attention.h */                 \
+    X(16, trouble_ended)
 #define PROTO_CHANNELS(X) X(1, email) X(2, slack) X(3, teams) X(4, webhook)
 
 #define X(number, name) PROTO_ALERT_##name = number,
-enum proto_alert { PROTO_ALERTS(X) PROTO_ALERT_LAST = 14 };
+enum proto_alert { PROTO_ALERTS(X) PROTO_ALERT_LAST = 16 };
 #undef X
 #define X(number, name) PROTO_CHANNEL_##name = number,
 enum proto_channel { PROTO_CHANNELS(X) PROTO_CHANNEL_LAST = 4 };

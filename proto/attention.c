@@ -76,7 +76,23 @@ static struct attention_line *find(const struct attention_list *list,
     return NULL;
 }
 
-static bool has_room(const struct attention_list *list, unsigned kind)
+const struct attention_line *attention_find(const struct attention_list *list,
+                                            enum attention_kind kind, const char *subject)
+{
+    struct attention_line line = {.kind = kind};
+    attention_copy_text(line.subject, sizeof line.subject, proto_str_of(subject));
+    return find(list, &line);
+}
+
+bool attention_has_fault(const struct attention_list *list)
+{
+    for (unsigned i = 0; i < list->n; i++)
+        if (attention_severity_of(line_at(list, i)->kind) != ATTENTION_notice)
+            return true;
+    return false;
+}
+
+bool attention_has_room(const struct attention_list *list, unsigned kind)
 {
     if (list->n >= ATTENTION_LONG_LIST)
         return list->of_kind[kind] == 0;
@@ -85,7 +101,7 @@ static bool has_room(const struct attention_list *list, unsigned kind)
 
 void attention_add(struct attention_list *list, const struct proto_attention_row *row)
 {
-    if (row->kind == 0 || row->kind >= ATTENTION_KIND_END || !has_room(list, row->kind))
+    if (row->kind == 0 || row->kind >= ATTENTION_KIND_END || !attention_has_room(list, row->kind))
         return;
     struct attention_line line = {.kind = row->kind, .since_us = row->since_us};
     attention_copy_text(line.subject, sizeof line.subject, row->subject);

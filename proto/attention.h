@@ -2,7 +2,8 @@
  * The list of what needs attention. Each line says what is wrong, since when, and what to do.
  *
  * The leader puts the list together (ledger/attention/watch.h), and `status`, the admin API and the
- * metrics show it. A line about the cluster has no secret and no tenant's data.
+ * metrics show it. A line about the cluster has no secret and no tenant's data. If it lasts, it
+ * becomes an alert (ledger/attention/troubles.h), so its subject must not change with its text.
  */
 #ifndef HOLDFAST_PROTO_ATTENTION_H
 #define HOLDFAST_PROTO_ATTENTION_H
@@ -32,8 +33,11 @@
     X(18, token, warning)                                                                          \
     X(19, history, warning)                                                                        \
     X(20, backup, warning)                                                                         \
-    X(21, drift, critical)
-#define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning)
+    X(21, drift, critical)                                                                         \
+    X(22, certificate_name, warning)                                                               \
+    X(23, operator_org, notice)
+/* A notice is no fault: it does not fail `status --check`, and causes no alert. */
+#define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)
 
 #define X(number, name, severity) ATTENTION_##name = (number),
 enum attention_kind { ATTENTION_KINDS(X) ATTENTION_KIND_END };
@@ -75,6 +79,13 @@ attention_say(struct attention_list *list, enum attention_kind kind, const char 
 void attention_append(struct attention_list *list, const struct attention_list *more);
 /* Returns line i. Its texts are valid until the list changes. */
 struct proto_attention_row attention_row(const struct attention_list *list, unsigned i);
+/* Returns the line about the cluster with this kind and subject, or NULL. */
+const struct attention_line *attention_find(const struct attention_list *list,
+                                            enum attention_kind kind, const char *subject);
+/* Returns whether the list would take another line of this kind. */
+bool attention_has_room(const struct attention_list *list, unsigned kind);
+/* Returns whether any line is more than a notice. */
+bool attention_has_fault(const struct attention_list *list);
 /* Gives each line without a time that of the same line in `earlier`, or else now_us. */
 void attention_date(struct attention_list *list, const struct attention_list *earlier,
                     int64_t now_us);

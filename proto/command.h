@@ -717,7 +717,9 @@ PROTO_DECLARE(channel_test)
  * posted: the number of the last head that it has posted; 0: none. It changes no result.
  * notices: it mails the notices of ledger/core/notice.h, so the ledger looks for due ones.
  * expiry: the label of an alert `certificate` to write; empty: none.
- * outages: verdicts on providers. operator_org: the org that is told of them (ledger/core/outage.h). */
+ * outages: verdicts on providers. operator_org: the org that is told of them (ledger/core/outage.h).
+ * names_org: operator_org is the courier's setting, even if it is empty and there are no outages.
+ * troubles: the verdicts that the courier has got in a duty_row. */
 #define PROTO_FIELDS_outbox_lease(F)                                                               \
     F(UUID, cluster, 0)                                                                            \
     F(U64, holder, 0)                                                                              \
@@ -732,7 +734,10 @@ PROTO_DECLARE(channel_test)
     F(STR, expiry, PROTO_NAME_MAX)                                                                 \
     F(LEVEL, attention, PROTO_LEVEL_ATTENTION)                                                     \
     F(LIST, outages, outage)                                                                       \
-    F(STR, operator_org, PROTO_NAME_MAX)
+    F(STR, operator_org, PROTO_NAME_MAX)                                                           \
+    F(LEVEL, trouble, PROTO_LEVEL_TROUBLE)                                                         \
+    F(BOOL, names_org, 0)                                                                          \
+    F(LIST, troubles, trouble)
 PROTO_DECLARE(outbox_lease)
 /* Only from the holder of the lease. The ledger says when a failed item is tried again. */
 #define PROTO_FIELDS_outbox_report(F)                                                              \

@@ -21,6 +21,7 @@ enum {
     PROTO_EDGE_SEALED_MAX = 256,       /* bytes of that text when it is sealed */
     PROTO_ATTENTION_TEXT_MAX = 400,    /* bytes of a line's text, and of its advice */
     PROTO_MAX_outage = 8,
+    PROTO_MAX_trouble = 8,
 };
 
 /* What one edge knows of one provider. Times are 0 if there was no such event.
@@ -100,5 +101,20 @@ enum proto_outage_state {
     F(U8, state, 0)                                                                                \
     F(STR, cause, PROTO_NAME_MAX)
 PROTO_DECLARE(outage)
+
+/* What an alert keeps of an attention_row, apart from its kind and subject. */
+#define PROTO_TROUBLE_FIELDS(F)                                                                    \
+    F(U8, severity, 0)                                                                             \
+    F(I64, since_us, 0)                                                                            \
+    F(STR, text, PROTO_ATTENTION_TEXT_MAX)                                                         \
+    F(STR, advice, PROTO_ATTENTION_TEXT_MAX)
+/* The leader's verdict that a line about the cluster lasts, or has ended. `kind` is a name, so the
+ * state machine and the courier need not know the kinds. An end has only `kind` and `subject`. */
+#define PROTO_FIELDS_trouble(F)                                                                    \
+    F(STR, kind, PROTO_NAME_MAX)                                                                   \
+    F(STR, subject, PROTO_NAME_MAX)                                                                \
+    F(BOOL, ended, 0)                                                                              \
+    PROTO_TROUBLE_FIELDS(F)
+PROTO_DECLARE(trouble)
 
 #endif

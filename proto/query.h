@@ -430,12 +430,16 @@ PROTO_DECLARE(courier_row)
 /* Tells a courier whether it needs a lease (ledger/core/duty.h). The query has the courier's `holder`
  * as `after`. With PROTO_DUTY_NOTICES as `of`, the ledger also looks for notices that are due.
  * own: the asker is on duty. take_lease: it has work, or nobody is on duty.
- * until_us: when the duty ends unless its courier is heard again. */
+ * until_us: when the duty ends unless its courier is heard again.
+ * troubles: verdicts for its next lease. expiry: a warning about any edge's or node's certificate. */
 enum { PROTO_DUTY_NOTICES = 1 };
 #define PROTO_FIELDS_duty_row(F)                                                                   \
     F(BOOL, own, 0)                                                                                \
     F(BOOL, take_lease, 0)                                                                         \
-    F(I64, until_us, 0)
+    F(I64, until_us, 0)                                                                            \
+    F(LEVEL, trouble, PROTO_LEVEL_TROUBLE)                                                         \
+    F(LIST, troubles, trouble)                                                                     \
+    F(STR, expiry, PROTO_NAME_MAX)
 PROTO_DECLARE(duty_row)
 
 /* confirmed: alerts go there. state: enum proto_channel_state. failure: the note of the last attempt,
@@ -486,7 +490,9 @@ PROTO_DECLARE(channel_row)
     F(BIN, address, PROTO_SEALED_ADDRESS_MAX)                                                      \
     F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
     F(I64, forecast, 0)                                                                            \
-    F(I64, runs_out_us, 0)
+    F(I64, runs_out_us, 0)                                                                         \
+    F(LEVEL, trouble, PROTO_LEVEL_TROUBLE)                                                         \
+    PROTO_TROUBLE_FIELDS(F)
 PROTO_DECLARE(alert_row)
 
 /* An alert on its way to a channel. item: unique in the cluster. attempts: that have failed.
@@ -529,7 +535,9 @@ PROTO_DECLARE(alert_row)
     F(LEVEL, leavers, PROTO_LEVEL_LEAVERS)                                                         \
     F(U8, stop, 0)                                                                                 \
     F(BOOL, keys, 0)                                                                               \
-    F(BOOL, tokens, 0)
+    F(BOOL, tokens, 0)                                                                             \
+    F(LEVEL, trouble, PROTO_LEVEL_TROUBLE)                                                         \
+    PROTO_TROUBLE_FIELDS(F)
 PROTO_DECLARE(item_row)
 
 /* An administrative command. actor: the first 8 bytes of the credential's hash, as the log holds

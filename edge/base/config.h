@@ -100,6 +100,7 @@ struct edge_config {
     uint16_t metrics_port;
     /* [tls] */
     char *tls_cert, *tls_key; /* NULL: plain HTTP */
+    char missing_name[256];   /* A certificate lacks it (edge/certificate_names.h); "": none. */
     /* [ledger] */
     struct ledger_conf ledger;
     struct ledger_client_config link; /* points into `ledger`; each worker sets its own loop */

@@ -13,8 +13,9 @@
  * The same holds for the notices that tell members when their keys stop.
  * An owner who is mailed about a payment counts as a channel.
  *
- * A renewal is a log entry. So unless the courier has news for the ledger, it first asks whether it
+ * A renewal is a log entry. So unless its news is urgent, the courier first asks whether it
  * needs a lease at all (ledger/core/duty.h). It stays on duty without one, but sends nothing then.
+ * The answer also has the leader's verdicts on the cluster's troubles, which the lease passes on.
  */
 #include "edge/courier/courier.h"
 
@@ -67,7 +68,7 @@ struct courier {
     uint32_t told_posted;  /* herald.posted, in the last request for the lease */
     bool must_renew;       /* The ledger may lack something that a request for the lease tells. */
     bool asking;           /* for the lease, or whether one is needed */
-    bool told_no_mail, told_notices, told_expiry; /* in the last question for it */
+    bool told_no_mail, told_notices, told_expiry, told_org; /* in the last question for it */
     bool reading, returned, closing;
     uint64_t read_at_ms;
     uint64_t stop_until_ms;
@@ -107,8 +108,14 @@ static void take_offer(struct courier *c)
     if (fresh == NULL)
         return;
     const struct courier_config *old = c->sender.config;
-    if ((old->smtp == NULL) != (fresh->smtp == NULL) || old->timeout_ms != fresh->timeout_ms) {
-        c->must_renew = true; /* The lease tells the ledger of both. */
+    const bool has_new_org = strcmp(old->operator_org, fresh->operator_org) != 0;
+    if (has_new_org) { /* That org has not been told yet. */
+        outages_forget(&c->outages);
+        c->reminder.due_ms = 0;
+    }
+    if ((old->smtp == NULL) != (fresh->smtp == NULL) || old->timeout_ms != fresh->timeout_ms ||
+        has_new_org) {
+        c->must_renew = true; /* The lease tells the ledger of all three. */
         c->ask_at_ms = 0;
     }
     courier_config_free(c->reloaded);
@@ -154,6 +161,17 @@ static bool tells_expiry(const struct courier *c, const struct net_expiry *expir
     return expiry->ends_s != 0 && ledger_client_level(c->ledger) >= PROTO_LEVEL_EXPIRY;
 }
 
+static bool tells_org(const struct courier *c)
+{
+    return ledger_client_level(c->ledger) >= PROTO_LEVEL_TROUBLE;
+}
+
+static bool has_told_settings(const struct courier *c)
+{
+    return c->told_no_mail == tells_no_mail(c) && c->told_notices == tells_notices(c) &&
+           c->told_org == tells_org(c);
+}
+
 static bool is_on_duty(const struct courier *c)
 {
     return c->lease_until_ms != 0;
@@ -182,7 +200,7 @@ static void on_lease(void *arg, const struct ledger_answer *a)
         if (c->told_expiry)
             reminder_sent(&c->reminder, uv_now(&c->loop));
         /* If the answer has shown a level at which there is more to tell, it asks again at once. */
-        if (c->told_no_mail == tells_no_mail(c) && c->told_notices == tells_notices(c))
+        if (has_told_settings(c))
             c->ask_at_ms = c->asked_at_ms + c->asked_ttl_ms / LEASE_TIMEOUTS;
     } else if (a->result->shape == PROTO_SHAPE_leased) {
         stand_by(c, until_free_ms(c, a->result->body.leased.until_us));
@@ -192,20 +210,23 @@ static void on_lease(void *arg, const struct ledger_answer *a)
     }
 }
 
-static void ask_lease(struct courier *c, uint64_t ttl_ms)
+/* duty may be NULL. */
+static void ask_lease(struct courier *c, uint64_t ttl_ms, const struct proto_duty_row *duty)
 {
     struct proto_command command = {.head.kind = PROTO_CMD_outbox_lease};
     c->token_version = c->token->version;
     renew_secrets(c);
     c->told_no_mail = tells_no_mail(c);
     c->told_notices = tells_notices(c);
+    c->told_org = tells_org(c);
     c->told_posted = c->herald.posted;
     command.body.outbox_lease = (struct proto_outbox_lease){.cluster = c->sender.cluster,
                                                             .holder = c->holder,
                                                             .ttl_us = (int64_t)ttl_ms * 1000,
                                                             .no_mail = c->told_no_mail,
                                                             .posted = c->herald.posted,
-                                                            .notices = c->told_notices};
+                                                            .notices = c->told_notices,
+                                                            .names_org = c->told_org};
     c->asked_at_ms = uv_now(&c->loop);
     c->asked_ttl_ms = ttl_ms;
     const struct net_expiry expiry = reminder_due(&c->reminder, c->asked_at_ms);
@@ -213,7 +234,11 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
     if (c->told_expiry)
         command.body.outbox_lease.expiry = proto_str_of(expiry.text);
     outages_tell(&c->outages, &command.body.outbox_lease);
-    if (command.body.outbox_lease.outages.n > 0)
+    for (uint32_t i = 0; duty != NULL && i < duty->troubles.n; i++) {
+        command.body.outbox_lease.troubles.e[i] = duty->troubles.e[i];
+        command.body.outbox_lease.troubles.n++;
+    }
+    if (c->told_org || command.body.outbox_lease.outages.n > 0)
         command.body.outbox_lease.operator_org = proto_str_of(c->sender.config->operator_org);
     c->asking = submit(c, &command, on_lease, c) == 0;
     c->must_renew = !c->asking;
@@ -224,11 +249,7 @@ static void ask_lease(struct courier *c, uint64_t ttl_ms)
 /* Returns whether the courier needs a lease for a reason that the ledger cannot know. */
 static bool needs_lease(struct courier *c)
 {
-    if (c->must_renew || ledger_client_level(c->ledger) < PROTO_LEVEL_DUTY)
-        return true;
-    if (!is_on_duty(c))
-        return false;
-    if (c->told_no_mail != tells_no_mail(c) || c->told_notices != tells_notices(c))
+    if (!is_on_duty(c) || !has_told_settings(c))
         return true;
     if (herald_has_head(&c->herald) || c->told_posted != c->herald.posted)
         return true;
@@ -253,13 +274,14 @@ static void on_duty_answer(void *arg, const struct ledger_answer *a)
     if (a->outcome != LEDGER_ANSWERED || atomic_load(&c->stops) > 0)
         return;
     if (!read_duty(a->answer, &duty)) {
-        ask_lease(c, lease_ms(c)); /* on_lease handles the refusal. */
+        ask_lease(c, lease_ms(c), NULL); /* on_lease handles the refusal. */
         return;
     }
     if (!duty.own)
         stand_by(c, until_free_ms(c, duty.until_us));
-    if (duty.take_lease || (duty.own && !is_on_duty(c)))
-        ask_lease(c, lease_ms(c));
+    reminder_set_listed(&c->reminder, duty.expiry);
+    if (duty.take_lease || duty.troubles.n > 0 || (duty.own && needs_lease(c)))
+        ask_lease(c, lease_ms(c), &duty);
 }
 
 static void ask_duty(struct courier *c, uint64_t now_ms)
@@ -282,8 +304,8 @@ static void tend_lease(struct courier *c, uint64_t now_ms)
     const bool is_urgent = c->outages.urgent || c->token_version != c->token->version;
     if (c->asking || (now_ms < c->ask_at_ms && !is_urgent))
         return;
-    if (is_urgent || needs_lease(c))
-        ask_lease(c, lease_ms(c));
+    if (is_urgent || c->must_renew || ledger_client_level(c->ledger) < PROTO_LEVEL_DUTY)
+        ask_lease(c, lease_ms(c), NULL);
     else
         ask_duty(c, now_ms);
 }
@@ -466,7 +488,8 @@ static void begin_read(struct courier *c)
     const uint32_t level = ledger_client_level(c->ledger);
     c->due.query.of = (uint32_t)((level >= PROTO_LEVEL_PEOPLE) + (level >= PROTO_LEVEL_BILLING) +
                                  (level >= PROTO_LEVEL_LEAVERS) + (level >= PROTO_LEVEL_TOPUP) +
-                                 (level >= PROTO_LEVEL_MAKERS) + (level >= PROTO_LEVEL_ATTENTION));
+                                 (level >= PROTO_LEVEL_MAKERS) + (level >= PROTO_LEVEL_ATTENTION) +
+                                 (level >= PROTO_LEVEL_TROUBLE));
     c->due.on_row = take;
     c->due.on_end = end_read;
     c->due.arg = c;
@@ -512,7 +535,7 @@ static void stop(struct courier *c, uint64_t now_ms)
             close_all(c);
         } else {
             c->returned = true;
-            ask_lease(c, 0);
+            ask_lease(c, 0, NULL);
         }
     }
 }

@@ -2,6 +2,7 @@
 #include "edge/courier/letter.h"
 
 #include "proto/alert.h"
+#include "proto/attention.h"
 #include "proto/base/format.h"
 #include "proto/billing.h"
 #include "proto/budget.h"
@@ -347,6 +348,33 @@ static void write_provider_healthy(struct letter_note *n, const struct proto_ite
     say(n, "It serves calls. There is nothing to do.");
 }
 
+/* Returns the length of the text's first clause, such as "Node 3 is unreachable". */
+static int headline_length(struct proto_str text)
+{
+    for (uint32_t i = 0; i < text.n; i++)
+        if (strchr(".:;,", text.p[i]) != NULL && (i + 1 == text.n || text.p[i + 1] == ' '))
+            return (int)i;
+    return (int)text.n;
+}
+
+static void write_trouble(struct letter_note *n, const struct proto_item_row *r)
+{
+    char since[LETTER_TIME];
+    const char *severity = r->severity == ATTENTION_critical ? "Critical" : "Warning";
+    snprintf(n->title, sizeof n->title, "%s: %.*s", severity, headline_length(r->text), r->text.p);
+    say(n, "%.*s", (int)r->text.n, r->text.p);
+    letter_fact(n, "What to do", "%.*s", (int)r->advice.n, r->advice.p);
+    letter_fact(n, "Since", "%s", letter_time(r->since_us, since));
+}
+
+static void write_trouble_ended(struct letter_note *n, const struct proto_item_row *r)
+{
+    char since[LETTER_TIME];
+    snprintf(n->title, sizeof n->title, "Resolved: %.*s", headline_length(r->text), r->text.p);
+    say(n, "This is no longer in the list of what needs attention.");
+    letter_fact(n, "Began", "%s", letter_time(r->since_us, since));
+}
+
 static void write_test(struct letter_note *n, const struct proto_item_row *r)
 {
     snprintf(n->title, sizeof n->title, "Test: alerts of %.*s arrive here", (int)letter_org(r).n,
@@ -392,6 +420,10 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
         write_provider_failing(n, r);
     else if (r->kind == PROTO_ALERT_provider_healthy)
         write_provider_healthy(n, r);
+    else if (r->kind == PROTO_ALERT_trouble)
+        write_trouble(n, r);
+    else if (r->kind == PROTO_ALERT_trouble_ended)
+        write_trouble_ended(n, r);
     else if (r->kind == PROTO_ALERT_own_budget)
         write_own_budget(n, r);
     else if (r->kind == PROTO_ALERT_confirm)

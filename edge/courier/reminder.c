@@ -21,6 +21,13 @@ void reminder_set_own(struct reminder *r, const struct net_expiry *own)
     pthread_mutex_unlock(&r->mutex);
 }
 
+/* The warning's date is not known, so any other one comes first. */
+void reminder_set_listed(struct reminder *r, struct proto_str warning)
+{
+    r->listed.ends_s = warning.n > 0 ? INT64_MAX : 0;
+    (void)snprintf(r->listed.text, sizeof r->listed.text, "%.*s", (int)warning.n, warning.p);
+}
+
 static void on_status(void *arg, const struct ledger_answer *a)
 {
     struct reminder *r = arg;
@@ -58,6 +65,7 @@ struct net_expiry reminder_due(struct reminder *r, uint64_t now_ms)
     pthread_mutex_unlock(&r->mutex);
     if (now_ms < r->ask_ms) /* Otherwise the answers are from an earlier time on duty. */
         net_expiry_merge(&e, &r->of_nodes);
+    net_expiry_merge(&e, &r->listed);
     return e;
 }
 

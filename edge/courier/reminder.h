@@ -14,13 +14,15 @@ enum { REMINDER_DAYS = 7 }; /* between two alerts */
 
 struct reminder {
     pthread_mutex_t mutex; /* guards `own` */
-    struct net_expiry own, of_nodes;
+    struct net_expiry own, of_nodes, listed;
     uint64_t ask_ms, due_ms;
 };
 
 void reminder_init(struct reminder *r);
 /* Any thread. */
 void reminder_set_own(struct reminder *r, const struct net_expiry *own);
+/* Takes a warning from the leader's list, which also covers the ports of other edges. Empty: none. */
+void reminder_set_listed(struct reminder *r, struct proto_str warning);
 /* Asks the nodes every NET_EXPIRY_LOOK_MS. */
 void reminder_tick(struct reminder *r, struct ledger_client *ledger, uint64_t now_ms);
 /* Returns the warning to send; all zero: none. */

@@ -2,6 +2,7 @@
 #include "edge/courier/format.h"
 
 #include "proto/alert.h"
+#include "proto/attention.h"
 #include "proto/budget.h"
 #include "proto/printed.h"
 #include "proto/vault.h"
@@ -52,6 +53,17 @@ static void add_payment(yyjson_mut_doc *d, yyjson_mut_val *o, const struct proto
     }
 }
 
+/* Other kinds have a number as `subject`, so the line's subject is `name`. */
+static void add_trouble(yyjson_mut_doc *d, yyjson_mut_val *o, const struct proto_item_row *r)
+{
+    add_view(d, o, "trouble", r->label);
+    add_view(d, o, "name", r->name);
+    yyjson_mut_obj_add_str(d, o, "severity", attention_severity_name(r->severity));
+    yyjson_mut_obj_add_strcpy(d, o, "since", proto_timestamp(r->since_us).text);
+    add_view(d, o, "text", r->text);
+    add_view(d, o, "advice", r->advice);
+}
+
 static void add_alert(yyjson_mut_doc *d, yyjson_mut_val *list, const struct proto_item_row *r,
                       const char *cluster)
 {
@@ -84,6 +96,8 @@ static void add_alert(yyjson_mut_doc *d, yyjson_mut_val *list, const struct prot
         add_view(d, o, "provider", r->name);
     if (r->kind == PROTO_ALERT_certificate || r->kind == PROTO_ALERT_provider_failing)
         add_view(d, o, "cause", r->label);
+    if (r->kind == PROTO_ALERT_trouble || r->kind == PROTO_ALERT_trouble_ended)
+        add_trouble(d, o, r);
     if (r->kind == PROTO_ALERT_low_balance) {
         yyjson_mut_obj_add_strcpy(d, o, "balance", proto_dollars(r->spent).text);
         yyjson_mut_obj_add_strcpy(d, o, "below", proto_dollars(r->limit).text);

@@ -28,6 +28,16 @@ static void add_courier(struct attention_list *list, struct core_machine *m, int
                   toupper((unsigned char)fault.p[0]), (int)fault.n - 1, fault.p + 1);
 }
 
+static bool any_edge_reports(const struct reports *reports)
+{
+    for (unsigned slot = 0; slot < PROTO_EDGES_MAX; slot++) {
+        const struct proto_edge_row *edge = reports_edge(reports, slot);
+        if (edge != NULL && edge->state != PROTO_EDGE_silent)
+            return true;
+    }
+    return false;
+}
+
 static void look_at_cluster(struct watch *w, struct core_machine *m, const struct watch_now *now)
 {
     struct attention_list list = {0};
@@ -40,8 +50,15 @@ static void look_at_cluster(struct watch *w, struct core_machine *m, const struc
                       PROTO_LEVEL_ATTENTION);
     add_courier(&list, m, now->wall_us);
     price_lines_add(&list, m, &w->prices, now->wall_us);
+    recipient_look(&w->recipient, &list, m, now->mono_ms);
     attention_date(&list, &w->of_cluster, now->wall_us);
     attention_replace(&w->of_cluster, &list);
+    const struct troubles_view view = {.list = &w->of_cluster,
+                                       .edges_report = any_edge_reports(&w->reports),
+                                       .org = &w->recipient.org,
+                                       .mono_ms = now->mono_ms,
+                                       .wall_us = now->wall_us};
+    troubles_look(&w->troubles, m, &view);
 }
 
 static void sweep_orgs(struct watch *w, struct core_machine *m, const struct watch_now *now)
@@ -93,7 +110,7 @@ void watch_close(struct watch *w)
     attention_close(&w->of_cluster);
     attention_close(&w->of_orgs);
     attention_close(&w->sweep.found);
-    *w = (struct watch){0};
+    memset(w, 0, sizeof *w);
 }
 
 /* ---- answers ---- */
@@ -149,6 +166,28 @@ static void list_edges(const struct watch *w, struct page *p)
     }
 }
 
+static bool put_duty(struct watch *w, struct page *p, const struct watch_now *now,
+                     const struct proto_writer *of_machine)
+{
+    struct proto_answer answer;
+    struct proto_str row;
+    struct proto_duty_row duty;
+    if (!proto_answer_get(of_machine->base, of_machine->n, &answer, NULL) ||
+        !proto_answer_row(&answer, &row))
+        return false;
+    struct proto_reader in = proto_reader_over(row.p, row.n);
+    if (!proto_duty_row_get(&in, &duty))
+        return false;
+    if (duty.own)
+        troubles_tell(&w->troubles, &w->of_cluster, &duty);
+    if (duty.troubles.n > 0) { /* The last look may be outdated, and a verdict costs an entry. */
+        duty.troubles.n = duty.expiry.n = 0;
+        look_at_cluster(w, p->m, now);
+        troubles_tell(&w->troubles, &w->of_cluster, &duty);
+    }
+    RETURN_LONG_ROW(p, duty_row, &duty)
+}
+
 void watch_answer(struct watch *w, struct core_machine *m, const struct watch_now *now,
                   const struct proto_query *q, struct proto_writer *out)
 {
@@ -157,10 +196,13 @@ void watch_answer(struct watch *w, struct core_machine *m, const struct watch_no
     reports_age(&w->reports, now->mono_ms);
     if (q->head.kind == PROTO_QUERY_attention)
         list_lines(w, &p, now);
+    else if (q->head.kind == PROTO_QUERY_duty)
+        (void)put_duty(w, &p, now, out);
     else if (q->report.n > 0)
         p.code = reports_put(&w->reports, q->report, now->mono_ms, now->wall_us);
     else
         list_edges(w, &p);
+    *out = proto_writer_over(out->base, PROTO_ANSWER_MAX);
     (void)proto_answer_put(out, (uint16_t)p.code, p.next, p.n, p.rows.base, p.rows.n);
     end_reading(m);
 }

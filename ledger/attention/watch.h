@@ -10,7 +10,9 @@
 #define HOLDFAST_LEDGER_ATTENTION_WATCH_H
 
 #include "ledger/attention/price_lines.h"
+#include "ledger/attention/recipient.h"
 #include "ledger/attention/reports.h"
+#include "ledger/attention/troubles.h"
 
 enum {
     WATCH_EVERY_MS = 2000,
@@ -30,6 +32,8 @@ struct watch_now {
 struct watch {
     struct reports reports;
     struct price_age prices;
+    struct recipient recipient;
+    struct troubles troubles;
     struct attention_list of_cluster, of_orgs;
     struct {
         struct attention_list found;
@@ -41,7 +45,8 @@ struct watch {
 
 /* Recomputes the lists in `w`. They are empty unless this node is the leader. */
 void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_now *now);
-/* Writes the answer to a query that the machine has allowed. `out` has PROTO_ANSWER_MAX bytes. */
+/* Replaces the machine's answer in `out`, which has PROTO_ANSWER_MAX bytes. The machine has only
+ * allowed `edges` and `attention`. Its answer to `duty` lacks the troubles. */
 void watch_answer(struct watch *w, struct core_machine *m, const struct watch_now *now,
                   const struct proto_query *q, struct proto_writer *out);
 /* Returns the number of lines of this kind. */

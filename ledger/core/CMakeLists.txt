@@ -15,7 +15,7 @@ add_library(holdfast_core STATIC
     billing.c billing_rows.c debt.c fee.c payment.c payment_report.c plan.c topup.c
     scim.c scim_address.c scim_entry.c scim_rows.c providers.c
     aside.c child.c child_cut.c child_end.c child_hold.c child_rows.c
-    budget_mail.c budget_state.c outage.c refusing.c
+    budget_mail.c budget_state.c operator_org.c outage.c refusing.c
     budget_others.c by_hand.c key_maker.c run_keys.c
     user_account.c)
 target_link_libraries(holdfast_core PUBLIC holdfast_proto)

@@ -91,14 +91,15 @@ void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,
     }
 }
 
-void core_alert_expiry(struct core_machine *m, struct proto_str label)
+struct proto_trouble core_alert_trouble(struct core_machine *m, const struct proto_uuid *org,
+                                        uint32_t number)
 {
-    struct core_alert a = {.kind = PROTO_ALERT_certificate, .label_n = (uint8_t)label.n};
-    struct core_key k;
-    core_key_number(&k, CORE_TABLE_org_number, 1);
-    const struct proto_uuid *id = core_get(m, &k);
-    struct core_org *org = id ? core_org_get(m, id) : NULL;
-    memcpy(a.label, label.p, label.n);
-    if (org)
-        core_alert_owners(m, id, org, &a);
+    static const struct core_trouble none;
+    const struct core_trouble *t = core_get_numbered(m, CORE_TABLE_trouble, org, number);
+    if (t == NULL)
+        t = &none;
+    return (struct proto_trouble){.severity = t->severity,
+                                  .since_us = t->since_us,
+                                  .text = core_str(t->text, t->text_n),
+                                  .advice = core_str(t->advice, t->advice_n)};
 }

@@ -33,7 +33,8 @@ static inline bool core_alert_is_for(const struct core_alert *a, unsigned role)
 /* Writes the alert to all channels, and by mail to the CORE_OWNERS_TOLD such users who joined first. */
 void core_alert_owners(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
-/* Warns the first org of a certificate. `setup` makes that org, and later ones may be customers. */
-void core_alert_expiry(struct core_machine *m, struct proto_str label);
+/* Returns the PROTO_TROUBLE_FIELDS of an alert that is not forgotten. Other kinds have empty ones. */
+struct proto_trouble core_alert_trouble(struct core_machine *m, const struct proto_uuid *org,
+                                        uint32_t number);
 
 #endif

@@ -1,16 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Tells the operator's org once that a provider fails, and once that it is healthy again.
+ * Tells the operator's org (operator_org.h) once that an *outage* has begun, and once that it has
+ * ended. An outage is a failing provider, or a lasting trouble of the cluster.
  *
- * The courier judges the providers (proto/health.h), and sends its verdicts with its lease. A new
- * courier repeats them. So the ledger remembers which outages are open: their alerts form a list,
- * the latest first. An outage is forgotten with its alert.
+ * The courier judges the providers (proto/health.h), and the leader judges the troubles
+ * (ledger/attention/troubles.h). Both verdicts come with the courier's lease, and may be repeated.
+ * So the ledger remembers which outages are open: their alerts form a list, the latest first. An
+ * outage is forgotten with its alert.
  */
 #ifndef HOLDFAST_LEDGER_CORE_OUTAGE_H
 #define HOLDFAST_LEDGER_CORE_OUTAGE_H
 
 #include "ledger/core/state.h"
 
-/* The operator's org is the oldest whose name or UUID is `operator_org`, or else the first org. */
+/* Writes the alerts for the lease's verdicts, and for its warning about a certificate. */
 void core_outages_note(struct core_machine *m, const struct proto_outbox_lease *lease);
+/* Returns the org's open outage that follows `after`, the first one for NULL, or NULL at the end. */
+const struct core_alert *core_outage_next(struct core_machine *m, const struct proto_uuid *org,
+                                          const struct core_alert *after);
 
 #endif

@@ -2,7 +2,6 @@
  * outbox_lease: one courier at a time delivers the outbox (outbox.h). Each lease also does the
  * periodic work of the outbox.
  */
-#include "ledger/core/alert.h"
 #include "ledger/core/handler.h"
 #include "ledger/core/head.h"
 #include "ledger/core/outage.h"
@@ -58,10 +57,7 @@ static void lease_run(struct core_machine *m, struct core_command *x)
         note_holder(m, x->c);
     core_head_posted(m, v->posted);
     core_outbox_tend(m, v->notices);
-    if (v->expiry.n > 0)
-        core_alert_expiry(m, v->expiry);
-    if (v->outages.n > 0)
-        core_outages_note(m, v);
+    core_outages_note(m, v);
     core_outbox_answer(m, x, PROTO_OK);
 }
 

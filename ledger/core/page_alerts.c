@@ -12,6 +12,7 @@ static struct proto_alert_row alert_fields(struct page *p, const struct proto_uu
                                            uint32_t number, const struct core_alert *a)
 {
     const uint32_t user = a->scope == PROTO_SCOPE_member ? a->subject : 0;
+    const struct proto_trouble trouble = core_alert_trouble(p->m, org, number);
     return (struct proto_alert_row){.alert = number,
                                     .address = core_user_address(p->m, org, user),
                                     .kind = a->kind,
@@ -29,7 +30,11 @@ static struct proto_alert_row alert_fields(struct page *p, const struct proto_uu
                                     .limit = a->limit,
                                     .last = a->last,
                                     .forecast = a->forecast,
-                                    .runs_out_us = a->runs_out_us};
+                                    .runs_out_us = a->runs_out_us,
+                                    .severity = trouble.severity,
+                                    .since_us = trouble.since_us,
+                                    .text = trouble.text,
+                                    .advice = trouble.advice};
 }
 
 static bool alert_row(struct page *p, uint32_t number, const struct core_alert *a)
@@ -138,6 +143,18 @@ static bool to_owner(struct page *p, const struct core_outbox_item *item, struct
     return p->q->of >= 2;
 }
 
+/* An older courier would send a later kind of alert as a test, so that waits for a newer courier. */
+static bool courier_knows(uint32_t of, unsigned kind)
+{
+    if (kind >= PROTO_ALERT_trouble)
+        return of >= 7;
+    if (kind >= PROTO_ALERT_provider_failing)
+        return of >= 6;
+    if (kind >= PROTO_ALERT_maker_left)
+        return of >= 5;
+    return kind != PROTO_ALERT_topup_stuck || of >= 4;
+}
+
 static bool item_row(struct page *p, const struct core_outbox_ref *i)
 {
     const struct core_outbox_item *item =
@@ -166,18 +183,13 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
                                .forecast = a->forecast,
                                .runs_out_us = a->runs_out_us,
                                .title = core_people_title(p->m, &i->org)};
-    /* An older courier would send these alerts as a test, so they wait for a newer one. */
-    if (alert.kind == PROTO_ALERT_topup_stuck && p->q->kind == PROTO_QUERY_outbox && p->q->of < 4)
-        return true;
-    if (alert.kind >= PROTO_ALERT_maker_left && p->q->kind == PROTO_QUERY_outbox && p->q->of < 5)
-        return true;
-    if (alert.kind >= PROTO_ALERT_provider_failing && p->q->kind == PROTO_QUERY_outbox &&
-        p->q->of < 6)
+    if (p->q->kind == PROTO_QUERY_outbox && !courier_knows(p->q->of, alert.kind))
         return true;
     if (!(item->kind == CORE_ITEM_OWNER ? to_owner : to_channel)(p, item, &v))
         return true;
 #define X(type, name, bound) v.name = alert.name;
     PROTO_ALERT_FIELDS(X)
+    PROTO_TROUBLE_FIELDS(X)
 #undef X
         RETURN_ROW(p, item_row, &v)
 }

@@ -260,6 +260,16 @@ static bool child_fits(const struct core_child *c, size_t vlen)
     return vlen == sizeof *c + tail;
 }
 
+static bool operator_org_fits(const struct core_operator_org *o, size_t vlen)
+{
+    return vlen == sizeof *o && o->name_n <= sizeof o->name;
+}
+
+static bool trouble_fits(const struct core_trouble *t, size_t vlen)
+{
+    return vlen == sizeof *t && t->text_n <= sizeof t->text && t->advice_n <= sizeof t->advice;
+}
+
 #define FITS_fixed(name, type) (core_record_whole(CORE_TABLE_##name, vlen) == sizeof(type))
 #define FITS_checked(name, type) name##_fits(value, vlen)
 

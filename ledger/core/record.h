@@ -102,7 +102,9 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   scim_entry    org, number of a user               what the identity provider has told
  *   scim_id       org, id of an attribute             -> number
  *   child ... aside                                   see record_child.h
- *   streak        as counter                          the calls that it has refused (refusing.h) */
+ *   streak        as counter                          the calls that it has refused (refusing.h)
+ *   operator_org  -                                   one record: that setting (operator_org.h)
+ *   trouble       org, number of an alert             its texts, if it is about a trouble (outage.h) */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting, struct core_group, fixed, never)                                   \
     X(2, org, org, lasting, struct core_org, fixed, never)                                         \
@@ -177,10 +179,12 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(71, child_due, org, brief, struct core_child_due, fixed, never)                              \
     X(72, cuts, org, lasting, struct core_cuts, fixed, never)                                      \
     X(73, aside, org, lasting, struct core_aside, fixed, never)                                    \
-    X(74, streak, org, lasting, struct core_streak, fixed, by_time)
+    X(74, streak, org, lasting, struct core_streak, fixed, by_time)                                \
+    X(75, operator_org, other, lasting, struct core_operator_org, checked, never)                  \
+    X(76, trouble, org, brief, struct core_trouble, checked, by_time)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 74 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 76 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };
@@ -779,7 +783,7 @@ struct core_people {
     /* From PROTO_LEVEL_KEY_DAYS on: earlier key_days have stopped the users with an sso_us below this. */
     int64_t idle_us;
     /* From PROTO_LEVEL_ATTENTION on. */
-    uint32_t first_outage; /* the latest alert about a provider that still fails (outage.h) */
+    uint32_t first_outage; /* the latest alert about an outage that is still open (outage.h) */
     uint8_t budget_mails;  /* as in people_set */
     uint8_t pad_end[3];
 };
@@ -932,6 +936,22 @@ struct core_alert {
     uint8_t pad[4];
 };
 
+/* PROTO_TROUBLE_FIELDS. It is kept as long as its alert. */
+struct core_trouble {
+    int64_t keep_until_us, since_us;
+    uint16_t text_n, advice_n;
+    uint8_t severity;
+    uint8_t pad[3];
+    char text[PROTO_ATTENTION_TEXT_MAX];
+    char advice[PROTO_ATTENTION_TEXT_MAX];
+};
+
+struct core_operator_org {
+    uint8_t name_n; /* 0: the courier has no such setting */
+    uint8_t pad[7];
+    char name[PROTO_NAME_MAX]; /* or a UUID */
+};
+
 enum core_item_kind { CORE_ITEM_ALERT, CORE_ITEM_INVITE, CORE_ITEM_OWNER, CORE_ITEM_NOTICE };
 struct core_outbox_item {
     int64_t due_us; /* on the clock; dead: when its alert is forgotten */
@@ -1066,6 +1086,8 @@ _Static_assert(sizeof(struct core_model_list) == 4, "model_list record");
 _Static_assert(sizeof(struct core_note) == 16, "note record");
 _Static_assert(sizeof(struct core_channel) == 1320, "channel record");
 _Static_assert(sizeof(struct core_alert) == 336, "alert record");
+_Static_assert(sizeof(struct core_trouble) == 824, "trouble record");
+_Static_assert(sizeof(struct core_operator_org) == 136, "operator_org record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");
 _Static_assert(sizeof(struct proto_point) == 16, "price points are stored as they are");
 _Static_assert(sizeof(struct core_hold) + sizeof(uint64_t) +

@@ -59,10 +59,9 @@ static bool pass_to_host(struct node *n, struct request *r, struct proto_writer 
         return true;
     }
     if (n->io.attention_query &&
-        (q.head.kind == PROTO_QUERY_edges || q.head.kind == PROTO_QUERY_attention)) {
-        *w = proto_writer_over(n->answer, PROTO_ANSWER_MAX);
+        (q.head.kind == PROTO_QUERY_edges || q.head.kind == PROTO_QUERY_attention ||
+         q.head.kind == PROTO_QUERY_duty))
         n->io.attention_query(n->io.ctx, &q, w);
-    }
     return false;
 }
 

@@ -60,7 +60,7 @@ struct node_io {
     void (*call)(void *ctx, const struct core_call *call);
     /* Answers a query about usage that the machine has allowed, now or later. May be NULL. */
     void (*usage_query)(void *ctx, struct request *r, const struct proto_query *q);
-    /* Answers the query `edges` or `attention`, which the machine has allowed. May be NULL. */
+    /* Completes the machine's answer to `edges`, `attention` or `duty`. May be NULL. */
     void (*attention_query)(void *ctx, const struct proto_query *q, struct proto_writer *answer);
     /* Of the usage store: the entries that it has yet to take, and its gaps. False: the node keeps
      * no usage. May be NULL. */

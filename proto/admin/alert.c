@@ -22,6 +22,8 @@ static const struct admin_field row[] = {
     ADMIN_SPARSE(alert_row, forecast, MONEY),
     ADMIN(alert_row, "runs_out", runs_out_us, TIME, NULL, .sparse = true),
     ADMIN_DETAIL(alert_row, subject, NUMBER),
+    ADMIN_SPARSE(alert_row, text, TEXT),
+    ADMIN_DETAIL(alert_row, advice, TEXT),
     {0}};
 
 static const struct admin_operation operations[] = {
@@ -37,7 +39,8 @@ static const struct admin_operation operations[] = {
          "'spent' is what was taken, and 'limit' the payment. 'subject' is the payment's number. "
          "For maker_left, 'subject' is the member who has left, and 'label' lists the shared keys "
          "that this member has made. For provider_failing and provider_healthy, 'name' is the "
-         "provider. An own_budget is mailed only to its member."},
+         "provider. For trouble and trouble_ended, 'label' and 'name' are the kind and subject of a "
+         "line in 'attention'. An own_budget is mailed only to its member."},
     {0}};
 
 const struct admin_noun admin_alert = {"alert", "Shows what people were told about spending.",

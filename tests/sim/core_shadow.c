@@ -383,7 +383,14 @@ static uint32_t first_half_level(uint64_t seed)
         return 10;
     if (seed % 32 == 15 || seed % 32 == 18)
         return 11;
+    if (seed % 32 == 2 || seed % 32 == 19 || seed % 32 == 24)
+        return 12;
     return PROTO_LEVEL_LATEST;
+}
+
+static uint32_t last_level(uint64_t seed)
+{
+    return seed % 32 == 24 ? 12 : PROTO_LEVEL_LATEST;
 }
 
 /* Lets all children expire, and all holds become unconfirmed and end. */
@@ -429,7 +436,7 @@ static void run_seed(uint64_t seed)
         uint64_t n = rnd(6);
         for (uint64_t k = 0; k < n && w.n < BATCH; k++)
             make_one();
-        const uint32_t highest = i < w.entries / 2 ? first_half_level(seed) : PROTO_LEVEL_LATEST;
+        const uint32_t highest = i < w.entries / 2 ? first_half_level(seed) : last_level(seed);
         if ((i >= raise_at || raises_at_once) && w.n + 2 <= BATCH &&
             shadow_level(&w.shadow) < highest) {
             raise_at += (int64_t)rnd((uint64_t)w.entries / 3 + 1);

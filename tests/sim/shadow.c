@@ -184,6 +184,8 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
+    if (key[0] == CORE_TABLE_operator_org || key[0] == CORE_TABLE_trouble)
+        return level < 13;
     if (key[0] == CORE_TABLE_streak)
         return level < 12;
     if (key[0] >= CORE_TABLE_child && key[0] <= CORE_TABLE_aside)
@@ -208,6 +210,9 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if (c->head.kind == PROTO_CMD_outbox_lease &&
+        (c->body.outbox_lease.names_org || c->body.outbox_lease.troubles.n > 0))
+        return 13;
     if ((c->head.kind == PROTO_CMD_team_set && c->body.team_set.name.n > 0) ||
         (c->head.kind == PROTO_CMD_member_set && c->body.member_set.move_keys) ||
         (c->head.kind == PROTO_CMD_budget_put && budget->invited))

@@ -257,6 +257,7 @@ enum { SHADOW_OUTAGES = 3 };
 
 struct shadow_org {
     int64_t outage_until_us[SHADOW_OUTAGES]; /* of each provider; 0: none is open */
+    int64_t trouble_until_us[2][SHADOW_OUTAGES]; /* the same, by kind and subject */
     bool there, paused, operator_paused, allow_unpriced, provisional_prices, deleted;
     uint32_t revision;
     struct shadow_name name;
@@ -352,6 +353,7 @@ struct shadow {
     uint32_t ordinal;
     struct proto_hash operator_hash, pending_by; /* the operator then */
     struct shadow_org org[SHADOW_ORGS];
+    struct proto_uuid operator_org; /* the setting; all zero: none */
     struct shadow_cred cred[SHADOW_CREDS];
     unsigned creds;
     struct shadow_login login[SHADOW_LOGINS];

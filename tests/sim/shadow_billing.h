@@ -139,6 +139,9 @@ struct shadow_heads {
     X(other_model_refused)                                                                         \
     X(expiry_told)                                                                                 \
     X(recovery_told)                                                                               \
+    X(trouble_ended)                                                                               \
+    X(sole_org_told)                                                                               \
+    X(nobody_told)                                                                                 \
     X(member_warned)                                                                               \
     X(member_told_of_refusal)                                                                      \
     X(maker_told)                                                                                  \

@@ -65,11 +65,24 @@ static void add_outages(struct proto_outbox_lease *v)
     uint64_t digits = w.shadow.index;
     const struct proto_uuid id = shadow_org_id((unsigned)(digits % SHADOW_ORGS));
     proto_uuid_print(&id, org);
-    if (digits % 5 == 0)
+    if (digits % 5 < 3)
         v->operator_org = proto_str_of(org);
     for (unsigned i = 0; i < SHADOW_OUTAGES; i++, digits /= 3)
         v->outages.e[v->outages.n++] =
             (struct proto_outage){.provider = {&"abc"[i], 1}, .state = (uint8_t)(1 + digits % 3)};
+}
+
+static void add_troubles(struct proto_outbox_lease *v)
+{
+    uint64_t digits = w.shadow.index;
+    v->names_org = digits % 7 < 4;
+    if (digits % 11 < 5)
+        v->outages.n = 0;
+    for (unsigned i = 0; i < SHADOW_OUTAGES; i++, digits /= 4)
+        v->troubles.e[v->troubles.n++] = (struct proto_trouble){.kind = {&"ab"[digits % 2], 1},
+                                                                .subject = {&"abc"[i], 1},
+                                                                .ended = digits % 4 >= 2,
+                                                                .text = {"down", i}};
 }
 
 static void make_lease(void)
@@ -86,6 +99,8 @@ static void make_lease(void)
         c.body.outbox_lease.expiry = proto_str_of("the certificate of node 1");
     if (shadow_level(&w.shadow) >= 11 || w.shadow.index % 64 == 0)
         add_outages(&c.body.outbox_lease);
+    if (w.shadow.index % 61 < (shadow_level(&w.shadow) >= 13 ? 50u : 1u))
+        add_troubles(&c.body.outbox_lease);
     if (one_in(20))
         c.body.outbox_lease.cluster = shadow_org_id(98);
     make_send(&c);

@@ -95,16 +95,6 @@ static void leased(const struct shadow *s, unsigned code, struct proto_result *r
     r->body.leased = (struct proto_leased){s->holder, s->holder_until_us - s->behind_us};
 }
 
-static void warn_of_expiry(struct shadow *s)
-{
-    for (unsigned org = 0; org < SHADOW_ORGS; org++) {
-        if (!s->org[org].there || s->org[org].number != 1)
-            continue;
-        shadow_seen.expiry_told++;
-        shadow_alert_owners(s, &(struct shadow_alert){.org = org, .kind = PROTO_ALERT_certificate});
-    }
-}
-
 static void lease(struct shadow *s, const struct proto_outbox_lease *v, struct proto_result *r)
 {
     if (!proto_uuid_eq(&v->cluster, &s->outbox_cluster)) {
@@ -119,8 +109,6 @@ static void lease(struct shadow *s, const struct proto_outbox_lease *v, struct p
         forget(s);
         if (v->notices)
             shadow_notices(s);
-        if (v->expiry.n > 0)
-            warn_of_expiry(s);
         shadow_outages(s, v);
         leased(s, PROTO_OK, r);
     }

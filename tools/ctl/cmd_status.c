@@ -200,7 +200,7 @@ static int status(void *ctx, const struct args *a)
         courier = leader ? ctl_courier_ask(c) : (struct proto_courier_row){0};
         well = judge(c, nodes, leader, ctl_courier_unwell(c, &courier), health, unwell);
         ctl_attention_ask(c, nodes, courier.state != 0, &expiry, &attention);
-        passes = (well || !strict) && (attention.n == 0 || !whole_list);
+        passes = (well || !strict) && (!attention_has_fault(&attention) || !whole_list);
         if ((leader && passes) || base_mono_ms() >= until_ms)
             break;
         attention_close(&attention);
@@ -246,7 +246,7 @@ const struct args_command cmd_status = {
         "expiry, also in a node's note, names a certificate that ends within 30 days. It is no "
         "fault.\n\n"
         "attention lists what is wrong, since when, and what to do. all_well and --strict cover "
-        "only nodes, clocks and the courier; --check covers the whole list.\n\n"
+        "only nodes, clocks and the courier; --check covers the whole list, apart from notices.\n\n"
         "This needs no operator token, but names organisations only with one. "
         "Without a leader that has a majority the exit status is 3.",
     .example = "holdfastctl status --wait 20 --strict"};
