@@ -166,8 +166,13 @@ static void list_edges(const struct watch *w, struct page *p)
     }
 }
 
-static bool put_duty(struct watch *w, struct page *p, const struct watch_now *now,
-                     const struct proto_writer *of_machine)
+static bool put_duty(struct page *p, const struct proto_duty_row *duty)
+{
+    RETURN_LONG_ROW(p, duty_row, duty)
+}
+
+static bool complete_duty(struct watch *w, struct page *p, const struct watch_now *now,
+                          const struct proto_writer *of_machine)
 {
     struct proto_answer answer;
     struct proto_str row;
@@ -185,7 +190,7 @@ static bool put_duty(struct watch *w, struct page *p, const struct watch_now *no
         look_at_cluster(w, p->m, now);
         troubles_tell(&w->troubles, &w->of_cluster, &duty);
     }
-    RETURN_LONG_ROW(p, duty_row, &duty)
+    return put_duty(p, &duty);
 }
 
 void watch_answer(struct watch *w, struct core_machine *m, const struct watch_now *now,
@@ -197,7 +202,7 @@ void watch_answer(struct watch *w, struct core_machine *m, const struct watch_no
     if (q->head.kind == PROTO_QUERY_attention)
         list_lines(w, &p, now);
     else if (q->head.kind == PROTO_QUERY_duty)
-        (void)put_duty(w, &p, now, out);
+        (void)complete_duty(w, &p, now, out);
     else if (q->report.n > 0)
         p.code = reports_put(&w->reports, q->report, now->mono_ms, now->wall_us);
     else
