@@ -78,6 +78,12 @@ uint64_t seed_client_incarnation(struct seed_client *c, const struct node_config
     return answered ? MAX(now_s, roster_find(&answer.roster, config->id)->claim.since) : now_s;
 }
 
+void seed_client_cancel_by(struct seed_client *c, const atomic_bool *flag)
+{
+    for (unsigned i = 0; i < c->n; i++)
+        net_blocking_client_cancel_by(c->connection[i], flag);
+}
+
 void seed_client_close(struct seed_client *c)
 {
     for (unsigned i = 0; i < c->n; i++)

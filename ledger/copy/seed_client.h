@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Asks the other nodes over the network, for seed_node(): one blocking connection to the peer port
- * of each, with this node's own certificate. Main thread of a command.
+ * of each, with this node's own certificate. One thread.
  */
 #ifndef HOLDFAST_LEDGER_COPY_SEED_CLIENT_H
 #define HOLDFAST_LEDGER_COPY_SEED_CLIENT_H
 
 #include "ledger/copy/seed_node.h"
 #include "ledger/node/config.h"
+
+#include <stdatomic.h>
 
 struct net_blocking_client;
 
@@ -28,6 +30,8 @@ __attribute__((warn_unused_result)) int seed_client_open_all(struct seed_client 
 /* Returns the incarnation for a seeded directory: the time in seconds, or more if the machine before
  * it had a clock that was ahead of ours (proto/client/roster.h). */
 uint64_t seed_client_incarnation(struct seed_client *c, const struct node_config *config);
+/* Once another thread has set *flag, every question fails without waiting for its answer. */
+void seed_client_cancel_by(struct seed_client *c, const atomic_bool *flag);
 void seed_client_close(struct seed_client *c);
 struct seed_link seed_client_link(struct seed_client *c);
 

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/copy/seed_node.h"
 
+#include "ledger/copy/history.h"
 #include "ledger/copy/seed_fetch.h"
 #include "ledger/copy/seed_verify.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
+#include "ledger/store/origin.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -137,6 +139,16 @@ static int begin(struct seed_run *r, int *lock, struct store_why *why)
     return rv;
 }
 
+static int prepare_history(const struct seed_run *r, struct store_why *why)
+{
+    char path[PATH_MAX];
+    const struct seed_config *c = r->config;
+    const int rv = files_make_dir(files_path(c->data, HISTORY_FOLDER, path), why);
+    if (rv && rv != -EEXIST)
+        return rv;
+    return origin_ensure(c->data, &c->id.cluster, &r->genesis, why);
+}
+
 static int finish(struct seed_run *r, int lock, struct store_why *why)
 {
     /* This node may have voted in the current term and forgotten it. Its vote is now for itself, so
@@ -189,11 +201,14 @@ int seed_node(const struct seed_config *config, struct seed_facts *out, struct s
         rv = try_once(&r, why);
     if (rv == 0 && config->usage)
         rv = copy_usage(&r, why);
+    if (rv == 0)
+        rv = prepare_history(&r, why);
     *out = r.facts;
     if (rv == 0)
         return finish(&r, lock, why);
     if (rv == -EUCLEAN || rv == -ESTALE) { /* what was fetched is wrong, or cannot be continued */
-        static const char *const parts[] = {"seed", "state", "log", "usage.restored", "LOCK"};
+        static const char *const parts[] = {HISTORY_FOLDER, "ORIGIN",         "seed", "state",
+                                            "log",          "usage.restored", "LOCK"};
         for (unsigned i = 0; i < sizeof parts / sizeof *parts; i++)
             remove_part(&r, parts[i]);
     }

@@ -10,6 +10,8 @@
  *   ──> copy a usage store that reaches as far
  *   ──> make the vote: only now it is a node's directory
  *
+ * The running node then fetches the entries before the copy (history.h).
+ *
  * Why it is safe (F43):
  * - The node may have forgotten a vote, and entries that it acknowledged. So seeding begins only
  *   when a leader of the highest known term answers, and so many others that every majority in

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/copy/seed_run.h"
 
+#include "ledger/store/entry_codec.h"
+
 #include <errno.h>
 #include <inttypes.h>
 
@@ -12,11 +14,16 @@ bool seed_run_report(const struct seed_run *r, const char *what, uint64_t done, 
 int seed_run_ask(struct seed_run *r, uint64_t node, struct proto_seed_ask *ask,
                  struct proto_seed_answer *a, struct store_why *why)
 {
-    const struct seed_link *link = &r->config->link;
+    return seed_ask(&r->config->link, &r->config->id, node, ask, a, why);
+}
+
+int seed_ask(const struct seed_link *link, const struct node_identity *asker, uint64_t node,
+             struct proto_seed_ask *ask, struct proto_seed_answer *a, struct store_why *why)
+{
     ask->format = SEED_FORMAT;
-    ask->cluster = r->config->id.cluster;
-    ask->group = r->config->id.group;
-    ask->node = r->config->id.node;
+    ask->cluster = asker->cluster;
+    ask->group = asker->group;
+    ask->node = asker->node;
     int rv = link->ask(link->ctx, node, ask, a, why);
     if (rv)
         return rv;
@@ -29,6 +36,29 @@ int seed_run_ask(struct seed_run *r, uint64_t node, struct proto_seed_ask *ask,
         return 0;
     return store_why_set(why, a->code == SEED_GONE ? -ESTALE : -EAGAIN, "node %" PRIu64 ": %.*s",
                          node, (int)a->text.n, a->text.p);
+}
+
+int seed_read_entries(const struct proto_seed_answer *a, uint64_t first, uint64_t term,
+                      struct log_page *page, struct store_why *why)
+{
+    if (a->count == 0)
+        return store_why_set(why, -EAGAIN, "node %" PRIu64 " lacks entry %" PRIu64, a->node, first);
+    if (a->count > SEED_ENTRIES_MAX)
+        return store_why_set(why, -EUCLEAN, "an answer has more than %d entries", SEED_ENTRIES_MAX);
+    const uint8_t *p = (const uint8_t *)a->bytes.p, *end = p + a->bytes.n;
+    page->n = 0;
+    page->used = 0;
+    for (uint32_t i = 0; i < a->count; i++) {
+        struct log_entry e = {.index = first + i};
+        if (entry_sequence_get(&p, end, &e) != 0 || e.term < term ||
+            (e.kind == ENTRY_CHANGE && (e.len == 0 || e.len > ENTRY_CONF_MAX)))
+            return store_why_set(why, -EUCLEAN, "entry %" PRIu64 " was sent damaged", e.index);
+        if (log_page_put(page, &e) != 0)
+            return store_why_set(why, -ENOMEM, "no memory for the entries");
+        term = e.term;
+    }
+    log_page_settle(page);
+    return p == end ? 0 : store_why_set(why, -EUCLEAN, "bytes follow the last entry of an answer");
 }
 
 int seed_run_wait(const struct seed_run *r, struct store_why *why)

@@ -9,6 +9,7 @@
 #define HOLDFAST_LEDGER_COPY_SEED_RUN_H
 
 #include "ledger/copy/seed_node.h"
+#include "ledger/store/log_store.h"
 
 struct seed_run {
     const struct seed_config *config;
@@ -28,6 +29,7 @@ struct seed_run {
     unsigned attempt; /* how many sources were tried */
     /* The state after the last step. */
     uint64_t applied_term;
+    struct proto_uuid genesis; /* the cluster that its genesis names */
 };
 
 /* false: interrupted. */
@@ -38,6 +40,18 @@ __attribute__((warn_unused_result)) int seed_run_ask(struct seed_run *r, uint64_
                                                      struct proto_seed_ask *ask,
                                                      struct proto_seed_answer *answer,
                                                      struct store_why *why);
+/* The same without a run. */
+__attribute__((warn_unused_result)) int seed_ask(const struct seed_link *link,
+                                                 const struct node_identity *asker, uint64_t node,
+                                                 struct proto_seed_ask *ask,
+                                                 struct proto_seed_answer *answer,
+                                                 struct store_why *why);
+/* Fills the page with the entries of an answer. They begin at index `first`, and follow an entry of
+ * `term`. -EAGAIN: the answer has none. -EUCLEAN: it is damaged. */
+__attribute__((warn_unused_result)) int seed_read_entries(const struct proto_seed_answer *answer,
+                                                          uint64_t first, uint64_t term,
+                                                          struct log_page *page,
+                                                          struct store_why *why);
 /* Waits for a moment before something is asked again. `why` says what is missing. -ECANCELED: the
  * caller does not want to wait any longer; `why` says so, too. */
 __attribute__((warn_unused_result)) int seed_run_wait(const struct seed_run *r,

@@ -3,13 +3,11 @@
 
 #include "ledger/copy/disk_machine.h"
 #include "ledger/copy/seed_digest.h"
-#include "ledger/store/entry_codec.h"
 #include "ledger/store/files.h"
 #include "ledger/store/log_store.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 enum { CHANGED_MAX = 65536 /* records that bring a checkpoint */ };
 
@@ -18,7 +16,7 @@ struct verification {
     struct log_store *log;
     struct state_store *state;
     struct disk_machine machine;
-    struct log_entry *entries; /* of one answer */
+    struct log_page page; /* of one answer */
 };
 
 /* The code of a failed machine. Memory, disk and version are this node's; for all else, the bytes
@@ -29,24 +27,6 @@ static int blame(int rv)
 }
 
 /* ---- entries ---- */
-
-/* Reads the entries of an answer, the first one with index `first`. */
-static int decode(struct verification *v, const struct proto_seed_answer *a, uint64_t first,
-                  struct store_why *why)
-{
-    const uint8_t *p = (const uint8_t *)a->bytes.p, *end = p + a->bytes.n;
-    uint64_t term = v->machine.at.term;
-    if (a->count > SEED_ENTRIES_MAX)
-        return store_why_set(why, -EUCLEAN, "an answer has more than %d entries", SEED_ENTRIES_MAX);
-    for (uint32_t i = 0; i < a->count; i++) {
-        struct log_entry *e = &v->entries[i];
-        *e = (struct log_entry){.index = first + i};
-        if (entry_sequence_get(&p, end, e) != 0 || e->term < term)
-            return store_why_set(why, -EUCLEAN, "entry %" PRIu64 " was sent damaged", first + i);
-        term = e->term;
-    }
-    return p == end ? 0 : store_why_set(why, -EUCLEAN, "bytes follow the last entry of an answer");
-}
 
 static int apply(struct verification *v, const struct log_entry *e, struct store_why *why)
 {
@@ -67,17 +47,15 @@ static int advance(struct verification *v, uint64_t node, uint64_t to, struct st
             .kind = SEED_ENTRIES, .at = at->index + 1, .max = SEED_CHUNK_MAX};
         struct proto_seed_answer a;
         int rv = seed_run_ask(v->run, node, &ask, &a, why);
-        if (rv == 0 && a.count == 0)
-            rv = store_why_set(why, -EAGAIN, "node %" PRIu64 " lacks entry %" PRIu64, node, ask.at);
         if (rv == 0)
-            rv = decode(v, &a, ask.at, why);
+            rv = seed_read_entries(&a, ask.at, at->term, &v->page, why);
         if (rv)
             return rv;
         uint64_t n = a.count < to - at->index ? a.count : to - at->index;
-        const struct log_append append = {v->entries, (unsigned)n};
+        const struct log_append append = {v->page.entries, (unsigned)n};
         rv = log_store_append(v->log, &append, 1, why);
         for (uint64_t i = 0; i < n && rv == 0; i++)
-            rv = apply(v, &v->entries[i], why);
+            rv = apply(v, &v->page.entries[i], why);
         if (rv)
             return rv;
         if (!seed_run_report(v->run, "entries", at->index - from, to - from))
@@ -173,9 +151,6 @@ static int open_parts(struct verification *v, struct store_why *why)
 {
     const struct log_store_config log = {.segment_bytes = v->run->config->segment_bytes};
     char path[PATH_MAX];
-    v->entries = malloc(SEED_ENTRIES_MAX * sizeof *v->entries);
-    if (!v->entries)
-        return store_why_set(why, -ENOMEM, "no memory for the entries");
     int rv = state_store_open(&v->state, files_path(v->run->config->data, "state", path),
                               STATE_STORE_WRITE, NULL, why);
     if (rv == 0)
@@ -197,6 +172,8 @@ int seed_verify(struct seed_run *r, struct store_why *why)
     int rv = open_parts(&v, why);
     if (rv == 0)
         rv = meet_enough(&v, why);
+    if (rv == 0)
+        r->genesis = *core_machine_cluster(v.machine.core);
     r->applied_term = v.machine.at.term;
     r->facts.copied = r->copy;
     r->facts.bytes = r->size;
@@ -205,6 +182,6 @@ int seed_verify(struct seed_run *r, struct store_why *why)
     disk_machine_close(&v.machine);
     state_store_close(v.state);
     log_store_close(v.log);
-    free(v.entries);
+    log_page_close(&v.page);
     return rv;
 }

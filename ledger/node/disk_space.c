@@ -37,6 +37,12 @@ void disk_space_foresee(struct disk_space *d, const struct node_config *config, 
     d->fills = d->free_bytes / 2 < bound || d->free_bytes < bound + needed;
 }
 
+void disk_space_restart_trend(struct disk_space *d, uint64_t mono_ms)
+{
+    d->trend_free = d->free_bytes;
+    d->trend_ms = mono_ms;
+}
+
 static bool has_space(const struct view *v, const struct pump_peer *p)
 {
     return view_heard(v, p, DISK_SPACE_FRESH_MS) && (p->flags & NOTICE_DISK_SHORT) == 0;

@@ -38,6 +38,8 @@ void disk_space_measured(struct disk_space *d, const struct node_config *config,
                          uint64_t free_bytes, uint64_t total_bytes);
 /* Sets d->fills, after a measurement: less than twice the bound is free, or the trend reaches it. */
 void disk_space_foresee(struct disk_space *d, const struct node_config *config, uint64_t mono_ms);
+/* Leaves the growth up to the last measurement out of the trend. */
+void disk_space_restart_trend(struct disk_space *d, uint64_t mono_ms);
 /* Sets d->refuses. A change is logged. */
 void disk_space_judge(struct disk_space *d, const struct view *v);
 /* The node that should lead instead of this one, because this disk is short: a voter with space and

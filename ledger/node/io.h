@@ -17,6 +17,16 @@
 #include "ledger/store/state_store.h"
 #include "proto/net/expiry.h"
 
+/* How far back the node's log reaches, for its status. */
+struct node_history {
+    uint64_t first;
+    int64_t since_us; /* the time of that entry; 0: not known */
+    bool trims;       /* The operator has set a retention. */
+    bool fetches;     /* The node is fetching older entries, or is looking for them. */
+    unsigned percent;
+    char trouble[PROTO_REASON_MAX]; /* why the fetching keeps failing; "": it does not */
+};
+
 struct node_io {
     void *ctx;
     /* Durable when it returns 0. */
@@ -65,6 +75,8 @@ struct node_io {
     /* Of the usage store: the entries that it has yet to take, and its gaps. False: the node keeps
      * no usage. May be NULL. */
     bool (*usage_health)(void *ctx, int64_t *lag, int64_t *gaps);
+    /* Describes the start of the log. May be NULL. */
+    void (*history)(void *ctx, struct node_history *out);
     /* Adds the faults that only the host knows. May be NULL. */
     void (*faults)(void *ctx, struct faults *f);
     /* The certificate that needs a warning first. May be NULL. */

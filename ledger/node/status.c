@@ -21,6 +21,7 @@ struct filling {
     unsigned names;
     struct net_expiry expiry;
     struct faults faults;
+    struct node_history history;
 };
 
 static void put_peers(struct proto_node_status *s, const struct view *v)
@@ -127,6 +128,21 @@ static void put_usage(struct filling *f, const struct node_io *io)
     }
 }
 
+/* If the list is full, the last facts are dropped. So history_first follows those that qualify it. */
+static void put_history(struct filling *f, const struct node_io *io)
+{
+    const struct node_history *h = &f->history;
+    if (!io->history)
+        return;
+    io->history(io->ctx, &f->history);
+    if (h->fetches)
+        put_fact(f, "history_fetch", h->percent, h->trouble);
+    if (h->trims)
+        put_fact(f, "history_trims", 1, "");
+    put_fact(f, "history_first", (int64_t)h->first, "");
+    put_fact(f, "history_since", h->since_us, "");
+}
+
 static void put_facts(struct filling *f, const struct node *n)
 {
     put_fact(f, "level", core_machine_level(n->machine), "");
@@ -152,6 +168,7 @@ static void put_facts(struct filling *f, const struct node *n)
         f->expiry = n->io.expiry(n->io.ctx);
     if (f->expiry.ends_s != 0)
         put_fact(f, "expiry", f->expiry.ends_s, f->expiry.text);
+    put_history(f, &n->io);
 }
 
 /* ---- the whole ---- */

@@ -149,6 +149,12 @@ static void faults(void *ctx, struct faults *f)
                    loses ? "is deleted without a copy" : "grows, and is not archived", why.text);
 }
 
+static void history(void *ctx, struct node_history *out)
+{
+    struct server *s = ctx;
+    history_thread_describe(&s->history, &s->node, out);
+}
+
 struct node_io server_io(struct server *s)
 {
     return (struct node_io){.ctx = s,
@@ -169,6 +175,7 @@ struct node_io server_io(struct server *s)
                             .disk_space = disk_space,
                             .mark = mark,
                             .faults = faults,
+                            .history = history,
                             .expiry = server_expiry,
                             .attention_query = server_attention_query,
                             .call = server_usage_call,

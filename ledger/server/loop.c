@@ -64,6 +64,10 @@ void server_loop(struct server *s)
         server_gossip_turn(s);
         server_attention_turn(s);
         server_usage_applied(s);
+        if (!n->failed)
+            history_thread_turn(&s->history, n);
+        if (s->archiver)
+            archive_thread_pause(s->archiver, history_thread_expects_entries(&s->history));
         if (s->usage)
             usage_keeper_collect(s->usage, n->view.now.mono_ms);
         if (s->usage && n->config->close_gaps && !n->failed)

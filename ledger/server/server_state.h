@@ -21,6 +21,7 @@
 #include "ledger/report/live.h"
 #include "ledger/server/certificates.h"
 #include "ledger/server/client_port.h"
+#include "ledger/server/history_thread.h"
 #include "ledger/server/key_members.h"
 #include "ledger/server/mailbox.h"
 #include "ledger/server/metrics.h"
@@ -48,6 +49,7 @@ struct server {
     struct checkpoint_thread *checkpointer;
     struct archive_thread *archiver; /* NULL: nothing to archive or trim */
     struct seed_server *seeds;
+    struct history_thread history;
     struct usage_keeper *usage; /* NULL: off */
     struct usage_repair repair;
     struct {

@@ -73,6 +73,7 @@ static int open_archiver(struct server *s)
                                                  .keep_bytes = c->keep_bytes,
                                                  .keep_s = c->keep_s,
                                                  .trim_unarchived = c->trim_unarchived,
+                                                 .paused = s->history.pending,
                                                  .ctx = s,
                                                  .on_wanted = on_wanted,
                                                  .on_archived = on_archived,
@@ -97,6 +98,7 @@ int server_open_threads(struct server *s)
                                                         .on_fatal = on_fatal,
                                                         .sweep = &checkpoint_sweep};
     server_open_usage(s);
+    history_thread_init(&s->history, &s->node, s->dir.log);
     if (log_thread_start(&s->log, s->dir.log, &log) != 0 ||
         checkpoint_thread_start(&s->checkpointer, s->dir.state, &checkpoints) != 0 ||
         open_archiver(s) != 0)
@@ -107,6 +109,7 @@ int server_open_threads(struct server *s)
 /* The archiver reads the log; the log thread writes entries that belong to the node. */
 void server_close_threads(struct server *s)
 {
+    history_thread_stop(&s->history);
     usage_repair_stop(&s->repair);
     archive_thread_stop(s->archiver);
     if (s->log)

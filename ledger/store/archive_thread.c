@@ -5,6 +5,7 @@
 #include "proto/batch.h"
 
 #include <errno.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +17,7 @@ struct archive_thread {
     struct archive_thread_config config;
     struct log_store *log;
     struct thread thread;
+    atomic_bool paused;
     uint64_t applied;                    /* guarded by the thread's mutex, as is the next */
     struct store_why failure;            /* of the last try; "": it worked */
     char told[sizeof(struct store_why)]; /* the last reported failure; used by the thread only */
@@ -118,7 +120,7 @@ static void look(struct archive_thread *t, uint64_t applied)
 {
     struct store_why why = {{0}};
     uint64_t archived;
-    if (!is_agreed(t->log, applied))
+    if (t->paused || !is_agreed(t->log, applied))
         return;
     int rv = archive(t, applied, &archived, &why);
     thread_lock(&t->thread);
@@ -163,6 +165,7 @@ int archive_thread_start(struct archive_thread **out, struct log_store *log,
         return -ENOMEM;
     t->config = *config;
     t->log = log;
+    t->paused = config->paused;
     int rv = thread_start(&t->thread, "archive", NICE, run, t);
     if (rv) {
         free(t);
@@ -177,6 +180,11 @@ void archive_thread_applied(struct archive_thread *t, uint64_t index)
     thread_lock(&t->thread);
     t->applied = index;
     thread_unlock(&t->thread);
+}
+
+void archive_thread_pause(struct archive_thread *t, bool paused)
+{
+    t->paused = paused;
 }
 
 bool archive_thread_fails(struct archive_thread *t, struct store_why *why)

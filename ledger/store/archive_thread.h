@@ -20,6 +20,7 @@ struct archive_thread_config {
     struct archive_owner owner;
     uint64_t keep_bytes, keep_s; /* 0: not set */
     bool trim_unarchived;
+    bool paused;       /* as after archive_thread_pause */
     unsigned every_ms; /* 0: ARCHIVE_EVERY_MS */
     void *ctx;
     /* All are called on the archive thread. */
@@ -36,6 +37,8 @@ archive_thread_start(struct archive_thread **out, struct log_store *log,
                      const struct archive_thread_config *config);
 /* The state is durable up to this entry, so segments up to it may be archived. Any thread. */
 void archive_thread_applied(struct archive_thread *t, uint64_t index);
+/* While the thread is paused, it archives nothing and lets nothing be deleted. Any thread. */
+void archive_thread_pause(struct archive_thread *t, bool paused);
 /* Whether the last try to archive has failed, and why. Any thread. */
 bool archive_thread_fails(struct archive_thread *t, struct store_why *why);
 void archive_thread_stop(struct archive_thread *t); /* cancels a copy under way */

@@ -30,7 +30,7 @@ static uint64_t size_of(struct log_segment *g, int *fd)
     return (uint64_t)st.st_size;
 }
 
-void log_store_preallocate(struct log_store *s)
+static void preallocate(struct log_store *s)
 {
     struct log_segment *g = s->segment[s->n - 1];
     int fd;
@@ -58,6 +58,13 @@ void log_store_preallocate(struct log_store *s)
     }
     /* Begins to write now, so that the next commit need not wait for it. */
     (void)sync_file_range(fd, (off_t)from, (off_t)(to - from), SYNC_FILE_RANGE_WRITE);
+}
+
+void log_store_preallocate(struct log_store *s)
+{
+    pthread_mutex_lock(&s->writing);
+    preallocate(s);
+    pthread_mutex_unlock(&s->writing);
 }
 
 void segment_shrink(struct log_segment *g)

@@ -248,7 +248,7 @@ void segment_drop(struct log_store *s, unsigned i)
 }
 
 /* Closes idle environments if too many are open, oldest first. The newest segment stays open. */
-static void close_idle(struct log_store *s)
+void segment_close_idle(struct log_store *s)
 {
     for (unsigned i = 0; i + 1 < s->n && s->n_open > s->open_max; i++)
         if (s->segment[i]->pins == 0)
@@ -271,7 +271,7 @@ struct log_segment *segment_pin(struct log_store *s, uint64_t index, int *rv, st
             found->pins++;
         else
             found = NULL;
-        close_idle(s);
+        segment_close_idle(s);
     }
     pthread_mutex_unlock(&s->mutex);
     return found;

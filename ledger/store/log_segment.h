@@ -42,6 +42,10 @@ struct log_store {
     uint64_t segment_bytes;
     uint64_t slack_bytes; /* one transaction may add so much to a segment that is almost full */
     unsigned open_max;
+    /* The writer holds this in each call, so that log_store_prepend can act as the writer between
+     * two calls. It is taken before `mutex`. */
+    pthread_mutex_t writing;
+    struct store_why broken; /* why log_begin_at has left no segment to write to; "": it has not */
     pthread_mutex_t mutex;
     struct log_segment **segment; /* in order; the last one is written to */
     unsigned n, cap, n_open;
@@ -69,6 +73,7 @@ __attribute__((warn_unused_result)) int segment_sweep(struct log_store *s, const
 void segment_shrink(struct log_segment *g);
 struct log_segment *segment_add(struct log_store *s, uint64_t first); /* NULL: no memory */
 void segment_close(struct log_store *s, struct log_segment *g);
+void segment_close_idle(struct log_store *s); /* Mutex held. */
 /* Removes segment[i] from the log, and frees it after its last unpin. Mutex held. */
 void segment_drop(struct log_store *s, unsigned i);
 /* The segment with this entry, pinned and open. NULL with *rv 0: there is none. */
@@ -77,5 +82,13 @@ struct log_segment *segment_pin(struct log_store *s, uint64_t index, int *rv,
 void segment_unpin(struct log_store *s, struct log_segment *g);
 void segment_path(const struct log_store *s, uint64_t first, const char *suffix,
                   char out[PATH_MAX]);
+
+/* Lets an empty log begin at `first`. `writing` is held. After a failure, all appends fail. */
+__attribute__((warn_unused_result)) int log_begin_at(struct log_store *s, uint64_t first,
+                                                     struct store_why *why);
+/* Returns a descriptor; until it is closed, nobody else moves the log's start or holds the log.
+ * -EBUSY: somebody does so now. */
+__attribute__((warn_unused_result)) int log_exclude_holders(struct log_store *s,
+                                                            struct store_why *why);
 
 #endif

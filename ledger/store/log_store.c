@@ -146,6 +146,7 @@ int log_store_open(struct log_store **out, const char *dir, enum log_store_mode 
         return store_why_set(why, -ENAMETOOLONG, "path too long: %s", dir);
     }
     (void)pthread_mutex_init(&s->mutex, NULL);
+    (void)pthread_mutex_init(&s->writing, NULL);
     int rv = start(s, why);
     if (rv) {
         log_store_close(s);
@@ -163,6 +164,7 @@ void log_store_close(struct log_store *s)
     CHECK(s->n_open == 0); /* nobody may be reading */
     free(s->segment);
     (void)pthread_mutex_destroy(&s->mutex);
+    (void)pthread_mutex_destroy(&s->writing);
     free(s);
 }
 

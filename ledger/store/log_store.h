@@ -109,7 +109,14 @@ __attribute__((warn_unused_result)) int log_store_refresh(struct log_store *s,
 __attribute__((warn_unused_result)) int log_store_trim(struct log_store *s, uint64_t index,
                                                        struct store_why *why);
 
-/* While a process holds the log, nothing is trimmed. dir: of the log. *fd is -1 if we may not write
+/* Moves all entries of `older` to the front of the log. Both are of mode WRITE, on one file system.
+ * Any thread may call it while the writer appends. Afterwards `older` can only be asked for its
+ * range, and closed. After a failure or a crash, its newest segments may have moved.
+ * -EBUSY: somebody holds the log. -ERANGE, -EUCLEAN: indexes or terms do not join. */
+__attribute__((warn_unused_result)) int
+log_store_prepend(struct log_store *s, struct log_store *older, struct store_why *why);
+
+/* While a process holds the log, its start is fixed. dir: of the log. *fd is -1 if we may not write
  * there, as in a copy: then nothing is held. */
 __attribute__((warn_unused_result)) int log_store_hold(const char *dir, int *fd,
                                                        struct store_why *why);

@@ -165,6 +165,7 @@ static int roll(struct writing *w, uint64_t index, struct store_why *why)
     pthread_mutex_lock(&s->mutex);
     struct log_segment *g = segment_add(s, index);
     rv = g ? segment_open(s, g, why) : store_why_set(why, -ENOMEM, "no memory for a segment");
+    segment_close_idle(s);
     pthread_mutex_unlock(&s->mutex);
     return rv;
 }
@@ -188,6 +189,14 @@ static int begin_at(struct writing *w, uint64_t first, struct store_why *why)
     rv = g ? segment_open(s, g, why) : store_why_set(why, -ENOMEM, "no memory for a segment");
     pthread_mutex_unlock(&s->mutex);
     return rv;
+}
+
+int log_begin_at(struct log_store *s, uint64_t first, struct store_why *why)
+{
+    if (s->broken.text[0] == '\0' &&
+        (tail(s)->first == first || begin_at(&(struct writing){.store = s}, first, &s->broken) == 0))
+        return 0;
+    return store_why_set(why, -EIO, "%s", s->broken.text);
 }
 
 static int put(MDB_txn *txn, MDB_dbi table, uint64_t index, const void *p, size_t n)
@@ -256,13 +265,18 @@ int log_store_append(struct log_store *s, const struct log_append *appends, unsi
 {
     CHECK(s->mode == LOG_STORE_WRITE);
     struct writing w = {.store = s, .from = appends};
-    for (unsigned i = 0; i < n; i++) {
+    int rv = 0;
+    pthread_mutex_lock(&s->writing);
+    if (s->broken.text[0] != '\0')
+        rv = store_why_set(why, -EIO, "%s", s->broken.text);
+    for (unsigned i = 0; rv == 0 && i < n; i++) {
         CHECK(appends[i].n > 0);
-        int rv = append_one(&w, &appends[i], why);
-        if (rv)
-            return rv;
+        rv = append_one(&w, &appends[i], why);
     }
-    return commit(&w, why);
+    if (rv == 0)
+        rv = commit(&w, why);
+    pthread_mutex_unlock(&s->writing);
+    return rv;
 }
 
 /* ---- trimming ---- */
@@ -306,7 +320,7 @@ static int trim(struct log_store *s, uint64_t index, struct store_why *why)
     return 0;
 }
 
-int log_store_trim(struct log_store *s, uint64_t index, struct store_why *why)
+int log_exclude_holders(struct log_store *s, struct store_why *why)
 {
     CHECK(s->mode == LOG_STORE_WRITE);
     int fd = files_lock(s->dir, hold_name, O_CREAT);
@@ -314,7 +328,17 @@ int log_store_trim(struct log_store *s, uint64_t index, struct store_why *why)
         return store_why_set(why, fd, "%s is being read: nothing is trimmed now", s->dir);
     if (fd < 0)
         return store_why_set(why, fd, "open %s/HOLD: %s", s->dir, strerror(-fd));
+    return fd;
+}
+
+int log_store_trim(struct log_store *s, uint64_t index, struct store_why *why)
+{
+    int fd = log_exclude_holders(s, why);
+    if (fd < 0)
+        return fd;
+    pthread_mutex_lock(&s->writing);
     int rv = trim(s, index, why);
+    pthread_mutex_unlock(&s->writing);
     (void)close(fd);
     return rv;
 }

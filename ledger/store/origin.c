@@ -17,6 +17,16 @@ int origin_write(const char *dir, const struct proto_uuid *cluster, struct store
     return files_write_text(dir, name, line, why);
 }
 
+int origin_ensure(const char *dir, const struct proto_uuid *own, const struct proto_uuid *genesis,
+                  struct store_why *why)
+{
+    struct proto_uuid stored;
+    if (proto_uuid_none(genesis) || proto_uuid_eq(own, genesis) ||
+        origin_read(dir, &stored) != -ENOENT)
+        return 0;
+    return origin_write(dir, genesis, why);
+}
+
 int origin_read(const char *dir, struct proto_uuid *cluster)
 {
     char text[64];

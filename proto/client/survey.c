@@ -59,7 +59,7 @@ static void read_fact(struct survey_node *n, const struct proto_fact *f)
     size_t used = strlen(n->note);
     if (proto_str_is(f->name, "client"))
         return; /* the ledger client has read it */
-    if (survey_daily_read(&n->daily, f) || read_fault(n, f))
+    if (survey_daily_read(&n->daily, f) || survey_log_read(&n->log, f) || read_fault(n, f))
         return;
     if (proto_str_is(f->name, "level"))
         n->level = f->number;

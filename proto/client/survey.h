@@ -7,6 +7,7 @@
 
 #include "proto/attention.h"
 #include "proto/client/client.h"
+#include "proto/client/survey_history.h"
 #include "proto/daily.h"
 #include "proto/net/expiry.h"
 
@@ -37,6 +38,7 @@ struct survey_node {
     bool disk_short, disk_fills, refusing;
     struct net_expiry expiry;
     struct daily_facts daily;
+    struct survey_log log;
     /* Its worst fault (ledger/node/faults.h); "": it has none. */
     char fault[32], fault_text[PROTO_REASON_MAX + 1];
     bool fault_is_cause; /* of whatever else is wrong with it */

@@ -49,6 +49,7 @@ void survey_lines(struct attention_list *list, const struct survey_node *nodes, 
         survey_judge(nodes, n, i, nodes[i].id, leader, &health);
         add_node(list, &nodes[i], &health);
     }
+    survey_history_lines(list, nodes, n);
     if (!survey_clocks_well(nodes, n, clocks))
         attention_say(list, ATTENTION_clock, "", 0, "Run a time service on every node.",
                       "A clock is wrong: %s.", clocks);

@@ -8,11 +8,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { QUEUE_MAX = 16 * 1024 * 1024 };
+enum { QUEUE_MAX = 16 * 1024 * 1024, CANCEL_POLL_MS = 100 };
 
 struct net_blocking_client {
     uv_loop_t uv;
-    uv_timer_t limit;
+    uv_timer_t limit, poll;
+    const atomic_bool *cancelled;
     struct net_loop *loop;
     struct net_tls *tls;
     struct net_dialer *dialer;
@@ -61,6 +62,20 @@ static void on_closed(void *ctx, struct net_conn *conn, const char *cause)
 static void on_limit(uv_timer_t *timer)
 {
     (void)timer; /* it only makes uv_run return */
+}
+
+static void on_poll(uv_timer_t *timer)
+{
+    struct net_blocking_client *c = timer->data;
+    if (*c->cancelled)
+        (void)uv_timer_stop(&c->limit);
+}
+
+void net_blocking_client_cancel_by(struct net_blocking_client *c, const atomic_bool *flag)
+{
+    c->cancelled = flag;
+    c->poll.data = c;
+    (void)uv_timer_start(&c->poll, on_poll, CANCEL_POLL_MS, CANCEL_POLL_MS);
 }
 
 int net_blocking_client_ask(struct net_blocking_client *c, struct net_frame *request,
@@ -120,6 +135,7 @@ int net_blocking_client_new(struct net_blocking_client **out,
         return -ENOMEM;
     }
     (void)uv_timer_init(&c->uv, &c->limit); /* cannot fail */
+    (void)uv_timer_init(&c->uv, &c->poll);
     int rv = open_dialer(c, config, error);
     if (rv != 0)
         net_blocking_client_free(c);
@@ -134,6 +150,7 @@ void net_blocking_client_free(struct net_blocking_client *c)
         return;
     net_loop_close(c->loop, NULL, NULL);
     uv_close((uv_handle_t *)&c->limit, NULL);
+    uv_close((uv_handle_t *)&c->poll, NULL);
     (void)uv_run(&c->uv, UV_RUN_DEFAULT);
     CHECK(uv_loop_close(&c->uv) == 0);
     net_tls_free(c->tls);

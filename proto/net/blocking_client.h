@@ -9,6 +9,8 @@
 #include "proto/net/frame.h"
 #include "proto/net/tls.h"
 
+#include <stdatomic.h>
+
 struct net_blocking_client;
 
 struct net_blocking_client_config {
@@ -25,6 +27,8 @@ __attribute__((warn_unused_result)) int
 net_blocking_client_new(struct net_blocking_client **out,
                         const struct net_blocking_client_config *config, char error[256]);
 void net_blocking_client_free(struct net_blocking_client *c);
+/* Once another thread has set *flag, every request times out within 100 ms. */
+void net_blocking_client_cancel_by(struct net_blocking_client *c, const atomic_bool *flag);
 
 /* Takes the request, and connects first if necessary. 0: *reply is the answer, which the caller
  * frees. -ETIMEDOUT or -ECONNRESET with the cause in `error`: the request may have been

@@ -303,6 +303,8 @@ test('a node whose log ended earlier is refused, and is seeded', async (t) => {
     await succeeds(cluster.ledger('seed', 2));
     await cluster.startNode(2);
     await nodesAgree(cluster);
+    await cluster.ctl('status', '--wait', '25', '--history');
+    await succeeds(replay(cluster, 2));
 
     // b675346 gave the money of expired holds back. So a late settlement is written off.
     assert.deepEqual(differences(old, await cluster.ctl('org', 'show', '--org', stored.orgs.acme)), []);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A node that lost its disk is seeded from live ones while calls are served (F43); replay proves it,
-// with the history before the copy from a backup of another node.
+// also with the history before the copy from a backup of another node.
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -67,8 +67,8 @@ test('F43_F44_replay_proves_the_seeded_node', async () => {
     const to = join(place, 'backup');
     const taken = await ledger('backup', other, '--to', to);
     assert.equal(taken.status, 0, taken.stderr);
-    const alone = await cluster.replay(lost);
-    assert.equal(alone.status, 2); // its log begins behind the copy
+    await cluster.ctl('status', '--wait', '25', '--history');
+    assert.equal((await cluster.replay(lost)).status, 0);
     const { status, json, stderr } = await cluster.replay(lost, '--archive', join(to, 'log'),
         '--expect-head', `${taken.json.index}:${taken.json.chain}`);
     assert.equal(status, 0, stderr);

@@ -61,6 +61,10 @@ static void node_out(struct ctl *c, yyjson_mut_val *to, const struct cluster_nod
         out_int(c, to, "usage_lag", n->usage_lag);
         out_int(c, to, "usage_gaps", n->usage_gaps);
     }
+    if (n->log.first > 0)
+        out_uint(c, to, "first_index", n->log.first);
+    if (n->log.fetches)
+        out_int(c, to, "history_percent", n->log.percent);
     out_hash(c, to, "chain", &s->chain);
     if (n->clock_us > 0) {
         out_time(c, to, "clock", n->clock_us);
@@ -127,6 +131,18 @@ static struct net_expiry expiry_of_files(const struct ctl *c)
     return renewal_expiry(dir);
 }
 
+static void history_out(struct ctl *c, const struct survey_node *nodes, unsigned n)
+{
+    const struct survey_history history = survey_history_of(nodes, n);
+    if (history.first == 0)
+        return;
+    out_uint(c, c->out, "history_first", history.first);
+    if (history.since_us > 0)
+        out_time(c, c->out, "history_since", history.since_us);
+    out_uint(c, c->out, "history_copies", history.copies);
+    out_bool(c, c->out, "history_complete", history.complete);
+}
+
 /* unwell NULL: all is well. */
 static void cluster_out(struct ctl *c, const struct survey_node *nodes, const struct survey_node *leader,
                         const struct proto_courier_row *courier, const struct survey_health *health,
@@ -168,6 +184,7 @@ static void cluster_out(struct ctl *c, const struct survey_node *nodes, const st
     else
         out_null(c, c->out, "chains_agree");
     ctl_courier_out(c, courier);
+    history_out(c, nodes, n);
     yyjson_mut_val *list = out_table(c, "nodes", columns);
     for (unsigned i = 0; i < n; i++)
         node_out(c, out_row(c, list), &cluster->nodes[i], &nodes[i], leader, &health[i]);
@@ -201,6 +218,8 @@ static int status(void *ctx, const struct args *a)
         well = judge(c, nodes, leader, ctl_courier_unwell(c, &courier), health, unwell);
         ctl_attention_ask(c, nodes, courier.state != 0, &expiry, &attention);
         passes = (well || !strict) && (!attention_has_fault(&attention) || !whole_list);
+        if (args_given(a, "history"))
+            passes = passes && survey_history_of(nodes, c->conf.ledger.cluster.n_nodes).complete;
         if ((leader && passes) || base_mono_ms() >= until_ms)
             break;
         attention_close(&attention);
@@ -218,10 +237,11 @@ static int status(void *ctx, const struct args *a)
 
 static const struct args_option options[] = {
     {"wait", "SECONDS",
-     .help = "wait for a leader with a majority; with --strict or --check, until that passes",
+     .help = "wait for a leader with a majority; with an option below, until that passes",
      ARGS_TIME(1000, 3600000)},
     {"strict", .help = "end with status 4 if a node is not well, or nothing delivers to a channel"},
     {"check", .help = "end with status 4 if anything needs attention"},
+    {"history", .help = "end with status 4 if a node is down, or has yet to fetch older log entries"},
     {0}};
 const struct args_command cmd_status = {
     .name = "status",
@@ -245,6 +265,9 @@ const struct args_command cmd_status = {
         "paused. It is a fault only if channels_unserved is above 0.\n\n"
         "expiry, also in a node's note, names a certificate that ends within 30 days. It is no "
         "fault.\n\n"
+        "history_first and history_since name the oldest entry in any node's log, and "
+        "history_copies counts the nodes that have it. A seeded node fetches the older entries "
+        "while it serves. Wait for that with --history before you replace the next node.\n\n"
         "attention lists what is wrong, since when, and what to do. all_well and --strict cover "
         "only nodes, clocks and the courier; --check covers the whole list, apart from notices.\n\n"
         "This needs no operator token, but names organisations only with one. "

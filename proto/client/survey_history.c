@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/client/survey_history.h"
+
+#include "proto/client/survey.h"
+#include "proto/str.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/param.h>
+
+bool survey_log_read(struct survey_log *log, const struct proto_fact *fact)
+{
+    if (proto_str_is(fact->name, "history_first")) {
+        log->first = (uint64_t)fact->number;
+    } else if (proto_str_is(fact->name, "history_since")) {
+        log->since_us = fact->number;
+    } else if (proto_str_is(fact->name, "history_trims")) {
+        log->trims = true;
+    } else if (proto_str_is(fact->name, "history_fetch")) {
+        log->fetches = true;
+        log->percent = fact->number;
+        attention_copy_text(log->trouble, sizeof log->trouble, fact->text);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+struct members {
+    const struct survey_node *node[LEDGER_NODES_MAX];
+    unsigned n;
+};
+
+/* Without a leader's list, every node counts. */
+static struct members members_of(const struct survey_node *nodes, unsigned n)
+{
+    const struct survey_node *leader = survey_leader(nodes, n);
+    struct members m = {0};
+    for (unsigned i = 0; i < n; i++)
+        if (!leader || leader->n_members == 0 || survey_member_of(leader, nodes[i].id))
+            m.node[m.n++] = &nodes[i];
+    return m;
+}
+
+static bool will_fetch(const struct survey_log *log, uint64_t oldest)
+{
+    return log->fetches || (log->first > oldest && !log->trims);
+}
+
+struct survey_history survey_history_of(const struct survey_node *nodes, unsigned n)
+{
+    const struct members m = members_of(nodes, n);
+    struct survey_history h = {.complete = true};
+    for (unsigned i = 0; i < m.n; i++) {
+        const struct survey_log *log = &m.node[i]->log;
+        if (log->first > 0 && (h.first == 0 || log->first < h.first))
+            h.first = log->first;
+    }
+    for (unsigned i = 0; i < m.n; i++) {
+        const struct survey_node *node = m.node[i];
+        if (h.first > 0 && node->log.first == h.first) {
+            h.copies++;
+            h.since_us = MAX(h.since_us, node->log.since_us);
+        }
+        if (!node->reachable || will_fetch(&node->log, h.first))
+            h.complete = false;
+    }
+    return h;
+}
+
+/* One copy is no fault if all other members have deleted theirs on purpose, or if there are none. */
+static void add_sole_copy(struct attention_list *list, const struct members *m, uint64_t oldest)
+{
+    uint64_t second = UINT64_MAX;
+    unsigned holder = 0;
+    bool wanted = false;
+    for (unsigned i = 0; i < m->n; i++) {
+        const struct survey_log *log = &m->node[i]->log;
+        if (log->first == 0)
+            return; /* This member may have a copy. */
+        if (log->first == oldest) {
+            holder = m->node[i]->id;
+        } else {
+            second = MIN(second, log->first);
+            wanted = wanted || will_fetch(log, oldest);
+        }
+    }
+    if (wanted)
+        attention_say(list, ATTENTION_history, "", 0,
+                      "Keep that node until 'holdfastctl status --wait 3600 --history' passes.",
+                      "Only node %u has the log entries %" PRIu64 " to %" PRIu64 ".", holder, oldest,
+                      second - 1);
+}
+
+void survey_history_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n)
+{
+    const struct members m = members_of(nodes, n);
+    const struct survey_history h = survey_history_of(nodes, n);
+    if (h.copies == 1)
+        add_sole_copy(list, &m, h.first);
+    for (unsigned i = 0; i < m.n; i++) {
+        char id[16];
+        if (m.node[i]->log.trouble[0] == '\0')
+            continue;
+        (void)snprintf(id, sizeof id, "%u", (unsigned)m.node[i]->id);
+        attention_say(list, ATTENTION_history, id, 0,
+                      "Remove the cause before you replace another node. It tries again by itself.",
+                      "Node %s cannot fetch the history: %s.", id, m.node[i]->log.trouble);
+    }
+}

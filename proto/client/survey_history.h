@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Judges from a survey how far back the nodes' logs reach, and how many copies they are. Archives
+ * and backups are not counted. Nodes before 0.16.0 do not say where their logs begin.
+ */
+#ifndef HOLDFAST_PROTO_CLIENT_SURVEY_HISTORY_H
+#define HOLDFAST_PROTO_CLIENT_SURVEY_HISTORY_H
+
+#include "proto/attention.h"
+#include "proto/envelope.h"
+
+struct survey_node;
+
+/* What one node reports about its log. */
+struct survey_log {
+    uint64_t first;   /* its first entry; 0: not known */
+    int64_t since_us; /* the time of that entry; 0: not known */
+    bool trims;       /* The operator has set a retention. */
+    bool fetches;     /* It is fetching older entries, or is looking for them. */
+    int64_t percent;
+    char trouble[PROTO_REASON_MAX + 1]; /* why the fetching keeps failing; "": it does not */
+};
+
+struct survey_history {
+    uint64_t first;   /* the oldest entry that any member has; 0: not known */
+    int64_t since_us; /* its time; 0: not known */
+    unsigned copies;  /* members that are known to have it */
+    bool complete;    /* Every member answers, and none has anything left to fetch. */
+};
+
+/* Returns false if the fact is about something else. */
+bool survey_log_read(struct survey_log *log, const struct proto_fact *fact);
+struct survey_history survey_history_of(const struct survey_node *nodes, unsigned n);
+/* Adds the lines of the kind `history`. */
+void survey_history_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n);
+
+#endif

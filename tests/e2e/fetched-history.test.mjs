@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+// A seeded node fetches the older log from the other nodes, so the history outlives its machines (F87).
+// tests/unit/test_history.c has the kills at each step, and the sources that trim or are damaged.
+import assert from 'node:assert/strict';
+import { appendFileSync, copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { fixedChance } from '../chaos/lib/chance.mjs';
+import { Power } from '../chaos/lib/power.mjs';
+import { Shim } from '../chaos/lib/shim.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { Load } from './lib/load.mjs';
+import { program, temporary } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { oldPrograms } from './lib/released.mjs';
+import { Tenant, dollars, importPrices, nodesAgree, priced } from './lib/tenant.mjs';
+import { until, within } from './lib/wait.mjs';
+
+const PRICE = 1_500_000;
+const NODES = [1, 2, 3];
+const old = oldPrograms('c5cb549');
+
+async function succeeds(command) {
+    const answer = await command;
+    assert.equal(answer.status, 0, answer.stdout + answer.stderr);
+    return answer;
+}
+
+const configure = (cluster, n, text) => appendFileSync(join(cluster.dir, `node-${n}.conf`), `\n${text}\n`);
+const fetched = (cluster) => cluster.ctl('status', '--wait', '25', '--history');
+const firsts = (status) => status.nodes.map((node) => node.first_index);
+const warnings = (status) => status.attention.filter((line) => line.kind === 'history').map((line) => line.text);
+
+async function replace(cluster, n) {
+    await cluster.endNode(n);
+    rmSync(cluster.dataDir(n), { recursive: true });
+    await succeeds(cluster.ledger('seed', n));
+    await cluster.startNode(n);
+}
+
+async function upgrade(cluster, n) {
+    await cluster.endNode(n);
+    cluster.bin = undefined;
+    await cluster.startNode(n);
+}
+
+/** The last release seeds these nodes, and so they lack the history. */
+async function seededByOld(t, nodes) {
+    const cluster = await Cluster.start(t, { edges: 0, bin: old });
+    for (const n of nodes) {
+        await cluster.ctl('org', 'create', '--name', `before-${n}`);
+        await replace(cluster, n);
+        await nodesAgree(cluster);
+    }
+    await cluster.ctl('org', 'create', '--name', 'after');
+    return cluster;
+}
+
+test('F87_the_history_outlives_three_replacements_under_calls_and_a_restore', async (t) => {
+    const cluster = await Cluster.start(t, { edges: 1 });
+    await importPrices(cluster, { flat: priced({ input_cost_per_request: dollars(PRICE) }) });
+    const acme = await Tenant.create(cluster, 'acme', { deposit: '500' });
+    const load = new Load(cluster, [{ apiKey: (await acme.key('k')).api_key, clients: 2, restMs: 25 }]);
+    t.after(() => load.stop());
+    const { history_since: since } = await fetched(cluster);
+    assert.ok(Date.parse(since) <= Date.now());
+    for (const n of NODES) {
+        await load.servedMore(20);
+        await replace(cluster, n);
+        const status = await fetched(cluster);
+        assert.deepEqual([status.history_first, status.history_since, status.history_copies], [1, since, 3]);
+    }
+    await load.stop();
+    assert.deepEqual(Object.keys(load.answers()), ['200']);
+    await acme.quiet();
+    await nodesAgree(cluster);
+    const provesEveryCall = async (of, n) => {
+        const { json: { orgs } } = await succeeds(of.replay(n));
+        assert.equal(orgs[0].accounts_with_tail_nanos.usage, load.served.length * PRICE);
+    };
+    for (const n of NODES) {
+        await provesEveryCall(cluster, n);
+    }
+
+    const backup = join(temporary(t), 'backup');
+    await succeeds(cluster.ledger('backup', 3, '--to', backup));
+    await cluster.stop();
+    const restored = Cluster.make(t, { edges: 0 });
+    await restored.init();
+    copyFileSync(join(cluster.dir, 'operator.token'), join(restored.dir, 'operator.token'));
+    for (const n of NODES) {
+        await succeeds(restored.ledger('restore', n, '--from', backup));
+        restored.started.add(n);
+    }
+    await restored.startAll();
+    await replace(restored, 2);
+    await fetched(restored);
+    await provesEveryCall(restored, 2);
+});
+
+test('F87_nodes_without_room_for_the_history_vote_and_status_names_the_only_copy', async (t) => {
+    const shim = new Shim(temporary(t), 'disk');
+    const cluster = Cluster.make(t, { edges: 0, launch: (n) => (n === 1 ? {} : { env: shim.env }) });
+    await cluster.init();
+    NODES.forEach((n) => configure(cluster, n, '[limits]\ndisk_free_mb = 200\ndisk_free_percent = 0'));
+    await cluster.startAll();
+    await cluster.ctl('org', 'create', '--name', 'acme');
+    shim.free(500 << 20);
+    for (const n of [2, 3]) {
+        await replace(cluster, n);
+        await cluster.ctl('status', '--wait', '25', '--strict');
+    }
+    await until('three warnings', async () => warnings(await cluster.ctl('status')).length === 3);
+    const { status, json } = await cluster.tryCtl('status', '--history');
+    assert.equal(status, 4);
+    assert.deepEqual(warnings(json), [
+        `Only node 1 has the log entries 1 to ${Math.min(...firsts(json).slice(1)) - 1}.`,
+        ...[2, 3].map((n) => `Node ${n} cannot fetch the history: its disk has 500 MB free, and 528 MB must stay free.`)]);
+
+    await cluster.endNode(1);
+    await cluster.ctl('org', 'create', '--name', 'decided-by-the-seeded-nodes');
+    assert.equal((await cluster.tryCtl('status', '--history')).status, 4);
+    await cluster.startNode(1);
+    shim.mend();
+    const after = await until('the history', async () => {
+        const now = await cluster.ctl('status');
+        return now.history_complete && now;
+    }, { deadlineMs: 90_000 });
+    assert.deepEqual([firsts(after), warnings(after)], [[1, 1, 1], []]);
+});
+
+test('F87_a_node_with_a_retention_archives_the_history_and_does_not_fetch_it_again', async (t) => {
+    const cluster = Cluster.make(t, { edges: 0 });
+    await cluster.init();
+    const retain = (n) => configure(cluster, n, `[limits]\nsegment_mb = 1\ncheckpoint_ms = 500\n[log]\narchive = archive-${n}\nkeep_mb = 1`);
+    retain(2);
+    await cluster.startAll();
+    await cluster.ctl('org', 'create', '--name', 'acme');
+    retain(3);
+    await replace(cluster, 3);
+    assert.deepEqual(firsts(await fetched(cluster)), [1, 1, 1]);
+    await until('two trimmed logs', async () => {
+        await run(program('holdfast-bench'), ['ledger', '--config', join(cluster.dir, 'ctl.conf'), '--clients', '16',
+            '--seconds', '1', '--warmup', '0', '--timeout', '30000'], { deadlineMs: 90_000 });
+        return (await cluster.ctl('status')).history_copies === 1;
+    }, { deadlineMs: 120_000 });
+    await cluster.endNode(3);
+    await cluster.startNode(3);
+    const status = await fetched(cluster);
+    assert.deepEqual([status.history_copies, warnings(status)], [1, []]);
+    assert.equal(readFileSync(join(cluster.dir, 'node-3.log'), 'utf8').match(/history_fetched/g).length, 1);
+    await succeeds(cluster.replay(3, '--archive', join(cluster.dir, 'archive-3')));
+});
+
+test('F87_a_node_that_the_last_release_seeded_fetches_from_that_release', async (t) => {
+    const cluster = await seededByOld(t, [2, 3]);
+    assert.equal((await cluster.replay(3)).status, 2);
+    await upgrade(cluster, 3);
+    const status = await fetched(cluster);
+    assert.deepEqual([firsts(status), warnings(status)], [[undefined, undefined, 1], []]);
+
+    cluster.bin = old; // The last release also reads and runs on the longer log.
+    await succeeds(cluster.replay(3));
+    await cluster.endNode(3);
+    await cluster.startNode(3);
+    await nodesAgree(cluster);
+});
+
+test('F87_history_that_was_lost_before_the_upgrade_needs_no_attention', async (t) => {
+    const cluster = await seededByOld(t, NODES);
+    for (const n of NODES) {
+        await upgrade(cluster, n);
+    }
+    const status = await fetched(cluster);
+    assert.ok(status.history_first > 1);
+    assert.deepEqual([status.history_copies, warnings(status)], [3, []]);
+    assert.ok(NODES.every((n) => !existsSync(join(cluster.dataDir(n), 'history'))));
+});
+
+test('F87_a_power_cut_in_each_step_of_the_fetching_loses_nothing', async (t) => {
+    const random = fixedChance(87);
+    const cluster = Cluster.make(t, { edges: 0 });
+    const power = new Power(cluster);
+    await cluster.init();
+    await cluster.startAll();
+    await cluster.ctl('org', 'create', '--name', 'acme');
+    await power.cut();
+    await Promise.all([1, 2].map((n) => cluster.startNode(n)));
+    rmSync(cluster.dataDir(3), { recursive: true });
+    await succeeds(cluster.ledger('seed', 3));
+    for (const flush of ['sync */work/log/*[0-9]/data.mdb', 'write */work/log/*[0-9]/data.mdb', 'sync */work/state/data.mdb',
+        'write */work/state/data.mdb', 'sync */work/log']) {
+        power.failIn(flush);
+        await cluster.startNode(3);
+        assert.equal((await within(flush, cluster.nodes.get(3).exited, 60_000)).signal, 'SIGKILL');
+        await power.cut(random);
+        await Promise.all([1, 2].map((n) => cluster.startNode(n)));
+    }
+    await cluster.startNode(3);
+    assert.deepEqual(firsts(await fetched(cluster)), [1, 1, 1]);
+    await succeeds(cluster.replay(3));
+});
