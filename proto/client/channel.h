@@ -13,7 +13,7 @@
 #include "proto/client/client.h"
 #include "proto/net/frame.h"
 
-enum { LEDGER_SLOTS_MAX = LEDGER_IN_FLIGHT_MAX + 8 };
+enum { LEDGER_SLOTS_MAX = LEDGER_IN_FLIGHT_MAX + 9 };
 
 /* What became of a request. */
 enum ledger_fate {

@@ -21,7 +21,8 @@
 #include "proto/client/item.h"
 
 enum {
-    LEDGER_QUERY_SLOTS = 8, /* attempts for queries and status requests; commands have their own */
+    /* Attempts for queries and status requests; commands have their own. The last is for doubt.c. */
+    LEDGER_QUERY_SLOTS = 9,
     LEDGER_BACKOFF_MIN_MS = 20,
     LEDGER_BACKOFF_MAX_MS = 200,
 };
@@ -73,6 +74,7 @@ struct ledger_client {
     uint64_t random;                     /* spreads the pauses of many clients */
     uint64_t heard_ms[LEDGER_NODES_MAX]; /* last reply, or when it was dialled again */
     bool probing;                        /* doubt.c waits for another node's answer */
+    unsigned doubted;                    /* the silent node that it asks about */
     uint64_t probe_ms;                   /* it does not ask again before this */
     bool asking;                         /* learn.c waits for the leader's answer */
     uint64_t ask_ms;                     /* it asks next at this time ... */

@@ -191,7 +191,8 @@ static void send_others(struct ledger_client *c, uint64_t now_ms)
     struct ledger_item *next;
     for (struct ledger_item *item = c->others.first; item; item = next) {
         next = item->next;
-        int slot = free_slot(c, c->in_flight, c->in_flight + LEDGER_QUERY_SLOTS);
+        const unsigned slots = item->urgent ? LEDGER_QUERY_SLOTS : LEDGER_QUERY_SLOTS - 1;
+        int slot = free_slot(c, c->in_flight, c->in_flight + slots);
         if (slot < 0)
             return;
         int node = now_ms < item->not_before_ms ? -1 : node_for(c, item);

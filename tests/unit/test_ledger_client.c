@@ -554,6 +554,32 @@ static void F43_a_silent_leader_is_doubted(void **state)
     world_free(w);
 }
 
+/* Node 1 answers one command, and freezes. The queries then take all slots. Node 2 refuses them,
+ * which shows that they have arrived there. */
+static void F86_queries_leave_a_frozen_leader(void **state)
+{
+    (void)state;
+    const struct proto_query query = {.head.kind = PROTO_QUERY_totals};
+    struct outcome first, queries[2 * LEDGER_QUERY_SLOTS] = {0};
+    attempt_ms = 6 * WAIT_MS;
+    configured = 1;
+    struct world *w = world_new((struct step[]){{PROTO_REPLY_done, 1}, {SILENT, 0}}, 2,
+                                (struct step[]){{PROTO_REPLY_bad_frame, 2}}, 1);
+    submit(w, &first, WAIT_MS, false);
+    assert_true(ledger_client_wait(w->client, &first.done, WAIT_MS));
+    ledger_learn(w->client, 2, proto_str_of(w->node[1].address));
+    for (unsigned i = 0; i < 2 * LEDGER_QUERY_SLOTS; i++)
+        assert_int_equal(
+            ledger_client_query(w->client, &query, false, attempt_ms, on_done, &queries[i]), 0);
+    for (unsigned i = 0; i < 2 * LEDGER_QUERY_SLOTS; i++) {
+        assert_true(ledger_client_wait(w->client, &queries[i].done, WAIT_MS));
+        assert_int_equal(queries[i].node, 2);
+    }
+    world_free(w);
+    attempt_ms = 100;
+    configured = NODES;
+}
+
 static void F43_a_refused_frame_is_not_retried(void **state)
 {
     (void)state;
@@ -639,6 +665,7 @@ int main(void)
         cmocka_unit_test(F43_a_hold_does_not_wait_for_the_answer_to_a_settle),
         cmocka_unit_test(F43_a_third_quick_commit_waits_only_if_holds_outpace_their_answers),
         cmocka_unit_test(F43_a_silent_leader_is_doubted),
+        cmocka_unit_test(F86_queries_leave_a_frozen_leader),
         cmocka_unit_test(F43_a_refused_frame_is_not_retried),
         cmocka_unit_test(F6_a_refusal_after_an_unknown_outcome_is_unknown),
         cmocka_unit_test(F31_free_completes_everything),
