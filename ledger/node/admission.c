@@ -55,6 +55,8 @@ static enum proto_code admit_transfer(struct node *n, uint32_t to)
         return not_ready(n, "node %llu has no vote", to, 0);
     if (!view_heard(v, p, VIEW_SILENT_MS))
         return not_ready(n, "node %llu does not answer", to, 0);
+    if (view_disk_is_slow(p))
+        return not_ready(n, "the disk of node %llu is slow", to, 0);
     return PROTO_OK;
 }
 

@@ -103,6 +103,8 @@ static void notice(void *ctx, uint64_t peer, struct notice *out)
                  (n->divergence.verdict == DIVERGENCE_DISPUTED ? NOTICE_DOUBT : 0);
     if (n->view.role == PUMP_LEADER && core_machine_hears_courier(n->machine, n->view.now.wall_us))
         out->flags |= NOTICE_COURIER;
+    if (n->slow_disk.ill)
+        out->flags |= NOTICE_DISK_SLOW;
     out->client = proto_str_of(n->config->self->client);
     out->applied = at.index;
     out->index = divergence_index_for(&n->divergence, peer, at.index);
@@ -133,6 +135,12 @@ static void on_notice(void *ctx, uint64_t peer, const struct notice *in)
     n->quarantine.asked |= (in->flags & NOTICE_DOUBT) != 0;
 }
 
+static bool may_stand(void *ctx)
+{
+    const struct node *n = ctx;
+    return slow_disk_may_stand(&n->slow_disk, &n->view, n->config->election_timeout_ms);
+}
+
 struct pump_io node_pump_io(struct node *n)
 {
     return (struct pump_io){.ctx = n,
@@ -145,6 +153,7 @@ struct pump_io node_pump_io(struct node *n)
                             .on_seed_needed = on_seed_needed,
                             .notice = notice,
                             .accepts = accepts,
+                            .may_stand = may_stand,
                             .on_notice = on_notice};
 }
 

@@ -75,7 +75,7 @@ uint64_t disk_space_heir(struct disk_space *d, const struct view *v)
         return 0;
     for (unsigned i = 0; i < v->n; i++) {
         const struct pump_peer *p = &v->peer[i];
-        if (p->voter && has_space(v, p) && p->match >= v->commit &&
+        if (p->voter && has_space(v, p) && !view_disk_is_slow(p) && p->match >= v->commit &&
             (!best || p->match > best->match))
             best = p;
     }

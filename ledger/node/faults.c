@@ -38,6 +38,19 @@ void node_watch_log(struct node *n)
         n->stall = (struct stall){stored, n->view.now.mono_ms};
 }
 
+/* While one slow write follows another, they explain why the node lags. */
+static void report_slow_disk(const struct node *n, struct faults *out)
+{
+    const struct slow_disk *d = &n->slow_disk;
+    const bool explains_lag = d->slow.sum_ms > 0 && d->index != 0;
+    const char *effect = "so it lets other nodes lead";
+    if (n->view.role == PUMP_LEADER)
+        effect = "and it leads, because no majority is faster";
+    faults_set(out, FAULT_slow_disk, explains_lag ? FAULT_CAUSE : FAULT_UNWELL,
+               "its disk has taken up to %u ms for a write, %s: check the disk",
+               (unsigned)d->slow.longest_ms, effect);
+}
+
 void node_faults(const struct node *n, struct faults *out)
 {
     const uint64_t stalled_ms = n->view.now.mono_ms - n->stall.since_ms;
@@ -50,6 +63,8 @@ void node_faults(const struct node *n, struct faults *out)
                    "its disk has not finished a write for %u s%s: mend the disk, or stop this node",
                    (unsigned)(stalled_ms / 1000),
                    n->view.role == PUMP_LEADER ? ", and it leads, so no call is served" : "");
+    else if (n->slow_disk.ill && !n->quarantine.on)
+        report_slow_disk(n, out);
     if (phase != GONE_BACK_SOUND)
         faults_set(out, FAULT_gone_back, FAULT_CAUSE,
                    "it was put back to an old copy of its data, and does not vote until it has "

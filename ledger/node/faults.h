@@ -11,7 +11,9 @@
 
 /* The faults are listed from the most severe to the least severe. */
 #define NODE_FAULTS(X)                                                                             \
-    X(stalled) X(gone_back) X(duplicate) X(map_full) X(usage_damaged) X(usage_failing) X(unarchived)
+    X(stalled)                                                                                     \
+    X(gone_back)                                                                                   \
+    X(duplicate) X(map_full) X(slow_disk) X(usage_damaged) X(usage_failing) X(unarchived)
 
 enum fault {
 #define X(word) FAULT_##word,

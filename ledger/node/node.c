@@ -24,6 +24,7 @@ void node_pump_result(struct node *n, int rv)
         (void)node_fail(n, NODE_EXIT_FATAL, "consensus", pump_error(n->pump));
     bool lost = node_role_changed(n) || n->intake.lost;
     view_refresh(&n->view, n->pump);
+    slow_disk_watch(&n->slow_disk, &n->view);
     if (lost)
         node_drop_requests(n, PROTO_REPLY_not_leader);
     quarantine_judge(n);
@@ -35,9 +36,10 @@ static void hand_over(struct node *n)
 {
     if (!handover_due(&n->handover, &n->view))
         return;
-    int rv = pump_transfer(n->pump, n->view.now, n->handover.to);
-    base_log(BASE_LOG_INFO, "leadership is handed over", BASE_I("to", n->handover.to),
-             BASE_I("result", rv), NULL);
+    const uint64_t heir = handover_heir(&n->handover, &n->view);
+    int rv = pump_transfer(n->pump, n->view.now, heir);
+    base_log(BASE_LOG_INFO, "leadership is handed over", BASE_I("to", heir), BASE_I("result", rv),
+             NULL);
     view_refresh(&n->view, n->pump);
 }
 
@@ -50,6 +52,17 @@ static void hand_over_for_lost_log(struct node *n)
              BASE_I("node", lost), BASE_I("leadership_goes_to", heir), NULL);
     if (heir != 0)
         handover_begin(&n->handover, &n->view, heir);
+}
+
+static void hand_over_for_slow_disk(struct node *n)
+{
+    slow_disk_watch(&n->slow_disk, &n->view);
+    const uint64_t heir = slow_disk_heir(&n->slow_disk, &n->view, n->config->election_timeout_ms);
+    if (heir == 0)
+        return;
+    base_log(BASE_LOG_WARN, "this disk is slower than the others: another node should lead",
+             BASE_I("node", heir), NULL);
+    handover_begin(&n->handover, &n->view, heir);
 }
 
 static void check_clock(struct node *n)
@@ -468,6 +481,8 @@ void node_timers(struct node *n, struct pump_now now)
     if (!n->failed)
         hand_over_for_lost_log(n);
     if (!n->failed)
+        hand_over_for_slow_disk(n);
+    if (!n->failed)
         hand_over(n);
     if (!n->failed)
         change_members(n);
@@ -536,6 +551,10 @@ void node_propose(struct node *n)
     do
         node_pump_result(n, node_propose_entries(n));
     while (go_round(n));
+    if (!n->failed && slow_disk_wants_probe(&n->slow_disk, &n->view)) {
+        node_pump_result(n, node_propose_probe(n));
+        slow_disk_probed(&n->slow_disk, &n->view);
+    }
 }
 
 uint64_t node_wait_ms(const struct node *n)
@@ -549,6 +568,7 @@ uint64_t node_wait_ms(const struct node *n)
                             node_propose_due_ms(n),
                             n->clock.next_ms,
                             n->disk.next_ms,
+                            slow_disk_due_ms(&n->slow_disk),
                             handover_due_ms(&n->handover, &n->view),
                             n->stopping ? n->stop_by_ms : UINT64_MAX};
     if (n->quarantine.on)

@@ -4,7 +4,8 @@
  *
  * node.c drives: it gives each event to its owner, and acts on what the policies decide. They stand
  * in files of their own: view (what is known of the cluster), members, handover, divergence and
- * quarantine, clock_guard, disk_space, progress, trim, crowd, round. None of them calls node.c.
+ * quarantine, clock_guard, disk_space, slow_disk, progress, trim, crowd, round. None of them calls
+ * node.c.
  *
  * Order: node_open, node_start, then events; after the events in hand node_timers and node_propose,
  * and again at node_wait_ms from then. Once `failed` is set, nothing may be called but node_close:

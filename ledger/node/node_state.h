@@ -20,6 +20,7 @@
 #include "ledger/node/quarantine.h"
 #include "ledger/node/reads.h"
 #include "ledger/node/round.h"
+#include "ledger/node/slow_disk.h"
 #include "ledger/node/view.h"
 #include "ledger/report/counters.h"
 #include "ledger/report/drift.h"
@@ -58,6 +59,7 @@ struct node {
     struct quarantine quarantine;
     struct clock_guard clock;
     struct disk_space disk;
+    struct slow_disk slow_disk;
     struct stall stall;
     struct progress progress; /* of the followers, while we lead */
     uint64_t redial_ms;       /* the connections to the other nodes are checked next */

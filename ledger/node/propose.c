@@ -144,6 +144,19 @@ int node_propose_entries(struct node *n)
     return rv == PUMP_NOT_LEADER || rv == -EBUSY ? 0 : rv; /* these two: not now */
 }
 
+int node_propose_probe(struct node *n)
+{
+    uint8_t batch[PROTO_BATCH_HEADER_MAX];
+    uint64_t index, term;
+    if (!core_machine_initialised(n->machine))
+        return 0;
+    struct proto_writer w = proto_writer_over(batch, sizeof batch);
+    const struct proto_batch_header h = header_of(n);
+    proto_batch_begin(&w, &h, 0);
+    const int rv = pump_submit(n->pump, n->view.now, batch, w.n, &index, &term);
+    return rv == PUMP_NOT_LEADER || rv == -EBUSY ? 0 : rv;
+}
+
 uint64_t node_propose_due_ms(const struct node *n)
 {
     const struct pump_now *now = &n->view.now;

@@ -110,7 +110,9 @@ static void put_peer_facts(struct filling *f, const struct node *n, const struct
     put_peer_fact(f, p->id, "level", p->level,
                   p->flags & NOTICE_DISK_SHORT ? "its disk is nearly full" : "");
     if (p->heard_ms > 0 && !view_heard(v, p, VIEW_SILENT_MS))
-        put_peer_fact(f, p->id, "silent_ms", (int64_t)(v->now.mono_ms - p->heard_ms), "");
+        put_peer_fact(f, p->id, "silent_ms", (int64_t)(v->now.mono_ms - p->heard_ms),
+                      view_disk_is_slow(p) ? "it last reported that its disk is slow or hangs"
+                                           : "");
     uint64_t stuck_ms = progress_stuck_ms(&n->progress, v, p->id);
     if (stuck_ms == 0)
         return;

@@ -23,6 +23,7 @@ void view_refresh(struct view *v, const struct pump *pump)
     v->transferee = pump_transferee(pump);
     v->first = pump_first(pump);
     v->last = pump_last_index(pump);
+    v->stored = pump_last_stored(pump);
     v->commit = pump_commit_index(pump);
     v->applied = pump_applied_index(pump);
     v->leads_firmly = pump_leads_firmly(pump) && pump_term_of(pump, v->applied) == v->term;
@@ -42,6 +43,11 @@ const struct pump_peer *view_peer(const struct view *v, uint64_t id)
 bool view_heard(const struct view *v, const struct pump_peer *p, uint64_t ms)
 {
     return p->heard_ms > 0 && v->now.mono_ms - p->heard_ms <= ms;
+}
+
+bool view_disk_is_slow(const struct pump_peer *p)
+{
+    return (p->flags & NOTICE_DISK_SLOW) != 0;
 }
 
 unsigned view_other_voters(const struct view *v)

@@ -25,7 +25,7 @@ struct view {
     bool leads_firmly;     /* an entry of this leadership is applied, and so all before it */
     uint64_t transferee;   /* leadership is being given to this node; 0: to none */
     /* Its log: */
-    uint64_t first, last, commit, applied;
+    uint64_t first, last, stored, commit, applied;
     uint64_t conf; /* index of the newest configuration of the cluster ... */
     bool changing; /* ... which is not committed and applied yet */
     /* All other nodes of that configuration: */
@@ -40,6 +40,8 @@ void view_refresh(struct view *v, const struct pump *pump);
 const struct pump_peer *view_peer(const struct view *v, uint64_t id);
 /* Whether a message of the node was taken in the last `ms`. */
 bool view_heard(const struct view *v, const struct pump_peer *p, uint64_t ms);
+/* Whether the last message of the node said that its disk is slow or hangs. */
+bool view_disk_is_slow(const struct pump_peer *p);
 /* Nodes with a vote, without this one. */
 unsigned view_other_voters(const struct view *v);
 

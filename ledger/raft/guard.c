@@ -173,3 +173,8 @@ raft_time guard_contact_since(const struct raft *raft, raft_time now)
     const raft_time span = raft->heartbeat_timeout * 3 / 2, start = raft->election_timer_start;
     return raft->state == RAFT_LEADER && now > span && now - span < start ? now - span : start;
 }
+
+bool guard_answer_is_due(const struct raft *raft, unsigned writes, uint64_t silent_ms)
+{
+    return writes > 1 && silent_ms >= raft->heartbeat_timeout;
+}

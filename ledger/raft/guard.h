@@ -152,4 +152,14 @@ bool guard_late_vote(const struct raft *raft, const struct raft_message *message
  *   start of that time, which the engine is lent for one timeout. */
 raft_time guard_contact_since(const struct raft *raft, raft_time now);
 
+/* 12. Followers with a slow disk.
+ * Engine: it answers new entries only when they are stored. A leader sends no heartbeat while it
+ *   has new entries to send.
+ * Harm: if the disks are slow and commands keep coming, the leader hears nobody and steps down.
+ *   The same disks then make every election fail.
+ * Guard: a follower whose writes queue up, and that has not answered for a heartbeat's time, acts
+ *   as if a heartbeat had followed the entries. The engine answers that at once. Returns whether
+ *   to do so. */
+bool guard_answer_is_due(const struct raft *raft, unsigned writes, uint64_t silent_ms);
+
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a node tells another one about itself. Every message carries it, beside what consensus says:
  * - the highest feature level of the node's program
- * - whether its disk is nearly full
+ * - whether its disk is nearly full, or slow
  * - the hash chain of its state at one index, so that a difference between two states is noticed
  *   while both run
  * - where its client port is: a node that has joined is not in the others' cluster.conf
@@ -24,9 +24,10 @@ enum {
 enum notice_flag {
     NOTICE_DISK_SHORT = 1, /* the sender's disk is nearly full */
     NOTICE_DOUBT = 2, /* another node's chain differs, and the sender cannot tell which is right */
-    NOTICE_NO_LEDGER = 4, /* the sender has not applied the genesis */
-    NOTICE_GONE_BACK = 8, /* the sender has gone back to an old copy, and has not caught up */
-    NOTICE_COURIER = 16,  /* the sender leads, and has just heard the idle courier */
+    NOTICE_NO_LEDGER = 4,  /* the sender has not applied the genesis */
+    NOTICE_GONE_BACK = 8,  /* the sender has gone back to an old copy, and has not caught up */
+    NOTICE_COURIER = 16,   /* the sender leads, and has just heard the idle courier */
+    NOTICE_DISK_SLOW = 32, /* the sender's disk is slow or hangs (ledger/node/slow_disk.h) */
 };
 
 /* The last entry of a log. */

@@ -103,6 +103,9 @@ struct pump_io {
     void (*on_notice)(void *ctx, uint64_t peer, const struct notice *in);
     /* False: the message with this notice is dropped. May be NULL. */
     bool (*accepts)(void *ctx, uint64_t peer, const struct notice *in);
+    /* False: this node sends no pre-vote now, and so begins no election. It still votes, and still
+     * accepts a transfer of leadership. May be NULL. */
+    bool (*may_stand)(void *ctx);
 };
 
 struct pump;

@@ -57,7 +57,7 @@ static int take_piece(struct pump *p, const struct message *m, unsigned from, un
     return hand_over(p, &piece);
 }
 
-static int take_append(struct pump *p, struct message *m)
+static int take_append(struct pump *p, const struct peer *peer, struct message *m)
 {
     struct raft_append_entries *a = &m->raft.append_entries;
     const struct guard_here here = {raft_current_term(&p->raft), p->first, p->marker, p->applied,
@@ -82,6 +82,8 @@ static int take_append(struct pump *p, struct message *m)
             return rv;
         from = to;
     } while (from < n);
+    if (guard_answer_is_due(&p->raft, p->appends.n, p->now.mono_ms - peer->result_ms))
+        return take_piece(p, m, n, n);
     return 0;
 }
 
@@ -179,7 +181,7 @@ static int take_body(struct pump *p, struct peer *peer, struct message *m)
     switch (m->raft.type) {
     case RAFT_APPEND_ENTRIES:
         peer->led_ms = p->now.mono_ms;
-        return take_append(p, m);
+        return take_append(p, peer, m);
     case RAFT_INSTALL_SNAPSHOT: /* no node sends one (guard 7a) */
         pump_seed_needed(p, p->config.id);
         return 0;

@@ -25,6 +25,8 @@ static void transmit(struct pump *p, uint64_t to, unsigned kind)
         p->io.notice(p->io.ctx, to, &h.notice);
     pump_witness_tell(p, peer, &h.notice);
     size_t n = message_put_head(head, &h, kind);
+    if (kind == RAFT_APPEND_ENTRIES_RESULT)
+        peer->result_ms = p->now.mono_ms;
     p->stats.sent++;
     p->io.send(p->io.ctx, to, head, n, p->body, p->body_len);
 }
@@ -154,6 +156,8 @@ static int send_message(struct pump *p, struct raft_message *m)
     case RAFT_APPEND_ENTRIES:
         return send_append(p, m);
     case RAFT_REQUEST_VOTE:
+        if (m->request_vote.pre_vote && p->io.may_stand && !p->io.may_stand(p->io.ctx))
+            return 0;
         return pump_may_support(p, pump_tip(p)) ? pump_send_small(p, m) : 0;
     default:
         return pump_send_small(p, m);

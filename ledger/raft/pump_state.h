@@ -32,6 +32,7 @@ struct peer {
     uint64_t incarnation_in, sequence_in;
     uint64_t heard_ms;
     uint64_t led_ms;    /* its last AppendEntries */
+    uint64_t result_ms; /* our last answer to one */
     uint64_t denies_ms; /* since when it rejects entries that it had acknowledged */
     int64_t clock_us, clock_here_us;
     uint32_t level, flags; /* of its last notice */

@@ -25,6 +25,8 @@ static void read_other(struct survey_node *n, const struct proto_fact *f)
         return;
     if (at == n->n_others)
         n->other[n->n_others++].id = id;
+    if (strcmp(what, "_silent_ms") == 0 && f->text.n > 0)
+        n->other[at].disk_was_slow = true;
     if (strcmp(what, "_silent_ms") == 0)
         n->other[at].silent_ms = f->number;
     else if (strcmp(what, "_stuck_ms") == 0)

@@ -19,9 +19,10 @@ struct survey {
 /* A node as another one sees it. The leader alone knows the last two. */
 struct survey_other {
     uint32_t id;
-    int64_t silent_ms; /* how long it has not been heard; 0: it is heard */
-    int64_t stuck_ms;  /* how long it has lacked entries and got none */
-    bool needs_seed;   /* it lacks entries that the log no longer has */
+    int64_t silent_ms;  /* how long it has not been heard; 0: it is heard */
+    int64_t stuck_ms;   /* how long it has lacked entries and got none */
+    bool disk_was_slow; /* it said so before it fell silent */
+    bool needs_seed;    /* it lacks entries that the log no longer has */
 };
 
 struct survey_node {

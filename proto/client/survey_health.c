@@ -39,10 +39,12 @@ static void add_silence(const struct view *v)
 {
     size_t used = strlen(v->out->text);
     int64_t silent_ms = seen_by_leader(v).silent_ms;
+    const char *cause =
+        seen_by_leader(v).disk_was_slow ? "; it last reported that its disk is slow or hangs" : "";
     if (v->leader && silent_ms > 0)
         (void)snprintf(v->out->text + used, sizeof v->out->text - used,
-                       "; not heard by leader %u for %" PRId64 " s", (unsigned)v->leader->s.id,
-                       silent_ms / 1000);
+                       "; not heard by leader %u for %" PRId64 " s%s", (unsigned)v->leader->s.id,
+                       silent_ms / 1000, cause);
 }
 
 static bool is_cut_off(const struct view *v)

@@ -37,6 +37,7 @@ const CASES = [
     ['NoRoom', { '(leader|follower) room_short': becomes(1) }],
     ['DuplicateNode', { 'follower fault.*duplicate': becomes(1) }],
     ['MapFull', { 'follower fault.*map_full': becomes(1) }],
+    ['DiskSlow', { 'follower fault.*slow_disk': becomes(1) }],
     ['DiskStalls', { 'follower fault.*stalled': becomes(1) }],
     ['GoneBack', { 'follower fault.*gone_back': becomes(1) }],
     ['GoneBack', { 'follower gone_back_total': stays(1) }],

@@ -74,7 +74,7 @@ set_tests_properties(sim.billing sim.billing_fails_at_level_8 PROPERTIES TIMEOUT
 # The whole node. More: bin/holdfast-sim --hours 1; a failing seed prints the command that replays it.
 add_executable(holdfast-sim callers.c campaign.c command.c consensus.c disk.c engine.c events.c
                             lies.c links.c members.c mutants.c promises.c replica.c
-                            rollback.c seeding.c sim_main.c sim_run.c truth.c writes.c)
+                            rollback.c seeding.c sim_main.c sim_run.c slow_disks.c truth.c writes.c)
 target_link_libraries(holdfast-sim PRIVATE sim_shadow holdfast_node holdfast_copy)
 # Mutants stand between shipped objects (mutants.c).
 foreach(name core_dedup_find core_closed_get core_transfer core_budget_end core_overrun_take
@@ -85,6 +85,7 @@ foreach(name core_dedup_find core_closed_get core_transfer core_budget_end core_
              core_machine_apply reads_add intake_drop_all intake_round_begun divergence_judge
              divergence_sound members_next node_admit proto_level_known proto_level_of seed_digest raft_commit_index
              node_first_level core_upgrade_org core_budget_free_key proto_reshape_result
+             guard_answer_is_due slow_disk_heir slow_disk_may_stand slow_disk_wants_probe
              malloc calloc realloc engine_heap_use)
     target_link_options(holdfast-sim PRIVATE -Wl,--wrap=${name})
 endforeach()

@@ -562,6 +562,21 @@ void callers_ask(struct sim_world *w, int node)
     }
 }
 
+void callers_deposit(struct sim_world *w)
+{
+    enum { DEPOSIT = 4 }; /* Its place in the administrator's script */
+    const uint32_t number = admin_command(w, DEPOSIT);
+    CHECK(w->command[number].kind == PROTO_CMD_deposit);
+    for (int node = 1; node <= w->n; node++) {
+        struct sim_rpc *rpc = make_rpc(w, &w->caller[ADMIN], false, 1);
+        rpc->attempt = 0;
+        rpc->node = node;
+        rpc->command[0] = number;
+        frame(w, rpc);
+        send_rpc(w, rpc);
+    }
+}
+
 /* ---- what a caller does ---- */
 
 static void idle(struct sim_world *w, struct sim_caller *k, uint64_t ms)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A node's simulated disk. Log writes become durable late and in order. A vote is durable at once,
- * or fails. A checkpoint is there as a whole, or not at all. A power loss keeps only the first of
- * the writes under way, and the last one of these may be cut off in the middle.
+ * or fails; a slow disk then blocks the node. A checkpoint is there as a whole, or not at all. A
+ * power loss keeps only the first of the writes under way, and the last one of these may be cut
+ * off in the middle.
  */
 #include "tests/sim/world.h"
 
@@ -62,7 +63,7 @@ static void note_voters(struct sim_node *n, const struct log_entry *e, unsigned 
 static uint64_t write_ms(struct sim_node *n)
 {
     struct sim_world *w = n->w;
-    uint64_t ms = sim_below(&w->random, n->disk_ms + 1);
+    uint64_t ms = sim_below(&w->random, n->disk_ms + 1) + slow_disks_append_ms(n);
     if (sim_rarely(w, w->rate.stall))
         ms += sim_below(&w->random, 4000);
     return ms;
@@ -158,6 +159,7 @@ static int save_term(void *ctx, uint64_t term, uint64_t voted_for, struct store_
     if (dies)
         (void)store_why_set(why, -EIO, "simulated");
     n->dying |= dies;
+    n->paused_until_ms = w->now_ms + slow_disks_flush_ms(n);
     return dies ? -EIO : 0;
 }
 
@@ -361,7 +363,7 @@ static int write_checkpoint(void *ctx, const struct state_changes *changes,
     n->writing = s;
     n->state_told = false;
     n->writing_index = meta->applied_index;
-    uint64_t ms = 1 + sim_below(&w->random, 10 * n->disk_ms + 1);
+    uint64_t ms = 1 + sim_below(&w->random, 10 * n->disk_ms + 1) + slow_disks_flush_ms(n);
     if (sim_rarely(w, w->rate.stall * 4))
         ms += sim_below(&w->random, 4000);
     if (sim_mutation == SIM_checkpoint_early)

@@ -221,6 +221,33 @@ WRAP(enum clock_verdict, clock_guard_judge, const struct clock_guard *g, const s
     return sim_mutation == SIM_no_clock_majority && verdict > CLOCK_OUT ? CLOCK_GOOD : verdict;
 }
 
+WRAP(uint64_t, slow_disk_heir, struct slow_disk *d, const struct view *v, unsigned timeout_ms)
+{
+    if (sim_mutation == SIM_slow_leader_flees && d->ill && d->index != 0 &&
+        v->role == PUMP_LEADER && v->n > 0)
+        return v->peer[0].id;
+    return __real_slow_disk_heir(d, v, timeout_ms);
+}
+
+WRAP(bool, slow_disk_may_stand, const struct slow_disk *d, const struct view *v,
+     unsigned timeout_ms)
+{
+    return sim_mutation == SIM_ill_node_stands || __real_slow_disk_may_stand(d, v, timeout_ms);
+}
+
+WRAP(bool, guard_answer_is_due, const struct raft *raft, unsigned writes, uint64_t silent_ms)
+{
+    return sim_mutation != SIM_guard_answer && __real_guard_answer_is_due(raft, writes, silent_ms);
+}
+
+WRAP(bool, slow_disk_wants_probe, const struct slow_disk *d, const struct view *v)
+{
+    const bool idle = d->index == 0;
+    if (sim_mutation == (idle ? SIM_ill_while_idle : SIM_slow_leader_stays))
+        return false;
+    return __real_slow_disk_wants_probe(d, v);
+}
+
 WRAP(void, intake_round_begun, struct intake *in)
 {
     __real_intake_round_begun(in);

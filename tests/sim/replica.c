@@ -12,6 +12,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* ---- clocks ---- */
 
@@ -46,6 +47,12 @@ bool replica_dies(struct sim_node *n)
     return n->dying;
 }
 
+/* What a node sends after a slow flush of its vote leaves only when that flush has ended. */
+static uint64_t sent_ms(const struct sim_node *n)
+{
+    return MAX(n->w->now_ms, n->paused_until_ms);
+}
+
 static void send_message(void *ctx, uint64_t peer, const void *head, size_t head_len,
                          const void *body, size_t body_len)
 {
@@ -71,7 +78,7 @@ static void send_message(void *ctx, uint64_t peer, const void *head, size_t head
                                           .late_ms = 2000,
                                           .repeat_permille = w->rate.repeat,
                                           .faulty = w->faulty};
-    links_carry(&w->links, &w->random, &w->events, w->now_ms, &weather, SIM_MESSAGE, (int)peer, m);
+    links_carry(&w->links, &w->random, &w->events, sent_ms(n), &weather, SIM_MESSAGE, (int)peer, m);
 }
 
 static void learn(void *ctx, uint64_t peer, const char *address)
@@ -169,7 +176,7 @@ static void deliver_replies(struct sim_node *n)
         net_frame_free(n->reply[i]);
         request_free(n->replied_to[i]);
         if (!sim_often(w, w->rate.lose))
-            sim_put(&w->events, w->now_ms + 1 + sim_below(&w->random, n->net_ms), SIM_REPLY,
+            sim_put(&w->events, sent_ms(n) + 1 + sim_below(&w->random, n->net_ms), SIM_REPLY,
                     rpc->caller, 0, rpc);
     }
     n->replies = 0;

@@ -333,6 +333,8 @@ static void fault(struct sim_world *w)
         fault_room(w);
     if (sim_often(w, r->fail / 4))
         fault_disk(w, any(w));
+    if (slow_disks_on(w) && sim_often(w, 80))
+        slow_disks_strike(sim_permille(&w->random, 600) ? leader_or_any(w) : any(w));
     if (sim_often(w, r->spoil))
         lies_strike(sim_permille(&w->random, 500) ? leader_or_any(w) : any(w));
     if (sim_often(w, r->spoil / 2))
@@ -478,7 +480,7 @@ static void dispatch(struct sim_world *w, const struct sim_event *e)
 {
     switch (e->kind) {
     case SIM_CALLER:
-        if (w->caller[e->node].attempt == e->life)
+        if (w->caller[e->node].attempt == e->life && !w->callers_rest)
             callers_act(w, e->node);
         break;
     case SIM_QUERY:
@@ -584,6 +586,8 @@ void sim_run(struct sim_world *w, uint64_t seed)
         members_end(w);
         rollback_end(w);
     }
+    if (!w->failed && slow_disks_on(w))
+        slow_disks_trial(w);
     lies_end(w);
     if (!w->failed)
         truth_end(w);

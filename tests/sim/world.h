@@ -8,6 +8,7 @@
  *   truth.c       what the ledger must hold        mutants.c      bugs to be switched on
  *   lies.c        states that are wrong            seeding.c      lost disks, seeded again
  *   members.c     nodes that join and leave        rollback.c     a disk is put back to a copy
+ *   slow_disks.c  disks that are slow or hang
  */
 #ifndef HOLDFAST_TESTS_SIM_WORLD_H
 #define HOLDFAST_TESTS_SIM_WORLD_H
@@ -117,6 +118,11 @@ enum sim_mutation {
     X(old_majority, 1000, "a leader counts by the configuration applied last")                     \
     X(joining_votes, 1000, "a leader counts the copy of a node that joins")                        \
     X(hasty_operator, 300, "a removal counts as done before it is committed")                      \
+    X(slow_leader_stays, 100, "a leader keeps leading on a hung disk, as up to 0.15.0")            \
+    X(slow_leader_flees, 100, "a slow leader hands over although no majority is faster")           \
+    X(ill_node_stands, 1000, "a node with a slow disk stands for election like any other")         \
+    X(guard_answer, 1000, "pump guard 12 off: a follower is silent while its disk is slow")        \
+    X(ill_while_idle, 100, "an idle leader writes no probes, so ill nodes stay ill")               \
     X(change_forgotten, 1000, "a change of members is lost with the leader that accepted it")
 #define X(name, seeds, text) SIM_##name,
     SIM_MUTATIONS(X)
@@ -152,6 +158,12 @@ struct sim_state {
     size_t n, cap;
 };
 
+struct sim_slow_disk {
+    unsigned flush_ms;
+    uint64_t until_ms;      /* Then the disk is quick again. */
+    uint64_t busy_until_ms; /* End of the last flush of the log that is queued */
+};
+
 struct sim_world;
 
 struct sim_node {
@@ -183,6 +195,7 @@ struct sim_node {
     uint64_t writing_index;  /* its index, by the node */
     uint64_t full_until_ms;  /* every write fails */
     uint64_t short_until_ms; /* its disk is nearly full */
+    struct sim_slow_disk slow;
     struct log_entry *page;
     unsigned page_cap;
     /* memory */
@@ -296,6 +309,9 @@ struct sim_members {
     X(allocations_failed)                                                                          \
     X(clock_jumps)                                                                                 \
     X(short_disks)                                                                                 \
+    X(slow_disks)                                                                                  \
+    X(trials_of_handover)                                                                          \
+    X(trials_of_staying)                                                                           \
     X(states_spoiled)                                                                              \
     X(states_parted)                                                                               \
     X(states_parted_late)                                                                          \
@@ -368,6 +384,7 @@ struct sim_world {
     bool operated;          /* an operator looks after nodes that have stopped */
     bool moved;             /* a disk was lost */
     bool seeding;           /* a node is being seeded */
+    bool callers_rest;      /* the callers send nothing */
     bool crowded;           /* refusals get no log entry */
     bool mixed;             /* nodes run programs of different versions */
     bool harsh;             /* more faults, to test consensus rather than the ledger */
@@ -445,6 +462,7 @@ bool replica_dies(struct sim_node *n);
 void callers_open(struct sim_world *w);
 void callers_act(struct sim_world *w, int caller);
 void callers_ask(struct sim_world *w, int node);
+void callers_deposit(struct sim_world *w); /* sends one new command to all nodes */
 void callers_reply(struct sim_world *w, struct sim_rpc *rpc);
 
 /* ---- promises.c, truth.c ---- */
@@ -501,6 +519,14 @@ bool rollback_isolates(const struct sim_node *n);
 bool rollback_shown_by(const struct sim_node *n, const void *message, size_t len);
 void rollback_marked(struct sim_node *n); /* it has saved that it has gone back */
 void rollback_end(struct sim_world *w);
+
+/* ---- slow_disks.c ---- */
+bool slow_disks_on(const struct sim_world *w);
+void slow_disks_strike(struct sim_node *n);
+/* These two return how much longer a flush, or a write of the log, takes if it begins now. */
+uint64_t slow_disks_flush_ms(const struct sim_node *n);
+uint64_t slow_disks_append_ms(struct sim_node *n);
+void slow_disks_trial(struct sim_world *w);
 
 /* ---- seeding.c ---- */
 void seeding_begin(struct sim_node *n); /* n has no disk */

@@ -127,6 +127,9 @@ static int transfer(void *ctx, const struct args *a)
     uint32_t from = s.leader ? s.leader->s.id : 0;
     cmd.body.cluster_transfer.node = to;
     rv = ctl_command(c, &cmd, &reply);
+    /* A leader with a hung disk logs the command, but hands over to an heir of its own choice. */
+    if (rv == CTL_OK && to != 0 && (reply.result.flags & PROTO_FLAG_DUPLICATE) != 0)
+        rv = ctl_command(c, &cmd, &reply);
     if (rv == CTL_OK)
         rv = wait_for(c, &s, to ? leads : leads_not, to ? to : from,
                       "accepted, but no other node leads yet");
@@ -225,7 +228,8 @@ static int change(struct ctl *c, struct proto_command *cmd, uint32_t node, bool 
     int rv = ctl_open(c, true);
     if (rv == CTL_OK && add) {
         rv = look(c, &s);
-        joining = rv == CTL_OK && survey_member_of(s.leader, node) && !survey_has_vote(s.leader, node);
+        joining =
+            rv == CTL_OK && survey_member_of(s.leader, node) && !survey_has_vote(s.leader, node);
     }
     if (rv == CTL_OK && !joining)
         rv = ctl_command(c, cmd, &reply);
@@ -327,7 +331,8 @@ static const struct args_command cluster_add = {
     .options = add_options,
     .notes =
         "The node must be running. Other nodes, edges and tools learn of it by themselves; see "
-        "docs/operate/three-machines.md. If the node is joining already, this only waits for its vote.",
+        "docs/operate/three-machines.md. If the node is joining already, this only waits for its "
+        "vote.",
     .example = "holdfastctl cluster add --node 4 --timeout 600"};
 
 static const struct args_option remove_options[] = {

@@ -16,7 +16,9 @@
 #include <time.h>
 
 enum { ASK_MS = 2000, POLL_NS = 100000000 };
-enum { UNWELL_MAX = LEDGER_NODES_MAX * (SURVEY_HEALTH_TEXT + 64) + SURVEY_CLOCKS_TEXT + ADMIN_WHY_MAX };
+enum {
+    UNWELL_MAX = LEDGER_NODES_MAX * (SURVEY_HEALTH_TEXT + 64) + SURVEY_CLOCKS_TEXT + ADMIN_WHY_MAX
+};
 
 static void node_out(struct ctl *c, yyjson_mut_val *to, const struct cluster_node *node,
                      const struct survey_node *n, const struct survey_node *leader,
@@ -144,9 +146,9 @@ static void history_out(struct ctl *c, const struct survey_node *nodes, unsigned
 }
 
 /* unwell NULL: all is well. */
-static void cluster_out(struct ctl *c, const struct survey_node *nodes, const struct survey_node *leader,
-                        const struct proto_courier_row *courier, const struct survey_health *health,
-                        const char *unwell)
+static void cluster_out(struct ctl *c, const struct survey_node *nodes,
+                        const struct survey_node *leader, const struct proto_courier_row *courier,
+                        const struct survey_health *health, const char *unwell)
 {
     const struct cluster_conf *cluster = &c->conf.ledger.cluster;
     unsigned n = cluster->n_nodes;
@@ -252,7 +254,8 @@ const struct args_command cmd_status = {
         "States: ok; behind; stuck (it lacks entries and stores none); cut_off (it answers, but "
         "does not follow the leader); unreachable; seeding; needs_seed; joining; disputed; "
         "diverged; leaderless; outside (in cluster.conf, but not in the cluster); disk_short; "
-        "refusing; stalled (its disk finishes no write); drifting; gone_back (it was put back to "
+        "refusing; stalled (its disk finishes no write); slow_disk; "
+        "drifting; gone_back (it was put back to "
         "an old copy of its data); usage_damaged; usage_failing; "
         "unarchived (it deletes log that it could not archive). Only ok and "
         "outside are well.\n\n"

@@ -38,6 +38,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of node {{ $labels.instance }} finishes no write: fix it, or stop that node"
+      - alert: HoldfastDiskSlow
+        expr: holdfast_ledger_fault{name="slow_disk"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of node {{ $labels.instance }} is slow: check it, and what else writes to it"
       - alert: HoldfastGoneBack
         # It often catches up between two scrapes. So this also fires in the first hour of such a start.
         expr: max by (job, instance) (holdfast_ledger_fault{name="gone_back"}) == 1 or on(job, instance) (holdfast_ledger_gone_back_total > 0 and on(job, instance) time() - process_start_time_seconds < 3600)
