@@ -52,7 +52,8 @@ struct history_facts {
  *   -EBUSY      Somebody holds the log.
  *   -ENOSPC     The disk is too full.
  *   -ECANCELED  The watch has ended it. */
-__attribute__((warn_unused_result)) int
-history_fetch(const struct history_config *config, struct history_facts *out, struct store_why *why);
+__attribute__((warn_unused_result)) int history_fetch(const struct history_config *config,
+                                                      struct history_facts *out,
+                                                      struct store_why *why);
 
 #endif

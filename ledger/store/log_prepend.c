@@ -54,7 +54,8 @@ static int move_newest(struct log_store *s, struct log_store *older, struct stor
     char from[PATH_MAX], to[PATH_MAX];
     struct log_segment *g = older->segment[older->n - 1];
     struct term_runs runs = {0}, work = {0};
-    struct log_segment **list = calloc(s->n + 1, sizeof(struct log_segment *));
+    struct log_segment **list =
+        (struct log_segment **)calloc(s->n + 1, sizeof(struct log_segment *));
     int rv = 0;
     segment_path(older, g->first, "", from);
     segment_path(s, g->first, "", to);
@@ -70,17 +71,17 @@ static int move_newest(struct log_store *s, struct log_store *older, struct stor
     older->n--;
     term_runs_truncate(&older->runs, g->first);
     list[0] = g;
-    memcpy(list + 1, s->segment, s->n * sizeof(struct log_segment *));
+    memcpy((void *)(list + 1), (const void *)s->segment, s->n * sizeof(struct log_segment *));
     swap_runs(&s->work, &work);
     pthread_mutex_lock(&s->mutex);
     swap_runs(&s->runs, &runs);
-    free(s->segment);
+    free((void *)s->segment);
     s->segment = list;
     s->cap = ++s->n;
     pthread_mutex_unlock(&s->mutex);
     list = NULL;
 out:
-    free(list);
+    free((void *)list);
     term_runs_close(&runs);
     term_runs_close(&work);
     return rv;

@@ -88,8 +88,8 @@ static void add_sole_copy(struct attention_list *list, const struct members *m, 
     if (wanted)
         attention_say(list, ATTENTION_history, "", 0,
                       "Keep that node until 'holdfastctl status --wait 3600 --history' passes.",
-                      "Only node %u has the log entries %" PRIu64 " to %" PRIu64 ".", holder, oldest,
-                      second - 1);
+                      "Only node %u has the log entries %" PRIu64 " to %" PRIu64 ".", holder,
+                      oldest, second - 1);
 }
 
 void survey_history_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n)

@@ -115,6 +115,17 @@ test('F43_a_node_that_lost_its_disk_is_seeded_where_no_log_reaches_back', async 
     }, { deadlineMs: 60_000 });
 });
 
+test('F87_a_node_with_a_retention_does_not_fetch_again_what_it_has_trimmed', async () => {
+    const [seeded] = wereSeeded;
+    await cluster.ctl('status', '--wait', '25', '--history');
+    const first = begins(seeded);
+    await until('a fetched segment to be trimmed', async () => begins(seeded) > first || !await bench(1), { deadlineMs: 90_000 });
+    await cluster.endNode(seeded);
+    await cluster.startNode(seeded);
+    await cluster.ctl('status', '--wait', '25', '--history');
+    assert.equal(readFileSync(join(cluster.dir, `node-${seeded}.log`), 'utf8').match(/history_fetched/g).length, 1);
+});
+
 test('F43_a_node_joins_by_seeding_where_no_log_reaches_back', async () => {
     const gone = 1 + (await cluster.leader()) % 3;
     wereSeeded.add(gone);

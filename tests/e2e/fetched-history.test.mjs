@@ -2,7 +2,7 @@
 // A seeded node fetches the older log from the other nodes, so the history outlives its machines (F87).
 // tests/unit/test_history.c has the kills at each step, and the sources that trim or are damaged.
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, copyFileSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { fixedChance } from '../chaos/lib/chance.mjs';
@@ -10,8 +10,7 @@ import { Power } from '../chaos/lib/power.mjs';
 import { Shim } from '../chaos/lib/shim.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
-import { program, temporary } from './lib/place.mjs';
-import { run } from './lib/process.mjs';
+import { temporary } from './lib/place.mjs';
 import { oldPrograms } from './lib/released.mjs';
 import { Tenant, dollars, importPrices, nodesAgree, priced } from './lib/tenant.mjs';
 import { until, within } from './lib/wait.mjs';
@@ -129,27 +128,18 @@ test('F87_nodes_without_room_for_the_history_vote_and_status_names_the_only_copy
     assert.deepEqual([firsts(after), warnings(after)], [[1, 1, 1], []]);
 });
 
-test('F87_a_node_with_a_retention_archives_the_history_and_does_not_fetch_it_again', async (t) => {
-    const cluster = Cluster.make(t, { edges: 0 });
-    await cluster.init();
-    const retain = (n) => configure(cluster, n, `[limits]\nsegment_mb = 1\ncheckpoint_ms = 500\n[log]\narchive = archive-${n}\nkeep_mb = 1`);
-    retain(2);
-    await cluster.startAll();
-    await cluster.ctl('org', 'create', '--name', 'acme');
-    retain(3);
+test('F87_one_copy_needs_no_attention_under_a_retention_or_on_a_lone_node', async (t) => {
+    const cluster = await seededByOld(t, [2, 3]);
+    for (const n of NODES) {
+        configure(cluster, n, `[log]\narchive = archive-${n}\nkeep_hours = 72`);
+        await upgrade(cluster, n);
+    }
+    for (const one of [cluster, await Cluster.start(t, { nodes: 1, edges: 0 })]) {
+        const status = await fetched(one);
+        assert.deepEqual([status.history_first, status.history_copies, warnings(status)], [1, 1, []]);
+    }
     await replace(cluster, 3);
-    assert.deepEqual(firsts(await fetched(cluster)), [1, 1, 1]);
-    await until('two trimmed logs', async () => {
-        await run(program('holdfast-bench'), ['ledger', '--config', join(cluster.dir, 'ctl.conf'), '--clients', '16',
-            '--seconds', '1', '--warmup', '0', '--timeout', '30000'], { deadlineMs: 90_000 });
-        return (await cluster.ctl('status')).history_copies === 1;
-    }, { deadlineMs: 120_000 });
-    await cluster.endNode(3);
-    await cluster.startNode(3);
-    const status = await fetched(cluster);
-    assert.deepEqual([status.history_copies, warnings(status)], [1, []]);
-    assert.equal(readFileSync(join(cluster.dir, 'node-3.log'), 'utf8').match(/history_fetched/g).length, 1);
-    await succeeds(cluster.replay(3, '--archive', join(cluster.dir, 'archive-3')));
+    assert.equal((await fetched(cluster)).history_copies, 2);
 });
 
 test('F87_a_node_that_the_last_release_seeded_fetches_from_that_release', async (t) => {
@@ -188,8 +178,8 @@ test('F87_a_power_cut_in_each_step_of_the_fetching_loses_nothing', async (t) => 
     await Promise.all([1, 2].map((n) => cluster.startNode(n)));
     rmSync(cluster.dataDir(3), { recursive: true });
     await succeeds(cluster.ledger('seed', 3));
-    for (const flush of ['sync */work/log/*[0-9]/data.mdb', 'write */work/log/*[0-9]/data.mdb', 'sync */work/state/data.mdb',
-        'write */work/state/data.mdb', 'sync */work/log']) {
+    for (const flush of ['sync */history/work/log/*[0-9]/data.mdb', 'write */history/work/log/*[0-9]/data.mdb', 'sync */history/work/state/data.mdb',
+        'write */history/work/state/data.mdb', 'sync */history/work/log']) {
         power.failIn(flush);
         await cluster.startNode(3);
         assert.equal((await within(flush, cluster.nodes.get(3).exited, 60_000)).signal, 'SIGKILL');

@@ -304,6 +304,9 @@ test('F59_F43_F45_a_seeded_node_a_backup_and_a_restored_cluster_give_proofs', as
     await three.killNode(lost);
     rmSync(three.dataDir(lost), { recursive: true });
     assert.equal((await three.ledger('seed', lost)).status, 0);
+    // A node with a retention fetches the older entries only while it has this folder.
+    rmSync(join(three.dataDir(lost), 'history'), { recursive: true });
+    appendFileSync(join(three.dir, `node-${lost}.conf`), '\n[log]\nkeep_hours = 1000\ntrim_unarchived = true\n');
     await three.startNode(lost);
     const backup = await backUp(three, leader, 'before');
     const hold = await charge(three);

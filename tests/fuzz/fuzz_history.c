@@ -10,7 +10,13 @@
 
 #include <errno.h>
 
-enum { OWN_INDEX = 7, OWN_TERM = 5, ENTRIES_MAX = 8, PAYLOAD_MAX = ENTRY_CONF_MAX + 1, ATTEMPTS = 2 };
+enum {
+    OWN_INDEX = 7,
+    OWN_TERM = 5,
+    ENTRIES_MAX = 8,
+    PAYLOAD_MAX = ENTRY_CONF_MAX + 1,
+    ATTEMPTS = 2
+};
 enum answer { SOUND, SILENT, REFUSED, FLIPPED, MISCOUNTED, ANSWERS };
 
 struct peers {
@@ -64,7 +70,8 @@ static struct log_store *open_log(const char *dir)
     struct log_conf *confs;
     struct store_why why;
     unsigned n;
-    FUZZ_HOLDS(log_store_open(&log, files_path(dir, "log", path), LOG_STORE_WRITE, NULL, &why) == 0);
+    FUZZ_HOLDS(log_store_open(&log, files_path(dir, "log", path), LOG_STORE_WRITE, NULL, &why) ==
+               0);
     FUZZ_HOLDS(log_store_confs(log, &confs, &n, &why) == 0);
     free(confs);
     return log;

@@ -45,8 +45,10 @@ static unsigned steps_left; /* The process ends before that change of its files;
 
 static void step(void)
 {
-    if (steps_left > 0 && --steps_left == 0)
+    if (steps_left == 1)
         _exit(KILLED);
+    if (steps_left > 0)
+        steps_left--;
 }
 
 #define STEP_BEFORE(name, parameters, ...)                                                         \
@@ -92,7 +94,8 @@ static struct seed_server *serve(const char *name, struct log_store **log)
     char path[PATH_MAX];
     struct seed_server *server = NULL;
     const char *dir = store_tmp_path(name);
-    assert_int_equal(log_store_open(log, files_path(dir, "log", path), LOG_STORE_COPY, NULL, &why), 0);
+    assert_int_equal(log_store_open(log, files_path(dir, "log", path), LOG_STORE_COPY, NULL, &why),
+                     0);
     const struct seed_server_config of = {.data = dir, .log = *log, .id = {.node = 1}};
     assert_int_equal(seed_server_start(&server, &of), 0);
     return server;
