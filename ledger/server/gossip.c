@@ -5,6 +5,7 @@
  */
 #include "ledger/server/server_state.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/client/recall.h"
 
@@ -134,7 +135,7 @@ struct net_frame *server_gossip_with_peer(void *ctx, const struct net_conn *conn
     if (request.sender.id != 0 && proto_uuid_eq(&request.cluster, &s->node.config->cluster.uuid)) {
         gossip_merge(s->gossip.known, &request.roster);
         follow_roster(s);
-        rivals = rivals_heard(&s->gossip.rivals, &request, net_conn_peer(conn), server_now().mono_ms);
+        rivals = rivals_heard(&s->gossip.rivals, &request, net_conn_peer(conn), base_mono_ms());
     }
     if (rivals[0])
         base_log_seldom(BASE_LOG_ERROR, "two machines claim to be one node", rivals,
@@ -147,5 +148,6 @@ void server_gossip_faults(const struct server *s, struct faults *f)
     const char *rivals = peers_rivals(s->peers);
     if (rivals[0])
         faults_set(f, FAULT_duplicate, FAULT_CAUSE,
-                   "two machines claim to be this node: stop the copy. They connect from %s", rivals);
+                   "two machines claim to be this node: stop the copy. They connect from %s",
+                   rivals);
 }

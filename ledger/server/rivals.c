@@ -35,7 +35,8 @@ const char *rivals_heard(struct rivals *r, const struct gossip_message *m, const
     n->heard_ms = now_ms;
     if (m->process != n->process) {
         if (now_ms >= n->until_ms) /* The text stays the same while the finding lasts. */
-            (void)snprintf(n->text, sizeof n->text, "%s and %.*s", before, RIVALS_ADDRESS_MAX, from);
+            (void)snprintf(n->text, sizeof n->text, "%s and %.*s", before, RIVALS_ADDRESS_MAX,
+                           from);
         if (is_former(n, m->process))
             n->until_ms = now_ms + RIVALS_LASTS_MS;
         memmove(n->former + 1, n->former, sizeof n->former - sizeof *n->former);

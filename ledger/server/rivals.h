@@ -9,7 +9,8 @@
 #include "proto/client/gossip.h"
 
 enum {
-    RIVALS_NODES_MAX = 16,   /* A further node takes the place of the one that was heard least recently. */
+    RIVALS_NODES_MAX =
+        16, /* A further node takes the place of the one that was heard least recently. */
     RIVALS_FORMER = 4,       /* former processes that are kept for a node */
     RIVALS_LASTS_MS = 5000,  /* The finding ends when only one process was heard for so long. */
     RIVALS_ADDRESS_MAX = 56, /* bytes of "address:port", with its end */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/owner.h"
 
-#include "proto/client/recall.h"
 #include "proto/base/typed.h"
+#include "proto/client/recall.h"
 
 #include <dirent.h>
 #include <errno.h>
