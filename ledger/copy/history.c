@@ -13,8 +13,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#define WORK HISTORY_FOLDER "/work"
-#define DROPPED HISTORY_FOLDER "/dropped"
+#define WORK HISTORY_FOLDER "/work" /* It exists as long as the copy. */
+#define COPY_PREFIX "history-"
 
 enum { CHECK_STEP = 256 }; /* entries between two looks at the disk and the watch */
 
@@ -59,24 +59,18 @@ static int report(const struct attempt *t, const char *step, uint64_t done, uint
 
 /* ---- the folder ---- */
 
-/* Closes the copy, and gives its folder another name. */
-static void move_work(struct attempt *t, const char *name)
+/* Deletes the copy, or gives it a new prefix. The state goes first, because it vouches for the copy.
+ * The next attempt finds whatever a failure leaves. */
+static void retire_copy(struct attempt *t, const char *new_prefix)
 {
-    char from[PATH_MAX], to[PATH_MAX];
+    char path[PATH_MAX];
     struct store_why ignored;
     log_store_close(t->copy);
     t->copy = NULL;
-    if (rename(path_of(t, WORK, from), path_of(t, name, to)) == 0)
-        (void)!files_sync_dir(path_of(t, HISTORY_FOLDER, from), &ignored);
-}
-
-/* The rename comes first, so that a crash cannot leave a part of the copy. */
-static void delete_work(struct attempt *t)
-{
-    char path[PATH_MAX];
-    files_remove(path_of(t, DROPPED, path));
-    move_work(t, DROPPED);
-    files_remove(path);
+    files_remove(path_of(t, WORK "/state", path));
+    if (files_sync_dir(path_of(t, WORK, path), &ignored) == 0 &&
+        log_store_retire(path_of(t, "log", path), COPY_PREFIX, new_prefix, &ignored) == 0)
+        files_remove(path_of(t, WORK, path));
 }
 
 static bool can_copy_again(const struct attempt *t)
@@ -88,28 +82,26 @@ static bool can_copy_again(const struct attempt *t)
 /* Entries that no other node has are never deleted. */
 static void discard(struct attempt *t)
 {
-    char name[64];
+    char prefix[32];
     t->facts.discarded = true;
-    if (!can_copy_again(t)) {
-        (void)snprintf(name, sizeof name, HISTORY_FOLDER ".%" PRIu64 "-%" PRIu64,
-                       log_store_first(t->copy), log_store_last(t->copy));
-        base_log(BASE_LOG_WARN, "history_set_aside", BASE_S("folder", name), NULL);
-        move_work(t, name);
+    if (can_copy_again(t)) {
+        retire_copy(t, NULL);
         return;
     }
-    delete_work(t);
+    (void)snprintf(prefix, sizeof prefix, "upto-%" PRIu64 "-", log_store_last(t->copy));
+    base_log(BASE_LOG_WARN, "history_set_aside", BASE_S("prefix", prefix), NULL);
+    retire_copy(t, prefix);
 }
 
 static int open_copy(struct attempt *t, struct store_why *why)
 {
     char path[PATH_MAX];
-    const struct log_store_config config = {.segment_bytes = t->config->segment_bytes};
-    files_remove(path_of(t, DROPPED, path));
+    const struct log_store_config config = {.segment_bytes = t->config->segment_bytes, .prefix = COPY_PREFIX};
     int rv = files_make_dir(path_of(t, HISTORY_FOLDER, path), why);
     if (rv == 0 || rv == -EEXIST)
         rv = files_make_dir(path_of(t, WORK, path), why);
     if (rv == 0 || rv == -EEXIST)
-        rv = log_store_open(&t->copy, path_of(t, WORK "/log", path), LOG_STORE_WRITE, &config, why);
+        rv = log_store_open(&t->copy, path_of(t, "log", path), LOG_STORE_WRITE, &config, why);
     if (rv == 0 && log_store_last(t->copy) == 0) /* The state is that of an earlier copy. */
         files_remove(path_of(t, WORK "/state", path));
     return rv;
@@ -258,7 +250,7 @@ static int fetch(struct attempt *t, struct store_why *why)
         return check_complete(t, why);
     const int rv = extend_log(t, why);
     if (rv == 0) {
-        delete_work(t);
+        retire_copy(t, NULL);
         if (t->config->once && log_store_term(t->config->log, t->end) > 0)
             return 0;
         return check_complete(t, why);

@@ -2,7 +2,7 @@
  * Fetches a node's *history*: the entries before its log's first one, as far as other nodes have
  * them. A seeded node lacks them.
  *
- *   1. Copy    the entries into a log of their own, DATA/history/work/log.
+ *   1. Copy    the entries into a log of their own, DATA/log/history-INDEX.
  *   2. Check   them. They are executed, followed by the node's own log, in DATA/history/work/state.
  *              That must give the node's chain.
  *   3. Move    their segments to the front of the node's log. Every reader of the log then has them.

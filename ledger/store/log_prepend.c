@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Moves the segments of another log to the front of a running one. The newest segment moves first,
  * and each rename is durable before the next. So neither log has a gap after a crash.
+ * Both logs share a directory, because Landlock can forbid a rename between directories.
  */
 #include "ledger/store/files.h"
 #include "ledger/store/log_segment.h"
@@ -98,9 +99,7 @@ static int prepend_one(struct log_store *s, struct log_store *older, struct stor
     if (rv == 0)
         rv = move_newest(s, older, why);
     pthread_mutex_unlock(&s->writing);
-    if (rv == 0)
-        rv = files_sync_dir(s->dir, why);
-    return rv ? rv : files_sync_dir(older->dir, why);
+    return rv ? rv : files_sync_dir(s->dir, why);
 }
 
 int log_store_prepend(struct log_store *s, struct log_store *older, struct store_why *why)

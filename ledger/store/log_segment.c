@@ -14,7 +14,7 @@
 
 void segment_path(const struct log_store *s, uint64_t first, const char *suffix, char out[PATH_MAX])
 {
-    (void)snprintf(out, PATH_MAX, "%s/%020" PRIu64 "%s", s->dir, first, suffix);
+    (void)snprintf(out, PATH_MAX, "%s/%s%020" PRIu64 "%s", s->dir, s->prefix, first, suffix);
 }
 
 static int open_tables(MDB_env *env, struct log_segment *g, bool create)
@@ -190,7 +190,7 @@ int segment_load(struct log_store *s, struct log_segment *g, struct term_runs *r
 int segment_sweep(struct log_store *s, const char *name, struct store_why *why)
 {
     char path[PATH_MAX], file[PATH_MAX + 16];
-    (void)snprintf(path, sizeof path, "%s/%s", s->dir, name);
+    (void)snprintf(path, sizeof path, "%s/%s%.32s", s->dir, s->prefix, name);
     static const char *const parts[] = {"data.mdb", "lock.mdb"};
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         (void)snprintf(file, sizeof file, "%s/%s", path, parts[i]);

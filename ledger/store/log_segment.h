@@ -38,6 +38,7 @@ struct log_segment {
 
 struct log_store {
     char dir[PATH_MAX - 64];
+    char prefix[16];
     enum log_store_mode mode;
     uint64_t segment_bytes;
     uint64_t slack_bytes; /* one transaction may add so much to a segment that is almost full */
@@ -66,7 +67,7 @@ __attribute__((warn_unused_result)) int segment_load(struct log_store *s, struct
  * have it open can go on. */
 __attribute__((warn_unused_result)) int segment_unlink(struct log_store *s, uint64_t first,
                                                        struct store_why *why);
-/* Deletes what an interrupted create or unlink left behind under `name`. */
+/* Deletes what an interrupted create or unlink left behind under the prefix and `name`. */
 __attribute__((warn_unused_result)) int segment_sweep(struct log_store *s, const char *name,
                                                       struct store_why *why);
 /* Cuts the unused end off the file of a sealed segment. Writer thread. */

@@ -3,6 +3,7 @@
 #include "ledger/store/log_segment.h"
 
 #include "proto/base/check.h"
+#include "proto/base/str.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -39,13 +40,16 @@ static int find_segments(struct log_store *s, struct store_why *why)
     int rv = 0;
     struct dirent *e;
     while (rv == 0 && (e = readdir(d)) != NULL) {
-        uint64_t first = index_of_name(e->d_name, "");
+        const char *name = base_after(e->d_name, s->prefix);
+        if (!name)
+            continue;
+        uint64_t first = index_of_name(name, "");
         if (first > 0 && !segment_add(s, first))
             rv = store_why_set(why, -ENOMEM, "no memory for the log's segments");
         /* Left by a crash while a segment was made or deleted; not part of the log. */
         if (s->mode == LOG_STORE_WRITE &&
-            (index_of_name(e->d_name, ".new") || index_of_name(e->d_name, ".drop")))
-            rv = segment_sweep(s, e->d_name, why);
+            (index_of_name(name, ".new") || index_of_name(name, ".drop")))
+            rv = segment_sweep(s, name, why);
     }
     (void)closedir(d);
     if (s->n > 1)
@@ -138,6 +142,8 @@ int log_store_open(struct log_store **out, const char *dir, enum log_store_mode 
     if (!s)
         return store_why_set(why, -ENOMEM, "no memory to open %s", dir);
     s->mode = mode;
+    if (config && config->prefix)
+        (void)snprintf(s->prefix, sizeof s->prefix, "%s", config->prefix);
     s->segment_bytes =
         config && config->segment_bytes ? config->segment_bytes : SEGMENT_BYTES_DEFAULT;
     fit_address_space(s);
@@ -166,6 +172,37 @@ void log_store_close(struct log_store *s)
     (void)pthread_mutex_destroy(&s->mutex);
     (void)pthread_mutex_destroy(&s->writing);
     free(s);
+}
+
+static int rename_segment(struct log_store *s, uint64_t first, const char *prefix,
+                          struct store_why *why)
+{
+    char from[PATH_MAX], to[PATH_MAX];
+    segment_path(s, first, "", from);
+    (void)snprintf(to, sizeof to, "%s/%.32s%020" PRIu64, s->dir, prefix, first);
+    if (rename(from, to) != 0)
+        return store_why_set(why, -errno, "rename %s: %s", from, strerror(errno));
+    return files_sync_dir(s->dir, why);
+}
+
+int log_store_retire(const char *dir, const char *prefix, const char *new_prefix,
+                     struct store_why *why)
+{
+    struct log_store s = {.mode = LOG_STORE_WRITE};
+    CHECK(prefix[0] != '\0');
+    (void)snprintf(s.prefix, sizeof s.prefix, "%s", prefix);
+    if (snprintf(s.dir, sizeof s.dir, "%s", dir) >= (int)sizeof s.dir)
+        return store_why_set(why, -ENAMETOOLONG, "path too long: %s", dir);
+    int rv = find_segments(&s, why);
+    for (unsigned i = s.n; rv == 0 && i > 0; i--) {
+        if (new_prefix)
+            rv = rename_segment(&s, s.segment[i - 1]->first, new_prefix, why);
+        else
+            rv = segment_unlink(&s, s.segment[i - 1]->first, why);
+    }
+    drop_all(&s);
+    free(s.segment);
+    return rv;
 }
 
 int log_store_refresh(struct log_store *s, struct store_why *why)

@@ -23,6 +23,8 @@ struct log_store;
 
 struct log_store_config {
     uint64_t segment_bytes; /* a segment is sealed at this size; 0: 1 GiB */
+    /* A second log can share the directory, if the names of its segments begin with a prefix. */
+    const char *prefix; /* at most 15 bytes; NULL: none */
 };
 
 enum log_store_mode {
@@ -109,12 +111,18 @@ __attribute__((warn_unused_result)) int log_store_refresh(struct log_store *s,
 __attribute__((warn_unused_result)) int log_store_trim(struct log_store *s, uint64_t index,
                                                        struct store_why *why);
 
-/* Moves all entries of `older` to the front of the log. Both are of mode WRITE, on one file system.
+/* Moves all entries of `older` to the front of the log. Both are of mode WRITE, in one directory.
  * Any thread may call it while the writer appends. Afterwards `older` can only be asked for its
  * range, and closed. After a failure or a crash, its newest segments may have moved.
  * -EBUSY: somebody holds the log. -ERANGE, -EUCLEAN: indexes or terms do not join. */
 __attribute__((warn_unused_result)) int
 log_store_prepend(struct log_store *s, struct log_store *older, struct store_why *why);
+
+/* Gives the segments of a closed log, which may be damaged, another prefix. new_prefix NULL deletes
+ * them. The newest goes first, so a crash leaves a shorter log. */
+__attribute__((warn_unused_result)) int log_store_retire(const char *dir, const char *prefix,
+                                                         const char *new_prefix,
+                                                         struct store_why *why);
 
 /* While a process holds the log, its start is fixed. dir: of the log. *fd is -1 if we may not write
  * there, as in a copy: then nothing is held. */

@@ -178,8 +178,8 @@ test('F87_a_power_cut_in_each_step_of_the_fetching_loses_nothing', async (t) => 
     await Promise.all([1, 2].map((n) => cluster.startNode(n)));
     rmSync(cluster.dataDir(3), { recursive: true });
     await succeeds(cluster.ledger('seed', 3));
-    for (const flush of ['sync */history/work/log/*[0-9]/data.mdb', 'write */history/work/log/*[0-9]/data.mdb', 'sync */history/work/state/data.mdb',
-        'write */history/work/state/data.mdb', 'sync */history/work/log']) {
+    for (const flush of ['sync */log/history-*[0-9]/data.mdb', 'write */log/history-*[0-9]/data.mdb', 'sync */history/work/state/data.mdb',
+        'write */history/work/state/data.mdb', 'sync */log']) {
         power.failIn(flush);
         await cluster.startNode(3);
         assert.equal((await within(flush, cluster.nodes.get(3).exited, 60_000)).signal, 'SIGKILL');

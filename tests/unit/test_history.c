@@ -343,7 +343,7 @@ static void F87_entries_that_the_sources_have_trimmed_meanwhile_are_set_aside(vo
     assert_int_equal(fetch(), -EUCLEAN);
     assert_int_equal(fetch(), 0);
     assert_fetched_from(60);
-    assert_true(exists("node/history.1-29/log/00000000000000000001/data.mdb"));
+    assert_true(exists("node/log/upto-29-00000000000000000001/data.mdb"));
 }
 
 static void F87_a_filling_disk_pauses_the_copy_and_then_takes_its_space_back(void **state)
@@ -356,10 +356,10 @@ static void F87_a_filling_disk_pauses_the_copy_and_then_takes_its_space_back(voi
     peers[1].damaged = 0;
     config.leave_bytes = UINT64_MAX;
     assert_int_equal(fetch(), -ENOSPC);
-    assert_true(exists("node/history/work"));
+    assert_true(exists("node/log/history-00000000000000000001"));
     config.yield_bytes = UINT64_MAX;
     assert_int_equal(fetch(), -ENOSPC);
-    assert_false(exists("node/history/work"));
+    assert_false(exists("node/log/history-00000000000000000001"));
 
     config.leave_bytes = config.yield_bytes = 0;
     assert_int_equal(log_store_hold(store_tmp_path("node/log"), &hold, &why), 0);
