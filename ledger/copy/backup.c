@@ -22,6 +22,7 @@ struct taking {
     const char *data;             /* the node's directory */
     char partial[PATH_MAX - 128]; /* the backup, until it is complete and gets its name */
     const struct copy_watch *watch;
+    struct backup_shared shared;
     struct backup_manifest m;
     struct state_store *state;
     struct log_store *log;
@@ -83,6 +84,7 @@ static int copy_usage(struct taking *k, struct store_why *why)
         files_remove(to);
         return store_why_set(&k->m.no_usage, 0, "%s has entries that the log lacks", from);
     }
+    k->m.no_usage.text[0] = '\0'; /* It may name a file that the store has taken in meanwhile. */
     k->has_usage = true;
     k->usage = usage;
     return rv;
@@ -107,6 +109,8 @@ static int advance(struct taking *k, struct store_why *why)
     uint64_t last = k->committed.index;
     if (last < k->usage.index) /* The usage store has only committed entries, and cannot go back. */
         last = k->usage.index;
+    if (k->shared.files && last < archive_last(k->shared.files))
+        last = archive_last(k->shared.files);
     if (last <= k->m.index)
         return 0;
     if (k->usage.index >= k->m.index) {
@@ -177,6 +181,21 @@ static int check_log(struct taking *k, struct store_why *why)
     return 0;
 }
 
+static int link_shared(const struct taking *k, struct store_why *why)
+{
+    char from_dir[PATH_MAX], to_dir[PATH_MAX], from[PATH_MAX], to[PATH_MAX], name[32];
+    (void)files_path(k->shared.backup, "log", from_dir);
+    int rv = files_make_dir(files_path(k->partial, "log", to_dir), why);
+    for (unsigned i = k->shared.first; rv == 0 && i < archive_files(k->shared.files); i++) {
+        archive_name(k->shared.files, i, name);
+        if (link(files_path(from_dir, name, from), files_path(to_dir, name, to)) == 0)
+            continue;
+        (void)unlink(to); /* NFS can report an error for a link that it has made. */
+        rv = files_copy(from, to, why);
+    }
+    return rv ? rv : files_sync_dir(to_dir, why);
+}
+
 static int copy_log(struct taking *k, struct store_why *why)
 {
     const struct archive_owner owner = {k->m.taken_from.cluster, k->m.taken_from.group};
@@ -189,6 +208,7 @@ static int copy_log(struct taking *k, struct store_why *why)
                          &watch, why);
     if (rv)
         return rv;
+    k->m.log_first = archive_first(k->files);
     k->m.log_files = archive_files(k->files);
     for (unsigned i = 0; i < k->m.log_files; i++)
         k->m.log_bytes += archive_facts(k->files, i)->file_bytes;
@@ -219,6 +239,8 @@ static int fill(struct taking *k, struct store_why *why)
         rv = copy_usage(k, why);
     if (rv == 0)
         rv = advance_or_drop_usage(k, why);
+    if (rv == 0 && k->shared.files)
+        rv = link_shared(k, why);
     if (rv == 0)
         rv = archive_open(&k->files, files_path(k->partial, "log", path), ARCHIVE_WRITE, why);
     if (rv == 0)
@@ -281,18 +303,19 @@ static int take(struct taking *k, const char *to, struct store_why *why)
     return files_sync_dir(files_path(to, "..", parent), why);
 }
 
-int backup_take(const char *data, const char *to, const struct node_identity *want,
-                const struct committed_sources *sources, const struct copy_watch *watch,
-                struct backup_manifest *out, struct store_why *why)
+static int open_and_take(struct taking *k, const char *to, const struct node_identity *want,
+                         const struct committed_sources *sources, struct backup_manifest *out,
+                         struct store_why *why)
 {
-    struct taking k = {.data = data, .watch = watch, .m = {.taken_us = base_wall_us()}};
+    const char *data = k->data;
+    k->m.taken_us = base_wall_us();
     int hold = -1;
     size_t n = strlen(to);
     while (n > 1 && to[n - 1] == '/')
         n--;
-    if (n > sizeof k.partial - 16 || strlen(data) > sizeof k.partial - 16)
+    if (n > sizeof k->partial - 16 || strlen(data) > sizeof k->partial - 16)
         return store_why_set(why, -ENAMETOOLONG, "path too long: %s", to);
-    (void)snprintf(k.partial, sizeof k.partial, "%.*s.partial", (int)n, to);
+    (void)snprintf(k->partial, sizeof k->partial, "%.*s.partial", (int)n, to);
     char log[PATH_MAX];
     struct store_why format = {0};
     const int age = format_check(data, &format);
@@ -301,14 +324,14 @@ int backup_take(const char *data, const char *to, const struct node_identity *wa
     /* The node must not trim its log meanwhile. */
     int rv = log_store_hold(files_path(data, "log", log), &hold, why);
     if (rv == 0)
-        rv = open_node(&k, want, why);
+        rv = open_node(k, want, why);
     if (rv == 0 && sources && age == 0)
-        rv = committed_find(k.log, &k.m.taken_from, sources, &k.committed, why);
-    k.m.current = k.committed.current;
+        rv = committed_find(k->log, &k->m.taken_from, sources, &k->committed, why);
+    k->m.current = k->committed.current;
     if (rv == 0)
-        rv = take(&k, to, why);
-    log_store_close(k.log);
-    state_store_close(k.state);
+        rv = take(k, to, why);
+    log_store_close(k->log);
+    state_store_close(k->state);
     log_store_unhold(hold);
     if (age == -ENOEXEC && (rv == -ENODATA || rv == -ENOENT || rv == -EUCLEAN)) {
         const struct store_why cause = *why;
@@ -319,6 +342,22 @@ int backup_take(const char *data, const char *to, const struct node_identity *wa
                            rv == -ENODATA ? "" : cause.text);
     }
     if (rv == 0)
-        *out = k.m;
+        *out = k->m;
     return rv;
+}
+
+int backup_take(const char *data, const char *to, const struct node_identity *want,
+                const struct committed_sources *sources, const struct copy_watch *watch,
+                struct backup_manifest *out, struct store_why *why)
+{
+    struct taking k = {.data = data, .watch = watch};
+    return open_and_take(&k, to, want, sources, out, why);
+}
+
+int backup_take_sharing(const char *data, const char *to, const struct node_identity *want,
+                        const struct committed_sources *sources, const struct backup_shared *shared,
+                        struct backup_manifest *out, struct store_why *why)
+{
+    struct taking k = {.data = data, .shared = *shared};
+    return open_and_take(&k, to, want, sources, out, why);
 }

@@ -31,4 +31,17 @@ backup_take(const char *data, const char *to, const struct node_identity *want,
             const struct committed_sources *sources, const struct copy_watch *watch,
             struct backup_manifest *out, struct store_why *why);
 
+/* Log files of an earlier backup, which the node's log must continue. */
+struct backup_shared {
+    const char *backup;
+    struct archive *files; /* of that backup; NULL: nothing is shared */
+    unsigned first;        /* The files before this one are left out. */
+};
+
+/* The same, but the backup's log begins with hard links to those files, or else with copies. */
+__attribute__((warn_unused_result)) int
+backup_take_sharing(const char *data, const char *to, const struct node_identity *want,
+                    const struct committed_sources *sources, const struct backup_shared *shared,
+                    struct backup_manifest *out, struct store_why *why);
+
 #endif

@@ -215,3 +215,14 @@ int backup_manifest_read(const char *dir, struct backup_manifest *m, struct stor
     base_conf_free(f);
     return rv;
 }
+
+bool backup_manifest_has_log(const struct backup_manifest *m, const struct archive *log)
+{
+    const unsigned n = archive_files(log);
+    if (n == 0 || n != m->log_files || archive_first(log) != m->log_first)
+        return false;
+    const struct log_file_facts *end = archive_facts(log, n - 1);
+    return end->last == m->index && end->last_term == m->term &&
+           proto_uuid_eq(&end->cluster, &m->taken_from.cluster) &&
+           memcmp(&end->link, &m->log_link, sizeof end->link) == 0;
+}

@@ -50,5 +50,7 @@ backup_manifest_write(const char *dir, const struct backup_manifest *m, struct s
  * version. */
 __attribute__((warn_unused_result)) int
 backup_manifest_read(const char *dir, struct backup_manifest *m, struct store_why *why);
+/* Returns whether these are the log files that the manifest names. */
+bool backup_manifest_has_log(const struct backup_manifest *m, const struct archive *log);
 
 #endif

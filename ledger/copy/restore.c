@@ -102,12 +102,7 @@ static int check_position(const struct restoring *k, struct store_why *why)
 
 static int check_archive(const struct restoring *k, const struct archive *a, struct store_why *why)
 {
-    unsigned n = archive_files(a);
-    const struct log_file_facts *end = n > 0 ? archive_facts(a, n - 1) : NULL;
-    bool same = n == k->m.log_files && end && archive_first(a) == k->m.log_first &&
-                end->last == k->m.index && end->last_term == k->m.term &&
-                proto_uuid_eq(&end->cluster, &k->m.taken_from.cluster) &&
-                memcmp(&end->link, &k->m.log_link, sizeof end->link) == 0;
+    const bool same = backup_manifest_has_log(&k->m, a);
     return same ? 0
                 : store_why_set(why, -EUCLEAN,
                                 "%s/log: files are missing, or are not those of the manifest",

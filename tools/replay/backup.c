@@ -48,17 +48,6 @@ int replay_backup_state(struct state_store **out, const char *dir, const struct 
     return rv ? rv : check_position(*out, dir, m, why);
 }
 
-static bool is_log_of(const struct archive *log, const struct backup_manifest *m)
-{
-    const unsigned n = archive_files(log);
-    if (n == 0 || n != m->log_files || archive_first(log) != m->log_first)
-        return false;
-    const struct log_file_facts *end = archive_facts(log, n - 1);
-    return end->last == m->index && end->last_term == m->term &&
-           proto_uuid_eq(&end->cluster, &m->taken_from.cluster) &&
-           memcmp(&end->link, &m->log_link, sizeof end->link) == 0;
-}
-
 int replay_backup_log(struct archive **out, const char *dir, const struct backup_manifest *m,
                       struct store_why *why)
 {
@@ -66,7 +55,7 @@ int replay_backup_log(struct archive **out, const char *dir, const struct backup
     const int rv = archive_open(out, files_path(dir, "log", path), ARCHIVE_READ, why);
     if (rv == -ENOENT)
         return -EUCLEAN;
-    if (rv == 0 && !is_log_of(*out, m))
+    if (rv == 0 && !backup_manifest_has_log(m, *out))
         return store_why_set(why, -EUCLEAN,
                              "%s: files are missing, or are not those of the manifest", path);
     return rv;
