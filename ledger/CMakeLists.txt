@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# From the bottom up: store and core, raft, report, usage, attention, node, copy, migrate, server, main. tests/lint/includes.sh
+# From the bottom up: store and core, raft, report, usage, attention, node, copy, daily, migrate, server, main. tests/lint/includes.sh
 # holds this order.
 add_subdirectory(core)
 add_subdirectory(store)
@@ -35,8 +35,10 @@ target_link_libraries(holdfast_ports PUBLIC holdfast_node)
 add_executable(holdfast-ledger
     cli.c copy/seed_client.c main.c migrate/command.c prepare.c
     server/attention.c server/directory.c server/effects.c server/history_thread.c server/gossip.c server/rivals.c server/loop.c
+    daily/audit.c daily/command.c daily/folder.c daily/job.c daily/log_copies.c daily/record.c
+    daily/replay.c daily/room.c daily/schedule.c daily/supervisor.c server/daily.c
     server/certificates.c server/expiry.c server/key_members.c server/memory.c server/usage_repair.c
     server/metrics.c server/seed_port.c server/server.c server/threads.c server/usage.c)
 target_compile_definitions(holdfast-ledger PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast-ledger PRIVATE holdfast_args holdfast_attention holdfast_copy holdfast_ports
-                                              holdfast_metrics holdfast_migrate holdfast_usage)
+                                              holdfast_metrics holdfast_migrate holdfast_usage hf::yyjson)

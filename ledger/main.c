@@ -4,6 +4,7 @@
  */
 #include "ledger/cli.h"
 #include "ledger/copy/format.h"
+#include "ledger/daily/command.h"
 #include "ledger/migrate/command.h"
 #include "ledger/prepare.h"
 #include "ledger/server/memory.h"
@@ -235,7 +236,7 @@ static const struct args_command rebuild_command = {
 
 static const struct args_command *const commands[] = {
     &init_command,    &backup_command,  &restore_command, &seed_command, &archive_command,
-    &rebuild_command, &migrate_command, &prepare_command, NULL};
+    &rebuild_command, &migrate_command, &prepare_command, &daily_command, NULL};
 static const struct args_option run_options[] = {
     {OPTION_CONFIG},
     {"check", .help = "read configuration and certificates, say what is wrong, and exit"},

@@ -159,6 +159,16 @@ static int read_report(struct base_conf *f, struct node_config *c, char error[BA
     return read_number(f, "report", "backlog_mb", 1, 1 << 24, 2048, &c->backlog_mb, error);
 }
 
+static int read_backup(struct base_conf *f, struct node_config *c, char error[BASE_CONF_ERROR])
+{
+    int rv = base_conf_bool(f, "backup", "daily", &c->backup_daily, error);
+    if (rv == 0)
+        rv = base_conf_path_of(f, "backup", "folder", c->backup_daily, &c->backup_folder, error);
+    if (rv == 0)
+        rv = read_unsigned(f, "backup", "hour", 0, 23, 3, &c->backup_hour, error);
+    return rv;
+}
+
 int node_config_load(struct node_config *out, const char *path, char error[BASE_CONF_ERROR])
 {
     struct base_conf *f;
@@ -175,6 +185,8 @@ int node_config_load(struct node_config *out, const char *path, char error[BASE_
         rv = read_retention(f, out, error);
     if (rv == 0)
         rv = read_report(f, out, error);
+    if (rv == 0)
+        rv = read_backup(f, out, error);
     if (rv == 0)
         rv = base_conf_done(f, error);
     base_conf_free(f);
@@ -219,7 +231,8 @@ void node_config_warn_of_loopback(const struct node_config *c)
 void node_config_close(struct node_config *c)
 {
     char **const texts[] = {&c->data,        &c->peer_ca, &c->peer_cert, &c->client_ca,
-                            &c->client_cert, &c->revoked, &c->archive,   &c->cluster_file};
+                            &c->client_cert, &c->revoked, &c->archive,   &c->cluster_file,
+                            &c->backup_folder};
     for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         free(*texts[i]);
         *texts[i] = NULL;

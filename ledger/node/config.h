@@ -30,6 +30,9 @@
  *             calls_mb = 2048            of single calls; the oldest are deleted
  *             backlog_mb = 2048          of facts that wait for the store; more are dropped
  *             close_gaps = true          rebuild a store that has gaps from the log
+ *   [backup]  daily = false              back up and audit each day (ledger/daily)
+ *             folder = DIR               for those backups
+ *             hour = 3                   of node 1, in UTC; each further node is an hour later
  */
 #ifndef HOLDFAST_LEDGER_NODE_CONFIG_H
 #define HOLDFAST_LEDGER_NODE_CONFIG_H
@@ -65,6 +68,9 @@ struct node_config {
     bool close_gaps;
     bool usage;
     int64_t calls_mb, backlog_mb;
+    bool backup_daily;
+    char *backup_folder;
+    unsigned backup_hour;
 };
 
 /* Closed even after a failure. */

@@ -15,6 +15,7 @@
 #include "ledger/node/faults.h"
 #include "ledger/node/request.h"
 #include "ledger/store/state_store.h"
+#include "proto/daily.h"
 #include "proto/net/expiry.h"
 
 /* How far back the node's log reaches, for its status. */
@@ -77,6 +78,8 @@ struct node_io {
     bool (*usage_health)(void *ctx, int64_t *lag, int64_t *gaps);
     /* Describes the start of the log. May be NULL. */
     void (*history)(void *ctx, struct node_history *out);
+    /* The outcome of the daily job. Unless `fresh`, it can be a second old. May be NULL. */
+    struct daily_facts (*daily)(void *ctx, bool fresh);
     /* Adds the faults that only the host knows. May be NULL. */
     void (*faults)(void *ctx, struct faults *f);
     /* The certificate that needs a warning first. May be NULL. */

@@ -12,7 +12,7 @@
 #error "the build names the version"
 #endif
 
-enum { NAMES = 4 * PUMP_SERVERS_MAX + FAULT_COUNT };
+enum { NAMES = 4 * PUMP_SERVERS_MAX + FAULT_COUNT + 1 };
 
 /* A status while it is filled. Its texts point into `name` and into the node. */
 struct filling {
@@ -22,6 +22,7 @@ struct filling {
     struct net_expiry expiry;
     struct faults faults;
     struct node_history history;
+    struct daily_facts daily;
 };
 
 static void put_peers(struct proto_node_status *s, const struct view *v)
@@ -145,6 +146,19 @@ static void put_history(struct filling *f, const struct node_io *io)
     put_fact(f, "history_since", h->since_us, "");
 }
 
+static void put_daily(struct filling *f, const struct node_io *io)
+{
+    if (io->daily)
+        f->daily = io->daily(io->ctx, true);
+    if (f->daily.state == DAILY_OFF && !f->daily.drift)
+        return;
+    char *name = f->name[f->names++];
+    (void)snprintf(name, sizeof f->name[0], DAILY_FACT_BACKUP "%s",
+                   daily_state_name(f->daily.state));
+    put_fact(f, name, f->daily.backup_us, f->daily.problem);
+    put_fact(f, DAILY_FACT_AUDITED, f->daily.audited_us, f->daily.drift ? "drift was found" : "");
+}
+
 static void put_facts(struct filling *f, const struct node *n)
 {
     put_fact(f, "level", core_machine_level(n->machine), "");
@@ -165,6 +179,7 @@ static void put_facts(struct filling *f, const struct node *n)
         if (client[0]) /* for edges and tools whose cluster.conf is older */
             put_fact(f, "client", (int64_t)n->view.peer[i].id, client);
     }
+    put_daily(f, &n->io);
     put_usage(f, &n->io);
     if (n->io.expiry)
         f->expiry = n->io.expiry(n->io.ctx);

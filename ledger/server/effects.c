@@ -176,6 +176,7 @@ struct node_io server_io(struct server *s)
                             .mark = mark,
                             .faults = faults,
                             .history = history,
+                            .daily = server_daily,
                             .expiry = server_expiry,
                             .attention_query = server_attention_query,
                             .call = server_usage_call,

@@ -27,7 +27,7 @@ static void on_event(struct server *s, const struct mailbox_event *e)
             archive_thread_applied(s->archiver, e->a);
         break;
     case MAILBOX_WANTED:
-        node_on_wanted(n, now, e->a);
+        node_on_wanted(n, now, server_daily_keeps(s, e->a));
         break;
     case MAILBOX_STOP:
         node_on_stop(n, now);
@@ -60,6 +60,7 @@ void server_loop(struct server *s)
         if (!n->failed)
             node_timers(n, server_now());
         node_propose(n);
+        server_daily_turn(s);
         server_expiry_turn(s);
         server_gossip_turn(s);
         server_attention_turn(s);

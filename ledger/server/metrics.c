@@ -37,6 +37,7 @@ struct figures {
     struct counters counters;
     uint64_t unlogged, strangers;
     struct usage_health usage;
+    struct daily_facts daily;
     unsigned attention[ATTENTION_KIND_END];
     uint64_t stuck_ms[PUMP_SERVERS_MAX]; /* of view.peer */
 };
@@ -84,6 +85,7 @@ static void take(const struct node *n, struct figures *f)
                           .unlogged = n->intake.refused,
                           .strangers = n->intake.strangers};
     pump_stats(n->pump, &f->pump);
+    f->daily = n->io.daily(n->io.ctx, false);
     node_faults(n, &faults);
     for (unsigned i = 0; i < FAULT_COUNT; i++)
         f->fault[i] = faults.text[i][0] != '\0';
@@ -165,6 +167,23 @@ static void put_faults(struct metrics_text *t, const struct figures *f)
         const struct metrics_label labels[] = {{"name", fault_word(i)}, {NULL, NULL}};
         metrics_sample(t, name, labels, f->fault[i]);
     }
+}
+
+static void put_daily(struct metrics_text *t, const struct daily_facts *daily)
+{
+    static const char name[] = "holdfast_ledger_backup_state";
+    metrics_family(t, name, METRICS_GAUGE, "1 for the state of the daily backup, 0 for the others.");
+    for (enum daily_state state = 0; state < DAILY_STATES; state++) {
+        const struct metrics_label labels[] = {{"state", daily_state_name(state)}, {NULL, NULL}};
+        metrics_sample(t, name, labels, daily->state == state);
+    }
+    metrics_one(t, "holdfast_ledger_backup_timestamp_seconds", METRICS_GAUGE,
+                "When the last good daily backup was taken; 0: never.", daily->backup_us / 1000000);
+    metrics_one(t, "holdfast_ledger_audited_timestamp_seconds", METRICS_GAUGE,
+                "Time up to which the daily audits have checked the books; 0: none has.",
+                daily->audited_us / 1000000);
+    metrics_one(t, "holdfast_ledger_audit_drift", METRICS_GAUGE,
+                "1: a daily audit has found that the books differ from the log.", daily->drift);
 }
 
 /* decimals: of the value, as for metrics_sample_scaled. */
@@ -371,6 +390,7 @@ static void write_figures(void *arg, struct metrics_text *t)
     if (f.published) {
         put_consensus(t, &f);
         put_faults(t, &f);
+        put_daily(t, &f.daily);
         put_peers(t, &f);
         put_results(t, &f.counters);
         metrics_one(t, "holdfast_ledger_refused_unlogged_total", METRICS_COUNTER,

@@ -6,6 +6,7 @@
  *   seed_port.c   questions of nodes that are being seeded
  *   usage.c       reports of who spent what
  *   expiry.c      certificates that expire soon
+ *   daily.c       the outcome of the daily backup and audit
  *   attention.c   the edges' reports, and what needs attention
  *   gossip.c      nodes that have moved or left, and revocations
  *   loop.c        the loop thread: events, timers, the end
@@ -68,6 +69,13 @@ struct server {
         uint64_t client_until_ms, look_ms, log_ms;
     } expiry;
     struct {
+        struct daily_facts facts;
+        int64_t first_due_us; /* of a job that has written no record yet */
+        int64_t began_us;     /* of the last run that was seen */
+        uint64_t wrote_ms;    /* when a run was last seen; 0: never */
+        uint64_t look_ms;
+    } daily;
+    struct {
         struct gossip *known;
         struct recall *recall;
         unsigned version; /* of the roster that the node has */
@@ -121,6 +129,12 @@ void server_usage_applied(struct server *s);
 void server_expiry_on_client(void *ctx, const struct net_conn *conn);
 struct net_expiry server_expiry(void *ctx);
 void server_expiry_turn(struct server *s);
+
+/* daily.c. The first one is node_io.daily. */
+struct daily_facts server_daily(void *ctx, bool fresh);
+void server_daily_turn(struct server *s);
+/* Lowers `first`, from which retention keeps the log, if earlier entries would miss their backup. */
+uint64_t server_daily_keeps(struct server *s, uint64_t first);
 
 /* attention.c. The first one is node_io.attention_query. */
 void server_attention_query(void *ctx, const struct proto_query *q, struct proto_writer *answer);

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Chooses where the audit of a new backup begins. It takes the first of these that is possible:
+ *
+ * 1. A good backup, which is checked by the stored digest. This is the usual day.
+ * 2. Entry 1. This comes first if earlier audits had to assume a state, and the history is back.
+ * 3. The new backup itself, whose state is then assumed.
+ */
+#include "ledger/daily/replay.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+/* Without a record, the audits before a backup are unknown. */
+static bool can_prove_more(const struct daily_job *j)
+{
+    const struct daily_record *r = &j->record;
+    return daily_log_reaches(j, 1) && !r->accepted && (r->assumed > 0 || r->index == 0);
+}
+
+/* Returns -ESTALE if no earlier backup can be the start. */
+static int from_earlier(struct daily_job *j, struct daily_audit *out, struct store_why *why)
+{
+    char digest[DAILY_DIGEST_MAX];
+    for (unsigned i = 0; i < j->n_earlier; i++) {
+        const struct daily_backup *start = &j->earlier[i];
+        const bool is_on_record = start->m.index <= (uint64_t)j->record.index;
+        if (!daily_log_reaches(j, start->m.index + 1) ||
+            (!is_on_record && !daily_replay_digest(start, digest)))
+            continue;
+        const int rv = daily_replay(j, start, is_on_record ? j->record.digest : digest, why);
+        if (rv == -ESTALE) {
+            (void)store_why_set(&j->flaw, 0, "an earlier backup is damaged or changed: %s",
+                                start->path);
+            continue;
+        }
+        j->kept = i;
+        out->assumed = is_on_record ? j->record.assumed : (int64_t)start->m.index;
+        out->accepted = j->record.accepted;
+        return rv;
+    }
+    return -ESTALE;
+}
+
+static int from_itself(struct daily_job *j, struct daily_audit *out, struct store_why *why)
+{
+    const int rv = daily_replay(j, &j->fresh, "", why);
+    out->assumed = (int64_t)j->fresh.m.index;
+    return rv == -ESTALE ? -EBADMSG : rv;
+}
+
+static int from_best_start(struct daily_job *j, struct daily_audit *out, struct store_why *why)
+{
+    if (!can_prove_more(j)) {
+        const int rv = from_earlier(j, out, why);
+        if (rv != -ESTALE)
+            return rv;
+    }
+    if (daily_log_reaches(j, 1) && !j->record.accepted)
+        return daily_replay(j, NULL, j->record.digest, why);
+    if (j->record.index > 0 || j->n_earlier > 0)
+        (void)store_why_set(&j->flaw, 0,
+                            "the audits have a gap before entry %" PRIu64
+                            ", because the last backup or the entries after it are missing",
+                            j->fresh.m.index);
+    out->accepted = j->record.accepted;
+    return from_itself(j, out, why);
+}
+
+int daily_audit(struct daily_job *j, struct daily_audit *out, struct store_why *why)
+{
+    *out = (struct daily_audit){0};
+    int rv = from_best_start(j, out, why);
+    if (rv == -EBADMSG && j->clears_drift) {
+        out->accepted = true;
+        rv = from_itself(j, out, why);
+    }
+    if (rv == 0 && !daily_replay_digest(&j->fresh, out->digest))
+        return store_why_set(why, -EIO, "holdfast-replay has printed no digest");
+    return rv;
+}

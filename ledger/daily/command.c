@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/daily/command.h"
+
+#include "ledger/daily/schedule.h"
+#include "ledger/daily/supervisor.h"
+#include "ledger/node/exit.h"
+#include "ledger/store/files.h"
+#include "proto/base/clock.h"
+#include "proto/printed.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* ---- the answer ---- */
+
+static void print_time(const char *label, int64_t us)
+{
+    const struct proto_printed time = proto_timestamp(us);
+    (void)printf("%s%.10s %.5s UTC", label, time.text, strchr(time.text, 'T') + 1);
+}
+
+static void print_last_good(const struct daily_record *r)
+{
+    (void)printf("  backup    %s\n", r->backup);
+    print_time("  audited   up to ", r->audited_us);
+    if (r->assumed > 0)
+        (void)printf(", assuming the state at entry %" PRId64 "\n", r->assumed);
+    else
+        (void)printf(", from entry 1\n");
+    (void)printf("  digest    %s\n", r->digest);
+}
+
+static void print_text(const struct daily_job *j)
+{
+    const struct daily_record *r = &j->record;
+    (void)printf("daily backup of node %u: %s\n", (unsigned)j->config->id,
+                 daily_state_name(r->state));
+    if (r->problem.text[0])
+        (void)printf("  problem   %s\n", r->problem.text);
+    if (r->drift.text[0])
+        (void)printf("  drift     %s\n", r->drift.text);
+    if (r->state == DAILY_OFF)
+        return;
+    (void)printf("  folder    %s\n", j->folder);
+    if (r->backup[0])
+        print_last_good(r);
+    if (r->due_us > base_wall_us())
+        print_time("  next run  ", r->due_us);
+    else
+        (void)printf("  next run  within %d hours", DAILY_RETRY_HOURS + 1);
+    (void)putchar('\n');
+}
+
+static int answer(const struct daily_job *j, const struct args *args)
+{
+    if (args->json) {
+        char *text = daily_record_json(j->config, &j->record);
+        (void)fputs(text, stdout);
+        free(text);
+    } else {
+        print_text(j);
+    }
+    if (args_given(args, "plan"))
+        return NODE_EXIT_OK;
+    if (j->record.drift.text[0])
+        return NODE_EXIT_DIVERGED;
+    return j->record.state >= DAILY_FLAWED ? NODE_EXIT_FATAL : NODE_EXIT_OK;
+}
+
+static int fail(const struct args *args, const struct store_why *why)
+{
+    args_error(args, "failed", why->text);
+    return NODE_EXIT_FATAL;
+}
+
+/* ---- the command ---- */
+
+/* Brings the record in line with the settings. The caller has the lock, so no job is running. */
+static int update_record(struct daily_job *j, struct store_why *why)
+{
+    struct daily_record *r = &j->record;
+    const bool on = j->folder[0] != '\0';
+    const bool clears = !on && j->clears_drift;
+    if (on == (r->state != DAILY_OFF) && !r->running && !clears)
+        return 0;
+    r->problem = (struct store_why){""};
+    if (clears)
+        r->drift = (struct store_why){""};
+    if (!on) {
+        r->state = DAILY_OFF;
+    } else if (r->running) {
+        r->state = DAILY_FAILED;
+        r->problem = (struct store_why){DAILY_INTERRUPTED};
+        daily_folder_clean(j);
+    } else {
+        r->state = DAILY_WAITING;
+        r->due_us = daily_next_start(j->config, base_wall_us());
+    }
+    r->running = false;
+    return daily_record_write(j->config, r, why);
+}
+
+/* It always writes the record, because a running node may have read other settings. */
+static int plan(struct daily_job *j, struct store_why *why)
+{
+    int rv = 0;
+    if (j->folder[0]) {
+        rv = daily_folder_open(j, why);
+        daily_folder_clean(j);
+    }
+    if (rv == 0)
+        rv = update_record(j, why);
+    return rv ? rv : daily_record_write(j->config, &j->record, why);
+}
+
+static int run_locked(struct daily_job *j, const struct args *args)
+{
+    struct store_why why;
+    const int rv = daily_record_read(j->config, &j->record);
+    if (rv && rv != -ENOENT) { /* It may have held drift, so only the operator deletes it. */
+        (void)store_why_set(&why, rv, "%s/DAILY cannot be read: delete it to begin anew",
+                            j->config->data);
+        return fail(args, &why);
+    }
+    j->clears_drift = args_given(args, "clear-drift") && j->record.drift.text[0];
+    if (args_given(args, "plan"))
+        return plan(j, &why) ? fail(args, &why) : answer(j, args);
+    if (update_record(j, &why) != 0)
+        return fail(args, &why);
+    const bool on = j->record.state != DAILY_OFF;
+    if (args_given(args, "if-due") && !(on && daily_is_due(j->config, &j->record, base_wall_us())))
+        return args->json ? answer(j, args) : NODE_EXIT_OK;
+    if (on && daily_supervise(j, &why) != 0)
+        return fail(args, &why);
+    return answer(j, args);
+}
+
+/* Returns the lock's descriptor. A directory without a vote is still to be seeded or restored, and
+ * must stay empty. */
+static int lock(const char *data, struct store_why *why)
+{
+    char path[PATH_MAX];
+    struct stat st;
+    if (stat(files_path(data, "vote", path), &st) != 0)
+        return store_why_set(why, -errno, "%s has no node's data: %s", data, strerror(errno));
+    if (geteuid() == 0 && st.st_uid != 0)
+        return store_why_set(why, -EPERM, "run this as the owner of %s, or use 'holdfastctl daily'",
+                             data);
+    const int fd = files_lock(data, "DAILY.lock", O_CREAT);
+    if (fd == -EBUSY)
+        return store_why_set(why, fd, "the daily job is running: try again when it has ended");
+    if (fd < 0)
+        return store_why_set(why, fd, "open %s/DAILY.lock: %s", data, strerror(-fd));
+    return fd;
+}
+
+static int run(void *ctx, const struct args *args)
+{
+    const struct node_config *config = ctx;
+    struct daily_job job = {.config = config};
+    struct store_why why;
+    const char *folder = args_text(args, "to");
+    if (folder && args_given(args, "off"))
+        return args_refuse(args, "--to and --off exclude each other");
+    if (!folder && config->backup_daily && !args_given(args, "off"))
+        folder = config->backup_folder;
+    if (folder && snprintf(job.folder, sizeof job.folder, DAILY_NODE_FOLDER, folder,
+                           (unsigned)config->id) >= (int)sizeof job.folder)
+        return args_refuse(args, "the path of the folder for backups is too long");
+    const int fd = lock(config->data, &why);
+    if ((fd == -EBUSY || fd == -ENOENT) && args_given(args, "if-due") && !args->json)
+        return NODE_EXIT_OK;
+    if (fd < 0)
+        return fail(args, &why);
+    const int status = run_locked(&job, args);
+    (void)close(fd);
+    return status;
+}
+
+static const struct args_option options[] = {
+    {"config", "FILE", .help = "the node's configuration, as node-1.conf", .required = true},
+    {"if-due", .help = "run only if it is time; a scheduler calls this every ten minutes"},
+    {"clear-drift", .help = "forget drift; if it is found again, accept the present books"},
+    {"plan", .help = "only check the folder, and tell the node when the job will run"},
+    {"to", "DIR", .help = "the job is on and has this folder, whatever [backup] says"},
+    {"off", .help = "the job is off, whatever [backup] says"},
+    {"json", .help = "print the answer as JSON"},
+    {0}};
+static const struct args_exit exits[] = {
+    {NODE_EXIT_OK, "done, not due, or turned off"},
+    {NODE_EXIT_FATAL, "the run failed, was skipped, or found a problem with an earlier backup"},
+    {NODE_EXIT_USAGE, "the command line or the configuration is wrong"},
+    {NODE_EXIT_DIVERGED, "this audit or an earlier one has found drift"},
+    {0}};
+const struct args_command daily_command = {
+    .name = "daily",
+    .summary = "Backs the node up, audits the backup, and keeps the last two.",
+    .run = run,
+    .options = options,
+    .exits = exits,
+    .notes = "Run it as the node's user. 'holdfastctl daily' does that for an installation of "
+             "'setup'.",
+    .example = "holdfast-ledger daily --config node-1.conf --if-due"};

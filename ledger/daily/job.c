@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/daily/job.h"
+
+#include "ledger/copy/seed_client.h"
+#include "ledger/daily/schedule.h"
+#include "ledger/store/files.h"
+#include "proto/base/clock.h"
+
+#include <errno.h>
+
+static void open_archive(struct daily_job *j)
+{
+    struct store_why ignored; /* The node itself reports an archive that fails. */
+    struct archive *a;
+    if (!j->config->archive || archive_open(&a, j->config->archive, ARCHIVE_READ, &ignored) != 0)
+        return;
+    if (archive_files(a) > 0 &&
+        proto_uuid_eq(&archive_facts(a, 0)->cluster, &j->config->cluster.uuid))
+        j->archive = a;
+    else
+        archive_close(a);
+}
+
+static int copy_node(struct daily_job *j, struct store_why *why)
+{
+    const struct node_config *c = j->config;
+    const struct node_identity id = {
+        .cluster = c->cluster.uuid, .group = c->cluster.group, .node = c->id};
+    struct seed_client client;
+    if (seed_client_open_all(&client, c, why) != 0)
+        seed_client_close(&client); /* Without certificates, the backup asks nobody. */
+    const struct committed_sources sources = {
+        .link = seed_client_link(&client), .nodes = client.node, .n = client.n};
+    const int rv =
+        backup_take_sharing(c->data, j->fresh.path, &id, &sources, &j->shared, &j->fresh.m, why);
+    seed_client_close(&client);
+    if (rv == 0 && j->fresh.m.no_usage.text[0])
+        (void)store_why_set(&j->flaw, 0, "the usage store is not copied: %s",
+                            j->fresh.m.no_usage.text);
+    return rv;
+}
+
+/* A run that lacks room sets the state to DAILY_SKIPPED. */
+static int back_up(struct daily_job *j, struct store_why *why)
+{
+    char path[PATH_MAX];
+    int hold = -1;
+    int rv = log_store_hold(files_path(j->config->data, "log", path), &hold, why);
+    open_archive(j);
+    if (rv == 0)
+        rv = daily_log_plan(j, why);
+    if (rv == 0)
+        rv = daily_room_check(j, why);
+    if (rv == -ENOSPC)
+        j->record.state = DAILY_SKIPPED;
+    if (rv == 0)
+        rv = copy_node(j, why);
+    archive_close(j->shared.files);
+    log_store_unhold(hold);
+    return rv;
+}
+
+/* Another attempt would find the same, so the next one is tomorrow's. */
+static int note_drift(struct daily_job *j, struct store_why *why)
+{
+    struct daily_record *r = &j->record;
+    r->due_us = daily_next_start(j->config, base_wall_us());
+    if (!r->drift.text[0]) {
+        r->drift = *why;
+        (void)daily_folder_rename(j, ".drift", why);
+    }
+    /* Any client reads the problem, and the finding may name an organisation's amounts. */
+    return store_why_set(why, -EBADMSG, "its audit has found drift");
+}
+
+static void note_success(struct daily_job *j, const struct daily_audit *audit)
+{
+    struct daily_record *r = &j->record;
+    const struct backup_manifest *m = &j->fresh.m;
+    r->state = j->flaw.text[0] ? DAILY_FLAWED : DAILY_OK;
+    r->problem = j->flaw;
+    r->due_us = daily_next_start(j->config, base_wall_us());
+    memcpy(r->backup, j->fresh.path, sizeof r->backup);
+    memcpy(r->digest, audit->digest, sizeof r->digest);
+    r->backup_us = m->taken_us;
+    r->audited_us = m->current ? m->taken_us : m->time_us;
+    r->index = (int64_t)m->index;
+    r->assumed = audit->assumed;
+    r->accepted = audit->accepted;
+    if (j->clears_drift)
+        r->drift = (struct store_why){""};
+}
+
+static int run_steps(struct daily_job *j, struct store_why *why)
+{
+    struct daily_audit audit;
+    int rv = daily_folder_open(j, why);
+    if (rv)
+        return rv;
+    daily_folder_read(j);
+    rv = back_up(j, why);
+    if (rv)
+        return rv;
+    daily_folder_prune(j, DAILY_UNAUDITED);
+    rv = daily_audit(j, &audit, why);
+    if (rv == -EBADMSG)
+        return note_drift(j, why);
+    if (rv == 0)
+        rv = daily_folder_rename(j, "", why);
+    if (rv == 0)
+        note_success(j, &audit);
+    return rv;
+}
+
+void daily_job_run(struct daily_job *j)
+{
+    struct store_why why = {""};
+    j->record.state = DAILY_FAILED;
+    const int rv = run_steps(j, &why);
+    if (rv)
+        j->record.problem = why;
+    j->record.running = false;
+    if (daily_record_write(j->config, &j->record, &why) == 0 && rv == 0)
+        daily_folder_prune(j, "");
+    archive_close(j->archive);
+}

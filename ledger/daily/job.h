@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * One run of the daily job. It backs the node up, audits that backup from the last good one, and
+ * deletes what is no longer needed. It may be killed at any point, because each step ends with a
+ * rename in the node's folder for backups:
+ *
+ *   NAME.unaudited.partial ─► NAME.unaudited ─► NAME ─► NAME.deleting
+ *                                   └─► NAME.drift, which only the operator deletes
+ *
+ * NAME is the time and the end of the cluster's UUID. The job touches no other name.
+ */
+#ifndef HOLDFAST_LEDGER_DAILY_JOB_H
+#define HOLDFAST_LEDGER_DAILY_JOB_H
+
+#include "ledger/copy/backup.h"
+#include "ledger/daily/record.h"
+
+#define DAILY_UNAUDITED ".unaudited"
+#define DAILY_REPORT "AUDIT.json" /* in a backup: what holdfast-replay printed */
+
+enum {
+    DAILY_FOLDER_MAX = DAILY_PATH_MAX - 128,
+    DAILY_STARTS = 2,      /* An audit tries so many earlier backups as its start. */
+    DAILY_REREAD_MB = 512, /* of shared log files in a run, rounded up to a whole file */
+    DAILY_AUDIT_MEMORY_MB = 64,
+};
+
+struct daily_backup {
+    char path[DAILY_PATH_MAX];
+    struct backup_manifest m;
+};
+
+struct daily_job {
+    const struct node_config *config;
+    char folder[DAILY_FOLDER_MAX];
+    bool clears_drift;
+    struct daily_record record;
+    struct archive *archive;                   /* of the node; NULL: none that can be read */
+    struct daily_backup earlier[DAILY_STARTS]; /* good backups, the last one first */
+    unsigned n_earlier;
+    unsigned kept; /* This one of them stays beside the new backup. */
+    struct backup_shared shared;
+    uint64_t log_bytes; /* at most so much of the log is written */
+    struct daily_backup fresh;
+    struct store_why flaw; /* "": none was found */
+};
+
+/* job.c. It runs all steps, and writes their outcome to the record. The caller has the lock. */
+void daily_job_run(struct daily_job *j);
+
+/* folder.c */
+/* Makes the folder if it is missing, checks that it is writable, and removes leftovers. */
+int daily_folder_open(const struct daily_job *j, struct store_why *why);
+void daily_folder_clean(const struct daily_job *j);
+/* A folder for temporary files, which daily_folder_clean() removes. */
+const char *daily_folder_scratch(const struct daily_job *j, char out[PATH_MAX]);
+/* Fills j->earlier, and chooses the path of j->fresh. */
+void daily_folder_read(struct daily_job *j);
+/* Gives j->fresh this suffix in place of DAILY_UNAUDITED. */
+int daily_folder_rename(struct daily_job *j, const char *suffix, struct store_why *why);
+/* Deletes the backups with this suffix that j->fresh has made needless. */
+void daily_folder_prune(const struct daily_job *j, const char *suffix);
+
+/* log_copies.c */
+/* Sets j->shared and j->log_bytes. The caller holds the log against trimming. */
+int daily_log_plan(struct daily_job *j, struct store_why *why);
+/* Returns whether j->fresh and the archive together have all entries from `first` on. */
+bool daily_log_reaches(const struct daily_job *j, uint64_t first);
+/* Returns whether each entry of the backup has another copy there. */
+bool daily_log_is_copied(const struct daily_job *j, const struct daily_backup *old);
+
+/* room.c. Both return -ENOSPC if the run is to be skipped. */
+int daily_room_check(const struct daily_job *j, struct store_why *why);
+/* Call this repeatedly during a run. *most_free begins as 0. */
+int daily_room_watch(const struct node_config *config, uint64_t *most_free, struct store_why *why);
+
+/* audit.c */
+struct daily_audit {
+    char digest[DAILY_DIGEST_MAX];
+    int64_t assumed; /* These two are as in struct daily_record. */
+    bool accepted;
+};
+/* Audits j->fresh. -EBADMSG: it has found drift. */
+int daily_audit(struct daily_job *j, struct daily_audit *out, struct store_why *why);
+
+#endif

@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Decides which log files a new backup shares with the last one, and whether an old backup has the
+ * only copy of an entry.
+ *
+ * A backup takes over the last one's files, also those whose entries the node has trimmed. It leaves
+ * out only what has moved to the archive. Damage to a shared file would thus reach all later
+ * backups, so each run rereads some of these files.
+ */
+#include "ledger/daily/job.h"
+
+#include "ledger/store/files.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+enum { PAGE_ENTRIES = 4096, PAGE_BYTES = 4 << 20 };
+
+static int open_log_of(const struct daily_backup *b, struct archive **out, struct store_why *why)
+{
+    char path[PATH_MAX];
+    const int rv = archive_open(out, files_path(b->path, "log", path), ARCHIVE_READ, why);
+    if (rv == 0 && !backup_manifest_has_log(&b->m, *out))
+        return store_why_set(why, -EUCLEAN, "%s has other files than its manifest", path);
+    return rv;
+}
+
+/* Reading checks the hash of each block. */
+static int reread(struct archive *a, uint64_t first, uint64_t last, struct store_why *why)
+{
+    struct log_page page;
+    int got = 1;
+    log_page_init(&page);
+    for (uint64_t at = first; at <= last && got > 0; at += page.n)
+        got = archive_read(a, at, PAGE_ENTRIES, PAGE_BYTES, &page, why);
+    log_page_close(&page);
+    if (got == 0)
+        return store_why_set(why, -EUCLEAN, "entries up to %" PRIu64 " are missing", last);
+    return MIN(got, 0);
+}
+
+/* Returns whether `other` is the backup's last entry. The bytes count too, because a machine that is
+ * reset to a snapshot uses indexes and terms again. Of a damaged backup, only the term is known. */
+static bool ends_with(const struct daily_backup *b, const struct log_entry *other)
+{
+    struct archive *a = NULL;
+    struct log_page page;
+    struct store_why why;
+    bool same = other->term == b->m.term;
+    log_page_init(&page);
+    if (same && open_log_of(b, &a, &why) == 0 && archive_read(a, b->m.index, 1, 1, &page, &why) > 0)
+        same = page.entries->len == other->len &&
+               (other->len == 0 || memcmp(page.entries->data, other->data, other->len) == 0);
+    log_page_close(&page);
+    archive_close(a);
+    return same;
+}
+
+static bool is_archived(const struct daily_job *j, uint64_t first, uint64_t last)
+{
+    return j->archive && archive_first(j->archive) <= first && last <= archive_last(j->archive);
+}
+
+/* ---- sharing ---- */
+
+/* A seeded node's log may have grown at its front. Its files are then all written anew, because each
+ * file has the hash of the one before it. */
+static bool is_continued_by(const struct daily_backup *b, struct log_store *log)
+{
+    struct log_page page;
+    struct store_why why;
+    if (log_store_first(log) < b->m.log_first)
+        return false;
+    if (log_store_first(log) == b->m.index + 1)
+        return true;
+    log_page_init(&page);
+    const bool continues =
+        log_store_read(log, b->m.index, 1, 1, &page, &why) > 0 && ends_with(b, page.entries);
+    log_page_close(&page);
+    return continues;
+}
+
+static bool can_link(const struct daily_job *j)
+{
+    char from[PATH_MAX], scratch[PATH_MAX], to[PATH_MAX];
+    return link(files_path(j->earlier[0].path, "MANIFEST", from),
+                files_path(daily_folder_scratch(j, scratch), "link", to)) == 0;
+}
+
+/* Goes round the files, from where the last run has stopped. */
+static int reread_shared(struct daily_job *j, uint64_t budget_bytes, struct store_why *why)
+{
+    const struct backup_shared *s = &j->shared;
+    const unsigned n = archive_files(s->files) - s->first;
+    unsigned start = 0;
+    uint64_t bytes = 0;
+    while (start < n &&
+           archive_facts(s->files, s->first + start)->last <= (uint64_t)j->record.verified)
+        start++;
+    for (unsigned i = 0; i < n && bytes < budget_bytes; i++) {
+        const struct log_file_facts *f = archive_facts(s->files, s->first + (start + i) % n);
+        const int rv = reread(s->files, f->first, f->last, why);
+        if (rv)
+            return rv;
+        bytes += f->file_bytes;
+        j->record.verified = (int64_t)f->last;
+    }
+    return 0;
+}
+
+static int share(struct daily_job *j, uint64_t log_first, struct store_why *why)
+{
+    struct backup_shared *s = &j->shared;
+    const int rv = open_log_of(&j->earlier[0], &s->files, why);
+    if (rv)
+        return rv;
+    s->backup = j->earlier[0].path;
+    for (; s->first + 1 < archive_files(s->files); s->first++) {
+        const struct log_file_facts *f = archive_facts(s->files, s->first);
+        if (f->last >= log_first || !is_archived(j, f->first, f->last))
+            break;
+    }
+    if (can_link(j))
+        return reread_shared(j, (uint64_t)DAILY_REREAD_MB << 20, why);
+    j->log_bytes = j->earlier[0].m.log_bytes;
+    return reread_shared(j, UINT64_MAX, why);
+}
+
+/* An estimate that assumes entries of one size, and no compression. */
+static uint64_t bytes_after(struct log_store *log, uint64_t index)
+{
+    struct log_span span;
+    uint64_t bytes = 0;
+    for (unsigned i = 0; log_store_span(log, i, &span); i++)
+        if (span.last >= span.first && span.last > index)
+            bytes += span.bytes / (span.last - span.first + 1) *
+                     (span.last - MAX(index, span.first - 1));
+    return bytes;
+}
+
+int daily_log_plan(struct daily_job *j, struct store_why *why)
+{
+    char path[PATH_MAX];
+    struct log_store *log;
+    const int rv =
+        log_store_open(&log, files_path(j->config->data, "log", path), LOG_STORE_LIVE, NULL, why);
+    if (rv)
+        return rv;
+    if (j->n_earlier > 0 && is_continued_by(&j->earlier[0], log) &&
+        share(j, log_store_first(log), why) != 0) {
+        (void)store_why_set(&j->flaw, 0, "an earlier backup is damaged: %s", why->text);
+        archive_close(j->shared.files);
+        j->shared = (struct backup_shared){0};
+        j->log_bytes = 0;
+    }
+    j->log_bytes += bytes_after(log, j->shared.files ? j->earlier[0].m.index : 0);
+    log_store_close(log);
+    return 0;
+}
+
+/* ---- other copies ---- */
+
+bool daily_log_reaches(const struct daily_job *j, uint64_t first)
+{
+    return j->fresh.m.log_first <= first || is_archived(j, first, j->fresh.m.log_first - 1);
+}
+
+static bool has_last_entry(struct archive *a, const struct daily_backup *old)
+{
+    struct log_page page;
+    struct store_why why;
+    log_page_init(&page);
+    const bool has =
+        archive_read(a, old->m.index, 1, 1, &page, &why) > 0 && ends_with(old, page.entries);
+    log_page_close(&page);
+    return has;
+}
+
+bool daily_log_is_copied(const struct daily_job *j, const struct daily_backup *old)
+{
+    struct archive *fresh = NULL;
+    struct store_why why;
+    const uint64_t first = old->m.log_first;
+    const uint64_t last_left_out = MIN(old->m.index, j->fresh.m.log_first - 1);
+    if (first <= last_left_out && (!is_archived(j, first, last_left_out) ||
+                                   reread(j->archive, first, last_left_out, &why) != 0))
+        return false;
+    if (old->m.index == last_left_out)
+        return has_last_entry(j->archive, old);
+    const bool copied = open_log_of(&j->fresh, &fresh, &why) == 0 && has_last_entry(fresh, old);
+    archive_close(fresh);
+    return copied;
+}
