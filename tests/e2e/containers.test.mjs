@@ -3,8 +3,8 @@
 // unpacked image, in namespaces. The image is built on a small base that needs no mirror.
 // HOLDFAST_IMAGE_DIR=build/packages takes the one that tools/image has made there.
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import test, { after, describe } from 'node:test';
 import { Compose, healthy } from './lib/containers/compose.mjs';
 import { Engine, PROVIDER_URL } from './lib/containers/engine.mjs';
@@ -66,6 +66,15 @@ async function backUp(node, to) {
         Number(/(\d+):[0-9a-f]{64}/.exec((await node.exec(['holdfast-container', 'backup'], { to })).stderr)[1]) >= commit, { everyMs: 200 });
 }
 
+/** The node has turned its job on by itself. Returns the path of a daily backup in `folder`. */
+async function dailyBackup(node, folder) {
+    assert.notEqual((await node.exec(['cat', `${DATA}/node/DAILY`])).json.state, 'off');
+    await until('a checkpoint', async () => (await ctlIn(node, 'status')).nodes.every((one) => one.checkpoint_index > 0));
+    const { state, backup } = (await node.exec(['holdfast-container', 'daily', '--json'])).json;
+    assert.deepEqual([state, dirname(backup)], ['ok', folder]);
+    return backup;
+}
+
 /** No file that the container can see has one of these texts. */
 async function assertSeesNone(container, texts) {
     const { status, stdout } = await container.exec(['grep', '-RlsF', ...texts.flatMap((text) => ['-e', text]), '/etc/holdfast', DATA], { check: false });
@@ -109,6 +118,7 @@ async function oneMachine(t) {
     assert.ok(once > 0);
     const backup = join(place, 'one.tar');
     await backUp(first.container, backup);
+    assert.equal((await ctlIn(first.container, 'daily')).state, 'ok');
     await first.container.stop();
 
     const second = await start('second');
@@ -158,6 +168,12 @@ async function composeFile(t) {
     const before = await spent(service('ctl'));
     const backup = join(place, 'compose.tar');
     await backUp(service('node-2'), backup);
+    const daily = await dailyBackup(service('node-2'), '/mnt/backups/node-2');
+    await service('node-2').exec(['tar', '-c', '-C', dirname(daily), basename(daily)], { to: backup });
+    const stateWith = async (wish) => (await service('node-1').exec(['env', `HOLDFAST_DAILY_BACKUP=${wish}`, 'holdfast-container', 'daily', '--plan', '--json'])).json.state;
+    assert.equal(await stateWith('off'), 'off');
+    rmSync(join(compose.volumes.get('secret-nodes'), 'daily-backup')); // An upgraded cluster lacks this file.
+    assert.deepEqual([await stateWith(''), await stateWith('on')], ['off', 'waiting']);
     await compose.down();
 
     // The restore of docs/operate/containers.md.
@@ -190,6 +206,11 @@ async function chartText() {
     assert.deepEqual(template(changed, 'StatefulSet', 'hf-node'), nodes.spec.template);
     assert.equal(find(changed, 'Deployment', 'hf-edge').spec.replicas, undefined);
     assert.equal(find(changed, 'ConfigMap', 'hf-new-ledger').data.until, '');
+    const { containers: [node], volumes } = template(await render('--set', 'node.dailyBackup=on,node.backupClaim=nfs'), 'StatefulSet', 'hf-node').spec;
+    const named = (list, name) => list.find((one) => one.name === name);
+    assert.equal(named(node.env, 'HOLDFAST_DAILY_BACKUP').value, 'on');
+    assert.equal(named(node.env, 'HOLDFAST_BACKUP_FOLDER').value, named(node.volumeMounts, 'backups').mountPath);
+    assert.equal(named(volumes, 'backups').persistentVolumeClaim.claimName, 'nfs');
     for (const [value, cause] of [['node.count=2', /count/], ['edge.replica=3', /replica/], ['dashboard.url=https://llm.example.com', /needs edge.tlsSecret/]]) {
         await assert.rejects(render('--set', value), cause);
     }
@@ -230,6 +251,7 @@ async function chartLife(t) {
         key = (await ctlIn(ctl.container, 'key', 'create', '--org', 'main', '--label', 'first')).api_key;
         await callAll();
         await upload(engine, edges[0].url('api', '/v1'), key);
+        await dailyBackup(nodes[0].container, `${DATA}/backups/node-1`);
         await Promise.all([...edges, nodes[0]].map((pod) => assertSeesNone(pod.container, operatorOnly(join(operator, 'hf')))));
         for (const edge of edges) {
             assert.equal(readdirSync(join(edge.volumes.get('journal'), 'journal')).length, 1);

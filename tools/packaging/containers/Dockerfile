@@ -29,7 +29,7 @@ COPY --from=package /src/tools/packaging/containers/holdfast-container /usr/bin/
 RUN echo 'holdfast:x:7400:7400::/var/lib/holdfast:/usr/sbin/nologin' >>/etc/passwd && \
     echo 'holdfast:x:7400:' >>/etc/group && chmod 0755 /usr/bin/holdfast-container && \
     echo 'Status: install ok installed' | cat /DEBIAN/control - >>/var/lib/dpkg/status && rm -r /DEBIAN && \
-    install -d -m 0700 -o 7400 -g 7400 /var/lib/holdfast /mnt/nodes /mnt/edges /mnt/operator
+    install -d -m 0700 -o 7400 -g 7400 /var/lib/holdfast /mnt/nodes /mnt/edges /mnt/operator /mnt/backups
 LABEL org.opencontainers.image.title=Holdfast org.opencontainers.image.licenses=Apache-2.0 \
     org.opencontainers.image.description="A hard ceiling on the spend for language models"
 ENV PATH=/usr/local/bin:/usr/bin:/bin LANG=C.UTF-8 HOLDFAST_CTL_CONF=/var/lib/holdfast

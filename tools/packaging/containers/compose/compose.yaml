@@ -24,6 +24,14 @@ x-node: &node
     timeout: 10s
     start_period: 10m
 
+x-node-environment: &node-environment
+  HOLDFAST_CTL_CONF: /etc/holdfast/conf/probe.conf
+  HOLDFAST_DAILY_BACKUP: ${HOLDFAST_DAILY_BACKUP:-} # on or off; by default on for a new cluster
+  HOLDFAST_BACKUP_FOLDER: /mnt/backups
+
+# The volume `backups`, or a folder of the host that the user 7400 may write.
+x-backups: &backups "${HOLDFAST_BACKUPS:-backups}:/mnt/backups:z"
+
 x-edge: &edge
   <<: *common
   command: [edge]
@@ -55,16 +63,16 @@ services:
 
   node-1:
     <<: *node
-    environment: {HOLDFAST_NODE_CONF: /etc/holdfast/conf/node-1.conf, HOLDFAST_CTL_CONF: /etc/holdfast/conf/probe.conf}
-    volumes: ["node-1:/var/lib/holdfast", "secret-nodes:/etc/holdfast/secret:ro", "./conf:/etc/holdfast/conf:ro,z"]
+    environment: {<<: *node-environment, HOLDFAST_NODE_CONF: /etc/holdfast/conf/node-1.conf}
+    volumes: ["node-1:/var/lib/holdfast", *backups, "secret-nodes:/etc/holdfast/secret:ro", "./conf:/etc/holdfast/conf:ro,z"]
   node-2:
     <<: *node
-    environment: {HOLDFAST_NODE_CONF: /etc/holdfast/conf/node-2.conf, HOLDFAST_CTL_CONF: /etc/holdfast/conf/probe.conf}
-    volumes: ["node-2:/var/lib/holdfast", "secret-nodes:/etc/holdfast/secret:ro", "./conf:/etc/holdfast/conf:ro,z"]
+    environment: {<<: *node-environment, HOLDFAST_NODE_CONF: /etc/holdfast/conf/node-2.conf}
+    volumes: ["node-2:/var/lib/holdfast", *backups, "secret-nodes:/etc/holdfast/secret:ro", "./conf:/etc/holdfast/conf:ro,z"]
   node-3:
     <<: *node
-    environment: {HOLDFAST_NODE_CONF: /etc/holdfast/conf/node-3.conf, HOLDFAST_CTL_CONF: /etc/holdfast/conf/probe.conf}
-    volumes: ["node-3:/var/lib/holdfast", "secret-nodes:/etc/holdfast/secret:ro", "./conf:/etc/holdfast/conf:ro,z"]
+    environment: {<<: *node-environment, HOLDFAST_NODE_CONF: /etc/holdfast/conf/node-3.conf}
+    volumes: ["node-3:/var/lib/holdfast", *backups, "secret-nodes:/etc/holdfast/secret:ro", "./conf:/etc/holdfast/conf:ro,z"]
 
   edge-1:
     <<: *edge
@@ -99,5 +107,6 @@ volumes:
   node-1:
   node-2:
   node-3:
+  backups:
   edge-1:
   edge-2:

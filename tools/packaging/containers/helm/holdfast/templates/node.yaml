@@ -9,9 +9,16 @@ env:
   - {name: HOLDFAST_CTL_CONF, value: /etc/holdfast/conf/probe.conf}
   - name: HOLDFAST_NEW_UNTIL
     valueFrom: {configMapKeyRef: {name: {{ .Release.Name }}-new-ledger, key: until}}
+  - {name: HOLDFAST_DAILY_BACKUP, value: {{ get .Values.node "dailyBackup" | toString | quote }}}
+  {{- if .Values.node.backupClaim }}
+  - {name: HOLDFAST_BACKUP_FOLDER, value: /mnt/backups}
+  {{- end }}
 volumeMounts:
   {{- include "holdfast.mounts" . | nindent 2 }}
   - {name: data, mountPath: /var/lib/holdfast}
+  {{- if .Values.node.backupClaim }}
+  - {name: backups, mountPath: /mnt/backups}
+  {{- end }}
 {{- end -}}
 apiVersion: v1
 kind: Service
@@ -85,6 +92,9 @@ spec:
             timeoutSeconds: 10
       volumes:
         {{- include "holdfast.volumes" (list . "node" "nodes") | nindent 8 }}
+        {{- with .Values.node.backupClaim }}
+        - {name: backups, persistentVolumeClaim: {claimName: {{ . | quote }}}}
+        {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
