@@ -30,7 +30,7 @@ endforeach()
 # The units in the source tree name /usr/local. systemd splits at blanks, and replaces %.
 string(REPLACE "%" "%%" in_unit "${prefix}")
 foreach(unit holdfast-ledger.service holdfast-edge.service holdfast-prices.service holdfast-prices.timer
-             holdfast-certs.service holdfast-certs.timer)
+             holdfast-certs.service holdfast-certs.timer holdfast-daily.service holdfast-daily.timer)
     file(READ "${packaging}/${unit}" text)
     if(prefix MATCHES " ")
         string(REGEX REPLACE "=(/usr/local/bin/[a-z-]+)" "=\"\\1\"" text "${text}")

@@ -41,6 +41,8 @@ const CASES = [
     ['DiskStalls', { 'follower fault.*stalled': becomes(1) }],
     ['GoneBack', { 'follower fault.*gone_back': becomes(1) }],
     ['GoneBack', { 'follower gone_back_total': stays(1) }],
+    ['AuditDrift', { 'follower audit_drift': becomes(1) }],
+    ['Backup', { 'follower backup_state.*overdue': becomes(1) }],
     ['TimeAhead', { 'leader clock_seconds': grows(60, 400) }],
     ['NoPrices', { 'edge price_version': stays(0) }],
     ['UsageBroken', { 'follower fault.*usage_damaged': becomes(1) }],

@@ -63,7 +63,7 @@ const OTHERS = [
     ['certs revoke ann --out ca', '', ''], ['certs show ca', '', ''], ['certs renew --dir nowhere', 'not_set_up', 'not_set_up'],
     ['setup --dir people.csv/x', 'files', 'usage'], ['run --dir nowhere', 'not_set_up', 'not_set_up'],
     ['grow --dir nowhere --hosts 127.0.0.1,127.0.0.2,127.0.0.3', 'not_set_up', 'not_set_up'],
-    ['backup --dir nowhere', 'not_set_up', 'usage'], ['replay --dir nowhere', 'not_set_up', 'usage'],
+    ['backup --dir nowhere', 'not_set_up', 'usage'], ['daily --dir nowhere', 'not_set_up', 'usage'], ['replay --dir nowhere', 'not_set_up', 'usage'],
     ['expose --show', '', ''],
     ['completion bash', 'usage', 'usage'], ['completion zsh', 'usage', 'usage'], ['completion fish', 'usage', 'usage'], // They refuse --json.
     ['completion names holdfastctl key revoke', '', ''],

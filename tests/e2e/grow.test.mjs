@@ -63,6 +63,7 @@ test('F67_the_recipe_grows_one_machine_into_three', async (t) => {
     const call = async (n) => (await post(`https://127.0.0.${n}:${new URL(first.stands.url).port}`, first.key, chat('gpt-4o-mini'))).status;
     assert.equal(await call(1), 200);
     assert.equal((await second.ctl('provider', 'adopt')).version, 1, 'each machine has providers.key and edit.token');
+    assert.match(await second.shell('holdfastctl daily --if-due --json --dir holdfast'), /"state":"waiting"/, 'F87: a machine that joins has the daily job');
     await first.started.at(-1).kill();
     for (const n of [2, 3]) {
         await until(`edge ${n} to serve the old key`, async () => await call(n) === 200);

@@ -50,7 +50,8 @@ test('F65_cmake_installs_to_any_prefix', async (t) => {
     await t.test('only the shipped programs, with the licence and the manual', () => {
         assert.deepEqual(readdirSync(join(prefix, 'bin')).sort(), SHIPPED);
         assert.match(text(prefix, 'share/doc/holdfast/LICENSE'), /Apache License\s+Version 2\.0/);
-        for (const file of ['share/doc/holdfast/docs/start/install.md', 'share/holdfast/holdfast-alerts.yml', 'lib/systemd/system/holdfast-prices.timer']) {
+        for (const file of ['share/doc/holdfast/docs/start/install.md', 'share/holdfast/holdfast-alerts.yml', 'lib/systemd/system/holdfast-prices.timer',
+            'lib/systemd/system/holdfast-daily.timer', 'lib/systemd/system/holdfast-daily.service']) {
             assert.ok(existsSync(join(prefix, file)), file);
         }
     });

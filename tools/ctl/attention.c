@@ -70,7 +70,8 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
     for (unsigned i = 0; i < of_leader.n; i++) {
         const struct proto_attention_row row = attention_row(&of_leader, i);
         if (row.kind != ATTENTION_node && row.kind != ATTENTION_clock &&
-            row.kind != ATTENTION_disk && row.kind != ATTENTION_history)
+            row.kind != ATTENTION_disk && row.kind != ATTENTION_history &&
+            row.kind != ATTENTION_backup && row.kind != ATTENTION_drift)
             attention_add(list, &row);
     }
     if (list->of_kind[ATTENTION_certificate] == 0)

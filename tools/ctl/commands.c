@@ -40,7 +40,7 @@ static const struct args_command *const by_hand[] = {
     &cmd_status, &cmd_cluster, &cmd_price,     &cmd_web,      &cmd_uuid,   &cmd_vault,
     &cmd_login,  &cmd_logout,  &cmd_reconcile, &cmd_heads,    &cmd_import,
     &cmd_expose, &cmd_provider, &cmd_export, &cmd_apply, &cmd_completion,
-    &cmd_backup, &cmd_replay,
+    &cmd_backup, &cmd_replay, &cmd_daily,
     NULL};
 
 static const struct args_exit exits[] = {
@@ -102,7 +102,7 @@ static const char overview[] =
     "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
     "  Selling:   billing, payment, topup, plan, customer\n"
     "  Machines:  run, expose, grow, add-edge, init, cluster, certs, vault, uuid\n"
-    "  Upkeep:    backup, replay, completion\n"
+    "  Upkeep:    backup, replay, daily, completion\n"
     "See 'holdfastctl COMMAND --help', or 'holdfastctl help all' for the full list.\n";
 
 const struct args_program *ctl_program(void)

@@ -44,6 +44,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of node {{ $labels.instance }} is slow: check it, and what else writes to it"
+      - alert: HoldfastAuditDrift
+        expr: holdfast_ledger_audit_drift > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A daily audit of node {{ $labels.instance }} has found drift: 'holdfastctl daily' there shows it"
       - alert: HoldfastGoneBack
         # It often catches up between two scrapes. So this also fires in the first hour of such a start.
         expr: max by (job, instance) (holdfast_ledger_fault{name="gone_back"}) == 1 or on(job, instance) (holdfast_ledger_gone_back_total > 0 and on(job, instance) time() - process_start_time_seconds < 3600)
@@ -84,6 +89,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.instance }} has a new gap in its usage: 'holdfast-replay --usage' closes it"
+      - alert: HoldfastBackup
+        expr: holdfast_ledger_backup_state{state=~"flawed|skipped|failed|overdue"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The daily backup of node {{ $labels.instance }} needs attention: 'holdfastctl status' says why"
       - alert: HoldfastArchiveFails
         expr: holdfast_ledger_fault{name="unarchived"} == 1
         for: 5m

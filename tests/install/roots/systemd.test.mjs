@@ -85,6 +85,23 @@ for (const release of ['12', '13']) {
             await holdfast.serves();
         });
 
+        await t.test('the daily job runs in its unit, also with another folder', async () => {
+            const dropIn = '/run/systemd/system/holdfast-daily.service.d';
+            const start = 'systemctl start holdfast-daily || { journalctl -u holdfast-daily >&2 && false; }';
+            assert.deepEqual(await states(machine, 'is-active', 'holdfast-daily.timer'), ['active']);
+            await machine.sh(`systemctl stop holdfast-daily.timer && ${start}`);
+            assert.match(await machine.sh('cat /var/lib/holdfast/node/DAILY'), /"state":"(waiting|ok)"/);
+            await machine.sh(`holdfastctl backup --daily on --to /srv/backups && systemctl stop holdfast-daily.timer
+                mkdir ${dropIn} && printf '[Service]\\nExecStart=\\nExecStart=/usr/bin/holdfastctl daily\\n' >${dropIn}/now.conf
+                systemctl daemon-reload`);
+            await machine.sh(start, PATIENT);
+            await machine.sh(start, PATIENT);
+            assert.equal(await machine.sh('stat -c %U /srv/backups/node-1/*/AUDIT.json'), 'holdfast\nholdfast');
+            assert.equal(await machine.sh('stat -c %i /srv/backups/node-1/*/log/00000000000000000001.hflog | uniq | wc -l'), '1');
+            await until('its lines in the journal', async () => (await machine.sh('journalctl -t holdfastctl')).includes('daily backup of node 1: ok'));
+            await machine.sh(`rm -r ${dropIn} && systemctl daemon-reload && systemctl start holdfast-daily.timer`);
+        });
+
         await t.test('an upgrade restarts what runs, the node first', async () => {
             await machine.sh('cd /srv && dpkg-deb -R holdfast.deb next && sed -i "s/^Version: .*/&+next/" next/DEBIAN/control && dpkg-deb -Znone -b next');
             const started = () => Promise.all(UNITS.split(' ').map(async (unit) => Number(await show(machine, unit, 'ExecMainStartTimestampMonotonic'))));
@@ -108,7 +125,7 @@ for (const release of ['12', '13']) {
             const spent = await holdfast.spent();
             await machine.sh('apt-get -qy remove holdfast', PATIENT);
             assert.deepEqual(await states(machine, 'is-active', `${UNITS} holdfast-prices.timer`), ['inactive', 'inactive', 'inactive']);
-            assert.deepEqual(await states(machine, 'is-active', 'holdfast-certs.timer'), ['inactive']);
+            assert.deepEqual(await states(machine, 'is-active', 'holdfast-certs.timer holdfast-daily.timer'), ['inactive', 'inactive']);
             await machine.sh('apt-get -qy purge holdfast', PATIENT);
             assert.equal(await machine.sh('find /etc/systemd -name "holdfast*"'), '');
             await machine.sh(`${INSTALL} /srv/holdfast.deb`, PATIENT);

@@ -2,9 +2,9 @@
  * holdfastctl backup: backs up this machine's node, or changes the settings of its daily backup.
  */
 #include "proto/base/clock.h"
+#include "tools/ctl/daily/backup_job.h"
 #include "tools/ctl/daily/commands.h"
 #include "tools/ctl/daily/folder.h"
-#include "tools/ctl/daily/own_node.h"
 
 #include <libgen.h>
 #include <time.h>
@@ -68,11 +68,18 @@ static int run(void *ctx, const struct args *a)
         rv = make_absolute(c, args_text(a, "to"), &to);
     if (rv != CTL_OK)
         return rv;
-    return back_up(c, &node, to);
+    if (!args_given(a, "daily"))
+        return back_up(c, &node, to);
+    const bool on = strcmp(args_text(a, "daily"), "on") == 0;
+    if (!on && to.text[0])
+        return ctl_fail(c, CTL_USAGE, "usage", "--daily off takes no --to");
+    return backup_job_set(c, &node, on, to.text[0] ? to.text : NULL);
 }
 
 static const struct args_option options[] = {
-    {"to", "DIR", .help = "the new backup (default: beside the daily backups)"},
+    {"to", "DIR",
+     .help = "the new backup (default: beside the daily ones); with --daily: the folder for those"},
+    {"daily", "on|off", .help = "take no backup now, but turn the daily one on or off", ARGS_WORD},
     {PLACE_DIR_OPTION},
     {0}};
 static const struct args_exit exits[] = {{0, "done"},
@@ -82,9 +89,10 @@ static const struct args_exit exits[] = {{0, "done"},
                                          {0}};
 const struct args_command cmd_backup = {
     .name = "backup",
-    .summary = "Backs up the ledger of this machine's node.",
+    .summary = "Backs up the ledger of this machine's node, now or each day.",
     .run = run,
     .options = options,
     .exits = exits,
     .notes = "It runs 'holdfast-ledger backup' as the node's user. The node may be running.",
-    .example = "holdfastctl backup --to /backup/2026-11-22"};
+    .example = "holdfastctl backup --to /backup/2026-11-22\n"
+               "holdfastctl backup --daily on --to /mnt/backup"};

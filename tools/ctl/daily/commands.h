@@ -6,7 +6,7 @@
 
 #include "proto/args/args.h"
 
-extern const struct args_command cmd_backup, cmd_replay;
+extern const struct args_command cmd_backup, cmd_daily, cmd_replay;
 
 /* Gives cmd_replay the options of holdfast-replay. Call it before the command line is read. */
 void cmd_replay_init(void);

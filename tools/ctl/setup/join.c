@@ -273,7 +273,8 @@ int setup_copy_join(struct setup *s, const char *draft)
         rv = listen_on_ipv4(s, draft, "node.conf");
     if (rv == CTL_OK && !setup_is_edge_only(s))
         rv = INI_SET(s->c, draft, "node.conf",
-                     {"node", "data", system ? PLACE_SYSTEM_DATA "/node" : "data/node"});
+                     {"node", "data", system ? PLACE_SYSTEM_DATA "/node" : "data/node"},
+                     {"backup", "folder", place_backups_setting(&s->place)});
     if (rv == CTL_OK)
         rv = INI_SET(s->c, draft, "edge.conf",
                      {"edge", "state_dir", system ? PLACE_SYSTEM_STATE : "data/edge"});

@@ -7,6 +7,7 @@
 #include "tools/ctl/setup/keeper.h"
 
 #include "proto/base/clock.h"
+#include "proto/daily.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/renewal.h"
 #include "tools/ctl/setup/sandbox.h"
@@ -25,6 +26,7 @@ enum {
     ORPHANS_MS = 10000,
     WATCH_MS = 20,
     IDLE_MS = 60000,
+    DAILY_DELAY_MS = 600000, /* The node recovers and catches up before its daily job begins. */
     DAY_S = 86400,
     STARTS_BYTE = 2,
 };
@@ -65,6 +67,19 @@ static void renew_daily(struct keeper *k)
     if (day != k->renewal_day && renewal_run(k->place))
         reload_children(k);
     k->renewal_day = day;
+}
+
+static void offer_daily_job(struct keeper *k)
+{
+    const int64_t tick = base_wall_us() / 1000000 / DAILY_TICK_S;
+    if (k->daily.pid > 0 || tick == k->daily.tick || base_mono_ms() < k->daily.first_ms ||
+        !disk_has(k->place->dir, parts[KEEPER_NODE].conf))
+        return;
+    const struct disk_path program = disk_path(k->place->bin, "holdfastctl");
+    const char *argv[] = {program.text, "daily", "--if-due", "--dir", k->place->dir, NULL};
+    k->daily.tick = tick;
+    k->daily.pid =
+        child_start(&(struct child){.argv = argv, .out = STDERR_FILENO, .err = STDERR_FILENO});
 }
 
 /* ---- the locks ---- */
@@ -185,6 +200,7 @@ int keeper_open(struct ctl *c, struct keeper *k, const struct place *p, bool qui
     if (fd < 0)
         return disk_fail(c, "open", path.text);
     *k = (struct keeper){.place = p, .lock = fd, .json = c->json};
+    k->daily.first_ms = base_mono_ms() + DAILY_DELAY_MS;
     if (made >= 0 && user.other && fchown(fd, user.uid, user.gid) != 0)
         return disk_fail(c, "set the owner of", path.text);
     int rv = take_locks(c, p, fd);
@@ -285,10 +301,13 @@ static bool take_signal(struct keeper *k, uint64_t ms)
     int waited;
     k->stop = k->stop || stop;
     /* A process 1 also gets the orphans of others. */
-    for (pid_t pid; (pid = waitpid(-1, &waited, WNOHANG)) > 0;)
+    for (pid_t pid; (pid = waitpid(-1, &waited, WNOHANG)) > 0;) {
+        if (k->daily.pid == pid)
+            k->daily.pid = 0;
         for (enum keeper_part part = 0; part < KEEPER_PARTS; part++)
             if (k->child[part].pid == pid)
                 ended(k, part, child_status(waited));
+    }
     if (number == SIGHUP)
         reload_children(k);
     if (number == SIGUSR1)
@@ -347,6 +366,7 @@ int keeper_keep(struct ctl *c, struct keeper *k)
         if (down != KEEPER_PARTS && !(any && is_one_of_several(k->place)))
             return fail_of(c, k, down);
         renew_daily(k);
+        offer_daily_job(k);
         (void)take_signal(k, wait_ms);
     }
     return CTL_OK;
@@ -365,6 +385,8 @@ static void stop_child(struct keeper *k, enum keeper_part part)
 void keeper_close(struct keeper *k)
 {
     k->stop = true;
+    if (k->daily.pid > 0)
+        (void)kill(k->daily.pid, SIGTERM);
     stop_child(k, KEEPER_EDGE);
     stop_child(k, KEEPER_NODE);
     delayed_log_close(&k->delayed);

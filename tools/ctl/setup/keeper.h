@@ -2,7 +2,8 @@
  * The *keeper* is a process supervisor inside holdfastctl, for installations that do not use
  * systemd. It starts and restarts two child processes: the *node* (holdfast-ledger) and the *edge*
  * (holdfast-edge, the gateway). An installation has at most one keeper. All functions run on one
- * thread. The keeper also renews certificates (renewal.h), at its start and once a day.
+ * thread. The keeper also renews certificates (renewal.h), at its start and once a day. It starts
+ * `holdfastctl daily --if-due` every ten minutes, as holdfast-daily.timer would.
  *
  * keeper_open() blocks SIGTERM, SIGINT, SIGHUP, SIGUSR1 and SIGCHLD. keeper_watch() and
  * keeper_keep() then wait for these signals explicitly. This works even if the keeper is process 1
@@ -27,6 +28,11 @@ struct keeper {
     bool json; /* If true, stdout is reserved for JSON, and the children write to stderr. */
     bool stop; /* This is true once a signal or keeper_close() has told the keeper to stop. */
     int64_t renewal_day; /* Certificates were last checked for renewal on this day. */
+    struct {
+        pid_t pid;         /* 0: it is not running */
+        uint64_t first_ms; /* It does not start before this time. */
+        int64_t tick;      /* It last started in this period of DAILY_TICK_S. */
+    } daily;
     struct keeper_child {
         pid_t pid;           /* The pid is 0 while the child is not running. */
         int status;          /* The child last exited with this status. */

@@ -18,13 +18,15 @@ enum {
             LANDLOCK_ACCESS_FS_MAKE_SOCK,
 };
 
-bool landlock_open(struct landlock *l)
+bool landlock_open(struct landlock *l, bool links)
 {
     const long version =
         syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
     if (version < 1)
         return false;
     l->handled = OF_FILES | OF_FOLDERS | NEVER;
+    if (version >= 2 && links)
+        l->handled |= LANDLOCK_ACCESS_FS_REFER;
     if (version >= 3)
         l->handled |= TRUNCATE;
     const struct landlock_ruleset_attr attr = {.handled_access_fs = l->handled};
@@ -53,7 +55,7 @@ void landlock_allow_reading(const struct landlock *l, const char *path)
 
 void landlock_allow_writing(const struct landlock *l, const char *path)
 {
-    allow(l, path, OF_FILES | OF_FOLDERS | TRUNCATE);
+    allow(l, path, OF_FILES | OF_FOLDERS | TRUNCATE | LANDLOCK_ACCESS_FS_REFER);
 }
 
 bool landlock_enforce(struct landlock *l)

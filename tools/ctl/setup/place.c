@@ -68,6 +68,11 @@ int place_find(struct ctl *c, const char *dir, struct place *p)
     return make_absolute(c, dirname(self), p->bin);
 }
 
+const char *place_backups_setting(const struct place *p)
+{
+    return p->system ? PLACE_SYSTEM_DATA "/" PLACE_BACKUPS : "data/" PLACE_BACKUPS;
+}
+
 const char *place_sudo_hint(void)
 {
     return access(CTL_CONF_SYSTEM_DIR, X_OK) != 0 && errno == EACCES

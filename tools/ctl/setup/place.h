@@ -63,6 +63,9 @@ int place_need_installed(struct ctl *c, const struct place *p);
 /* Locks the installation against changes by other commands. Closing *fd releases the lock. */
 int place_lock(struct ctl *c, const struct place *p, int *fd);
 
+/* Returns the default folder for backups, as node.conf names it. */
+const char *place_backups_setting(const struct place *p);
+
 /* If the current user has no access to /etc/holdfast, this returns a hint to use sudo, which the
  * caller appends to an error message. Otherwise it returns "". */
 const char *place_sudo_hint(void);

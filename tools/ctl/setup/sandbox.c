@@ -39,7 +39,7 @@ static void resolve(const char *path, char out[PATH_MAX])
 
 void sandbox_init(struct sandbox *s, const struct place *p, const char *program, const char *conf)
 {
-    s->place = p;
+    *s = (struct sandbox){.place = p};
     s->of_node = strcmp(conf, "node.conf") == 0;
     s->program = disk_path(p->bin, program);
     s->conf = disk_path(p->dir, conf);
@@ -204,7 +204,7 @@ static bool restrict_self(const struct sandbox *s)
     static const char *const of_programs[] = {".", "../lib", "../share"};
     const char *const writable[] = {s->place->data.text, "/dev/null", "/dev/shm"};
     struct landlock l;
-    if (!landlock_open(&l))
+    if (!landlock_open(&l, s->of_daily_job))
         return false;
     allow_entries_up_to_root(s, &l, s->certs);
     if (!is_within(s->certs, s->dir))
@@ -222,6 +222,7 @@ static bool restrict_self(const struct sandbox *s)
               landlock_allow_writing);
     if (!s->of_node)
         allow(s, &l, RECALL_LASTING_DIR, landlock_allow_writing);
+    allow(s, &l, s->backups.text, landlock_allow_writing);
     allow_linked_folders(s, &l, setting(s->conf.text, "node", "data").text);
     return landlock_enforce(&l);
 }
@@ -293,6 +294,11 @@ bool sandbox_enter(const struct sandbox *s)
     /* The programs would make these folders, but a rule needs them now. */
     (void)mkdir(setting(s->conf.text, "edge", "state_dir").text, 0700);
     (void)mkdir(setting(s->conf.text, "log", "archive").text, 0700);
+    if (s->backups.text[0]) {
+        struct disk_path above = s->backups;
+        (void)mkdir(dirname(above.text), 0700);
+        (void)mkdir(s->backups.text, 0700);
+    }
     if (s->of_node) {
         unset_variables_of_edge(s);
         (void)setenv("SQLITE_TMPDIR", s->place->data.text, 1);
@@ -362,17 +368,25 @@ static bool needs_hidden_file(const struct sandbox *s)
     return needs;
 }
 
+/* The daily job begins while the node runs, so its trial uses no file that the node could remove. */
+static bool opens_own_file(const struct sandbox *s)
+{
+    if (s->of_daily_job)
+        return open(s->conf.text, O_RDONLY | O_NONBLOCK) >= 0;
+    const struct disk_path lock = disk_path(s->place->data.text, "run.lock");
+    return open(lock.text, O_RDWR | O_NOFOLLOW | O_NONBLOCK) >= 0;
+}
+
 /* Some shared file systems of virtual machines ignore rules, so that all is denied. */
 static bool passes_trial(const struct sandbox *s)
 {
-    const struct disk_path lock = disk_path(s->place->data.text, "run.lock");
     int status = -1;
     (void)signal(SIGCHLD, SIG_DFL);
     const pid_t pid = fork();
     if (pid == 0) {
         (void)close(STDERR_FILENO);
-        const bool works = restrict_self(s) && open(s->program.text, O_RDONLY) >= 0 &&
-                           open(lock.text, O_RDWR | O_NOFOLLOW | O_NONBLOCK) >= 0;
+        const bool works =
+            restrict_self(s) && open(s->program.text, O_RDONLY) >= 0 && opens_own_file(s);
         _exit(works ? EXIT_SUCCESS : EXIT_FAILURE);
     }
     return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;

@@ -19,6 +19,8 @@
 struct sandbox {
     const struct place *place;
     bool of_node;
+    bool of_daily_job;        /* It has the node's rights, and may make hard links. */
+    struct disk_path backups; /* It may also write this folder; "": none. */
     struct disk_path program, conf;
     char dir[PATH_MAX], certs[PATH_MAX]; /* Both are without symbolic links. */
 };

@@ -19,7 +19,9 @@ static const char *const names[] = {UNITS_NODE,
                                     "holdfast-prices.service",
                                     UNITS_TIMER,
                                     "holdfast-certs.service",
-                                    "holdfast-certs.timer"};
+                                    "holdfast-certs.timer",
+                                    "holdfast-daily.service",
+                                    UNITS_DAILY};
 
 static struct disk_path shipped(const struct place *p)
 {

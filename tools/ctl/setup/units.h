@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Installs and starts Holdfast's systemd units: the ledger *node*, the *edge* (the gateway
- * process), and timers for prices and certificates. Only a *system installation* has units. That is
- * an installation that root has set up in /etc/holdfast (place.h).
+ * process), and timers for prices, certificates and the daily job. Only a *system installation* has
+ * units. That is an installation that root has set up in /etc/holdfast (place.h).
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_UNITS_H
 #define HOLDFAST_TOOLS_CTL_SETUP_UNITS_H
@@ -11,6 +11,7 @@
 #define UNITS_NODE "holdfast-ledger.service"
 #define UNITS_EDGE "holdfast-edge.service"
 #define UNITS_TIMER "holdfast-prices.timer"
+#define UNITS_DAILY "holdfast-daily.timer"
 #define UNITS_RUN_ALREADY                                                                          \
     "systemd runs Holdfast already: see 'systemctl status holdfast-ledger holdfast-edge'"
 

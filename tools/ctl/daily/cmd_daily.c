@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl daily: the work that an installation does each day. holdfast-daily.timer and the keeper
+ * start it with the operator's rights, also while backups are off. Each task decides for itself
+ * whether it is on and due, and which rights it gives up.
+ */
+#include "tools/ctl/daily/backup_job.h"
+#include "tools/ctl/daily/commands.h"
+
+static int run(void *ctx, const struct args *a)
+{
+    return backup_job_run(ctx, a);
+}
+
+static const struct args_option options[] = {
+    {"if-due", .help = "run only if it is time; a scheduler calls this every ten minutes"},
+    {"clear-drift", .help = "forget drift; if it is found again, accept the present books"},
+    {PLACE_DIR_OPTION},
+    {0}};
+static const struct args_exit exits[] = {
+    {0, "done, not due, or turned off"},
+    {1, "the run failed, was skipped, or found a problem with an earlier backup"},
+    {2, "the command line or the configuration is wrong"},
+    {4, "this audit or an earlier one has found drift"},
+    {0}};
+const struct args_command cmd_daily = {
+    .name = "daily",
+    .summary = "Runs this machine's daily backup and audit now.",
+    .run = run,
+    .options = options,
+    .exits = exits,
+    .notes = "holdfast-daily.timer and 'holdfastctl run' do this by themselves. 'holdfastctl "
+             "backup --daily on' turns it on.",
+    .example = "holdfastctl daily"};
