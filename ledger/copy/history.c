@@ -96,7 +96,8 @@ static void discard(struct attempt *t)
 static int open_copy(struct attempt *t, struct store_why *why)
 {
     char path[PATH_MAX];
-    const struct log_store_config config = {.segment_bytes = t->config->segment_bytes, .prefix = COPY_PREFIX};
+    const struct log_store_config config = {.segment_bytes = t->config->segment_bytes,
+                                            .prefix = COPY_PREFIX};
     int rv = files_make_dir(path_of(t, HISTORY_FOLDER, path), why);
     if (rv == 0 || rv == -EEXIST)
         rv = files_make_dir(path_of(t, WORK, path), why);

@@ -49,6 +49,25 @@ static bool read_fault(struct survey_node *n, const struct proto_fact *f)
     return true;
 }
 
+/* Returns false if the fact is about something else. */
+static bool read_history(struct survey_log *log, const struct proto_fact *fact)
+{
+    if (proto_str_is(fact->name, "history_first")) {
+        log->first = (uint64_t)fact->number;
+    } else if (proto_str_is(fact->name, "history_since")) {
+        log->since_us = fact->number;
+    } else if (proto_str_is(fact->name, "history_trims")) {
+        log->trims = true;
+    } else if (proto_str_is(fact->name, "history_fetch")) {
+        log->fetches = true;
+        log->percent = fact->number;
+        attention_copy_text(log->trouble, sizeof log->trouble, fact->text);
+    } else {
+        return false;
+    }
+    return true;
+}
+
 static void read_expiry(struct net_expiry *e, const struct proto_fact *f)
 {
     e->ends_s = f->number;
@@ -61,7 +80,7 @@ static void read_fact(struct survey_node *n, const struct proto_fact *f)
     size_t used = strlen(n->note);
     if (proto_str_is(f->name, "client"))
         return; /* the ledger client has read it */
-    if (survey_daily_read(&n->daily, f) || survey_log_read(&n->log, f) || read_fault(n, f))
+    if (survey_daily_read(&n->daily, f) || read_history(&n->log, f) || read_fault(n, f))
         return;
     if (proto_str_is(f->name, "level"))
         n->level = f->number;

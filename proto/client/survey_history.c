@@ -2,29 +2,10 @@
 #include "proto/client/survey_history.h"
 
 #include "proto/client/survey.h"
-#include "proto/str.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/param.h>
-
-bool survey_log_read(struct survey_log *log, const struct proto_fact *fact)
-{
-    if (proto_str_is(fact->name, "history_first")) {
-        log->first = (uint64_t)fact->number;
-    } else if (proto_str_is(fact->name, "history_since")) {
-        log->since_us = fact->number;
-    } else if (proto_str_is(fact->name, "history_trims")) {
-        log->trims = true;
-    } else if (proto_str_is(fact->name, "history_fetch")) {
-        log->fetches = true;
-        log->percent = fact->number;
-        attention_copy_text(log->trouble, sizeof log->trouble, fact->text);
-    } else {
-        return false;
-    }
-    return true;
-}
 
 struct members {
     const struct survey_node *node[LEDGER_NODES_MAX];

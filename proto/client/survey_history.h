@@ -27,8 +27,6 @@ struct survey_history {
     bool complete;    /* Every member answers, and none has anything left to fetch. */
 };
 
-/* Returns false if the fact is about something else. */
-bool survey_log_read(struct survey_log *log, const struct proto_fact *fact);
 struct survey_history survey_history_of(const struct survey_node *nodes, unsigned n);
 /* Adds the lines of the kind `history`. */
 void survey_history_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n);
