@@ -14,6 +14,7 @@
 enum {
     SERVED_MS = 5000,
     TRIAL_MS = 11000,
+    CATCH_UP_MS = 2000,
     QUIET_MS = 1000, /* The callers' last commands end in this time. */
     RECOVERY_MS = SLOW_DISK_WELL_MS + 3 * SLOW_DISK_IDLE_MS,
     HUNG_MS = 1000000, /* A flush of a hung disk takes longer than any run. */
@@ -124,7 +125,7 @@ static void expect_same_leader(struct sim_node *leader, unsigned step_ms)
  * does not count as ill must win. With more nodes, votes may split for any length of time. */
 static void expect_healthy_successor(struct sim_world *w)
 {
-    sim_advance(w, 2 * QUIET_MS);
+    sim_advance(w, CATCH_UP_MS);
     struct sim_node *old = newest_leader(w);
     if (!old || w->n != 3)
         return;
