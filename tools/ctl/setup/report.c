@@ -218,6 +218,9 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
     }
     if (args_given(s->a, "survivor"))
         add_survivor_notices(s, notices);
+    if (args_given(s->a, "seed"))
+        add_line(c, notices, "Before you replace another machine, wait for the old log: %s",
+                 place_command(&s->place, "status --history --wait 3600").text);
     if (s->took_ca_keys)
         add_line(c, notices, "This machine now has the CA keys, and renews its own certificates.");
     if (t->forwarded)
