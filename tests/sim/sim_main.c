@@ -20,15 +20,25 @@ static const struct campaign_mutant mutants[] = {
 #undef X
 };
 
-static const struct campaign_hint hints[] = {
-    {"guard_persisted", 258}, {"read_rides_early", 1019},
-    {"no_clock_guard", 226},  {"no_clock_majority", 326},
-    {"short_minute", 250},    {"leader_refuses", 101},
-    {"mark_lost", 565},       {"seed_any_end", 857},
-    {"seed_unverified", 215}, {"gone_back_forgotten", 751},
-    {"old_majority", 79},     {"joining_votes", 56},
-    {"hasty_operator", 40},   {"change_forgotten", 268},
-    {"stale_agreement", 194}, {NULL, 0}};
+static const struct campaign_hint hints[] = {{"guard_persisted", 258},
+                                             {"read_rides_early", 1019},
+                                             {"no_clock_guard", 226},
+                                             {"no_clock_majority", 629},
+                                             {"short_minute", 250},
+                                             {"leader_refuses", 101},
+                                             {"mark_lost", 565},
+                                             {"seed_any_end", 1305},
+                                             {"seed_unverified", 909},
+                                             {"gone_back_forgotten", 751},
+                                             {"old_majority", 140},
+                                             {"joining_votes", 79},
+                                             {"hasty_operator", 40},
+                                             {"change_forgotten", 346},
+                                             {"stale_agreement", 194},
+                                             {"ill_node_stands", 152},
+                                             {"guard_answer", 44},
+                                             {"slow_leader_flees", 44},
+                                             {NULL, 0}};
 
 static void choose(unsigned i)
 {
