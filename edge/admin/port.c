@@ -2,6 +2,7 @@
 #include "edge/admin/port.h"
 
 #include "edge/admin/call.h"
+#include "edge/admin/cluster.h"
 #include "edge/admin/price_edit.h"
 #include "edge/admin/trial.h"
 #include "edge/exchange/exchange.h"
@@ -55,6 +56,7 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
         {"/admin/v1/price/rollback", "POST", admin_price_rollback},
         {ADMIN_TRIAL_PATH, "POST", admin_trial_serve},
         {ADMIN_IMPORT_PATH, "POST", serve_import},
+        {"/admin/v1/cluster", "GET", admin_cluster_serve},
         {"/admin/v1/operations", "GET", serve_operations},
         {"/admin/v1/uuid", "GET", serve_uuid},
         {ADMIN_HEADS_PATH, "GET", admin_heads_serve},

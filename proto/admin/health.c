@@ -72,3 +72,17 @@ void admin_health_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
     else
         write_last_error(doc, yyjson_mut_obj_add_obj(doc, to, "last_error"), p, key);
 }
+
+/* Scripts search the lines of `status` for "drift", so these fields avoid that word. */
+void admin_daily_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct daily_facts *daily)
+{
+    const char *audit = "none";
+    if (daily->drift)
+        audit = "differs";
+    else if (daily->audited_us != 0)
+        audit = "clean";
+    yyjson_mut_obj_add_str(doc, to, "backup", daily_state_name(daily->state));
+    admin_put_time(doc, to, "last_backup", daily->backup_us);
+    yyjson_mut_obj_add_str(doc, to, "audit", audit);
+    admin_put_time(doc, to, "audited_until", daily->audited_us);
+}

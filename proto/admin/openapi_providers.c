@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The OpenAPI description of the routes in edge/providers.
+ * The OpenAPI description of the routes in edge/providers, and of the cluster, which the same
+ * people may see.
  */
 #include "proto/admin/openapi_route.h"
 
@@ -25,6 +26,15 @@
 #define EDGE \
     TEXT("name") "," TEXT("state") "," TEXT("build") "," TEXT("seen") "," SWITCH("shares") "," \
     COUNT("version") "," MAYBE_TEXT("error")
+#define DAILY \
+    "'backup':{'type':'string'," \
+        "'enum':['off','waiting','ok','flawed','skipped','failed','overdue']}," \
+    MAYBE_TEXT("last_backup") ",'audit':{'type':'string','enum':['none','clean','differs']}," \
+    MAYBE_TEXT("audited_until")
+#define NODE \
+    COUNT("id") "," TEXT("address") "," SWITCH("reachable") "," TEXT("state") "," TEXT("why") "," \
+    TEXT("role") "," TEXT("build") "," COUNT("disk_free_bytes") "," COUNT("disk_total_bytes") "," \
+    DAILY
 #define KEY_CHECK \
     MAYBE_OBJECT("check", "'result':{'type':'string','enum':['ok','refused','unknown']}," \
         COUNT("status") "," TEXT("message"))
@@ -47,6 +57,15 @@ static const char changed[] = OBJECT(
     TEXTS("unpriced") "," TEXTS("keys_changed") "," TEXTS("warnings") "," KEY_CHECK);
 
 const struct route admin_openapi_providers[] = {
+    {"cluster",
+     "Shows the nodes, the edges, the oldest log entry, and the last backup and audit. It is for "
+     "the operator, the edit token, and the owners of [web] operator_org.",
+     NULL,
+     OBJECT("'leader','nodes','edges','history_first','history_since','history_copies','backup',"
+            "'last_backup','audit','audited_until'",
+        "'leader':{'type':['integer','null']}," ROWS("nodes", NODE) "," ROWS("edges", EDGE) ","
+        COUNT("history_first") "," MAYBE_TEXT("history_since") "," COUNT("history_copies") "," DAILY),
+     true},
     {"provider/list",
      "Lists the providers with their health, each model's targets and price rows, and the edges. "
      "It is for the operator, the edit token, and the owners of [web] operator_org.",

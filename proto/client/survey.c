@@ -142,6 +142,8 @@ static void on_status(void *arg, const struct ledger_answer *a)
                        a->detail && a->detail[0] ? a->detail : "no answer");
     }
     n->survey->done = --n->survey->left == 0;
+    if (n->survey->done && n->survey->on_done != NULL)
+        n->survey->on_done(n->survey);
 }
 
 void survey_begin(struct survey *s, struct ledger_client *client, struct survey_node *nodes,

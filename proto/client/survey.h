@@ -14,6 +14,8 @@
 struct survey {
     unsigned left; /* nodes that have yet to answer or time out */
     bool done;
+    /* The caller may set it after survey_begin, unless the survey is done. It may free *s. */
+    void (*on_done)(struct survey *s);
 };
 
 /* A node as another one sees it. The leader alone knows the last two. */

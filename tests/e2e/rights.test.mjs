@@ -73,7 +73,7 @@ const RIGHTS = [
     [['providers service'], ['providers_put']],
     [['operator token', 'providers service'], ['price_import']],
     [EVERYBODY, ['providers']],
-    [OPERATOR, ['provider/list', 'provider/presets', 'provider/show', 'provider/test']],
+    [OPERATOR, ['cluster', 'provider/list', 'provider/presets', 'provider/show', 'provider/test']],
     [[], ['provider/add', 'provider/set', 'provider/remove', 'provider/route', 'provider/apply', 'provider/adopt', 'provider/rollback'],
         { but: { edit_token_needed: KNOWN } }],
     [[], ['price/set', 'price/rollback'], { but: { edit_token_needed: KNOWN } }],
@@ -336,7 +336,7 @@ async function state(cast) {
 async function miscounted(way, row, cast, refused) {
     const byEdge = ({ me, own }) => (row.kind === 'export' && ['member', 'viewer', 'invitation'].includes(me))
         || (way === HTTP && me === 'child key' && !['session_end', 'password_set'].includes(row.kind))
-        || (row.kind.startsWith('provider/') && KNOWN.includes(me))
+        || (/^(provider\/|cluster$)/.test(row.kind) && KNOWN.includes(me))
         || (row.kind === 'payment/portal' && own && READERS.includes(me));
     const forbidden = refused.filter((cell) => cell.wanted === 'FORBIDDEN' && !WITHOUT_ORG.includes(cell.me) && !byEdge(cell));
     const { rights, other_orgs: others } = (await port.query('refusals', cast.head)).rows[0];

@@ -3,7 +3,10 @@
  */
 #include "tools/ctl/nodes.h"
 
+#include "proto/admin/health.h"
 #include "proto/base/clock.h"
+#include "proto/base/terminal.h"
+#include "proto/client/survey_daily.h"
 #include "proto/printed.h"
 #include "tools/ctl/attention.h"
 #include "tools/ctl/courier.h"
@@ -78,6 +81,7 @@ static void node_out(struct ctl *c, yyjson_mut_val *to, const struct cluster_nod
     out_uint(c, to, "commands", s->commands);
     out_money(c, to, "drift", s->drift);
     out_uint(c, to, "open_holds", s->open_holds);
+    admin_daily_write(c->doc, to, &n->daily);
 }
 
 /* false: no two nodes are at the same index, so nothing can be compared. */
@@ -145,6 +149,29 @@ static void history_out(struct ctl *c, const struct survey_node *nodes, unsigned
     out_bool(c, c->out, "history_complete", history.complete);
 }
 
+static void daily_out(struct ctl *c, const struct survey_node *nodes, unsigned n)
+{
+    const struct daily_facts daily = survey_daily_of(nodes, n);
+    char text[PROTO_NAME_MAX];
+    if (c->json || !base_is_for_person(STDOUT_FILENO)) {
+        admin_daily_write(c->doc, c->out, &daily);
+        return;
+    }
+    if (daily.state == DAILY_OFF)
+        out_text(c, c->out, "backup", "off; see 'holdfastctl backup --help'");
+    else
+        out_text(c, c->out, "backup", daily_state_name(daily.state));
+    if (daily.backup_us != 0)
+        out_time(c, c->out, "last_backup", daily.backup_us);
+    if (daily.drift) {
+        out_text(c, c->out, "audited", "drift was found");
+    } else if (daily.audited_us != 0) {
+        (void)snprintf(text, sizeof text, "up to %.19sZ, drift 0",
+                       proto_timestamp(daily.audited_us).text);
+        out_text(c, c->out, "audited", text);
+    }
+}
+
 /* unwell NULL: all is well. */
 static void cluster_out(struct ctl *c, const struct survey_node *nodes,
                         const struct survey_node *leader, const struct proto_courier_row *courier,
@@ -187,6 +214,8 @@ static void cluster_out(struct ctl *c, const struct survey_node *nodes,
         out_null(c, c->out, "chains_agree");
     ctl_courier_out(c, courier);
     history_out(c, nodes, n);
+    if (known)
+        daily_out(c, nodes, n);
     yyjson_mut_val *list = out_table(c, "nodes", columns);
     for (unsigned i = 0; i < n; i++)
         node_out(c, out_row(c, list), &cluster->nodes[i], &nodes[i], leader, &health[i]);
@@ -271,6 +300,8 @@ const struct args_command cmd_status = {
         "history_first and history_since name the oldest entry in any node's log, and "
         "history_copies counts the nodes that have it. A seeded node fetches the older entries "
         "while it serves. Wait for that with --history before you replace the next node.\n\n"
+        "backup is the worst state of the nodes' daily jobs. last_backup and audited_until are the "
+        "latest times of any node. audit is none, clean (drift 0) or differs.\n\n"
         "attention lists what is wrong, since when, and what to do. all_well and --strict cover "
         "only nodes, clocks and the courier; --check covers the whole list, apart from notices.\n\n"
         "This needs no operator token, but names organisations only with one. "

@@ -13,7 +13,7 @@ import { ssoPage } from './pages/sso.js';
 import { forgetTrial } from './pages/try.js';
 import { aRole, canOf, rightsOf } from './rights.js';
 import { route } from './route.js';
-import { ACCOUNT, INVOICE, PAGES, PROVIDERS, TRY, alone, closeMenu, mayOpen, shell } from './shell.js';
+import { ACCOUNT, INSTALLATION, INVOICE, PAGES, TRY, alone, closeMenu, mayOpen, shell } from './shell.js';
 import { signInAgain } from './ui/again.js';
 import { update } from './ui/dom.js';
 import { forgetEditToken } from './ui/edit-token.js';
@@ -67,7 +67,7 @@ async function load(view) {
     Object.assign(view, { me, hash: location.hash });
     const { page, query } = route();
     if (me.role === 'operator' && !query.org) {
-        Object.assign(view, { page: page === PROVIDERS.name ? PROVIDERS : ORGS, org: null });
+        Object.assign(view, { page: INSTALLATION.find(({ name }) => name === page) ?? ORGS, org: null });
     } else {
         view.page = pageFor(me, page);
         const org = await get('org/show');

@@ -9,6 +9,7 @@ import { auditPage } from './pages/audit.js';
 import { billingPage } from './pages/billing.js';
 import { budgetsPage } from './pages/budgets.js';
 import { callsPage } from './pages/calls.js';
+import { clusterPage } from './pages/cluster.js';
 import { customersPage } from './pages/customers.js';
 import { guardrailsPage } from './pages/guardrails.js';
 import { keysPage } from './pages/keys.js';
@@ -31,8 +32,11 @@ import { withNameFilters } from './ui/names.js';
 import { button } from './ui/parts.js';
 import { leave } from './ui/ways.js';
 
-/** It is about the whole installation, so it needs no organisation. */
-export const PROVIDERS = { name: 'providers', title: 'Providers', render: providersPage };
+/** These pages are about the whole installation, so they need no organisation. */
+export const INSTALLATION = [
+    { name: 'providers', title: 'Providers', render: providersPage },
+    { name: 'cluster', title: 'Cluster', render: clusterPage },
+];
 
 /** In the order of the menu. A page with a `group` begins one. needs: the rights without which it is absent. */
 export const PAGES = [
@@ -48,7 +52,7 @@ export const PAGES = [
     { name: 'keys', title: 'API keys', render: keysPage },
     { name: 'limits', title: 'Rate limits', render: limitsPage },
     { name: 'guardrails', title: 'Guardrails', render: guardrailsPage },
-    PROVIDERS,
+    ...INSTALLATION,
     { name: 'members', title: 'Members', render: membersPage },
     { name: 'access', title: 'Admin tokens', render: accessPage, needs: ['access'] },
     { name: 'settings', title: 'Settings', render: settingsPage, needs: ['access'] },
@@ -60,7 +64,7 @@ export const ACCOUNT = { name: 'account', title: 'Account', render: accountPage,
 export const INVOICE = { name: 'invoice', title: 'Invoice', render: invoicePage, needs: ['access'] };
 export const TRY = { name: 'try', title: 'Try a call', render: tryPage, needs: ['keys'] };
 
-export const mayOpen = (me, page) => (page === PROVIDERS ? Boolean(me.sees_providers) : canOf(me)(...page.needs ?? []));
+export const mayOpen = (me, page) => (INSTALLATION.includes(page) ? Boolean(me.sees_providers) : canOf(me)(...page.needs ?? []));
 
 let menuOpen = false; // on narrow screens
 
@@ -96,7 +100,7 @@ export const shell = ({ me, org, page, notice, content }, problem) => h('div.she
     h('header.side', h('div',
         button('Skip to the page', () => document.querySelector('h1')?.focus(), 'skip'),
         brand(org?.title, h('button.button', { 'aria-expanded': String(menuOpen), onclick: toggleMenu }, icon('menu'), 'Menu')),
-        h('nav', menu(PAGES.filter((one) => (org || one === PROVIDERS) && mayOpen(me, one)), page)),
+        h('nav', menu(PAGES.filter((one) => (org || INSTALLATION.includes(one)) && mayOpen(me, one)), page)),
         h('div.account',
             person(me),
             mayOpen(me, ACCOUNT) && h('a', { href: link('account'), 'aria-current': page === ACCOUNT && 'page' }, 'Account'),

@@ -111,6 +111,8 @@ const DESCRIBE = {
         amount: [],
     }),
     provider_healthy: (alert) => ({ about: named(`Provider ${alert.name}`), event: badge('Healthy again', 'good'), amount: [] }),
+    trouble: (alert) => ({ about: named('Cluster'), event: withNote(badge('Needs attention', 'bad'), alert.text), amount: [] }),
+    trouble_ended: (alert) => ({ about: named('Cluster'), event: withNote(badge('Resolved', 'good'), alert.text), amount: [] }),
     low_balance: (alert) => ({
         about: named('Balance'),
         event: badge(`Below ${dollars(alert.limit_nanos)}`, 'bad'),

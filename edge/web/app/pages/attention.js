@@ -12,7 +12,8 @@ const LINES_OPEN = 5; // Further lines are folded away.
 
 /** The page on which each kind of trouble is fixed. @type {[kinds: string[], page: string, title: string][]} */
 const PLACES = [
-    [['provider', 'credential', 'edge', 'no_edge'], 'providers', 'Providers'],
+    [['provider', 'credential'], 'providers', 'Providers'],
+    [['edge', 'no_edge', 'node', 'clock', 'disk', 'certificate', 'certificate_name', 'level', 'history', 'backup', 'drift', 'operator_org'], 'cluster', 'Cluster'],
     [['no_prices', 'provisional_price'], 'models', 'Models and prices'],
     [['channel'], 'alerts', 'Alerts'],
     [['topup'], 'billing', 'Billing'],
@@ -23,17 +24,24 @@ const PLACES = [
 /** The API puts commands between single quotes. @param {string} text */
 const withCode = (text) => text.split(/'(holdfast[^']*)'/).map((part, i) => (i % 2 === 1 ? h('code', part) : part));
 
-/** @param {Row<'attention'>} line @param {Me} me */
-function item({ kind, severity, org, since, text, advice }, me) {
-    const [, page, title] = PLACES.find(([kinds]) => kinds.includes(kind ?? '')) ?? [];
+/** @type {Record<string, string>} */
+const TONES = { critical: 'bad', warning: 'warn' };
+
+/** @param {string | null} kind */
+const placeOf = (kind) => PLACES.find(([kinds]) => kinds.includes(kind ?? '')) ?? [];
+
+/** @param {Row<'attention'>} line @param {Me} me @param {string} [here] */
+function item({ kind, severity, org, since, text, advice }, me, here) {
+    const [, page, title] = placeOf(kind);
+    const hasLink = page && page !== here && (me.sees_providers || !['providers', 'cluster'].includes(page));
     return h('li',
-        badge(capital(severity), severity === 'critical' ? 'bad' : 'warn'),
+        badge(capital(severity), TONES[severity ?? '']),
         h('div', h('p.name', sentence(text)), h('p.note', since && `Since ${minute(since)} ${zone()}. `, withCode(sentence(advice)))),
-        page && (page !== 'providers' || me.sees_providers) && h('a', { href: link(page, me.role === 'operator' && org ? { org } : {}) }, `Open ${title}`));
+        hasLink && h('a', { href: link(page, me.role === 'operator' && org ? { org } : {}) }, `Open ${title}`));
 }
 
-/** The page must load even if this list does not. @param {Me} me */
-export async function attentionCard(me) {
+/** The page must load even if this list does not. @param {Me} me @param {string} [here] Only the lines of this page are shown. */
+export async function attentionCard(me, here) {
     const answer = await get('attention').catch((/** @type {Error} */ error) => error);
     if (answer instanceof ApiError && answer.code === 'LEVEL_TOO_LOW' && !me.sees_providers) {
         return null; // Only the operator can upgrade the cluster.
@@ -41,7 +49,7 @@ export async function attentionCard(me) {
     if (answer instanceof Error) {
         return banner('warn', `The list of what needs attention is not available. ${answer.message}`, null);
     }
-    const items = answer.attention.map((line) => item(line, me));
+    const items = answer.attention.filter(({ kind }) => !here || placeOf(kind)[1] === here).map((line) => item(line, me, here));
     return items.length > 0 && card({ title: 'Needs attention' },
         h('ul.attention', items.slice(0, LINES_OPEN)),
         items.length > LINES_OPEN && h('details', h('summary', `${count(items.length - LINES_OPEN)} more`), h('ul.attention', items.slice(LINES_OPEN))));

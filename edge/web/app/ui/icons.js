@@ -10,6 +10,7 @@ const PATHS = {
     calls: 'M3 6h14l-3-3M17 14H3l3 3',
     models: 'M3 3h7l7 7l-7 7l-7-7zM7 7h.01',
     providers: 'M3 3.5h14v5H3zM3 11.5h14v5H3zM6 6h.01M6 14h.01',
+    cluster: 'M12 4.5a2 2 0 1 1-4 0a2 2 0 0 1 4 0M6 15a2 2 0 1 1-4 0a2 2 0 0 1 4 0M18 15a2 2 0 1 1-4 0a2 2 0 0 1 4 0M9 6.3l-4 7M11 6.3l4 7M6 15h8',
     billing: 'M2.5 4.5h15v11h-15zM2.5 8.5h15M5.5 12.5h3',
     budgets: 'M3 3h14M10 17V7M6 11l4-4l4 4',
     keys: 'M10 13.5a3.5 3.5 0 1 1-7 0a3.5 3.5 0 0 1 7 0M9 11l8-8M14 6l2.5 2.5',

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// The machines of the whole installation, and how far its books are backed up and audited.
+import { NO_ORG, get } from '../api.js';
+import { capital, count, date, minute, percent, plural, sentence, zone } from '../format.js';
+import { h } from '../ui/dom.js';
+import { badge, card, empty, heading, muted, named, setting, table } from '../ui/parts.js';
+import { attentionCard } from './attention.js';
+
+/** @import { Answer, View } from '../../answers.ts' */
+/**
+ * @typedef {Answer<'cluster'>} Cluster
+ * @typedef {Cluster['nodes'][number]} LedgerNode
+ * @typedef {Cluster['edges'][number]} Edge
+ */
+
+/** Any other state of a node or an edge is bad. @type {Record<string, [string, string]>} */
+const STATES = {
+    ok: ['Healthy', 'good'], outside: ['Not a member', ''], behind: ['Behind', 'warn'], joining: ['Joining', 'warn'], seeding: ['Seeding', 'warn'],
+    serving: ['Serving', 'good'], silent: ['Does not report', 'bad'],
+};
+
+/** @param {string} state */
+const stateBadge = (state) => badge(...STATES[state] ?? [capital(state.replaceAll('_', ' ')), 'bad']);
+
+/** @param {string} time */
+const when = (time) => `${minute(time)} ${zone()}`;
+
+/** @param {Cluster['backup']} state */
+const backupBadge = (state) => !['off', 'waiting', 'ok'].includes(state) && [' ', badge(capital(state), 'warn')];
+
+/** @param {Cluster} cluster */
+function auditRow({ audit, audited_until: until }) {
+    if (audit === 'differs') {
+        return setting('Audit', badge('Drift was found', 'bad'), 'The books of a node differ from its log.');
+    }
+    return setting('Audit', until ? `Audited up to ${when(until)}, drift 0` : 'Not audited yet', 'Each daily backup is checked by replaying its log.');
+}
+
+/** @param {Cluster} cluster */
+function backupRow({ backup, last_backup: last }) {
+    const note = backup === 'off'
+        ? ['Daily backups are off. Run ', h('code', 'holdfastctl backup --daily on'), ' on each node’s machine.']
+        : 'A backup on the node’s own disk does not survive its machine.';
+    return setting('Last backup', [last ? when(last) : 'None yet', backupBadge(backup)], note);
+}
+
+/** @param {Cluster} cluster */
+function historyRow({ history_first: first, history_since: since, history_copies: copies }) {
+    if (first === 0) {
+        return setting('History', 'Not known', 'Nodes before version 0.16.0 do not report it.');
+    }
+    const entry = first === 1 ? 'the first entry' : `entry ${count(first)}`;
+    return setting('History', `Can be audited from ${since ? date(since) : entry}`, `The log reaches back to ${entry} on ${plural(copies, 'node')}.`);
+}
+
+/** @param {LedgerNode} node */
+const freeSpace = ({ disk_free_bytes: free, disk_total_bytes: total }) => total > 0 && [`${(free / 2 ** 30).toFixed(1)} GiB`, muted(` · ${percent(free / total)}`)];
+
+/** @param {LedgerNode} node */
+function nodeBackup({ backup, last_backup: last, audit }) {
+    if (backup === 'off') {
+        return muted('Off');
+    }
+    return [last ? minute(last) : muted('None yet'), backupBadge(backup), audit === 'differs' && [' ', badge('Drift', 'bad')]];
+}
+
+/** @param {Cluster} cluster */
+const nodesCard = ({ nodes, leader }) => card({
+    title: 'Nodes',
+    about: `${leader ? `Node ${leader} leads.` : 'No leader has a majority.'} Calls are served while a majority of the nodes works.`,
+}, table([
+    ['Node', (/** @type {LedgerNode} */ node) => named([`Node ${node.id}`, node.id === leader && muted(' · leader')], node.address)],
+    ['Status', (/** @type {LedgerNode} */ node) => [stateBadge(node.state), node.why && h('div.note.failure', sentence(node.why))], 'wide'],
+    ['Version', (/** @type {LedgerNode} */ node) => node.build],
+    ['Free disk space', freeSpace],
+    [`Last backup (${zone()})`, (/** @type {LedgerNode} */ node) => node.reachable && nodeBackup(node)],
+], nodes));
+
+/** @param {Cluster} cluster */
+const edgesCard = ({ edges }) => card({ title: 'Edges', about: 'They take the calls, and keep no money.' }, table([
+    ['Edge', (/** @type {Edge} */ edge) => named(edge.name)],
+    ['Status', (/** @type {Edge} */ edge) => [stateBadge(edge.state), edge.error && h('div.note.failure', edge.error)]],
+    ['Version', (/** @type {Edge} */ edge) => edge.build],
+], edges, { ifEmpty: empty('No edge has reported', 'Edges report from feature level 11 on. A new leader hears of them within seconds.') }));
+
+/** The operator can open it without an organisation. @param {View} view */
+export async function clusterPage({ me }) {
+    const [cluster, attention] = await Promise.all([get('cluster', NO_ORG), attentionCard(me, 'cluster')]);
+    return [
+        heading('Cluster', 'The machines that serve all organisations.'),
+        attention,
+        card({ title: 'Books' }, auditRow(cluster), backupRow(cluster), historyRow(cluster)),
+        nodesCard(cluster),
+        edgesCard(cluster),
+    ];
+}

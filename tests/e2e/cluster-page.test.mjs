@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// F87: the dashboard and `status` show the nodes, the edges, the history, the last backup and the audit.
+// The tests build on each other. HOLDFAST_PICTURES=DIR saves a picture of each page that is checked.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join as path } from 'node:path';
+import test, { after } from 'node:test';
+import Ajv2020 from 'ajv/dist/2020.js';
+import { Cluster } from './lib/cluster.mjs';
+import { DESKTOP, LOOKS, WITH_DASHBOARD, assertAccessible, launchBrowser, pageTitles, titled, visit } from './lib/dashboard.mjs';
+import { join } from './lib/people.mjs';
+import { program, root } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { Tenant, importPrices, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const edit = (file, change) => writeFileSync(file, change(readFileSync(file, 'utf8')));
+const cluster = Cluster.make({ after }, { ...WITH_DASHBOARD, nodes: 3, edges: 2 });
+await cluster.init();
+edit(path(cluster.dir, 'edge-1.conf'), (text) => text.replace('[web]\n', '$&operator_org = acme\n'));
+await cluster.startAll();
+await importPrices(cluster, { flat: priced({ input_cost_per_token: '1e-6', output_cost_per_token: '1e-6' }) });
+await Tenant.create(cluster, 'tenant');
+await Tenant.create(cluster, 'acme');
+const owner = await join(cluster, 'acme', 'owner@acme.example', 'owner');
+const browser = await launchBrowser();
+after(() => browser.close());
+const page = await browser.newPage({ viewport: DESKTOP });
+const shows = (text) => page.locator('main').getByText(text).first().waitFor();
+
+async function look(name) {
+    for (const [colorScheme, viewport] of LOOKS) {
+        await page.emulateMedia({ colorScheme });
+        await page.setViewportSize(viewport);
+        if (process.env.HOLDFAST_PICTURES) {
+            await page.screenshot({ path: path(process.env.HOLDFAST_PICTURES, `${name}-${viewport.width}-${colorScheme}.png`), fullPage: true });
+        }
+        await assertAccessible(page);
+    }
+}
+
+test('F87 exactly those who see the providers see the cluster', async () => {
+    const others = [await join(cluster, 'acme', 'admin@acme.example', 'admin'), await join(cluster, 'tenant', 'owner@tenant.example', 'owner')];
+    for (const route of ['cluster', 'provider/list']) {
+        const answers = await Promise.all([owner, ...others].map((one) => one.send(route)));
+        assert.deepEqual(answers.map(({ status }) => status), [200, 403, 403]);
+    }
+    const tenant = await browser.newPage({ viewport: DESKTOP });
+    await tenant.goto((await cluster.ctl('web', '--org', 'tenant', '--role', 'admin')).link);
+    await titled(tenant, 'Overview');
+    assert.ok(!(await pageTitles(tenant)).includes('Cluster'));
+    await tenant.close();
+});
+
+test('F87 the page, the route and status agree on a backup and its audit', async () => {
+    await page.goto((await cluster.ctl('web')).link);
+    await visit(page, 'Cluster');
+    await shows('Daily backups are off');
+    await shows('Not audited yet');
+    await cluster.ledger('daily', 1, '--to', path(cluster.dir, 'backups'));
+    await shows(/^Audited up to .*, drift 0$/);
+    await shows('The log reaches back to the first entry on 3 nodes.');
+    await shows(/^Node \d leads/);
+    await page.getByText('Serving').nth(1).waitFor();
+    await look('cluster');
+
+    const [answer, status] = [await owner.ok('cluster'), await cluster.ctl('status')];
+    for (const field of ['history_first', 'history_since', 'history_copies', 'backup', 'last_backup', 'audit', 'audited_until']) {
+        assert.equal(answer[field], status[field], field);
+    }
+    assert.deepEqual(status.nodes.map(({ backup, audit }) => `${backup} ${audit}`), ['ok clean', 'off none', 'off none']);
+    const { schema } = (await owner.ok('operations')).paths['/admin/v1/cluster'].get.responses[200].content['application/json'];
+    const ajv = new Ajv2020({ strict: false });
+    assert.ok(ajv.validate({ ...schema, additionalProperties: false }, answer), ajv.errorsText());
+
+    const args = ['status', '--config', cluster.dir];
+    const { stdout } = await run(program('holdfastctl'), args);
+    assert.match(stdout, /^audit +clean\naudited.until +20/m);
+    assert.equal(stdout.match(/drift/g).length, 1, 'a script that searches for the drift still finds one line');
+    const { shown } = (await run('python3', [path(root, 'tests/e2e/lib/terminal.py'), '[]', program('holdfastctl'), ...args])).json;
+    console.log(stdout, shown); // LOOK
+    assert.match(shown, /audited +up to 20.*, drift 0/);
+});
+
+test('F87 the page shows a dead node, a failed backup and drift', async () => {
+    const finding = { state: 'failed', problem: 'cannot write <b>backups</b>', drift: 'a balance differs' };
+    edit(path(cluster.dataDir(1), 'DAILY'), (text) => JSON.stringify({ ...JSON.parse(text), ...finding }));
+    await cluster.killNode(3);
+    await until('status to show the drift', async () => (await cluster.ctl('status')).audit === 'differs');
+    for (const text of ['Drift was found', /^Unreachable$/, /^Failed$/, 'Node 3 is unreachable', finding.problem]) {
+        await shows(text);
+    }
+    assert.doesNotMatch(await page.locator('main').innerText(), /drift 0/);
+    await look('cluster-troubled');
+});
