@@ -149,6 +149,7 @@ export const REQUESTS = {
     'provider/test': list('provider/test', { noOrg: true, http: { name: 'mock' } }),
     ...Object.fromEntries(['list', 'presets', 'show', 'add', 'set', 'remove', 'route', 'apply', 'adopt', 'rollback']
         .map((verb) => [`provider/${verb}`, list(`provider/${verb}`, { noOrg: true })])),
+    cluster: list('cluster', { noOrg: true }),
     'price/set': list('price/set', { noOrg: true }),
     'price/rollback': list('price/rollback', { noOrg: true }),
     try: list('try', { noOrg: true, gets: 'invalid_api_key' }),
