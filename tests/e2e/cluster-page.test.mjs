@@ -54,6 +54,7 @@ test('F87 exactly those who see the providers see the cluster', async () => {
 
 test('F87 the page, the route and status agree on a backup and its audit', async () => {
     await page.goto((await cluster.ctl('web')).link);
+    assert.deepEqual(await pageTitles(page), ['Providers', 'Cluster']);
     await visit(page, 'Cluster');
     await shows('Daily backups are off');
     await shows('Not audited yet');
@@ -78,8 +79,7 @@ test('F87 the page, the route and status agree on a backup and its audit', async
     assert.match(stdout, /^audit +clean\naudited.until +20/m);
     assert.equal(stdout.match(/drift/g).length, 1, 'a script that searches for the drift still finds one line');
     const { shown } = (await run('python3', [path(root, 'tests/e2e/lib/terminal.py'), '[]', program('holdfastctl'), ...args])).json;
-    console.log(stdout, shown); // LOOK
-    assert.match(shown, /audited +up to 20.*, drift 0/);
+    assert.match(shown, /audited +up to .* \d\d:\d\d.*, drift 0/);
 });
 
 test('F87 the page shows a dead node, a failed backup and drift', async () => {
@@ -87,7 +87,7 @@ test('F87 the page shows a dead node, a failed backup and drift', async () => {
     edit(path(cluster.dataDir(1), 'DAILY'), (text) => JSON.stringify({ ...JSON.parse(text), ...finding }));
     await cluster.killNode(3);
     await until('status to show the drift', async () => (await cluster.ctl('status')).audit === 'differs');
-    for (const text of ['Drift was found', /^Unreachable$/, /^Failed$/, 'Node 3 is unreachable', finding.problem]) {
+    for (const text of ['Drift was found', /^Unreachable$/, 'Latest run failed', 'Node 3 is unreachable', finding.problem]) {
         await shows(text);
     }
     assert.doesNotMatch(await page.locator('main').innerText(), /drift 0/);

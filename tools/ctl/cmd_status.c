@@ -11,6 +11,7 @@
 #include "tools/ctl/attention.h"
 #include "tools/ctl/courier.h"
 #include "tools/ctl/setup/renewal.h"
+#include "tools/ctl/terminal/value.h"
 
 #include <errno.h>
 #include <libgen.h>
@@ -166,8 +167,10 @@ static void daily_out(struct ctl *c, const struct survey_node *nodes, unsigned n
     if (daily.drift) {
         out_text(c, c->out, "audited", "drift was found");
     } else if (daily.audited_us != 0) {
-        (void)snprintf(text, sizeof text, "up to %.19sZ, drift 0",
-                       proto_timestamp(daily.audited_us).text);
+        const struct screen screen = screen_open(c->doc);
+        yyjson_mut_val *audit = yyjson_mut_obj(c->doc);
+        out_time(c, audit, "until", daily.audited_us);
+        (void)snprintf(text, sizeof text, "up to %s, drift 0", value_text(&screen, audit, "until"));
         out_text(c, c->out, "audited", text);
     }
 }

@@ -19,6 +19,9 @@ const STATES = {
     serving: ['Serving', 'good'], silent: ['Does not report', 'bad'],
 };
 
+/** A time beside these words is still that of a good backup. @type {Record<string, string>} */
+const BACKUP_FAULTS = { flawed: 'Found a problem', skipped: 'Latest run skipped', failed: 'Latest run failed', overdue: 'Next run overdue' };
+
 /** @param {string} state */
 const stateBadge = (state) => badge(...STATES[state] ?? [capital(state.replaceAll('_', ' ')), 'bad']);
 
@@ -26,7 +29,7 @@ const stateBadge = (state) => badge(...STATES[state] ?? [capital(state.replaceAl
 const when = (time) => `${minute(time)} ${zone()}`;
 
 /** @param {Cluster['backup']} state */
-const backupBadge = (state) => !['off', 'waiting', 'ok'].includes(state) && [' ', badge(capital(state), 'warn')];
+const backupBadge = (state) => state in BACKUP_FAULTS && [' ', badge(BACKUP_FAULTS[state], 'warn')];
 
 /** @param {Cluster} cluster */
 function auditRow({ audit, audited_until: until }) {
@@ -50,7 +53,8 @@ function historyRow({ history_first: first, history_since: since, history_copies
         return setting('History', 'Not known', 'Nodes before version 0.16.0 do not report it.');
     }
     const entry = first === 1 ? 'the first entry' : `entry ${count(first)}`;
-    return setting('History', `Can be audited from ${since ? date(since) : entry}`, `The log reaches back to ${entry} on ${plural(copies, 'node')}.`);
+    return setting('History', `Can be audited from ${since ? date(since) : entry}`,
+        [`The log reaches back to ${entry} on ${plural(copies, 'node')}.`, first > 1 && ' An audit must begin at a backup, or read an archive.']);
 }
 
 /** @param {LedgerNode} node */
