@@ -31,7 +31,8 @@ static bool has_name(X509 *certificate, const char *host)
            X509_check_host(certificate, host, 0, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT, NULL) == 1;
 }
 
-static void compare(struct edge_config *config, const char *section, const char *file, const char *url)
+static void compare(struct edge_config *config, const char *section, const char *file,
+                    const char *url)
 {
     char host[sizeof config->missing_name], warning[4 * BASE_CONF_ERROR];
     if (file == NULL || !base_url_host(url, host, sizeof host))
