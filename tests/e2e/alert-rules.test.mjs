@@ -77,8 +77,6 @@ const CASES = [
     ['AlertsWait', { 'leader alerts_waiting': stays(1) }, 16],
     ['AlertsWait', { 'leader alerts_dead': becomes(1) }, 18],
     ['NoCourier', { 'channels_unserved': becomes(1) }],
-    ['AuditDrift', { 'leader attention.*"drift"': becomes(1) }],
-    ['BackupFails', { 'leader attention.*"backup"': becomes(1) }],
     ['HistoryAtRisk', { 'leader attention.*"history"': becomes(1) }, 18],
     ['CertificateName', { 'leader attention.*"certificate_name"': becomes(1) }],
     ['NoEdge', { 'leader attention.*no_edge': becomes(1) }],

@@ -8,7 +8,7 @@ import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
 import { program } from './lib/place.mjs';
 import { addCourier, environment, startReceivers } from './lib/receivers.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
-import { Tenant } from './lib/tenant.mjs';
+import { Tenant, importPrices, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 /** Adds ../bench/writes.c to the clock's environment. during(work) returns what all programs wrote meanwhile. */
@@ -60,6 +60,7 @@ test('idle couriers write nothing, deliver once, retry, and replace each other',
     await cluster.init();
     await cluster.startNode(1);
     await cluster.leader();
+    await importPrices(cluster, { flat: priced({ input_cost_per_token: '1e-6', output_cost_per_token: '1e-6' }) }); // Missing prices cause alerts.
     const { web, relay } = await startReceivers(t, cluster);
     const courier = async () => (await cluster.ctl('status')).courier;
     for (const n of [1, 2]) {

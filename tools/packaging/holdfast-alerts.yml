@@ -216,18 +216,6 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No edge serves calls: 'holdfastctl status' lists the edges"
-      - alert: HoldfastAuditDrift
-        expr: max(holdfast_ledger_attention{kind="drift"}) > 0
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "A daily audit has found that a node's books differ from its log: 'holdfastctl status' names the node"
-      - alert: HoldfastBackupFails
-        expr: max(holdfast_ledger_attention{kind="backup"}) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "A daily backup has failed, was skipped, is overdue, or has found a problem: 'holdfastctl status' says why"
       - alert: HoldfastHistoryAtRisk
         expr: max(holdfast_ledger_attention{kind="history"}) > 0
         for: 15m
