@@ -168,7 +168,7 @@ test('F67_growing_refuses_what_is_unsafe_and_seeds_where_the_log_is_trimmed', as
     const keeper = second.start('setup', '--run', ...folder(2));
     await keeper.waitLine(/runs until/);
     await third.start('setup', '--run', ...folder(3)).waitLine(/runs until/);
-    assert.ok(!existsSync(third.file('data/node/log/00000000000000000001')), 'a seeded log begins later');
+    await third.started.at(-1).waitLine(/copied +state of node/);
     assert.equal((await second.trySetup(folder(2))).status, 0, 'the same join again');
     assert.match((await second.trySetup(folder(3))).stderr, /has another node/);
     await keeper.end();
