@@ -178,10 +178,12 @@ void slow_disks_trial(struct sim_world *w)
         sim_fail(w, "LIVENESS: an idle cluster has lost its leader");
         return;
     }
-    /* Either many commands meet the disk, or a single one. */
-    const unsigned step_ms =
-        sim_permille(&w->random, 700) ? 60 + sim_below(&w->random, 60) : SERVED_MS;
-    if (strike_cluster(leader) > w->n / 2) {
+    unsigned step_ms = sim_permille(&w->random, 700) ? 60 + sim_below(&w->random, 60) : SERVED_MS;
+    const int healthy = strike_cluster(leader);
+    /* Either many commands meet the disk, or a single one. One write must be long to reveal it. */
+    if (leader->slow.flush_ms < SLOW_DISK_ILL_MS + SLOW_DISK_WRITE_MS)
+        step_ms = MIN(step_ms, 1000);
+    if (healthy > w->n / 2) {
         w->counters.trials_of_handover++;
         expect_service(w, step_ms);
         expect_healthy_successor(w);
