@@ -124,9 +124,24 @@ const struct shadow_login *draw_send_by(const struct draw *x, unsigned kinds)
     return l;
 }
 
+/* Such a token is mostly too old for any_of. NULL: there is none. */
+static const struct shadow_login *token_of_idle_maker(const struct draw *x)
+{
+    for (unsigned i = x->s->logins; i-- > 0;) {
+        const struct shadow_login *l = &x->s->login[i];
+        if (l->org == x->org && l->made_by == PROTO_CMD_token_create && !l->revoked &&
+            shadow_maker_standing(x->s, x->o, l->maker).stop == PROTO_KEY_STOP_idle)
+            return l;
+    }
+    return NULL;
+}
+
 void draw_send_by_admin(const struct draw *x)
 {
-    if (!rare(x, 5))
+    const struct shadow_login *idle = token_of_idle_maker(x);
+    if (idle && rare(x, 2))
+        x->c->head.cred = plain(&idle->hash);
+    else if (!rare(x, 5))
         draw_send_by(x, rare(x, 4) ? TOKENS : RANKS(3, 4));
 }
 
