@@ -116,6 +116,14 @@ test('F86_a_grown_cluster_shares_its_CAs_and_moves', async (t) => {
         await fourth.start('setup', '--run', '--join', folderOf(first, 4)).waitLine(/4 has joined the cluster/);
         assert.equal((await second.ctl('status', '--strict', '--wait', '60')).nodes.length, 4);
     });
+
+    await t.test('a replacement gets no certificate that another machine has revoked', async () => {
+        const { revoked_keys: [key] } = await second.ctl('certs', 'revoke', 'ctl-3', '--out', second.file('certs'));
+        await until('machine 1 to remember the revocation', () => readFileSync(first.file('data/node/roster')).includes(key, 'hex'));
+        await grow(first, '--hosts 127.0.0.5,127.0.0.6,127.0.0.8,127.0.0.9');
+        const keepsKey = (name) => certificateIn(folderOf(first, 3), name).publicKey.equals(certificateIn(spare.dir, name).publicKey);
+        assert.deepEqual(['node-3.pem', 'ctl-3.pem'].map(keepsKey), [true, false]);
+    });
 });
 
 test('F86_the_folders_of_grow', async (t) => {

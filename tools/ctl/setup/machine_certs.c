@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/machine_certs.h"
 
+#include "proto/client/recall.h"
 #include "proto/net/revoked.h"
 #include "proto/net/tls.h"
 #include "tools/certs/renew.h"
@@ -16,29 +17,44 @@ enum { CAS = sizeof cas / sizeof *cas };
 
 /* ---- issuing ---- */
 
-static bool renew_and_check(const char *dir, const char *ca, struct disk_path name)
+/* revoked.txt lacks what was revoked on other machines. Returns NULL if there is no memory. */
+static struct net_revoked *open_revocations(const struct place *p)
+{
+    struct net_revoked *revoked = NULL;
+    struct cluster_conf cluster;
+    char why[BASE_CONF_ERROR];
+    const struct disk_path cluster_file = disk_path(p->dir, "cluster.conf");
+    if (net_revoked_open(&revoked, disk_path(p->dir, "certs/revoked.txt").text, why) != 0 &&
+        net_revoked_open(&revoked, NULL, why) != 0)
+        return NULL;
+    if (cluster_conf_load(&cluster, cluster_file.text, why) == 0)
+        cluster_conf_recall(&cluster, cluster_file.text, revoked);
+    return revoked;
+}
+
+static bool renew_and_check(const struct place *p, const char *ca, struct disk_path name)
 {
     struct certs_error error;
     char why[256];
-    const struct disk_path ca_file = disk_path(dir, ca), file = disk_path(dir, name.text);
-    struct net_tls_files files = {.ca_file = ca_file.text, .cert_file = file.text};
-    if (certs_renew(dir, file.text, &error) < 0)
+    const struct disk_path dir = disk_path(p->dir, "certs");
+    const struct disk_path ca_file = disk_path(dir.text, ca), file = disk_path(dir.text, name.text);
+    if (certs_renew(dir.text, file.text, &error) < 0)
         return false;
-    if (net_revoked_open(&files.revoked, disk_path(dir, "revoked.txt").text, why) != 0)
-        files.revoked = NULL;
+    const struct net_tls_files files = {
+        .ca_file = ca_file.text, .cert_file = file.text, .revoked = open_revocations(p)};
     const bool valid = net_tls_check(&files, NULL, why) == 0;
     net_revoked_close(files.revoked);
     return valid;
 }
 
-static bool can_keep(const char *dir, enum certs_kind kind, const char *name)
+static bool can_keep(const struct place *p, enum certs_kind kind, const char *name)
 {
     if (kind == CERTS_KIND_WEB)
         return false;
     if (kind != CERTS_KIND_NODE)
-        return renew_and_check(dir, "client-ca.crt", disk_format("%s.pem", name));
-    return renew_and_check(dir, "peer-ca.crt", disk_format("%s.pem", name)) &&
-           renew_and_check(dir, "client-ca.crt", disk_format("%s-client.pem", name));
+        return renew_and_check(p, "client-ca.crt", disk_format("%s.pem", name));
+    return renew_and_check(p, "peer-ca.crt", disk_format("%s.pem", name)) &&
+           renew_and_check(p, "client-ca.crt", disk_format("%s-client.pem", name));
 }
 
 int machine_certs_ensure(struct ctl *c, const struct place *p, const struct machine_cert *cert)
@@ -56,7 +72,7 @@ int machine_certs_ensure(struct ctl *c, const struct place *p, const struct mach
                                           .n_hosts = cert->n_hosts,
                                           .days = CERTS_DAYS_DEFAULT,
                                           .force = true};
-    if (can_keep(dir.text, cert->kind, name.text))
+    if (can_keep(p, cert->kind, name.text))
         return CTL_OK;
     if (certs_layout_issue(&options, cert->kind, name.text, &files, &why) != 0)
         return ctl_fail(c, CTL_USAGE, "files", "%s", why.text);
