@@ -5,10 +5,11 @@
 
 #include <sys/param.h>
 
+/* The first clause of a line becomes the title of its alert, so it must name the trouble. */
 static const struct {
     const char *what, *advice;
 } lines[DAILY_STATES] = {
-    [DAILY_FLAWED] = {"is good, but has found a problem",
+    [DAILY_FLAWED] = {"has found a problem, although the new backup is good",
                       "See the manual's page Backup and restore. The next good run ends this line."},
     [DAILY_SKIPPED] = {"was skipped", "Make room, or name another disk on its machine: "
                                       "'holdfastctl backup --daily on --to DIR'."},

@@ -41,7 +41,7 @@ test('F87_each_day_continues_the_last_one', async (t) => {
             damage(join(last.backup, file));
             const flawed = await daily.attempt();
             assert.deepEqual([flawed.status, flawed.state, flawed.assumed], [1, 'flawed', 0]);
-            assert.match(await daily.attention(), /^warning: .* an earlier backup is damaged/);
+            assert.match(await daily.attention(), /^warning: [^,]* has found a problem, .* an earlier backup is damaged/);
             await daily.restore(flawed);
             last = await daily.day();
             assert.deepEqual(daily.kept(), [flawed.backup, last.backup].sort());
