@@ -5,6 +5,7 @@
 #include "proto/batch.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -74,6 +75,27 @@ static int add_sealed(struct archive_thread *t, struct archive *a, uint64_t appl
     return rv;
 }
 
+/* A retention deletes entries up to the archive's last one, so they must all have been archived.
+ * Fetched history can be older than the archive. But if the first file names one before it, the
+ * operator has only moved the older files away. */
+static int check_cover(struct archive_thread *t, struct archive *a, struct store_why *why)
+{
+    static const struct proto_hash none;
+    const struct archive_thread_config *c = &t->config;
+    const uint64_t first = log_store_first(t->log);
+    const bool trims = c->keep_bytes > 0 || c->keep_s > 0;
+    if (!trims || c->trim_unarchived || first == 0 || first > archive_last(a))
+        return 0;
+    const struct log_file_facts *oldest = archive_facts(a, 0);
+    if (first < oldest->first && memcmp(&oldest->previous, &none, sizeof none) == 0)
+        return store_why_set(why, -ERANGE,
+                             "%s lacks entries %" PRIu64 " to %" PRIu64
+                             ", which only a new archive can take",
+                             c->archive, first, oldest->first - 1);
+    /* This adds nothing, but refuses the archive of another cluster or history. */
+    return archive_add(a, t->log, &c->owner, archive_last(a), NULL, why);
+}
+
 /* Archives what it can. *archived: the last archived entry, also after a failure. */
 static int archive(struct archive_thread *t, uint64_t applied, uint64_t *archived,
                    struct store_why *why)
@@ -86,6 +108,8 @@ static int archive(struct archive_thread *t, uint64_t applied, uint64_t *archive
     if (rv)
         return rv;
     rv = add_sealed(t, a, applied, why);
+    if (rv == 0)
+        rv = check_cover(t, a, why);
     *archived = archive_last(a);
     archive_close(a);
     return rv;

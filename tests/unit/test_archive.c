@@ -334,14 +334,20 @@ static void on_archived(void *ctx, uint64_t first, uint64_t last)
     pthread_mutex_unlock(&w->mutex);
 }
 
-static void on_failed(void *ctx, const char *text)
+static void count_failure(void *ctx, const char *text)
 {
     struct watcher *w = ctx;
-    assert_non_null(strstr(text, "another cluster"));
+    (void)text;
     pthread_mutex_lock(&w->mutex);
     w->failed++;
     pthread_cond_signal(&w->moved);
     pthread_mutex_unlock(&w->mutex);
+}
+
+static void on_failed(void *ctx, const char *text)
+{
+    assert_non_null(strstr(text, "another cluster"));
+    count_failure(ctx, text);
 }
 
 static void F45_the_thread_archives_what_is_sealed_and_applied(void **state)
@@ -387,6 +393,57 @@ static void F45_the_thread_archives_what_is_sealed_and_applied(void **state)
     log_store_close(log);
 }
 
+/* Runs the thread until it fails, or wants something deleted. */
+static bool lets_trim(struct log_store *log, const char *dir, struct archive_owner of)
+{
+    struct watcher w = {PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, 0, 0, 0};
+    struct archive_thread *t;
+    const struct archive_thread_config c = {.archive = dir,
+                                            .owner = of,
+                                            .keep_bytes = 1,
+                                            .every_ms = 5,
+                                            .ctx = &w,
+                                            .on_wanted = on_wanted,
+                                            .on_failed = count_failure};
+    assert_int_equal(archive_thread_start(&t, log, &c), 0);
+    archive_thread_applied(t, log_store_last(log));
+    pthread_mutex_lock(&w.mutex);
+    while (w.wanted == 0 && w.failed == 0)
+        pthread_cond_wait(&w.moved, &w.mutex);
+    pthread_mutex_unlock(&w.mutex);
+    archive_thread_stop(t);
+    return w.wanted > 0;
+}
+
+static void F87_entries_from_before_the_archive_are_not_trimmed(void **state)
+{
+    (void)state;
+    struct store_why why;
+    struct log_span second;
+    struct log_store *seeded = make_log("log6", 120), *fetched = make_log("log7", 120);
+    char dir[PATH_MAX];
+    (void)snprintf(dir, sizeof dir, "%s/a6", store_tmp_root);
+    assert_true(log_store_span(seeded, 1, &second));
+    assert_int_equal(log_store_trim(seeded, second.first, &why), 0);
+    assert_true(lets_trim(seeded, dir, owner));
+    assert_false(lets_trim(fetched, dir, owner));
+    log_store_close(seeded);
+    log_store_close(fetched);
+}
+
+static void F87_files_that_were_moved_away_count_as_archived_and_foreign_ones_do_not(void **state)
+{
+    (void)state;
+    struct log_store *log = make_log("log8", 120);
+    char dir[PATH_MAX];
+    (void)snprintf(dir, sizeof dir, "%s/a8", store_tmp_root);
+    assert_true(lets_trim(log, dir, owner));
+    assert_int_equal(unlink(store_tmp_path("a8/00000000000000000001.hflog")), 0);
+    assert_true(lets_trim(log, dir, owner));
+    assert_false(lets_trim(log, dir, (struct archive_owner){{{1}}, 0}));
+    log_store_close(log);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -398,6 +455,8 @@ int main(void)
         cmocka_unit_test(F45_an_archive_takes_only_its_own_history),
         cmocka_unit_test(F45_retention_by_size_and_age_never_wants_what_is_not_archived),
         cmocka_unit_test(F45_the_thread_archives_what_is_sealed_and_applied),
+        cmocka_unit_test(F87_entries_from_before_the_archive_are_not_trimmed),
+        cmocka_unit_test(F87_files_that_were_moved_away_count_as_archived_and_foreign_ones_do_not),
     };
     return cmocka_run_group_tests(tests, store_tmp_setup, store_tmp_teardown);
 }
