@@ -11,10 +11,14 @@
 #include <inttypes.h>
 
 /* Without a record, the audits before a backup are unknown. */
-static bool can_prove_more(const struct daily_job *j)
+static bool is_proved_from_entry_1(const struct daily_record *r)
 {
-    const struct daily_record *r = &j->record;
-    return daily_log_reaches(j, 1) && !r->accepted && (r->assumed > 0 || r->index == 0);
+    return r->index > 0 && r->assumed == 0;
+}
+
+static bool can_begin_at_entry_1(struct daily_job *j)
+{
+    return !j->record.accepted && daily_log_reaches(j, 1);
 }
 
 /* Returns -ESTALE if no earlier backup can be the start. */
@@ -50,12 +54,13 @@ static int from_itself(struct daily_job *j, struct daily_audit *out, struct stor
 
 static int from_best_start(struct daily_job *j, struct daily_audit *out, struct store_why *why)
 {
-    if (!can_prove_more(j)) {
+    const bool can_prove_more = !is_proved_from_entry_1(&j->record) && can_begin_at_entry_1(j);
+    if (!can_prove_more) {
         const int rv = from_earlier(j, out, why);
         if (rv != -ESTALE)
             return rv;
     }
-    if (daily_log_reaches(j, 1) && !j->record.accepted)
+    if (can_prove_more || can_begin_at_entry_1(j))
         return daily_replay(j, NULL, j->record.digest, why);
     if (j->record.index > 0 || j->n_earlier > 0)
         (void)store_why_set(&j->flaw, 0,

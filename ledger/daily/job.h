@@ -63,8 +63,9 @@ void daily_folder_prune(const struct daily_job *j, const char *suffix);
 /* log_copies.c */
 /* Sets j->shared and j->log_bytes. The caller holds the log against trimming. */
 int daily_log_plan(struct daily_job *j, struct store_why *why);
-/* Returns whether j->fresh and the archive together have all entries from `first` on. */
-bool daily_log_reaches(const struct daily_job *j, uint64_t first);
+/* Returns whether j->fresh and the archive together have all entries from `first` on. It reads
+ * those of the archive, and notes damage in j->flaw. */
+bool daily_log_reaches(struct daily_job *j, uint64_t first);
 /* Returns whether each entry of the backup has another copy there. */
 bool daily_log_is_copied(const struct daily_job *j, const struct daily_backup *old);
 

@@ -162,9 +162,19 @@ int daily_log_plan(struct daily_job *j, struct store_why *why)
 
 /* ---- other copies ---- */
 
-bool daily_log_reaches(const struct daily_job *j, uint64_t first)
+/* The entries are read here, because replay reports a damaged file just as it reports drift. */
+bool daily_log_reaches(struct daily_job *j, uint64_t first)
 {
-    return j->fresh.m.log_first <= first || is_archived(j, first, j->fresh.m.log_first - 1);
+    struct store_why why;
+    const uint64_t last_left_out = j->fresh.m.log_first - 1;
+    if (first > last_left_out)
+        return true;
+    if (!is_archived(j, first, last_left_out))
+        return false;
+    if (reread(j->archive, first, last_left_out, &why) == 0)
+        return true;
+    (void)store_why_set(&j->flaw, 0, "the archive is damaged: %s", why.text);
+    return false;
 }
 
 static bool has_last_entry(struct archive *a, const struct daily_backup *old)

@@ -83,6 +83,12 @@ test('F87_an_archive_completes_the_backups', async (t) => {
         assert.equal(reportOf(await daily.day()).start.basis, 'assumed');
         assert.equal(reportOf(await daily.day()).start.basis, 'digest');
         renameSync(`${archived}.away`, archived);
+        damage(archived);
+        const flawed = await daily.attempt();
+        assert.deepEqual([flawed.state, flawed.drift], ['flawed', ''], 'a damaged archive is no drift');
+        assert.match(flawed.problem, /^the archive is damaged/);
+        assert.equal(reportOf(flawed).start.basis, 'digest');
+        damage(archived);
         const whole = await daily.day();
         assert.deepEqual([whole.assumed, reportOf(whole).result, reportOf(whole).start.basis], [0, 'proven', 'genesis']);
     });
