@@ -61,7 +61,10 @@ static int find_keys(const char *dir, const char *what, struct certs_keys *keys,
             rc = add_file(keys, path, error);
     }
     if (rc == 0 && keys->n == 0)
-        return certs_fail(error, -ENOENT, "%s/%s.pem: %s", dir, what, strerror(ENOENT));
+        return certs_fail(error, -ENOENT,
+                          "%s/%s.pem: %s. Name its folder with --out, or give its key_id if "
+                          "another machine made it",
+                          dir, what, strerror(ENOENT));
     return rc;
 }
 

@@ -117,7 +117,8 @@ static int check_moves(struct grow *g)
         if (!stays(g, node->id, node->peer, g->plan.peer_port) &&
             !stays(g, node->id, node->announced_peer, g->plan.peer_port))
             return ctl_fail(g->c, CTL_USAGE, "exists",
-                            "cluster.conf has node %u at %s. If it has a new address, add --force",
+                            "cluster.conf has node %u at %s. If it has a new address, add --force. "
+                            "A machine that stays must keep its position in --hosts",
                             node->id, node->peer);
     }
     return CTL_OK;
