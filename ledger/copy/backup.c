@@ -9,6 +9,7 @@
 #include "ledger/usage/snapshot.h"
 #include "ledger/usage/store.h"
 #include "proto/base/clock.h"
+#include "proto/client/recall.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -229,6 +230,14 @@ static int refuse_diverged(const struct taking *k, struct store_why *why)
                          k->data, text);
 }
 
+int backup_copy_roster(const char *from, const char *to, struct store_why *why)
+{
+    char source[PATH_MAX], target[PATH_MAX];
+    if (access(files_path(from, RECALL_FILE, source), F_OK) != 0)
+        return 0;
+    return files_copy(source, files_path(to, RECALL_FILE, target), why);
+}
+
 static int fill(struct taking *k, struct store_why *why)
 {
     char path[PATH_MAX];
@@ -250,6 +259,8 @@ static int fill(struct taking *k, struct store_why *why)
         return rv;
     (void)unlink(files_path(k->partial, "log/LOCK", path)); /* only writers need it */
     rv = refuse_diverged(k, why); /* the node may have been marked meanwhile */
+    if (rv == 0)
+        rv = backup_copy_roster(k->data, k->partial, why);
     if (rv == 0)
         rv = backup_manifest_write(k->partial, &k->m, why);
     return rv ? rv : files_sync_dir(k->partial, why);

@@ -3,6 +3,7 @@
  */
 #include "ledger/copy/restore.h"
 
+#include "ledger/copy/backup.h"
 #include "ledger/copy/disk_machine.h"
 #include "ledger/copy/format.h"
 #include "ledger/copy/restore_usage.h"
@@ -205,6 +206,8 @@ static int fill(struct restoring *k, struct store_why *why)
                                         .watch = k->watch};
     if (rv == 0 && k->config->usage && !k->machine.position_only)
         rv = restore_usage(&usage, why);
+    if (rv == 0)
+        rv = backup_copy_roster(k->from, k->config->data, why);
     return rv ? rv : write_origin(k, why);
 }
 

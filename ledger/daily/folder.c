@@ -130,7 +130,7 @@ static void remove_backup(const char *backup)
     } parts[] = {{"log", "+([0-9]).hflog"},
                  {"state", "@(data|lock).mdb"},
                  {"usage", "usage.sqlite"},
-                 {"", "@(MANIFEST|" DAILY_REPORT ")"}};
+                 {"", "@(MANIFEST|roster|" DAILY_REPORT ")"}};
     char path[PATH_MAX];
     struct stat st;
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {

@@ -55,7 +55,7 @@ int data_dir_begin(const char *dir, int *lock_fd, struct store_why *why)
 static void remove_begun(const char *dir)
 {
     static const char *const parts[] = {"vote.new",       "vote",   "log", "state",
-                                        "usage.restored", "ORIGIN", "LOCK"};
+                                        "usage.restored", "ORIGIN", "roster", "LOCK"};
     char path[PATH_MAX];
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
         files_remove(files_path(dir, parts[i], path));

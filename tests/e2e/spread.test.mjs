@@ -177,6 +177,15 @@ test('F86_a_signed_revocation_reaches_everybody_and_is_remembered', async (t) =>
     await Promise.all([1, 2, 3].map((n) => cluster.killNode(n)));
     await cluster.startNode(3);
     await cluster.nodes.get(3).waitLine(/connection refused.*certificate is revoked/);
+
+    // A restored node knows it from its backup alone.
+    await cluster.endNode(3);
+    assert.equal((await cluster.ledger('backup', 3, '--to', apart.path('backup'))).status, 0);
+    renameSync(cluster.dataDir(3), apart.path('lost'));
+    apart.edit('node-3/cluster.conf', cluster.made.cluster, randomUUID());
+    assert.equal((await cluster.ledger('restore', 3, '--from', apart.path('backup'))).status, 0);
+    await cluster.startNode(3);
+    await cluster.nodes.get(3).waitLine(/connection refused.*certificate is revoked/);
     await cluster.killEdge(2);
 
     renameSync(apart.path('certs/client-ca.key'), apart.path('away.key'));
