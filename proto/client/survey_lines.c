@@ -27,7 +27,8 @@ static void add_node(struct attention_list *list, const struct survey_node *node
     const char *advice = "The manual's page Troubleshooting has the steps for this state.";
     (void)snprintf(id, sizeof id, "%u", (unsigned)node->id);
     if (strcmp(health->word, "unreachable") == 0)
-        advice = "Start the node, or check the network to it.";
+        advice = "Start the node, or check the network to it. If its machine is lost, replace it "
+                 "as the manual's page Three machines says.";
     if (!survey_is_well(health))
         attention_say(list, ATTENTION_node, id, 0, advice, "Node %s is %s: %s.", id, health->word,
                       health->text);

@@ -342,15 +342,16 @@ int setup_make_joining_data(struct setup *s)
 /* A replacement has its vote from the start, also if no other node can reach it. */
 static int check_follows(struct setup *s)
 {
-    static const char *const lagging[] = {"cut_off", "needs_seed", "stuck", "behind", "joining"};
+    static const char *const not_following[] = {"cut_off", "needs_seed", "stuck",    "behind",
+                                                "joining", "diverged",   "disputed", "duplicate"};
     yyjson_mut_val *status = NULL;
     const int rv = SETUP_CALL(s, &status, "status");
     if (rv != CTL_OK)
         return rv;
     yyjson_mut_val *row = row_of(status, "nodes", own_id(s));
     bool follows = number(row, "leader") == number(status, "leader");
-    for (size_t i = 0; i < sizeof lagging / sizeof *lagging; i++)
-        if (strcmp(setup_text(row, "state"), lagging[i]) == 0)
+    for (size_t i = 0; i < sizeof not_following / sizeof *not_following; i++)
+        if (strcmp(setup_text(row, "state"), not_following[i]) == 0)
             follows = false;
     if (follows)
         return CTL_OK;
