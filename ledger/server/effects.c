@@ -6,6 +6,7 @@
 
 #include "ledger/store/diverged.h"
 #include "proto/base/check.h"
+#include "proto/client/recall.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -14,6 +15,8 @@
 static int save_term(void *ctx, uint64_t term, uint64_t voted_for, struct store_why *why)
 {
     struct server *s = ctx;
+    /* A node that remembers a vote must also remember which machines were replaced before it. */
+    recall_save(s->gossip.recall);
     return vote_store_save(s->dir.vote, term, voted_for, why);
 }
 

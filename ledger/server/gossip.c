@@ -60,7 +60,8 @@ int server_open_gossip(struct server *s, uint64_t incarnation)
     return 0;
 }
 
-/* Passes a changed roster on to the node and to its connections. */
+/* Passes a changed roster on to the node and to its connections. The signal thread stores it,
+ * because the disk may hang. */
 static void follow_roster(struct server *s)
 {
     struct gossip_message known;
@@ -76,8 +77,6 @@ static void follow_roster(struct server *s)
             continue;
         base_log(BASE_LOG_INFO, "node_moved", BASE_I("node", old->id), BASE_S("from", old->peer),
                  BASE_S("to", roster_find(&known.roster, old->id)->claim.peer), NULL);
-        /* Once we have counted the new machine's vote, no crash may let us hear the old one. */
-        recall_save(s->gossip.recall);
     }
     *before = known.roster;
 }

@@ -149,7 +149,8 @@ static int open_metrics(struct server *s)
 
 /* ---- signals ---- */
 
-/* This thread also looks after revoked keys and certificates: reading them must not hold up the loop. */
+/* This thread also reads revoked keys and certificates, and stores the roster, so that the loop does
+ * not wait for the disk. */
 static void *wait_for_signal(void *arg)
 {
     struct server *s = arg;

@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { appendFileSync, cpSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import test from 'node:test';
+import { Shim } from '../chaos/lib/shim.mjs';
 import { Apart } from './lib/apart.mjs';
 import { run } from './lib/process.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
@@ -139,6 +140,28 @@ test('F86_a_removed_node_leaves_the_lists_and_may_return_at_another_address', as
     await cluster.nodes.get(1).waitLine(/node_moved.*127\.0\.0\.13/);
     await cluster.ctl('cluster', 'add', '--node', '3', '--timeout', '25');
     assert.deepEqual((await listed()).nodes.map((node) => node.reachable), [true, true, true]);
+});
+
+test('F86_the_news_of_a_move_does_not_freeze_a_node_with_a_hung_disk', async (t) => {
+    const apart = await Apart.make(t, { nodes: 3, edges: 1 });
+    const { cluster } = apart;
+    const disk = new Shim(cluster.dir, 'node-1');
+    cluster.launch = (n) => (n === 1 ? { env: disk.env } : {});
+    await cluster.startAll();
+    await cluster.lead(2);
+    await allWell(cluster);
+    await remembers(apart, 'node-1', apart.address('node-3', 3, 'peer'));
+    await cluster.endNode(3);
+    apart.point('node-3', 3, '127.0.0.13');
+    disk.hang(true);
+    try {
+        await cluster.startNode(3);
+        await cluster.nodes.get(1).waitLine(/node_moved/);
+        assert.equal((await cluster.tryCtl('status')).json.nodes[0].reachable, true);
+    } finally {
+        disk.mend();
+    }
+    await remembers(apart, 'node-1', '127.0.0.13:');
 });
 
 test('F86_a_signed_revocation_reaches_everybody_and_is_remembered', async (t) => {
