@@ -13,19 +13,10 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-/* A newer claim with our own addresses may be ours, if the disk was rolled back (gone_back.h). But
- * if a second machine is running, that one has taken over our DNS name. */
-static bool is_replaced(const struct server *s, const struct gossip_message *known)
-{
-    if (peers_rivals(s->peers)[0])
-        return roster_find(&known->roster, known->sender.id)->claim.since > known->sender.since;
-    return roster_outranks(&known->roster, &known->sender);
-}
-
 static int end_if_replaced(struct server *s, const struct gossip_message *known)
 {
     char why[PROTO_NAME_MAX + 160];
-    if (!is_replaced(s, known))
+    if (!roster_outranks(&known->roster, &known->sender))
         return 0;
     (void)snprintf(why, sizeof why,
                    "node %u is now at %s. Turn this machine off. To use it again, stop the other "
@@ -73,12 +64,14 @@ static void follow_roster(struct server *s)
     gossip_snapshot(s->gossip.known, &known);
     for (unsigned i = 0; i < before->n; i++) {
         const struct roster_claim *old = &before->row[i].claim;
-        if (old->since == 0 || !roster_outranks(&known.roster, old))
+        if (old->since == 0 || !roster_has_moved(&known.roster, old))
             continue;
         base_log(BASE_LOG_INFO, "node_moved", BASE_I("node", old->id), BASE_S("from", old->peer),
                  BASE_S("to", roster_find(&known.roster, old->id)->claim.peer), NULL);
     }
     *before = known.roster;
+    /* Each connection begins with gossip, so a replaced machine ends before it answers Raft. */
+    (void)end_if_replaced(s, &known);
 }
 
 static void announce_members(struct server *s)
@@ -108,7 +101,7 @@ void server_gossip_turn(struct server *s)
         return;
     s->gossip.has_news = false;
     gossip_snapshot(s->gossip.known, &known);
-    if (end_if_replaced(s, &known) == 0)
+    if (!s->node.failed)
         peers_gossip(s->peers, &known.roster, known.sender.id);
 }
 

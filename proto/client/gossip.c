@@ -228,7 +228,12 @@ bool gossip_link_is_outdated(const struct gossip_link *l)
     if (!l->conn)
         return false;
     pthread_mutex_lock(&l->gossip->mutex);
-    const bool outdated = roster_outranks(&l->gossip->known.roster, &l->node);
+    const struct gossip_message *known = &l->gossip->known;
+    /* A node must not count an older machine's vote. A client has nowhere else to go, unless the
+     * address has changed. */
+    const bool is_node = known->sender.id != 0;
+    const bool outdated = is_node ? roster_outranks(&known->roster, &l->node)
+                                  : roster_has_moved(&known->roster, &l->node);
     pthread_mutex_unlock(&l->gossip->mutex);
     return outdated;
 }

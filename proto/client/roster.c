@@ -30,8 +30,13 @@ bool roster_same_addresses(const struct roster_claim *a, const struct roster_cla
 
 bool roster_outranks(const struct roster *r, const struct roster_claim *claim)
 {
+    return roster_find(r, claim->id)->claim.since > claim->since;
+}
+
+bool roster_has_moved(const struct roster *r, const struct roster_claim *claim)
+{
     const struct roster_claim *known = &roster_find(r, claim->id)->claim;
-    return known->since > claim->since && !roster_same_addresses(known, claim);
+    return roster_outranks(r, claim) && !roster_same_addresses(known, claim);
 }
 
 /* ---- merging ---- */

@@ -40,8 +40,10 @@ struct roster {
 const struct roster_row *roster_find(const struct roster *r, uint64_t id);
 bool roster_is_removed(const struct roster *r, uint64_t id);
 bool roster_same_addresses(const struct roster_claim *a, const struct roster_claim *b);
-/* Returns whether the node has moved to other addresses since it made this claim. */
+/* Returns whether the node has made a newer claim, even with the same addresses. */
 bool roster_outranks(const struct roster *r, const struct roster_claim *claim);
+/* Returns whether the node has moved to other addresses since it made this claim. */
+bool roster_has_moved(const struct roster *r, const struct roster_claim *claim);
 
 /* Both return whether `r` has changed. */
 bool roster_merge_row(struct roster *r, const struct roster_row *row);

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { appendFileSync, cpSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import test from 'node:test';
 import { Shim } from '../chaos/lib/shim.mjs';
@@ -242,6 +242,16 @@ test('F86_two_machines_that_claim_to_be_one_node_are_reported', async (t) => {
     await within('the old machine to end', old.exited);
     assert.match(old.story(), /this machine was replaced/);
     assert.equal(cluster.nodes.get(3).exit, null);
+
+    // Nor can the old machine vote while its successor is down.
+    await allWell(cluster);
+    await cluster.killNode(3);
+    apart.edit('copy.conf', listen.join('\n'), '');
+    rmSync(apart.path('copy/data'), { recursive: true });
+    renameSync(apart.path('lost'), apart.path('copy/data'));
+    const alone = apart.launch('copy');
+    await within('the old machine to end without a rival', alone.exited);
+    assert.match(alone.story(), /this machine was replaced/);
 });
 
 const OWN_HOSTS = ['unshare', '-rm', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"'];

@@ -22,7 +22,9 @@ static void F86_only_the_newest_machine_is_heard_in_any_order(void **state)
         assert_false(addresses_accept(&a, 3, proto_str_of("old:2")));
         assert_true(addresses_accept(&a, 3, proto_str_of("new:2")));
         assert_true(roster_outranks(&a.roster, &rows[0].claim));
-        assert_false(roster_outranks(&a.roster, &(struct roster_claim){3, 1, "new:1", "new:2"}));
+        const struct roster_claim same_name = {3, 1, "new:1", "new:2"};
+        assert_true(roster_outranks(&a.roster, &same_name));
+        assert_false(roster_has_moved(&a.roster, &same_name));
     }
 }
 
