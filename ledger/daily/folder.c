@@ -131,7 +131,7 @@ static void remove_backup(const char *backup)
                  {"state", "@(data|lock).mdb"},
                  {"usage", "usage.sqlite"},
                  {"", "@(MANIFEST|roster|" DAILY_REPORT ")"}};
-    char path[PATH_MAX];
+    char path[PATH_MAX], file[PATH_MAX];
     struct stat st;
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         if (lstat(files_path(backup, parts[i].folder, path), &st) != 0 || !S_ISDIR(st.st_mode))
@@ -141,7 +141,7 @@ static void remove_backup(const char *backup)
             continue;
         for (const struct dirent *e; (e = readdir(d)) != NULL;)
             if (fnmatch(parts[i].files, e->d_name, FNM_EXTMATCH) == 0)
-                (void)unlinkat(dirfd(d), e->d_name, 0);
+                (void)unlink(files_path(path, e->d_name, file));
         (void)closedir(d);
         (void)rmdir(path);
     }

@@ -9,8 +9,9 @@
 static const struct {
     const char *what, *advice;
 } lines[DAILY_STATES] = {
-    [DAILY_FLAWED] = {"has found a problem, although the new backup is good",
-                      "See the manual's page Backup and restore. The next good run ends this line."},
+    [DAILY_FLAWED] =
+        {"has found a problem, although the new backup is good",
+         "See the manual's page Backup and restore. The next good run ends this line."},
     [DAILY_SKIPPED] = {"was skipped", "Make room, or name another disk on its machine: "
                                       "'holdfastctl backup --daily on --to DIR'."},
     [DAILY_FAILED] = {"has failed", "Fix the cause, and run 'holdfastctl daily' on its machine."},

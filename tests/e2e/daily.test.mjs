@@ -111,7 +111,7 @@ test('F87_drift_is_critical_until_it_is_cleared', async (t) => {
 });
 
 // A step is a change of a file's name. With HOLDFAST_EVERY_WRITE=1, each write and flush is one, too.
-// The usage store is off, because its backlog would change the number of steps from run to run.
+// Each run must have the same steps, so the node has no usage store and no entry after its checkpoint.
 test('F87_the_job_can_be_killed_at_each_step', async (t) => {
     const daily = await Daily.start(t, { settings: '[report]\nusage = off' });
     const { env } = new Shim(temporary(t), 'job');
@@ -119,12 +119,13 @@ test('F87_the_job_can_be_killed_at_each_step', async (t) => {
     const seen = new Set();
     await daily.day();
     await daily.day();
-    for (let step = 1, whole = false; !whole; step++) {
+    for (let step = 1, last = false; !last; step++) {
         await daily.work();
+        await daily.checkpointed();
         const { code } = await new Program(program('holdfast-ledger'), ['daily', '--config', daily.conf()],
             { env: { ...env, HOLDFAST_SHIM_DIE: `${calls}:${step}` } }).exited;
-        whole = code === 0 && daily.kept().length === 2;
         daily.kept().forEach((path) => seen.add(extname(path)));
+        last = seen.has('.deleting') || (code === 0 && daily.kept().length === 2); // The kill has met the final deletion.
         seen.add(`${daily.record().state} with ${daily.kept().filter((path) => /Z-\w+$/.test(path)).length} backups`);
         await daily.restore(daily.record());
         await daily.day();

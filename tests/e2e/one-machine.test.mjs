@@ -523,6 +523,18 @@ test('F67_root_renews_for_the_services_which_cannot_read_a_CA_key', { skip: !has
     assert.match(stdout, /^edge-1.pem holdfast 600\nctl.pem root 600\nclient-ca.key root 600$/m);
 });
 
+test('F87_the_daily_job_works_with_the_capabilities_of_its_unit', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
+    const m = new Machine(t, await startMock(t));
+    const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}
+        holdfastctl setup ${FREE_PORTS.join(' ')} >/dev/null
+        holdfastctl backup --daily on --to /run/disk/backups
+        allowed=$(sed -n 's/^CapabilityBoundingSet=//p' "$UNITS/holdfast-daily.service" | sed 's/ *CAP_/,+/g')
+        for day in 1 2; do setpriv --no-new-privs --bounding-set=-all$allowed holdfastctl daily; done
+        stat -c '%U %h' /run/disk/backups/node-1/*/log/*`],
+    { env: { ...m.env, BIN: dirname(program('holdfastctl')), UNITS: join(root, 'tools/packaging') }, deadlineMs: 90_000 });
+    assert.match(stdout, /node 1: waiting\n[^]*node 1: ok\n[^]*\nholdfast 2\nholdfast 2\n$/);
+});
+
 test('F67_systemd_runs_no_node_beside_an_added_edge', { skip: !hasOwnSystem && 'needs root and a mount namespace' }, async (t) => {
     const m = new Machine(t, await startMock(t));
     const { stdout } = await run('unshare', ['--mount', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-ec', `${OWN_SYSTEM}

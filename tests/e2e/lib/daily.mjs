@@ -39,7 +39,7 @@ export class Daily {
         }
         await daily.cluster.startAll();
         await daily.work();
-        await until('the first checkpoints', async () => (await daily.cluster.ctl('status')).nodes.every((node) => node.checkpoint_index > 0));
+        await daily.checkpointed();
         return daily;
     }
 
@@ -71,6 +71,10 @@ export class Daily {
     /** Adds an entry to the log. */
     work() {
         return this.cluster.ctl('org', 'create', '--name', `organisation-${++this.#orgs}`);
+    }
+
+    checkpointed() {
+        return until('checkpoints with all entries', async () => (await this.cluster.ctl('status')).nodes.every((node) => node.checkpoint_index === node.last_index));
     }
 
     /** Runs the job. Returns its answer, with the exit status as `status`. */

@@ -61,8 +61,8 @@ int own_node_find(struct ctl *c, const struct args *a, struct own_node *node)
 {
     *node = (struct own_node){0};
     if (args_given(a, "url"))
-        return ctl_fail(c, CTL_USAGE, "usage", "%s works on this machine's node, and takes no --url",
-                        a->command->name);
+        return ctl_fail(c, CTL_USAGE, "usage",
+                        "%s works on this machine's node, and takes no --url", a->command->name);
     int rv = place_find(c, args_text(a, "dir"), &node->place);
     if (rv == CTL_OK)
         rv = place_need_installed(c, &node->place);
