@@ -102,6 +102,7 @@ test('F43_a_node_that_lost_its_disk_is_seeded_where_no_log_reaches_back', async 
     wereSeeded.add(lost);
     await cluster.killNode(lost);
     rmSync(cluster.dataDir(lost), { recursive: true });
+    rmSync(archive(lost), { recursive: true }); // The guide asks for a new one, because the old one may end before the new log.
     const answer = await ledger('seed', cluster, lost);
     assert.equal(answer.status, 0, answer.stderr);
     assert.equal(answer.json.witnesses, 1);
