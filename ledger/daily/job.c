@@ -48,7 +48,7 @@ static int back_up(struct daily_job *j, struct store_why *why)
     int rv = log_store_hold(files_path(j->config->data, "log", path), &hold, why);
     open_archive(j);
     if (rv == 0)
-        rv = daily_log_plan(j, why);
+        rv = daily_log_plan(j, daily_folder_scratch(j, path), why);
     if (rv == 0)
         rv = daily_room_check(j, why);
     if (rv == -ENOSPC)

@@ -61,8 +61,9 @@ int daily_folder_rename(struct daily_job *j, const char *suffix, struct store_wh
 void daily_folder_prune(const struct daily_job *j, const char *suffix);
 
 /* log_copies.c */
-/* Sets j->shared and j->log_bytes. The caller holds the log against trimming. */
-int daily_log_plan(struct daily_job *j, struct store_why *why);
+/* Sets j->shared and j->log_bytes. It tries a hard link in the folder `scratch`. The caller holds
+ * the log against trimming. */
+int daily_log_plan(struct daily_job *j, const char *scratch, struct store_why *why);
 /* Returns whether j->fresh and the archive together have all entries from `first` on. It reads
  * those of the archive, and notes damage in j->flaw. */
 bool daily_log_reaches(struct daily_job *j, uint64_t first);

@@ -82,11 +82,11 @@ static bool is_continued_by(const struct daily_backup *b, struct log_store *log)
     return continues;
 }
 
-static bool can_link(const struct daily_job *j)
+static bool can_link(const struct daily_job *j, const char *scratch)
 {
-    char from[PATH_MAX], scratch[PATH_MAX], to[PATH_MAX];
+    char from[PATH_MAX], to[PATH_MAX];
     return link(files_path(j->earlier[0].path, "MANIFEST", from),
-                files_path(daily_folder_scratch(j, scratch), "link", to)) == 0;
+                files_path(scratch, "link", to)) == 0;
 }
 
 /* Goes round the files, from where the last run has stopped. */
@@ -110,7 +110,8 @@ static int reread_shared(struct daily_job *j, uint64_t budget_bytes, struct stor
     return 0;
 }
 
-static int share(struct daily_job *j, uint64_t log_first, struct store_why *why)
+static int share(struct daily_job *j, const char *scratch, uint64_t log_first,
+                 struct store_why *why)
 {
     struct backup_shared *s = &j->shared;
     const int rv = open_log_of(&j->earlier[0], &s->files, why);
@@ -122,7 +123,7 @@ static int share(struct daily_job *j, uint64_t log_first, struct store_why *why)
         if (f->last >= log_first || !is_archived(j, f->first, f->last))
             break;
     }
-    if (can_link(j))
+    if (can_link(j, scratch))
         return reread_shared(j, (uint64_t)DAILY_REREAD_MB << 20, why);
     j->log_bytes = j->earlier[0].m.log_bytes;
     return reread_shared(j, UINT64_MAX, why);
@@ -140,7 +141,7 @@ static uint64_t bytes_after(struct log_store *log, uint64_t index)
     return bytes;
 }
 
-int daily_log_plan(struct daily_job *j, struct store_why *why)
+int daily_log_plan(struct daily_job *j, const char *scratch, struct store_why *why)
 {
     char path[PATH_MAX];
     struct log_store *log;
@@ -149,7 +150,7 @@ int daily_log_plan(struct daily_job *j, struct store_why *why)
     if (rv)
         return rv;
     if (j->n_earlier > 0 && is_continued_by(&j->earlier[0], log) &&
-        share(j, log_store_first(log), why) != 0) {
+        share(j, scratch, log_store_first(log), why) != 0) {
         (void)store_why_set(&j->flaw, 0, "an earlier backup is damaged: %s", why->text);
         archive_close(j->shared.files);
         j->shared = (struct backup_shared){0};
