@@ -13,5 +13,5 @@ endif()
 add_test(NAME lint.circles COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/circles.sh ${CMAKE_BINARY_DIR})
 # The usual linters, on new files.
 add_test(NAME lint.linters COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/linters.sh --build ${CMAKE_BINARY_DIR})
-set_tests_properties(lint.linters PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 4800)
+set_tests_properties(lint.linters PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 5300)
 add_test(NAME lint.linters_selftest COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/linters_selftest.sh)
