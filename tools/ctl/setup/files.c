@@ -67,10 +67,11 @@ static void print_ctl(FILE *f, const struct setup *s)
 static void print_node(FILE *f, const struct setup *s)
 {
     init_text_node_at(f, 1, s->place.system ? PLACE_SYSTEM_DATA "/node" : "data/node");
-    disk_print(f,
-               "\n; The daily backup and audit. A backup on this disk does not survive the machine.\n"
-               "[backup]\ndaily = true\nfolder = %s\n",
-               place_backups_setting(&s->place));
+    disk_print(
+        f,
+        "\n; The daily backup and audit. A backup on this disk does not survive the machine.\n"
+        "[backup]\ndaily = true\nfolder = %s\n",
+        place_backups_setting(&s->place));
 }
 
 static void print_cluster(FILE *f, const struct setup *s)
