@@ -230,12 +230,13 @@ static int refuse_diverged(const struct taking *k, struct store_why *why)
                          k->data, text);
 }
 
-int backup_copy_roster(const char *from, const char *to, struct store_why *why)
+static int copy_roster(struct taking *k, struct store_why *why)
 {
-    char source[PATH_MAX], target[PATH_MAX];
-    if (access(files_path(from, RECALL_FILE, source), F_OK) != 0)
+    char from[PATH_MAX], to[PATH_MAX];
+    if (access(files_path(k->data, RECALL_FILE, from), F_OK) != 0)
         return 0;
-    return files_copy(source, files_path(to, RECALL_FILE, target), why);
+    const int rv = files_copy(from, files_path(k->partial, RECALL_FILE, to), why);
+    return rv ? rv : state_copy_sum(to, &k->m.roster_bytes, &k->m.roster_sum, why);
 }
 
 static int fill(struct taking *k, struct store_why *why)
@@ -260,7 +261,7 @@ static int fill(struct taking *k, struct store_why *why)
     (void)unlink(files_path(k->partial, "log/LOCK", path)); /* only writers need it */
     rv = refuse_diverged(k, why); /* the node may have been marked meanwhile */
     if (rv == 0)
-        rv = backup_copy_roster(k->data, k->partial, why);
+        rv = copy_roster(k, why);
     if (rv == 0)
         rv = backup_manifest_write(k->partial, &k->m, why);
     return rv ? rv : files_sync_dir(k->partial, why);

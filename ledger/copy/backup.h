@@ -44,9 +44,4 @@ backup_take_sharing(const char *data, const char *to, const struct node_identity
                     const struct committed_sources *sources, const struct backup_shared *shared,
                     struct backup_manifest *out, struct store_why *why);
 
-/* Copies the file `roster` from one folder to the other, if there is one. It has the revocations
- * that the node has learned, which a restore must not forget. */
-__attribute__((warn_unused_result)) int backup_copy_roster(const char *from, const char *to,
-                                                           struct store_why *why);
-
 #endif

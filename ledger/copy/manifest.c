@@ -62,6 +62,11 @@ static void put_text(struct proto_text *t, const struct backup_manifest *m)
     line_uint(t, "files", m->log_files);
     line_uint(t, "bytes", m->log_bytes);
     line_hash(t, "link", &m->log_link);
+    if (m->roster_bytes > 0) {
+        proto_text_put(t, "[roster]\n");
+        line_uint(t, "bytes", m->roster_bytes);
+        line_hash(t, "sha256", &m->roster_sum);
+    }
     if (m->usage_bytes == 0)
         return;
     proto_text_put(t, "[usage]\n");
@@ -186,6 +191,9 @@ static bool get_fields(struct base_conf *f, struct backup_manifest *m)
              get_uint(f, "usage", "gaps", INT64_MAX, &m->usage_gaps) &&
              get_uint(f, "usage", "bytes", INT64_MAX, &m->usage_bytes) &&
              get_hash(f, "usage", "sha256", &m->usage_sum);
+    if (ok && base_conf_get(f, "roster", "bytes"))
+        ok = get_uint(f, "roster", "bytes", INT64_MAX, &m->roster_bytes) &&
+             get_hash(f, "roster", "sha256", &m->roster_sum);
     if (!ok)
         return false;
     m->taken_from.group = (uint16_t)group;

@@ -7,8 +7,10 @@
  *   BACKUP/state/data.mdb              the state at `index`, one LMDB file
  *   BACKUP/log/<first index>.hflog     the log up to `index` (ledger/store/log_file.h)
  *   BACKUP/usage/usage.sqlite          the usage store, if the node has one that is sound
+ *   BACKUP/roster                      the revocations that the node has learned
  *
- * Programs before 0.4.0 ignore the usage and its section of the manifest. So the format is the same.
+ * Programs before 0.4.0 ignore the usage and its section of the manifest, and those before 0.16.0
+ * the roster. So the format is the same.
  */
 #ifndef HOLDFAST_LEDGER_COPY_MANIFEST_H
 #define HOLDFAST_LEDGER_COPY_MANIFEST_H
@@ -34,6 +36,8 @@ struct backup_manifest {
     uint64_t usage_bytes;       /* 0: the backup has no usage, and the next three are 0 */
     uint64_t usage_index, usage_gaps; /* its last entry, at most `index` */
     struct proto_hash usage_sum;
+    uint64_t roster_bytes; /* 0: the backup has no roster */
+    struct proto_hash roster_sum;
     struct store_why no_usage; /* why the store was not copied; not in the file */
     bool current;              /* as in struct committed; not in the file */
 };

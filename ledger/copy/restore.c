@@ -3,7 +3,6 @@
  */
 #include "ledger/copy/restore.h"
 
-#include "ledger/copy/backup.h"
 #include "ledger/copy/disk_machine.h"
 #include "ledger/copy/format.h"
 #include "ledger/copy/restore_usage.h"
@@ -12,11 +11,13 @@
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
 #include "ledger/store/origin.h"
+#include "proto/client/recall.h"
 #include "proto/text.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <unistd.h>
 
 enum { PAGE_ENTRIES = 4096, PAGE_BYTES = 4 << 20 };
 
@@ -166,6 +167,23 @@ static int copy_log(struct restoring *k, struct store_why *why)
     return rv;
 }
 
+/* The new cluster ignores the roster's addresses, but must not forget its revocations. */
+static int copy_roster(const struct restoring *k, struct store_why *why)
+{
+    char from[PATH_MAX], to[PATH_MAX];
+    if (k->m.roster_bytes == 0 || access(files_path(k->from, RECALL_FILE, from), F_OK) != 0)
+        return 0;
+    int rv = files_copy(from, files_path(k->config->data, RECALL_FILE, to), why);
+    if (rv == 0)
+        rv = state_copy_check(to, k->m.roster_bytes, &k->m.roster_sum, why);
+    if (rv == -EUCLEAN)
+        return store_why_set(why, rv,
+                             "%s is damaged: to restore without it, delete it, and then repeat "
+                             "each 'holdfastctl certs revoke'",
+                             from);
+    return rv;
+}
+
 /* ---- the new cluster's configuration ---- */
 
 static int add_configuration(struct restoring *k, struct store_why *why)
@@ -207,7 +225,7 @@ static int fill(struct restoring *k, struct store_why *why)
     if (rv == 0 && k->config->usage && !k->machine.position_only)
         rv = restore_usage(&usage, why);
     if (rv == 0)
-        rv = backup_copy_roster(k->from, k->config->data, why);
+        rv = copy_roster(k, why);
     return rv ? rv : write_origin(k, why);
 }
 
