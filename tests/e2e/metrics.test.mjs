@@ -137,7 +137,7 @@ test('F48_the_grafana_board_asks_for_figures_that_exist', { skip }, async () => 
 test('F48_no_label_has_values_that_a_client_or_a_tenant_chooses', async () => {
     // A new label must be added here, under what bounds it.
     const bounded = {
-        program: ['action', 'ceiling', 'certificate', 'code', 'end', 'event', 'how', 'kind', 'le', 'name', 'program', 'reason', 'result', 'role', 'rule', 'severity', 'status', 'type', 'version', 'what'],
+        program: ['action', 'ceiling', 'certificate', 'code', 'end', 'event', 'how', 'kind', 'le', 'name', 'program', 'reason', 'result', 'role', 'rule', 'severity', 'state', 'status', 'type', 'version', 'what'],
         configuration: ['node', 'peer', 'provider', 'route'],
         table: ['field', 'like', 'model'], // edge/base/novelty.h bounds these, and the `name` of its metrics
     };
