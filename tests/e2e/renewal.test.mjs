@@ -56,6 +56,7 @@ test('F67_a_machine_of_setup_still_serves_after_three_years', async (t) => {
         }
         assert.equal((await m.call()).status, 200, `day ${day}`);
     }
+    await until('the daily job to end', () => Object.keys(childrenOf(keeper.pid)).length === 2);
     assert.deepEqual(childrenOf(keeper.pid), children);
     assert.equal((await m.ctl('status', '--strict', '--wait', '20')).all_well, true);
     assert.doesNotMatch(keeper.lines.join('\n'), /certificate_expires/);
