@@ -55,7 +55,8 @@ enum {
     PROTO_LEVEL_DUTY = 12,       /* an idle courier polls the query `duty`, and renews no lease */
     PROTO_LEVEL_NAMES = 12,      /* renamed teams, keys that follow a member, budgets of invitees */
     PROTO_LEVEL_TROUBLE = 13,    /* alerts on each lasting trouble of the cluster */
-    PROTO_LEVEL_LATEST = 13,
+    PROTO_LEVEL_LOST_EDGES = 14, /* dead calls are not parallel ones; alerts on unconfirmed holds */
+    PROTO_LEVEL_LATEST = 14,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 
