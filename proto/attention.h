@@ -4,6 +4,7 @@
  * The leader puts the list together (ledger/attention/watch.h), and `status`, the admin API and the
  * metrics show it. A line about the cluster has no secret and no tenant's data. If it lasts, it
  * becomes an alert (ledger/attention/troubles.h), so its subject must not change with its text.
+ * Only the operator's side gets a sum over all orgs (ledger/attention/hold_lines.h).
  */
 #ifndef HOLDFAST_PROTO_ATTENTION_H
 #define HOLDFAST_PROTO_ATTENTION_H
@@ -35,7 +36,8 @@
     X(20, backup, warning)                                                                         \
     X(21, drift, critical)                                                                         \
     X(22, certificate_name, warning)                                                               \
-    X(23, operator_org, notice)
+    X(23, operator_org, notice)                                                                    \
+    X(24, unconfirmed_holds, warning)
 /* A notice is no fault: it does not fail `status --check`, and causes no alert. */
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)
 

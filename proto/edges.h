@@ -46,8 +46,8 @@ enum {
     F(BIN, words, PROTO_EDGE_SEALED_MAX)
 PROTO_DECLARE(provider_report)
 
-/* An edge that reports `stopping` is no longer listed. Only the leader sets `silent`. */
-#define PROTO_EDGE_STATES(X) X(1, serving) X(2, not_ready) X(3, stopping) X(4, silent)
+/* An edge that reports `stopping` is no longer listed. Only the leader sets `silent` and `lost`. */
+#define PROTO_EDGE_STATES(X) X(1, serving) X(2, not_ready) X(3, stopping) X(4, silent) X(6, lost)
 #define X(number, name) PROTO_EDGE_##name = (number),
 enum proto_edge_state { PROTO_EDGE_STATES(X) };
 #undef X
@@ -74,6 +74,10 @@ const char *proto_edge_state_name(unsigned state);
     F(BIN, providers, PROTO_EDGE_REPORT_MAX)                                                       \
     F(BIN, lines, PROTO_EDGE_REPORT_MAX)
 PROTO_DECLARE(edge_row)
+
+/* As `of` in the query `edges`: the lost edges follow the others. They have not signed off with
+ * `stopping` before their reports were dropped. Their rows have no providers and no error. */
+enum { PROTO_EDGES_WITH_LOST = 1 };
 
 /* One line of the list in attention.h. `org` is a name, and empty in a line about the cluster. */
 #define PROTO_FIELDS_attention_row(F)                                                              \

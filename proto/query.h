@@ -109,13 +109,14 @@ PROTO_DECLARE(query_head)
     X(58, member_budgets, budget_row, read, none)                                                  \
     /* the budgets that refuse calls; of: the counters of this `*` budget that do */               \
     X(59, refusing, budget_row, read, none)                                                        \
-    X(60, duty, duty_row, deliver, none) /* one row */
+    X(60, duty, duty_row, deliver, none) /* one row */                                             \
+    X(61, unconfirmed, unconfirmed_row, operate, none) /* of head.org, or of all */
 
 /* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org. */
 enum { PROTO_BUDGETS_BINDING = 1 };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
-enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 60 };
+enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 61 };
 #undef X
 
 /* operator: then org, team and key are none. models: that the key may use; empty: all.
@@ -594,6 +595,15 @@ PROTO_DECLARE(totals_row)
     F(I64, created_us, 0)                                                                          \
     F(I64, end_us, 0)
 PROTO_DECLARE(hold_row)
+
+/* An unconfirmed hold that is no batch's. The rows have no order, and a page may be empty although
+ * another one follows. */
+#define PROTO_FIELDS_unconfirmed_row(F)                                                            \
+    F(UUID, org, 0)                                                                                \
+    F(UUID, hold, 0)                                                                               \
+    F(I64, amount, 0)                                                                              \
+    F(I64, deadline_us, 0)
+PROTO_DECLARE(unconfirmed_row)
 
 struct proto_query {
     struct proto_query_head head;

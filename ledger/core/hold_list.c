@@ -32,6 +32,32 @@ uint32_t core_hold_list(struct core_machine *m, const struct proto_uuid *org, ui
     return n;
 }
 
+/* ---- walks ---- */
+
+bool core_hold_walk_has_ended(const struct core_machine *m, const struct core_hold_walk *walk)
+{
+    return walk->place >= m->expiry.used || m->failed != 0;
+}
+
+/* A hold moves within the heap, but it keeps its node. */
+const struct core_hold *core_hold_walk_next(struct core_machine *m, struct core_hold_walk *walk)
+{
+    const struct core_expiry_queue *q = &m->expiry;
+    while (!core_hold_walk_has_ended(m, walk) && walk->records < CORE_HOLD_WALK_RECORDS) {
+        const uint32_t node = walk->place++;
+        const struct core_open_hold *o = &q->nodes[node];
+        const bool is_in_use = o->place < q->n && q->heap[o->place] == node;
+        if (!is_in_use)
+            continue;
+        walk->records++;
+        walk->found = o;
+        const struct core_hold *h = core_hold_get(m, &o->org, &o->id);
+        if (h != NULL)
+            return h;
+    }
+    return NULL;
+}
+
 /* ---- queries ---- */
 static bool hold_row(struct page *p, const struct proto_uuid *id, const struct core_hold *h)
 {
@@ -56,3 +82,34 @@ static void list_holds(struct page *p)
 }
 
 const struct core_reader core_read_holds = {.rows = list_holds};
+
+static bool unconfirmed_row(struct page *p, const struct core_open_hold *o,
+                            const struct core_hold *h)
+{
+    const struct proto_unconfirmed_row v = {.org = o->org,
+                                            .hold = o->id,
+                                            .amount = core_hold_amount(h),
+                                            .deadline_us = core_time_of_day(p->m, h->deadline_us)};
+    RETURN_ROW(p, unconfirmed_row, &v)
+}
+
+static void list_unconfirmed(struct page *p)
+{
+    struct core_hold_walk walk = {.place = p->after};
+    if (core_unconfirmed_holds(p->m) == 0)
+        return;
+    for (const struct core_hold *h; (h = core_hold_walk_next(p->m, &walk)) != NULL;) {
+        if (h->state != CORE_HOLD_UNCONFIRMED || core_hold_is_batch(h))
+            continue;
+        if (p->org != NULL && !proto_uuid_eq(&walk.found->org, &p->q->org))
+            continue;
+        if (!unconfirmed_row(p, walk.found, h)) {
+            walk.place--; /* The next page begins with this hold. */
+            break;
+        }
+    }
+    if (!core_hold_walk_has_ended(p->m, &walk))
+        p->next = walk.place;
+}
+
+const struct core_reader core_read_unconfirmed = {.rows = list_unconfirmed, .any_org = true};

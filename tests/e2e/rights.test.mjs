@@ -59,7 +59,7 @@ const RIGHTS = [
     [['operator token'], ['feature_level', 'cluster_transfer', 'cluster_add', 'cluster_remove', 'cluster_set_time', 'operator_rotate',
         'service_make', 'link_make', 'member_link', 'outbox_resume', 'vault_replace']],
     [OPERATOR, ['org_create', 'org_set', 'audit of the cluster', 'deposit', 'grant', 'refund', 'chargeback',
-        'adjust', 'rebate', 'hold_end', 'services', 'service_revoke', 'org_resume after the operator\'s pause']],
+        'adjust', 'rebate', 'hold_end', 'unconfirmed', 'services', 'service_revoke', 'org_resume after the operator\'s pause']],
     [['operator session'], ['org_open']],
     [[...OPERATOR, 'people service'], ['orgs of the cluster']],
     [EVERYBODY, ['totals', 'courier', 'edges']],

@@ -195,6 +195,7 @@ export const REQUESTS = {
     rebate: { route: 'rebate', prepare: aRebate, http: ({ it }) => ({ day: '1970-01-02', key: it.key, model: it.model, cost: '0.000001' }) },
     hold_end: { route: 'hold/end', prepare: aStuckHold, http: ({ it }) => ({ hold: uuidText(it.hold), charge: '0' }) },
     holds: list('hold/list'),
+    unconfirmed: {},
     reserve: { body: () => reserve(randomBytes(32)) },
     tally: { body: { calls: 1, status: 400 } },
     rules: {},

@@ -13,7 +13,8 @@ const LINES_OPEN = 5; // Further lines are folded away.
 /** The page on which each kind of trouble is fixed. @type {[kinds: string[], page: string, title: string][]} */
 const PLACES = [
     [['provider', 'credential'], 'providers', 'Providers'],
-    [['edge', 'no_edge', 'node', 'clock', 'disk', 'certificate', 'certificate_name', 'level', 'history', 'backup', 'drift', 'operator_org'], 'cluster', 'Cluster'],
+    [['edge', 'no_edge', 'node', 'clock', 'disk', 'certificate', 'certificate_name', 'level', 'history', 'backup', 'drift', 'operator_org',
+        'unconfirmed_holds'], 'cluster', 'Cluster'],
     [['no_prices', 'provisional_price'], 'models', 'Models and prices'],
     [['channel'], 'alerts', 'Alerts'],
     [['topup'], 'billing', 'Billing'],
