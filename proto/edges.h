@@ -46,8 +46,10 @@ enum {
     F(BIN, words, PROTO_EDGE_SEALED_MAX)
 PROTO_DECLARE(provider_report)
 
-/* An edge that reports `stopping` is no longer listed. Only the leader sets `silent` and `lost`. */
-#define PROTO_EDGE_STATES(X) X(1, serving) X(2, not_ready) X(3, stopping) X(4, silent) X(6, lost)
+/* An edge that reports `stopping` is no longer listed. Only the leader sets `silent` and `lost`. An
+ * edge is `draining` while it finishes its calls before a planned stop, which needs no attention. */
+#define PROTO_EDGE_STATES(X)                                                                       \
+    X(1, serving) X(2, not_ready) X(3, stopping) X(4, silent) X(5, draining) X(6, lost)
 #define X(number, name) PROTO_EDGE_##name = (number),
 enum proto_edge_state { PROTO_EDGE_STATES(X) };
 #undef X
