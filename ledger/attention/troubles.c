@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/attention/troubles.h"
 
+#include "ledger/core/alert.h"
 #include "ledger/core/catalogue.h"
 #include "ledger/core/outage.h"
 #include "proto/str.h"
 
 #include <sys/param.h>
-
-#define DAY_US INT64_C(86400000000)
 
 enum {
     LASTS_MS = TROUBLE_LASTS_S * 1000,
@@ -55,7 +54,7 @@ static void read_ledger(struct troubles *t, struct core_machine *m, const struct
     t->can_tell = false;
     if (org == NULL)
         return;
-    t->can_tell = org->alerts_today < CORE_ALERTS_MAX || org->alerts_day < v->wall_us / DAY_US;
+    t->can_tell = core_alert_has_room_for_trouble(m, v->org, org, v->wall_us);
     for (const struct core_alert *a = NULL; (a = core_outage_next(m, v->org, a)) != NULL;)
         if (a->kind == PROTO_ALERT_trouble)
             mark_open(t, a);

@@ -6,6 +6,11 @@
 
 #define DAY_US INT64_C(86400000000)
 
+static bool counts_troubles(const struct core_machine *m)
+{
+    return core_machine_level(m) < PROTO_LEVEL_LOST_EDGES;
+}
+
 /* Counts one more alert of this day; false: there are enough. */
 static bool count(struct core_machine *m, struct core_org *org)
 {
@@ -18,10 +23,20 @@ static bool count(struct core_machine *m, struct core_org *org)
     if (org->alerts_today >= CORE_ALERTS_MAX || org->alerts == UINT32_MAX)
         return false;
     org->alerts_today++;
-    org->alerts++;
-    m->group.alerts++;
-    core_touch(m, org);
     return true;
+}
+
+/* Alerts are numbered without gaps, so the date of an earlier one tells how many the day has had. */
+bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_uuid *org_id,
+                                     const struct core_org *org, int64_t now_us)
+{
+    if (counts_troubles(m))
+        return org->alerts_today < CORE_ALERTS_MAX || org->alerts_day < now_us / DAY_US;
+    if (org->alerts < CORE_ALERTS_WITH_TROUBLES_MAX)
+        return true;
+    const struct core_alert *earlier =
+        core_alert_get(m, org_id, org->alerts - CORE_ALERTS_WITH_TROUBLES_MAX + 1);
+    return org->alerts < UINT32_MAX && (!earlier || earlier->time_us / DAY_US != now_us / DAY_US);
 }
 
 static void send(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
@@ -40,15 +55,22 @@ static void send(struct core_machine *m, const struct proto_uuid *org_id, struct
 static bool store(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                   const struct core_alert *a)
 {
-    if (!count(m, org))
+    const bool is_trouble = a->kind == PROTO_ALERT_trouble || a->kind == PROTO_ALERT_trouble_ended;
+    const bool is_counted = !is_trouble || counts_troubles(m);
+    if (is_counted && !count(m, org))
         return false;
+    if (!is_counted && !core_alert_has_room_for_trouble(m, org_id, org, core_now_us(m)))
+        return false;
+    org->alerts++;
+    m->group.alerts++;
+    core_touch(m, org);
     struct core_key k;
     core_key_org_number(&k, CORE_TABLE_alert, org_id, org->alerts);
     struct core_alert *stored = core_put(m, &k, sizeof *stored);
     *stored = *a;
     stored->time_us = core_now_us(m);
     stored->keep_until_us = m->at.clock_us + CORE_ALERT_KEEP_US;
-    stored->last = org->alerts_today == CORE_ALERTS_MAX;
+    stored->last = is_counted && org->alerts_today == CORE_ALERTS_MAX;
     return true;
 }
 

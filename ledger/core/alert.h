@@ -7,6 +7,10 @@
 
 #include "ledger/core/state.h"
 
+/* The cluster's troubles do not count towards CORE_ALERTS_MAX. So that a faulty courier cannot fill
+ * the state, they wait once the org has had this many alerts of all kinds in a day. */
+enum { CORE_ALERTS_WITH_TROUBLES_MAX = 2000 };
+
 /* NULL: there is none, or it is forgotten. */
 static inline const struct core_alert *core_alert_get(struct core_machine *m,
                                                       const struct proto_uuid *org, uint32_t number)
@@ -22,6 +26,9 @@ bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, s
 void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
 uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org);
+/* Returns whether an alert on a trouble, or on its end, could be written at this time. */
+bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_uuid *org_id,
+                                     const struct core_org *org, int64_t now_us);
 /* Whether the alert may be mailed to a user with this role. */
 static inline bool core_alert_is_for(const struct core_alert *a, unsigned role)
 {

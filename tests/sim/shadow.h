@@ -287,7 +287,7 @@ struct shadow_org {
     struct shadow_person person[SHADOW_NAMES];
     uint32_t new_names, new_names_max;
     int64_t names_day_us;
-    uint32_t alerts, alerts_today;
+    uint32_t alerts, alerts_today, extra_alerts_today;
     int64_t alerts_day;
     int64_t low_balance;
     bool poor; /* the balance is below that, and people know */

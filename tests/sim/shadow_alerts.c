@@ -47,13 +47,19 @@ bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t
 {
     struct shadow_org *o = &s->org[a->org];
     const int64_t today = shadow_now(s) / DAY;
-    o->alerts_today = o->alerts_day == today ? o->alerts_today : 0;
+    const bool is_extra = shadow_level(s) >= 14 &&
+                          (a->kind == PROTO_ALERT_trouble || a->kind == PROTO_ALERT_trouble_ended);
+    if (o->alerts_day != today)
+        o->alerts_today = o->extra_alerts_today = 0;
     o->alerts_day = today;
-    if (o->alerts_today == 1000)
+    if (is_extra ? o->alerts_today + o->extra_alerts_today >= 2000 : o->alerts_today == 1000)
         return false;
     if (s->alerts == SHADOW_ALERTS)
         abort();
-    o->alerts_today++;
+    if (is_extra)
+        o->extra_alerts_today++;
+    else
+        o->alerts_today++;
     o->alerts++;
     s->alert[s->alerts++] = *a;
     s->first_changes |= s->ordinal == 0;

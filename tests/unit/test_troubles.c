@@ -17,7 +17,7 @@ static struct proto_duty_row duty;
 static const char *setting;
 static bool edges_report;
 
-static void lease(struct rig *g)
+static struct proto_command lease_command(struct rig *g)
 {
     struct proto_command c = command(g, PROTO_CMD_outbox_lease);
     struct proto_outbox_lease *v = &c.body.outbox_lease;
@@ -26,6 +26,12 @@ static void lease(struct rig *g)
         .cluster = uuid_of(0xcc), .holder = 1, .operator_org = S(setting), .names_org = true};
     v->troubles.n = duty.troubles.n;
     memcpy(v->troubles.e, duty.troubles.e, sizeof v->troubles.e);
+    return c;
+}
+
+static void lease(struct rig *g)
+{
+    struct proto_command c = lease_command(g);
     assert_int_equal(apply(g, &c), PROTO_OK);
 }
 
@@ -131,6 +137,7 @@ static void F86_a_new_leader_neither_repeats_nor_ends_what_it_cannot_see(void **
 static void F86_flapping_at_any_pace_is_told_but_sends_no_flood(void **state)
 {
     struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_LOST_EDGES);
     for (int64_t up_us = 10 * SECOND; up_us < 8 * HOUR; up_us *= 3) {
         uint32_t told = 0;
         for (const int64_t end_us = g->clock_us + DAY; g->clock_us < end_us;) {
@@ -162,6 +169,62 @@ static void F86_with_several_orgs_only_a_named_one_is_told(void **state)
     assert_int_equal(core_org_get(g->m, &tenant)->alerts, 0);
 }
 
+/* Lets a provider fail and recover until the org gets no further alert. Returns their number. */
+static uint32_t use_up_the_day(struct rig *g)
+{
+    const uint32_t before = alerts(g);
+    for (unsigned i = 0; i < CORE_ALERTS_MAX + 2; i++) {
+        struct proto_command c = lease_command(g);
+        c.body.outbox_lease.outages.n = 1;
+        c.body.outbox_lease.outages.e[0] = (struct proto_outage){
+            .provider = S("p"), .state = i % 2 ? PROTO_OUTAGE_HEALTHY : PROTO_OUTAGE_FAILING};
+        assert_int_equal(apply(g, &c), PROTO_OK);
+    }
+    return alerts(g) - before;
+}
+
+static void pass_midnight(struct rig *g)
+{
+    (void)pass(g, DAY - core_now_us(g->m) % DAY + MINUTE);
+    lease(g);
+}
+
+static void F86_troubles_and_other_alerts_do_not_share_a_limit(void **state)
+{
+    struct rig *g = *state;
+    pass_midnight(g);
+    assert_int_equal(use_up_the_day(g), CORE_ALERTS_MAX);
+    list_only(ATTENTION_node, "3");
+    assert_int_equal(pass(g, 2 * MINUTE), 0);
+    raise_level(g, PROTO_LEVEL_LOST_EDGES);
+    assert_int_equal(pass(g, 5 * SECOND), 1);
+    assert_false(core_alert_get(g->m, &g->org, alerts(g))->last);
+    attention_close(&list);
+    assert_int_equal(pass(g, 2 * MINUTE), 1);
+    assert_int_equal(use_up_the_day(g), 0);
+
+    pass_midnight(g);
+    list_only(ATTENTION_node, "2");
+    assert_int_equal(pass(g, 2 * MINUTE), 1);
+    assert_int_equal(use_up_the_day(g), CORE_ALERTS_MAX);
+}
+
+static void F86_a_courier_cannot_write_troubles_without_end(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_LOST_EDGES);
+    for (uint32_t day = 1; day <= 2; day++) {
+        pass_midnight(g);
+        duty.troubles.n = 1;
+        for (unsigned i = 0; i < CORE_ALERTS_WITH_TROUBLES_MAX + 2; i++) {
+            duty.troubles.e[0] = (struct proto_trouble){
+                .kind = S("node"), .subject = S("3"), .text = S("Down."), .ended = i % 2};
+            lease(g);
+        }
+        assert_int_equal(alerts(g), day * CORE_ALERTS_WITH_TROUBLES_MAX);
+    }
+}
+
 int main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, rig_teardown)
@@ -170,6 +233,8 @@ int main(void)
         TEST(F86_a_new_leader_neither_repeats_nor_ends_what_it_cannot_see),
         TEST(F86_flapping_at_any_pace_is_told_but_sends_no_flood),
         TEST(F86_with_several_orgs_only_a_named_one_is_told),
+        TEST(F86_troubles_and_other_alerts_do_not_share_a_limit),
+        TEST(F86_a_courier_cannot_write_troubles_without_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
