@@ -471,7 +471,8 @@ static const struct args_program program = {
         .options = options,
         .commands = (const struct args_command *const[]){&edge_cmd_scan, NULL},
         .notes = "It prints 'ready address=URL' when it listens. At SIGTERM it accepts no new "
-                 "calls, finishes and settles the open ones, and exits. A second SIGTERM "
+                 "calls after drain_delay_ms, finishes and settles the open ones, and exits. "
+                 "A second SIGTERM "
                  "ends it at once. On SIGHUP it reads certificates, providers, routes, patterns "
                  "and key files again.",
         .example = "holdfast-edge --config edge-1.conf --check\n"

@@ -9,17 +9,20 @@
 #include "edge/shared/inbox.h"
 #include "edge/target/outcomes.h"
 #include "proto/base/clock.h"
+#include "proto/base/log.h"
 #include "proto/client/survey.h"
 #include "proto/providers_key.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 enum {
     REPORT_MS = PROTO_EDGE_REPORT_S * 1000,
-    FAREWELL_MS = 300, /* A draining edge waits this long for the leader. */
+    FAREWELL_MS = 1000, /* An edge that signs off waits this long for the leader. */
     SURVEY_MS = 4000,
+    CLOCK_AHEAD_MAX_S = 300, /* The ledger refuses the calls of an edge that is further ahead. */
     HEAD_BYTES = 1024, /* of a report without its two lists */
 };
 
@@ -87,6 +90,18 @@ static void add_credential(struct attention_list *list, const struct edge_report
                       "The edge %s gets no new token for the provider %s.", r->name, p->name);
 }
 
+static void add_clock(struct attention_list *list, const struct edge_reporter *r,
+                      const struct edge_context *ctx)
+{
+    const int64_t error_s = ctx->metrics->gauges.clock_error_us / 1000000;
+    if (error_s != 0)
+        attention_say(list, ATTENTION_clock, r->name, 0,
+                      "Correct that machine's clock, and run a time service on it. The edge then "
+                      "serves again by itself.",
+                      "The edge %s refuses every call: its clock is %lld minutes %s the ledger's.",
+                      r->name, (llabs(error_s) + 30) / 60, error_s < 0 ? "behind" : "ahead of");
+}
+
 static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
 {
     const struct edge_targets *targets = ctx->view->targets;
@@ -94,12 +109,32 @@ static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
     struct attention_list list = {0};
     for (unsigned i = 0; i < targets->n_providers; i++)
         add_credential(&list, r, &targets->providers[i]);
+    add_clock(&list, r, ctx);
     attention_append(&list, &r->of_nodes);
     survey_expiry_line(&list, &expiry);
     edge_certificate_names_list(&list, ctx->view->generation->config, r->name);
     edge_novelties_list(&list);
-    attention_date(&list, &r->lines, base_wall_us());
+    attention_date(&list, &r->lines, base_wall_us() - ctx->metrics->gauges.clock_error_us);
     attention_replace(&r->lines, &list);
+}
+
+/* A reserve's id carries this machine's time, and the ledger compares that with its own. Its own is
+ * the leader's clock, but it never goes back. */
+static void compare_clocks(const struct edge_context *ctx, const struct survey_node *leader)
+{
+    if (leader->clock_us == 0)
+        return;
+    const int64_t ledger_lead_us = MAX(leader->s.clock_us - leader->clock_us, 0);
+    const int64_t ahead_us = -leader->clock_offset_us - ledger_lead_us;
+    const int64_t ahead_s = ahead_us / 1000000;
+    struct edge_gauges *g = &ctx->metrics->gauges;
+    if (ahead_s < CLOCK_AHEAD_MAX_S && -ahead_s < SURVEY_CLOCKS_REFUSED_S) {
+        g->clock_error_us = 0;
+        return;
+    }
+    if (g->clock_error_us == 0)
+        base_log(BASE_LOG_ERROR, "clock_wrong", BASE_I("ahead_s", ahead_s), NULL);
+    g->clock_error_us = ahead_us;
 }
 
 /* What a survey finds during an election is outdated before a leader can be told. The earlier
@@ -108,7 +143,9 @@ static void survey_nodes(struct edge_reporter *r, const struct edge_context *ctx
 {
     const struct ledger_node *nodes;
     if (r->n_nodes > 0 && r->survey.done) {
-        if (survey_leader(r->nodes, r->n_nodes) != NULL) {
+        const struct survey_node *leader = survey_leader(r->nodes, r->n_nodes);
+        if (leader != NULL) {
+            compare_clocks(ctx, leader);
             attention_close(&r->of_nodes);
             survey_lines(&r->of_nodes, r->nodes, r->n_nodes);
         }
@@ -167,7 +204,7 @@ static void send_report(struct edge_reporter *r, const struct edge_context *ctx,
     renew_lines(r, ctx);
     const struct proto_query q = {.head.kind = PROTO_QUERY_edges, .report = encode(r, ctx, error)};
     r->report_ms = uv_now(ctx->loop) + REPORT_MS;
-    if (ctx->draining)
+    if (r->sent.state == PROTO_EDGE_stopping)
         r->leaving = ledger_client_query(ctx->ledger, &q, false, FAREWELL_MS, on_farewell, r) == 0;
     else if (ledger_client_query(ctx->ledger, &q, false, REPORT_MS, on_reported, r) == 0)
         r->under_way++;
@@ -176,8 +213,11 @@ static void send_report(struct edge_reporter *r, const struct edge_context *ctx,
 static enum proto_edge_state state_of(const struct edge_context *ctx)
 {
     if (ctx->draining)
-        return PROTO_EDGE_stopping;
-    return edge_health_is_ready(ctx) ? PROTO_EDGE_serving : PROTO_EDGE_not_ready;
+        return PROTO_EDGE_draining;
+    /* A report that arrives shows that the ledger can be reached. */
+    if (edge_prices_version(ctx->prices) == 0 || edge_health_fault(ctx) != EDGE_FAULT_none)
+        return PROTO_EDGE_not_ready;
+    return PROTO_EDGE_serving;
 }
 
 void edge_reporter_tick(struct edge_reporter *r, const struct edge_context *ctx)
@@ -187,17 +227,28 @@ void edge_reporter_tick(struct edge_reporter *r, const struct edge_context *ctx)
         r->sent.state == PROTO_EDGE_stopping)
         return;
     survey_nodes(r, ctx);
+    edge_health_publish(ctx);
     if (ctx->shared != NULL)
         shared = edge_shared_status(ctx->shared);
     const enum proto_edge_state state = state_of(ctx);
     const bool is_due = uv_now(ctx->loop) >= r->report_ms || state != r->sent.state ||
                         shared.version != r->sent.version;
-    if (!is_due || (r->under_way > 0 && !ctx->draining))
+    if (!is_due || r->under_way > 0)
         return;
     r->sent.state = (uint8_t)state;
     r->sent.shares = ctx->config->has_providers_key;
     r->sent.version = shared.version;
     send_report(r, ctx, shared.error);
+}
+
+bool edge_reporter_sign_off(struct edge_reporter *r, const struct edge_context *ctx)
+{
+    if (r->sent.state != PROTO_EDGE_stopping &&
+        ledger_client_level(ctx->ledger) >= PROTO_LEVEL_ATTENTION) {
+        r->sent.state = PROTO_EDGE_stopping;
+        send_report(r, ctx, "");
+    }
+    return !r->leaving;
 }
 
 /* ---- life ---- */
@@ -216,11 +267,6 @@ struct edge_reporter *edge_reporter_new(const struct edge_certificates *certific
     r->sent.build = proto_str_of(build);
     base_random(&r->sent.process, sizeof r->sent.process);
     return r;
-}
-
-bool edge_reporter_is_leaving(const struct edge_reporter *r)
-{
-    return r->leaving;
 }
 
 void edge_reporter_free(struct edge_reporter *r)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Sends this edge's report to the leader (proto/edges.h): every PROTO_EDGE_REPORT_S, and at once
  * when the edge's state or its version of the shared providers changes. It also surveys the nodes,
- * because the leader cannot see its followers' disks, stores and certificates.
+ * because the leader cannot see its followers' disks, stores and certificates. The survey also
+ * shows whether the ledger accepts this machine's clock.
  *
  * It runs on one worker, with that worker's ledger client. Free that client before the reporter.
  */
@@ -17,8 +18,9 @@ struct edge_reporter;
 struct edge_reporter *edge_reporter_new(const struct edge_certificates *certificates,
                                         const char *build, uint16_t port);
 void edge_reporter_tick(struct edge_reporter *r, const struct edge_context *ctx);
-/* Returns whether the last report of a draining edge is still under way. That takes a moment. */
-bool edge_reporter_is_leaving(const struct edge_reporter *r);
+/* Sends the last report, which says `stopping`. Call it on each tick, until it returns true: the
+ * leader has answered, or a moment has passed. */
+bool edge_reporter_sign_off(struct edge_reporter *r, const struct edge_context *ctx);
 void edge_reporter_free(struct edge_reporter *r); /* r may be NULL. */
 
 #endif

@@ -2,8 +2,11 @@
  * A worker shuts down in phases:
  *
  *   SERVE
+ *   NOTICE  /readyz fails, but calls are served until a balancer has noticed; drain_delay_ms
  *   DRAIN   accepts no connections and finishes the requests under way; drain_timeout_ms
- *   SETTLE  stops the calls to providers that are left and settles their holds; SETTLE_GRACE_MS
+ *   CUT     stops the calls to providers that are left, and tells their clients; CUT_MS
+ *   SETTLE  closes the connections that are left, and settles the holds; SETTLE_GRACE_MS
+ *   LEAVE   the worker that reports waits for the others, and signs off
  *   CLOSE   closes everything; the loop ends
  *
  * Every tick looks whether the phase is over. A second edge_worker_drain ends the waiting.
@@ -37,9 +40,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { TICK_MS = EDGE_SWEEP_MS, SETTLE_GRACE_MS = 5000 };
+enum {
+    TICK_MS = EDGE_SWEEP_MS,
+    DRAIN_IDLE_MS = 6000, /* The official SDKs drop an idle connection after at most 5 s. */
+    CUT_MS = 4000,
+    CUT_COUNT_MS = 2000, /* of CUT_MS, for the providers' counts of the input */
+    SETTLE_GRACE_MS = 5000,
+};
 
-enum phase { PHASE_SERVE, PHASE_DRAIN, PHASE_SETTLE, PHASE_CLOSE };
+enum phase {
+    PHASE_SERVE,
+    PHASE_NOTICE,
+    PHASE_DRAIN,
+    PHASE_CUT,
+    PHASE_SETTLE,
+    PHASE_LEAVE,
+    PHASE_CLOSE,
+};
 
 struct edge_service *const edge_services[] = {&people_service, &billing_service, &poller_service,
                                               NULL};
@@ -215,31 +232,84 @@ static void close_all(struct edge_worker *w)
     uv_close((uv_handle_t *)&w->tick, NULL);
 }
 
+static bool is_settled(const struct edge_worker *w)
+{
+    return w->ctx.n_exchanges == 0 && LIST_EMPTY(&w->desk.jobs) &&
+           edge_settlements_count(w->ctx.settlements) == 0;
+}
+
 static bool is_drained(const struct edge_worker *w)
 {
-    if (w->reporter != NULL && edge_reporter_is_leaving(w->reporter))
+    if (!edge_context_hurries(&w->ctx) && !is_settled(w))
         return false;
     return w->drained && edge_admin_is_idle(&w->admin) && edge_services_are_idle(w->services);
 }
 
+static bool time_is_up(const struct edge_worker *w)
+{
+    return uv_now(&w->loop) >= w->phase_until_ms || atomic_load(&w->stops) > 1;
+}
+
+static void begin_drain(struct edge_worker *w)
+{
+    enter(w, PHASE_DRAIN, w->config->drain_timeout_ms);
+    if (edge_context_hurries(&w->ctx))
+        http_server_drain(w->server, on_drained, w);
+    else
+        http_server_drain_slowly(w->server, DRAIN_IDLE_MS, on_drained, w);
+    edge_admin_drain(&w->admin);
+    edge_services_drain(w->services);
+}
+
+static void begin_cut(struct edge_worker *w)
+{
+    enter(w, PHASE_CUT, CUT_MS);
+    w->ctx.counts_until_ms = uv_now(&w->loop) + CUT_COUNT_MS;
+    http_server_drain(w->server, on_drained, w);
+}
+
+static void begin_settle(struct edge_worker *w)
+{
+    enter(w, PHASE_SETTLE, SETTLE_GRACE_MS);
+    w->ctx.counts_until_ms = 0;
+    edge_services_close(w->services);
+    provider_routes_close(&w->admin);
+    edge_admin_close(&w->admin);
+    http_server_close(w->server, NULL, NULL); /* cuts the clients that are left */
+    w->server = NULL;
+    edge_admin_close(&w->litellm);
+    edge_exchange_cut_all(&w->ctx);
+}
+
+/* The sign-off tells the leader that no call of this edge runs any more, on any worker. */
+static bool sign_off(struct edge_worker *w)
+{
+    if (w->reporter == NULL)
+        return true;
+    for (unsigned i = 0; i < w->ctx.n_workers; i++)
+        if (!w->ctx.workers[i]->gauges.ended)
+            return false;
+    return edge_reporter_sign_off(w->reporter, &w->ctx);
+}
+
 static void advance(struct edge_worker *w)
 {
-    uint64_t now_ms = uv_now(&w->loop);
-    bool over = now_ms >= w->phase_until_ms || atomic_load(&w->stops) > 1;
-    if (w->phase == PHASE_DRAIN && (is_drained(w) || over)) {
-        edge_services_close(w->services);
-        provider_routes_close(&w->admin);
-        edge_admin_close(&w->admin);
-        http_server_close(w->server, NULL, NULL); /* cuts the clients that are left */
-        w->server = NULL;
-        edge_admin_close(&w->litellm);
-        edge_exchange_cut_all(&w->ctx);
-        enter(w, PHASE_SETTLE, SETTLE_GRACE_MS);
-        over = atomic_load(&w->stops) > 1;
+    if (w->phase == PHASE_NOTICE && time_is_up(w))
+        begin_drain(w);
+    if (w->phase == PHASE_DRAIN && (is_drained(w) || time_is_up(w)))
+        begin_cut(w);
+    if (w->phase == PHASE_CUT) {
+        if (w->drained || time_is_up(w))
+            begin_settle(w);
+        else
+            edge_exchange_cut_all(&w->ctx);
     }
-    bool settled = w->ctx.n_exchanges == 0 && LIST_EMPTY(&w->desk.jobs) &&
-                   edge_settlements_count(w->ctx.settlements) == 0;
-    if (w->phase == PHASE_SETTLE && ((settled && trace_exporter_is_idle(w->ctx.exporter)) || over))
+    if (w->phase == PHASE_SETTLE &&
+        ((is_settled(w) && trace_exporter_is_idle(w->ctx.exporter)) || time_is_up(w))) {
+        enter(w, PHASE_LEAVE, 0);
+        w->ctx.metrics->gauges.ended = true;
+    }
+    if (w->phase == PHASE_LEAVE && sign_off(w))
         close_all(w);
 }
 
@@ -266,7 +336,7 @@ static void publish(struct edge_worker *w)
     set(&g->memory_waits, (int64_t)w->memory.waits);
     set(&g->memory_refusals, (int64_t)w->memory.refusals);
     edge_health_publish(&w->ctx);
-    set(&g->draining, w->phase != PHASE_SERVE);
+    set(&g->draining, w->phase >= PHASE_DRAIN);
     if (w->server == NULL)
         return;
     http_server_stats(w->server, &http);
@@ -287,8 +357,8 @@ static void on_tick(uv_timer_t *timer)
         take_offer(w);
         free_idle_views(w);
         publish(w);
-        trace_exporter_tick(w->ctx.exporter, w->phase == PHASE_SETTLE);
-        edge_sign_in_log_tick(w->phase != PHASE_SERVE);
+        trace_exporter_tick(w->ctx.exporter, w->phase >= PHASE_SETTLE);
+        edge_sign_in_log_tick(w->phase >= PHASE_DRAIN);
         edge_services_tick(w->services);
         if (w->reporter != NULL)
             edge_reporter_tick(w->reporter, &w->ctx);
@@ -306,10 +376,10 @@ static void on_stop(uv_async_t *async)
     if (w->phase != PHASE_SERVE)
         return; /* the next tick sees the new value of `stops` */
     w->ctx.draining = true;
-    enter(w, PHASE_DRAIN, w->config->drain_timeout_ms);
-    http_server_drain(w->server, on_drained, w);
-    edge_admin_drain(&w->admin);
-    edge_services_drain(w->services);
+    enter(w, PHASE_NOTICE, w->config->drain_delay_ms);
+    http_server_end_keep_alive(w->server);
+    if (time_is_up(w))
+        begin_drain(w);
     if (w->reporter != NULL)
         edge_reporter_tick(w->reporter, &w->ctx);
 }

@@ -49,8 +49,8 @@ __attribute__((warn_unused_result)) int edge_worker_start(struct edge_worker *w)
  * NULL: no memory. The second hands it over: each request that begins afterwards uses it. */
 struct edge_view *edge_worker_view(const struct edge_worker *w, struct edge_generation *g);
 void edge_worker_offer(struct edge_worker *w, struct edge_view *view);
-/* Shuts down: accepts no connections, finishes and settles the requests under way, ends. A second
- * call ends at once. */
+/* Shuts down: fails /readyz, accepts no connections after drain_delay_ms, finishes and settles the
+ * requests under way, ends. A second call ends at once. Call it for all workers. */
 void edge_worker_drain(struct edge_worker *w);
 /* Waits for the thread's end. Returns how many holds were not settled. */
 unsigned edge_worker_join(struct edge_worker *w);

@@ -73,6 +73,11 @@ struct edge_provider_metrics {
 struct edge_gauges {
     _Atomic int64_t exchanges, lingering, checks, settlements, ledger_queue, connections,
         body_bytes, price_version, ledger_answers, draining, queued;
+    _Atomic int64_t fault; /* enum edge_fault (edge/serve/health.h) */
+    /* How far this machine's clock is ahead of the ledger's time, if the ledger refuses it; else 0.
+     * Only the worker that reports sets it. */
+    _Atomic int64_t clock_error_us;
+    _Atomic int64_t ended; /* The worker has settled what it could, and takes no more calls. */
     _Atomic int64_t memory_limit, memory_used, memory_rules, memory_waiting, memory_waits,
         memory_refusals;
     _Atomic uint64_t accepted, overloaded, displaced, http_refused,

@@ -43,6 +43,8 @@ struct edge_density {
 /* Computes the mix of a text of at least EDGE_MIX_BYTES_MIN bytes. It samples at most 4 KiB, at
  * positions that depend on `secret`. */
 void edge_mix_of(struct edge_mix *mix, const char *text, size_t n, uint64_t secret);
+/* Guesses the token count of a text without any bill. A client could write a text that has more. */
+int64_t edge_mix_tokens(const struct edge_mix *mix, int64_t bytes);
 
 void edge_density_learn(struct edge_density *d, const struct edge_mix *mix, int64_t bytes,
                         int64_t tokens);

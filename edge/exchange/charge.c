@@ -90,10 +90,14 @@ bool exchange_lacks_input(const struct edge_exchange *x)
 
 /* ---- estimates ---- */
 
-/* By the key's bills for such text. */
+/* By the key's bills for such text. An edge that ends may be too young to have any. No client can
+ * make it end, so a guess is safe then. */
 static int64_t usual_input(const struct edge_exchange *x)
 {
-    const int64_t text = edge_billed_estimate(x->ctx->billed, &x->bound.billed);
+    const struct edge_billed_call *billed = &x->bound.billed;
+    int64_t text = edge_billed_estimate(x->ctx->billed, billed);
+    if (x->plan.shut_down && billed->text_bytes > 0)
+        text = MIN(text, edge_mix_tokens(&billed->mix, billed->text_bytes));
     if (text == INT64_MAX)
         return text;
     return text + x->request.call.input_tokens + x->request.route->input_overhead_tokens;
@@ -110,7 +114,8 @@ static int64_t estimate_input(const struct edge_exchange *x)
     const bool was_slow = r->output.behind || r->output.behind_ms > 0;
     const bool broke =
         !r->whole || (r->mode == RELAY_STREAM && (r->meter.failed || !r->meter.done));
-    if (r->fetch != NULL || r->left || was_slow || r->meter.billed_error ||
+    const bool left = r->left && (!x->plan.shut_down || r->deserted);
+    if (r->fetch != NULL || left || was_slow || r->meter.billed_error ||
         (!broke && !r->meter.usage.seen))
         return x->bound.input_tokens;
     return MIN(usual_input(x), x->bound.input_tokens);

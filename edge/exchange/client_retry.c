@@ -22,6 +22,8 @@ bool exchange_client_may_retry(const struct edge_exchange *x)
     /* An Idempotency-Key promises that one call is billed at most. */
     if (!x->ctx->config->client_retries || !proto_hash_none(&x->request.idempotency))
         return false;
+    if (x->plan.shut_down && x->error.status == 503)
+        return true;
     if (x->finish == FINISH_ANSWER)
         return x->reply.status == 408 || x->reply.status == 429 || x->reply.status >= 500;
     return !exchange_guard_refuses(x) && !is_permanent(&x->error);
@@ -52,6 +54,8 @@ static bool needs_abort(const struct edge_exchange *x)
         return false;
     if (header_begins(x, "user-agent", "opencode/"))
         return exchange_client_may_retry(x);
+    if (x->plan.shut_down && exchange_client_may_retry(x))
+        return false; /* Another edge will serve the repeat. */
     return x->reply.meter.text_bytes > 0 &&
            header_begins(x, "user-agent", "ai-sdk-openai-compatible/");
 }

@@ -57,7 +57,9 @@ struct edge_context {
     unsigned n_waiting;           /* of them, those that wait for memory */
     unsigned n_queued;            /* of them, those that wait for open holds */
     struct edge_wait_list wait_lists[EDGE_WAIT_LISTS]; /* their queues (wait.h) */
-    bool draining; /* The edge shuts down, so no call waits for open holds. */
+    bool draining;            /* The edge was told to stop. */
+    bool cuts;                /* Its time for that is over, so no call may go to a provider. */
+    uint64_t counts_until_ms; /* Until then, a call that was cut may ask for its input's count. */
     struct http_memory *memory;   /* the worker's budget */
     struct edge_policies *policies;
     struct edge_billed *billed;
@@ -84,6 +86,13 @@ struct edge_context {
     } betas[EDGE_BETA_MEMORIES];
     uint64_t betas_until_ms;
 };
+
+/* Returns whether the edge stops while no other one takes over. Nobody serves until it is back, so
+ * it waits only for calls that run and have a client. */
+static inline bool edge_context_hurries(const struct edge_context *ctx)
+{
+    return ctx->draining && ctx->config->drain_delay_ms == 0;
+}
 
 /* Prepares the reserves of a request that this worker serves. */
 static inline struct edge_reserve edge_context_reserve(const struct edge_context *ctx,

@@ -198,10 +198,18 @@ enum exchange_state exchange_count_again(struct edge_exchange *x)
 
 /* ---- beside the call, and after it ---- */
 
+bool exchange_has_time_to_count(const struct edge_exchange *x)
+{
+    if (x->plan.shut_down)
+        return uv_now(x->ctx->loop) < x->ctx->counts_until_ms;
+    return !x->plan.ended;
+}
+
 bool exchange_wants_late_count(const struct edge_exchange *x)
 {
     /* The client's body ends with its request. */
-    if (x->request.http == NULL || x->reply.body_dropped || x->plan.ended || x->barred != PROTO_OK)
+    if (x->request.http == NULL || x->reply.body_dropped || !exchange_has_time_to_count(x) ||
+        x->barred != PROTO_OK)
         return false;
     if (!exchange_counts_whole_input(x))
         return false;

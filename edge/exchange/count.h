@@ -59,6 +59,8 @@ enum exchange_state exchange_count(struct edge_exchange *x);
 bool exchange_wants_late_count(const struct edge_exchange *x);
 /* Starts such a count. Returns whether one is under way; x->count.on_reply then comes once. */
 bool exchange_count_late(struct edge_exchange *x);
+/* Returns whether the settlement may wait for a count. An edge that ends allows only a moment. */
+bool exchange_has_time_to_count(const struct edge_exchange *x);
 /* After x->count.on_reply: returns true if the counter is busy, and EX_COUNT waits until
  * x->until_ms. exchange_count_again follows then. */
 bool exchange_pause_count(struct edge_exchange *x);

@@ -50,6 +50,9 @@
 #include "proto/http/response.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
+
+enum { CUT_SETTLE_WAIT_MS = 1000 }; /* replaces settle_wait_ms once the edge cuts its calls */
 
 #define TO(state) (1u << (state))
 
@@ -178,7 +181,7 @@ static void on_caught_up(void *arg)
 
 static enum exchange_state settle(struct edge_exchange *x)
 {
-    if (!x->plan.ended && exchange_count_late(x)) {
+    if (exchange_has_time_to_count(x) && exchange_count_late(x)) {
         exchange_note_charge(x);
         return EX_SETTLE;
     }
@@ -493,7 +496,8 @@ void edge_exchange_sweep(struct edge_context *ctx)
         if (x->aside.busy)
             continue;
         exchange_note_time(x);
-        if ((x->until_ms != 0 && now_ms >= x->until_ms) || (x->state == EX_WAIT && ctx->draining))
+        if ((x->until_ms != 0 && now_ms >= x->until_ms) ||
+            (x->state == EX_WAIT && edge_context_hurries(ctx)))
             run(x, time_is_up(x));
         else if (x->room.since_ms != 0)
             look_for_room(x);
@@ -505,29 +509,48 @@ void edge_exchange_sweep(struct edge_context *ctx)
     sweep_queues(ctx);
 }
 
+/* Returns the state that brings the call nearer to its end, or the same one to wait. */
+static enum exchange_state cut(struct edge_exchange *x)
+{
+    switch (x->state) {
+    case EX_REPRICE:
+    case EX_WAIT:
+        exchange_blame_shutdown(x);
+        return EX_DONE;
+    case EX_MODERATE:
+    case EX_COUNT:
+        exchange_blame_shutdown(x);
+        return EX_RELEASE;
+    case EX_FORWARD:
+    case EX_RELAY:
+        return exchange_shut_down(x);
+    case EX_REVIEW:
+        x->plan.shut_down = true;
+        edge_guard_fail(&x->guard->is, 503, "the gateway is shutting down");
+        return exchange_review_next(x, on_moderator);
+    case EX_SETTLE:
+    case EX_RELEASE:
+        if (x->hold.settlement != NULL)
+            x->until_ms = MIN(x->until_ms, uv_now(x->ctx->loop) + CUT_SETTLE_WAIT_MS);
+        if (x->state == EX_SETTLE && x->count.request != NULL && !exchange_has_time_to_count(x))
+            return settle(x);
+        return x->state;
+    case EX_TOPUP:
+    case EX_DELAY:
+        return EX_DONE;
+    default: /* It is refused before it reaches a provider. */
+        return x->state;
+    }
+}
+
 void edge_exchange_cut_all(struct edge_context *ctx)
 {
     struct edge_exchange *x, *next;
+    ctx->cuts = true;
     for (x = TAILQ_FIRST(&ctx->exchanges); x != NULL; x = next) {
         next = TAILQ_NEXT(x, entry);
         x->plan.ended = true;
-        if (x->aside.busy) /* it goes on when its work is done */
-            continue;
-        x->reply.review.due = false; /* what waits for a moderator is lost */
-        if (x->state >= EX_MODERATE && x->state <= EX_RELAY) {
-            edge_error_set(&x->error, 503, "server_error", "shutting_down",
-                           "The gateway is shutting down.");
-            run(x, x->state < EX_FORWARD ? EX_RELEASE : exchange_stop(x));
-        } else if (x->state == EX_SETTLE && x->count.request != NULL) {
-            run(x, settle(x));
-        } else if (x->state == EX_REVIEW) {
-            edge_guard_fail(&x->guard->is, 503, "the gateway is shutting down");
-            run(x, exchange_review_next(x, on_moderator));
-        } else if (x->state == EX_REPRICE) {
-            edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
-            run(x, EX_DONE);
-        } else if (x->state == EX_WAIT || x->state == EX_TOPUP || x->state == EX_DELAY) {
-            run(x, EX_DONE);
-        }
+        if (!x->aside.busy) /* Otherwise it goes on when its work is done. */
+            run(x, cut(x));
     }
 }

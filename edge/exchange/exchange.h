@@ -30,7 +30,9 @@ void edge_refuse_memory(struct edge_context *ctx, struct edge_error *error);
 
 /* Ends the waits whose time is over. */
 void edge_exchange_sweep(struct edge_context *ctx);
-/* The edge ends: stops the calls to providers, and settles them by what is known. */
+/* The edge ends: stops the calls to providers, and settles them by what is known. A client that is
+ * still there gets an error that invites a retry. Call it again on each tick, because some calls
+ * cannot be cut at once. */
 void edge_exchange_cut_all(struct edge_context *ctx);
 
 #endif

@@ -84,6 +84,7 @@ struct exchange_way_back {
 /* The call's way over its targets. */
 struct exchange_plan {
     bool begun, ended;                    /* a target was chosen; no further one is */
+    bool shut_down; /* The end of the edge has cut this call. */
     uint64_t passed[EXCHANGE_PASSED_MAX]; /* those that failed, or could not take the call */
     unsigned n_passed;
     unsigned tries, judged;       /* calls to providers; those that a breaker was told of */
@@ -205,7 +206,7 @@ struct exchange_reply {
     bool began;      /* the client gets this stream, so no other try can follow */
     bool left;       /* we have ended the call; the provider may go on */
     bool deserted;   /* the client has left while the call ran */
-    bool cancelled;  /* ... and closing the non-streaming call has stopped the provider */
+    bool cancelled;  /* closing the non-streaming call has stopped the provider */
     bool whole;      /* the provider's answer is complete, and so is its report of usage */
     bool body_dropped; /* the forwarded body was sent and freed */
     bool past_bound; /* the stream was ended at its hold */
@@ -752,6 +753,10 @@ bool exchange_blames_account(struct edge_exchange *x);
 void exchange_blame_client(struct edge_exchange *x);
 /* The client has left: the call goes on without it, or is stopped. */
 enum exchange_state exchange_left(struct edge_exchange *x);
+/* The edge ends: sets the error that tells the client so. No further target is tried. */
+void exchange_blame_shutdown(struct edge_exchange *x);
+/* The same for a call at its provider, which is stopped. */
+enum exchange_state exchange_shut_down(struct edge_exchange *x);
 /* A count has ended beside the call. A stream without a client may now be read less far. */
 void exchange_review_reading(struct edge_exchange *x);
 /* Looks after a running call: its deadlines, and its hold. Called on every sweep. */

@@ -79,6 +79,10 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
                               .on_sending = exchange_is_free(x) ? NULL : exchange_note_sent};
     struct exchange_header_lines lines;
     struct edge_gemini_way way;
+    if (x->ctx->cuts) {
+        exchange_blame_shutdown(x);
+        return EX_RELEASE;
+    }
     if (exchange_count_here(x))
         return EX_RELEASE;
     exchange_pass_headers(x, &r, &lines);

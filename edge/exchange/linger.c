@@ -146,6 +146,24 @@ enum exchange_state exchange_left(struct edge_exchange *x)
     return x->state;
 }
 
+void exchange_blame_shutdown(struct edge_exchange *x)
+{
+    x->plan.ended = x->plan.shut_down = true;
+    edge_error_set(&x->error, 503, "server_error", "shutting_down",
+                   "The gateway is shutting down. Try again.");
+    x->error.retry_after_s = 1;
+}
+
+enum exchange_state exchange_shut_down(struct edge_exchange *x)
+{
+    exchange_blame_shutdown(x);
+    x->reply.cancelled = can_cancel(x);
+    /* What waits for a moderator is lost. But a complete stream must not end well without it. */
+    if (!x->reply.meter.done || x->client_gone)
+        x->reply.review.due = false;
+    return exchange_stop(x);
+}
+
 /* The client gets x->error now; the provider's answer is read on. */
 static enum exchange_state dismiss(struct edge_exchange *x)
 {

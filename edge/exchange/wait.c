@@ -102,7 +102,8 @@ static void find_smaller(struct edge_wait_queue *q, const struct proto_result *r
 
 bool exchange_may_wait(const struct edge_exchange *x)
 {
-    return !x->ctx->draining && x->wait.waited_ms < (uint64_t)x->ctx->config->hold_wait_ms;
+    return !edge_context_hurries(x->ctx) &&
+           x->wait.waited_ms < (uint64_t)x->ctx->config->hold_wait_ms;
 }
 
 bool exchange_join_queue(struct edge_exchange *x, const struct proto_result *r)
@@ -189,7 +190,7 @@ static void forget_refusal(struct edge_exchange *x)
 enum exchange_state exchange_stop_waiting(struct edge_exchange *x)
 {
     exchange_leave_queue(x);
-    if (!x->tentative.waits || x->ctx->draining)
+    if (!x->tentative.waits || edge_context_hurries(x->ctx))
         return x->error.has_credit ? EX_TOPUP : EX_DONE;
     forget_refusal(x);
     return EX_GUARD;

@@ -1,20 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/serve/health.h"
 
+#include "edge/dialect/error.h"
 #include "edge/serve/reply.h"
 
-#include <stdio.h>
+#include <sys/param.h>
 
 void edge_health_alive(struct edge_context *ctx, struct http_request *req, const char *rest)
 {
     (void)rest;
     edge_reply_json(ctx, req, 200, "{\"status\":\"ok\"}\n", 16);
-}
-
-void edge_health_publish(const struct edge_context *ctx)
-{
-    ctx->metrics->gauges.price_version = edge_prices_version(ctx->prices);
-    ctx->metrics->gauges.ledger_answers = edge_prices_ledger_answers(ctx->prices);
 }
 
 /* Only at the start. A token that has failed does not count: other providers may still work. */
@@ -26,29 +21,80 @@ static bool awaits_token(const struct edge_view *view)
     return false;
 }
 
-bool edge_health_is_ready(const struct edge_context *ctx)
+static enum edge_fault own_fault(const struct edge_context *ctx)
 {
-    return edge_prices_version(ctx->prices) > 0 && !ctx->view->targets->pending &&
-           !awaits_token(ctx->view);
+    if (ctx->metrics->gauges.clock_error_us != 0)
+        return EDGE_FAULT_clock;
+    if (edge_prices_loaded(ctx->prices) && edge_prices_version(ctx->prices) == 0)
+        return EDGE_FAULT_no_prices;
+    if (ctx->view->targets->pending)
+        return EDGE_FAULT_no_providers;
+    if (awaits_token(ctx->view))
+        return EDGE_FAULT_no_token;
+    if (edge_settlements_full(ctx->settlements))
+        return EDGE_FAULT_settlements;
+    return EDGE_FAULT_none;
+}
+
+void edge_health_publish(const struct edge_context *ctx)
+{
+    struct edge_gauges *g = &ctx->metrics->gauges;
+    g->fault = own_fault(ctx);
+    g->price_version = edge_prices_version(ctx->prices);
+    g->ledger_answers = edge_prices_ledger_answers(ctx->prices);
+}
+
+enum edge_fault edge_health_fault(const struct edge_context *ctx)
+{
+    for (unsigned i = 0; i < ctx->n_workers; i++) {
+        const enum edge_fault fault = (enum edge_fault)ctx->workers[i]->gauges.fault;
+        if (fault != EDGE_FAULT_none)
+            return fault;
+    }
+    return EDGE_FAULT_none;
+}
+
+/* Why an edge is not ready. A NULL name means that it is. */
+struct cause {
+    const char *name, *message;
+};
+
+static struct cause cause_of(const struct edge_context *ctx, bool ledger_answers)
+{
+#define X(name, message) [EDGE_FAULT_##name] = {#name, message},
+    static const struct cause faults[] = {EDGE_FAULTS(X)};
+#undef X
+    if (ctx->draining)
+        return (struct cause){"draining", "The edge finishes its calls, and then stops."};
+    if (!ledger_answers)
+        return (struct cause){"no_ledger", "The ledger does not answer this edge."};
+    return faults[edge_health_fault(ctx)];
 }
 
 /* The next connection may reach any worker, so the answer is that of the least ready one. */
 void edge_health_ready(struct edge_context *ctx, struct http_request *req, const char *rest)
 {
-    char body[128];
+    char body[256];
     bool ledger = true;
     uint32_t version = UINT32_MAX;
+    (void)rest;
     edge_health_publish(ctx);
     for (unsigned i = 0; i < ctx->n_workers; i++) {
         const struct edge_gauges *g = &ctx->workers[i]->gauges;
-        const uint32_t its_version = (uint32_t)g->price_version;
         ledger = ledger && g->ledger_answers != 0;
-        version = its_version < version ? its_version : version;
+        version = MIN(version, (uint32_t)g->price_version);
     }
-    const bool ready =
-        ledger && version > 0 && !ctx->view->targets->pending && !awaits_token(ctx->view);
-    (void)rest;
-    int n = snprintf(body, sizeof body, "{\"status\":\"%s\",\"ledger\":%s,\"price_version\":%u}\n",
-                     ready ? "ready" : "not ready", ledger ? "true" : "false", version);
-    edge_reply_json(ctx, req, ready ? 200 : 503, body, (size_t)n);
+    const struct cause cause = cause_of(ctx, ledger);
+    const bool ready = cause.name == NULL;
+    struct proto_text t = proto_text_over(body, sizeof body);
+    proto_text_put(&t, ready ? "{\"status\":\"ready\"" : "{\"status\":\"not ready\"");
+    proto_text_put(&t, ledger ? ",\"ledger\":true" : ",\"ledger\":false");
+    proto_text_put(&t, ",\"price_version\":");
+    proto_text_uint(&t, version);
+    if (!ready) {
+        edge_error_put_text(&t, "cause", cause.name);
+        edge_error_put_text(&t, "message", cause.message);
+    }
+    proto_text_put(&t, "}\n");
+    edge_reply_json(ctx, req, ready ? 200 : 503, body, t.n);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * GET /healthz: the process answers. GET /readyz: calls can be served, that is, every worker has
- * a price catalogue, and the ledger answered its last check; else 503.
+ * GET /healthz: the process answers. GET /readyz: every worker can serve calls, and the edge was not
+ * told to stop; else 503, with the cause. Anybody may ask, so a cause names no address or provider.
  */
 #ifndef HOLDFAST_EDGE_SERVE_HEALTH_H
 #define HOLDFAST_EDGE_SERVE_HEALTH_H
@@ -9,10 +9,21 @@
 
 struct http_request;
 
+/* What a worker knows against serving calls: X(name, message). Each ends with its cause. */
+#define EDGE_FAULTS(X)                                                                             \
+    X(clock, "This machine's clock is too far from the ledger's time.")                            \
+    X(no_prices, "The ledger has no prices.")                                                      \
+    X(no_providers, "The shared providers are not loaded.")                                        \
+    X(no_token, "A provider's first token has not arrived.")                                       \
+    X(settlements, "Too many settlements wait for the ledger.")
+#define X(name, message) EDGE_FAULT_##name,
+enum edge_fault { EDGE_FAULT_none, EDGE_FAULTS(X) };
+#undef X
+
 /* Tells the other workers, by its gauges, whether this one is ready. */
 void edge_health_publish(const struct edge_context *ctx);
-/* Returns whether this worker can serve calls, given a ledger that answers. */
-bool edge_health_is_ready(const struct edge_context *ctx);
+/* Returns a fault that any worker has published. A ledger that does not answer is none. */
+enum edge_fault edge_health_fault(const struct edge_context *ctx);
 void edge_health_alive(struct edge_context *ctx, struct http_request *req, const char *rest);
 void edge_health_ready(struct edge_context *ctx, struct http_request *req, const char *rest);
 

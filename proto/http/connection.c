@@ -718,7 +718,7 @@ void http_connection_advance(struct http_connection *c)
             return;
         if (may_start_next(c) && !base_buf_len(&c->transport.unread)) {
             next_request(c);
-            if (c->server->draining)
+            if (c->server->ends_idle)
                 http_connection_end_input(c);
         }
         if (c->state == CONN_FLUSH && c->after != HTTP_AFTER_KEEP && !queued(c))

@@ -86,7 +86,8 @@ struct http_server {
     int handles;      /* of the five above, not closed yet */
     uint16_t port;
     bool starved; /* a connection is offered, and there was no memory for it */
-    bool draining;
+    bool last_answers; /* Every answer ends its connection. */
+    bool ends_idle;    /* A connection is closed as soon as it is idle. */
     bool closing;
     bool listener_closed;
     void (*on_drained)(void *arg);

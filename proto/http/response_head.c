@@ -190,7 +190,7 @@ static void add_framing(struct http_connection *c, int status, int64_t content_l
 static void add_connection(struct http_connection *c)
 {
     struct http_request *req = &c->req;
-    if (!req->keep_alive || c->server->draining || req->framing == HTTP_FRAME_CLOSE ||
+    if (!req->keep_alive || c->server->last_answers || req->framing == HTTP_FRAME_CLOSE ||
         c->pipelined >= c->server->config.limits.pipelined)
         c->after = c->after > HTTP_AFTER_LINGER ? c->after : HTTP_AFTER_LINGER;
     if (c->after != HTTP_AFTER_KEEP)

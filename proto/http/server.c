@@ -95,9 +95,32 @@ static void on_listener_closed(uv_handle_t *handle)
 
 static void stop_accepting(struct http_server *server)
 {
-    server->draining = true;
+    server->last_answers = true;
     if (!uv_is_closing((uv_handle_t *)&server->listener))
         uv_close((uv_handle_t *)&server->listener, on_listener_closed);
+}
+
+void http_server_end_keep_alive(struct http_server *server)
+{
+    server->last_answers = true;
+}
+
+void http_server_drain_slowly(struct http_server *server, uint64_t idle_ms,
+                              void (*on_drained)(void *arg), void *arg)
+{
+    struct http_limits *limits = &server->config.limits;
+    struct http_connection *c;
+    CHECK(idle_ms > 0 && idle_ms <= limits->idle_ms);
+    server->on_drained = on_drained;
+    server->drained_arg = arg;
+    stop_accepting(server);
+    TAILQ_FOREACH(c, &server->connections, all)
+    {
+        if (c->state == CONN_IDLE && c->served)
+            c->deadline_ms -= limits->idle_ms - idle_ms;
+    }
+    limits->idle_ms = idle_ms;
+    check_end(server);
 }
 
 void http_server_drain(struct http_server *server, void (*on_drained)(void *arg), void *arg)
@@ -105,6 +128,7 @@ void http_server_drain(struct http_server *server, void (*on_drained)(void *arg)
     struct http_connection *c;
     server->on_drained = on_drained;
     server->drained_arg = arg;
+    server->ends_idle = true;
     stop_accepting(server);
     /* This frees no connection: that happens on a later turn of the loop. */
     TAILQ_FOREACH(c, &server->connections, all)

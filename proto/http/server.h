@@ -150,6 +150,16 @@ __attribute__((warn_unused_result)) int http_port_free(const char *address, uint
 uint16_t http_server_port(const struct http_server *server);
 void http_server_stats(const struct http_server *server, struct http_stats *out);
 
+/* From now on every answer has `Connection: close`. The server still accepts connections. */
+void http_server_end_keep_alive(struct http_server *server);
+
+/* Like http_server_drain, but it closes a connection only when that has been idle for idle_ms, which
+ * is at most limits.idle_ms. A request that arrives before then is served. That matters for an
+ * answer whose head has promised to keep the connection: its client may use it again at once.
+ * http_server_drain may follow. */
+void http_server_drain_slowly(struct http_server *server, uint64_t idle_ms,
+                              void (*on_drained)(void *arg), void *arg);
+
 /* Graceful end: stops accepting, closes idle connections, sends `Connection: close` with the
  * answers under way. on_drained (may be NULL) is called once, from the loop, when no connection is
  * left. A second call replaces on_drained, and calls it at once if no connection is left already.

@@ -116,6 +116,7 @@ test('F67_add_edge_and_its_folder', async (t) => {
         assert.equal(statSync(folder).mode & 0o777, 0o700);
         assert.equal(text('providers.env'), 'SECOND_KEY=needed\n');
         assert.doesNotMatch(text('edge.conf'), /private/);
+        assert.deepEqual(text('edge.conf').match(/^drain_.*/gm).sort(), ['drain_delay_ms = 5000', 'drain_timeout_ms = 900000']);
         assert.deepEqual(made.left_out, ['[web]', '[courier]', '[people]', '[sso corp]', '[billing]', '$STRIPE_KEY']);
         assert.deepEqual(made.not_copied, [outside]);
         assert.match(made.next.join('\n'), /\[provider openai\] is on loopback/);

@@ -200,6 +200,13 @@ async function chartText() {
     assert.equal(nodes.spec.podManagementPolicy, 'Parallel');
     assert.equal(find(usual, 'Service', nodes.spec.serviceName).spec.publishNotReadyAddresses, true);
 
+    const stopOf = (objects) => [
+        ...find(objects, 'ConfigMap', 'hf-edge').data['edge.conf'].match(/^drain_.*/gm),
+        find(objects, 'Deployment', 'hf-edge').spec.template.spec.terminationGracePeriodSeconds,
+    ];
+    assert.deepEqual(stopOf(usual), ['drain_timeout_ms = 900000', 'drain_delay_ms = 5000', 935]);
+    assert.deepEqual(stopOf(await render('--set', 'edge.drainSeconds=60')), ['drain_timeout_ms = 60000', 'drain_delay_ms = 5000', 95]);
+
     const changed = await render('--set', 'edge.settings.max_body=8388608,edge.autoscaling.enabled=true', '--is-upgrade');
     const template = (objects, kind, name) => find(objects, kind, name).spec.template;
     assert.notDeepEqual(template(changed, 'Deployment', 'hf-edge'), template(usual, 'Deployment', 'hf-edge'));

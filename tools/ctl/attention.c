@@ -69,9 +69,11 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
                       "The leader has not said what needs attention.");
     for (unsigned i = 0; i < of_leader.n; i++) {
         const struct proto_attention_row row = attention_row(&of_leader, i);
-        if (row.kind != ATTENTION_node && row.kind != ATTENTION_clock &&
-            row.kind != ATTENTION_disk && row.kind != ATTENTION_history &&
-            row.kind != ATTENTION_backup && row.kind != ATTENTION_drift)
+        /* A line about the clock of an edge has that edge as its subject. */
+        const bool of_node_clocks = row.kind == ATTENTION_clock && row.subject.n == 0;
+        if (row.kind != ATTENTION_node && !of_node_clocks && row.kind != ATTENTION_disk &&
+            row.kind != ATTENTION_history && row.kind != ATTENTION_backup &&
+            row.kind != ATTENTION_drift)
             attention_add(list, &row);
     }
     if (list->of_kind[ATTENTION_certificate] == 0)

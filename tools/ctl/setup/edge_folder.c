@@ -11,6 +11,9 @@
 
 #define VARIABLES "providers.env"
 
+/* An added edge is one of several, so it can take its time to stop. */
+enum { DRAIN_DELAY_MS = 5000, DRAIN_MS = 15 * 60 * 1000 };
+
 /* ---- edge.conf ---- */
 
 static bool is_admin_section(const char *section)
@@ -56,6 +59,16 @@ static void print_settings(struct ctl *c, const struct edge_folder *f, FILE *out
                    f->name.text);
 }
 
+/* Returns the larger of `least` and the value that the first edge has for this key of [edge]. */
+static struct disk_path at_least(const struct edge_folder *f, const char *key, int64_t least)
+{
+    char why[BASE_CONF_ERROR];
+    int64_t value = least;
+    if (base_conf_int(f->conf, "edge", key, least, INT64_MAX, &value, why) != 0)
+        value = least;
+    return disk_format("%lld", (long long)value);
+}
+
 static int write_edge_conf(struct ctl *c, const struct edge_folder *f)
 {
     struct disk_text text;
@@ -65,6 +78,8 @@ static int write_edge_conf(struct ctl *c, const struct edge_folder *f)
     if (rv != CTL_OK)
         return rv;
     return INI_SET(c, f->dir.text, "edge.conf", {"edge", "listen", f->listen.text},
+                   {"edge", "drain_delay_ms", at_least(f, "drain_delay_ms", DRAIN_DELAY_MS).text},
+                   {"edge", "drain_timeout_ms", at_least(f, "drain_timeout_ms", DRAIN_MS).text},
                    {"ledger", "cluster", "cluster.conf"}, {"ledger", "ca", "certs/client-ca.crt"},
                    {"ledger", "cert", disk_format("certs/%s.pem", f->name.text).text});
 }

@@ -29,15 +29,15 @@ enum {
     DAILY_DELAY_MS = 600000, /* The node recovers and catches up before its daily job begins. */
     DAY_S = 86400,
     STARTS_BYTE = 2,
+    STOP_MS = 30000, /* A child is killed if it takes longer to stop, beyond an edge's drain. */
 };
 
-/* As in the units: RestartPreventExitStatus, TimeoutStopSec. */
+/* As in the units: RestartPreventExitStatus. */
 static const struct {
     const char *program, *conf;
     int final_from, final_to;
-    unsigned stop_ms;
-} parts[KEEPER_PARTS] = {[KEEPER_NODE] = {"holdfast-ledger", "node.conf", 2, 4, 30000},
-                         [KEEPER_EDGE] = {"holdfast-edge", "edge.conf", 2, 2, 60000}};
+} parts[KEEPER_PARTS] = {[KEEPER_NODE] = {"holdfast-ledger", "node.conf", 2, 4},
+                         [KEEPER_EDGE] = {"holdfast-edge", "edge.conf", 2, 2}};
 
 #define say(...) ((void)fprintf(stderr, "holdfastctl: " __VA_ARGS__))
 
@@ -124,11 +124,30 @@ bool keeper_reload(const struct place *p)
     return lock.l_type != F_UNLCK && lock.l_pid > 0 && kill(lock.l_pid, SIGHUP) == 0;
 }
 
+/* Returns how long a child may take to stop, if it starts with today's configuration. */
+static uint64_t stop_ms(const struct place *p, enum keeper_part part)
+{
+    int64_t delay_ms = 0, drain_ms = 30000;
+    const struct base_conf_number numbers[] = {
+        {"drain_delay_ms", &delay_ms, delay_ms, 0, INT32_MAX},
+        {"drain_timeout_ms", &drain_ms, drain_ms, 0, INT32_MAX},
+    };
+    struct base_conf *conf;
+    char why[BASE_CONF_ERROR];
+    if (part != KEEPER_EDGE || base_conf_load(&conf, disk_path(p->dir, "edge.conf").text, why) != 0)
+        return STOP_MS;
+    const int rv = base_conf_ints(conf, "edge", numbers, sizeof numbers / sizeof *numbers, why);
+    base_conf_free(conf);
+    if (rv != 0) /* The edge does not start with such a file. */
+        return STOP_MS;
+    return (uint64_t)(delay_ms + drain_ms + STOP_MS);
+}
+
 /* A keeper of 0.13.0 or earlier lacks that lock, and the signal would kill it. */
 bool keeper_restart_edge(const struct place *p)
 {
     const struct flock before = find_lock(p, STARTS_BYTE);
-    const uint64_t until_ms = base_mono_ms() + parts[KEEPER_EDGE].stop_ms;
+    const uint64_t until_ms = base_mono_ms() + stop_ms(p, KEEPER_EDGE);
     if (before.l_type == F_UNLCK || before.l_pid <= 0 || kill(before.l_pid, SIGUSR1) != 0)
         return false;
     while (keeper_is_taken(p) && base_mono_ms() < until_ms) {
@@ -270,6 +289,7 @@ void keeper_start(struct keeper *k, enum keeper_part part)
                                 .keys = part == KEEPER_EDGE,
                                 .sandbox = k->child[part].confined ? &sandbox : NULL};
     k->child[part].started_ms = base_mono_ms();
+    k->child[part].stop_ms = stop_ms(k->place, part);
     k->child[part].again_ms = 0;
     k->child[part].restarting = false;
     k->child[part].pid = child_start(&child);
@@ -376,7 +396,7 @@ int keeper_keep(struct ctl *c, struct keeper *k)
 static void stop_child(struct keeper *k, enum keeper_part part)
 {
     const struct keeper_child *child = &k->child[part];
-    const uint64_t until_ms = base_mono_ms() + parts[part].stop_ms;
+    const uint64_t until_ms = base_mono_ms() + child->stop_ms;
     for (bool send = !child->restarting; child->pid > 0; send = take_signal(k, 1000))
         if (send || base_mono_ms() >= until_ms)
             (void)kill(child->pid, base_mono_ms() < until_ms ? SIGTERM : SIGKILL);

@@ -38,6 +38,7 @@ struct keeper {
         int status;          /* The child last exited with this status. */
         uint64_t started_ms; /* The child last started at this time; 0 means never. */
         uint64_t again_ms;   /* The child restarts at this time; 0 means no restart. */
+        uint64_t stop_ms;    /* The child is killed if it takes longer than this to stop. */
         unsigned pause_ms, starts;
         bool confined;   /* The child runs in a sandbox (sandbox.h). */
         bool restarting; /* The child was told to stop, and will start again. */

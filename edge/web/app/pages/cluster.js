@@ -16,7 +16,7 @@ import { attentionCard } from './attention.js';
 /** Any other state of a node or an edge is bad. @type {Record<string, [string, string]>} */
 const STATES = {
     ok: ['Healthy', 'good'], outside: ['Not a member', ''], behind: ['Behind', 'warn'], joining: ['Joining', 'warn'], seeding: ['Seeding', 'warn'],
-    serving: ['Serving', 'good'], silent: ['Does not report', 'bad'],
+    serving: ['Serving', 'good'], draining: ['Stopping', ''], silent: ['Does not report', 'bad'],
 };
 
 /** A time beside these words is still that of a good backup. @type {Record<string, string>} */

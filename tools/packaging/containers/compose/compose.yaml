@@ -36,7 +36,7 @@ x-edge: &edge
   <<: *common
   command: [edge]
   restart: unless-stopped
-  stop_grace_period: 60s # running calls get 30 s
+  stop_grace_period: 16m # more than drain_delay_ms and drain_timeout_ms in conf/edge.conf
   depends_on:
     ctl: {condition: service_healthy}
   environment:

@@ -39,11 +39,14 @@ edge.conf: |
   metrics = {{ .Values.listenAddress }}:9464
   workers = {{ $edge.workers }}
   state_dir = /run/holdfast/journal
-  drain_timeout_ms = {{ mul $edge.drainSeconds 1000 }}
+  drain_timeout_ms = {{ mul (include "holdfast.drainSeconds" .) 1000 }}
   {{- /* A new installation waits for open holds. An upgrade keeps what the installation has. */}}
   {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-edge" .Release.Name) | dig "data" "edge.conf" "" }}
   {{- if and (not (hasKey ($edge.settings | default dict) "hold_wait_ms")) (or (not $installed) (contains "hold_wait_ms" $installed)) }}
   hold_wait_ms = 30000
+  {{- end }}
+  {{- if and (not (hasKey ($edge.settings | default dict) "drain_delay_ms")) (or (not $installed) (contains "drain_delay_ms" $installed)) }}
+  drain_delay_ms = 5000
   {{- end }}
   {{- if $edge.sharedProviders }}
   providers_key = ../secret/providers.key

@@ -58,8 +58,8 @@ spec:
       {{- with $accountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}
-      # The wait of preStop, the running calls, and their settlements.
-      terminationGracePeriodSeconds: {{ add 5 $edge.drainSeconds 30 }}
+      # The wait of preStop, the running calls, and 30 s for drain_delay_ms and the settlements.
+      terminationGracePeriodSeconds: {{ add 5 (include "holdfast.drainSeconds" .) 30 }}
       {{- include "holdfast.spread" $part | nindent 6 }}
       affinity:
         podAntiAffinity:
