@@ -89,7 +89,11 @@ static uint32_t level_of_values(const struct proto_command *c)
             return PROTO_LEVEL_CHILDREN;
         return b->scope == PROTO_SCOPE_member ? PROTO_LEVEL_PEOPLE : 0;
     case PROTO_CMD_reserve:
+        if (c->body.reserve.flags & PROTO_RESERVE_LEASED)
+            return PROTO_LEVEL_LOST_EDGES;
         return c->body.reserve.flags & PROTO_RESERVE_TOOL ? PROTO_LEVEL_CHILDREN : 0;
+    case PROTO_CMD_extend:
+        return c->body.extend.ttl_us == 0 ? PROTO_LEVEL_LOST_EDGES : 0;
     default:
         return 0;
     }

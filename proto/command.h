@@ -483,7 +483,8 @@ enum proto_reserve_flag {
     PROTO_RESERVE_FREE = 8,      /* providers bill nothing: the call needs no price, and no model */
     PROTO_RESERVE_OPTION = 16,   /* each candidate is MODEL@OPTION; keys and budgets go by MODEL */
     PROTO_RESERVE_TOOL = 32,     /* a direct client's hold that names a paid tool (child.h) */
-    PROTO_RESERVE_FLAGS = 63,    /* all of them */
+    PROTO_RESERVE_LEASED = 64,   /* the caller renews the call's lease (ledger/core/lease.h) */
+    PROTO_RESERVE_FLAGS = 127,   /* all of them */
 };
 /* Holds money for one call. The hold's id is the id of this command.
  * token: a random secret of the caller. It authorises settle, release and extend.
@@ -623,7 +624,8 @@ PROTO_DECLARE(release)
 PROTO_DECLARE(tally)
 /* amount: added to the hold; 0: only its deadline changes. ttl_us: the hold's deadline is at least
  * this long after this command's time stamp. whole: the hold covers all that the call can cost now,
- * and will not be extended again. tokens: as in the reserve, by what is known now. */
+ * and will not be extended again. tokens: as in the reserve, by what is known now.
+ * From PROTO_LEVEL_LOST_EDGES on, these four may all be 0. The command then only renews the lease. */
 #define PROTO_FIELDS_extend(F)                                                                     \
     F(UUID, hold, 0)                                                                               \
     F(SECRET, token, 0)                                                                            \

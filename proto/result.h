@@ -52,7 +52,8 @@ PROTO_DECLARE(rate)
  * If the admin who made the secret has left (batches.h), member is PROTO_KEY_ALONE plus the key's
  * number. No user has that number, so the secret reaches no member's stored responses.
  * child: the sender of the reserve is this child of `key`. If it or an ancestor has the least left,
- * `budget` is PROTO_BUDGET_OF_CHILD. */
+ * `budget` is PROTO_BUDGET_OF_CHILD.
+ * leased: the call counts as a parallel one only while extends renew its lease (proto/lease.h). */
 #define PROTO_BUDGET_OF_CHILD UINT32_MAX
 #define PROTO_KEY_ALONE UINT32_C(0x80000000)
 #define PROTO_FIELDS_reserved(F)                                                                   \
@@ -77,7 +78,9 @@ PROTO_DECLARE(rate)
     F(I64, stops_us, 0)                                                                            \
     F(U32, member, 0)                                                                              \
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
-    F(U64, child, 0)
+    F(U64, child, 0)                                                                               \
+    F(LEVEL, lost_edges, PROTO_LEVEL_LOST_EDGES)                                                   \
+    F(BOOL, leased, 0)
 PROTO_DECLARE(reserved)
 /* LIMIT_..., REQUEST_EXCEEDS_LIMIT: the limit that refuses; of several, the one with the longest
  * wait. scope, subject: as in `refused`. instance: the team's name, the key's label, or the name that

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/deadline.h"
 
+#include "edge/exchange/lease.h"
+
 #include <stdlib.h>
 
 enum {
@@ -31,10 +33,12 @@ static void on_renewed(void *arg, const struct ledger_answer *a)
     d->renewal = NULL;
     if (a->outcome != LEDGER_ANSWERED || a->result == NULL)
         return;
-    if (a->result->code == PROTO_OK)
+    if (a->result->code == PROTO_OK) {
         d->at_ms = d->asked_ms + TERM_MS;
-    else if (!exchange_refusal_may_pass(a->result->code))
+        exchange_lease_renewed(x, d->asked_ms);
+    } else if (!exchange_refusal_may_pass(a->result->code)) {
         d->refusal = a->result->code;
+    }
 }
 
 static void renew(struct edge_exchange *x)

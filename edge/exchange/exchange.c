@@ -42,6 +42,7 @@
 #include "edge/exchange/count.h"
 #include "edge/exchange/deadline.h"
 #include "edge/exchange/fit.h"
+#include "edge/exchange/lease.h"
 #include "edge/exchange/wait.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
@@ -493,6 +494,7 @@ void edge_exchange_sweep(struct edge_context *ctx)
     uint64_t now_ms = uv_now(ctx->loop);
     for (x = TAILQ_FIRST(&ctx->exchanges); x != NULL; x = next) {
         next = TAILQ_NEXT(x, entry);
+        exchange_keep_lease(x);
         if (x->aside.busy)
             continue;
         exchange_note_time(x);

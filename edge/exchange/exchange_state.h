@@ -354,6 +354,10 @@ struct edge_exchange {
     struct exchange_hold failed_hold; /* of plan.failure, while a count has `hold` */
     /* The last try that got a hold. exchange_new_hold and exchange_new_try reset them. */
     struct exchange_hold hold;
+    struct exchange_lease {                     /* of that hold (lease.h) */
+        uint64_t due_ms;                        /* of the next renewal; 0: it has no lease */
+        struct exchange_lease_renewal *renewal; /* under way; NULL: none */
+    } lease;
     struct exchange_reply reply;
 };
 

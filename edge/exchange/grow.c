@@ -7,6 +7,7 @@
  * answer after the stream has ended.
  */
 #include "edge/exchange/count.h"
+#include "edge/exchange/lease.h"
 #include "edge/exchange/output_bound.h"
 
 #include <stdlib.h>
@@ -140,6 +141,7 @@ static void on_extended(void *arg, const struct ledger_answer *a)
         x->hold.extend_failed = !good;
         edge_metrics_hold(x->ctx->metrics, good ? EDGE_HOLD_EXTENDED : EDGE_HOLD_NOT_EXTENDED);
         if (good) {
+            exchange_lease_renewed(x, x->hold.extend_at_ms);
             exchange_count_held(x, e->nanos);
             x->bound.amount_nanos = e->nanos;
             edge_bound_grow(&x->bound, e->tokens);

@@ -6,6 +6,7 @@
 #include "edge/dialect/hosts.h"
 #include "edge/exchange/count.h"
 #include "edge/exchange/fit.h"
+#include "edge/exchange/lease.h"
 #include "edge/exchange/output_bound.h"
 #include "edge/exchange/provider_budget.h"
 #include "edge/exchange/wait.h"
@@ -49,6 +50,7 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
         .rules_version = exchange_guard_refuses(x) ? PROTO_RULES_ASK : x->rules_version,
         .customer = x->request.call.customer,
         .replaces = replaces,
+        .leased = true,
         .tokens = exchange_tokens(x)};
     announce_repeats(x, &terms);
     exchange_name_models(x, &terms);
@@ -188,6 +190,8 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     if (r->stops_us != 0)
         edge_key_tell_stop(x->ctx->config, x->request.http, r->stops_us);
     exchange_new_hold(x);
+    if (r->leased)
+        exchange_begin_lease(x);
     x->permit_ms = uv_now(x->ctx->loop);
     x->org = r->org;
     x->member = r->member;

@@ -5,6 +5,7 @@
  * that its answer says that the settlement is pending.
  */
 #include "edge/exchange/count.h"
+#include "edge/exchange/lease.h"
 #include "edge/exchange/others.h"
 
 #include "proto/base/log.h"
@@ -43,6 +44,7 @@ static enum exchange_state start(struct edge_exchange *x, struct edge_settlement
     r->command.head.org = x->org;
     x->until_ms = uv_now(x->ctx->loop) + (uint64_t)patience_ms(x);
     x->hold.open = false; /* the settlement has it now */
+    exchange_end_lease(x);
     x->asked_us = exchange_now_us();
     exchange_report_ending(x, &r->command, x->asked_us);
     x->hold.settlement = edge_reserve_end(&x->reserve, r, on_settled, x);

@@ -60,6 +60,7 @@ struct edge_reserve_terms {
     /* This is set if at least one amount to hold is based on a provisional price. Such a price is
      * derived from a similar model, because the catalogue lacks the model itself. */
     bool provisional;
+    bool leased; /* The caller will renew the call's lease if it gets one (proto/lease.h). */
     /* models[0] is the model that the client has asked for. The other entries are cheaper models,
      * to which a budget may switch the call. */
     unsigned n_models;

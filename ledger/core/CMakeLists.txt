@@ -5,7 +5,7 @@ add_library(holdfast_core STATIC
     binding.c cache.c cache_table.c guardrail.c long_text.c page_rules.c
     budget_count.c calendar.c call.c catalogue.c channel.c charge.c cluster.c counter.c courier.c dedup.c deposit.c execute.c expire.c expiry_queue.c extend.c
     head.c hold.c hold_end.c hold_filter.c hold_list.c idempotency.c limit.c limit_index.c low_balance.c machine.c name.c org.c outbox.c
-    duty.c outbox_lease.c overrun.c
+    duty.c lease.c outbox_lease.c overrun.c
     page.c page_alerts.c prefetch.c query.c rate.c record.c record_print.c release.c reserve.c retention.c rules.c service.c settle.c slab.c state.c steps.c
     customer.c login.c migration.c session.c team.c token.c threshold.c upgrade.c
     month.c month_row.c note.c note_rows.c

@@ -3,6 +3,7 @@
  */
 #include "ledger/core/batch.h"
 #include "ledger/core/hold.h"
+#include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
 #include "proto/price.h"
 
@@ -35,6 +36,7 @@ static struct core_hold *leave_rates(struct core_machine *m, const struct core_c
     const size_t size = core_hold_size(h->counters, core_hold_words(h), 0);
     struct core_key k;
     core_rate_end(m, &x->org_id, x->org, h);
+    core_lease_end(m, h);
     memcpy(kept, h, size);
     core_key_hold(&k, CORE_TABLE_hold, &x->org_id, id);
     h = memcpy(core_put(m, &k, size), kept, size);

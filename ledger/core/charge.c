@@ -7,6 +7,7 @@
 #include "ledger/core/call.h"
 #include "ledger/core/child_hold.h"
 #include "ledger/core/debt.h"
+#include "ledger/core/lease.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/user.h"
@@ -220,8 +221,10 @@ void core_charge_pay(struct core_machine *m, const struct proto_uuid *org_id, st
         pay_from_hold(&p);
         count_for_key(&p, ch->paid_cost + ch->paid_fee);
     }
-    if (h->state == CORE_HOLD_OPEN && h->rates != 0)
+    if (h->state == CORE_HOLD_OPEN && h->rates != 0) {
         core_rate_settle(m, org_id, org, h, ch->tokens, ch->cached);
+        core_lease_end(m, h);
+    }
     core_hold_end(m, org_id, org, h);
     tell(&p);
     if (core_hold_is_batch(h))

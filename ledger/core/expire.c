@@ -6,6 +6,7 @@
 #include "ledger/core/child_hold.h"
 #include "ledger/core/fee.h"
 #include "ledger/core/head.h"
+#include "ledger/core/lease.h"
 #include "ledger/core/low_balance.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/topup.h"
@@ -30,6 +31,7 @@ static void suspend(struct core_machine *m, const struct core_open_hold *o, stru
     if (core_hold_has_child(h))
         core_path_unconfirm(m, &o->org, h);
     core_rate_end(m, &o->org, org, h);
+    core_lease_end(m, h);
     core_hold_end(m, &o->org, org, h);
     h->state = CORE_HOLD_UNCONFIRMED;
     h->end_us = m->at.clock_us + seconds * 1000000;

@@ -3,19 +3,29 @@
  * windows of the reserve. Limits on tokens count what it adds, and refuse nothing: a call that runs
  * is not ended by them. Refused when the org is paused or the key revoked; a refusal leaves the
  * hold as it is.
+ *
+ * Each accepted extend also renews the call's lease (lease.h). A *renewal* asks for nothing else. It
+ * is not refused for the org's or the key's state, because the call may run on at the provider.
  */
 #include "ledger/core/account.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/child_hold.h"
 #include "ledger/core/fee.h"
 #include "ledger/core/hold.h"
+#include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/topup.h"
+
+static bool is_renewal(const struct proto_extend *v)
+{
+    return v->ttl_us == 0 && v->amount == 0 && v->tokens == 0 && !v->whole;
+}
 
 static enum proto_code extend_check(const struct proto_command *c)
 {
     const struct proto_extend *v = &c->body.extend;
-    if (proto_uuid_none(&v->hold) || v->ttl_us <= 0 || v->ttl_us > CORE_TTL_MAX_US)
+    if (proto_uuid_none(&v->hold) || (v->ttl_us <= 0 && !is_renewal(v)) ||
+        v->ttl_us > CORE_TTL_MAX_US)
         return PROTO_MALFORMED;
     return v->amount < 0 ? PROTO_AMOUNT_INVALID : PROTO_OK;
 }
@@ -49,20 +59,27 @@ static enum proto_code check_money(struct core_machine *m, struct core_command *
     return code == PROTO_OK ? core_credit_check(m, x, amount, core_path_inside(path)) : code;
 }
 
+static enum proto_code check_token(struct core_machine *m, const struct core_command *x,
+                                   const struct core_hold *h)
+{
+    const struct proto_extend *c = &x->c->body.extend;
+    const struct core_short_hash token = core_short_hash_of(&c->token);
+    if (!h)
+        return core_closed_get(m, &x->org_id, &c->hold) ? PROTO_HOLD_CLOSED : PROTO_HOLD_UNKNOWN;
+    return core_short_hash_eq(&h->token, &token) ? PROTO_OK : PROTO_UNAUTHORISED_HOLD;
+}
+
 static enum proto_code decide(struct core_machine *m, struct core_command *x,
                               const struct core_hold *h, int64_t *amount,
                               struct core_budget_matches *budgets)
 {
     const struct proto_extend *c = &x->c->body.extend;
-    struct core_short_hash token = core_short_hash_of(&c->token);
     if (x->org->paused)
         return x->org->paused == CORE_ORG_DELETED ? PROTO_KEY_REVOKED : PROTO_PAUSED;
-    if (!h)
-        return core_closed_get(m, &x->org_id, &c->hold) ? PROTO_HOLD_CLOSED : PROTO_HOLD_UNKNOWN;
-    if (!core_short_hash_eq(&h->token, &token))
-        return PROTO_UNAUTHORISED_HOLD;
     struct core_path path = {0};
-    enum proto_code code = check_keys(m, x, h, &path);
+    enum proto_code code = check_token(m, x, h);
+    if (code == PROTO_OK)
+        code = check_keys(m, x, h, &path);
     if (code != PROTO_OK)
         return code;
     if (h->state != CORE_HOLD_OPEN)
@@ -80,6 +97,7 @@ static void extend_hold(struct core_machine *m, struct core_command *x, struct c
     core_budget_add(m, budgets, h, amount, c->whole);
     if (core_hold_has_child(h))
         core_path_add(m, &x->org_id, h, amount, c->whole);
+    core_lease_renew(m, &x->org_id, x->org, &c->hold, h);
     core_rate_extend(m, &x->org_id, x->org, h, c->tokens);
     core_hold_draw(m, &x->org_id, x->org, h, &c->hold, amount);
     h->extended += amount;
@@ -93,11 +111,29 @@ static void extend_hold(struct core_machine *m, struct core_command *x, struct c
     core_answer_held(m, x, h, core_hold_amount(h));
 }
 
+/* A refused renewal is no refused call, so nothing counts it. */
+static void renew(struct core_machine *m, struct core_command *x, struct core_hold *h)
+{
+    enum proto_code code = check_token(m, x, h);
+    if (code == PROTO_OK && h->state != CORE_HOLD_OPEN)
+        code = PROTO_HOLD_CLOSED;
+    if (code != PROTO_OK) {
+        core_answer(x, code);
+    } else if (!core_trial_ends(x)) {
+        core_lease_renew(m, &x->org_id, x->org, &x->c->body.extend.hold, h);
+        core_answer_held(m, x, h, core_hold_amount(h));
+    }
+}
+
 static void extend_run(struct core_machine *m, struct core_command *x)
 {
     struct core_budget_matches budgets;
     int64_t amount = 0;
     struct core_hold *h = core_hold_get(m, &x->org_id, &x->c->body.extend.hold);
+    if (is_renewal(&x->c->body.extend)) {
+        renew(m, x, h);
+        return;
+    }
     enum proto_code code = decide(m, x, h, &amount, &budgets);
     if (m->failed)
         return;

@@ -163,7 +163,8 @@ void core_answer_held(const struct core_machine *m, struct core_command *x,
                                                .candidate = core_hold_candidate(h),
                                                .amount = amount,
                                                .deadline_us = core_time_of_day(m, h->deadline_us),
-                                               .price_version = h->price_version});
+                                               .price_version = h->price_version,
+                                               .leased = core_hold_lease(h) != CORE_LEASE_NONE});
 }
 
 void core_answer_reserved(const struct core_machine *m, struct core_command *x,

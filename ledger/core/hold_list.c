@@ -61,12 +61,13 @@ const struct core_hold *core_hold_walk_next(struct core_machine *m, struct core_
 /* ---- queries ---- */
 static bool hold_row(struct page *p, const struct proto_uuid *id, const struct core_hold *h)
 {
+    const int64_t end_us = h->state == CORE_HOLD_OPEN ? 0 : h->end_us;
     struct proto_hold_row v = {.hold = *id,
                                .amount = core_hold_amount(h),
                                .key = h->key,
                                .label = core_page_name(p, PROTO_SCOPE_key, h->key),
                                .created_us = core_time_of_day(p->m, h->created_us),
-                               .end_us = core_time_of_day(p->m, h->end_us)};
+                               .end_us = core_time_of_day(p->m, end_us)};
     RETURN_ROW(p, hold_row, &v)
 }
 

@@ -5,6 +5,7 @@
 #include "ledger/core/execute.h"
 #include "ledger/core/expire.h"
 #include "ledger/core/head.h"
+#include "ledger/core/lease.h"
 #include "ledger/core/low_balance.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/prefetch.h"
@@ -88,6 +89,8 @@ void core_machine_free(struct core_machine *m)
     core_expiry_queue_close(&m->due);
     core_expiry_queue_close(&m->batches);
     core_expiry_queue_close(&m->children);
+    core_expiry_queue_close(&m->fresh_leases);
+    core_expiry_queue_close(&m->silent_leases);
     free(m->commands);
     free(m->command);
     free(m->items);
@@ -139,6 +142,7 @@ int core_machine_restore_open(struct core_machine *m, const void *key, size_t kl
     core_key_hold_parts(k, &o.org, &o.id);
     core_expiry_queue_remove(&m->expiry, head.index, head.ordinal); /* if the host gives it twice */
     core_expiry_queue_add(&m->expiry, &o);
+    core_lease_restore(m, &o.org, &o.id, &head);
     core_load(m, key, klen, value, vlen);
     return m->failed;
 }
@@ -334,6 +338,7 @@ int core_machine_apply(struct core_machine *m, uint64_t index, uint64_t term, co
     struct proto_sha256 tail;
     uint32_t expired = core_expire(m, &tail);
     core_children_expire(m);
+    core_leases_expire(m);
     hash_header(&tail, &b.header);
     struct proto_writer w =
         proto_writer_over(m->results, (size_t)PROTO_BATCH_COMMANDS * PROTO_RESULT_MAX);
@@ -427,6 +432,9 @@ int64_t core_machine_next_expiry(const struct core_machine *m)
         next_us = m->group.grace_until_us;
     if (child && child->deadline_us < next_us)
         next_us = child->deadline_us;
+    const int64_t lease_us = core_leases_next_us(m);
+    if (lease_us < next_us)
+        next_us = lease_us;
     return core_time_of_day(m, next_us);
 }
 

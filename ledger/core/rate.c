@@ -2,6 +2,7 @@
 #include "ledger/core/rate.h"
 
 #include "ledger/core/budget_member.h"
+#include "ledger/core/lease.h"
 #include "ledger/core/name.h"
 #include "ledger/core/steps.h"
 #include "proto/tokens.h"
@@ -105,8 +106,11 @@ static void advance(struct core_machine *m, const struct proto_uuid *org,
     const struct core_rate_use use = use_of(m, org, ref, r);
     if (r->step >= oldest(now) && (r->new_tokens != 0 || r->new_calls != 0))
         core_steps_add(m, org, ref, r->step, (struct core_rate_step){r->new_tokens, r->new_calls});
-    *r =
-        (struct core_rate){.step = now, .tokens = use.tokens, .calls = use.calls, .open = use.open};
+    *r = (struct core_rate){.step = now,
+                            .tokens = use.tokens,
+                            .calls = use.calls,
+                            .open = r->open,
+                            .silent = r->silent};
 }
 
 /* ---- which ones apply ---- */
@@ -316,12 +320,17 @@ static void check_minute(struct core_machine *m, const struct proto_uuid *org,
     refuse(worst, &r);
 }
 
-static void check_parallel(const struct core_rate_match *match, struct refusal *worst)
+/* A live call can end at any moment. So the wait is known only if silent calls fill the limit. */
+static void check_parallel(const struct core_machine *m, const struct core_rate_match *match,
+                           struct refusal *worst)
 {
-    const struct refusal r = {
+    struct refusal r = {
         .code = PROTO_LIMIT_PARALLEL, .match = match, .limit = match->limit.parallel, .needed = 1};
-    if (r.limit != 0 && match->use.open >= r.limit)
-        refuse(worst, &r);
+    if (r.limit == 0 || match->use.open < r.limit)
+        return;
+    if (match->at.rate->silent >= r.limit && core_leases_lapse_us(m) > m->at.clock_us)
+        r.wait_us = core_leases_lapse_us(m) - m->at.clock_us;
+    refuse(worst, &r);
 }
 
 static uint32_t not_negative(int64_t left)
@@ -371,7 +380,7 @@ enum proto_code core_rate_check(struct core_machine *m, const struct core_rate_m
         if (is_new_call(&matches->e[i], call))
             check_minute(m, org, &matches->e[i], false, 1, &worst);
         check_minute(m, org, &matches->e[i], true, tokens_of(&matches->e[i], call), &worst);
-        check_parallel(&matches->e[i], &worst);
+        check_parallel(m, &matches->e[i], &worst);
     }
     if (worst.code == PROTO_OK)
         return PROTO_OK;
@@ -395,12 +404,13 @@ enum proto_code core_rate_check(struct core_machine *m, const struct core_rate_m
 }
 
 /* ---- during the life of a hold ---- */
-static void make_rate(struct core_machine *m, const struct core_subject *s,
-                      struct core_rate_match *match)
+static struct core_rate_place make_rate(struct core_machine *m, const struct proto_uuid *org_id,
+                                        const struct core_rate_ref *ref)
 {
     struct core_key k;
-    core_key_org_bytes(&k, CORE_TABLE_rate, &s->org_id, &match->ref, sizeof match->ref);
-    match->at.record = match->at.rate = core_put(m, &k, sizeof *match->at.rate);
+    core_key_org_bytes(&k, CORE_TABLE_rate, org_id, ref, sizeof *ref);
+    struct core_rate *r = core_put(m, &k, sizeof *r);
+    return (struct core_rate_place){r, r};
 }
 
 static void add_tokens(struct core_rate *r, int64_t tokens)
@@ -418,7 +428,7 @@ void core_rate_hold(struct core_machine *m, const struct core_subject *s,
         struct core_rate_match *match = &matches->e[i];
         const uint32_t tokens = tokens_of(match, call);
         if (!match->at.rate)
-            make_rate(m, s, match);
+            match->at = make_rate(m, &s->org_id, &match->ref);
         struct core_rate *r = match->at.rate;
         advance(m, &s->org_id, &match->ref, r);
         r->new_calls += is_new_call(match, call);
@@ -450,12 +460,14 @@ void core_rate_answer(const struct core_rate_matches *matches, struct proto_rese
     }
 }
 
-/* A rate of an open hold, in the present second. NULL: the machine has failed. */
+/* Rate i of an open hold, in the present second. NULL: the machine has failed. */
 static struct core_rate *rate_of(struct core_machine *m, const struct proto_uuid *org_id,
-                                 struct core_org *org, const struct core_hold_rate *counted)
+                                 struct core_org *org, const struct core_hold *h, uint32_t i)
 {
-    const struct core_rate_ref ref = ref_of(counted);
-    const struct core_rate_place at = place_of(m, org_id, org, &ref);
+    const struct core_rate_ref ref = ref_of(&core_hold_rates(h)[i]);
+    struct core_rate_place at = place_of(m, org_id, org, &ref);
+    if (!at.rate && core_hold_lease(h) == CORE_LEASE_LAPSED) /* The call has not kept it alive. */
+        at = make_rate(m, org_id, &ref);
     if (!at.rate) {
         core_fail(m, -EIO, "an open hold's rate is missing: the state is damaged");
         return NULL;
@@ -465,12 +477,36 @@ static struct core_rate *rate_of(struct core_machine *m, const struct proto_uuid
     return at.rate;
 }
 
+/* Takes a call whose lease has this state out of the running ones. */
+static void uncount(struct core_rate *r, enum core_lease lease)
+{
+    if (lease != CORE_LEASE_LAPSED)
+        r->open--;
+    if (lease == CORE_LEASE_SILENT)
+        r->silent--;
+}
+
+void core_rate_recount(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                       const struct core_hold *h, enum core_lease next)
+{
+    for (uint32_t i = 0; i < h->rates; i++) {
+        struct core_rate *r = rate_of(m, org_id, org, h, i);
+        if (!r)
+            return;
+        uncount(r, core_hold_lease(h));
+        if (next != CORE_LEASE_LAPSED)
+            r->open++;
+        if (next == CORE_LEASE_SILENT)
+            r->silent++;
+    }
+}
+
 void core_rate_extend(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       struct core_hold *h, uint32_t tokens)
 {
     for (uint32_t i = 0; i < h->rates; i++) {
         struct core_hold_rate *counted = &core_hold_rates(h)[i];
-        struct core_rate *r = rate_of(m, org_id, org, counted);
+        struct core_rate *r = rate_of(m, org_id, org, h, i);
         if (!r)
             return;
         if (tokens <= counted->tokens || (counted->ref.of & CORE_RATE_UNEXTENDED) != 0)
@@ -509,10 +545,10 @@ void core_rate_settle(struct core_machine *m, const struct proto_uuid *org_id, s
 {
     for (uint32_t i = 0; i < h->rates; i++) {
         const struct core_hold_rate *counted = &core_hold_rates(h)[i];
-        struct core_rate *r = rate_of(m, org_id, org, counted);
+        struct core_rate *r = rate_of(m, org_id, org, h, i);
         if (!r)
             return;
-        r->open--;
+        uncount(r, core_hold_lease(h));
         const bool skips = (counted->ref.of & CORE_RATE_SKIPS_CACHE) != 0;
         if (tokens != CORE_TOKENS_AS_RESERVED)
             correct(m, org_id, counted, r, skips ? tokens - cached : tokens);

@@ -19,6 +19,9 @@
  * one. So tokens may go above their limit, calls never do. A strict limit counts the most that the
  * call can need, so its tokens do not, either. proto/tokens.h has the rule for the reserve.
  *
+ * A call runs from its reserve until its hold is no longer open, except while its lease has lapsed
+ * (lease.h).
+ *
  * A limit that skips cache reads takes them off when the call ends. An org's own limit of that kind
  * counts tokens in a record of its own, because the operator's limit counts all of them.
  */
@@ -104,6 +107,9 @@ void core_rate_hold(struct core_machine *m, const struct core_subject *s,
 /* An open hold grows: its call is likely to use so many tokens in all. Refuses nothing. */
 void core_rate_extend(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       struct core_hold *h, uint32_t tokens);
+/* The hold's lease is about to get this state: counts the call accordingly. Refuses nothing. */
+void core_rate_recount(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                       const struct core_hold *h, enum core_lease next);
 /* What is left, for the reserve's answer. */
 void core_rate_answer(const struct core_rate_matches *matches, struct proto_reserved *r);
 /* An open hold ends: its call runs no more, and has used so many tokens. cached: those of them that

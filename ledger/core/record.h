@@ -321,7 +321,7 @@ struct core_rate {
     int64_t tokens, new_tokens; /* in all; in that second */
     uint32_t calls, new_calls;  /* the same */
     uint32_t open;              /* calls that run */
-    uint8_t pad[4];
+    uint32_t silent;            /* those of them whose leases are silent (lease.h) */
 };
 
 /* The limit of an org, team or key, and what it has counted: in the record that each call needs
@@ -658,6 +658,14 @@ enum core_hold_state { /* hold.h draws how they follow each other */
 enum { CORE_HOLD_HAS_PARTS = 0x80, CORE_PART_ALL = -1 };
 /* With this bit in `candidate`, a child key has made the hold. Its number follows the parts. */
 enum { CORE_HOLD_HAS_CHILD = 0x40 };
+/* From PROTO_LEVEL_LOST_EDGES on, two more bits of `candidate` are the state of its lease (lease.h). */
+enum core_lease {
+    CORE_LEASE_NONE = 0,
+    CORE_LEASE_FRESH = 0x10,
+    CORE_LEASE_SILENT = 0x20,
+    CORE_LEASE_LAPSED = 0x30,
+};
+enum { CORE_HOLD_LEASE_BITS = 0x30, CORE_HOLD_CANDIDATE_BITS = 0x0f };
 
 /* The amount held is from_promo + from_available; `extended` is the part that extends added.
  * Followed by the counters of the budgets, then by their parts if it has any (core_hold_parts), then
@@ -667,7 +675,9 @@ struct core_hold {
     struct core_short_hash token;
     uint64_t index; /* of the reserve */
     int64_t created_us, deadline_us;
-    int64_t end_us; /* UNCONFIRMED: when the machine ends it; ASSUMED, WAIVED: when it did */
+    /* UNCONFIRMED: when the machine ends it. ASSUMED, WAIVED: when it did. OPEN: when its lease takes
+     * the next step, or 0. */
+    int64_t end_us;
     int64_t from_promo, from_available, extended;
     /* ASSUMED: charged; the rest of the amount is the fee. Before that: 0, or CORE_HOLD_OF_BATCH. */
     int64_t assumed_cost;
@@ -1165,7 +1175,11 @@ static inline bool core_rate_dead(const struct core_rate *r, int64_t clock_us)
 }
 static inline uint8_t core_hold_candidate(const struct core_hold *h)
 {
-    return h->candidate & (CORE_HOLD_HAS_CHILD - 1);
+    return h->candidate & CORE_HOLD_CANDIDATE_BITS;
+}
+static inline enum core_lease core_hold_lease(const struct core_hold *h)
+{
+    return (enum core_lease)(h->candidate & CORE_HOLD_LEASE_BITS);
 }
 static inline unsigned core_hold_parts_n(const struct core_hold *h)
 {

@@ -13,6 +13,7 @@
 #include "ledger/core/customer.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/idempotency.h"
+#include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/refusing.h"
 #include "ledger/core/topup.h"
@@ -485,8 +486,11 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
         core_path_left(&a->path, &left);
         core_path_hold(m, &x->org_id, &a->path, amount, h);
     }
-    if (a->rates.n > 0)
+    if (a->rates.n > 0) {
         core_rate_hold(m, &a->subject, &a->rates, &a->call, h);
+        if (a->limits > 0 && (c->flags & PROTO_RESERVE_LEASED))
+            core_lease_begin(m, &x->org_id, id, h);
+    }
     core_hold_draw(m, &x->org_id, x->org, h, id, amount);
     if (x->org->open_holds >= CORE_OPEN_HOLDS_SCARCE) {
         h->scarce = true;

@@ -20,6 +20,7 @@ struct core_machine {
     struct core_expiry_queue due;    /* see billing.h */
     struct core_expiry_queue batches; /* see batch.h */
     struct core_expiry_queue children; /* see child_end.h */
+    struct core_expiry_queue fresh_leases, silent_leases; /* see lease.h */
     uint32_t outbox_others;          /* its items that are no alerts */
     struct proto_uuid host_cluster;  /* core_config.cluster */
     struct {

@@ -22,7 +22,7 @@ set(shadow billing_draw.c books.c people_draw.c people_draw_access.c shadow_acce
            shadow_plans.c shadow_topup.c shadow_batches.c shadow_batches_check.c shadow_batches_quota.c shadow_notes.c
            shadow.c shadow_alerts.c shadow_outages.c shadow_budgets.c shadow_guardrails.c
            shadow_aside.c shadow_child_calls.c shadow_children.c
-           shadow_hold.c shadow_invites.c shadow_keys.c shadow_logins.c shadow_member_budgets.c
+           shadow_hold.c shadow_invites.c shadow_keys.c shadow_leases.c shadow_logins.c shadow_member_budgets.c
            shadow_names.c shadow_others.c shadow_outbox.c shadow_people_check.c shadow_providers.c shadow_rates.c shadow_reserve.c
            shadow_rules.c shadow_scim.c shadow_sender.c shadow_sign_in.c shadow_standing.c shadow_users.c shadow_zone.c)
 add_library(sim_shadow OBJECT ${shadow})

@@ -343,7 +343,7 @@ static void entry(void)
         shadow_fail("index %llu: %u holds expired, the shadow has %u",
                     (unsigned long long)w.shadow.index, out.expired, expired);
     compare_results(&out);
-    if (w.n > 0 && out.expired == 0 && !w.shadow.aside_returned)
+    if (w.n > 0 && out.expired == 0 && !w.shadow.aside_returned && !w.shadow.lease_changed)
         compare_trial(&out);
     compare_money();
     compare_alerts();

@@ -210,6 +210,9 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if ((c->head.kind == PROTO_CMD_reserve && (c->body.reserve.flags & PROTO_RESERVE_LEASED)) ||
+        (c->head.kind == PROTO_CMD_extend && c->body.extend.ttl_us == 0))
+        return 14;
     if (c->head.kind == PROTO_CMD_outbox_lease &&
         (c->body.outbox_lease.names_org || c->body.outbox_lease.troubles.n > 0))
         return 13;
@@ -505,6 +508,8 @@ static unsigned check_values(const struct proto_command *c)
     case PROTO_CMD_hold_end:
         return c->body.hold_end.amount >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     case PROTO_CMD_extend:
+        if (shadow_is_renewal(&c->body.extend))
+            return PROTO_OK;
         if (c->body.extend.ttl_us <= 0 || c->body.extend.ttl_us > DAY)
             return PROTO_MALFORMED;
         return c->body.extend.amount >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;

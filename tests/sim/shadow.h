@@ -236,6 +236,8 @@ struct shadow_hold {
     int64_t ended_us, used;  /* tokens at the end; ended_us 0: as claimed */
     bool replaces, replaced; /* another hold of the same call; by another one */
     struct shadow_batch *batch; /* NULL: it is none */
+    bool leased, lapsed;
+    int64_t heard_us, missed_us; /* its last reserve or extend; when it was missed since, or 0 */
 };
 
 struct shadow_done {
@@ -402,6 +404,7 @@ struct shadow {
     struct shadow_child child[SHADOW_CHILDREN];
     unsigned children;
     bool aside_returned; /* at the start of this entry */
+    bool lease_changed;  /* the same */
 };
 
 /* A budget that applies to a request. */
@@ -566,6 +569,15 @@ static inline int64_t shadow_means(const struct shadow_org *o)
     return o->account[CORE_AVAILABLE] + o->account[CORE_PROMO] +
            shadow_borrow(o, (__int128)o->credit_line - o->drawn);
 }
+
+/* ---- shadow_leases.c ---- */
+bool shadow_is_renewal(const struct proto_extend *v);
+bool shadow_has_lease(const struct shadow_hold *h);
+void shadow_lease_begin(const struct shadow *s, struct shadow_hold *h, const struct proto_reserve *v);
+void shadow_lease_renew(const struct shadow *s, struct shadow_hold *h);
+void shadow_leases_expire(struct shadow *s);
+/* The time until the next lease of any org lapses. At least one must be missed. */
+int64_t shadow_lease_wait_us(const struct shadow *s);
 
 /* ---- shadow_rates.c ---- */
 /* The limits on calls and tokens that apply to a reserve. */

@@ -190,6 +190,8 @@ struct shadow_heads {
     X(own_terms_again)                                                                             \
     X(fee_changed_twice_in_call)                                                                   \
     X(fee_changed_in_entry_of_reserve)                                                             \
+    X(lease_lapsed)                                                                                \
+    X(lease_renewed_after_lapse)                                                                   \
     X(sign_up_credited)                                                                            \
     X(second_sign_up)                                                                              \
     X(rebate_repays_line)                                                                          \

@@ -234,6 +234,7 @@ uint32_t shadow_entry(struct shadow *s, uint64_t term, int64_t stamp_us)
     s->term = term;
     const uint32_t expired = expire_holds(s);
     shadow_children_expire(s);
+    shadow_leases_expire(s);
     return expired;
 }
 
@@ -252,7 +253,8 @@ void shadow_reserved(struct shadow *s, const struct shadow_hold *h, int64_t amou
                                                .price_version = h->version,
                                                .available = a[CORE_AVAILABLE],
                                                .promo = a[CORE_PROMO],
-                                               .held = a[CORE_HELD]};
+                                               .held = a[CORE_HELD],
+                                               .leased = shadow_has_lease(h)};
 }
 
 static void answer_settled(struct shadow *s, const struct shadow_hold *h, uint8_t flags,
@@ -649,11 +651,30 @@ static unsigned extend_refused(struct shadow *s, unsigned org, const struct shad
     return code == PROTO_OK ? shadow_afford(s, org, amount, shadow_is_inside(h->child), r) : code;
 }
 
+static void renew(struct shadow *s, const struct proto_extend *v, struct shadow_hold *h,
+                  struct proto_result *r)
+{
+    if (!h) {
+        shadow_code(r, PROTO_HOLD_UNKNOWN);
+    } else if (h->state <= WAIVED && !shadow_hash_eq(&h->token, &v->token)) {
+        shadow_code(r, PROTO_UNAUTHORISED_HOLD);
+    } else if (h->state != OPEN) {
+        shadow_code(r, PROTO_HOLD_CLOSED);
+    } else {
+        shadow_lease_renew(s, h);
+        shadow_reserved(s, h, shadow_amount(h), 0, r);
+    }
+}
+
 void shadow_extend(struct shadow *s, unsigned org, const struct shadow_cred *who,
                    const struct proto_command *c, struct proto_result *r)
 {
     const struct proto_extend *v = &c->body.extend;
     struct shadow_hold *h = shadow_hold_find(s, org, &v->hold);
+    if (shadow_is_renewal(v)) {
+        renew(s, v, h, r);
+        return;
+    }
     unsigned code = extend_refused(s, org, who, v, h, r);
     if (code != PROTO_OK) {
         struct shadow_line line[SHADOW_LINES];
@@ -673,6 +694,7 @@ void shadow_extend(struct shadow *s, unsigned org, const struct shadow_cred *who
     shadow_draw(s, h, amount);
     h->extended += amount;
     shadow_rates_claim(s, h, v->tokens);
+    shadow_lease_renew(s, h);
     h->grows = h->grows && !v->whole;
     if (s->clock_us + v->ttl_us > h->deadline_us)
         h->deadline_us = shadow_least(s->clock_us + v->ttl_us, h->created_us + 7 * DAY);

@@ -215,6 +215,8 @@ static void make_reserve(unsigned org)
     v->flags = one_in(40) ? PROTO_RESERVE_UNBOUNDED : 0;
     v->flags |= one_in(2) ? PROTO_RESERVE_GROWS : 0;
     v->tokens = (uint32_t)rnd(one_in(20) ? UINT32_MAX : 1500000);
+    if (shadow_level(&w.shadow) >= 14 && v->tokens % 4 != 0)
+        v->flags |= PROTO_RESERVE_LEASED;
     v->most_tokens = v->tokens / 2 * (uint32_t)rnd(4);
     if (later_field(8)) {
         v->least_tokens = v->tokens / 4 * (uint32_t)rnd(6);
@@ -343,6 +345,8 @@ static void make_extend(void)
                                           .tokens = (uint32_t)rnd(3000000)};
     c.body.extend.amount = near_credit(h->org, c.body.extend.amount);
     c.body.extend.ttl_us += (int64_t)rnd(one_in(10) ? DAY - SECOND : 10 * MINUTE);
+    if (shadow_has_lease(h) && c.body.extend.tokens % 3 == 0) /* only a renewal */
+        c.body.extend = (struct proto_extend){.hold = h->id, .token = c.body.extend.token};
     send(&c);
 }
 

@@ -37,6 +37,27 @@ static int64_t tokens_of(const struct shadow_hold *h, const struct shadow_rate *
     return count;
 }
 
+/* Whether rate k of the hold is this one. */
+static bool is_same(const struct shadow_hold *h, unsigned k, unsigned org,
+                    const struct shadow_rate *rate)
+{
+    return h->org == org && h->rate[k].member == rate->member &&
+           (rate->member || h->rate[k].limit == rate->limit) && h->rate[k].apart == rate->apart &&
+           h->rate[k].budget == rate->budget && strcmp(h->rate[k].name.s, rate->name.s) == 0;
+}
+
+/* The calls that still count although their renewals are missed. */
+static int64_t missed(const struct shadow *s, unsigned org, const struct shadow_rate *rate)
+{
+    int64_t n = 0;
+    for (unsigned i = 0; i < s->holds; i++) {
+        const struct shadow_hold *h = &s->hold[i];
+        for (unsigned k = 0; k < h->rates; k++)
+            n += shadow_has_lease(h) && h->missed_us != 0 && !h->lapsed && is_same(h, k, org, rate);
+    }
+    return n;
+}
+
 /* What the limit has counted at the end of that second, if nothing else comes. */
 static void tally(const struct shadow *s, unsigned org, const struct shadow_rate *rate,
                   int64_t second, int64_t *calls, int64_t *tokens, int64_t *open)
@@ -45,14 +66,11 @@ static void tally(const struct shadow *s, unsigned org, const struct shadow_rate
     for (unsigned i = 0; i < s->holds; i++) {
         const struct shadow_hold *h = &s->hold[i];
         for (unsigned k = 0; k < h->rates; k++) {
-            if (h->org != org || h->rate[k].member != rate->member ||
-                (!rate->member && h->rate[k].limit != rate->limit) ||
-                h->rate[k].apart != rate->apart ||
-                h->rate[k].budget != rate->budget || strcmp(h->rate[k].name.s, rate->name.s) != 0)
+            if (!is_same(h, k, org, rate))
                 continue;
             *calls += (!h->replaces || h->rate[k].each_try) && counts(h->created_us, second);
             *tokens += tokens_of(h, &h->rate[k], second);
-            *open += h->state == OPEN && !h->batch;
+            *open += h->state == OPEN && !h->batch && !h->lapsed;
         }
     }
 }
@@ -223,6 +241,8 @@ unsigned shadow_rates_check(const struct shadow *s, unsigned org, const struct p
                 wait = INT64_MAX;
             else if (k < 2)
                 wait = wait_us(s, org, &rate[i], kind[k].limit - kind[k].needed, k == 1);
+            else if (missed(s, org, &rate[i]) >= kind[k].limit)
+                wait = shadow_lease_wait_us(s);
             if (wait <= longest)
                 continue;
             longest = wait;

@@ -264,6 +264,7 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
         ch->replaced->replaced = true;
     h->rates = ch->rates;
     memcpy(h->rate, ch->rate, sizeof h->rate);
+    shadow_lease_begin(s, h, v);
     for (unsigned i = 0; i < h->lines; i++)
         shadow_look_admitted(s, h->line[i]);
     shadow_reserved(s, h, shadow_amount(h), ch->replaced ? PROTO_FLAG_REPLACES : 0, r);

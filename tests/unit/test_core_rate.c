@@ -125,6 +125,99 @@ static void F23_calls_at_once_end_with_their_holds(void **state)
     call(g, "", 0, PROTO_OK);
 }
 
+/* A call of the customer ann, with a deadline of an hour. */
+static struct proto_uuid long_call(struct rig *g, uint32_t flags, unsigned expect)
+{
+    struct proto_command c = reserve_command(g, KEY, 1);
+    c.body.reserve.customer = S("ann");
+    c.body.reserve.ttl_us = HOUR;
+    c.body.reserve.flags |= flags;
+    assert_string_equal(proto_code_name(apply(g, &c)), proto_code_name(expect));
+    return c.head.id;
+}
+
+static unsigned renew(struct rig *g, struct proto_uuid hold)
+{
+    return extend(g, KEY, hold, 0, 0);
+}
+
+/* Lets time pass as a leader does: it writes an entry whenever the machine has work. */
+static void pass(struct rig *g, int64_t span_us)
+{
+    const int64_t until_us = g->clock_us + span_us;
+    while (core_machine_next_expiry(g->m) <= until_us)
+        tick(g, core_machine_next_expiry(g->m) - g->clock_us);
+    g->clock_us = until_us;
+}
+
+static void F88_a_lease_needs_its_level_a_limit_and_a_caller_that_asks(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_LOST_EDGES - 1);
+    long_call(g, PROTO_RESERVE_LEASED, PROTO_MALFORMED);
+    assert_int_equal(renew(g, long_call(g, 0, PROTO_OK)), PROTO_MALFORMED);
+    raise_level(g, PROTO_LEVEL_LOST_EDGES);
+    long_call(g, PROTO_RESERVE_LEASED, PROTO_OK);
+    assert_false(g->r.body.reserved.leased);
+    assert_int_equal(limit(g, PROTO_SCOPE_org, "", 0, 0, 1), PROTO_OK);
+    const struct proto_uuid plain = long_call(g, 0, PROTO_OK);
+    assert_false(g->r.body.reserved.leased);
+    assert_int_equal(extend(g, KEY, plain, 1, 0), PROTO_MALFORMED);
+    pass(g, HOUR - SECOND);
+    long_call(g, 0, PROTO_LIMIT_PARALLEL);
+}
+
+static void F88_a_dead_call_counts_for_100_seconds_and_keeps_its_money(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_LOST_EDGES);
+    assert_int_equal(limit(g, PROTO_SCOPE_key, "", 0, 0, 1), PROTO_OK);
+    const struct proto_uuid dead = long_call(g, PROTO_RESERVE_LEASED, PROTO_OK);
+    const struct proto_reserved first = g->r.body.reserved;
+    assert_true(first.leased);
+    pass(g, 50 * SECOND);
+    assert_int_equal(extend(g, KEY, dead, 0, 1), PROTO_OK); /* Any extend renews the lease. */
+    pass(g, 59 * SECOND);
+    long_call(g, 0, PROTO_LIMIT_PARALLEL);
+    assert_int_equal(g->r.body.limited.wait_us, 0); /* It may be alive, and end at any moment. */
+    pass(g, 41 * SECOND - 1);
+    long_call(g, 0, PROTO_LIMIT_PARALLEL);
+    assert_int_equal(g->r.body.limited.wait_us, 1);
+    pass(g, 1);
+    const struct proto_uuid next = long_call(g, 0, PROTO_OK);
+    assert_int_equal(g->r.body.reserved.held, first.held + g->r.body.reserved.amount);
+    assert_int_equal(core_machine_next_expiry(g->m), first.deadline_us);
+    assert_int_equal(settle(g, dead, 1), PROTO_OK); /* It frees no second place. */
+    long_call(g, 0, PROTO_LIMIT_PARALLEL);
+    assert_int_equal(release(g, next), PROTO_OK);
+    long_call(g, 0, PROTO_OK);
+}
+
+static void F88_a_live_call_counts_after_an_outage_and_after_a_lapse(void **state)
+{
+    struct rig *g = *state;
+    raise_level(g, PROTO_LEVEL_LOST_EDGES);
+    assert_int_equal(limit(g, PROTO_SCOPE_customer, "*", 0, 0, 1), PROTO_OK);
+    const struct proto_uuid live = long_call(g, PROTO_RESERVE_LEASED, PROTO_OK);
+    tick(g, 10 * MINUTE); /* The leader has stalled. */
+    pass(g, 39 * SECOND);
+    long_call(g, 0, PROTO_LIMIT_PARALLEL);
+    g->term++; /* An election follows before the renewal arrives. */
+    tick(g, 10 * MINUTE);
+    pass(g, CORE_HOLD_GRACE_US - 1);
+    long_call(g, 0, PROTO_LIMIT_PARALLEL);
+    assert_int_equal(renew(g, live), PROTO_OK);
+
+    pass(g, 10 * MINUTE); /* The edge is cut off for so long that the customer's count is gone. */
+    assert_int_equal(renew(g, live), PROTO_OK);
+    long_call(g, 0, PROTO_LIMIT_PARALLEL);
+    pass(g, 10 * MINUTE);
+    assert_int_equal(settle(g, live, 1), PROTO_OK);
+    assert_int_equal(renew(g, live), PROTO_HOLD_CLOSED);
+    long_call(g, 0, PROTO_OK);
+    long_call(g, 0, PROTO_LIMIT_PARALLEL);
+}
+
 static void F23_each_customer_has_its_own_count_and_may_have_its_own_limit(void **state)
 {
     struct rig *g = *state;
@@ -294,6 +387,9 @@ int main(void)
         TEST(F23_no_60_seconds_hold_more_calls_than_the_limit),
         TEST(F23_the_end_of_a_call_corrects_its_tokens),
         TEST(F23_calls_at_once_end_with_their_holds),
+        TEST(F88_a_lease_needs_its_level_a_limit_and_a_caller_that_asks),
+        TEST(F88_a_dead_call_counts_for_100_seconds_and_keeps_its_money),
+        TEST(F88_a_live_call_counts_after_an_outage_and_after_a_lapse),
         TEST(F23_each_customer_has_its_own_count_and_may_have_its_own_limit),
         TEST(F23_a_changed_limit_keeps_its_counts),
         TEST(F23_a_strict_limit_on_tokens_is_never_passed),
