@@ -23,7 +23,7 @@ enum {
     FAREWELL_MS = 1000, /* An edge that signs off waits this long for the leader. */
     SURVEY_MS = 4000,
     CLOCK_AHEAD_MAX_S = 300, /* The ledger refuses the calls of an edge that is further ahead. */
-    HEAD_BYTES = 1024, /* of a report without its two lists */
+    HEAD_BYTES = 1024,       /* of a report without its two lists */
 };
 
 struct edge_reporter {

@@ -142,10 +142,11 @@ int64_t edge_mix_tokens(const struct edge_mix *mix, int64_t bytes)
     /* Tokens for 100 bytes. With OpenAI's tokenizers, this gives 1.3 times the count of English
      * prose, 1.5 times that of code, and about the count of random letters. */
     static const uint8_t rates[EDGE_MIX_CLASSES] = {
-        [USUAL_PAIR] = 5,        [ODD_PAIR] = 70,    [WORD_START] = 100, [CAPITAL] = 80,
-        [CAPITAL_IN_WORD] = 100, [DIGIT] = 100,      [BLANK] = 0,        [MORE_BLANKS] = 25,
-        [SIGN] = 90,             [SAME_AGAIN] = 25,  [ESCAPE] = 50,      [TWO_BYTES] = 60,
-        [THREE_BYTES] = 60,      [FOUR_BYTES] = 100,
+        [USUAL_PAIR] = 5,   [ODD_PAIR] = 70,         [WORD_START] = 100,
+        [CAPITAL] = 80,     [CAPITAL_IN_WORD] = 100, [DIGIT] = 100,
+        [BLANK] = 0,        [MORE_BLANKS] = 25,      [SIGN] = 90,
+        [SAME_AGAIN] = 25,  [ESCAPE] = 50,           [TWO_BYTES] = 60,
+        [THREE_BYTES] = 60, [FOUR_BYTES] = 100,
     };
     int64_t sum = 0;
     for (unsigned i = 0; i < EDGE_MIX_CLASSES; i++)
