@@ -67,7 +67,8 @@ static struct cause cause_of(const struct edge_context *ctx, bool ledger_answers
     if (ctx->draining)
         return (struct cause){"draining", "The edge finishes its calls, and then stops."};
     if (!ledger_answers)
-        return (struct cause){"no_ledger", "The ledger does not answer this edge."};
+        return (struct cause){"no_ledger",
+                              "The ledger does not answer, or refuses this edge's certificate."};
     return faults[edge_health_fault(ctx)];
 }
 

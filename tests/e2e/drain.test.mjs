@@ -11,12 +11,13 @@ import Anthropic from '@anthropic-ai/sdk';
 import { GoogleGenAI } from '@google/genai';
 import { Cluster } from './lib/cluster.mjs';
 import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
+import { FREE_PORTS, Machine, PROVIDER_KEY } from './lib/set-up.mjs';
 import { Tenant, chat, closingComment, edgesReady, importPrices, mockStats, nanos, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const [INPUT_NANOS, OUTPUT_NANOS] = [2500, 10_000];
 const clock = new FastClock({ after });
-const cluster = Cluster.make({ after }, { nodes: 1, edges: 2, env: { ...clock.env, PROVIDER_KEY: 'the-key-of-the-operator' } });
+const cluster = Cluster.make({ after }, { nodes: 1, edges: 2, env: clock.env });
 await cluster.init();
 await cluster.startAll();
 const TEXT = priced({ input_cost_per_token: '2.5e-6', output_cost_per_token: '1e-5', max_input_tokens: 128000, max_output_tokens: 16000 });
@@ -177,4 +178,22 @@ test('F88 a call that is cut gets its error even if the ledger is away', async (
     assert.match(answer.body.toString(), /"code":"shutting_down"[^]*settlement=pending/);
     node.signal('SIGCONT');
     assert.deepEqual(await edge.exited, { code: 0, signal: null });
+});
+
+test('F88 holdfastctl run waits for as long as its edge may drain', async (t) => {
+    const machine = new Machine(t, new URL(cluster.providerUrl).origin, { OPENAI_API_KEY: PROVIDER_KEY, ...clock.env });
+    await machine.setup(...FREE_PORTS);
+    await machine.shell("sed -i 's/^.edge.$/&\\ndrain_timeout_ms = 900000/' holdfast/edge.conf");
+    const keeper = await machine.run();
+    const answer = await machine.call(undefined, { stream: true, metadata: { mock_tokens: '16', mock_interval_ms: '8000' } });
+    keeper.signal('SIGTERM');
+    await keeper.waitLine(/"draining"/);
+    await clock.pass(1.5 * MINUTE_MS);
+    // The keeper looks at the time once a second. It has done so when it has slept twice.
+    const sleeps = () => Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(readFileSync(`/proc/${keeper.pid}/status`, 'utf8'))[1]);
+    const before = sleeps();
+    await until('the keeper to look at the time', () => sleeps() >= before + 2);
+    await clock.pass(MINUTE_MS);
+    assert.match(await answer.text(), /data: \[DONE\]/);
+    assert.deepEqual(await keeper.exited, { code: 0, signal: null });
 });

@@ -32,7 +32,7 @@ test('once_one_connection_is_told_ready_all_are', async (t) => {
     assert.deepEqual(await statuses(), [200]);
 });
 
-test('F88 an edge whose clock the ledger refuses is not ready, needs attention, and recovers', async (t) => {
+test('F88 an edge whose clock or certificate the ledger refuses is not ready, and says why', async (t) => {
     const cluster = Cluster.make(t, { nodes: 1, edges: 1 });
     await cluster.init();
     const conf = join(cluster.dir, 'edge-1.conf');
@@ -58,4 +58,7 @@ test('F88 an edge whose clock the ledger refuses is not ready, needs attention, 
         assert.equal((await post(cluster.edgeUrl(1), key, chat('m'))).status, 200);
         await until('the line to end', async () => await clockLine() === undefined);
     }
+
+    await cluster.ctl('certs', 'revoke', 'edge-1', '--out', join(cluster.dir, 'certs'));
+    await until('the cause', async () => (await readiness()).cause === 'no_ledger');
 });
