@@ -66,6 +66,7 @@ static bool link_outcomes(struct edge_provider *p, const struct edge_provider *w
 static bool link_provider(struct edge_provider *p, const struct edge_targets *old, unsigned workers)
 {
     const struct edge_provider *was = edge_targets_provider(old, proto_str_of(p->name));
+    fetch_server_preload(&p->server);
     p->metrics = share(was != NULL ? was->metrics : NULL, workers * sizeof *p->metrics);
     return p->metrics != NULL && link_outcomes(p, was, workers) &&
            (was == NULL || edge_provider_inherit(p, was));

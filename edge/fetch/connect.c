@@ -23,6 +23,14 @@ bool fetch_connect_has_tls(const struct fetch_server *server)
     return begins(server->base_url, "https:") || begins(server->proxy.url, "https:");
 }
 
+void fetch_server_preload(const struct fetch_server *server)
+{
+    if (begins(server->base_url, "https:"))
+        fetch_trust_preload(server->ca_file);
+    if (begins(server->proxy.url, "https:"))
+        fetch_trust_preload(server->proxy.ca_file);
+}
+
 /* A proxy's CONNECT does not count. */
 bool fetch_was_sent(const struct fetch_call *call)
 {
@@ -63,8 +71,8 @@ static CURLcode on_handshake(CURL *easy, void *ssl_ctx, void *arg)
     const struct fetch_server *server = call->server;
     call->handshakes++;
     const bool proxy = shakes_with_proxy(call);
-    const CURLcode code = fetch_trust_apply(&call->fetcher->trust, easy, ssl_ctx,
-                                            proxy ? server->proxy.ca_file : server->ca_file);
+    const CURLcode code =
+        fetch_trust_apply(easy, ssl_ctx, proxy ? server->proxy.ca_file : server->ca_file);
     if (code != CURLE_SSL_CACERT_BADFILE)
         return code;
     return fetch_authorities_apply(proxy ? server->proxy.authorities : server->authorities,

@@ -34,11 +34,6 @@ static void pump(struct fetcher *f)
 
 /* ---- the loop's events ---- */
 
-static void on_worked(void *arg)
-{
-    pump(arg);
-}
-
 static void on_sweep(uv_timer_t *timer)
 {
     struct fetcher *f = timer->data;
@@ -55,22 +50,32 @@ static bool add(struct fetch_call *call)
     return call->added = curl_multi_add_handle(call->lane->multi, call->easy) == CURLM_OK;
 }
 
-/* A handshake takes milliseconds of the loop. If a thousand began at once, the loop would serve
- * nobody else for seconds, and their connect_timeout_ms would run out together. */
+/* Waiting calls get what is left of the slice for connecting (lane.h). So handshakes that have
+ * begun go first, and their connect_timeout_ms does not run out behind a thousand others. */
 static void on_turn(uv_idle_t *turn)
 {
     struct fetcher *f = turn->data;
     struct fetch_call *call;
-    int connects = 0;
-    while (connects < FETCH_CONNECTS_MAX && (call = TAILQ_FIRST(&f->waiting)) != NULL) {
+    while (fetch_lanes_may_connect(&f->lanes) && (call = TAILQ_FIRST(&f->waiting)) != NULL) {
+        const uint64_t begun_ns = uv_hrtime();
         fetch_call_withdraw(call);
         if (!add(call))
             fetch_call_ended(call, CURLE_OUT_OF_MEMORY);
         fetch_lane_run(call->lane);
-        connects += !call->is_reusing;
+        if (!call->is_reusing)
+            f->lanes.connecting_ns += uv_hrtime() - begun_ns;
     }
+    f->lanes.connecting_ns = 0;
     if (TAILQ_EMPTY(&f->waiting))
         uv_idle_stop(turn);
+    pump(f);
+}
+
+static void on_worked(void *arg)
+{
+    struct fetcher *f = arg;
+    if (f->lanes.connecting_ns > 0)
+        uv_idle_start(&f->turn, on_turn);
     pump(f);
 }
 
@@ -188,7 +193,6 @@ void fetch_close(struct fetcher *f, void (*on_closed)(void *arg), void *arg)
     while (f->pooled > 0)
         curl_easy_cleanup(f->pool[--f->pooled]);
     fetch_lanes_close(&f->lanes);
-    fetch_trust_free(f->trust);
     uv_close((uv_handle_t *)&f->turn, on_handle_closed);
     uv_close((uv_handle_t *)&f->sweep, on_handle_closed);
 }

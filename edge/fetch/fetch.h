@@ -38,7 +38,6 @@ enum {
     FETCH_FIELDS_MAX = 24, /* request fields of one call */
     FETCH_SWEEP_MS = 100,  /* how late a deadline can be noticed */
     FETCH_LATE_MS = 30000,
-    FETCH_CONNECTS_MAX = 8, /* new TLS connections in one turn of the loop; other calls wait */
 };
 
 enum fetch_end {
@@ -159,6 +158,10 @@ struct fetch_call {
     TAILQ_ENTRY(fetch_call) all, dirty, waiting;
     LIST_ENTRY(fetch_call) in_lane;
 };
+
+/* Parses the server's CAs before its first call needs them. That is slow, so call it outside the
+ * loops. */
+void fetch_server_preload(const struct fetch_server *server);
 
 /* 0 or a negative errno. */
 __attribute__((warn_unused_result)) int fetch_new(struct fetcher **out, uv_loop_t *loop,

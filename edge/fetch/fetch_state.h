@@ -14,8 +14,7 @@ struct fetcher {
     struct fetch_lanes lanes;
     uv_loop_t *loop;
     uv_timer_t sweep; /* for our own deadlines */
-    uv_idle_t turn;   /* active while calls wait */
-    struct fetch_trust *trust;
+    uv_idle_t turn;   /* active while calls wait, or the slice for connecting is in use */
     int handles_closed;
     bool pumping;
     struct fetch_call *telling; /* its on_progress is running; NULL once it is freed */

@@ -31,6 +31,19 @@ static void on_event(void *arg, curl_socket_t fd, int flags)
     lane->lanes->on_worked(lane->lanes->arg);
 }
 
+/* The poller reports a socket that is left alone here again in the next turn. */
+static void on_connecting(void *arg, curl_socket_t fd, int flags)
+{
+    struct fetch_lane *lane = arg;
+    struct fetch_lanes *lanes = lane->lanes;
+    if (!fetch_lanes_may_connect(lanes))
+        return;
+    const uint64_t begun_ns = uv_hrtime();
+    act(lane, fd, flags);
+    lanes->connecting_ns += uv_hrtime() - begun_ns;
+    lanes->on_worked(lanes->arg);
+}
+
 static void on_timer(uv_timer_t *timer)
 {
     on_event(timer->data, CURL_SOCKET_TIMEOUT, 0);
@@ -71,8 +84,11 @@ static struct fetch_lane *lane_new(struct fetch_lanes *lanes)
         return NULL;
     }
     lane->lanes = lanes;
-    lane->sockets = (struct fetch_sockets){
-        .loop = lanes->loop, .on_event = on_event, .is_in_use = is_in_use, .arg = lane};
+    lane->sockets = (struct fetch_sockets){.loop = lanes->loop,
+                                           .on_event = on_event,
+                                           .on_connecting = on_connecting,
+                                           .is_in_use = is_in_use,
+                                           .arg = lane};
     fetch_sockets_init(&lane->sockets, lane->multi);
     uv_timer_init(lanes->loop, &lane->timer);
     lane->timer.data = lane;

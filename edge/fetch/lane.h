@@ -7,6 +7,10 @@
  * call ends. With 10,000 open streams that takes milliseconds. So a lane has at most
  * FETCH_LANE_CALLS calls, and a fetcher has as many lanes as it needs. A call takes the first lane
  * with room, so that keep-alive connections are reused and the last lanes become empty.
+ *
+ * A TLS handshake takes milliseconds of the loop, and a server may answer hundreds at once. So in
+ * each turn of the loop, all lanes share a slice of FETCH_CONNECTING_MS for new connections. When it
+ * is used up, their sockets wait for the next turn. Complete connections never wait.
  */
 #ifndef HOLDFAST_EDGE_FETCH_LANE_H
 #define HOLDFAST_EDGE_FETCH_LANE_H
@@ -18,6 +22,7 @@ enum {
     FETCH_LANE_CALLS = 64,
     /* Every lane except the first is closed when it has had no calls for this long. */
     FETCH_LANE_IDLE_MS = 60000,
+    FETCH_CONNECTING_MS = 10,
 };
 
 struct fetch_lanes;
@@ -43,7 +48,14 @@ struct fetch_lanes {
     void (*on_worked)(void *arg);
     void *arg;
     struct fetch_lane *first;
+    /* The used part of the slice. The owner must set it to 0 in the next turn. */
+    uint64_t connecting_ns;
 };
+
+static inline bool fetch_lanes_may_connect(const struct fetch_lanes *lanes)
+{
+    return lanes->connecting_ns < FETCH_CONNECTING_MS * UINT64_C(1000000);
+}
 
 /* Assigns the call to a lane with room, and sets call->lane. Returns 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int fetch_lane_enter(struct fetch_lanes *lanes,

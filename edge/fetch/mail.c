@@ -27,7 +27,6 @@ struct fetch_mail {
     curl_mime *mime;
     struct curl_slist *fields, *recipients;
     char *ca_file;
-    struct fetch_trust *trust;
     uint64_t until_ms;
     bool reply_open;  /* more lines of this reply follow */
     bool has_content; /* the server has asked for it */
@@ -111,7 +110,7 @@ static int on_progress(void *arg, curl_off_t a, curl_off_t b, curl_off_t c, curl
 static CURLcode on_handshake(CURL *easy, void *ssl_ctx, void *arg)
 {
     struct fetch_mail *m = arg;
-    return fetch_trust_apply(&m->trust, easy, ssl_ctx, m->ca_file);
+    return fetch_trust_apply(easy, ssl_ctx, m->ca_file);
 }
 
 static void explain(struct fetch_mail *m, CURLcode code)
@@ -253,7 +252,6 @@ static void release(struct fetch_mail *m)
     curl_mime_free(m->mime);
     curl_slist_free_all(m->fields);
     curl_slist_free_all(m->recipients);
-    fetch_trust_free(m->trust);
     free(m->ca_file);
     free(m);
 }

@@ -27,6 +27,7 @@ struct fetch_watch {
     int polled;    /* events that the poller looks for */
     bool corked;   /* the kernel sends only full packets */
     bool wanted;   /* by libcurl */
+    bool complete; /* it has a link */
 };
 
 /* NULL: it is not watched. Valid until a watch begins or ends. */
@@ -121,7 +122,10 @@ static void on_poll(uv_poll_t *poll, int status, int events)
         flags |= CURL_CSELECT_IN;
     if (events & UV_WRITABLE)
         flags |= CURL_CSELECT_OUT;
-    w->sockets->on_event(w->sockets->arg, w->fd, flags);
+    if (!w->complete && w->sockets->on_connecting != NULL)
+        w->sockets->on_connecting(w->sockets->arg, w->fd, flags);
+    else
+        w->sockets->on_event(w->sockets->arg, w->fd, flags);
 }
 
 static void cork(struct fetch_watch *w, bool corked)
@@ -222,8 +226,10 @@ bool fetch_sockets_connected(struct fetch_sockets *s, curl_socket_t fd, uint64_t
         ntohs(local.sin6_port) != (uint16_t)link)
         return false;
     struct fetch_socket *one = watched(s, fd);
-    if (one != NULL)
+    if (one != NULL) {
         one->link = link;
+        one->watch->complete = true;
+    }
     return true;
 }
 

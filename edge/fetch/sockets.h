@@ -18,6 +18,8 @@ struct fetch_sockets {
     uv_loop_t *loop;
     /* Something can be done with a socket; flags are libcurl's CURL_CSELECT_... */
     void (*on_event)(void *arg, curl_socket_t fd, int flags);
+    /* If set, it replaces on_event for a socket that is not a complete connection yet. */
+    void (*on_connecting)(void *arg, curl_socket_t fd, int flags);
     bool (*is_in_use)(void *arg, uint64_t link); /* by a call */
     void *arg;
     struct fetch_socket { /* in no order; a lane has few */

@@ -10,6 +10,7 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
+#include <pthread.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -29,6 +30,10 @@ struct fetch_trust {
     char name[]; /* of the file; empty: the system's */
 };
 
+/* The cache has one entry for each CA file, and lives as long as the process. */
+static struct fetch_trust *cache;
+static pthread_mutex_t cache_mutex = PTHREAD_MUTEX_INITIALIZER;
+
 static struct stamp stamp_of(const char *path)
 {
     struct stat s;
@@ -38,10 +43,10 @@ static struct stamp stamp_of(const char *path)
 }
 
 /* NULL: no memory. */
-static struct fetch_trust *entry_of(struct fetch_trust **list, const char *name)
+static struct fetch_trust *entry_of(const char *name)
 {
     struct fetch_trust *t;
-    for (t = *list; t != NULL; t = t->next)
+    for (t = cache; t != NULL; t = t->next)
         if (strcmp(t->name, name) == 0)
             return t;
     size_t size = strlen(name) + 1;
@@ -49,8 +54,8 @@ static struct fetch_trust *entry_of(struct fetch_trust **list, const char *name)
     if (t == NULL)
         return NULL;
     memcpy(t->name, name, size);
-    t->next = *list;
-    return *list = t;
+    t->next = cache;
+    return cache = t;
 }
 
 static const char NO_CERTIFICATE[] = "the file has no certificate in PEM";
@@ -167,12 +172,13 @@ void fetch_trust_prepare(CURL *easy, const char *ca_file, const char *proxy_ca_f
         curl_easy_setopt(easy, CURLOPT_PROXY_CAPATH, proxy_ca_file);
 }
 
-CURLcode fetch_trust_apply(struct fetch_trust **list, CURL *easy, void *ssl_ctx, const char *file)
+/* Returns the file's entry, brought up to date. NULL: no memory. The caller holds cache_mutex. */
+static const struct fetch_trust *current_entry(CURL *easy, const char *file)
 {
     const char *folder = NULL;
-    struct fetch_trust *t = entry_of(list, file != NULL ? file : "");
+    struct fetch_trust *t = entry_of(file != NULL ? file : "");
     if (t == NULL)
-        return CURLE_OUT_OF_MEMORY;
+        return NULL;
     if (file == NULL)
         file = base_shipped_authorities();
     if (file == NULL) { /* these two tell libcurl's defaults, whatever is set */
@@ -187,7 +193,29 @@ CURLcode fetch_trust_apply(struct fetch_trust **list, CURL *easy, void *ssl_ctx,
         t->file = of_file;
         t->folder = of_folder;
     }
-    return use_store(t->store, ssl_ctx);
+    return t;
+}
+
+CURLcode fetch_trust_apply(CURL *easy, void *ssl_ctx, const char *file)
+{
+    CURLcode code = CURLE_OUT_OF_MEMORY;
+    pthread_mutex_lock(&cache_mutex);
+    const struct fetch_trust *t = current_entry(easy, file);
+    if (t != NULL)
+        code = use_store(t->store, ssl_ctx);
+    pthread_mutex_unlock(&cache_mutex);
+    return code;
+}
+
+void fetch_trust_preload(const char *file)
+{
+    CURL *easy = curl_easy_init();
+    if (easy == NULL)
+        return;
+    pthread_mutex_lock(&cache_mutex);
+    (void)current_entry(easy, file);
+    pthread_mutex_unlock(&cache_mutex);
+    curl_easy_cleanup(easy);
 }
 
 bool fetch_trust_blames_name(long result)
@@ -201,14 +229,4 @@ const char *fetch_trust_fault(long result)
     if (fetch_trust_blames_name(result))
         return "the certificate is for another host name";
     return X509_verify_cert_error_string(result);
-}
-
-void fetch_trust_free(struct fetch_trust *list)
-{
-    while (list != NULL) {
-        struct fetch_trust *next = list->next;
-        X509_STORE_free(list->store);
-        free(list);
-        list = next;
-    }
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This file caches the trusted CAs of outbound TLS connections, so that each event loop parses them
- * once.
+ * This file caches the trusted CAs of outbound TLS connections, so that the process parses them
+ * once. Any thread may call its functions.
  *
  * Parsing the system's CA bundle takes about 70 ms. libcurl would parse it for each new connection:
  * libcurl's own cache holds only one file, and is disabled while a CA directory is set. So the edge
@@ -12,9 +12,6 @@
 
 #include <curl/curl.h>
 #include <stdbool.h>
-
-/* This cache is a list with one entry for each CA file. A NULL pointer is an empty cache. */
-struct fetch_trust;
 
 /* This is a snapshot of the CAs in one file. Any thread may use it. */
 struct fetch_authorities;
@@ -36,7 +33,10 @@ void fetch_trust_prepare(CURL *easy, const char *ca_file, const char *proxy_ca_f
 /* Makes ssl_ctx, an SSL_CTX, trust only the CAs in `file`, or the system's CAs if `file` is
  * NULL. A changed file is read again. Returns CURLE_SSL_CACERT_BADFILE if the file is unreadable
  * or has no certificate. */
-CURLcode fetch_trust_apply(struct fetch_trust **list, CURL *easy, void *ssl_ctx, const char *file);
+CURLcode fetch_trust_apply(CURL *easy, void *ssl_ctx, const char *file);
+/* Fills the cache for `file`, so that no event loop stalls at its first connection. A fault is
+ * reported later, by fetch_trust_apply. */
+void fetch_trust_preload(const char *file);
 /* Returns NULL if CAs can be read from the file, and otherwise an error message. */
 const char *fetch_trust_file_fault(const char *file);
 /* Returns a message that explains why a certificate was rejected. `result` is the value of
@@ -44,6 +44,5 @@ const char *fetch_trust_file_fault(const char *file);
 const char *fetch_trust_fault(long result);
 /* Returns whether that certificate was rejected for its host name. */
 bool fetch_trust_blames_name(long result);
-void fetch_trust_free(struct fetch_trust *list);
 
 #endif

@@ -28,6 +28,8 @@ int net_keyring_new(struct net_keyring **out, const char *chain_file, const char
     *ring = (struct net_keyring){.mutex = PTHREAD_MUTEX_INITIALIZER, .keys = keys};
     keys->references = 1;
     int rv = net_identity_load(&keys->identity, chain_file, key_file, error, cap);
+    if (rv == 0)
+        keys->dates = net_dates_of(keys->identity.chain[0].data, keys->identity.chain[0].data_len);
     if (rv == 0 && ca_file)
         rv = net_anchors_load(&keys->anchors, ca_file, error, cap);
     if (rv == 0)
@@ -88,8 +90,7 @@ bool net_keyring_adopt(struct net_keyring *ring, struct net_keyring *from)
 struct net_dates net_keyring_dates(struct net_keyring *ring)
 {
     struct net_keys *keys = net_keyring_take(ring);
-    const br_x509_certificate *first = &keys->identity.chain[0];
-    const struct net_dates dates = net_dates_of(first->data, first->data_len);
+    const struct net_dates dates = keys->dates;
     net_keys_release(keys);
     return dates;
 }

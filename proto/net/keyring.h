@@ -23,6 +23,7 @@ struct net_keys {
     atomic_uint references;
     struct net_identity identity;
     struct net_anchors anchors;
+    struct net_dates dates; /* of the leaf certificate, which is slow to parse */
 };
 
 struct net_keyring;

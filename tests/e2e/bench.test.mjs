@@ -12,11 +12,12 @@ import { warmUp } from '../bench/lib/calls.mjs';
 import { chart } from '../bench/lib/chart.mjs';
 import { outcomes } from '../bench/lib/ledger.mjs';
 import { family } from '../bench/lib/machine.mjs';
-import { writePages } from '../bench/lib/pages.mjs';
+import { writePages, writeScenario } from '../bench/lib/pages.mjs';
 import { alternating, judge, noteRuns, ratios } from '../bench/lib/pairs.mjs';
 import { divide } from '../bench/lib/profile.mjs';
 import { withStalls } from '../bench/lib/stalls.mjs';
 import { plain } from '../bench/lib/table.mjs';
+import { holdsBetween } from '../bench/scenarios/edges.mjs';
 import { makeAuthority } from './lib/authority.mjs';
 import { preloading, program, root, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
@@ -44,6 +45,7 @@ test('every_scenario_of_the_benchmark_runs', async (t) => {
     assert.match(buyers, /^\| 20 \| [\d.,]+ KB \|/m);
     assert.match(buyers, /^A round trip of 40 ms to the leader adds -?\d+ ms/m);
     assert.match(buyers, /Without calls,.*\n.*With one call a second,.* [\d.]+ GB a day/);
+    assert.match(buyers, /An idle edge.* -?[\d.]+ ms.*\n.*A cold edge.* 20 calls .* [\d.,]+ ms/);
     assert.match(tables, /^\| bare libcurl relay \| \d/m);
     assert.match(tables, /^\| 100 keys, Zipf \| \d/m);
     for (const name of names) {
@@ -181,6 +183,28 @@ test('the_pages_have_only_figures_of_the_newest_programs', (t) => {
     assert.match(tables, /\| holdfast \| 8,800 \|/);
     assert.doesNotMatch(buyers + tables, /7,?700|6,?600|NaN|undefined times|fast (small|cycles)|performance\.svg\)/);
     assert.ok(!existsSync(join(docs, 'reference/performance.svg')));
+});
+
+test('one_scenario_changes_only_its_own_figures', (t) => {
+    const { docs, read } = copyOfPages(t);
+    const write = (kb) => writeScenario(docs, {
+        name: 'edges', title: 'Few and many edges at the same total load', when: '2030-01-01', command: 'edges', versions: {}, machine: {}, notes: [],
+        settings: { rate: 1000 }, columns: [{ key: 'kb', head: 'KB' }],
+        rows: [{ id: 16, name: '16 edges', runs: [{ per_second: 1000, hold_p50: 2, ledger_us: 600, kb }] }],
+    });
+    const others = () => read().map((page) => page.replace(/<!-- bench edges -->[^]*?<!-- end -->|### Few and many edges[^]*?(?=### |<!-- end)/, ''));
+    const before = others();
+    write(7700);
+    write(8800);
+    assert.deepEqual(others(), before);
+    assert.match(read()[0], /^\| 16 \| 2 ms \| 600 µs \| 8,800 KB \|$/m);
+    assert.match(read()[1], /^\| 16 edges \| 8,800 \|$/m);
+    assert.doesNotMatch(read().join(), /7,700/);
+});
+
+test('the_median_of_holds_is_interpolated_within_its_bucket', () => {
+    const histogram = (...counts) => new Map(['0.001', '0.002', '0.004', '+Inf', 'sum'].map((key, i) => [key, counts[i]]));
+    assert.deepEqual(holdsBetween(histogram(5, 5, 5, 5, 1), histogram(5, 30, 80, 105, 1.5)), { hold_p50: 3, hold_mean: 5 });
 });
 
 test('a_profile_gives_each_sample_to_one_part', () => {

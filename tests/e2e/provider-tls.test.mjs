@@ -5,9 +5,11 @@ import { once } from 'node:events';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants, createSecureServer } from 'node:http2';
 import { request } from 'node:https';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import test, { after } from 'node:test';
+import { connect } from 'node:tls';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { fullBundle, makeAuthority, skipWithoutMounts, withStore } from './lib/authority.mjs';
 import { Cluster } from './lib/cluster.mjs';
@@ -90,11 +92,10 @@ async function servedAtOnce(provider, model, n) {
     provider.act = act;
 }
 
-/** The edge's TCP sockets to a port, as the kernel lists them: {open, unread, timer}. */
-function socketsTo(port) {
-    const remote = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+/** The TCP sockets to some ports, as the kernel lists them: {open, unread, timer}. */
+function socketsTo(...ports) {
     return readFileSync('/proc/net/tcp', 'utf8').split('\n').map((line) => line.trim().split(/\s+/))
-        .filter((fields) => fields[2]?.endsWith(remote)).map((fields) => ({ open: fields[3] === '01', unread: parseInt(fields[4].slice(9), 16), timer: fields[5].slice(0, 2) }));
+        .filter((fields) => ports.includes(parseInt(fields[2]?.split(':')[1], 16))).map((fields) => ({ open: fields[3] === '01', unread: parseInt(fields[4].slice(9), 16), timer: fields[5].slice(0, 2) }));
 }
 
 // ---- authorities ----
@@ -134,17 +135,51 @@ test('without_ca_the_systems_bundle_and_folder_both_count', { skip: skipWithoutM
     await failsFree('narrow', /unable to get local issuer certificate/);
 });
 
-test('a_new_connection_reads_no_authorities', async (t) => {
+test('no_connection_reads_authorities_not_even_the_first', async (t) => {
     const provider = await startProvider(t);
     const files = [fullBundle(t, authority.ca), fullBundle(t, authority.ca)];
     await coldEdge([section('system', provider.url), ...files.map((file, i) => section(`p${i}`, provider.url, `ca = ${file}\nkeep_alive_ms = 0`))]);
     const bytesRead = () => Number(/rchar: (\d+)/.exec(readFileSync(`/proc/${cluster.edges.get(1).pid}/io`, 'utf8'))[1]);
     const round = () => Promise.all([served('p0'), failsFree('system', /certificate/), served('p1')]);
-    await round();
     const before = bytesRead();
     await round();
     await round();
     assert.ok(bytesRead() - before < readFileSync(files[0]).length, `${bytesRead() - before} bytes read`);
+});
+
+test('handshakes_that_are_answered_together_do_not_hold_up_a_client', async (t) => {
+    const CALLS = 60;
+    const provider = await startProvider(t, authority, { maxVersion: 'TLSv1.2' }); // It cannot ask for a second ClientHello.
+    const held = [];
+    const gate = createServer({ pauseOnConnect: true }, (socket) => held.push(socket)).listen(0, '127.0.0.1');
+    t.after(() => {
+        gate.close();
+        held.forEach((socket) => socket.destroy());
+    });
+    await once(gate, 'listening');
+    const { port } = gate.address();
+    await coldEdge([section('p', `https://127.0.0.1:${port}/v1`, `ca = ${authority.ca}\nconnect_timeout_ms = 60000`)]);
+    const client = connect(Number(new URL(cluster.edgeUrl(1)).port), '127.0.0.1');
+    t.after(() => client.destroy());
+    const askHealth = () => new Promise((resolve) => client.write('GET /healthz HTTP/1.1\r\nHost: edge\r\n\r\n', resolve));
+    await Promise.all([askHealth(), once(client, 'data')]);
+    const calls = times(CALLS, () => served('p'));
+    const withBytes = (sockets) => sockets.filter(({ open, unread }) => open && unread > 0).length;
+    await until('the handshakes to begin', () => held.length === CALLS && withBytes(socketsTo(...held.map((socket) => socket.remotePort))) === CALLS);
+
+    const edge = cluster.edges.get(1);
+    let finishedBefore;
+    edge.signal('SIGSTOP');
+    try {
+        held.forEach((socket) => provider.server.emit('connection', socket));
+        await until('all answers to reach the edge', () => withBytes(socketsTo(port)) === CALLS);
+        finishedBefore = new Promise((resolve) => client.once('data', () => resolve(provider.tls.length)));
+        await askHealth();
+    } finally {
+        edge.signal('SIGCONT');
+    }
+    await calls;
+    assert.ok(await finishedBefore < CALLS * 0.9, `the client waited for ${await finishedBefore} handshakes`);
 });
 
 for (const http2 of [false, true]) {

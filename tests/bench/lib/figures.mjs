@@ -134,8 +134,21 @@ function far({ at }) {
         + `${added('stream')} ms to its end, and ${added('whole')} ms to a non-streaming response.`]).join('');
 }
 
-/** The blocks of the page, by their names. */
+function edges({ result, at }) {
+    const { rows, settings: { rate = NaN, idle_edge_ms, cold, cold_stall_ms } } = result('edges');
+    const reached = rows.filter(({ id }) => at('edges', id, 'per_second') >= REACHED * rate);
+    return [
+        table([`edges that share ${figure(rate)} calls a second`, "a hold's median", 'CPU of three nodes for each call', 'written by a node for each call'],
+            reached.map(({ id }) => [id, `${about(at('edges', id, 'hold_p50'))} ms`, `${about(at('edges', id, 'ledger_us'))} µs`, `${about(at('edges', id, 'kb'))} KB`])),
+        list([
+            `**An idle edge** costs the leader ${about(idle_edge_ms ?? NaN)} ms of CPU a second.`,
+            `**A cold edge** that gets ${figure(cold?.calls ?? NaN)} calls at once stalls for ${about(cold_stall_ms ?? NaN)} ms at the longest.`,
+        ]),
+    ].filter(Boolean).join('\n\n');
+}
+
+/** The blocks of the page, by their names. A block with the name of a scenario reads no other one. */
 export function buyersFigures(results) {
     const reader = readerOf(results);
-    return Object.fromEntries([headlines, comparison, quiet, costs, sizing, disk, overhead, ceiling, far].map((block) => [block.name, block(reader)]));
+    return Object.fromEntries([headlines, comparison, quiet, costs, sizing, disk, overhead, ceiling, far, edges].map((block) => [block.name, block(reader)]));
 }

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { root } from '../../e2e/lib/place.mjs';
 import { machine, versions } from './machine.mjs';
 import { options, RUNS } from './options.mjs';
-import { writePages } from './pages.mjs';
+import { writePages, writeScenario } from './pages.mjs';
 import { heading, markdown, of, plain, verdictLine } from './table.mjs';
 
 const files = readdirSync(new URL('../scenarios', import.meta.url)).filter((file) => file.endsWith('.mjs')).sort();
@@ -134,7 +134,10 @@ for (const scenario of chosen.filter(({ name }) => !chosen.some((one) => one.pre
 if (results.filter((result) => result.verdicts.length > 0).length > 1) {
     console.log(['## Targets', '', ...results.flatMap((result) => result.verdicts).map((verdict) => `- ${verdictLine(verdict)}`)].join('\n'));
 }
-if (given.into) {
+if (given.into && given.only) {
+    results.forEach((result) => writeScenario(given.into, result));
+    say(`the pages have new figures of: ${results.map(({ name }) => name).join(', ') || 'no scenario'}`);
+} else if (given.into) {
     const missing = writePages(given.into, stored(), scenarios.map((one) => one.name));
     say(`the pages are written${missing.length > 0 ? `; no run of the newest programs on this machine for: ${missing.join(', ')}` : ''}`);
 }

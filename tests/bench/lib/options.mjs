@@ -33,7 +33,8 @@ options:
   --report           measure nothing; print the last run of each scenario
   --into DOCS        write all figures of DOCS/reference/performance.md and
                      DOCS/develop/benchmarks.md, and the chart. Only runs of the
-                     same programs and machine as the newest run are used
+                     same programs and machine as the newest run are used. With
+                     --only, all figures of other scenarios stay as they are
   --long             also run 'keys' and 'old', which take minutes each and
                      need 20 GB of disk
   --profile          small, agent: also show where the edge spends its CPU time;
@@ -116,7 +117,7 @@ export function options(scenarios) {
         keys: number('keys', 1_000_000, 100_000, 5_000_000),
         memoryMib: number('memory', 512, 256),
         soakMinutes: number('soak', quick ? 0.05 : 60, 0.01),
-        profile: values.profile, into: values.into, list: values.list, markdown: values.markdown, report: values.report, keep: values.keep,
+        only: values.only, profile: values.profile, into: values.into, list: values.list, markdown: values.markdown, report: values.report, keep: values.keep,
         commandFor: (name) => commandFor(values, types, name),
     };
 }

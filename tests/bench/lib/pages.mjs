@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes every figure of the manual's two pages, and the chart. A block lies between <!-- bench NAME --> and
-// <!-- end -->. All blocks are written each time, so no figure of an earlier build stays.
+// <!-- end -->. writePages writes all blocks, so no figure of an earlier build stays. writeScenario changes only the
+// figures of one scenario, and names their machine.
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { chart } from './chart.mjs';
@@ -60,4 +61,30 @@ export function writePages(docs, runs, names) {
         rmSync(file, { force: true });
     }
     return missing;
+}
+
+/** Replaces the text of one block by edit(text). */
+function editBlock(file, name, edit) {
+    const text = readFileSync(file, 'utf8');
+    const block = new RegExp(`(<!-- bench ${name} -->\\n)([^]*?)(<!-- end -->)`);
+    if (!block.test(text)) {
+        throw new Error(`${file} lacks the block ${name}`);
+    }
+    writeFileSync(file, text.replace(block, (_, begin, old, end) => `${begin}\n${edit(old.trim())}\n\n${end}`));
+}
+
+/** Writes the table of one result, and the block of its name if there is one. All other figures stay. */
+export function writeScenario(docs, result) {
+    const { name, title, machine, when } = result;
+    const table = `${markdown({ ...result, verdicts: [] })}\n\nMeasured on its own: ${heading(result)}; ${when.slice(0, 10)}.`;
+    editBlock(join(docs, 'develop/benchmarks.md'), 'tables', (text) => {
+        const tables = text.split(/\n\n(?=### )/).filter(Boolean);
+        const at = tables.findIndex((one) => one.startsWith(`### ${title}\n`));
+        return (at < 0 ? [...tables, table] : tables.with(at, table)).join('\n\n');
+    });
+    const block = buyersFigures([result])[name];
+    if (block !== undefined) {
+        editBlock(join(docs, 'reference/performance.md'), name,
+            () => `${block}\n\nThese figures are from a run of their own, on ${machine.cores} cores (${machine.cpu}).`);
+    }
 }

@@ -50,6 +50,11 @@ export class Web {
         return { ca: file('web-ca.crt'), cert: file('edge-1-web.crt'), key: file('edge-1-web.key') };
     }
 
+    /** Edge n as the target of a load (calls.mjs). */
+    target(n) {
+        return { url: this.cluster.edgeUrl(n), ca: this.tls.ca, key: this.key, opensslConf: process.env.OPENSSL_CONF };
+    }
+
     get edge() {
         return this.cluster.edges.get(1);
     }
