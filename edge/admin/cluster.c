@@ -89,10 +89,13 @@ static void on_edges(struct admin_call *c, const struct ledger_answer *a)
 {
     const struct edge_config *config = c->port->config;
     const struct vault *key = config->has_providers_key ? &config->providers_key : NULL;
-    yyjson_mut_val *list = yyjson_mut_obj_get(c->out, "edges");
     union admin_row row;
-    while (admin_answer_row(a, PROTO_QUERY_edges, &row))
+    while (admin_answer_row(a, PROTO_QUERY_edges, &row)) {
+        yyjson_mut_val *list = yyjson_mut_obj_get(c->out, "edges");
+        if (row.edges.state == PROTO_EDGE_lost)
+            list = yyjson_mut_obj_get(c->out, "lost_edges");
         admin_edge_write(c->doc, yyjson_mut_arr_add_obj(c->doc, list), &row.edges, key);
+    }
     c->query.head.after = a->answer->next;
     if (a->answer->next != 0)
         admin_call_ask(c, on_edges);
@@ -103,7 +106,9 @@ static void on_edges(struct admin_call *c, const struct ledger_answer *a)
 static void on_allowed(struct admin_call *c)
 {
     yyjson_mut_obj_add_arr(c->doc, c->out, "edges");
-    c->query = (struct proto_query){.head.kind = PROTO_QUERY_edges};
+    yyjson_mut_obj_add_arr(c->doc, c->out, "lost_edges");
+    c->query =
+        (struct proto_query){.head = {.kind = PROTO_QUERY_edges, .of = PROTO_EDGES_WITH_LOST}};
     if (yyjson_mut_obj_size(c->parameters) > 0)
         admin_call_fail(c, 400, "invalid", "this path takes no parameters");
     else if (ledger_client_level(c->port->ledger) >= PROTO_LEVEL_ATTENTION)

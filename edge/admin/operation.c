@@ -5,6 +5,7 @@
 #include "edge/admin/call.h"
 
 #include "edge/admin/edit_token.h"
+#include "proto/admin/hold_end_all.h"
 #include "proto/http/server.h"
 
 #include <errno.h>
@@ -178,7 +179,8 @@ static void begin(struct admin_call *c, const struct proto_identity *who)
         t->org = t->lookup.org;
     else
         t->then = admin_task_look_up;
-    if (c->op->org == ADMIN_ORG_NAMED && t->then == admin_task_read && proto_uuid_none(&t->org))
+    const bool needs_org = c->op->org == ADMIN_ORG_NAMED && !admin_ends_all_holds(c->op, c->body);
+    if (needs_org && t->then == admin_task_read && proto_uuid_none(&t->org))
         admin_call_fail_field(c, "org", " is missing: the operator adds ?org=NAME to the URL");
     else
         go_on(c);

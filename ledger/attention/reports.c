@@ -50,6 +50,7 @@ enum proto_code reports_put(struct reports *r, struct proto_str report, uint64_t
     kept->got_ms = mono_ms;
     kept->row.seen_us = wall_us;
     drop_predecessors(r, kept);
+    lost_edges_forget(&r->lost, kept->row.name);
     struct kept_report **slot = slot_of(r, kept->row.process);
     if (slot == NULL) {
         free(kept);
@@ -66,11 +67,16 @@ void reports_age(struct reports *r, uint64_t mono_ms)
         struct kept_report *kept = r->slots[i];
         if (kept == NULL || mono_ms < kept->got_ms + SILENT_MS)
             continue;
-        if (mono_ms >= kept->got_ms + KEPT_MS || kept->row.state == PROTO_EDGE_stopping)
+        if (kept->row.state == PROTO_EDGE_stopping) {
             drop(&r->slots[i]);
-        else
+        } else if (mono_ms >= kept->got_ms + KEPT_MS) {
+            lost_edges_add(&r->lost, &kept->row, kept->got_ms);
+            drop(&r->slots[i]);
+        } else {
             kept->row.state = PROTO_EDGE_silent;
+        }
     }
+    lost_edges_age(&r->lost, mono_ms);
 }
 
 const struct proto_edge_row *reports_edge(const struct reports *r, unsigned slot)

@@ -67,6 +67,8 @@ static void read_ledger(struct troubles *t, struct core_machine *m, const struct
 static bool can_be_seen(const struct trouble *t, const struct troubles_view *v)
 {
     const bool compares_nodes = t->kind == ATTENTION_clock || t->kind == ATTENTION_history;
+    if (t->kind == ATTENTION_unconfirmed_holds) /* The leader needs no edge to see them. */
+        return !t->is_partial;
     if (!v->edges_report || !attention_has_room(v->list, t->kind))
         return false;
     if (compares_nodes && v->list->of_kind[ATTENTION_node] > 0)
@@ -86,6 +88,7 @@ static bool needs_a_call(const struct trouble *t, struct core_machine *m)
 static void advance(struct trouble *t, struct core_machine *m, const struct troubles_view *v,
                     uint64_t step_ms)
 {
+    t->is_partial = t->kind == ATTENTION_unconfirmed_holds && v->holds_are_partial;
     if (t->was_open && !t->is_open)
         t->ends_after_ms = MIN(10 * t->ends_after_ms, ENDS_MAX_MS);
     if (attention_find(v->list, t->kind, t->subject) != NULL) {
@@ -139,7 +142,7 @@ static void tell(const struct trouble *t, const struct attention_list *list,
         return;
     }
     const struct attention_line *line = attention_find(list, t->kind, t->subject);
-    if (line == NULL || t->listed_ms < LASTS_MS)
+    if (line == NULL || t->listed_ms < LASTS_MS || t->is_partial)
         return;
     if (t->kind == ATTENTION_certificate) {
         duty->expiry = verdict.subject; /* The courier makes a weekly reminder of it. */

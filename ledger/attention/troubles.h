@@ -28,6 +28,7 @@ struct trouble {
     char subject[PROTO_NAME_MAX + 1];
     bool is_open, was_open; /* in the ledger: at this look, and at the one before */
     bool has_ended;
+    bool is_partial; /* Its line is not complete yet. */
     uint64_t listed_ms, absent_ms, ends_after_ms;
 };
 
@@ -45,6 +46,7 @@ struct troubles_view {
     const struct proto_uuid *org; /* It gets the alerts; all zero: nobody does. */
     uint64_t mono_ms;
     int64_t wall_us;
+    bool holds_are_partial; /* Alerts on unconfirmed holds wait for the rest (hold_lines.h). */
 };
 
 /* Advances the timers. Call it every few seconds. */

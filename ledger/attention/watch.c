@@ -50,6 +50,7 @@ static void look_at_cluster(struct watch *w, struct core_machine *m, const struc
                       PROTO_LEVEL_ATTENTION);
     add_courier(&list, m, now->wall_us);
     price_lines_add(&list, m, &w->prices, now->wall_us);
+    hold_lines_add(&list, m, &w->holds, now->wall_us);
     recipient_look(&w->recipient, &list, m, now->mono_ms);
     attention_date(&list, &w->of_cluster, now->wall_us);
     attention_replace(&w->of_cluster, &list);
@@ -57,7 +58,8 @@ static void look_at_cluster(struct watch *w, struct core_machine *m, const struc
                                        .edges_report = any_edge_reports(&w->reports),
                                        .org = &w->recipient.org,
                                        .mono_ms = now->mono_ms,
-                                       .wall_us = now->wall_us};
+                                       .wall_us = now->wall_us,
+                                       .holds_are_partial = hold_lines_are_partial(&w->holds)};
     troubles_look(&w->troubles, m, &view);
 }
 
@@ -85,6 +87,14 @@ static void end_reading(struct core_machine *m)
         core_cache_trim(&m->cache);
 }
 
+/* The lost edges are kept for this node's next leadership, because nobody reports them again. */
+static void stop_watching(struct watch *w)
+{
+    const struct lost_edges lost = w->reports.lost;
+    watch_close(w);
+    w->reports.lost = lost;
+}
+
 void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_now *now)
 {
     if (now->leads && core_machine_initialised(m)) {
@@ -94,7 +104,7 @@ void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_n
             sweep_orgs(w, m, now);
         end_reading(m);
     } else {
-        watch_close(w);
+        stop_watching(w);
     }
     w->next_ms = now->mono_ms + WATCH_EVERY_MS;
 }
@@ -116,10 +126,15 @@ void watch_close(struct watch *w)
 /* ---- answers ---- */
 
 /* The operator's browser reads an org's data only after it has opened that org, which is audited. */
-static bool put_line(struct page *p, struct proto_attention_row row)
+static bool put_line(struct page *p, struct proto_attention_row row,
+                     const struct recipient *recipient)
 {
     const struct proto_str org = row.org;
     const bool is_operator = p->who.role == PROTO_ROLE_operator;
+    const bool gets_alerts =
+        !proto_uuid_none(&p->who.org) && proto_uuid_eq(&p->who.org, &recipient->org);
+    if (!is_operator && !gets_alerts)
+        hold_lines_redact(&row);
     if (proto_uuid_none(&p->q->org) && (!is_operator || p->who.login != NULL))
         org_lines_redact(&row);
     if (is_operator)
@@ -145,7 +160,7 @@ static void list_lines(struct watch *w, struct page *p, const struct watch_now *
     }
     attention_sort(&list);
     for (unsigned i = 0; i < list.n; i++)
-        (void)put_line(p, attention_row(&list, i));
+        (void)put_line(p, attention_row(&list, i), &w->recipient);
     attention_close(&list);
 }
 
@@ -155,11 +170,22 @@ static bool put_edge(struct page *p, struct proto_edge_row row)
     RETURN_LONG_ROW(p, edge_row, &row)
 }
 
+/* The lost edges follow the slots of the reports. Returns false if the page is full. */
+static bool put_slot(const struct reports *reports, struct page *p, unsigned slot)
+{
+    if (slot >= PROTO_EDGES_MAX)
+        return put_edge(p, lost_edges_row(&reports->lost, slot - PROTO_EDGES_MAX));
+    const struct proto_edge_row *edge = reports_edge(reports, slot);
+    return edge == NULL || put_edge(p, *edge);
+}
+
 static void list_edges(const struct watch *w, struct page *p)
 {
-    for (uint64_t slot = p->q->after; slot < PROTO_EDGES_MAX; slot++) {
-        const struct proto_edge_row *edge = reports_edge(&w->reports, (unsigned)slot);
-        if (edge != NULL && !put_edge(p, *edge)) {
+    unsigned end = PROTO_EDGES_MAX;
+    if (p->q->of == PROTO_EDGES_WITH_LOST)
+        end += w->reports.lost.n;
+    for (uint64_t slot = p->q->after; slot < end; slot++) {
+        if (!put_slot(&w->reports, p, (unsigned)slot)) {
             p->next = (uint32_t)slot;
             return;
         }

@@ -9,6 +9,7 @@
 #ifndef HOLDFAST_LEDGER_ATTENTION_WATCH_H
 #define HOLDFAST_LEDGER_ATTENTION_WATCH_H
 
+#include "ledger/attention/hold_lines.h"
 #include "ledger/attention/price_lines.h"
 #include "ledger/attention/recipient.h"
 #include "ledger/attention/reports.h"
@@ -32,6 +33,7 @@ struct watch_now {
 struct watch {
     struct reports reports;
     struct price_age prices;
+    struct hold_lines holds;
     struct recipient recipient;
     struct troubles troubles;
     struct attention_list of_cluster, of_orgs;

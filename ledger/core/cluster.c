@@ -2,6 +2,7 @@
 #include "ledger/core/cluster.h"
 
 #include "ledger/core/handler.h"
+#include "ledger/core/hold_list.h"
 #include "ledger/core/month.h"
 #include "ledger/core/page.h"
 #include "ledger/core/site.h"
@@ -178,7 +179,7 @@ static bool totals_row(struct page *p)
                                  .open_holds = g->open_holds,
                                  .settled = g->settled,
                                  .refused = g->refused,
-                                 .unconfirmed_holds = m->expiry.n - g->open_holds,
+                                 .unconfirmed_holds = core_unconfirmed_holds(m),
                                  .clock_us = core_now_us(m),
                                  .applied_index = m->at.index,
                                  .chain = m->at.chain};

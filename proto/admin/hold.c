@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/nouns.h"
 
+#include "proto/admin/hold_end_all.h"
+
 static const struct admin_field row[] = {ADMIN_COLUMN(hold_row, hold, UUID),
                                          ADMIN(hold_row, "held", amount, MONEY, NULL),
                                          ADMIN_COLUMN(hold_row, key, NUMBER),
@@ -10,11 +12,39 @@ static const struct admin_field row[] = {ADMIN_COLUMN(hold_row, hold, UUID),
                                          {0}};
 
 static const struct admin_field end[] = {
-    ADMIN(hold_end, "hold", hold, UUID, "the hold", .must = true),
-    ADMIN(hold_end, "charge", amount, MONEY, "what the call cost, with the fee; 0: it was not made",
-          .must = true),
+    ADMIN(hold_end, "hold", hold, UUID, "the hold"),
+    ADMIN(hold_end, "charge", amount, MONEY,
+          "what the call cost, with the fee; 0: it was not made"),
+    ADMIN_ASIDE("all", FLAG, "all unconfirmed holds except batches, in place of one hold"),
+    ADMIN_ASIDE("percent", NUMBER, "with all: the part of each hold to charge, from 0 to 100"),
+    ADMIN_ASIDE("confirm", PAST, "with all: end the holds of the preview that gave this time"),
     ADMIN_REASON(hold_end),
     {0}};
+
+static bool complete_end(struct admin_reader *r, void *body)
+{
+    static const struct {
+        const char *name;
+        bool with_all, must;
+    } rules[] = {{"hold", false, true},
+                 {"charge", false, true},
+                 {"percent", true, true},
+                 {"confirm", true, false}};
+    const bool all = admin_is_true(r->object, "all");
+    const char *dashes = r->options ? "--" : "";
+    (void)body;
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
+        if (rules[i].with_all == all || admin_member(r, rules[i].name) == NULL)
+            continue;
+        if (all)
+            return admin_refuse(r, rules[i].name, " and %sall exclude each other", dashes);
+        return admin_refuse(r, rules[i].name, " needs %sall", dashes);
+    }
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
+        if (rules[i].with_all == all && rules[i].must && admin_member(r, rules[i].name) == NULL)
+            return admin_refuse(r, rules[i].name, " is missing");
+    return admin_hold_end_all_check(r);
+}
 
 static const struct admin_operation operations[] = {
     {"list", "Lists the 256 unconfirmed holds that the ledger will decide about next.",
@@ -26,7 +56,11 @@ static const struct admin_operation operations[] = {
          "the whole hold is charged, or nothing ('org set --waive-unconfirmed'). Open holds of "
          "revoked keys are listed, too."},
     {"end", "Charges what an unconfirmed call cost, and releases the rest.",
-     .command = PROTO_CMD_hold_end, .fields = end,
+     .command = PROTO_CMD_hold_end, .fields = end, .complete = complete_end,
+     .notes = "Give a hold and its charge, or 'all' and a percentage. 'all' covers every "
+              "organisation unless you name one, and leaves out batches and open holds. It only "
+              "shows a preview until you add the preview's 'confirm'. That is safe to repeat. "
+              "Once a hold has ended, a later settlement by its edge is ignored.",
      .example = "--hold 01943f2e-8c1a-7b3d-9f00-4d2a6c81e5b7 --charge 0"},
     {0}};
 const struct admin_noun admin_hold = {"hold", "Decides about calls whose end nobody knows.",

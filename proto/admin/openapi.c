@@ -5,6 +5,7 @@
  */
 #include "proto/admin/advice.h"
 #include "proto/admin/budget_state.h"
+#include "proto/admin/hold_end_all.h"
 #include "proto/admin/import.h"
 #include "proto/admin/openapi_route.h"
 #include "proto/admin/period.h"
@@ -210,6 +211,14 @@ static void put_why(yyjson_mut_doc *doc, yyjson_mut_val *properties)
         put_told(doc, properties, admin_why_fields(kind));
 }
 
+/* With `all`, no command or many are sent, so the answer has no receipt. */
+static void put_ended_holds(yyjson_mut_doc *doc, yyjson_mut_val *schema, yyjson_mut_val *properties)
+{
+    put_told(doc, properties, admin_hold_end_all_answer);
+    put(doc, properties, "notice", "{'type':'string','description':'for people; may have lines'}");
+    put(doc, schema, "anyOf", "[{'$ref':'#/components/schemas/Receipt'},{'required':['preview']}]");
+}
+
 static bool has_sealed(const struct admin_field *f)
 {
     while (f && f->name && f->kind != ADMIN_SEALED)
@@ -284,7 +293,9 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
         put(doc, properties, "sees_providers", "{'type':'boolean'}");
     if (op->query == PROTO_QUERY_orgs || op->complete == admin_zone_complete)
         put_zone(doc, properties, op);
-    if (op->command)
+    if (op->command == PROTO_CMD_hold_end)
+        put_ended_holds(doc, schema, properties);
+    else if (op->command)
         put(doc, schema, "$ref", "'#/components/schemas/Receipt'");
     if (op->org != ADMIN_ORG_NEW && op->verb && strcmp(op->verb, "create") == 0)
         put(doc, properties, noun->name, "{'type':'integer'}");

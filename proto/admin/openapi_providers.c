@@ -61,9 +61,10 @@ const struct route admin_openapi_providers[] = {
      "Shows the nodes, the edges, the oldest log entry, and the last backup and audit. It is for "
      "the operator, the edit token, and the owners of [web] operator_org.",
      NULL,
-     OBJECT("'leader','nodes','edges','history_first','history_since','history_copies','backup',"
-            "'last_backup','audit','audited_until'",
+     OBJECT("'leader','nodes','edges','lost_edges','history_first','history_since','history_copies',"
+            "'backup','last_backup','audit','audited_until'",
         "'leader':{'type':['integer','null']}," ROWS("nodes", NODE) "," ROWS("edges", EDGE) ","
+        ROWS("lost_edges", EDGE) ","
         COUNT("history_first") "," MAYBE_TEXT("history_since") "," COUNT("history_copies") "," DAILY),
      true},
     {"provider/list",

@@ -6,6 +6,7 @@
  */
 #include "proto/admin/advice.h"
 #include "proto/admin/document.h"
+#include "proto/admin/hold_end_all.h"
 #include "proto/admin/update.h"
 
 /* ---- names ---- */
@@ -113,6 +114,8 @@ static void start_work(struct admin_task *t)
         t->asked.usage.key = t->own_key;
     if (t->op->run) {
         t->op->run(t);
+    } else if (admin_ends_all_holds(t->op, t->reader.object)) {
+        admin_hold_end_all(t);
     } else if (t->op->author) {
         admin_document_begin(t);
     } else if (t->op->query) {

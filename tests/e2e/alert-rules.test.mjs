@@ -79,6 +79,7 @@ const CASES = [
     ['NoCourier', { 'channels_unserved': becomes(1) }],
     ['HistoryAtRisk', { 'leader attention.*"history"': becomes(1) }, 18],
     ['CertificateName', { 'leader attention.*"certificate_name"': becomes(1) }],
+    ['UnconfirmedHolds', { 'leader attention.*"unconfirmed_holds"': becomes(1) }],
     ['NoEdge', { 'leader attention.*no_edge': becomes(1) }],
 ];
 

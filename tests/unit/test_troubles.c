@@ -52,8 +52,11 @@ static uint32_t pass(struct rig *g, int64_t span_us)
     const uint32_t before = alerts(g);
     for (; span_us > 0; span_us -= 5 * SECOND) {
         g->clock_us += 5 * SECOND;
-        const struct troubles_view view = {&list, edges_report, &leader.recipient.org,
-                                           (uint64_t)g->clock_us / 1000, g->clock_us};
+        const struct troubles_view view = {.list = &list,
+                                           .edges_report = edges_report,
+                                           .org = &leader.recipient.org,
+                                           .mono_ms = (uint64_t)g->clock_us / 1000,
+                                           .wall_us = g->clock_us};
         recipient_look(&leader.recipient, &list, g->m, view.mono_ms);
         troubles_look(&leader.troubles, g->m, &view);
         duty = (struct proto_duty_row){0};

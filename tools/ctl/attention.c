@@ -97,6 +97,9 @@ static void edge_out(struct ctl *c, yyjson_mut_val *list, const struct proto_edg
 {
     if (c->json)
         admin_edge_write(c->doc, out_row(c, list), edge, NULL);
+    else if (edge->state == PROTO_EDGE_lost)
+        say(c, list, "%.*s did not sign off; last report at %.19sZ", (int)edge->name.n,
+            edge->name.p, proto_timestamp(edge->seen_us).text);
     else
         say(c, list, "%.*s %s", (int)edge->name.n, edge->name.p,
             proto_edge_state_name(edge->state));
@@ -128,13 +131,21 @@ static void reports_out(struct ctl *c)
     struct proto_health *health = calloc(1, sizeof *health);
     if (health == NULL)
         return;
-    yyjson_mut_val *edges = out_list(c, "edges"), *providers = out_list(c, "providers");
+    yyjson_mut_val *edges = out_list(c, "edges"), *lost = yyjson_mut_arr(c->doc);
     struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_edges, NULL);
+    at.query.head.of = PROTO_EDGES_WITH_LOST;
     while (next_row(&at)) {
-        edge_out(c, edges, &at.row.edges);
-        proto_health_add(health, &at.row.edges);
+        if (at.row.edges.state == PROTO_EDGE_lost) {
+            edge_out(c, lost, &at.row.edges);
+        } else {
+            edge_out(c, edges, &at.row.edges);
+            proto_health_add(health, &at.row.edges);
+        }
     }
     (void)ctl_done(&at);
+    if (c->json || yyjson_mut_arr_size(lost) > 0)
+        admin_put(c->doc, c->out, "lost_edges", lost);
+    yyjson_mut_val *providers = out_list(c, "providers");
     for (unsigned i = 0; i < health->n; i++)
         provider_out(c, providers, &health->providers[i]);
     free(health);

@@ -12,7 +12,8 @@
  * that has just left another query unanswered is not asked. */
 void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool leader_answers,
                        const struct net_expiry *expiry, struct attention_list *list);
-/* Adds `edges`, `providers`, `refusing_budgets` and `attention` to c->out. leader may be NULL. */
+/* Adds `edges`, `lost_edges`, `providers`, `refusing_budgets` and `attention` to c->out. leader may
+ * be NULL. */
 void ctl_attention_out(struct ctl *c, const struct survey_node *leader,
                        const struct attention_list *list);
 

@@ -305,6 +305,8 @@ const struct args_command cmd_status = {
         "while it serves. Wait for that with --history before you replace the next node.\n\n"
         "backup is the worst state of the nodes' daily jobs. last_backup and audited_until are the "
         "latest times of any node. audit is none, clean (drift 0) or differs.\n\n"
+        "lost_edges lists the edges of the last hours that stopped without signing off. They are "
+        "no fault.\n\n"
         "attention lists what is wrong, since when, and what to do. all_well and --strict cover "
         "only nodes, clocks and the courier; --check covers the whole list, apart from notices.\n\n"
         "This needs no operator token, but names organisations only with one. "

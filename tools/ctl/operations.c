@@ -4,12 +4,14 @@
  */
 #include "tools/ctl/warn.h"
 
+#include "proto/admin/hold_end_all.h"
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
 #include "proto/vault.h"
 #include "tools/ctl/delivery.h"
 #include "tools/ctl/terminal/answer.h"
 #include "tools/ctl/terminal/change.h"
+#include "tools/ctl/terminal/ended_holds.h"
 #include "tools/ctl/terminal/lists.h"
 
 #include <stdio.h>
@@ -61,9 +63,10 @@ static int read_org(struct ctl *c, const struct args *a, const struct admin_oper
     if (c->url)
         return CTL_OK;
     const char *preset = getenv("HOLDFAST_ORG");
-    if (op->query == PROTO_QUERY_plans && op->org == ADMIN_ORG_NAMED && !args_given(a, "org") &&
-        !(preset && preset[0]))
-        return ctl_open(c, true); /* all plans */
+    const bool lists_plans = op->query == PROTO_QUERY_plans && op->org == ADMIN_ORG_NAMED;
+    const bool may_span_orgs = lists_plans || admin_ends_all_holds(op, c->request);
+    if (may_span_orgs && !args_given(a, "org") && !(preset && preset[0]))
+        return ctl_open(c, true); /* of all orgs */
     if (op->org == ADMIN_ORG_NAMED || (op->org == ADMIN_ORG_OR_GROUP && !group))
         return op->command ? ctl_org(c, a, org) : ctl_org_to_read(c, a, org);
     if (op->org == ADMIN_ORG_NEW && args_given(a, "uuid"))
@@ -365,7 +368,9 @@ static int run(void *ctx, const struct args *a)
         ctl_delivery_tell(c, &command.head, mark);
     if (rv != CTL_OK || c->json || !isatty(STDOUT_FILENO))
         return rv;
-    if (terminal_is_used(c) && op->command)
+    if (terminal_is_used(c) && admin_ends_all_holds(op, c->request))
+        ended_holds_describe(c);
+    else if (terminal_is_used(c) && op->command)
         change_describe(c, op, &org, before);
     else if (terminal_is_used(c))
         terminal_adapt(c, op);

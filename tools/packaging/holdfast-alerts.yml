@@ -216,6 +216,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No edge serves calls: 'holdfastctl status' lists the edges"
+      - alert: HoldfastUnconfirmedHolds
+        expr: max(holdfast_ledger_attention{kind="unconfirmed_holds"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Calls have ended without a known cost, and their holds will be charged in full: 'holdfastctl status' gives the sum, the time and the command"
       - alert: HoldfastHistoryAtRisk
         expr: max(holdfast_ledger_attention{kind="history"}) > 0
         for: 15m

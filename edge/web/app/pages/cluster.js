@@ -16,7 +16,7 @@ import { attentionCard } from './attention.js';
 /** Any other state of a node or an edge is bad. @type {Record<string, [string, string]>} */
 const STATES = {
     ok: ['Healthy', 'good'], outside: ['Not a member', ''], behind: ['Behind', 'warn'], joining: ['Joining', 'warn'], seeding: ['Seeding', 'warn'],
-    serving: ['Serving', 'good'], draining: ['Stopping', ''], silent: ['Does not report', 'bad'],
+    serving: ['Serving', 'good'], draining: ['Stopping', ''], silent: ['Does not report', 'bad'], lost: ['Lost', 'warn'],
 };
 
 /** A time beside these words is still that of a good backup. @type {Record<string, string>} */
@@ -80,12 +80,15 @@ const nodesCard = ({ nodes, leader }) => card({
     [`Last backup (${zone()})`, (/** @type {LedgerNode} */ node) => node.reachable && nodeBackup(node)],
 ], nodes));
 
+/** @param {Edge} edge */
+const lostNote = ({ state, seen }) => state === 'lost' && h('div.note', `It did not sign off. Its last report came at ${when(seen)}.`);
+
 /** @param {Cluster} cluster */
-const edgesCard = ({ edges }) => card({ title: 'Edges', about: 'They take the calls, and keep no money.' }, table([
+const edgesCard = ({ edges, lost_edges: lost }) => card({ title: 'Edges', about: 'They take the calls, and keep no money.' }, table([
     ['Edge', (/** @type {Edge} */ edge) => named(edge.name)],
-    ['Status', (/** @type {Edge} */ edge) => [stateBadge(edge.state), edge.error && h('div.note.failure', edge.error)]],
+    ['Status', (/** @type {Edge} */ edge) => [stateBadge(edge.state), lostNote(edge), edge.error && h('div.note.failure', edge.error)]],
     ['Version', (/** @type {Edge} */ edge) => edge.build],
-], edges, { ifEmpty: empty('No edge has reported', 'Edges report from feature level 11 on. A new leader hears of them within seconds.') }));
+], [...edges, ...lost], { ifEmpty: empty('No edge has reported', 'Edges report from feature level 11 on. A new leader hears of them within seconds.') }));
 
 /** The operator can open it without an organisation. @param {View} view */
 export async function clusterPage({ me }) {
