@@ -86,7 +86,7 @@ const lostNote = ({ state, seen }) => state === 'lost' && h('div.note', `It did 
 /** @param {Cluster} cluster */
 const edgesCard = ({ edges, lost_edges: lost }) => card({ title: 'Edges', about: 'They take the calls, and keep no money.' }, table([
     ['Edge', (/** @type {Edge} */ edge) => named(edge.name)],
-    ['Status', (/** @type {Edge} */ edge) => [stateBadge(edge.state), lostNote(edge), edge.error && h('div.note.failure', edge.error)]],
+    ['Status', (/** @type {Edge} */ edge) => [stateBadge(edge.state), lostNote(edge), edge.error && h('div.note.failure', edge.error)], 'wide'],
     ['Version', (/** @type {Edge} */ edge) => edge.build],
 ], [...edges, ...lost], { ifEmpty: empty('No edge has reported', 'Edges report from feature level 11 on. A new leader hears of them within seconds.') }));
 
