@@ -65,13 +65,18 @@ static int check_dir(const char *dir, char *error)
 
 static int fill(struct edge_journal *j, unsigned records)
 {
+    struct stat st;
+    if (fstat(j->fd, &st) < 0)
+        return -errno;
     int rc = -posix_fallocate(j->fd, 0, (off_t)j->bytes);
     if (rc < 0)
         return rc;
     void *map = mmap(NULL, j->bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, j->fd, 0);
     if (map == MAP_FAILED)
         return -errno;
-    j->head = map;
+    struct journal_start *start = map;
+    start->inode = st.st_ino;
+    j->head = &start->head;
     *j->head = (struct journal_head){.format = JOURNAL_FORMAT, .records = records};
     memcpy(j->head->magic, JOURNAL_MAGIC, sizeof j->head->magic);
     journal_boot_id(j->head->boot_id);

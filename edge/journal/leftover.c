@@ -43,15 +43,16 @@ static int lock(struct edge_leftover *l, struct stat *st, char *error)
 
 static int read_records(struct edge_leftover *l, const struct stat *st, char *error)
 {
-    struct journal_head head;
+    struct journal_start start = {0};
     char boot_id[JOURNAL_BOOT_ID];
-    const ssize_t got = pread(l->fd, &head, sizeof head, 0);
+    const ssize_t got = pread(l->fd, &start, sizeof start, 0);
+    const struct journal_head head = start.head;
     const bool ours = got >= (ssize_t)offsetof(struct journal_head, records) &&
                       memcmp(head.magic, JOURNAL_MAGIC, sizeof head.magic) == 0;
     if (ours && head.format > JOURNAL_FORMAT)
         return fail(error, -ENOTSUP, l->path,
                     "it was written by a newer version, and is left as it is: run a newer version");
-    if (!ours || got != (ssize_t)sizeof head || head.format != JOURNAL_FORMAT)
+    if (!ours || got != (ssize_t)sizeof start || head.format != JOURNAL_FORMAT)
         return fail(error, -EINVAL, l->path, "this is not a journal of an edge");
     size_t bytes = (size_t)head.records * sizeof *l->records;
     if (st->st_size != (off_t)(JOURNAL_HEAD_BYTES + bytes))
@@ -69,6 +70,7 @@ static int read_records(struct edge_leftover *l, const struct stat *st, char *er
     l->n_records = head.records;
     journal_boot_id(boot_id);
     l->same_boot = boot_id[0] != '\0' && memcmp(boot_id, head.boot_id, sizeof boot_id) == 0;
+    l->is_copy = start.inode != 0 && start.inode != st->st_ino;
     return 0;
 }
 
@@ -119,6 +121,23 @@ static bool is_journal(const char *name)
     return n > suffix && strcmp(name + n - suffix, JOURNAL_SUFFIX) == 0;
 }
 
+/* The original of a copy may belong to a running edge, whose calls have gone on since. */
+static int open_own(struct edge_leftover **out, const char *path, char *error)
+{
+    struct edge_leftover *l;
+    const int rc = edge_leftover_open(&l, path, error);
+    if (rc < 0)
+        return rc;
+    if (l->is_copy && l->same_boot) {
+        edge_leftover_free(l);
+        return fail(error, -EINVAL, path,
+                    "it is a copy, and its edge may still run: delete it, or use --recover if "
+                    "that edge has died");
+    }
+    *out = l;
+    return 0;
+}
+
 struct edge_leftover *edge_leftover_find(const char *dir)
 {
     struct edge_leftover *list = NULL, *one;
@@ -129,7 +148,7 @@ struct edge_leftover *edge_leftover_find(const char *dir)
         if (!is_journal(entry->d_name) ||
             snprintf(path, sizeof path, "%s/%s", dir, entry->d_name) >= (int)sizeof path)
             continue;
-        int rc = edge_leftover_open(&one, path, error);
+        int rc = open_own(&one, path, error);
         if (rc == 0) {
             one->next = list;
             list = one;

@@ -20,6 +20,7 @@ struct edge_leftover {
     struct edge_leftover *next;
     char *path;
     bool same_boot;
+    bool is_copy; /* An edge has written another file, from which this one was copied. */
     uint32_t n_records;
     struct journal_record *records;
     int fd; /* holds the lock */
@@ -39,7 +40,7 @@ enum edge_leftover_kind {
  * journal. */
 __attribute__((warn_unused_result)) int
 edge_leftover_open(struct edge_leftover **out, const char *path, char error[BASE_CONF_ERROR]);
-/* The same for all journals in a directory. Logs those that cannot be read. */
+/* The same for all journals in a directory. Logs and skips those that cannot be read, and copies. */
 struct edge_leftover *edge_leftover_find(const char *dir);
 /* What is to be done about record i. For RELEASE and SETTLE, command has the command but for its
  * id. If head.org is none, cred is the key that the hold was made with. Its texts are views of the

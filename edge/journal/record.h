@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Private to this folder and its tests: the bytes of a journal file.
  *
- *   one page: the head | the rest of the page is zero | record 0 | record 1 | ...
+ *   one page: the head | its inode | the rest of the page is zero | record 0 | record 1 | ...
  *
  * A record is what the file knows of one hold. All of it is zero while nothing is noted there. Its
  * checksum is taken away before a change and written last, so a record that a dying process has
@@ -28,6 +28,12 @@ struct journal_head {
 };
 #define JOURNAL_MAGIC "HFJOURNL"
 
+/* The start of the first page. Older edges write 0 behind the head, and do not read it. */
+struct journal_start {
+    struct journal_head head;
+    uint64_t inode; /* of the file that the edge made, so a copy has another */
+};
+
 /* What a new process does about the hold. Numbers stand in files. */
 enum journal_state {
     JOURNAL_FREE = 0,   /* no hold is noted */
@@ -51,7 +57,7 @@ struct journal_record {
 _Static_assert(sizeof(struct journal_record) == 248, "the layout of a record is part of the file");
 _Static_assert((int)PROTO_UNIT_COUNT <= (int)JOURNAL_UNITS, "more units need another format");
 _Static_assert(PROTO_OPTION_MAX < sizeof(struct proto_hash), "an option fits the place of cred");
-_Static_assert(sizeof(struct journal_head) <= JOURNAL_HEAD_BYTES, "the head has one page");
+_Static_assert(sizeof(struct journal_start) <= JOURNAL_HEAD_BYTES, "the head has one page");
 
 /* Finds accidents, not forgeries. Never 0. The words are mixed apart from each other, so that the
  * processor works on several at once. */

@@ -265,6 +265,25 @@ static void F62_an_earlier_boot_ends_no_hold(void **state)
     free(path);
 }
 
+static void a_copy_of_a_running_edges_journal_is_read_only_by_its_name(void **state)
+{
+    (void)state;
+    char command[256], copy[128];
+    struct edge_leftover *l = NULL;
+    struct edge_journal *j = open_journal();
+    struct edge_note *note = note_in(j);
+    (void)snprintf(copy, sizeof copy, "%s/copy.journal", dir);
+    (void)snprintf(command, sizeof command, "cp -p %s/*.journal %s", dir, copy);
+    assert_int_equal(system(command), 0);
+    assert_null(edge_leftover_find(dir));
+    assert_int_equal(edge_leftover_open(&l, copy, error), 0);
+    assert_int_equal(first_kind(l), EDGE_LEFTOVER_RELEASE);
+    edge_leftover_delete(l);
+    edge_leftover_free(l);
+    edge_note_drop(note);
+    edge_journal_free(j);
+}
+
 static int open_file(const char *path)
 {
     struct edge_leftover *l = NULL;
@@ -343,6 +362,7 @@ int main(void)
         cmocka_unit_test(F62_a_killed_process_leaves_its_notes),
         cmocka_unit_test(F62_a_torn_record_is_left_alone),
         cmocka_unit_test(F62_an_earlier_boot_ends_no_hold),
+        cmocka_unit_test(a_copy_of_a_running_edges_journal_is_read_only_by_its_name),
         cmocka_unit_test(F62_foreign_files_are_not_touched),
         cmocka_unit_test(F62_nobody_else_may_read_it),
     };
