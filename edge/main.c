@@ -13,6 +13,7 @@
 #include "edge/expiry.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/refusals.h"
+#include "edge/name.h"
 #include "edge/probe/authorities.h"
 #include "edge/probe/names.h"
 #include "edge/probe/probe.h"
@@ -138,8 +139,10 @@ static int open_workers(struct edge *edge, char error[BASE_CONF_ERROR])
         edge->n_workers++;
     }
     edge_worker_check_spelling(edge->workers[0]);
+    char name[PROTO_NAME_MAX + 1];
+    edge_name(config, port, name);
     struct edge_reporter *reporter =
-        edge_reporter_new(&reload->certificates, HOLDFAST_VERSION, port);
+        edge_reporter_new(&reload->certificates, HOLDFAST_VERSION, name);
     if (reporter == NULL)
         return -ENOMEM;
     edge_worker_report(edge->workers[n - 1], reporter);

@@ -16,7 +16,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 enum {
     REPORT_MS = PROTO_EDGE_REPORT_S * 1000,
@@ -254,14 +253,12 @@ bool edge_reporter_sign_off(struct edge_reporter *r, const struct edge_context *
 /* ---- life ---- */
 
 struct edge_reporter *edge_reporter_new(const struct edge_certificates *certificates,
-                                        const char *build, uint16_t port)
+                                        const char *build, const char *name)
 {
-    char host[HOST_NAME_MAX + 1] = "";
     struct edge_reporter *r = calloc(1, sizeof *r);
     if (r == NULL)
         return NULL;
-    (void)gethostname(host, sizeof host - 1);
-    (void)snprintf(r->name, sizeof r->name, "%s:%u", host, (unsigned)port);
+    (void)snprintf(r->name, sizeof r->name, "%s", name);
     r->certificates = certificates;
     r->sent.name = proto_str_of(r->name);
     r->sent.build = proto_str_of(build);

@@ -14,9 +14,9 @@
 
 struct edge_reporter;
 
-/* The arguments must outlive it. Returns NULL if memory runs out. */
+/* The first two arguments must outlive it. Returns NULL if memory runs out. */
 struct edge_reporter *edge_reporter_new(const struct edge_certificates *certificates,
-                                        const char *build, uint16_t port);
+                                        const char *build, const char *name);
 void edge_reporter_tick(struct edge_reporter *r, const struct edge_context *ctx);
 /* Sends the last report, which says `stopping`. Call it on each tick, until it returns true: the
  * leader has answered, or a moment has passed. */

@@ -224,6 +224,8 @@ static int read_edge(struct base_conf *conf, struct edge_config *c, char *error)
     if (rc == 0)
         rc = base_conf_bool(conf, "edge", "share_port", &c->share_port, error);
     if (rc == 0)
+        rc = base_conf_bool(conf, "edge", "name_has_address", &c->name_has_address, error);
+    if (rc == 0)
         rc = base_conf_bool(conf, "edge", "debug_log", &c->debug_log, error);
     c->client_retries = true;
     if (rc == 0)

@@ -86,6 +86,7 @@ struct edge_config {
     unsigned connections;      /* of clients, for each worker; set by main */
     bool client_retries;       /* a client may repeat a failed call that may be billed */
     bool share_port;           /* another process may listen on the same port */
+    bool name_has_address;     /* edge/name.h */
     char *state_dir;           /* of the journal; NULL: nothing is noted */
     struct address_list trusted_proxies; /* whose X-Forwarded-For counts */
     struct edge_origins origins;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { linesUnder } from './lib/manual.mjs';
 import { assertShows, follow, type } from './lib/pages.mjs';
-import { freePorts, program, trust } from './lib/place.mjs';
+import { freePorts, preloading, program, trust } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, childrenOf, startMock } from './lib/set-up.mjs';
 import { chat, post } from './lib/tenant.mjs';
@@ -78,6 +78,8 @@ test('F67_add_edge_and_its_folder', async (t) => {
             ['--host 127.0.0.4:7406', /without a port/],
             [`--host ${ELSEWHERE}`, /cannot reach a node that listens on 127.0.0.1. Give --node-host/],
             [`--host 127.0.0.4 --node-host ${ELSEWHERE}`, /no address of this machine/],
+            ['--host 127.0.0.4 --trusted-proxies 10.0.0.2,balancer', /--trusted-proxies: .* not 'balancer'/],
+            ['--host 127.0.0.4 --trusted-proxies 10.0.0.0/33', /--trusted-proxies: .* not '10.0.0.0\/33'/],
             ['--host 127.0.0.4 --web-hosts a/b', /a\/b/],
             ['--host 127.0.0.4 --web-hosts llm.example.com --plain-http', /needs TLS/],
         ]) {
@@ -95,6 +97,8 @@ test('F67_add_edge_and_its_folder', async (t) => {
         const folder = ['--join', join(first.home, made.folder)];
         assert.match((await other.trySetup([...folder, '--seed'])).stderr, /--seed needs a node/);
         assert.match((await other.trySetup([...folder, '--timeout', '1'])).stderr, /was it restarted.*127.0.0.9:\d+: /);
+        const later = { ...preloading('holdfast-calendar.so'), HOLDFAST_CALENDAR_S: String(Number(process.env.HOLDFAST_CALENDAR_S ?? 0) + 826 * 86_400) };
+        assert.match((await other.trySetup(folder, later)).stderr, /edge-10.pem has expired.*make a new folder/);
         assert.ok(!existsSync(other.dir));
         await first.started.at(-1).end();
         await first.run();

@@ -13,6 +13,11 @@
 #include "tools/ctl/setup/rights.h"
 #include "tools/ctl/setup/setup.h"
 
+#include <ctype.h>
+#include <stdlib.h>
+
+enum { PROXIES_MAX = 32 }; /* An edge accepts this many in trusted_proxies. */
+
 struct add_edge {
     struct ctl *c;
     const struct args *a;
@@ -65,6 +70,38 @@ static int read_hosts(struct add_edge *e)
     return CTL_OK;
 }
 
+/* Returns whether the text is ADDRESS or ADDRESS/BITS. */
+static bool is_range(const char *text)
+{
+    const size_t n = strcspn(text, "/");
+    char *end;
+    if (!reach_is_ip(disk_format("%.*s", (int)n, text).text))
+        return false;
+    if (text[n] == '\0')
+        return true;
+    const unsigned long bits = strtoul(text + n + 1, &end, 10);
+    const unsigned long most = strchr(text, ':') ? 128 : 32;
+    return isdigit((unsigned char)text[n + 1]) && *end == '\0' && bits <= most;
+}
+
+/* The edge would refuse a wrong list, too, but only when a machine starts from the folder. */
+static int read_proxies(struct add_edge *e)
+{
+    char text[INIT_LIST_TEXT];
+    const char *proxies[INIT_LIST_MAX];
+    e->folder.trusted_proxies = args_text(e->a, "trusted-proxies");
+    const int n = init_split(e->folder.trusted_proxies, text, proxies);
+    if (n < 0 || n > PROXIES_MAX)
+        return refuse(e->c, "--trusted-proxies: at most %d addresses or ranges", PROXIES_MAX);
+    for (int i = 0; i < n; i++)
+        if (!is_range(proxies[i]))
+            return refuse(e->c,
+                          "--trusted-proxies: expected an address, or a range as 10.0.0.0/24, not "
+                          "'%s'",
+                          proxies[i]);
+    return CTL_OK;
+}
+
 static int plan_address(struct add_edge *e)
 {
     struct edge_folder *f = &e->folder;
@@ -86,6 +123,7 @@ static int plan_address(struct add_edge *e)
                       "machine, or another --port for a second edge here",
                       port);
     f->listen = reach_address("", host, port);
+    f->any_address = reach_is_any(host);
     e->url = reach_address(f->tls ? "https://" : "http://", e->hosts[0], port);
     return CTL_OK;
 }
@@ -268,8 +306,9 @@ static int report(struct add_edge *e)
 
 static int run(void *ctx, const struct args *a)
 {
-    static int (*const steps[])(struct add_edge *) = {
-        read_hosts, plan_address, plan_node, plan_folder, issue_certificates, write_files, report};
+    static int (*const steps[])(struct add_edge *) = {read_hosts,  read_proxies, plan_address,
+                                                      plan_node,   plan_folder,  issue_certificates,
+                                                      write_files, report};
     struct add_edge e = {.c = ctx, .a = a};
     int rv = handover_open(e.c, a, &e.place, &e.record);
     if (rv == CTL_OK)
@@ -282,13 +321,16 @@ static int run(void *ctx, const struct args *a)
 }
 
 static const struct args_option options[] = {
-    {"host", "ADDRESS", .help = "the address or name of the new edge's machine",
+    {"host", "ADDRESS",
+     .help = "the new edge's address or name; with a name, many machines can use the folder",
      .preset = "127.0.0.1"},
     {"port", "N", .help = "its port for calls (default: that of this machine's edge)",
      ARGS_NUMBER(1, 65535)},
     {"node-host", "ADDRESS",
      .help = "this machine's address; a single node moves there when it is restarted"},
     {"web-hosts", "A,B", .help = "more names for the edge's certificate, as of a load balancer"},
+    {"trusted-proxies", "A,B", .help = "the addresses or ranges of its load balancers",
+     ARGS_TEXT(1, 1000)},
     {"plain-http", .help = "no TLS for calls, in a network that you trust"},
     {"out", "DIR", .help = "where the edge's folder is written", .preset = "."},
     {PLACE_DIR_OPTION},
@@ -302,4 +344,5 @@ const struct args_command cmd_add_edge = {
              "--join'. The edge gets this machine's providers and routes, but no dashboard, vault "
              "or operator token. Beyond loopback it speaks TLS. See docs/operate/add-edge.md.",
     .example = "holdfastctl add-edge --host 10.0.0.4 --node-host 10.0.0.1\n"
+               "holdfastctl add-edge --host edges.example.com --trusted-proxies 10.0.0.2\n"
                "holdfastctl add-edge --port 7416"};

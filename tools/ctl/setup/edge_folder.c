@@ -73,8 +73,12 @@ static int write_edge_conf(struct ctl *c, const struct edge_folder *f)
 {
     struct disk_text text;
     print_settings(c, f, disk_text_open(&text));
-    const int rv = disk_write(c, f->dir.text, "edge.conf", disk_text_close(&text), 0600);
+    int rv = disk_write(c, f->dir.text, "edge.conf", disk_text_close(&text), 0600);
     free(text.p);
+    if (rv == CTL_OK && f->any_address)
+        rv = INI_SET(c, f->dir.text, "edge.conf", {"edge", "name_has_address", "true"});
+    if (rv == CTL_OK && f->trusted_proxies)
+        rv = INI_SET(c, f->dir.text, "edge.conf", {"edge", "trusted_proxies", f->trusted_proxies});
     if (rv != CTL_OK)
         return rv;
     return INI_SET(c, f->dir.text, "edge.conf", {"edge", "listen", f->listen.text},

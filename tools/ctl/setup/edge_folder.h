@@ -16,6 +16,8 @@ struct edge_folder {
     struct disk_path dir;   /* The folder to write. */
     struct disk_path name;  /* The name of the edge and its certificates, such as "edge-10". */
     struct disk_path listen;
+    const char *trusted_proxies; /* NULL: as in `conf` */
+    bool any_address;            /* It listens on all addresses, so many machines can use it. */
     bool tls;
     bool same_machine; /* If true, the edge will run beside the installation's own edge. */
     /* This JSON array receives the settings and variables that the new edge does not get. */

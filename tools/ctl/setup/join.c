@@ -3,6 +3,7 @@
  */
 #include "proto/base/clock.h"
 #include "proto/base/str.h"
+#include "proto/net/dates.h"
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/machine_certs.h"
 #include "tools/ctl/setup/named_files.h"
@@ -150,9 +151,25 @@ static int check_ledger_answers(struct setup *s, const char *dir)
                     setup_text(node, "address"), setup_text(node, "detail"));
 }
 
+/* An autoscaler can use one folder for years. A node would only close the connection. */
+static int check_folder_age(struct setup *s, const char *dir)
+{
+    char why[BASE_CONF_ERROR];
+    const struct disk_path file =
+        disk_format("%s/certs/%s.pem", dir, setup_text(s->record, "edge"));
+    if (net_dates_check(file.text, NET_DATES_CHAIN, why, sizeof why) == 0)
+        return CTL_OK;
+    return ctl_fail(s->c, CTL_USAGE, "files",
+                    "%s. If this machine's clock is right, make a new folder with 'holdfastctl "
+                    "add-edge'",
+                    why);
+}
+
 static int check_edge_folder(struct setup *s, const char *dir)
 {
     int rv = setup_check_edge_flags(s);
+    if (rv == CTL_OK)
+        rv = check_folder_age(s, dir);
     if (rv == CTL_OK)
         rv = check_edge_addresses(s, dir);
     if (rv == CTL_OK)
