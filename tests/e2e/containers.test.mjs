@@ -157,6 +157,11 @@ async function composeFile(t) {
     await compose.up();
     const key = (await ctlIn(service('ctl'), 'key', 'create', '--org', 'main', '--label', 'first')).api_key;
     await callBoth(key);
+    assert.ok(project.services.edge.ports.every((port) => !port.published), 'replicas cannot share a port of the host');
+    for (const { network } of await compose.scale('edge', 2)) {
+        await network.startMock();
+        await call(engine, `http://${network.address}:7406/v1`, key);
+    }
     assert.deepEqual((await ctlIn(service('ctl'), 'service', 'list')).services.map(({ name }) => name), ['courier', 'batches', 'providers']);
     await signIn(engine, /http:[^"\s]+/.exec((await service('ctl').exec(['holdfastctl', 'web'])).stdout)[0], ...compose.published());
     const secrets = operatorOnly(join(compose.volumes.get('operator'), 'cluster'));

@@ -21,17 +21,17 @@ export class Compose {
     mountsOf(name) {
         const { volumes, tmpfs } = this.services[name];
         for (const { type, source, target } of volumes) {
-            if (type === 'volume' && !this.volumes.has(source)) {
+            if (type === 'volume' && source && !this.volumes.has(source)) {
                 this.volumes.set(source, this.engine.volume(target));
             }
         }
-        return [...volumes.map((one) => [one.type === 'bind' ? one.source : this.volumes.get(one.source), one.target, one.read_only ? 'ro' : 'rw']),
+        const folderOf = ({ type, source, target }) => (type === 'bind' ? source : this.volumes.get(source) ?? this.engine.volume(target));
+        return [...volumes.map((one) => [folderOf(one), one.target, one.read_only ? 'ro' : 'rw']),
             ...tmpfs.map((one) => [this.engine.folder(0o1777), one.split(':')[0], 'rw'])];
     }
 
     async #start(name, start) {
-        const service = this.services[name];
-        for (const [other, { condition }] of Object.entries(service.depends_on ?? {})) {
+        for (const [other, { condition }] of Object.entries(this.services[name].depends_on ?? {})) {
             const container = await start(other);
             if (condition === 'service_completed_successfully') {
                 await container.succeeds();
@@ -39,20 +39,34 @@ export class Compose {
                 await healthy(container, this.services[other].healthcheck.test);
             }
         }
+        return this.#run(name, name);
+    }
+
+    async #run(name, hostname) {
+        const service = this.services[name];
         assert.equal(service.image, this.engine.image.name);
         const network = await this.engine.network();
-        this.engine.setName(name, network.address);
+        this.engine.setName(hostname, network.address);
         const container = this.engine.run({
-            hostname: name, network, env: service.environment, mounts: this.mountsOf(name), command: [...service.entrypoint, ...service.command],
+            hostname, network, env: service.environment, mounts: this.mountsOf(name), command: [...service.entrypoint, ...service.command],
         });
-        this.containers.set(name, container);
+        this.containers.set(hostname, container);
         return container;
+    }
+
+    /** Starts replicas of a service that has none, and returns them. Each has its own hostname and anonymous volumes. */
+    scale(name, count) {
+        return Promise.all(Array.from({ length: count }, async (_, i) => {
+            const container = await this.#run(name, `${name}-replica-${i + 1}`);
+            await healthy(container, this.services[name].healthcheck.test);
+            return container;
+        }));
     }
 
     async up() {
         const started = {};
         const start = (name) => (started[name] ??= this.#start(name, start));
-        await Promise.all(Object.entries(this.services).map(async ([name, { healthcheck }]) => {
+        await Promise.all(Object.entries(this.services).filter(([, { deploy }]) => deploy?.replicas !== 0).map(async ([name, { healthcheck }]) => {
             const container = await start(name);
             await (healthcheck ? healthy(container, healthcheck.test) : container.succeeds());
         }));
@@ -70,7 +84,7 @@ export class Compose {
 
     /** Options of curl that lead from the host's published ports to their containers. */
     published() {
-        return [...this.containers].flatMap(([name, { network }]) => (this.services[name].ports ?? [])
+        return [...this.containers].flatMap(([name, { network }]) => (this.services[name]?.ports ?? [])
             .flatMap((port) => ['--connect-to', `${port.host_ip}:${port.published}:${network.address}:${port.target}`]));
     }
 }

@@ -83,6 +83,15 @@ services:
     ports: ["127.0.0.1:7407:7406"]
     volumes: ["edge-2:/var/lib/holdfast", "secret-edges:/etc/holdfast/secret:ro", "./conf:/etc/holdfast/conf:ro,z"]
 
+  # Any number of further edges. Other containers find them all under the name `edge`, and the
+  # host at the ports that `docker compose ps edge` shows.
+  edge:
+    <<: *edge
+    deploy:
+      replicas: ${HOLDFAST_MORE_EDGES:-0}
+    ports: ["127.0.0.1::7406"]
+    volumes: ["/var/lib/holdfast", "secret-edges:/etc/holdfast/secret:ro", "./conf:/etc/holdfast/conf:ro,z"]
+
   # Gives a new ledger its prices and an org. Then: docker compose exec ctl holdfastctl ...
   ctl:
     <<: *common
