@@ -87,6 +87,7 @@ nav:
   - Operate:
       - operate/three-machines.md
       - operate/add-edge.md
+      - operate/autoscale.md
       - operate/containers.md
       - operate/tls.md
       - operate/reload.md

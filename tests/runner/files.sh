@@ -3,10 +3,10 @@
 # Runs files of Node.js tests for tests/run, as tests/schedule.txt says.
 
 # Prefers the Node.js that tools/setup has fetched, because the system's was too old. A user's PATH
-# often lacks the folder of nginx.
+# often lacks the folder of nginx and HAProxy.
 choose_programs() {
     [ ! -x build/tools/node/bin/node ] || PATH=$root/build/tools/node/bin:$PATH
-    export PATH=$PATH:/usr/sbin:$root/build/tools/nginx/usr/sbin
+    export PATH=$PATH:/usr/sbin:$root/build/tools/nginx/usr/sbin:$root/build/tools/haproxy/usr/sbin
 }
 
 # fetch_packages STAGE [FOLDER]: the stage main takes only the official SDKs, which are the

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// Debian's HAProxy with the shipped configuration, installed by the commands of docs/operate/autoscale.md.
+// The test changes only what belongs to a machine: paths, users, addresses, ports and the DNS server.
+import assert from 'node:assert/strict';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { Agent } from 'node:https';
+import { connect } from 'node:net';
+import { delimiter, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { createSecureContext } from 'node:tls';
+import { makeAuthority } from './authority.mjs';
+import { linesUnder } from './manual.mjs';
+import { freePorts, root, temporary } from './place.mjs';
+import { Program, run } from './process.mjs';
+import { until } from './wait.mjs';
+
+/** The address from which the balancer calls the edges. */
+export const BALANCER = '127.0.0.2';
+
+/** HOLDFAST_HAPROXY names another one than the installed one. */
+const command = process.env.HOLDFAST_HAPROXY ?? [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']
+    .map((folder) => join(folder, 'haproxy')).find((path) => existsSync(path));
+
+/** For a test's `skip` option: false, or why it cannot run. */
+export const skipWithoutHaproxy = command ? false : 'HAProxy is not installed (see tools/setup)';
+
+/** Answers a query with these IPv4 addresses, whatever its name (RFC 1035, section 4.1). */
+function answerTo(query, addresses) {
+    const [HEAD_BYTES, TYPE_A] = [12, 1];
+    const nameEnd = query.indexOf(0, HEAD_BYTES) + 1;
+    const records = query.readUInt16BE(nameEnd) === TYPE_A ? addresses : [];
+    return Buffer.concat([
+        query.subarray(0, 2), Buffer.of(0x81, 0x80, 0, 1, 0, records.length, 0, 0, 0, 0), query.subarray(HEAD_BYTES, nameEnd + 4),
+        ...records.map((address) => Buffer.of(0xc0, HEAD_BYTES, 0, TYPE_A, 0, 1, 0, 0, 0, 1, 0, 4, ...address.split('.').map(Number))),
+    ]);
+}
+
+export class Haproxy {
+    /** The addresses of edges.example.com. */
+    dns = new Set();
+
+    /** @param {{ca: string, port: number}} edges the CA of their certificates, and their port */
+    static async start(t, edges) {
+        const haproxy = new Haproxy(), names = createSocket('udp4');
+        t.after(() => haproxy.program?.kill());
+        names.on('message', (query, from) => names.send(answerTo(query, [...haproxy.dns]), from.port, from.address));
+        await once(names.bind(0, '127.0.0.1'), 'listening');
+        t.after(() => names.close());
+
+        const dir = temporary(t, 'holdfast-haproxy-'), authority = await makeAuthority(t), [port] = await freePorts(1);
+        let configuration = readFileSync(join(root, 'tools/packaging/haproxy/haproxy.cfg'), 'utf8');
+        for (const [shipped, here] of [
+            [/^ +(chroot|user|group) .*\n/gm, ''],
+            ['/dev/log', 'stdout format raw'],
+            ['/run/haproxy', dir],
+            ['/etc/haproxy', `${dir}/etc`],
+            ['parse-resolv-conf', `nameserver test 127.0.0.1:${names.address().port}`],
+            ['\ndefaults\n', `\ndefaults\n    source ${BALANCER}\n`],
+            [':::443 v4v6', `127.0.0.1:${port}`],
+            [':7406', `:${edges.port}`],
+        ]) {
+            const before = configuration;
+            configuration = configuration.replaceAll(shipped, here);
+            assert.notEqual(configuration, before, `haproxy.cfg lacks ${shipped}`);
+        }
+        writeFileSync(join(dir, 'haproxy.cfg'), configuration);
+        for (const [name, from] of Object.entries({ 'web-ca.crt': edges.ca, 'fullchain.pem': authority.cert, 'privkey.pem': authority.key })) {
+            copyFileSync(from, join(dir, name));
+        }
+        mkdirSync(join(dir, 'etc'));
+        const lines = linesUnder('operate/autoscale.md', 'Put HAProxy in front');
+        assert.equal(lines.pop(), 'sudo systemctl reload haproxy');
+        await run('bash', ['-ec', lines.join('\n').replaceAll('sudo ', '').replaceAll('/etc/haproxy', 'etc')], { cwd: dir });
+
+        haproxy.trust = createSecureContext({ ca: readFileSync(authority.ca) });
+        haproxy.url = `https://127.0.0.1:${port}`;
+        haproxy.socket = join(dir, 'admin.sock');
+        haproxy.program = new Program(command, ['-dW', '-db', '-f', join(dir, 'etc/haproxy.cfg')]); // With -dW, a warning is an error.
+        await until('HAProxy to start', () => haproxy.edges().catch(() => Promise.reject(new Error(haproxy.program.story()))));
+        return haproxy;
+    }
+
+    /** A client that trusts the balancer's certificate. */
+    agent(options = {}) {
+        return new Agent({ secureContext: this.trust, ...options });
+    }
+
+    /** Returns {address, ready, calls} for each edge that it knows. A `ready` one has answered a check, and gets calls. */
+    async edges() {
+        const socket = connect(this.socket);
+        socket.write('show stat edges 4 -1\n');
+        const [head, ...rows] = (await text(socket)).replace('# ', '').trim().split('\n').map((line) => line.split(','));
+        return rows.map((row) => Object.fromEntries(head.map((name, i) => [name, row[i]]))).filter((row) => row.addr?.includes('.'))
+            .map((row) => ({ address: row.addr.split(':')[0], ready: row.status.startsWith('UP') && row.check_status.includes('L7'), calls: Number(row.scur) }));
+    }
+
+    /** Waits until exactly these edges get calls. */
+    uses(addresses) {
+        return until(`HAProxy to use ${addresses}`, async () => {
+            assert.deepEqual((await this.edges()).filter((edge) => edge.ready).map((edge) => edge.address).sort(), [...addresses].sort());
+            return true;
+        });
+    }
+}
