@@ -146,6 +146,7 @@ static void look(struct archive_thread *t, uint64_t applied)
     uint64_t archived;
     if (t->paused || !is_agreed(t->log, applied))
         return;
+    const uint64_t checked_from = log_store_first(t->log);
     int rv = archive(t, applied, &archived, &why);
     thread_lock(&t->thread);
     t->failure = rv ? why : (struct store_why){{0}};
@@ -156,6 +157,7 @@ static void look(struct archive_thread *t, uint64_t applied)
         t->told[0] = '\0';
     if (rv && !t->config.trim_unarchived)
         return;
+    log_store_allow_trims(t->log, checked_from);
     uint64_t first = archive_wanted(t->log, &t->config, archived, (int64_t)time(NULL));
     if (first > 0)
         t->config.on_wanted(t->config.ctx, first);

@@ -79,6 +79,7 @@ static int move_newest(struct log_store *s, struct log_store *older, struct stor
     free((void *)s->segment);
     s->segment = list;
     s->cap = ++s->n;
+    s->refuses_trims = true;
     pthread_mutex_unlock(&s->mutex);
     list = NULL;
 out:
@@ -112,4 +113,12 @@ int log_store_prepend(struct log_store *s, struct log_store *older, struct store
         rv = prepend_one(s, older, why);
     (void)close(fd);
     return rv;
+}
+
+void log_store_allow_trims(struct log_store *s, uint64_t first)
+{
+    pthread_mutex_lock(&s->mutex);
+    if (s->refuses_trims && s->segment[0]->first == first)
+        s->refuses_trims = false;
+    pthread_mutex_unlock(&s->mutex);
 }

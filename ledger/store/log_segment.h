@@ -50,6 +50,7 @@ struct log_store {
     pthread_mutex_t mutex;
     struct log_segment **segment; /* in order; the last one is written to */
     unsigned n, cap, n_open;
+    bool refuses_trims;    /* see log_store_allow_trims; guarded by the mutex */
     struct term_runs runs; /* terms of the durable entries; guarded by the mutex */
     struct term_runs
         work; /* the same with the entries of the open transaction; used by the writer only */

@@ -118,6 +118,10 @@ __attribute__((warn_unused_result)) int log_store_trim(struct log_store *s, uint
 __attribute__((warn_unused_result)) int
 log_store_prepend(struct log_store *s, struct log_store *older, struct store_why *why);
 
+/* A trim may have been decided before older entries moved in. So after log_store_prepend, each trim
+ * fails with -EBUSY until this is called with the log's first entry. Any thread. */
+void log_store_allow_trims(struct log_store *s, uint64_t first);
+
 /* Gives the segments of a closed log, which may be damaged, another prefix. new_prefix NULL deletes
  * them. The newest goes first, so a crash leaves a shorter log. */
 __attribute__((warn_unused_result)) int log_store_retire(const char *dir, const char *prefix,

@@ -307,6 +307,12 @@ void log_store_unhold(int fd)
 
 static int trim(struct log_store *s, uint64_t index, struct store_why *why)
 {
+    pthread_mutex_lock(&s->mutex);
+    const bool refuses = s->refuses_trims;
+    pthread_mutex_unlock(&s->mutex);
+    if (refuses)
+        return store_why_set(why, -EBUSY, "%s has got older entries: nothing is trimmed now",
+                             s->dir);
     while (s->n > 1 && s->segment[0]->last < index) {
         int rv = segment_unlink(s, s->segment[0]->first, why);
         if (rv)

@@ -191,6 +191,27 @@ static void F43_segments_roll_and_truncation_crosses_them(void **state)
     log_store_close(s);
 }
 
+static void F87_a_trim_from_before_a_prepend_deletes_nothing(void **state)
+{
+    (void)state;
+    const struct log_store_config config = {.segment_bytes = 100 * 1024, .prefix = "history-"};
+    struct log_store *older = NULL, *s = open_log(LOG_STORE_WRITE, 100 * 1024);
+    assert_int_equal(log_store_open(&older, store_tmp_path("log"), LOG_STORE_WRITE, &config, &why),
+                     0);
+    append(older, 1, 200, 1);
+    append(s, 201, 600, 1);
+    assert_int_equal(log_store_prepend(s, older, &why), 0);
+    log_store_close(older);
+    assert_int_equal(log_store_trim(s, 500, &why), -EBUSY);
+    log_store_allow_trims(s, 201); /* The archive was checked before the entries moved in. */
+    assert_int_equal(log_store_trim(s, 500, &why), -EBUSY);
+    expect(s, 1, 600, 1);
+    log_store_allow_trims(s, 1);
+    assert_int_equal(log_store_trim(s, 500, &why), 0);
+    assert_true(log_store_first(s) > 200);
+    log_store_close(s);
+}
+
 static void F43_leftovers_of_a_crash_are_swept(void **state)
 {
     (void)state;
@@ -453,6 +474,8 @@ int main(void)
                                         store_tmp_teardown),
         cmocka_unit_test_setup_teardown(F43_segments_roll_and_truncation_crosses_them,
                                         store_tmp_setup, store_tmp_teardown),
+        cmocka_unit_test_setup_teardown(F87_a_trim_from_before_a_prepend_deletes_nothing, store_tmp_setup,
+                                        store_tmp_teardown),
         cmocka_unit_test_setup_teardown(F43_leftovers_of_a_crash_are_swept, store_tmp_setup,
                                         store_tmp_teardown),
         cmocka_unit_test_setup_teardown(F43_the_first_entry_after_a_seeding_may_be_cut_off_anywhere,
