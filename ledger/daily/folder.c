@@ -156,18 +156,36 @@ static bool is_needless(const struct daily_job *j, const struct daily_backup *b)
     return daily_log_is_copied(j, b);
 }
 
-void daily_folder_prune(const struct daily_job *j, const char *suffix)
+static bool delete_backup(const struct daily_job *j, const struct daily_backup *b)
 {
     char doomed[PATH_MAX];
+    struct store_why why;
+    (void)snprintf(doomed, sizeof doomed, "%s.deleting", b->path);
+    if (rename(b->path, doomed) != 0 || files_sync_dir(j->folder, &why) != 0)
+        return false;
+    remove_backup(doomed);
+    return true;
+}
+
+void daily_folder_prune(const struct daily_job *j, const char *suffix)
+{
     struct daily_backup b;
     struct store_why why;
-    for (struct listing l = list(j, suffix); next(&l, b.path);) {
-        if (read_manifest(j, &b, &why) != 0 || !is_needless(j, &b))
-            continue;
-        (void)snprintf(doomed, sizeof doomed, "%s.deleting", b.path);
-        if (rename(b.path, doomed) == 0 && files_sync_dir(j->folder, &why) == 0)
-            remove_backup(doomed);
-    }
+    for (struct listing l = list(j, suffix); next(&l, b.path);)
+        if (read_manifest(j, &b, &why) == 0 && is_needless(j, &b))
+            (void)delete_backup(j, &b);
+}
+
+bool daily_folder_make_room(const struct daily_job *j)
+{
+    struct daily_backup b;
+    struct store_why why;
+    bool made = false;
+    for (struct listing l = list(j, DAILY_UNAUDITED); next(&l, b.path);)
+        if (!made && read_manifest(j, &b, &why) == 0 && daily_room_check(j, b.path, &why) == 0 &&
+            daily_log_is_at_hand(j, &b))
+            made = delete_backup(j, &b);
+    return made;
 }
 
 const char *daily_folder_scratch(const struct daily_job *j, char out[PATH_MAX])

@@ -50,7 +50,9 @@ static int back_up(struct daily_job *j, struct store_why *why)
     if (rv == 0)
         rv = daily_log_plan(j, daily_folder_scratch(j, path), why);
     if (rv == 0)
-        rv = daily_room_check(j, why);
+        rv = daily_room_check(j, NULL, why);
+    if (rv == -ENOSPC && daily_folder_make_room(j))
+        rv = 0;
     if (rv == -ENOSPC)
         j->record.state = DAILY_SKIPPED;
     if (rv == 0)

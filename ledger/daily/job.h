@@ -59,6 +59,9 @@ void daily_folder_read(struct daily_job *j);
 int daily_folder_rename(struct daily_job *j, const char *suffix, struct store_why *why);
 /* Deletes the backups with this suffix that j->fresh has made needless. */
 void daily_folder_prune(const struct daily_job *j, const char *suffix);
+/* Deletes an unaudited backup if that lets the run fit, and if all its entries have another copy.
+ * Returns whether it did. The caller holds the log against trimming. */
+bool daily_folder_make_room(const struct daily_job *j);
 
 /* log_copies.c */
 /* Sets j->shared and j->log_bytes. It tries a hard link in the folder `scratch`. The caller holds
@@ -69,9 +72,13 @@ int daily_log_plan(struct daily_job *j, const char *scratch, struct store_why *w
 bool daily_log_reaches(struct daily_job *j, uint64_t first);
 /* Returns whether each entry of the backup has another copy there. */
 bool daily_log_is_copied(const struct daily_job *j, const struct daily_backup *old);
+/* The same before j->fresh is taken: the copies are in the node's log, in the archive, or in the
+ * good backup that daily_log_plan has chosen to continue. */
+bool daily_log_is_at_hand(const struct daily_job *j, const struct daily_backup *old);
 
-/* room.c. Both return -ENOSPC if the run is to be skipped. */
-int daily_room_check(const struct daily_job *j, struct store_why *why);
+/* room.c. Both return -ENOSPC if the run is to be skipped. `replaced` is the path of a backup
+ * that would be deleted first, or NULL. */
+int daily_room_check(const struct daily_job *j, const char *replaced, struct store_why *why);
 /* Call this repeatedly during a run. *most_free begins as 0. */
 int daily_room_watch(const struct node_config *config, uint64_t *most_free, struct store_why *why);
 

@@ -63,23 +63,38 @@ static bool is_archived(const struct daily_job *j, uint64_t first, uint64_t last
     return j->archive && archive_first(j->archive) <= first && last <= archive_last(j->archive);
 }
 
+static bool has_sound_archive(const struct daily_job *j, uint64_t first, uint64_t last)
+{
+    struct store_why why;
+    return is_archived(j, first, last) && reread(j->archive, first, last, &why) == 0;
+}
+
+static bool log_has_last_entry(struct log_store *log, const struct daily_backup *b)
+{
+    struct log_page page;
+    struct store_why why;
+    log_page_init(&page);
+    const bool has =
+        log_store_read(log, b->m.index, 1, 1, &page, &why) > 0 && ends_with(b, page.entries);
+    log_page_close(&page);
+    return has;
+}
+
+static int open_node_log(const struct daily_job *j, struct log_store **out, struct store_why *why)
+{
+    char path[PATH_MAX];
+    return log_store_open(out, files_path(j->config->data, "log", path), LOG_STORE_LIVE, NULL, why);
+}
+
 /* ---- sharing ---- */
 
 /* A seeded node's log may have grown at its front. Its files are then all written anew, because each
  * file has the hash of the one before it. */
 static bool is_continued_by(const struct daily_backup *b, struct log_store *log)
 {
-    struct log_page page;
-    struct store_why why;
     if (log_store_first(log) < b->m.log_first)
         return false;
-    if (log_store_first(log) == b->m.index + 1)
-        return true;
-    log_page_init(&page);
-    const bool continues =
-        log_store_read(log, b->m.index, 1, 1, &page, &why) > 0 && ends_with(b, page.entries);
-    log_page_close(&page);
-    return continues;
+    return log_store_first(log) == b->m.index + 1 || log_has_last_entry(log, b);
 }
 
 static bool can_link(const struct daily_job *j, const char *scratch)
@@ -143,10 +158,8 @@ static uint64_t bytes_after(struct log_store *log, uint64_t index)
 
 int daily_log_plan(struct daily_job *j, const char *scratch, struct store_why *why)
 {
-    char path[PATH_MAX];
     struct log_store *log;
-    const int rv =
-        log_store_open(&log, files_path(j->config->data, "log", path), LOG_STORE_LIVE, NULL, why);
+    const int rv = open_node_log(j, &log, why);
     if (rv)
         return rv;
     if (j->n_earlier > 0 && is_continued_by(&j->earlier[0], log) &&
@@ -195,12 +208,27 @@ bool daily_log_is_copied(const struct daily_job *j, const struct daily_backup *o
     struct store_why why;
     const uint64_t first = old->m.log_first;
     const uint64_t last_left_out = MIN(old->m.index, j->fresh.m.log_first - 1);
-    if (first <= last_left_out && (!is_archived(j, first, last_left_out) ||
-                                   reread(j->archive, first, last_left_out, &why) != 0))
+    if (first <= last_left_out && !has_sound_archive(j, first, last_left_out))
         return false;
     if (old->m.index == last_left_out)
         return has_last_entry(j->archive, old);
     const bool copied = open_log_of(&j->fresh, &fresh, &why) == 0 && has_last_entry(fresh, old);
     archive_close(fresh);
     return copied;
+}
+
+bool daily_log_is_at_hand(const struct daily_job *j, const struct daily_backup *old)
+{
+    struct log_store *log;
+    struct store_why why;
+    if (open_node_log(j, &log, &why) != 0)
+        return false;
+    const uint64_t first = old->m.log_first;
+    const uint64_t last_trimmed = MIN(old->m.index, log_store_first(log) - 1);
+    const bool log_has_end = log_has_last_entry(log, old);
+    log_store_close(log);
+    const bool is_shared = j->shared.files && j->earlier[0].m.log_first <= first;
+    if (first <= last_trimmed && !is_shared && !has_sound_archive(j, first, last_trimmed))
+        return false;
+    return log_has_end || (j->archive && has_last_entry(j->archive, old));
 }

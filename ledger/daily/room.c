@@ -7,6 +7,7 @@
 #include "ledger/node/disk_space.h"
 #include "ledger/store/files.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <sys/param.h>
@@ -48,6 +49,26 @@ static uint64_t bytes_needed(const struct daily_job *j)
     return state + usage + j->log_bytes + state * 3 / 2;
 }
 
+/* Files that are shared with another backup free nothing. */
+static uint64_t bytes_freed(const char *backup)
+{
+    static const char *const parts[] = {"log", "state", "usage"};
+    char path[PATH_MAX];
+    struct stat st;
+    uint64_t bytes = 0;
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        DIR *d = opendir(files_path(backup, parts[i], path));
+        if (!d)
+            continue;
+        for (const struct dirent *e; (e = readdir(d)) != NULL;)
+            if (fstatat(dirfd(d), e->d_name, &st, 0) == 0 && S_ISREG(st.st_mode) &&
+                st.st_nlink == 1)
+                bytes += (uint64_t)st.st_blocks * S_BLKSIZE;
+        (void)closedir(d);
+    }
+    return bytes;
+}
+
 /* An operator may have moved the log or the state to another disk. */
 static bool has_ledger(const struct node_config *config, dev_t device)
 {
@@ -60,11 +81,13 @@ static bool has_ledger(const struct node_config *config, dev_t device)
     return false;
 }
 
-int daily_room_check(const struct daily_job *j, struct store_why *why)
+int daily_room_check(const struct daily_job *j, const char *replaced, struct store_why *why)
 {
     struct room room;
     if (!measure(j->config, j->folder, &room))
         return 0;
+    if (replaced)
+        room.free_bytes += bytes_freed(replaced);
     uint64_t needed = bytes_needed(j);
     const char *note = "";
     if (has_ledger(j->config, room.device)) {

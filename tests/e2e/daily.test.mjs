@@ -2,6 +2,7 @@
 // F87: a node's daily backup and audit, on usual days and on bad ones.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import test from 'node:test';
@@ -169,6 +170,17 @@ test('F87_the_last_good_backup_survives', async (t) => {
         await daily.restore(await daily.attempt({ env: shim.env }));
         assert.match(await daily.attention(), /was skipped: it needs \d+ MB with the ledger's reserve/);
         assert.equal(daily.kept().length, 2);
+    });
+    await t.test('an unaudited backup gives way to the next run, but only if that run then fits', async () => {
+        const { backup: good } = await daily.day(), left = `${good}.unaudited`;
+        cpSync(good, left, { recursive: true });
+        writeFileSync(join(left, 'state/data.mdb'), randomBytes(8 * MB));
+        shim.free(MB);
+        assert.equal((await daily.attempt({ env: shim.env })).state, 'skipped');
+        assert.ok(existsSync(left));
+        shim.free(16 * MB);
+        await daily.day({ env: shim.env });
+        assert.deepEqual(daily.kept(), [good, daily.record().backup]);
     });
     await t.test('another disk, which no hard link reaches, and which fills without notice', { skip: noMounts }, async () => {
         const disk = temporary(t), saved = join(temporary(t), 'saved');
