@@ -72,6 +72,15 @@ test('F86_a_grown_cluster_shares_its_CAs_and_moves', async (t) => {
         assert.deepEqual(JSON.parse(said).renewed.map((file) => basename(file)), ['node-2.pem', 'node-2-client.pem', 'edge-2.pem', 'edge-2-web.crt', 'ctl-2.pem']);
     });
 
+    await t.test('grow refuses hosts in a wrong order, and names the right one', async () => {
+        const conf = textOf(first, 'cluster.conf'), hosts = (digits) => `--hosts ${[...digits].map((n) => `127.0.0.${n}`)}`;
+        await until('machine 1 to remember node 3', () => readFileSync(first.file('data/node/roster')).includes('127.0.0.3:'));
+        for (const [wrong, right] of [['132', '123'], ['213', '123'], ['139', '193'], ['1928', '1298']]) {
+            await assert.rejects(first.shell(`holdfastctl grow --dir holdfast ${hosts(wrong)} --force --out wrong`), new RegExp(`must keep that position. The right order is ${hosts(right)}\\b`));
+        }
+        assert.equal(textOf(first, 'cluster.conf'), conf);
+    });
+
     await t.test('all machines move at once', async () => {
         await Promise.all(three.map(cutPower));
         await first.shell('mv machine-2 old-folder && rm -r machine-3');
@@ -123,6 +132,18 @@ test('F86_a_grown_cluster_shares_its_CAs_and_moves', async (t) => {
         await grow(first, '--hosts 127.0.0.5,127.0.0.6,127.0.0.8,127.0.0.9');
         const keepsKey = (name) => certificateIn(folderOf(first, 3), name).publicKey.equals(certificateIn(spare.dir, name).publicKey);
         assert.deepEqual(['node-3.pem', 'ctl-3.pem'].map(keepsKey), [true, false]);
+    });
+
+    await t.test('the name of a replaced certificate gives a warning where it means the old key', async () => {
+        const revoke = (machine, what) => machine.ctl('certs', 'revoke', what, '--out', machine.file('certs'));
+        const { revoked_keys: [old] } = await revoke(second, second.file('certs/ctl-3.pem'));
+        await until('machine 3 to remember the revocation', () => readFileSync(spare.file('data/node/roster')).includes(old, 'hex'));
+        for (const machine of [second, spare]) {
+            assert.match((await revoke(machine, 'ctl-3')).warning, /revoked before. If 'grow' has made a new one, that is still valid/);
+        }
+        const { revoked_keys: keys, warning } = await revoke(first, 'ctl-3');
+        assert.notDeepEqual(keys, [old]);
+        assert.equal(warning, undefined);
     });
 });
 

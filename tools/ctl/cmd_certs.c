@@ -8,6 +8,7 @@
 #include "tools/certs/layout.h"
 #include "tools/certs/revoke.h"
 #include "tools/certs/show.h"
+#include "tools/ctl/setup/machine_certs.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/renewal.h"
 
@@ -159,6 +160,7 @@ static int revoke_keys(void *ctx, const struct args *a)
     char path[CERTS_PATH_MAX];
     const char *dir = args_text(a, "out");
     int rc = certs_keys_find(dir, a->operand, &keys, &error);
+    const bool may_be_replaced = rc == 0 && machine_certs_may_be_replaced(dir, a->operand, &keys);
     if (rc == 0)
         rc = certs_keys_revoke(dir, &keys, &error);
     if (rc != 0)
@@ -169,6 +171,10 @@ static int revoke_keys(void *ctx, const struct args *a)
     for (size_t i = 0; i < keys.n; i++)
         yyjson_mut_arr_add_strcpy(c->doc, list, keys.one[i].key);
     spread(c, &keys);
+    if (may_be_replaced)
+        out_text(c, c->out, "warning",
+                 "this key was revoked before. If 'grow' has made a new one, that is still valid. "
+                 "To revoke it, run this where it was made, or name the new certificate's file");
     return CTL_OK;
 }
 

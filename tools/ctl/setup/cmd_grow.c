@@ -8,6 +8,7 @@
 #include "proto/client/recall.h"
 #include "tools/ctl/setup/expose.h"
 #include "tools/ctl/setup/handover.h"
+#include "tools/ctl/setup/host_order.h"
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/machine_certs.h"
 #include "tools/ctl/setup/named_files.h"
@@ -69,9 +70,7 @@ static int read_hosts(struct grow *g)
                 return refuse(g->c, "--hosts: %s stands there twice", items[i]);
         g->plan.node_host[g->plan.nodes++] = items[i];
     }
-    const char *own = g->own <= g->plan.nodes ? items[g->own - 1] : NULL;
-    const char *why = own ? reach_cannot_listen(own, 0) : "it is missing";
-    return why ? refuse(g->c, "--hosts: number %u must be this machine: %s", g->own, why) : CTL_OK;
+    return CTL_OK;
 }
 
 /* Every machine gets the ports of this one. */
@@ -96,6 +95,17 @@ static int read_ports(struct grow *g)
     for (unsigned i = 0; i < g->plan.nodes; i++)
         g->plan.peer_port[i] = peer, g->plan.client_port[i] = client;
     return CTL_OK;
+}
+
+static int check_positions(struct grow *g)
+{
+    const struct host_order given = {&g->before, g->own, g->plan.node_host, g->plan.nodes};
+    const int rv = host_order_check(g->c, &g->place, &given);
+    if (rv != CTL_OK)
+        return rv;
+    const char *own = g->own <= g->plan.nodes ? g->plan.node_host[g->own - 1] : NULL;
+    const char *why = own ? reach_cannot_listen(own, 0) : "it is missing";
+    return why ? refuse(g->c, "--hosts: number %u must be this machine: %s", g->own, why) : CTL_OK;
 }
 
 /* Returns whether --hosts leaves this address of node `id` as it is. */
@@ -385,7 +395,7 @@ static void report(struct grow *g)
 static int run(void *ctx, const struct args *a)
 {
     static int (*const steps[])(struct grow *) = {
-        read_hosts, read_ports, check_moves, read_public_hosts, write_machines, write_own_files};
+        read_hosts, read_ports, check_positions, check_moves, read_public_hosts, write_machines, write_own_files};
     static struct grow g;
     struct ctl *c = ctx;
     g = (struct grow){.c = c, .a = a, .not_copied = yyjson_mut_arr(c->doc)};

@@ -18,13 +18,13 @@ enum { CAS = sizeof cas / sizeof *cas };
 /* ---- issuing ---- */
 
 /* revoked.txt lacks what was revoked on other machines. Returns NULL if there is no memory. */
-static struct net_revoked *open_revocations(const struct place *p)
+static struct net_revoked *open_revocations(const char *dir)
 {
     struct net_revoked *revoked = NULL;
     struct cluster_conf cluster;
     char why[BASE_CONF_ERROR];
-    const struct disk_path cluster_file = disk_path(p->dir, "cluster.conf");
-    if (net_revoked_open(&revoked, disk_path(p->dir, "certs/revoked.txt").text, why) != 0 &&
+    const struct disk_path cluster_file = disk_path(dir, "cluster.conf");
+    if (net_revoked_open(&revoked, disk_path(dir, "certs/revoked.txt").text, why) != 0 &&
         net_revoked_open(&revoked, NULL, why) != 0)
         return NULL;
     if (cluster_conf_load(&cluster, cluster_file.text, why) == 0)
@@ -41,7 +41,7 @@ static bool renew_and_check(const struct place *p, const char *ca, struct disk_p
     if (certs_renew(dir.text, file.text, &error) < 0)
         return false;
     const struct net_tls_files files = {
-        .ca_file = ca_file.text, .cert_file = file.text, .revoked = open_revocations(p)};
+        .ca_file = ca_file.text, .cert_file = file.text, .revoked = open_revocations(p->dir)};
     const bool valid = net_tls_check(&files, NULL, why) == 0;
     net_revoked_close(files.revoked);
     return valid;
@@ -80,6 +80,32 @@ int machine_certs_ensure(struct ctl *c, const struct place *p, const struct mach
     for (size_t i = 0; cert->own && rv == CTL_OK && i < files.n; i++)
         rv = owner_give_file(c, p, disk_path(dir.text, files.name[i]).text);
     return rv;
+}
+
+/* ---- revoking ---- */
+
+static bool has_other_machines(const char *dir)
+{
+    struct cluster_conf cluster;
+    char why[BASE_CONF_ERROR];
+    return disk_has(dir, PLACE_DONE) &&
+           cluster_conf_load(&cluster, disk_path(dir, "cluster.conf").text, why) == 0 &&
+           cluster.n_nodes > 1;
+}
+
+bool machine_certs_may_be_replaced(const char *certs, const char *name,
+                                   const struct certs_keys *keys)
+{
+    const struct disk_path dir = disk_path(certs, "..");
+    if (fnmatch("@(node|edge|ctl)-+([0-9])", name, FNM_EXTMATCH) != 0 || keys->not_signed[0] ||
+        !has_other_machines(dir.text))
+        return false;
+    struct net_revoked *revoked = open_revocations(dir.text);
+    bool is_revoked = false;
+    for (size_t i = 0; i < keys->n; i++) /* A key's signature is the same each time (RFC 6979). */
+        is_revoked = is_revoked || net_revoked_knows(revoked, &keys->one[i].revocation);
+    net_revoked_close(revoked);
+    return is_revoked;
 }
 
 /* ---- sharing ---- */
