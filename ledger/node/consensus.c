@@ -175,6 +175,10 @@ bool node_role_changed(struct node *n)
     }
     if (role != v->role)
         v->role_ms = v->now.mono_ms;
+    if (leader != 0)
+        v->stood_ms = 0;
+    else if (role == PUMP_CANDIDATE && v->stood_ms == 0)
+        v->stood_ms = v->now.mono_ms;
     v->role = role;
     v->term = term;
     v->leader = leader;

@@ -71,7 +71,7 @@ bool slow_disk_may_stand(const struct slow_disk *d, const struct view *v,
                          unsigned election_timeout_ms)
 {
     const uint64_t yield_ms = (uint64_t)SLOW_DISK_YIELDS * election_timeout_ms;
-    return !d->ill || (v->role == PUMP_CANDIDATE && v->now.mono_ms - v->role_ms >= yield_ms);
+    return !d->ill || (v->stood_ms != 0 && v->now.mono_ms - v->stood_ms >= yield_ms);
 }
 
 /* ---- the leader's probes ---- */

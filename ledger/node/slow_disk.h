@@ -70,7 +70,8 @@ void slow_disk_probed(struct slow_disk *d, const struct view *v);
 uint64_t slow_disk_heir(struct slow_disk *d, const struct view *v, unsigned election_timeout_ms);
 
 /* Returns whether this node may ask for votes. An ill node may do so only late, but it must in the
- * end: it may be the only one whose log can win. */
+ * end: it may be the only one whose log can win. So the wait does not begin again when another
+ * node's hopeless election makes this one a follower. */
 bool slow_disk_may_stand(const struct slow_disk *d, const struct view *v,
                          unsigned election_timeout_ms);
 

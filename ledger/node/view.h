@@ -22,6 +22,7 @@ struct view {
     uint64_t term, leader; /* leader 0: unknown */
     uint64_t role_ms;      /* since when this node has its role */
     uint64_t leader_ms;    /* when this node became the leader */
+    uint64_t stood_ms;     /* its first candidacy since it last knew a leader; 0: none */
     bool leads_firmly;     /* an entry of this leadership is applied, and so all before it */
     uint64_t transferee;   /* leadership is being given to this node; 0: to none */
     /* Its log: */
@@ -33,7 +34,7 @@ struct view {
     unsigned n;
 };
 
-/* Everything but now, role, term, leader, role_ms and leader_ms. */
+/* Everything but now, role, term, leader, role_ms, leader_ms and stood_ms. */
 void view_refresh(struct view *v, const struct pump *pump);
 
 /* NULL: not in the configuration, or this node itself. */

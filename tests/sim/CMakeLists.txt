@@ -91,6 +91,10 @@ foreach(name core_dedup_find core_closed_get core_transfer core_budget_end core_
 endforeach()
 add_test(NAME sim.node COMMAND ${run_seeds} $<TARGET_FILE:holdfast-sim> ${sim_seeds})
 set_tests_properties(sim.node PROPERTIES TIMEOUT 600)
+# In these seeds only an ill node can win, while a healthy one begins election after election.
+foreach(seed 25960 27480 28634)
+    add_test(NAME sim.ill_node_is_elected_${seed} COMMAND holdfast-sim --seed ${seed})
+endforeach()
 add_test(NAME sim.late_divergence
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/late_divergence.sh $<TARGET_FILE:holdfast-sim>)
 # Every mutant must be caught within the number of seeds that --list-mutations states.
