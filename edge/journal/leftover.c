@@ -17,7 +17,7 @@
 
 static int fail(char *error, int rc, const char *path, const char *why)
 {
-    snprintf(error, BASE_CONF_ERROR, "%s: %s", path, why);
+    snprintf(error, BASE_CONF_ERROR, "%.380s: %s", path, why);
     return rc;
 }
 
