@@ -25,11 +25,12 @@ static bool complete_end(struct admin_reader *r, void *body)
 {
     static const struct {
         const char *name;
-        bool with_all, must;
-    } rules[] = {{"hold", false, true},
-                 {"charge", false, true},
-                 {"percent", true, true},
-                 {"confirm", true, false}};
+        bool with_all;
+        const char *value; /* of a required option, as the usage names it; NULL: optional */
+    } rules[] = {{"hold", false, "UUID"},
+                 {"charge", false, "DOLLARS"},
+                 {"percent", true, "NUMBER"},
+                 {"confirm", true, NULL}};
     const bool all = admin_is_true(r->object, "all");
     const char *dashes = r->options ? "--" : "";
     (void)body;
@@ -40,9 +41,14 @@ static bool complete_end(struct admin_reader *r, void *body)
             return admin_refuse(r, rules[i].name, " and %sall exclude each other", dashes);
         return admin_refuse(r, rules[i].name, " needs %sall", dashes);
     }
-    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
-        if (rules[i].with_all == all && rules[i].must && admin_member(r, rules[i].name) == NULL)
-            return admin_refuse(r, rules[i].name, " is missing");
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
+        if (rules[i].with_all != all || rules[i].value == NULL ||
+            admin_member(r, rules[i].name) != NULL)
+            continue;
+        if (r->options)
+            return admin_refuse(r, rules[i].name, " %s is missing", rules[i].value);
+        return admin_refuse(r, rules[i].name, " is missing");
+    }
     return admin_hold_end_all_check(r);
 }
 
