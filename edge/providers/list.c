@@ -103,7 +103,8 @@ static void on_edges(struct admin_call *c, const struct ledger_answer *a)
     union admin_row row;
     while (admin_answer_row(a, PROTO_QUERY_edges, &row)) {
         proto_health_add(j->health, &row.edges);
-        if (!row.edges.shares)
+        /* An edge that drains loads no further version, so no change must wait for it. */
+        if (!row.edges.shares || row.edges.state == PROTO_EDGE_draining)
             continue;
         admin_edge_write(c->doc, yyjson_mut_arr_add_obj(c->doc, list), &row.edges, key_of(j));
         if (row.edges.version != j->newest)

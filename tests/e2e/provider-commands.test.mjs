@@ -147,7 +147,7 @@ test('F80_init_replaces_the_token_or_the_key_and_keeps_the_providers', async () 
     await m.ctl('provider', 'test', 'openai');
 });
 
-test('F80_another_edge_gets_the_key_and_is_named_when_it_is_behind', async (t) => {
+test('F80_another_edge_gets_the_key_and_is_named_when_it_is_behind_unless_it_drains', async (t) => {
     const other = new Machine(t, paid, {});
     await m.shell('holdfastctl add-edge --dir holdfast --host 127.0.0.4 --plain-http');
     await other.setup('--join', join(m.home, 'edge-10'));
@@ -159,11 +159,21 @@ test('F80_another_edge_gets_the_key_and_is_named_when_it_is_behind', async (t) =
     // Only the other edge's file needs this provider, so only that edge cannot load a version without it.
     appendFileSync(other.file('edge.conf'), '[route own]\nprovider = mistral\n');
     await other.started.at(-1).end();
-    await other.run();
+    await other.shell("sed -i 's/^drain_delay_ms.*/drain_delay_ms = 600000/' holdfast/edge.conf");
+    const keeper = await other.run();
     await until('both edges to report', async () => (await m.ctl('provider', 'list')).edges.length === 2);
     const { status, stdout } = await attempt(m, 'remove', 'mistral', '--timeout', '2');
     assert.equal(status, 4, stdout);
     assert.match(stdout, /of 2 edges\nedge \S+ runs version/);
+    await until('its line', async () => (await m.ctl('status')).attention.some(({ kind }) => kind === 'edge'));
+    await assert.rejects(m.ctl('status', '--check'), /status 4/);
+
+    keeper.signal('SIGTERM');
+    await until('the other edge to drain', async () => (await m.ctl('status')).edges.some(({ state }) => state === 'draining'));
+    const change = await attempt(m, 'route', 'spare', '--to', 'openai');
+    keeper.signal('SIGTERM');
+    assert.equal(change.status, 0, change.stdout);
+    assert.match(change.stdout, /runs on 1 of 1 edges/);
 });
 
 test('F80_setup_takes_any_provider_and_leaves_its_key_in_no_file', async (t) => {

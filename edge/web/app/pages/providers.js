@@ -103,9 +103,6 @@ function edgeStatus(edge, version) {
     if (edge.error) {
         return [badge('Cannot load it', 'bad'), h('div.note.failure', edge.error)];
     }
-    if (edge.state === 'draining') {
-        return badge('Stopping');
-    }
     if (edge.state !== 'serving') {
         return badge(edge.state === 'silent' ? 'Does not report' : 'Not ready', 'bad');
     }
