@@ -73,6 +73,9 @@ test('F88 three killed edges stay listed, and that alone fails no check', async 
     const names = (await cluster.ctl('status')).edges.map(({ name }) => name);
     await Promise.all([2, 3, 4].map((n) => cluster.killEdge(n)));
     await Promise.all(calls);
+    await pass(12_000);
+    const silent = await cluster.ctl('status', '--check');
+    assert.deepEqual(silent.attention.map(({ kind, severity }) => `${kind} ${severity}`), Array(3).fill('edge warning'));
     await pass(MINUTE_MS);
 
     const status = await cluster.ctl('status', '--check', '--strict');
@@ -106,12 +109,12 @@ test('F88 one alert names all their holds, and no tenant learns the sum', async 
 
 test('F88 hold end --all refuses options that do not fit', async () => {
     for (const [args, message] of [
-        ['--all', /^--percent is missing/],
+        ['--all', /^--percent NUMBER is missing/],
         ['--all --percent 101', /^--percent: expected a number from 0 to 100/],
         ['--all --percent 5 --confirm yes', /^--confirm: expected a time/],
         ['--all --charge 0', /^--charge and --all exclude each other/],
         ['--percent 5', /^--percent needs --all/],
-        ['--charge 0', /^--hold is missing/],
+        ['--charge 0', /^--hold UUID is missing/],
     ]) {
         const { status, json } = await cluster.tryCtl('hold', 'end', ...args.split(' '));
         assert.equal(status, 2, args);

@@ -83,6 +83,32 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
     attention_close(&of_leader);
 }
 
+/* Returns whether an edge reports a fault of its own, or the leader does not say. */
+static bool may_have_unwell_edge(struct ctl *c)
+{
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_edges, NULL);
+    bool found = false;
+    while (!found && next_row(&at)) {
+        const struct proto_edge_row *edge = &at.row.edges;
+        if (edge->state != PROTO_EDGE_silent)
+            found = edge->state == PROTO_EDGE_not_ready || edge->error.n > 0;
+    }
+    return ctl_done(&at) != CTL_OK || found;
+}
+
+bool ctl_attention_fails_check(struct ctl *c, const struct attention_list *list)
+{
+    struct attention_list others = {0};
+    for (unsigned i = 0; i < list->n; i++) {
+        const struct proto_attention_row row = attention_row(list, i);
+        if (row.kind != ATTENTION_edge)
+            attention_add(&others, &row);
+    }
+    const bool others_fail = attention_has_fault(&others);
+    attention_close(&others);
+    return others_fail || (list->of_kind[ATTENTION_edge] > 0 && may_have_unwell_edge(c));
+}
+
 /* ---- output. With --json a list has objects, and otherwise lines of text ---- */
 
 __attribute__((format(printf, 3, 4))) static void say(struct ctl *c, yyjson_mut_val *list,

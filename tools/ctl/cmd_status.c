@@ -251,7 +251,7 @@ static int status(void *ctx, const struct args *a)
         courier = leader ? ctl_courier_ask(c) : (struct proto_courier_row){0};
         well = judge(c, nodes, leader, ctl_courier_unwell(c, &courier), health, unwell);
         ctl_attention_ask(c, nodes, courier.state != 0, &expiry, &attention);
-        passes = (well || !strict) && (!attention_has_fault(&attention) || !whole_list);
+        passes = (well || !strict) && (!whole_list || !ctl_attention_fails_check(c, &attention));
         if (args_given(a, "history"))
             passes = passes && survey_history_of(nodes, c->conf.ledger.cluster.n_nodes).complete;
         if ((leader && passes) || base_mono_ms() >= until_ms)
@@ -308,7 +308,8 @@ const struct args_command cmd_status = {
         "lost_edges lists the edges of the last hours that stopped without signing off. They are "
         "no fault.\n\n"
         "attention lists what is wrong, since when, and what to do. all_well and --strict cover "
-        "only nodes, clocks and the courier; --check covers the whole list, apart from notices.\n\n"
+        "only nodes, clocks and the courier; --check covers the whole list, apart from notices and "
+        "edges that have stopped reporting.\n\n"
         "This needs no operator token, but names organisations only with one. "
         "Without a leader that has a majority the exit status is 3.",
     .example = "holdfastctl status --wait 20 --strict"};
