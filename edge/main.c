@@ -256,7 +256,9 @@ static void *wait_for_signals(void *arg)
         const int number = sigtimedwait(&set, NULL, &pause);
         (void)pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, NULL);
         if (number == SIGTERM || number == SIGINT) {
-            base_log(BASE_LOG_INFO, "draining", BASE_I("signal", number), NULL);
+            base_log(BASE_LOG_INFO, "draining", BASE_I("signal", number),
+                     BASE_I("drain_delay_ms", edge->config->drain_delay_ms),
+                     BASE_I("drain_timeout_ms", edge->config->drain_timeout_ms), NULL);
             drain_all(edge);
         } else {
             net_revoked_refresh(edge->config->ledger.revoked, number == SIGHUP);

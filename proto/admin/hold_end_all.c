@@ -9,6 +9,9 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+/* The preview may have been made on a machine whose clock is ahead by this much. */
+enum { CLOCKS_DIFFER_US = 60 * 1000 * 1000 };
+
 /* A preview has the figures of the holds that would end. Otherwise they are of those that have. */
 struct outcome {
     bool preview;
@@ -55,8 +58,12 @@ static bool read_request(struct admin_reader *r, struct outcome *o)
 
 bool admin_hold_end_all_check(struct admin_reader *r)
 {
-    struct outcome unused = {0};
-    return read_request(r, &unused);
+    struct outcome asked = {0};
+    if (!read_request(r, &asked))
+        return false;
+    if (asked.confirm_us > base_wall_us() + CLOCKS_DIFFER_US)
+        return admin_refuse(r, "confirm", " is in the future: give the time that a preview prints");
+    return true;
 }
 
 /* ---- sums ---- */

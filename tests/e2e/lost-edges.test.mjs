@@ -112,6 +112,7 @@ test('F88 hold end --all refuses options that do not fit', async () => {
         ['--all', /^--percent NUMBER is missing/],
         ['--all --percent 101', /^--percent: expected a number from 0 to 100/],
         ['--all --percent 5 --confirm yes', /^--confirm: expected a time/],
+        ['--all --percent 5 --confirm 2100-01-01T00:00:00Z', /^--confirm is in the future/],
         ['--all --charge 0', /^--charge and --all exclude each other/],
         ['--percent 5', /^--percent needs --all/],
         ['--charge 0', /^--hold UUID is missing/],

@@ -5,8 +5,10 @@
 
 static const char *sentence_of(const struct screen *s, yyjson_mut_val *answer)
 {
-    if (!value_is_set(answer, "holds"))
+    if (!value_is_set(answer, "holds") && admin_is_true(answer, "preview"))
         return "There is no unconfirmed hold to end";
+    if (!value_is_set(answer, "holds"))
+        return "No hold was ended. Leave out --confirm to see which holds are left";
     const char *noun = "holds";
     if (yyjson_mut_get_uint(yyjson_mut_obj_get(answer, "holds")) == 1)
         noun = "hold";
