@@ -82,16 +82,27 @@ static struct proto_str name_in(struct admin_advice *a, const struct proto_usage
     return admin_copy(a->doc, proto_str_of(number));
 }
 
+static bool counts_model(const struct admin_advice *a, struct proto_str model)
+{
+    for (uint32_t i = 0; i < a->budget.models.n; i++)
+        if (proto_model_matches(a->budget.models.e[i].model, advice_plain_model(model)))
+            return true;
+    return a->budget.models.n == 0;
+}
+
 static bool add_sum(struct admin_advice *a, const union admin_row *any)
 {
     const struct proto_usage_row *row = &any->usage;
     const struct proto_str name = name_in(a, row);
     if (row->spent == 0 && row->calls == 0)
         return true;
-    if (proto_str_eq(name, proto_str_of(ADVICE_FOLDED))) {
+    if (proto_str_eq(name, proto_str_of(ADVICE_FOLDED)) ||
+        proto_str_eq(row->model, proto_str_of(ADVICE_FOLDED))) {
         a->lacks_calls = true;
         return true;
     }
+    if (!counts_model(a, row->model))
+        return true;
     struct advice_spender *s = row->other ? NULL : spender_of(a, name, true);
     if (s)
         s->spent += row->spent;
@@ -107,7 +118,7 @@ static bool add_credit(struct admin_advice *a, const union admin_row *any)
     const struct proto_usage_row who = {.member = row->member, PROTO_USAGE_NAMES(X)};
 #undef X
     struct advice_spender *s = spender_of(a, name_in(a, &who), false);
-    if (s)
+    if (s && counts_model(a, row->model))
         s->spent -= row->spent;
     return true;
 }
@@ -127,9 +138,14 @@ static bool ask_for_sums(struct admin_advice *a, struct proto_str name)
 {
     struct proto_query q = question(a, PROTO_QUERY_usage);
     q.usage.by = is_default(a) ? PROTO_BY_member : advice_dimension(a->budget.scope);
-    q.usage.top = is_for_each(a) ? ADMIN_COUNTED_MAX + 1 : 0;
     if (name.n > 0)
         *advice_filter(&q.usage, q.usage.by) = name;
+    if (a->budget.models.n == 0)
+        q.usage.top = is_for_each(a) ? ADMIN_COUNTED_MAX + 1 : 0;
+    else if (q.usage.by == 0)
+        q.usage.by = PROTO_BY_model;
+    else if (q.usage.by != PROTO_BY_model)
+        q.usage.also_by = PROTO_BY_model;
     return advice_ask(a, &q, add_sum);
 }
 
@@ -246,7 +262,7 @@ static bool tell_counted(struct admin_advice *a)
         advice_say(a, a->out,
                    "only the %d names that spent most are counted; the others spent $%s together",
                    ADMIN_COUNTED_MAX, proto_dollars(a->left_out).text);
-    if (a->budget.scope == PROTO_SCOPE_model && !is_for_each(a))
+    if ((a->budget.scope == PROTO_SCOPE_model && !is_for_each(a)) || a->budget.models.n > 0)
         advice_say(a, a->out,
                    "only calls that 'usage --by model' lists under this name are counted, not "
                    "those that had it as an alias or as their upstream_model");
@@ -262,10 +278,8 @@ static bool begin(struct admin_advice *a)
         return true;
     const bool anew =
         put->budget == 0 || (put->given >> offsetof(struct proto_budget_put_nth, scope) & 1);
-    if (!a->count_spent && (!anew || a->budget.key_revoked))
+    if (!a->count_spent && (!anew || a->budget.key_revoked || a->budget.models.n > 0))
         return true;
-    if (a->budget.models.n > 0)
-        return true; /* the usage store cannot add these up; budget_put.c refuses count_spent */
     a->spenders = calloc(ADMIN_COUNTED_MAX, sizeof *a->spenders);
     if (a->budget.budget == 0 || !a->spenders)
         return tell_failure(a, "the budget could not be read");

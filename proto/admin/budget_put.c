@@ -167,15 +167,6 @@ static bool check_models(struct admin_reader *r, const struct proto_budget_put *
                         (unsigned)bytes - 1, PROTO_PATTERNS_BYTES - 1);
 }
 
-/* The usage store does not know all names of a call's model. */
-static bool check_count_spent(struct admin_reader *r, const struct proto_budget_put *b)
-{
-    return !yyjson_mut_get_bool(admin_member(r, "count_spent")) || b->models.n == 0 ||
-           admin_refuse(r, "count_spent",
-                        " does not work for a budget of some models: it counts from now on. Lower "
-                        "its limit by what was spent");
-}
-
 /* A budget that has a counter for each name may have thousands of them: it tells less. */
 static struct proto_str usual_alerts(const struct proto_budget_put *b)
 {
@@ -207,8 +198,7 @@ bool admin_budget_complete(struct admin_reader *r, void *body)
                             "To change a budget, name it%s",
                             r->options && b->label.n > 0 ? " with --budget" : "");
     drop_former_mode(r, b);
-    if (!read_soft_limit(r, b) || !check_mode(r, b) || !check_count_spent(r, b) ||
-        !read_subject(r, former_scope, b))
+    if (!read_soft_limit(r, b) || !check_mode(r, b) || !read_subject(r, former_scope, b))
         return false;
     if (b->budget == 0 && !(r->given & BIT(alerts)))
         b->alerts = usual_alerts(b);

@@ -107,7 +107,6 @@ test('F35_budgets_of_members_take_an_address_and_their_notices_are_true', async 
     assert.equal((await owner.ok(`budget/show?budget=${budget}&name=${ann.email}`)).name, ann.email, 'a customer is no member');
     for (const [verb, body, why] of [
         ['raise', { budget, member: ann.email, by: '1' }, /^member is only for a budget of the scope member/],
-        ['put', { scope: 'org', limit: '1', models: ['flat'], count_spent: true }, /^count_spent does not work for a budget of some models/],
         ['put', { scope: 'org', limit: '1', models: [...'abcd'].map((c) => c.repeat(126)) }, /^models: the list has 507 bytes.* at most 503/],
     ]) {
         assert.match((await owner.send(`budget/${verb}`, body)).json.error.message, why);

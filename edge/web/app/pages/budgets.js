@@ -74,7 +74,7 @@ export function meter(budget) {
     return [amounts(budget), modelsNote(budget) && h('div.note', modelsNote(budget)), warning(budget) || (isIdle(budget) && h('div.note', idleText(budget)))];
 }
 
-/** The usage store cannot tell what a budget for some models would have counted. For members, a notice tells it. */
+/** The usage store lacks the aliases that a budget for some models counts. For members, a notice tells the amount. */
 const canCountSpent = (budget, { scope = budget.scope, models }) => !scope?.startsWith('member') && !models;
 
 /** A member's own budget takes over the count of the default that it replaces. */
