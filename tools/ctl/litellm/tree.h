@@ -60,9 +60,9 @@ bool tree_among(const char *word, const char *words);
  * has a NUL in a string; *text then points to the position of the error. */
 yyjson_mut_val *tree_read_json(yyjson_mut_doc *doc, struct proto_str *text, bool json);
 
-/* Parses one YAML document as PyYAML does, with anchors and merge keys. If a mapping has duplicate
- * keys, the last one wins. On failure, it returns NULL and writes "line N: cause" to `error`. The
- * error never quotes the text. */
+/* Parses one YAML document as PyYAML does, with anchors and merge keys. Empty documents are
+ * ignored. If a mapping has duplicate keys, the last one wins. On failure, it returns NULL and
+ * writes "line N: cause" to `error`. The error never quotes the text. */
 yyjson_mut_val *tree_read_yaml(yyjson_mut_doc *doc, struct proto_str text, char error[TREE_ERROR]);
 /* Works like tree_read_yaml, but refuses duplicate keys, and keeps the line of each string. */
 yyjson_mut_val *tree_read_strict_yaml(yyjson_mut_doc *doc, struct proto_str text,

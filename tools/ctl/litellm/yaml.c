@@ -4,6 +4,7 @@
  */
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
+#include "proto/plain.h"
 #include "tools/ctl/litellm/tree.h"
 
 #include <stdio.h>
@@ -162,14 +163,21 @@ static bool merge(struct reader *r, yyjson_mut_val *into, yyjson_mut_val *from, 
     return true;
 }
 
+static bool is_merge_key(const yaml_event_t *e)
+{
+    if (e->type != YAML_SCALAR_EVENT || strcmp((const char *)e->data.scalar.value, "<<") != 0)
+        return false;
+    const char *tag = (const char *)e->data.scalar.tag;
+    return e->data.scalar.plain_implicit || (tag && strcmp(tag, "tag:yaml.org,2002:merge") == 0);
+}
+
 static yyjson_mut_val *read_mapping(struct reader *r, unsigned depth)
 {
     yyjson_mut_val *out = yyjson_mut_obj(r->doc), *own_keys = yyjson_mut_arr(r->doc);
     while (advance(r)) {
         if (r->event.type == YAML_MAPPING_END_EVENT)
             return out;
-        const bool plain =
-            r->event.type == YAML_SCALAR_EVENT && r->event.data.scalar.plain_implicit;
+        const bool merges = is_merge_key(&r->event);
         yyjson_mut_val *key = read_node(r, depth + 1);
         if (key && !yyjson_mut_is_str(key))
             return refuse(r, "a key is no text. Is a template such as {{ x }} not filled in?");
@@ -179,8 +187,7 @@ static yyjson_mut_val *read_mapping(struct reader *r, unsigned depth)
             yyjson_mut_arr_add_str(r->doc, own_keys, yyjson_mut_get_str(key));
         }
         yyjson_mut_val *v = key && advance(r) ? read_node(r, depth + 1) : NULL;
-        if (!v || !(plain && yyjson_mut_equals_str(key, "<<") ? merge(r, out, v, depth)
-                                                              : put(r, out, key, v)))
+        if (!v || !(merges ? merge(r, out, v, depth) : put(r, out, key, v)))
             break;
     }
     return NULL;
@@ -211,6 +218,12 @@ static yyjson_mut_val *read_node(struct reader *r, unsigned depth)
     return v && name && !put(r, r->anchors, name, repeat(r, v, depth)) ? NULL : v;
 }
 
+static bool is_empty(const yaml_event_t *e)
+{
+    return e->type == YAML_SCALAR_EVENT && e->data.scalar.plain_implicit &&
+           e->data.scalar.length == 0;
+}
+
 static yyjson_mut_val *read_stream(struct reader *r)
 {
     yyjson_mut_val *root = NULL;
@@ -219,18 +232,52 @@ static yyjson_mut_val *read_stream(struct reader *r)
             return root ? root : yyjson_mut_null(r->doc);
         if (r->event.type != YAML_DOCUMENT_START_EVENT)
             continue;
-        if (root)
+        const yaml_mark_t start = r->event.start_mark;
+        if (!advance(r))
+            break;
+        if (is_empty(&r->event))
+            continue;
+        if (root) {
+            r->event.start_mark = start;
             return refuse(r, "a second document begins here");
-        root = advance(r) ? read_node(r, 0) : NULL;
+        }
+        root = read_node(r, 0);
         if (!root)
             break;
     }
     return NULL;
 }
 
+/* JSON escapes a character above U+FFFF as a surrogate pair, which libyaml refuses. If the text is
+ * JSON, this returns it with such characters in UTF-8. */
+static struct proto_str without_surrogates(yyjson_mut_doc *doc, struct proto_str text)
+{
+    enum { PAIR = sizeof "\\ud83d\\udcb8" - 1 };
+    struct proto_str rest = text;
+    if (text.n == 0 || !memchr(text.p, '\\', text.n) || !tree_read_json(doc, &rest, true) ||
+        proto_plain_trim(rest).n > 0)
+        return text;
+    char *copy = tree_alloc(doc, text.n), *end = copy;
+    for (const char *p = text.p; p < text.p + text.n;) {
+        /* The JSON is valid, so each escape is whole, and a high surrogate has its low one. */
+        if (p[0] == '\\' && p[1] == 'u' && strchr("dD", p[2]) && strchr("89abAB", p[3])) {
+            struct proto_str pair = proto_str_of(tree_print(doc, "\"%.*s\"", PAIR, p));
+            const struct proto_str character = admin_text(tree_read_json(doc, &pair, true));
+            end = mempcpy(end, character.p, character.n);
+            p += PAIR;
+        } else {
+            if (*p == '\\')
+                *end++ = *p++;
+            *end++ = *p++;
+        }
+    }
+    return (struct proto_str){copy, (uint32_t)(end - copy)};
+}
+
 static yyjson_mut_val *read_text(yyjson_mut_doc *doc, struct proto_str text, bool strict,
                                  char error[TREE_ERROR])
 {
+    text = without_surrogates(doc, text);
     struct reader r = {
         .doc = doc, .anchors = yyjson_mut_obj(doc), .error = error, .text = text, .strict = strict};
     error[0] = '\0';
