@@ -80,11 +80,32 @@ static bool compare_payments(struct admin_advice *a)
 
 /* ---- life ---- */
 
-static bool (*const parts[])(struct admin_advice *a) = {
-    read_budget,          advice_same,       advice_delivery,   tell_of_budget, advice_user,
-    advice_find_subjects, advice_read_names, advice_tell_names, advice_spent,   advice_patterns,
-    advice_defaults,      advice_stopped,    advice_credit,     advice_risk,    advice_search,
-    miss_webhook,         advice_made_keys,  compare_payments};
+static advice_part *const parts[] = {read_budget,
+                                     advice_same,
+                                     advice_delivery,
+                                     tell_of_budget,
+                                     advice_user,
+                                     advice_find_subjects,
+                                     advice_read_names,
+                                     advice_tell_names,
+                                     advice_spent,
+                                     advice_patterns,
+                                     advice_defaults,
+                                     advice_stopped,
+                                     advice_credit,
+                                     advice_risk,
+                                     advice_search,
+                                     miss_webhook,
+                                     advice_made_keys,
+                                     compare_payments,
+                                     NULL};
+static advice_part *const preview_parts[] = {tell_of_budget,
+                                             advice_find_subjects,
+                                             advice_read_names,
+                                             advice_tell_names,
+                                             advice_patterns,
+                                             advice_defaults,
+                                             NULL};
 
 static admin_stage run_parts, after_question;
 
@@ -142,9 +163,10 @@ static void run_parts(struct admin_task *t)
     struct admin_advice *a = t->own;
     t->takes_failures = true;
     a->level = t->level;
-    while (parts[a->part](a)) {
+    while ((*a->part)(a)) {
         a->stage = 0;
-        if (++a->part == sizeof parts / sizeof *parts)
+        a->part++;
+        if (!*a->part)
             return;
     }
     if (a->on_row) {
@@ -202,22 +224,38 @@ static void release(void *advice)
 }
 
 /* An API key gets no advice: it must not learn the names of other calls. */
-void admin_advice_begin(struct admin_task *t, const struct proto_result *result)
+static struct admin_advice *begin(struct admin_task *t, advice_part *const *first)
 {
     struct admin_advice *a = admin_advises(t->op) && t->own_key == 0 ? calloc(1, sizeof *a) : NULL;
     admin_task_yield(t, ADMIN_TASK_ANSWERED, a ? run_parts : NULL);
     if (!a)
-        return;
+        return NULL;
     t->own = a;
     t->release = release;
     a->task = t;
+    a->part = first;
     a->op = t->op;
     a->doc = t->reader.doc;
     a->out = t->out;
     a->until_ms = base_mono_ms() + (t->op->shows ? ADMIN_SECRET_ADVICE_MS : ADMIN_ADVICE_MS);
     a->count_spent = admin_is_true(t->reader.object, "count_spent");
-    if (result) {
+    return a;
+}
+
+void admin_advice_begin(struct admin_task *t, const struct proto_result *result)
+{
+    struct admin_advice *a = begin(t, parts);
+    if (a && result) {
         a->command = *t->command;
         a->number = number_of(t->command, result);
+    }
+}
+
+void admin_advice_preview(struct admin_task *t, const struct proto_budget_row *budget)
+{
+    struct admin_advice *a = begin(t, preview_parts);
+    if (a) {
+        a->command = *t->command;
+        a->budget = *budget;
     }
 }

@@ -51,6 +51,14 @@ enum {
     ADMIN_RISK_NAMES = 20,
 };
 
+/* The plan of `holdfastctl apply` has these notices, too. */
+#define ADMIN_UNCAPPED                                                                             \
+    "the credit line is unlimited, and no budget caps the whole organisation: 'budget put "        \
+    "--scope org --window monthly --limit DOLLARS' does"
+#define ADMIN_USER_IS_MEMBER                                                                       \
+    "this is a member: use '--scope member'. The scope user counts only calls that name this "     \
+    "user themselves, and does not limit the member's keys"
+
 /* Returns whether the advice may add fields to the operation's answer. */
 bool admin_advises(const struct admin_operation *op);
 /* Returns whether the operation is about alert channels (the destinations of alerts). The answer to
@@ -61,6 +69,10 @@ bool admin_is_about_channels(const struct admin_operation *op);
  * resumes the task. `result` is the result of the task's command, or NULL if the operation is a
  * query. */
 void admin_advice_begin(struct admin_task *t, const struct proto_result *result);
+/* Schedules the advice for t->command, which has not been sent. It checks the command's names and
+ * models, and the defaults for members. It sends only the queries `usage`, `prices` and `budgets`.
+ * For `budget put`, `budget` is the row that the budget would have; otherwise it is all zero. */
+void admin_advice_preview(struct admin_task *t, const struct proto_budget_row *budget);
 
 /* Removes leading and trailing spaces from the names that a query filters by. Returns true if it
  * has removed any space. */

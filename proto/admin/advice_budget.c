@@ -139,9 +139,7 @@ bool advice_defaults(struct admin_advice *a)
 static bool tell_member(struct admin_advice *a, const union admin_row *row)
 {
     if (!row->members.removed)
-        advice_say(a, a->out,
-                   "this is a member: use '--scope member'. The scope user counts only calls that "
-                   "name this user themselves, and does not limit the member's keys");
+        advice_say(a, a->out, ADMIN_USER_IS_MEMBER);
     return false;
 }
 

@@ -16,9 +16,7 @@ bool advice_concerns_credit(const struct admin_operation *op)
 static bool warn(struct admin_advice *a, const union admin_row *row)
 {
     if (row->orgs.uncapped)
-        advice_say(a, a->out,
-                   "the credit line is unlimited, and no budget caps the whole organisation: "
-                   "'budget put --scope org --window monthly --limit DOLLARS' does");
+        advice_say(a, a->out, ADMIN_UNCAPPED);
     return false;
 }
 

@@ -24,6 +24,7 @@
 #define ADVICE_FOLDED "(too many names)"
 
 struct admin_advice;
+typedef bool advice_part(struct admin_advice *a);
 /* Takes one row of a query's answer. Returns whether it wants more rows. */
 typedef bool advice_on_row(struct admin_advice *a, const union admin_row *row);
 
@@ -56,9 +57,10 @@ struct admin_advice {
     yyjson_mut_val *out;
     uint64_t until_ms;
 
-    /* `part` is the index of the running part. That part keeps its progress in `stage`, which
-     * starts at 0. */
-    unsigned part, stage;
+    /* `part` points to the running part, in a list that ends with NULL. That part keeps its
+     * progress in `stage`, which starts at 0. */
+    advice_part *const *part;
+    unsigned stage;
     struct proto_query question;
     advice_on_row *on_row;
     unsigned code; /* This is the result code of the last query or command. */

@@ -13,13 +13,15 @@ import { ceilings, KEYS, MEMBERS, permissions, randomFile } from './lib/org-file
 import { join } from './lib/people.mjs';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
-import { chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { chat, importPrices, nanos, post, priced } from './lib/tenant.mjs';
+import { onTerminal } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 
 const ROUNDS = 6;
 const DIFFERS = 4;
 const ADDRESSES = { HOLDFAST_CHANNEL_OPS: 'https://127.0.0.1:9/hush', HOLDFAST_CHANNEL_ON_CALL: 'https://127.0.0.1:9/hush' };
-const PRICES = { small: priced({ input_cost_per_token: 1e-6, output_cost_per_token: 2e-6, max_input_tokens: 9000, max_output_tokens: 4096 }) };
+const PRICE = priced({ input_cost_per_token: 1e-6, output_cost_per_token: 2e-6, max_input_tokens: 9000, max_output_tokens: 4096 });
+const PRICES = { small: PRICE, large: PRICE, tiny: PRICE };
 
 const unordered = (file) => Object.entries(file).map(([name, value]) => [name, Array.isArray(value) ? new Set(value) : value]);
 
@@ -65,6 +67,15 @@ async function watch(t, api, afterChange) {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.after(() => server.close());
     return `http://127.0.0.1:${server.address().port}`;
+}
+
+/** Makes a call for {api_key, customer}, and waits until reports have it. Returns its cost in nano-dollars, or 0 if it is refused. */
+async function spend(cluster, org, { api_key: key, customer }, model = 'small') {
+    const total = async () => (await org.api.ok('usage')).usage.reduce((sum, row) => sum + row.spent_nanos, 0), before = await total();
+    const { status, headers } = await post(cluster.edgeUrl(1), key, chat(model, { metadata: customer && { customer_id: customer } }));
+    const cost = status === 200 ? nanos(headers['x-holdfast-request-cost']) : 0;
+    await until('the call to be reported', async () => await total() === before + cost);
+    return cost;
 }
 
 async function allRows(api, noun) {
@@ -268,5 +279,161 @@ test('F85_an_org_as_a_file', async (t) => {
         ]) {
             await org.apply(0, saved, '--prune', '--dry-run');
         }
+    });
+});
+
+test('an_org_file_loses_nothing_silently', async (t) => {
+    const cluster = await Cluster.start(t, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'] });
+    await importPrices(cluster, PRICES);
+
+    await t.test('version 2: with calls, new keys and leavers between the files, no live key loses a ceiling or counted spend', async () => {
+        const org = await makeOrg(cluster, 'lives', MEMBERS), chance = fixedChance(70);
+        const callers = [], calls = [], newKeys = [], departed = [], files = [];
+        const ruleOf = async ({ key }) => [
+            (await org.budgets()).filter((row) => row.scope === 'key' && row.subject === key).map((row) => [row.budget, row.limit, row.spent]),
+            (await allRows(org.api, 'key')).find((row) => row.key === key).models,
+        ];
+        await org.ctl('deposit --amount 10');
+        for (const member of MEMBERS) {
+            callers.push({ ...await org.api.ok('key/create', { member }), member });
+        }
+        for (const key of KEYS) {
+            callers.push({ ...await org.api.ok('key/rotate', { key }), label: key, customer: 'null' });
+        }
+        let known = new Set(), counted = 0;
+        for (let round = 0; round < ROUNDS; round++) {
+            const { teams, budgets, model_lists: lists } = randomFile(chance);
+            // An hour could end during the test. Every third file reverts the one before it.
+            files.push(round % 3 === 2 ? files.at(-2) : { teams, budgets: budgets.filter((row) => row.window !== 'hourly'), model_lists: lists });
+            const file = files.at(-1), email = `leaver${round}@example.com`, label = `leaver${round}`;
+            await join(cluster, 'lives', email);
+            await org.api.ok('key/create', { label });
+            const leaving = [{ scope: 'member', subject: email, limit: 1 }, { scope: 'key', subject: label, limit: 1 }];
+            const before = await Promise.all(newKeys.map(ruleOf));
+
+            const { json } = await org.apply(0, { version: 2, ...file, budgets: [...file.budgets, ...departed, ...leaving] }, '--prune', '--json');
+            assert.equal(json.warnings?.length ?? 0, departed.length, json.warnings);
+            assert.deepEqual(await Promise.all(newKeys.map(ruleOf)), before);
+            const rows = await org.budgets();
+            assert.equal(rows.filter((row) => !row.key_revoked).length, file.budgets.length + leaving.length + newKeys.length);
+            for (const row of rows.filter(({ scope }) => scope !== 'team')) {
+                const each = { member: MEMBERS, customer: ['null'] }[row.scope];
+                for (const name of row.selector === '*' ? each : [row.email ?? row.name]) {
+                    const whose = (call) => ({ org: true, key: call.key === row.subject }[row.scope] ?? call[row.scope] === name);
+                    const spent = calls.filter((call) => whose(call) && (row.models.length === 0 || row.models.includes(call.model)))
+                        .reduce((sum, call) => sum + call.cost, 0);
+                    const counter = row.selector === '*' ? await org.api.ok(`budget/show?budget=${row.budget}&name=${name}`) : row;
+                    // A budget that had other models keeps what it counted for them.
+                    const isRight = known.has(row.budget) ? counter.spent_nanos >= spent : counter.spent_nanos === spent;
+                    assert.ok(isRight, `seed ${chance.seed}, round ${round}: ${spent} are spent under ${JSON.stringify(counter)}`);
+                    counted += Number(spent > 0 && !known.has(row.budget));
+                }
+            }
+            known = new Set(rows.map((row) => row.budget));
+
+            await org.api.ok('member/remove', { member: email });
+            await org.api.ok('key/revoke', { key: label });
+            departed.push(...leaving);
+            // The new key's budget has the name of one in the file.
+            const { name = 'unnamed' } = chance.of(file.budgets);
+            newKeys.push(await org.api.ok('key/create', { label: name, budget: '0.5', window: 'absolute', models: ['small'] }));
+            for (const caller of [...callers, newKeys.at(-1)]) {
+                const model = chance.of(Object.keys(PRICES));
+                calls.push({ ...caller, model, cost: await spend(cluster, org, caller, model) });
+            }
+        }
+        assert.ok(counted > ROUNDS, `only ${counted} new counters had spend to count`);
+    });
+
+    await t.test('version 2 avoids each loss, and version 1 warns of it', async () => {
+        for (const version of [1, 2]) {
+            const org = await makeOrg(cluster, `losses${version}`), isSafe = version === 2;
+            const file = (team, ...budgets) => ({ version, teams: [{ name: team }], budgets, model_lists: [] });
+            const ofTeam = (subject) => ({ name: 'lab', scope: 'team', subject, limit: 4 });
+            const apply = async (warning, ...args) => assert.match((await org.apply(0, ...args)).stderr, isSafe ? /^$/ : warning);
+            await org.ctl('deposit --amount 10');
+            await org.apply(0, file('lab'));
+            const cost = await spend(cluster, org, await org.ctl('key create --team lab --label new --budget 4 --models small'));
+            await apply(/line \d+: budget "lab" does not count/, file('lab', ofTeam('lab')), '--url', cluster.made.web);
+            await org.ctl('team set --team lab --blocked yes');
+            await apply(/team "lab" is unblocked[^]*key "new" loses its budget[^]*loses its model list/, file('lab', ofTeam('lab')), '--prune');
+            assert.deepEqual((await org.budgets()).map((row) => [row.label, row.spent_nanos]), isSafe ? [['new', cost], ['lab', cost]] : [['lab', 0]]);
+            assert.equal((await org.ctl('export')).teams[0].blocked, isSafe || undefined);
+            assert.match((await org.apply(isSafe ? 2 : 0, file('research', ofTeam('research')))).stderr, /moves away from team "lab".*team set OLD/);
+            await org.apply(0, { version, teams: [{ name: 'lab', blocked: false }] });
+            assert.equal((await org.ctl('export')).teams[0].blocked, undefined);
+
+            await apply(/'Acme, Inc.' is split/, { version, guardrails: [{ name: 'g', words: 'block', word_list: ['Acme, Inc.', '"a; b"'] }] });
+            assert.equal((await org.ctl('guardrail show --name g')).word_count, isSafe ? 2 : 3);
+            for (const rule of ['scope: model, subject: gpt-4*', 'scope: customer, subject: “*”', 'scope: org, models: [small large]']) {
+                const { stderr } = await org.apply(isSafe ? 2 : DIFFERS, `version: ${version}\nbudgets:\n- {${rule}, limit: 9}`, '--dry-run');
+                assert.match(stderr, /line 3: (subject: .* not a pattern|models: no model is called)/);
+            }
+            const text = await org.exported('--file-version', String(version));
+            assert.ok(text.startsWith(`version: ${version}\n`));
+            assert.equal((await org.apply(0, text, '--prune')).stdout, 'No changes.\n');
+        }
+    });
+
+    await t.test('the plan has the notices of the commands, and names a raise', async () => {
+        const eve = 'eve@example.com', org = await makeOrg(cluster, 'notices', [eve]);
+        await org.ctl('org set --credit-line unlimited');
+        await spend(cluster, org, { ...await org.ctl('key create'), customer: 'acme' });
+        await org.ctl('budget put --scope member --subject * --limit 5');
+        const budget = (fields) => ['budgets', 'budget/put', { limit: '1', ...fields }];
+        for (const [section, path, record] of [
+            budget({ scope: 'model', subject: 'SMALL' }), budget({ scope: 'model', subject: 'gpt-lage' }), budget({ scope: 'provider', subject: 'Mock' }),
+            budget({ scope: 'customer', subject: 'Acme' }), budget({ scope: 'user', subject: eve }), budget({ scope: 'env', subject: 'prod', models: ['o9*'] }),
+            budget({ scope: 'member', subject: eve, window: 'daily' }), budget({ scope: 'agent', subject: '*', mode: 'auto_downgrade', downgrade_to: 'Tiny' }),
+            ['rate_limits', 'limit/put', { scope: 'customer', subject: 'acne', rpm: 1 }], ['teams', 'team/create', { name: 'lab', models: ['smal'] }],
+        ]) {
+            const file = { version: 2, [section]: [record] };
+            const { notes } = (await org.apply(DIFFERS, file, '--dry-run', '--json')).json.changes[0];
+            const { stdout } = await org.apply(DIFFERS, file, '--dry-run', '--url', cluster.made.web);
+            for (const line of (await org.api.ok(path, record)).notice.split('\n').filter((text) => !text.includes('--count-spent'))) {
+                assert.ok(notes.includes(line) && stdout.includes(`    ${line}\n`), `${line}\n${notes.join('\n')}\n${stdout}`);
+            }
+        }
+        const idle = { version: 2, guardrails: [{ name: 'g', word_list: 'a|b' }], channels: [{ name: 'ops', kind: 'slack' }] };
+        assert.match((await org.apply(DIFFERS, idle, '--dry-run')).stdout, /does nothing without --words[^]*do not part words[^]*courier/);
+        const { budget: number } = await org.ctl('budget put --scope org --limit 9');
+        await org.ctl(`budget raise --budget ${number} --by 5`);
+        assert.match((await org.apply(0, { version: 1, budgets: [{ scope: 'org', limit: 8 }] })).stdout, /A raise adds \$5.00/);
+    });
+
+    await t.test('invited people get budgets, and temporary keys stay out of the file', async () => {
+        const org = await makeOrg(cluster, 'comers'), whose = { scope: 'member', subject: 'Cy@example.com' };
+        const file = (limit) => ({ version: 2, budgets: [{ ...whose, limit }, { ...whose, window: 'daily', limit: 1 }], rate_limits: [{ ...whose, rpm: 5 }] });
+        const limits = async () => (await org.budgets()).filter((row) => row.subject > 0).map((row) => row.limit);
+        await org.ctl('member invite --email cy@example.com --mail no');
+        await org.ctl('budget put --scope member --subject * --limit 9');
+        assert.match((await org.apply(0, file(3))).stderr, /^[^\n]*has not accepted the invitation yet, so this rate limit is skipped\n$/);
+        await org.apply(0, file(2), '--url', cluster.made.web);
+        assert.deepEqual(await limits(), ['2.00', '1.00']);
+        await join(cluster, 'comers', 'cy@example.com');
+        assert.deepEqual((await org.apply(0, file(2), '--json')).json.changes.map((change) => change.section), ['rate_limits']);
+        assert.match((await org.apply(2, { version: 2, budgets: [{ ...whose, subject: 'di@example.com', limit: 1 }] })).stderr, /no such member/);
+
+        await org.api.ok('key/create', { label: 'Trial of today', expires: '1h', budget: '1', window: 'absolute' });
+        await org.api.ok('key/create', { label: 'Trial of Acme', expires: '30d', budget: '1' });
+        assert.deepEqual((await org.ctl('export')).budgets.flatMap((row) => row.name ?? []), ['Trial of Acme']);
+    });
+
+    await t.test('YAML and JSON as other tools write them, and names that a terminal would obey', async () => {
+        const org = await makeOrg(cluster, 'tools'), name = '💸 \\ud83d \u202e';
+        const plain = 'version: 2\nbudgets:\n- {scope: org, limit: 5}\n';
+        await org.apply(0, plain);
+        for (const text of [`${plain}---\n`, `---\n# empty\n---\n${plain}`, 'version: 2\nx-defaults: &d {limit: 5}\nbudgets:\n- scope: org\n  !!merge <<: *d\n']) {
+            await org.apply(0, text, '--dry-run');
+        }
+        assert.match((await org.apply(2, `${plain}---\n${plain}`)).stderr, /line 4: a second document/);
+        assert.match((await org.apply(2, plain.replace('5', 'unlimited'))).stderr, /only the mode throttle can be unlimited/);
+        assert.match((await org.apply(2, { version: 2, guardrails: [{ name: 'g', word_list: ['a\nb'] }] })).stderr, /an entry has several lines/);
+
+        writeFileSync(`${cluster.dir}/tools.json`, JSON.stringify({ version: 2, teams: [{ name }] }).replace('💸', '\\ud83d\\udcb8'));
+        for (const args of [['apply', `${cluster.dir}/tools.json`], ['export']]) {
+            assert.match((await onTerminal('holdfastctl', args, { env: org.env })).shown, /^[^\u202e]*\\u202e[^\u202e]*$/i);
+        }
+        assert.deepEqual((await org.ctl('export')).teams, [{ name }]);
     });
 });

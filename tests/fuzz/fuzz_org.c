@@ -16,7 +16,7 @@ static void write_and_read(yyjson_mut_doc *doc, const struct org_records *record
     char *text = NULL;
     size_t n = 0;
     FILE *stream = open_memstream(&text, &n);
-    FUZZ_HOLDS(stream && org_file_write(doc, records, stream));
+    FUZZ_HOLDS(stream && org_file_write(doc, records, false, stream));
     FUZZ_HOLDS(fclose(stream) == 0);
     FUZZ_HOLDS(org_file_read(doc, proto_str_of(text), &again) == NULL);
     FUZZ_HOLDS(yyjson_mut_equals(org_file_json(doc, records), org_file_json(doc, &again)));

@@ -2,6 +2,8 @@
  * What people should know about a command beyond its result, such as what to do next. Notices that
  * the admin API has, too, come from proto/admin/advice.h.
  */
+#include "tools/ctl/notice.h"
+
 #include "tools/ctl/ctl.h"
 
 #include <stdio.h>
@@ -34,9 +36,26 @@ static void out_settings(struct ctl *c, const struct proto_uuid *org)
             admin_write(c->doc, c->out, f, &o);
 }
 
-static bool is_off(struct ctl *c, const char *rule)
+static bool is_off(yyjson_mut_val *guardrail, const char *rule)
 {
-    return yyjson_mut_equals_str(yyjson_mut_obj_get(c->out, rule), "off");
+    return yyjson_mut_equals_str(yyjson_mut_obj_get(guardrail, rule), "off");
+}
+
+const char *notice_of_guardrail(const struct proto_guardrail_put *put, yyjson_mut_val *guardrail,
+                                bool is_bound)
+{
+    const bool off = is_off(guardrail, "words");
+    if (off && put->word_list.n > 0)
+        return "the word list does nothing without --words flag, redact or block";
+    if (!off && yyjson_mut_get_len(yyjson_mut_obj_get(guardrail, "word_list")) == 0)
+        return "--words finds nothing without a --word-list";
+    if (put->moderate_answers && is_off(guardrail, "moderation"))
+        return "--moderate-answers does nothing without --moderation flag, redact or block";
+    if (put->spare_examples && is_off(guardrail, "pii"))
+        return "--spare-examples does nothing without --pii flag, redact or block";
+    if (!is_bound)
+        return "it checks nothing until it is bound: holdfastctl guardrail bind";
+    return NULL;
 }
 
 static void out_guardrail(struct ctl *c, const struct proto_command *cmd)
@@ -45,21 +64,10 @@ static void out_guardrail(struct ctl *c, const struct proto_command *cmd)
         .kind = PROTO_QUERY_guardrails, .org = cmd->head.org, .name = cmd->body.guardrail_put.name};
     if (ctl_rows(c, guardrail, false, c->out) != CTL_OK)
         return;
-    const bool off = is_off(c, "words");
-    if (off && cmd->body.guardrail_put.word_list.n > 0)
-        out_text(c, c->out, "next",
-                 "the word list does nothing without --words flag, redact or block");
-    else if (!off && yyjson_mut_get_len(yyjson_mut_obj_get(c->out, "word_list")) == 0)
-        out_text(c, c->out, "next", "--words finds nothing without a --word-list");
-    else if (cmd->body.guardrail_put.moderate_answers && is_off(c, "moderation"))
-        out_text(c, c->out, "next",
-                 "--moderate-answers does nothing without --moderation flag, redact or block");
-    else if (cmd->body.guardrail_put.spare_examples && is_off(c, "pii"))
-        out_text(c, c->out, "next",
-                 "--spare-examples does nothing without --pii flag, redact or block");
-    else if (yyjson_mut_get_uint(yyjson_mut_obj_get(c->out, "bound")) == 0)
-        out_text(c, c->out, "next",
-                 "it checks nothing until it is bound: holdfastctl guardrail bind");
+    const bool is_bound = yyjson_mut_get_uint(yyjson_mut_obj_get(c->out, "bound")) > 0;
+    const char *next = notice_of_guardrail(&cmd->body.guardrail_put, c->out, is_bound);
+    if (next)
+        out_text(c, c->out, "next", next);
 }
 
 void ctl_notice(struct ctl *c, const struct proto_command *cmd, const struct proto_result *r)

@@ -3,7 +3,7 @@
  *
  *   the ledger -- load.c ------> live ---+
  *                                        +-- match.c -- check.c -- interim.c -- report.c -- steps.c
- *   the file -- file_read.c --> wanted --+
+ *   the file -- file_read.c --> wanted --+              losses.c                notices.c
  *
  * Only steps.c changes anything. No state is kept between runs: the run after an interrupted one
  * compares the file with the ledger again. Functions that return an int return an enum ctl_exit.
@@ -42,8 +42,17 @@ struct apply {
     struct org_records bridges; /* The temporary guardrails that this run makes. */
     void *index;
     struct apply_change *changes;
-    unsigned kept; /* The number of records that only --prune would delete. */
+    unsigned kept;            /* The number of records that only --prune would delete. */
+    unsigned spared;          /* The number of keys' rules that --prune leaves alone. */
+    uint32_t last_budget;     /* The highest number that a budget has had. */
+    yyjson_mut_val *answers;  /* The answers that notices.c has asked for, by name. */
+    struct admin_shelf shelf; /* The advice's cache of names. */
 };
+
+static inline bool apply_is_safe(const struct apply *a)
+{
+    return a->wanted.version >= ORG_FILE_SAFE;
+}
 
 /* ---- index.c ---- */
 
@@ -52,6 +61,10 @@ struct org_record **apply_slot(struct apply *a, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Returns the place of the record with this name. */
 struct org_record **apply_named(struct apply *a, enum org_kind kind, const char *name);
+/* Returns the place of a key or member that is left out of the ledger's records. */
+struct org_record **apply_absent(struct apply *a, enum org_kind kind, const char *name);
+/* Returns the subject of the file's record `r` as the ledger spells it. */
+const char *apply_subject_name(struct apply *a, const struct org_record *r);
 /* Returns the place of the ledger's record that has no name, and the title of `r`. */
 struct org_record **apply_unnamed(struct apply *a, const struct org_record *r);
 /* Returns the place of the file's record that has the title of `r`. */
@@ -67,6 +80,14 @@ void apply_index_close(struct apply *a);
 
 /* Asks for all rows of a kind. For model lists, *rows is an object: the organisation's settings. */
 int apply_list(struct apply *a, enum org_kind kind, yyjson_mut_val **rows);
+/* Runs a query that the plan can do without. Returns its answer with notices, or NULL if it fails.
+ * `verb` is NULL for a noun that has none. */
+yyjson_mut_val *apply_ask(struct apply *a, const struct admin_noun *noun, const char *verb,
+                          yyjson_mut_val *fields);
+/* Builds the command that gives the record its values, as if the record were new. Returns the
+ * command's operation, or NULL if the values are wrong. */
+const struct admin_operation *apply_command(struct apply *a, const struct org_record *r,
+                                            struct proto_command *command);
 /* Checks without sending anything that the admin API would take these values for the record.
  * Returns NULL, or the cause; *field is then the field at fault. */
 const char *apply_try(struct apply *a, const struct org_record *r, yyjson_mut_val *values,
@@ -84,6 +105,11 @@ int apply_load(struct apply *a);
 int apply_match(struct apply *a);
 /* Tells whether a record is in the ledger and is going to be deleted. */
 bool apply_deletes(const struct apply *a, const struct org_record *r);
+/* Tells whether the ledger's record is a rule of a key for which the file has no rule. */
+bool apply_is_of_unnamed_key(const struct org_record *r);
+/* Tells whether the counter of the file's budget may lack spend of its window: the budget is new, or
+ * gets other models or another window. */
+bool apply_lacks_spend(const struct org_record *budget);
 /* Tells whether a record has values that the organisation will have in the end. */
 bool apply_is_final(const struct apply *a, const struct org_record *r);
 /* Returns the record with the scope and subject of `r`, as it is now or will be, or NULL. */
@@ -97,8 +123,23 @@ int apply_refuse(struct apply *a, const struct org_record *r, const char *field,
 
 /* Finds what the ledger would refuse halfway through the changes. */
 int apply_check(struct apply *a);
+/* Tells whether a budget will limit all calls of its subject in the end. */
+bool apply_is_ceiling(const struct apply *a, const struct org_record *budget);
 /* Returns a parent of the budget that will have a lower limit, or NULL. */
 const struct org_record *apply_lower_parent(struct apply *a, const struct org_record *budget);
+
+/* ---- losses.c ---- */
+
+/* Finds changes that lose a ceiling, a block or counted spend, although the file does not say so.
+ * It refuses a file of version 2 for those that match.c has not avoided, and warns in version 1. */
+int apply_check_losses(struct apply *a);
+
+/* ---- notices.c ---- */
+
+/* Finds rules that no call can match. It refuses a file of version 2, and warns in version 1. */
+int apply_check_names(struct apply *a);
+/* Adds the notices of the command that adds, changes or deletes the record. */
+void apply_add_notices(struct apply *a, const struct org_record *r, yyjson_mut_val *notes);
 
 /* ---- interim.c, interim_guardrails.c ---- */
 
@@ -112,6 +153,10 @@ yyjson_mut_val *apply_interim_binding(struct apply *a, const struct apply_change
 
 /* Writes the plan into c->out. Without --json, it also prints the plan. */
 void apply_report(struct apply *a);
+/* Prints a warning on standard error, and adds it to the list `warnings` of c->out. If `r` is a
+ * record of the file, the warning begins with its line. `r` may be NULL. */
+void apply_warn(struct apply *a, const struct org_record *r, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 int apply_steps(struct apply *a);
 
 #endif

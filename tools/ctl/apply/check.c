@@ -8,13 +8,18 @@
 
 /* ---- parents, as ledger/core/budget_write.c defines them ---- */
 
+bool apply_is_ceiling(const struct apply *a, const struct org_record *budget)
+{
+    return apply_is_final(a, budget) && !org_is(budget->values, "mode", "alert_only") &&
+           org_limit(budget->values) != PROTO_NO_LIMIT &&
+           !tree_says(yyjson_mut_obj_get(budget->values, "models"));
+}
+
 static const struct org_record *lower_among(struct apply *a, const struct org_record *budget,
                                             const char *scope, const char *subject)
 {
     for (const struct org_record *p = *apply_budgets_of(a, scope, subject); p; p = p->sibling) {
-        const bool is_parent = apply_is_final(a, p) && !org_is(p->values, "mode", "alert_only") &&
-                               !tree_says(yyjson_mut_obj_get(p->values, "models"));
-        if (is_parent && org_limit(p->values) < org_limit(budget->values) &&
+        if (apply_is_ceiling(a, p) && org_limit(p->values) < org_limit(budget->values) &&
             org_window_rank(p->values) >= org_window_rank(budget->values))
             return p;
     }
@@ -105,6 +110,9 @@ static bool is_zero(yyjson_mut_val *values, const char *field)
 static int check_values(struct apply *a, const struct org_record *r)
 {
     const char *field, *cause = apply_try(a, r, r->values, &field);
+    if (cause && strcmp(field, "limit") == 0 && yyjson_mut_obj_get(r->entry, "limit") &&
+        org_limit(r->values) == PROTO_NO_LIMIT)
+        cause = "limit: only the mode throttle can be unlimited. For no ceiling, delete the budget";
     if (cause)
         return apply_refuse(a, r, field, "%s", cause);
     if (r->kind == ORG_RATE_LIMIT && is_zero(r->values, "rpm") && is_zero(r->values, "tpm") &&
@@ -124,9 +132,12 @@ static int check_deletion(struct apply *a, const struct org_record *r)
                 obstacle = "it is bound. Unbind it";
     if (!obstacle)
         return CTL_OK;
+    const char *hint = "";
+    if (r->kind == ORG_TEAM)
+        hint = ". To rename it, run 'team set OLD --name NEW' first";
     return ctl_fail(a->c, CTL_USAGE, "invalid",
-                    "%s: --prune cannot delete %s: %s, or add the %s to the file", a->path,
-                    org_title(a->doc, r), obstacle, org_sections[r->kind].singular);
+                    "%s: --prune cannot delete %s: %s, or add the %s to the file%s", a->path,
+                    org_title(a->doc, r), obstacle, org_sections[r->kind].singular, hint);
 }
 
 int apply_check(struct apply *a)

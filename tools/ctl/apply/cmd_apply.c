@@ -4,10 +4,13 @@
  */
 #include "tools/ctl/apply/commands.h"
 
+#include "proto/base/terminal.h"
 #include "proto/base/typed.h"
 #include "tools/ctl/apply/apply.h"
+#include "tools/ctl/terminal/screen.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 enum { APPLY_DIFFERS = 4 }; /* The exit status of a dry run that has found changes. */
 
@@ -24,9 +27,20 @@ static int load(struct apply *a, bool changes)
     return rv;
 }
 
+/* Tells whether the export goes to a terminal that must not get one of its characters. */
+static bool needs_escapes(struct apply *a)
+{
+    if (!base_is_for_person(STDOUT_FILENO))
+        return false;
+    const struct screen screen = screen_open(a->doc);
+    const char *json = org_show(a->doc, org_file_json(a->doc, &a->live));
+    return strcmp(screen_escape(&screen, json), json) != 0;
+}
+
 static int export_org(struct apply *a)
 {
     struct ctl *c = a->c;
+    a->live.version = (unsigned)args_number(c->args, "file-version");
     const int rv = load(a, false);
     if (rv != CTL_OK)
         return rv;
@@ -36,7 +50,7 @@ static int export_org(struct apply *a)
     if (c->json) {
         c->out = yyjson_mut_val_mut_copy(c->doc, org_file_json(a->doc, &a->live));
         yyjson_mut_doc_set_root(c->doc, c->out);
-    } else if (!org_file_write(a->doc, &a->live, stdout)) {
+    } else if (!org_file_write(a->doc, &a->live, needs_escapes(a), stdout)) {
         return ctl_fail(c, CTL_USAGE, "output", "the output cannot be written");
     }
     return CTL_OK;
@@ -71,6 +85,10 @@ static int apply_file(struct apply *a)
         rv = apply_match(a);
     if (rv == CTL_OK)
         rv = apply_check(a);
+    if (rv == CTL_OK)
+        rv = apply_check_names(a);
+    if (rv == CTL_OK)
+        rv = apply_check_losses(a);
     if (rv != CTL_OK)
         return rv;
     apply_find_interims(a);
@@ -86,22 +104,30 @@ static int apply_file(struct apply *a)
 static int run(void *ctx, const struct args *args)
 {
     struct apply a = {.c = ctx, .doc = tree_new()};
+    a.answers = yyjson_mut_obj(a.doc);
     a.c->args = args;
     a.c->printed = !a.c->json;
     const int rv = args->command == &cmd_export ? export_org(&a) : apply_file(&a);
     apply_index_close(&a);
+    admin_shelf_close(&a.shelf);
     yyjson_mut_doc_free(a.doc);
     return rv;
 }
+
+static const struct args_option export_options[] = {
+    {CTL_ORG},
+    {"file-version", "N", .help = "the file's version; 2 has safer rules for 'apply'",
+     ARGS_NUMBER(ORG_FILE_FIRST, ORG_FILE_SAFE), .preset = "1"},
+    {0}};
 
 const struct args_command cmd_export = {
     .name = "export",
     .summary = "Prints an organisation's teams, budgets and other rules as YAML.",
     .run = run,
-    .options = (const struct args_option[]){{CTL_ORG}, {0}},
+    .options = export_options,
     .notes = "The file also has rate limits, lists of models, guardrails and channels, but no "
              "secrets. 'holdfastctl apply' reads it. To export calls, see 'holdfastctl facts'.",
-    .example = "holdfastctl export --org acme"};
+    .example = "holdfastctl export --org acme --file-version 2"};
 
 static const struct args_option apply_options[] = {
     {CTL_ORG},

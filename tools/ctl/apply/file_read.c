@@ -5,6 +5,7 @@
 #include "tools/ctl/apply/org_file.h"
 
 #include "proto/plain.h"
+#include "proto/str.h"
 
 struct reader {
     yyjson_mut_doc *doc;
@@ -26,7 +27,8 @@ __attribute__((format(printf, 3, 4))) static bool refuse(struct reader *in, size
 static bool check_keys(struct reader *in, yyjson_mut_val *mapping, yyjson_mut_val *known)
 {
     JSON_KEYS (key, mapping) {
-        if (tree_lists(known, yyjson_mut_get_str(key)))
+        if (tree_lists(known, yyjson_mut_get_str(key)) ||
+            proto_str_starts_with(admin_text(key), "x-"))
             continue;
         const char *name = "...";
         if (yyjson_mut_get_len(key) <= PROTO_NAME_MAX)
@@ -66,6 +68,22 @@ static const char *check_form(struct reader *in, const struct admin_field *type,
     return NULL;
 }
 
+/* Puts each entry of a word list in quotes, unless it has them, so that it is read as one word.
+ * Returns NULL if an entry has several lines. */
+static yyjson_mut_val *whole_words(yyjson_mut_doc *doc, yyjson_mut_val *list)
+{
+    yyjson_mut_val *words = yyjson_mut_arr(doc);
+    JSON_EACH (entry, list) {
+        const char *word = admin_copy(doc, proto_plain_trim(admin_text(entry))).p;
+        if (!tree_matches(word, "\"*\"") || org_words_count(doc, word) > 1)
+            word = org_word_quoted(doc, proto_str_of(word));
+        if (org_words_count(doc, word) > 1)
+            return NULL;
+        yyjson_mut_arr_add_str(doc, words, word);
+    }
+    return words;
+}
+
 /* Returns the value as the admin API takes it. */
 static yyjson_mut_val *as_request(yyjson_mut_doc *doc, const struct admin_field *type,
                                   yyjson_mut_val *v)
@@ -101,6 +119,10 @@ static const char *read_value(struct reader *in, struct org_record *r, const str
     const char *fault = check_form(in, &type, v);
     if (fault)
         return fault;
+    if (type.word_list && yyjson_mut_is_arr(v) && in->out->version >= ORG_FILE_SAFE)
+        v = whole_words(in->doc, v);
+    if (!v)
+        return "an entry has several lines; give each word or phrase its own entry";
     v = as_request(in->doc, &type, v);
     if (type.kind == ADMIN_MODELS) {
         tree_put(in->doc, r->values, f->name, org_models(in->doc, v));
@@ -190,10 +212,14 @@ static bool read_section(struct reader *in, enum org_kind kind, yyjson_mut_val *
 
 static bool read_root(struct reader *in, yyjson_mut_val *root)
 {
-    if (!org_is(root, "version", ORG_FILE_VERSION))
+    if (org_is(root, "version", "1"))
+        in->out->version = ORG_FILE_FIRST;
+    else if (org_is(root, "version", "2"))
+        in->out->version = ORG_FILE_SAFE;
+    else
         return refuse(in, org_line(root, "version"),
-                      "expected \"version: " ORG_FILE_VERSION
-                      "\", as 'holdfastctl export' writes it");
+                      "expected \"version: 1\", as 'holdfastctl export' writes it, or "
+                      "\"version: 2\"");
     yyjson_mut_val *known = yyjson_mut_arr(in->doc);
     tree_add(in->doc, known, "version");
     for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++)

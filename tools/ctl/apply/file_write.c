@@ -40,7 +40,7 @@ yyjson_mut_val *org_file_entry(yyjson_mut_doc *doc, const struct org_record *r)
 yyjson_mut_val *org_file_json(yyjson_mut_doc *doc, const struct org_records *records)
 {
     yyjson_mut_val *root = yyjson_mut_obj(doc);
-    yyjson_mut_obj_add_val(doc, root, "version", yyjson_mut_raw(doc, ORG_FILE_VERSION));
+    yyjson_mut_obj_add_uint(doc, root, "version", records->version);
     for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++) {
         size_t n = 0;
         ORG_EACH (r, records, kind)
@@ -105,7 +105,7 @@ static int add_node(yyjson_mut_doc *doc, yaml_document_t *yaml, const char *fiel
     return add_scalar(yaml, org_show(doc, v), YAML_PLAIN_SCALAR_STYLE);
 }
 
-bool org_file_write(yyjson_mut_doc *doc, const struct org_records *records, FILE *to)
+bool org_file_write(yyjson_mut_doc *doc, const struct org_records *records, bool ascii, FILE *to)
 {
     yaml_document_t yaml;
     yaml_emitter_t emitter;
@@ -113,7 +113,7 @@ bool org_file_write(yyjson_mut_doc *doc, const struct org_records *records, FILE
     CHECK(yaml_emitter_initialize(&emitter));
     (void)add_node(doc, &yaml, "", org_file_json(doc, records));
     yaml_emitter_set_output_file(&emitter, to);
-    yaml_emitter_set_unicode(&emitter, 1);
+    yaml_emitter_set_unicode(&emitter, !ascii);
     yaml_emitter_set_width(&emitter, -1);
     const bool ok = yaml_emitter_dump(&emitter, &yaml); /* This also frees the document. */
     yaml_emitter_delete(&emitter);

@@ -4,6 +4,7 @@
  */
 #include "tools/ctl/apply/apply.h"
 
+#include "proto/address.h"
 #include "proto/base/check.h"
 
 #include <search.h>
@@ -33,6 +34,20 @@ struct org_record **apply_slot(struct apply *a, const char *format, ...)
 struct org_record **apply_named(struct apply *a, enum org_kind kind, const char *name)
 {
     return apply_slot(a, "name %s %s", org_sections[kind].name, name);
+}
+
+struct org_record **apply_absent(struct apply *a, enum org_kind kind, const char *name)
+{
+    return apply_slot(a, "absent %s %s", org_sections[kind].name, name);
+}
+
+const char *apply_subject_name(struct apply *a, const struct org_record *r)
+{
+    const char *name = org_text(r->values, "subject");
+    char address[PROTO_ADDRESS_MAX + 1];
+    if (apply_subject_kind(r->values) == ORG_MEMBER && !address_read(proto_str_of(name), address))
+        return tree_print(a->doc, "%s", address);
+    return name;
 }
 
 struct org_record **apply_unnamed(struct apply *a, const struct org_record *r)

@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads an organisation's rules from the ledger, and gives each record a unique name.
  *
- * Whatever belongs to a revoked key, a removed member or a key of holdfast-run is left out. So it is
- * never exported, and --prune cannot take the budget from a running agent.
+ * Whatever belongs to a revoked key, a removed member or a temporary key is left out. So it is never
+ * exported, and --prune cannot take the budget from a running agent. An invited person is left out,
+ * too, unless the file names the person.
  */
 #include "tools/ctl/apply/apply.h"
+
+#include "proto/admin/nouns.h"
+
+#define TRIAL_KEY_MAX_US (INT64_C(65) * 60 * 1000000) /* This allows for clocks that differ. */
 
 static uint32_t number_in(yyjson_mut_val *row, const char *field)
 {
@@ -16,14 +21,45 @@ static struct org_record **numbered(struct apply *a, enum org_kind kind, uint32_
     return apply_slot(a, "number %s %u", org_sections[kind].name, (unsigned)number);
 }
 
-static bool is_left_out(enum org_kind kind, yyjson_mut_val *row)
+/* The dashboard's page "Try a call" makes a key that lasts an hour. */
+static bool is_trial_key(yyjson_mut_val *row)
 {
-    if (admin_is_true(row, "deleted") || admin_is_true(row, "revoked") ||
-        admin_is_true(row, "removed"))
-        return true;
+    int64_t created_us, expires_us;
+    return tree_matches(org_text(row, "label"), "Trial of *") &&
+           args_date_parse(org_text(row, "created"), &created_us) &&
+           args_date_parse(org_text(row, "expires"), &expires_us) &&
+           expires_us - created_us <= TRIAL_KEY_MAX_US;
+}
+
+static bool is_run_key(yyjson_mut_val *row)
+{
     const char *label = org_text(row, "label");
-    return kind == ORG_KEY && strlen(label) == strlen(PROTO_RUN_LABEL "0123456789ab") &&
+    return strlen(label) == strlen(PROTO_RUN_LABEL "0123456789ab") &&
            tree_matches(label, PROTO_RUN_LABEL "+([0-9a-f])");
+}
+
+/* Returns why a key or member is left out, or NULL if it is not. */
+static const char *absence_of(enum org_kind kind, yyjson_mut_val *row)
+{
+    if (kind == ORG_MEMBER && admin_is_true(row, "removed"))
+        return "is not a member any more";
+    if (kind == ORG_KEY && admin_is_true(row, "revoked"))
+        return "is revoked";
+    if (kind == ORG_KEY && (is_run_key(row) || is_trial_key(row)))
+        return "is temporary";
+    return NULL;
+}
+
+static void load_absent(struct apply *a, enum org_kind kind, yyjson_mut_val *row)
+{
+    const struct org_section *s = &org_sections[kind];
+    const char *name = org_text(row, s->name_field);
+    struct org_record *r = tree_alloc(a->doc, sizeof *r);
+    r->number = number_in(row, s->number_field);
+    r->absence = absence_of(kind, row);
+    *apply_absent(a, kind, name) = r;
+    name = tree_print(a->doc, "%s%s#%u", name, name[0] ? " " : "", (unsigned)r->number);
+    *apply_absent(a, kind, name) = r;
 }
 
 /* Removes the mark that an interrupted apply may have left. */
@@ -63,8 +99,14 @@ static void load_row(struct apply *a, enum org_kind kind, yyjson_mut_val *row)
     const char *number_field = org_sections[kind].number_field;
     const enum org_kind subject_kind = apply_subject_kind(row);
     struct org_record *subject = NULL;
-    if (is_left_out(kind, row))
+    if (kind == ORG_BUDGET && number_in(row, number_field) > a->last_budget)
+        a->last_budget = number_in(row, number_field);
+    if (admin_is_true(row, "deleted"))
         return;
+    if (absence_of(kind, row)) {
+        load_absent(a, kind, row);
+        return;
+    }
     if (subject_kind != ORG_KINDS && number_in(row, "subject") != 0) {
         subject = *numbered(a, subject_kind, number_in(row, "subject"));
         if (!subject)
@@ -133,6 +175,43 @@ static void index_names(struct apply *a, enum org_kind kind)
             add_numbered_name(a, r);
 }
 
+/* ---- invited people ---- */
+
+/* The person has a member's number only after a first budget, or an earlier membership. */
+static void add_invitee(struct apply *a, const char *address, yyjson_mut_val *invitation)
+{
+    const struct org_record *former = *apply_absent(a, ORG_MEMBER, address);
+    struct org_record *r = org_add(a->doc, &a->live, ORG_MEMBER);
+    r->row = invitation;
+    r->is_invited = true;
+    r->unique_name = address;
+    org_set_text(a->doc, r->values, "name", address);
+    *apply_named(a, ORG_MEMBER, address) = r;
+    if (former) {
+        r->number = former->number;
+        *numbered(a, ORG_MEMBER, r->number) = r;
+    }
+}
+
+/* A viewer may not list invitations, so they are asked for only if the file needs them. */
+static void load_invitees(struct apply *a)
+{
+    yyjson_mut_val *answer = NULL;
+    bool has_asked = false;
+    for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++)
+        ORG_EACH (r, &a->wanted, kind) {
+            const char *address = apply_subject_name(a, r);
+            if (apply_subject_kind(r->values) != ORG_MEMBER || *apply_named(a, ORG_MEMBER, address))
+                continue;
+            if (!has_asked)
+                answer = apply_ask(a, &admin_invite, "list", yyjson_mut_obj(a->doc));
+            has_asked = true;
+            JSON_EACH (invitation, yyjson_mut_obj_get(answer, "invites"))
+                if (org_is(invitation, "email", address))
+                    add_invitee(a, address, invitation);
+        }
+}
+
 int apply_load(struct apply *a)
 {
     static const enum org_kind subjects_first[ORG_KINDS] = {
@@ -152,6 +231,8 @@ int apply_load(struct apply *a)
         if (kind == ORG_KEY || kind == ORG_MEMBER)
             ORG_EACH (owner, &a->live, kind)
                 load_model_list(a, owner, owner->row);
+        if (kind == ORG_MEMBER)
+            load_invitees(a);
     }
     return CTL_OK;
 }

@@ -5,8 +5,6 @@
  */
 #include "tools/ctl/apply/apply.h"
 
-#include "proto/address.h"
-
 int apply_refuse(struct apply *a, const struct org_record *r, const char *field, const char *format,
                  ...)
 {
@@ -18,6 +16,17 @@ int apply_refuse(struct apply *a, const struct org_record *r, const char *field,
                     org_line(r->entry, field), cause);
 }
 
+bool apply_is_of_unnamed_key(const struct org_record *r)
+{
+    return r->row && r->subject && r->subject->kind == ORG_KEY && !r->subject->is_named;
+}
+
+/* A key that was made after the export gets its rules from commands, not from the file. */
+static bool is_spared(const struct apply *a, const struct org_record *r)
+{
+    return apply_is_safe(a) && apply_is_of_unnamed_key(r);
+}
+
 bool apply_deletes(const struct apply *a, const struct org_record *r)
 {
     if (!r->row || r->peer || r->kind >= ORG_SECTIONS)
@@ -26,7 +35,7 @@ bool apply_deletes(const struct apply *a, const struct org_record *r)
         return true;
     if (r->subject && apply_deletes(a, r->subject))
         return true; /* The ledger deletes a team's rules with the team. */
-    return a->wanted.has_section[r->kind] && (a->prune || r->is_replaced);
+    return a->wanted.has_section[r->kind] && (r->is_replaced || (a->prune && !is_spared(a, r)));
 }
 
 bool apply_is_final(const struct apply *a, const struct org_record *r)
@@ -59,9 +68,8 @@ static int find(struct apply *a, const struct org_record *r, const char *field, 
                 struct org_record **found)
 {
     const char *name = org_text(r->values, field);
-    char address[PROTO_ADDRESS_MAX + 1];
-    if (kind == ORG_MEMBER && address_read(proto_str_of(name), address) == NULL)
-        name = address;
+    if (kind == ORG_MEMBER)
+        name = apply_subject_name(a, r);
     *found = *apply_named(a, kind, name);
     if (*found && (*found)->has_twin && org_is((*found)->values, "name", name))
         return refuse_twins(a, r, field, *found);
@@ -113,6 +121,51 @@ static int resolve_names(struct apply *a, struct org_record *r)
     return rv;
 }
 
+/* ---- subjects ---- */
+
+/* Returns why the ledger cannot have this rule of the file, or NULL. */
+static const char *absence_of_subject(struct apply *a, const struct org_record *r)
+{
+    const enum org_kind kind = apply_subject_kind(r->values);
+    if (kind == ORG_KINDS)
+        return NULL;
+    const char *name = apply_subject_name(a, r);
+    const struct org_record *live = *apply_named(a, kind, name);
+    const struct org_record *absent = *apply_absent(a, kind, name);
+    if (live && live->is_invited && r->kind != ORG_BUDGET)
+        return "has not accepted the invitation yet";
+    if (!live && absent)
+        return absent->absence;
+    return NULL;
+}
+
+static void skip_absent_subjects(struct apply *a, enum org_kind kind)
+{
+    for (struct org_record **at = &a->wanted.first[kind]; *at;) {
+        struct org_record *r = *at;
+        const char *absence = absence_of_subject(a, r);
+        if (absence) {
+            apply_warn(a, r, "%s %s, so this %s is skipped", org_whose(a->doc, r), absence,
+                       org_sections[kind].singular);
+            *at = r->next;
+        } else {
+            at = &r->next;
+        }
+    }
+}
+
+static void mark_named(struct apply *a, const struct org_record *r)
+{
+    const enum org_kind kind = apply_subject_kind(r->values);
+    struct org_record *named = NULL;
+    if (r->kind == ORG_TEAM)
+        named = *apply_named(a, ORG_TEAM, r->unique_name);
+    else if (kind != ORG_KINDS)
+        named = *apply_named(a, kind, apply_subject_name(a, r));
+    if (named)
+        named->is_named = true;
+}
+
 /* ---- pairs ---- */
 
 static void pair(struct org_record *wanted, struct org_record *live)
@@ -122,12 +175,53 @@ static void pair(struct org_record *wanted, struct org_record *live)
     live->peer = wanted;
 }
 
-/* A team's block and its list of models are not deleted without --prune. */
-static void keep_omitted(struct apply *a, struct org_record *team)
+static void keep_if_omitted(struct apply *a, struct org_record *r, const char *field)
 {
-    JSON_KEYS (key, team->peer->values)
-        if (!yyjson_mut_obj_get(team->entry, yyjson_mut_get_str(key)))
-            tree_put(a->doc, team->values, yyjson_mut_get_str(key), JSON_VALUE(key));
+    if (!yyjson_mut_obj_get(r->entry, field))
+        tree_put(a->doc, r->values, field, yyjson_mut_obj_get(r->peer->values, field));
+}
+
+/* `key create --budget` gives a budget the key's label, which a budget of the file may have, too.
+ * Version 2 does not let the file's budget mean that one. Returns false if the name is ambiguous. */
+static bool find_beside_spared(struct apply *a, const struct org_record *r,
+                               struct org_record **live)
+{
+    ORG_EACH (budget, &a->live, ORG_BUDGET) {
+        if (!org_same(budget->values, r->values, "name") || is_spared(a, budget))
+            continue;
+        if (*live)
+            return false;
+        *live = budget;
+    }
+    return true;
+}
+
+/* Returns the only budget that has both the name and the subject of `r`, or NULL. */
+static struct org_record *find_among_siblings(struct apply *a, const struct org_record *r)
+{
+    struct org_record *found = NULL;
+    for (struct org_record *old = *apply_siblings(a, r); old; old = old->sibling) {
+        if (!org_same(old->values, r->values, "name"))
+            continue;
+        if (found)
+            return NULL;
+        found = old;
+    }
+    return found;
+}
+
+static int find_named(struct apply *a, const struct org_record *r, struct org_record **live)
+{
+    const struct org_record *first = *apply_named(a, r->kind, r->unique_name);
+    const bool may_be_of_key = apply_is_safe(a) && r->kind == ORG_BUDGET && first &&
+                               (first->has_twin || is_spared(a, first)) &&
+                               org_same(first->values, r->values, "name");
+    if (may_be_of_key) {
+        *live = find_among_siblings(a, r);
+        if (*live || find_beside_spared(a, r, live))
+            return CTL_OK;
+    }
+    return find(a, r, "name", r->kind, live);
 }
 
 static int find_live(struct apply *a, const struct org_record *r, struct org_record **live)
@@ -136,7 +230,7 @@ static int find_live(struct apply *a, const struct org_record *r, struct org_rec
     if (r->kind == ORG_BUDGET && org_is(r->values, "name", APPLY_REPLACED))
         return apply_refuse(a, r, "name", "this name is reserved; give the budget another one");
     if (r->unique_name[0])
-        return find(a, r, "name", r->kind, live);
+        return find_named(a, r, live);
     *live = *apply_unnamed(a, r);
     if (*live && (*live)->has_twin)
         return refuse_twins(a, r, "name", *live);
@@ -161,13 +255,16 @@ static int match_record(struct apply *a, struct org_record *r)
             *apply_named(a, r->kind, r->unique_name) = r;
     } else if (r->kind == ORG_BUDGET && apply_siblings(a, r) != apply_siblings(a, live)) {
         /* Moving the budget would leave its old subject without a ceiling too early. */
-        live->is_replaced = true;
+        live->is_replaced = !is_spared(a, live);
+        live->successor = r;
     } else {
         pair(r, live);
         if (r->unique_name[0])
             org_set_text(a->doc, r->values, "name", org_text(live->values, "name"));
         if (r->kind == ORG_TEAM && !a->prune)
-            keep_omitted(a, r);
+            keep_if_omitted(a, r, "models");
+        if (r->kind == ORG_TEAM && (!a->prune || apply_is_safe(a)))
+            keep_if_omitted(a, r, "blocked");
     }
     return CTL_OK;
 }
@@ -189,6 +286,14 @@ static void take_over_budgets(struct apply *a, bool needs_same_window)
     }
 }
 
+bool apply_lacks_spend(const struct org_record *budget)
+{
+    if (!budget->peer)
+        return !budget->subject || budget->subject->number != 0;
+    return !org_same(budget->values, budget->peer->values, "models") ||
+           !org_same(budget->values, budget->peer->values, "window");
+}
+
 static void complete_budgets(struct apply *a)
 {
     take_over_budgets(a, true);
@@ -197,6 +302,7 @@ static void complete_budgets(struct apply *a)
         struct org_record **siblings = apply_siblings(a, r);
         r->sibling = *siblings;
         *siblings = r;
+        r->needs_count = apply_is_safe(a) && apply_lacks_spend(r);
         if (r->peer) /* The ledger does not store `override`, so it is never a difference. */
             tree_put(a->doc, r->peer->values, "override",
                      yyjson_mut_obj_get(r->values, "override"));
@@ -244,6 +350,11 @@ static struct apply_change **add_change(struct apply *a, struct apply_change **e
 
 int apply_match(struct apply *a)
 {
+    for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++) {
+        skip_absent_subjects(a, kind);
+        ORG_EACH (r, &a->wanted, kind)
+            mark_named(a, r);
+    }
     for (enum org_kind kind = 0; kind < ORG_SECTIONS; kind++)
         ORG_EACH (r, &a->wanted, kind) {
             const int rv = match_record(a, r);
@@ -260,6 +371,8 @@ int apply_match(struct apply *a)
         ORG_EACH (r, &a->live, kind) {
             if (apply_deletes(a, r))
                 end = add_change(a, end, r);
+            else if (is_spared(a, r) && a->wanted.has_section[kind])
+                a->spared++;
             else if (!r->peer && a->wanted.has_section[kind])
                 a->kept++;
         }

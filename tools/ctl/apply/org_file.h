@@ -14,7 +14,8 @@
 
 #include <stdio.h>
 
-#define ORG_FILE_VERSION "1"
+/* Both versions have the same fields. The first one may lose ceilings and counted spend. */
+enum { ORG_FILE_FIRST = 1, ORG_FILE_SAFE = 2 };
 
 enum org_kind {
     ORG_TEAM,
@@ -61,17 +62,24 @@ struct org_record {
     struct org_record *team;    /* The team of a key, or NULL. */
     struct org_record *peer;    /* The same record on the other side, or NULL. */
     struct org_record *sibling; /* The next budget of the same subject, on either side. */
-    bool has_twin;              /* Another record of the ledger has the same name. */
-    bool is_replaced;           /* The file gives this budget's name to another subject. */
-    bool is_unfinished;         /* An interrupted apply has left a mark in this budget's models. */
-    bool is_leftover;           /* An interrupted apply has left this temporary guardrail. */
-    bool changes;               /* The plan adds, changes or deletes the record. */
-    yyjson_mut_val *report;     /* The record's row in the plan, or NULL. */
+    struct org_record
+        *successor;         /* The file's budget that has this one's name, for another subject. */
+    bool has_twin;          /* Another record of the ledger has the same name. */
+    bool is_replaced;       /* The file gives this budget's name to another subject. */
+    bool is_unfinished;     /* An interrupted apply has left a mark in this budget's models. */
+    bool is_leftover;       /* An interrupted apply has left this temporary guardrail. */
+    bool is_named;          /* The file has this team, or a rule for this team or key. */
+    bool is_invited;        /* This member has not accepted the invitation yet. */
+    bool needs_count;       /* This budget has still to count the spend of its window. */
+    const char *absence;    /* Why a file's rules for this key or member are skipped, or NULL. */
+    bool changes;           /* The plan adds, changes or deletes the record. */
+    yyjson_mut_val *report; /* The record's row in the plan, or NULL. */
 };
 
 struct org_records {
     struct org_record *first[ORG_KINDS], *last[ORG_KINDS];
     bool has_section[ORG_SECTIONS];
+    unsigned version;
 };
 
 #define ORG_EACH(r, records, kind)                                                                 \
@@ -80,7 +88,7 @@ struct org_records {
 /* ---- schema.c ---- */
 
 extern const struct org_section org_sections[ORG_KINDS];
-/* The noun must have this verb. */
+/* The noun must have this verb. NULL stands for its first operation. */
 const struct admin_operation *org_operation(const struct admin_noun *noun, const char *verb);
 const struct admin_field *org_field_type(enum org_kind kind, const struct org_field *f);
 
@@ -116,6 +124,10 @@ size_t org_line(yyjson_mut_val *entry, const char *field);
 
 /* Returns the canonical form of a stored word list: a text that is read as the same words. */
 yyjson_mut_val *org_words(yyjson_mut_doc *doc, yyjson_mut_val *stored);
+/* Returns the number of words that a text is read as. */
+uint32_t org_words_count(yyjson_mut_doc *doc, const char *text);
+/* Returns a text that is read as this one word, if the word has no line end. */
+const char *org_word_quoted(yyjson_mut_doc *doc, struct proto_str word);
 /* Joins two lists in canonical form. Returns `list` itself if it has all words of `other`. */
 const char *org_words_of_both(yyjson_mut_doc *doc, const char *list, const char *other);
 
@@ -123,8 +135,9 @@ const char *org_words_of_both(yyjson_mut_doc *doc, const char *list, const char 
 
 /* Checks each value by itself. Returns NULL, or the first fault as "line N: cause". */
 const char *org_file_read(yyjson_mut_doc *doc, struct proto_str text, struct org_records *out);
-/* Sorts the records by title, and leaves defaults out. Returns false if writing fails. */
-bool org_file_write(yyjson_mut_doc *doc, const struct org_records *records, FILE *to);
+/* Sorts the records by title, and leaves defaults out. With `ascii`, all other characters are
+ * escaped. Returns false if writing fails. */
+bool org_file_write(yyjson_mut_doc *doc, const struct org_records *records, bool ascii, FILE *to);
 /* Returns the same content as a JSON object. */
 yyjson_mut_val *org_file_json(yyjson_mut_doc *doc, const struct org_records *records);
 /* Returns one record of that object. */

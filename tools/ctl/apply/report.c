@@ -3,6 +3,11 @@
  */
 #include "tools/ctl/apply/apply.h"
 
+#include "proto/base/terminal.h"
+#include "tools/ctl/terminal/screen.h"
+
+#include <unistd.h>
+
 enum action { ADD, CHANGE, DELETE, ACTIONS };
 static const char *const action_names[ACTIONS] = {"add", "change", "delete"};
 static const char action_signs[ACTIONS] = {'+', '~', '-'};
@@ -14,12 +19,38 @@ static enum action action_of(const struct apply_change *change)
     return change->after ? CHANGE : DELETE;
 }
 
+/* A terminal would obey control characters in a name. */
+static void print_line(struct apply *a, FILE *to, const char *line)
+{
+    if (base_is_for_person(fileno(to))) {
+        const struct screen screen = screen_open(a->doc);
+        line = screen_escape(&screen, line);
+    }
+    (void)fprintf(to, "%s\n", line);
+}
+
+void apply_warn(struct apply *a, const struct org_record *r, const char *format, ...)
+{
+    struct ctl *c = a->c;
+    va_list ap;
+    va_start(ap, format);
+    const char *text = tree_vprint(a->doc, format, ap);
+    va_end(ap);
+    if (r && r->entry)
+        text = tree_print(a->doc, "line %zu: %s", org_line(r->entry, ""), text);
+    yyjson_mut_val *warnings = yyjson_mut_obj_get(c->out, "warnings");
+    yyjson_mut_arr_add_strcpy(c->doc, warnings ? warnings : out_list(c, "warnings"), text);
+    print_line(a, stderr, tree_print(a->doc, "holdfastctl: warning: %s: %s", a->path, text));
+}
+
 static void note_counter(struct apply *a, const struct apply_change *change, yyjson_mut_val *notes)
 {
-    if (!change->before) {
+    if (change->record->needs_count)
+        tree_add(a->doc, notes, "It counts what has already been spent in its window.");
+    else if (!change->before && !apply_is_safe(a))
         tree_add(a->doc, notes, "It begins at zero: earlier spend is not counted.");
+    if (!change->before)
         return;
-    }
     if (!change->after) {
         if (change->live->is_replaced)
             tree_add(a->doc, notes, "The file gives its name to another subject.");
@@ -28,6 +59,14 @@ static void note_counter(struct apply *a, const struct apply_change *change, yyj
     }
     if (change->live->is_unfinished)
         tree_add(a->doc, notes, "This finishes an interrupted apply.");
+    if (org_dollars(change->live->row, "raised") > 0)
+        tree_add(a->doc, notes,
+                 tree_print(a->doc,
+                            "A raise adds $%s to its limit until the window ends. 'budget raise "
+                            "--budget %u --by 0' takes it back.",
+                            org_text(change->live->row, "raised"), (unsigned)change->live->number));
+    if (change->record->needs_count)
+        return;
     if (!org_same(change->before, change->after, "window"))
         tree_add(a->doc, notes, "It keeps its present count, without that of earlier windows.");
     if (!org_same(change->before, change->after, "models"))
@@ -47,6 +86,7 @@ static yyjson_mut_val *notes_of(struct apply *a, const struct apply_change *chan
         ORG_EACH (member, &a->live, ORG_MEMBER)
             if (org_same(member->row, r->row, "team"))
                 tree_add(a->doc, notes, "Its members will have no team.");
+    apply_add_notices(a, r, notes);
     if (r->kind != ORG_BUDGET)
         return notes;
     note_counter(a, change, notes);
@@ -86,19 +126,23 @@ static void print_change(struct apply *a, const struct apply_change *change)
 {
     const struct org_record *r = change->record;
     const char *in_title = r->unique_name[0] ? "name" : "scope subject window";
-    printf("%c %s\n", action_signs[action_of(change)], org_text(r->report, "record"));
+    print_line(a, stdout,
+               tree_print(a->doc, "%c %s", action_signs[action_of(change)],
+                          org_text(r->report, "record")));
     for (const struct org_field *f = org_sections[r->kind].fields; f->name; f++) {
         yyjson_mut_val *before = yyjson_mut_obj_get(yyjson_mut_obj_get(r->report, "old"), f->name);
         yyjson_mut_val *after = yyjson_mut_obj_get(yyjson_mut_obj_get(r->report, "new"), f->name);
         yyjson_mut_val *either = before ? before : after;
         if (before && after)
-            printf("    %s: %s -> %s\n", f->name, show(a, f->name, before),
-                   show(a, f->name, after));
+            print_line(a, stdout,
+                       tree_print(a->doc, "    %s: %s -> %s", f->name, show(a, f->name, before),
+                                  show(a, f->name, after)));
         else if (either && !tree_among(f->name, in_title))
-            printf("    %s: %s\n", f->name, show(a, f->name, either));
+            print_line(a, stdout,
+                       tree_print(a->doc, "    %s: %s", f->name, show(a, f->name, either)));
     }
     JSON_EACH (note, yyjson_mut_obj_get(r->report, "notes"))
-        printf("    %s\n", yyjson_mut_get_str(note));
+        print_line(a, stdout, tree_print(a->doc, "    %s", yyjson_mut_get_str(note)));
 }
 
 static void print_plan(struct apply *a)
@@ -115,6 +159,8 @@ static void print_plan(struct apply *a)
         puts("No changes.");
     if (a->kept > 0)
         printf("Not in the file, and kept without --prune: %u.\n", a->kept);
+    if (a->spared > 0)
+        printf("Rules of keys that the file does not name, and kept: %u.\n", a->spared);
     (void)fflush(stdout);
 }
 
@@ -132,7 +178,7 @@ void apply_report(struct apply *a)
         tree_put(c->doc, r->report, "new", differences(a, r, change->after, change->before));
         tree_put(c->doc, r->report, "notes", notes_of(a, change));
     }
-    out_uint(c, c->out, "kept", a->kept);
+    out_uint(c, c->out, "kept", a->kept + a->spared);
     if (!c->json)
         print_plan(a);
 }

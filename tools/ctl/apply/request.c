@@ -11,12 +11,13 @@ struct request {
     const struct admin_noun *noun;
     const char *verb;
     yyjson_mut_val *body;
+    bool needs_advice;
 };
 
 /* ---- running ---- */
 
-static int on_step(struct ctl *c, struct admin_task *t, enum admin_task_step step,
-                   const struct ctl_reply *reply)
+static int skip_advice(struct ctl *c, struct admin_task *t, enum admin_task_step step,
+                       const struct ctl_reply *reply)
 {
     (void)c;
     (void)reply;
@@ -33,7 +34,7 @@ static int run_here(struct apply *a, const struct request *q, const struct admin
     t.noun = q->noun;
     t.reader.object = q->body;
     t.command = &command;
-    const int rv = ctl_run(a->c, &t, on_step);
+    const int rv = ctl_run(a->c, &t, q->needs_advice ? NULL : skip_advice);
     if (t.field)
         return ctl_fail(a->c, CTL_USAGE, "invalid", "%s%s", t.field, t.why);
     return rv;
@@ -58,12 +59,25 @@ static int run(struct apply *a, const struct request *q, yyjson_mut_val **answer
 int apply_list(struct apply *a, enum org_kind kind, yyjson_mut_val **rows)
 {
     const struct org_section *s = &org_sections[kind];
-    const struct request q = {s->noun, s->list, yyjson_mut_obj(a->doc)};
+    const struct request q = {.noun = s->noun, .verb = s->list, .body = yyjson_mut_obj(a->doc)};
     const char *name = org_operation(s->noun, s->list)->rows;
+    if (kind == ORG_MEMBER)
+        yyjson_mut_obj_add_true(a->doc, q.body, "all");
     const int rv = run(a, &q, rows);
     if (name)
         *rows = yyjson_mut_obj_get(*rows, name);
     return rv;
+}
+
+yyjson_mut_val *apply_ask(struct apply *a, const struct admin_noun *noun, const char *verb,
+                          yyjson_mut_val *fields)
+{
+    const struct request q = {noun, verb, fields, .needs_advice = true};
+    yyjson_mut_val *answer;
+    if (run(a, &q, &answer) == CTL_OK)
+        return answer;
+    a->c->error[0] = '\0';
+    return NULL;
 }
 
 /* ---- building ---- */
@@ -110,7 +124,8 @@ static struct request list_request(struct apply *a, const struct org_record *r,
                                    yyjson_mut_val *values)
 {
     const struct org_section *owner = &org_sections[r->subject ? r->subject->kind : r->kind];
-    const struct request q = {owner->noun, owner->put, yyjson_mut_obj(a->doc)};
+    const struct request q = {
+        .noun = owner->noun, .verb = owner->put, .body = yyjson_mut_obj(a->doc)};
     tree_put(a->doc, q.body, "models", org_models(a->doc, yyjson_mut_obj_get(values, "models")));
     if (r->subject)
         set_number(a, q.body, owner->number_field, r->subject->number);
@@ -132,7 +147,8 @@ static struct request put_request(struct apply *a, const struct org_record *r,
     const struct org_section *s = &org_sections[r->kind];
     if (r->kind == ORG_MODEL_LIST)
         return list_request(a, r, values);
-    struct request q = {s->noun, s->put, yyjson_mut_val_mut_copy(a->doc, values)};
+    struct request q = {
+        .noun = s->noun, .verb = s->put, .body = yyjson_mut_val_mut_copy(a->doc, values)};
     complete_subject(a, r, q.body);
     if (s->name_field)
         rename_field(a, q.body, "name", s->name_field);
@@ -158,7 +174,7 @@ static struct request delete_request(struct apply *a, const struct org_record *r
     const struct org_section *s = &org_sections[r->kind];
     if (r->kind == ORG_MODEL_LIST)
         return list_request(a, r, NULL);
-    const struct request q = {s->noun, s->remove, yyjson_mut_obj(a->doc)};
+    const struct request q = {.noun = s->noun, .verb = s->remove, .body = yyjson_mut_obj(a->doc)};
     if (s->number_field) {
         set_number(a, q.body, s->number_field, r->number);
     } else if (s->name_field) {
@@ -171,17 +187,31 @@ static struct request delete_request(struct apply *a, const struct org_record *r
     return q;
 }
 
+static bool read_request(struct apply *a, const struct request *q, struct admin_reader *reader,
+                         struct proto_command *command)
+{
+    const struct admin_operation *op = org_operation(q->noun, q->verb);
+    memset(command, 0, sizeof *command);
+    command->head.kind = op->command;
+    return admin_read(reader, op, a->doc, q->body, &command->body);
+}
+
+const struct admin_operation *apply_command(struct apply *a, const struct org_record *r,
+                                            struct proto_command *command)
+{
+    const struct request q = put_request(a, r, r->values, 0);
+    struct admin_reader reader = {0};
+    return read_request(a, &q, &reader, command) ? org_operation(q.noun, q.verb) : NULL;
+}
+
 const char *apply_try(struct apply *a, const struct org_record *r, yyjson_mut_val *values,
                       const char **field)
 {
     const struct request q = put_request(a, r, values, 0);
-    const struct admin_operation *op = org_operation(q.noun, q.verb);
     struct admin_reader reader = {0};
     struct proto_command command;
-    memset(&command, 0, sizeof command);
-    command.head.kind = op->command;
     *field = "name";
-    if (admin_read(&reader, op, a->doc, q.body, &command.body)) {
+    if (read_request(a, &q, &reader, &command)) {
         if (!a->c->client)
             return NULL;
         if (r->kind == ORG_CHANNEL && !ctl_vault(a->c))
@@ -200,12 +230,60 @@ const char *apply_try(struct apply *a, const struct org_record *r, yyjson_mut_va
     return tree_print(a->doc, "%s%s", *field, reader.why);
 }
 
+/* ---- sending ---- */
+
+/* An invited person without a number is named by address, which only a new budget may do. */
+static void name_invitee(struct apply *a, const struct org_record *budget, yyjson_mut_val *body)
+{
+    if (budget->number == 0) {
+        org_set_text(a->doc, body, "subject", budget->subject->unique_name);
+    } else {
+        yyjson_mut_obj_remove_key(body, "scope");
+        yyjson_mut_obj_remove_key(body, "subject");
+    }
+}
+
+/* A counter is never lowered, so it must not count by wider interim values. Those of a new budget
+ * differ from the final ones only by a mark. */
+static bool counts_now(const struct org_record *r, yyjson_mut_val *values)
+{
+    return r->needs_count && (r->number == 0 || (org_same(values, r->values, "window") &&
+                                                 org_same(values, r->values, "models")));
+}
+
+static int run_and_count(struct apply *a, struct org_record *budget, struct request *q,
+                         yyjson_mut_val **answer)
+{
+    budget->needs_count = false;
+    q->needs_advice = true;
+    yyjson_mut_obj_add_true(a->doc, q->body, "count_spent");
+    int rv = run(a, q, answer);
+    if (rv == CTL_USAGE && a->c->url) { /* Edges before 0.17.0 refuse it for some models. */
+        a->c->error[0] = '\0';
+        yyjson_mut_obj_remove_key(q->body, "count_spent");
+        rv = run(a, q, answer);
+    }
+    if (rv != CTL_OK)
+        return rv;
+    if (admin_is_true(*answer, "counted"))
+        out_text(a->c, budget->report, "counted", org_text(*answer, "spent_before"));
+    else
+        apply_warn(a, budget,
+                   "%s could not count its window's earlier spend. 'budget put --budget %u "
+                   "--count-spent' tries again, and names the cause",
+                   org_title(a->doc, budget),
+                   (unsigned)yyjson_mut_get_uint(yyjson_mut_obj_get(*answer, "budget")));
+    return CTL_OK;
+}
+
 int apply_send(struct apply *a, struct org_record *r, yyjson_mut_val *values)
 {
-    const struct request q = values ? put_request(a, r, values, r->number) : delete_request(a, r);
+    struct request q = values ? put_request(a, r, values, r->number) : delete_request(a, r);
     const char *number_field = org_sections[r->kind].number_field;
     yyjson_mut_val *answer;
-    const int rv = run(a, &q, &answer);
+    if (values && r->subject && r->subject->is_invited && r->subject->number == 0)
+        name_invitee(a, r, q.body);
+    const int rv = counts_now(r, values) ? run_and_count(a, r, &q, &answer) : run(a, &q, &answer);
     if (rv != CTL_OK)
         return rv;
     if (number_field && r->number == 0)

@@ -90,7 +90,7 @@ const struct org_section org_sections[ORG_KINDS] = {
 const struct admin_operation *org_operation(const struct admin_noun *noun, const char *verb)
 {
     for (const struct admin_operation *op = noun->operations; op->summary; op++)
-        if (strcmp(op->verb, verb) == 0)
+        if (!verb || strcmp(op->verb, verb) == 0)
             return op;
     CHECK(false);
 }

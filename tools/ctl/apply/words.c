@@ -19,23 +19,32 @@ static const char *as_stored(yyjson_mut_doc *doc, const char *list)
     return list;
 }
 
+uint32_t org_words_count(yyjson_mut_doc *doc, const char *text)
+{
+    return admin_words_count(proto_str_of(as_stored(doc, text)));
+}
+
+const char *org_word_quoted(yyjson_mut_doc *doc, struct proto_str word)
+{
+    char *quoted = tree_alloc(doc, 2 * (size_t)word.n + sizeof "\"\""), *end = quoted;
+    *end++ = '"';
+    for (uint32_t i = 0; i < word.n; i++) {
+        if (word.p[i] == '"')
+            *end++ = '"';
+        *end++ = word.p[i];
+    }
+    *end = '"';
+    return quoted;
+}
+
 static const char *quote_if_needed(yyjson_mut_doc *doc, const char *list)
 {
     if (strcmp(as_stored(doc, list), list) == 0)
         return list;
     struct proto_str rest = proto_str_of(list);
     yyjson_mut_val *lines = yyjson_mut_arr(doc);
-    for (struct proto_str word; (word = proto_words_next(&rest)).n > 0;) {
-        char *line = tree_alloc(doc, 2 * (size_t)word.n + sizeof "\"\""), *end = line;
-        *end++ = '"';
-        for (uint32_t i = 0; i < word.n; i++) {
-            if (word.p[i] == '"')
-                *end++ = '"';
-            *end++ = word.p[i];
-        }
-        *end = '"';
-        yyjson_mut_arr_add_str(doc, lines, line);
-    }
+    for (struct proto_str word; (word = proto_words_next(&rest)).n > 0;)
+        yyjson_mut_arr_add_str(doc, lines, org_word_quoted(doc, word));
     return tree_join(doc, lines, "\n");
 }
 
