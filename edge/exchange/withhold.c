@@ -6,6 +6,7 @@
 
 #include "edge/dialect/find.h"
 #include "edge/target/errors.h"
+#include "edge/target/masking.h"
 
 #include <string.h>
 #include <strings.h>
@@ -29,6 +30,8 @@ bool exchange_shows_key(const struct edge_exchange *x, struct base_buf *bytes)
     const size_t at = x->reply.mode == RELAY_ERROR ? 0
                       : x->reply.meter.failed      ? edge_error_find(text, n)
                                                    : n;
+    if (x->reply.meter.failed) /* The message may stand before the word "error". */
+        edge_extras_mask(&route->provider->extras, text, at);
     edge_provider_hide_account(route->provider, text + at, n - at);
     const char *model = route->upstream_model; /* A good answer may repeat it. */
     if (strncmp(model, "arn:", 4) == 0 || strncmp(model, "projects/", 9) == 0)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/target/errors.h"
 
+#include "edge/target/masking.h"
+
 #include <ctype.h>
 #include <string.h>
 
@@ -57,6 +59,7 @@ void edge_provider_hide_account(const struct edge_provider *provider, char *text
     static const char *const marks[] = {"projects/", "roject `",        "roject '", "roject ",
                                         "project=",  "project_number:", "arn:aws",  "ccount ",
                                         "Team: ",    "subscriptions/",  " org-",    "API key ID: "};
+    edge_extras_mask(&provider->extras, text, n);
     if (n > 0)
         hide_addresses(text, text + n);
     for (size_t i = 0; n > 0 && i < sizeof marks / sizeof *marks; i++)

@@ -11,7 +11,8 @@ bool edge_kind_bills_error(const struct edge_provider_kind *kind, int64_t status
                            struct proto_str text);
 /* Returns the offset of the first JSON string "error" that is not followed by null, or else n. */
 size_t edge_error_find(const char *text, size_t n);
-/* Overwrites the names of projects, accounts and roles in an error with '*'. JSON stays valid. */
+/* Overwrites the names of projects, accounts and roles in an error with '*', and the secrets of
+ * masking.h. JSON stays valid. */
 void edge_provider_hide_account(const struct edge_provider *provider, char *text, size_t n);
 
 #endif

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Masks the values of a provider's `header` and `query` in an error that a client will read.
+ *
+ * The operator's quotations (edge/probe/quote.h) hide any short part of a secret. That is not safe
+ * here: errors also quote the client's own text, so a client could test its guesses byte by byte.
+ */
+#ifndef HOLDFAST_EDGE_TARGET_MASKING_H
+#define HOLDFAST_EDGE_TARGET_MASKING_H
+
+#include "edge/target/extras.h"
+
+/* A shorter word is a setting such as `true`, and masking it could break the error's JSON. */
+enum { EDGE_MASKED_MIN = 6 };
+
+/* Overwrites each word of those values with '*', also if it is escaped as in JSON, HTML or a URL,
+ * or if only its first half or more is quoted. */
+void edge_extras_mask(const struct edge_extras *e, char *text, size_t n);
+
+#endif
