@@ -142,6 +142,33 @@ test('F75_an_admin_gets_a_child_only_on_request_or_inside_a_child', async () => 
     assert.match(escaped.stderr, /is a child key, and --org would bypass its budget/);
 });
 
+test('a run inside the run of an admin counts in the outer budget', async () => {
+    const inner = (...words) => capped(['--budget', '0.50', '--', program('holdfast-run'), '--budget', '5', ...words]);
+    for (const more of [[], ['--sudo']]) {
+        const { stderr } = await inner(...more, '--', 'call', bodyWith({ mock_tokens: 100 }).replace('60000', '100'));
+        assert.match(stderr, /^.* spent (\$0\.0*[1-9]\d*) of \$5\.00.*\n.* spent \1 of \$0\.50; calls: 1, refused: 0\n$/);
+    }
+    const escaped = await inner('--org', 'main', '--', 'true');
+    assert.equal(escaped.status, 125);
+    assert.match(escaped.stderr, /the key of another run, and --org would bypass its budget/);
+});
+
+test('a run says that it ignores the key of the user, and a child takes no pattern of models', async () => {
+    const withKey = (...words) => capped(['--budget', '1', ...words, '--', 'true'], { HOLDFAST_API_KEY: machine.key });
+    assert.match((await withKey()).stderr, /guardrails of \$HOLDFAST_API_KEY do not apply; with --child they do/);
+    const { status, stderr } = await withKey('--child', '--models', 'claude-*');
+    assert.equal(status, 125);
+    assert.match(stderr, /'models': a child key takes whole names/);
+});
+
+test('for an admin, a silent default address is only a warning', async () => {
+    const { admin_token: token } = await machine.ctl('token', 'create', '--role', 'admin', '--label', 'remote');
+    const { status, stdout, stderr } = await capped(['--budget', '1', '--', 'echo', 'ran'],
+        { HOLDFAST_URL: '', HOLDFAST_TOKEN: token, HOLDFAST_ADMIN_URL: new URL((await machine.ctl('web')).link).origin });
+    assert.deepEqual([status, stdout], [0, 'ran\n'], stderr);
+    assert.match(stderr, /^holdfast-run: cannot connect to http:\/\/127.0.0.1:7406/);
+});
+
 test('F75_whoever_lacks_an_admins_rights_gets_a_child', async () => {
     const { admin_token: token } = await machine.ctl('token', 'create', '--role', 'viewer', '--label', 'reports');
     const { status, stdout, stderr } = await capped(['--budget', '1', '--', 'printenv', 'HOLDFAST_API_KEY'],

@@ -120,11 +120,14 @@ static void print_cause(const struct check *c)
 }
 
 /* An admin's key is made without the API. The command may reach an address that we cannot: from a
- * container, with its own CAs, or through a proxy that wants other credentials. */
+ * container, with its own CAs, or through a proxy that wants other credentials. And if nobody
+ * has named an address, the command may have one in its own settings. */
 static bool may_work_for_command(const struct check *c)
 {
-    if (c->run->as_child || c->source != GIVEN)
+    if (c->run->as_child || c->source == INSTALLATION)
         return false;
+    if (c->source == DEFAULT)
+        return c->response.outcome == RUN_NO_SERVER;
     if (c->response.outcome == RUN_ANSWERED)
         return c->response.status == 401 || c->response.status == 403;
     return c->response.outcome != RUN_NO_SERVER;

@@ -57,6 +57,7 @@ int run_set_environment(const void *run)
     const struct {
         const char *name, *value;
     } variables[] = {
+        {RUN_MARK, r->name},
         {"HOLDFAST_URL", r->url},
         {"HOLDFAST_API_KEY", r->key},
         {"OPENAI_BASE_URL", v1},

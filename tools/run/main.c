@@ -35,13 +35,21 @@ static bool may_be_child(const struct run *r)
     return r->parent_key[0] != '\0' && first_given(r->args, admin_options) == NULL;
 }
 
-static void explain_no_child(const struct run *r)
+/* A run inside another run must count in that run's budget. A child needs no rights, so --sudo has
+ * no effect there. */
+static bool check_inner_run(const struct run *r)
 {
+    static const char *const other_budgets[] = {"org", "member", NULL};
+    const char *option = first_given(r->args, other_budgets);
+    const char *key = "the key of another run";
+    if (proto_key_is_child(proto_str_of(r->parent_key)))
+        key = "a child key";
     if (r->parent_key[0] == '\0')
-        warnx("--%s needs your API key in $HOLDFAST_API_KEY", first_given(r->args, child_options));
-    else
-        warnx("$HOLDFAST_API_KEY is a child key, and --%s would bypass its budget",
-              first_given(r->args, admin_options));
+        warnx("$" RUN_MARK " says that this run is inside another, but $HOLDFAST_API_KEY lacks "
+              "that run's key");
+    else if (option != NULL)
+        warnx("$HOLDFAST_API_KEY is %s, and --%s would bypass its budget", key, option);
+    return r->parent_key[0] != '\0' && option == NULL;
 }
 
 static void explain_no_access(const struct run *r, enum run_access access)
@@ -64,14 +72,18 @@ static void explain_no_access(const struct run *r, enum run_access access)
               "this machine with 'holdfastctl setup'");
 }
 
-/* Sets r->as_child. A run inside another run must count in that run's budget. */
+/* Sets r->as_child. */
 static bool choose_kind_of_key(struct run *r)
 {
-    const bool is_nested = proto_key_is_child(proto_str_of(r->parent_key));
-    if (is_nested || first_given(r->args, child_options) != NULL) {
+    const char *for_child = first_given(r->args, child_options);
+    if (run_variable(RUN_MARK) != NULL || proto_key_is_child(proto_str_of(r->parent_key))) {
+        r->as_child = true;
+        return check_inner_run(r);
+    }
+    if (for_child != NULL) {
         r->as_child = may_be_child(r);
         if (!r->as_child)
-            explain_no_child(r);
+            warnx("--%s needs your API key in $HOLDFAST_API_KEY", for_child);
         return r->as_child;
     }
     const enum run_access access = run_ctl_access(r);
@@ -88,6 +100,9 @@ static bool make_key(struct run *r)
     if (r->as_child)
         return run_child_key_make(r);
     const enum run_made made = run_admin_key_make(r);
+    if (made == RUN_MADE && r->parent_key[0] != '\0')
+        warnx("this run has an admin's key, so the budgets and guardrails of $HOLDFAST_API_KEY do "
+              "not apply; with --child they do");
     if (made == RUN_NOT_SIGNED_IN && may_be_child(r))
         warnx("with --child, the run needs only $HOLDFAST_API_KEY");
     if (made != RUN_NO_RIGHTS)

@@ -16,6 +16,9 @@
 #include <limits.h>
 #include <yyjson.h>
 
+/* This variable has the run's name, and tells an inner run that it is one. */
+#define RUN_MARK "HOLDFAST_RUN"
+
 enum { RUN_URL_MAX = 2048, RUN_NAME_MAX = 24, RUN_WHY_MAX = 1024 };
 
 struct run {
