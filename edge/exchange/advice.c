@@ -5,6 +5,7 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/exchange/count.h"
+#include "proto/base/shell.h"
 #include "proto/printed.h"
 
 #include <stdio.h>
@@ -288,7 +289,8 @@ static void explain_unbounded(struct edge_exchange *x)
         call->parts.searches > 0 && row != NULL && edge_unit_price(row, PROTO_UNIT_web_search) < 0;
     if (lacks_search)
         (void)snprintf(way_out, sizeof way_out,
-                       "add that price: holdfastctl price set %s --per-search DOLLARS", row->model);
+                       "add that price: holdfastctl price set %s --per-search DOLLARS",
+                       base_shell_word(row->model).text);
     else if (lacks_window)
         (void)snprintf(way_out, sizeof way_out, "%s",
                        exchange_is_provisional(x)

@@ -8,6 +8,7 @@
 #include "edge/dialect/json.h"
 #include "edge/hold/region.h"
 #include "proto/base/log.h"
+#include "proto/base/shell.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -42,7 +43,7 @@ static bool refuse_option(struct edge_exchange *x, const struct edge_price *plai
     edge_error_add(&x->error,
                    " Leave that out, or ask the operator to add it: holdfastctl price set %s@%s "
                    "--input DOLLARS --output DOLLARS",
-                   plain->model, option);
+                   base_shell_word(plain->model).text, base_shell_word(option).text);
     return false;
 }
 

@@ -10,6 +10,7 @@
 #include "edge/base/novelty.h"
 #include "edge/mirror/like.h"
 #include "proto/base/log.h"
+#include "proto/base/shell.h"
 #include "proto/provisional.h"
 
 #include <stdio.h>
@@ -57,7 +58,7 @@ void exchange_count_provisional(const struct edge_exchange *x)
     (void)snprintf(hint, sizeof hint,
                    "run 'holdfastctl price update', or 'holdfastctl price set %s --like %s' with "
                    "the prices that differ",
-                   model, like);
+                   base_shell_word(model).text, base_shell_word(like).text);
     base_log(BASE_LOG_WARN, "provisional_price", BASE_S("model", model), BASE_S("like", like),
              BASE_S("provider", x->request.route->provider->name), BASE_S("hint", hint), NULL);
 }
@@ -74,7 +75,8 @@ void exchange_refuse_unpriced(struct edge_exchange *x)
                    "--like %s, with --input DOLLARS --output DOLLARS (per million tokens) if they "
                    "differ. Or get today's prices: holdfastctl price update",
                    own, two ? " (its price_model: '" : "", two ? other : "", two ? "')" : "",
-                   like.name, like.row != NULL ? like.row->model : "SIMILAR_MODEL");
+                   base_shell_word(like.name).text,
+                   base_shell_word(like.row != NULL ? like.row->model : "SIMILAR_MODEL").text);
     e->param = "model";
     if (x->plan.not_provisional && like.provisional)
         edge_error_add(e, ". Or serve new models at a provisional price: holdfastctl org set "

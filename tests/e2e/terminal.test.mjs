@@ -27,14 +27,14 @@ async function makeOrg(name) {
 const acme = await makeOrg('acme');
 const beta = await makeOrg('beta');
 
-/** Returns the screen. Only a link or a command, which must stay whole, may be wider than the window. */
+/** Returns the screen. Only a link, a secret or a command, which must stay whole, may be wider than the window. */
 async function screen(command, env = acme.local, { columns = 80, dialogue } = {}) {
     const { shown, status } = await onTerminal('holdfastctl', command.split(' '), { env, columns, dialogue });
     if (process.env.HOLDFAST_SHOW) {
         console.log(`$ ${command}\n${shown}`);
     }
     assert.equal(status, 0, `${command}\n${shown}`);
-    assert.deepEqual(shown.split('\n').filter((line) => widthOf(line) > columns && !/^ *'?(http|holdfastctl )/.test(line)), [], command);
+    assert.deepEqual(shown.split('\n').filter((line) => widthOf(line) > columns && !/^ *'?(http|holdfastctl |(link|api_key|admin_token|secret) {2}\S+$)/.test(line)), [], command);
     assert.doesNotMatch(shown, /^(ordinal|chain|duplicate) |:\d\d\.\d{6}Z/m, command);
     return shown;
 }
@@ -62,9 +62,9 @@ for (const [route, env, ann] of [['locally', acme.local, 'ann@acme.example'], ['
         ['team create --name research', 'Created team research (#1)'],
         ['budget put --scope team --subject research --limit 5 --window daily --label old', 'Created budget old (#3): $5/day for team research'],
         ['budget delete --budget 3', 'Deleted budget old'],
-        ['key create --label ci --team research', /^Created key ci \(#1\): team research\n.*only once:\nsk-hf-\S+$/],
+        ['key create --label ci --team research', /^Created key ci \(#1\): team research\n.*only once:\napi_key {2}sk-hf-\S+$/],
         ['key set --key ci --no-team --env prod', 'key ci: env none → prod, team research → none'],
-        ['key rotate --key ci', /^Rotated key ci: public \w+ → (\w+)\n.*\nsk-hf-\1\S+$/],
+        ['key rotate --key ci', /^Rotated key ci: public \w+ → (\w+)\n.*\napi_key {2}sk-hf-\1\S+$/],
         ['key revoke ci', 'Revoked key ci'],
         ['limit put --scope team --subject research --rpm 60', 'Created limit for team research: rpm 60'],
         ['limit put --scope team --subject research --rpm 1200', 'limit for team research: rpm 60 → 1,200'],
@@ -87,12 +87,12 @@ test('changes_of_the_operator_have_sentences_and_warnings_come_first', async () 
         ['member invite ann@acme.example --role admin --update', 'member ann@acme.example: role member → admin'],
         ['org set --max-rpm 9000', 'org acme: max rpm unlimited → 9,000'],
         ['plan create --name pro --fee-ppm 5', /^Created plan pro/],
-        ['token create --label terraform --role admin', /^Created token terraform \(#2\): role admin\n.*\nad-hf-\S+$/],
-        ['channel put --kind webhook --to https://127.0.0.1:9/hook --label ops', /^Created channel ops .*only once:\nwhsec_\S+$/s],
+        ['token create --label terraform --role admin', /^Created token terraform \(#2\): role admin\n.*\nadmin_token {2}ad-hf-\S+$/],
+        ['channel put --kind webhook --to https://127.0.0.1:9/hook --label ops', /^Created channel ops .*only once:\nsecret {2}whsec_\S+$/s],
         ['price set other --input 1.875 --output 2', /^Version \d of the prices is active: 1 added, 0 changed, 0 dropped$/m],
     ]);
     assert.match(await screen('member invite --email bo@acme.example', acme.local, { columns: 40 }),
-        /^! .*\nInvited bo@acme.example as member\nNot mailed. Send this link:\nhttp\S+wb-hf-[\w-]{43}\n$/s);
+        /^! .*\nInvited bo@acme.example as member\nNot mailed. Send this link:\nlink {2}http\S+wb-hf-[\w-]{43}\n$/s);
     assert.equal(await screen('member invite bo@acme.example --update'), 'bo@acme.example is invited already\n');
 });
 

@@ -3,6 +3,7 @@
  */
 #include "proto/base/clock.h"
 #include "proto/base/format.h"
+#include "proto/base/shell.h"
 #include "tools/ctl/price.h"
 
 #include <stdio.h>
@@ -83,7 +84,7 @@ void price_warn_of_names(struct ctl *c, const struct price_change *change, const
             price_warn(c,
                        "calls of %s are charged by the row %s, which keeps its price. To change "
                        "it: 'holdfastctl price set %s'",
-                       model, row->model.p, row->model.p);
+                       model, row->model.p, base_shell_word(row->model.p).text);
         else
             price_add_name(&t, row->model.p, n++, NAMES_SHOWN);
     }

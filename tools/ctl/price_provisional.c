@@ -5,6 +5,7 @@
 #include "tools/ctl/surplus.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/shell.h"
 #include "proto/family.h"
 #include "proto/printed.h"
 
@@ -131,10 +132,10 @@ static const char *newer_model(const struct prices *catalogue, const char *name)
 static void tell_model(struct ctl *c, const struct prices *catalogue, const struct model *m,
                        yyjson_mut_val *to)
 {
-    char command[2 * PROTO_NAME_MAX + 64] = "holdfastctl price rebate";
+    char command[2 * sizeof(struct base_shell_word) + 64] = "holdfastctl price rebate";
     if (m->lacks_row) {
-        (void)snprintf(command, sizeof command, "holdfastctl price set %.*s --like %.*s",
-                       PROTO_NAME_MAX, m->name, PROTO_NAME_MAX, m->like);
+        (void)snprintf(command, sizeof command, "holdfastctl price set %s --like %s",
+                       base_shell_word(m->name).text, base_shell_word(m->like).text);
         const char *newer = newer_model(catalogue, m->name);
         (newer != NULL ? price_warn : price_notice)(
             c,

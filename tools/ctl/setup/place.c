@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/place.h"
 
+#include "proto/base/shell.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -173,15 +175,8 @@ int place_lock(struct ctl *c, const struct place *p, int *fd)
 
 struct disk_path place_quoted(const char *text)
 {
-    static const char plain[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+:@,=";
     struct disk_path out;
-    struct proto_text t = proto_text_over(out.text, sizeof out.text);
-    const char *quote = text[0] && text[strspn(text, plain)] == '\0' ? "" : "'";
-    proto_text_put(&t, quote);
-    for (; *text; text++)
-        proto_text_put(&t, *text == '\'' ? "'\\''" : (char[]){*text, '\0'});
-    proto_text_put(&t, quote);
+    base_shell_quote(text, out.text, sizeof out.text);
     return out;
 }
 

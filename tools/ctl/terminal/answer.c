@@ -87,15 +87,21 @@ static void replace_receipt(struct ctl *c, const struct screen *s, const char *p
     remove_fields(s, c->out, "index ordinal chain duplicate dry_run model");
 }
 
-/* A secret or a link has a line of its own, so that it is easy to copy. */
+/* A secret or a link is never wrapped, so that it is easy to copy. Its line begins with the field's
+ * name, as in a pipe, because scripts also read it through `ssh -t`. */
 static void print_change(struct ctl *c, const struct screen *s)
 {
     const char *secret = take_text(c, "secret");
+    const char *field = take_text(c, "secret_field");
+    const char *link = take_text(c, "link");
+    if (field[0] == '\0')
+        field = "secret";
     screen_wrap(s, "", take_text(c, "sentence"));
-    screen_wrap(s, "", take_text(c, "link"));
+    if (link[0] != '\0')
+        (void)printf("link  %s\n", screen_escape(s, link));
     if (secret[0] != '\0') {
         screen_wrap(s, "", "Copy this secret now. It is shown only once:");
-        (void)puts(screen_escape(s, secret));
+        (void)printf("%s  %s\n", field, screen_escape(s, secret));
     }
 }
 

@@ -359,8 +359,10 @@ static void reduce_answer(const struct change *h, const char *sentence)
     yyjson_mut_doc_set_root(c->doc, c->out);
     out_text(c, c->out, "sentence",
              screen_join(&h->s, sentence, "\n", admin_text_of(answer, "mail").p));
-    if (h->op->shows != NULL && admin_text_of(answer, h->op->shows).n > 0)
+    if (h->op->shows != NULL && admin_text_of(answer, h->op->shows).n > 0) {
         out_str(c, c->out, "secret", admin_text_of(answer, h->op->shows));
+        out_text(c, c->out, "secret_field", h->op->shows);
+    }
     JSON_KEYS (key, answer)
         if (fields_have(kept, admin_text(key).p))
             admin_put(c->doc, c->out, admin_text(key).p,
