@@ -217,7 +217,7 @@ bool edge_call_find_edits(const struct edge_call *call, const struct edge_route 
     if (edge_call_hides_customer(call, route))
         hide_customer(call, &members, edits);
     edge_unsigned_remove(call, &members, edits);
-    if (call->parts.hosts.given)
+    if (call->parts.hosts.given || edge_hosts_caps_all(call, route))
         edge_hosts_edit(call, route, &members, edits);
     if (call->stream && route->provider->may_bill_all)
         edge_thinking_fit(call, max_output, &members, edits);

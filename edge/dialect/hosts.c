@@ -2,6 +2,7 @@
 #include "edge/dialect/hosts.h"
 
 #include "edge/dialect/body.h"
+#include "edge/target/capped.h"
 #include "proto/each.h"
 #include "proto/money.h"
 
@@ -90,21 +91,48 @@ void edge_hosts_set_prices(struct edge_call *call, const struct proto_point *poi
                                   .request_nanos = MAX(request, 0) / EDGE_PRICE_UNITS};
 }
 
+bool edge_hosts_caps_all(const struct edge_call *call, const struct edge_route *route)
+{
+    const struct edge_dialect *d = call->dialect;
+    return edge_provider_caps_hosts(route->provider) && d->media == NULL && d->action == NULL &&
+           !d->free && !d->by_id;
+}
+
+static const struct edge_host_choice any_host = {.given = true,
+                                                 .needs_caps = true,
+                                                 .max_input = NO_CAP,
+                                                 .max_output = NO_CAP,
+                                                 .max_request_nanos = NO_CAP,
+                                                 .max_image_nanos = NO_CAP};
+
+/* Under cap_hosts, a call without a choice has chosen any host, and each choice needs caps. */
+static struct edge_host_choice choice_of(const struct edge_call *call,
+                                         const struct edge_route *route)
+{
+    struct edge_host_choice choice = call->parts.hosts;
+    if (!edge_hosts_caps_all(call, route) || !call->host_prices.known)
+        return choice;
+    if (!choice.given)
+        return any_host;
+    choice.needs_caps = true;
+    return choice;
+}
+
 enum verdict { BOUNDED, LACKS_CAPS, CAP_TOO_HIGH, CANNOT_CAP };
 
 static enum verdict judge(const struct edge_call *call, const struct edge_route *route)
 {
-    const struct edge_host_choice *choice = &call->parts.hosts;
+    const struct edge_host_choice choice = choice_of(call, route);
     const struct edge_host_prices *prices = &call->host_prices;
-    if (!choice->given)
+    if (!choice.given)
         return BOUNDED;
     if (!route->provider->kind->chooses_hosts || !prices->known)
         return CANNOT_CAP;
-    if (!choice->needs_caps)
+    if (!choice.needs_caps)
         return BOUNDED;
-    if (choice->max_input > prices->input || choice->max_output > prices->output)
+    if (choice.max_input > prices->input || choice.max_output > prices->output)
         return CAP_TOO_HIGH;
-    if (choice->max_input == NO_CAP || choice->max_output == NO_CAP)
+    if (choice.max_input == NO_CAP || choice.max_output == NO_CAP)
         return LACKS_CAPS;
     return BOUNDED;
 }
@@ -126,26 +154,26 @@ bool edge_hosts_lack_caps(const struct edge_call *call, const struct edge_route 
 
 static bool is_capped(const struct edge_call *call, const struct edge_route *route)
 {
-    const struct edge_host_choice *choice = &call->parts.hosts;
-    return choice->given && choice->needs_caps && edge_hosts_unbounded(call, route) == NULL;
+    const struct edge_host_choice choice = choice_of(call, route);
+    return choice.given && choice.needs_caps && edge_hosts_unbounded(call, route) == NULL;
 }
 
 int64_t edge_hosts_fees(const struct edge_call *call, const struct edge_route *route)
 {
-    const struct edge_host_choice *choice = &call->parts.hosts;
+    const struct edge_host_choice choice = choice_of(call, route);
     if (!is_capped(call, route))
         return 0;
-    int64_t image_nanos = choice->max_image_nanos;
+    int64_t image_nanos = choice.max_image_nanos;
     if (image_nanos == NO_CAP)
         image_nanos = EDGE_HOST_IMAGE_NANOS;
     const __int128 nanos = (__int128)image_nanos * call->parts.images +
-                           MAX(choice->max_request_nanos - call->host_prices.request_nanos, 0);
+                           MAX(choice.max_request_nanos - call->host_prices.request_nanos, 0);
     return (int64_t)MIN(nanos, INT64_MAX);
 }
 
 /* ---- the caps that the edge adds ---- */
 
-enum { CAPS_MAX = 4 };
+enum { CAPS_MAX = 4, CAPS_BYTES = CAPS_MAX * (PROTO_MONEY_TEXT_MAX + sizeof "{'completion':}") };
 
 struct caps {
     unsigned n;
@@ -162,9 +190,8 @@ static void add_cap(struct caps *caps, const char *name, int64_t nanos)
     (void)proto_money_print(nanos, cap->dollars);
 }
 
-static struct caps missing_caps(const struct edge_call *call)
+static struct caps missing_caps(const struct edge_call *call, const struct edge_host_choice *choice)
 {
-    const struct edge_host_choice *choice = &call->parts.hosts;
     struct caps caps = {0};
     if (choice->max_input == NO_CAP)
         add_cap(&caps, "prompt", call->host_prices.input / MILLIONS_PER_PRICE);
@@ -188,22 +215,53 @@ static void print_caps(struct proto_text *t, const struct caps *caps)
     proto_text_put(t, "}");
 }
 
+/* The value of the field `provider` for a request that has none. */
+struct choice_text {
+    char text[CAPS_BYTES + sizeof "{'max_price':}"];
+};
+
+static struct choice_text print_any_host(const struct edge_call *call)
+{
+    struct choice_text out;
+    struct proto_text t = proto_text_over(out.text, sizeof out.text);
+    const struct caps caps = missing_caps(call, &any_host);
+    proto_text_put(&t, "{\"max_price\":");
+    print_caps(&t, &caps);
+    proto_text_put(&t, "}");
+    return out;
+}
+
+bool edge_hosts_append(const struct edge_call *call, const struct edge_route *route,
+                       struct base_buf *body)
+{
+    if (!edge_hosts_caps_all(call, route) || !is_capped(call, route))
+        return true;
+    body->end--; /* the closing brace */
+    return edge_buf_put(body, ",\"provider\":") && edge_buf_put(body, print_any_host(call).text) &&
+           edge_buf_put(body, "}");
+}
+
 void edge_hosts_edit(const struct edge_call *call, const struct edge_route *route,
                      const struct edge_members *members, struct edge_edits *edits)
 {
     if (!is_capped(call, route))
         return;
-    const struct caps missing = missing_caps(call);
+    yyjson_val *provider = yyjson_obj_get(call->root, "provider");
+    if (!edge_json_given(provider))
+        edge_body_edit_set(members, edge_member_of(call->root, "provider"), "provider",
+                           print_any_host(call).text, edits);
+    if (!call->parts.hosts.given) /* A field that the edge cannot read makes the call unbounded. */
+        return;
+    const struct caps missing = missing_caps(call, &call->parts.hosts);
 
     /* has_only has shown that these objects have few fields, so all of them are found. */
     struct edge_members inner;
-    yyjson_val *provider = yyjson_obj_get(call->root, "provider");
     yyjson_val *given = yyjson_obj_get(provider, "max_price");
     const int place = edge_member_of(provider, "max_price");
     (void)edge_members_find(call->body, call->body_len,
                             members->value[edge_member_of(call->root, "provider")].at, &inner);
     if (yyjson_obj_size(given) == 0) {
-        char all[CAPS_MAX * (PROTO_MONEY_TEXT_MAX + sizeof "{'completion':}")];
+        char all[CAPS_BYTES];
         struct proto_text t = proto_text_over(all, sizeof all);
         print_caps(&t, &missing);
         edge_body_edit_set(&inner, place, "max_price", all, edits);

@@ -18,6 +18,8 @@ void edge_hosts_read(struct edge_call *call, yyjson_val *provider);
 /* Tells the call the prices that it is charged, and whether the edge adds them as missing caps. */
 void edge_hosts_set_prices(struct edge_call *call, const struct proto_point *points,
                            uint32_t n_points, bool adds_caps);
+/* Returns whether the provider's `cap_hosts` applies to this kind of call. */
+bool edge_hosts_caps_all(const struct edge_call *call, const struct edge_route *route);
 /* Returns the static name of what makes the choice of hosts unbounded, or NULL. */
 const char *edge_hosts_unbounded(const struct edge_call *call, const struct edge_route *route);
 /* Returns whether the choice is unbounded only for lack of caps that the edge can add. */
@@ -27,5 +29,9 @@ int64_t edge_hosts_fees(const struct edge_call *call, const struct edge_route *r
 /* Adds the edits that write the missing caps, unless the choice stays unbounded. */
 void edge_hosts_edit(const struct edge_call *call, const struct edge_route *route,
                      const struct edge_members *members, struct edge_edits *edits);
+/* Under `cap_hosts`, adds the caps to a translated body, which ends with its closing brace. Returns
+ * false if there is no memory. */
+bool edge_hosts_append(const struct edge_call *call, const struct edge_route *route,
+                       struct base_buf *body);
 
 #endif

@@ -166,8 +166,9 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
     x->estimate.priced_as = price != NULL ? x->bound.price_model : NULL;
     x->estimate.free = is_free(call->dialect, price);
     call->host_prices.known = false;
-    if (call->parts.hosts.given && price != NULL)
-        edge_hosts_set_prices(call, price->points, price->n_points, x->plan.caps_hosts);
+    const bool caps_all = edge_hosts_caps_all(call, x->request.route);
+    if ((call->parts.hosts.given || caps_all) && price != NULL)
+        edge_hosts_set_prices(call, price->points, price->n_points, x->plan.caps_hosts || caps_all);
     x->estimate.now_ms = uv_now(x->ctx->loop);
     x->bound.flags = price != NULL ? 0 : PROTO_RESERVE_UNPRICED; /* these two choose the profile */
     call->amends = exchange_amends(x);
@@ -239,7 +240,8 @@ static enum exchange_state measured(struct edge_exchange *x, bool ok)
 static bool bound_at_once(struct edge_exchange *x)
 {
     const struct edge_price *price;
-    return read_parameters(x, NULL) && begin(x, &price) && measure(x, NULL) && find_amount(x, price);
+    return read_parameters(x, NULL) && begin(x, &price) && measure(x, NULL) &&
+           find_amount(x, price);
 }
 
 static enum exchange_state bound_long(struct edge_exchange *x, bool ok)

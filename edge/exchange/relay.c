@@ -5,6 +5,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/find.h"
+#include "edge/dialect/hosts.h"
 #include "edge/dialect/outline.h"
 #include "edge/dialect/transcription.h"
 #include "proto/base/log.h"
@@ -262,6 +264,22 @@ static bool error_costs(struct edge_exchange *x)
     return true;
 }
 
+/* OpenRouter's error is about a cap that the client has not set, so the edge names the setting. */
+static bool explain_caps(struct edge_exchange *x)
+{
+    static const char *const words[] = {"max price", "max_price", NULL};
+    const struct edge_call *call = &x->request.call;
+    const bool is_clients_cap = call->parts.hosts.given && call->parts.hosts.max_input >= 0;
+    if (x->reply.status != 404 || !edge_hosts_caps_all(call, x->request.route) || is_clients_cap ||
+        !edge_text_mentions(exchange_error_text(x), words))
+        return false;
+    edge_error_set(&x->error, 404, "provider_error", "provider_error",
+                   "The provider has no host that serves this call at the price that is charged "
+                   "for the model. The operator can allow more expensive hosts by raising the "
+                   "route's price_factor.");
+    return true;
+}
+
 static enum exchange_state end_error(struct edge_exchange *x, bool complete)
 {
     bool costs = complete && error_costs(x);
@@ -271,7 +289,7 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
     (void)exchange_translate_answer(x);         /* a proxy's error page passes as it is */
     if (complete && exchange_blames_gateway(x)) /* the client cannot mend it */
         fail(x, "provider_misconfigured", "The provider did not accept the gateway's call.");
-    else if (complete && !withhold(x, &x->reply.answer) &&
+    else if (complete && !explain_caps(x) && !withhold(x, &x->reply.answer) &&
              (!costs || exchange_keep_answer(x) || exchange_guard_answer(x)))
         x->finish = FINISH_ANSWER;
     else if (exchange_guard_refuses(x))

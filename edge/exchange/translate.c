@@ -5,6 +5,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/hosts.h"
 #include "edge/target/request.h"
 #include "proto/base/clock.h"
 #include "proto/hash.h"
@@ -60,7 +61,9 @@ static bool write_translation(struct edge_exchange *x)
                         : edge_translate_request(&r->call, r->route, x->bound.max_output,
                                                  &x->forwarded, &x->losses, &x->error);
     x->plan.lossy |= !ok || edge_losses_any(&x->losses);
-    return ok && (!edge_losses_any(&x->losses) || read_translation(x));
+    if (!ok || (edge_losses_any(&x->losses) && !read_translation(x)))
+        return false;
+    return edge_hosts_append(&r->call, r->route, &x->forwarded) || edge_error_no_memory(&x->error);
 }
 
 static void choose_betas(struct edge_exchange *x)

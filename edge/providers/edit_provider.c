@@ -73,6 +73,26 @@ static void set_kind(struct section *s, const struct provider_preset *preset, co
         section_set(s, "kind", named->name);
 }
 
+/* An edge before 0.17.0 cannot load a document with this key. The operator upgrades all edges before
+ * raising the feature level to that of this version. */
+static void set_cap_hosts(struct provider_job *j, struct section *s, const char *url)
+{
+    enum { LEVEL_OF_KEY = 14 };
+    const char *kind = section_get(s, "kind");
+    if (kind == NULL && strstr(url, "://") != NULL)
+        kind = edge_kind_of_url(url)->name;
+    const struct provider_preset *preset = kind != NULL ? provider_preset_named(kind) : NULL;
+    if (preset == NULL || !preset->caps_hosts || section_get(s, "cap_hosts") != NULL)
+        return;
+    if (ledger_client_level(j->ctx->ledger) >= LEVEL_OF_KEY)
+        section_set(s, "cap_hosts", "true");
+    else
+        provider_job_warn(j,
+                          "the prices of %s's hosts are not capped. When all edges run 0.17.0 or "
+                          "later, run 'holdfastctl provider set %s --set cap_hosts=true'",
+                          s->name, s->name);
+}
+
 static bool add_section(struct provider_job *j, const char *name,
                         const struct provider_preset *preset)
 {
@@ -90,6 +110,7 @@ static bool add_section(struct provider_job *j, const char *name,
     if (is_public_api && !provider_secrets_differ(s, NULL))
         return admin_call_fail_field(j->call, "api_key", " is missing");
     set_kind(s, preset, url);
+    set_cap_hosts(j, s, url);
     return true;
 }
 

@@ -101,6 +101,9 @@ static const struct schema_key provider_keys[] = {
              "sets [the hold's deadline](charging.md#unconfirmed-holds)"},
     {PROVIDER(price_factor), FACTOR, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
      .help = "multiplies the catalogue's prices"},
+    {PROVIDER(cap_hosts), BOOL, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
+     .help = "each call excludes [OpenRouter's hosts](../providers/probe.md#openrouters-hosts) "
+             "that cost more than it is charged"},
     {PROVIDER(count_input), CHOICE(counted_inputs), .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
      .help = "when the edge [asks the provider to count](charging.md#counting-the-input) a call's "
              "input. A kind without a known counter is asked only if this is set"},

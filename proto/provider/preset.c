@@ -25,7 +25,7 @@ const struct provider_preset provider_presets[] = {
     {"groq", "Groq", "https://api.groq.com/openai/v1", .key_variable = "GROQ_API_KEY"},
     /* Its list of models is public, so it would accept any key. */
     {"openrouter", "OpenRouter", "https://openrouter.ai/api/v1",
-     .key_variable = "OPENROUTER_API_KEY", .check_path = "/key"},
+     .key_variable = "OPENROUTER_API_KEY", .check_path = "/key", .caps_hosts = true},
     {"ollama", "Ollama", .keyless = true, .self_hosted = true},
     {"vllm", "vLLM", .keyless = true, .self_hosted = true},
     {"llamacpp", "llama.cpp", .keyless = true, .self_hosted = true},

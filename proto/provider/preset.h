@@ -16,6 +16,7 @@ struct provider_preset {
     const char *key_variable;  /* where its SDK looks for the key, or NULL */
     /* A GET of this path behind the base URL checks a key for free. NULL: "/models". */
     const char *check_path;
+    bool caps_hosts;  /* A new provider gets `cap_hosts = true`. */
     bool keyless;     /* It may run without a key. */
     bool self_hosted; /* The operator runs it, so its models have no public price. */
 };

@@ -77,7 +77,7 @@ enum { SCHEMA_BY_COST, SCHEMA_BY_ORDER };
 struct schema_provider_values {
     struct schema_value base_url, kind, credential, dialects, api_version, pass_headers;
     struct schema_value translate, translate_strict, cache_marks, max_output_field;
-    struct schema_value retry_unknown, bills_all, count_input;
+    struct schema_value retry_unknown, bills_all, count_input, cap_hosts;
     struct schema_value trust_zeros, trust_cost, cost_header, priority_tier, price_factor;
     struct schema_value http2, keep_alive_ms, connect_timeout_ms, first_byte_timeout_ms;
     struct schema_value idle_timeout_ms, request_timeout_ms;

@@ -101,7 +101,9 @@ static void add_preset(struct sections *all, const struct providers *p)
     const char *name = p->preset->name, *kind = name;
     if (strcmp(name, "other") == 0)
         kind = NULL; /* The edge may know its host. */
-    (void)add_provider(all, name, kind, &p->of_preset, true);
+    struct section *s = add_provider(all, name, kind, &p->of_preset, true);
+    if (p->preset->caps_hosts)
+        section_set(s, "cap_hosts", "true");
     for (unsigned i = 0; i < p->n_models; i++)
         (void)add_route(all, p->model[i], name);
     struct proto_str models = proto_str_of(p->preset->models ? p->preset->models : "");
