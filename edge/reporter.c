@@ -4,6 +4,7 @@
 #include "edge/base/novelty.h"
 #include "edge/certificate_names.h"
 #include "edge/expiry.h"
+#include "edge/mirror/own_price.h"
 #include "edge/probe/quote.h"
 #include "edge/serve/health.h"
 #include "edge/shared/inbox.h"
@@ -89,6 +90,20 @@ static void add_credential(struct attention_list *list, const struct edge_report
                       "The edge %s gets no new token for the provider %s.", r->name, p->name);
 }
 
+/* The subject is the row that the target lacks. */
+static void add_own_price(struct attention_list *list, const struct edge_context *ctx,
+                          const struct edge_route *route)
+{
+    const struct edge_own_price own = edge_own_price_of(ctx->prices, ctx->view->targets, route);
+    if (own.server != NULL)
+        attention_say(
+            list, ATTENTION_provisional_price, own.row, 0,
+            "Give that target a price_model, or add its row with 'holdfastctl price set'.",
+            "The model %s has the same price at %s as at your own server %s, so the bill "
+            "can pass a budget. There is no price for %s.",
+            route->model, route->provider->name, own.server->name, own.row);
+}
+
 static void add_clock(struct attention_list *list, const struct edge_reporter *r,
                       const struct edge_context *ctx)
 {
@@ -108,6 +123,8 @@ static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
     struct attention_list list = {0};
     for (unsigned i = 0; i < targets->n_providers; i++)
         add_credential(&list, r, &targets->providers[i]);
+    for (unsigned i = 0; i < targets->n_routes; i++)
+        add_own_price(&list, ctx, &targets->routes[i]);
     add_clock(&list, r, ctx);
     attention_append(&list, &r->of_nodes);
     survey_expiry_line(&list, &expiry);

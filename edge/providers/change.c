@@ -204,7 +204,7 @@ void provider_change_commit(struct provider_job *j, const char *format, ...)
     BASE_FORMAT(j->summary, sizeof j->summary, format);
     for (size_t n = strlen(j->summary); !proto_utf8_clean(proto_str_of(j->summary));)
         j->summary[--n] = '\0';
-    if (!parse(j))
+    if (!parse(j) || !provider_effects_check_prices(j))
         return;
     if (j->checked != NULL) {
         const struct proto_str name = proto_str_of(j->checked);

@@ -31,6 +31,41 @@ static bool follows_its_version(struct provider_job *j, const char *text)
     return true;
 }
 
+/* A template leaves such a value behind if nobody has filled it in. */
+static bool is_placeholder(const struct section_line *line)
+{
+    const char *value = line->value;
+    if (strstr(value, "${") != NULL || strstr(value, "{{") != NULL)
+        return true;
+    return strcmp(line->key, "api_key") == 0 &&
+           (value[0] == '$' || value[0] == '<' || base_starts_with(value, "os.environ/") ||
+            base_ends_with(value, "...") || strcmp(value, "[secret]") == 0);
+}
+
+/* Checks the secrets that differ from the stored ones. An unset variable leaves an empty key. */
+static bool check_secrets(struct provider_job *j, const struct section *s)
+{
+    const struct section *before = stored_provider(j, s->name);
+    for (const struct section_line *line = s->lines; line != NULL; line = line->next) {
+        const char *old = section_get(before, line->key);
+        const bool stays = before != NULL && strcmp(old != NULL ? old : "", line->value) == 0;
+        if (line->row == NULL || !(line->row->flags & SCHEMA_SECRET) || stays)
+            continue;
+        if (is_placeholder(line))
+            return provider_job_fail(j, 400, "invalid",
+                                     "[provider %s] %s is a placeholder: write the secret itself, "
+                                     "or leave the line out to keep the stored one",
+                                     s->name, line->key);
+        if (strcmp(line->key, "api_key") == 0 && line->value[0] == '\0' &&
+            !provider_flag(j, "force"))
+            return provider_job_fail(j, 400, "invalid",
+                                     "[provider %s] api_key is empty: leave the line out to keep "
+                                     "the stored key. Removing the key needs `force`",
+                                     s->name);
+    }
+    return true;
+}
+
 void provider_apply(struct provider_job *j)
 {
     const char *text = provider_text(j, "text");
@@ -45,9 +80,13 @@ void provider_apply(struct provider_job *j)
                               " has no section: removing all providers needs `force`");
         return;
     }
-    for (struct section *s = j->edited.first; s != NULL; s = s->next)
-        if (s->schema == &schema_provider)
-            provider_secrets_keep(s, stored_provider(j, s->name));
+    for (struct section *s = j->edited.first; s != NULL; s = s->next) {
+        if (s->schema != &schema_provider)
+            continue;
+        if (!check_secrets(j, s))
+            return;
+        provider_secrets_keep(s, stored_provider(j, s->name));
+    }
     provider_change_commit(j, "apply");
 }
 

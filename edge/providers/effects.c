@@ -3,7 +3,9 @@
  */
 #include "edge/providers/job.h"
 
+#include "edge/mirror/own_price.h"
 #include "edge/providers/secrets.h"
+#include "proto/base/shell.h"
 #include "proto/provider/preset.h"
 
 static bool is_first(const struct edge_targets *t, const struct edge_route *route)
@@ -81,34 +83,79 @@ static void put_unpriced(const struct provider_job *j)
     }
 }
 
-static bool is_own_server(const struct edge_provider *p)
+/* Such a target keeps serving, so it must not stop other changes. */
+static bool had_own_price(const struct provider_job *j, const struct edge_route *paid)
 {
-    const struct provider_preset *preset = provider_preset_named(p->kind->name);
-    return preset != NULL && preset->self_hosted;
+    const struct edge_targets *before = provider_job_targets(j);
+    const struct edge_route *r = edge_targets_route(before, paid->model);
+    while (r != NULL && strcmp(r->provider->name, paid->provider->name) != 0)
+        r = r->next;
+    return r != NULL && strcmp(r->upstream_model, paid->upstream_model) == 0 &&
+           edge_own_price_of(j->ctx->prices, before, r).server != NULL;
 }
 
-static bool sends_a_bill(const struct edge_provider *p)
+bool provider_effects_check_prices(struct provider_job *j)
 {
-    const struct provider_preset *preset = provider_preset_named(p->kind->name);
-    return preset == NULL || !preset->keyless;
+    const struct edge_targets *t = &j->after->all;
+    for (const struct edge_route *r = t->routes; r < t->routes + t->n_routes; r++) {
+        const struct edge_own_price own = edge_own_price_of(j->ctx->prices, t, r);
+        if (own.server != NULL && !had_own_price(j, r))
+            return provider_job_fail(
+                j, 400, "invalid",
+                "%s would have the same price at %s as at your own server %s, so the bill could "
+                "pass a budget. Give that target a price_model, or first run: holdfastctl price "
+                "set %s --input DOLLARS --output DOLLARS",
+                r->model, r->provider->name, own.server->name, base_shell_word(own.row).text);
+    }
+    return true;
 }
 
-/* The operator chooses the price of an own server, and a provider may bill far more. */
-static void warn_of_own_price(struct provider_job *j, const struct edge_route *paid)
+/* ---- settings ---- */
+
+/* Returns the value as the answer shows it, or NULL if the section lacks the key. */
+static const char *shown_value(const struct section *s, const struct section_line *line)
 {
-    const struct edge_route *own = edge_targets_route(&j->after->all, paid->model);
-    const struct edge_price *price = edge_prices_row(j->ctx->prices, paid, paid->model);
-    if (price == NULL || paid->price_model[0] != '\0' ||
-        have_same_providers(own, edge_targets_route(provider_job_targets(j), paid->model)))
-        return;
-    while (own != NULL && !is_own_server(own->provider))
-        own = own->next;
-    if (own != NULL && edge_prices_row(j->ctx->prices, own, own->model) == price)
-        provider_job_warn(j,
-                          "%s has the same price at %s as at your own server %s. If the bill "
-                          "differs, set a price for %s/%s",
-                          paid->model, paid->provider->name, own->provider->name,
-                          paid->provider->name, price->model);
+    const char *value = section_get(s, line->key);
+    if (value != NULL && (line->row->flags & SCHEMA_SECRET))
+        return "[secret]";
+    return value;
+}
+
+static void put_setting(const struct provider_job *j, yyjson_mut_val *list, const struct section *s,
+                        const struct section_line *line)
+{
+    char name[BASE_CONF_LINE_MAX];
+    yyjson_mut_val *row = yyjson_mut_arr_add_obj(j->call->doc, list);
+    (void)snprintf(name, sizeof name, "%s %s", s->schema->name, s->name);
+    provider_job_put(j, row, "section", name);
+    provider_job_put(j, row, "key", line->key);
+    provider_job_put(j, row, "from",
+                     shown_value(sections_find(&j->stored, s->schema, s->name), line));
+    provider_job_put(j, row, "to",
+                     shown_value(sections_find(&j->edited, s->schema, s->name), line));
+}
+
+/* Lists the settings of `all` that `other` lacks, and with `also_changed` those that differ there. */
+static void put_settings_of(const struct provider_job *j, yyjson_mut_val *list,
+                            const struct sections *all, const struct sections *other,
+                            bool also_changed)
+{
+    for (const struct section *s = all->first; s != NULL; s = s->next) {
+        const struct section *same = sections_find(other, s->schema, s->name);
+        for (const struct section_line *line = s->lines; line != NULL; line = line->next) {
+            const char *value = section_get(same, line->key);
+            const bool differs = value == NULL || (also_changed && strcmp(value, line->value) != 0);
+            if (line->row != NULL && differs)
+                put_setting(j, list, s, line);
+        }
+    }
+}
+
+static void put_settings(const struct provider_job *j)
+{
+    yyjson_mut_val *list = yyjson_mut_obj_add_arr(j->call->doc, j->call->out, "settings_changed");
+    put_settings_of(j, list, &j->edited, &j->stored, true);
+    put_settings_of(j, list, &j->stored, &j->edited, false);
 }
 
 /* ---- providers ---- */
@@ -159,9 +206,7 @@ void provider_effects_write(struct provider_job *j)
     put_moved(j);
     put_unpriced(j);
     put_changed_keys(j);
-    for (unsigned i = 0; i < t->n_routes; i++)
-        if (sends_a_bill(t->routes[i].provider))
-            warn_of_own_price(j, &t->routes[i]);
+    put_settings(j);
     if (j->given.first != NULL)
         return; /* The adopted sections are about to leave the file. */
     for (unsigned i = 0; i < t->n_providers; i++)

@@ -135,7 +135,10 @@ void provider_usual_models_append(struct provider_job *j, const char *name,
                                   const struct provider_preset *preset);
 
 /* ---- effects.c ---- */
-/* Adds moved, unpriced and keys_changed to the answer, and warns of what will not work. */
+/* Refuses a change that gives a paid target the price of an own server (edge/mirror/own_price.h). */
+bool provider_effects_check_prices(struct provider_job *j);
+/* Adds moved, unpriced, keys_changed and settings_changed to the answer, and warns of what will not
+ * work. */
 void provider_effects_write(struct provider_job *j);
 /* Returns the target's row in the price catalogue, or NULL. "*": each model has its own row. */
 const char *provider_price_row(const struct provider_job *j, const struct edge_route *route);

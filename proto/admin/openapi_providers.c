@@ -54,6 +54,8 @@ static const char changed[] = OBJECT(
     "'version','changed','moved','unpriced','keys_changed','warnings'",
     COUNT("version") "," SWITCH("changed") "," SWITCH("dry_run") "," TEXT("summary") ","
     ROWS("moved", TEXT("model") "," TEXTS("from") "," TEXTS("to")) ","
+    ROWS("settings_changed", TEXT("section") "," TEXT("key") "," MAYBE_TEXT("from") ","
+        MAYBE_TEXT("to")) ","
     TEXTS("unpriced") "," TEXTS("keys_changed") "," TEXTS("warnings") "," KEY_CHECK);
 
 const struct route admin_openapi_providers[] = {

@@ -95,6 +95,8 @@ test('F80_the_guide_adds_rotates_changes_and_rolls_back', async () => {
     assert.match(readFileSync(join(m.home, 'providers.conf'), 'utf8'), /; api_key is set[^]*price_factor = 0.85/);
     assert.equal(await costOf('mistral-medium-latest'), cost);
     assert.equal((await attempt(m, 'apply', 'providers.conf')).status, 1, 'its version is outdated');
+    writeFileSync(join(m.home, 'any.conf'), readFileSync(join(m.home, 'providers.conf'), 'utf8').replace(/^; version.*/m, ''));
+    assert.match((await attempt(m, 'apply', 'any.conf', '--dry-run')).stdout, /^\[provider mistral\] price_factor: \(none\) -> 0\.85$/m);
 });
 
 test('F80_a_fallback_gets_calls_only_when_the_first_target_fails', async () => {
@@ -199,4 +201,11 @@ test('F80_check_warns_of_a_fallback_without_its_route', async () => {
         const { stderr } = await run(program('holdfast-edge'), ['--config', m.file('trial.conf'), '--check']);
         assert.equal(stderr.includes('this fallback is tried first'), warns, `${others} ${model}`);
     }
+});
+
+test('setup caps the hosts of OpenRouter', async (t) => {
+    const machine = new Machine(t, paid);
+    await machine.setup(...FREE_PORTS, '--provider', 'openrouter', ...PAID, ...KEY);
+    await machine.run();
+    assert.match((await attempt(machine, 'show')).stdout, /^cap_hosts = true$/m);
 });

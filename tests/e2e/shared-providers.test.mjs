@@ -102,12 +102,44 @@ test('a fallback gets calls only when the first target fails, and the list shows
     assert.deepEqual(removed.moved.map(({ model, to }) => `${model} ${to}`), ['* a', 'flat a', 'free a']);
 });
 
-test('a change warns if a paid fallback gets the price of an own server', async (t) => {
+test('a paid fallback cannot get the price of an own server, and one that has it needs attention', async (t) => {
     const site = await start(t);
+    const same = /would have the same price at mistral as at your own server vllm.*price_model.*price set mistral\//;
+    const mistral = upstream.provider('mistral', { models: ['flat'] });
     await site.change('add', upstream.provider('vllm', { models: ['flat'] }));
-    const { warnings } = await site.change('add', upstream.provider('mistral', { models: ['flat'] }));
-    assert.match(warnings.join(), /flat has the same price at mistral as at your own server vllm.* mistral\/flat/);
+    await refused(site, 'add', { ...mistral, force: true }, 400, same);
+    await site.change('add', { ...mistral, models: ['other'] });
     assert.deepEqual((await site.change('route', { model: 'flat', to: ['mistral=other', 'vllm'] })).warnings, []);
+    await refused(site, 'route', { model: 'flat', to: ['mistral=mine', 'vllm'] }, 400, same);
+    await refused(site, 'route', { model: 'fl*', to: ['vllm', 'mistral=mine'] }, 400, same);
+    await site.change('route', { model: 'flat', to: ['vllm', 'mistral=mine'], settings: ['price_model=flat'] });
+
+    await site.change('route', { model: 'late', to: ['vllm', 'mistral=mine'] });
+    const lines = async () => (await site.cluster.ctl('status')).attention.filter(({ subject }) => subject === 'mistral/mine');
+    await site.cluster.ctl('price', 'set', 'late', '--input', '1', '--output', '2');
+    const [line] = await until('a line', async () => (await lines()).length > 0 && lines());
+    assert.match(line.text, /late has the same price at mistral as at your own server vllm/);
+    await site.change('set', { name: 'mistral', api_key: upstream.key('mistral', 2) });
+    assert.equal(await site.servedBy('late'), 'vllm');
+    await refused(site, 'route', { model: 'late', to: ['vllm', 'mistral=bigger'] }, 400, same);
+    await site.cluster.ctl('price', 'set', 'mistral/mine', '--input', '5', '--output', '25');
+    await until('the line to end', async () => (await lines()).length === 0);
+});
+
+test('apply tells old and new values but no secret, and refuses a key that is none', async (t) => {
+    const site = await start(t);
+    await site.change('set', { name: 'a', settings: ['price_factor=1.5', 'http2=true'] });
+    const { text } = await site.editor.ok('provider/show');
+    const withKey = (key) => text.replace('; api_key is set', `api_key = ${key}`);
+    const edited = withKey(upstream.key('a', 2)).replace('= 1.5', '= 0.15').replace('http2 = true\n', '');
+    const answer = await site.editor.ok('provider/apply', { text: `${edited}[alias best]\nmodels = flat\n`, dry_run: true });
+    assert.deepEqual(answer.settings_changed.map(({ section, key, from, to }) => `${section} ${key} ${from} ${to}`), [
+        'provider a price_factor 1.5 0.15', 'provider a api_key [secret] [secret]', 'alias best models null flat', 'provider a http2 true null']);
+    for (const key of ['${OPENAI_API_KEY}', '$KEY', '{{ key }}', '<your key>', 'sk-...']) {
+        await refused(site, 'apply', { text: withKey(key), force: true }, 400, /\[provider a\] api_key is a placeholder/);
+    }
+    await refused(site, 'apply', { text: withKey('') }, 400, /\[provider a\] api_key is empty/);
+    assert.deepEqual((await site.change('apply', { text: withKey(''), force: true })).keys_changed, ['a']);
 });
 
 test('a refused key stops a change unless it is forced, and other failures only warn', async (t) => {
@@ -126,6 +158,7 @@ test('a refused key stops a change unless it is forced, and other failures only 
     assert.match((await site.change('add', upstream.provider('b'))).warnings.join('\n'), /status 503.*\nb serves no model/);
     await site.change('add', upstream.provider('openrouter'));
     assert.equal(upstream.requests.at(-1).path, '/key');
+    assert.match((await site.editor.ok('provider/show')).text, /kind = openrouter\ncap_hosts = true/);
     const { moved, check: checked } = await site.change('add', upstream.provider('anthropic'));
     assert.deepEqual([moved, checked.result], [[{ model: 'claude-*', from: ['a'], to: ['anthropic'] }], 'ok']);
 });

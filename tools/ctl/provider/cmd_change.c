@@ -362,7 +362,7 @@ static int apply(void *ctx, const struct args *a)
 }
 
 static const struct args_option apply_options[] = {
-    {"force", .help = "go on although the file is empty, or does not fit edge.conf"},
+    {"force", .help = "go on although the file or a key is empty, or it does not fit edge.conf"},
     {PROVIDER_DRY_RUN},
     {0}};
 const struct args_command cmd_provider_apply = {

@@ -162,6 +162,23 @@ static void print_each(const struct ctl *c, const char *key, const char *before,
         (void)printf("%s%s%s\n", before, admin_text(text).p, after);
 }
 
+static const char *value_or_none(yyjson_mut_val *setting, const char *field)
+{
+    const struct proto_str value = admin_text_of(setting, field);
+    return value.n > 0 ? value.p : "(none)";
+}
+
+/* The other commands have their changes on the command line. */
+static void print_settings(const struct ctl *c)
+{
+    if (strcmp(admin_text_of(c->out, "summary").p, "apply") != 0)
+        return;
+    JSON_EACH (setting, yyjson_mut_obj_get(c->out, "settings_changed"))
+        (void)printf("[%s] %s: %s -> %s\n", admin_text_of(setting, "section").p,
+                     admin_text_of(setting, "key").p, value_or_none(setting, "from"),
+                     value_or_none(setting, "to"));
+}
+
 static void print_edges(yyjson_mut_val *edges, uint64_t version)
 {
     if (yyjson_mut_arr_size(edges) == 0) {
@@ -177,6 +194,9 @@ static void print_edges(yyjson_mut_val *edges, uint64_t version)
         if (version_of(edge) < version)
             (void)printf("edge %s runs version %" PRIu64 ": %s\n", admin_text_of(edge, "name").p,
                          version_of(edge), cause);
+        if (version_of(edge) < version && strstr(cause, "unknown key") != NULL)
+            (void)printf("that edge is too old for this key, and loads no change until you upgrade "
+                         "it or remove the key\n");
     }
 }
 
@@ -187,6 +207,7 @@ int provider_report(struct ctl *c, int status)
     c->printed = true;
     if (yyjson_mut_is_false(yyjson_mut_obj_get(c->out, "changed")))
         (void)printf("nothing changes\n");
+    print_settings(c);
     JSON_EACH (move, yyjson_mut_obj_get(c->out, "moved")) {
         (void)printf("%s goes to ", admin_text_of(move, "model").p);
         print_names(yyjson_mut_obj_get(move, "to"));
