@@ -397,6 +397,8 @@ test('an_org_file_loses_nothing_silently', async (t) => {
         const idle = { version: 2, guardrails: [{ name: 'g', word_list: 'a|b' }], channels: [{ name: 'ops', kind: 'slack' }] };
         assert.match((await org.apply(DIFFERS, idle, '--dry-run')).stdout, /does nothing without --words[^]*do not part words[^]*courier/);
         const { budget: number } = await org.ctl('budget put --scope org --limit 9');
+        const { shown } = await onTerminal('holdfastctl', ['budget', 'put', '--budget', String(number), '--count-spent'], { env: org.env });
+        assert.match(shown, /counts the \$0\.0+[1-9]\d* that was spent in this window/);
         await org.ctl(`budget raise --budget ${number} --by 5`);
         assert.match((await org.apply(0, { version: 1, budgets: [{ scope: 'org', limit: 8 }] })).stdout, /A raise adds \$5.00/);
     });

@@ -289,6 +289,10 @@ static const char *say_updated(const struct change *h)
     const char *text = "";
     for (const struct admin_field *f = h->op->fields; f->name != NULL; f++)
         text = screen_join(s, text, ", ", updated_value(h, f));
+    if (admin_is_true(h->c->out, "counted"))
+        text = screen_join(s, text, ", ",
+                           screen_format(s, "counts the %s that was spent in this window",
+                                         value_dollars(s, value_nanos(h->c->out, "spent_before"))));
     if (text[0] == '\0' && (h->old == NULL || h->now == NULL))
         return screen_format(s, "Saved %s", record_name(h));
     if (text[0] == '\0' || !value_is_set(h->c->out, "index")) /* No command was needed. */
