@@ -273,7 +273,7 @@ static bool explain_caps(struct edge_exchange *x)
     if (x->reply.status != 404 || !edge_hosts_caps_all(call, x->request.route) || is_clients_cap ||
         !edge_text_mentions(exchange_error_text(x), words))
         return false;
-    edge_error_set(&x->error, 404, "provider_error", "provider_error",
+    edge_error_set(&x->error, 404, "invalid_request_error", "model_not_found",
                    "The provider has no host that serves this call at the price that is charged "
                    "for the model. The operator can allow more expensive hosts by raising the "
                    "route's price_factor.");
