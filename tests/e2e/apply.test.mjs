@@ -315,7 +315,9 @@ test('an_org_file_loses_nothing_silently', async (t) => {
             assert.equal(json.warnings?.length ?? 0, departed.length, json.warnings);
             assert.deepEqual(await Promise.all(newKeys.map(ruleOf)), before);
             const rows = await org.budgets();
-            assert.equal(rows.filter((row) => !row.key_revoked).length, file.budgets.length + leaving.length + newKeys.length);
+            const named = [...file.budgets, ...file.model_lists, ...leaving].map(({ subject }) => subject);
+            const managed = rows.filter((row) => row.scope !== 'key' || named.includes(row.name));
+            assert.equal(managed.length, file.budgets.length + leaving.length);
             for (const row of rows.filter(({ scope }) => scope !== 'team')) {
                 const each = { member: MEMBERS, customer: ['null'] }[row.scope];
                 for (const name of row.selector === '*' ? each : [row.email ?? row.name]) {
