@@ -259,7 +259,7 @@ test('F80 without an edge, status says that none serves; and prices grow old', a
     assert.deepEqual(kinds(await cluster.ctl('status')), ['no_edge', 'courier', 'channel']);
     await days(2);
     await lineOf('old_prices');
-    assert.match(await onTerminal('member', 'invite', '--org', 'acme', '--email', 'new@acme.example'), /Not mailed. Send this link:\nhttp/);
+    assert.match(await onTerminal('member', 'invite', '--org', 'acme', '--email', 'new@acme.example'), /Not mailed. Send this link:\nlink {2}http/);
 });
 
 test('F80 the admin port lists what status knows of the nodes, and reports write nothing', async (t) => {
