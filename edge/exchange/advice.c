@@ -283,7 +283,8 @@ static void explain_unbounded(struct edge_exchange *x)
                              ? "Send the conversation itself in 'input'"
                          : call->amends.endless ? "Name a bound of the output"
                                                 : "Leave that out";
-    char way_out[PROTO_NAME_MAX + 96] = "allow it: holdfastctl org set --allow-unbounded yes";
+    char way_out[sizeof(struct base_shell_word) + 96] =
+        "allow it: holdfastctl org set --allow-unbounded yes";
     const struct edge_price *row = edge_prices_find(x->ctx->prices, x->bound.price_model);
     const bool lacks_search =
         call->parts.searches > 0 && row != NULL && edge_unit_price(row, PROTO_UNIT_web_search) < 0;

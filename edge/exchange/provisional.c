@@ -48,7 +48,8 @@ static void name_model(const struct edge_exchange *x, const char *row, char out[
 
 void exchange_count_provisional(const struct edge_exchange *x)
 {
-    char model[PROTO_NAME_MAX + 1], like[PROTO_NAME_MAX + 1], hint[2 * PROTO_NAME_MAX + 128];
+    char model[PROTO_NAME_MAX + 1], like[PROTO_NAME_MAX + 1];
+    char hint[2 * sizeof(struct base_shell_word) + 128];
     if (!exchange_is_provisional(x) || x->reply.status >= 300)
         return;
     name_model(x, x->bound.lacking, model);
