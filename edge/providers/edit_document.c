@@ -56,7 +56,7 @@ static bool check_secrets(struct provider_job *j, const struct section *s)
                                      "[provider %s] %s is a placeholder: write the secret itself, "
                                      "or leave the line out to keep the stored one",
                                      s->name, line->key);
-        if (strcmp(line->key, "api_key") == 0 && line->value[0] == '\0' &&
+        if (strcmp(line->key, "api_key") == 0 && line->value[0] == '\0' && old != NULL &&
             !provider_flag(j, "force"))
             return provider_job_fail(j, 400, "invalid",
                                      "[provider %s] api_key is empty: leave the line out to keep "
