@@ -76,6 +76,15 @@ struct org_record **apply_siblings(struct apply *a, const struct org_record *r);
 enum org_kind apply_subject_kind(yyjson_mut_val *values);
 void apply_index_close(struct apply *a);
 
+/* ---- output.c ---- */
+
+/* Prints a line. On a terminal, its control characters are escaped. */
+void apply_print(struct apply *a, FILE *to, const char *line);
+/* Prints a warning on standard error, and adds it to the list `warnings` of c->out. If `r` is a
+ * record of the file, the warning begins with its line. `r` may be NULL. */
+void apply_warn(struct apply *a, const struct org_record *r, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
 /* ---- request.c ---- */
 
 /* Asks for all rows of a kind. For model lists, *rows is an object: the organisation's settings. */
@@ -153,10 +162,6 @@ yyjson_mut_val *apply_interim_binding(struct apply *a, const struct apply_change
 
 /* Writes the plan into c->out. Without --json, it also prints the plan. */
 void apply_report(struct apply *a);
-/* Prints a warning on standard error, and adds it to the list `warnings` of c->out. If `r` is a
- * record of the file, the warning begins with its line. `r` may be NULL. */
-void apply_warn(struct apply *a, const struct org_record *r, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
 int apply_steps(struct apply *a);
 
 #endif

@@ -3,11 +3,6 @@
  */
 #include "tools/ctl/apply/apply.h"
 
-#include "proto/base/terminal.h"
-#include "tools/ctl/terminal/screen.h"
-
-#include <unistd.h>
-
 enum action { ADD, CHANGE, DELETE, ACTIONS };
 static const char *const action_names[ACTIONS] = {"add", "change", "delete"};
 static const char action_signs[ACTIONS] = {'+', '~', '-'};
@@ -17,30 +12,6 @@ static enum action action_of(const struct apply_change *change)
     if (!change->before)
         return ADD;
     return change->after ? CHANGE : DELETE;
-}
-
-/* A terminal would obey control characters in a name. */
-static void print_line(struct apply *a, FILE *to, const char *line)
-{
-    if (base_is_for_person(fileno(to))) {
-        const struct screen screen = screen_open(a->doc);
-        line = screen_escape(&screen, line);
-    }
-    (void)fprintf(to, "%s\n", line);
-}
-
-void apply_warn(struct apply *a, const struct org_record *r, const char *format, ...)
-{
-    struct ctl *c = a->c;
-    va_list ap;
-    va_start(ap, format);
-    const char *text = tree_vprint(a->doc, format, ap);
-    va_end(ap);
-    if (r && r->entry)
-        text = tree_print(a->doc, "line %zu: %s", org_line(r->entry, ""), text);
-    yyjson_mut_val *warnings = yyjson_mut_obj_get(c->out, "warnings");
-    yyjson_mut_arr_add_strcpy(c->doc, warnings ? warnings : out_list(c, "warnings"), text);
-    print_line(a, stderr, tree_print(a->doc, "holdfastctl: warning: %s: %s", a->path, text));
 }
 
 static void note_counter(struct apply *a, const struct apply_change *change, yyjson_mut_val *notes)
@@ -126,23 +97,23 @@ static void print_change(struct apply *a, const struct apply_change *change)
 {
     const struct org_record *r = change->record;
     const char *in_title = r->unique_name[0] ? "name" : "scope subject window";
-    print_line(a, stdout,
-               tree_print(a->doc, "%c %s", action_signs[action_of(change)],
-                          org_text(r->report, "record")));
+    apply_print(a, stdout,
+                tree_print(a->doc, "%c %s", action_signs[action_of(change)],
+                           org_text(r->report, "record")));
     for (const struct org_field *f = org_sections[r->kind].fields; f->name; f++) {
         yyjson_mut_val *before = yyjson_mut_obj_get(yyjson_mut_obj_get(r->report, "old"), f->name);
         yyjson_mut_val *after = yyjson_mut_obj_get(yyjson_mut_obj_get(r->report, "new"), f->name);
         yyjson_mut_val *either = before ? before : after;
         if (before && after)
-            print_line(a, stdout,
-                       tree_print(a->doc, "    %s: %s -> %s", f->name, show(a, f->name, before),
-                                  show(a, f->name, after)));
+            apply_print(a, stdout,
+                        tree_print(a->doc, "    %s: %s -> %s", f->name, show(a, f->name, before),
+                                   show(a, f->name, after)));
         else if (either && !tree_among(f->name, in_title))
-            print_line(a, stdout,
-                       tree_print(a->doc, "    %s: %s", f->name, show(a, f->name, either)));
+            apply_print(a, stdout,
+                        tree_print(a->doc, "    %s: %s", f->name, show(a, f->name, either)));
     }
     JSON_EACH (note, yyjson_mut_obj_get(r->report, "notes"))
-        print_line(a, stdout, tree_print(a->doc, "    %s", yyjson_mut_get_str(note)));
+        apply_print(a, stdout, tree_print(a->doc, "    %s", yyjson_mut_get_str(note)));
 }
 
 static void print_plan(struct apply *a)
