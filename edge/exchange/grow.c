@@ -64,13 +64,6 @@ void exchange_start_small(struct edge_exchange *x)
 
 /* ---- the ledger's answer ---- */
 
-/* A refusal for money may pass; any other one stands. */
-bool exchange_refusal_may_pass(unsigned code)
-{
-    return proto_code_http(code) == 402 || proto_code_http(code) == 503 ||
-           code == PROTO_COMMAND_TOO_OLD;
-}
-
 static void explain_silence(struct edge_exchange *x)
 {
     edge_error_set(&x->error, 503, "ledger_unavailable", "ledger_unavailable",
@@ -164,16 +157,6 @@ void exchange_forget_extend(struct edge_exchange *x)
 }
 
 /* ---- while the stream flows ---- */
-
-struct proto_command exchange_extend_command(const struct edge_exchange *x)
-{
-    struct proto_command command = {
-        .head = {.kind = PROTO_CMD_extend, .org = x->org, .cred = x->request.cred},
-        .body.extend = {.hold = x->reserve.id, .token = x->reserve.token, .ttl_us = 1}};
-    command.head.ip = (struct proto_str){(const char *)x->request.ip, x->request.ip_len};
-    ledger_new_id(&command.head.id);
-    return command;
-}
 
 static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void *x))
 {

@@ -122,16 +122,6 @@ void core_leases_expire(struct core_machine *m)
         expire(m, &m->silent_leases, CORE_LEASE_LAPSED);
 }
 
-int64_t core_leases_lapse_us(const struct core_machine *m)
-{
-    const struct core_open_hold *first = core_expiry_queue_first(&m->silent_leases);
-    if (!first)
-        return INT64_MAX;
-    if (first->deadline_us < m->group.grace_until_us)
-        return m->group.grace_until_us;
-    return first->deadline_us;
-}
-
 int64_t core_leases_next_us(const struct core_machine *m)
 {
     const struct core_open_hold *first = core_expiry_queue_first(&m->fresh_leases);

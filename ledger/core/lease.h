@@ -31,9 +31,18 @@ void core_lease_restore(struct core_machine *m, const struct proto_uuid *org_id,
 
 /* Takes the steps that are due: at most CORE_EXPIRE_PER_ENTRY of each kind. */
 void core_leases_expire(struct core_machine *m);
-/* When the next step of any lease is due, and when the next one lapses. Both times are on the clock;
- * INT64_MAX: never. */
+/* Returns when the next step of any lease is due, on the clock; INT64_MAX: never. */
 int64_t core_leases_next_us(const struct core_machine *m);
-int64_t core_leases_lapse_us(const struct core_machine *m);
+
+/* Returns when the next lease lapses, on the clock; INT64_MAX: never. */
+static inline int64_t core_leases_lapse_us(const struct core_machine *m)
+{
+    const struct core_open_hold *first = core_expiry_queue_first(&m->silent_leases);
+    if (!first)
+        return INT64_MAX;
+    if (first->deadline_us < m->group.grace_until_us)
+        return m->group.grace_until_us;
+    return first->deadline_us;
+}
 
 #endif

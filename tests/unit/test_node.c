@@ -601,6 +601,8 @@ static void ask_for(enum proto_command_kind kind)
                                             .cluster = one.config.cluster.uuid,
                                             .kind = PROTO_REQUEST_COMMANDS};
     struct proto_command c = command(&one.rig, kind);
+    if (kind == PROTO_CMD_extend)
+        c.body.extend.ttl_us = 1; /* Without it, this would be a renewal, which needs level 14. */
     assert_true(proto_command_put(&item, &c));
     proto_request_begin(&w, &head, 1);
     proto_put_bin(&w, encoded, item.n);
