@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // An installation with few calls or none writes little, and its idle courier still does its job.
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { WriteCounter } from '../bench/lib/writes.mjs';
 import { Cluster } from './lib/cluster.mjs';
@@ -25,6 +27,9 @@ function countWrites(t, clock) {
     };
 }
 
+/** A new node saves the cluster's addresses once, on a thread that the fast clock does not move. */
+const savedRoster = (data) => until('the roster', () => existsSync(join(data, 'roster')));
+
 test('a setup writes nothing while it is idle, and little more than its log for lone calls', async (t) => {
     const CALLS = 40;
     const clock = new FastClock(t);
@@ -33,6 +38,7 @@ test('a setup writes nothing while it is idle, and little more than its log for 
     await machine.setup(...FREE_PORTS);
     await machine.run();
     await until('the courier', async () => (await machine.ctl('status')).courier === 'no_mail');
+    await savedRoster(machine.file('data/node'));
     await clock.pass(MINUTE_MS);
     const idle = await writes.during(() => clock.pass(3 * MINUTE_MS));
     assert.deepEqual(idle, { bytes: 0, flushes: 0 });
@@ -72,6 +78,7 @@ test('idle couriers write nothing, deliver once, retry, and replace each other',
     await org.ctl('channel', 'put', '--kind', 'webhook', '--to', web.url('/hook'));
     const outbox = async () => (await org.ctl('outbox', 'list')).items;
     const delivered = () => until('an empty outbox', async () => (await outbox()).length === 0);
+    await savedRoster(join(cluster.dir, 'data/node-1'));
     await clock.pass(MINUTE_MS);
     assert.deepEqual(await writes.during(() => clock.pass(2 * MINUTE_MS)), { bytes: 0, flushes: 0 });
     assert.equal(await courier(), 'ok');
