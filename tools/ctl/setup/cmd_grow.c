@@ -395,7 +395,8 @@ static void report(struct grow *g)
 static int run(void *ctx, const struct args *a)
 {
     static int (*const steps[])(struct grow *) = {
-        read_hosts, read_ports, check_positions, check_moves, read_public_hosts, write_machines, write_own_files};
+        read_hosts,        read_ports,     check_positions, check_moves,
+        read_public_hosts, write_machines, write_own_files};
     static struct grow g;
     struct ctl *c = ctx;
     g = (struct grow){.c = c, .a = a, .not_copied = yyjson_mut_arr(c->doc)};
