@@ -527,8 +527,6 @@ static enum exchange_state cut(struct edge_exchange *x)
     case EX_RELAY:
         return exchange_shut_down(x);
     case EX_REVIEW:
-        x->plan.shut_down = true;
-        edge_guard_fail(&x->guard->is, 503, "the gateway is shutting down");
         return exchange_review_next(x, on_moderator);
     case EX_SETTLE:
     case EX_RELEASE:

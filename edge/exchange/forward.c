@@ -141,3 +141,11 @@ enum exchange_state exchange_forwarded(struct edge_exchange *x)
                     BASE_S("why", up->why), BASE_I("sent", up->end == FETCH_UNKNOWN), NULL);
     return up->end == FETCH_NOT_SENT ? EX_RELEASE : EX_SETTLE;
 }
+
+void exchange_blame_shutdown(struct edge_exchange *x)
+{
+    x->plan.ended = x->plan.shut_down = true;
+    edge_error_set(&x->error, 503, "server_error", "shutting_down",
+                   "The gateway is shutting down. Try again.");
+    x->error.retry_after_s = 1;
+}

@@ -146,14 +146,6 @@ enum exchange_state exchange_left(struct edge_exchange *x)
     return x->state;
 }
 
-void exchange_blame_shutdown(struct edge_exchange *x)
-{
-    x->plan.ended = x->plan.shut_down = true;
-    edge_error_set(&x->error, 503, "server_error", "shutting_down",
-                   "The gateway is shutting down. Try again.");
-    x->error.retry_after_s = 1;
-}
-
 enum exchange_state exchange_shut_down(struct edge_exchange *x)
 {
     exchange_blame_shutdown(x);

@@ -27,6 +27,10 @@ static void find_passages(struct edge_exchange *x)
 enum exchange_state exchange_review_next(struct edge_exchange *x, fetch_progress *on_reply)
 {
     struct exchange_guard *g = x->guard;
+    if (x->ctx->cuts) { /* The edge has no time to wait for a moderator. */
+        x->plan.shut_down = true;
+        edge_guard_fail(&g->is, 503, "the gateway is shutting down");
+    }
     while (edge_guard_ok(&g->is) && x->reply.review.asked < g->is.policy->n) {
         const struct edge_guardrail *rail = &g->is.policy->rails[x->reply.review.asked++];
         if (edge_guardrail_action(rail, PROTO_DETECTOR_moderation, PROTO_PLACE_output) !=
