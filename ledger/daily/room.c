@@ -60,9 +60,9 @@ static uint64_t bytes_freed(const char *backup)
         DIR *d = opendir(files_path(backup, parts[i], path));
         if (!d)
             continue;
-        for (const struct dirent *e; (e = readdir(d)) != NULL;)
-            if (fstatat(dirfd(d), e->d_name, &st, 0) == 0 && S_ISREG(st.st_mode) &&
-                st.st_nlink == 1)
+        const int fd = dirfd(d);
+        for (const struct dirent *e; fd >= 0 && (e = readdir(d)) != NULL;)
+            if (fstatat(fd, e->d_name, &st, 0) == 0 && S_ISREG(st.st_mode) && st.st_nlink == 1)
                 bytes += (uint64_t)st.st_blocks * S_BLKSIZE;
         (void)closedir(d);
     }
