@@ -2,7 +2,7 @@
  * Defines the commands and query rows with which orgs buy credit through Stripe (F41, F42). A
  * *payment* adds money to an org's balance. *Auto-topup* starts a payment with a saved card when
  * the balance is low. A *plan* is a pricing tier: it sets an org's fee and rate limits. An org buys
- * a plan, or is given one. The ledger's rules are in ledger/core/payment.h, topup.h and plan.h.
+ * a plan, or is given one. The ledger's rules are in ledger/core/billing/payment.h, topup.h and plan.h.
  * Amounts are nano-dollars.
  *
  * Each payment has one record in the ledger, and one PaymentIntent (*intent*) at Stripe. To

@@ -3,7 +3,7 @@
  *
  * An API key *cuts* a short-lived *child* key with its own budget, and children cut further ones.
  * The ordinary key at the top is the *root*. A child acts as its root, and each of its calls also
- * counts in the child and in all its ancestors. ledger/core/child.h has the rules.
+ * counts in the child and in all its ancestors. ledger/core/child/child.h has the rules.
  */
 #ifndef HOLDFAST_PROTO_CHILD_H
 #define HOLDFAST_PROTO_CHILD_H
@@ -50,7 +50,7 @@ bool proto_model_is_tool(struct proto_str model);
 
 /* The settings of a child.
  *   budget     is for its whole life, and includes fees.
- *   set_aside  keeps the whole budget for it in its parent (ledger/core/aside.h).
+ *   set_aside  keeps the whole budget for it in its parent (ledger/core/child/aside.h).
  *   customer, user, agent, session, env
  *              replace what its calls say, unless they are empty. The highest ancestor's name wins.
  *   models     works like a key's list. A call must also pass the list of each ancestor. */

@@ -717,7 +717,7 @@ PROTO_DECLARE(channel_test)
  * holder: a random number of the courier's process. ttl_us: at most an hour; 0: gives it back.
  * no_mail: the courier has no mail server.
  * posted: the number of the last head that it has posted; 0: none. It changes no result.
- * notices: it mails the notices of ledger/core/notice.h, so the ledger looks for due ones.
+ * notices: it mails the notices of ledger/core/people/notice.h, so the ledger looks for due ones.
  * expiry: the label of an alert `certificate` to write; empty: none.
  * outages: verdicts on providers. operator_org: the org that is told of them (ledger/core/outage.h).
  * names_org: operator_org is the courier's setting, even if it is empty and there are no outages.

@@ -14,7 +14,7 @@
  *            only by this hash.
  *   name     is the person's sealed name, or is empty.
  *   vault    comes from vault_proof, and shows that the sender has the right vault key
- *            (ledger/core/site.h).
+ *            (ledger/core/people/site.h).
  *   secret   is the credential of the new session or link, if the command creates one.
  */
 #ifndef HOLDFAST_PROTO_PEOPLE_H
@@ -57,7 +57,7 @@ enum {
  * or that the mail is no longer needed. */
 #define PROTO_MAIL_STATES(X) X(1, none) X(2, waiting) X(3, sent) X(4, failed)
 /* These are the reasons why a personal key or an admin token has stopped working
- * (ledger/core/standing.h). people.c has the message for each.
+ * (ledger/core/people/standing.h). people.c has the message for each.
  *   viewer        The user has the role viewer.
  *   team          The user is no longer in the team that the key belongs to.
  *   no_rule       At the user's last sign-in by SSO, none of the rules that assign roles matched.
@@ -268,7 +268,7 @@ PROTO_DECLARE(link_ask)
 PROTO_DECLARE(password_use)
 /* sso_use signs in a person whom an identity provider has authenticated. The edge fills in the
  * command according to the [sso] section of its configuration. head.org is the org that the section
- * names. ledger/core/sso.c lists which sign-ins are accepted.
+ * names. ledger/core/people/sso.c lists which sign-ins are accepted.
  *   identity         is the hash (vault_identity_id) of the ID token's issuer and subject.
  *   person, address  are set only if the identity provider has verified the person's e-mail
  *                    address, and the section lists the address's domain.

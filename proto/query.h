@@ -173,8 +173,8 @@ PROTO_DECLARE(identity)
  * present offset. drawn: what it owes on its credit line. credit_left: what it may still draw.
  * uncapped: its line is unlimited, and no budget of the whole org refuses calls.
  * title: as in people_set. A deleted org is `paused`, too. revision: as in a rebate.
- * debt: money that was taken back while calls hold it (ledger/core/debt.h).
- * set_aside: the part of the balance that is kept for child keys (ledger/core/aside.h). */
+ * debt: money that was taken back while calls hold it (ledger/core/billing/debt.h).
+ * set_aside: the part of the balance that is kept for child keys (ledger/core/child/aside.h). */
 #define PROTO_FIELDS_org_row(F)                                                                    \
     F(U32, number, 0)                                                                              \
     F(UUID, org, 0)                                                                                \

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Defines the commands and the query with which an org's identity provider manages users through
- * SCIM. ledger/core/scim.c has the rules.
+ * SCIM. ledger/core/people/scim.c has the rules.
  *
  * The ledger keeps an *entry* (a SCIM record) for each of these users. The entry is stored under
  * the *member number*, which is the user's id within the org. The ledger cannot read the user's

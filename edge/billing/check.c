@@ -40,7 +40,7 @@ static void on_woken(void *arg, const struct ledger_answer *a)
 }
 
 /* A dispute's money can move while its status stays, so its state includes its transactions.
- * The ledger reads the status at the event's start (ledger/core/by_hand.c). */
+ * The ledger reads the status at the event's start (ledger/core/billing/by_hand.c). */
 static bool wake(struct billing *b, yyjson_val *object)
 {
     char event[PROTO_NAME_MAX + 1];

@@ -2,7 +2,7 @@
 #include "edge/dialect/audio.h"
 
 #include "edge/dialect/data.h"
-#include "edge/dialect/recording_formats.h"
+#include "edge/audio/recording_formats.h"
 
 #include <stdlib.h>
 

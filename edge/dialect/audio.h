@@ -4,9 +4,7 @@
 #ifndef HOLDFAST_EDGE_DIALECT_AUDIO_H
 #define HOLDFAST_EDGE_DIALECT_AUDIO_H
 
-#include "proto/types.h"
-
-enum { EDGE_AUDIO_SECOND = 1000 }; /* bytes */
+#include "edge/audio/recording.h"
 
 /* Each second takes EDGE_AUDIO_SECOND bytes or more: WAV without compression, and MP3. Other
  * formats can hold an hour of silence in a few bytes. */

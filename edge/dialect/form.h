@@ -11,9 +11,9 @@
 #ifndef HOLDFAST_EDGE_DIALECT_FORM_H
 #define HOLDFAST_EDGE_DIALECT_FORM_H
 
+#include "edge/audio/recording.h"
 #include "edge/dialect/error.h"
 #include "edge/dialect/json.h"
-#include "edge/dialect/recording.h"
 
 /* This is the name of the JSON field that is a placeholder for the recording. Guardrails treat it
  * as an attachment. */

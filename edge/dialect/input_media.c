@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/input_media.h"
 
+#include "edge/audio/recording.h"
 #include "edge/dialect/body.h"
 #include "edge/dialect/data.h"
-#include "edge/dialect/recording.h"
 
 #include <sodium.h>
 #include <stdlib.h>

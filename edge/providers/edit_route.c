@@ -167,7 +167,7 @@ static bool route_to(struct provider_job *j, const char *model, const char *entr
     return provider_change_settings(j, s);
 }
 
-/* `to` is empty if the route or alias is to be removed. */
+/* Fails the job if the route or alias of `model` cannot be changed, or removed if `removes`. */
 static bool may_route(struct provider_job *j, const char *model, bool removes)
 {
     const struct edge_route *first = first_target(j, model);

@@ -4,7 +4,7 @@
  * configuration section [web] sets.
  *
  * This code turns the requests into ledger commands, and encrypts personal data. The ledger decides
- * whether each change is allowed (ledger/core/scim.c).
+ * whether each change is allowed (ledger/core/people/scim.c).
  */
 #ifndef HOLDFAST_EDGE_SCIM_SCIM_H
 #define HOLDFAST_EDGE_SCIM_SCIM_H

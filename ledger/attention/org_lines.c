@@ -2,7 +2,7 @@
 #include "ledger/attention/org_lines.h"
 
 #include "ledger/core/alert.h"
-#include "ledger/core/billing.h"
+#include "ledger/core/billing/billing.h"
 #include "proto/base/format.h"
 #include "proto/printed.h"
 #include "proto/str.h"

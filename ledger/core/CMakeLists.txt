@@ -1,21 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 # The ledger's state machine: pure, see core.h. A lint holds what it may link to.
 add_library(holdfast_core STATIC
-    access.c account.c alert.c allowance.c apikey.c audit.c authority.c budget_check.c budget_raise.c budget_write.c
-    binding.c cache.c cache_table.c guardrail.c long_text.c page_rules.c
-    budget_count.c calendar.c call.c catalogue.c channel.c charge.c cluster.c counter.c courier.c dedup.c deposit.c execute.c expire.c expiry_queue.c extend.c
-    head.c hold.c hold_end.c hold_filter.c hold_list.c idempotency.c limit.c limit_index.c low_balance.c machine.c name.c org.c outbox.c
-    duty.c lease.c outbox_lease.c overrun.c
-    page.c page_alerts.c prefetch.c query.c rate.c record.c record_print.c release.c reserve.c retention.c rules.c service.c settle.c slab.c state.c steps.c
-    customer.c login.c migration.c session.c team.c token.c threshold.c upgrade.c
-    month.c month_row.c note.c note_rows.c
-    budget_rows.c org_rows.c rebate.c refusals.c whoami.c
-    attempt.c budget_member.c invitation.c invite.c invitee.c job.c member.c member_rows.c notice.c org_people.c sign_in.c site.c sso.c standing.c user.c
-    batch.c batch_keep.c batch_life.c batch_quota.c batch_rows.c batch_settle.c
-    billing.c billing_rows.c debt.c fee.c payment.c payment_report.c plan.c topup.c
-    scim.c scim_address.c scim_entry.c scim_rows.c providers.c
-    aside.c child.c child_cut.c child_end.c child_hold.c child_rows.c
-    budget_mail.c budget_state.c operator_org.c outage.c refusing.c
-    budget_others.c by_hand.c key_maker.c run_keys.c
-    user_account.c)
+    access.c account.c alert.c allowance.c apikey.c audit.c authority.c binding.c budget_check.c budget_count.c
+    budget_mail.c budget_member.c budget_others.c budget_raise.c budget_rows.c budget_state.c budget_write.c cache.c
+    cache_table.c calendar.c call.c catalogue.c channel.c charge.c cluster.c counter.c courier.c customer.c dedup.c
+    deposit.c duty.c execute.c expire.c expiry_queue.c extend.c guardrail.c head.c hold.c hold_end.c hold_filter.c
+    hold_list.c idempotency.c job.c lease.c limit.c limit_index.c login.c long_text.c low_balance.c machine.c
+    migration.c month.c month_row.c name.c note.c note_rows.c operator_org.c org.c org_rows.c outage.c outbox.c
+    outbox_lease.c overrun.c page.c page_alerts.c page_rules.c prefetch.c providers.c query.c rate.c rebate.c
+    record.c record_print.c refusals.c refusing.c release.c reserve.c retention.c rules.c run_keys.c service.c
+    session.c settle.c slab.c state.c steps.c team.c threshold.c token.c upgrade.c
+    batch/batch.c batch/batch_keep.c batch/batch_life.c batch/batch_quota.c batch/batch_rows.c batch/batch_settle.c
+    billing/billing.c billing/billing_rows.c billing/by_hand.c billing/debt.c billing/fee.c billing/payment.c
+    billing/payment_report.c billing/plan.c billing/topup.c
+    child/aside.c child/child.c child/child_create.c child/child_end.c child/child_hold.c child/child_rows.c
+    people/attempt.c people/invitation.c people/invite.c people/invitee.c people/key_maker.c people/member.c
+    people/member_rows.c people/notice.c people/org_people.c people/scim.c people/scim_address.c people/scim_entry.c
+    people/scim_rows.c people/sign_in.c people/site.c people/sso.c people/standing.c people/user.c
+    people/user_account.c people/whoami.c)
 target_link_libraries(holdfast_core PUBLIC holdfast_proto)

@@ -4,7 +4,7 @@
 #include "ledger/core/access.h"
 
 #include "ledger/core/models.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 _Static_assert((PROTO_LIST_operator - 1) * (PROTO_LIST_MAX + 2) +
                        PROTO_MAX_allowed * (PROTO_NAME_MAX + 1) + 2 <

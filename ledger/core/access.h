@@ -11,7 +11,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_ACCESS_H
 #define HOLDFAST_LEDGER_CORE_ACCESS_H
 
-#include "ledger/core/child.h"
+#include "ledger/core/child/child.h"
 #include "ledger/core/handler.h"
 #include "proto/query.h"
 

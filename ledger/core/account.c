@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/account.h"
 
-#include "ledger/core/billing.h"
+#include "ledger/core/billing/billing.h"
 #include "ledger/core/month.h"
 #include "proto/money.h"
 #include "proto/price.h"

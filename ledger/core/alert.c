@@ -2,7 +2,7 @@
 #include "ledger/core/alert.h"
 
 #include "ledger/core/outbox.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 #define DAY_US INT64_C(86400000000)
 

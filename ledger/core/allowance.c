@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/allowance.h"
 
-#include "ledger/core/child_end.h"
-#include "ledger/core/invitation.h"
-#include "ledger/core/user.h"
+#include "ledger/core/child/child_end.h"
+#include "ledger/core/people/invitation.h"
+#include "ledger/core/people/user.h"
 
 static uint32_t hour(const struct core_machine *m)
 {

@@ -8,15 +8,15 @@
 #include "ledger/core/access.h"
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_write.h"
-#include "ledger/core/child_end.h"
-#include "ledger/core/key_maker.h"
+#include "ledger/core/child/child_end.h"
+#include "ledger/core/people/key_maker.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/models.h"
 #include "ledger/core/note.h"
 #include "ledger/core/page.h"
 #include "ledger/core/rules.h"
-#include "ledger/core/standing.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/standing.h"
+#include "ledger/core/people/user.h"
 
 static bool public_is_valid(struct proto_str s)
 {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/audit.h"
 
-#include "ledger/core/invitation.h"
+#include "ledger/core/people/invitation.h"
 #include "ledger/core/page.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 /* A text that did not fit may end inside a character, which would make its row unreadable. */
 static size_t whole_characters(const struct proto_text *t)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/authority.h"
 
-#include "ledger/core/child.h"
+#include "ledger/core/child/child.h"
 #include "ledger/core/login.h"
 #include "ledger/core/models.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 static struct core_authority of_login(struct core_machine *m, struct core_login *login)
 {

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_AUTHORITY_H
 #define HOLDFAST_LEDGER_CORE_AUTHORITY_H
 
-#include "ledger/core/standing.h"
+#include "ledger/core/people/standing.h"
 
 struct core_authority {
     enum proto_role role;

@@ -8,7 +8,7 @@
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/threshold.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 #include <errno.h>
 

@@ -2,7 +2,7 @@
 #include "ledger/core/budget_mail.h"
 
 #include "ledger/core/alert.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 static enum core_mailed step_of(const struct core_alert *a)
 {

@@ -4,7 +4,7 @@
 #include "ledger/core/budget_others.h"
 
 #include "ledger/core/account.h"
-#include "ledger/core/fee.h"
+#include "ledger/core/billing/fee.h"
 #include "ledger/core/name.h"
 
 #include <sys/param.h>

@@ -5,7 +5,7 @@
 #include "ledger/core/budget_check.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/handler.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 static enum proto_code raise_check(const struct proto_command *c)
 {

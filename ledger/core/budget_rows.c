@@ -7,8 +7,8 @@
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/page.h"
+#include "ledger/core/people/user.h"
 #include "ledger/core/refusing.h"
-#include "ledger/core/user.h"
 
 /* The user whose personal key asks; 0: none. */
 static uint32_t asking_user(struct page *p)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/budget_state.h"
 
-#include "ledger/core/aside.h"
 #include "ledger/core/budget_member.h"
+#include "ledger/core/child/aside.h"
 #include "ledger/core/forecast.h"
+#include "ledger/core/people/user.h"
 #include "ledger/core/refusing.h"
-#include "ledger/core/user.h"
 #include "proto/budget_state.h"
 
 static void add_amounts(const struct core_budget_match *match, struct proto_budget_row *row)

@@ -4,12 +4,12 @@
 #include "ledger/core/budget_count.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/counter.h"
-#include "ledger/core/invitee.h"
+#include "ledger/core/people/invitee.h"
 #include "ledger/core/limit_index.h"
 #include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/rules.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 #include <errno.h>
 

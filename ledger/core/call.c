@@ -4,7 +4,7 @@
 #include "ledger/core/call.h"
 
 #include "ledger/core/calendar.h"
-#include "ledger/core/child_hold.h"
+#include "ledger/core/child/child_hold.h"
 #include "ledger/core/name.h"
 
 void core_call_tell(struct core_machine *m, const struct core_org *org, struct core_call *call)

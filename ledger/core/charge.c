@@ -2,15 +2,15 @@
 #include "ledger/core/charge.h"
 
 #include "ledger/core/account.h"
-#include "ledger/core/batch.h"
+#include "ledger/core/batch/batch.h"
 #include "ledger/core/budget_others.h"
 #include "ledger/core/call.h"
-#include "ledger/core/child_hold.h"
-#include "ledger/core/debt.h"
+#include "ledger/core/child/child_hold.h"
+#include "ledger/core/billing/debt.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/rate.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 #include "proto/money.h"
 
 static int64_t least(int64_t a, int64_t b)

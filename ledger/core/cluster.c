@@ -5,7 +5,7 @@
 #include "ledger/core/hold_list.h"
 #include "ledger/core/month.h"
 #include "ledger/core/page.h"
-#include "ledger/core/site.h"
+#include "ledger/core/people/site.h"
 #include "proto/level.h"
 
 #include <errno.h>

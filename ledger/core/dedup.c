@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/dedup.h"
 
-#include "ledger/core/child.h"
+#include "ledger/core/child/child.h"
 #include "ledger/core/hold.h"
 
 bool core_dedup_forgotten(const struct core_machine *m, int64_t id_us, int64_t horizon_us)

@@ -5,12 +5,12 @@
 #include "ledger/core/deposit.h"
 
 #include "ledger/core/account.h"
-#include "ledger/core/by_hand.h"
+#include "ledger/core/billing/by_hand.h"
 #include "ledger/core/call.h"
-#include "ledger/core/debt.h"
+#include "ledger/core/billing/debt.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/hold.h"
-#include "ledger/core/topup.h"
+#include "ledger/core/billing/topup.h"
 
 #include "proto/money.h"
 

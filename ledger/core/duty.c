@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/duty.h"
 
-#include "ledger/core/notice.h"
 #include "ledger/core/page.h"
+#include "ledger/core/people/notice.h"
 
 #define SECOND_US INT64_C(1000000)
 

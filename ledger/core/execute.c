@@ -6,10 +6,10 @@
 #include "ledger/core/audit.h"
 #include "ledger/core/cluster.h"
 #include "ledger/core/dedup.h"
-#include "ledger/core/plan.h"
+#include "ledger/core/billing/plan.h"
 #include "ledger/core/refusals.h"
 #include "ledger/core/run_keys.h"
-#include "ledger/core/scim.h"
+#include "ledger/core/people/scim.h"
 #include "ledger/core/upgrade.h"
 
 #include <errno.h>

@@ -3,13 +3,13 @@
 
 #include "ledger/core/budget_check.h"
 #include "ledger/core/charge.h"
-#include "ledger/core/child_hold.h"
-#include "ledger/core/fee.h"
+#include "ledger/core/child/child_hold.h"
+#include "ledger/core/billing/fee.h"
 #include "ledger/core/head.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/low_balance.h"
 #include "ledger/core/rate.h"
-#include "ledger/core/topup.h"
+#include "ledger/core/billing/topup.h"
 #include "proto/base/bytes.h"
 
 #include <errno.h>

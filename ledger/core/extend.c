@@ -9,12 +9,12 @@
  */
 #include "ledger/core/account.h"
 #include "ledger/core/budget_check.h"
-#include "ledger/core/child_hold.h"
-#include "ledger/core/fee.h"
+#include "ledger/core/child/child_hold.h"
+#include "ledger/core/billing/fee.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
-#include "ledger/core/topup.h"
+#include "ledger/core/billing/topup.h"
 
 static bool is_renewal(const struct proto_extend *v)
 {

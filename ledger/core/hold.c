@@ -2,7 +2,7 @@
 #include "ledger/core/hold.h"
 
 #include "ledger/core/account.h"
-#include "ledger/core/child.h"
+#include "ledger/core/child/child.h"
 
 #include <errno.h>
 

@@ -3,7 +3,7 @@
  * (F62). It charges a part of the hold, and gives the rest back.
  */
 #include "ledger/core/charge.h"
-#include "ledger/core/fee.h"
+#include "ledger/core/billing/fee.h"
 #include "ledger/core/rate.h"
 
 static enum proto_code hold_end_check(const struct proto_command *c)

@@ -2,9 +2,9 @@
 #include "ledger/core/job.h"
 
 #include "ledger/core/alert.h"
-#include "ledger/core/invitation.h"
-#include "ledger/core/notice.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/invitation.h"
+#include "ledger/core/people/notice.h"
+#include "ledger/core/people/user.h"
 
 /* ---- an alert on its way to a channel ---- */
 static bool alert_ends(struct core_machine *m, const struct proto_uuid *org,

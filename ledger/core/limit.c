@@ -9,7 +9,7 @@
 #include "ledger/core/name.h"
 #include "ledger/core/page.h"
 #include "ledger/core/rate.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 #include <sys/param.h>
 

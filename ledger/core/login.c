@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/login.h"
 
-#include "ledger/core/standing.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/standing.h"
+#include "ledger/core/people/user.h"
 
 struct core_login *core_login_get(struct core_machine *m, const struct proto_hash *cred)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "ledger/core/batch.h"
-#include "ledger/core/child_end.h"
+#include "ledger/core/batch/batch.h"
+#include "ledger/core/child/child_end.h"
 #include "ledger/core/cluster.h"
 #include "ledger/core/execute.h"
 #include "ledger/core/expire.h"
@@ -9,7 +9,7 @@
 #include "ledger/core/low_balance.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/prefetch.h"
-#include "ledger/core/topup.h"
+#include "ledger/core/billing/topup.h"
 
 #include "proto/chain.h"
 

@@ -2,7 +2,7 @@
 #include "ledger/core/note.h"
 
 #include "ledger/core/audit.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 static bool is_numbered(uint8_t kind)
 {

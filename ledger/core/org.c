@@ -6,11 +6,11 @@
 #include "ledger/core/access.h"
 #include "ledger/core/audit.h"
 #include "ledger/core/calendar.h"
-#include "ledger/core/fee.h"
+#include "ledger/core/billing/fee.h"
 #include "ledger/core/month.h"
-#include "ledger/core/plan.h"
+#include "ledger/core/billing/plan.h"
 #include "ledger/core/refusals.h"
-#include "ledger/core/topup.h"
+#include "ledger/core/billing/topup.h"
 #include "proto/level.h"
 
 #include <errno.h>

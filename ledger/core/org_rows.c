@@ -6,7 +6,7 @@
 #include "ledger/core/credit.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/page.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 /* Whether a budget of the whole org refuses calls when it is full. */
 static bool has_hard_budget(struct page *p, const struct proto_uuid *org)

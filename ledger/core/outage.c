@@ -3,7 +3,7 @@
 
 #include "ledger/core/alert.h"
 #include "ledger/core/operator_org.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 /* An outage's place in the list. */
 struct place {

@@ -3,7 +3,7 @@
 
 #include "ledger/core/handler.h"
 #include "ledger/core/job.h"
-#include "ledger/core/notice.h"
+#include "ledger/core/people/notice.h"
 #include "proto/base/bytes.h"
 
 #include <errno.h>

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
-#include "ledger/core/invitation.h"
+#include "ledger/core/people/invitation.h"
 #include "ledger/core/job.h"
-#include "ledger/core/notice.h"
+#include "ledger/core/people/notice.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/page.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 static struct proto_alert_row alert_fields(struct page *p, const struct proto_uuid *org,
                                            uint32_t number, const struct core_alert *a)

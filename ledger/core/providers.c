@@ -5,7 +5,7 @@
 #include "ledger/core/audit.h"
 #include "ledger/core/long_text.h"
 #include "ledger/core/page.h"
-#include "ledger/core/site.h"
+#include "ledger/core/people/site.h"
 
 static struct core_text_owner slot_of(uint32_t version)
 {

@@ -4,8 +4,8 @@
  * it works long after `adjust` has stopped working.
  */
 #include "ledger/core/account.h"
+#include "ledger/core/billing/debt.h"
 #include "ledger/core/call.h"
-#include "ledger/core/debt.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/hold.h"
 

@@ -3,12 +3,12 @@
  */
 #include "ledger/core/access.h"
 #include "ledger/core/account.h"
-#include "ledger/core/batch.h"
+#include "ledger/core/batch/batch.h"
 #include "ledger/core/binding.h"
 #include "ledger/core/budget_others.h"
 #include "ledger/core/call.h"
 #include "ledger/core/catalogue.h"
-#include "ledger/core/child_hold.h"
+#include "ledger/core/child/child_hold.h"
 #include "ledger/core/credit.h"
 #include "ledger/core/customer.h"
 #include "ledger/core/hold.h"
@@ -16,7 +16,7 @@
 #include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/refusing.h"
-#include "ledger/core/topup.h"
+#include "ledger/core/billing/topup.h"
 #include "proto/tentative.h"
 
 #include <errno.h>

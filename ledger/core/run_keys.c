@@ -7,7 +7,7 @@
 #include "ledger/core/apikey.h"
 #include "ledger/core/audit.h"
 #include "ledger/core/limit_index.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 static bool lacks_room(struct core_machine *m, const struct core_command *x)
 {

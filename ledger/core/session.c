@@ -5,7 +5,7 @@
 #include "ledger/core/session.h"
 
 #include "ledger/core/login.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 
 /* As later lines of the audit trail show it. */
 static void print_actor(struct proto_text *t, const struct proto_hash *secret)

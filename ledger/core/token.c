@@ -4,9 +4,9 @@
 #include "ledger/core/handler.h"
 #include "ledger/core/login.h"
 #include "ledger/core/page.h"
-#include "ledger/core/scim_entry.h"
-#include "ledger/core/standing.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/scim_entry.h"
+#include "ledger/core/people/standing.h"
+#include "ledger/core/people/user.h"
 
 static void print_token(struct proto_text *t, uint32_t number, const struct core_token *token)
 {

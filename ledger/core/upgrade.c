@@ -2,8 +2,8 @@
 #include "ledger/core/upgrade.h"
 
 #include "ledger/core/budget_write.h"
-#include "ledger/core/key_maker.h"
 #include "ledger/core/limit.h"
+#include "ledger/core/people/key_maker.h"
 
 /* Reads each key of the org. */
 static void free_revoked_keys(struct core_machine *m, struct core_command *x)

@@ -3,7 +3,7 @@
  * its body without a gap. The provider's form has the fields and the file that the edge has read. A
  * transcript passes the edge unchanged. The bound of a rerank covers each pair of query and document.
  */
-#include "edge/dialect/aac.h"
+#include "edge/audio/aac.h"
 #include "edge/dialect/form.h"
 #include "edge/dialect/multipart.h"
 #include "edge/dialect/transcription.h"

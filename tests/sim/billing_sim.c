@@ -7,7 +7,7 @@
  */
 #include "tests/sim/billing_sim.h"
 
-#include "ledger/core/billing.h"
+#include "ledger/core/billing/billing.h"
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
 #include "proto/budget.h"

@@ -20,7 +20,7 @@
  */
 #include "tests/sim/billing_sim.h"
 
-#include "ledger/core/billing.h"
+#include "ledger/core/billing/billing.h"
 #include "proto/base/bytes.h"
 #include "proto/base/check.h"
 #include "tests/sim/command.h"

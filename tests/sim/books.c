@@ -2,7 +2,7 @@
 #include "tests/sim/books.h"
 
 #include "ledger/core/account.h"
-#include "ledger/core/billing.h"
+#include "ledger/core/billing/billing.h"
 #include "tests/sim/shadow.h"
 
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #include "tests/sim/campaign.h"
 #include "tests/sim/wrap.h"
 
-#include "ledger/core/batch.h"
+#include "ledger/core/batch/batch.h"
 
 #define BUGS(X)                                                                                    \
     X(shared_id, "two batches can have one id at the provider")                                    \

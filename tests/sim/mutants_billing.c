@@ -9,17 +9,17 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
-#include "ledger/core/billing.h"
-#include "ledger/core/debt.h"
+#include "ledger/core/billing/billing.h"
+#include "ledger/core/billing/debt.h"
+#include "ledger/core/billing/fee.h"
+#include "ledger/core/billing/plan.h"
+#include "ledger/core/billing/topup.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/deposit.h"
-#include "ledger/core/fee.h"
 #include "ledger/core/head.h"
 #include "ledger/core/month.h"
 #include "ledger/core/outbox.h"
-#include "ledger/core/plan.h"
-#include "ledger/core/topup.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/user.h"
 #include "proto/forecast.h"
 
 #define BUGS(X)                                                                                    \

@@ -7,8 +7,8 @@
 #include "tests/sim/campaign.h"
 #include "tests/sim/wrap.h"
 
-#include "ledger/core/child_end.h"
-#include "ledger/core/child_hold.h"
+#include "ledger/core/child/child_end.h"
+#include "ledger/core/child/child_hold.h"
 #include "ledger/core/overrun.h"
 
 #define BUGS(X)                                                                                    \

@@ -10,19 +10,19 @@
 
 #include "ledger/core/account.h"
 #include "ledger/core/apikey.h"
-#include "ledger/core/attempt.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/budget_count.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/execute.h"
-#include "ledger/core/invitation.h"
 #include "ledger/core/login.h"
-#include "ledger/core/member.h"
-#include "ledger/core/notice.h"
-#include "ledger/core/scim.h"
-#include "ledger/core/scim_entry.h"
-#include "ledger/core/site.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/attempt.h"
+#include "ledger/core/people/invitation.h"
+#include "ledger/core/people/member.h"
+#include "ledger/core/people/notice.h"
+#include "ledger/core/people/scim.h"
+#include "ledger/core/people/scim_entry.h"
+#include "ledger/core/people/site.h"
+#include "ledger/core/people/user.h"
 
 #define BUGS(X)                                                                                    \
     X(last_owner_goes, "the last owner can leave, be removed or be demoted")                       \

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's payments: starts, tries, wakes and reports (ledger/core/payment.h).
+ * The shadow's payments: starts, tries, wakes and reports (ledger/core/billing/payment.h).
  */
 #include "shadow.h"
 

@@ -5,10 +5,10 @@
 #include "shadow.h"
 
 #include "ledger/core/account.h"
-#include "ledger/core/invitation.h"
-#include "ledger/core/scim_entry.h"
-#include "ledger/core/standing.h"
-#include "ledger/core/user.h"
+#include "ledger/core/people/invitation.h"
+#include "ledger/core/people/scim_entry.h"
+#include "ledger/core/people/standing.h"
+#include "ledger/core/people/user.h"
 
 enum { INVITES_COMPARED = 12 }; /* the latest ones */
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's plans and fees (ledger/core/plan.h, fee.h). Each hold simply notes its fee.
+ * The shadow's plans and fees (ledger/core/billing/plan.h, fee.h). Each hold simply notes its fee.
  */
 #include "shadow.h"
 

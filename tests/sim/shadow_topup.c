@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's auto-topup (ledger/core/topup.h).
+ * The shadow's auto-topup (ledger/core/billing/topup.h).
  */
 #include "shadow.h"
 #include "shadow_children.h"

@@ -3,18 +3,18 @@ add_library(holdfast_ctl STATIC
     warn.c attention.c courier.c delivery.c cmd_certs.c cmd_cluster.c cmd_heads.c cmd_hold.c cmd_import.c cmd_init.c cmd_outbox.c cmd_payment.c
     cmd_price.c cmd_service.c cmd_status.c cmd_token.c cmd_uuid.c cmd_web.c commands.c connect.c follow.c init_files.c
     child_tree.c init_plan.c libcurl.c nodes.c notice.c operations.c output.c own_edge.c print.c
-    price_built_in.c price_change.c price_diff.c price_download.c price_history.c price_ledger.c price_notes.c price_set.c
-    price_provisional.c price_rebate.c price_update.c price_use.c price_versions.c surplus.c
-    cmd_completion.c cmd_login.c cmd_vault.c session_file.c remote.c resolve.c rows.c)
+    cmd_completion.c cmd_login.c cmd_vault.c session_file.c remote.c resolve.c rows.c surplus.c)
 target_compile_definitions(holdfast_ctl PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast_ctl PUBLIC holdfast_admin holdfast_args holdfast_prices holdfast_certs holdfast_client holdfast_vault
                                           hf::yyjson ${CMAKE_DL_LIBS})
 target_include_directories(holdfast_ctl SYSTEM PRIVATE $<TARGET_PROPERTY:hf::curl,INTERFACE_INCLUDE_DIRECTORIES>)
 
 add_subdirectory(reconcile)
+add_subdirectory(yaml)
 add_subdirectory(litellm)
 add_subdirectory(apply)
 add_subdirectory(daily)
+add_subdirectory(price)
 add_subdirectory(provider)
 add_subdirectory(setup)
 add_subdirectory(terminal)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfastctl price: import, list and show, and the table of all its commands.
  */
-#include "tools/ctl/price.h"
+#include "tools/ctl/price/price.h"
 
 #include "proto/admin/price.h"
 #include "tools/ctl/surplus.h"

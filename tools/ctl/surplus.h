@@ -10,7 +10,7 @@
 #define HOLDFAST_TOOLS_CTL_SURPLUS_H
 
 #include "proto/base/buf.h"
-#include "tools/ctl/price.h"
+#include "tools/ctl/price/price.h"
 
 /* Describes one call that was charged at a provisional price. It is copied from a struct
  * proto_provisional_row. Its strings belong to the JSON document `doc` of struct ctl. */

@@ -10,7 +10,7 @@
 #define HOLDFAST_TOOLS_CTL_APPLY_ORG_FILE_H
 
 #include "proto/admin/admin.h"
-#include "tools/ctl/litellm/tree.h"
+#include "tools/ctl/yaml/tree.h"
 
 #include <stdio.h>
 

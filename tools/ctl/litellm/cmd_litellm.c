@@ -6,7 +6,7 @@
 #include "proto/base/clock.h"
 #include "tools/ctl/litellm/accounts.h"
 #include "tools/ctl/litellm/edge_file.h"
-#include "tools/ctl/price.h"
+#include "tools/ctl/price/price.h"
 #include "tools/ctl/setup/disk.h"
 
 #include <libgen.h>

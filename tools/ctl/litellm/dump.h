@@ -11,7 +11,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_LITELLM_DUMP_H
 #define HOLDFAST_TOOLS_CTL_LITELLM_DUMP_H
 
-#include "tools/ctl/litellm/tree.h"
+#include "tools/ctl/yaml/tree.h"
 
 enum { DUMP_FILE_MAX = 256 * 1024 * 1024, DUMP_COLUMNS_MAX = 128, DUMP_NONE = -1 };
 /* Amounts are capped at this value, which is a billion dollars. */

@@ -11,7 +11,7 @@
 #define HOLDFAST_TOOLS_CTL_LITELLM_PLAN_H
 
 #include "tools/ctl/ctl.h"
-#include "tools/ctl/litellm/tree.h"
+#include "tools/ctl/yaml/tree.h"
 
 #define PLAN_VERDICTS(X)                                                                           \
     X(add)                                                                                         \

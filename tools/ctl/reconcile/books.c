@@ -4,7 +4,7 @@
 #include "tools/ctl/reconcile/books.h"
 
 #include "proto/printed.h"
-#include "tools/ctl/price.h"
+#include "tools/ctl/price/price.h"
 
 #include <ctype.h>
 #include <fnmatch.h>

@@ -6,7 +6,7 @@
  * when all facts are known.
  */
 #include "proto/level.h"
-#include "tools/ctl/price.h"
+#include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/books.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include "proto/admin/csv.h"
 #include "proto/base/clock.h"
 #include "proto/printed.h"
-#include "tools/ctl/price.h"
+#include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/books.h"
 
 #include <stdio.h>

@@ -10,7 +10,7 @@
  * 4. No. Figures that look whole prove nothing, because outside use can replace a missing call.
  *    They only let a comparison without --apply show the rebate, and keep --apply from failing.
  */
-#include "tools/ctl/price.h"
+#include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/books.h"
 
 #include <stdlib.h>

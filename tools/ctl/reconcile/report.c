@@ -2,7 +2,7 @@
  * Shows the books: a row for each day, and one for each model of a day. All formats have the same
  * members. People see only the models whose tokens differ.
  */
-#include "tools/ctl/price.h"
+#include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/books.h"
 
 #include <stdio.h>

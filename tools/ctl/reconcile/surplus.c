@@ -11,7 +11,7 @@
  * They count only afterwards: a share gets what its earlier rebates have left.
  */
 #include "proto/level.h"
-#include "tools/ctl/price.h"
+#include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/books.h"
 
 #include <stdio.h>

@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The queue of money that is set aside, the epochs of roots, and the commands that revoke a child.
+ */
+#include "ledger/core/child/child_end.h"
+
+#include "ledger/core/child/aside.h"
+
+#include <errno.h>
+
+/* ---- the queue ---- */
+static void enqueue(struct core_machine *m, const struct core_child_due *due)
+{
+    const struct core_open_hold place = {.deadline_us = due->due_us,
+                                         .index = due->what,
+                                         .ordinal = due->org_number,
+                                         .org = due->org};
+    if (core_expiry_queue_grow(&m->children)) {
+        core_fail(m, -ENOMEM, "no memory for the child keys");
+        return;
+    }
+    core_expiry_queue_remove(&m->children, place.index, place.ordinal);
+    core_expiry_queue_add(&m->children, &place);
+}
+
+int core_children_restore(struct core_machine *m, const void *value, size_t vlen)
+{
+    struct core_child_due due;
+    if (vlen != sizeof due) {
+        core_fail(m, -EIO, "a stored end of a child key has the wrong size");
+        return m->failed;
+    }
+    memcpy(&due, value, sizeof due);
+    enqueue(m, &due);
+    return m->failed;
+}
+
+static void schedule(struct core_machine *m, const struct core_command *x, uint64_t what,
+                     int64_t due_us)
+{
+    struct core_key k;
+    core_key_child(&k, CORE_TABLE_child_due, &x->org_id, what);
+    struct core_child_due *due = core_put(m, &k, sizeof *due);
+    *due = (struct core_child_due){
+        .org = x->org_id, .what = what, .due_us = due_us, .org_number = x->org->number};
+    enqueue(m, due);
+}
+
+static void unschedule(struct core_machine *m, const struct proto_uuid *org_id, uint64_t what)
+{
+    struct core_key k;
+    core_key_child(&k, CORE_TABLE_child_due, org_id, what);
+    struct core_child_due *due = core_get(m, &k);
+    if (!due)
+        return;
+    core_expiry_queue_remove(&m->children, what, due->org_number);
+    core_drop(m, due);
+}
+
+void core_child_set_aside(struct core_machine *m, const struct core_command *x,
+                          struct core_child *c)
+{
+    struct core_cuts *of_root = core_cuts_change(m, &x->org_id, c->key);
+    of_root->queued++;
+    core_cuts_change(m, &x->org_id, 0)->queued++;
+    c->set_aside = c->queued = true;
+    core_aside_tell_parent(m, &x->org_id, c, c->budget);
+    schedule(m, x, c->number, c->end_us);
+    if (c->parent == 0 && c->epoch != of_root->epoch)
+        schedule(m, x, CORE_DUE_OVERLAP | c->key, of_root->overlap_us);
+}
+
+static void leave_queue(struct core_machine *m, const struct proto_uuid *org_id,
+                        struct core_child *c)
+{
+    core_aside_tell_parent(m, org_id, c, -core_child_left(c));
+    core_cuts_change(m, org_id, c->key)->queued--;
+    core_cuts_change(m, org_id, 0)->queued--;
+    c->queued = false;
+    core_touch(m, c);
+    unschedule(m, org_id, c->number);
+}
+
+/* ---- epochs ---- */
+static void give_back(struct core_machine *m, const struct proto_uuid *org_id, uint32_t root,
+                      int64_t amount)
+{
+    const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org_id, root);
+    if (key)
+        core_aside_add(m, org_id, root, key->team, key->user, (struct core_aside){.free = -amount});
+}
+
+static void end_overlap(struct core_machine *m, const struct proto_uuid *org_id, uint32_t root)
+{
+    struct core_cuts *cuts = core_cuts_change(m, org_id, root);
+    give_back(m, org_id, root, cuts->overlap_free);
+    cuts->overlap_free = cuts->overlap_us = 0;
+    unschedule(m, org_id, CORE_DUE_OVERLAP | root);
+}
+
+void core_children_end_all(struct core_machine *m, const struct proto_uuid *org_id, uint32_t root)
+{
+    if (core_cuts_get(m, org_id, root)->last == 0)
+        return;
+    struct core_cuts *cuts = core_cuts_change(m, org_id, root);
+    give_back(m, org_id, root, core_aside_of(m, org_id, PROTO_SCOPE_key, root).free);
+    cuts->overlap_free = 0;
+    cuts->epoch += 2; /* During an overlap, two epochs are valid. */
+}
+
+void core_children_rotate(struct core_machine *m, const struct core_command *x, uint32_t root,
+                          uint32_t overlap_s)
+{
+    if (m->group.level < PROTO_LEVEL_CHILDREN)
+        return;
+    end_overlap(m, &x->org_id, root);
+    if (overlap_s == 0) {
+        core_children_end_all(m, &x->org_id, root);
+        return;
+    }
+    struct core_cuts *cuts = core_cuts_change(m, &x->org_id, root);
+    cuts->epoch++;
+    cuts->overlap_us = m->at.clock_us + overlap_s * INT64_C(1000000);
+    cuts->overlap_free = core_aside_of(m, &x->org_id, PROTO_SCOPE_key, root).free;
+    if (cuts->queued > 0)
+        schedule(m, x, CORE_DUE_OVERLAP | root, cuts->overlap_us);
+}
+
+/* ---- expiry ---- */
+static void expire_one(struct core_machine *m, struct core_open_hold due)
+{
+    if (due.index & CORE_DUE_OVERLAP) {
+        end_overlap(m, &due.org, (uint32_t)due.index);
+        return;
+    }
+    struct core_child *c = core_child_get(m, &due.org, due.index);
+    if (c && c->queued)
+        leave_queue(m, &due.org, c);
+    else
+        core_fail(m, -EIO, "a child key in the queue has no record: the state is damaged");
+}
+
+void core_children_expire(struct core_machine *m)
+{
+    for (uint32_t n = 0; n < CORE_EXPIRE_PER_ENTRY && m->failed == 0; n++) {
+        const struct core_open_hold *due = core_expiry_queue_first(&m->children);
+        if (!due || due->deadline_us > m->at.clock_us)
+            return;
+        expire_one(m, *due);
+    }
+}
+
+/* ---- the commands ---- */
+bool core_child_revocable(const struct core_machine *m, const struct core_child *c)
+{
+    return c && m->at.clock_us < c->end_us;
+}
+
+static void revoke_child(struct core_machine *m, const struct proto_uuid *org_id,
+                         struct core_child *c)
+{
+    if (!core_child_revocable(m, c))
+        return;
+    if (c->queued)
+        leave_queue(m, org_id, c);
+    c->revoked = true;
+    c->end_us = m->at.clock_us;
+    core_touch(m, c);
+}
+
+static void revoke_run(struct core_machine *m, struct core_command *x)
+{
+    enum proto_code code = PROTO_KEY_REVOKED;
+    if (x->org->paused == CORE_ORG_DELETED || !core_authority_key(m, &x->who, &code)) {
+        core_answer(x, code);
+        return;
+    }
+    struct core_child *c =
+        core_child_below(m, &x->org_id, x->who.key, x->who.child, x->c->body.child_revoke.child);
+    core_answer(x, c ? PROTO_OK : PROTO_KEY_UNKNOWN);
+    if (c && !core_trial_ends(x))
+        revoke_child(m, &x->org_id, c);
+}
+
+const struct core_handler core_handle_child_revoke = {.may = core_may_if_key, .run = revoke_run};
+
+static enum proto_code end_may(struct core_machine *m, const struct core_command *x)
+{
+    if (x->who.rights & PROTO_RIGHT_manage)
+        return PROTO_OK;
+    const struct core_child *c = core_child_get(m, &x->org_id, x->c->body.child_end.child);
+    return !c || c->user == x->who.user ? PROTO_OK : PROTO_FORBIDDEN;
+}
+
+static void end_run(struct core_machine *m, struct core_command *x)
+{
+    struct core_child *c = core_child_get(m, &x->org_id, x->c->body.child_end.child);
+    x->reason = x->c->body.child_end.reason;
+    if (!c) {
+        core_answer(x, PROTO_KEY_UNKNOWN);
+        return;
+    }
+    proto_text_put(&x->before, "child=");
+    proto_text_uint(&x->before, c->number);
+    proto_text_put(&x->before, " key=");
+    proto_text_uint(&x->before, c->key);
+    proto_text_put(&x->before, " label=");
+    proto_text_json(&x->before, core_child_text(c, CORE_CHILD_LABEL));
+    proto_text_put(&x->after, "revoked");
+    revoke_child(m, &x->org_id, c);
+    core_answer(x, PROTO_OK);
+}
+
+const struct core_handler core_handle_child_end = {.may = end_may, .run = end_run};

@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Follows the holds of child keys from their checks to their end.
+ */
+#include "ledger/core/child/child_hold.h"
+
+#include "ledger/core/counter.h"
+#include "ledger/core/hold.h"
+
+#include <errno.h>
+#include <sys/param.h>
+
+/* ---- checks ---- */
+/* A hold is inside of a child if it comes through a child of it that is set aside. */
+static bool is_inside(const struct core_path *path, uint32_t i)
+{
+    return i > 0 && path->e[i - 1]->set_aside;
+}
+
+static int64_t kept_in(const struct core_path *path, uint32_t i)
+{
+    return is_inside(path, i) ? 0 : path->e[i]->free;
+}
+
+static int64_t headroom_in(const struct core_path *path, uint32_t i)
+{
+    return core_child_headroom(path->e[i]) - kept_in(path, i);
+}
+
+static enum proto_code refuse(struct core_command *x, const struct core_child *c, int64_t kept,
+                              int64_t amount)
+{
+    const struct proto_str label = core_child_text(c, CORE_CHILD_LABEL);
+    const enum proto_code code = core_budget_code(amount, c->budget, c->spent, c->unconfirmed);
+    *x->r = (struct proto_result){.code = (uint16_t)code, .shape = PROTO_SHAPE_refused};
+    x->r->body.refused = (struct proto_refused){.org = x->org_id,
+                                                .scope = PROTO_SCOPE_key,
+                                                .subject = c->key,
+                                                .instance = label,
+                                                .label = label,
+                                                .window = PROTO_WINDOW_absolute,
+                                                .spent = c->spent,
+                                                .held = core_add_capped(c->held, kept),
+                                                .unconfirmed = c->unconfirmed,
+                                                .limit = c->budget,
+                                                .needed = amount,
+                                                .status = (uint16_t)proto_code_http(code),
+                                                .child = c->number,
+                                                .set_aside = kept};
+    return code;
+}
+
+enum proto_code core_path_check(struct core_command *x, const struct core_path *path,
+                                int64_t amount, bool is_new, enum proto_code code)
+{
+    const struct proto_refused *named = &x->r->body.refused;
+    for (uint32_t i = path->n; amount > 0 && i-- > 0;) {
+        const int64_t headroom = headroom_in(path, i);
+        int64_t spared = 0;
+        if (is_new && !is_inside(path, i))
+            spared = path->e[i]->growing / 2;
+        if (amount <= headroom - spared)
+            continue;
+        if (code == PROTO_OK ||
+            headroom <= named->limit - core_add_capped(named->spent, named->held))
+            code = refuse(x, path->e[i], kept_in(path, i), amount);
+    }
+    return code;
+}
+
+void core_path_left(const struct core_path *path, struct core_budget_left *left)
+{
+    for (uint32_t i = path->n; i-- > 0;) {
+        const int64_t room = MAX(headroom_in(path, i), 0);
+        if (left->budget == 0 || room <= left->left)
+            *left = (struct core_budget_left){PROTO_BUDGET_OF_CHILD, path->e[i]->budget, room, 0};
+    }
+}
+
+enum proto_code core_answer_child_quota(struct core_command *x, enum proto_child_bound bound,
+                                        uint32_t limit)
+{
+    *x->r = (struct proto_result){.code = PROTO_QUOTA_EXCEEDED, .shape = PROTO_SHAPE_child_quota};
+    x->r->body.child_quota = (struct proto_child_quota){(uint8_t)bound, limit};
+    return PROTO_QUOTA_EXCEEDED;
+}
+
+/* ---- counting ---- */
+/* What an event in the life of a hold adds to each child of its path. */
+struct change {
+    int64_t spent, held, unconfirmed, growing;
+    int32_t holds, open;
+    uint32_t calls, cut_short;
+};
+
+static void count_inside(struct core_machine *m, const struct proto_uuid *org_id,
+                         const struct core_child *top, const struct core_hold *h, int64_t more)
+{
+    core_aside_add(m, org_id, top->key, top->team, top->user, (struct core_aside){.running = more});
+    for (unsigned i = 0; i < h->counters; i++) {
+        struct core_counter *counter = core_counter_get(m, org_id, &h->counter[i]);
+        if (!counter || (core_hold_parts_n(h) > 0 && core_hold_parts(h)[i] != CORE_PART_ALL))
+            continue;
+        counter->covered += more;
+        core_touch(m, counter);
+    }
+}
+
+static void count(struct core_machine *m, const struct proto_uuid *org_id,
+                  const struct core_path *path, const struct core_hold *h, const struct change *by)
+{
+    for (uint32_t i = 0; i < path->n; i++) {
+        struct core_child *c = path->e[i];
+        const int64_t was_left = core_child_left(c);
+        c->spent = core_add_capped(c->spent, by->spent);
+        c->held += by->held;
+        c->unconfirmed += by->unconfirmed;
+        c->growing += by->growing;
+        c->holds += (uint32_t)by->holds;
+        c->open += (uint32_t)by->open;
+        c->calls += by->calls;
+        c->cut_short += by->cut_short;
+        core_touch(m, c);
+        if (c->queued)
+            core_aside_tell_parent(m, org_id, c, core_child_left(c) - was_left);
+    }
+    if (core_path_inside(path) && by->held != 0)
+        count_inside(m, org_id, core_path_top(path), h, by->held);
+}
+
+static void count_for_hold(struct core_machine *m, const struct proto_uuid *org_id,
+                           const struct core_hold *h, const struct change *by)
+{
+    struct core_path path;
+    if (core_child_path(m, org_id, core_child_get(m, org_id, *core_hold_child(h)), &path))
+        count(m, org_id, &path, h, by);
+    else
+        core_fail(m, -EIO, "a hold's child key is missing: the state is damaged");
+}
+
+void core_path_hold(struct core_machine *m, const struct proto_uuid *org_id,
+                    const struct core_path *path, int64_t amount, struct core_hold *h)
+{
+    struct change by = {.held = amount, .holds = 1, .open = 1};
+    if (h->grows)
+        by.growing = amount;
+    h->candidate |= CORE_HOLD_HAS_CHILD;
+    *core_hold_child(h) = path->e[0]->number;
+    count(m, org_id, path, h, &by);
+}
+
+void core_path_add(struct core_machine *m, const struct proto_uuid *org_id,
+                   const struct core_hold *h, int64_t amount, bool whole)
+{
+    struct change by = {.held = amount};
+    if (h->grows)
+        by.growing = whole ? -core_hold_amount(h) : amount;
+    count_for_hold(m, org_id, h, &by);
+}
+
+void core_path_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
+                         const struct core_hold *h)
+{
+    struct change by = {.unconfirmed = core_hold_amount(h), .open = -1};
+    if (h->grows)
+        by.growing = -core_hold_amount(h);
+    count_for_hold(m, org_id, h, &by);
+}
+
+void core_path_end(struct core_machine *m, const struct proto_uuid *org_id,
+                   const struct core_hold *h, int64_t spent, const struct proto_command *end)
+{
+    const bool was_made = !end || end->head.kind != PROTO_CMD_release;
+    struct change by = {
+        .spent = spent, .held = -core_hold_amount(h), .holds = -1, .calls = was_made};
+    if (end && end->head.kind == PROTO_CMD_settle)
+        by.cut_short = end->body.settle.status == 402 || end->body.settle.status == 429;
+    if (h->state == CORE_HOLD_UNCONFIRMED) {
+        by.unconfirmed = by.held;
+    } else {
+        by.open = -1;
+        if (h->grows)
+            by.growing = by.held;
+    }
+    count_for_hold(m, org_id, h, &by);
+}
+
+void core_path_refused(struct core_machine *m, const struct core_command *x, uint32_t calls)
+{
+    struct core_path path;
+    if (core_child_check(m, &x->org_id, x->who.child, &path) != PROTO_OK)
+        return;
+    for (uint32_t i = 0; i < path.n; i++) {
+        path.e[i]->refused += calls;
+        core_touch(m, path.e[i]);
+    }
+}

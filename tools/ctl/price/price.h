@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * This header declares the shared parts of the `holdfastctl price` commands. The *catalogue* is the
+ * table of prices, with one *row* for each model. Each change creates a new, numbered *version* of
+ * the catalogue in the ledger. New calls are priced by the *active* version. The *built-in prices*
+ * are a catalogue that is compiled into holdfastctl.
+ *
+ * Functions that return int return an enum ctl_exit.
+ */
+#ifndef HOLDFAST_TOOLS_CTL_PRICE_PRICE_H
+#define HOLDFAST_TOOLS_CTL_PRICE_PRICE_H
+
+#include "proto/admin/price.h"
+#include "proto/bounds.h"
+#include "proto/prices/change.h"
+#include "proto/prices/edit.h"
+#include "tools/ctl/ctl.h"
+
+enum {
+    PRICE_NOTE_MAX = 4096, /* A warning or a notice has at most this many bytes. */
+    PRICE_LABEL_MAX = 64,
+    PRICE_URL_SHOWN = 256,
+    PRICE_DOWNLOAD_MS = 120000,
+    /* `price update` does not overwrite prices that the operator has set by hand. Prices from
+     * `price import --merge` count as set by hand only if the import changed at most this many
+     * rows. */
+    PRICE_HAND_ROWS_MAX = 200,
+    PRICE_USE_DAYS = 30,
+    PRICE_PATIENCE_MS = 3000, /* Optional queries to the ledger give up after this time. */
+};
+
+#define PRICE_DRY_RUN "dry-run", .help = "show what would change, and change nothing"
+#define PRICE_YES "yes", .help = "do not ask on a terminal before models lose their price"
+
+/* Clears the error in `c`, after an optional step has failed. */
+static inline void price_forgive(struct ctl *c)
+{
+    c->code[0] = c->error[0] = '\0';
+    c->detail.n = 0;
+}
+
+/* ---- price_ledger.c: versions in the ledger ---- */
+int price_active(struct ctl *c, uint32_t *version);
+/* Reads the active version's rows into *out, which must be empty, and sets *version. The caller
+ * must close *out, even after a failure. */
+int price_read_active(struct ctl *c, uint32_t *version, struct prices *out);
+/* Reads the rows of `version` into *out, which must be empty. The caller must close *out, even
+ * after a failure. */
+int price_read_version(struct ctl *c, uint32_t version, struct prices *out);
+/* Sends the catalogue `p` to the ledger as a new version. A large catalogue is sent in several
+ * parts, and the ledger joins the parts that have the same `source` text. So two concurrent uploads
+ * with the same `source` could get mixed. If `unique` is true, the function prevents mixing by
+ * appending a random tag to `source`. If `unique` is false, it detects mixing by reading the rows
+ * back. After a failure, price_conflict() tells whether a concurrent change was the cause. */
+int price_send(struct ctl *c, const struct prices *p, uint32_t version, const char *source,
+               bool unique, struct ctl_reply *reply);
+bool price_conflict(const struct ctl *c);
+/* Converts the result of a function in proto/prices/edit.h to CTL_OK, or to an error in `c`. */
+int price_edited(struct ctl *c, int error);
+
+/* ---- price_use.c: which models are in use ---- */
+struct price_use {
+    void *names; /* This tsearch() tree holds the models' names, whose texts are in c->doc. */
+    bool whole;  /* This is false if the usage of some orgs could not be read. */
+};
+/* Collects the models that any org has called in the last PRICE_USE_DAYS days, and the models to
+ * which a budget redirects calls once its soft limit is reached (downgrade targets). */
+void price_use_read(struct ctl *c, struct price_use *use);
+bool price_in_use(const struct price_use *use, const char *model);
+void price_use_close(struct price_use *use);
+
+/* ---- price_change.c: the steps of every change ---- */
+enum price_kind {
+    PRICE_EDIT,    /* The change edits some rows of the active version. */
+    PRICE_REPLACE, /* The change replaces all rows with those of a file. */
+    PRICE_RESTORE, /* The change restores the rows of an earlier version. */
+};
+
+struct price_change {
+    enum price_kind kind;
+    /* This callback builds the new catalogue in `next`. For PRICE_EDIT, `next` starts as a copy of
+     * `old`; otherwise it starts empty. The callback runs again after a conflict with a concurrent
+     * change. */
+    int (*make)(struct ctl *c, struct price_change *change);
+    /* This optional callback prints warnings and notices about the change. */
+    void (*advise)(struct ctl *c, const struct price_change *change);
+    void *ctx;
+    bool works_alone; /* If true, --dry-run also works when the ledger is unreachable. */
+    /* If true, the changes are shown first, and the user must confirm them or give --yes. */
+    bool confirms;
+    char source[PROTO_NAME_MAX + 16];
+    /* price_change() sets the remaining fields. */
+    bool dry_run, yes;
+    uint32_t active;
+    struct prices old, next;
+    struct price_use use;
+};
+/* Builds the next version, sends it to the ledger and prints the differences. The command must
+ * define the option --dry-run, and also --yes if it may ask for confirmation. */
+int price_change(struct ctl *c, const struct args *a, struct price_change *change);
+
+/* ---- price_built_in.c ---- */
+/* Loads the built-in prices into `table`, and writes their name and date to change->source. */
+int price_built_in_open(struct ctl *c, struct prices *table, struct price_change *change);
+/* If the active version is based on built-in prices, this adds the date of those prices to the
+ * command's output. The caller passes the active version's rows in `rows`, in the JSON form of the
+ * admin API. */
+void price_built_in_tell(struct ctl *c, yyjson_mut_val *rows);
+/* Prints a notice if built-in prices of this date are older than PRICE_OLD_DAYS. */
+void price_built_in_age(struct ctl *c, const char *date);
+
+/* ---- price_history.c ---- */
+struct price_version {
+    uint32_t number, rows;
+    int64_t time_us;
+    /* If true, the version replaced the whole catalogue: it came from `price import` without
+     * --merge. */
+    bool whole;
+    char source[PROTO_REASON_MAX + 1];
+};
+struct price_history {
+    struct price_version *versions; /* The newest version comes first. */
+    uint32_t n;
+};
+/* Reads the list of versions into *h, which must be empty. It needs the operator's token. The
+ * caller must close *h, even after a failure. */
+int price_history_read(struct ctl *c, struct price_history *h);
+void price_history_close(struct price_history *h);
+/* Returns the date of the built-in prices that the active version is based on. Returns NULL if the
+ * active version is based on another catalogue. */
+const char *price_history_built_in(const struct price_history *h);
+/* Copies `source`, the user's description of a manual price edit, to change->source. If the
+ * description looks like a source that holdfastctl generates (PRICE_BUILT_IN, PRICE_UPDATE or
+ * PRICE_ROLLBACK), the function puts the word `verb` in front. Without that word, `price update`
+ * would not recognise the edit as manual, and would overwrite its prices. */
+void price_name_by_hand(struct price_change *change, const char *verb, const char *source);
+/* Adds to *out the active rows whose prices were set by hand, with `price set` or with a `price
+ * import --merge` that changed at most PRICE_HAND_ROWS_MAX rows. */
+int price_by_hand(struct ctl *c, const struct prices *active, struct prices *out);
+
+/* ---- price_download.c ---- */
+/* Downloads the catalogue at `address` into *out, which must be empty. `authority` is a CA file, or
+ * NULL for the system's CAs. `shown` receives the URL without credentials and query. On success
+ * *out has at least one row. The caller must close *out, even after a failure. */
+int price_download(struct ctl *c, const char *address, const char *authority, struct prices *out,
+                   char shown[PRICE_URL_SHOWN]);
+
+/* ---- price_diff.c: what a change does, for people and for scripts ---- */
+struct price_counts {
+    uint32_t added, changed, dropped, dropped_in_use;
+};
+struct price_counts price_count(const struct price_change *change);
+/* Adds the differences between the old and the new catalogue to c->out. Without --json, it prints
+ * the list of changed models. */
+void price_tell(struct ctl *c, const struct price_change *change);
+/* Returns a label that says what one price of a model applies to. For example, "input, priority,
+ * above 200000" means input tokens, in the priority service tier, in calls with more than 200000
+ * input tokens. */
+const char *price_label(const struct proto_point *at, char label[PRICE_LABEL_MAX]);
+/* Formats a price in dollars. For units such as requests, the text is the price of one item. For
+ * units such as tokens, it is the price of a million. */
+const char *price_dollars(unsigned unit, int64_t price, char text[ADMIN_PRICE_TEXT_MAX]);
+
+/* ---- price_notes.c ---- */
+/* Prints a warning on stderr. With --json the text also appears in the field `warnings`. */
+void price_warn(struct ctl *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Prints a notice on stderr. With --json the text also appears in the field `notices`. */
+void price_notice(struct ctl *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Appends a name to a comma-separated list. `nth` is its position, from 0. After `most` names, the
+ * list ends with "...". */
+void price_add_name(struct proto_text *list, const char *name, uint32_t nth, uint32_t most);
+/* Writes today's date in UTC, as YYYY-MM-DD. */
+void price_today(char date[PRICES_AT_MAX]);
+/* Warns if a new price for `model` may have no effect, because calls could use another row of the
+ * catalogue. That row is named PROVIDER/MODEL, or its name differs from `model` only in case. */
+void price_warn_of_names(struct ctl *c, const struct price_change *change, const char *model);
+
+extern const struct args_command cmd_price_update, cmd_price_set, cmd_price_rollback,
+    cmd_price_versions;
+
+#endif

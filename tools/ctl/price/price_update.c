@@ -1,0 +1,316 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl price update: merges a downloaded catalogue into the active one. It may run with
+ * nobody watching. So it drops no model, keeps what was set by hand, and holds doubtful rows back.
+ */
+#include "tools/ctl/price/price.h"
+
+#include "proto/admin/price.h"
+#include "proto/prices/doubt.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define DEFAULT_URL                                                                                \
+    "https://raw.githubusercontent.com/BerriAI/litellm/main/model_prices_and_context_window.json"
+
+enum { ACCEPTED_MAX = 32, SHOWN_IN_USE = 50, SHOWN_OTHERS = 10, REASON_MAX = 384 };
+
+/* A row of the catalogue that is not taken. */
+struct left {
+    const char *model;
+    const char *stays; /* the active row for its calls; NULL: there is none */
+    bool by_hand;
+    struct prices_doubt doubt;
+};
+
+struct update {
+    const struct args *a;
+    struct prices catalogue, built_in;
+    struct left *left; /* has room for each row of the catalogue */
+    uint32_t n_left;
+};
+
+/* ---- which rows are taken ---- */
+
+/* The row for the calls that a row of this name would get. An edge prefers PROVIDER/MODEL and
+ * MODEL@OPTION to MODEL, so a new row can change the price of an old model. */
+static const struct proto_price *row_for(const struct prices *p, struct proto_str name)
+{
+    const struct proto_str plain = prices_without_option(name);
+    struct proto_str provider;
+    const struct proto_str model = prices_split(name, &provider);
+    const struct proto_str names[] = {name, plain, model, prices_split(plain, &provider)};
+    const struct proto_price *row = NULL;
+    for (size_t i = 0; !row && i < sizeof names / sizeof *names; i++)
+        row = prices_find(p, names[i]);
+    return row;
+}
+
+static bool is_named(struct proto_str model, const char *name)
+{
+    return proto_str_eq(model, proto_str_of(name)) ||
+           proto_str_eq(prices_without_option(model), proto_str_of(name));
+}
+
+static bool is_accepted(const struct update *u, struct proto_str model)
+{
+    const char *name;
+    for (unsigned at = 0; (name = args_next(u->a, "accept", &at));)
+        if (is_named(model, name))
+            return true;
+    return false;
+}
+
+static int sort_row(struct update *u, const struct proto_price *given, const struct prices *active,
+                    const struct prices *by_hand, struct prices *taken)
+{
+    const struct proto_price *old = row_for(active, given->model);
+    struct proto_price row = *given;
+    struct left left = {.model = given->model.p, .stays = old ? old->model.p : NULL};
+    if (old) {
+        row.max_input = row.max_input ? row.max_input : old->max_input;
+        row.max_output = row.max_output ? row.max_output : old->max_output;
+        if (prices_keep_pieces(&row, old))
+            return 0; /* the old row stays */
+    } else if (prices_inherit_search(&row, active) != 0) {
+        row = *given;
+    }
+    if (prices_has_row(active, &row))
+        return 0;
+    if (!is_accepted(u, row.model)) {
+        left.by_hand = old && prices_find(by_hand, old->model);
+        if (!left.by_hand && !args_given(u->a, "accept-all"))
+            left.doubt = prices_doubt(&row, old, row_for(&u->built_in, row.model));
+    }
+    if (!left.by_hand && left.doubt.kind == PRICES_CREDIBLE)
+        return prices_put(taken, &row);
+    u->left[u->n_left++] = left;
+    return 0;
+}
+
+static int make_update(struct ctl *c, struct price_change *change)
+{
+    struct update *u = change->ctx;
+    struct prices by_hand = {0}, taken = {0};
+    int error = 0;
+    u->n_left = 0;
+    const int rv = price_by_hand(c, &change->old, &by_hand);
+    for (uint32_t i = 0; rv == CTL_OK && !error && i < u->catalogue.n_rows; i++)
+        error = sort_row(u, &u->catalogue.rows[i].price, &change->old, &by_hand, &taken);
+    if (!error)
+        error = prices_merge(&change->next, &taken);
+    /* A row MODEL@OPTION has followed its model. */
+    for (uint32_t i = 0; !error && i < by_hand.n_rows; i++)
+        if (!is_accepted(u, by_hand.rows[i].price.model))
+            error = prices_put(&change->next, &by_hand.rows[i].price);
+    prices_close(&by_hand);
+    prices_close(&taken);
+    return rv ? rv : price_edited(c, error);
+}
+
+/* ---- the rows that are not ---- */
+
+static void word_price(const struct prices_doubt *d, char text[REASON_MAX])
+{
+    char label[PRICE_LABEL_MAX], was[ADMIN_PRICE_TEXT_MAX], now[ADMIN_PRICE_TEXT_MAX];
+    (void)snprintf(text, REASON_MAX, "%s would %s $%s to $%s", price_label(&d->at, label),
+                   d->kind == PRICES_RISES    ? "rise from"
+                   : d->kind == PRICES_SLIDES ? "have fallen from the built-in"
+                                              : "fall from",
+                   price_dollars(d->at.unit, d->was, was),
+                   price_dollars(d->at.unit, d->at.price, now));
+}
+
+static void word_doubt(const struct left *left, char text[REASON_MAX])
+{
+    const struct prices_doubt *d = &left->doubt;
+    if (d->kind == PRICES_FREE)
+        (void)snprintf(text, REASON_MAX, "the new model would cost nothing, or nearly nothing");
+    else if (d->kind == PRICES_LOSES_TIER)
+        (void)snprintf(text, REASON_MAX, "it would lose its higher price above %u tokens",
+                       (unsigned)d->at.above);
+    else if (d->kind == PRICES_INPUT_SHRINKS || d->kind == PRICES_OUTPUT_SHRINKS)
+        (void)snprintf(text, REASON_MAX, "%s would fall from %lld to %lld tokens",
+                       d->kind == PRICES_INPUT_SHRINKS ? "max_input" : "max_output",
+                       (long long)d->was, (long long)d->at.price);
+    else
+        word_price(d, text);
+    const size_t n = strlen(text);
+    if (left->stays && strcmp(left->stays, left->model) != 0)
+        (void)snprintf(text + n, REASON_MAX - n, ", compared with %s", left->stays);
+}
+
+static bool is_new(const struct left *left)
+{
+    return !left->stays || strcmp(left->stays, left->model) != 0;
+}
+
+static bool is_in_use(const struct price_change *change, const struct left *left)
+{
+    return left->stays && price_in_use(&change->use, left->stays);
+}
+
+static void held_out(struct ctl *c, const struct price_change *change)
+{
+    const struct update *u = change->ctx;
+    yyjson_mut_val *list = out_list(c, "held_back");
+    for (const struct left *left = u->left; left < u->left + u->n_left; left++) {
+        char reason[REASON_MAX];
+        if (left->by_hand)
+            continue;
+        word_doubt(left, reason);
+        yyjson_mut_val *to = out_row(c, list);
+        out_text(c, to, "model", left->model);
+        out_bool(c, to, "new", is_new(left));
+        out_bool(c, to, "in_use", is_in_use(change, left));
+        out_text(c, to, "reason", reason);
+    }
+}
+
+/* A public catalogue always has some doubtful new rows. They must not hide the others. */
+enum group { IN_USE, ACTIVE, NEW };
+
+/* Returns how many there are. */
+static uint32_t tell_held(const struct ctl *c, const struct price_change *change, enum group group)
+{
+    static const char *const titles[] = {"in use, held back", "held back", "new, held back"};
+    const struct update *u = change->ctx;
+    const uint32_t most = group == IN_USE ? SHOWN_IN_USE : SHOWN_OTHERS;
+    uint32_t n = 0;
+    for (const struct left *left = u->left; left < u->left + u->n_left; left++) {
+        char reason[REASON_MAX];
+        const enum group own = is_new(left) ? NEW : is_in_use(change, left) ? IN_USE : ACTIVE;
+        if (left->by_hand || own != group)
+            continue;
+        if (++n > most || c->json)
+            continue;
+        if (n == 1)
+            (void)printf("%s:\n", titles[group]);
+        word_doubt(left, reason);
+        (void)printf("   %s: %s\n", left->model, reason);
+    }
+    if (!c->json && n > most)
+        (void)printf("   and %u more; --json lists all\n", (unsigned)(n - most));
+    return n;
+}
+
+static void tell_kept(struct ctl *c, const struct update *u)
+{
+    char names[PRICE_NOTE_MAX / 2];
+    struct proto_text t = proto_text_over(names, sizeof names);
+    yyjson_mut_val *list = c->json ? out_list(c, "kept") : NULL;
+    uint32_t n = 0;
+    for (const struct left *left = u->left; left < u->left + u->n_left; left++) {
+        if (!left->by_hand || is_new(left))
+            continue;
+        price_add_name(&t, left->model, n++, SHOWN_OTHERS);
+        if (list)
+            yyjson_mut_arr_add_strcpy(c->doc, list, left->model);
+    }
+    if (n > 0)
+        price_notice(c,
+                     "these prices were set by hand and stay, although the catalogue has others: "
+                     "%s. --accept MODEL takes the catalogue's",
+                     names);
+}
+
+static void advise_update(struct ctl *c, const struct price_change *change)
+{
+    static const char advice[] = "Check the provider's own price list. Then --accept MODEL takes "
+                                 "one, and --accept-all takes all";
+    if (c->json)
+        held_out(c, change);
+    uint32_t active = tell_held(c, change, IN_USE);
+    active += tell_held(c, change, ACTIVE);
+    const uint32_t fresh = tell_held(c, change, NEW);
+    if (active > 0)
+        price_warn(c, "doubtful changes of %u model%s are held back. %s", (unsigned)active,
+                   active == 1 ? "" : "s", advice);
+    if (fresh > 0)
+        price_notice(c, "%u doubtful new row%s not added%s%s", (unsigned)fresh,
+                     fresh == 1 ? " is" : "s are", active > 0 ? "" : ". ",
+                     active > 0 ? "" : advice);
+    tell_kept(c, change->ctx);
+}
+
+/* ---- the command ---- */
+
+static int check_accepted(struct ctl *c, const struct update *u)
+{
+    const char *name;
+    for (unsigned at = 0; (name = args_next(u->a, "accept", &at));)
+        if (!prices_find(&u->catalogue, proto_str_of(name)))
+            return ctl_fail(c, CTL_USAGE, "catalogue",
+                            "--accept: the catalogue has no price for '%s'", name);
+    return CTL_OK;
+}
+
+static int merge(struct ctl *c, struct update *u, const char *from)
+{
+    struct price_change change = {.kind = PRICE_EDIT,
+                                  .make = make_update,
+                                  .advise = advise_update,
+                                  .ctx = u,
+                                  .confirms = true};
+    int rv = check_accepted(c, u);
+    if (rv == CTL_OK)
+        rv = price_built_in_open(c, &u->built_in, &change);
+    if (rv != CTL_OK)
+        return rv;
+    u->left = calloc(u->catalogue.n_rows, sizeof *u->left);
+    if (!u->left)
+        return ctl_fail(c, CTL_USAGE, "catalogue", "no memory");
+    (void)snprintf(change.source, sizeof change.source, PRICE_UPDATE "%.120s", from);
+    out_text(c, c->out, "from", from);
+    out_text(c, c->out, "format", prices_format_name(u->catalogue.format));
+    out_uint(c, c->out, "rows", u->catalogue.n_rows);
+    out_uint(c, c->out, "skipped", u->catalogue.n_skips);
+    return price_change(c, u->a, &change);
+}
+
+/* The option, else the variable of the environment. NULL: neither. */
+static const char *option_or(const struct args *a, const char *option, const char *variable)
+{
+    const char *text = args_given(a, option) ? args_text(a, option) : getenv(variable);
+    return text && text[0] ? text : NULL;
+}
+
+static int update(void *ctx, const struct args *a)
+{
+    struct ctl *c = ctx;
+    struct update u = {.a = a};
+    char from[PRICE_URL_SHOWN];
+    const char *address = option_or(a, "from", "HOLDFAST_PRICES_URL");
+    int rv = ctl_open(c, true);
+    if (rv == CTL_OK)
+        rv = price_download(c, address ? address : DEFAULT_URL,
+                            option_or(a, "ca-file", "SSL_CERT_FILE"), &u.catalogue, from);
+    if (rv == CTL_OK)
+        rv = merge(c, &u, from);
+    prices_close(&u.catalogue);
+    prices_close(&u.built_in);
+    free(u.left);
+    return rv;
+}
+
+static const struct args_option options[] = {
+    {"from", "URL", .help = "the catalogue (default:\t$HOLDFAST_PRICES_URL, else LiteLLM's map)"},
+    {"ca-file", "FILE", .help = "the CAs to trust (default:\t$SSL_CERT_FILE, else the system's)"},
+    {"yes", .help = "make the changes without a question"},
+    {PRICE_DRY_RUN},
+    {"accept", "MODEL", .repeat = ACCEPTED_MAX,
+     .help = "take the catalogue's prices of this model, even if they are doubtful or were set by "
+             "hand"},
+    {"accept-all", .help = "take all doubtful prices; those that were set by hand stay"},
+    {0}};
+const struct args_command cmd_price_update = {
+    .name = "update",
+    .summary = "Downloads a public catalogue, shows the changes, and makes them.",
+    .run = update,
+    .options = options,
+    .notes = "It asks on a terminal. Elsewhere it changes prices only with --yes. Models that the "
+             "catalogue lacks and prices that were set by hand stay. A doubtful change is held "
+             "back, such as a price that falls to less than half. It uses $https_proxy and "
+             "$no_proxy. LiteLLM's map comes from raw.githubusercontent.com.",
+    .example = "holdfastctl price update --dry-run\n"
+               "holdfastctl price update --yes"};
