@@ -22,9 +22,9 @@ enum {
     PROTO_LEVEL_BLANKS = 3,       /* at the ends of a name do not count */
     PROTO_LEVEL_COUNTED = 3,      /* a budget can begin with what was spent before */
     PROTO_LEVEL_ZONES = 3,        /* an org's days follow a time zone */
-    PROTO_LEVEL_GUARDS = 3, /* a guardrail spares examples; moderators redact and check answers */
-    PROTO_LEVEL_CREDIT = 4, /* credit lines */
-    PROTO_LEVEL_PEOPLE = 5, /* users, invitations, personal keys; budgets for some models */
+    PROTO_LEVEL_GUARDS = 3,  /* a guardrail spares examples; moderators redact and check answers */
+    PROTO_LEVEL_CREDIT = 4,  /* credit lines */
+    PROTO_LEVEL_PEOPLE = 5,  /* users, invitations, personal keys; budgets for some models */
     PROTO_LEVEL_BILLING = 6, /* payments, plans, months, rebates, heads, alerts on forecasts */
     PROTO_LEVEL_BATCHES = 7, /* batches, notes, keys of other gateways */
     PROTO_LEVEL_PROVISIONAL = 8, /* provisional prices */
@@ -56,7 +56,14 @@ enum {
     PROTO_LEVEL_NAMES = 12,      /* renamed teams, keys that follow a member, budgets of invitees */
     PROTO_LEVEL_TROUBLE = 13,    /* alerts on each lasting trouble of the cluster */
     PROTO_LEVEL_LOST_EDGES = 14, /* dead calls are not parallel ones; alerts on unconfirmed holds */
-    PROTO_LEVEL_LATEST = 14,
+    PROTO_LEVEL_CAP_HOSTS = 14,  /* all edges can load a shared provider with `cap_hosts` */
+    PROTO_LEVEL_DATED = 15,      /* a budget for a model binds its dated names */
+    PROTO_LEVEL_WRITE_OFFS = 15, /* a written-off overrun uses up room; adjust can free room */
+    PROTO_LEVEL_STOPPED = 15,    /* a key that was stopped keeps no money aside */
+    PROTO_LEVEL_TEAM_DEFAULTS = 15, /* a default budget for the members of one team */
+    PROTO_LEVEL_ANY_MODEL = 15,     /* one hold for all fallbacks under a budget for each model */
+    PROTO_LEVEL_SHRINK = 15,        /* a running call's hold can become smaller */
+    PROTO_LEVEL_LATEST = 15,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 

@@ -77,14 +77,13 @@ static void set_kind(struct section *s, const struct provider_preset *preset, co
  * raising the feature level to that of this version. */
 static void set_cap_hosts(struct provider_job *j, struct section *s, const char *url)
 {
-    enum { LEVEL_OF_KEY = 14 };
     const char *kind = section_get(s, "kind");
     if (kind == NULL && strstr(url, "://") != NULL)
         kind = edge_kind_of_url(url)->name;
     const struct provider_preset *preset = kind != NULL ? provider_preset_named(kind) : NULL;
     if (preset == NULL || !preset->caps_hosts || section_get(s, "cap_hosts") != NULL)
         return;
-    if (ledger_client_level(j->ctx->ledger) >= LEVEL_OF_KEY)
+    if (ledger_client_level(j->ctx->ledger) >= PROTO_LEVEL_CAP_HOSTS)
         section_set(s, "cap_hosts", "true");
     else
         provider_job_warn(j,
