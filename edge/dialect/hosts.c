@@ -2,7 +2,6 @@
 #include "edge/dialect/hosts.h"
 
 #include "edge/dialect/body.h"
-#include "edge/target/capped.h"
 #include "proto/each.h"
 #include "proto/money.h"
 
@@ -94,8 +93,8 @@ void edge_hosts_set_prices(struct edge_call *call, const struct proto_point *poi
 bool edge_hosts_caps_all(const struct edge_call *call, const struct edge_route *route)
 {
     const struct edge_dialect *d = call->dialect;
-    return edge_provider_caps_hosts(route->provider) && d->media == NULL && d->action == NULL &&
-           !d->free && !d->by_id;
+    return route->provider->caps_hosts && d->media == NULL && d->action == NULL && !d->free &&
+           !d->by_id;
 }
 
 static const struct edge_host_choice any_host = {.given = true,

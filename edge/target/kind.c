@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/target/kind.h"
 
-#include "edge/target/capped.h"
 #include "proto/printed.h"
 
 #include <fnmatch.h>
@@ -16,12 +15,6 @@ static const char *const azure_billed[] = {"\"content_filter\"",
                                            "\"context_length_exceeded\"",
                                            NULL};
 static const char *const xai_billed[] = {"violates usage guidelines", NULL};
-
-#define OPENROUTER                                                                                 \
-    "openrouter", "openrouter.ai", .bound_member = EDGE_BOUND_AS_SENT, .cache_marks = true,        \
-        .cache_header = "x-session-id", .chooses_hosts = true
-
-const struct edge_provider_kind edge_kind_capped = {OPENROUTER};
 
 /* Of two rows with one name, `kind` chooses the first. The last row takes every other host. */
 static const struct edge_provider_kind kinds[] = {
@@ -66,7 +59,8 @@ static const struct edge_provider_kind kinds[] = {
      .reasons_beyond = true, .cache_marks = true},
     {"groq", "api.groq.com", .bound_member = EDGE_BOUND_MAX_COMPLETION_TOKENS,
      .refuses_metadata = true, .least_seconds = 10},
-    {OPENROUTER},
+    {"openrouter", "openrouter.ai", .bound_member = EDGE_BOUND_AS_SENT, .cache_marks = true,
+     .cache_header = "x-session-id", .chooses_hosts = true},
     {"ollama", "ollama.com *:11434", .bound_member = EDGE_BOUND_MAX_TOKENS, .guesses_input = true},
     {"vllm", "", .bound_member = EDGE_BOUND_AS_SENT, .stops_at_close = true},
     {"llamacpp", "", .bound_member = EDGE_BOUND_MAX_TOKENS, .stops_at_close = true},

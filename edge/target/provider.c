@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/target/provider.h"
 
-#include "edge/target/capped.h"
 #include "edge/target/connection.h"
 #include "edge/target/path.h"
 #include "edge/target/source.h"
@@ -323,9 +322,8 @@ static int read_count_input(const struct reading *r, struct edge_provider *p)
 static int read_cost(const struct reading *r, struct edge_provider *p)
 {
     const struct schema_provider_values *v = &r->values;
-    if (v->cap_hosts.number && p->kind->chooses_hosts)
-        p->kind = &edge_kind_capped;
-    else if (v->cap_hosts.number)
+    p->caps_hosts = v->cap_hosts.number && p->kind->chooses_hosts;
+    if (v->cap_hosts.number && !p->caps_hosts)
         base_conf_warn(r->conf, r->section, "cap_hosts",
                        "this has no effect: only the kind openrouter has hosts");
     p->bills_all = v->bills_all.number;
