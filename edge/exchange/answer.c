@@ -155,11 +155,16 @@ static void write_cut(const struct edge_exchange *x)
     http_write(x->request.http, line, t.n);
 }
 
-/* If text and cut come together, Cline can miss the text. Then it repeats the call. */
+/* Waits before a repeat, or before a connection is cut. If text and cut come together, Cline can
+ * miss the text. Then it repeats the call. */
 enum exchange_state exchange_delay(struct edge_exchange *x)
 {
     if (x->request.http == NULL || x->client_gone || x->plan.ended)
         return EX_DONE;
+    if (exchange_tries_again(x)) {
+        x->until_ms = x->plan.repeat_at_ms;
+        return EX_DELAY;
+    }
     if (exchange_signal_of(x) != SIGNAL_ABORT)
         return x->error.has_credit ? EX_TOPUP : EX_DONE;
     x->until_ms = uv_now(x->ctx->loop) + CUT_DELAY_MS;

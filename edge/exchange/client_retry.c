@@ -45,14 +45,23 @@ static bool needs_bare_error(const struct edge_exchange *x)
     return x->finish == FINISH_CUT && is_cli && !exchange_guard_refuses(x);
 }
 
-/* Two agents do not treat an error event like the provider's broken connection. opencode repeats a
- * call only after a broken connection. Cline repeats it three times after any error event, but not
- * if the connection breaks after some text. Cline names only its library. */
+/* These agents stream again only after a broken connection. After an error event, opencode gives
+ * up. Claude Code repeats the call without a stream, so its whole output bound would be held. */
+static bool retries_only_after_abort(const struct edge_exchange *x)
+{
+    return header_begins(x, "user-agent", "opencode/") ||
+           header_begins(x, "user-agent", "claude-cli/");
+}
+
+/* The API promises an error event. A client gets the broken connection that it would get from the
+ * provider only if it is known to treat that event differently. Cline repeats a call three times
+ * after any error event, but not if the connection breaks after some text. It names only its
+ * library. */
 static bool needs_abort(const struct edge_exchange *x)
 {
     if (x->finish != FINISH_BROKEN)
         return false;
-    if (header_begins(x, "user-agent", "opencode/"))
+    if (retries_only_after_abort(x))
         return exchange_client_may_retry(x);
     if (x->plan.shut_down && exchange_client_may_retry(x))
         return false; /* Another edge will serve the repeat. */

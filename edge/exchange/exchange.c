@@ -23,7 +23,7 @@
  *   REVIEW     between RELAY and SETTLE, if moderators check answers: waits for them
  *   SETTLE     waits for the ledger to charge the hold; an estimate may need a count or an extend first
  *   RELEASE    waits for the ledger to end the hold without a charge
- *   DELAY      between those two and DONE: lets a client read its text before its connection is cut
+ *   DELAY      after those two: waits before a repeat, or lets a client read its text before a cut
  *   DONE       answers the client
  *
  * RESERVE and TOPUP go back to ESTIMATE if holding less output can help (fit.h).
@@ -76,7 +76,7 @@ static const uint32_t moves[EX_STATES] = {
     [EX_REVIEW] = TO(EX_SETTLE),
     [EX_SETTLE] = TO(EX_PLAN) | TO(EX_DELAY),
     [EX_RELEASE] = TO(EX_PLAN) | TO(EX_DELAY),
-    [EX_DELAY] = TO(EX_TOPUP) | TO(EX_DONE),
+    [EX_DELAY] = TO(EX_PLAN) | TO(EX_TOPUP) | TO(EX_DONE),
     [EX_DONE] = 0,
 };
 
@@ -472,7 +472,7 @@ static void look_for_room(struct edge_exchange *x)
 static enum exchange_state time_is_up(struct edge_exchange *x)
 {
     if (x->state == EX_DELAY)
-        return EX_DONE;
+        return exchange_tries_again(x) ? EX_PLAN : EX_DONE;
     if (x->state == EX_WAIT)
         return exchange_stop_waiting(x);
     if (x->state == EX_COUNT)

@@ -99,6 +99,7 @@ struct exchange_plan {
     struct edge_amends amends;
     unsigned n_repaired; /* Of n_amended, the tries that followed a repair or a refused beta. */
     struct exchange_lessons lessons;
+    uint64_t repeat_at_ms; /* When the edge repeats a late error, once; 0: there was none. */
     unsigned n_limited; /* Unbilled tries that met a limit of capacity or a full window. */
     struct {
         char model[PROTO_NAME_MAX + 1]; /* It has refused the input as too long; "": none has. */
@@ -464,12 +465,16 @@ const struct edge_route *exchange_target(const struct edge_exchange *x, const ch
 void exchange_try_begins(struct edge_exchange *x);
 /* Whether another target could get the call if this one failed now. */
 bool exchange_may_retry(const struct edge_exchange *x);
+/* Marks the try as timed out, if the next target should not wait longer for its headers. */
+void exchange_watch_headers(struct edge_exchange *x);
 /* The provider has missed a deadline. True: stop the call, for the next target will get it. */
 bool exchange_try_is_late(struct edge_exchange *x);
 /* Before x->reply.fetch is freed. Sets x->plan.failure if the next target is to get the call. */
 void exchange_try_ends(struct edge_exchange *x, bool charged);
 /* What follows EX_SETTLE and EX_RELEASE. */
 enum exchange_state exchange_hold_ended(const struct edge_exchange *x);
+/* Returns whether the call gets another try, now that its hold has ended. */
+bool exchange_tries_again(const struct edge_exchange *x);
 void exchange_new_hold(struct edge_exchange *x);       /* for a try, or for a count */
 void exchange_new_try(struct edge_exchange *x);        /* the next try has its hold */
 void exchange_recall_failure(struct edge_exchange *x); /* it got none: the failure is the answer */

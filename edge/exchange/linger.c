@@ -199,6 +199,7 @@ enum exchange_state exchange_watch(struct edge_exchange *x)
     }
     if (!x->reply.lingers && x->barred != PROTO_OK && !x->reply.meter.done)
         return bar(x);
+    exchange_watch_headers(x);
     if (!x->reply.lingers && x->reply.fetch->timed_out)
         return late(x);
     if (has_read_enough(x))

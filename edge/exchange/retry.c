@@ -5,6 +5,9 @@
  * A target that refuses what the edge has added to the request, or a beta, gets the call again, amended.
  * So does one that refuses another target's reasoning, or a hint (repair.h).
  *
+ * A client that has got an early status 200 (head.c) cannot see a later error's status, so its SDK
+ * does not retry. If no other target is left, the edge repeats the call once in its place.
+ *
  * Each try has its own hold, by its own prices. The next one is reserved after the ledger has ended
  * the last one, so a call never has two. If that reserve is refused, the client gets the failure of
  * the last try.
@@ -22,12 +25,14 @@
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
 enum {
     TRIES_MAX = 3,    /* Amended tries, and those that met a limit, do not count. */
     RETRY_MS = 30000, /* A proxy's timeout so long after the call's start ends the call. */
+    REPEAT_PAUSE_MS = 500, /* The least pause before a repeat, as in the official SDKs. */
 };
 
 enum verdict {
@@ -198,9 +203,23 @@ void exchange_try_begins(struct edge_exchange *x)
     if (!tests_target(x))
         return;
     edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_TRIED);
-    if (x->plan.tries - x->plan.n_amended > 1 && !amended)
+    if (x->plan.tries - x->plan.n_amended > 1 && !amended && x->plan.repeat_at_ms == 0)
         edge_metrics_target(x->ctx->metrics, route, EDGE_TARGET_TOOK_OVER);
     edge_breaker_sent(route->breaker, uv_now(x->ctx->loop));
+}
+
+/* A model may think for many minutes before its headers. But with retry_unknown, the operator has
+ * chosen to pay twice rather than wait, so the timeout of other requests applies. */
+void exchange_watch_headers(struct edge_exchange *x)
+{
+    struct fetch_call *up = x->reply.fetch;
+    if (x->state != EX_FORWARD || !x->request.call.stream || up->timed_out || !may_pay_twice(x))
+        return;
+    if (fetch_silent_ms(up) >= x->request.route->provider->server.first_byte_timeout_ms &&
+        exchange_may_retry(x)) {
+        up->timed_out = true;
+        (void)snprintf(up->why, sizeof up->why, "no answer in time");
+    }
 }
 
 bool exchange_try_is_late(struct edge_exchange *x)
@@ -351,6 +370,23 @@ static void skip_failover(struct edge_exchange *x, enum verdict verdict, bool ch
     exchange_skip(x, EDGE_SKIPPED_FAILOVER, reason, x->request.call.model);
 }
 
+/* Returns whether the call is repeated, because the early status 200 hides an unbilled error that
+ * may pass. */
+static bool plan_repeat(struct edge_exchange *x, enum verdict verdict, bool charged)
+{
+    const bool is_hidden = x->head.sent && !x->reply.began && !x->client_gone;
+    const bool may_pass = verdict == VERDICT_FAILED &&
+                          x->reply.failure != PROTO_FAILURE_no_credit &&
+                          x->reply.failure != PROTO_FAILURE_key_refused;
+    if (!is_hidden || !may_pass || charged || is_given_up(x) || x->plan.ended ||
+        x->plan.repeat_at_ms != 0)
+        return false;
+    const uint64_t pause_ms = MAX(asked_wait_ms(x), REPEAT_PAUSE_MS);
+    x->plan.repeat_at_ms = uv_now(x->ctx->loop) + pause_ms;
+    x->plan.again = true;
+    return true;
+}
+
 void exchange_try_ends(struct edge_exchange *x, bool charged)
 {
     enum verdict verdict = verdict_of(x);
@@ -363,7 +399,8 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
     const bool failed = is_failure(verdict);
     x->plan.failed |= failed;
     x->plan.outage |= failed && verdict != VERDICT_NOT_HERE;
-    if (!again && (!wants_retry(x, verdict, charged) || !exchange_may_retry(x))) {
+    const bool goes_on = again || (wants_retry(x, verdict, charged) && exchange_may_retry(x));
+    if (!goes_on && !plan_repeat(x, verdict, charged)) {
         if (failed)
             skip_failover(x, verdict, charged);
         return;
@@ -382,11 +419,16 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
     x->reserve.stale_until_ms = 0;
 }
 
+bool exchange_tries_again(const struct edge_exchange *x)
+{
+    return x->plan.failure != NULL && !x->bound.for_count && !x->client_gone && !x->plan.ended &&
+           x->hold.decided && x->hold.code == PROTO_OK;
+}
+
 enum exchange_state exchange_hold_ended(const struct edge_exchange *x)
 {
-    const bool again =
-        x->plan.failure != NULL && !x->bound.for_count && !x->client_gone && !x->plan.ended;
-    return again && x->hold.decided && x->hold.code == PROTO_OK ? EX_PLAN : EX_DELAY;
+    const bool is_due = uv_now(x->ctx->loop) >= x->plan.repeat_at_ms;
+    return is_due && exchange_tries_again(x) ? EX_PLAN : EX_DELAY;
 }
 
 void exchange_reset_reply(struct exchange_reply *reply)

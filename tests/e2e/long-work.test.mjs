@@ -42,14 +42,16 @@ appendFileSync(join(cluster.dir, 'edge-1.conf'), ['', '[edge]', 'hold_wait_ms = 
     ...route('gemini', 'dialects = gemini'),
     ...route('hasty', 'request_timeout_ms = 600000'),
     ...route('twice'), '[target twice translated]', 'priority = 2',
-    ...route('mute'), '[target mute translated]', 'priority = 2', '',
+    ...route('mute'), '[target mute translated]', 'priority = 2',
+    ...route('eager', 'retry_unknown = true'), '[target eager translated]', 'priority = 2',
+    ...route('alone', 'retry_unknown = true'), '',
 ].join('\n'));
 await cluster.startAll();
 const price = priced({
     input_cost_per_token: '0.000001', output_cost_per_token: '0.000004', max_output_tokens: 128000,
     search_context_cost_per_query: { search_context_size_high: '0.01' },
 });
-await importPrices(cluster, Object.fromEntries(['plain', 'translated', 'gemini', 'hasty', 'twice', 'mute'].map((model) => [model, price])));
+await importPrices(cluster, Object.fromEntries(['plain', 'translated', 'gemini', 'hasty', 'twice', 'mute', 'eager', 'alone'].map((model) => [model, price])));
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
 const { api_key: apiKey } = await tenant.key('k');
 await edgesReady(cluster);
@@ -63,7 +65,7 @@ async function nextTry() {
         body: await json(request),
         response,
         stream: () => response.writeHead(200, { 'content-type': 'text/event-stream' }),
-        reply: (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)),
+        reply: (status, body, headers) => response.writeHead(status, { 'content-type': 'application/json', ...headers }).end(JSON.stringify(body)),
     };
 }
 
@@ -186,11 +188,59 @@ test('F29_a_call_on_which_a_proxy_has_given_up_goes_to_no_other_target', async (
     assert.match((await call.ended()).text, /\ndata: {"error":{"message":"The provider answered with status 504/);
 });
 
-test('F83_the_sdks_throw_an_error_that_comes_after_keep_alives', async () => {
+test('F29_retry_unknown_waits_two_minutes_only_for_the_headers_of_a_stream_that_has_another_target', async () => {
+    const patient = [await start(streamed('alone')), await start(streamed('twice')),
+        await start(streamed('eager'), { headers: { 'idempotency-key': 'once' } }), await start(streamed('eager'))];
+    patient.at(-1).stream().flushHeaders();
+    const [whole, hung] = [await start(chat('eager')), await start(streamed('eager'))];
+    await clock.pass(110_000);
+    assert.equal(hung.response.closed, false);
+    await clock.pass(15_000);
+    const next = await nextTry();
+    assert.match(next.path, /^\/translated/);
+    next.stream().end(CHAT_END);
+    assert.match((await hung.ended()).text, /At last/);
+
+    await clock.pass(MINUTE_MS, COARSE);
+    for (const call of patient) {
+        call.response.end(CHAT_END);
+        assert.equal(closingComment((await call.ended()).text).cost, COST);
+    }
+    whole.reply(200, { choices: [{ message: { content: TEXT } }], usage });
+    assert.equal((await whole.ended()).headers['x-holdfast-request-cost'], COST);
+});
+
+test('F83_an_unbilled_error_after_keep_alives_is_repeated_when_the_provider_allows', async () => {
+    const call = await start(streamed('plain'));
+    await clock.pass(55_000);
+    call.reply(503, { error: { message: 'Busy.' } }, { 'retry-after': '40' });
+    await tenant.quiet();
+    const repeat = nextTry();
+    await clock.pass(20_000);
+    assert.equal((await tenant.show()).open_holds, 0);
+    await clock.pass(20_000);
+    (await repeat).stream().end(CHAT_END);
+    const { text } = await call.ended();
+    assert.match(text, /^(: keep-alive\n\n){3,}data: .*At last/);
+    assert.equal(closingComment(text).cost, COST);
+});
+
+test('F83_a_billed_error_after_keep_alives_is_not_repeated', async () => {
+    const call = await start(streamed('plain'));
+    await clock.pass(MINUTE_MS, COARSE);
+    call.reply(503, { error: { message: 'Busy.' }, usage });
+    const { text } = await call.ended();
+    assert.match(text, /\ndata: {"error":{"message":"Busy/);
+    assert.equal(closingComment(text).cost, COST);
+});
+
+test('F83_the_sdks_throw_an_error_that_comes_after_keep_alives_and_again', async () => {
     const calls = await startSdks();
     await clock.pass(MINUTE_MS, COARSE);
     for (const [api, call] of Object.entries(calls)) {
-        call.reply(429, { error: { message: 'Slow down.', type: 'requests', code: 'rate_limit_exceeded' } });
+        const body = { error: { message: 'Slow down.', type: 'requests', code: 'rate_limit_exceeded' } };
+        call.reply(429, body);
+        (await nextTry()).reply(429, body);
         assert.match((await call.outcome).message, /Slow down/, api);
     }
     assert.equal((await calls.chat.outcome).code, 'rate_limit_exceeded');
@@ -203,7 +253,11 @@ test('F83_codex_gets_events_as_keep_alives_and_a_code_that_stands_for_the_status
         [429, 'insufficient_quota', 'insufficient_quota'], [400, 'context_length_exceeded', 'context_length_exceeded']]) {
         const call = await start({ model: 'plain', input: 'hi', stream: true }, { path: '/v1/responses', headers: { 'user-agent': 'codex_exec/1' } });
         await clock.pass(MINUTE_MS, COARSE);
-        call.reply(status, { error: { message: 'No.', code: sent } });
+        const body = { error: { message: 'No.', code: sent } };
+        call.reply(status, body);
+        if (got === 'server_error') {
+            (await nextTry()).reply(status, body);
+        }
         const { text } = await call.ended();
         assert.match(text, new RegExp(`^event: keepalive\n.*"response.failed".*"code":"${got}"`, 's'));
         assert.equal(closingComment(text).cost, '0');
