@@ -10,7 +10,7 @@ import { blockOf } from '../lib/clients.mjs';
 import { Comparison } from '../lib/differential.mjs';
 import { temporary } from '../lib/place.mjs';
 import { run } from '../lib/process.mjs';
-import { ANSWER, FOREIGN_REASONING, SCENARIOS } from '../lib/scenarios.mjs';
+import { ANSWER, FOREIGN_REASONING, SCENARIOS, WITH_LITTLE_MONEY } from '../lib/scenarios.mjs';
 import { GEMINI_SETTINGS, folders, skip } from './errand.mjs';
 
 const NOTE = 'The note says hello.\n'.repeat(1000); // long enough to be worth a compaction
@@ -67,7 +67,7 @@ function clientOf(t, name) {
 
 const comparison = !skip && await Comparison.start({ after });
 for (const [name, { signs }] of Object.entries(agents)) {
-    for (const scenario of SCENARIOS) {
+    for (const scenario of [...SCENARIOS, ...WITH_LITTLE_MONEY]) {
         test(`F83_${name}_and_${scenario.name}`, { skip }, (t) => comparison.compare(scenario, { [name]: clientOf(t, name) }));
     }
     if (signs) {

@@ -16,8 +16,11 @@ import { FREE_PORTS, Machine, PROVIDER_KEY } from './set-up.mjs';
  * @property {RegExp} [fails] the scenarios that the client does not survive at the provider
  */
 
+const count = (body) => Math.ceil(JSON.stringify(body).length / 4);
+
 export class Comparison {
     #runs = [];
+    #keys = 0;
     /** The runs through the edge that have not ended, and the steps of time that they wait for. */
     #active = 0;
     #waiting = [];
@@ -25,19 +28,19 @@ export class Comparison {
     /** failover: each model also has a target at a second provider, as in docs/providers/failover.md. */
     static async start(t, { failover = false } = {}) {
         const self = new Comparison();
-        const { url } = await startProvider(t, (request) => self.#reply({ ...request, provider: 'first' }));
+        const { url } = await startProvider(t, (request) => self.#reply({ ...request, provider: 'first' }), count);
         const clock = new FastClock(t);
         const machine = new Machine(t, url, { OPENAI_API_KEY: PROVIDER_KEY, ANTHROPIC_API_KEY: PROVIDER_KEY, ...clock.env });
         await machine.setup(...FREE_PORTS, '--budget', '10000');
         const configure = (text) => appendFileSync(machine.file('edge.conf'), `\n${text}\n`);
         configure(`[provider google]\nbase_url = ${url}/v1beta/openai\nkind = gemini\n[route gemini-*]\nprovider = google`);
         if (failover) {
-            const second = await startProvider(t, (request) => self.#reply({ ...request, provider: 'second' }));
+            const second = await startProvider(t, (request) => self.#reply({ ...request, provider: 'second' }), count);
             configure(`[provider azure]\nbase_url = ${second.url}/openai/v1\nkind = azure\n[target * azure]\npriority = 2`);
             configure(`[provider other]\nbase_url = ${second.url}/v1\ndialects = messages\n[target claude-* other]\npriority = 2`);
         }
         await machine.start('run').waitLine(/prices_loaded/);
-        return Object.assign(self, { clock, direct: { url, key: PROVIDER_KEY }, edge: { url: machine.stands.url, key: machine.key } });
+        return Object.assign(self, { clock, machine, direct: { url, key: PROVIDER_KEY }, edge: { url: machine.stands.url, key: machine.key } });
     }
 
     #reply(request) {
@@ -74,9 +77,17 @@ export class Comparison {
         return client.ask(place, run.prompt, scenario).then((text) => ({ text }), (error) => ({ error }));
     }
 
+    async #edgeWith(budget) {
+        const label = `key-${++this.#keys}`;
+        const { api_key: key } = await this.machine.ctl('key', 'create', '--label', label);
+        await this.machine.ctl('budget', 'put', '--scope', 'key', '--subject', label, '--limit', budget, '--window', 'absolute');
+        return { ...this.edge, key };
+    }
+
     async #runThroughEdge(client, scenario) {
         this.#active++;
-        const outcome = await this.#run(this.edge, client, scenario, (ms) => this.#pass(ms));
+        const place = scenario.budget ? await this.#edgeWith(scenario.budget) : this.edge;
+        const outcome = await this.#run(place, client, scenario, (ms) => this.#pass(ms));
         this.#active--;
         await this.#step();
         return outcome;
@@ -93,7 +104,7 @@ export class Comparison {
             const expected = clients[name].fails?.test(scenario.name) ? undefined : ANSWER;
             assert.ok(direct.text === expected, `${name} at the provider: ${direct.error ?? direct.text}`);
             // The edge may save a call that fails at the provider, but never with half an answer.
-            const mayFail = direct.error && !scenario.failover;
+            const mayFail = direct.error && !scenario.failover && !scenario.budget;
             assert.ok(edge.text === ANSWER || (mayFail && edge.error), `${name} through the edge: ${edge.error ?? edge.text}`);
         }
     }

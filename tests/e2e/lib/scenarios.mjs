@@ -93,6 +93,19 @@ export const SCENARIOS = [
     { name: 'a_compaction', compacts: true, reply: compacts },
 ];
 
+/** The edge repeats the first error, and the client gets the second one after status 200. */
+function failsLateTwice(request, { turn, pass }) {
+    async function deliver(response) {
+        await pass(MINUTE_MS);
+        response.writeHead(503, { 'content-type': 'application/json' }).end(JSON.stringify({ error: { code: 503, message: 'Busy.' } }));
+    }
+    return { text: ANSWER, ...turn < 2 && { deliver } };
+}
+
+/** Each client gets a key with this budget. It must go on, even if it would fail at the provider. */
+export const WITH_LITTLE_MONEY = [...SCENARIOS.filter(({ name }) => /drop|status/.test(name)), { name: 'two_late_errors', reply: failsLateTwice }]
+    .map((scenario) => ({ ...scenario, name: `${scenario.name}_with_one_dollar`, budget: '1' }));
+
 /** The first provider has signed its reasoning, and is then limited. The second one cannot read that reasoning. */
 export const FOREIGN_REASONING = {
     name: 'a_failover_with_foreign_reasoning',
