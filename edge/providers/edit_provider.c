@@ -73,14 +73,20 @@ static void set_kind(struct section *s, const struct provider_preset *preset, co
         section_set(s, "kind", named->name);
 }
 
+/* Returns NULL if the section's kind or URL is not valid. The commit then names the fault. */
+static const struct edge_provider_kind *kind_of(const struct section *s, const char *url)
+{
+    const char *named = section_get(s, "kind");
+    if (named != NULL)
+        return edge_kind_named(named);
+    return strstr(url, "://") != NULL ? edge_kind_of_url(url) : NULL;
+}
+
 /* An edge before 0.17.0 cannot load a document with this key. The operator upgrades all edges before
  * raising the feature level to that of this version. */
-static void set_cap_hosts(struct provider_job *j, struct section *s, const char *url)
+static void set_cap_hosts(struct provider_job *j, struct section *s, const char *kind)
 {
-    const char *kind = section_get(s, "kind");
-    if (kind == NULL && strstr(url, "://") != NULL)
-        kind = edge_kind_of_url(url)->name;
-    const struct provider_preset *preset = kind != NULL ? provider_preset_named(kind) : NULL;
+    const struct provider_preset *preset = provider_preset_named(kind);
     if (preset == NULL || !preset->caps_hosts || section_get(s, "cap_hosts") != NULL)
         return;
     if (ledger_client_level(j->ctx->ledger) >= PROTO_LEVEL_CAP_HOSTS)
@@ -109,7 +115,12 @@ static bool add_section(struct provider_job *j, const char *name,
     if (is_public_api && !provider_secrets_differ(s, NULL))
         return admin_call_fail_field(j->call, "api_key", " is missing");
     set_kind(s, preset, url);
-    set_cap_hosts(j, s, url);
+    const struct edge_provider_kind *kind = kind_of(s, url);
+    if (kind == NULL)
+        return true;
+    set_cap_hosts(j, s, kind->name);
+    if (kind->counters != 0 && section_get(s, "count_input") == NULL)
+        section_set(s, "count_input", "all");
     return true;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/provider/preset.h"
 
+#include <fnmatch.h>
 #include <strings.h>
 
 const struct provider_preset provider_presets[] = {
@@ -39,6 +40,13 @@ const struct provider_preset *provider_preset_named(const char *name)
         if (strcasecmp(p->name, name) == 0)
             return p;
     return NULL;
+}
+
+bool provider_preset_has_counter(const char *kind, const char *base_url)
+{
+    if (kind != NULL)
+        return fnmatch("@(openai|anthropic|gemini|azure|bedrock|vertex)", kind, FNM_EXTMATCH) == 0;
+    return fnmatch("https://?(+([a-z]).)api.openai.com/*", base_url, FNM_EXTMATCH) == 0;
 }
 
 void provider_preset_put_names(struct proto_text *t)

@@ -26,6 +26,9 @@ extern const struct provider_preset provider_presets[];
 
 /* Returns NULL if no preset has that name. */
 const struct provider_preset *provider_preset_named(const char *name);
+/* Returns whether such a provider has a free counter of tokens, so that a new one gets
+ * `count_input = all`. If its section names no kind, `kind` is NULL. */
+bool provider_preset_has_counter(const char *kind, const char *base_url);
 /* Writes "openai, anthropic, ...". */
 void provider_preset_put_names(struct proto_text *t);
 

@@ -161,6 +161,8 @@ test('a refused key stops a change unless it is forced, and other failures only 
     assert.match((await site.editor.ok('provider/show')).text, /kind = openrouter\ncap_hosts = true/);
     const { moved, check: checked } = await site.change('add', upstream.provider('anthropic'));
     assert.deepEqual([moved, checked.result], [[{ model: 'claude-*', from: ['a'], to: ['anthropic'] }], 'ok']);
+    const sections = (await site.editor.ok('provider/show')).text.split(/^(?=\[)/m);
+    assert.deepEqual(sections.filter((text) => text.includes('count_input = all')).map((text) => text.split('\n')[0]), ['[provider anthropic]']);
 });
 
 test('a secret is never shown, and goes only to the URL that it came with', async (t) => {

@@ -6,7 +6,7 @@ import test, { after } from 'node:test';
 import { worst } from '../bench/usable/billing.mjs';
 import { SCREENSHOT, converse, shapes } from '../bench/usable/conversations.mjs';
 import { Installation } from '../bench/usable/installation.mjs';
-import { FILE_TURNS, SCALED, SCALED_POINTS, TARGETS, alone, mostLeft, subagents, withFiles } from '../bench/usable/runs.mjs';
+import { ENDLESS_TARGETS, FILE_TURNS, SCALED, SCALED_POINTS, TARGETS, alone, mostLeft, subagents, withFiles } from '../bench/usable/runs.mjs';
 
 const site = await Installation.start({ after });
 
@@ -27,11 +27,15 @@ test('F84_five_subagents_use_most_of_five_dollars', async () => {
 });
 
 for (const agent of Object.keys(shapes)) {
-    test(`F84_with_counting_${agent}_leaves_only_the_worst_case_of_its_next_call`, async () => {
-        const result = await alone(site, agent, { budget: 1, countInput: 'all' });
+    test(`F84_with_the_defaults_of_setup_${agent}_leaves_only_the_worst_case_of_its_next_call`, async () => {
+        const result = await alone(site, agent, { budget: 1 });
         assertUses(result, 1, 1 - mostLeft(result));
     });
 }
+
+test('F84_gemini_cli_uses_most_of_five_dollars_although_it_edits_its_history', async () => {
+    assertUses(await alone(site, 'gemini_cli', { budget: 5, taskTokens: Infinity }), 5, 5 * ENDLESS_TARGETS.gemini_cli / 100);
+});
 
 test('F74_a_child_key_uses_as_much_of_its_budget_as_a_key', async () => {
     const { stands, key } = site.machine;
@@ -41,7 +45,7 @@ test('F74_a_child_key_uses_as_much_of_its_budget_as_a_key', async () => {
         return { ...options, key: (await answer.json()).api_key ?? assert.fail('no child key') };
     }
     assertUses(await alone(site, 'codex', await asChild({ budget: 5 })), 5, 5 * TARGETS.codex[5] / 100);
-    const counted = await alone(site, 'claude_code', await asChild({ budget: 1, countInput: 'all' }));
+    const counted = await alone(site, 'claude_code', await asChild({ budget: 1 }));
     assertUses(counted, 1, 1 - mostLeft(counted));
 });
 
@@ -62,8 +66,8 @@ const EDITS = [undefined, lengthen('part 0: '), lengthen('"description":"'), len
 // The provider answers at once, so a stream's bound is no more than its first piece. counts.test.mjs has holds that grow.
 const BOUNDS = [{ bound: 1000 }, { bound: 200 }, { stream: false, bound: 4000 }, { stream: false, bound: 200 }, { stream: false }];
 
-for (const countInput of [undefined, 'all']) {
-    test(`F84_the_worst_provider_passes_no_budget_with_50_calls_at_once_counting_${countInput ?? 'files'}`, async (t) => {
+for (const countInput of ['files', 'all']) {
+    test(`F84_the_worst_provider_passes_no_budget_with_50_calls_at_once_counting_${countInput}`, async (t) => {
         const budget = 120;
         const talk = (client, n) => converse(client, Object.values(shapes)[n % 3], { name: n, edit: EDITS[n % EDITS.length], ...BOUNDS[n % BOUNDS.length] });
         const result = await site.spend({ budget, ...SCALED, countInput, billing: worst(), answerMs: 50 },

@@ -75,12 +75,27 @@ static void F80_each_preset_is_the_kind_of_its_url(void **state)
     }
 }
 
+static void F84_only_a_new_provider_with_a_counter_counts_its_input(void **state)
+{
+    static const char *const urls[] = {
+        "https://api.openai.com/v1", "https://eu.api.openai.com/v1", "http://127.0.0.1:4000/v1",
+        "https://api.openai.com.example/v1", "https://proxy.example/api.openai.com/v1"};
+    (void)state;
+    for (const struct provider_preset *p = provider_presets; p->name != NULL; p++)
+        assert_int_equal(provider_preset_has_counter(p->name, ""),
+                         edge_kind_named(p->name)->counters != 0);
+    for (size_t i = 0; i < sizeof urls / sizeof *urls; i++)
+        assert_int_equal(provider_preset_has_counter(NULL, urls[i]),
+                         edge_kind_of_url(urls[i])->counters != 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F80_a_value_is_read_back_unchanged_or_refused),
         cmocka_unit_test(F80_no_shared_key_names_a_file_or_a_variable),
         cmocka_unit_test(F80_each_preset_is_the_kind_of_its_url),
+        cmocka_unit_test(F84_only_a_new_provider_with_a_counter_counts_its_input),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -22,9 +22,33 @@ const MARK = { cache_control: { type: 'ephemeral' } };
 const codexItem = (item) => ({ ...item, internal_chat_message_metadata_passthrough: { turn_id: '0'.repeat(36) } });
 const codexText = (role, text) => codexItem({ type: 'message', role, content: [{ type: 'input_text', text }] });
 
+const MASKING = { keptTokens: 50_000, leastTokens: 30_000, endBytes: 250, tag: '<tool_output_masked>' };
+
+/**
+ * Gemini CLI keeps its last tool result, and the 50,000 tokens of results before it. Once 30,000 older
+ * ones have gathered, it replaces each by its two ends and the name of a file.
+ */
+function maskOldResults(contents) {
+    const tokensOf = ({ output }) => output.length / TOKEN_BYTES;
+    const results = contents.slice(0, -1).flatMap(({ parts }) => parts[0].functionResponse?.response ?? [])
+        .filter(({ output }) => !output.startsWith(MASKING.tag));
+    let newer = 0;
+    const old = results.toReversed().filter((result) => (newer += tokensOf(result)) > MASKING.keptTokens);
+    if (old.reduce((tokens, result) => tokens + tokensOf(result), 0) < MASKING.leastTokens) {
+        return;
+    }
+    for (const result of old) {
+        const masked = [MASKING.tag, result.output.slice(0, MASKING.endBytes), result.output.slice(-MASKING.endBytes), prose(200, 'its file')].join('\n');
+        if (masked.length < result.output.length) {
+            result.output = masked;
+        }
+    }
+}
+
 /**
  * tool: the call that reads part n. opening: the first messages. turn: the messages that one step
  * adds. body: the request. bound: is 0 for a call that names no output bound.
+ * shorten: edits the history after a step.
  */
 export const shapes = {
     claude_code: {
@@ -72,6 +96,7 @@ export const shapes = {
             { role: 'model', parts: [{ functionCall: { id, name, args: input }, thoughtSignature: thinking }] },
             { role: 'user', parts: [{ functionResponse: { id, name, response: { output } } }] },
         ],
+        shorten: maskOldResults,
         body: (contents, stream, bound) => ({
             contents, systemInstruction: { role: 'user', parts: [{ text: prose(30_000, 'system') }] },
             tools: [{ functionDeclarations: tools(8, 7500, 'parametersJsonSchema') }],
@@ -111,6 +136,7 @@ export async function converse({ url, key }, shape, { name = '', stream = true, 
             messages = shape.opening(`${TASK} ${name} ${n}`);
         } else {
             messages.push(...shape.turn(stepOf(n), shape.tool(n), results[n] ?? resultOf(n)));
+            shape.shorten?.(messages);
         }
     }
 }

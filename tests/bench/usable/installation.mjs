@@ -15,6 +15,7 @@ import { DONE, TASK, shapes, stepOf } from './conversations.mjs';
 
 const NO_PROVIDER = 'http://127.0.0.1:9';
 const TASK_TOKENS = 140_000;
+const COUNT_INPUT = /^count_input = (\w+)\n/m;
 
 /** A stream first holds 1,024 tokens, or six seconds of output. To the edge, an answer takes at least a second. */
 const firstPiece = (answerMs) => Math.max(1024, 6000 * stepOf(0).output / Math.max(answerMs, 1000));
@@ -67,9 +68,14 @@ export class Installation {
         return Object.assign(new Installation(), { t, machine });
     }
 
-    /** Starts an edge with the configuration that setup wrote, plus Google, and without the services. */
-    async #startEdge(name, providerUrl, { workers = 1, countInput }) {
-        const sections = readFileSync(this.machine.file('edge.conf'), 'utf8').split(/^(?=\[)/m).filter((text) => /^\[(edge|ledger|provider|route)\b/.test(text));
+    /**
+     * Starts an edge with the configuration that setup wrote, plus Google, and without the services.
+     * setup takes a mock of OpenAI for a proxy, so all providers get the count_input that it gave Anthropic.
+     */
+    async #startEdge(name, providerUrl, { workers = 1, ...settings }) {
+        const written = readFileSync(this.machine.file('edge.conf'), 'utf8');
+        const countInput = settings.countInput ?? COUNT_INPUT.exec(written)?.[1];
+        const sections = written.replace(COUNT_INPUT, '').split(/^(?=\[)/m).filter((text) => /^\[(edge|ledger|provider|route)\b/.test(text));
         const google = `[provider google]\nbase_url = ${NO_PROVIDER}/v1beta/openai\nkind = gemini\n[route gemini-*]\nprovider = google\n`;
         const file = this.machine.file(`${name}.conf`);
         writeFileSync(file, [...sections, google].join('').replaceAll(`${NO_PROVIDER}/`, `${providerUrl}/`)

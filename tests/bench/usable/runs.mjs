@@ -4,6 +4,9 @@ import { PDF, SCREENSHOT, converse, shapes } from './conversations.mjs';
 
 /** The least percent of a budget, by agent and dollars. */
 export const TARGETS = { claude_code: { 5: 85, 20: 95 }, codex: { 5: 78, 20: 93 }, gemini_cli: { 5: 80, 20: 93 }, subagents: { 5: 80 } };
+/** The same for one endless task with $5. Claude Code and Codex must leave the price of a full cache miss. */
+export const ENDLESS_TARGETS = { claude_code: 79, codex: 76, gemini_cli: 90 };
+export const MANY_EDGES = 20;
 export const SCALED = { edges: 3, workers: 2 };
 export const SCALED_POINTS = 5;
 export const FILE_TURNS = 60;

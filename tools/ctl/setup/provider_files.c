@@ -40,6 +40,8 @@ static struct section *add_provider(struct sections *all, const char *name, cons
     struct section *s = sections_add(all, &schema_provider, name);
     section_set(s, "base_url", one->url);
     section_set(s, "kind", kind);
+    if (provider_preset_has_counter(kind, one->url))
+        section_set(s, "count_input", "all");
     if (!shares) {
         if (one->key[0])
             section_setf(s, "api_key_file", "keys/%s", name);
