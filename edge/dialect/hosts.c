@@ -157,17 +157,35 @@ static bool is_capped(const struct edge_call *call, const struct edge_route *rou
     return choice.given && choice.needs_caps && edge_hosts_unbounded(call, route) == NULL;
 }
 
-int64_t edge_hosts_fees(const struct edge_call *call, const struct edge_route *route)
+static int64_t usual_image_cap(const struct edge_call *call)
+{
+    const __int128 nanos =
+        (__int128)call->host_prices.input * EDGE_HOST_IMAGE_TOKENS / EDGE_PRICE_UNITS;
+    return (int64_t)MIN(nanos, EDGE_HOST_IMAGE_NANOS);
+}
+
+/* An image counts `image_nanos`, unless the client has capped its fee. */
+static int64_t fees(const struct edge_call *call, const struct edge_route *route,
+                    int64_t image_nanos)
 {
     const struct edge_host_choice choice = choice_of(call, route);
     if (!is_capped(call, route))
         return 0;
-    int64_t image_nanos = choice.max_image_nanos;
-    if (image_nanos == NO_CAP)
-        image_nanos = EDGE_HOST_IMAGE_NANOS;
+    if (choice.max_image_nanos != NO_CAP)
+        image_nanos = choice.max_image_nanos;
     const __int128 nanos = (__int128)image_nanos * call->parts.images +
                            MAX(choice.max_request_nanos - call->host_prices.request_nanos, 0);
     return (int64_t)MIN(nanos, INT64_MAX);
+}
+
+int64_t edge_hosts_fees(const struct edge_call *call, const struct edge_route *route)
+{
+    return fees(call, route, usual_image_cap(call));
+}
+
+int64_t edge_hosts_chosen_fees(const struct edge_call *call, const struct edge_route *route)
+{
+    return fees(call, route, 0);
 }
 
 /* ---- the caps that the edge adds ---- */
@@ -199,7 +217,7 @@ static struct caps missing_caps(const struct edge_call *call, const struct edge_
     if (choice->max_request_nanos == NO_CAP)
         add_cap(&caps, "request", call->host_prices.request_nanos);
     if (choice->max_image_nanos == NO_CAP && call->parts.images > 0)
-        add_cap(&caps, "image", EDGE_HOST_IMAGE_NANOS);
+        add_cap(&caps, "image", usual_image_cap(call));
     return caps;
 }
 

@@ -10,8 +10,9 @@
 
 #include "edge/dialect/dialect.h"
 
-/* The cap on the fee for an image, unless the client sets one. */
-enum { EDGE_HOST_IMAGE_NANOS = 30000000 };
+/* Unless the client caps the fee for an image, the cap is the lower of this amount and the price of
+ * this many input tokens. Hosts list fees that are worth 1,500 to 4,200 tokens. */
+enum { EDGE_HOST_IMAGE_NANOS = 30000000, EDGE_HOST_IMAGE_TOKENS = 8000 };
 
 /* Reads the field into call->parts. If it has anything unknown, the call has no bound. */
 void edge_hosts_read(struct edge_call *call, yyjson_val *provider);
@@ -26,6 +27,9 @@ const char *edge_hosts_unbounded(const struct edge_call *call, const struct edge
 bool edge_hosts_lack_caps(const struct edge_call *call, const struct edge_route *route);
 /* Returns the most nano-dollars that the caps allow in fees, beyond the catalogue's prices. */
 int64_t edge_hosts_fees(const struct edge_call *call, const struct edge_route *route);
+/* Returns the part of those fees that the client has allowed. A host bills an image by a fee or by
+ * its tokens, so the edge's own cap is no estimate of a further cost. */
+int64_t edge_hosts_chosen_fees(const struct edge_call *call, const struct edge_route *route);
 /* Adds the edits that write the missing caps, unless the choice stays unbounded. */
 void edge_hosts_edit(const struct edge_call *call, const struct edge_route *route,
                      const struct edge_members *members, struct edge_edits *edits);

@@ -365,7 +365,7 @@ static bool scale_to_host(const struct bill *b, struct proto_settle *s)
 static void add_host(struct bill *b, struct proto_settle *s)
 {
     if (!b->usage->has_cost)
-        add_guess(b, edge_hosts_fees(&b->x->request.call, b->x->request.route));
+        add_guess(b, edge_hosts_chosen_fees(&b->x->request.call, b->x->request.route));
     else if (b->usage->cost_nanos - 1 > b->nanos && !scale_to_host(b, s))
         b->nanos = b->usage->cost_nanos;
 }

@@ -276,7 +276,7 @@ static bool explain_caps(struct edge_exchange *x)
     edge_error_set(&x->error, 404, "invalid_request_error", "model_not_found",
                    "The provider has no host that serves this call at the price that is charged "
                    "for the model. The operator can allow more expensive hosts by raising the "
-                   "route's price_factor.");
+                   "route's price_factor. A fee for each request needs 'price set --per-request'.");
     return true;
 }
 
