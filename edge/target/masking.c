@@ -4,13 +4,57 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/param.h>
 
 enum { PART_MIN = 16 }; /* characters of a secret whose end is cut off; no plain word is as long */
 
+enum { NAME_GAP_MAX = 16 }; /* bytes between a name and its value, as in "NAME header: VALUE" */
+
+#define LOWER_CASE "abcdefghijklmnopqrstuvwxyz"
+#define LETTERS LOWER_CASE "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define NUMBER "0123456789.-"
+#define SPACES " \t\r\n"
+
 struct cursor {
     const char *at, *end;
 };
+
+/* One header or parameter. */
+struct setting {
+    struct cursor name, value;
+};
+
+struct error {
+    char *text, *end;
+};
+
+static size_t size_of(struct cursor c)
+{
+    return (size_t)(c.end - c.at);
+}
+
+static bool is_among(char c, const char *set)
+{
+    return c != '\0' && strchr(set, c) != NULL;
+}
+
+static bool has_only(struct cursor c, const char *set)
+{
+    while (c.at < c.end && is_among(*c.at, set))
+        c.at++;
+    return c.at == c.end;
+}
+
+/* Extends a part of the error over the characters of the set on both sides. */
+static struct cursor widen(const struct error *e, struct cursor part, const char *set)
+{
+    while (part.at > e->text && is_among(part.at[-1], set))
+        part.at--;
+    while (part.end < e->end && is_among(*part.end, set))
+        part.end++;
+    return part;
+}
 
 static bool skip(struct cursor *c, const char *text)
 {
@@ -71,56 +115,124 @@ static size_t quoted_bytes(struct cursor text, struct cursor secret)
     return (size_t)(matched - start);
 }
 
-/* A header may have a plain word, such as "request" or "message". Clients need it in the names of
- * codes and fields. */
-static bool is_in_name(const char *text, size_t n, size_t at, size_t length)
+/* ---- the error's own text ---- */
+
+/* A letter or digit before the part may end an escape, such as \n or %20. */
+static bool is_whole_word(const struct error *e, struct cursor part)
 {
-    struct cursor rest = {text + at + length, text + n};
-    if (length >= PART_MIN)
+    const size_t before = (size_t)(part.at - e->text);
+    if (part.end < e->end && isalnum((unsigned char)*part.end))
         return false;
-    return (at > 0 && text[at - 1] == '_') || skip(&rest, "_") || skip(&rest, "\":");
+    return before == 0 || !isalnum((unsigned char)part.at[-1]) ||
+           (before >= strlen("\\n") && part.at[-2] == '\\') ||
+           (before >= strlen("%20") && part.at[-3] == '%') ||
+           (before >= strlen("\\u0026") && part.at[-6] == '\\');
 }
 
-static void mask_word(struct cursor secret, char *text, size_t n)
+static bool follows_name(const struct error *e, const struct setting *s, const char *at)
 {
-    if (secret.end - secret.at < EDGE_MASKED_MIN)
+    const size_t n = size_of(s->name), reach = n + NAME_GAP_MAX + size_of(s->value);
+    for (const char *p = at - MIN((size_t)(at - e->text), reach); (size_t)(at - p) >= n; p++)
+        if (strncasecmp(p, s->name.at, n) == 0 && is_whole_word(e, (struct cursor){p, p + n}))
+            return true;
+    return n == 0;
+}
+
+/* A header may have a plain word, such as "request" or "message". Clients need it in the names of
+ * codes and fields. */
+static bool is_in_name(const struct error *e, struct cursor found)
+{
+    struct cursor rest = {found.end, e->end};
+    if (size_of(found) >= PART_MIN || !has_only(found, LOWER_CASE))
+        return false;
+    return (found.at > e->text && found.at[-1] == '_') || skip(&rest, "_") || skip(&rest, "\":");
+}
+
+static bool is_own_text(const struct error *e, const struct setting *s, struct cursor word,
+                        struct cursor found)
+{
+    if (is_in_name(e, found))
+        return true;
+    if (size_of(word) >= EDGE_TELLING_MIN)
+        return false;
+    if (!is_whole_word(e, found))
+        return true;
+    return (has_only(word, LETTERS) || has_only(word, NUMBER)) && !follows_name(e, s, found.at);
+}
+
+/* ---- overwriting ---- */
+
+/* Asterisks would break a number of JSON. A zero and spaces are valid inside a string, too. */
+static void overwrite(const struct error *e, struct cursor found)
+{
+    const struct cursor number = widen(e, found, NUMBER "eE+"), spaced = widen(e, number, SPACES);
+    const bool is_value = spaced.at > e->text && is_among(spaced.at[-1], ":,[") &&
+                          spaced.end < e->end && is_among(*spaced.end, ",]}");
+    if (is_value && has_only(found, NUMBER "eE+")) {
+        char *start = memset(e->text + (number.at - e->text), ' ', size_of(number));
+        *start = '0';
+    } else {
+        memset(e->text + (found.at - e->text), '*', size_of(found));
+    }
+}
+
+static bool is_literal(struct cursor word)
+{
+    return (skip(&word, "true") || skip(&word, "false") || skip(&word, "null")) &&
+           word.at == word.end;
+}
+
+static void mask_word(const struct error *e, const struct setting *s, struct cursor word)
+{
+    if (size_of(word) < EDGE_MASKED_MIN || is_literal(word))
         return;
-    for (size_t at = 0; at < n; at++) {
-        const size_t length = quoted_bytes((struct cursor){text + at, text + n}, secret);
-        if (length > 0 && !is_in_name(text, n, at, length))
-            memset(text + at, '*', length);
+    for (struct cursor rest = {e->text, e->end}; rest.at < rest.end;) {
+        const struct cursor found = {rest.at, rest.at + quoted_bytes(rest, word)};
+        if (size_of(found) > 0 && !is_own_text(e, s, word, found))
+            overwrite(e, found);
+        /* No match may begin inside an escape of JSON. */
+        if (skip(&rest, "\\u"))
+            rest.at += MIN(size_of(rest), strlen("0026"));
+        else if (!skip(&rest, "\\\\"))
+            rest.at++;
     }
 }
 
 /* A value may have several secrets, as a cookie or a JSON object has. */
-static void mask_header(const char *field, char *text, size_t n)
+static void mask_header(const struct error *e, const char *field)
 {
-    static const char separators[] = " ,;=\"{}";
-    for (const char *word = strchr(field, ':') + 1; *word != '\0';) {
+    static const char separators[] = " ,;=\"{}[]";
+    const char *colon = strchr(field, ':');
+    const struct setting s = {{field, colon}, {colon + 1, colon + strlen(colon)}};
+    for (const char *word = colon; *word != '\0';) {
+        word += strspn(word, ":");
         const size_t length = strcspn(word, separators);
-        mask_word((struct cursor){word, word + length}, text, n);
+        mask_word(e, &s, (struct cursor){word, word + length});
         word += length + strspn(word + length, separators);
     }
 }
 
-static void mask_query(const char *query, char *text, size_t n)
+/* A parameter without '=' is all value. */
+static void mask_query(const struct error *e, const char *query)
 {
     for (const char *parameter = query; *parameter != '\0';) {
         const char *end = parameter + strcspn(parameter, "&");
-        const char *value = parameter + strcspn(parameter, "=&");
-        if (value == end)
-            value = parameter;
-        else
-            value++;
-        mask_word((struct cursor){value, end}, text, n);
+        const char *equals = parameter + strcspn(parameter, "=&");
+        struct setting s = {{parameter, parameter}, {parameter, end}};
+        if (equals < end)
+            s = (struct setting){{parameter, equals}, {equals + 1, end}};
+        mask_word(e, &s, s.value);
         parameter = end + strspn(end, "&");
     }
 }
 
-void edge_extras_mask(const struct edge_extras *e, char *text, size_t n)
+void edge_extras_mask(const struct edge_extras *extras, char *text, size_t n)
 {
-    for (unsigned i = 0; i < e->n_fields; i++)
-        mask_header(e->fields[i], text, n);
-    if (e->query != NULL)
-        mask_query(e->query, text, n);
+    if (n == 0)
+        return;
+    const struct error e = {text, text + n};
+    for (unsigned i = 0; i < extras->n_fields; i++)
+        mask_header(&e, extras->fields[i]);
+    if (extras->query != NULL)
+        mask_query(&e, extras->query);
 }

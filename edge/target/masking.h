@@ -9,11 +9,13 @@
 
 #include "edge/target/extras.h"
 
-/* A shorter word is a setting such as `true`, and masking it could break the error's JSON. */
-enum { EDGE_MASKED_MIN = 6 };
+/* A word of fewer bytes than EDGE_MASKED_MIN is no secret. Letters or a number of fewer bytes than
+ * EDGE_TELLING_MIN may be the error's own text. */
+enum { EDGE_MASKED_MIN = 3, EDGE_TELLING_MIN = 6 };
 
 /* Overwrites each word of those values with '*', also if it is escaped as in JSON, HTML or a URL,
- * or if only its first half or more is quoted. */
-void edge_extras_mask(const struct edge_extras *e, char *text, size_t n);
+ * or if only its first half or more is quoted. A word that may be the error's own text is masked
+ * only if it follows the name of its header or parameter. JSON stays valid: a number becomes 0. */
+void edge_extras_mask(const struct edge_extras *extras, char *text, size_t n);
 
 #endif
