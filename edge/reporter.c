@@ -95,13 +95,16 @@ static void add_own_price(struct attention_list *list, const struct edge_context
                           const struct edge_route *route)
 {
     const struct edge_own_price own = edge_own_price_of(ctx->prices, ctx->view->targets, route);
-    if (own.server != NULL)
-        attention_say(
-            list, ATTENTION_provisional_price, own.row, 0,
-            "Give that target a price_model, or add its row with 'holdfastctl price set'.",
-            "The model %s has the same price at %s as at your own server %s, so the bill "
-            "can pass a budget. There is no price for %s.",
-            route->model, route->provider->name, own.server->name, own.row);
+    char advice[PROTO_REASON_MAX];
+    if (own.server == NULL)
+        return;
+    (void)snprintf(advice, sizeof advice,
+                   "Give %s a price_model, or add its row with 'holdfastctl price set'.",
+                   own.to_price);
+    attention_say(list, ATTENTION_provisional_price, own.row, 0, advice,
+                  "The model %s has the same price at %s as at your own server %s, so the bill "
+                  "can pass a budget. There is no price for %s.",
+                  route->model, route->provider->name, own.server->name, own.row);
 }
 
 static void add_clock(struct attention_list *list, const struct edge_reporter *r,

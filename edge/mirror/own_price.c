@@ -11,20 +11,41 @@ static bool is_own_server(const struct edge_provider *p)
     return preset != NULL && preset->self_hosted;
 }
 
+/* A server of the kind `other` may be the operator's own. Nobody can bill calls without a key. */
 static bool sends_a_bill(const struct edge_provider *p)
 {
-    const struct provider_preset *preset = provider_preset_named(p->kind->name);
-    return preset == NULL || !preset->keyless;
+    if (p->kind->generic)
+        return p->server.credential != NULL || p->credential != NULL;
+    return !is_own_server(p);
 }
 
-static bool have_same_price(const struct edge_prices *prices, const struct edge_route *own,
-                            const struct edge_route *paid)
+static bool share_a_row(const struct edge_prices *prices, const struct edge_route *own,
+                        const struct edge_route *paid, const char *model)
 {
-    const struct edge_price *price = edge_prices_row(prices, paid, paid->model);
-    if (price != edge_prices_row(prices, own, own->model))
-        return false;
+    const struct edge_price *price = edge_prices_row(prices, paid, model);
+    return price != NULL && price == edge_prices_row(prices, own, model);
+}
+
+/* Returns a model that both targets charge by the same row, or NULL. */
+static const char *model_at_same_price(const struct edge_prices *prices,
+                                       const struct edge_targets *targets,
+                                       const struct edge_route *own, const struct edge_route *paid)
+{
+    if (share_a_row(prices, own, paid, paid->model))
+        return paid->model;
+    if (!paid->wild || edge_prices_row(prices, paid, paid->model) != NULL ||
+        edge_prices_row(prices, own, own->model) != NULL)
+        return NULL;
     /* Under a pattern, both have the price of the client's name, whatever the provider serves. */
-    return price != NULL || (paid->wild && paid->upstream_model[0] != '\0');
+    if (paid->upstream_model[0] != '\0')
+        return paid->model;
+    const struct edge_route *first = edge_targets_route(targets, paid->model);
+    const struct edge_price *row;
+    for (uint32_t i = 0; (row = edge_prices_at(prices, i)) != NULL; i++)
+        if (edge_targets_route(targets, row->model) == first &&
+            share_a_row(prices, own, paid, row->model))
+            return row->model;
+    return NULL;
 }
 
 struct edge_own_price edge_own_price_of(const struct edge_prices *prices,
@@ -34,13 +55,20 @@ struct edge_own_price edge_own_price_of(const struct edge_prices *prices,
     struct edge_own_price found = {0};
     if (paid->price_model[0] != '\0' || !sends_a_bill(paid->provider))
         return found;
-    const struct edge_route *own = edge_targets_route(targets, paid->model);
-    while (own != NULL && !(is_own_server(own->provider) && have_same_price(prices, own, paid)))
-        own = own->next;
-    if (own == NULL)
-        return found;
-    found.server = own->provider;
-    (void)snprintf(found.row, sizeof found.row, "%s/%s", paid->provider->name,
-                   edge_route_model(paid, paid->model));
+    for (const struct edge_route *own = edge_targets_route(targets, paid->model); own != NULL;
+         own = own->next) {
+        if (!is_own_server(own->provider))
+            continue;
+        const char *model = model_at_same_price(prices, targets, own, paid);
+        if (model == NULL)
+            continue;
+        found.server = own->provider;
+        found.to_price = "that target";
+        if (paid->wild && paid->upstream_model[0] == '\0')
+            found.to_price = "your server's target";
+        (void)snprintf(found.row, sizeof found.row, "%s/%s", paid->provider->name,
+                       edge_route_model(paid, model));
+        break;
+    }
     return found;
 }

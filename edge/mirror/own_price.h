@@ -11,6 +11,7 @@
 struct edge_own_price {
     const struct edge_provider *server; /* NULL: the target does not have such a price. */
     char row[2 * PROTO_NAME_MAX + 2];   /* A row of this name would give the target its own. */
+    const char *to_price;               /* This names the target that should get a price_model. */
 };
 
 /* Tells whether `paid`, which is one of `targets`, sends a bill and has an own server's price. */

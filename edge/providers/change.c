@@ -4,6 +4,7 @@
  */
 #include "edge/providers/job.h"
 
+#include "edge/providers/secrets.h"
 #include "edge/shared/inbox.h"
 #include "proto/base/format.h"
 #include "proto/base/str.h"
@@ -188,6 +189,35 @@ static void store(struct provider_job *j)
     admin_call_submit(j->call, on_stored);
 }
 
+/* ---- checking keys ---- */
+
+/* Returns the name of the next provider whose key is checked, or NULL. */
+static const char *next_to_check(struct provider_job *j)
+{
+    const char *name = j->checked;
+    j->checked = NULL;
+    while (name == NULL && j->unchecked != NULL) {
+        const struct section *s = j->unchecked;
+        j->unchecked = s->next;
+        if (s->schema == &schema_provider &&
+            provider_secrets_differ(s, sections_find(&j->stored, s->schema, s->name)))
+            name = s->name;
+    }
+    return name;
+}
+
+static provider_step on_checked;
+
+static void check_next(struct provider_job *j)
+{
+    const char *name = next_to_check(j);
+    if (name == NULL)
+        store(j);
+    else
+        provider_key_check(j, edge_targets_provider(&j->after->document, proto_str_of(name)),
+                           on_checked);
+}
+
 static void on_checked(struct provider_job *j)
 {
     if (j->check.result == KEY_REFUSED && !provider_flag(j, "force")) {
@@ -196,7 +226,7 @@ static void on_checked(struct provider_job *j)
     }
     if (j->check.result != KEY_OK)
         provider_job_warn(j, "%s", j->check.message);
-    store(j);
+    check_next(j);
 }
 
 void provider_change_commit(struct provider_job *j, const char *format, ...)
@@ -206,11 +236,6 @@ void provider_change_commit(struct provider_job *j, const char *format, ...)
         j->summary[--n] = '\0';
     if (!parse(j) || !provider_effects_check_prices(j))
         return;
-    if (j->checked != NULL) {
-        const struct proto_str name = proto_str_of(j->checked);
-        provider_key_check(j, edge_targets_provider(&j->after->document, name), on_checked);
-        return;
-    }
     yyjson_mut_obj_add_null(j->call->doc, j->call->out, "check");
-    store(j);
+    check_next(j);
 }

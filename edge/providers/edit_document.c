@@ -87,6 +87,7 @@ void provider_apply(struct provider_job *j)
             return;
         provider_secrets_keep(s, stored_provider(j, s->name));
     }
+    j->unchecked = j->edited.first;
     provider_change_commit(j, "apply");
 }
 

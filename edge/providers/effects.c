@@ -103,9 +103,10 @@ bool provider_effects_check_prices(struct provider_job *j)
             return provider_job_fail(
                 j, 400, "invalid",
                 "%s would have the same price at %s as at your own server %s, so the bill could "
-                "pass a budget. Give that target a price_model, or first run: holdfastctl price "
+                "pass a budget. Give %s a price_model, or first run: holdfastctl price "
                 "set %s --input DOLLARS --output DOLLARS",
-                r->model, r->provider->name, own.server->name, base_shell_word(own.row).text);
+                r->model, r->provider->name, own.server->name, own.to_price,
+                base_shell_word(own.row).text);
     }
     return true;
 }

@@ -16,7 +16,7 @@
 #include "edge/shared/document.h"
 
 enum {
-    PROVIDER_CHECK_MS = 10000, /* The timeout of a key check. */
+    PROVIDER_CHECK_MS = 10000, /* The time for all key checks of a request. */
     PROVIDER_NAME_MAX = 64,    /* Bytes of the name that `add` gives to a provider. */
 };
 
@@ -41,6 +41,7 @@ struct provider_job {
     /* A change turns `stored` into `edited`, which becomes new_text and `after`. */
     struct sections stored, edited, given; /* `given` has the sections that are adopted. */
     const char *checked;                   /* The provider whose key is checked, or NULL. */
+    const struct section *unchecked;       /* From this section on, changed keys are checked. */
     char summary[PROTO_REASON_MAX + 1];
     char *new_text;
     struct edge_merged *after;
@@ -51,6 +52,7 @@ struct provider_job {
         const struct edge_provider *provider;
         struct fetch_server server;
         struct fetch_call *fetch;
+        uint64_t until_ms; /* All checks of a job end by this time. 0: none has begun. */
         enum provider_key_result { KEY_UNKNOWN, KEY_OK, KEY_REFUSED } result;
         char message[BASE_CONF_ERROR];
     } check;

@@ -5,6 +5,7 @@
 
 #include "edge/probe/quote.h"
 #include "edge/target/request.h"
+#include "proto/base/clock.h"
 #include "proto/printed.h"
 #include "proto/provider/preset.h"
 
@@ -26,6 +27,7 @@ static void finish(struct provider_job *j, int status, const char *words)
         proto_text_printf(&t, " (status %d)", status);
     if (words[0] != '\0')
         proto_text_printf(&t, ": %s", words);
+    yyjson_mut_obj_remove_key(j->call->out, "check");
     yyjson_mut_val *check = yyjson_mut_obj_add_obj(j->call->doc, j->call->out, "check");
     provider_job_put(j, check, "result", results[j->check.result].name);
     yyjson_mut_obj_add_int(j->call->doc, check, "status", status);
@@ -71,8 +73,16 @@ void provider_key_check(struct provider_job *j, const struct edge_provider *p, p
         request.path = preset->check_path;
     j->then = then;
     j->check.provider = p;
+    j->check.result = KEY_UNKNOWN;
+    const uint64_t now_ms = base_mono_ms();
+    if (j->check.until_ms == 0)
+        j->check.until_ms = now_ms + PROVIDER_CHECK_MS;
+    if (now_ms >= j->check.until_ms) {
+        finish(j, 0, "other keys took all the time; see 'holdfastctl provider test'");
+        return;
+    }
     j->check.server = p->server;
-    j->check.server.request_timeout_ms = PROVIDER_CHECK_MS;
+    j->check.server.request_timeout_ms = (int64_t)(j->check.until_ms - now_ms);
     request.server = &j->check.server;
     const int rc = edge_provider_fetch(p, j->ctx->fetcher, &request, on_answer, j, &j->check.fetch);
     if (rc == 0)

@@ -112,6 +112,12 @@ test('a paid fallback cannot get the price of an own server, and one that has it
     assert.deepEqual((await site.change('route', { model: 'flat', to: ['mistral=other', 'vllm'] })).warnings, []);
     await refused(site, 'route', { model: 'flat', to: ['mistral=mine', 'vllm'] }, 400, same);
     await refused(site, 'route', { model: 'fl*', to: ['vllm', 'mistral=mine'] }, 400, same);
+    await site.cluster.ctl('price', 'set', 'qwen3', '--input', '0.2', '--output', '0.6');
+    await refused(site, 'route', { model: 'qw*', to: ['vllm', 'mistral'] }, 400, /your server's target a price_model.*price set mistral\/qwen3 /);
+    await site.cluster.ctl('price', 'set', 'mistral/qwen3', '--input', '2', '--output', '6');
+    await site.change('route', { model: 'qw*', to: ['vllm', 'mistral'] });
+    await site.change('add', upstream.provider('host', { preset: 'other' }));
+    await refused(site, 'route', { model: 'flat', to: ['vllm', 'host'] }, 400, /same price at host as at your own server vllm/);
     await site.change('route', { model: 'flat', to: ['vllm', 'mistral=mine'], settings: ['price_model=flat'] });
 
     await site.change('route', { model: 'late', to: ['vllm', 'mistral=mine'] });
@@ -138,6 +144,11 @@ test('apply tells old and new values but no secret, and refuses a key that is no
     for (const key of ['${OPENAI_API_KEY}', '$KEY', '{{ key }}', '<your key>', 'sk-...']) {
         await refused(site, 'apply', { text: withKey(key), force: true }, 400, /\[provider a\] api_key is a placeholder/);
     }
+    assert.equal(answer.check.result, 'ok');
+    const twoKeys = `${withKey(upstream.key('a', 2))}[provider b]\nbase_url = ${upstream.url('b')}\napi_key = ${upstream.key('nobody')}\n`;
+    await refused(site, 'apply', { text: twoKeys }, 422, /^key_refused: b refuses the key/);
+    assert.match((await site.editor.ok('provider/apply', { text: twoKeys, force: true, dry_run: true })).warnings[0], /^b refuses the key/);
+    assert.equal((await site.editor.ok('provider/apply', { text })).check, null);
     await refused(site, 'apply', { text: withKey('') }, 400, /\[provider a\] api_key is empty/);
     assert.deepEqual((await site.change('apply', { text: withKey(''), force: true })).keys_changed, ['a']);
 });

@@ -362,7 +362,7 @@ static int apply(void *ctx, const struct args *a)
 }
 
 static const struct args_option apply_options[] = {
-    {"force", .help = "go on although the file or a key is empty, or it does not fit edge.conf"},
+    {"force", .help = "accept an empty or refused key, an empty file, or a misfit with edge.conf"},
     {PROVIDER_DRY_RUN},
     {0}};
 const struct args_command cmd_provider_apply = {
@@ -374,6 +374,6 @@ const struct args_command cmd_provider_apply = {
     .exits = provider_exits,
     .notes = "Begin with the output of 'provider show'. Its first line has the version, so a "
              "change that somebody has made meanwhile is not lost. A provider keeps the secrets "
-             "that the file omits, unless its base_url changes. No key is checked: 'provider test' "
-             "does that.",
+             "that the file omits, unless its base_url changes. Each new or changed key is "
+             "checked.",
     .example = "holdfastctl provider apply providers.conf"};
