@@ -211,6 +211,7 @@ async function chartText() {
     ];
     assert.deepEqual(stopOf(usual), ['drain_timeout_ms = 900000', 'drain_delay_ms = 5000', 935]);
     assert.deepEqual(stopOf(await render('--set', 'edge.drainSeconds=60')), ['drain_timeout_ms = 60000', 'drain_delay_ms = 5000', 95]);
+    assert.deepEqual(stopOf(await render('--set', 'edge.settings.drain_delay_ms=60500')), ['drain_timeout_ms = 900000', 'drain_delay_ms = 60500', 991]);
 
     const changed = await render('--set', 'edge.settings.max_body=8388608,edge.autoscaling.enabled=true', '--is-upgrade');
     const template = (objects, kind, name) => find(objects, kind, name).spec.template;

@@ -58,8 +58,9 @@ spec:
       {{- with $accountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}
-      # The wait of preStop, the running calls, and 30 s for drain_delay_ms and the settlements.
-      terminationGracePeriodSeconds: {{ add 5 (include "holdfast.drainSeconds" .) 30 }}
+      {{- $delayMs := .Values.edge.settings | default dict | dig "drain_delay_ms" 0 | int | max 5000 }}
+      # The wait of preStop, drain_delay_ms, the running calls, and 25 s for the settlements.
+      terminationGracePeriodSeconds: {{ add 5 (div (add $delayMs 999) 1000) (include "holdfast.drainSeconds" .) 25 }}
       {{- include "holdfast.spread" $part | nindent 6 }}
       affinity:
         podAntiAffinity:
