@@ -15,6 +15,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 enum stage { BEGINS, WINDOW, SUMS, CREDITS, RAISES };
 enum { BUSY_TRIES = 3 };
@@ -27,6 +28,14 @@ static bool is_for_each(const struct admin_advice *a)
 static bool is_default(const struct admin_advice *a)
 {
     return a->budget.scope == PROTO_SCOPE_member && is_for_each(a);
+}
+
+static bool counts_all_models(const struct admin_advice *a)
+{
+    for (uint32_t i = 0; i < a->budget.models.n; i++)
+        if (advice_is_star(a->budget.models.e[i].model))
+            return true;
+    return a->budget.models.n == 0;
 }
 
 /* ---- adding up ---- */
@@ -55,7 +64,7 @@ static struct proto_str as_counted(const struct admin_advice *a, struct proto_st
 }
 
 /* The counter for calls with this name. NULL: they do not count, or it has no place. */
-static struct advice_spender *spender_of(struct admin_advice *a, struct proto_str name, bool make)
+static struct advice_spender *spender_of(struct admin_advice *a, struct proto_str name)
 {
     name = as_counted(a, name);
     if (!is_for_each(a))
@@ -63,10 +72,59 @@ static struct advice_spender *spender_of(struct admin_advice *a, struct proto_st
     for (uint32_t i = 0; i < a->n_spenders; i++)
         if (proto_str_eq(a->spenders[i].name, name))
             return &a->spenders[i];
-    if (!make || name.n == 0 || a->n_spenders == ADMIN_COUNTED_MAX)
+    return NULL;
+}
+
+/* A name can have several rows, one for each model or spelling. keep_top() adds them up. */
+static struct advice_spender *add_spender(struct admin_advice *a, struct proto_str name)
+{
+    name = as_counted(a, name);
+    if (name.n == 0)
         return NULL;
-    a->spenders[a->n_spenders].name = admin_copy(a->doc, name);
+    if (a->n_spenders == a->spenders_max) {
+        struct advice_spender *more =
+            reallocarray(a->spenders, a->spenders_max, 2 * sizeof *a->spenders);
+        if (!more)
+            return NULL;
+        a->spenders = more;
+        a->spenders_max *= 2;
+    }
+    a->spenders[a->n_spenders] = (struct advice_spender){.name = admin_copy(a->doc, name)};
     return &a->spenders[a->n_spenders++];
+}
+
+static int by_name(const void *first, const void *second)
+{
+    const struct advice_spender *x = first, *y = second;
+    if (x->name.n != y->name.n)
+        return (x->name.n > y->name.n) - (x->name.n < y->name.n);
+    return memcmp(x->name.p, y->name.p, x->name.n);
+}
+
+static int by_spend(const void *first, const void *second)
+{
+    const struct advice_spender *x = first, *y = second;
+    if (x->spent != y->spent)
+        return (x->spent < y->spent) - (x->spent > y->spent);
+    return by_name(x, y);
+}
+
+/* Leaves one entry for each of the names that spent most. */
+static void keep_top(struct admin_advice *a)
+{
+    struct advice_spender *all = a->spenders;
+    uint32_t n = 0;
+    qsort(all, a->n_spenders, sizeof *all, by_name);
+    for (uint32_t i = 0; i < a->n_spenders; i++) {
+        if (n > 0 && by_name(&all[n - 1], &all[i]) == 0)
+            all[n - 1].spent += all[i].spent;
+        else
+            all[n++] = all[i];
+    }
+    qsort(all, n, sizeof *all, by_spend);
+    a->n_spenders = MIN(n, ADMIN_COUNTED_MAX);
+    for (uint32_t i = a->n_spenders; i < n; i++)
+        a->left_out += all[i].spent;
 }
 
 /* The name of the counter that the row belongs to. A member's name is the number in decimal. */
@@ -87,7 +145,7 @@ static bool counts_model(const struct admin_advice *a, struct proto_str model)
     for (uint32_t i = 0; i < a->budget.models.n; i++)
         if (proto_model_matches(a->budget.models.e[i].model, advice_plain_model(model)))
             return true;
-    return a->budget.models.n == 0;
+    return counts_all_models(a);
 }
 
 static bool add_sum(struct admin_advice *a, const union admin_row *any)
@@ -103,7 +161,9 @@ static bool add_sum(struct admin_advice *a, const union admin_row *any)
     }
     if (!counts_model(a, row->model))
         return true;
-    struct advice_spender *s = row->other ? NULL : spender_of(a, name, true);
+    struct advice_spender *s = NULL;
+    if (!row->other)
+        s = is_for_each(a) ? add_spender(a, name) : spender_of(a, name);
     if (s)
         s->spent += row->spent;
     else if (is_for_each(a) && (row->other || name.n > 0))
@@ -117,7 +177,7 @@ static bool add_credit(struct admin_advice *a, const union admin_row *any)
 #define X(name) .name = row->name,
     const struct proto_usage_row who = {.member = row->member, PROTO_USAGE_NAMES(X)};
 #undef X
-    struct advice_spender *s = spender_of(a, name_in(a, &who), false);
+    struct advice_spender *s = spender_of(a, name_in(a, &who));
     if (s && counts_model(a, row->model))
         s->spent -= row->spent;
     return true;
@@ -140,7 +200,7 @@ static bool ask_for_sums(struct admin_advice *a, struct proto_str name)
     q.usage.by = is_default(a) ? PROTO_BY_member : advice_dimension(a->budget.scope);
     if (name.n > 0)
         *advice_filter(&q.usage, q.usage.by) = name;
-    if (a->budget.models.n == 0)
+    if (counts_all_models(a))
         q.usage.top = is_for_each(a) ? ADMIN_COUNTED_MAX + 1 : 0;
     else if (q.usage.by == 0)
         q.usage.by = PROTO_BY_model;
@@ -262,7 +322,7 @@ static bool tell_counted(struct admin_advice *a)
         advice_say(a, a->out,
                    "only the %d names that spent most are counted; the others spent $%s together",
                    ADMIN_COUNTED_MAX, proto_dollars(a->left_out).text);
-    if ((a->budget.scope == PROTO_SCOPE_model && !is_for_each(a)) || a->budget.models.n > 0)
+    if ((a->budget.scope == PROTO_SCOPE_model && !is_for_each(a)) || !counts_all_models(a))
         advice_say(a, a->out,
                    "only calls that 'usage --by model' lists under this name are counted, not "
                    "those that had it as an alias or as their upstream_model");
@@ -280,7 +340,8 @@ static bool begin(struct admin_advice *a)
         put->budget == 0 || (put->given >> offsetof(struct proto_budget_put_nth, scope) & 1);
     if (!a->count_spent && (!anew || a->budget.key_revoked || a->budget.models.n > 0))
         return true;
-    a->spenders = calloc(ADMIN_COUNTED_MAX, sizeof *a->spenders);
+    a->spenders_max = ADMIN_COUNTED_MAX;
+    a->spenders = calloc(a->spenders_max, sizeof *a->spenders);
     if (a->budget.budget == 0 || !a->spenders)
         return tell_failure(a, "the budget could not be read");
     if (a->count_spent && a->usage_code == PROTO_USAGE_BUSY)
@@ -308,6 +369,7 @@ static bool after_sums(struct admin_advice *a)
     a->lacks_calls |= a->gap;
     if (next_spelling(a, &name))
         return ask_for_sums(a, name);
+    keep_top(a);
     if (!a->count_spent)
         return tell_ignored(a);
     if (a->level < PROTO_LEVEL_COUNTED && (total(a) > 0 || a->lacks_calls)) {

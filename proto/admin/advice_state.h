@@ -118,8 +118,8 @@ struct admin_advice {
     struct advice_risk *risk; /* advice_risk.c keeps its state here. */
 
     /* ---- state of advice_spent.c ---- */
-    struct advice_spender *spenders; /* This array has room for ADMIN_COUNTED_MAX entries. */
-    uint32_t n_spenders, n_sent, spelling;
+    struct advice_spender *spenders; /* This array has room for `spenders_max` entries. */
+    uint32_t n_spenders, spenders_max, n_sent, spelling;
     int64_t since_us; /* The budget's current window began at this time. */
     /* `left_out` is the total spend of the names (such as customers) that did not fit into
      * `spenders`. */

@@ -97,8 +97,11 @@ static const struct admin_field set[] = {
     WHICH(member_set, member),
     ADMIN(member_set, "role", role, NAMED, "what the member may do", .name_of = proto_role_name,
           .words = ADMIN_USER_ROLES),
-    ADMIN(member_set, "team", team, TEAM, "the member's team"),
-    ADMIN_ASIDE("no_team", FLAG, "takes the member out of the team"),
+    ADMIN(member_set, "team", team, TEAM,
+          "the member's team; personal keys of another team stop working, unless they are moved"),
+    ADMIN_ASIDE(
+        "no_team", FLAG,
+        "takes the member out of the team; personal keys stop working, unless they are moved"),
     ADMIN(member_set, "move_keys", move_keys, FLAG,
           "moves the personal keys into the member's team, so that they keep working"),
     ADMIN(member_set, "detach_sso", detach_sso, FLAG, "forgets the member's SSO identity"),

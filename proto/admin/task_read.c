@@ -123,7 +123,7 @@ static void start_work(struct admin_task *t)
     } else {
         if (t->op->org != ADMIN_ORG_NONE) /* A retry needs it if the outcome is unknown. */
             admin_write(t->reader.doc, t->out, &org, &t->command->head);
-        admin_task_send(t, write_change);
+        admin_update_send(t, write_change);
     }
 }
 

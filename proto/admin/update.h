@@ -8,6 +8,7 @@
  *                            +-> it is as wanted:  answer without a command
  *
  * The search and the command are separate steps, so two requests at once can both make the record.
+ * For budgets, the later one then takes its own back (update_twin.c).
  * Private to proto/admin.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_UPDATE_H
@@ -46,9 +47,11 @@ struct admin_update {
     union admin_row row;
     char ids[ADMIN_SHOWN_MAX];
 
-    yyjson_mut_val *change; /* The request that changes the record; NULL: nothing differs. */
-    yyjson_mut_val *answer; /* What the answer says of the record that existed; NULL: none did. */
-    bool has_receipt;       /* A command has been sent before `change`. */
+    yyjson_mut_val *change;   /* The request that changes the record; NULL: nothing differs. */
+    yyjson_mut_val *answer;   /* What the answer says of the record that existed; NULL: none did. */
+    bool has_receipt;         /* A command has been sent before `change`. */
+    struct proto_result made; /* The result of the command that has made a budget. */
+    admin_on_result *on_made; /* It gets that result if the budget stays. */
     char opened[VAULT_TEXT_MAX + 1]; /* A channel's address and secret. */
 };
 
@@ -63,7 +66,15 @@ void admin_update_begin(struct admin_task *t, const struct update_kind *kind, ad
 /* Adds `existed` and the record's number to the answer, if the request had `update`. */
 void admin_update_tell(struct admin_task *t);
 
+/* Sends t->command, and passes the result to `on_result`. But if the command has made the twin of
+ * another request's budget, it deletes the twin, and the task changes that budget instead. */
+void admin_update_send(struct admin_task *t, admin_on_result *on_result);
+
 /* ---- for the kinds ---- */
+
+/* Tells how well a budget fits the request that `put` was read from. */
+enum update_fit update_fit_of_budget(const struct admin_task *t, const struct proto_budget_row *b,
+                                     const struct proto_budget_put *put);
 
 /* Asks for a list, whose rows `on_row` passes to update_note(). */
 void update_search(struct admin_task *t, struct proto_query_head query, admin_on_row *on_row,

@@ -119,7 +119,7 @@ static bool counts_the_same(const struct proto_budget_row *b, const struct proto
            (b->mode == PROTO_MODE_alert_only) == (put->mode == PROTO_MODE_alert_only);
 }
 
-static enum update_fit fit_of_budget(const struct admin_task *t, const struct proto_budget_row *b,
+enum update_fit update_fit_of_budget(const struct admin_task *t, const struct proto_budget_row *b,
                                      const struct proto_budget_put *put)
 {
     const bool same_subject =
@@ -140,7 +140,7 @@ static enum update_fit fit_of_budget(const struct admin_task *t, const struct pr
 static bool see_budget(struct admin_task *t, const union admin_row *row)
 {
     return update_note(t, row, row->budgets.budget,
-                       fit_of_budget(t, &row->budgets, &t->command->body.budget_put));
+                       update_fit_of_budget(t, &row->budgets, &t->command->body.budget_put));
 }
 
 static void search_budget(struct admin_task *t)

@@ -183,6 +183,23 @@ test('count_spent_gives_what_an_earlier_budget_has_counted', async () => {
     assert.equal((await org.api.send('budget/put', { ...request, count_spent: 'yes' })).json.error.field, 'count_spent');
 });
 
+test('count_spent_for_some_models_takes_the_names_that_spent_most_in_all_of_them', async () => {
+    const org = await company('crowded'), COUNTED_MAX = 1000;
+    const call = async (customer_id, model) => assert.equal((await post(cluster.edgeUrl(1), org.apiKey, chat(model, { metadata: { customer_id } }))).status, 200);
+    // Each of the last customer's two rows comes after those of all others.
+    await Promise.all(Array.from({ length: 20 }, async (_, first) => {
+        for (let i = first; i < COUNTED_MAX; i += 20) {
+            await call(`c${i}`, 'flat');
+        }
+    }));
+    await call('zzzzzzzz', 'flat');
+    await call('zzzzzzzz', 'unused');
+    await org.quiet();
+    const made = await org.put('customer', '*', '--models', 'flat,unused', '--count-spent');
+    assert.match(made.notice, /the others spent \$0\.001 together/);
+    assert.equal((await org.ctl('budget', 'show', '--budget', String(made.budget), '--name', 'zzzzzzzz')).spent_nanos, 2 * PRICE);
+});
+
 test('count_spent_counts_after_a_change_of_window_or_time_zone', async () => {
     const org = await company('moving');
     await org.call('a');

@@ -37,6 +37,17 @@ test('F85_a_name_identifies_a_record', async (t) => {
     await importPrices(cluster, PRICES);
     const call = async (key) => (await post(cluster.edgeUrl(1), key, chat('small'))).status;
 
+    await t.test('requests at the same moment leave one budget', async () => {
+        const { api, limits } = await makeOrg(cluster, 'racing');
+        for (const more of [{ window: 'daily' }, { label: 'all' }]) {
+            const answers = await Promise.all([1, 2, 3, 4].map(() => api.send('budget/put', { scope: 'org', limit: '5', update: true, ...more })));
+            const done = answers.filter(({ code }) => code !== 'ambiguous').map(({ json }) => json);
+            assert.deepEqual(new Set(done.map(({ budget }) => typeof budget)), new Set(['number']));
+            assert.deepEqual([new Set(done.map(({ budget }) => budget)).size, done.filter(({ existed }) => !existed).length], [1, 1]);
+        }
+        assert.deepEqual(await limits(), ['5.00', '5.00']);
+    });
+
     for (const name of ['direct', 'remote']) {
         await t.test(`a script that runs again makes no twin and changes no secret: ${name}`, async () => {
             const { ok, limits } = await makeOrg(cluster, name, name === 'remote');
