@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { DatabaseSync } from 'node:sqlite';
 import { text as readAll } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { fixedChance } from '../chaos/lib/chance.mjs';
@@ -375,6 +376,29 @@ test('an_org_file_loses_nothing_silently', async (t) => {
             assert.ok(text.startsWith(`version: ${version}\n`));
             assert.equal((await org.apply(0, text, '--prune')).stdout, 'No changes.\n');
         }
+    });
+
+    await t.test('a count that fails or is interrupted stops the run, and the next run counts', async (t) => {
+        const org = await makeOrg(cluster, 'uncounted');
+        const file = (window) => ({ version: 2, budgets: [{ scope: 'org', window, limit: 4 }] });
+        const counts = async () => (await org.budgets()).map((row) => [row.spent_nanos, row.models]);
+        await org.ctl('deposit --amount 10');
+        const key = await org.ctl('key create'), cost = await spend(cluster, org, key);
+
+        const lock = new DatabaseSync(`${cluster.dataDir(1)}/usage/usage.sqlite`, { timeout: 10_000 });
+        t.after(() => lock.isOpen && lock.close());
+        lock.exec('BEGIN IMMEDIATE');
+        await post(cluster.edgeUrl(1), key.api_key, chat('small'));
+        assert.match((await org.apply(3, file('monthly'))).stderr, /stopped at .* not counted: the usage store is busy/);
+        lock.close();
+        await org.apply(DIFFERS, file('monthly'), '--dry-run');
+        await org.apply(0, file('monthly'));
+        assert.deepEqual(await counts(), [[2 * cost, []]]);
+
+        await org.apply(3, file('absolute'), '--url', await watch(t, org.api, () => false));
+        assert.match((await org.apply(0, file('absolute'))).stdout, /finishes an interrupted apply/);
+        assert.deepEqual(await counts(), [[2 * cost, []], [2 * cost, []]]);
+        await org.apply(0, file('absolute'), '--dry-run');
     });
 
     await t.test('the plan has the notices of the commands, and names a raise', async () => {

@@ -19,6 +19,9 @@
 /* These patterns match no model. interim.c says why a member's budget has one for a moment. */
 #define APPLY_OWN_MARK "~apply-own"
 #define APPLY_DEFAULT_MARK "~apply-default"
+/* A budget without those marks has this one until it has counted its window's spend (count.c). */
+#define APPLY_COUNT_MARK "~apply-count"
+#define APPLY_MARKS APPLY_OWN_MARK " " APPLY_DEFAULT_MARK " " APPLY_COUNT_MARK
 /* The name of a temporary guardrail (interim_guardrails.c) is this text and a number. */
 #define APPLY_BRIDGE "~apply-"
 
@@ -103,6 +106,16 @@ const char *apply_try(struct apply *a, const struct org_record *r, yyjson_mut_va
                       const char **field);
 /* Gives the record these values, or deletes it if `values` is NULL. */
 int apply_send(struct apply *a, struct org_record *r, yyjson_mut_val *values);
+/* Does the same for a budget, with `count_spent`. *answer tells what was counted. */
+int apply_send_counting(struct apply *a, struct org_record *budget, yyjson_mut_val *values,
+                        yyjson_mut_val **answer);
+
+/* ---- count.c ---- */
+
+/* Tells whether the record is a budget that must count its window's spend with these values. */
+bool apply_counts_now(const struct org_record *r, yyjson_mut_val *values);
+/* Gives the budget these values, and counts. If that fails, the next run counts. */
+int apply_count(struct apply *a, struct org_record *budget, yyjson_mut_val *values);
 
 /* ---- load.c ---- */
 
@@ -152,6 +165,8 @@ void apply_add_notices(struct apply *a, const struct org_record *r, yyjson_mut_v
 
 /* ---- interim.c, interim_guardrails.c ---- */
 
+/* Appends a mark to a list of models, which then means the same calls. `mark` may be NULL. */
+void apply_add_mark(struct apply *a, yyjson_mut_val *models, const char *mark);
 /* Gives the changes their interim values. */
 void apply_find_interims(struct apply *a);
 /* Both return NULL if no values are as strict as both the old and the new ones. */

@@ -87,7 +87,7 @@ static const char *mark_for(struct apply *a, const struct apply_change *change)
     return r->subject ? APPLY_OWN_MARK : APPLY_DEFAULT_MARK;
 }
 
-static void add_mark(struct apply *a, yyjson_mut_val *models, const char *mark)
+void apply_add_mark(struct apply *a, yyjson_mut_val *models, const char *mark)
 {
     if (!mark)
         return;
@@ -101,10 +101,10 @@ static yyjson_mut_val *interim_budget(struct apply *a, const struct apply_change
     yyjson_mut_val *interim = stricter_budget(a, change);
     yyjson_mut_val *models = yyjson_mut_obj_get(interim, "models");
     const char *mark = mark_for(a, change), *field;
-    add_mark(a, models, mark);
+    apply_add_mark(a, models, mark);
     if (apply_try(a, change->record, interim, &field)) { /* The list has become too long. */
         yyjson_mut_arr_clear(models);
-        add_mark(a, models, mark);
+        apply_add_mark(a, models, mark);
     }
     /* The run after an interruption finds the budget most surely by its new name. */
     if (tree_text(change->after, "name"))

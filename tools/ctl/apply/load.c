@@ -66,7 +66,7 @@ static void load_absent(struct apply *a, enum org_kind kind, yyjson_mut_val *row
 static yyjson_mut_val *load_models(struct apply *a, struct org_record *r, yyjson_mut_val *list)
 {
     const char *last = admin_text(yyjson_mut_arr_get_last(list)).p;
-    if (r->kind == ORG_BUDGET && tree_among(last, APPLY_OWN_MARK " " APPLY_DEFAULT_MARK)) {
+    if (r->kind == ORG_BUDGET && tree_among(last, APPLY_MARKS)) {
         r->is_unfinished = true;
         yyjson_mut_arr_remove_last(list);
     }

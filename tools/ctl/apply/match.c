@@ -302,7 +302,8 @@ static void complete_budgets(struct apply *a)
         struct org_record **siblings = apply_siblings(a, r);
         r->sibling = *siblings;
         *siblings = r;
-        r->needs_count = apply_is_safe(a) && apply_lacks_spend(r);
+        const bool is_unfinished = r->peer && r->peer->is_unfinished;
+        r->needs_count = apply_is_safe(a) && (is_unfinished || apply_lacks_spend(r));
         if (r->peer) /* The ledger does not store `override`, so it is never a difference. */
             tree_put(a->doc, r->peer->values, "override",
                      yyjson_mut_obj_get(r->values, "override"));

@@ -243,51 +243,34 @@ static void name_invitee(struct apply *a, const struct org_record *budget, yyjso
     }
 }
 
-/* A counter is never lowered, so it must not count by wider interim values. Those of a new budget
- * differ from the final ones only by a mark. */
-static bool counts_now(const struct org_record *r, yyjson_mut_val *values)
+static int send_request(struct apply *a, struct org_record *r, yyjson_mut_val *values,
+                        const struct request *q, yyjson_mut_val **answer)
 {
-    return r->needs_count && (r->number == 0 || (org_same(values, r->values, "window") &&
-                                                 org_same(values, r->values, "models")));
+    const char *number_field = org_sections[r->kind].number_field;
+    if (values && r->subject && r->subject->is_invited && r->subject->number == 0)
+        name_invitee(a, r, q->body);
+    const int rv = run(a, q, answer);
+    if (rv == CTL_OK && number_field && r->number == 0)
+        r->number = (uint32_t)yyjson_mut_get_uint(yyjson_mut_obj_get(*answer, number_field));
+    return rv;
 }
 
-static int run_and_count(struct apply *a, struct org_record *budget, struct request *q,
-                         yyjson_mut_val **answer)
+int apply_send_counting(struct apply *a, struct org_record *budget, yyjson_mut_val *values,
+                        yyjson_mut_val **answer)
 {
-    budget->needs_count = false;
-    q->needs_advice = true;
-    yyjson_mut_obj_add_true(a->doc, q->body, "count_spent");
-    int rv = run(a, q, answer);
-    if (rv == CTL_USAGE && a->c->url) { /* Edges before 0.17.0 refuse it for some models. */
-        a->c->error[0] = '\0';
-        yyjson_mut_obj_remove_key(q->body, "count_spent");
-        rv = run(a, q, answer);
-    }
-    if (rv != CTL_OK)
-        return rv;
-    if (admin_is_true(*answer, "counted"))
-        out_text(a->c, budget->report, "counted", org_text(*answer, "spent_before"));
-    else
-        apply_warn(a, budget,
-                   "%s could not count its window's earlier spend. 'budget put --budget %u "
-                   "--count-spent' tries again, and names the cause",
-                   org_title(a->doc, budget),
-                   (unsigned)yyjson_mut_get_uint(yyjson_mut_obj_get(*answer, "budget")));
-    return CTL_OK;
+    struct request q = put_request(a, budget, values, budget->number);
+    q.needs_advice = true;
+    yyjson_mut_obj_add_true(a->doc, q.body, "count_spent");
+    return send_request(a, budget, values, &q, answer);
 }
 
 int apply_send(struct apply *a, struct org_record *r, yyjson_mut_val *values)
 {
-    struct request q = values ? put_request(a, r, values, r->number) : delete_request(a, r);
-    const char *number_field = org_sections[r->kind].number_field;
+    const struct request q = values ? put_request(a, r, values, r->number) : delete_request(a, r);
     yyjson_mut_val *answer;
-    if (values && r->subject && r->subject->is_invited && r->subject->number == 0)
-        name_invitee(a, r, q.body);
-    const int rv = counts_now(r, values) ? run_and_count(a, r, &q, &answer) : run(a, &q, &answer);
+    const int rv = send_request(a, r, values, &q, &answer);
     if (rv != CTL_OK)
         return rv;
-    if (number_field && r->number == 0)
-        r->number = (uint32_t)yyjson_mut_get_uint(yyjson_mut_obj_get(answer, number_field));
     const char *secret = tree_text(answer, "secret");
     if (secret)
         out_text(a->c, r->report, "secret", secret);

@@ -31,6 +31,8 @@ static int set_values(struct apply *a, struct apply_change *change, yyjson_mut_v
     if (!hides_mark && yyjson_mut_equals(values, change->present))
         return CTL_OK;
     change->present = values;
+    if (apply_counts_now(change->record, values))
+        return apply_count(a, change->record, values);
     return apply_send(a, change->record, values);
 }
 
