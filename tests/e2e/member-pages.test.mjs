@@ -185,11 +185,38 @@ test('F14_the_form_has_the_command_that_raises_the_parent', async () => {
     await be(admin, 'budgets');
     await fill('New budget', { 'Applies to': 'Each member', 'Limit ($)': '70000', Name: 'large' });
     await submit();
+    await dialog.getByText('already have a budget').waitFor();
+    await dialog.getByLabel('What should happen').selectOption('add');
+    await submit();
     const [, command] = (await dialog.getByText('holdfastctl').textContent()).match(/holdfastctl (budget put .* --limit 70000\.00)/);
     await look('raise-parent');
     await cluster.ctl(...command.split(' '));
     await finish();
     await act('Delete large');
+});
+
+test('the forms ask before they make a twin or replace a raise', async () => {
+    const rows = async () => (await acme.ctl('budget', 'list', '--member', mia.email)).budgets.filter(({ window, deleted }) => window === 'weekly' && !deleted);
+    const whose = { 'Applies to': 'One member', 'Which member': mia.email, 'Starts again': 'Every week' };
+    await be(admin, 'budgets');
+    await act('New budget', { ...whose, 'Limit ($)': '20', Name: 'brisk' });
+    await fill('New budget', { ...whose, 'Limit ($)': '50' });
+    await submit();
+    await dialog.getByText('already have a budget of $20.00').waitFor();
+    await look('twin');
+    await dialog.getByLabel('What should happen').selectOption('change');
+    await finish();
+    assert.deepEqual((await rows()).map(({ label, limit }) => [label, limit]), [['brisk', '50.00']]);
+
+    await act('Raise brisk', { 'Extra amount': '5' });
+    await fill('Raise brisk', { 'Extra amount': '2' });
+    await submit();
+    await dialog.getByText('already raised by $5.00').waitFor();
+    await look('second-raise');
+    await dialog.getByLabel('Replace the earlier raise').check();
+    await finish();
+    assert.equal((await rows())[0].raised, '2.00');
+    await act('Delete brisk');
 });
 
 test('F46_only_the_operator_sets_the_time_zone', async () => {

@@ -10,6 +10,7 @@ import { withModels } from '../ui/model-list.js';
 import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, withSubject } from '../ui/subject.js';
+import { raiseQuestion, twinQuestion } from './budget-questions.js';
 import { memberSpendingCard } from './member-spending.js';
 
 export const WINDOWS = { monthly: 'Every month', weekly: 'Every week', daily: 'Every day', hourly: 'Every hour', absolute: 'Never' };
@@ -140,16 +141,33 @@ async function put({ alert_at, ...rest }, second) {
 const counted = (answer) => answer.counted && answer.spent_before_nanos > 0
     && `It counts the ${dollars(answer.spent_before_nanos)} spent so far.`;
 
+/** An existing budget gets the limit, and the options that were filled in. */
+async function putUnlessTwin(wanted, changes, second, question) {
+    const twin = await question.check(withModels(wanted));
+    if (!twin) {
+        return put(wanted, second);
+    }
+    const kept = { scope: undefined, subject: undefined, ...(changes.label === twin.label && { label: undefined }) };
+    return { ...await put({ ...changes, ...kept, limit: wanted.limit, budget: twin.budget }, second), existed: true };
+}
+
+function createdText(answer) {
+    if (answer.existed) {
+        return 'Budget saved.';
+    }
+    return answer.scope === 'member' ? 'Budget created.' : `Budget created. ${counted(answer) || 'It counts from now on.'}`;
+}
+
 /** whom: { scope, subject, name }. Without it the form asks. like: a budget whose values the form begins with. */
 export async function addBudget(whom, like = {}) {
-    const second = secondName('budget');
+    const second = secondName('budget'), twin = twinQuestion();
     ask({
         title: 'New budget',
         about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
-        fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second)],
+        fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second), twin.field],
         submit: 'Create budget',
-        send: (values) => put(whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values), second),
-        done: (answer) => doneWithNotice(answer.scope === 'member' ? 'Budget created.' : `Budget created. ${counted(answer) || 'It counts from now on.'}`)(answer),
+        send: (values, changes) => putUnlessTwin(whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values), changes, second, twin),
+        done: (answer) => doneWithNotice(createdText(answer))(answer),
     });
 }
 
@@ -176,24 +194,30 @@ const respell = (budget, name) => ask({
 const isForMembers = (budget) => budget.scope === 'member' && budget.selector === '*';
 
 /** A member's counter has the member's number as its name. */
-async function sendRaise(budget, { email, ...values }) {
+async function sendRaise(budget, { email, ...values }, earlier) {
     const member = isForMembers(budget) && (budget.member || (await get('member/show', { member: email })).member);
     const name = budget.selector === '*' && !isForEach(budget) ? budget.name : undefined;
-    return post('budget/raise', { name, ...values, budget: budget.budget, ...(member && { name: String(member) }) });
+    const raise = { name, ...values, budget: budget.budget, ...(member && { name: String(member) }) };
+    await earlier.check(raise);
+    return post('budget/raise', raise);
 }
 
-export const raiseBudget = (budget) => ask({
-    title: `Raise “${budgetName(budget)}” once`,
-    about: budget.reset && `On ${minute(budget.reset)} ${zone()} the limit goes back to ${dollars(budget.limit_nanos)}.`,
-    fields: [
-        isForEach(budget) && (isForMembers(budget) ? memberField('email', 'Member') : nameField('name', SCOPES[budget.scope], budget.scope, { required: true })),
-        moneyField('by', 'Extra amount', { required: true, hint: 'It replaces an earlier raise. 0 takes that back.' }),
-        reasonField(),
-    ],
-    submit: 'Raise',
-    send: (values) => sendRaise(budget, values),
-    done: doneWithNotice('Budget raised.'),
-});
+export function raiseBudget(budget) {
+    const earlier = raiseQuestion();
+    ask({
+        title: `Raise “${budgetName(budget)}” once`,
+        about: budget.reset && `On ${minute(budget.reset)} ${zone()} the limit goes back to ${dollars(budget.limit_nanos)}.`,
+        fields: [
+            isForEach(budget) && (isForMembers(budget) ? memberField('email', 'Member') : nameField('name', SCOPES[budget.scope], budget.scope, { required: true })),
+            moneyField('by', 'Extra amount', { required: true, hint: 'It replaces an earlier raise. 0 takes that back.' }),
+            reasonField(),
+            earlier.field,
+        ],
+        submit: 'Raise',
+        send: (values) => sendRaise(budget, values, earlier),
+        done: doneWithNotice('Budget raised.'),
+    });
+}
 
 /** counter: a member's. The title names the member, also if the budget has a name. */
 export const raiseFor = (counter) => raiseBudget({ ...counter, name: addressOf(counter), label: counter.label && `${counter.label}: ${addressOf(counter)}` });

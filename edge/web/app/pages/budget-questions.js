@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the forms of budgets ask before they do something that surprises. Put `field` into the form. It shows
+// when the form is first sent, and the form then needs an answer.
+import { get, list } from '../api.js';
+import { dollars } from '../format.js';
+import { h } from '../ui/dom.js';
+import { choiceField } from '../ui/form.js';
+
+/** @import { Row } from '../../answers.ts' */
+/**
+ * @typedef {Row<'budget/list'>} Budget
+ * @typedef {{ scope: string, subject?: string | number, window: string, mode?: string, models?: string[] }} Wanted
+ */
+
+/** @param {string[]} [models] */
+const sorted = (models = []) => models.filter((model) => model !== '*').toSorted().join();
+
+/** @param {Budget} budget @param {Wanted} wanted */
+function hasSubject(budget, { subject = '' }) {
+    if (budget.subject === 0) {
+        return budget.selector === subject;
+    }
+    return [String(budget.subject), `#${budget.subject}`, budget.email].includes(String(subject).toLowerCase());
+}
+
+/** The rule of `budget put --update`. @param {Budget} budget @param {Wanted} wanted */
+const isTwin = (budget, wanted) => budget.scope === wanted.scope && hasSubject(budget, wanted) && budget.window === wanted.window
+    && sorted(budget.models) === sorted(wanted.models) && (budget.mode === 'alert_only') === (wanted.mode === 'alert_only');
+
+/** Asks before a budget is made beside one for the same calls and window. */
+export function twinQuestion() {
+    const field = choiceField(null, 'What should happen', { '': 'Choose…', change: 'Change the existing budget', add: 'Add a second budget' });
+    const choice = /** @type {HTMLSelectElement} */ (field.querySelector('select'));
+    const group = h('div', { hidden: true }, field);
+    let asked = 0;
+    /** @param {Wanted} wanted @returns {Promise<Budget | undefined>} the budget to change in place of making one */
+    async function check(wanted) {
+        /** @type {Budget[]} */
+        const twins = (await list('budget')).filter((budget) => isTwin(budget, wanted));
+        const [twin] = twins.toSorted((a, b) => (a.limit_nanos ?? Infinity) - (b.limit_nanos ?? Infinity));
+        group.toggleAttribute('hidden', !twin);
+        if (twin && (twin.budget !== asked || choice.value === '')) {
+            asked = twin.budget;
+            choice.value = '';
+            choice.focus();
+            const limit = twin.limit_nanos === null ? '' : ` of ${dollars(twin.limit_nanos)}`;
+            throw new Error(`These calls already have a budget${limit}. With a second one, the lower limit binds.`);
+        }
+        return choice.value === 'change' ? twin : undefined;
+    }
+    return { field: group, check };
+}
+
+/** Asks before a raise replaces an earlier one. */
+export function raiseQuestion() {
+    const box = /** @type {HTMLInputElement} */ (h('input', { type: 'checkbox' }));
+    const field = h('div', { hidden: true }, h('label.check', box, 'Replace the earlier raise'));
+    /** @param {{ budget: number, name?: string, by: string }} raise */
+    async function check({ budget, name, by }) {
+        if (box.checked || Number(by) === 0) {
+            return;
+        }
+        const { raised_nanos: raised } = await get('budget/show', { budget: `#${budget}`, name });
+        if (raised > 0) {
+            field.removeAttribute('hidden');
+            throw new Error(`The limit is already raised by ${dollars(raised)}. The new amount replaces that, so enter the sum to keep both.`);
+        }
+    }
+    return { field, check };
+}
