@@ -5,7 +5,7 @@ add_subdirectory(scan)
 add_library(holdfast_edge STATIC certificate_names.c certificates.c expiry.c name.c recovery.c
     reload.c reporter.c worker.c)
 foreach(folder admin audio base batch billing cloud cost courier dialect exchange fetch guard hold journal
-        litellm mirror oidc people probe providers scim serve service settle shared stage target trace translate)
+        litellm mirror money oidc people probe providers scim serve service settle shared stage target trace translate)
     add_subdirectory(${folder})
 endforeach()
 target_link_libraries(holdfast_edge PUBLIC holdfast_admin holdfast_http holdfast_client holdfast_metrics holdfast_proto holdfast_vault hf::curl

@@ -13,7 +13,7 @@
 
 #include "edge/batch/tail.h"
 #include "edge/guard/guard.h"
-#include "edge/hold/bound.h"
+#include "edge/money/bound.h"
 
 enum { BATCH_CUSTOM_ID_MAX = 512 }; /* A custom_id has at most this many characters. */
 

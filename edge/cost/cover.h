@@ -18,6 +18,7 @@ struct edge_cover {
     int64_t token_nanos; /* the most that one token of output adds; 0: each adds an equal part */
     int64_t late_nanos;  /* a part of most_nanos that is needed only */
     int64_t late_tokens; /* ... for more than so many tokens */
+    int64_t spared_nanos; /* held for the input, and given to the output */
 };
 
 /* What a hold for so many tokens of output must be. */

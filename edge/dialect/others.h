@@ -4,7 +4,7 @@
  * - an Anthropic advisor, which is a tool through which the requested model consults another one;
  * - the image model behind OpenAI's image_generation tool.
  *
- * These functions find such models in a request and in its response. edge/exchange/others.h
+ * These functions find such models in a request and in its response. edge/money/others.h
  * computes their cost. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_OTHERS_H

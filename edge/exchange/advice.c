@@ -4,7 +4,9 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include "edge/exchange/count.h"
+#include "edge/exchange/price.h"
+#include "edge/exchange/stored.h"
+#include "edge/money/afford.h"
 #include "proto/base/shell.h"
 #include "proto/printed.h"
 
@@ -45,29 +47,15 @@ static const char *blame_input(const struct edge_exchange *x, struct proto_text 
 /* Tokens of each answer that are held whatever max_tokens is. */
 static int64_t beyond_bound(const struct edge_exchange *x)
 {
-    return MAX(x->bound.most_output - MAX(x->bound.max_output, x->request.call.lifted_output), 0);
+    return edge_bound_beyond(&x->bound, &x->request.call);
 }
 
 /* ---- money ---- */
 
-/* What the call may cost. */
-static int64_t room_of(const struct edge_error *e, const struct proto_result *r)
-{
-    const struct proto_short_of *s = &r->body.short_of;
-    if (e->has_credit)
-        return s->available + s->promo + s->credit_left - s->set_aside;
-    return edge_error_left(e);
-}
-
-int64_t exchange_money_left(const struct edge_exchange *x, const struct proto_result *r)
-{
-    return room_of(&x->error, r);
-}
-
 /* A part of the hold, with its share of the fee. */
 static int64_t with_fee(const struct edge_exchange *x, int64_t nanos)
 {
-    const int64_t needed = x->error.has_credit ? x->error.needed_nanos : x->error.budget.needed;
+    const int64_t needed = edge_refusal_needed(&x->error);
     const int64_t held = MAX(x->bound.amount_nanos, 1);
     return (int64_t)((__int128)MIN(nanos, held) * needed / held);
 }
@@ -125,23 +113,10 @@ static const char *spend_less(const struct edge_exchange *x, int64_t room, const
     return others ? blame_others(&call->parts, cause) : blame_input(x, cause);
 }
 
-int64_t exchange_affordable_cover(const struct edge_exchange *x, int64_t nanos)
+static int64_t affordable_output(const struct edge_exchange *x, int64_t nanos)
 {
-    const struct edge_cover *c = &x->bound.cover;
-    const int64_t needed = with_fee(x, x->bound.amount_nanos);
-    if (nanos <= 0 || nanos >= needed || c->most == 0 ||
-        (x->bound.flags & PROTO_RESERVE_UNPRICED) != 0)
-        return 0;
-    const int64_t without_fee = (int64_t)((__int128)nanos * x->bound.amount_nanos / needed);
-    return edge_cover_tokens(c, without_fee);
-}
-
-int64_t exchange_affordable_output(const struct edge_exchange *x, int64_t nanos)
-{
-    const __int128 tokens = exchange_affordable_cover(x, nanos);
-    if (tokens == 0)
-        return 0;
-    return MAX((int64_t)(tokens * x->bound.most_output / x->bound.cover.most) - beyond_bound(x), 0);
+    const int64_t cover = edge_afford_cover(&x->bound, edge_refusal_needed(&x->error), nanos);
+    return edge_afford_bound(&x->bound, &x->request.call, cover);
 }
 
 /* What the smallest call to this model holds. */
@@ -162,7 +137,7 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
 {
     struct edge_error *e = &x->error;
     const struct edge_call *call = &x->request.call;
-    const int64_t room = exchange_money_left(x, r);
+    const int64_t room = edge_refusal_left(e, r);
     const bool may_cache = call->dialect->turns != NULL &&
                            (x->bound.flags & PROTO_RESERVE_UNPRICED) == 0 &&
                            x->bound.cover.input_nanos > price_of_call(x);
@@ -186,7 +161,7 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
                           "may need less.");
     /* The figure would show the balance. With hosted tools or fallbacks, it is not exact. */
     const bool names_bound = e->has_budget && call->parts.hosted == 0 && call->parts.n_others == 0;
-    const int64_t fits = names_bound ? exchange_affordable_output(x, room) : 0;
+    const int64_t fits = names_bound ? affordable_output(x, room) : 0;
     const char *remedy = spend_less(x, room, lower, cause);
     if (remedy == lower && fits > 0) {
         begin_sentence(cause);
@@ -209,7 +184,7 @@ void exchange_explain_extend(struct edge_exchange *x, const struct proto_result 
         spare =
             (__int128)e->budget.limit - e->budget.spent - e->budget.set_aside - e->budget.needed;
     else
-        spare = (__int128)room_of(e, r) + s->held - s->needed;
+        spare = (__int128)edge_refusal_left(e, r) + s->held - s->needed;
     if (own > spare)
         edge_error_word_outgrown(e, (int64_t)own);
 }
@@ -240,7 +215,7 @@ static const char *need_less(const struct edge_exchange *x, const char *lower,
         return "Leave that out";
     }
     const int64_t input = strict         ? x->bound.input_tokens + call->extra_output
-                          : t.least != 0 ? exchange_least_input(x)
+                          : t.least != 0 ? edge_bound_least_input(&x->bound, call)
                                          : x->bound.likely_input;
     const int64_t beyond = strict ? call->choices * beyond_bound(x) : 0;
     if (strict)
@@ -277,7 +252,7 @@ static void explain_unbounded(struct edge_exchange *x)
 {
     struct edge_error *e = &x->error;
     const struct edge_call *call = &x->request.call;
-    const bool lacks_window = x->estimate.window == 0 && call->parts.unbounded == NULL &&
+    const bool lacks_window = x->bound.window == 0 && call->parts.unbounded == NULL &&
                               (call->parts.windowed != NULL || call->parts.found == EDGE_FOUND_ANY);
     const char *remedy = exchange_holds_window_for_id(x) && lacks_window
                              ? "Send the conversation itself in 'input'"
@@ -294,7 +269,7 @@ static void explain_unbounded(struct edge_exchange *x)
                        base_shell_word(row->model).text);
     else if (lacks_window)
         (void)snprintf(way_out, sizeof way_out, "%s",
-                       exchange_is_provisional(x)
+                       edge_bound_is_provisional(&x->bound)
                            ? "price this new model: holdfastctl price update"
                            : "add the window to the model's price (--max-input).");
     edge_error_set(e, 400, "unbounded_request", "unbounded_request",
@@ -327,8 +302,8 @@ void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
         const char *remedy = "";
         if (!e->has_budget || !x->ctx->config->nm_budget_errors)
             remedy = explain_money(x, r, lower, &cause);
-        else if (room_of(e, r) >= smallest_hold(x))
-            remedy = spend_less(x, room_of(e, r), lower, &cause);
+        else if (edge_refusal_left(e, r) >= smallest_hold(x))
+            remedy = spend_less(x, edge_refusal_left(e, r), lower, &cause);
         edge_error_advise(e, text, remedy, x->ctx->config->batches.enabled);
         name_allowance(x);
     }

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the client gets at the end: the answer or the error, what the call cost, and the receipt.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/answer.h"
 
 #include "edge/dialect/transcription.h"
 #include "edge/exchange/client_retry.h"
+#include "edge/exchange/exchange_state.h"
 #include "edge/exchange/late_answer.h"
+#include "edge/exchange/report.h"
+#include "edge/exchange/retry.h"
 #include "proto/base/clock.h"
 #include "proto/http/response.h"
 #include "proto/money.h"

@@ -6,8 +6,9 @@
  * guard, bound and error; in EX_RELAY, only the answer with its meter and guard. The work must not
  * use what the loop owns, such as prices, rules and profiles.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/aside.h"
 
+#include "edge/exchange/exchange_state.h"
 #include "proto/http/request.h"
 
 static void on_work(void *arg, struct edge_scanner *scanner)

@@ -1,10 +1,9 @@
-/* SPDX-License-Identifier: Apache-2.0
- * Recognises the errors with which providers refuse a raised output bound (output_bound.h).
- */
-#include "edge/exchange/output_bound.h"
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/exchange/bound_refusal.h"
 
 #include "edge/dialect/amend.h"
 #include "edge/dialect/find.h"
+#include "edge/exchange/exchange_state.h"
 #include "edge/target/cause.h"
 
 /* Some providers count the bound against a quota or a balance. An error that says how high the bound

@@ -3,10 +3,12 @@
  * caller's org name (F16). Each goes to the ledger as a candidate, with what the call can cost on it.
  * If the ledger takes a cheaper one, the exchange goes on as if the client had named that model.
  */
-#include "edge/exchange/others.h"
-#include "edge/exchange/output_bound.h"
+#include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/others.h"
 #include "edge/exchange/provider_budget.h"
+#include "edge/money/others.h"
+#include "edge/money/price.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -19,7 +21,7 @@ struct exchange_option {
     int64_t price_nanos; /* see price_of */
 };
 
-/* While a cheaper model is being bounded, this place of x->options keeps the one that was asked for. */
+/* While a cheaper model is being bounded, this place of the options keeps the one that was asked for. */
 enum { ASKED = EDGE_RULES_MODELS };
 
 static void note(const struct edge_exchange *x, struct exchange_option *o)
@@ -52,38 +54,39 @@ static int dearer_first(const void *a, const void *b)
 static int64_t price_of(const struct edge_exchange *x, const struct edge_route *route,
                         const struct edge_call *call)
 {
+    const struct edge_try t = exchange_try(x);
     const struct edge_price *p = edge_prices_of(x->ctx->prices, route, call->model);
-    if (p == NULL && exchange_is_provisional(x)) /* only the model that was asked for can be so */
+    if (p == NULL &&
+        edge_bound_is_provisional(&x->bound)) /* only the model that was asked for can be so */
         p = edge_prices_provisional(x->ctx->prices,
                                     edge_prices_find(x->ctx->prices, x->bound.price_model),
-                                    exchange_factor_ppm(x));
+                                    edge_price_factor(&t));
     return p != NULL ? edge_bound_cost(&x->bound, call, p) : x->bound.amount_nanos;
 }
 
 /* Leaves out those that would cost as much. */
 static void keep_cheaper(struct edge_exchange *x)
 {
+    if (x->estimate.n_options == 0)
+        return;
     const int64_t most_nanos = price_of(x, x->request.route, &x->request.call);
     unsigned n = 0;
-    for (unsigned i = 0; i < x->n_options; i++) {
-        struct exchange_option *o = &x->options[i];
+    for (unsigned i = 0; i < x->estimate.n_options; i++) {
+        struct exchange_option *o = &x->estimate.options[i];
         /* The flag is that of the reserve. */
-        if ((x->bound.flags & PROTO_RESERVE_GROWS) == 0 && !o->bound.for_count) {
-            o->bound.cover.tokens = o->bound.cover.most;
-            o->bound.amount_nanos = edge_cover_nanos(&o->bound.cover, o->bound.cover.most);
-            o->bound.flags = 0;
-        }
+        if ((x->bound.flags & PROTO_RESERVE_GROWS) == 0 && !o->bound.for_count)
+            edge_hold_whole(&o->bound);
         o->price_nanos = price_of(x, o->route, &o->call);
         const bool cheaper = o->price_nanos < most_nanos;
         /* If a model is offered and needed, and does not run, the ledger has refused it. */
         exchange_skip(x, EDGE_SKIPPED_CHEAPER, cheaper ? EDGE_SKIP_refused : EDGE_SKIP_not_cheaper,
                       o->call.model);
         if (cheaper)
-            x->options[n++] = *o;
+            x->estimate.options[n++] = *o;
     }
-    x->n_options = n;
+    x->estimate.n_options = n;
     if (n > 1)
-        qsort(x->options, n, sizeof *x->options, dearer_first);
+        qsort(x->estimate.options, n, sizeof *x->estimate.options, dearer_first);
 }
 
 static enum exchange_state bounded(struct edge_exchange *x, bool ok)
@@ -92,10 +95,11 @@ static enum exchange_state bounded(struct edge_exchange *x, bool ok)
         x->error = (struct edge_error){0};
         return exchange_estimate(x); /* new prices came while a long body was read */
     }
-    x->estimate.held_whole = ok && x->estimate.raised &&
-                             (x->bound.flags & PROTO_RESERVE_GROWS) == 0 &&
-                             !exchange_holds_raised_bound(x);
-    if (x->estimate.held_whole)
+    const struct edge_try t = exchange_try(x);
+    x->constraints.unraised = ok && x->estimate.raised &&
+                              (x->bound.flags & PROTO_RESERVE_GROWS) == 0 &&
+                              !edge_hold_has_raised_bound(&t);
+    if (x->constraints.unraised)
         return exchange_estimate(x);
     if (!ok)
         return exchange_leave_target(x) ? EX_PLAN : EX_DONE;
@@ -113,9 +117,9 @@ static enum exchange_state bound_next(struct edge_exchange *x);
 static void judge_cheaper(struct edge_exchange *x, bool ok)
 {
     const uint32_t flags = (x->bound.flags & ~(uint32_t)PROTO_RESERVE_GROWS) |
-                           (exchange_is_provisional(x) ? PROTO_RESERVE_UNPRICED : 0);
+                           (edge_bound_is_provisional(&x->bound) ? PROTO_RESERVE_UNPRICED : 0);
     if (ok && flags == 0 && has_room(x)) {
-        note(x, &x->options[x->n_options++]);
+        note(x, &x->estimate.options[x->estimate.n_options++]);
         return;
     }
     const enum edge_skip_reason reason = !ok ? exchange_skip_reason(&x->error)
@@ -130,12 +134,12 @@ static enum exchange_state cheaper_bounded(struct edge_exchange *x, bool ok)
     const struct edge_request *r = &x->request;
     /* A translation has just shown a loss, so another target of this model may be better. */
     if (x->plan.lossy && !x->estimate.knew_loss &&
-        exchange_target(x, r->call.model, x->options[ASKED].call.model) != r->route)
+        exchange_target(x, r->call.model, x->estimate.options[ASKED].call.model) != r->route)
         x->estimate.tried--;
     else
         judge_cheaper(x, ok);
-    x->request.route = x->options[ASKED].route;
-    x->request.call = x->options[ASKED].call;
+    x->request.route = x->estimate.options[ASKED].route;
+    x->request.call = x->estimate.options[ASKED].call;
     x->error = (struct edge_error){0};
     return bound_next(x);
 }
@@ -164,10 +168,11 @@ static enum exchange_state bound_next(struct edge_exchange *x)
             exchange_skip(x, EDGE_SKIPPED_CHEAPER, EDGE_SKIP_not_allowed, model);
             continue;
         }
-        if (x->options == NULL && (x->options = calloc(ASKED + 1, sizeof *x->options)) == NULL)
+        if (x->estimate.options == NULL &&
+            (x->estimate.options = calloc(ASKED + 1, sizeof *x->estimate.options)) == NULL)
             break;
-        x->options[ASKED].route = r->route;
-        x->options[ASKED].call = r->call;
+        x->estimate.options[ASKED].route = r->route;
+        x->estimate.options[ASKED].call = r->call;
         x->estimate.knew_loss = x->plan.lossy;
         r->route = route;
         memcpy(r->call.model, model, sizeof r->call.model);
@@ -178,7 +183,7 @@ static enum exchange_state bound_next(struct edge_exchange *x)
 
 static enum exchange_state opened(struct edge_exchange *x, bool ok)
 {
-    x->n_options = 0;
+    x->estimate.n_options = 0;
     exchange_forget_cheaper_skips(x);
     x->estimate.tried = 0;
     x->estimate.raised = false;
@@ -201,24 +206,26 @@ enum exchange_state exchange_estimate(struct edge_exchange *x)
     return exchange_check_others(x, others_checked);
 }
 
-static void add_model(const struct edge_exchange *x, const struct edge_route *route,
+static void add_model(const struct edge_try *t, const struct edge_route *route,
                       const struct edge_call *call, const struct edge_bound *bound,
                       struct edge_reserve_terms *terms)
 {
-    if (exchange_lists_others(x) && edge_dialect_upstream(call->dialect, route) != call->dialect)
+    if (edge_others_are_listed(t) && edge_dialect_upstream(call->dialect, route) != call->dialect)
         terms->alone |= (uint8_t)(1u << terms->n_models); /* A translation leaves them out. */
     terms->models[terms->n_models++] =
         (struct edge_reserve_model){call->model, bound, route->provider};
     terms->run_ms = MAX(terms->run_ms, route->provider->server.request_timeout_ms);
-    terms->provisional |= exchange_has_new_other(x, &call->parts);
+    terms->provisional |= edge_others_have_new(t, &call->parts);
 }
 
 void exchange_name_models(const struct edge_exchange *x, struct edge_reserve_terms *terms)
 {
-    terms->provisional = exchange_is_provisional(x);
-    add_model(x, x->request.route, &x->request.call, &x->bound, terms);
-    for (unsigned i = 0; i < x->n_options; i++)
-        add_model(x, x->options[i].route, &x->options[i].call, &x->options[i].bound, terms);
+    const struct edge_try t = exchange_try(x);
+    terms->provisional = edge_bound_is_provisional(&x->bound);
+    add_model(&t, x->request.route, &x->request.call, &x->bound, terms);
+    for (unsigned i = 0; i < x->estimate.n_options; i++)
+        add_model(&t, x->estimate.options[i].route, &x->estimate.options[i].call,
+                  &x->estimate.options[i].bound, terms);
 }
 
 /* ---- after it ---- */
@@ -226,11 +233,11 @@ void exchange_name_models(const struct edge_exchange *x, struct edge_reserve_ter
 bool exchange_take_model(struct edge_exchange *x, unsigned chosen)
 {
     struct edge_call *call = &x->request.call;
-    if (chosen > x->n_options)
+    if (chosen > x->estimate.n_options)
         edge_error_of_ledger(&x->error, LEDGER_UNKNOWN);
-    if (chosen == 0 || chosen > x->n_options)
+    if (chosen == 0 || chosen > x->estimate.n_options)
         return chosen == 0;
-    const struct exchange_option *o = &x->options[chosen - 1];
+    const struct exchange_option *o = &x->estimate.options[chosen - 1];
     memcpy(x->hold.downgraded_from, call->model, sizeof x->hold.downgraded_from);
     x->request.route = o->route;
     *call = o->call;

@@ -74,7 +74,7 @@ struct edge_context {
         struct proto_uuid cred; /* the first half of the hash */
         uint64_t asked_ms;
     } permits[EDGE_PERMITS];
-    /* Keys under a strict limit (output_bound.h). One that loses its place repeats a reserve. */
+    /* Keys under a strict limit (limits.h). One that loses its place repeats a reserve. */
     struct edge_strict_memory {
         uint64_t of, until_ms;
     } strict[EDGE_STRICT_MEMORIES];

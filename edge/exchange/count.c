@@ -5,6 +5,10 @@
 #include "edge/exchange/count.h"
 
 #include "edge/dialect/counter.h"
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/forward.h"
+#include "edge/exchange/translate.h"
+#include "edge/money/hold.h"
 #include "edge/target/cause.h"
 #include "edge/target/gemini.h"
 #include "edge/target/path.h"
@@ -20,19 +24,6 @@ enum {
     RESPONSE_BYTES = 64 << 10, /* A longer response fails the count. */
     BODY_COPIES = 3, /* The body's pieces are joined, perhaps parsed, and written again. */
 };
-
-void exchange_check_count(struct edge_exchange *x)
-{
-    const struct edge_request *r = &x->request;
-    int64_t counted = exchange_counted_round(x);
-    if (counted > 0 && r->call.parts.hosted > 0)
-        counted = x->bound.input_tokens + x->bound.late_input;
-    if (counted == 0 || exchange_reported_input(x) <= counted)
-        return;
-    edge_billed_pause_counts(x->ctx->billed, r->caller, r->route->serial, uv_now(x->ctx->loop));
-    base_log_seldom(BASE_LOG_WARN, "input_above_count", r->route->model,
-                    BASE_I("tokens", exchange_reported_input(x)), BASE_I("bound", counted), NULL);
-}
 
 /* ---- the request ---- */
 
@@ -205,22 +196,29 @@ bool exchange_has_time_to_count(const struct edge_exchange *x)
     return !x->plan.ended;
 }
 
+static bool lacks_input(const struct edge_exchange *x)
+{
+    const struct edge_try t = exchange_try(x);
+    const struct edge_answer a = exchange_shown(x);
+    return !edge_answer_has_input(&t, &a);
+}
+
 bool exchange_wants_late_count(const struct edge_exchange *x)
 {
     /* The client's body ends with its request. */
     if (x->request.http == NULL || x->reply.body_dropped || !exchange_has_time_to_count(x) ||
-        x->barred != PROTO_OK)
+        x->permit.barred != PROTO_OK)
         return false;
-    if (!exchange_counts_whole_input(x))
-        return false;
-    return x->bound.input_tokens > EXCHANGE_COUNT_LEAST && exchange_may_count(x) &&
-           exchange_body_bytes(x) <= EXCHANGE_COUNT_LATE_BYTES && exchange_lacks_input(x);
+    const struct edge_try t = exchange_try(x);
+    return edge_try_counts_whole_input(&t) && x->bound.input_tokens > EXCHANGE_COUNT_LEAST &&
+           edge_hold_may_count(&t) && exchange_body_bytes(x) <= EXCHANGE_COUNT_LATE_BYTES &&
+           lacks_input(x);
 }
 
 bool exchange_count_late(struct edge_exchange *x)
 {
     if (x->count.request != NULL)
-        return exchange_lacks_input(x);
+        return lacks_input(x);
     if (!exchange_wants_late_count(x))
         return false;
     if (begin(x) && write_request(x, NULL) && send_request(x))

@@ -13,7 +13,8 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_COUNT_H
 #define HOLDFAST_EDGE_EXCHANGE_COUNT_H
 
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/step.h"
+#include "edge/money/try.h"
 
 enum {
     EXCHANGE_COUNT_MS = 10000,
@@ -23,6 +24,22 @@ enum {
     EXCHANGE_COUNT_LEAST = 1024,
     /* ... and if its body is no longer than this, because the loop's thread copies it. */
     EXCHANGE_COUNT_LATE_BYTES = 8 << 20,
+};
+
+enum { EXCHANGE_COUNTS_MAX = 4 }; /* A call's further targets are not asked for a count. */
+
+/* What providers have counted of the call's input. */
+struct exchange_counts {
+    struct exchange_count {
+        uint64_t target;    /* exchange_target_mark */
+        int64_t tokens;     /* with the margin; 0: the count has failed, or is under way */
+        int64_t body_bytes; /* of the call at that time */
+    } asked[EXCHANGE_COUNTS_MAX];
+    unsigned n;
+    struct exchange_count_request *request; /* NULL: no count is under way */
+    struct proto_uuid hold;                 /* The count hold that the next reserve replaces. */
+    uint64_t waited_ms;
+    fetch_progress *on_reply; /* the driver's */
 };
 
 struct exchange_count_request {
@@ -38,17 +55,10 @@ struct exchange_count_request {
 
 /* ---- count_state.c: what is known ---- */
 
-/* Returns the most input tokens by the present target's count, or 0 if there is none. */
-int64_t exchange_counted_round(const struct edge_exchange *x);
-/* Returns whether a count is near the bill. It is not for searches, stored context and a chat's
- * text, which keep their bounds. */
-bool exchange_counts_whole_input(const struct edge_exchange *x);
-/* Returns exchange_counted_round if the count is near the bill, and otherwise 0. */
-int64_t exchange_counted(const struct edge_exchange *x);
+/* Returns what the present target has counted. */
+struct edge_count exchange_count_of(const struct edge_exchange *x);
 /* Returns whether the present target was asked, and gave no count. */
 bool exchange_count_failed(const struct edge_exchange *x);
-/* Returns whether the present target can be asked. */
-bool exchange_may_count(const struct edge_exchange *x);
 size_t exchange_count_memory(const struct edge_exchange *x);
 
 /* ---- count.c: the request ---- */
@@ -69,19 +79,9 @@ enum exchange_state exchange_count_again(struct edge_exchange *x);
 void exchange_take_count(struct edge_exchange *x);
 /* Stops the count, if one is under way. */
 void exchange_forget_count(struct edge_exchange *x);
-/* Pauses counting for the key and route if the provider has reported more than the count. */
-void exchange_check_count(struct edge_exchange *x);
 
 /* ---- count_hold.c: the holds around a count ---- */
 
-/* Returns the `known` of edge_bound_input for a body of so many bytes. Sets x->bound.for_count. */
-int64_t exchange_known_input(struct edge_exchange *x, size_t bytes);
-/* Reduces a count hold to a first piece of output. */
-void exchange_shrink_count_hold(struct edge_exchange *x);
-/* Returns whether a refusal for money would lead to a count. */
-bool exchange_counts_if_refused(const struct edge_exchange *x);
-/* x->error refuses a reserve. Returns true if that is withdrawn, because a count may help. */
-bool exchange_count_instead(struct edge_exchange *x);
 /* Returns what follows the reserve and the moderators. */
 enum exchange_state exchange_cleared(const struct edge_exchange *x);
 /* Returns what follows the release of a count hold that has passed EX_COUNT. */

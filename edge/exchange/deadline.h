@@ -6,7 +6,13 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_DEADLINE_H
 #define HOLDFAST_EDGE_EXCHANGE_DEADLINE_H
 
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/step.h"
+
+struct exchange_deadline {
+    uint64_t at_ms, asked_ms;         /* the deadline, and the last try to move it */
+    struct exchange_renewal *renewal; /* under way; NULL: none */
+    unsigned refusal;                 /* why it cannot be moved; PROTO_OK: it can */
+};
 
 /* Runs on each sweep while the provider has the call. Returns the next state, or the same one. */
 enum exchange_state exchange_keep_deadline(struct edge_exchange *x);

@@ -1,103 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the call can cost at most, and the body that keeps to it.
  */
-#include "edge/dialect/hosts.h"
-#include "edge/exchange/count.h"
-#include "edge/exchange/failure.h"
-#include "edge/exchange/others.h"
+#include "edge/exchange/estimate.h"
 
-#include "edge/exchange/output_bound.h"
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/failure.h"
+#include "edge/exchange/learn.h"
+#include "edge/exchange/others.h"
+#include "edge/exchange/price.h"
+#include "edge/exchange/stored.h"
+#include "edge/exchange/translate.h"
+#include "edge/money/hold.h"
 #include "proto/each.h"
 
-#include <stdio.h>
-#include <sys/param.h>
-
-/* Other models and an error's fee are held in full from the start. False: too much for a number. */
-static bool hold_others(struct edge_exchange *x, const struct edge_price *price)
+static struct edge_sizing sizing_of(struct edge_exchange *x)
 {
-    struct edge_cover *c = &x->bound.cover;
-    const int64_t nanos = exchange_sum(exchange_others_bound(x, price), exchange_error_fee(x));
-    x->bound.flags |= x->request.call.unbounded != NULL ? PROTO_RESERVE_UNBOUNDED : 0;
-    c->input_nanos = exchange_sum(c->input_nanos, nanos);
-    c->most_nanos = exchange_sum(c->most_nanos, nanos);
-    return c->most_nanos < INT64_MAX;
+    return (struct edge_sizing){.call = &x->request.call,
+                                .bound = &x->bound,
+                                .body_bytes = exchange_body_bytes(x),
+                                .beta_window = x->betas.window,
+                                .has_hold = x->hold.open};
 }
 
-static bool is_free(const struct edge_dialect *dialect, const struct edge_price *price)
-{
-    if (!dialect->unless_priced || price == NULL)
-        return dialect->free;
-    return edge_unit_price(price, PROTO_UNIT_input) <= 0;
-}
-
-/* bytes: of the request, as far as they can be tokens. */
-static bool find_cover(struct edge_exchange *x, const struct edge_price *price, size_t bytes)
-{
-    struct edge_call *call = &x->request.call;
-    const struct edge_route *route = x->request.route;
-    x->bound.dearest = (struct edge_dearest){PROTO_UNIT_input, PROTO_UNIT_output};
-    if (is_free(call->dialect, price)) {
-        x->bound.flags = PROTO_RESERVE_FREE;
-        x->bound.amount_nanos = 0;
-        return true;
-    }
-    edge_bound_input(&x->bound, call, route, price, bytes, exchange_known_input(x, bytes));
-    if (x->betas.window > 0) /* The catalogue's window is too small for the rounds of tools. */
-        x->bound.input_tokens = edge_call_hosted_input(call, x->bound.round_input,
-                                                       x->bound.max_output, x->estimate.window);
-    if (price == NULL) {
-        (void)hold_others(x, NULL);
-        x->bound.flags |= PROTO_RESERVE_UNPRICED;
-        x->bound.amount_nanos = route->unpriced_hold_nanos;
-        return true;
-    }
-    price = exchange_price_to_hold(x, price);
-    edge_call_dearest(call, x->bound.input_tokens, price->points, price->n_points,
-                      &x->bound.dearest);
-    const int64_t learnt = edge_habits_allowance(&exchange_profile(x)->habits, exchange_caller(x),
-                                                 uv_now(x->ctx->loop));
-    if (edge_bound_cover(&x->bound, call, route, price, x->estimate.window, learnt) &&
-        hold_others(x, price)) {
-        exchange_start_small(x);
-        exchange_shrink_count_hold(x);
-        x->bound.amount_nanos = edge_cover_nanos(&x->bound.cover, x->bound.cover.tokens);
-        return true;
-    }
-    edge_error_of_code(&x->error, PROTO_AMOUNT_OVERFLOW);
-    return false;
-}
-
-static size_t digits_of(int64_t n)
-{
-    return (size_t)snprintf(NULL, 0, "%lld", (long long)n);
-}
-
-static void set_max_output(struct edge_exchange *x, int64_t tokens)
-{
-    struct edge_call *call = &x->request.call;
-    const int64_t rounds = call->bounds_round ? call->parts.hosted - call->parts.summaries : 0;
-    call->extra_output += rounds * (tokens - x->bound.max_output);
-    x->bound.max_output = tokens;
-}
-
-/* A call with a raised bound is priced twice, because it starts with the hold of the default one. */
 static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
 {
-    const struct edge_call *call = &x->request.call;
-    /* A form's sound is no text. */
-    size_t bytes = call->form == NULL ? exchange_body_bytes(x) : call->body_len;
-    if (x->bound.default_output == 0 || exchange_is_unstoppable(x))
-        return find_cover(x, price, bytes);
-    const int64_t raised = x->bound.max_output;
-    bytes -= digits_of(raised) - digits_of(x->bound.default_output);
-    set_max_output(x, x->bound.default_output);
-    const bool ok = find_cover(x, price, bytes);
-    const struct edge_bound unraised = x->bound;
-    set_max_output(x, raised);
-    if (!ok || !exchange_find_price(x, &price) || !find_cover(x, price, bytes))
-        return false;
-    exchange_start_unraised(x, &unraised);
-    return true;
+    const struct edge_try t = exchange_try(x);
+    const struct edge_sizing sizing = sizing_of(x);
+    x->bound.reason = edge_hold(&t, &sizing, price);
+    if (x->bound.reason != EDGE_HOLDS_too_much)
+        return true;
+    edge_error_of_code(&x->error, PROTO_AMOUNT_OVERFLOW);
+    return false;
 }
 
 /* ---- the route's parameters ---- */
@@ -161,25 +94,15 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
     }
     if (!exchange_find_price(x, found))
         return false;
-    const struct edge_price *price = *found;
-    x->estimate.window = price != NULL ? price->max_input : 0;
-    x->estimate.priced_as = price != NULL ? x->bound.price_model : NULL;
-    x->estimate.free = is_free(call->dialect, price);
-    call->host_prices.known = false;
-    const bool caps_all = edge_hosts_caps_all(call, x->request.route);
-    if ((call->parts.hosts.given || caps_all) && price != NULL)
-        edge_hosts_set_prices(call, price->points, price->n_points, x->plan.caps_hosts || caps_all);
-    x->estimate.now_ms = uv_now(x->ctx->loop);
-    x->bound.flags = price != NULL ? 0 : PROTO_RESERVE_UNPRICED; /* these two choose the profile */
+    const struct edge_try t = exchange_try(x);
+    const struct edge_sizing sizing = sizing_of(x);
+    edge_hold_begin(&t, &sizing, *found);
     call->amends = exchange_amends(x);
-    x->bound.max_output =
-        edge_call_max_output(call, x->request.route, x->ctx->config,
-                             price != NULL ? price->max_output : 0, x->estimate.window);
-    if (x->plan.fitted_output > 0 && (call->max_output == 0 || exchange_is_unstoppable(x)))
-        x->bound.max_output = MIN(x->bound.max_output, x->plan.fitted_output);
-    exchange_raise_bound(x, price);
-    x->bound.tells_context =
-        call->stores && ledger_client_level(x->ctx->ledger) >= PROTO_LEVEL_TOKENS;
+    if (edge_hold_may_raise(&t) && exchange_knows_strict_limit(x))
+        x->constraints.strict = true;
+    edge_hold_output(&t, &sizing, *found);
+    x->estimate.raised |= x->bound.default_output > 0;
+    x->estimate.now_ms = t.now_ms;
     return true;
 }
 
@@ -193,30 +116,31 @@ static bool may_lose_thinking(const struct edge_exchange *x)
 
 static bool measure_body(struct edge_exchange *x)
 {
+    const bool priced = (x->bound.flags & PROTO_RESERVE_UNPRICED) == 0;
+    const char *priced_as = priced ? x->bound.price_model : NULL;
     struct edge_request *r = &x->request;
     const bool names_stored = r->call.previous[0] != '\0' || r->call.kept_item[0] != '\0';
     x->bound.stored_tokens = names_stored ? exchange_stored_tokens(x) : 0;
     x->bound.truncates =
         r->call.stores && yyjson_equals_str(yyjson_obj_get(r->call.root, "truncation"), "auto");
-    edge_call_fit(&r->call, r->route, x->estimate.priced_as, x->estimate.window,
+    edge_call_fit(&r->call, r->route, priced_as, x->bound.window,
                   x->bound.max_output);
     if (!exchange_write_body(x))
         return false;
-    const bool widened = x->estimate.window > 0 && x->betas.window > x->estimate.window;
+    const bool widened = x->bound.window > 0 && x->betas.window > x->bound.window;
     if (widened)
-        x->estimate.window = x->betas.window;
+        x->bound.window = x->betas.window;
     if (widened || r->call.own.kept) /* own.kept: a translation or repair dropped something */
-        edge_call_fit(&r->call, r->route, x->estimate.priced_as, x->estimate.window,
+        edge_call_fit(&r->call, r->route, priced_as, x->bound.window,
                       x->bound.max_output);
     if (r->call.parts.windows == 0) /* The window includes the stored context. */
         r->call.input_tokens += x->bound.stored_tokens;
     if (x->losses.told) { /* earlier bills go by the client's bytes */
-        x->estimate.known_input = INT64_MAX;
         x->bound.billed = (struct edge_billed_call){.obstacle = "translation"};
-    } else if (!x->estimate.free) {
+    } else if (!edge_bound_is_free(&x->bound)) {
         const struct edge_billed_target target = {r->route->serial, &x->betas.terms,
                                                   may_lose_thinking(x), r->caller};
-        x->estimate.known_input = edge_billed_bound(x->ctx->billed, &r->call, &r->cred, &target,
+        (void)edge_billed_bound(x->ctx->billed, &r->call, &r->cred, &target,
                                                     x->estimate.now_ms, &x->bound.billed);
     }
     return true;
@@ -265,7 +189,6 @@ enum exchange_state exchange_bound(struct edge_exchange *x, exchange_then *then)
 bool exchange_bound_again(struct edge_exchange *x)
 {
     const struct edge_bound held = x->bound;
-    struct edge_cover *c = &x->bound.cover;
     if (edge_prices_version(x->ctx->prices) != x->price_version) { /* the hold has the old ones */
         edge_guard_fail(&x->guard->is, 503, "the prices have changed meanwhile");
         x->error = x->guard->is.error;
@@ -273,9 +196,6 @@ bool exchange_bound_again(struct edge_exchange *x)
     }
     const bool ok = edge_call_reopen(&x->request.call, &x->error) && bound_at_once(x);
     edge_call_close(&x->request.call);
-    x->bound.flags = held.flags;
-    x->bound.amount_nanos = held.amount_nanos;
-    c->first = held.cover.first;
-    c->tokens = edge_cover_is_whole(&held.cover) ? c->most : MIN(held.cover.tokens, c->most);
+    edge_hold_keep(&x->bound, &held);
     return ok;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The driver of an exchange. run() alone changes the state and frees the exchange. What a state
- * does is a step in a file of its own (exchange_state.h).
+ * does is a step in a file of its own (step.h).
  *
  *                      .--------------------- the next target ---------------------.
  *                      v                                                           |
@@ -26,7 +26,7 @@
  *   DELAY      after those two: waits before a repeat, or lets a client read its text before a cut
  *   DONE       answers the client
  *
- * RESERVE and TOPUP go back to ESTIMATE if holding less output can help (fit.h).
+ * RESERVE and TOPUP go back to ESTIMATE for a remedy (edge/money/remedy.h).
  * With a long body or answer, the states that read it also wait for another thread (aside.c).
  * ADMIT, GUARD and RELAY may also wait for memory (room.c).
  *
@@ -39,11 +39,14 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include "edge/exchange/count.h"
-#include "edge/exchange/deadline.h"
-#include "edge/exchange/fit.h"
-#include "edge/exchange/lease.h"
-#include "edge/exchange/wait.h"
+#include "edge/exchange/answer.h"
+#include "edge/exchange/forward.h"
+#include "edge/exchange/linger.h"
+#include "edge/exchange/moderate.h"
+#include "edge/exchange/note.h"
+#include "edge/exchange/report.h"
+#include "edge/exchange/retry.h"
+#include "edge/exchange/translate.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
 #include "proto/http/discard.h"
@@ -120,7 +123,7 @@ static void on_reserved(void *arg, const struct ledger_answer *a)
     struct edge_exchange *x = arg;
     struct edge_wait_list *list = NULL;
     if (x->wait.queue != NULL)
-        list = exchange_wait_list(x->ctx, &x->short_org);
+        list = exchange_wait_list(x->ctx, &x->refusal.short_org);
     run(x, exchange_reserved(x, a));
     if (list != NULL)
         (void)wake(list, 0);
@@ -134,7 +137,7 @@ static void on_news(void *arg, bool ok)
 
 static void on_told(void *arg)
 {
-    run(arg, exchange_take_fit(arg));
+    run(arg, exchange_topped_up(arg));
 }
 
 static void on_moderator(void *arg, struct fetch_call *call);
@@ -285,7 +288,7 @@ static enum exchange_state enter(struct edge_exchange *x)
     case EX_WAIT:
         return exchange_wait(x);
     case EX_TOPUP:
-        return exchange_topup(x, on_told) == EX_TOPUP ? EX_TOPUP : exchange_take_fit(x);
+        return exchange_topup(x, on_told) == EX_TOPUP ? EX_TOPUP : exchange_topped_up(x);
     case EX_MODERATE:
         return exchange_moderate(x, on_moderator, on_covered);
     case EX_COUNT:
@@ -311,6 +314,9 @@ static enum exchange_state enter(struct edge_exchange *x)
 
 static void log_request(const struct edge_exchange *x)
 {
+#define X(name) #name,
+    static const char *const held_for[] = {EDGE_HOLD_REASONS(X)};
+#undef X
     char hold[PROTO_UUID_TEXT] = "", org[PROTO_UUID_TEXT] = "";
     if (!x->ctx->config->debug_log)
         return;
@@ -322,6 +328,8 @@ static void log_request(const struct edge_exchange *x)
              BASE_S("model", x->request.call.model),
              BASE_I("status", x->finish == FINISH_ERROR ? x->error.status : x->reply.status),
              BASE_S("key", x->request.public_part), BASE_S("org", org), BASE_S("hold", hold),
+             BASE_S("held_for", held_for[x->bound.reason]),
+             BASE_S("charged_for", x->hold.charged_for),
              BASE_I("charged_nanos", x->hold.charged_nanos), BASE_I("index", x->hold.index),
              BASE_I("client_gone", x->client_gone), BASE_S("error", x->error.code),
              BASE_S("guardrail", exchange_guard_field(x)),
@@ -335,10 +343,10 @@ static void free_exchange(struct edge_exchange *x)
     exchange_trace_end(x);
     edge_reserve_close(&x->reserve);
     metrics_histogram_add(&x->ctx->metrics->request, (uv_now(x->ctx->loop) - x->started_ms) * 1000);
-    edge_prices_unwait(x->ctx->prices, &x->waiter);
-    edge_rules_unwait(&x->rules_waiter);
+    edge_prices_unwait(x->ctx->prices, &x->refusal.prices_waiter);
+    edge_rules_unwait(&x->refusal.rules_waiter);
     exchange_guard_close(x);
-    free(x->options);
+    free(x->estimate.options);
     free(x->plan.failure);
     base_buf_close(&x->plan.failed_tries);
     TAILQ_REMOVE(&x->ctx->exchanges, x, entry);

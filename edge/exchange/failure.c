@@ -2,6 +2,8 @@
 #include "edge/exchange/failure.h"
 
 #include "edge/dialect/find.h"
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/withhold.h"
 #include "edge/target/outcomes.h"
 
 static enum proto_failure failure_of_error(struct edge_exchange *x)

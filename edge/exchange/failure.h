@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_FAILURE_H
 #define HOLDFAST_EDGE_EXCHANGE_FAILURE_H
 
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/step.h"
 
 /* Returns what the provider's response shows. Call it while x->reply.fetch is set. */
 enum proto_failure exchange_failure_of(struct edge_exchange *x);

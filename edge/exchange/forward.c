@@ -2,8 +2,15 @@
  * The call to the provider, until the head of its answer is there. If nothing was sent the hold is
  * released. Otherwise the provider may have worked, so an estimate is charged.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/forward.h"
 
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/linger.h"
+#include "edge/exchange/note.h"
+#include "edge/exchange/report.h"
+#include "edge/exchange/retry.h"
+#include "edge/exchange/stored.h"
+#include "edge/exchange/translate.h"
 #include "edge/target/gemini.h"
 #include "edge/target/path.h"
 #include "edge/target/request.h"
@@ -76,7 +83,8 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
                               .patient = true,
                               .fields = {call->form != NULL ? call->form->content_type
                                                             : "Content-Type: application/json"},
-                              .on_sending = exchange_is_free(x) ? NULL : exchange_note_sent};
+                              .on_sending =
+                                  edge_bound_is_free(&x->bound) ? NULL : exchange_note_sent};
     struct exchange_header_lines lines;
     struct edge_gemini_way way;
     if (x->ctx->cuts) {

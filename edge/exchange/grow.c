@@ -1,26 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A stream's hold starts with what most answers of its route need, and grows while the stream flows
- * (F53). So a budget is not filled by output that never comes. The hold is always larger than what
- * the stream has cost: if it cannot grow, the call to the provider is stopped before it is used up.
+ * Extends a stream's hold, or cuts the stream, as edge/money/grow.h decides.
  *
  * One extend is under way at a time. Its memory outlives the exchange, because the ledger may
  * answer after the stream has ended.
  */
-#include "edge/exchange/count.h"
-#include "edge/exchange/lease.h"
-#include "edge/exchange/output_bound.h"
+#include "edge/exchange/exchange_state.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 enum {
-    TOKENS_LEAST = 256,
-    FIRST_S = 6,     /* of the route's highest pace are covered at first */
-    LEAST_S = 4,     /* ... or so many, if the money buys no more */
-    ASK_MS = 5000,   /* of that pace are left: the hold is extended */
-    CUT_MS = 2500,   /* are left, and it is not extended: the call is stopped */
-    ANSWER_MS = 500, /* an extend is not taken for failed before */
-    RETRY_MS = 250,  /* after an extend that failed */
     TRY_MS = 10000,
     FIRST_TRY_MS = 5000, /* for a request that has grown */
     LAST_TRY_MS = 1000,  /* the client waits for that one */
@@ -29,38 +17,8 @@ enum {
 struct exchange_extend {
     struct edge_exchange *x;  /* NULL: it has ended */
     void (*on_done)(void *x); /* NULL: nobody waits */
-    int64_t tokens, nanos;    /* what the hold covers afterwards */
+    struct edge_step step;
 };
-
-bool exchange_may_grow(const struct edge_exchange *x)
-{
-    const struct edge_call *call = &x->request.call;
-    return call->stream && call->choices == 1 && !x->request.route->provider->bills_all &&
-           !exchange_is_unstoppable(x);
-}
-
-_Static_assert(LEAST_S * 1000 > CUT_MS + ANSWER_MS, "a failed extend is known before the cut is due");
-
-int64_t exchange_least_piece(const struct edge_exchange *x)
-{
-    return MAX(LEAST_S * edge_profile_pace(exchange_profile(x)), PROFILE_USUAL_ASSUMED);
-}
-
-void exchange_start_small(struct edge_exchange *x)
-{
-    const struct edge_profile *p = exchange_profile(x);
-    struct edge_cover *c = &x->bound.cover;
-    if (!exchange_may_grow(x) || x->bound.flags != 0)
-        return;
-    const int64_t usual = edge_profile_usual(p), soon = FIRST_S * edge_profile_pace(p);
-    c->first = MAX(MAX(usual, soon), TOKENS_LEAST);
-    if (x->fit.piece > 0)
-        c->first = MIN(c->first, MAX(x->fit.piece, exchange_least_piece(x)));
-    if (c->first >= c->most)
-        return;
-    c->tokens = c->first;
-    x->bound.flags |= PROTO_RESERVE_GROWS;
-}
 
 /* ---- the ledger's answer ---- */
 
@@ -101,26 +59,21 @@ static void explain(struct edge_exchange *x, const struct ledger_answer *a)
         edge_error_of_result(&x->error, a->result, a->index);
         advise(x, a->result);
         exchange_explain_extend(x, a->result);
-        x->short_org = x->org;
+        x->refusal.short_org = x->org;
         /* Only the exact shape changes how a running stream ends. */
         const struct edge_config *config = x->ctx->config;
         if (config->nm_exact || (config->nm_budget_errors && x->reply.fetch == NULL))
             edge_error_as_nm(&x->error, x->request.agent, config->nm_exact);
-        x->hold.extend_refused = !exchange_refusal_may_pass(a->result->code);
+        x->hold.extension.refused = !exchange_refusal_may_pass(a->result->code);
     }
 }
 
 static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void *x));
 
-/* Returns whether the hold can grow, and the stream will use it up within this time. */
-static bool runs_out(const struct edge_exchange *x, int64_t ms)
+static bool runs_out(const struct edge_exchange *x)
 {
-    const uint64_t now_ms = uv_now(x->ctx->loop);
-    if ((x->bound.flags & PROTO_RESERVE_GROWS) == 0 || edge_cover_is_whole(&x->bound.cover) ||
-        x->reply.meter.done)
-        return false;
-    const int64_t left = x->bound.cover.tokens - edge_output_tokens(&x->reply.output, now_ms);
-    return left * 1000 < edge_output_pace(&x->reply.output, now_ms) * ms;
+    const struct edge_answer a = exchange_shown(x);
+    return edge_grow_runs_out(&x->bound, &a, EDGE_GROW_ASK_MS);
 }
 
 static void on_extended(void *arg, const struct ledger_answer *a)
@@ -131,19 +84,19 @@ static void on_extended(void *arg, const struct ledger_answer *a)
     if (x != NULL) {
         bool good = answered && a->result->code == PROTO_OK;
         x->hold.extend = NULL;
-        x->hold.extend_failed = !good;
+        x->hold.extension.under_way = false;
+        x->hold.extension.failed = !good;
         edge_metrics_hold(x->ctx->metrics, good ? EDGE_HOLD_EXTENDED : EDGE_HOLD_NOT_EXTENDED);
         if (good) {
-            exchange_lease_renewed(x, x->hold.extend_at_ms);
-            exchange_count_held(x, e->nanos);
-            x->bound.amount_nanos = e->nanos;
-            edge_bound_grow(&x->bound, e->tokens);
+            exchange_lease_renewed(x, x->hold.extension.asked_ms);
+            exchange_count_held(x, e->step.nanos);
+            edge_grow_take(&x->bound, e->step);
         }
         if (x->state != EX_SETTLE) /* there x->error tells how the stream has ended */
             explain(x, answered ? a : NULL);
         if (e->on_done != NULL)
             e->on_done(x);
-        else if (good && !x->aside.busy && runs_out(x, ASK_MS)) /* A burst needs several steps. */
+        else if (good && !x->aside.busy && runs_out(x)) /* A burst needs several steps. */
             extend(x, edge_cover_next(&x->bound.cover), NULL);
     }
     free(e);
@@ -154,26 +107,25 @@ void exchange_forget_extend(struct edge_exchange *x)
     if (x->hold.extend != NULL)
         x->hold.extend->x = NULL;
     x->hold.extend = NULL;
+    x->hold.extension.under_way = false;
 }
 
 /* ---- while the stream flows ---- */
 
 static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void *x))
 {
-    struct edge_cover *c = &x->bound.cover;
     struct exchange_extend *e = calloc(1, sizeof *e);
-    x->hold.extend_at_ms = uv_now(x->ctx->loop);
+    x->hold.extension.asked_ms = uv_now(x->ctx->loop);
     if (e == NULL)
         return;
     e->x = x;
     e->on_done = on_done;
-    e->tokens = output < c->most ? output : c->most;
-    e->nanos = MAX(edge_cover_nanos(c, e->tokens), x->bound.amount_nanos);
-    const int64_t tokens =
-        x->state == EX_MODERATE ? exchange_likely_tokens(x) : x->bound.likely_input + e->tokens;
+    e->step = edge_grow_step(&x->bound, output);
+    const int64_t tokens = x->state == EX_MODERATE ? exchange_likely_tokens(x)
+                                                   : x->bound.likely_input + e->step.tokens;
     struct proto_command command = exchange_extend_command(x);
-    command.body.extend.amount = e->nanos - x->bound.amount_nanos;
-    command.body.extend.whole = e->tokens == c->most;
+    command.body.extend.amount = e->step.nanos - x->bound.amount_nanos;
+    command.body.extend.whole = e->step.tokens == x->bound.cover.most;
     command.body.extend.tokens = tokens < UINT32_MAX ? (uint32_t)tokens : UINT32_MAX;
     const unsigned try_ms = x->state == EX_MODERATE ? FIRST_TRY_MS
                             : on_done != NULL       ? LAST_TRY_MS
@@ -182,36 +134,30 @@ static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void
         x->hold.extend = e;
     else
         free(e);
-}
-
-/* The hold cannot grow by a whole step. What its input does not need may still cover more output. */
-static void use_own_hold(struct edge_exchange *x)
-{
-    const int64_t tokens = edge_cover_tokens(&x->bound.cover, x->bound.amount_nanos);
-    if (x->hold.spared_nanos > 0 && tokens > x->bound.cover.tokens)
-        edge_bound_grow(&x->bound, tokens);
-    if (x->error.has_budget || x->error.has_credit)
-        (void)exchange_count_late(x);
+    x->hold.extension.under_way = x->hold.extend != NULL;
 }
 
 enum exchange_state exchange_grow(struct edge_exchange *x)
 {
-    if (!runs_out(x, ASK_MS))
+    if (!edge_bound_can_grow(&x->bound))
         return x->state;
-    uint64_t waited_ms = uv_now(x->ctx->loop) - x->hold.extend_at_ms;
-    bool fails = x->hold.extend == NULL ? x->hold.extend_failed : waited_ms >= ANSWER_MS;
-    exchange_spare_input(x);
-    if (fails)
-        use_own_hold(x);
-    if (x->hold.extend_refused || (fails && runs_out(x, CUT_MS))) {
-        if (x->error.status == 0)
-            explain_silence(x);
-        return exchange_cut(x);
-    }
-    const bool may_ask = x->hold.extend == NULL && (!x->hold.extend_failed || waited_ms >= RETRY_MS);
-    if (may_ask && runs_out(x, ASK_MS))
+    const struct edge_try t = exchange_try(x);
+    const struct edge_answer a = exchange_shown(x);
+    const bool same_prices = edge_prices_version(t.prices) == x->price_version;
+    const enum edge_growth growth = edge_grow(&t, &a, &x->hold.extension, same_prices, &x->bound);
+    if (growth == EDGE_GROW_COVERED)
+        return x->state;
+    /* A count may show that the input does not need all of its money. */
+    if (edge_grow_fails(&x->hold.extension, t.now_ms) &&
+        (x->error.has_budget || x->error.has_credit))
+        (void)exchange_count_late(x);
+    if (growth == EDGE_GROW_EXTENDS)
         extend(x, edge_cover_next(&x->bound.cover), NULL);
-    return x->state;
+    if (growth == EDGE_GROW_EXTENDS || growth == EDGE_GROW_WAITS)
+        return x->state;
+    if (x->error.status == 0)
+        explain_silence(x);
+    return exchange_cut(x);
 }
 
 bool exchange_cover_request(struct edge_exchange *x, void (*on_done)(void *x))
@@ -228,13 +174,13 @@ bool exchange_cover_request(struct edge_exchange *x, void (*on_done)(void *x))
 
 bool exchange_catch_up(struct edge_exchange *x, void (*on_done)(void *x))
 {
-    const struct edge_cover *c = &x->bound.cover;
-    if ((x->bound.flags & PROTO_RESERVE_GROWS) == 0 || edge_cover_is_whole(c) ||
-        x->hold.extend_failed || x->finish == FINISH_CUT || x->plan.ended ||
-        exchange_is_reported(x) || x->reply.meter.text_bytes <= c->tokens)
+    if (!edge_bound_can_grow(&x->bound) || x->hold.extension.failed || x->finish == FINISH_CUT ||
+        x->plan.ended)
         return false;
-    const int64_t output = exchange_estimate_output(x) - c->beside;
-    if (output > c->tokens)
-        extend(x, output, on_done);
+    const struct edge_try t = exchange_try(x);
+    const struct edge_answer a = exchange_shown(x);
+    const int64_t tokens = edge_grow_catch_up(&t, &a);
+    if (tokens > 0)
+        extend(x, tokens, on_done);
     return x->hold.extend != NULL;
 }

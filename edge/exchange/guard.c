@@ -11,8 +11,10 @@
  * begins again on another thread (checker.h). The copy of the rules may change meanwhile. The reserve
  * still names the version by which the check began.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/guard.h"
 
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/translate.h"
 #include "edge/guard/document.h"
 #include "edge/guard/memo.h"
 #include "proto/base/log.h"

@@ -8,8 +8,12 @@
  * A client that has waited long gets a head and keep-alives in any case. They belong to no try, so the
  * call can still be amended or fail over. An error then ends the stream (late_answer.h).
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/head.h"
 
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/price.h"
+#include "edge/exchange/retry.h"
+#include "edge/exchange/withhold.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 

@@ -8,6 +8,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/moderate.h"
+
 static enum proto_action action_of(const struct edge_exchange *x)
 {
     return exchange_guards_answer(x) ? x->guard->is.policy->moderates_answers : PROTO_ACTION_off;

@@ -3,6 +3,7 @@
 
 #include "edge/exchange/client_retry.h"
 #include "edge/exchange/exchange_state.h"
+#include "edge/exchange/withhold.h"
 #include "proto/http/response.h"
 
 #include <stdio.h>

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a try shows about later calls (edge/cost).
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/learn.h"
 
 #include "edge/base/novelty.h"
+#include "edge/exchange/exchange_state.h"
+#include "edge/money/learn.h"
+#include "edge/money/price.h"
 #include "proto/base/log.h"
 
 bool exchange_was_amended(const struct edge_exchange *x)
@@ -56,74 +59,79 @@ static void tell_obstacle(const struct edge_exchange *x)
                  BASE_S("hint", "earlier turns are held at a token a byte"), NULL);
 }
 
-/* A report tells what to hold for the next calls, and how to estimate. Returns the answer's tokens. */
-static int64_t learn_report(struct edge_exchange *x)
-{
-    struct proto_units units;
-    const struct edge_meter *meter = &x->reply.meter;
-    const struct edge_output *o = &x->reply.output;
-    const uint64_t now_ms = exchange_reply_now_ms(x);
-    edge_usage_units(&meter->usage, &units);
-    const int64_t input = edge_units_input(&units);
-    const struct edge_profile_answer answer = {
-        .tokens = units.n[PROTO_UNIT_output] + units.n[PROTO_UNIT_reasoning] -
-                  meter->usage.beside.completion,
-        .hidden = units.n[PROTO_UNIT_reasoning],
-        .text_bytes = meter->text_bytes,
-        .ms = now_ms - o->sent_ms,
-        .text_ms = o->text_ms - o->first_text_ms,
-        .silent_ms = o->silent_ms,
-    };
-    const struct edge_usage *u = &meter->usage;
-    if (u->fallback.ran || u->waived) /* it shows nothing about this model's answers */
-        return answer.tokens;
-    tell_obstacle(x);
-    const bool hosted = u->searches + u->fetches + u->images + u->maps > 0;
-    if (!hosted && !edge_billed_learn(x->ctx->billed, &x->bound.billed, input, now_ms))
-        base_log_seldom(BASE_LOG_WARN, "input_above_bound", x->request.route->model,
-                        BASE_I("tokens", input), BASE_I("bound", x->bound.billed.bound), NULL);
-    /* Several choices are written at once, and a slow client delays an answer: neither shows the
-     * model's pace. Nor does an answer from a cache in front of it. */
-    if (x->request.call.bounds_output && x->request.call.choices == 1 && o->behind_ms == 0 &&
-        input > 0)
-        edge_profile_learn(exchange_own_profile(x), &answer);
-    return answer.tokens;
-}
-
-static void check_tier(const struct edge_exchange *x)
+static void check_tier(const struct edge_exchange *x, const struct edge_try *t)
 {
     const struct edge_tier *told = &x->reply.meter.usage.tier;
     const char *unknown = told->named ? told->unknown : x->request.call.tier.unknown;
-    if (*unknown != '\0' && exchange_row_with(x, unknown) == NULL)
+    if (*unknown != '\0' && edge_row_with(t, unknown) == NULL)
         base_log_seldom(BASE_LOG_WARN, "unknown_service_tier", x->request.route->provider->name,
                         BASE_S("service_tier", unknown), BASE_S("model", x->request.call.model),
                         BASE_S("hint", "the model's dearest tier was charged"), NULL);
 }
 
-static void tell_uncounted(struct edge_exchange *x)
+static void tell_uncounted(struct edge_exchange *x, const struct edge_try *t)
 {
     struct edge_usage *u = &x->reply.meter.usage;
     const bool unasked_speed = u->speed[0] != '\0' && strcmp(u->speed, "standard") != 0 &&
                                !u->fallback.ran && x->request.call.speed_bytes == 0;
-    if (unasked_speed && exchange_row_at_speed(x, x->bound.price_model) == NULL)
+    if (unasked_speed && edge_row_at_speed(t, u, x->bound.price_model) == NULL)
         edge_uncounted_add(&u->uncounted, "usage.speed.", u->speed);
     edge_uncounted_merge(&u->uncounted, &x->reply.unpriced);
     edge_uncounted_tell(&u->uncounted, x->request.route->provider->name, x->request.call.model);
 }
 
-/* All organisations share what is learnt, so a call without a bound teaches nothing. */
-void exchange_learn(struct edge_exchange *x)
+static void tell_input(const struct edge_exchange *x, const struct edge_findings *found)
 {
-    check_tier(x);
-    tell_uncounted(x);
-    if (exchange_was_amended(x) && x->reply.status / 100 == 2) {
+    const struct edge_excess_tokens *billed = &found->above_billed, *count = &found->above_count;
+    const char *model = x->request.route->model;
+    if (billed->bound > 0)
+        base_log_seldom(BASE_LOG_WARN, "input_above_bound", model, BASE_I("tokens", billed->tokens),
+                        BASE_I("bound", billed->bound), NULL);
+    if (count->bound > 0)
+        base_log_seldom(BASE_LOG_WARN, "input_above_count", model, BASE_I("tokens", count->tokens),
+                        BASE_I("bound", count->bound), NULL);
+}
+
+static void tell_output(const struct edge_exchange *x, const struct edge_excess_tokens *above)
+{
+    const struct edge_route *route = x->request.route;
+    if (above->bound == 0)
+        return;
+    edge_metrics_above_bound(x->ctx->metrics, route);
+    base_log_seldom(
+        BASE_LOG_WARN, "output_above_bound", route->model,
+        BASE_S("provider", route->provider->name), BASE_S("model", x->request.call.model),
+        BASE_I("tokens", above->tokens), BASE_I("bound", above->bound),
+        BASE_S("hint",
+               "set the provider's kind or max_output_field, or the route's reasoning_allowance"),
+        NULL);
+}
+
+/* All organisations share a model's habits, so a call without a bound teaches none. */
+static void learn_amends(struct edge_exchange *x, const struct edge_try *t)
+{
+    const struct exchange_reply *r = &x->reply;
+    if (r->status / 100 == 2) {
         remember_betas(x);
         exchange_remember_repairs(x);
     }
-    if (x->reply.mode == RELAY_ERROR || x->request.call.unbounded != NULL)
+    if (r->mode == RELAY_ERROR || r->status == 0 || r->meter.failed || t->call->unbounded != NULL)
         return;
-    if (exchange_was_amended(x) && x->reply.status != 0 && !x->reply.meter.failed)
-        edge_habits_served(&exchange_own_profile(x)->habits, &x->plan.amends, uv_now(x->ctx->loop));
-    exchange_check_bound(x,
-                         exchange_is_reported(x) ? learn_report(x) : exchange_output_at_least(x));
+    struct edge_profile *p = edge_profiles_find(t->profiles, edge_bound_profile_name(t->bound));
+    edge_habits_served(&p->habits, &x->plan.amends, t->now_ms);
+}
+
+void exchange_learn(struct edge_exchange *x, const struct proto_settle *charge)
+{
+    const struct edge_try t = exchange_try(x);
+    const struct edge_answer a = exchange_shown(x);
+    check_tier(x, &t);
+    tell_uncounted(x, &t);
+    if (exchange_was_amended(x))
+        learn_amends(x, &t);
+    const struct edge_findings found = edge_learn(&t, &a, charge);
+    if (found.reported)
+        tell_obstacle(x);
+    tell_input(x, &found);
+    tell_output(x, &found.above_output);
 }

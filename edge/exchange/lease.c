@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/lease.h"
 
+#include "edge/exchange/exchange_state.h"
 #include "proto/lease.h"
 
 #include <stdlib.h>

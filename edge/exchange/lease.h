@@ -6,7 +6,12 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_LEASE_H
 #define HOLDFAST_EDGE_EXCHANGE_LEASE_H
 
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/step.h"
+
+struct exchange_lease {
+    uint64_t due_ms;                        /* of the next renewal; 0: the hold has no lease */
+    struct exchange_lease_renewal *renewal; /* under way; NULL: none */
+};
 
 /* The call's new hold has a lease. */
 void exchange_begin_lease(struct edge_exchange *x);

@@ -2,9 +2,9 @@
  * The limits on calls and tokens that count this call (F23). The ledger decides. The edge tells the
  * client what is left, and repeats a refusal for a moment (edge/mirror/refusals.h).
  */
-#include "edge/exchange/fit.h"
+#include "edge/exchange/limits.h"
 
-#include "edge/exchange/output_bound.h"
+#include "edge/exchange/exchange_state.h"
 #include "proto/budget.h"
 
 #include <sys/param.h>
@@ -12,7 +12,6 @@
 enum {
     WHOLE_S = 61,              /* after its last call a limit is whole again */
     USUAL_TOKEN_BYTES = 4,     /* of a request */
-    LONG_TOKEN_BYTES = 6,      /* hardly any request has more */
 };
 
 /* Of each of the call's answers so many. */
@@ -42,14 +41,6 @@ uint32_t exchange_most_tokens(const struct edge_exchange *x)
                         x->bound.most_output);
 }
 
-/* The fewest tokens of the request's text. Images, files and stored context are left out. */
-int64_t exchange_least_input(const struct edge_exchange *x)
-{
-    const struct edge_call *call = &x->request.call;
-    const int64_t bytes = (int64_t)call->body_len + MIN(call->parts.tokens, 0);
-    return MAX(MIN(bytes / LONG_TOKEN_BYTES, x->bound.likely_input), 1);
-}
-
 /* What an earlier call has sent, the provider probably has in its cache. */
 static int64_t cached_input(const struct edge_exchange *x)
 {
@@ -63,41 +54,20 @@ struct proto_tokens exchange_tokens(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
     struct proto_tokens t = {.likely = exchange_likely_tokens(x), .most = exchange_most_tokens(x)};
-    if (x->estimate.raised) /* Every strict limit refuses this (output_bound.h). */
+    if (x->estimate.raised) /* Every strict limit refuses this (edge/money/remedy.c). */
         t.most = UINT32_MAX;
     if (ledger_client_level(x->ctx->ledger) < PROTO_LEVEL_TOKENS)
         return t;
     /* The client's own bound is no guess, if that is what counts. */
     const bool named = t.likely == with_answers(x, x->bound.likely_input, call->max_output);
-    t.least = with_answers(x, exchange_least_input(x), named ? call->max_output : 0);
+    t.least =
+        with_answers(x, edge_bound_least_input(&x->bound, call), named ? call->max_output : 0);
     t.cached = with_answers(x, cached_input(x), 0);
     t.cacheable = call->bounds_output || call->dialect->writes_unbound;
     return t;
 }
 
 /* ---- refusals ---- */
-
-/* A strict limit counts the bound that the edge sets on a call without one. If that can never fit, it
- * becomes half of what the input leaves, so that the next call need not wait for an empty minute. */
-bool exchange_fit_limit(struct edge_exchange *x, unsigned code)
-{
-    char text[EXCHANGE_NUMBER_TEXT];
-    const struct proto_limited *l = &x->error.limit;
-    if (exchange_meets_strict_limit(x))
-        return true;
-    if (code != PROTO_REQUEST_EXCEEDS_LIMIT || !l->strict || l->needed == UINT32_MAX ||
-        exchange_own_bound(x, text) == NULL)
-        return false;
-    const int64_t choices = x->request.call.choices;
-    const int64_t over = ((int64_t)l->needed - l->limit + choices - 1) / choices;
-    const int64_t room = x->bound.max_output - over;
-    if (room < EXCHANGE_FITTED_LEAST || over <= 0)
-        return false;
-    x->plan.fitted_output = MAX(room / 2, EXCHANGE_FITTED_LEAST);
-    x->error = (struct edge_error){0};
-    x->refusal = PROTO_OK;
-    return true;
-}
 
 /* All that decides about a call but its size. */
 static void name_calls(const struct edge_exchange *x, struct proto_hash *of)
@@ -134,7 +104,7 @@ bool exchange_refused_lately(struct edge_exchange *x, struct edge_refusal *refus
     if (!edge_refusals_find(refusals, &of, exchange_tokens(x), now_ms, refusal))
         return false;
     edge_error_of_result(&x->error, &refusal->result, refusal->index);
-    x->refusal = refusal->result.code;
+    x->refusal.code = refusal->result.code;
     return true;
 }
 
@@ -198,7 +168,7 @@ static void add_rate(struct exchange_limit_fields *f, const struct proto_rate *r
 static struct exchange_budget tightest_budget(const struct edge_exchange *x)
 {
     const struct proto_refused *r = &x->error.budget;
-    struct exchange_budget b = x->budget;
+    struct exchange_budget b = x->limits.budget;
     if (x->error.has_budget && (r->scope == PROTO_SCOPE_key || r->scope == PROTO_SCOPE_member))
         return (struct exchange_budget){true, r->limit, edge_error_left(&x->error), r->reset_us};
     b.left = b.left > x->hold.charged_nanos ? b.left - x->hold.charged_nanos : 0;
@@ -225,11 +195,11 @@ void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_
 {
     const struct proto_limited *l = &x->error.limit;
     f->n = 0;
-    if (x->budget.known || x->error.has_budget)
+    if (x->limits.budget.known || x->error.has_budget)
         add_budget(x, f);
     if (!x->error.has_limit) {
-        for (uint32_t i = 0; i < x->rates.n; i++)
-            add_rate(f, &x->rates.e[i], WHOLE_S);
+        for (uint32_t i = 0; i < x->limits.n_rates; i++)
+            add_rate(f, &x->limits.rates[i], WHOLE_S);
     } else if (strcmp(x->error.type, "parallel") != 0) {
         const struct proto_rate r = {strcmp(x->error.type, "requests") != 0, l->limit, l->left};
         add_rate(f, &r, x->error.retry_after_s);
@@ -238,8 +208,7 @@ void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_
 
 const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT])
 {
-    if (x->bound.max_output == 0 || x->bound.max_output == x->request.call.max_output ||
-        x->request.call.amends.no_bound)
+    if (!edge_bound_is_own(&x->bound, &x->request.call))
         return NULL;
     struct proto_text t = proto_text_over(out, EXCHANGE_NUMBER_TEXT);
     proto_text_int(&t, x->bound.max_output);

@@ -6,7 +6,10 @@
  * their ranges are redacted, and the others see the result. A placeholder can be longer than its
  * value. So the call is bounded again, and the hold is extended if it is too small.
  */
-#include "edge/exchange/count.h"
+#include "edge/exchange/moderate.h"
+
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/linger.h"
 
 #include <stdlib.h>
 
@@ -49,7 +52,7 @@ enum exchange_state exchange_moderate(struct edge_exchange *x, fetch_progress *o
     struct exchange_guard *g = x->guard;
     if (x->client_gone)
         exchange_blame_client(x);
-    if (x->client_gone || x->hold.extend_failed)
+    if (x->client_gone || x->hold.extension.failed)
         return EX_RELEASE;
     if (ask_next(x, true, &g->asked.for_ranges, on_reply))
         return EX_MODERATE;

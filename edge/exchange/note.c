@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the journal knows of this exchange, should the edge die (edge/journal).
  */
+#include "edge/exchange/note.h"
+
 #include "edge/exchange/exchange_state.h"
 
 enum { AGAIN_MS = 1000 }; /* the cost may grow while nothing comes: the model thinks unseen */

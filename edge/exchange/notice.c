@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The informational headers of an answer, and the metrics and log lines that say the same.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/notice.h"
 
 #include "edge/base/novelty.h"
+#include "edge/exchange/exchange_state.h"
 #include "proto/base/log.h"
 
 #include <stdio.h>
@@ -146,7 +147,7 @@ void exchange_notices(const struct edge_exchange *x, const char *guardrail,
     add(notices, names->model, x->plan.ran);
     add(notices, names->tries, notices->tries);
     add(notices, names->price,
-        x->plan.tries > 0 && exchange_is_provisional(x) ? "provisional" : NULL);
+        x->plan.tries > 0 && edge_bound_is_provisional(&x->bound) ? "provisional" : NULL);
     add(notices, names->dropped, x->plan.dropped.names);
     add(notices, names->skipped, notices->skipped.names);
 }

@@ -3,9 +3,10 @@
  * extend is refused then. But not every hold grows, so the ledger is also asked: once in ASK_MS for
  * each key with running calls.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/permit.h"
 
 #include "edge/dialect/identity.h"
+#include "edge/exchange/exchange_state.h"
 #include "proto/base/bytes.h"
 
 #include <stdlib.h>
@@ -44,9 +45,9 @@ static void on_answer(void *arg, const struct ledger_answer *a)
         TAILQ_FOREACH(x, &q->ctx->exchanges, entry)
         {
             if (has_key(x, &q->cred)) {
-                x->barred = code;
-                x->barred_stop = (uint8_t)a->answer->next;
-                x->barred_index = a->index;
+                x->permit.barred = code;
+                x->permit.stop = (uint8_t)a->answer->next;
+                x->permit.index = a->index;
             }
         }
     free(q);
@@ -61,14 +62,14 @@ static bool take_turn(struct edge_exchange *x, uint64_t now_ms)
     const bool due = !proto_uuid_eq(&last->cred, &cred) || now_ms - last->asked_ms >= ASK_MS;
     if (due)
         *last = (struct edge_permit){cred, now_ms};
-    x->permit_ms = last->asked_ms;
+    x->permit.asked_ms = last->asked_ms;
     return due;
 }
 
 void exchange_ask_permit(struct edge_exchange *x)
 {
     const uint64_t now_ms = uv_now(x->ctx->loop);
-    if (now_ms - x->permit_ms < ASK_MS || !take_turn(x, now_ms))
+    if (now_ms - x->permit.asked_ms < ASK_MS || !take_turn(x, now_ms))
         return;
     struct question *q = malloc(sizeof *q);
     struct proto_query query = {.head = {.kind = PROTO_QUERY_whoami, .cred = x->request.cred}};

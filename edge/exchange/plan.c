@@ -12,8 +12,10 @@
  *
  * A loss shows when the call is first translated. The target is then chosen once more.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/plan.h"
 
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/stored.h"
 #include "edge/target/request.h"
 #include "proto/base/bytes.h"
 #include "proto/hash.h"
@@ -212,7 +214,7 @@ bool exchange_seek_larger_model(struct edge_exchange *x)
     if (x->request.alias == NULL || x->hold.downgraded_from[0] != '\0')
         return false;
     memcpy(x->plan.full.model, x->request.call.model, sizeof x->plan.full.model);
-    x->plan.full.window = MAX(x->plan.full.window, x->estimate.window);
+    x->plan.full.window = MAX(x->plan.full.window, x->bound.window);
     return exchange_has_other_target(x);
 }
 

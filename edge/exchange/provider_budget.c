@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/provider_budget.h"
 
-#include "proto/budget.h"
+#include "edge/exchange/exchange_state.h"
 #include "proto/tentative.h"
 
 static bool may_go_back(const struct edge_exchange *x)
@@ -25,9 +25,6 @@ bool exchange_may_reroute(const struct edge_exchange *x)
 bool exchange_reroute(struct edge_exchange *x, const struct proto_result *r, bool may_fit)
 {
     struct exchange_plan *plan = &x->plan;
-    if (!x->tentative.reroutes || !x->error.has_budget ||
-        x->error.budget.scope != PROTO_SCOPE_provider)
-        return false;
     struct exchange_way_back here = {.exists = true, .place = plan->n_passed};
     if (may_fit)
         here.usable_nanos = (int64_t)proto_unspent(r);
@@ -40,8 +37,8 @@ bool exchange_reroute(struct edge_exchange *x, const struct proto_result *r, boo
     else if (is_last)
         go_back(plan);
     plan->over_budget = x->request.route->provider;
-    x->refusal = PROTO_OK; /* The ledger has not counted this as a refused call. */
-    x->refusal_logged = false;
+    x->refusal.code = PROTO_OK; /* The ledger has not counted this as a refused call. */
+    x->refusal.logged = false;
     return true;
 }
 

@@ -6,11 +6,11 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_PROVIDER_BUDGET_H
 #define HOLDFAST_EDGE_EXCHANGE_PROVIDER_BUDGET_H
 
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/step.h"
 
 /* Returns whether another reserve would follow a refusal by this provider's budget. */
 bool exchange_may_reroute(const struct edge_exchange *x);
-/* Takes any refusal of a reserve. Returns whether the call leaves its target, so that EX_PLAN
+/* This provider's budget has refused. Returns whether the call leaves its target, so that EX_PLAN
  * follows. `may_fit` tells that it could also wait here, or ask for less. */
 bool exchange_reroute(struct edge_exchange *x, const struct proto_result *r, bool may_fit);
 /* Is called when the target cannot take the call for another reason than money. Returns whether

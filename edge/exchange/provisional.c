@@ -1,43 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Calls of models without a price (F79): the row that prices them provisionally, what the operator is
- * told about that, and the advice in a refusal. proto/provisional.h has the rules.
- *
- * An edge does not know which orgs have provisional prices. So it offers one to the ledger. If the
- * org has none, the ledger says so without a record, and the call is planned again as unpriced.
+ * Calls of models without a price (F79): what the operator is told about a provisional price, and
+ * the advice in a refusal. edge/money/price.h finds that price.
  */
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/base/novelty.h"
+#include "edge/exchange/price.h"
 #include "edge/mirror/like.h"
 #include "proto/base/log.h"
 #include "proto/base/shell.h"
-#include "proto/provisional.h"
 
 #include <stdio.h>
-
-bool exchange_find_like(struct edge_exchange *x, const struct edge_price **row)
-{
-    const struct edge_call *call = &x->request.call;
-    const struct edge_route *route = x->request.route;
-    struct edge_bound *b = &x->bound;
-    if (x->plan.not_provisional || call->dialect->free ||
-        ledger_client_level(x->ctx->ledger) < PROTO_LEVEL_PROVISIONAL)
-        return false;
-    const struct edge_like like = edge_like_find(x->ctx->prices, route, call->model);
-    if (!like.provisional)
-        return false;
-    (void)snprintf(b->lacking, sizeof b->lacking, "%s", like.name);
-    *row = like.row;
-    return true;
-}
-
-uint32_t exchange_factor_ppm(const struct edge_exchange *x)
-{
-    const uint32_t factor_ppm = x->request.route->factor_ppm;
-    if (!exchange_is_provisional(x))
-        return factor_ppm;
-    return (factor_ppm != 0 ? factor_ppm : PROTO_FACTOR_ONE) * PROTO_PROVISIONAL_FACTOR;
-}
 
 /* Copies a row's name without the option that the request has chosen. */
 static void name_model(const struct edge_exchange *x, const char *row, char out[PROTO_NAME_MAX + 1])
@@ -50,7 +23,7 @@ void exchange_count_provisional(const struct edge_exchange *x)
 {
     char model[PROTO_NAME_MAX + 1], like[PROTO_NAME_MAX + 1];
     char hint[2 * sizeof(struct base_shell_word) + 128];
-    if (!exchange_is_provisional(x) || x->reply.status >= 300)
+    if (!edge_bound_is_provisional(&x->bound) || x->reply.status >= 300)
         return;
     name_model(x, x->bound.lacking, model);
     name_model(x, x->bound.price_model, like);
@@ -79,7 +52,7 @@ void exchange_refuse_unpriced(struct edge_exchange *x)
                    base_shell_word(like.name).text,
                    base_shell_word(like.row != NULL ? like.row->model : "SIMILAR_MODEL").text);
     e->param = "model";
-    if (x->plan.not_provisional && like.provisional)
+    if (x->constraints.no_provisional && like.provisional)
         edge_error_add(e, ". Or serve new models at a provisional price: holdfastctl org set "
                           "--provisional-prices yes");
     /* Other gateways take the provider as a part of the model's name. */

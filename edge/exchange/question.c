@@ -5,6 +5,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/moderate.h"
 #include "edge/guard/moderator.h"
 #include "edge/guard/presidio.h"
 #include "proto/base/log.h"

@@ -3,12 +3,20 @@
  * as it comes, and paused while its client is slow. A whole answer is kept until the hold is
  * settled. What has to wait for moderators (review.c) is passed on after them.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/relay.h"
 
 #include "edge/dialect/find.h"
 #include "edge/dialect/hosts.h"
 #include "edge/dialect/outline.h"
 #include "edge/dialect/transcription.h"
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/forward.h"
+#include "edge/exchange/moderate.h"
+#include "edge/exchange/note.h"
+#include "edge/exchange/stored.h"
+#include "edge/exchange/translate.h"
+#include "edge/exchange/withhold.h"
+#include "edge/target/errors.h"
 #include "proto/base/log.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
@@ -20,6 +28,16 @@ enum {
     DONE_GRACE_MS = 1000, /* from a stream's last event to the end of the provider's answer */
     WAIT_BYTES = 1 << 20, /* a stream that has shown nothing is passed on after so many bytes */
 };
+
+/* Returns whether the provider bills the try for an error, which this answer or event may be. */
+static bool meter_error(struct edge_exchange *x, struct proto_str text)
+{
+    struct edge_meter *meter = &x->reply.meter;
+    if ((x->reply.mode == RELAY_ERROR || meter->failed) &&
+        edge_kind_bills_error(x->request.route->provider->kind, x->reply.status, text))
+        meter->failed = meter->generated = meter->billed_error = true;
+    return meter->billed_error;
+}
 
 /* Moves x->reply.out to the events that wait. False: the stream must not wait any longer. */
 static bool keep_waiting(struct edge_exchange *x)
@@ -283,7 +301,7 @@ static bool explain_caps(struct edge_exchange *x)
 static enum exchange_state end_error(struct edge_exchange *x, bool complete)
 {
     bool costs = complete && error_costs(x);
-    costs |= exchange_meter_error(x, edge_buf_str(&x->reply.answer));
+    costs |= meter_error(x, edge_buf_str(&x->reply.answer));
     x->reply.whole = complete && !(shows_nothing(x) && x->reply.meter.generated);
     x->finish = FINISH_ERROR;
     (void)exchange_translate_answer(x);         /* a proxy's error page passes as it is */
@@ -303,7 +321,7 @@ static bool read_answer(struct edge_exchange *x, struct edge_scanner *scanner)
     struct exchange_reply *r = &x->reply;
     (void)scanner;
     edge_outline_meter(x->upstream, &x->request.call, &r->meter, edge_buf_str(&r->answer));
-    (void)exchange_meter_error(x, edge_buf_str(&r->answer));
+    (void)meter_error(x, edge_buf_str(&r->answer));
     read_cost_field(x);
     exchange_sign_answer(x);
     if (r->fetch->end != FETCH_COMPLETE || !exchange_translate_answer(x) ||
@@ -391,7 +409,7 @@ static bool meter_event(void *arg, const char *data, size_t n)
     const struct edge_call *call = &x->request.call;
     bool hidden = (x->reply.translator != NULL ? edge_translated_event : x->upstream->event)(
         call, &x->reply.meter, data, n);
-    (void)exchange_meter_error(x, (struct proto_str){data, (uint32_t)n});
+    (void)meter_error(x, (struct proto_str){data, (uint32_t)n});
     exchange_sign_event(x, data, n);
     if (!hidden)
         x->reply.unjudged_before = x->reply.sse.unjudged;
@@ -439,9 +457,10 @@ static enum exchange_state pass_events(struct edge_exchange *x)
     }
     if (exchange_guard_refuses(x))
         return exchange_stop(x);
-    return x->reply.fetch->end == FETCH_RUNNING && !x->reply.meter.done && exchange_is_past_hold(x)
-               ? cut_at_hold(x)
-               : EX_RELAY;
+    if (x->reply.fetch->end == FETCH_RUNNING && !x->reply.meter.done &&
+        edge_grow_is_past_hold(&x->request.call, &x->bound, &x->reply.meter))
+        return cut_at_hold(x);
+    return EX_RELAY;
 }
 
 static enum exchange_state keep_answer(struct edge_exchange *x)

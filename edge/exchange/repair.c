@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Chooses the repairs of a call: from a target's refusal, or from the memory of earlier ones.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/repair.h"
 
+#include "edge/exchange/exchange_state.h"
 #include "edge/exchange/repair_memory.h"
+#include "edge/exchange/translate.h"
 #include "edge/translate/hints.h"
 #include "edge/translate/history.h"
 #include "edge/translate/seals.h"

@@ -4,6 +4,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/translate.h"
 #include "edge/translate/hints.h"
 #include "edge/translate/history.h"
 #include "edge/translate/seals.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the ledger is told about a call only for its reports (F40).
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/report.h"
 
+#include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failure.h"
 
 enum { CLIENT_LEFT = 499 }; /* above it the fault is ours, mostly a ledger that is away */
@@ -52,15 +53,15 @@ struct proto_uuid exchange_report_refusal(struct edge_exchange *x)
     const struct edge_error *e = &x->error;
     const bool blocked = e->ceiling == EDGE_CEILING_guardrail;
     const bool lacks_token = e->code != NULL && strcmp(e->code, "provider_token_missing") == 0;
-    if (x->plan.tries > 0 || x->refusal_logged || e->status == 401 ||
+    if (x->plan.tries > 0 || x->refusal.logged || e->status == 401 ||
         (e->status >= CLIENT_LEFT && !lacks_token))
-        return x->refusal_logged || !proto_uuid_none(&x->org) ? x->reserve.id : none;
+        return x->refusal.logged || !proto_uuid_none(&x->org) ? x->reserve.id : none;
     /* Strangers must not cause commands. */
-    if (!blocked && x->refusal == PROTO_OK &&
+    if (!blocked && x->refusal.code == PROTO_OK &&
         !edge_keys_knows(x->ctx->keys, &r->cred, uv_now(x->ctx->loop)))
         return none;
     struct proto_tally call = edge_refusal_tally(r, e);
-    call.code = x->refusal;
+    call.code = x->refusal.code;
     call.model = proto_str_of(x->bound.known_as);
     if (lacks_token) {
         call.model = proto_str_of(r->call.model);

@@ -1,37 +1,130 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A call's reserve (edge/hold/reserve.h), and which state follows the ledger's answer.
  */
-#include "edge/exchange/others.h"
+#include "edge/exchange/reserve.h"
 
-#include "edge/dialect/hosts.h"
-#include "edge/exchange/count.h"
-#include "edge/exchange/fit.h"
-#include "edge/exchange/lease.h"
-#include "edge/exchange/output_bound.h"
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/linger.h"
+#include "edge/exchange/others.h"
 #include "edge/exchange/provider_budget.h"
-#include "edge/exchange/wait.h"
+#include "edge/exchange/retry.h"
+#include "edge/exchange/stored.h"
+#include "edge/exchange/translate.h"
+#include "edge/money/others.h"
+#include "proto/base/log.h"
 #include "proto/http/request.h"
 #include "proto/tentative.h"
 
-/* Tells the ledger after which refusals the call will ask again, so that those do not count. */
-static void announce_repeats(struct edge_exchange *x, struct edge_reserve_terms *terms)
-{
-    if (!x->tentative.is_last && ledger_client_level(x->ctx->ledger) >= PROTO_LEVEL_TENTATIVE) {
-        const bool counts = exchange_counts_if_refused(x);
-        terms->least_amount = counts ? 1 : exchange_least_fit(x);
-        terms->waits =
-            counts || x->fit.lowered || exchange_may_wait(x) || exchange_holds_raised_bound(x);
-    }
-    terms->reroutes = exchange_may_reroute(x);
-    x->tentative.reroutes = terms->reroutes;
-    x->tentative.waits = terms->waits;
-    x->tentative.least_amount = terms->least_amount;
-}
-
 static bool is_tentative(const struct edge_exchange *x, const struct proto_result *r)
 {
-    return proto_is_tentative(r, x->tentative.waits, x->tentative.least_amount);
+    return proto_is_tentative(r, x->refusal.announced.waits, x->refusal.announced.least_amount);
 }
+
+/* ---- a refusal ---- */
+
+/* Tightens the call's constraints, and sizes it again. */
+static enum exchange_state ask_again(struct edge_exchange *x, struct edge_remedy m)
+{
+    edge_remedy_take(&x->constraints, m);
+    exchange_withdraw_refusal(x);
+    return EX_ESTIMATE;
+}
+
+static enum exchange_state wait_for_rules(struct edge_exchange *x, const struct proto_result *r)
+{
+    if (!edge_reserve_may_repeat(&x->reserve, r, x->rules_version, uv_now(x->ctx->loop)))
+        return EX_RESERVE;
+    x->constraints.no_provisional |= r->body.versions.not_provisional;
+    x->refusal.stale = r->body.versions;
+    return EX_REPRICE;
+}
+
+/* Returns EX_RESERVE if the call has used up what this remedy needs. */
+static enum exchange_state apply(struct edge_exchange *x, const struct edge_try *t,
+                                 const struct edge_denial *d, struct edge_remedy m)
+{
+    const struct proto_result *r = d->result;
+    switch (m.kind) {
+    case EDGE_REMEDY_other_provider:
+        return exchange_reroute(x, r, is_tentative(x, r)) ? EX_PLAN : EX_RESERVE;
+    case EDGE_REMEDY_wait:
+        return exchange_join_queue(x, r) ? EX_WAIT : EX_RESERVE;
+    case EDGE_REMEDY_top_up:
+        x->refusal.short_org = r->body.short_of.org;
+        x->refusal.after_topup = edge_remedy(t, d, m.kind + 1);
+        return EX_TOPUP;
+    case EDGE_REMEDY_strict_limit:
+        exchange_note_strict_limit(x);
+        return ask_again(x, m);
+    case EDGE_REMEDY_new_rules:
+        return wait_for_rules(x, r);
+    case EDGE_REMEDY_unpriced:
+        edge_remedy_take(&x->constraints, m);
+        x->plan.again = true;
+        return EX_PLAN;
+    case EDGE_REMEDY_guardrail:
+        x->error = x->guard->is.error;
+        return EX_DONE;
+    case EDGE_REMEDY_other_target:
+        return exchange_leave_target(x) ? EX_PLAN : EX_RESERVE;
+    case EDGE_REMEDY_new_prices:
+        edge_remedy_take(&x->constraints, m);
+        return EX_REPRICE;
+    case EDGE_REMEDY_none:
+        return EX_DONE;
+    default:
+        return ask_again(x, m);
+    }
+}
+
+/* x->error tells the refusal `r`. Follows the first remedy from `from` on that the call can use. */
+static enum exchange_state remedy(struct edge_exchange *x, const struct proto_result *r,
+                                  enum edge_remedy_kind from)
+{
+#define X(name) #name,
+    static const char *const names[] = {EDGE_REMEDIES(X)};
+#undef X
+    const struct edge_try t = exchange_try(x);
+    const struct edge_denial d = {.result = r,
+                                  .error = &x->error,
+                                  .announced = x->refusal.announced,
+                                  .raised = x->estimate.raised,
+                                  .failed_before = x->plan.failure != NULL,
+                                  .guard_refuses = exchange_guard_refuses(x)};
+    struct edge_remedy m = edge_remedy(&t, &d, from);
+    enum exchange_state next;
+    while ((next = apply(x, &t, &d, m)) == EX_RESERVE)
+        m = edge_remedy(&t, &d, m.kind + 1);
+    base_log(BASE_LOG_DEBUG, "remedy", BASE_S("key", x->request.public_part),
+             BASE_S("refusal", proto_code_name(r->code)), BASE_S("remedy", names[m.kind]), NULL);
+    return next;
+}
+
+enum exchange_state exchange_topped_up(struct edge_exchange *x)
+{
+    const struct edge_remedy m = x->refusal.after_topup;
+    const bool tops_up =
+        x->error.topup.state != NULL && strcmp(x->error.topup.state, "pending") == 0;
+    x->refusal.after_topup.tokens = 0;
+    if (m.tokens == 0 || tops_up || x->client_gone)
+        return EX_DONE;
+    return ask_again(x, m);
+}
+
+static enum exchange_state refused(struct edge_exchange *x, const struct ledger_answer *a)
+{
+    exchange_advise(x, a->result);
+    edge_reserve_explain(&x->reserve, a, x->request.call.model, x->bound.known_as, &x->error);
+    if (a->result->code == PROTO_QUOTA_EXCEEDED)
+        exchange_explain_quota(x);
+    if (x->error.status == 401) { /* from now on its holder causes no more work than a stranger */
+        edge_keys_forget(x->ctx->keys, &x->request.cred);
+        edge_rules_forget(x->view->rules, &x->request.cred);
+    }
+    return x->client_gone ? EX_DONE : remedy(x, a->result, EDGE_REMEDY_FIRST);
+}
+
+/* ---- the reserve, and its hold ---- */
 
 enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_reserved)
 {
@@ -41,8 +134,12 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
         replaces = x->plan.failure->hold;
     if (proto_uuid_none(&replaces) && exchange_refused_lately(x, &lately)) {
         exchange_advise(x, &lately.result);
-        return exchange_fit_limit(x, x->refusal) ? EX_ESTIMATE : EX_DONE;
+        return remedy(x, &lately.result, EDGE_REMEDY_strict_limit);
     }
+    const struct edge_try t = exchange_try(x);
+    struct edge_repeats *repeats = &x->refusal.announced;
+    *repeats = edge_remedy_announce(&t, exchange_may_wait(x));
+    repeats->reroutes = exchange_may_reroute(x);
     x->price_version = edge_prices_version(x->ctx->prices);
     x->asked_us = exchange_now_us();
     struct edge_reserve_terms terms = {
@@ -51,98 +148,19 @@ enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_re
         .customer = x->request.call.customer,
         .replaces = replaces,
         .leased = true,
+        .waits = repeats->waits,
+        .least_amount = repeats->least_amount,
+        .reroutes = repeats->reroutes,
         .tokens = exchange_tokens(x)};
-    announce_repeats(x, &terms);
     exchange_name_models(x, &terms);
     uint8_t others[PROTO_OTHERS_BYTES];
     struct proto_writer list = proto_writer_over(others, sizeof others);
-    if (exchange_lists_others(x) && !exchange_list_others(x, &terms, &list))
+    if (edge_others_are_listed(&t) && !exchange_list_others(x, &terms, &list))
         return EX_DONE;
     if (edge_reserve_send(&x->reserve, &terms, on_reserved, x))
         return EX_RESERVE;
     edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
     return EX_DONE;
-}
-
-/* ---- the ledger's answer ---- */
-
-/* Another target may have another row in the catalogue. */
-static bool is_about_target(unsigned code)
-{
-    return code == PROTO_MODEL_NOT_ALLOWED || code == PROTO_MODEL_UNPRICED ||
-           code == PROTO_UNBOUNDED_REQUEST;
-}
-
-/* An org that allows unbounded calls may use any host. Only the ledger knows that, so the edge caps
- * the hosts' prices after a refusal. Returns whether the call is to be bounded again. */
-static bool cap_hosts(struct edge_exchange *x, unsigned code)
-{
-    if (code != PROTO_UNBOUNDED_REQUEST || !edge_hosts_lack_caps(&x->request.call, x->request.route))
-        return false;
-    x->plan.caps_hosts = true;
-    x->error = (struct edge_error){0};
-    x->refusal = PROTO_OK;
-    return true;
-}
-
-static enum exchange_state refused(struct edge_exchange *x, const struct ledger_answer *a)
-{
-    unsigned code = a->result->code;
-    bool unpriced = code == PROTO_MODEL_UNPRICED && (x->bound.flags & PROTO_RESERVE_UNPRICED) != 0;
-    exchange_advise(x, a->result);
-    edge_reserve_explain(&x->reserve, a, x->request.call.model, x->bound.known_as, &x->error);
-    if (code == PROTO_QUOTA_EXCEEDED)
-        exchange_explain_quota(x);
-    if (x->error.status == 401) { /* from now on its holder causes no more work than a stranger */
-        edge_keys_forget(x->ctx->keys, &x->request.cred);
-        edge_rules_forget(x->view->rules, &x->request.cred);
-    }
-    if (x->client_gone)
-        return EX_DONE;
-    if (exchange_reroute(x, a->result, is_tentative(x, a->result)))
-        return EX_PLAN;
-    if (proto_unspent(a->result) > 0 && exchange_count_instead(x))
-        return EX_ESTIMATE;
-    if (exchange_drop_raised_bound(x, a->result))
-        return EX_ESTIMATE;
-    const bool fits = exchange_find_fit(x, a->result);
-    if (!fits && exchange_join_queue(x, a->result))
-        return EX_WAIT;
-    if (!fits && is_tentative(x, a->result)) { /* Nothing helps, so a refusal must count. */
-        x->tentative.is_last = true;
-        exchange_withdraw_refusal(x);
-        return EX_ESTIMATE;
-    }
-    if (x->error.has_credit && x->plan.failure == NULL) {
-        x->short_org = a->result->body.short_of.org;
-        return EX_TOPUP;
-    }
-    if (fits)
-        return exchange_take_fit(x);
-    if (exchange_fit_limit(x, code) || cap_hosts(x, code))
-        return EX_ESTIMATE;
-    const bool not_provisional =
-        a->result->shape == PROTO_SHAPE_versions && a->result->body.versions.not_provisional;
-    x->plan.not_provisional |= not_provisional;
-    if (edge_reserve_may_repeat(&x->reserve, a->result, x->rules_version, uv_now(x->ctx->loop))) {
-        x->stale = a->result->body.versions;
-        return EX_REPRICE;
-    }
-    if (not_provisional) {
-        x->plan.again = true;
-        return EX_PLAN;
-    }
-    if (code == PROTO_STALE_CONFIG && exchange_guard_refuses(x)) {
-        x->error = x->guard->is.error;
-        return EX_DONE;
-    }
-    if (is_about_target(code) && exchange_leave_target(x))
-        return EX_PLAN;
-    /* Our copy of the prices may be out of date. */
-    if ((code != PROTO_STALE_CONFIG && !unpriced) || x->repriced)
-        return EX_DONE;
-    x->repriced = true;
-    return EX_REPRICE;
 }
 
 /* The body for a cheaper model, and what needs the organisation that the ledger has named. */
@@ -178,8 +196,8 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     if (a->outcome != LEDGER_ANSWERED || a->result == NULL)
         return EX_DONE;
     exchange_note_limits(x, a);
-    x->refusal = a->result->code == PROTO_STALE_CONFIG ? PROTO_OK : a->result->code;
-    x->refusal_logged = x->refusal != PROTO_OK && x->refusal != PROTO_IDEMPOTENT_REPEAT &&
+    x->refusal.code = a->result->code == PROTO_STALE_CONFIG ? PROTO_OK : a->result->code;
+    x->refusal.logged = x->refusal.code != PROTO_OK && x->refusal.code != PROTO_IDEMPOTENT_REPEAT &&
                         a->index != 0 && !is_tentative(x, a->result);
     if (!held)
         return refused(x, a);
@@ -192,15 +210,15 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     exchange_new_hold(x);
     if (r->leased)
         exchange_begin_lease(x);
-    x->permit_ms = uv_now(x->ctx->loop);
+    x->permit.asked_ms = uv_now(x->ctx->loop);
     x->org = r->org;
     x->member = r->member;
     x->child = r->child;
     x->plan.skips.above_soft = r->above_soft;
-    x->rates.n = r->rates.n;
-    memcpy(x->rates.e, r->rates.e, sizeof x->rates.e);
+    x->limits.n_rates = r->rates.n;
+    memcpy(x->limits.rates, r->rates.e, sizeof x->limits.rates);
     exchange_review_strict_limit(x);
-    x->budget = (struct exchange_budget){r->budget != 0, r->limit, r->left, r->reset_us};
+    x->limits.budget = (struct exchange_budget){r->budget != 0, r->limit, r->left, r->reset_us};
     x->hold.index = a->index;
     const bool taken = exchange_take_model(x, r->candidate);
     if (!x->bound.for_count)
@@ -222,23 +240,24 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
 /* x->error holds the refusal, which the client gets if there are none. */
 enum exchange_state exchange_reprice(struct edge_exchange *x, void (*on_news)(void *arg, bool ok))
 {
-    if (proto_uuid_none(&x->stale.org)) {
-        x->waiter.call = on_news;
-        x->waiter.arg = x;
-        edge_prices_wait(x->ctx->prices, &x->waiter);
+    if (proto_uuid_none(&x->refusal.stale.org)) {
+        x->refusal.prices_waiter.call = on_news;
+        x->refusal.prices_waiter.arg = x;
+        edge_prices_wait(x->ctx->prices, &x->refusal.prices_waiter);
         return EX_REPRICE;
     }
-    x->rules_waiter.call = on_news;
-    x->rules_waiter.arg = x;
-    return edge_rules_wait(x->view->rules, &x->request.cred, &x->stale, &x->rules_waiter)
+    x->refusal.rules_waiter.call = on_news;
+    x->refusal.rules_waiter.arg = x;
+    return edge_rules_wait(x->view->rules, &x->request.cred, &x->refusal.stale,
+                           &x->refusal.rules_waiter)
                ? EX_REPRICE
                : exchange_repriced(x, true);
 }
 
 enum exchange_state exchange_repriced(struct edge_exchange *x, bool ok)
 {
-    const bool rules = !proto_uuid_none(&x->stale.org);
-    x->stale.org = (struct proto_uuid){{0}};
+    const bool rules = !proto_uuid_none(&x->refusal.stale.org);
+    x->refusal.stale.org = (struct proto_uuid){{0}};
     if (!ok || (!rules && edge_prices_version(x->ctx->prices) == x->price_version))
         return EX_DONE;
     memset(&x->error, 0, sizeof x->error);

@@ -12,13 +12,16 @@
  * the last one, so a call never has two. If that reserve is refused, the client gets the failure of
  * the last try.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/retry.h"
 
 #include "edge/dialect/amend.h"
+#include "edge/exchange/bound_refusal.h"
+#include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failure.h"
-#include "edge/exchange/output_bound.h"
-#include "edge/target/errors.h"
+#include "edge/exchange/learn.h"
+#include "edge/exchange/withhold.h"
 #include "edge/target/cause.h"
+#include "edge/target/errors.h"
 #include "edge/target/outcomes.h"
 #include "edge/translate/seals.h"
 #include "proto/base/check.h"
@@ -394,7 +397,7 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
         x->reply.failure = exchange_failure_of(x);
     const bool again = is_refused(x) && weigh_refusal(x, charged, &verdict);
     tell_breaker(x, verdict);
-    if ((charged || is_given_up(x)) && !exchange_is_free(x))
+    if ((charged || is_given_up(x)) && !edge_bound_is_free(&x->bound))
         x->plan.may_be_billed = true;
     const bool failed = is_failure(verdict);
     x->plan.failed |= failed;
@@ -415,7 +418,7 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
     x->count.hold = (struct proto_uuid){{0}};
     if (again && charged) /* The settled try has the Idempotency-Key, and keeps repeats away. */
         x->request.idempotency = (struct proto_hash){0};
-    x->repriced = false; /* the next reserve may wait for newer prices and rules, too */
+    x->constraints.repriced = false; /* the next reserve may wait for newer prices and rules, too */
     x->reserve.stale_until_ms = 0;
 }
 

@@ -5,6 +5,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/moderate.h"
+#include "edge/exchange/note.h"
 #include "edge/guard/document.h"
 
 #include <errno.h>

@@ -10,8 +10,9 @@
  *
  * A call that waits may borrow all that it needs to finish, so some call always goes on.
  */
-#include "edge/exchange/count.h"
+#include "edge/exchange/room.h"
 
+#include "edge/exchange/exchange_state.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 
@@ -74,7 +75,7 @@ static size_t kept(const struct edge_exchange *x)
         bytes += to_restore(&x->guard->is, answer + came);
     /* Questions to moderators, and the body for a cheaper model, are written after the reserve. */
     if (x->state >= EX_RESERVE && x->state <= EX_MODERATE && x->state != EX_WAIT &&
-        (x->guard != NULL || x->n_options > 0))
+        (x->guard != NULL || x->estimate.n_options > 0))
         bytes += 2 * x->room.bytes;
     return bytes;
 }
@@ -121,7 +122,7 @@ static size_t rounded(size_t bytes)
 void exchange_count_room(struct edge_exchange *x)
 {
     /* A call that waits for money has no buffers of libcurl. */
-    const bool bare = x->state == EX_WAIT && x->guard == NULL && x->options == NULL;
+    const bool bare = x->state == EX_WAIT && x->guard == NULL && x->estimate.options == NULL;
     http_claim_set(&x->room.claim, bare ? sizeof *x + kept(x) : rounded(kept(x)), 0);
 }
 

@@ -4,10 +4,11 @@
  * when this exchange has ended. The client waits for the decision, but at most settle_wait: after
  * that its answer says that the settlement is pending.
  */
-#include "edge/exchange/count.h"
-#include "edge/exchange/lease.h"
-#include "edge/exchange/others.h"
+#include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/learn.h"
+#include "edge/exchange/report.h"
+#include "edge/exchange/retry.h"
 #include "proto/base/log.h"
 #include "proto/money.h"
 #include "proto/release_reason.h"
@@ -56,24 +57,29 @@ static enum exchange_state start(struct edge_exchange *x, struct edge_settlement
 
 /* ---- the charge ---- */
 
-static bool is_all_waived(const struct edge_exchange *x)
+static enum edge_hold_event event_of(enum edge_charge_reason reason)
 {
-    const struct edge_usage *u = &x->reply.meter.usage;
-    return u->waived && !u->fallback.ran && u->beside.completion == 0;
+    if (reason == EDGE_CHARGED_report)
+        return EDGE_HOLD_SETTLED_USAGE;
+    if (reason == EDGE_CHARGED_provider_cost)
+        return EDGE_HOLD_SETTLED_PROVIDER;
+    return EDGE_HOLD_SETTLED_ESTIMATE;
 }
 
 enum exchange_state exchange_settle(struct edge_exchange *x, edge_settlement_done *on_settled)
 {
+#define X(name) #name,
+    static const char *const names[] = {EDGE_CHARGE_REASONS(X)};
+#undef X
     struct edge_settlement_request r = {.command.head.kind = PROTO_CMD_settle};
-    /* Of a model without a price, the ledger would charge the whole hold. */
-    if (exchange_is_free(x) || ((x->bound.flags & PROTO_RESERVE_UNPRICED) != 0 && is_all_waived(x)))
-        return exchange_release(x, on_settled);
     uint8_t others[PROTO_OTHERS_BYTES];
     struct proto_writer list = proto_writer_over(others, sizeof others);
-    edge_metrics_hold(x->ctx->metrics, exchange_cost(x, &r.command.body.settle, &list));
-    exchange_learn(x);
-    exchange_learn_excess(x, &r.command.body.settle);
-    exchange_check_count(x);
+    const enum edge_charge_reason reason = exchange_cost(x, &r.command.body.settle, &list);
+    x->hold.charged_for = names[reason];
+    if (reason == EDGE_CHARGED_nothing)
+        return exchange_release(x, on_settled);
+    edge_metrics_hold(x->ctx->metrics, event_of(reason));
+    exchange_learn(x, &r.command.body.settle);
     return start(x, &r, on_settled);
 }
 

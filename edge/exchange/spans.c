@@ -5,6 +5,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/report.h"
 #include "edge/exchange/span_names.h"
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
@@ -290,16 +291,16 @@ static void put_decision(struct otlp_message *m, const struct edge_exchange *x)
     static const char *const ceilings[EDGE_CEILING_COUNT] = {EDGE_CEILINGS(X)};
 #undef X
     const bool held = !proto_uuid_none(&x->org);
-    const bool refused = x->refusal != PROTO_OK || x->error.ceiling != EDGE_CEILING_none;
+    const bool refused = x->refusal.code != PROTO_OK || x->error.ceiling != EDGE_CEILING_none;
     otlp_text(m, "holdfast.decision",
               !held                                ? (refused ? "refused" : "none")
               : x->hold.downgraded_from[0] != '\0' ? "downgraded"
                                                    : "held");
     otlp_text(m, "holdfast.ceiling", ceilings[x->error.ceiling]);
     otlp_text(m, "holdfast.guardrail", exchange_guard_field(x));
-    if (x->refusal != PROTO_OK)
-        otlp_text(m, "holdfast.refusal", proto_code_name(x->refusal));
-    if (held || x->refusal_logged) {
+    if (x->refusal.code != PROTO_OK)
+        otlp_text(m, "holdfast.refusal", proto_code_name(x->refusal.code));
+    if (held || x->refusal.logged) {
         put_id(m, "holdfast.hold", &x->reserve.id);
         otlp_int(m, "holdfast.ledger_index",
                  (int64_t)(held ? x->hold.index : x->error.ledger_index));

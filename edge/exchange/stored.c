@@ -18,11 +18,12 @@
  *
  * An item that comes back with its content only loses its tail. It can go to any provider.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/stored.h"
 
 #include "edge/dialect/body.h"
 #include "edge/dialect/diagnostics.h"
 #include "edge/dialect/ids.h"
+#include "edge/exchange/exchange_state.h"
 #include "proto/base/bytes.h"
 #include "proto/each.h"
 #include "proto/hash.h"
@@ -171,7 +172,7 @@ int64_t exchange_stored_tokens(struct edge_exchange *x)
             hold_window(&call->parts, ITEM);
     if (call->parts.windows > 0 && call->parts.outside)
         return 0;
-    return x->estimate.window > 0 ? MIN(tokens, x->estimate.window) : tokens;
+    return x->bound.window > 0 ? MIN(tokens, x->bound.window) : tokens;
 }
 
 bool exchange_holds_window_for_id(const struct edge_exchange *x)
@@ -191,7 +192,7 @@ static int64_t tokens_kept(const struct edge_exchange *x)
         (windowed && !exchange_holds_window_for_id(x)))
         return 0;
     /* The provider keeps what it has left out of the input, too. */
-    if (b->truncates && (windowed || b->input_tokens >= x->estimate.window))
+    if (b->truncates && (windowed || b->input_tokens >= x->bound.window))
         return 0;
     if (x->reply.mode != RELAY_STREAM) {
         edge_usage_units(&x->reply.meter.usage, &units);

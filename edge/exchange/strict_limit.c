@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A worker's memory of the keys that have a strict limit on tokens (output_bound.h).
+ * A worker's memory of the keys that have a strict limit on tokens (edge/money/hold.h).
  */
-#include "edge/exchange/output_bound.h"
+#include "edge/exchange/exchange_state.h"
 
 #include "proto/base/bytes.h"
 #include "proto/budget.h"
@@ -29,26 +29,20 @@ static struct edge_strict_memory *known_strict_limit(const struct edge_exchange 
     return m != NULL ? m : recall(x, caller_with_customer(x));
 }
 
-bool exchange_meets_strict_limit(struct edge_exchange *x)
+void exchange_note_strict_limit(struct edge_exchange *x)
 {
-    const struct proto_limited *l = &x->error.limit;
-    if (!x->estimate.raised || !x->error.has_limit || l->needed != UINT32_MAX)
-        return false;
-    const uint64_t of =
-        l->scope == PROTO_SCOPE_customer ? caller_with_customer(x) : exchange_caller(x);
+    const bool of_customer = x->error.limit.scope == PROTO_SCOPE_customer;
+    const uint64_t of = of_customer ? caller_with_customer(x) : exchange_caller(x);
     x->ctx->strict[of % EDGE_STRICT_MEMORIES] =
         (struct edge_strict_memory){of, uv_now(x->ctx->loop) + STRICT_MS};
-    x->plan.strict = true;
-    exchange_withdraw_refusal(x);
-    return true;
 }
 
 void exchange_review_strict_limit(struct edge_exchange *x)
 {
-    if (!x->plan.strict)
+    if (!x->constraints.strict)
         return;
-    for (uint32_t i = 0; i < x->rates.n; i++)
-        if (x->rates.e[i].tokens)
+    for (uint32_t i = 0; i < x->limits.n_rates; i++)
+        if (x->limits.rates[i].tokens)
             return;
     struct edge_strict_memory *m = known_strict_limit(x);
     if (m != NULL)

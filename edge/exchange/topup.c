@@ -4,8 +4,9 @@
  *
  * Only that state is remembered, never the refusal: a payment must let the very next call through.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/topup.h"
 
+#include "edge/exchange/exchange_state.h"
 #include "proto/base/clock.h"
 
 #include <stdlib.h>
@@ -45,7 +46,7 @@ static void on_answer(void *arg, const struct ledger_answer *a)
         .org = q->org, .until_ms = uv_now(q->ctx->loop) + EDGE_TOPUP_MS, .row = row};
     for (x = TAILQ_FIRST(&q->ctx->exchanges); x != NULL; x = next) {
         next = TAILQ_NEXT(x, entry);
-        if (x->state == EX_TOPUP && proto_uuid_eq(&x->short_org, &q->org)) {
+        if (x->state == EX_TOPUP && proto_uuid_eq(&x->refusal.short_org, &q->org)) {
             tell(x, &row);
             q->on_told(x);
         }
@@ -56,11 +57,11 @@ static void on_answer(void *arg, const struct ledger_answer *a)
 static bool ask(struct edge_exchange *x, void (*on_told)(void *x))
 {
     const struct proto_query query = {
-        .head = {.kind = PROTO_QUERY_topup, .org = x->short_org, .cred = x->request.cred}};
+        .head = {.kind = PROTO_QUERY_topup, .org = x->refusal.short_org, .cred = x->request.cred}};
     struct question *q = malloc(sizeof *q);
     if (q == NULL)
         return false;
-    *q = (struct question){x->ctx, x->short_org, on_told};
+    *q = (struct question){x->ctx, x->refusal.short_org, on_told};
     if (ledger_client_query(x->ctx->ledger, &query, false, EDGE_TOPUP_MS, on_answer, q) == 0)
         return true;
     free(q);
@@ -69,8 +70,8 @@ static bool ask(struct edge_exchange *x, void (*on_told)(void *x))
 
 enum exchange_state exchange_topup(struct edge_exchange *x, void (*on_told)(void *x))
 {
-    struct edge_topup *known = place_of(x->ctx, &x->short_org);
-    const bool ours = proto_uuid_eq(&known->org, &x->short_org);
+    struct edge_topup *known = place_of(x->ctx, &x->refusal.short_org);
+    const bool ours = proto_uuid_eq(&known->org, &x->refusal.short_org);
     if (ours && known->asking)
         return EX_TOPUP;
     /* The state `on` is not reused, because this very refusal may have started a payment. */
@@ -80,6 +81,6 @@ enum exchange_state exchange_topup(struct edge_exchange *x, void (*on_told)(void
     }
     if (ledger_client_level(x->ctx->ledger) < PROTO_LEVEL_BILLING || !ask(x, on_told))
         return EX_DONE;
-    *known = (struct edge_topup){.org = x->short_org, .asking = true};
+    *known = (struct edge_topup){.org = x->refusal.short_org, .asking = true};
     return EX_TOPUP;
 }

@@ -3,9 +3,10 @@
  * messages, and messages and responses that become chats. For all other calls these functions translate
  * nothing.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/translate.h"
 
 #include "edge/dialect/hosts.h"
+#include "edge/exchange/exchange_state.h"
 #include "edge/target/request.h"
 #include "proto/base/clock.h"
 #include "proto/hash.h"

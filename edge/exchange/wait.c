@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/wait.h"
 
+#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/translate.h"
+#include "edge/money/afford.h"
 #include "proto/budget.h"
 #include "proto/http/request.h"
-#include "proto/tentative.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -80,19 +82,15 @@ static bool has_memory(struct edge_exchange *x, const struct proto_uuid *org)
            http_claim_fits(claim, http_claim_bytes(claim) + memory->limit / SPARE_MEMORY_PART);
 }
 
-static int64_t needed_nanos(const struct edge_exchange *x)
-{
-    return x->error.has_budget ? x->error.budget.needed : x->error.needed_nanos;
-}
-
 /* The queue's asker is refused again. Each call that asks in its place is smaller, so this ends. */
 static void find_smaller(struct edge_wait_queue *q, const struct proto_result *r)
 {
-    const int64_t most = MIN(exchange_money_left(q->asker, r), needed_nanos(q->asker) - 1);
+    const struct edge_error *e = &q->asker->error;
+    const int64_t most = MIN(edge_refusal_left(e, r), edge_refusal_needed(e) - 1);
     struct edge_exchange *x;
     TAILQ_FOREACH(x, &q->calls, wait.entry)
     {
-        if (needed_nanos(x) <= most) {
+        if (edge_refusal_needed(&x->error) <= most) {
             q->smaller = x;
             q->due_ms = 0;
             return;
@@ -108,8 +106,7 @@ bool exchange_may_wait(const struct edge_exchange *x)
 
 bool exchange_join_queue(struct edge_exchange *x, const struct proto_result *r)
 {
-    const bool has_figures = x->error.has_budget || x->error.has_credit;
-    if (!has_figures || !proto_only_holds_refuse(r) || !exchange_may_wait(x))
+    if (!exchange_may_wait(x))
         return false;
     const struct proto_uuid *org =
         x->error.has_budget ? &r->body.refused.org : &r->body.short_of.org;
@@ -128,7 +125,7 @@ bool exchange_join_queue(struct edge_exchange *x, const struct proto_result *r)
     x->ctx->n_queued++;
     x->wait.queue = q;
     x->wait.since_ms = uv_now(x->ctx->loop);
-    x->short_org = *org;
+    x->refusal.short_org = *org;
     return true;
 }
 
@@ -181,16 +178,16 @@ void exchange_alert_queues(const struct edge_exchange *x)
 static void forget_refusal(struct edge_exchange *x)
 {
     exchange_withdraw_refusal(x);
-    x->fit.in_a_row = 0;
-    x->barred = PROTO_OK;
-    x->repriced = false;
+    x->constraints.in_a_row = 0;
+    x->permit.barred = PROTO_OK;
+    x->constraints.repriced = false;
     x->reserve.stale_until_ms = 0;
 }
 
 enum exchange_state exchange_stop_waiting(struct edge_exchange *x)
 {
     exchange_leave_queue(x);
-    if (!x->tentative.waits || edge_context_hurries(x->ctx))
+    if (!x->refusal.announced.waits || edge_context_hurries(x->ctx))
         return x->error.has_credit ? EX_TOPUP : EX_DONE;
     forget_refusal(x);
     return EX_GUARD;

@@ -13,14 +13,21 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_WAIT_H
 #define HOLDFAST_EDGE_EXCHANGE_WAIT_H
 
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/step.h"
 
 enum {
     EXCHANGE_WAIT_ASK_MS = 500,
     EXCHANGE_WAIT_SWEEP_ASKS = 8, /* A sweep lets at most so many queues of one list ask. */
 };
 
-/* x->error tells the refusal `r`. Returns true if the call has a place in a queue, and must go to
+struct exchange_wait {
+    struct edge_wait_queue *queue; /* NULL: the call is in none. */
+    TAILQ_ENTRY(edge_exchange) entry;
+    uint64_t since_ms;  /* in that queue */
+    uint64_t waited_ms; /* in queues that it has left */
+};
+
+/* x->error tells the refusal `r` by open holds. Returns true if the call has a place in a queue, and must go to
  * EX_WAIT. */
 bool exchange_join_queue(struct edge_exchange *x, const struct proto_result *r);
 /* Call this when the call has its hold, or ends. It may be in no queue. */

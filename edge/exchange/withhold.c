@@ -2,9 +2,10 @@
  * What a provider says that the client must not read, or cannot use: the operator's own API key,
  * and what is wrong with the operator's account.
  */
-#include "edge/exchange/exchange_state.h"
+#include "edge/exchange/withhold.h"
 
 #include "edge/dialect/find.h"
+#include "edge/exchange/exchange_state.h"
 #include "edge/target/errors.h"
 #include "edge/target/masking.h"
 

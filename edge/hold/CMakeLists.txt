@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-target_sources(holdfast_edge PRIVATE bound.c refusal.c reserve.c)
+target_sources(holdfast_edge PRIVATE refusal.c reserve.c)

@@ -19,7 +19,7 @@
 #define HOLDFAST_EDGE_HOLD_RESERVE_H
 
 #include "edge/base/metrics.h"
-#include "edge/hold/bound.h"
+#include "edge/money/bound.h"
 #include "edge/settle/settlement.h"
 #include "edge/stage/stage.h"
 #include "proto/tokens.h"

@@ -2,7 +2,7 @@
 #include "edge/probe/choice.h"
 
 #include "edge/dialect/find.h"
-#include "edge/hold/bound.h"
+#include "edge/money/bound.h"
 
 #include <string.h>
 

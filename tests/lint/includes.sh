@@ -8,7 +8,7 @@ set -euo pipefail
 declare -A stack=(
     [proto]='proto/base proto proto/prices proto/provider proto/args proto/admin proto/net proto/http proto/metrics proto/client'
     [ledger]='ledger/store ledger/core ledger/raft ledger/report ledger/usage ledger/attention ledger/node ledger/copy ledger/daily ledger/migrate ledger/server ledger'
-    [edge]='edge/scan edge/web edge/fetch edge/journal edge/cloud edge/target edge/service edge/courier edge/oidc edge/base edge/shared edge/trace edge/audio edge/dialect edge/guard edge/translate edge/mirror edge/stage edge/cost edge/settle edge/hold edge/exchange edge/serve edge/batch/poller edge/batch edge/admin edge/people edge/billing edge/litellm edge/scim edge/probe edge/providers edge'
+    [edge]='edge/scan edge/web edge/fetch edge/journal edge/cloud edge/target edge/service edge/courier edge/oidc edge/base edge/shared edge/trace edge/audio edge/dialect edge/guard edge/translate edge/mirror edge/stage edge/cost edge/money edge/settle edge/hold edge/exchange edge/serve edge/batch/poller edge/batch edge/admin edge/people edge/billing edge/litellm edge/scim edge/probe edge/providers edge'
     [tools]='tools/certs tools/hold tools/replay tools/ctl tools/run tools/bench tools/mock tools/demo'
     [tests]='tests'
 )
@@ -64,4 +64,11 @@ while IFS=: read -r file line text; do
     fi
 done < <(cd "$lint_root" && lint_files | grep -E '\.[ch]$' |
     xargs -r -d '\n' grep -nHE '^[[:space:]]*#[[:space:]]*include[[:space:]]*"' || true)
+
+# The rules for money and what they learn are pure, so that a simulator can run them.
+impure='uv_[a-z]|ledger_client_|base_log|base_wall_|edge_metrics_|<time\.h>|base/clock\.h'
+if (cd "$lint_root" && lint_files | grep -E '^edge/(cost|money)/' | xargs -r -d '\n' grep -nHE "$impure"); then
+    echo 'edge/cost and edge/money may use no loop, clock, ledger client, log or metric'
+    status=1
+fi
 exit $status

@@ -3,7 +3,7 @@
 
 #include "edge/batch/poller/cache_terms.h"
 #include "edge/dialect/json.h"
-#include "edge/hold/region.h"
+#include "edge/money/region.h"
 #include "edge/target/errors.h"
 
 #include <stdio.h>

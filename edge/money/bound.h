@@ -9,12 +9,27 @@
  *
  * These functions do no I/O, and the edge_bound_ functions may run on any thread.
  */
-#ifndef HOLDFAST_EDGE_HOLD_BOUND_H
-#define HOLDFAST_EDGE_HOLD_BOUND_H
+#ifndef HOLDFAST_EDGE_MONEY_BOUND_H
+#define HOLDFAST_EDGE_MONEY_BOUND_H
 
 #include "edge/cost/billed.h"
 #include "edge/cost/cover.h"
 #include "edge/mirror/prices.h"
+
+/* Why a call holds its amount (hold.h). */
+#define EDGE_HOLD_REASONS(X)                                                                       \
+    X(nothing)     /* Providers do not bill such a call. */                                        \
+    X(unpriced)    /* The model has no price, so the amount is the route's guess. */               \
+    X(for_count)   /* The hold only lets the provider count the input. */                          \
+    X(first_piece) /* It covers the input and the beginning of a stream, and will grow. */         \
+    X(whole_bound) /* It covers the most that the call can cost. */                                \
+    X(too_much)    /* That does not fit a number, so the call is refused. */
+
+enum edge_hold_reason {
+#define X(name) EDGE_HOLDS_##name,
+    EDGE_HOLD_REASONS(X)
+#undef X
+};
 
 /* This struct holds the upper bounds on a call's tokens, the name of the call's price row, and the
  * amount of money to hold. */
@@ -36,6 +51,7 @@ struct edge_bound {
      * web search. Such tools add more input. */
     int64_t round_input;
     int64_t likely_input; /* The input probably has about this many tokens. */
+    uint32_t window;      /* The model reads at most this many tokens. 0: that is not known. */
     /* This part of input_tokens is stored context: earlier turns that the provider keeps, and that
      * the request refers to by an id. */
     int64_t stored_tokens;
@@ -76,7 +92,42 @@ struct edge_bound {
     int64_t excess_nanos; /* This part of the hold is the allowance of cost/excess.h. */
     int64_t amount_nanos; /* The ledger is asked to hold this amount. */
     uint32_t flags;       /* The reserve command gets these PROTO_RESERVE_ flags. */
+    enum edge_hold_reason reason;
 };
+
+static inline bool edge_bound_is_provisional(const struct edge_bound *b)
+{
+    return b->lacking[0] != '\0';
+}
+
+/* Returns the name under which edge/cost/profile.h knows the model. */
+static inline const char *edge_bound_profile_name(const struct edge_bound *b)
+{
+    const bool priced = (b->flags & PROTO_RESERVE_UNPRICED) == 0;
+    return priced && !edge_bound_is_provisional(b) ? b->price_model : "";
+}
+
+static inline bool edge_bound_is_free(const struct edge_bound *b)
+{
+    return (b->flags & PROTO_RESERVE_FREE) != 0;
+}
+
+/* Returns whether the call has a price, and its cost an upper bound. */
+static inline bool edge_bound_is_exact(const struct edge_bound *b)
+{
+    return (b->flags & ~(uint32_t)PROTO_RESERVE_GROWS) == 0;
+}
+
+static inline bool edge_bound_can_grow(const struct edge_bound *b)
+{
+    return (b->flags & PROTO_RESERVE_GROWS) != 0 && !edge_cover_is_whole(&b->cover);
+}
+
+/* Returns whether the provider gets an output bound that the edge has chosen. */
+static inline bool edge_bound_is_own(const struct edge_bound *b, const struct edge_call *call)
+{
+    return b->max_output != 0 && b->max_output != call->max_output && !call->amends.no_bound;
+}
 
 /* Sets the input token counts of `b`, and b->flags. The caller must set b->max_output first. Sets
  * call->unbounded if the prices give no upper limit for the call's cost. `price` is NULL for a
@@ -92,8 +143,8 @@ void edge_bound_input(struct edge_bound *b, struct edge_call *call, const struct
 bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
                       const struct edge_route *route, const struct edge_price *price,
                       uint32_t window, int64_t learnt);
-/* Notes that the hold has grown to cover so many tokens of output. */
-void edge_bound_grow(struct edge_bound *b, int64_t tokens);
+/* Returns the fewest tokens of the request's text. Images, files and stored context are left out. */
+int64_t edge_bound_least_input(const struct edge_bound *b, const struct edge_call *call);
 /* Returns what the tokens of `b` cost at `price`, to compare prices. Overflow gives INT64_MAX. */
 int64_t edge_bound_cost(const struct edge_bound *b, const struct edge_call *call,
                         const struct edge_price *price);
@@ -107,6 +158,31 @@ const struct edge_price *edge_row_joined(const struct edge_prices *prices, const
 static inline int64_t edge_unit_price(const struct edge_price *price, unsigned unit)
 {
     return proto_price_of(price->points, price->n_points, PROTO_CLASS_standard, unit, 0);
+}
+
+/* Returns the cost of `units` in nano-dollars, or INT64_MAX on overflow. `class` selects the
+ * pricing tier, such as PROTO_CLASS_standard. */
+static inline int64_t edge_units_cost(const struct edge_price *price, unsigned class,
+                                      const struct proto_units *units)
+{
+    int64_t nanos;
+    if (proto_price_cost(price->points, price->n_points, class, units, &nanos) < 0)
+        return INT64_MAX;
+    return nanos;
+}
+
+/* Returns the cost of n units at the row's standard price, or 0 if `row` is NULL. `unit` is an enum
+ * proto_unit, which says what is counted. */
+static inline int64_t edge_unit_cost(const struct edge_price *row, unsigned unit, int64_t n)
+{
+    struct proto_units units = {{0}};
+    units.n[unit] = n;
+    return row != NULL ? edge_units_cost(row, PROTO_CLASS_standard, &units) : 0;
+}
+
+static inline int64_t edge_sum(int64_t a, int64_t b)
+{
+    return a > INT64_MAX - b ? INT64_MAX : a + b;
 }
 
 #endif

@@ -2,8 +2,8 @@
  * A provider's response may name the region that served the request. These functions work out the
  * surcharge for that region, both for ordinary calls and for batches.
  */
-#ifndef HOLDFAST_EDGE_HOLD_REGION_H
-#define HOLDFAST_EDGE_HOLD_REGION_H
+#ifndef HOLDFAST_EDGE_MONEY_REGION_H
+#define HOLDFAST_EDGE_MONEY_REGION_H
 
 #include "proto/region.h"
 

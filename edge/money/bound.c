@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/hold/bound.h"
+#include "edge/money/bound.h"
 
 #include <stdio.h>
 #include <sys/param.h>
 
-enum { BYTES_PER_TOKEN = 4 }; /* in a usual request */
+enum {
+    BYTES_PER_TOKEN = 4,  /* in a usual request */
+    LONG_TOKEN_BYTES = 6, /* Hardly any request has more. */
+};
 
 static void check_prices(struct edge_call *call, const struct edge_price *price)
 {
@@ -92,13 +95,10 @@ bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
     return true;
 }
 
-void edge_bound_grow(struct edge_bound *b, int64_t tokens)
+int64_t edge_bound_least_input(const struct edge_bound *b, const struct edge_call *call)
 {
-    b->cover.tokens = tokens;
-    if (tokens > b->cover.late_tokens) {
-        b->input_tokens += b->late_input;
-        b->late_input = 0;
-    }
+    const int64_t bytes = (int64_t)call->body_len + MIN(call->parts.tokens, 0);
+    return MAX(MIN(bytes / LONG_TOKEN_BYTES, b->likely_input), 1);
 }
 
 int64_t edge_bound_cost(const struct edge_bound *b, const struct edge_call *call,

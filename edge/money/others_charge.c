@@ -2,7 +2,7 @@
  * The ledger prices a call by one row. So the bill of a call with other prices is added up here, and
  * then turned into tokens of that row: more output if it is higher, fewer tokens if it is lower.
  */
-#include "edge/exchange/others.h"
+#include "edge/money/others.h"
 
 #include "edge/dialect/cache_mark.h"
 #include "edge/dialect/hosts.h"
@@ -11,7 +11,8 @@
 #include <sys/param.h>
 
 struct bill {
-    const struct edge_exchange *x;
+    const struct edge_try *t;
+    const struct edge_answer *answer;
     const struct edge_usage *usage;
     const struct edge_price *price; /* the hold's row, as it is charged */
     unsigned class;
@@ -27,12 +28,12 @@ struct bill {
 static void add_cost(struct bill *b, const struct edge_price *price,
                      const struct proto_units *units)
 {
-    b->nanos = exchange_sum(b->nanos, exchange_units_cost(price, b->class, units));
+    b->nanos = edge_sum(b->nanos, edge_units_cost(price, b->class, units));
 }
 
 static void add_guess(struct bill *b, int64_t nanos)
 {
-    b->guessed_nanos = exchange_sum(b->guessed_nanos, nanos);
+    b->guessed_nanos = edge_sum(b->guessed_nanos, nanos);
 }
 
 /* Tokens of a model's call: they cost that model's price, and count as tokens of the hold.
@@ -61,11 +62,11 @@ static void take_away(struct proto_units *from, const struct proto_units *part)
 }
 
 /* The provider may have done all that the request allows, and no answer tells. */
-static bool is_unknown(const struct edge_exchange *x)
+static bool is_unknown(const struct bill *b)
 {
-    const struct exchange_reply *r = &x->reply;
-    return (!x->request.call.stream || !r->passed) && r->mode != RELAY_ERROR &&
-           !r->meter.usage.seen && (!r->whole || r->meter.text_bytes == 0);
+    const struct edge_answer *a = b->answer;
+    return (!b->t->call->stream || !a->passed) && !a->is_error && !b->usage->seen &&
+           (!a->whole || a->meter->text_bytes == 0);
 }
 
 /* ---- Anthropic: advisors and fallbacks ---- */
@@ -80,15 +81,15 @@ static bool is_same_model(const char *asked, const char *told)
                                 strspn(told + n + 1, "0123456789") == DATE_DIGITS));
 }
 
-static bool is_own(const struct edge_exchange *x, const char *told)
+static bool is_own(const struct edge_try *t, const char *told)
 {
-    return is_same_model(edge_route_model(x->request.route, x->request.call.model), told);
+    return is_same_model(edge_route_model(t->route, t->call->model), told);
 }
 
 /* The request's entry for a model that the answer names; NULL: it has none. */
-static const struct edge_other *entry_of(const struct edge_exchange *x, const char *told)
+static const struct edge_other *entry_of(const struct edge_try *t, const char *told)
 {
-    const struct edge_parts *parts = &x->request.call.parts;
+    const struct edge_parts *parts = &t->call->parts;
     for (const struct edge_other *o = parts->others; o < parts->others + parts->n_others; o++)
         if (*told != '\0' && strcmp(o->model, told) == 0)
             return o;
@@ -101,23 +102,23 @@ static const struct edge_other *entry_of(const struct edge_exchange *x, const ch
 /* Budgets know a model by the name that the request has for it. */
 static void list_cost(struct bill *b, const char *told, int64_t nanos)
 {
-    const struct edge_parts *parts = &b->x->request.call.parts;
-    const struct edge_other *entry = entry_of(b->x, told);
+    const struct edge_parts *parts = &b->t->call->parts;
+    const struct edge_other *entry = entry_of(b->t, told);
     const char *model = told;
     if (entry != NULL)
         model = entry->model;
     else if (parts->has_advisor && is_same_model(parts->advisor, told))
         model = parts->advisor;
-    else if (exchange_other_row(b->x, told) == NULL) /* It may be any of those that were held. */
+    else if (edge_other_row(b->t, told) == NULL) /* It may be any of those that were held. */
         b->others = NULL;
     if (b->others != NULL)
-        exchange_list_other(b->x, b->others, model, nanos);
+        edge_other_list(b->t, b->others, model, nanos);
 }
 
 static void list_call(struct bill *b, const char *told, const struct edge_price *price,
                       const struct proto_units *units)
 {
-    list_cost(b, told, exchange_units_cost(price, b->class, units));
+    list_cost(b, told, edge_units_cost(price, b->class, units));
 }
 
 /* The operator is told of a model without a row. If it has no provisional price either, it costs as
@@ -125,22 +126,22 @@ static void list_call(struct bill *b, const char *told, const struct edge_price 
 static const struct edge_price *price_of_model(struct bill *b, const char *told, bool last)
 {
     static const struct edge_other usual;
-    const struct edge_exchange *x = b->x;
-    const struct edge_other *entry = entry_of(x, told);
+    const struct edge_try *t = b->t;
+    const struct edge_other *entry = entry_of(t, told);
     entry = entry != NULL ? entry : &usual;
-    const char *model = exchange_other_row(x, told) != NULL ? told : entry->model;
+    const char *model = edge_other_row(t, told) != NULL ? told : entry->model;
     const bool speed_told = last && b->usage->speed[0] != '\0';
     const bool fast = speed_told ? strcmp(b->usage->speed, "standard") != 0
-                                 : exchange_runs_fast(&x->request.call, entry);
+                                 : edge_other_runs_fast(t->call, entry);
     const struct edge_price *price =
-        *model != '\0' ? exchange_other_price(x, model, fast, b->usage->region) : NULL;
-    if (exchange_other_row(x, model) == NULL)
+        *model != '\0' ? edge_other_price(t, model, fast, b->usage->region) : NULL;
+    if (edge_other_row(t, model) == NULL)
         edge_uncounted_add(b->unpriced, "model:", told);
-    else if (price != NULL && speed_told && fast && !exchange_is_fast_row(price))
+    else if (price != NULL && speed_told && fast && !edge_is_fast_row(price))
         edge_uncounted_add(b->unpriced, "usage.speed.", b->usage->speed);
     if (price != NULL)
         return price;
-    price = exchange_other_price(x, "", fast, b->usage->region);
+    price = edge_other_price(t, "", fast, b->usage->region);
     return price != NULL && edge_price_blended(price) > edge_price_blended(b->price) ? price
                                                                                      : b->price;
 }
@@ -155,26 +156,26 @@ static void add_declined(struct bill *b, unsigned i, const struct proto_units *l
         return;
     /* If the report names no model for an attempt, it has got the name of the answer's model. */
     const bool own =
-        is_own(b->x, a->model) ||
-        (i == 0 && (entry_of(b->x, a->model) == NULL || strcmp(a->model, f->last) == 0));
+        is_own(b->t, a->model) ||
+        (i == 0 && (entry_of(b->t, a->model) == NULL || strcmp(a->model, f->last) == 0));
     const struct edge_price *price = own ? NULL : price_of_model(b, a->model, false);
     if (!own)
         list_call(b, a->model, price, f->listed ? &used : last);
     if (f->listed)
         add_call(b, price, &used);
     else
-        add_guess(b, exchange_units_cost(own ? b->price : price, b->class, last));
+        add_guess(b, edge_units_cost(own ? b->price : price, b->class, last));
 }
 
 static void guess_fallbacks(struct bill *b, const struct proto_units *each)
 {
-    const struct edge_parts *parts = &b->x->request.call.parts;
+    const struct edge_parts *parts = &b->t->call->parts;
     for (const struct edge_other *o = parts->others; o < parts->others + parts->n_others; o++) {
         const struct edge_price *price =
-            exchange_other_price(b->x, o->model, exchange_runs_fast(&b->x->request.call, o), "");
+            edge_other_price(b->t, o->model, edge_other_runs_fast(b->t->call, o), "");
         if (price == NULL)
             price = b->price;
-        add_guess(b, exchange_units_cost(price, b->class, each));
+        add_guess(b, edge_units_cost(price, b->class, each));
         list_call(b, o->model, price, each);
     }
 }
@@ -182,23 +183,24 @@ static void guess_fallbacks(struct bill *b, const struct proto_units *each)
 /* last: the call's units, of which those of the last attempt are left afterwards. */
 static void add_attempts(struct bill *b, struct proto_units *last)
 {
-    const struct edge_exchange *x = b->x;
+    const struct edge_try *t = b->t;
     const struct edge_usage *u = b->usage;
     const struct edge_fallback *f = &u->fallback;
     /* Without the last report, only the answer's model shows that "default" has chosen another. */
     const bool fell_back =
-        !is_own(x, f->last) && (f->ran || entry_of(x, f->last) != NULL ||
-                                (!x->reply.whole && exchange_other_row(x, f->last) != NULL));
+        !is_own(t, f->last) && (f->ran || entry_of(t, f->last) != NULL ||
+                                (!b->answer->whole && edge_other_row(t, f->last) != NULL));
     struct proto_units beside = units_of(&u->beside);
     const struct proto_units advice = units_of(&u->advice);
     take_away(last, &beside);
     take_away(&beside, &advice);
     add_call(b, NULL, &beside);
     if (u->advisor[0] != '\0') {
-        const struct edge_price *price = exchange_other_price(x, u->advisor, false, u->region);
+        const struct edge_price *price = edge_other_price(t, u->advisor, false, u->region);
         if (price == NULL || price->provisional)
             edge_uncounted_add(b->unpriced, "model:", u->advisor);
-        add_call(b, is_own(x, u->advisor) && exchange_is_provisional(x) ? NULL : price, &advice);
+        add_call(b, is_own(t, u->advisor) && edge_bound_is_provisional(t->bound) ? NULL : price,
+                 &advice);
         list_call(b, u->advisor, price != NULL ? price : b->price, &advice);
     }
     for (unsigned i = 0; i < f->n_declined; i++)
@@ -209,7 +211,7 @@ static void add_attempts(struct bill *b, struct proto_units *last)
     add_call(b, fallback, last);
     if (fell_back)
         list_call(b, f->last, fallback, last);
-    if (x->request.call.parts.image_calls == 0 && !f->ran && is_unknown(x))
+    if (t->call->parts.image_calls == 0 && !f->ran && is_unknown(b))
         guess_fallbacks(b, last);
 }
 
@@ -219,32 +221,32 @@ static void add_attempts(struct bill *b, struct proto_units *last)
 static int64_t cost_of_images(struct bill *b, const struct edge_other *tool, int64_t guessed)
 {
     struct proto_units used = b->usage->image_tool;
-    const struct edge_price *price = exchange_other_price(b->x, tool->model, false, "");
+    const struct edge_price *price = edge_other_price(b->t, tool->model, false, "");
     if (price == NULL || (edge_unit_price(price, PROTO_UNIT_image_output) < 0 &&
                           edge_unit_price(price, PROTO_UNIT_image) < 0))
         price = b->price;
     if (price == b->price || price->provisional)
         edge_uncounted_add(b->unpriced, "model:", tool->model);
     if (guessed > 0)
-        return exchange_images_bound(b->x, tool, price, guessed);
+        return edge_other_images_bound(b->t, tool, price, guessed);
     if (edge_unit_price(price, PROTO_UNIT_image_output) <= 0)
         used.n[PROTO_UNIT_image] = MAX(b->usage->images, 1);
     if (edge_unit_price(price, PROTO_UNIT_output) < 0)
         used.n[PROTO_UNIT_image_output] += used.n[PROTO_UNIT_output];
-    return exchange_units_cost(price, PROTO_CLASS_standard, &used);
+    return edge_units_cost(price, PROTO_CLASS_standard, &used);
 }
 
 /* Tools can have the same model. Together they count as much as the most expensive of them. */
 static void list_tools(struct bill *b, const int64_t each[EDGE_OTHERS_MAX])
 {
-    const struct edge_parts *parts = &b->x->request.call.parts;
+    const struct edge_parts *parts = &b->t->call->parts;
     for (unsigned i = 0; i < parts->n_others; i++) {
         int64_t listed = 0;
         for (unsigned k = 0; k < i; k++)
             if (strcmp(parts->others[k].model, parts->others[i].model) == 0)
                 listed = MAX(listed, each[k]);
         if (each[i] > listed)
-            exchange_list_other(b->x, b->others, parts->others[i].model, each[i] - listed);
+            edge_other_list(b->t, b->others, parts->others[i].model, each[i] - listed);
     }
 }
 
@@ -252,10 +254,10 @@ static void list_tools(struct bill *b, const int64_t each[EDGE_OTHERS_MAX])
 static void add_images(struct bill *b)
 {
     static const struct edge_other usual = {.model = EDGE_IMAGE_TOOL_MODEL, .size = 1};
-    const struct edge_parts *parts = &b->x->request.call.parts;
+    const struct edge_parts *parts = &b->t->call->parts;
     const struct edge_usage *u = b->usage;
     const bool reported = edge_units_output(&u->image_tool) > 0;
-    const int64_t shown = u->images == 0 && is_unknown(b->x) ? parts->image_calls : u->images;
+    const int64_t shown = u->images == 0 && is_unknown(b) ? parts->image_calls : u->images;
     const int64_t guessed = reported ? 0 : MIN(shown, EDGE_HOSTED_MAX);
     if (!reported && guessed == 0 && edge_units_input(&u->image_tool) == 0)
         return;
@@ -271,7 +273,7 @@ static void add_images(struct bill *b)
     if (guessed > 0)
         add_guess(b, most);
     else
-        b->nanos = exchange_sum(b->nanos, most);
+        b->nanos = edge_sum(b->nanos, most);
 }
 
 /* ---- Google: grounding and video ---- */
@@ -279,40 +281,40 @@ static void add_images(struct bill *b)
 /* Only the end of an answer tells its queries. Without a price for Maps they cost as much as searches. */
 static void add_grounding(struct bill *b)
 {
-    const struct edge_call *call = &b->x->request.call;
+    const struct edge_call *call = b->t->call;
     const struct edge_usage *u = b->usage;
     const bool untold =
-        u->searches + u->maps == 0 && (!b->x->reply.whole || b->x->reply.meter.failed);
+        u->searches + u->maps == 0 && (!b->answer->whole || b->answer->meter->failed);
     const int64_t guessed =
         untold ? MIN(call->parts.queries, call->hosted_calls * call->choices) : 0;
     if (call->parts.by_search)
-        add_guess(b, exchange_unit_cost(b->price, PROTO_UNIT_web_search, guessed));
+        add_guess(b, edge_unit_cost(b->price, PROTO_UNIT_web_search, guessed));
     if (u->maps == 0 && !(call->parts.by_maps && untold))
         return;
-    const struct edge_price *maps = exchange_part_price(b->x, b->price, "maps");
+    const struct edge_price *maps = edge_part_price(b->t, b->price, "maps");
     if (maps == NULL || edge_unit_price(maps, PROTO_UNIT_web_search) < 0) {
         edge_uncounted_add(b->unpriced, "groundingMetadata.maps", "");
         maps = b->price;
     }
-    b->nanos = exchange_sum(b->nanos, exchange_unit_cost(maps, PROTO_UNIT_web_search, u->maps));
-    add_guess(b, exchange_unit_cost(maps, PROTO_UNIT_web_search, guessed));
+    b->nanos = edge_sum(b->nanos, edge_unit_cost(maps, PROTO_UNIT_web_search, u->maps));
+    add_guess(b, edge_unit_cost(maps, PROTO_UNIT_web_search, guessed));
 }
 
 /* The tokens of a video have been counted as other input, so this adds the difference. Without a
  * report, all of the estimated input may be video. */
 static void add_video(struct bill *b)
 {
-    const struct edge_price *price = exchange_part_price(b->x, b->price, "video");
-    const unsigned unit = b->usage->seen ? PROTO_UNIT_input : b->x->bound.dearest.input;
+    const struct edge_price *price = edge_part_price(b->t, b->price, "video");
+    const unsigned unit = b->usage->seen ? PROTO_UNIT_input : b->t->bound->dearest.input;
     struct proto_units video = {{0}}, counted = {{0}};
     if (price == NULL)
         return;
     video.n[PROTO_UNIT_input] = counted.n[unit] =
         b->usage->seen ? MIN(b->usage->video_input, b->units.n[unit]) : b->units.n[unit];
-    const int64_t more = exchange_units_cost(price, b->class, &video) -
-                         exchange_units_cost(b->price, b->class, &counted);
+    const int64_t more =
+        edge_units_cost(price, b->class, &video) - edge_units_cost(b->price, b->class, &counted);
     if (b->usage->seen)
-        b->nanos = exchange_sum(b->nanos, MAX(more, 0));
+        b->nanos = edge_sum(b->nanos, MAX(more, 0));
     else
         add_guess(b, MAX(more, 0));
 }
@@ -327,7 +329,7 @@ static void add_long_writes(struct bill *b)
                                         edge_units_input(&b->own));
     const __int128 more =
         (__int128)MAX(each, 0) * b->own.n[PROTO_UNIT_cache_write_1h] / EDGE_PRICE_UNITS;
-    b->nanos = exchange_sum(b->nanos, (int64_t)MIN(more, INT64_MAX));
+    b->nanos = edge_sum(b->nanos, (int64_t)MIN(more, INT64_MAX));
 }
 
 /* The operator has set no price that may be meant to differ from OpenRouter's. */
@@ -340,18 +342,18 @@ static bool follows_hosts(const struct edge_route *route)
 
 /* The catalogue has one price for all of OpenRouter's hosts. A client can steer their choice even
  * without the field `provider`, by asking for what only an expensive host offers. */
-static bool pays_host(const struct edge_exchange *x)
+bool edge_others_pays_host(const struct edge_try *t)
 {
-    const struct edge_call *call = &x->request.call;
-    return (call->parts.hosts.given && call->unbounded == NULL) || follows_hosts(x->request.route);
+    const struct edge_call *call = t->call;
+    return (call->parts.hosts.given && call->unbounded == NULL) || follows_hosts(t->route);
 }
 
 /* Raises the settle's prices to the reported cost, so that its tokens stay true. Returns false if no
  * factor can do that. */
 static bool scale_to_host(const struct bill *b, struct proto_settle *s)
 {
-    if (b->nanos == 0 || b->guessed_nanos > 0 || exchange_is_provisional(b->x) ||
-        ledger_client_level(b->x->ctx->ledger) < PROTO_LEVEL_PRICING)
+    if (b->nanos == 0 || b->guessed_nanos > 0 || edge_bound_is_provisional(b->t->bound) ||
+        b->t->level < PROTO_LEVEL_PRICING)
         return false;
     const __int128 before_ppm = s->factor_ppm != 0 ? s->factor_ppm : PROTO_FACTOR_ONE;
     const __int128 factor_ppm = (before_ppm * b->usage->cost_nanos + b->nanos - 1) / b->nanos;
@@ -365,7 +367,7 @@ static bool scale_to_host(const struct bill *b, struct proto_settle *s)
 static void add_host(struct bill *b, struct proto_settle *s)
 {
     if (!b->usage->has_cost)
-        add_guess(b, edge_hosts_chosen_fees(&b->x->request.call, b->x->request.route));
+        add_guess(b, edge_hosts_chosen_fees(b->t->call, b->t->route));
     else if (b->usage->cost_nanos - 1 > b->nanos && !scale_to_host(b, s))
         b->nanos = b->usage->cost_nanos;
 }
@@ -377,8 +379,8 @@ static void take_tokens_back(struct bill *b, int64_t target)
     struct proto_units others = b->units;
     for (unsigned i = 0; i < PROTO_UNIT_request; i++)
         others.n[i] = 0;
-    const int64_t fixed = exchange_units_cost(b->price, b->class, &others);
-    const int64_t cost = exchange_units_cost(b->price, b->class, &b->units);
+    const int64_t fixed = edge_units_cost(b->price, b->class, &others);
+    const int64_t cost = edge_units_cost(b->price, b->class, &b->units);
     for (unsigned i = 0; i < PROTO_UNIT_request && cost > MAX(target, fixed); i++)
         b->units.n[i] =
             (int64_t)((__int128)b->units.n[i] * MAX(target - fixed, 0) / (cost - fixed));
@@ -393,17 +395,17 @@ static void fit_tokens(struct bill *b, struct proto_settle *s)
         edge_unit_price(p, PROTO_UNIT_output) > 0 ? PROTO_UNIT_output : PROTO_UNIT_input;
     int64_t each =
         proto_price_of(p->points, p->n_points, b->class, unit, edge_units_input(&b->units));
-    const int64_t room = b->x->bound.amount_nanos - MAX(each, 0) / EDGE_PRICE_UNITS - 1;
-    const int64_t target = MAX(b->nanos, MIN(exchange_sum(b->nanos, b->guessed_nanos), room));
-    const bool apart = exchange_is_provisional(b->x) && s->source != PROTO_COST_PROVIDER;
+    const int64_t room = b->t->bound->amount_nanos - MAX(each, 0) / EDGE_PRICE_UNITS - 1;
+    const int64_t target = MAX(b->nanos, MIN(edge_sum(b->nanos, b->guessed_nanos), room));
+    const bool apart = edge_bound_is_provisional(b->t->bound) && s->source != PROTO_COST_PROVIDER;
     if (apart)
         b->units = b->own;
     else
         take_tokens_back(b, target);
-    const int64_t missing = target - exchange_units_cost(p, b->class, &b->units);
+    const int64_t missing = target - edge_units_cost(p, b->class, &b->units);
     each = proto_price_of(p->points, p->n_points, b->class, unit, edge_units_input(&b->units));
     if (missing > 0 && each <= 0)
-        edge_uncounted_add(b->unpriced, "beside:", b->x->bound.price_model);
+        edge_uncounted_add(b->unpriced, "beside:", b->t->bound->price_model);
     if (missing <= 0 || each <= 0)
         return;
     const __int128 more = ((__int128)missing * EDGE_PRICE_UNITS + each - 1) / each;
@@ -414,33 +416,36 @@ static void fit_tokens(struct bill *b, struct proto_settle *s)
     }
 }
 
-bool exchange_charge_others(const struct edge_exchange *x, const struct edge_price *price,
-                            struct proto_settle *s, struct proto_units *units,
-                            struct edge_uncounted *unpriced, struct proto_writer *others)
+bool edge_others_charge(const struct edge_try *t, const struct edge_answer *a,
+                        const struct edge_price *price, struct proto_units *units,
+                        const struct edge_charge *out)
 {
-    const struct edge_usage *u = &x->reply.meter.usage;
-    const struct edge_parts *parts = &x->request.call.parts;
+    struct proto_settle *s = out->settle;
+    struct edge_uncounted *unpriced = out->unpriced;
+    const struct edge_usage *u = &a->meter->usage;
+    const struct edge_parts *parts = &t->call->parts;
     const bool attempts =
         u->advisor[0] != '\0' || u->waived || u->fallback.ran || parts->n_others > 0;
     const bool images =
         parts->image_calls > 0 || u->images > 0 || u->image_tool.n[PROTO_UNIT_image_output] > 0;
     const bool video = u->video_input > 0 || (!u->seen && parts->windows > 0);
-    s->others_known = others != NULL && price != NULL && exchange_lists_others(x);
+    s->others_known = out->others != NULL && price != NULL && edge_others_are_listed(t);
     if (u->searches > 0 && price != NULL && edge_unit_price(price, PROTO_UNIT_web_search) < 0)
         edge_uncounted_add(unpriced, "web_search", "");
     const bool long_writes =
-        price != NULL && edge_doubles_writes(&x->request.call, price->points, price->n_points);
-    const bool host = pays_host(x);
+        price != NULL && edge_doubles_writes(t->call, price->points, price->n_points);
+    const bool host = edge_others_pays_host(t);
     if (!attempts && !images && !video && !long_writes && !host && parts->queries + u->maps == 0)
         return false;
     if (price == NULL) { /* the ledger charges the whole hold */
         if (u->fallback.ran || u->images + u->maps > 0 || u->advisor[0] != '\0')
-            edge_uncounted_add(unpriced, "beside:", x->request.call.model);
+            edge_uncounted_add(unpriced, "beside:", t->call->model);
         return false;
     }
-    struct bill b = {.x = x, .usage = u, .price = price, .class = s->class, .unpriced = unpriced};
+    struct bill b = {
+        .t = t, .answer = a, .usage = u, .price = price, .class = s->class, .unpriced = unpriced};
     if (s->others_known)
-        b.others = others;
+        b.others = out->others;
     if (attempts)
         add_attempts(&b, units);
     else
@@ -459,30 +464,4 @@ bool exchange_charge_others(const struct edge_exchange *x, const struct edge_pri
     if (b.others != NULL)
         s->others = (struct proto_str){(const char *)b.others->base, (uint32_t)b.others->n};
     return b.guessed_nanos > 0;
-}
-
-void exchange_learn_excess(struct edge_exchange *x, const struct proto_settle *s)
-{
-    if (!exchange_has_open_cost(x) || x->request.call.unbounded != NULL)
-        return;
-    struct proto_settle unused = *s;
-    const struct edge_price *price = exchange_billed_price(x, &unused);
-    if (price == NULL)
-        return;
-    struct proto_units charged = {{0}}, reported;
-    for (uint32_t i = 0; i < s->units.n; i++)
-        charged.n[s->units.e[i].unit] = s->units.e[i].n;
-    const struct edge_usage *usage = &x->reply.meter.usage;
-    int64_t cost = exchange_units_cost(price, s->class, &charged);
-    if (usage->has_cost && (pays_host(x) || s->source == PROTO_COST_PROVIDER))
-        cost = usage->cost_nanos;
-
-    /* A burst of output can come faster than a stream's hold grows. That is no excess. */
-    edge_usage_units(usage, &reported);
-    const int64_t output = MIN(edge_units_output(&reported), x->bound.cover.most);
-    const int64_t bound = MAX(x->bound.amount_nanos, edge_cover_nanos(&x->bound.cover, output));
-    const int64_t plain_bound = MAX(bound - x->bound.excess_nanos, 0);
-    if (cost > plain_bound)
-        edge_excess_note(&exchange_own_profile(x)->excesses, exchange_caller(x), cost - plain_bound,
-                         uv_now(x->ctx->loop));
 }

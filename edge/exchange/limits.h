@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The limits on calls and tokens that count a call, and the headers that tell of them.
+ */
+#ifndef HOLDFAST_EDGE_EXCHANGE_LIMITS_H
+#define HOLDFAST_EDGE_EXCHANGE_LIMITS_H
+
+#include "edge/exchange/step.h"
+
+/* What the last granted reserve has told. */
+struct exchange_limits {
+    uint32_t n_rates;
+    struct proto_rate rates[PROTO_MAX_rate];
+    struct exchange_budget { /* the tightest one of the key and its member, before the hold */
+        bool known;
+        int64_t limit, left, reset_us;
+    } budget;
+};
+
+/* Input and output that the call is likely to need. */
+uint32_t exchange_likely_tokens(const struct edge_exchange *x);
+/* ... and can need at most. UINT32_MAX: there is no bound. */
+uint32_t exchange_most_tokens(const struct edge_exchange *x);
+/* Both, and what else a reserve says of them at the level in force. */
+struct proto_tokens exchange_tokens(const struct edge_exchange *x);
+/* The ledger has refused such a call a moment ago, and would refuse this one. Sets x->error. */
+bool exchange_refused_lately(struct edge_exchange *x, struct edge_refusal *refusal);
+/* The ledger has decided: other calls need not ask, or may ask again. */
+void exchange_note_limits(struct edge_exchange *x, const struct ledger_answer *a);
+/* Header fields that tell the client of its limits. */
+enum { EXCHANGE_LIMIT_FIELDS = 3 * PROTO_MAX_rate + 3 };
+struct exchange_limit_fields {
+    uint32_t n;
+    struct exchange_limit_field {
+        const char *name;
+        char value[32];
+    } e[EXCHANGE_LIMIT_FIELDS];
+};
+void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_fields *f);
+/* The output bound that the edge has set, for a header field. NULL: it has set none. */
+enum { EXCHANGE_NUMBER_TEXT = 24 };
+const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT]);
+
+/* strict_limit.c: a worker remembers the keys under a strict limit, which saves them a reserve. */
+bool exchange_knows_strict_limit(const struct edge_exchange *x);
+/* x->error is such a limit's refusal. */
+void exchange_note_strict_limit(struct edge_exchange *x);
+/* A reserve has been granted. Forgets the key's strict limit if no limit has counted tokens. */
+void exchange_review_strict_limit(struct edge_exchange *x);
+
+#endif

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Looks after a running call, also when its client has left or the edge ends.
+ */
+#ifndef HOLDFAST_EDGE_EXCHANGE_LINGER_H
+#define HOLDFAST_EDGE_EXCHANGE_LINGER_H
+
+#include "edge/exchange/step.h"
+
+/* Sets x->error: the client has left. */
+void exchange_blame_client(struct edge_exchange *x);
+/* The client has left: the call goes on without it, or is stopped. */
+enum exchange_state exchange_left(struct edge_exchange *x);
+/* The edge ends: sets the error that tells the client so. No further target is tried. */
+void exchange_blame_shutdown(struct edge_exchange *x);
+/* The same for a call at its provider, which is stopped. */
+enum exchange_state exchange_shut_down(struct edge_exchange *x);
+/* A count has ended beside the call. A stream without a client may now be read less far. */
+void exchange_review_reading(struct edge_exchange *x);
+/* Looks after a running call: its deadlines, and its hold. Called on every sweep. */
+enum exchange_state exchange_watch(struct edge_exchange *x);
+
+#endif

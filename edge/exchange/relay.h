@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * EX_RELAY: the provider's answer on its way to the client.
+ */
+#ifndef HOLDFAST_EDGE_EXCHANGE_RELAY_H
+#define HOLDFAST_EDGE_EXCHANGE_RELAY_H
+
+#include "edge/dialect/bedrock.h"
+#include "edge/dialect/sse.h"
+#include "edge/exchange/step.h"
+#include "edge/money/read_on.h"
+#include "edge/translate/to_chat.h"
+#include "edge/translate/translate.h"
+
+enum relay_mode {
+    RELAY_ANSWER, /* a whole answer: buffered, sent to the client when the hold is settled */
+    RELAY_STREAM, /* events: sent to the client as they come */
+    RELAY_UNSURE, /* the first bytes will show which of these two it is */
+    RELAY_ERROR,  /* the provider's own error: buffered */
+};
+
+/* The provider's answer to one try. */
+struct exchange_reply {
+    struct fetch_call *fetch;             /* NULL: no call is under way */
+    struct edge_translator *translator;   /* NULL: no stream of messages is being translated */
+    struct edge_chat_reader *chat_reader; /* the same for a chat */
+    enum relay_mode mode;
+    int status;
+    bool began;        /* the client gets this stream, so no other try can follow */
+    bool left;         /* we have ended the call; the provider may go on */
+    bool deserted;     /* the client has left while the call ran */
+    bool cancelled;    /* closing the non-streaming call has stopped the provider */
+    bool whole;        /* the provider's answer is complete, and so is its report of usage */
+    bool body_dropped; /* the forwarded body was sent and freed */
+    bool past_bound;   /* the stream was ended at its hold */
+    struct edge_reading reading; /* of a stream without a client */
+    int64_t reported_bytes;      /* of a stream's text, when its last report came */
+    uint64_t head_due_ms; /* a stream waits in `answer` until then at most; 0: it does not wait */
+    bool client_is_slow;  /* the provider is paused until edge_exchange_writable */
+    bool lacked_memory;   /* the provider has been paused until there was memory */
+    size_t unshown, unshown_most; /* bytes that a translator has taken since its last event */
+    bool lingers;                 /* the call goes on without its client */
+    struct edge_output output;
+    struct edge_meter meter;
+    struct edge_uncounted unpriced; /* what exchange_cost has found no price for */
+    bool framed;                    /* The provider sends its stream in the frames of Bedrock. */
+    struct edge_frames frames;
+    struct edge_sse sse;
+    size_t unjudged_before; /* sse.unjudged at the last event that was read and passed on */
+    struct base_buf out;    /* the part of a stream that is being passed on */
+    struct base_buf answer; /* a buffered answer, with the header fields that go with it: */
+    char content_type[128], request_id[128], retry_after[32];
+    bool shows_key; /* `answer` contains the gateway's own key */
+    bool passed;    /* an event has gone on towards the client */
+    struct {
+        bool due;               /* moderators are to see the answer */
+        struct base_buf events; /* of a stream, as the provider sent them */
+        unsigned asked;         /* guardrails whose moderators have had their turn */
+    } review;
+    uint64_t ended_ms, ended_us;     /* of the call to the provider; 0: it has not ended */
+    uint64_t sent_us, first_byte_us; /* for reports. sent_us 0: no provider was called */
+    enum proto_failure failure;      /* for reports, too */
+};
+
+enum exchange_state exchange_relay(struct edge_exchange *x);
+enum exchange_state exchange_relayed(struct edge_exchange *x);
+/* Ends EX_REVIEW: what has waited passes the guard and goes on, or is refused. */
+enum exchange_state exchange_pass_reviewed(struct edge_exchange *x);
+/* Ends EX_FORWARD or EX_RELAY early: the hold is settled or released by what is known so far. */
+enum exchange_state exchange_stop(struct edge_exchange *x);
+/* Stops the call. A stream ends in the way of its API: after a cut connection clients would repeat
+ * the call. x->error tells why. */
+enum exchange_state exchange_cut(struct edge_exchange *x);
+
+#endif

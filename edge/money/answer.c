@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/money/answer.h"
+
+#include <sys/param.h>
+
+enum {
+    TOKEN_BYTES_MAX = 16, /* Longer tokens of text are rare. */
+    SLACK_BYTES = 2048,
+};
+
+/* Too few rather than too many, so that no provider is blamed for keeping to its bound. A provider
+ * may cut a run of blanks into several events. The bytes of sound and images are not text. */
+int64_t edge_meter_least_output(const struct edge_call *call, const struct edge_bound *b,
+                                const struct edge_meter *meter)
+{
+    const bool only_text = !call->parts.audio_out && b->dearest.output != PROTO_UNIT_image_output;
+    return MAX(meter->words - meter->words / 8,
+               only_text ? (meter->text_bytes - SLACK_BYTES) / TOKEN_BYTES_MAX : 0);
+}
+
+int64_t edge_call_all_output(const struct edge_call *call, int64_t each)
+{
+    return call->choices * (each + PROFILE_MARKS) + call->extra_output + call->fallback_output;
+}
+
+static bool shows_output(const struct edge_meter *meter)
+{
+    return meter->text_bytes > 0 || meter->generated;
+}
+
+static bool zeros_are_true(const struct edge_try *t, const struct edge_answer *a)
+{
+    const bool failed = a->meter->failed || a->is_error;
+    if (!a->whole || !a->meter->usage.seen)
+        return false;
+    return t->route->provider->trust_zeros || a->meter->by_program ||
+           (failed && !shows_output(a->meter));
+}
+
+bool edge_answer_lacks_input(const struct edge_try *t, const struct edge_answer *a,
+                             const struct proto_units *units)
+{
+    return edge_units_input(units) == 0 && !zeros_are_true(t, a) && !a->meter->usage.waived;
+}
+
+bool edge_answer_lacks_output(const struct edge_try *t, const struct edge_answer *a,
+                              const struct proto_units *units)
+{
+    const struct edge_usage *usage = &a->meter->usage;
+    if (!a->whole || !usage->seen)
+        return true;
+    if (zeros_are_true(t, a) || usage->waived || usage->fallback.listed)
+        return false;
+    const int64_t output = edge_units_output(units);
+    if (output == 0)
+        return shows_output(a->meter);
+    /* A stream's report may stand before most of its text. */
+    const struct edge_dialect *dialect = t->call->dialect;
+    const bool early = a->is_stream && a->meter->text_bytes > a->reported_bytes &&
+                       (t->upstream == dialect || edge_dialect_becomes_chat(dialect, t->upstream));
+    return early && output < edge_meter_least_output(t->call, t->bound, a->meter);
+}
+
+bool edge_answer_is_reported(const struct edge_try *t, const struct edge_answer *a)
+{
+    struct proto_units units;
+    if (!a->whole)
+        return false;
+    edge_usage_units(&a->meter->usage, &units);
+    return !edge_answer_lacks_input(t, a, &units) && !edge_answer_lacks_output(t, a, &units);
+}
+
+bool edge_answer_has_input(const struct edge_try *t, const struct edge_answer *a)
+{
+    struct proto_units units;
+    edge_usage_units(&a->meter->usage, &units);
+    return !edge_answer_lacks_input(t, a, &units);
+}

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What a provider's answer has shown so far, and how far its report of usage can be believed.
+ */
+#ifndef HOLDFAST_EDGE_MONEY_ANSWER_H
+#define HOLDFAST_EDGE_MONEY_ANSWER_H
+
+#include "edge/cost/output.h"
+#include "edge/money/try.h"
+
+struct edge_answer {
+    const struct edge_meter *meter;
+    const struct edge_output *output;
+    int status;             /* 0: no head has come. */
+    int64_t reported_bytes; /* A stream had so much text when its last report came. */
+    uint64_t until_ms;      /* The end of the call to the provider, or the present while it runs. */
+    bool running;
+    bool is_stream; /* The answer consists of events, whatever the client has asked for. */
+    bool is_error;  /* It has an error's status. */
+    bool passed;    /* An event has gone on towards the client. */
+    bool whole;     /* It is complete, and so is its report. */
+    bool stalled;   /* The edge does not read it, because of a slow client or for lack of memory. */
+    bool deserted;  /* The client has left while the call ran. */
+    bool left;      /* The edge has closed the call. The provider may go on. */
+    bool cancelled; /* That has stopped the provider, although the call is no stream. */
+    bool past_hold; /* The edge has closed it because its provider ignores the output bound. */
+    bool shut_down; /* The end of the edge has cut the call. */
+};
+
+/* Return whether a charge has to estimate that side. `units` are those of the report. */
+bool edge_answer_lacks_input(const struct edge_try *t, const struct edge_answer *a,
+                             const struct proto_units *units);
+bool edge_answer_lacks_output(const struct edge_try *t, const struct edge_answer *a,
+                              const struct proto_units *units);
+/* Returns whether the answer is whole, and its report can be true. */
+bool edge_answer_is_reported(const struct edge_try *t, const struct edge_answer *a);
+/* Returns whether the reports so far tell the input. */
+bool edge_answer_has_input(const struct edge_try *t, const struct edge_answer *a);
+
+/* Returns the tokens that the text so far surely has. */
+int64_t edge_meter_least_output(const struct edge_call *call, const struct edge_bound *b,
+                                const struct edge_meter *meter);
+/* Returns the output tokens of the whole call, if each of its answers has so many. */
+int64_t edge_call_all_output(const struct edge_call *call, int64_t each);
+
+#endif

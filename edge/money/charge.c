@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/money/charge.h"
+
+#include "edge/money/others.h"
+#include "edge/money/price.h"
+
+#include <sys/param.h>
+
+/* ---- the input ---- */
+
+/* Goes by the key's bills for such text. An edge that ends may be too young to have any. No client
+ * can make it end, so a guess is safe then. */
+static int64_t usual_input(const struct edge_try *t, const struct edge_answer *a)
+{
+    const struct edge_billed_call *billed = &t->bound->billed;
+    int64_t text = edge_billed_estimate(t->billed, billed);
+    if (a->shut_down && billed->text_bytes > 0)
+        text = MIN(text, edge_mix_tokens(&billed->mix, billed->text_bytes));
+    if (text == INT64_MAX)
+        return text;
+    return text + t->call->input_tokens + t->route->input_overhead_tokens;
+}
+
+static bool broke_off(const struct edge_answer *a)
+{
+    return !a->whole || (a->is_stream && (a->meter->failed || !a->meter->done));
+}
+
+/* Returns whether a client may have caused the lack of a report: it has left, was slow or was
+ * refused, or has chosen a provider that answers without reports. */
+static bool may_be_provoked(const struct edge_answer *a)
+{
+    const bool was_slow = a->output->behind || a->output->behind_ms > 0;
+    const bool left = a->left && (!a->shut_down || a->deserted);
+    return a->running || left || was_slow || a->meter->billed_error ||
+           (!broke_off(a) && !a->meter->usage.seen);
+}
+
+/* A client could make its text look cheaper than it is. So it never gets a guess that it can provoke. */
+int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *a)
+{
+    int64_t tokens = edge_try_counted(t);
+    if (tokens == 0)
+        tokens = may_be_provoked(a) ? INT64_MAX : usual_input(t, a);
+    return MIN(tokens, t->bound->input_tokens);
+}
+
+/* A stream reports the input of its first round at once, and that of later rounds only at its end. Each
+ * hosted tool that has begun causes one such round. */
+static int64_t unreported_rounds(const struct edge_try *t, const struct edge_answer *a,
+                                 const struct proto_units *units)
+{
+    const struct edge_usage *usage = &a->meter->usage;
+    if (a->whole || usage->begun_tools == 0 || usage->searches + usage->fetches > 0)
+        return 0;
+    struct edge_call begun = *t->call;
+    const int64_t first = edge_units_input(units);
+    begun.parts.hosted = MIN(usage->begun_tools, begun.parts.hosted);
+    const int64_t written = MIN(edge_estimate_output(t, a), t->bound->max_output);
+    return MIN(edge_call_hosted_input(&begun, first, written, t->bound->window) - first,
+               EDGE_TOKENS_MAX);
+}
+
+/* ---- the output ---- */
+
+/* Returns whether the provider may bill all the output that the edge has not read. For a stream that
+ * is only assumed if its client can have made the edge give up. */
+static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
+{
+    if (a->past_hold)
+        return true;
+    if (a->whole)
+        return false;
+    if (t->route->provider->bills_all)
+        return true;
+    if (edge_try_is_unstoppable(t))
+        return a->left && (a->deserted || a->stalled);
+    return a->left && !t->call->stream && !a->cancelled;
+}
+
+/* Returns the most tokens that the text and the time allow. */
+static int64_t shown_output(const struct edge_answer *a)
+{
+    const struct edge_meter *meter = a->meter;
+    if (a->is_stream && !a->whole) /* An event that did not end has text, too. */
+        return edge_output_at_most(a->output, a->until_ms) + meter->text_bytes -
+               a->output->text_bytes;
+    const int64_t text =
+        MAX(edge_profile_tokens_at_most(a->output->profile, meter->text_bytes, meter->plain_bytes),
+            edge_output_least(meter->text_bytes, meter->plain_bytes, meter->words));
+    if (a->whole)
+        return text + edge_output_beside_text(a->output, a->until_ms);
+    return MAX(text, edge_output_at_most(a->output, a->until_ms));
+}
+
+int64_t edge_estimate_output(const struct edge_try *t, const struct edge_answer *a)
+{
+    const struct edge_call *call = t->call;
+    const struct edge_bound *b = t->bound;
+    if (!call->bounds_output) /* The bytes of a summary, an image or speech do not tell its tokens. */
+        return call->extra_output;
+    if (a->meter->billed_error && a->status == 400) /* The provider has refused the prompt. */
+        return 0;
+    const bool ignores_bound =
+        edge_meter_least_output(call, b, a->meter) > edge_call_all_output(call, b->allowed_output);
+    const int64_t each = ignores_bound ? b->most_output : b->allowed_output;
+    const int64_t most = call->choices * each + call->extra_output;
+    if (runs_to_end(t, a))
+        return most;
+    const int64_t shown = shown_output(a);
+    return MIN(shown, most);
+}
+
+/* ---- prices ---- */
+
+/* A provider that does not name the tier may have billed an expensive one that was asked for. It may
+ * not have granted a cheap one. */
+static uint8_t class_of(const struct edge_try *t, const struct edge_answer *a,
+                        const struct edge_price *price, const struct proto_units *units)
+{
+    const struct edge_tier *told = &a->meter->usage.tier;
+    uint8_t dearest = PROTO_CLASS_priority;
+    if (told->named && told->unknown[0] == '\0')
+        return told->class;
+    if (!told->named && !t->call->priority)
+        return PROTO_CLASS_standard;
+    for (unsigned other = 0; price != NULL && other < PROTO_CLASS_COUNT; other++)
+        if (edge_units_cost(price, other, units) > edge_units_cost(price, dearest, units))
+            dearest = (uint8_t)other;
+    return dearest;
+}
+
+/* Takes back estimated tokens until the hold covers the cost. It may not: a report can have more
+ * input than was held, or name a more expensive tier. */
+static void fit_hold(const struct edge_try *t, const struct edge_price *price, unsigned class,
+                     unsigned unit, int64_t estimated, struct proto_units *units)
+{
+    const int64_t over_nanos = edge_units_cost(price, class, units) - t->bound->amount_nanos;
+    const int64_t each =
+        proto_price_of(price->points, price->n_points, class, unit, edge_units_input(units));
+    if (over_nanos <= 0 || each <= 0)
+        return;
+    const __int128 over = ((__int128)over_nanos * EDGE_PRICE_UNITS + each - 1) / each;
+    units->n[unit] -= over < estimated ? (int64_t)over : estimated;
+}
+
+/* The ledger gets the fee of a billed error as output. */
+static void add_error_fee(const struct edge_try *t, const struct edge_price *price, unsigned class,
+                          struct proto_units *units)
+{
+    const int64_t missing = edge_try_error_fee(t) - edge_units_cost(price, class, units);
+    const int64_t each = edge_unit_cost(price, PROTO_UNIT_output, 1);
+    if (missing > 0 && each > 0)
+        units->n[PROTO_UNIT_output] += (missing - 1) / each + 1;
+}
+
+/* ---- the charge ---- */
+
+/* The price of an image or a character includes the output. */
+static enum edge_charge_reason charge_pieces(const struct edge_try *t, const struct edge_answer *a,
+                                             struct proto_settle *s)
+{
+    const struct edge_media *media = t->call->dialect->media;
+    struct proto_units units = {
+        .n = {[PROTO_UNIT_input] = a->meter->usage.prompt, [PROTO_UNIT_request] = 1}};
+    units.n[media->piece] = edge_media_pieces(t->call, a->meter->pieces);
+    s->class = class_of(t, a, edge_price_billed(t, &a->meter->usage, s), &units);
+    edge_usage_list(&units, s);
+    const bool known = a->whole && (!media->reported || a->meter->pieces > 0);
+    return known ? EDGE_CHARGED_report : EDGE_CHARGED_estimate;
+}
+
+/* Output may have come after the last report. */
+static int64_t unreported_output(const struct edge_try *t, const struct edge_answer *a,
+                                 const struct proto_units *units)
+{
+    const int64_t covered = t->bound->cover.tokens + t->bound->cover.beside;
+    const int64_t estimate = edge_estimate_output(t, a);
+    const int64_t missing = MIN(estimate, covered) - edge_units_output(units);
+    return MAX(missing, 0);
+}
+
+/* Nobody knows of which kind the estimated tokens are, so they are charged as the most expensive. */
+static enum edge_charge_reason charge_tokens(const struct edge_try *t, const struct edge_answer *a,
+                                             const struct edge_charge *out)
+{
+    struct proto_settle *s = out->settle;
+    const struct edge_usage *usage = &a->meter->usage;
+    const struct edge_dearest dearest = t->bound->dearest;
+    const struct edge_price *price = edge_price_billed(t, usage, s);
+    struct proto_units units;
+    edge_usage_units(usage, &units);
+    const bool lacks_input = edge_answer_lacks_input(t, a, &units);
+    const bool lacks_output = edge_answer_lacks_output(t, a, &units);
+    const int64_t input = lacks_input ? edge_estimate_input(t, a) : unreported_rounds(t, a, &units);
+    const int64_t output = lacks_output ? unreported_output(t, a, &units) : 0;
+    units.n[dearest.input] += input;
+    units.n[dearest.output] += output;
+    if (!a->whole)
+        units.n[PROTO_UNIT_web_search] = MAX(units.n[PROTO_UNIT_web_search], usage->begun_searches);
+    s->class = class_of(t, a, price, &units);
+    if (price != NULL && input + output > 0) {
+        fit_hold(t, price, s->class, dearest.output, output, &units);
+        fit_hold(t, price, s->class, dearest.input, input, &units);
+    }
+    if (price != NULL && a->meter->billed_error)
+        add_error_fee(t, price, s->class, &units);
+    const bool guessed = edge_others_charge(t, a, price, &units, out);
+    edge_usage_list(&units, s);
+    if (lacks_output && runs_to_end(t, a))
+        return EDGE_CHARGED_whole_bound;
+    if (lacks_input || lacks_output)
+        return EDGE_CHARGED_estimate;
+    return guessed ? EDGE_CHARGED_guessed_part : EDGE_CHARGED_report;
+}
+
+/* Of a model without a price, the ledger would charge the whole hold. */
+static bool costs_nothing(const struct edge_bound *b, const struct edge_usage *u)
+{
+    const bool all_waived = u->waived && !u->fallback.ran && u->beside.completion == 0;
+    return edge_bound_is_free(b) || ((b->flags & PROTO_RESERVE_UNPRICED) != 0 && all_waived);
+}
+
+enum edge_charge_reason edge_charge(const struct edge_try *t, const struct edge_answer *a,
+                                    const struct edge_charge *out)
+{
+    const struct edge_usage *usage = &a->meter->usage;
+    struct proto_settle *s = out->settle;
+    *s = (struct proto_settle){.source = PROTO_COST_ESTIMATE};
+    out->unpriced->names[0] = '\0';
+    if (a->whole && usage->has_cost && t->route->provider->trust_cost) {
+        s->source = PROTO_COST_PROVIDER;
+        s->cost = usage->cost_nanos;
+    }
+    /* The ledger needs the units in any case, because the org may not allow a provider's cost. */
+    enum edge_charge_reason reason =
+        t->call->by_piece ? charge_pieces(t, a, s) : charge_tokens(t, a, out);
+    if (s->source == PROTO_COST_PROVIDER)
+        reason = EDGE_CHARGED_provider_cost;
+    else if (reason == EDGE_CHARGED_report)
+        s->source = PROTO_COST_USAGE;
+    return costs_nothing(t->bound, usage) ? EDGE_CHARGED_nothing : reason;
+}

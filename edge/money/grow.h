@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Does a running stream grow, go on, or end? Its hold stays ahead of what the stream has cost (F53).
+ * If the hold cannot grow, the stream is cut while there is still time to stop the provider.
+ */
+#ifndef HOLDFAST_EDGE_MONEY_GROW_H
+#define HOLDFAST_EDGE_MONEY_GROW_H
+
+#include "edge/money/answer.h"
+
+enum {
+    EDGE_GROW_ASK_MS = 5000,   /* The hold is extended when it lasts only so long at the pace. */
+    EDGE_GROW_CUT_MS = 2500,   /* If that fails, the stream is cut when it lasts only so long. */
+    EDGE_GROW_ANSWER_MS = 500, /* An extend without an answer has failed after this time. */
+    EDGE_GROW_RETRY_MS = 250,  /* A failed extend is repeated after this time. */
+};
+
+/* How the last extend of a hold has fared. */
+struct edge_extension {
+    uint64_t asked_ms;
+    bool under_way;
+    bool failed;  /* It was not granted, */
+    bool refused; /* ... and no later one will be. */
+};
+
+enum edge_growth {
+    EDGE_GROW_COVERED, /* The hold is far enough ahead. */
+    EDGE_GROW_WAITS,   /* It is not, but an extend is under way, or has just failed. */
+    EDGE_GROW_EXTENDS, /* Ask the ledger for edge_grow_step of edge_cover_next. */
+    EDGE_GROW_REFUSED, /* Cut the stream, because its key or org may no longer spend. */
+    EDGE_GROW_USED_UP, /* Cut the stream, because its hold ends soon and cannot grow. */
+};
+
+/* Decides about a running stream. It may move money within `b`, which is the try's bound.
+ * same_prices: the catalogue is still that of the hold. */
+enum edge_growth edge_grow(const struct edge_try *t, const struct edge_answer *a,
+                           const struct edge_extension *last, bool same_prices,
+                           struct edge_bound *b);
+/* Returns whether the hold can grow, and the stream will use it up within this time. */
+bool edge_grow_runs_out(const struct edge_bound *b, const struct edge_answer *a, int64_t ms);
+/* Returns whether the last extend counts as failed. */
+bool edge_grow_fails(const struct edge_extension *last, uint64_t now_ms);
+
+/* What a hold covers after an extend. */
+struct edge_step {
+    int64_t tokens, nanos;
+};
+struct edge_step edge_grow_step(const struct edge_bound *b, int64_t tokens);
+/* The ledger has granted the step. */
+void edge_grow_take(struct edge_bound *b, struct edge_step step);
+
+/* The stream has ended, and its text may have come faster than its hold could grow. Returns the
+ * tokens to which the hold must grow for the estimate, or 0. */
+int64_t edge_grow_catch_up(const struct edge_try *t, const struct edge_answer *a);
+/* Returns whether the text is surely more than the hold can ever cover. */
+bool edge_grow_is_past_hold(const struct edge_call *call, const struct edge_bound *b,
+                            const struct edge_meter *meter);
+
+#endif

@@ -1,0 +1,309 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/money/hold.h"
+
+#include "edge/dialect/counter.h"
+#include "edge/dialect/hosts.h"
+#include "edge/money/grow.h"
+#include "edge/money/others.h"
+#include "edge/money/price.h"
+
+#include <sys/param.h>
+
+enum {
+    ASSUMED_OUTPUT = 128000, /* The longest answer of a model whose price does not tell it. */
+    PIECE_LEAST = 256,
+    PIECE_S = 6,             /* A first piece lasts so long at the route's highest pace, */
+    PIECE_LEAST_S = 4,       /* ... or so long, if the money buys no more. */
+    SPARSE_TOKEN_BYTES = 12, /* Hardly any text has more bytes for each token. */
+};
+
+_Static_assert(PIECE_LEAST_S * 1000 > EDGE_GROW_CUT_MS + EDGE_GROW_ANSWER_MS,
+               "a failed extend is known before the cut is due");
+
+static bool is_free(const struct edge_dialect *dialect, const struct edge_price *price)
+{
+    if (!dialect->unless_priced || price == NULL)
+        return dialect->free;
+    return edge_unit_price(price, PROTO_UNIT_input) <= 0;
+}
+
+void edge_hold_begin(const struct edge_try *t, const struct edge_sizing *s,
+                     const struct edge_price *price)
+{
+    struct edge_call *call = s->call;
+    struct edge_bound *b = s->bound;
+    b->window = price != NULL ? price->max_input : 0;
+    b->flags = price != NULL ? 0 : PROTO_RESERVE_UNPRICED;
+    if (is_free(call->dialect, price))
+        b->flags |= PROTO_RESERVE_FREE;
+    b->tells_context = call->stores && t->level >= PROTO_LEVEL_TOKENS;
+    call->host_prices.known = false;
+    const bool caps_all = edge_hosts_caps_all(call, t->route);
+    if ((call->parts.hosts.given || caps_all) && price != NULL)
+        edge_hosts_set_prices(call, price->points, price->n_points,
+                              t->constraints->caps_hosts || caps_all);
+}
+
+/* ---- the output bound ---- */
+
+static bool has_default_bound(const struct edge_try *t)
+{
+    const struct edge_call *call = t->call;
+    return call->bounds_output && call->max_output == 0 && call->lifted_output == 0 &&
+           !call->amends.no_bound && t->route->max_output == 0 && !t->config->sets_max_output;
+}
+
+/* Fallbacks are held in full from the start. A stored response's id states its context by the bound,
+ * before the answer is written. A translation has neither. */
+static bool rests_on_bound(const struct edge_try *t)
+{
+    const struct edge_parts *parts = &t->call->parts;
+    const bool has_fallbacks = parts->n_others > 0 && parts->image_calls == 0;
+    return (has_fallbacks || t->call->stores) && !edge_try_is_translated(t);
+}
+
+bool edge_hold_may_raise(const struct edge_try *t)
+{
+    const struct edge_constraints *k = t->constraints;
+    const bool holds_all = edge_try_is_unstoppable(t) && t->call->choices == 1;
+    if (!holds_all && (!edge_try_may_grow(t) || k->output > 0))
+        return false;
+    return !k->unraised && !k->strict && has_default_bound(t) && !rests_on_bound(t);
+}
+
+static int64_t longest_answer(const struct edge_price *price)
+{
+    if (price->max_output > 0)
+        return price->max_output;
+    return price->max_input > 0 ? MIN(price->max_input, ASSUMED_OUTPUT) : ASSUMED_OUTPUT;
+}
+
+/* A client's own bound is lowered only if nothing else can stop its stream. */
+static int64_t within_constraints(const struct edge_try *t, int64_t tokens)
+{
+    const bool may_lower = t->call->max_output == 0 || edge_try_is_unstoppable(t);
+    if (may_lower && t->constraints->output > 0)
+        return MIN(tokens, t->constraints->output);
+    return tokens;
+}
+
+void edge_hold_output(const struct edge_try *t, const struct edge_sizing *s,
+                      const struct edge_price *price)
+{
+    struct edge_bound *b = s->bound;
+    const bool raises = s->has_hold ? b->default_output > 0 : edge_hold_may_raise(t);
+    const uint32_t model_max = price != NULL ? price->max_output : 0;
+    b->max_output = within_constraints(
+        t, edge_call_max_output(t->call, t->route, t->config, model_max, b->window));
+    b->default_output = b->late_input = 0;
+    if (!raises || price == NULL)
+        return;
+    const int64_t raised = within_constraints(
+        t, edge_call_own_bound(t->call, t->route, longest_answer(price), b->window));
+    if (raised > b->max_output) {
+        b->default_output = b->max_output;
+        b->max_output = raised;
+    }
+}
+
+bool edge_hold_has_raised_bound(const struct edge_try *t)
+{
+    return t->bound->default_output > 0 && t->bound->flags == 0 && edge_try_is_unstoppable(t);
+}
+
+/* ---- the input ---- */
+
+bool edge_hold_may_count(const struct edge_try *t)
+{
+    if (t->count.asked || (t->bound->flags & (PROTO_RESERVE_UNPRICED | PROTO_RESERVE_FREE)) != 0)
+        return false;
+    return edge_counter_of(t->call, t->route) != NULL &&
+           edge_billed_trusts_counts(t->billed, t->caller, t->route->serial, t->now_ms);
+}
+
+static bool needs_count(const struct edge_try *t)
+{
+    const bool has_new_file = t->call->parts.windows > 0 && t->bound->billed.bound <= 0;
+    const bool lacked_money = t->constraints->counts && t->route->provider->counts_text;
+    return (has_new_file || lacked_money) && edge_hold_may_count(t);
+}
+
+/* A hold for a count proves that keys, pauses, limits and guardrails let the call pass, and that
+ * some money is left. It does not bound the call's cost. */
+static int64_t input_for_count(const struct edge_try *t, size_t bytes)
+{
+    const struct edge_call *call = t->call;
+    int64_t text = (int64_t)bytes + call->input_tokens - call->parts.windows * t->bound->window;
+    if (t->route->provider->counts_text)
+        text /= SPARSE_TOKEN_BYTES;
+    if (t->bound->billed.text_bound > 0)
+        text = MIN(text, t->bound->billed.text_bound);
+    return MAX(text, 1);
+}
+
+/* A count or an earlier bill can show that the input has fewer tokens than bytes. */
+static void size_input(const struct edge_try *t, const struct edge_sizing *s,
+                       const struct edge_price *price, size_t bytes)
+{
+    struct edge_bound *b = s->bound;
+    int64_t known = b->billed.bound > 0 ? b->billed.bound : INT64_MAX;
+    if (!s->has_hold)
+        b->for_count = needs_count(t);
+    if (b->for_count) {
+        known = input_for_count(t, bytes);
+    } else {
+        b->counted = t->count.tokens > 0;
+        if (b->counted)
+            known = MIN(known, t->count.tokens);
+    }
+    edge_bound_input(b, s->call, t->route, price, bytes, known);
+    if (s->beta_window > 0) /* The catalogue's window is too small for the rounds of tools. */
+        b->input_tokens = edge_call_hosted_input(t->call, b->round_input, b->max_output, b->window);
+}
+
+/* ---- the amount ---- */
+
+/* Other models and an error's fee are held in full from the start. Returns false on overflow. */
+static bool add_others(const struct edge_try *t, const struct edge_sizing *s,
+                       const struct edge_price *price)
+{
+    struct edge_cover *c = &s->bound->cover;
+    const int64_t nanos = edge_sum(edge_others_bound(t, s, price), edge_try_error_fee(t));
+    if (t->call->unbounded != NULL)
+        s->bound->flags |= PROTO_RESERVE_UNBOUNDED;
+    c->input_nanos = edge_sum(c->input_nanos, nanos);
+    c->most_nanos = edge_sum(c->most_nanos, nanos);
+    return c->most_nanos < INT64_MAX;
+}
+
+int64_t edge_hold_least_piece(const struct edge_try *t)
+{
+    return MAX(PIECE_LEAST_S * edge_profile_pace(edge_try_profile(t)), PROFILE_USUAL_ASSUMED);
+}
+
+/* A stream starts with what most answers of its route need (F53). So a budget is not filled by
+ * output that never comes. */
+static void start_small(const struct edge_try *t, const struct edge_profile *p,
+                        struct edge_bound *b)
+{
+    struct edge_cover *c = &b->cover;
+    const int64_t usual = edge_profile_usual(p), soon = PIECE_S * edge_profile_pace(p);
+    c->first = MAX(MAX(usual, soon), PIECE_LEAST);
+    if (t->constraints->piece > 0)
+        c->first = MIN(c->first, MAX(t->constraints->piece, edge_hold_least_piece(t)));
+    if (c->first < c->most) {
+        c->tokens = c->first;
+        b->flags |= PROTO_RESERVE_GROWS;
+    }
+}
+
+/* `bytes` are those of the request that can be tokens. Returns false on overflow. */
+static bool size_priced(const struct edge_try *t, const struct edge_sizing *s,
+                        const struct edge_price *price, size_t bytes)
+{
+    struct edge_bound *b = s->bound;
+    const struct edge_profile *profile = edge_try_profile(t);
+    size_input(t, s, price, bytes);
+    price = edge_price_to_hold(t, price);
+    edge_call_dearest(t->call, b->input_tokens, price->points, price->n_points, &b->dearest);
+    const int64_t learnt = edge_habits_allowance(&profile->habits, t->caller, t->now_ms);
+    if (!edge_bound_cover(b, t->call, t->route, price, b->window, learnt) ||
+        !add_others(t, s, price))
+        return false;
+    if (edge_try_may_grow(t) && b->flags == 0)
+        start_small(t, profile, b);
+    if (b->for_count) {
+        b->cover.tokens = MIN(b->cover.tokens, PROFILE_USUAL_ASSUMED);
+        b->likely_input = edge_bound_least_input(b, t->call);
+    }
+    b->amount_nanos = edge_cover_nanos(&b->cover, b->cover.tokens);
+    return true;
+}
+
+static void set_max_output(const struct edge_sizing *s, int64_t tokens)
+{
+    struct edge_call *call = s->call;
+    const int64_t rounds = call->bounds_round ? call->parts.hosted - call->parts.summaries : 0;
+    call->extra_output += rounds * (tokens - s->bound->max_output);
+    s->bound->max_output = tokens;
+}
+
+static size_t digits_of(int64_t n)
+{
+    size_t digits = 1;
+    for (; n >= 10; n /= 10)
+        digits++;
+    return digits;
+}
+
+/* A raised bound starts with the hold of the default one, so the call is sized twice. The model reads
+ * its output again after each hosted tool, so a higher bound also means more input. But that input
+ * cannot come before the output does. */
+static bool size_raised(const struct edge_try *t, const struct edge_sizing *s,
+                        const struct edge_price *price, size_t bytes)
+{
+    struct edge_bound *b = s->bound;
+    struct edge_cover *c = &b->cover;
+    const int64_t raised = b->max_output;
+    bytes -= digits_of(raised) - digits_of(b->default_output);
+    set_max_output(s, b->default_output);
+    const bool ok = size_priced(t, s, price, bytes);
+    const int64_t first = MIN(c->tokens, b->most_output), first_nanos = b->amount_nanos;
+    const int64_t early_input = b->input_tokens, early_output = b->most_output;
+    set_max_output(s, raised);
+    if (!ok || !size_priced(t, s, price, bytes))
+        return false;
+    if (!edge_bound_is_exact(b) || early_output >= c->most)
+        return true;
+    b->flags |= PROTO_RESERVE_GROWS;
+    c->tokens = c->first = first;
+    edge_cover_defer(c, early_output, edge_cover_nanos(c, first) - first_nanos);
+    b->amount_nanos = edge_cover_nanos(c, first);
+    b->late_input = b->input_tokens - early_input;
+    b->input_tokens = early_input;
+    return true;
+}
+
+enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizing *s,
+                                const struct edge_price *price)
+{
+    struct edge_bound *b = s->bound;
+    /* A form's sound is no text. */
+    const size_t bytes = t->call->form == NULL ? s->body_bytes : t->call->body_len;
+    b->dearest = (struct edge_dearest){PROTO_UNIT_input, PROTO_UNIT_output};
+    if (edge_bound_is_free(b)) {
+        b->flags = PROTO_RESERVE_FREE;
+        b->amount_nanos = 0;
+        return EDGE_HOLDS_nothing;
+    }
+    if (price == NULL) {
+        size_input(t, s, NULL, bytes);
+        (void)add_others(t, s, NULL);
+        b->flags |= PROTO_RESERVE_UNPRICED;
+        b->amount_nanos = t->route->unpriced_hold_nanos;
+        return EDGE_HOLDS_unpriced;
+    }
+    const bool starts_unraised = b->default_output > 0 && !edge_try_is_unstoppable(t);
+    if (!(starts_unraised ? size_raised : size_priced)(t, s, price, bytes))
+        return EDGE_HOLDS_too_much;
+    if (b->for_count)
+        return EDGE_HOLDS_for_count;
+    return edge_cover_is_whole(&b->cover) ? EDGE_HOLDS_whole_bound : EDGE_HOLDS_first_piece;
+}
+
+void edge_hold_keep(struct edge_bound *b, const struct edge_bound *held)
+{
+    struct edge_cover *c = &b->cover;
+    b->flags = held->flags;
+    b->amount_nanos = held->amount_nanos;
+    c->first = held->cover.first;
+    c->tokens = edge_cover_is_whole(&held->cover) ? c->most : MIN(held->cover.tokens, c->most);
+}
+
+void edge_hold_whole(struct edge_bound *b)
+{
+    b->cover.tokens = b->cover.most;
+    b->amount_nanos = b->cover.most_nanos;
+    b->flags = 0;
+    b->reason = EDGE_HOLDS_whole_bound;
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What does a call hold? Its input at the price of a cache miss, all that is priced apart
+ * (others.h), and its output: the whole bound, or a first piece if it is a stream that can be stopped.
+ *
+ * The output bound is part of the body, and the body's size bounds the input. So a try is sized in
+ * this order, and its caller does the steps in brackets:
+ *
+ *   edge_price_find -> edge_hold_begin -> (choose the amends) -> edge_hold_output
+ *                   -> (edge_call_fit, write the body, edge_billed_bound) -> edge_hold
+ *
+ * A stream for which nobody has named an output bound gets the model's longest answer (F83). Its
+ * first hold is still that of the default bound. A strict limit on tokens counts a bound at once, so
+ * the default stays under such a limit (remedy.h).
+ */
+#ifndef HOLDFAST_EDGE_MONEY_HOLD_H
+#define HOLDFAST_EDGE_MONEY_HOLD_H
+
+#include "edge/money/try.h"
+
+/* What these functions write, and what they must know of the body. */
+struct edge_sizing {
+    struct edge_call *call;   /* The same as the try's. */
+    struct edge_bound *bound; /* The same as the try's. */
+    size_t body_bytes;        /* The provider gets so many. */
+    uint32_t beta_window;     /* The context window that a beta gives; 0: none does. */
+    bool has_hold; /* The request has changed after its reserve, so that hold's purpose stands. */
+};
+
+/* Takes the model's limits from `price`, which is NULL for a model without a price. */
+void edge_hold_begin(const struct edge_try *t, const struct edge_sizing *s,
+                     const struct edge_price *price);
+/* Returns whether edge_hold_output would go beyond the default bound, if the model can. */
+bool edge_hold_may_raise(const struct edge_try *t);
+/* Chooses the output bound that the provider gets. */
+void edge_hold_output(const struct edge_try *t, const struct edge_sizing *s,
+                      const struct edge_price *price);
+/* Sets the tokens, the cover, the amount and the flags of the bound. */
+enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizing *s,
+                                const struct edge_price *price);
+
+/* `b` was sized anew while `held` had its hold. Gives it that hold's amount and flags. */
+void edge_hold_keep(struct edge_bound *b, const struct edge_bound *held);
+/* Gives a bound all of its output, because its reserve does not grow. */
+void edge_hold_whole(struct edge_bound *b);
+
+/* Returns whether the target's counter can be asked about the input. */
+bool edge_hold_may_count(const struct edge_try *t);
+/* Returns whether the call holds all of a raised bound. */
+bool edge_hold_has_raised_bound(const struct edge_try *t);
+/* Returns the tokens of the smallest first piece that leaves time to stop the stream. */
+int64_t edge_hold_least_piece(const struct edge_try *t);
+
+#endif

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What can help after the ledger has refused a reserve? The first row of one table that applies.
+ *
+ * Remedies end. Each one either tightens the call's constraints, which never loosen, or uses up
+ * something that its caller counts: a target, or the time to wait. If the caller has none left, it
+ * asks for the remedy after that one.
+ */
+#ifndef HOLDFAST_EDGE_MONEY_REMEDY_H
+#define HOLDFAST_EDGE_MONEY_REMEDY_H
+
+#include "edge/money/try.h"
+
+enum {
+    EDGE_LOWERED_LEAST = 1024, /* A lower output bound would cut too many answers short. */
+    /* For a stream with billed earlier turns. They are probably cached, so a try costs little. */
+    EDGE_LOWERED_TURN_LEAST = 512,
+    EDGE_LOWERINGS_MAX = 4, /* After so many lower bounds in a row, the refusal stands. */
+};
+
+/* In the order in which they are tried. The ledger has tried the cheaper models before it refuses. */
+#define EDGE_REMEDIES(X)                                                                           \
+    X(other_provider) /* This provider's budget refuses, and another one's may not. */             \
+    X(count)          /* The provider's count of the input may need less money. */                 \
+    X(default_bound)  /* Open holds leave no room for all of a raised output bound. */             \
+    X(wait)           /* Only open holds keep the call out. */                                     \
+    X(last_reserve)   /* Nothing helps, so the ledger must get a reserve whose refusal counts. */  \
+    X(top_up)         /* Auto-topup may bring credit. If it does not, the next two still apply. */ \
+    X(lower_bound)    /* The output bound becomes what the money buys. */                          \
+    X(smaller_piece)  /* A stream's first piece does. */                                           \
+    X(strict_limit)   /* A strict limit on tokens counts the call, so its bound is not raised. */  \
+    X(fit_limit)      /* The edge's own output bound becomes one that fits that limit. */          \
+    X(cap_hosts)      /* Caps on the prices of OpenRouter's hosts give the call a bound. */        \
+    X(new_rules)      /* The edge's copy of the org's rules is old. */                             \
+    X(unpriced)       /* The org has no provisional prices, so the model has no price. */          \
+    X(guardrail)      /* The rules are confirmed, so the guardrails' refusal stands. */            \
+    X(other_target)   /* Another target may have another row in the catalogue. */                  \
+    X(new_prices)     /* The edge's copy of the catalogue may be old. */                           \
+    X(none)
+
+enum edge_remedy_kind {
+#define X(name) EDGE_REMEDY_##name,
+    EDGE_REMEDIES(X)
+#undef X
+        EDGE_REMEDY_FIRST = 0
+};
+
+struct edge_remedy {
+    enum edge_remedy_kind kind;
+    int64_t tokens; /* The new output bound or first piece, if the remedy has one. */
+};
+
+/* After which refusals the call will ask again. The ledger does not count those (proto/tentative.h). */
+struct edge_repeats {
+    bool waits;           /* It asks again if only open holds keep it out. */
+    int64_t least_amount; /* It asks for less if so much is unspent. 0: it does not. */
+    bool reroutes;        /* It has another target, should this provider's budget refuse. */
+};
+
+/* A refused reserve. */
+struct edge_denial {
+    const struct proto_result *result;
+    const struct edge_error *error; /* It tells that result. */
+    struct edge_repeats announced;
+    bool raised;        /* The reserve has claimed unlimited tokens for a raised bound. */
+    bool failed_before; /* An earlier try has failed, so the client would get that error. */
+    bool guard_refuses; /* The reserve has only asked whether the guardrails are current. */
+};
+
+/* Returns the first remedy that applies, beginning with `from`. */
+struct edge_remedy edge_remedy(const struct edge_try *t, const struct edge_denial *d,
+                               enum edge_remedy_kind from);
+/* Tightens the constraints for the next reserve. */
+void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy);
+/* Returns what a reserve announces, but for `reroutes`. may_wait: the call has time to wait. */
+struct edge_repeats edge_remedy_announce(const struct edge_try *t, bool may_wait);
+
+#endif

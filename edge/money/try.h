@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The edge's rules for money. Begin here. A try is one call at one target, and four functions
+ * decide about its money:
+ *
+ *   edge_hold     hold.h     What does the call hold?
+ *   edge_remedy   remedy.h   What can help after the ledger has refused that?
+ *   edge_grow     grow.h     Does the running stream grow, go on, or end?
+ *   edge_charge   charge.h   What is the ended call charged?
+ *
+ * Each returns its reason as an enum, from which its caller makes messages, logs and metrics. The
+ * rules know no exchange, socket, ledger or clock: their facts are this struct and that of answer.h.
+ * So tests/sim/money_sim.c can run them against a provider with a bill of its own.
+ * docs/reference/charging.md states the same rules for users.
+ *
+ * Call the rules on the thread that owns `prices` and `profiles`.
+ */
+#ifndef HOLDFAST_EDGE_MONEY_TRY_H
+#define HOLDFAST_EDGE_MONEY_TRY_H
+
+#include "edge/cost/profile.h"
+#include "edge/money/bound.h"
+
+/* What refusals have taught one call. It starts as zeros, and lasts for all tries of the call. */
+struct edge_constraints {
+    int64_t output;      /* The edge's output bound is at most this. 0: there is no such limit. */
+    int64_t piece;       /* The same for a stream's first piece. */
+    bool lowered;        /* Lack of money has lowered one of those two. */
+    unsigned in_a_row;   /* It has done so this often since the call's last wait. */
+    bool strict;         /* A strict limit on tokens counts the call. */
+    bool unraised;       /* The hold has turned out not to grow, so no bound is raised. */
+    bool counts;         /* The ledger has refused the uncounted call for money. */
+    bool caps_hosts;     /* The edge adds OpenRouter's max_price (edge/dialect/hosts.h). */
+    bool no_provisional; /* The org has no provisional prices. */
+    bool repriced;       /* The call has waited for newer prices. */
+    bool last;           /* The next reserve announces no further one. */
+};
+
+/* What the target's counter has said about the input. */
+struct edge_count {
+    int64_t tokens; /* The most tokens of the first round, with the margin. 0: there is no count. */
+    bool asked;     /* The target was asked, or the call may ask no further one. */
+};
+
+struct edge_try {
+    const struct edge_call *call;
+    const struct edge_route *route;
+    const struct edge_dialect *upstream; /* The API in which the provider gets the call. */
+    const struct edge_bound *bound;
+    const struct edge_constraints *constraints;
+    struct edge_count count;
+    const struct edge_config *config;
+    const struct edge_prices *prices;
+    /* What earlier calls have shown. Only edge_learn changes it. */
+    struct edge_profiles *profiles;
+    struct edge_billed *billed;
+    uint64_t caller; /* The key with its root and children, as edge_request.caller. */
+    uint32_t level;  /* The ledger's feature level. */
+    uint64_t now_ms;
+};
+
+/* Returns what is known of the model on its route. */
+static inline const struct edge_profile *edge_try_profile(const struct edge_try *t)
+{
+    return edge_profiles_read(t->profiles, edge_bound_profile_name(t->bound));
+}
+
+/* Returns whether the call is a stream that may be billed in full after the edge has closed it, as
+ * at some of OpenRouter's hosts. Only its output bound can keep it within a budget. */
+static inline bool edge_try_is_unstoppable(const struct edge_try *t)
+{
+    return t->call->stream && t->route->provider->may_bill_all;
+}
+
+/* Returns whether the call's hold can grow, if the call has a price and an upper bound. */
+static inline bool edge_try_may_grow(const struct edge_try *t)
+{
+    return t->call->stream && t->call->choices == 1 && !t->route->provider->bills_all &&
+           !edge_try_is_unstoppable(t);
+}
+
+/* Returns whether the provider's own choices set a part of the cost, which only the end of its answer
+ * reports: the queries of Gemini's grounding, or the host that OpenRouter takes. */
+static inline bool edge_try_has_open_cost(const struct edge_try *t)
+{
+    const struct edge_parts *parts = &t->call->parts;
+    return parts->by_search || parts->by_maps || t->route->provider->kind->chooses_hosts;
+}
+
+static inline bool edge_try_is_translated(const struct edge_try *t)
+{
+    return edge_dialect_upstream(t->call->dialect, t->route) != t->call->dialect;
+}
+
+/* Returns whether a count is near the bill. It is not for searches, stored context and a chat's
+ * text, which keep their bounds. */
+static inline bool edge_try_counts_whole_input(const struct edge_try *t)
+{
+    return t->call->parts.hosted == 0 && t->bound->stored_tokens == 0 &&
+           t->upstream->schema != EDGE_SCHEMA_CHAT;
+}
+
+/* Returns the count if it is near the bill, and otherwise 0. */
+static inline int64_t edge_try_counted(const struct edge_try *t)
+{
+    return edge_try_counts_whole_input(t) ? t->count.tokens : 0;
+}
+
+/* Returns the least that an error costs, if the provider bills it. */
+static inline int64_t edge_try_error_fee(const struct edge_try *t)
+{
+    const bool applies = t->upstream->schema == EDGE_SCHEMA_RESPONSES;
+    return applies ? t->route->provider->kind->error_fee_nanos : 0;
+}
+
+#endif
