@@ -37,7 +37,9 @@
     X(21, drift, critical)                                                                         \
     X(22, certificate_name, warning)                                                               \
     X(23, operator_org, notice)                                                                    \
-    X(24, unconfirmed_holds, warning)
+    X(24, unconfirmed_holds, warning)                                                              \
+    X(25, write_off, warning)                                                                      \
+    X(26, set_aside, warning)
 /* A notice is no fault: it does not fail `status --check`, and causes no alert. */
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)
 
@@ -68,7 +70,7 @@ struct attention_list {
 const char *attention_kind_name(unsigned kind);
 const char *attention_severity_name(unsigned severity);
 enum attention_severity attention_severity_of(enum attention_kind kind);
-/* Lines of the kinds from `channel` to `token` are about an org, and all others about the cluster. */
+/* Returns false for the kinds of lines that are about one org (ledger/attention/org_lines.h). */
 bool attention_is_of_cluster(unsigned kind);
 
 /* Adds a copy of the row, with its texts cut to fit. Rows about the cluster with the same kind and

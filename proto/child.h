@@ -91,6 +91,7 @@ PROTO_DECLARE(child_end)
  * `parent` is 0 at `depth` 1. `key` is the root. Amounts and counts include all descendants.
  * `kept` is the part of `left` that is set aside for children. `open` counts the running calls.
  * `cut_short` counts the calls that were settled with the status 402 or 429.
+ * `written_off` is as in budget_row.
  * query.h declares this message. */
 #define PROTO_FIELDS_child_row(F)                                                                  \
     F(U64, child, 0)                                                                               \
@@ -109,6 +110,8 @@ PROTO_DECLARE(child_end)
     F(U64, calls, 0)                                                                               \
     F(U64, refused, 0)                                                                             \
     F(U32, cut_short, 0)                                                                           \
-    PROTO_CHILD_SETTINGS(F)
+    PROTO_CHILD_SETTINGS(F)                                                                        \
+    F(LEVEL, write_offs, PROTO_LEVEL_WRITE_OFFS)                                                   \
+    F(I64, written_off, 0)
 
 #endif

@@ -273,12 +273,16 @@ PROTO_DECLARE(grant)
 PROTO_DECLARE(refund)
 #define PROTO_FIELDS_chargeback(F) PROTO_FIELDS_deposit(F)
 PROTO_DECLARE(chargeback)
-/* Gives back part of the charge for a settled hold. from_fees: out of the fee, not the usage. */
+/* Gives back part of the charge for a settled hold. from_fees: out of the fee, not the usage.
+ * free_budget: its budgets and child keys no longer count what was given back or written off
+ * (ledger/core/counted.h). The amount may then be 0. */
 #define PROTO_FIELDS_adjust(F)                                                                     \
     F(UUID, hold, 0)                                                                               \
     F(I64, amount, 0)                                                                              \
     F(BOOL, from_fees, 0)                                                                          \
-    F(STR, reason, PROTO_REASON_MAX)
+    F(STR, reason, PROTO_REASON_MAX)                                                               \
+    F(LEVEL, write_offs, PROTO_LEVEL_WRITE_OFFS)                                                   \
+    F(BOOL, free_budget, 0)
 PROTO_DECLARE(adjust)
 /* Gives back `cost` out of the account usage, and `fee` out of fees. Each first repays `drawn`, by way
  * of `available`; the rest goes to promo. Budgets and the key's `spent` stay as they are.
@@ -347,6 +351,7 @@ PROTO_DECLARE(rebate)
  *     PROTO_PATTERNS_BYTES, with one more byte for each.
  * invited: only for a new budget of the scope member. `subject` is then the number of a pending
  *     invitation, and the budget is for the member that this person will be. Refusal: MEMBER_UNKNOWN.
+ * team: only for a default for members. It is for the members of this team; 0: for all.
  * A budget that exists changes in the fields that are `given` (fields.h). */
 #define PROTO_NO_LIMIT INT64_MAX
 #define PROTO_FIELDS_budget_put(F)                                                                 \
@@ -373,7 +378,9 @@ PROTO_DECLARE(rebate)
     F(LEVEL, billing, PROTO_LEVEL_BILLING)                                                         \
     F(BOOL, forecast_alert, 0)                                                                     \
     F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
-    F(BOOL, invited, 0)
+    F(BOOL, invited, 0)                                                                            \
+    F(LEVEL, team_defaults, PROTO_LEVEL_TEAM_DEFAULTS)                                             \
+    F(U32, team, 0)
 PROTO_DECLARE(budget_put)
 #define PROTO_FIELDS_budget_delete(F)                                                              \
     F(U32, budget, 0)                                                                              \
@@ -625,14 +632,24 @@ PROTO_DECLARE(tally)
 /* amount: added to the hold; 0: only its deadline changes. ttl_us: the hold's deadline is at least
  * this long after this command's time stamp. whole: the hold covers all that the call can cost now,
  * and will not be extended again. tokens: as in the reserve, by what is known now.
- * From PROTO_LEVEL_LOST_EDGES on, these four may all be 0. The command then only renews the lease. */
+ * From PROTO_LEVEL_LOST_EDGES on, these four may all be 0. The command then only renews the lease.
+ *
+ * With shrink_from, the command lowers the hold to shrink_to and the fee on that. `amount`, `ttl_us`
+ * and `tokens` must be 0. Without `whole`, the hold counts as one that will be extended again.
+ * shrink_from is the hold's amount as the last answer has told it. So that a late or repeated command
+ * takes away nothing that was added since, a hold shrinks only from exactly that amount, and only once.
+ * It keeps what the budgets of its `others` hold, and a batch keeps all. Like a renewal, the command is
+ * OK for every open hold, and its answer has the amount that is held afterwards. */
 #define PROTO_FIELDS_extend(F)                                                                     \
     F(UUID, hold, 0)                                                                               \
     F(SECRET, token, 0)                                                                            \
     F(I64, amount, 0)                                                                              \
     F(I64, ttl_us, 0)                                                                              \
     F(BOOL, whole, 0)                                                                              \
-    F(U32, tokens, 0)
+    F(U32, tokens, 0)                                                                              \
+    F(LEVEL, shrink, PROTO_LEVEL_SHRINK)                                                           \
+    F(I64, shrink_from, 0)                                                                         \
+    F(I64, shrink_to, 0)
 PROTO_DECLARE(extend)
 /* Ends a hold whose deadline has passed, or whose key was revoked, as the operator knows it: charges
  * `amount` of it, fee included, and gives the rest back. */

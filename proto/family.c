@@ -6,6 +6,11 @@
 #define SEPARATORS "-_@:/"
 #define DIGITS "0123456789"
 
+static bool is_digit(char c)
+{
+    return c >= '0' && c <= '9';
+}
+
 static uint32_t number_at(const char *p, size_t digits)
 {
     uint32_t n = 0;
@@ -18,7 +23,7 @@ static uint32_t number_at(const char *p, size_t digits)
 static bool has_form(const char *p, const char *form)
 {
     for (; *form != '\0'; p++, form++)
-        if (*form == '9' ? *p < '0' || *p > '9' : *p != *form)
+        if (*form == '9' ? !is_digit(*p) : *p != *form)
             return false;
     return strchr(SEPARATORS, *p) != NULL;
 }
@@ -94,4 +99,34 @@ int proto_family_compare(const struct proto_family *a, const struct proto_family
         if (a->version[i] != b->version[i])
             return a->version[i] > b->version[i] ? 1 : -1;
     return (a->date > b->date) - (a->date < b->date);
+}
+
+static bool ends_name(const char *p)
+{
+    if (has_form(p, "-v9:9"))
+        p += strlen("-v9:9");
+    return *p == '\0';
+}
+
+struct proto_str proto_model_undated(struct proto_str model)
+{
+    enum { REVISION_DIGITS = 3 };
+    char name[PROTO_NAME_MAX + 1];
+    bool has_version = false;
+    uint32_t unused;
+    if (model.n == 0 || model.n > PROTO_NAME_MAX || !is_digit(model.p[model.n - 1]))
+        return model;
+    memcpy(name, model.p, model.n);
+    name[model.n] = '\0';
+    for (uint32_t i = 1; i < model.n; i++) {
+        if (is_digit(name[i - 1]))
+            has_version = true;
+        if (name[i] != '-' && name[i] != '@')
+            continue;
+        const size_t n = read_date(name + i + 1, has_version, &unused);
+        const bool is_version = n == REVISION_DIGITS && !has_version; /* text-embedding-004 */
+        if (n > 0 && !is_version && ends_name(name + i + 1 + n))
+            return (struct proto_str){model.p, i};
+    }
+    return model;
 }

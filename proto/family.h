@@ -32,5 +32,9 @@ void proto_family_of(const char *model, struct proto_family *family);
 /* Compares two models of one family by version, then by date. The result is positive if a is
  * newer. */
 int proto_family_compare(const struct proto_family *a, const struct proto_family *b);
+/* Returns the model that a dated name is a release of, such as "gpt-5" for "gpt-5-2025-08-07". Only a
+ * date at the end counts, also before Bedrock's suffix "-v1:0". Any other name is returned as it is.
+ * The ledger's budgets go by this function, so another result needs a new feature level. */
+struct proto_str proto_model_undated(struct proto_str model);
 
 #endif

@@ -312,7 +312,9 @@ PROTO_DECLARE(customer_row)
  * From outlook on: see forecast.h; all 0 if the row has no counter, or no call can count in it.
  * set_aside: what is kept for child keys. It is part of neither `held` nor `left`.
  * state: see budget_state.h. The fields from refusing_count on sum up the subjects of a `*` budget.
- * refusing_more: the count may be too low. compared_all: no other subject can be the fullest. */
+ * refusing_more: the count may be too low. compared_all: no other subject can be the fullest.
+ * written_off: the room that write-offs have used up. It is part of neither `spent` nor `left`.
+ * team: as in budget_put. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \
     F(U32, budget, 0)                                                                              \
     F(U32, generation, 0)                                                                          \
@@ -363,7 +365,11 @@ PROTO_DECLARE(customer_row)
     F(BIN, fullest_address, PROTO_SEALED_ADDRESS_MAX)                                              \
     F(I64, fullest_spent, 0)                                                                       \
     F(I64, fullest_limit, 0)                                                                       \
-    F(I64, fullest_left, 0)
+    F(I64, fullest_left, 0)                                                                        \
+    F(LEVEL, write_offs, PROTO_LEVEL_WRITE_OFFS)                                                   \
+    F(I64, written_off, 0)                                                                         \
+    F(U32, team, 0)                                                                                \
+    F(STR, team_name, PROTO_NAME_MAX)
 PROTO_DECLARE(budget_row)
 
 /* bound: to how many of the org, its teams and its keys. */

@@ -5,6 +5,7 @@
 #include "edge/dialect/identity.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/money/others.h"
+#include "proto/bounds.h"
 
 #include <sys/param.h>
 
@@ -135,6 +136,7 @@ void exchange_explain_quota(struct edge_exchange *x)
     if (!edge_others_are_listed(&t) || parts->n_others == 0 || parts->others[0].model[0] != '\0')
         return;
     edge_error_add(&x->error,
-                   " A default fallback needs the budgets of all Claude models, so name the models "
-                   "in 'fallbacks'.");
+                   " With the budgets of its fallbacks, a call can have %d. A default fallback "
+                   "needs those of all Claude models, so name the models in 'fallbacks'.",
+                   CORE_HOLD_COUNTERS_ALL);
 }

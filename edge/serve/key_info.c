@@ -49,6 +49,7 @@ static const struct admin_field of_budget[] = {
     ADMIN_COLUMN(budget_row, spent, MONEY),
     ADMIN_COLUMN(budget_row, held, MONEY),
     ADMIN_COLUMN(budget_row, set_aside, MONEY),
+    ADMIN_COLUMN(budget_row, written_off, MONEY),
     ADMIN_COLUMN(budget_row, left, MONEY),
     ADMIN(budget_row, "reset", reset_us, TIME, NULL),
     {0}};
@@ -147,6 +148,7 @@ static void put_child(struct info *i, const struct proto_child_row *child)
                                             .spent = child->spent,
                                             .held = child->held,
                                             .set_aside = child->kept,
+                                            .written_off = child->written_off,
                                             .left = MAX(child->left - child->kept, 0)};
     memcpy(key.models.e, child->models.e, child->models.n * sizeof *key.models.e);
     yyjson_mut_obj_add_uint(i->doc, i->out, "child", child->child);

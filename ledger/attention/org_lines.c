@@ -3,6 +3,10 @@
 
 #include "ledger/core/alert.h"
 #include "ledger/core/billing/billing.h"
+#include "ledger/core/child/aside.h"
+#include "ledger/core/credit.h"
+#include "ledger/core/refusing.h"
+#include "ledger/core/write_off.h"
 #include "proto/base/format.h"
 #include "proto/printed.h"
 #include "proto/str.h"
@@ -23,6 +27,15 @@ static const struct {
                        "Extend it with 'holdfastctl key set --expires', or replace and revoke it."},
     [ATTENTION_token] = {"An admin token of an organisation expires soon.",
                          "Make a new token, and revoke this one."},
+    [ATTENTION_write_off] =
+        {"Calls of an organisation have cost more than it was charged.",
+         "The provider may add input: raise the route's input_overhead_tokens. If "
+         "a report was wrong, 'holdfastctl adjust --amount 0 --free-budget' with "
+         "the call's hold frees its budgets."},
+    [ATTENTION_set_aside] =
+        {"Money that is set aside leaves an organisation's other calls no room.",
+         "Find the child keys with 'holdfastctl child list --active'. "
+         "'holdfastctl child revoke' ends one, and returns its money."},
 };
 
 struct scan {
@@ -91,6 +104,77 @@ static void add_topup(struct scan *s)
             proto_dollars(p->amount).text);
 }
 
+static void add_write_off(struct scan *s, uint32_t place, const struct core_route_write_off *r)
+{
+    char hold[PROTO_UUID_TEXT];
+    struct proto_str model = core_str(r->model, r->model_n);
+    if (model.n == 0)
+        model = proto_str_of("no priced model");
+    proto_uuid_print(&r->hold, hold);
+    say(s, ATTENTION_write_off, place, r->since_us,
+        "$%s was written off in %u %s of %.*s%s%.*s. The last one has the hold %s.",
+        proto_dollars(r->amount).text, (unsigned)r->calls, r->calls == 1 ? "call" : "calls",
+        (int)model.n, model.p, r->provider_n > 0 ? " at " : "", r->provider_n, r->provider, hold);
+}
+
+static void add_write_offs(struct scan *s)
+{
+    const struct core_write_offs *all = core_write_offs_get(s->m, s->id);
+    for (uint32_t i = 0; all != NULL && i < CORE_WRITE_OFF_ROUTES; i++)
+        if (all->route[i].calls > 0 && s->now_us < all->route[i].last_us + CORE_WRITE_OFF_SHOWN_US)
+            add_write_off(s, i + 1, &all->route[i]);
+}
+
+/* Returns whether the balance or a budget of the whole org has little left beside what is set aside.
+ * A budget that refuses calls counts as soon as more is set aside than left. */
+static bool aside_leaves_no_room(struct scan *s)
+{
+    const int64_t aside = s->org->aside.free;
+    if (core_spendable(s->org) - aside <= aside / ORG_LINES_ASIDE_PART)
+        return true;
+    struct core_key k;
+    core_key_budget_index(&k, s->id, PROTO_SCOPE_org, false, 0, core_str("", 0));
+    const struct core_budget_index *index = core_get(s->m, &k);
+    for (uint32_t i = 0; index != NULL && i < index->n; i++) {
+        struct core_budget *b = core_get_numbered(s->m, CORE_TABLE_budget, s->id, index->budget[i]);
+        struct core_budget_match match;
+        if (b == NULL || b->mode == PROTO_MODE_alert_only)
+            continue;
+        core_budget_find(s->m, s->id, s->org, b, core_str("", 0), &match);
+        match.aside = core_aside_kept(s->m, s->id, s->org, &match);
+        int64_t little = match.aside / ORG_LINES_ASIDE_PART;
+        if (core_refusing_since(s->m, s->id, &match) != 0)
+            little = match.aside;
+        if (match.aside > 0 && core_budget_headroom(&match) <= little)
+            return true;
+    }
+    return false;
+}
+
+/* The line names the key that has set the most aside. */
+static void add_set_aside(struct scan *s)
+{
+    uint32_t root = 0;
+    int64_t most = 0, unseen = s->org->aside.free;
+    if (unseen == 0 || !aside_leaves_no_room(s))
+        return;
+    for (uint32_t number = s->org->keys; number > 0 && unseen > most; number--) {
+        const int64_t amount = core_aside_of(s->m, s->id, PROTO_SCOPE_key, number).free;
+        s->records++;
+        unseen -= amount;
+        if (amount > most) {
+            most = amount;
+            root = number;
+        }
+    }
+    const struct core_apikey *key = read_record(s, CORE_TABLE_key, root);
+    if (key != NULL)
+        say(s, ATTENTION_set_aside, root, 0,
+            "The API key '%.*s' (number %u) has set $%s aside for child keys, so other calls have "
+            "little or no room.",
+            key->label_n, key->label, (unsigned)root, proto_dollars(most).text);
+}
+
 /* A secret that was made for a day or less is meant to end. */
 static void add_ending(struct scan *s, enum attention_kind kind, uint32_t number,
                        struct proto_str label, struct proto_span life)
@@ -146,6 +230,8 @@ unsigned org_lines_add(struct attention_list *list, struct core_machine *m,
     if (viewer.rights & PROTO_RIGHT_audit) {
         add_channels(&s);
         add_topup(&s);
+        add_write_offs(&s);
+        add_set_aside(&s);
         add_newest(&s, s.org->keys, add_key);
     } else if (viewer.user != 0) {
         add_personal_keys(&s, viewer.user);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The lines about one org: failing channels, a stuck top-up, and keys and admin tokens that end soon.
+ * The lines about one org: failing channels, a stuck top-up, keys and admin tokens that end soon,
+ * write-offs, and money set aside that leaves no room for other calls.
  */
 #ifndef HOLDFAST_LEDGER_ATTENTION_ORG_LINES_H
 #define HOLDFAST_LEDGER_ATTENTION_ORG_LINES_H
@@ -8,8 +9,9 @@
 #include "proto/attention.h"
 
 enum {
-    ORG_LINES_DAYS = 7,      /* A key or token is listed this long before it ends. */
-    ORG_LINES_NEWEST = 4096, /* Only so many of an org's newest keys, and tokens, are read. */
+    ORG_LINES_DAYS = 7,        /* A key or token is listed this long before it ends. */
+    ORG_LINES_NEWEST = 4096,   /* Only so many of an org's newest keys, and tokens, are read. */
+    ORG_LINES_ASIDE_PART = 10, /* Calls have no room if such a part of what is set aside is left. */
 };
 
 struct org_viewer {

@@ -76,6 +76,7 @@ static void sweep_orgs(struct watch *w, struct core_machine *m, const struct wat
         if (org != NULL)
             w->sweep.records += org_lines_add(&w->sweep.found, m, org, viewer, now->wall_us);
     }
+    attention_date(&w->sweep.found, &w->of_orgs, now->wall_us);
     attention_replace(&w->of_orgs, &w->sweep.found);
     w->sweep.next_ms = now->mono_ms + w->sweep.records * WATCH_REST_MS;
     w->sweep.records = w->sweep.orgs = 0;
@@ -157,6 +158,7 @@ static void list_lines(struct watch *w, struct page *p, const struct watch_now *
     } else {
         const struct org_viewer viewer = {p->who.rights, p->who.user};
         (void)org_lines_add(&list, p->m, &p->q->org, viewer, now->wall_us);
+        attention_date(&list, &w->of_orgs, now->wall_us);
     }
     attention_sort(&list);
     for (unsigned i = 0; i < list.n; i++)

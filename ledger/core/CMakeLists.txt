@@ -2,14 +2,14 @@
 # The ledger's state machine: pure, see core.h. A lint holds what it may link to.
 add_library(holdfast_core STATIC
     access.c account.c alert.c allowance.c apikey.c audit.c authority.c binding.c budget_check.c budget_count.c
-    budget_mail.c budget_member.c budget_others.c budget_raise.c budget_rows.c budget_state.c budget_write.c cache.c
-    cache_table.c calendar.c call.c catalogue.c channel.c charge.c cluster.c counter.c courier.c customer.c dedup.c
+    budget_mail.c budget_member.c budget_model.c budget_others.c budget_raise.c budget_rows.c budget_state.c budget_write.c cache.c
+    cache_table.c calendar.c call.c catalogue.c channel.c charge.c cluster.c counted.c counter.c courier.c customer.c dedup.c
     deposit.c duty.c execute.c expire.c expiry_queue.c extend.c guardrail.c head.c hold.c hold_end.c hold_filter.c
     hold_list.c idempotency.c job.c lease.c limit.c limit_index.c login.c long_text.c low_balance.c machine.c
     migration.c month.c month_row.c name.c note.c note_rows.c operator_org.c org.c org_rows.c outage.c outbox.c
     outbox_lease.c overrun.c page.c page_alerts.c page_rules.c prefetch.c providers.c query.c rate.c rebate.c
     record.c record_print.c refusals.c refusing.c release.c reserve.c retention.c rules.c run_keys.c service.c
-    session.c settle.c slab.c state.c steps.c team.c threshold.c token.c upgrade.c
+    session.c settle.c slab.c state.c steps.c team.c threshold.c token.c upgrade.c write_off.c
     batch/batch.c batch/batch_keep.c batch/batch_life.c batch/batch_quota.c batch/batch_rows.c batch/batch_settle.c
     billing/billing.c billing/billing_rows.c billing/by_hand.c billing/debt.c billing/fee.c billing/payment.c
     billing/payment_report.c billing/plan.c billing/topup.c

@@ -2,13 +2,14 @@
 #include "ledger/core/budget_check.h"
 
 #include "ledger/core/budget_member.h"
+#include "ledger/core/budget_model.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/counter.h"
 #include "ledger/core/hold.h"
-#include "ledger/core/models.h"
 #include "ledger/core/name.h"
 #include "ledger/core/threshold.h"
 #include "ledger/core/people/user.h"
+#include "proto/family.h"
 
 #include <errno.h>
 
@@ -28,7 +29,7 @@ static bool is_own(const struct core_counter_ref *ref)
 {
     static const struct core_short_hash no_instance;
     return !core_short_hash_eq(&ref->instance, &no_instance) && !core_budget_is_shared(ref) &&
-           !core_is_member_instance(&ref->instance);
+           !core_is_member_instance(&ref->instance) && !core_is_pool(ref);
 }
 
 /* ---- which ones apply ---- */
@@ -43,11 +44,23 @@ static inline void begin_match(struct core_machine *m, const struct core_org *or
     match->ref.start_us = match->window.start_us;
 }
 
+static inline void find_pool(struct core_machine *m, const struct proto_uuid *org_id,
+                             struct core_budget_match *match)
+{
+    if (!core_budget_is_for_each_model(match->budget) || m->group.level < PROTO_LEVEL_ANY_MODEL ||
+        core_is_pool(&match->ref))
+        return;
+    struct core_counter_ref ref = match->ref;
+    ref.instance = core_pool_instance();
+    match->pool = core_counter_get(m, org_id, &ref);
+}
+
 static inline void end_match(struct core_machine *m, const struct proto_uuid *org_id,
                              const struct core_org *org, struct core_budget_match *match)
 {
     if (m->group.times_set != 0 && core_counter_lacks(m, org, match->budget, match->counter))
         match->ahead = core_counter_ahead(m, org_id, org, match->budget, &match->ref, false);
+    find_pool(m, org_id, match);
 }
 
 void core_budget_find_member(struct core_machine *m, const struct proto_uuid *org_id,
@@ -72,6 +85,18 @@ void core_budget_find_instance(struct core_machine *m, const struct proto_uuid *
     end_match(m, org_id, org, match);
 }
 
+static inline void find_counter(struct core_machine *m, const struct proto_uuid *org_id,
+                                struct proto_str name, struct core_budget_match *match)
+{
+    match->instance = name;
+    if (match->budget->wildcard) {
+        struct proto_hash h;
+        proto_sha256_of(name.p, name.n, &h);
+        match->ref.instance = core_short_hash_of(&h);
+    }
+    match->counter = core_counter_get(m, org_id, &match->ref);
+}
+
 void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, struct core_budget *b, struct proto_str name,
                       struct core_budget_match *match)
@@ -82,12 +107,10 @@ void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
         return;
     }
     begin_match(m, org, b, name, match);
-    if (b->wildcard) {
-        struct proto_hash h;
-        proto_sha256_of(name.p, name.n, &h);
-        match->ref.instance = core_short_hash_of(&h);
-    }
-    match->counter = core_counter_get(m, org_id, &match->ref);
+    find_counter(m, org_id, name, match);
+    /* A dated name keeps a counter from below this level, so that no spend is forgotten. */
+    if (!match->counter && core_budget_is_for_each_model(b) && m->group.level >= PROTO_LEVEL_DATED)
+        find_counter(m, org_id, proto_model_undated(name), match);
     if (!match->counter && b->wildcard &&
         !core_name_has_place(m, org_id, org, &match->ref.instance)) {
         match->ref.instance = shared;
@@ -96,25 +119,14 @@ void core_budget_find(struct core_machine *m, const struct proto_uuid *org_id,
     end_match(m, org_id, org, match);
 }
 
-bool core_budget_counts_model(const struct core_budget *b, const struct proto_candidate *c)
-{
-    struct proto_allowed patterns[PROTO_MAX_allowed];
-    for (uint32_t i = core_models_of_budget(b, patterns); i > 0; i--) {
-        const struct proto_str p = patterns[i - 1].model;
-        if (proto_model_matches(p, c->model) || proto_model_matches(p, c->alias) ||
-            proto_model_matches(p, c->price))
-            return true;
-    }
-    return false;
-}
-
 /* A budget for some models is found when the model is known, in a second look at the scopes. */
-static bool is_due(const struct core_budget *b, struct core_budget_matches *matches)
+static bool is_due(const struct core_machine *m, const struct core_budget *b,
+                   struct core_budget_matches *matches)
 {
     if (b->models_bytes == 0)
         return !matches->again;
     matches->narrowed = true;
-    return matches->model && core_budget_counts_model(b, matches->model);
+    return matches->model && core_budget_counts_model(m, b, matches->model);
 }
 
 static bool is_full(const struct core_budget_matches *matches)
@@ -132,7 +144,7 @@ static void add_budget(struct core_machine *m, const struct core_subject *s, uin
                        struct proto_str name, struct core_budget_matches *matches)
 {
     struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number);
-    if (!b || b->deleted || !is_due(b, matches))
+    if (!b || b->deleted || !is_due(m, b, matches))
         return;
     if (is_full(matches))
         matches->overflow = true;
@@ -173,17 +185,32 @@ static void add_numbered(struct core_machine *m, const struct core_subject *s, u
         add_indexed(m, s, scope, false, subject, no_name, matches);
 }
 
-_Static_assert(CORE_HOLD_COUNTERS + CORE_BUDGETS_PER_SUBJECT <= CORE_HOLD_COUNTERS_ALL,
+_Static_assert(CORE_HOLD_COUNTERS + 2 * CORE_BUDGETS_PER_SUBJECT <= CORE_HOLD_COUNTERS_ALL,
                "all defaults have room");
 
 static void add_replaced(struct core_machine *m, const struct core_subject *s,
                          struct core_budget *b, struct core_budget_matches *matches)
 {
-    if (core_machine_level(m) < PROTO_LEVEL_DEFAULTS || !is_due(b, matches))
+    if (core_machine_level(m) < PROTO_LEVEL_DEFAULTS || !is_due(m, b, matches))
         return;
     struct core_budget_match *match = &matches->e[matches->n++];
     core_budget_find_member(m, &s->org_id, s->org, b, s->apikey->user, match);
     match->replaced = true;
+}
+
+static void add_defaults(struct core_machine *m, const struct core_subject *s,
+                         const struct core_budget_index *defaults, bool may_be_replaced,
+                         struct core_budget_matches *matches)
+{
+    for (uint32_t i = 0; defaults && i < defaults->n; i++) {
+        const uint32_t number = defaults->budget[i];
+        struct core_budget *b =
+            may_be_replaced ? core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number) : NULL;
+        if (!b || !core_budget_is_replaced(m, &s->org_id, b, s->apikey->user))
+            add_budget(m, s, number, no_name, matches);
+        else
+            add_replaced(m, s, b, matches);
+    }
 }
 
 static void add_of_member(struct core_machine *m, const struct core_subject *s,
@@ -191,19 +218,12 @@ static void add_of_member(struct core_machine *m, const struct core_subject *s,
 {
     const uint32_t user = s->apikey->user;
     const struct core_user *u = core_user_get(m, &s->org_id, user);
-    const struct core_budget_index *defaults = core_member_budgets(m, &s->org_id, 0);
+    const struct core_budget_index *of_team = core_team_defaults(m, &s->org_id, s->team);
     const bool has_own = u && u->budgets > 0;
     if (has_own)
         add_indexed(m, s, PROTO_SCOPE_member, false, user, no_name, matches);
-    for (uint32_t i = 0; defaults && i < defaults->n; i++) {
-        const uint32_t number = defaults->budget[i];
-        struct core_budget *b =
-            has_own ? core_get_numbered(m, CORE_TABLE_budget, &s->org_id, number) : NULL;
-        if (!b || !core_budget_is_replaced(m, &s->org_id, b, user))
-            add_budget(m, s, number, no_name, matches);
-        else
-            add_replaced(m, s, b, matches);
-    }
+    add_defaults(m, s, of_team, has_own, matches);
+    add_defaults(m, s, core_member_budgets(m, &s->org_id, 0), has_own || of_team, matches);
 }
 
 /* All scopes but `model` and `provider`. */
@@ -249,6 +269,10 @@ static void add_of_model(struct core_machine *m, const struct core_subject *s,
         add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->alias, matches);
     if (is_other_name(m, model->price, model->model) && !proto_str_eq(model->price, model->alias))
         add_indexed(m, s, PROTO_SCOPE_model, false, 0, model->price, matches);
+    struct proto_str undated[CORE_UNDATED_NAMES];
+    const uint32_t n = core_undated_names(m, model, undated);
+    for (uint32_t i = 0; i < n; i++)
+        add_indexed(m, s, PROTO_SCOPE_model, false, 0, undated[i], matches);
 }
 
 void core_budget_match_model(struct core_machine *m, const struct core_subject *s,
@@ -272,18 +296,13 @@ void core_budget_match_model(struct core_machine *m, const struct core_subject *
     matches->model = NULL;
 }
 
-static inline bool is_part(const struct core_hold *h, unsigned i)
-{
-    return (h->candidate & CORE_HOLD_HAS_PARTS) && core_hold_parts(h)[i] != CORE_PART_ALL;
-}
-
 /* Only a budget that counts the hold can replace a default for it. Else nothing would limit it. */
 static bool is_replaced_in(const struct core_budget_matches *matches, const struct core_budget *b)
 {
     for (uint32_t i = 0; i < matches->n; i++) {
         const struct core_budget *own = matches->e[i].budget;
-        if (own && own->scope == PROTO_SCOPE_member && !own->wildcard &&
-            !matches->e[i].of_others && core_budget_replaces(own, b))
+        if (own && own->scope == PROTO_SCOPE_member && !matches->e[i].of_others &&
+            core_budget_replaces(own, b))
             return true;
     }
     return false;
@@ -298,12 +317,13 @@ void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org
     matches->running = true;
     for (uint32_t i = 0; i < matches->n; i++) {
         struct core_budget_match *match = &matches->e[i];
-        *match = (struct core_budget_match){.ref = h->counter[i], .of_others = is_part(h, i)};
+        *match = (struct core_budget_match){.ref = h->counter[i], .of_others = core_hold_is_part(h, i)};
         match->counter = core_counter_get(m, org_id, &match->ref);
         struct core_budget *b = core_get_numbered(m, CORE_TABLE_budget, org_id, match->ref.budget);
         if (!b || b->deleted || b->generation != match->ref.generation)
             continue;
         match->budget = b;
+        find_pool(m, org_id, match);
         match->window = core_budget_window(m, org, b);
         if (match->window.start_us != match->ref.start_us) /* over: it does not begin again */
             match->window = (struct proto_span){match->ref.start_us, INT64_MAX};
@@ -320,19 +340,24 @@ void core_budget_match_hold(struct core_machine *m, const struct proto_uuid *org
 }
 
 /* ---- whether they allow it ---- */
+/* Adds a field of the pool to the same field of the counter. */
+#define WITH_POOL(match, field)                                                                    \
+    core_add_capped((match)->counter ? (match)->counter->field : 0,                                \
+                    (match)->pool ? (match)->pool->field : 0)
+
 int64_t core_budget_spent(const struct core_budget_match *match)
 {
-    return match->counter ? core_add_capped(match->counter->spent, match->ahead) : match->ahead;
+    return core_add_capped(WITH_POOL(match, spent), match->ahead);
 }
 
 int64_t core_budget_held(const struct core_budget_match *match)
 {
-    return match->counter ? match->counter->held : 0;
+    return WITH_POOL(match, held);
 }
 
 static int64_t unconfirmed_of(const struct core_budget_match *match)
 {
-    return match->counter ? match->counter->unconfirmed : 0;
+    return WITH_POOL(match, unconfirmed);
 }
 
 /* A new hold leaves free half of what the growing ones hold, so that running calls can finish. */
@@ -355,6 +380,11 @@ static int64_t headroom(const struct core_budget_match *match)
 {
     const int64_t used = core_add_capped(core_budget_spent(match), core_budget_held(match));
     return core_budget_limit(match) - core_add_capped(used, match->aside);
+}
+
+int64_t core_budget_headroom(const struct core_budget_match *match)
+{
+    return headroom(match);
 }
 
 /* Which of two refusing budgets is named: the one with less headroom, then the narrower scope, then
@@ -517,6 +547,16 @@ struct core_counter *core_budget_use(struct core_machine *m, const struct proto_
     return match->counter;
 }
 
+static void move_to_pool(struct core_machine *m, const struct core_subject *s,
+                         struct core_budget_match *match)
+{
+    const struct core_short_hash instance = core_pool_instance();
+    const int64_t part = match->part;
+    core_budget_find_instance(m, &s->org_id, s->org, match->budget, &instance, match);
+    match->of_others = true;
+    match->part = part;
+}
+
 void core_budget_hold(struct core_machine *m, const struct core_subject *s,
                       struct core_budget_matches *matches, int64_t amount, struct core_hold *h)
 {
@@ -525,6 +565,8 @@ void core_budget_hold(struct core_machine *m, const struct core_subject *s,
         bits = core_amount_bits(amount);
     for (uint32_t i = 0; i < matches->n; i++) {
         struct core_budget_match *match = &matches->e[i];
+        if (match->pooled)
+            move_to_pool(m, s, match);
         struct core_counter *c = core_budget_use(m, &s->org_id, match);
         if (match->ahead > 0)
             c->spent =
@@ -551,15 +593,14 @@ void core_budget_hold(struct core_machine *m, const struct core_subject *s,
 }
 
 void core_budget_add(struct core_machine *m, const struct core_budget_matches *matches,
-                     const struct core_hold *h, int64_t amount, bool whole)
+                     int64_t amount, int64_t growing)
 {
     for (uint32_t i = 0; i < matches->n; i++) {
         struct core_counter *counter = matches->e[i].counter;
         if (!counter || matches->e[i].of_others)
             continue;
         counter->held += amount;
-        if (h->grows)
-            counter->growing += whole ? -core_hold_amount(h) : amount;
+        counter->growing += growing;
         core_touch(m, counter);
     }
 }
@@ -578,7 +619,7 @@ static struct core_counter *counter_of(struct core_machine *m, const struct prot
 
 static inline int64_t held_in(const struct core_hold *h, unsigned i)
 {
-    return is_part(h, i) ? core_hold_parts(h)[i] : core_hold_amount(h);
+    return core_hold_is_part(h, i) ? core_hold_parts(h)[i] : core_hold_amount(h);
 }
 
 void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
@@ -587,7 +628,7 @@ void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_
     struct core_counter *c;
     for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
         c->unconfirmed += held_in(h, i);
-        if (h->grows && !is_part(h, i))
+        if (h->grows && !core_hold_is_part(h, i))
             c->growing -= core_hold_amount(h);
     }
 }
@@ -600,7 +641,7 @@ void core_budget_correct(struct core_machine *m, const struct proto_uuid *org_id
     if (m->group.times_set != 0 && h->created_us <= m->group.set_clock_us)
         return;
     for (unsigned i = 0; i < h->counters; i++) {
-        const int64_t less = is_part(h, i) ? held_in(h, i) - others[i] : given_back;
+        const int64_t less = core_hold_is_part(h, i) ? held_in(h, i) - others[i] : given_back;
         if (less <= 0) /* a hold of $0 may have no counter any more */
             continue;
         struct core_counter *c = counter_of(m, org_id, h, i);
@@ -628,7 +669,7 @@ void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
 {
     struct core_counter *c;
     for (unsigned i = 0; i < h->counters && (c = counter_of(m, org_id, h, i)) != NULL; i++) {
-        const bool whole = !is_part(h, i);
+        const bool whole = !core_hold_is_part(h, i);
         const int64_t held = held_in(h, i), counted = whole ? spent : others[i];
         c->held -= held;
         c->open--;

@@ -22,11 +22,13 @@ struct core_budget_match {
     struct core_counter_ref ref;
     struct core_budget *budget;   /* NULL: deleted or changed since the reserve. It counts only */
     struct core_counter *counter; /* NULL: nothing was counted yet */
+    const struct core_counter *pool; /* it counts, too (budget_others.h); NULL: there is none */
     int64_t ahead;                /* spent in windows that have not begun: it counts, too */
     struct proto_span window;
     struct proto_str instance; /* the name that matched */
     bool replaced;             /* a default for members that only counts (budget_member.h) */
     bool of_others;            /* it applies only to the call's other models (budget_others.h) */
+    bool pooled;               /* with of_others: its part will be held in the budget's pool */
     bool inside;               /* the call uses money that is set aside in it (aside.h) */
     int64_t aside;             /* what the call must leave of such money */
     int64_t part;              /* with of_others: what the reserve or extend needs of it */
@@ -73,8 +75,8 @@ static inline uint8_t core_amount_bits(int64_t amount)
 /* What counts against the limit. */
 int64_t core_budget_spent(const struct core_budget_match *match);
 int64_t core_budget_held(const struct core_budget_match *match);
-/* Whether a pattern of the budget matches a name of the model. */
-bool core_budget_counts_model(const struct core_budget *b, const struct proto_candidate *c);
+/* What a new call can still have. It may be negative. */
+int64_t core_budget_headroom(const struct core_budget_match *match);
 /* The budgets that apply to a new hold, but for those of its model. */
 void core_budget_match(struct core_machine *m, const struct core_subject *s,
                        struct core_budget_matches *matches);
@@ -119,9 +121,9 @@ int64_t core_budget_room(const struct core_budget_matches *matches);
 /* Adds a new hold's amount to its counters, and lists them in the hold. */
 void core_budget_hold(struct core_machine *m, const struct core_subject *s,
                       struct core_budget_matches *matches, int64_t amount, struct core_hold *h);
-/* Adds what an open hold grows by, before its record changes. whole: it grows no more. */
+/* An open hold changes by `amount`, and the part of it that will still grow by `growing`. */
 void core_budget_add(struct core_machine *m, const struct core_budget_matches *matches,
-                     const struct core_hold *h, int64_t amount, bool whole);
+                     int64_t amount, int64_t growing);
 /* The hold's deadline has passed: its amount stays in the counters, as unconfirmed. */
 void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
                            const struct core_hold *h);
@@ -129,8 +131,8 @@ void core_budget_unconfirm(struct core_machine *m, const struct proto_uuid *org_
  * each counter with a part counts (core_others_spent). */
 void core_budget_correct(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h, int64_t given_back, const int64_t *others);
-/* The hold ends: takes its amount out of its counters, and adds what the org was charged. overrun:
- * the part of it that the hold did not cover. */
+/* The hold ends: takes its amount out of its counters, and adds what the org was charged, with
+ * the write-off that counts. overrun: the part of it that the hold did not cover. */
 void core_budget_end(struct core_machine *m, const struct proto_uuid *org_id,
                      const struct core_hold *h, int64_t spent, int64_t overrun,
                      const int64_t *others);

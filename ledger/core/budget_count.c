@@ -6,6 +6,7 @@
 #include "ledger/core/calendar.h"
 #include "ledger/core/forecast.h"
 #include "ledger/core/name.h"
+#include "ledger/core/people/user.h"
 #include "ledger/core/threshold.h"
 
 enum proto_code core_budget_count_check(const struct core_command *x, const struct core_budget *b)
@@ -28,13 +29,17 @@ static int64_t raise_counter(struct core_machine *m, struct core_command *x, str
 {
     struct core_budget_match match;
     core_budget_find(m, &x->org_id, x->org, b, c->name, &match);
-    const int64_t missing = c->amount - core_budget_spent(&match);
+    match.pool = NULL;
+    int64_t charged = core_budget_spent(&match);
+    if (match.counter)
+        charged -= match.counter->written_off;
+    const int64_t missing = c->amount - charged;
     if (missing <= 0 || core_budget_is_shared(&match.ref))
         return 0;
     struct core_counter *counter = core_budget_use(m, &x->org_id, &match);
     if (b->wildcard)
         core_name_charge(m, &x->org_id, &match.ref.instance);
-    counter->spent += missing;
+    counter->spent = core_add_capped(counter->spent, missing);
     /* Idle names wait for their next reserve: their alerts could use up those of the day. */
     if (b->wildcard && counter->open == 0)
         counter->revision = 0;
@@ -59,27 +64,82 @@ void core_budget_count(struct core_machine *m, struct core_command *x, struct co
     proto_text_money(&x->after, added);
 }
 
+/* ---- members ---- */
+/* Raises the member's counter in `to` to that in `from`. Returns whether it was lower. */
+static bool carry(struct core_machine *m, struct core_command *x, uint32_t user,
+                  struct core_budget *from, struct core_budget *to)
+{
+    struct core_budget_match old, new;
+    if (from->window != to->window || !core_budgets_are_alike(from, to))
+        return false;
+    core_budget_find_member(m, &x->org_id, x->org, from, user, &old);
+    core_budget_find_member(m, &x->org_id, x->org, to, user, &new);
+    const int64_t missing = core_budget_spent(&old) - core_budget_spent(&new);
+    if (missing <= 0)
+        return false;
+    struct core_counter *counter = core_budget_use(m, &x->org_id, &new);
+    counter->spent += missing;
+    counter->revision = 0; /* the next reserve looks at its thresholds */
+    return true;
+}
+
+/* Carries the member's spending from each of the defaults to b, or the other way. */
+static void carry_each(struct core_machine *m, struct core_command *x, uint32_t user,
+                       const struct core_budget_index *defaults, struct core_budget *b, bool to_b)
+{
+    for (uint32_t i = 0; defaults && i < defaults->n; i++) {
+        struct core_budget *by_default =
+            core_get_numbered(m, CORE_TABLE_budget, &x->org_id, defaults->budget[i]);
+        if (!by_default)
+            continue;
+        if (!to_b)
+            (void)carry(m, x, user, b, by_default);
+        else if (carry(m, x, user, by_default, b))
+            core_forecast_counts_from(m, b, by_default->since_us);
+    }
+}
+
+static void carry_to_team(struct core_machine *m, struct core_command *x, struct core_budget *b)
+{
+    const struct core_budget_index *of_org = core_member_budgets(m, &x->org_id, 0);
+    const uint32_t users = core_people_get(m, &x->org_id)->users;
+    for (uint32_t user = 1; of_org && user <= users; user++) {
+        const struct core_user *u = core_user_get(m, &x->org_id, user);
+        if (u && u->team == b->team)
+            carry_each(m, x, user, of_org, b, true);
+    }
+}
+
 void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
                        bool to_own)
 {
-    const bool is_own = own->scope == PROTO_SCOPE_member && !own->wildcard;
-    const struct core_budget_index *defaults =
-        is_own ? core_member_budgets(m, &x->org_id, 0) : NULL;
-    for (uint32_t i = 0; defaults && i < defaults->n; i++) {
+    if (own->team != 0 && to_own)
+        carry_to_team(m, x, own);
+    if (own->scope != PROTO_SCOPE_member || own->wildcard)
+        return;
+    const struct core_user *u = core_user_get(m, &x->org_id, own->subject);
+    carry_each(m, x, own->subject, core_member_budgets(m, &x->org_id, 0), own, to_own);
+    if (u)
+        carry_each(m, x, own->subject, core_team_defaults(m, &x->org_id, u->team), own, to_own);
+}
+
+void core_budget_change_team(struct core_machine *m, struct core_command *x, uint32_t user,
+                             uint32_t team)
+{
+    struct core_user *u = core_user_get(m, &x->org_id, user);
+    if (!u || u->team == team)
+        return;
+    const struct core_budget_index *of_org = core_member_budgets(m, &x->org_id, 0);
+    const struct core_budget_index *of_old = core_team_defaults(m, &x->org_id, u->team);
+    const struct core_budget_index *of_new = core_team_defaults(m, &x->org_id, team);
+    u->team = team;
+    core_touch(m, u);
+    for (uint32_t i = 0; of_new && i < of_new->n; i++) {
         struct core_budget *b =
-            core_get_numbered(m, CORE_TABLE_budget, &x->org_id, defaults->budget[i]);
-        struct core_budget_match from, to;
-        if (!b || b->window != own->window || !core_budget_replaces(own, b))
+            core_get_numbered(m, CORE_TABLE_budget, &x->org_id, of_new->budget[i]);
+        if (!b)
             continue;
-        core_budget_find_member(m, &x->org_id, x->org, to_own ? b : own, own->subject, &from);
-        core_budget_find_member(m, &x->org_id, x->org, to_own ? own : b, own->subject, &to);
-        const int64_t missing = core_budget_spent(&from) - core_budget_spent(&to);
-        if (missing <= 0)
-            continue;
-        if (to_own)
-            core_forecast_counts_from(m, own, b->since_us);
-        struct core_counter *counter = core_budget_use(m, &x->org_id, &to);
-        counter->spent += missing;
-        counter->revision = 0; /* the next reserve looks at its thresholds */
+        carry_each(m, x, user, of_org, b, true);
+        carry_each(m, x, user, of_old, b, true);
     }
 }

@@ -27,9 +27,14 @@ void core_budget_count(struct core_machine *m, struct core_command *x, struct co
  * member has spent under a replaced default. Pass false when the defaults apply again. The member's
  * spending in the defaults is then raised to what was spent under `own`.
  *
- * Spending is carried over only between budgets with the same window, such as a month. The function
- * does nothing unless `own` is the budget of a single member. */
+ * Spending is carried over only between budgets with the same window, such as a month. If `own` is
+ * the default of a team, it takes over from the org's defaults for each of the team's members. For any
+ * other budget, the function does nothing. */
 void core_budget_carry(struct core_machine *m, struct core_command *x, struct core_budget *own,
                        bool to_own);
+/* Puts the member into the team. The defaults that bind the member there take over what was spent
+ * under the former ones. */
+void core_budget_change_team(struct core_machine *m, struct core_command *x, uint32_t user,
+                             uint32_t team);
 
 #endif

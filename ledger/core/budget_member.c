@@ -2,6 +2,7 @@
 #include "ledger/core/budget_member.h"
 
 #include "ledger/core/models.h"
+#include "ledger/core/people/user.h"
 
 uint32_t core_member_named(struct proto_str name)
 {
@@ -22,6 +23,16 @@ const struct core_budget_index *core_member_budgets(struct core_machine *m,
     return core_get(m, &k);
 }
 
+const struct core_budget_index *core_team_defaults(struct core_machine *m,
+                                                   const struct proto_uuid *org, uint32_t team)
+{
+    struct core_key k;
+    if (team == 0 || m->group.level < PROTO_LEVEL_TEAM_DEFAULTS)
+        return NULL;
+    core_key_budget_index(&k, org, PROTO_SCOPE_member, true, team, core_str("", 0));
+    return core_get(m, &k);
+}
+
 static bool has_patterns_of(const struct core_budget *a, const struct core_budget *b)
 {
     struct proto_allowed has[PROTO_MAX_allowed], wants[PROTO_MAX_allowed];
@@ -36,16 +47,22 @@ static bool has_patterns_of(const struct core_budget *a, const struct core_budge
     return true;
 }
 
-bool core_budget_replaces(const struct core_budget *own, const struct core_budget *by_default)
+bool core_budgets_are_alike(const struct core_budget *a, const struct core_budget *b)
 {
-    return (own->mode == PROTO_MODE_alert_only) == (by_default->mode == PROTO_MODE_alert_only) &&
-           has_patterns_of(own, by_default) && has_patterns_of(by_default, own);
+    return (a->mode == PROTO_MODE_alert_only) == (b->mode == PROTO_MODE_alert_only) &&
+           has_patterns_of(a, b) && has_patterns_of(b, a);
 }
 
-bool core_budget_is_replaced(struct core_machine *m, const struct proto_uuid *org,
-                             const struct core_budget *by_default, uint32_t user)
+bool core_budget_replaces(const struct core_budget *own, const struct core_budget *by_default)
 {
-    const struct core_budget_index *index = core_member_budgets(m, org, user);
+    const bool is_narrower = !own->wildcard || (own->team != 0 && by_default->team == 0);
+    return is_narrower && core_budgets_are_alike(own, by_default);
+}
+
+static bool any_replaces(struct core_machine *m, const struct proto_uuid *org,
+                         const struct core_budget_index *index,
+                         const struct core_budget *by_default)
+{
     for (uint32_t i = 0; index && i < index->n; i++) {
         const struct core_budget *own =
             core_get_numbered(m, CORE_TABLE_budget, org, index->budget[i]);
@@ -53,4 +70,15 @@ bool core_budget_is_replaced(struct core_machine *m, const struct proto_uuid *or
             return true;
     }
     return false;
+}
+
+bool core_budget_is_replaced(struct core_machine *m, const struct proto_uuid *org,
+                             const struct core_budget *by_default, uint32_t user)
+{
+    const struct core_user *u = core_user_get(m, org, user);
+    const uint32_t team = u ? u->team : 0;
+    if (by_default->team != 0 && by_default->team != team)
+        return true;
+    return any_replaces(m, org, core_member_budgets(m, org, user), by_default) ||
+           any_replaces(m, org, core_team_defaults(m, org, team), by_default);
 }

@@ -10,6 +10,9 @@
  * same models. Second, both refuse calls at their limit, or both only send alerts. Their windows
  * (such as day and month) may differ.
  *
+ * From PROTO_LEVEL_TEAM_DEFAULTS on, a default can be for the members of one team (F90). It stands
+ * between the other two: it replaces the org's default, and a member's own budget replaces it.
+ *
  * From PROTO_LEVEL_DEFAULTS on, a replaced default goes on counting the member's calls, but it
  * limits nothing and sends no alerts. So its counter is right when it applies again.
  */
@@ -53,8 +56,15 @@ uint32_t core_member_named(struct proto_str name);
  * NULL if there are none. */
 const struct core_budget_index *core_member_budgets(struct core_machine *m,
                                                     const struct proto_uuid *org, uint32_t user);
+/* Returns the list of the defaults for a team's members, or NULL if there are none. */
+const struct core_budget_index *core_team_defaults(struct core_machine *m,
+                                                   const struct proto_uuid *org, uint32_t team);
+/* Returns whether two budgets have the same models, and both refuse calls or both only alert. */
+bool core_budgets_are_alike(const struct core_budget *a, const struct core_budget *b);
+/* Returns whether they are alike, and the first one is for a narrower group of members. */
 bool core_budget_replaces(const struct core_budget *own, const struct core_budget *by_default);
-/* Returns whether one of the user's own budgets replaces this default budget. */
+/* Returns whether this default does not bind the user: another budget replaces it, or it is for
+ * another team. */
 bool core_budget_is_replaced(struct core_machine *m, const struct proto_uuid *org,
                              const struct core_budget *by_default, uint32_t user);
 

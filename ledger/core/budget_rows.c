@@ -61,10 +61,17 @@ static void fill_row(struct page *p, struct core_budget_match *found, struct pro
     if (b->scope == PROTO_SCOPE_member)
         v->member = core_budget_subject(b, &found->ref);
     v->address = core_user_address(p->m, &p->q->org, v->member);
+    v->team = b->team;
+    if (b->team != 0)
+        v->team_name = core_page_name(p, PROTO_SCOPE_team, b->team);
     if (counts)
         core_budget_state(p, found, v);
     else if (!b->deleted)
         core_budget_state_of_each(p, b, v);
+    if (counts && found->counter) { /* The state and the forecast go by the sum. */
+        v->written_off = found->counter->written_off;
+        v->spent -= v->written_off;
+    }
 }
 
 static bool add_row(struct page *p, struct core_budget_match *found, struct proto_str name,
@@ -116,10 +123,13 @@ static void list_binding(struct page *p, const struct core_budget_index *index, 
 /* A page has all rows of a member, or none. */
 static bool list_of_member(struct page *p, uint32_t user)
 {
-    enum { ROWS_MAX = 2 * CORE_BUDGETS_PER_SUBJECT, BYTES_MAX = ROWS_MAX * CORE_ROW_MAX };
+    enum { ROWS_MAX = 3 * CORE_BUDGETS_PER_SUBJECT, BYTES_MAX = ROWS_MAX * CORE_ROW_MAX };
     if (p->n + ROWS_MAX > PROTO_ANSWER_ROWS || p->rows.n + BYTES_MAX > p->rows.cap)
         return false;
     list_binding(p, core_member_budgets(p->m, &p->q->org, user), user);
+    const struct core_user *u = core_user_get(p->m, &p->q->org, user);
+    if (u)
+        list_binding(p, core_team_defaults(p->m, &p->q->org, u->team), user);
     list_binding(p, core_member_budgets(p->m, &p->q->org, 0), user);
     return true;
 }

@@ -2,6 +2,7 @@
 #include "ledger/core/budget_write.h"
 
 #include "ledger/core/budget_count.h"
+#include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/counter.h"
 #include "ledger/core/people/invitee.h"
@@ -30,7 +31,8 @@ static uint32_t team_of_key(struct core_machine *m, const struct proto_uuid *org
 static void index_key(struct core_key *k, const struct proto_uuid *org, const struct core_budget *b)
 {
     struct proto_str name = core_str(b->selector, b->wildcard ? 0 : b->selector_n);
-    core_key_budget_index(k, org, b->scope, b->wildcard, b->subject, name);
+    const uint32_t subject = b->team != 0 ? b->team : b->subject;
+    core_key_budget_index(k, org, b->scope, b->wildcard, subject, name);
 }
 
 static struct core_budget_index *index_get(struct core_machine *m, const struct proto_uuid *org,
@@ -342,10 +344,24 @@ static void fill_models(struct core_budget *b, const struct proto_budget_put *c)
     b->models_bytes = core_models_pack(c->models.n, c->models.e, b->models);
 }
 
+/* The same goes for the team. It ends when the budget ceases to be a default for members. */
+static enum proto_code fill_team(struct core_budget *b, const struct proto_budget_put *c)
+{
+    const bool is_given =
+        is_partial(c) ? proto_is_given(c->given, offsetof(struct proto_budget_put_nth, team))
+                      : c->team != 0;
+    if (is_given)
+        b->team = c->team;
+    if (core_budget_is_default(b))
+        return PROTO_OK;
+    b->team = 0;
+    return core_valid_if(c->team == 0);
+}
+
 static bool same_subject(const struct core_budget *a, const struct core_budget *b)
 {
-    return a->scope == b->scope && a->subject == b->subject && a->selector_n == b->selector_n &&
-           memcmp(a->selector, b->selector, a->selector_n) == 0;
+    return a->scope == b->scope && a->subject == b->subject && a->team == b->team &&
+           a->selector_n == b->selector_n && memcmp(a->selector, b->selector, a->selector_n) == 0;
 }
 
 enum proto_code core_budget_scope_check(struct core_machine *m, const struct proto_uuid *org,
@@ -371,6 +387,10 @@ static void print_scope(struct proto_text *t, const struct core_budget *b)
     } else if (b->selector_n) {
         proto_text_put(t, "=");
         proto_text_json(t, core_str(b->selector, b->selector_n));
+    }
+    if (b->team != 0) {
+        proto_text_put(t, " team=");
+        proto_text_uint(t, b->team);
     }
 }
 
@@ -435,6 +455,8 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
     if (code == PROTO_MEMBER_UNKNOWN &&
         (x->c->body.budget_put.invited || core_invitee_waits(m, &x->org_id, b->subject)))
         code = PROTO_OK;
+    if (b->team != 0)
+        code = core_budget_scope_check(m, &x->org_id, PROTO_SCOPE_team, b->team);
     if (code != PROTO_OK)
         return code;
     const struct core_budget *from = if_counted(m, x, old), *to = if_counted(m, x, b);
@@ -552,6 +574,8 @@ static void put_run(struct core_machine *m, struct core_command *x)
     if (is_partial(c) || c->forecast_alert) /* a sender that does not know it must not end it */
         b.forecast_alert = now.forecast_alert;
     if (code == PROTO_OK)
+        code = fill_team(&b, c);
+    if (code == PROTO_OK)
         code = core_budget_count_check(x, &b);
     if (code == PROTO_OK)
         code = decide(m, x, old, &b, &overridden);
@@ -623,13 +647,13 @@ static void delete_budget(struct core_machine *m, struct core_command *x, struct
     index_limit(m, x, b, false);
 }
 
-uint32_t core_budget_delete_all(struct core_machine *m, struct core_command *x, uint8_t scope,
-                                uint32_t subject)
+/* Deletes the budgets that have the subject of `whose`. */
+static uint32_t delete_indexed(struct core_machine *m, struct core_command *x,
+                               const struct core_budget *whose)
 {
-    const struct core_budget whose = {.scope = scope, .subject = subject};
     const struct core_budget_index *index;
     uint32_t n = 0;
-    while (n < CORE_BUDGETS_PER_SUBJECT && (index = index_get(m, &x->org_id, &whose)) != NULL) {
+    while (n < CORE_BUDGETS_PER_SUBJECT && (index = index_get(m, &x->org_id, whose)) != NULL) {
         struct core_budget *b = budget_get(m, &x->org_id, index->budget[0]);
         if (!b) {
             core_fail(m, -EIO, "the index of budgets names one that does not exist");
@@ -638,6 +662,18 @@ uint32_t core_budget_delete_all(struct core_machine *m, struct core_command *x, 
         delete_budget(m, x, b);
         n++;
     }
+    return n;
+}
+
+uint32_t core_budget_delete_all(struct core_machine *m, struct core_command *x, uint8_t scope,
+                                uint32_t subject)
+{
+    const struct core_budget own = {.scope = scope, .subject = subject};
+    const struct core_budget of_members = {
+        .scope = PROTO_SCOPE_member, .wildcard = true, .team = subject};
+    uint32_t n = delete_indexed(m, x, &own);
+    if (scope == PROTO_SCOPE_team)
+        n += delete_indexed(m, x, &of_members);
     return n;
 }
 

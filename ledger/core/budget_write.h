@@ -21,7 +21,8 @@ void core_budget_index_key(struct core_machine *m, struct core_command *x, uint3
 /* The budget of the key_create in x. _fits comes before the key is made; false: x is answered. */
 bool core_budget_of_key_fits(struct core_machine *m, struct core_command *x, uint32_t team);
 void core_budget_of_key_make(struct core_machine *m, struct core_command *x, uint32_t key);
-/* Deletes the budgets of a team or member that goes. Returns how many there were. */
+/* Deletes the budgets of a team or member that goes, also a team's defaults for its members. Returns
+ * how many there were. */
 uint32_t core_budget_delete_all(struct core_machine *m, struct core_command *x, uint8_t scope,
                                 uint32_t subject);
 

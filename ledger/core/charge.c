@@ -7,10 +7,12 @@
 #include "ledger/core/call.h"
 #include "ledger/core/child/child_hold.h"
 #include "ledger/core/billing/debt.h"
+#include "ledger/core/counted.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/overrun.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/people/user.h"
+#include "ledger/core/write_off.h"
 #include "proto/money.h"
 
 static int64_t least(int64_t a, int64_t b)
@@ -84,9 +86,29 @@ static const int64_t *spent_by_others(const struct payment *p,
     const struct core_charge *ch = p->ch;
     if (core_hold_parts_n(p->h) == 0)
         return NULL;
-    core_others_spent(p->m, p->org_id, p->org, p->h, ch->command, ch->paid_cost + ch->paid_fee,
-                      others);
+    core_others_spent(p->m, p->org_id, p->org, p->h, ch->command,
+                      ch->paid_cost + ch->paid_fee + ch->counted_off, others);
     return others;
+}
+
+/* Ends the hold in its budgets and child keys. */
+static void count(const struct payment *p)
+{
+    struct core_charge *ch = p->ch;
+    const int64_t amount = core_hold_amount(p->h), spent = ch->paid_cost + ch->paid_fee;
+    const int64_t written_off = ch->cost - ch->paid_cost;
+    if (written_off > 0 && p->m->group.level >= PROTO_LEVEL_WRITE_OFFS) {
+        ch->counted_off = core_write_off_counted(p->m, p->org_id, p->org, p->h, spent, written_off);
+        core_write_off_note(p->m, p->org_id, p->h, p->id, ch->command, written_off);
+    }
+    const int64_t all = spent + ch->counted_off;
+    int64_t room[CORE_HOLD_COUNTERS_ALL];
+    const int64_t *others = spent_by_others(p, room);
+    if (core_hold_has_child(p->h))
+        core_path_end(p->m, p->org_id, p->h, all, ch->command);
+    core_budget_end(p->m, p->org_id, p->h, all, all > amount ? all - amount : 0, others);
+    if (ch->counted_off > 0)
+        core_write_off_mark(p->m, p->org_id, p->h, spent, ch->counted_off, others);
 }
 
 /* The hold pays the cost first, then the fee, and what is left goes back. What it does not cover of
@@ -95,6 +117,8 @@ static void pay_from_hold(const struct payment *p)
 {
     struct core_charge *ch = p->ch;
     int64_t amount = core_hold_amount(p->h);
+    if (core_hold_parts_n(p->h) > 0)
+        core_others_leave_pools(p->m, p->org_id, p->org, p->h, ch->command);
     ch->paid_cost = least(ch->cost, amount);
     ch->paid_fee = least(ch->fee, amount - ch->paid_cost);
     int64_t used = ch->paid_cost + ch->paid_fee;
@@ -106,12 +130,7 @@ static void pay_from_hold(const struct payment *p)
     write_off(p);
     if (p->org->debt != 0)
         core_debt_write_off(p->m, p->org_id, p->org, p->id);
-    int64_t spent = ch->paid_cost + ch->paid_fee;
-    int64_t others[CORE_HOLD_COUNTERS_ALL];
-    if (core_hold_has_child(p->h))
-        core_path_end(p->m, p->org_id, p->h, spent, ch->command);
-    core_budget_end(p->m, p->org_id, p->h, spent, spent > amount ? spent - amount : 0,
-                    spent_by_others(p, others));
+    count(p);
 }
 
 /* Gives back `amount` of what `from` received, to promo as far as `promo` is left of it. */
@@ -242,7 +261,16 @@ struct core_closed *core_charge_close(struct core_machine *m, struct core_comman
     x->org->settled++;
     m->group.settled++;
     core_touch(m, x->org);
-    struct core_closed *c = core_hold_close(m, &x->org_id, h, id, CORE_CLOSED_SETTLED);
+    uint8_t bytes[CORE_COUNTED_BYTES];
+    struct proto_writer counted = proto_writer_over(bytes, sizeof bytes);
+    if (m->group.level >= PROTO_LEVEL_WRITE_OFFS) {
+        const struct payment p = {.m = m, .org_id = &x->org_id, .org = x->org, .h = h, .ch = ch};
+        int64_t others[CORE_HOLD_COUNTERS_ALL];
+        core_counted_write(m, &counted, h, ch->paid_cost + ch->paid_fee, ch->counted_off,
+                           spent_by_others(&p, others));
+    }
+    struct core_closed *c = core_hold_close(m, &x->org_id, h, id, CORE_CLOSED_SETTLED,
+                                            core_str((const char *)bytes, counted.n));
     c->settle_index = m->at.index;
     c->settle_ordinal = x->ordinal;
     c->cost = ch->cost;

@@ -17,6 +17,7 @@ struct core_charge {
     int64_t paid_cost, paid_fee;
     int64_t paid_promo; /* the part of these two that came from promo */
     int64_t released;
+    int64_t counted_off; /* the part of the write-off that uses up room (write_off.h) */
     int64_t tokens; /* that the call used, or CORE_TOKENS_AS_RESERVED */
     int64_t cached; /* the part of them that the provider read from its cache */
     uint8_t flags;  /* enum proto_result_flag */

@@ -44,7 +44,7 @@ int64_t core_counter_ahead(struct core_machine *m, const struct proto_uuid *org_
         if (c && c->spent > 0) {
             sum = core_add_capped(sum, c->spent);
             if (take) {
-                c->spent = 0;
+                c->spent = c->written_off = 0;
                 c->told = c->refused = c->forecast_told = 0;
                 c->alert_at = 1; /* whatever is spent next is compared with the thresholds */
                 core_touch(m, c);

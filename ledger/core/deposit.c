@@ -8,6 +8,7 @@
 #include "ledger/core/billing/by_hand.h"
 #include "ledger/core/call.h"
 #include "ledger/core/billing/debt.h"
+#include "ledger/core/counted.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/billing/topup.h"
@@ -209,7 +210,8 @@ const struct core_handler core_handle_chargeback = {.check = amount_check, .run 
 /* ---- adjust: gives back part of what a settled hold was charged ---- */
 static enum proto_code adjust_check(const struct proto_command *c)
 {
-    return c->body.adjust.amount > 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
+    const struct proto_adjust *v = &c->body.adjust;
+    return v->amount > 0 || (v->amount == 0 && v->free_budget) ? PROTO_OK : PROTO_AMOUNT_INVALID;
 }
 
 /* The org is to have what it would have if the call had cost less. Promo paid first, so the part
@@ -229,6 +231,26 @@ static void give_back(struct core_machine *m, struct core_command *x,
                   &c->hold);
     core_transfer(m, &x->org_id, x->org, from, CORE_PROMO, c->amount - part, CORE_TRANSFER_ADJUST,
                   &c->hold);
+}
+
+static void book_adjustment(struct core_machine *m, struct core_command *x,
+                            struct core_closed *hold)
+{
+    const struct proto_adjust *c = &x->c->body.adjust;
+    give_back(m, x, hold);
+    *(c->from_fees ? &hold->adjusted_fees : &hold->adjusted_usage) += c->amount;
+    core_touch(m, hold);
+    x->org->revision += core_machine_level(m) >= PROTO_LEVEL_PROVISIONAL;
+    core_touch(m, x->org);
+    struct core_call call = {.event = PROTO_EVENT_ADJUSTED,
+                             .org = &x->org_id,
+                             .hold = &c->hold,
+                             .command = x->c,
+                             .team = hold->team,
+                             .key = hold->key,
+                             .settle_index = hold->settle_index};
+    *(c->from_fees ? &call.fee : &call.cost) = -c->amount;
+    core_call_tell(m, x->org, &call);
 }
 
 static void adjust_run(struct core_machine *m, struct core_command *x)
@@ -252,21 +274,13 @@ static void adjust_run(struct core_machine *m, struct core_command *x)
         return;
     }
     core_deposit_print(x, &x->before);
-    give_back(m, x, hold);
-    *(c->from_fees ? &hold->adjusted_fees : &hold->adjusted_usage) += c->amount;
-    core_touch(m, hold);
-    x->org->revision += core_machine_level(m) >= PROTO_LEVEL_PROVISIONAL;
-    core_touch(m, x->org);
-    struct core_call call = {.event = PROTO_EVENT_ADJUSTED,
-                             .org = &x->org_id,
-                             .hold = &c->hold,
-                             .command = x->c,
-                             .team = hold->team,
-                             .key = hold->key,
-                             .settle_index = hold->settle_index};
-    *(c->from_fees ? &call.fee : &call.cost) = -c->amount;
-    core_call_tell(m, x->org, &call);
+    if (c->amount > 0)
+        book_adjustment(m, x, hold);
     finish(x, c->amount);
+    if (c->free_budget) {
+        proto_text_put(&x->after, " freed=");
+        proto_text_money(&x->after, core_counted_free(m, x, hold));
+    }
 }
 
 const struct core_handler core_handle_adjust = {.check = adjust_check, .run = adjust_run};

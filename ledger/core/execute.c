@@ -4,6 +4,7 @@
 #include "ledger/core/account.h"
 #include "ledger/core/allowance.h"
 #include "ledger/core/audit.h"
+#include "ledger/core/child/child_end.h"
 #include "ledger/core/cluster.h"
 #include "ledger/core/dedup.h"
 #include "ledger/core/billing/plan.h"
@@ -107,6 +108,8 @@ static void run_once(struct core_machine *m, struct core_command *x)
     handlers[kind]->run(m, x);
     if (changes_org && (x->r->code == PROTO_OK || x->r->code == PROTO_SSO_NO_RULE))
         core_scim_revoke_stopped(m, x);
+    if (changes_org)
+        core_children_review(m, &x->org_id);
     if (x->who.login)
         core_allowance_use(m, x);
     if (!x->unrecorded && !x->trial)

@@ -5,20 +5,25 @@
  * hold as it is.
  *
  * Each accepted extend also renews the call's lease (lease.h). A *renewal* asks for nothing else. It
- * is not refused for the org's or the key's state, because the call may run on at the provider.
+ * is not refused for the org's or the key's state, because the call may run on at the provider. Nor
+ * is a command that *shrinks* the hold, which proto/command.h describes.
  */
 #include "ledger/core/account.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/child/child_hold.h"
+#include "ledger/core/billing/debt.h"
 #include "ledger/core/billing/fee.h"
 #include "ledger/core/hold.h"
 #include "ledger/core/lease.h"
 #include "ledger/core/rate.h"
 #include "ledger/core/billing/topup.h"
 
+#include <sys/param.h>
+
 static bool is_renewal(const struct proto_extend *v)
 {
-    return v->ttl_us == 0 && v->amount == 0 && v->tokens == 0 && !v->whole;
+    return v->ttl_us == 0 && v->amount == 0 && v->tokens == 0 &&
+           (!v->whole || v->shrink_from != 0);
 }
 
 static enum proto_code extend_check(const struct proto_command *c)
@@ -27,7 +32,11 @@ static enum proto_code extend_check(const struct proto_command *c)
     if (proto_uuid_none(&v->hold) || (v->ttl_us <= 0 && !is_renewal(v)) ||
         v->ttl_us > CORE_TTL_MAX_US)
         return PROTO_MALFORMED;
-    return v->amount < 0 ? PROTO_AMOUNT_INVALID : PROTO_OK;
+    if (v->shrink_from == 0 ? v->shrink_to != 0 : !is_renewal(v))
+        return PROTO_MALFORMED;
+    if (v->amount < 0 || v->shrink_from < 0 || v->shrink_to < 0)
+        return PROTO_AMOUNT_INVALID;
+    return PROTO_OK;
 }
 
 /* Both the key that asks and the key that made the hold must be usable. *path is the hold's. */
@@ -89,19 +98,32 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
     return check_money(m, x, h, &path, *amount, budgets);
 }
 
+/* Adds the amount, which may be negative, to the hold's budgets and child keys. Call it before the
+ * money moves. grows: the hold will be extended again. */
+static void count_change(struct core_machine *m, const struct core_command *x, struct core_hold *h,
+                         const struct core_budget_matches *budgets, int64_t amount, bool grows)
+{
+    int64_t growing = 0;
+    if (grows)
+        growing = core_hold_amount(h) + amount;
+    if (h->grows)
+        growing -= core_hold_amount(h);
+    core_budget_add(m, budgets, amount, growing);
+    if (core_hold_has_child(h))
+        core_path_add(m, &x->org_id, h, amount, growing);
+    h->extended += amount;
+    h->grows = grows;
+}
+
 static void extend_hold(struct core_machine *m, struct core_command *x, struct core_hold *h,
                         int64_t amount, struct core_budget_matches *budgets)
 {
     const struct proto_extend *c = &x->c->body.extend;
     int64_t latest = h->created_us + CORE_HOLD_LIFE_US;
-    core_budget_add(m, budgets, h, amount, c->whole);
-    if (core_hold_has_child(h))
-        core_path_add(m, &x->org_id, h, amount, c->whole);
+    count_change(m, x, h, budgets, amount, h->grows && !c->whole);
     core_lease_renew(m, &x->org_id, x->org, &c->hold, h);
     core_rate_extend(m, &x->org_id, x->org, h, c->tokens);
     core_hold_draw(m, &x->org_id, x->org, h, &c->hold, amount);
-    h->extended += amount;
-    h->grows = h->grows && !c->whole;
     if (h->deadline_us < m->at.clock_us + c->ttl_us) /* it never moves back */
         h->deadline_us = m->at.clock_us + c->ttl_us;
     if (h->deadline_us > latest)
@@ -109,6 +131,29 @@ static void extend_hold(struct core_machine *m, struct core_command *x, struct c
     core_touch(m, h);
     core_expiry_queue_move(&m->expiry, h->index, h->ordinal, h->deadline_us);
     core_answer_held(m, x, h, core_hold_amount(h));
+}
+
+static void shrink(struct core_machine *m, struct core_command *x, struct core_hold *h)
+{
+    const struct proto_extend *c = &x->c->body.extend;
+    int64_t to;
+    if (core_hold_amount(h) != c->shrink_from || (h->candidate & CORE_HOLD_HAS_SHRUNK) ||
+        core_hold_is_batch(h) ||
+        !core_with_fee(core_fee_of(m, &x->org_id, x->org, h), c->shrink_to, &to))
+        return;
+    for (unsigned i = 0; i < core_hold_parts_n(h); i++) /* A part could not grow again. */
+        to = MAX(to, core_hold_parts(h)[i]);
+    const int64_t less = core_hold_amount(h) - to;
+    if (less <= 0)
+        return;
+    struct core_budget_matches budgets;
+    core_budget_match_hold(m, &x->org_id, x->org, h, &budgets);
+    count_change(m, x, h, &budgets, -less, !c->whole);
+    core_hold_lower(m, &x->org_id, x->org, h, &c->hold, less);
+    if (x->org->debt != 0)
+        core_debt_write_off(m, &x->org_id, x->org, &c->hold);
+    h->candidate |= CORE_HOLD_HAS_SHRUNK;
+    core_touch(m, h);
 }
 
 /* A refused renewal is no refused call, so nothing counts it. */
@@ -121,6 +166,8 @@ static void renew(struct core_machine *m, struct core_command *x, struct core_ho
         core_answer(x, code);
     } else if (!core_trial_ends(x)) {
         core_lease_renew(m, &x->org_id, x->org, &x->c->body.extend.hold, h);
+        if (x->c->body.extend.shrink_from != 0)
+            shrink(m, x, h);
         core_answer_held(m, x, h, core_hold_amount(h));
     }
 }

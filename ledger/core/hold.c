@@ -5,6 +5,7 @@
 #include "ledger/core/child/child.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 struct core_hold *core_hold_get(struct core_machine *m, const struct proto_uuid *org,
                                 const struct proto_uuid *id)
@@ -58,9 +59,8 @@ struct core_closed *core_closed_get(struct core_machine *m, const struct proto_u
 struct core_closed *core_closed_put(struct core_machine *m, const struct proto_uuid *org,
                                     const struct proto_uuid *id, enum core_closed_state state)
 {
-    bool refused = state == CORE_CLOSED_REFUSED || state == CORE_CLOSED_CANCELLED;
     struct core_key k;
-    core_key_hold(&k, refused ? CORE_TABLE_refused : CORE_TABLE_closed, org, id);
+    core_key_hold(&k, CORE_TABLE_refused, org, id);
     struct core_closed *c = core_put(m, &k, sizeof *c);
     c->state = (uint8_t)state;
     return c;
@@ -80,6 +80,17 @@ void core_hold_draw(struct core_machine *m, const struct proto_uuid *org_id, str
     if (promo > 0 && core_machine_level(m) >= PROTO_LEVEL_DEBT)
         org->held_promo += promo;
     h->from_available += amount - promo;
+}
+
+void core_hold_lower(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                     struct core_hold *h, const struct proto_uuid *id, int64_t amount)
+{
+    const int64_t own = MIN(amount, h->from_available), promo = amount - own;
+    h->from_available -= own;
+    h->from_promo -= promo;
+    org->held_promo -= MIN(promo, org->held_promo);
+    core_transfer(m, org_id, org, CORE_HELD, CORE_PROMO, promo, CORE_TRANSFER_RETURN, id);
+    core_transfer(m, org_id, org, CORE_HELD, CORE_AVAILABLE, own, CORE_TRANSFER_RETURN, id);
 }
 
 int64_t core_hold_return(struct core_machine *m, const struct proto_uuid *org_id,
@@ -125,9 +136,14 @@ void core_hold_end(struct core_machine *m, const struct proto_uuid *org_id, stru
 
 struct core_closed *core_hold_close(struct core_machine *m, const struct proto_uuid *org_id,
                                     struct core_hold *h, const struct proto_uuid *id,
-                                    enum core_closed_state state)
+                                    enum core_closed_state state, struct proto_str counted)
 {
-    struct core_closed *c = core_closed_put(m, org_id, id, state);
+    struct core_key k;
+    core_key_hold(&k, CORE_TABLE_closed, org_id, id);
+    struct core_closed *c = core_put(m, &k, sizeof *c + counted.n);
+    c->state = (uint8_t)state;
+    c->counted_bytes = (uint16_t)counted.n;
+    memcpy(c + 1, counted.p, counted.n);
     int64_t from = h->deadline_us > m->at.clock_us ? h->deadline_us : m->at.clock_us;
     c->digest = h->digest;
     c->token = h->token;

@@ -40,6 +40,7 @@ bool core_hold_authorise(struct core_machine *m, struct core_command *x,
 /* The outcome of a hold or refused reserve; NULL: none, or it need not be kept any more. */
 struct core_closed *core_closed_get(struct core_machine *m, const struct proto_uuid *org,
                                     const struct proto_uuid *id);
+/* Makes the record of a reserve that was refused or cancelled. */
 struct core_closed *core_closed_put(struct core_machine *m, const struct proto_uuid *org,
                                     const struct proto_uuid *id, enum core_closed_state state);
 
@@ -47,6 +48,9 @@ struct core_closed *core_closed_put(struct core_machine *m, const struct proto_u
  * that there is enough. */
 void core_hold_draw(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                     struct core_hold *h, const struct proto_uuid *id, int64_t amount);
+/* The reverse: takes the amount out of the hold. Promo was drawn first, so it returns last. */
+void core_hold_lower(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
+                     struct core_hold *h, const struct proto_uuid *id, int64_t amount);
 /* Gives back what is left of the hold after `used`, to where it came from. Returns how much. */
 int64_t core_hold_return(struct core_machine *m, const struct proto_uuid *org_id,
                          struct core_org *org, struct core_hold *h, const struct proto_uuid *id,
@@ -54,10 +58,10 @@ int64_t core_hold_return(struct core_machine *m, const struct proto_uuid *org_id
 /* The hold's money has moved: takes it out of the expiry queue and the org's counts. */
 void core_hold_end(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                    const struct core_hold *h);
-/* Replaces the hold by its outcome. */
+/* Replaces the hold by its outcome. `counted` follows that (counted.h). */
 struct core_closed *core_hold_close(struct core_machine *m, const struct proto_uuid *org_id,
                                     struct core_hold *h, const struct proto_uuid *id,
-                                    enum core_closed_state state);
+                                    enum core_closed_state state, struct proto_str counted);
 /* ---- results ---- */
 /* As a reserve of this amount was answered: of an open hold, of one that ended. */
 void core_answer_held(const struct core_machine *m, struct core_command *x,

@@ -7,7 +7,7 @@
  *   2. of that, what the hold's budgets have room for: an extend could have had it, too;
  *   3. what they have no room for, up to org.overrun_limit a day for the whole org.
  *
- * The rest is written off: the operator bears it.
+ * The rest is written off: the operator bears it. It still uses up room in budgets (write_off.h).
  */
 #ifndef HOLDFAST_LEDGER_CORE_OVERRUN_H
 #define HOLDFAST_LEDGER_CORE_OVERRUN_H

@@ -93,7 +93,7 @@ void core_key_budget_index(struct core_key *k, const struct proto_uuid *org, uin
     core_key_org_bytes(k, CORE_TABLE_budget_index, org, head, sizeof head);
     if (name.n > 0)
         key_add(k, name.p, name.n);
-    else if (!wildcard)
+    else if (!wildcard || subject != 0) /* With `*`, it is the team of a default for members. */
         key_add_u32(k, subject);
 }
 
@@ -136,6 +136,19 @@ static bool hold_fits(const struct core_hold *h, size_t vlen)
     return vlen >= sizeof *h && h->counters <= CORE_HOLD_COUNTERS_ALL &&
            h->rates <= CORE_HOLD_RATES &&
            vlen == core_hold_size(h->counters, core_hold_words(h), h->rates);
+}
+
+static bool closed_fits(const struct core_closed *c, size_t vlen)
+{
+    return vlen >= sizeof *c && vlen == sizeof *c + c->counted_bytes;
+}
+
+static bool write_offs_fits(const struct core_write_offs *w, size_t vlen)
+{
+    bool fits = vlen == sizeof *w;
+    for (unsigned i = 0; fits && i < CORE_WRITE_OFF_ROUTES; i++)
+        fits = w->route[i].model_n <= PROTO_NAME_MAX && w->route[i].provider_n <= PROTO_NAME_MAX;
+    return fits;
 }
 
 static bool price_fits(const struct core_price *p, size_t vlen)

@@ -104,7 +104,9 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   child ... aside                                   see record_child.h
  *   streak        as counter                          the calls that it has refused (refusing.h)
  *   operator_org  -                                   one record: that setting (operator_org.h)
- *   trouble       org, number of an alert             its texts, if it is about a trouble (outage.h) */
+ *   trouble       org, number of an alert             its texts, if it is about a trouble (outage.h)
+ *   write_offs    org                                 its latest ones, by route (write_off.h)
+ *   child_write_off  as child                         see record_child.h */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting, struct core_group, fixed, never)                                   \
     X(2, org, org, lasting, struct core_org, fixed, never)                                         \
@@ -165,7 +167,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(57, note_id, org, lasting, uint32_t, fixed, never)                                           \
     X(58, head, other, lasting, struct core_head, checked, never)                                  \
     X(59, migration, other, lasting, struct core_migration, fixed, never)                          \
-    X(60, closed, hold, brief, struct core_closed, fixed, by_time)                                 \
+    X(60, closed, hold, brief, struct core_closed, checked, by_time)                               \
     X(61, scim, org, lasting, struct core_scim, fixed, never)                                      \
     X(62, scim_entry, org, lasting, struct core_scim_entry, checked, never)                        \
     X(63, scim_id, org, lasting, uint32_t, fixed, never)                                           \
@@ -181,10 +183,12 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(73, aside, org, lasting, struct core_aside, fixed, never)                                    \
     X(74, streak, org, lasting, struct core_streak, fixed, by_time)                                \
     X(75, operator_org, other, lasting, struct core_operator_org, checked, never)                  \
-    X(76, trouble, org, brief, struct core_trouble, checked, by_time)
+    X(76, trouble, org, brief, struct core_trouble, checked, by_time)                              \
+    X(77, write_offs, org, lasting, struct core_write_offs, checked, never)                        \
+    X(78, child_write_off, org, brief, struct core_child_write_off, fixed, by_time)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 76 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 78 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };
@@ -505,6 +509,8 @@ struct core_budget {
     uint64_t models_bytes;          /* 0: it counts all models */
     uint8_t models[PROTO_PATTERNS_BYTES]; /* for each pattern a length byte and the text */
     int64_t since_us;                     /* it counts from then on (forecast.h) */
+    uint32_t team;                        /* of a default for one team's members; else 0 */
+    uint8_t pad[4];
 };
 
 /* The models that auto_downgrade budgets of the org name, and how many budgets name each; 0: the
@@ -575,6 +581,7 @@ struct core_counter {
     uint8_t admitted_bits; /* size of its last hold; 0: it has refused a call since (refusing.h) */
     uint8_t pad[3];
     int64_t covered; /* the part of `held` that was set aside (aside.h) */
+    int64_t written_off; /* the part of `spent` that nobody was charged (write_off.h) */
 };
 
 /* Names a counter. Its bytes are also the end of the counter's key. */
@@ -665,7 +672,9 @@ enum core_lease {
     CORE_LEASE_SILENT = 0x20,
     CORE_LEASE_LAPSED = 0x30,
 };
-enum { CORE_HOLD_LEASE_BITS = 0x30, CORE_HOLD_CANDIDATE_BITS = 0x0f };
+enum { CORE_HOLD_LEASE_BITS = 0x30, CORE_HOLD_CANDIDATE_BITS = 0x07 };
+/* From PROTO_LEVEL_SHRINK on, this bit of `candidate` says that an extend has lowered the hold. */
+enum { CORE_HOLD_HAS_SHRUNK = 0x08 };
 
 /* The amount held is from_promo + from_available; `extended` is the part that extends added.
  * Followed by the counters of the budgets, then by their parts if it has any (core_hold_parts), then
@@ -696,7 +705,8 @@ enum core_closed_state {
     CORE_CLOSED_RELEASED = 4,
 };
 
-/* The outcome of a hold, to answer retries with. Amounts as in the settled shape. */
+/* The outcome of a hold, to answer retries with. Amounts as in the settled shape. In the table
+ * `closed`, counted_bytes follow it (counted.h). */
 struct core_closed {
     struct core_short_hash digest; /* of the reserve's bytes; zero if cancelled */
     struct core_short_hash token;
@@ -713,7 +723,24 @@ struct core_closed {
     uint8_t state, candidate, flags;
     uint8_t replaced;  /* by another reserve of the same call */
     uint8_t by_option; /* as in the settled shape */
-    uint8_t pad[5];
+    uint8_t pad[3];
+    uint16_t counted_bytes;
+};
+
+/* What was written off for one model at one provider, without a day's break. Times of day. */
+struct core_route_write_off {
+    int64_t since_us, last_us; /* last_us 0: the place is free */
+    int64_t amount;
+    struct proto_uuid hold; /* the last one */
+    uint32_t calls;
+    uint8_t model_n, provider_n;
+    uint8_t pad[2];
+    char model[PROTO_NAME_MAX];
+    char provider[PROTO_NAME_MAX];
+};
+enum { CORE_WRITE_OFF_ROUTES = 4 };
+struct core_write_offs {
+    struct core_route_write_off route[CORE_WRITE_OFF_ROUTES];
 };
 
 /* The outcome of a command under its id, to answer retries with. */
@@ -1002,6 +1029,9 @@ struct core_audit {
  * nodes store equal bytes, and older programs can read them until the level is raised.
  * A record with a tail (key, hold, price, audit) cannot grow so: it gets a second table or tail. */
 #define CORE_GROWN(X)                                                                              \
+    X(counter, core_counter, PROTO_LEVEL_WRITE_OFFS, 88)                                           \
+    X(budget, core_budget, PROTO_LEVEL_TEAM_DEFAULTS, 976)                                         \
+    X(cuts, core_cuts, PROTO_LEVEL_STOPPED, 120)                                                   \
     X(org, core_org, PROTO_LEVEL_CHILDREN, 664)                                                    \
     X(counter, core_counter, PROTO_LEVEL_CHILDREN, 80)                                             \
     X(people, core_people, PROTO_LEVEL_ATTENTION, 208)                                             \
@@ -1057,13 +1087,13 @@ _Static_assert(sizeof(struct core_cred) == 32, "cred record");
 _Static_assert(sizeof(struct core_public) == 24, "public record");
 _Static_assert(sizeof(struct core_team) == 208, "team record");
 _Static_assert(sizeof(struct core_apikey) == 424, "key record");
-_Static_assert(sizeof(struct core_budget) == 976, "budget record");
+_Static_assert(sizeof(struct core_budget) == 984, "budget record");
 _Static_assert(sizeof(struct core_rules) == 408, "rules record");
 _Static_assert(sizeof(struct core_guardrail) == 296, "guardrail record");
 _Static_assert(sizeof(struct core_binding) == 24, "binding record");
 _Static_assert(sizeof(struct core_budget_index) == 36, "budget index record");
 _Static_assert(sizeof(struct core_limit_index) == 56, "limit index record");
-_Static_assert(sizeof(struct core_counter) == 88, "counter record");
+_Static_assert(sizeof(struct core_counter) == 96, "counter record");
 _Static_assert(sizeof(struct core_counter_ref) == 32, "a hold's counter");
 _Static_assert(sizeof(struct core_streak) == 184, "streak record");
 _Static_assert(sizeof(struct core_name) == 144, "name record");
@@ -1075,6 +1105,7 @@ _Static_assert(sizeof(struct core_rate_steps) == 104, "steps record");
 _Static_assert(sizeof(struct core_hold_rate) == 36, "a hold's rate");
 _Static_assert(sizeof(struct core_hold) == 120, "hold record");
 _Static_assert(sizeof(struct core_closed) == 160, "closed record");
+_Static_assert(sizeof(struct core_write_offs) == 1216, "write_offs record");
 _Static_assert(sizeof(struct core_done) == 40, "command record");
 _Static_assert(sizeof(struct core_idempotency) == 24, "idempotency record");
 _Static_assert(sizeof(struct core_price) == 144, "price record");
@@ -1188,6 +1219,10 @@ static inline unsigned core_hold_parts_n(const struct core_hold *h)
 static inline int64_t *core_hold_parts(const struct core_hold *h)
 {
     return (int64_t *)(uintptr_t)&h->counter[h->counters];
+}
+static inline bool core_hold_is_part(const struct core_hold *h, unsigned i)
+{
+    return (h->candidate & CORE_HOLD_HAS_PARTS) && core_hold_parts(h)[i] != CORE_PART_ALL;
 }
 static inline bool core_hold_has_child(const struct core_hold *h)
 {

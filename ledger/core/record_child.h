@@ -43,6 +43,13 @@ struct core_child {
 /* Returns whether no result depends on the record any more (retention.c). */
 bool core_child_dead(const struct core_child *c, int64_t clock_us);
 
+/* The part of a child's `spent` that was written off (write_off.h). Its key is the child's. */
+struct core_child_write_off {
+    int64_t amount, keep_until_us;
+};
+/* It is kept for 90 days after the child's end, which is longer than the child's holds can last. */
+#define CORE_CHILD_WRITE_OFF_KEEP_US (90 * CORE_CHILD_KEEP_US)
+
 /* Its key is the sealed credential. */
 struct core_child_cred {
     struct proto_uuid org;
@@ -60,12 +67,13 @@ struct core_child_repeat {
 /* When money that is set aside returns. Its key is the org and `what`. */
 struct core_child_due {
     struct proto_uuid org;
-    uint64_t what; /* A child's number, or CORE_DUE_OVERLAP plus a root's number. */
+    uint64_t what; /* A child's number, CORE_DUE_OVERLAP plus a root's, or CORE_DUE_REVIEW. */
     int64_t due_us;
     uint32_t org_number;
     uint8_t pad[4];
 };
 #define CORE_DUE_OVERLAP (UINT64_C(1) << 63)
+#define CORE_DUE_REVIEW (UINT64_C(1) << 62)
 
 /* A child's longest life and the day after it touch this many days. */
 enum { CORE_CUT_DAYS = 9 };
@@ -82,6 +90,11 @@ struct core_cuts {
     uint32_t day, today;           /* The day of the last cut, and the cuts on that day. */
     uint32_t daily_max;            /* 0 stands for PROTO_CHILD_CUTS. */
     uint32_t queued;               /* Children with that flag. */
+    /* From PROTO_LEVEL_STOPPED on (child_end.h). */
+    uint64_t released;     /* The root keeps nothing aside for the children up to this number. */
+    uint32_t next_watched; /* The next root in the org's list, which begins at root 0; 0: none. */
+    uint8_t watched;       /* The root is in that list. */
+    uint8_t pad[3];
 };
 
 /* Its key is the org, a scope (team, member or key) and a subject. It exists while it is not 0. */
@@ -91,10 +104,11 @@ struct core_aside {
 };
 
 _Static_assert(sizeof(struct core_child) == 144, "child record");
+_Static_assert(sizeof(struct core_child_write_off) == 16, "child_write_off record");
 _Static_assert(sizeof(struct core_child_cred) == 32, "child_cred record");
 _Static_assert(sizeof(struct core_child_repeat) == 32, "child_repeat record");
 _Static_assert(sizeof(struct core_child_due) == 40, "child_due record");
-_Static_assert(sizeof(struct core_cuts) == 120, "cuts record");
+_Static_assert(sizeof(struct core_cuts) == 136, "cuts record");
 _Static_assert(sizeof(struct core_aside) == 16, "aside record");
 
 #endif

@@ -75,7 +75,8 @@ static void release_hold(struct core_machine *m, struct core_command *x, struct 
     struct core_charge nothing = {.command = x->c,
                                   .flags = h->state == CORE_HOLD_OPEN ? 0 : PROTO_FLAG_LATE};
     core_charge_pay(m, &x->org_id, x->org, h, id, &nothing);
-    struct core_closed *c = core_hold_close(m, &x->org_id, h, id, CORE_CLOSED_RELEASED);
+    struct core_closed *c =
+        core_hold_close(m, &x->org_id, h, id, CORE_CLOSED_RELEASED, core_str("", 0));
     c->cost = nothing.cost; /* 0, unless a rebate has taken what was assumed */
     c->fee = nothing.paid_fee;
     c->released = nothing.released;

@@ -49,7 +49,8 @@ static bool copy(void *to, size_t size, unsigned table, const void *value, size_
     const size_t whole = core_record_whole(table, vlen);
     memset(to, 0, size);
     memcpy(to, value, vlen < size ? vlen : size);
-    const bool has_tail = table == CORE_TABLE_hold || table == CORE_TABLE_child;
+    const bool has_tail =
+        table == CORE_TABLE_hold || table == CORE_TABLE_child || table == CORE_TABLE_closed;
     return whole == size || (whole > size && has_tail);
 }
 

@@ -4,6 +4,7 @@
 #include "ledger/core/alert.h"
 #include "ledger/core/budget_mail.h"
 #include "ledger/core/budget_member.h"
+#include "ledger/core/budget_model.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/forecast.h"
 #include "ledger/core/name.h"
@@ -170,13 +171,13 @@ static void mail_refusal(struct core_machine *m, struct core_command *x,
 /* ---- looking at a counter ---- */
 /* The budget of the counter, with the limits as they are raised there. Its limit is what 100 % is: a
  * throttle may have only the soft one. False: the budget does not count there any more, or is
- * replaced. */
+ * replaced, or the counter is a pool. */
 static bool budget_of(struct core_machine *m, const struct proto_uuid *org_id,
                       const struct core_org *org, const struct core_counter_ref *ref,
                       const struct core_counter *c, struct core_budget *b)
 {
     const struct core_budget *found = core_get_numbered(m, CORE_TABLE_budget, org_id, ref->budget);
-    if (!found || found->deleted || found->generation != ref->generation ||
+    if (!found || found->deleted || found->generation != ref->generation || core_is_pool(ref) ||
         core_budget_window(m, org, found).start_us != ref->start_us)
         return false;
     if (core_budget_is_default(found) && core_machine_level(m) >= PROTO_LEVEL_DEFAULTS &&

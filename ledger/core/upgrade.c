@@ -2,6 +2,7 @@
 #include "ledger/core/upgrade.h"
 
 #include "ledger/core/budget_write.h"
+#include "ledger/core/child/child_end.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/people/key_maker.h"
 
@@ -17,6 +18,15 @@ static void free_revoked_keys(struct core_machine *m, struct core_command *x)
             core_limit_free_key(m, x, key);
         }
     }
+}
+
+static void watch_roots(struct core_machine *m, struct core_command *x)
+{
+    if (core_cuts_get(m, &x->org_id, 0)->queued == 0)
+        return;
+    for (uint32_t i = 0; i < x->org->keys && m->failed == 0; i++)
+        core_children_watch(m, &x->org_id, i + 1);
+    core_children_review(m, &x->org_id); /* This very command may unblock one of them. */
 }
 
 /* Brings the org to this level, if that is due. Returns whether it was. */
@@ -35,4 +45,6 @@ void core_upgrade_org(struct core_machine *m, struct core_command *x)
         free_revoked_keys(m, x);
     if (reaches(m, x, PROTO_LEVEL_MAKERS))
         core_key_makers_recover(m, x);
+    if (reaches(m, x, PROTO_LEVEL_STOPPED))
+        watch_roots(m, x);
 }

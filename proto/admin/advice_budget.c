@@ -36,7 +36,7 @@ bool advice_same_models(const struct proto_budget_row *a, const struct proto_bud
 static bool match_price(struct admin_advice *a, const union admin_row *row)
 {
     for (uint32_t i = 0; i < a->budget.models.n; i++)
-        if (proto_model_matches(a->budget.models.e[i].model, row->prices.model))
+        if (advice_pattern_counts(a, a->budget.models.e[i].model, row->prices.model))
             a->unmatched &= ~(1u << i);
     return a->unmatched != 0;
 }
@@ -75,23 +75,32 @@ static void note_window(struct admin_advice *a, const struct proto_budget_row *b
     }
 }
 
-/* The rule is that of core_budget_replaces. */
+/* The rule is that of core_budget_replaces. The team of a member is not known here. */
+static bool replaces(const struct proto_budget_row *own, const struct proto_budget_row *by_default)
+{
+    return by_default->subject == 0 && by_default->team == 0 &&
+           (own->subject != 0 || own->team != 0);
+}
+
 static bool compare(struct admin_advice *a, const union admin_row *row)
 {
     const struct proto_budget_row *b = &row->budgets, *put = &a->budget;
     const bool of_members = !b->deleted && b->scope == PROTO_SCOPE_member;
-    const bool one_is_default = (b->subject == 0) != (put->subject == 0);
     const bool same_mode =
         (b->mode == PROTO_MODE_alert_only) == (put->mode == PROTO_MODE_alert_only);
     if (!of_members || !same_mode || !advice_same_models(b, put))
         return true;
-    if (put->subject != 0)
+    if (put->subject != 0 && b->team == 0)
         note_window(a, b);
-    if (one_is_default && put->subject == 0)
+    if (replaces(b, put) && b->subject != 0)
         a->replacing++;
-    else if (one_is_default)
-        advice_say(a, a->out, "for this member it replaces the default, budget %u (%s)",
-                   (unsigned)b->budget, proto_window_name(b->window));
+    else if (replaces(b, put))
+        advice_say(a, a->out, "for the members of the team '%.*s', budget %u replaces this default",
+                   ADVICE_STR(b->team_name), (unsigned)b->budget);
+    else if (replaces(put, b))
+        advice_say(a, a->out, "for %s it replaces the default, budget %u (%s)",
+                   put->team != 0 ? "this team's members" : "this member", (unsigned)b->budget,
+                   proto_window_name(b->window));
     return true;
 }
 

@@ -41,6 +41,17 @@ static bool has(const struct admin_advice *a, unsigned dimension, struct proto_s
     return false;
 }
 
+/* A budget for a model also counts its dated names. */
+static bool has_subject(const struct admin_advice *a, unsigned dimension,
+                        const struct advice_subject *s)
+{
+    const struct admin_names *set = a->names[dimension];
+    if (has(a, dimension, s->name))
+        return true;
+    return set && s->role == ADVICE_BUDGET && s->dimension == PROTO_BY_model &&
+           a->level >= PROTO_LEVEL_DATED && admin_names_have_dated(set, s->name);
+}
+
 /* ---- reading ---- */
 
 static bool is_needed(struct admin_advice *a, unsigned dimension)
@@ -156,6 +167,7 @@ static bool is_whole(const struct admin_advice *a, unsigned dimension)
 static bool counts(yyjson_mut_val *row)
 {
     return yyjson_mut_get_sint(yyjson_mut_obj_get(row, "spent_nanos")) > 0 ||
+           yyjson_mut_get_sint(yyjson_mut_obj_get(row, "written_off_nanos")) > 0 ||
            yyjson_mut_get_sint(yyjson_mut_obj_get(row, "held_nanos")) > 0;
 }
 
@@ -183,10 +195,10 @@ static void find_similar(const struct admin_advice *a, unsigned dimension, struc
 
 static struct finding examine(const struct admin_advice *a, const struct advice_subject *s)
 {
-    struct finding f = {.used = has(a, s->dimension, s->name) || counts(s->object) ||
+    struct finding f = {.used = has_subject(a, s->dimension, s) || counts(s->object) ||
                                 (s->role == ADVICE_BUDGET && a->budget.spent > 0)};
     f.priced = s->dimension == PROTO_BY_model &&
-               (has(a, CATALOGUE, s->name) || proto_model_is_tool(s->name));
+               (has_subject(a, CATALOGUE, s) || proto_model_is_tool(s->name));
     find_similar(a, s->dimension, s->name, &f);
     f.of_catalogue = s->dimension == PROTO_BY_model && f.n == 0 && !f.used && !f.priced;
     if (f.of_catalogue)

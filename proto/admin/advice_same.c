@@ -64,7 +64,7 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
         b->budget == made->budget)
         return true;
     const bool same_subject = b->scope == made->scope && b->subject == made->subject &&
-                              proto_str_eq(b->selector, made->selector);
+                              b->team == made->team && proto_str_eq(b->selector, made->selector);
     if (same_subject && advice_same_models(b, made))
         note_sibling(a, b);
     return true;

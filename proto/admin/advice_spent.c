@@ -67,6 +67,10 @@ static struct proto_str as_counted(const struct admin_advice *a, struct proto_st
 static struct advice_spender *spender_of(struct admin_advice *a, struct proto_str name)
 {
     name = as_counted(a, name);
+    if (!is_for_each(a) && proto_str_eq(name, as_counted(a, a->budget.selector)))
+        return a->spenders;
+    if (a->budget.scope == PROTO_SCOPE_model)
+        name = advice_undated(a, name);
     if (!is_for_each(a))
         return proto_str_eq(name, as_counted(a, a->budget.selector)) ? a->spenders : NULL;
     for (uint32_t i = 0; i < a->n_spenders; i++)
@@ -143,7 +147,7 @@ static struct proto_str name_in(struct admin_advice *a, const struct proto_usage
 static bool counts_model(const struct admin_advice *a, struct proto_str model)
 {
     for (uint32_t i = 0; i < a->budget.models.n; i++)
-        if (proto_model_matches(a->budget.models.e[i].model, advice_plain_model(model)))
+        if (advice_pattern_counts(a, a->budget.models.e[i].model, advice_plain_model(model)))
             return true;
     return counts_all_models(a);
 }
@@ -186,11 +190,12 @@ static bool add_credit(struct admin_advice *a, const union admin_row *any)
 static struct proto_query question(const struct admin_advice *a, uint8_t kind)
 {
     const struct proto_budget_row *b = &a->budget;
-    return (struct proto_query){.head.kind = kind,
-                                .usage = {.since_us = a->since_us,
-                                          .member = b->member,
-                                          .team = b->scope == PROTO_SCOPE_team ? b->subject : 0,
-                                          .key = b->scope == PROTO_SCOPE_key ? b->subject : 0}};
+    return (struct proto_query){
+        .head.kind = kind,
+        .usage = {.since_us = a->since_us,
+                  .member = b->member,
+                  .team = b->scope == PROTO_SCOPE_team ? b->subject : b->team,
+                  .key = b->scope == PROTO_SCOPE_key ? b->subject : 0}};
 }
 
 /* name: only its calls; "": all. One more than the limit: calls without a name have a row, too. */

@@ -18,6 +18,7 @@
 
 #include "proto/admin/advice.h"
 #include "proto/budget.h"
+#include "proto/family.h"
 
 /* When the usage store has no room for more distinct names, it records further calls under this
  * placeholder (ledger/usage/rollup.h). */
@@ -145,6 +146,19 @@ struct proto_str *advice_filter(struct proto_usage_query *q, unsigned dimension)
 /* Removes an option suffix from a model's name: "gpt-4o@priority" becomes "gpt-4o". Budgets and API
  * keys name models without such a suffix. */
 struct proto_str advice_plain_model(struct proto_str model);
+
+/* Returns the model's name without its date, if budgets know it so at the cluster's level. */
+static inline struct proto_str advice_undated(const struct admin_advice *a, struct proto_str model)
+{
+    return a->level >= PROTO_LEVEL_DATED ? proto_model_undated(model) : model;
+}
+/* Returns whether a budget with this pattern counts the model. */
+static inline bool advice_pattern_counts(const struct admin_advice *a, struct proto_str pattern,
+                                         struct proto_str model)
+{
+    return proto_model_matches(pattern, model) ||
+           proto_model_matches(pattern, advice_undated(a, model));
+}
 
 static inline bool advice_is_star(struct proto_str name)
 {

@@ -45,6 +45,9 @@ static const struct admin_field row[] = {
     ADMIN(budget_row, "counts_since", counts_since_us, TIME, NULL, .detail = true, .sparse = true),
     ADMIN_DETAIL(budget_row, forecast_alert, SWITCH),
     ADMIN_SPARSE(budget_row, set_aside, MONEY),
+    ADMIN_SPARSE(budget_row, written_off, MONEY),
+    ADMIN(budget_row, "team", team, NUMBER, NULL, .detail = true, .sparse = true),
+    ADMIN_SPARSE(budget_row, team_name, TEXT),
     {0}};
 static const struct admin_field list[] = {
     ADMIN(query_head, "member", of, MEMBER,

@@ -51,6 +51,8 @@ const struct admin_field admin_budget_put[] = {
           "count only these models; * in a name stands for any text (default:\t*, all)"),
     ADMIN(budget_put, "forecast_alert", forecast_alert, SWITCH,
           "tell once in a window when the forecast passes the limit (default:\tno)"),
+    ADMIN(budget_put, "team", team, TEAM,
+          "with the scope member and the subject *: the default is for this team's members only"),
     ADMIN_UPDATE("if a budget has this label, or else this subject and window, change that one"),
     {0}};
 
@@ -167,6 +169,14 @@ static bool check_models(struct admin_reader *r, const struct proto_budget_put *
                         (unsigned)bytes - 1, PROTO_PATTERNS_BYTES - 1);
 }
 
+static bool check_team(struct admin_reader *r, const struct proto_budget_put *b)
+{
+    return !admin_member(r, "team") || (b->scope == PROTO_SCOPE_member && b->subject == 0) ||
+           admin_refuse(r, "team",
+                        " is only for the scope member with the subject *. For what a team spends "
+                        "together, use the scope team");
+}
+
 /* A budget that has a counter for each name may have thousands of them: it tells less. */
 static struct proto_str usual_alerts(const struct proto_budget_put *b)
 {
@@ -198,7 +208,8 @@ bool admin_budget_complete(struct admin_reader *r, void *body)
                             "To change a budget, name it%s",
                             r->options && b->label.n > 0 ? " with --budget" : "");
     drop_former_mode(r, b);
-    if (!read_soft_limit(r, b) || !check_mode(r, b) || !read_subject(r, former_scope, b))
+    if (!read_soft_limit(r, b) || !check_mode(r, b) || !read_subject(r, former_scope, b) ||
+        !check_team(r, b))
         return false;
     if (b->budget == 0 && !(r->given & BIT(alerts)))
         b->alerts = usual_alerts(b);

@@ -26,6 +26,7 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(child_row, models, MODELS),
     ADMIN(child_row, "created", created_us, TIME, NULL, .detail = true),
     ADMIN(child_row, "expires", expires_us, TIME, NULL),
+    ADMIN_SPARSE(child_row, written_off, MONEY),
     {0}};
 
 static const struct admin_field list[] = {

@@ -7,12 +7,23 @@
 
 #include "proto/admin/admin.h"
 
+static inline bool admin_is_later_budget_field(const struct admin_field *f)
+{
+    return strcmp(f->name, "written_off") == 0 || strcmp(f->name, "team") == 0 ||
+           strcmp(f->name, "team_name") == 0;
+}
+
 static inline bool admin_is_fixed_column(const struct admin_operation *op,
                                          const struct admin_field *f)
 {
     switch (op->query) {
-    case PROTO_QUERY_orgs:
+    case PROTO_QUERY_children:
+        return strcmp(f->name, "written_off") != 0;
+    case PROTO_QUERY_member_budgets:
+        return !admin_is_later_budget_field(f);
     case PROTO_QUERY_budgets:
+        return !admin_is_later_budget_field(f) && strcmp(f->name, "set_aside") != 0;
+    case PROTO_QUERY_orgs:
         return strcmp(f->name, "set_aside") != 0;
     case PROTO_QUERY_keys:
         return strcmp(f->name, "children") != 0 && strcmp(f->name, "has_children") != 0;

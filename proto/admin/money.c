@@ -31,12 +31,17 @@ static const struct admin_field fields[] = {
     ADMIN(adjust, "hold", hold, UUID, "the hold of the call", .must = true),
     AMOUNT(adjust, "how much to give back"),
     ADMIN(adjust, "from_fees", from_fees, FLAG, "take it from the fee, not from the cost"),
+    ADMIN(adjust, "free_budget", free_budget, FLAG,
+          "also free the room that the call has used up in its budgets and child keys"),
     ADMIN_REASON(adjust),
     {0}};
 static const struct admin_operation adjust[] = {
     {.summary = "Gives back part of what a settled call was charged.",
      .command = PROTO_CMD_adjust,
      .fields = fields,
+     .notes = "Budgets go on counting the whole call, unless --free-budget is given. That frees all "
+              "that was given back or written off for the call, in windows that are still open. "
+              "The amount may then be 0.",
      .example = "--hold 019a7c1e-5b60-7d4e-9f6a-2c1d3e4f5a6b --amount 0.02"},
     {0}};
 const struct admin_noun admin_adjust = {"adjust", NULL, adjust};

@@ -5,6 +5,7 @@
 #include "proto/admin/names.h"
 
 #include "proto/base/typed.h"
+#include "proto/family.h"
 #include "proto/text.h"
 
 #include <stdlib.h>
@@ -180,6 +181,17 @@ static uint32_t first_of(const struct entry *e, uint32_t n, uint64_t hash)
             n = middle;
     }
     return low;
+}
+
+bool admin_names_have_dated(const struct admin_names *set, struct proto_str model)
+{
+    const struct entry *e = (const void *)set->entries.base;
+    for (uint32_t i = 0; i < set->n; i++) {
+        const struct proto_str name = {(const char *)set->texts.base + e[i].at, e[i].n};
+        if (name.n > model.n && proto_str_eq(proto_model_undated(name), model))
+            return true;
+    }
+    return false;
 }
 
 bool admin_names_next(const struct admin_names *set, struct proto_str name, uint32_t *at,

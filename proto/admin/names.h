@@ -48,6 +48,9 @@ void admin_names_release(struct admin_names *set);
 bool admin_names_next(const struct admin_names *set, struct proto_str name, uint32_t *at,
                       struct proto_str *spelling);
 
+/* Returns whether the set has a dated name of this model (proto/family.h). */
+bool admin_names_have_dated(const struct admin_names *set, struct proto_str model);
+
 /* Returns whether `a` is a spelling of `b`, or equal to it. */
 bool admin_names_alike(struct proto_str a, struct proto_str b);
 /* Returns whether the names differ, apart from case, by at most one letter that is wrong, missing,

@@ -232,6 +232,12 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
 
 const char *admin_too_early(const struct proto_command *c, uint32_t level)
 {
+    if (level < PROTO_LEVEL_TEAM_DEFAULTS && c->head.kind == PROTO_CMD_budget_put &&
+        c->body.budget_put.team != 0)
+        return "a default for a team needs feature level 15: run 'holdfastctl cluster upgrade'";
+    if (level < PROTO_LEVEL_WRITE_OFFS && c->head.kind == PROTO_CMD_adjust &&
+        c->body.adjust.free_budget)
+        return "freeing budgets needs feature level 15: run 'holdfastctl cluster upgrade'";
     if (level < PROTO_LEVEL_NAMES && c->head.kind == PROTO_CMD_team_set &&
         c->body.team_set.name.n > 0)
         return "renaming a team needs feature level 12: run 'holdfastctl cluster upgrade'";

@@ -123,8 +123,8 @@ enum update_fit update_fit_of_budget(const struct admin_task *t, const struct pr
                                      const struct proto_budget_put *put)
 {
     const bool same_subject =
-        b->scope == put->scope && b->subject == put->subject && !put->invited &&
-        proto_str_eq(proto_name_trim(b->selector), proto_name_trim(put->selector));
+        b->scope == put->scope && b->subject == put->subject && b->team == put->team &&
+        !put->invited && proto_str_eq(proto_name_trim(b->selector), proto_name_trim(put->selector));
     if (b->deleted || (b->key_revoked && !same_subject))
         return UPDATE_OTHER;
     if (put->budget != 0)

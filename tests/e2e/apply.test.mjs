@@ -319,7 +319,7 @@ test('an_org_file_loses_nothing_silently', async (t) => {
             const named = [...file.budgets, ...file.model_lists, ...leaving].map(({ subject }) => subject);
             const managed = rows.filter((row) => row.scope !== 'key' || named.includes(row.name));
             assert.equal(managed.length, file.budgets.length + leaving.length);
-            for (const row of rows.filter(({ scope }) => scope !== 'team')) {
+            for (const row of rows.filter(({ scope, team }) => scope !== 'team' && !team)) { // The callers have no team.
                 const each = { member: MEMBERS, customer: ['null'] }[row.scope];
                 for (const name of row.selector === '*' ? each : [row.email ?? row.name]) {
                     const whose = (call) => ({ org: true, key: call.key === row.subject }[row.scope] ?? call[row.scope] === name);

@@ -319,7 +319,7 @@ static void release(struct maker *k, const struct open_hold *h)
 static void extend(struct maker *k, const struct open_hold *h)
 {
     struct proto_command c = {.head = {.kind = PROTO_CMD_extend, .org = h->org, .cred = h->cred}};
-    c.body.extend = (struct proto_extend){h->id, h->token, 500000, 60000000, false, 0};
+    c.body.extend = (struct proto_extend){h->id, h->token, 500000, 60000000, false, 0, 0, 0};
     add(k, &c);
 }
 

@@ -24,7 +24,8 @@ set(shadow billing_draw.c books.c people_draw.c people_draw_access.c shadow_acce
            shadow_aside.c shadow_child_calls.c shadow_children.c
            shadow_hold.c shadow_invites.c shadow_keys.c shadow_leases.c shadow_logins.c shadow_member_budgets.c
            shadow_names.c shadow_others.c shadow_outbox.c shadow_people_check.c shadow_providers.c shadow_rates.c shadow_reserve.c
-           shadow_rules.c shadow_scim.c shadow_sender.c shadow_sign_in.c shadow_standing.c shadow_users.c shadow_zone.c)
+           shadow_rules.c shadow_scim.c shadow_sender.c shadow_sign_in.c shadow_standing.c shadow_users.c shadow_write_offs.c
+           shadow_zone.c)
 add_library(sim_shadow OBJECT ${shadow})
 target_link_libraries(sim_shadow PUBLIC holdfast_core)
 add_executable(core-shadow campaign.c core_shadow.c mutants_batches.c mutants_billing.c mutants_people.c
@@ -49,7 +50,8 @@ foreach(name core_execute core_people_get core_login_valid core_invite_refusal c
              core_topup_refused core_topup_crediting core_topup_expect core_debt_incur
              core_debt_write_off core_debt_revive core_plan_give_again
              core_child_check core_aside_mark core_budget_check core_budget_correct core_budget_room
-             core_overrun_take core_children_end_all core_child_dead
+             core_overrun_take core_children_end_all core_child_dead core_write_off_counted
+             core_children_review
              core_batch_tie core_batch_give_back core_batch_quota core_batch_object
              core_batch_of_id core_batch_restore core_batch_due_us core_batch_end proto_price_cost_at)
     target_link_options(core-shadow PRIVATE -Wl,--wrap=${name})

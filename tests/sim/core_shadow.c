@@ -8,7 +8,7 @@
  *   core-shadow [--first-seed N] [--seeds N] [--hours H] [--entries N] [--reach 1] [--mutants 1..4]
  *
  * A seed ends after so many simulated hours or log entries. A failure prints the command that
- * repeats it. --reach prints how often each answer of levels 5 to 11 came, and fails if one
+ * repeats it. --reach prints how often each answer of levels 5 to 15 came, and fails if one
  * never did.
  * --mutants fails unless each bug is caught within N seeds of its kind. 1: mutants_people.c; 2:
  * mutants_billing.c; 3: mutants_batches.c; 4: mutants_children.c.
@@ -95,6 +95,18 @@ static void compare_trial(const struct core_outcome *out)
                     proto_code_name(r.code));
 }
 
+/* This holds for the machine's answer, whatever the shadow's is. */
+static void check_ceiling(const struct proto_command *c, const struct proto_result *got)
+{
+    if (c->head.kind != PROTO_CMD_reserve || got->code != PROTO_OK ||
+        (got->flags & PROTO_FLAG_DUPLICATE) || got->body.reserved.amount == 0)
+        return;
+    if (shadow_is_used_up(&w.shadow, &c->body.reserve, &got->body.reserved))
+        shadow_fail("index %llu: a budget admits a call, although its charges and write-offs have "
+                    "reached its limit",
+                    (unsigned long long)w.shadow.index);
+}
+
 static void compare_results(const struct core_outcome *out)
 {
     for (uint32_t i = 0; i < w.n; i++) {
@@ -106,11 +118,15 @@ static void compare_results(const struct core_outcome *out)
         if (!proto_command_get(w.now[i].bytes, w.now[i].n, &c, NULL))
             shadow_fail("a command cannot be decoded");
         proto_sha256_of(w.now[i].bytes, w.now[i].n, &digest);
+        const bool is_readable =
+            proto_result_get(out->results + out->items[i].offset, out->items[i].length, &got, NULL);
+        if (is_readable)
+            check_ceiling(&c, &got);
         w.shadow.ordinal = i;
         shadow_command(&w.shadow, &c, &digest, &wanted);
         w.commands++;
         reach_note(&c, &wanted);
-        if (proto_result_get(out->results + out->items[i].offset, out->items[i].length, &got, NULL))
+        if (is_readable)
             books_command(&c, &got);
         w.oks += wanted.code == PROTO_OK;
         if (!proto_result_put(&writer, &wanted) || out->items[i].length != writer.n ||
@@ -192,6 +208,8 @@ static bool same_counter(const struct shadow_counter *c, const struct proto_uuid
         return false;
     if (strcmp(c->instance.s, SHADOW_SHARED) == 0)
         memset(&h, 0xff, sizeof h);
+    else if (c->instance.s[0] == *SHADOW_POOL)
+        memset(&h, 0xfd, sizeof h);
     else if (c->instance.s[0] == *SHADOW_MEMBER)
         memcpy(h.b, core_member_instance(shadow_member_named(proto_str_of(c->instance.s + 1))).b,
                sizeof ref->instance);
@@ -201,6 +219,7 @@ static bool same_counter(const struct shadow_counter *c, const struct proto_uuid
            c->held == v->held && c->overrun == v->overrun && c->open == v->open &&
            c->used_us == v->used_until_us && c->unconfirmed == v->unconfirmed &&
            c->raised == v->raised && c->growing == v->growing &&
+           c->written_off == v->written_off &&
            (c->last_hold > 0) == (v->admitted_bits > 0) &&
            shadow_covered(&w.shadow, c) == v->covered;
 }
@@ -214,7 +233,7 @@ static int compare_counter(void *ctx, const void *key, size_t klen, const void *
     struct proto_uuid org;
     if (k[0] != CORE_TABLE_counter || core_record_dead(key, klen, value, vlen, w.shadow.clock_us))
         return 0;
-    if (klen != 17 + sizeof ref || (vlen != sizeof v && vlen != offsetof(struct core_counter, covered)))
+    if (klen != 17 + sizeof ref || core_record_whole(CORE_TABLE_counter, vlen) != sizeof v)
         shadow_fail("a counter of the wrong size");
     memcpy(&v, value, vlen);
     memcpy(org.b, k + 1, sizeof org.b);

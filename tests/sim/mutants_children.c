@@ -10,6 +10,7 @@
 #include "ledger/core/child/child_end.h"
 #include "ledger/core/child/child_hold.h"
 #include "ledger/core/overrun.h"
+#include "ledger/core/write_off.h"
 
 #define BUGS(X)                                                                                    \
     X(window_of_cut, "calls on money set aside count in the window of the cut")                    \
@@ -24,7 +25,9 @@
     X(return_at_expiry, "a revoked root's money returns only when its children expire")            \
     X(move_keeps, "children outlive their root's move to another team")                            \
     X(dead_by_time, "a child's record is dead a day after its end, whatever it holds")             \
-    X(dead_if_no_holds, "a child's record can be dead while its money is set aside")
+    X(dead_if_no_holds, "a child's record can be dead while its money is set aside")               \
+    X(write_off_free, "a write-off uses up no room")                                               \
+    X(stopped_keeps, "a key that was stopped keeps its money aside")
 #define X(name, text) BUG_##name,
 static enum { BUG_NONE, BUGS(X) } bug;
 #undef X
@@ -165,7 +168,21 @@ WRAP(int64_t, core_overrun_take, struct core_machine *m, const struct proto_uuid
     return taken;
 }
 
+WRAP(int64_t, core_write_off_counted, struct core_machine *m, const struct proto_uuid *org_id,
+     const struct core_org *org, const struct core_hold *h, int64_t spent, int64_t written_off)
+{
+    if (bug == BUG_write_off_free)
+        return 0;
+    return __real_core_write_off_counted(m, org_id, org, h, spent, written_off);
+}
+
 /* ---- ends ---- */
+WRAP(void, core_children_review, struct core_machine *m, const struct proto_uuid *org_id)
+{
+    if (bug != BUG_stopped_keeps)
+        __real_core_children_review(m, org_id);
+}
+
 WRAP(void, core_children_end_all, struct core_machine *m, const struct proto_uuid *org_id,
      uint32_t root)
 {

@@ -76,6 +76,11 @@ void people_budget(struct people_dice *d, unsigned org, struct proto_budget_put 
         v->subject = rare(&x, 2) ? any_spender(&x) : 0;
         v->selector = proto_str_of(v->subject ? "" : "*");
     }
+    if (shadow_level(d->s) >= 15 && of_members && rare(&x, v->subject ? 20 : 2)) {
+        v->team = rare(&x, 5) ? draw_any_team(&x) : x.o->people.user[any_spender(&x)].team;
+        if (v->given)
+            v->given |= 1u << offsetof(struct proto_budget_put_nth, team);
+    }
     v->models.n = !of_members || rare(&x, 4) ? 1 + below(&x, 2) * below(&x, 3) : 0;
     for (uint32_t i = 0; i < v->models.n; i++)
         v->models.e[i].model = proto_str_of(patterns[below(&x, rare(&x, 2) ? 1 : 4)]);

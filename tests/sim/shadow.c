@@ -184,6 +184,9 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
+    if (key[0] == CORE_TABLE_write_offs || key[0] == CORE_TABLE_child_write_off ||
+        (key[0] == CORE_TABLE_closed && vlen > sizeof(struct core_closed)))
+        return level < 15;
     if (key[0] == CORE_TABLE_operator_org || key[0] == CORE_TABLE_trouble)
         return level < 13;
     if (key[0] == CORE_TABLE_streak)
@@ -210,6 +213,11 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if ((c->head.kind == PROTO_CMD_adjust && c->body.adjust.free_budget) ||
+        (c->head.kind == PROTO_CMD_budget_put && budget->team) ||
+        (c->head.kind == PROTO_CMD_extend &&
+         (c->body.extend.shrink_from || c->body.extend.shrink_to)))
+        return 15;
     if ((c->head.kind == PROTO_CMD_reserve && (c->body.reserve.flags & PROTO_RESERVE_LEASED)) ||
         (c->head.kind == PROTO_CMD_extend && c->body.extend.ttl_us == 0))
         return 14;
@@ -486,7 +494,7 @@ static unsigned check_values(const struct proto_command *c)
     case PROTO_CMD_chargeback:
         return c->body.deposit.amount > 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     case PROTO_CMD_adjust:
-        return c->body.adjust.amount > 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
+        return c->body.adjust.amount >= !c->body.adjust.free_budget ? PROTO_OK : PROTO_AMOUNT_INVALID;
     case PROTO_CMD_rebate:
         return shadow_rebate_values(&c->body.rebate);
     case PROTO_CMD_reserve:
@@ -508,8 +516,11 @@ static unsigned check_values(const struct proto_command *c)
     case PROTO_CMD_hold_end:
         return c->body.hold_end.amount >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     case PROTO_CMD_extend:
+        if (c->body.extend.shrink_from ? !shadow_is_renewal(&c->body.extend)
+                                       : c->body.extend.shrink_to != 0)
+            return PROTO_MALFORMED;
         if (shadow_is_renewal(&c->body.extend))
-            return PROTO_OK;
+            return c->body.extend.shrink_to >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
         if (c->body.extend.ttl_us <= 0 || c->body.extend.ttl_us > DAY)
             return PROTO_MALFORMED;
         return c->body.extend.amount >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
@@ -565,9 +576,13 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
     shadow_code(r, by->login ? shadow_allowance(s, by, c) : PROTO_OK);
     if (r->code != PROTO_OK)
         return;
-    if (org < SHADOW_ORGS && kind != PROTO_CMD_org_create && kind != PROTO_CMD_org_found &&
-        !proto_command_hot(kind))
-        shadow_free_revoked(s, org); /* of keys that were revoked before the level was raised */
+    const bool by_admin = org < SHADOW_ORGS && kind != PROTO_CMD_org_create &&
+                          kind != PROTO_CMD_org_found && !proto_command_hot(kind);
+    if (by_admin) { /* of keys that were revoked or stopped before the level was raised */
+        shadow_free_revoked(s, org);
+        s->org[org].watched = shadow_level(s) >= 15;
+        shadow_children_release(s);
+    }
     if (shadow_of_people(kind))
         run_people(s, org, by, c, r);
     else if (shadow_of_children(kind))
@@ -587,6 +602,8 @@ static void run_once(struct shadow *s, unsigned org, const struct shadow_sender 
     if ((r->code == PROTO_OK || r->code == PROTO_SSO_NO_RULE) && org < SHADOW_ORGS &&
         !proto_command_hot(kind))
         shadow_scim_follow_makers(s, org);
+    if (by_admin)
+        shadow_children_release(s);
     if (by->login)
         shadow_allowance_use(s, by, c);
     if (r->code != PROTO_OK && (shadow_for_strangers(kind) || kind == PROTO_CMD_invite_accept))

@@ -56,6 +56,7 @@ enum {
 };
 #define SHADOW_SHARED "\x01" /* instead of a name: the counter that new ones share */
 #define SHADOW_MEMBER "\x02" /* and the number: the counter of a member under a default */
+#define SHADOW_POOL "\x03"   /* the counter that counts against every model of its budget */
 
 struct shadow_guardrail {
     bool there, always, spare_examples, moderate_answers, redacts;
@@ -73,6 +74,7 @@ struct shadow_key {
     uint32_t maker;       /* of a shared key: the user who has made its newest secret */
     bool revoked, only_a; /* only_a: it may use "model-a" only */
     bool blocked;
+    bool watched; /* a stop of it is noticed: it has set money aside at level 15 or later */
     int64_t expires_us, spent;
     uint32_t daily_cuts;     /* 0: it has no children and pays no tools */
     int64_t overlap_ends_us; /* of its last rotation, on the clock */
@@ -91,6 +93,7 @@ struct shadow_budget {
     bool of_run; /* it has the label of a run's key */
     bool freed; /* it is a revoked key's, and uses up no quota */
     uint32_t generation, subject;
+    uint32_t team; /* of a default for members; 0: it is for all */
     struct shadow_name selector;
     struct shadow_name downgrade;
     uint32_t rpm;
@@ -177,6 +180,7 @@ struct shadow_counter {
     int64_t start_us, end_us; /* what it counts for; NEVER: for nothing any more */
     int64_t used_us;          /* until then on the clock, and a month more, it is remembered */
     int64_t spent, held, overrun;
+    int64_t written_off;          /* part of `spent` */
     int64_t unconfirmed, growing; /* parts of `held` */
     int64_t raised;
     unsigned times_set;             /* money spent ahead was looked for after this many */
@@ -211,6 +215,10 @@ struct shadow_hold {
     struct shadow_child *child;                    /* NULL: the root's own */
     const struct shadow_hold *older[SHADOW_DEPTH]; /* the hold before, under each ancestor */
     int64_t first_charge;                          /* before any correction */
+    /* What budgets and children count of it since a settle at level 15 or later. */
+    int64_t counted, counted_off;
+    int64_t child_off, child_freed; /* its children's write-off; what they count no more */
+    bool shrunk;
     int64_t end_us, assumed_cost, assumed_fee;
     uint64_t index, settle_index;
     uint32_t settle_ordinal;
@@ -261,6 +269,7 @@ struct shadow_org {
     int64_t outage_until_us[SHADOW_OUTAGES]; /* of each provider; 0: none is open */
     int64_t trouble_until_us[2][SHADOW_OUTAGES]; /* the same, by kind and subject */
     bool there, paused, operator_paused, allow_unpriced, provisional_prices, deleted;
+    bool watched; /* as in each of its keys: it has had an admin's command at level 15 or later */
     uint32_t revision;
     struct shadow_name name;
     uint32_t number, made_at_level;
@@ -316,6 +325,7 @@ struct shadow_cred {
 struct shadow_child {
     bool set_aside, revoked, only_a;
     bool queued;   /* It is set aside, and has neither expired nor been revoked itself. */
+    bool released; /* Its root was stopped since it was set aside. */
     bool promised; /* Its root's budgets and the balance keep room for it. */
     uint32_t number, depth, team, refused;
     struct shadow_child *parent;
@@ -417,6 +427,8 @@ struct shadow_line {
     int64_t start_us, end_us;
     int64_t ahead; /* spent in windows that have not begun; it counts here */
     bool replaced, of_others;
+    bool pooled;                       /* its part goes into the pool */
+    const struct shadow_counter *pool; /* NULL: its budget has none in this window */
     int64_t part; /* of_others: what is asked of it */
     int64_t kept; /* what the call must leave for child keys */
     bool inside;  /* the call's money was set aside in this budget */
@@ -702,12 +714,28 @@ void shadow_throttle(const struct shadow_line *line, unsigned n, int64_t amount,
 /* What the budgets that block leave free; not negative. */
 int64_t shadow_room(const struct shadow_line *line, unsigned n);
 
+/* ---- shadow_write_offs.c ---- */
+/* How much of a write-off uses up room, if the hold, which still counts, is charged `spent`. */
+int64_t shadow_write_off_room(const struct shadow *s, const struct shadow_hold *h, int64_t spent);
+void shadow_free_budgets(struct shadow *s, struct shadow_hold *h);
+/* Whether a blocking budget of this reserve has reached its limit with charges and write-offs. */
+bool shadow_is_used_up(struct shadow *s, const struct proto_reserve *c,
+                       const struct proto_reserved *admitted);
+
 /* ---- shadow_others.c ---- */
+/* From level 15 on: without a date at its end. */
+struct proto_str shadow_undated(const struct shadow *s, struct proto_str model);
+/* Whether a budget for the model `subject` counts this one. */
+bool shadow_is_model(const struct shadow *s, const struct shadow_name *subject,
+                     const struct proto_candidate *model);
+/* The pool beside a counter for this window; NULL: there is none. */
+const struct shadow_counter *shadow_pool(const struct shadow *s, unsigned org,
+                                         const struct shadow_line *l, struct proto_span window);
 bool shadow_collect_others(struct shadow *s, unsigned org, uint32_t key,
                            const struct proto_reserve *c, uint32_t candidate,
                            struct shadow_line *line, unsigned *n);
 /* Notes in the hold's parts what the settle tells of the other models. */
-void shadow_others_ran(const struct shadow *s, struct shadow_hold *h, const struct proto_settle *v);
+void shadow_others_ran(struct shadow *s, struct shadow_hold *h, const struct proto_settle *v);
 
 /* ---- shadow_budgets.c ---- */
 void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget_put *c,

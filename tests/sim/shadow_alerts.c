@@ -105,6 +105,8 @@ static const struct shadow_budget *budget_of(const struct shadow *s, const struc
     const struct shadow_budget *b = &o->budget[c->budget];
     int64_t start_us;
     shadow_window(o, b->window, shadow_now(s), &start_us, end_us);
+    if (c->instance.s[0] == *SHADOW_POOL)
+        return NULL;
     if (b->generation == c->generation &&
         shadow_is_replaced(s, o, b, shadow_subject(b, &c->instance)))
         return NULL;

@@ -7,7 +7,7 @@ bool shadow_is_inside(const struct shadow_child *child)
 {
     while (child && child->parent)
         child = child->parent;
-    return child && child->set_aside;
+    return child && child->set_aside && !child->released;
 }
 
 int64_t shadow_free_in_child(const struct shadow *s, const struct shadow_child *parent)

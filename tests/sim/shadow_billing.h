@@ -258,7 +258,21 @@ struct shadow_heads {
     X(inside_call_ends_in_debt)                                                                    \
     X(call_rerouted)                                                                               \
     X(month_with_debt)                                                                             \
-    X(month_with_transfers)
+    X(month_with_transfers)                                                                        \
+    X(dated_name_counted)                                                                          \
+    X(write_off_counted)                                                                           \
+    X(write_off_capped)                                                                            \
+    X(room_freed)                                                                                  \
+    X(write_off_freed)                                                                             \
+    X(room_of_child_freed)                                                                         \
+    X(room_of_closed_window_stays)                                                                 \
+    X(aside_returns_at_stop)                                                                       \
+    X(team_default_counts)                                                                         \
+    X(team_default_carried)                                                                        \
+    X(part_pooled)                                                                                 \
+    X(part_leaves_pool)                                                                            \
+    X(hold_shrinks)                                                                                \
+    X(shrink_ignored)
 #define X(name) uint64_t name;
 extern struct shadow_cases {
     SHADOW_CASES(X)

@@ -24,7 +24,7 @@ static bool parent_of(const struct shadow_org *o, const struct shadow_budget *p,
 
 static bool same_thing(const struct shadow_budget *a, const struct shadow_budget *b)
 {
-    return a->scope == b->scope && a->subject == b->subject &&
+    return a->scope == b->scope && a->subject == b->subject && a->team == b->team &&
            strcmp(a->selector.s, b->selector.s) == 0;
 }
 
@@ -167,11 +167,13 @@ static void count(struct shadow *s, unsigned org, uint32_t number, const struct 
     b->since_us = shadow_least(b->since_us, s->org[org].created_us);
     for (struct proto_counted v; r.p < r.end && proto_counted_get(&r, &v);) {
         const struct shadow_line l = shadow_line(s, org, number, v.name);
-        if (shadow_spent(&l) >= v.amount || strcmp(l.instance.s, SHADOW_SHARED) == 0)
+        const int64_t charged = shadow_capped(
+            (__int128)l.ahead + (l.counter ? l.counter->spent - l.counter->written_off : 0));
+        if (charged >= v.amount || strcmp(l.instance.s, SHADOW_SHARED) == 0)
             continue;
         struct shadow_counter *counter = l.counter ? l.counter : shadow_counter_make(s, org, &l);
         counter->used_us = shadow_on_clock(s, l.end_us);
-        counter->spent = v.amount - l.ahead;
+        counter->spent = shadow_capped((__int128)counter->written_off + v.amount - l.ahead);
         shadow_name_use(s, counter, !l.counter);
         shadow_name_charge(s, counter);
         if (!shadow_wild(l.budget) || counter->open > 0)
@@ -211,6 +213,7 @@ static struct shadow_budget merged(struct shadow_budget b, const struct shadow_b
     b.status = GIVES(status) ? new->status : b.status;
     b.models = GIVES(models) ? new->models : b.models;
     b.forecast_alert = GIVES(forecast_alert) ? new->forecast_alert : b.forecast_alert;
+    b.team = GIVES(team) ? new->team : b.team;
     if (GIVES(scope)) {
         b.scope = new->scope;
         b.subject = new->subject;
@@ -247,6 +250,7 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
                               .generation = 1,
                               .of_run = proto_str_eq(c->label, proto_str_of("run-7f3a91c2e05b")),
                               .subject = c->subject,
+                              .team = c->team,
                               .selector = shadow_name_of(c->selector),
                               .limit = c->limit,
                               .soft = c->soft_limit,
@@ -272,6 +276,8 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
     }
     if (old && !c->given && b.models.n == 0) /* its sender may know no models */
         b.models = old->models;
+    if (old && !c->given && !c->team)
+        b.team = old->team;
     if (old && !c->given)
         b.forecast_alert |= old->forecast_alert;
     if (old && c->given) {
@@ -284,6 +290,13 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
     }
     if (!old || (!c->given && !shadow_name_is(&old->selector, c->selector)))
         b.selector = shadow_name_of(shadow_trim(s, c->selector));
+    if (b.scope != PROTO_SCOPE_member || b.subject) {
+        b.team = 0;
+        if (c->team) {
+            shadow_code(r, PROTO_MALFORMED);
+            return;
+        }
+    }
     if (counted_refused(&b, c->counted) != PROTO_OK) {
         shadow_code(r, counted_refused(&b, c->counted));
         return;
@@ -293,6 +306,8 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
     unsigned code = put_refused(o, number, &b, same);
     if (b.scope == PROTO_SCOPE_member && !c->invited && !takes_budgets(s, org, b.subject))
         code = PROTO_MEMBER_UNKNOWN;
+    if (!shadow_has_team(o, b.team))
+        code = PROTO_TEAM_UNKNOWN;
     if (change_names(o, number, &b, &renamed) > 3 && code == PROTO_OK)
         code = PROTO_QUOTA_EXCEEDED;
     if (code != PROTO_OK) {

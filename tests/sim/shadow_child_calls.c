@@ -9,7 +9,8 @@ struct shadow_sums shadow_child_sums(const struct shadow_child *child)
     for (const struct shadow_hold *h = child->newest; h; h = h->older[child->depth - 1]) {
         const int64_t amount = shadow_amount(h);
         if (h->state > UNCONFIRMED) {
-            sum.spent = shadow_capped((__int128)sum.spent + h->first_charge);
+            sum.spent = shadow_capped((__int128)sum.spent + h->first_charge - h->child_freed);
+            sum.written_off += h->child_off;
             if (h->first_charge > amount)
                 sum.overrun = shadow_capped((__int128)sum.overrun + h->first_charge - amount);
             sum.calls += h->state != RELEASED || h->ended_by_ledger;
@@ -103,7 +104,7 @@ unsigned shadow_check_tree(const struct shadow *s, unsigned org, const struct sh
             keep_tighter(&worst, &one);
         inside = k->set_aside;
     }
-    shadow_aside_mark(s, org, inside, line, n);
+    shadow_aside_mark(s, org, shadow_is_inside(child), line, n);
     if (shadow_check(line, n, org, amount, running, &one) != PROTO_OK)
         keep_tighter(&worst, &one);
     if (worst.code != PROTO_OK)

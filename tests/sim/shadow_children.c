@@ -144,6 +144,29 @@ void shadow_children_rotate(struct shadow *s, unsigned org, uint32_t key, int64_
     }
 }
 
+static bool is_stopped(const struct shadow *s, const struct shadow_org *o, uint32_t key)
+{
+    const struct shadow_key *k = &o->key[key];
+    return k->blocked || o->access.team[k->team].blocked ||
+           (k->expires_us && shadow_now(s) >= k->expires_us) ||
+           (k->user && shadow_key_stop(s, o, key));
+}
+
+bool shadow_children_release(struct shadow *s)
+{
+    bool any = false;
+    for (struct shadow_child *k = s->child; k < s->child + s->children; k++) {
+        const struct shadow_org *o = &s->org[k->cred.org];
+        if (!k->promised || !(o->watched || o->key[k->cred.key].watched) ||
+            !is_stopped(s, o, k->cred.key))
+            continue;
+        shadow_seen.aside_returns_at_stop++;
+        k->promised = false;
+        k->released = any = true;
+    }
+    return any;
+}
+
 void shadow_children_expire(struct shadow *s)
 {
     s->aside_returned = false;
@@ -159,6 +182,7 @@ void shadow_children_expire(struct shadow *s)
             s->aside_returned = true;
         }
     }
+    s->aside_returned |= shadow_children_release(s);
 }
 
 bool shadow_child_can_end(const struct shadow *s, const struct shadow_child *child)
@@ -324,6 +348,7 @@ static void add(struct shadow *s, const struct shadow_cred *who, const struct pr
         .name = {shadow_name_of(v->customer), shadow_name_of(v->user), shadow_name_of(v->agent),
                  shadow_name_of(v->session), shadow_name_of(v->env)}};
     child->cred.child = child;
+    o->key[who->key].watched |= v->set_aside && shadow_level(s) >= 15;
     set_end(s, who, v->ttl_us, child);
     shadow_cut(who->org, child->number, &c->head.id, r);
 }

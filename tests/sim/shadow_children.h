@@ -11,7 +11,8 @@
 /* The holds of a child and of its descendants. */
 struct shadow_sums {
     int64_t spent, held, unconfirmed, growing;
-    int64_t overrun; /* The part of `spent` that was never held. */
+    int64_t overrun;     /* The part of `spent` that was never held. */
+    int64_t written_off; /* This is a part of `spent`, too. */
     uint32_t holding, open, calls, cut_short;
 };
 
@@ -39,6 +40,8 @@ void shadow_children_allow(const struct shadow *s, struct shadow_key *root, uint
 void shadow_children_end(struct shadow *s, unsigned org, uint32_t key);
 void shadow_children_rotate(struct shadow *s, unsigned org, uint32_t key, int64_t overlap_us);
 void shadow_children_expire(struct shadow *s);
+/* Roots that are stopped keep nothing aside. Returns whether that has changed something. */
+bool shadow_children_release(struct shadow *s);
 void shadow_cut(unsigned org, uint64_t child, const struct proto_uuid *first,
                 struct proto_result *r);
 /* Runs child_create, child_revoke and child_end. */

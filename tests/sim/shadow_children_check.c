@@ -40,6 +40,7 @@ static struct proto_child_row row_of(const struct shadow_child *k)
     const struct shadow_key *root = &s->org[k->cred.org].key[k->cred.key];
     if (root->env.s[0])
         names.env = proto_str_of(root->env.s);
+    const bool is_released = k->released && state_of(k) == PROTO_CHILD_active;
     return (struct proto_child_row){.child = k->number,
                                     .parent = k->parent ? k->parent->number : 0,
                                     .key = k->cred.key,
@@ -48,7 +49,8 @@ static struct proto_child_row row_of(const struct shadow_child *k)
                                     .state = state_of(k),
                                     .created_us = k->created_us - s->behind_us,
                                     .expires_us = k->end_us - s->behind_us,
-                                    .spent = sum.spent,
+                                    .spent = sum.spent - sum.written_off,
+                                    .written_off = sum.written_off,
                                     .held = sum.held,
                                     .left = shadow_child_left(k),
                                     .kept = shadow_free_in_child(s, k),
@@ -57,7 +59,7 @@ static struct proto_child_row row_of(const struct shadow_child *k)
                                     .cut_short = sum.cut_short,
                                     .refused = k->refused,
                                     .budget = k->budget,
-                                    .set_aside = k->set_aside,
+                                    .set_aside = k->set_aside && !is_released,
                                     .label = proto_str_of(k->label.s),
                                     .customer = names.customer,
                                     .user = names.user,
@@ -199,12 +201,15 @@ static bool may_take_room(const struct proto_command *c, const struct proto_resu
     switch (c->head.kind) {
     case PROTO_CMD_budget_put:
     case PROTO_CMD_budget_delete: /* A member's default may apply again. */
+    case PROTO_CMD_team_delete:
     case PROTO_CMD_budget_raise:
     case PROTO_CMD_org_set:
     case PROTO_CMD_refund:
     case PROTO_CMD_chargeback:
     case PROTO_CMD_payment_report: /* It may tell of a refund or a dispute. */
         return true;
+    case PROTO_CMD_adjust: /* What a child gets back is set aside again. */
+        return c->body.adjust.free_budget;
     default:
         return r->flags & PROTO_FLAG_OVERRUN;
     }

@@ -405,6 +405,7 @@ void shadow_lines_of(const struct shadow *s, const struct shadow_hold *h, struct
                             ? c->instance.s
                             : shadow_budget_name(o, b);
         line[i].of_others = h->part[i].of_others;
+        line[i].pool = shadow_pool(s, h->org, &line[i], (struct proto_span){c->start_us, c->end_us});
     }
     shadow_mark_replaced(s, line, h->lines);
 }
@@ -463,7 +464,25 @@ static void correct(struct shadow *s, struct shadow_hold *h, int64_t *cost, int6
         h->line[i]->spent -= less;
         shadow_look(s, h->line[i]);
     }
+    for (unsigned i = 0; i < h->lines; i++)
+        h->part[i].spent = shadow_least(h->part[i].spent, h->part[i].held);
     o->key[h->key].spent -= usage + fees;
+}
+
+static int64_t bearable(const struct shadow_org *o, int64_t unpaid)
+{
+    const int64_t left = WRITEOFF_MAX + o->account[CORE_WRITEOFF];
+    return shadow_least(unpaid, left < 0 ? 0 : left);
+}
+
+/* The hold's lines count the charge, and so much of the write-off. */
+static void count_end(struct shadow *s, struct shadow_hold *h, int64_t spent, int64_t off)
+{
+    const int64_t beyond = spent + off - shadow_amount(h);
+    count(s, h, 0, spent + off, beyond > 0 ? beyond : 0);
+    for (unsigned i = 0; i < h->lines; i++)
+        h->line[i]->written_off += spent_in(h, i, spent + off) - spent_in(h, i, spent);
+    h->counted_off = h->child_off = off;
 }
 
 static void charge(struct shadow *s, struct shadow_hold *h, int64_t cost, int64_t fee,
@@ -495,15 +514,18 @@ static void charge(struct shadow *s, struct shadow_hold *h, int64_t cost, int64_
         int64_t missing = shadow_least(cost - paid, shadow_means(o));
         int64_t more = missing ? overrun(s, h, missing) : 0;
         flags |= more < missing ? PROTO_FLAG_CAPPED : 0;
+        const int64_t spent = paid + more + paid_fee, lost = bearable(o, cost - paid - more);
+        const int64_t off = lost ? shadow_least(lost, shadow_write_off_room(s, h, spent)) : 0;
+        shadow_seen.write_off_counted += off > 0 && h->lines > 0;
+        shadow_seen.write_off_capped += off > 0 && off < lost;
         uncount(s, h);
         paid += collect(o, h, CORE_USAGE, more);
-        int64_t spent = paid + paid_fee;
-        count(s, h, 0, spent, spent > amount ? spent - amount : 0);
+        count_end(s, h, spent, off);
         o->key[h->key].spent = shadow_capped((__int128)o->key[h->key].spent + spent);
         forget_names(s, h);
     }
-    int64_t bearable = WRITEOFF_MAX + o->account[CORE_WRITEOFF];
-    cost = paid + shadow_least(cost - paid, bearable < 0 ? 0 : bearable);
+    cost = paid + bearable(o, cost - paid);
+    h->counted = shadow_level(s) >= 15 ? paid + paid_fee : 0;
     shadow_move(o, CORE_WRITEOFF, CORE_USAGE, cost - paid);
     if (held)
         shadow_debt_hold_ended(o, h);
@@ -651,6 +673,36 @@ static unsigned extend_refused(struct shadow *s, unsigned org, const struct shad
     return code == PROTO_OK ? shadow_afford(s, org, amount, shadow_is_inside(h->child), r) : code;
 }
 
+/* Once, from the amount that the sender knows, and not below what other models hold. */
+static void shrink(struct shadow *s, const struct proto_extend *v, struct shadow_hold *h)
+{
+    struct shadow_org *o = &s->org[h->org];
+    const int64_t from = shadow_amount(h);
+    __int128 to = shadow_with_fee(h->fee_ppm, v->shrink_to);
+    for (unsigned i = 0; i < h->lines; i++)
+        if (h->part[i].of_others && h->part[i].held > to)
+            to = h->part[i].held;
+    if (h->shrunk || h->batch || from != v->shrink_from || to >= from) {
+        shadow_seen.shrink_ignored++;
+        return;
+    }
+    shadow_seen.hold_shrinks++;
+    for (unsigned i = 0; i < h->lines; i++)
+        h->line[i]->growing -= grows_in(h, i) ? from : 0;
+    h->grows = !v->whole;
+    for (unsigned i = 0; i < h->lines; i++)
+        h->line[i]->growing += grows_in(h, i) ? (int64_t)to : 0;
+    const int64_t less = from - (int64_t)to, own = shadow_least(less, h->available);
+    const struct shadow_hold returned = {.promo = less - own, .available = own};
+    count(s, h, -less, 0, 0);
+    give_back(o, &returned, 0);
+    shadow_debt_hold_ended(o, &returned);
+    h->promo -= returned.promo;
+    h->available -= own;
+    h->extended -= less;
+    h->shrunk = true;
+}
+
 static void renew(struct shadow *s, const struct proto_extend *v, struct shadow_hold *h,
                   struct proto_result *r)
 {
@@ -662,6 +714,8 @@ static void renew(struct shadow *s, const struct proto_extend *v, struct shadow_
         shadow_code(r, PROTO_HOLD_CLOSED);
     } else {
         shadow_lease_renew(s, h);
+        if (v->shrink_from)
+            shrink(s, v, h);
         shadow_reserved(s, h, shadow_amount(h), 0, r);
     }
 }

@@ -242,7 +242,7 @@ static void key_set(struct shadow *s, unsigned org, const struct proto_key_set *
         k->only_a = c->models.n > 0;
 }
 
-/* These streams delete no team that has budgets, limits or rules. */
+/* These streams delete no team that has limits, rules, or other budgets than defaults. */
 static unsigned team_delete(struct shadow_org *o, uint32_t team)
 {
     if (team == 0 || !shadow_has_team(o, team))
@@ -272,6 +272,9 @@ void shadow_keys(struct shadow *s, unsigned org, const struct shadow_sender *by,
         break;
     case PROTO_CMD_team_delete:
         shadow_code(r, team_delete(o, c->body.team_delete.team));
+        for (uint32_t i = 1; r->code == PROTO_OK && i <= o->budgets; i++)
+            if (o->budget[i].live && o->budget[i].team == c->body.team_delete.team)
+                shadow_budget_delete(s, org, i, r);
         break;
     case PROTO_CMD_key_create:
         key_create(s, org, by, &c->body.key_create, r);

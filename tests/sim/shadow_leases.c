@@ -8,7 +8,7 @@
 
 bool shadow_is_renewal(const struct proto_extend *v)
 {
-    return (v->amount | v->ttl_us | v->tokens | v->whole) == 0;
+    return (v->amount | v->ttl_us | v->tokens) == 0 && (!v->whole || v->shrink_from);
 }
 
 bool shadow_has_lease(const struct shadow_hold *h)

@@ -144,7 +144,7 @@ static struct proto_str other_models(uint64_t n)
     static char bytes[512];
     struct proto_writer list = proto_writer_over(bytes, sizeof bytes);
     while (n-- > 0) {
-        struct proto_candidate other = {.model = pick(models, 6), .price = proto_str_of("")};
+        struct proto_candidate other = {.model = with_date(pick(models, 6)), .price = proto_str_of("")};
         other.alias = pick(aliases, 7);
         other.amount = amount() / 2;
         if (other.amount < 0)
@@ -236,6 +236,7 @@ static void make_reserve(unsigned org)
     v->candidates.n = 1 + (uint32_t)(one_in(2) ? rnd(4) : 0);
     for (uint32_t i = 0; i < v->candidates.n; i++) {
         v->candidates.e[i] = (struct proto_candidate){.model = pick(models, 6), .amount = amount()};
+        v->candidates.e[i].model = with_date(v->candidates.e[i].model);
         v->candidates.e[i].amount = near_credit(org, v->candidates.e[i].amount);
         if (i > 0 && v->candidates.e[i].amount < 0)
             v->candidates.e[i].amount = 0;
@@ -247,6 +248,8 @@ static void make_reserve(unsigned org)
         v->like = pick(models, 6);
     if (later_field(10) && one_in(2)) {
         v->others = other_models(1 + rnd(3));
+        if (shadow_level(&w.shadow) >= 14 && one_in(3))
+            v->others = many_models();
         v->others_amount = one_in(2) ? INT64_MAX : w.scale;
         v->alone = (uint8_t)(rnd(8) * 2);
         v->waits = v->alone % 4 == 0;
@@ -347,6 +350,8 @@ static void make_extend(void)
     c.body.extend.ttl_us += (int64_t)rnd(one_in(10) ? DAY - SECOND : 10 * MINUTE);
     if (shadow_has_lease(h) && c.body.extend.tokens % 3 == 0) /* only a renewal */
         c.body.extend = (struct proto_extend){.hold = h->id, .token = c.body.extend.token};
+    if (shadow_level(&w.shadow) >= 14 && one_in(3))
+        add_shrink(h, &c.body.extend);
     send(&c);
 }
 
@@ -427,6 +432,9 @@ static void make_adjust(void)
                                           .reason = proto_str_of("")};
     if (one_in(8))
         c.body.adjust.amount = INT64_MAX;
+    c.body.adjust.free_budget = shadow_level(&w.shadow) >= 14 && !one_in(3);
+    if (c.body.adjust.free_budget && one_in(3))
+        c.body.adjust.amount = 0;
     send(&c);
 }
 
@@ -498,13 +506,18 @@ static void make_budget(unsigned org)
     if (time_goes_back() && v->budget)
         v->window = (uint8_t)o->budget[v->budget].window;
     if (v->scope == PROTO_SCOPE_model && one_in(2))
-        v->selector = proto_str_of(one_in(2) ? "model-a" : "fast");
+        v->selector = with_date(proto_str_of(one_in(2) ? "model-a" : "fast"));
     if (v->budget && one_in(3)) /* window, limit, status */
         v->given = (uint32_t)rnd(1 << 9) & (1 << 4 | 1 << 5 | 1 << 8);
     if (later_field(11) && one_in(4))
         limit_provider(v);
     if (later_field(5) && one_in(2))
         people_budget(&w.people, org, v);
+    if (shadow_level(&w.shadow) >= 14 && !v->budget && one_in(8)) {
+        v->scope = PROTO_SCOPE_model;
+        v->subject = v->team = v->models.n = 0;
+        v->selector = proto_str_of("*");
+    }
     v->forecast_alert = later_field(6);
     if (v->given && later_field(6))
         v->given |= 1u << offsetof(struct proto_budget_put_nth, forecast_alert);

@@ -266,6 +266,8 @@ static void make_extend(const struct shadow_hold *h)
     v->amount = without_fee(h->org, amount_near(room_for(key, h)));
     v->ttl_us = any_span();
     v->whole = one_in(5);
+    if (shadow_level(&w.shadow) >= 15 && one_in(5))
+        add_shrink(h, v);
     make_send(&c);
 }
 
@@ -341,6 +343,25 @@ static void make_move(const struct shadow_cred *key)
     make_send(&c);
 }
 
+/* Blocks or unblocks a root, or lets it end soon. */
+static void make_stop(unsigned org, const struct shadow_cred *key)
+{
+    struct proto_command c = make_command(PROTO_CMD_key_set, org);
+    struct proto_key_set *v = &c.body.key_set;
+    *v = (struct proto_key_set){.given = KEY_SET_GIVES(blocked) | KEY_SET_GIVES(expires_us)};
+    for (uint32_t i = 1; i <= w.shadow.org[org].keys; i++) {
+        const struct shadow_key *k = &w.shadow.org[org].key[i];
+        if (!k->revoked && (k->blocked || k->expires_us))
+            v->key = i;
+    }
+    if (v->key == 0) {
+        v->key = key->key;
+        v->blocked = one_in(2);
+        v->expires_us = v->blocked ? 0 : w.clock_us + MINUTE;
+    }
+    make_send(&c);
+}
+
 /* Removes what would refuse all calls for the rest of the run. */
 static void make_repair(unsigned org)
 {
@@ -382,6 +403,8 @@ void make_children(void)
         make_move(key);
     else if (n < 190)
         make_permission(key);
+    else if (n < 193 && shadow_level(&w.shadow) >= 14)
+        make_stop(org, key);
     else
         make_repair(org);
 }

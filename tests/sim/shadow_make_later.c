@@ -3,6 +3,8 @@
  */
 #include "shadow_world.h"
 
+#include <stdio.h>
+
 bool later_field(uint32_t level)
 {
     return one_in(shadow_level(&w.shadow) >= level ? 2 : 40);
@@ -21,6 +23,41 @@ struct proto_str with_blanks(struct proto_str name)
         if (proto_str_eq(name, proto_str_of(variants[i][0])) && one_in(3))
             return proto_str_of(variants[i][1]);
     return name;
+}
+
+struct proto_str with_date(struct proto_str model)
+{
+    static const char *const variants[][2] = {{"model-a", "model-a-20260101"},
+                                              {"model-a", "model-a-2026-02-03"},
+                                              {"model-b", "model-b-20260101"}};
+    for (size_t i = 0; i < sizeof variants / sizeof *variants && shadow_level(&w.shadow) >= 13; i++)
+        if (proto_str_eq(model, proto_str_of(variants[i][0])) && one_in(8))
+            return proto_str_of(variants[i][1]);
+    return model;
+}
+
+struct proto_str many_models(void)
+{
+    static char bytes[2048];
+    struct proto_writer list = proto_writer_over(bytes, sizeof bytes);
+    const int64_t amount = (int64_t)rnd((uint64_t)w.scale);
+    for (unsigned i = 0; i < SHADOW_LINES + 4; i++) {
+        char name[16];
+        (void)snprintf(name, sizeof name, "other-%c%c", 'a' + i / 10, 'a' + i % 10);
+        const struct proto_candidate other = {.model = proto_str_of(i == 3 ? "model-b" : name),
+                                              .amount = amount};
+        proto_candidate_put(&list, &other);
+    }
+    return (struct proto_str){bytes, (uint32_t)list.n};
+}
+
+/* Some come late, and name an amount that the hold no longer has. */
+void add_shrink(const struct shadow_hold *h, struct proto_extend *v)
+{
+    v->shrink_from = shadow_amount(h) - (one_in(5) ? h->extended : 0);
+    v->shrink_to = shadow_amount(h) / 8 * (int64_t)rnd(9) - one_in(30);
+    if (!one_in(20))
+        v->amount = v->ttl_us = v->tokens = 0;
 }
 
 /* Its clocks change within hours or days from now: by an hour, or by up to 26. */

@@ -17,13 +17,15 @@ static bool matches(const char *pattern, struct proto_str model)
     return false;
 }
 
-bool shadow_counts_model(const struct shadow_budget *b, const struct proto_candidate *model)
+bool shadow_counts_model(const struct shadow *s, const struct shadow_budget *b,
+                         const struct proto_candidate *model)
 {
-    for (unsigned i = 0; i < b->models.n; i++) {
-        const char *p = b->models.pattern[i];
-        if (matches(p, model->model) || matches(p, model->alias) || matches(p, model->price))
-            return true;
-    }
+    const struct proto_str names[] = {model->model, model->alias, model->price};
+    for (unsigned i = 0; i < b->models.n; i++)
+        for (unsigned k = 0; k < 3; k++)
+            if (matches(b->models.pattern[i], names[k]) ||
+                matches(b->models.pattern[i], shadow_undated(s, names[k])))
+                return true;
     return b->models.n == 0;
 }
 
@@ -32,19 +34,37 @@ static bool is_default(const struct shadow_budget *b)
     return b->live && b->scope == PROTO_SCOPE_member && !b->subject;
 }
 
+static bool are_alike(const struct shadow_budget *a, const struct shadow_budget *b)
+{
+    return (a->mode == PROTO_MODE_alert_only) == (b->mode == PROTO_MODE_alert_only) &&
+           memcmp(&a->models, &b->models, sizeof b->models) == 0;
+}
+
+/* One member comes before a team's members, and these before all. */
+static unsigned precedence(const struct shadow_budget *b)
+{
+    return b->subject ? 2 : b->team != 0;
+}
+
 static bool replaces(const struct shadow_budget *own, const struct shadow_budget *b)
 {
-    return own->live && own->scope == PROTO_SCOPE_member && own->subject &&
-           (own->mode == PROTO_MODE_alert_only) == (b->mode == PROTO_MODE_alert_only) &&
-           memcmp(&own->models, &b->models, sizeof b->models) == 0;
+    return own->live && own->scope == PROTO_SCOPE_member && precedence(own) > precedence(b) &&
+           are_alike(own, b);
+}
+
+static bool is_for(const struct shadow_org *o, const struct shadow_budget *b, uint32_t user)
+{
+    if (b->subject)
+        return b->subject == user;
+    return !b->team || (user <= o->people.users && b->team == o->people.user[user].team);
 }
 
 bool shadow_counts_member(const struct shadow_org *o, const struct shadow_budget *b, uint32_t user)
 {
     for (uint32_t i = 1; i <= o->budgets && is_default(b); i++)
-        if (o->budget[i].subject == user && replaces(&o->budget[i], b))
+        if (replaces(&o->budget[i], b) && is_for(o, &o->budget[i], user))
             return false;
-    return user && (is_default(b) || b->subject == user);
+    return user && (is_default(b) || b->subject) && is_for(o, b, user);
 }
 
 bool shadow_is_replaced(const struct shadow *s, const struct shadow_org *o,
@@ -67,25 +87,68 @@ uint32_t shadow_member_named(struct proto_str name)
     return strspn(text.s, "0123456789") == name.n ? (uint32_t)strtoul(text.s, NULL, 10) : 0;
 }
 
+/* The budget `to` goes on with what the user has spent under `from`, if that is more. */
+static bool carry(struct shadow *s, unsigned org, uint32_t user, uint32_t from, uint32_t to)
+{
+    const struct shadow_budget *b = s->org[org].budget;
+    char name[16];
+    (void)snprintf(name, sizeof name, "%u", (unsigned)user);
+    if (b[from].window != b[to].window || !are_alike(&b[from], &b[to]))
+        return false;
+    const struct shadow_line old = shadow_line(s, org, from, proto_str_of(name));
+    const struct shadow_line l = shadow_line(s, org, to, proto_str_of(name));
+    if (shadow_spent(&old) <= shadow_spent(&l))
+        return false;
+    struct shadow_counter *c = l.counter ? l.counter : shadow_counter_make(s, org, &l);
+    c->used_us = shadow_on_clock(s, l.end_us);
+    c->spent = shadow_spent(&old) - l.ahead;
+    c->current = false;
+    shadow_seen.team_default_carried += b[to].team != 0;
+    return true;
+}
+
+/* Carries between a budget and the defaults of a team, or of the org for team 0. */
+static void carry_defaults(struct shadow *s, unsigned org, uint32_t user, uint32_t team,
+                           uint32_t number, bool to_it)
+{
+    struct shadow_budget *b = s->org[org].budget;
+    for (uint32_t i = 1; i <= s->org[org].budgets; i++) {
+        if (!is_default(&b[i]) || b[i].team != team)
+            continue;
+        if (!to_it)
+            (void)carry(s, org, user, number, i);
+        else if (carry(s, org, user, i, number))
+            b[number].since_us = shadow_least(b[number].since_us, b[i].since_us);
+    }
+}
+
 void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own)
 {
+    const struct shadow_org *o = &s->org[org];
+    const struct shadow_budget *b = &o->budget[own];
+    if (!b->live || b->scope != PROTO_SCOPE_member)
+        return;
+    for (uint32_t user = 1; b->team && to_own && user <= o->people.users; user++)
+        if (o->people.user[user].team == b->team)
+            carry_defaults(s, org, user, 0, own, true);
+    if (!b->subject)
+        return;
+    carry_defaults(s, org, b->subject, 0, own, to_own);
+    if (b->subject <= o->people.users && o->people.user[b->subject].team)
+        carry_defaults(s, org, b->subject, o->people.user[b->subject].team, own, to_own);
+}
+
+void shadow_change_team(struct shadow *s, unsigned org, uint32_t user, uint32_t team)
+{
     struct shadow_org *o = &s->org[org];
-    struct shadow_budget *b = &o->budget[own];
-    char name[16];
-    (void)snprintf(name, sizeof name, "%u", (unsigned)b->subject);
-    for (uint32_t i = 1; i <= o->budgets; i++) {
-        if (!is_default(&o->budget[i]) || o->budget[i].window != b->window ||
-            !replaces(b, &o->budget[i]))
+    const uint32_t former = o->people.user[user].team;
+    o->people.user[user].team = team;
+    for (uint32_t i = 1; team && team != former && i <= o->budgets; i++) {
+        if (!is_default(&o->budget[i]) || o->budget[i].team != team)
             continue;
-        const struct shadow_line from = shadow_line(s, org, to_own ? i : own, proto_str_of(name));
-        const struct shadow_line to = shadow_line(s, org, to_own ? own : i, proto_str_of(name));
-        if (shadow_spent(&from) <= shadow_spent(&to))
-            continue;
-        if (to_own)
-            b->since_us = shadow_least(b->since_us, o->budget[i].since_us);
-        struct shadow_counter *c = to.counter ? to.counter : shadow_counter_make(s, org, &to);
-        c->used_us = shadow_on_clock(s, to.end_us);
-        c->spent = shadow_spent(&from) - to.ahead;
+        carry_defaults(s, org, user, 0, i, true);
+        if (former)
+            carry_defaults(s, org, user, former, i, true);
     }
 }
 

@@ -136,7 +136,9 @@ static void adjust(struct shadow *s, unsigned org, const struct proto_adjust *v,
     shadow_move(o, from, CORE_PROMO, v->amount - cash);
     h->paid_available -= cash;
     *(v->from_fees ? &h->adjusted_fees : &h->adjusted_usage) += v->amount;
-    o->revision += shadow_level(s) >= 8;
+    o->revision += shadow_level(s) >= 8 && v->amount > 0;
+    if (v->free_budget)
+        shadow_free_budgets(s, h);
     shadow_balances(o, r);
 }
 

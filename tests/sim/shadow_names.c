@@ -47,7 +47,8 @@ int64_t shadow_today(const struct shadow *s, unsigned org)
 
 bool shadow_is_name(const struct shadow_name *instance)
 {
-    return instance->s[0] && instance->s[0] != *SHADOW_SHARED && instance->s[0] != *SHADOW_MEMBER;
+    return instance->s[0] && instance->s[0] != *SHADOW_SHARED && instance->s[0] != *SHADOW_MEMBER &&
+           instance->s[0] != *SHADOW_POOL;
 }
 
 uint32_t shadow_subject(const struct shadow_budget *b, const struct shadow_name *instance)

@@ -253,7 +253,8 @@ void shadow_sign_out(struct shadow *s, unsigned org, uint32_t user,
                      const struct shadow_login *kept);
 
 /* ---- shadow_member_budgets.c ---- */
-bool shadow_counts_model(const struct shadow_budget *b, const struct proto_candidate *model);
+bool shadow_counts_model(const struct shadow *s, const struct shadow_budget *b,
+                         const struct proto_candidate *model);
 bool shadow_counts_member(const struct shadow_org *o, const struct shadow_budget *b, uint32_t user);
 /* Returns whether `b` is a default that counts the user's calls, but does not limit them. */
 bool shadow_is_replaced(const struct shadow *s, const struct shadow_org *o,
@@ -267,6 +268,8 @@ uint32_t shadow_member_named(struct proto_str name);
  * spending is copied from the default budgets to `own`. Otherwise it is copied from `own` to the
  * default budgets. */
 void shadow_carry(struct shadow *s, unsigned org, uint32_t own, bool to_own);
+/* The defaults of the new team go on with what the user has spent. */
+void shadow_change_team(struct shadow *s, unsigned org, uint32_t user, uint32_t team);
 void shadow_left(const struct shadow_line *line, unsigned n, struct proto_reserved *r);
 
 /* ---- shadow_people_check.c ---- */

@@ -236,7 +236,15 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     h->created_us = s->clock_us;
     h->deadline_us = s->clock_us + v->ttl_us;
     for (unsigned i = 0; i < ch->n; i++) {
-        const struct shadow_line *l = &ch->line[i];
+        struct shadow_line *l = &ch->line[i];
+        if (l->pooled) {
+            const int64_t part = l->part;
+            *l = shadow_line(s, org, l->number, proto_str_of(SHADOW_POOL));
+            l->of_others = true;
+            l->part = part;
+            shadow_seen.part_pooled++;
+        }
+        shadow_seen.team_default_counts += l->budget->team != 0;
         struct shadow_counter *counter = l->counter ? l->counter : shadow_counter_make(s, org, l);
         counter->spent = shadow_capped((__int128)counter->spent + shadow_ahead(s, org, l, true));
         counter->times_set = s->times_set;

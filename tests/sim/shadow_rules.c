@@ -111,7 +111,7 @@ int64_t shadow_ahead(struct shadow *s, unsigned org, const struct shadow_line *l
         spent += c->spent;
         if (!take)
             continue;
-        c->spent = 0;
+        c->spent = c->written_off = 0;
         c->refused = c->foretold = false;
         memset(c->told, 0, sizeof c->told);
         c->known =
@@ -140,6 +140,8 @@ static bool falls(const struct shadow *s, const struct shadow_org *o, const stru
     case PROTO_SCOPE_key:
         return key == b->subject;
     case PROTO_SCOPE_member:
+        if (b->team && b->team != o->people.user[o->key[key].user].team)
+            return false;
         return shadow_counts_member(o, b, o->key[key].user) ||
                shadow_is_replaced(s, o, b, o->key[key].user);
     case PROTO_SCOPE_env:
@@ -147,9 +149,7 @@ static bool falls(const struct shadow *s, const struct shadow_org *o, const stru
         break;
     case PROTO_SCOPE_model:
         *name = model->model;
-        if (!shadow_wild(b) && model->alias.n > 0 && shadow_name_is(&b->selector, model->alias))
-            return true; /* what the client calls it counts as well */
-        if (!shadow_wild(b) && model->price.n > 0 && shadow_name_is(&b->selector, model->price))
+        if (!shadow_wild(b) && shadow_is_model(s, &b->selector, model))
             return true;
         break;
     case PROTO_SCOPE_provider:
@@ -191,11 +191,16 @@ struct shadow_line shadow_line(struct shadow *s, unsigned org, uint32_t number,
         l.instance = shadow_name_of(shadow_trim(s, name));
     shadow_window(o, b->window, shadow_now(s), &l.start_us, &l.end_us);
     l.counter = shadow_counter_find(s, org, number, b->generation, &l.instance, l.start_us);
+    if (shadow_wild(b) && b->scope == PROTO_SCOPE_model && !l.counter) {
+        l.instance = shadow_name_of(shadow_undated(s, shadow_trim(s, name)));
+        l.counter = shadow_counter_find(s, org, number, b->generation, &l.instance, l.start_us);
+    }
     if (shadow_is_name(&l.instance) && !l.counter && !shadow_has_place(s, org, l.instance.s)) {
         l.instance = shadow_name_of(proto_str_of(SHADOW_SHARED));
         l.counter = shadow_counter_find(s, org, number, b->generation, &l.instance, l.start_us);
     }
     l.ahead = shadow_ahead(s, org, &l, false);
+    l.pool = shadow_pool(s, org, &l, (struct proto_span){l.start_us, l.end_us});
     return l;
 }
 
@@ -214,7 +219,7 @@ bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
         struct proto_str name;
         if (only && !only(b))
             continue;
-        if (!b->live || !falls(s, o, b, key, c, model, &name) || !shadow_counts_model(b, model))
+        if (!b->live || !falls(s, o, b, key, c, model, &name) || !shadow_counts_model(s, b, model))
             continue;
         const bool replaced = shadow_is_replaced(s, o, b, o->key[key].user);
         if (!replaced && ++binding > SHADOW_BINDING)
@@ -244,12 +249,14 @@ static int64_t asked_of(const struct shadow_line *l, int64_t amount)
 int64_t shadow_spent(const struct shadow_line *l)
 {
     __int128 spent = (l->counter ? l->counter->spent : 0) + (__int128)l->ahead;
+    spent += l->pool ? l->pool->spent : 0;
     return spent > INT64_MAX ? INT64_MAX : (int64_t)spent;
 }
 
 static __int128 used(const struct shadow_line *l)
 {
-    return (__int128)shadow_spent(l) + (l->counter ? l->counter->held : 0);
+    return (__int128)shadow_spent(l) + (l->counter ? l->counter->held : 0) +
+           (l->pool ? l->pool->held : 0);
 }
 
 static int64_t limit_of(const struct shadow_line *l)
@@ -278,6 +285,7 @@ static void refusal(const struct shadow_line *l, unsigned org, int64_t amount,
     bool shared = strcmp(l->named, SHADOW_SHARED) == 0;
     int64_t spent = shadow_spent(l);
     int64_t unconfirmed = l->counter ? l->counter->unconfirmed : 0;
+    unconfirmed += l->pool ? l->pool->unconfirmed : 0;
     unsigned code = amount > limit_of(l)                     ? PROTO_REQUEST_EXCEEDS_BUDGET
                     : (__int128)spent + amount > limit_of(l) ? PROTO_BUDGET_EXCEEDED
                     : (__int128)spent + unconfirmed + amount > limit_of(l)

@@ -209,7 +209,8 @@ static void use_sso(struct shadow *s, unsigned org, const struct proto_sso_use *
     u->sso_us = s->clock_us;
     u->idled = false;
     u->role = v->role_rules && u->role != PROTO_ROLE_owner ? v->role : u->role;
-    u->team = v->team_rules ? v->team : u->team;
+    if (v->team_rules)
+        shadow_change_team(s, org, user, v->team);
     shadow_session_add(s, org, user, PROTO_SIGN_IN_sso, &v->secret, r);
 }
 

@@ -214,7 +214,7 @@ static unsigned set(struct shadow *s, unsigned org, const struct proto_member_se
         return PROTO_TEAM_UNKNOWN;
     if (role != PROTO_ROLE_owner && shadow_is_last_owner(o, v->member))
         return PROTO_LAST_OWNER;
-    u->team = team;
+    shadow_change_team(s, org, v->member, team);
     u->role = role;
     if (v->move_keys)
         move_keys(s, org, v->member, shadow_has_team(o, team) ? team : 0);

@@ -68,6 +68,10 @@ batch_boundary(void); /* a time on the clock at which a batch is due or forgotte
 /* Whether a field of this level is sent. Below that level it is refused, so it is rare. */
 bool later_field(uint32_t level);
 struct proto_str with_blanks(struct proto_str name); /* now and then */
+struct proto_str with_date(struct proto_str model);  /* the same */
+/* More fallback models than a hold has counters. */
+struct proto_str many_models(void);
+void add_shrink(const struct shadow_hold *h, struct proto_extend *v);
 void add_zone(struct proto_org_set *v);
 void add_credit_line(struct proto_org_set *v);
 /* names: the budget has the selector `*`. */

@@ -418,7 +418,7 @@ static void F11_adjust_gives_back_at_most_the_charge(void **state)
     pay(g, PROTO_CMD_deposit, USD(5), "");
     struct proto_uuid hold = reserve(g, 100, USD(4), PROTO_OK);
     struct proto_command c = command(g, PROTO_CMD_adjust);
-    c.body.adjust = (struct proto_adjust){hold, USD(1), false, S("bad answer")};
+    c.body.adjust = (struct proto_adjust){hold, USD(1), false, S("bad answer"), false};
     assert_int_equal(apply(g, &c), PROTO_NOT_FOUND);
     settle(g, hold, USD(3));
     c.head.id = uuid_at(g, g->clock_us);
@@ -446,7 +446,7 @@ static void F11_adjust_gives_back_to_the_account_that_paid(void **state)
     struct proto_uuid hold = reserve(g, 100, USD(4), PROTO_OK);
     settle(g, hold, USD(4)); /* 3 of promo, 1 of available */
     struct proto_command c = command(g, PROTO_CMD_adjust);
-    c.body.adjust = (struct proto_adjust){hold, USD(2), false, S("bad answer")};
+    c.body.adjust = (struct proto_adjust){hold, USD(2), false, S("bad answer"), false};
     assert_int_equal(apply(g, &c), PROTO_OK);
     assert_int_equal(ACCOUNT(g, CORE_AVAILABLE), USD(5));
     assert_int_equal(ACCOUNT(g, CORE_PROMO), USD(1));
@@ -468,7 +468,7 @@ static void F11_adjust_of_an_overrun_knows_what_was_collected(void **state)
     settle(g, hold, USD(3)); /* 1 held, 1 of promo, 1 of available */
     assert_int_equal(ACCOUNT(g, CORE_AVAILABLE) + ACCOUNT(g, CORE_PROMO), 0);
     struct proto_command c = command(g, PROTO_CMD_adjust);
-    c.body.adjust = (struct proto_adjust){hold, USD(3), false, S("bad answer")};
+    c.body.adjust = (struct proto_adjust){hold, USD(3), false, S("bad answer"), false};
     assert_int_equal(apply(g, &c), PROTO_OK);
     assert_int_equal(ACCOUNT(g, CORE_AVAILABLE), USD(2));
     assert_int_equal(ACCOUNT(g, CORE_PROMO), USD(1));
@@ -560,7 +560,7 @@ static void F57_what_a_rebate_gave_back_is_not_given_again(void **state)
     tick(g, DAY);
     assert_int_equal(REBATE(g, .cost = USD(4)), PROTO_OK);
     struct proto_command c = command(g, PROTO_CMD_adjust);
-    c.body.adjust = (struct proto_adjust){settled, USD(2), false, S("")};
+    c.body.adjust = (struct proto_adjust){settled, USD(2), false, S(""), false};
     assert_int_equal(apply(g, &c), PROTO_ADJUST_EXCEEDS_CHARGE);
     assert_int_equal(settle(g, assumed, 0), PROTO_OK);
     assert_int_equal(g->r.body.settled.released, USD(1));

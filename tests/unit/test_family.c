@@ -143,10 +143,33 @@ static void F79_the_factor_would_have_covered_most_new_models(void **state)
     }
 }
 
+static void only_a_date_at_the_end_is_taken_off(void **state)
+{
+    static const char *const rows[][2] = {
+        {"gpt-5-2025-08-07", "gpt-5"},
+        {"claude-opus-4-5-20251101", "claude-opus-4-5"},
+        {"claude-opus-4-5@20251101", "claude-opus-4-5"},
+        {"anthropic.claude-opus-4-5-20251101-v1:0", "anthropic.claude-opus-4-5"},
+        {"gpt-3.5-turbo-1106", "gpt-3.5-turbo"},
+        {"gemini-2.0-flash-001", "gemini-2.0-flash"},
+        {"claude-opus-4-5", "claude-opus-4-5"},
+        {"gpt-4-1106-preview", "gpt-4-1106-preview"},
+        {"text-embedding-004", "text-embedding-004"},
+        {"", ""},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        const struct proto_str model = proto_model_undated(proto_str_of(rows[i][0]));
+        assert_int_equal(model.n, strlen(rows[i][1]));
+        assert_memory_equal(model.p, rows[i][1], model.n);
+    }
+}
+
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F79_a_name_has_a_family_a_version_and_a_date),
+        cmocka_unit_test(only_a_date_at_the_end_is_taken_off),
         cmocka_unit_test(F79_the_factor_would_have_covered_most_new_models)};
     if (argc > 1)
         return backtest_of(argv[1], true).models == 0;

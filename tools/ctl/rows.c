@@ -38,7 +38,8 @@ int ctl_rows(struct ctl *c, struct proto_query_head query, bool lists, yyjson_mu
 static bool has_value(yyjson_mut_val *row, const char *name)
 {
     yyjson_mut_val *v = yyjson_mut_obj_get(row, name);
-    if (strcmp(name, "set_aside") == 0 && yyjson_mut_equals_str(v, "0.00"))
+    const bool is_rare_amount = strcmp(name, "set_aside") == 0 || strcmp(name, "written_off") == 0;
+    if (is_rare_amount && yyjson_mut_equals_str(v, "0.00"))
         return false;
     return yyjson_mut_get_bool(v) || yyjson_mut_get_uint(v) > 0 ||
            ((yyjson_mut_is_str(v) || yyjson_mut_is_arr(v)) && yyjson_mut_get_len(v) > 0);

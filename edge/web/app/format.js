@@ -49,9 +49,12 @@ export const SCOPES = {
 };
 
 /** Whom a budget, limit or guardrail is for: "Team Research", "Each customer". */
-export function whose({ scope, name, email }) {
+export function whose({ scope, name, email, team_name: team = '' }) {
     if (scope === 'org') {
         return SCOPES.org;
+    }
+    if (name === '*' && team) {
+        return `Each member of ${team}`;
     }
     return name === '*' ? `Each ${SCOPES[scope].toLowerCase()}` : `${SCOPES[scope]} ${email || name}`;
 }

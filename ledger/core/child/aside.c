@@ -63,6 +63,8 @@ void core_aside_tell_parent(struct core_machine *m, const struct proto_uuid *org
         return;
     }
     const struct core_cuts *cuts = core_cuts_get(m, org_id, c->key);
+    if (c->number <= cuts->released)
+        return; /* The money has returned when the root was stopped. */
     if (c->epoch + 1 == cuts->epoch && cuts->overlap_us != 0)
         core_cuts_change(m, org_id, c->key)->overlap_free += more;
     else if (c->epoch != cuts->epoch)

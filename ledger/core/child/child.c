@@ -31,11 +31,21 @@ const struct core_child_cred *core_child_cred_get(struct core_machine *m,
     return found && found->keep_until_us >= m->at.clock_us ? found : NULL;
 }
 
+int64_t core_child_written_off(struct core_machine *m, const struct proto_uuid *org,
+                               const struct core_child *c)
+{
+    struct core_key k;
+    core_key_child(&k, CORE_TABLE_child_write_off, org, c->number);
+    const struct core_child_write_off *found = core_get(m, &k);
+    return found && found->keep_until_us >= m->at.clock_us ? found->amount : 0;
+}
+
 /* ---- paths ---- */
 bool core_child_path(struct core_machine *m, const struct proto_uuid *org, struct core_child *c,
                      struct core_path *path)
 {
     path->n = 0;
+    path->released = false;
     while (c && path->n < PROTO_CHILD_DEPTH_MAX) {
         path->e[path->n++] = c;
         if (c->parent == 0)
@@ -70,6 +80,7 @@ enum proto_code core_child_check(struct core_machine *m, const struct proto_uuid
         if (path->e[i]->revoked)
             return PROTO_KEY_REVOKED;
     const struct core_cuts *cuts = core_cuts_get(m, org, c->key);
+    path->released = core_path_top(path)->number <= cuts->released;
     const bool in_overlap = c->epoch + 1 == cuts->epoch && m->at.clock_us < cuts->overlap_us;
     if (c->epoch != cuts->epoch && !in_overlap)
         return PROTO_KEY_REVOKED;

@@ -15,6 +15,7 @@
 /* e[0] is the child itself. An ordinary key has an empty path. */
 struct core_path {
     uint32_t n;
+    bool released; /* The root was stopped, and keeps nothing aside for it (child_end.h). */
     struct core_child *e[PROTO_CHILD_DEPTH_MAX];
 };
 
@@ -24,10 +25,11 @@ static inline struct core_child *core_path_top(const struct core_path *path)
     return path->e[path->n - 1];
 }
 
-/* Returns whether the path's calls use money that is set aside in the root. */
+/* Returns whether the path's calls use money that is set aside in the root. The path must be
+ * from core_child_check. */
 static inline bool core_path_inside(const struct core_path *path)
 {
-    return path->n > 0 && core_path_top(path)->set_aside;
+    return path->n > 0 && core_path_top(path)->set_aside && !path->released;
 }
 
 /* Returns 0 for NULL. */
@@ -68,6 +70,10 @@ enum proto_code core_child_check(struct core_machine *m, const struct proto_uuid
 /* The same for the child that has made the hold. */
 enum proto_code core_child_check_hold(struct core_machine *m, const struct proto_uuid *org,
                                       const struct core_hold *h, struct core_path *path);
+
+/* Returns the part of the child's `spent` that was written off. */
+int64_t core_child_written_off(struct core_machine *m, const struct proto_uuid *org,
+                               const struct core_child *c);
 
 struct proto_str core_child_text(const struct core_child *c, enum core_child_text which);
 /* Replaces each name that the child has fixed. The order is that of enum core_child_text. */

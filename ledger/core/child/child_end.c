@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The queue of money that is set aside, the epochs of roots, and the commands that revoke a child.
+ * The queue of money that is set aside, the epochs and stops of roots, and the commands that revoke a
+ * child.
  */
 #include "ledger/core/child/child_end.h"
 
 #include "ledger/core/child/aside.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 /* ---- the queue ---- */
 static void enqueue(struct core_machine *m, const struct core_child_due *due)
@@ -34,14 +36,17 @@ int core_children_restore(struct core_machine *m, const void *value, size_t vlen
     return m->failed;
 }
 
-static void schedule(struct core_machine *m, const struct core_command *x, uint64_t what,
+static void schedule(struct core_machine *m, const struct proto_uuid *org_id, uint64_t what,
                      int64_t due_us)
 {
+    const struct core_org *org = core_org_get(m, org_id);
     struct core_key k;
-    core_key_child(&k, CORE_TABLE_child_due, &x->org_id, what);
+    if (!org)
+        return;
+    core_key_child(&k, CORE_TABLE_child_due, org_id, what);
     struct core_child_due *due = core_put(m, &k, sizeof *due);
     *due = (struct core_child_due){
-        .org = x->org_id, .what = what, .due_us = due_us, .org_number = x->org->number};
+        .org = *org_id, .what = what, .due_us = due_us, .org_number = org->number};
     enqueue(m, due);
 }
 
@@ -64,9 +69,10 @@ void core_child_set_aside(struct core_machine *m, const struct core_command *x,
     core_cuts_change(m, &x->org_id, 0)->queued++;
     c->set_aside = c->queued = true;
     core_aside_tell_parent(m, &x->org_id, c, c->budget);
-    schedule(m, x, c->number, c->end_us);
+    schedule(m, &x->org_id, c->number, c->end_us);
     if (c->parent == 0 && c->epoch != of_root->epoch)
-        schedule(m, x, CORE_DUE_OVERLAP | c->key, of_root->overlap_us);
+        schedule(m, &x->org_id, CORE_DUE_OVERLAP | c->key, of_root->overlap_us);
+    core_children_watch(m, &x->org_id, c->key);
 }
 
 static void leave_queue(struct core_machine *m, const struct proto_uuid *org_id,
@@ -122,12 +128,96 @@ void core_children_rotate(struct core_machine *m, const struct core_command *x, 
     cuts->overlap_us = m->at.clock_us + overlap_s * INT64_C(1000000);
     cuts->overlap_free = core_aside_of(m, &x->org_id, PROTO_SCOPE_key, root).free;
     if (cuts->queued > 0)
-        schedule(m, x, CORE_DUE_OVERLAP | root, cuts->overlap_us);
+        schedule(m, &x->org_id, CORE_DUE_OVERLAP | root, cuts->overlap_us);
+}
+
+/* ---- roots that are stopped ---- */
+/* Returns when the root stops if nothing changes, or 0 if it is stopped. A pause stops no key. */
+static int64_t stop_of(struct core_machine *m, const struct proto_uuid *org_id, uint32_t root)
+{
+    const struct core_authority who = {.role = PROTO_ROLE_key, .org = *org_id, .key = root};
+    struct core_standing standing = {0};
+    enum proto_code code;
+    const struct core_apikey *key = core_authority_key_standing(m, &who, NULL, &code, &standing);
+    if (!key)
+        return 0;
+    int64_t stop_us = m->at.clock_us + PROTO_CHILD_TTL_MAX_US; /* The list is tidied by then. */
+    if (key->expires_us != 0)
+        stop_us = MIN(stop_us, core_on_clock(m, key->expires_us));
+    if (standing.coming != 0)
+        stop_us = MIN(stop_us, standing.stops_us);
+    return stop_us;
+}
+
+static void review_by(struct core_machine *m, const struct proto_uuid *org_id, int64_t due_us)
+{
+    struct core_key k;
+    core_key_child(&k, CORE_TABLE_child_due, org_id, CORE_DUE_REVIEW);
+    const struct core_child_due *due = core_get(m, &k);
+    if (!due || due_us < due->due_us)
+        schedule(m, org_id, CORE_DUE_REVIEW, due_us);
+}
+
+void core_children_watch(struct core_machine *m, const struct proto_uuid *org_id, uint32_t root)
+{
+    const struct core_cuts *now = core_cuts_get(m, org_id, root);
+    if (m->group.level < PROTO_LEVEL_STOPPED || now->watched || now->queued == 0)
+        return;
+    struct core_cuts *of_org = core_cuts_change(m, org_id, 0);
+    struct core_cuts *of_root = core_cuts_change(m, org_id, root);
+    of_root->watched = true;
+    of_root->next_watched = of_org->next_watched;
+    of_org->next_watched = root;
+    review_by(m, org_id, stop_of(m, org_id, root));
+}
+
+static void release_children(struct core_machine *m, const struct proto_uuid *org_id, uint32_t root)
+{
+    struct core_cuts *cuts = core_cuts_change(m, org_id, root);
+    give_back(m, org_id, root, core_aside_of(m, org_id, PROTO_SCOPE_key, root).free);
+    cuts->overlap_free = 0;
+    cuts->released = cuts->last;
+}
+
+/* `before` is the root's predecessor in the list. */
+static void unwatch(struct core_machine *m, const struct proto_uuid *org_id, uint32_t before,
+                    uint32_t root)
+{
+    struct core_cuts *cuts = core_cuts_change(m, org_id, root);
+    core_cuts_change(m, org_id, before)->next_watched = cuts->next_watched;
+    cuts->next_watched = 0;
+    cuts->watched = false;
+}
+
+void core_children_review(struct core_machine *m, const struct proto_uuid *org_id)
+{
+    uint32_t before = 0, root;
+    int64_t next_us = INT64_MAX;
+    if (m->group.level < PROTO_LEVEL_STOPPED)
+        return;
+    while (m->failed == 0 && (root = core_cuts_get(m, org_id, before)->next_watched) != 0) {
+        const int64_t stop_us = stop_of(m, org_id, root);
+        if (stop_us == 0)
+            release_children(m, org_id, root);
+        if (stop_us == 0 || core_cuts_get(m, org_id, root)->queued == 0) {
+            unwatch(m, org_id, before, root);
+        } else {
+            next_us = MIN(next_us, stop_us);
+            before = root;
+        }
+    }
+    unschedule(m, org_id, CORE_DUE_REVIEW);
+    if (next_us != INT64_MAX)
+        schedule(m, org_id, CORE_DUE_REVIEW, next_us);
 }
 
 /* ---- expiry ---- */
 static void expire_one(struct core_machine *m, struct core_open_hold due)
 {
+    if (due.index == CORE_DUE_REVIEW) {
+        core_children_review(m, &due.org);
+        return;
+    }
     if (due.index & CORE_DUE_OVERLAP) {
         end_overlap(m, &due.org, (uint32_t)due.index);
         return;

@@ -4,6 +4,11 @@
  * A child expires by the clock, without any work. Only a child that is set aside stands in a queue,
  * because its money must return. The queue is in memory, and the table `child_due` restores it.
  * A root ends all its children at once by a new epoch (struct core_cuts).
+ *
+ * From PROTO_LEVEL_STOPPED on, a root that cannot make calls keeps nothing aside. Its children are
+ * *released*: they work again when the root does, but like children that were not set aside. Many
+ * commands can stop a key, and so can time. So the org *watches* each root that sets money aside, and
+ * reviews these after each administrative command, and when the first of them is due to stop.
  */
 #ifndef HOLDFAST_LEDGER_CORE_CHILD_CHILD_END_H
 #define HOLDFAST_LEDGER_CORE_CHILD_CHILD_END_H
@@ -21,6 +26,11 @@ void core_children_end_all(struct core_machine *m, const struct proto_uuid *org_
 /* The root has a new secret. The children of the last one end with its overlap, older ones now. */
 void core_children_rotate(struct core_machine *m, const struct core_command *x, uint32_t root,
                           uint32_t overlap_s);
+
+/* Adds the root to the watched ones, if it has children in the queue. */
+void core_children_watch(struct core_machine *m, const struct proto_uuid *org_id, uint32_t root);
+/* Releases the children of each watched root that is stopped. */
+void core_children_review(struct core_machine *m, const struct proto_uuid *org_id);
 
 /* Returns the money of at most CORE_EXPIRE_PER_ENTRY children or overlaps that have ended. */
 void core_children_expire(struct core_machine *m);

@@ -98,15 +98,15 @@ static void count_inside(struct core_machine *m, const struct proto_uuid *org_id
     core_aside_add(m, org_id, top->key, top->team, top->user, (struct core_aside){.running = more});
     for (unsigned i = 0; i < h->counters; i++) {
         struct core_counter *counter = core_counter_get(m, org_id, &h->counter[i]);
-        if (!counter || (core_hold_parts_n(h) > 0 && core_hold_parts(h)[i] != CORE_PART_ALL))
+        if (!counter || core_hold_is_part(h, i))
             continue;
         counter->covered += more;
         core_touch(m, counter);
     }
 }
 
-static void count(struct core_machine *m, const struct proto_uuid *org_id,
-                  const struct core_path *path, const struct core_hold *h, const struct change *by)
+static void count_in_path(struct core_machine *m, const struct proto_uuid *org_id,
+                          const struct core_path *path, const struct change *by)
 {
     for (uint32_t i = 0; i < path->n; i++) {
         struct core_child *c = path->e[i];
@@ -123,7 +123,14 @@ static void count(struct core_machine *m, const struct proto_uuid *org_id,
         if (c->queued)
             core_aside_tell_parent(m, org_id, c, core_child_left(c) - was_left);
     }
-    if (core_path_inside(path) && by->held != 0)
+}
+
+static void count(struct core_machine *m, const struct proto_uuid *org_id,
+                  const struct core_path *path, const struct core_hold *h, const struct change *by)
+{
+    count_in_path(m, org_id, path, by);
+    /* This ignores path->released, because a hold must leave the sums that it has entered. */
+    if (by->held != 0 && core_path_top(path)->set_aside)
         count_inside(m, org_id, core_path_top(path), h, by->held);
 }
 
@@ -149,12 +156,9 @@ void core_path_hold(struct core_machine *m, const struct proto_uuid *org_id,
 }
 
 void core_path_add(struct core_machine *m, const struct proto_uuid *org_id,
-                   const struct core_hold *h, int64_t amount, bool whole)
+                   const struct core_hold *h, int64_t amount, int64_t growing)
 {
-    struct change by = {.held = amount};
-    if (h->grows)
-        by.growing = whole ? -core_hold_amount(h) : amount;
-    count_for_hold(m, org_id, h, &by);
+    count_for_hold(m, org_id, h, &(struct change){.held = amount, .growing = growing});
 }
 
 void core_path_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
@@ -182,6 +186,30 @@ void core_path_end(struct core_machine *m, const struct proto_uuid *org_id,
             by.growing = by.held;
     }
     count_for_hold(m, org_id, h, &by);
+}
+
+void core_path_mark_write_off(struct core_machine *m, const struct proto_uuid *org_id,
+                              const struct core_path *path, int64_t amount)
+{
+    for (uint32_t i = 0; i < path->n && amount != 0; i++) {
+        const struct core_child *c = path->e[i];
+        const struct core_child_write_off now = {
+            .amount = MAX(core_child_written_off(m, org_id, c) + amount, 0),
+            .keep_until_us = MAX(c->end_us, m->at.clock_us) + CORE_CHILD_WRITE_OFF_KEEP_US};
+        struct core_key k;
+        core_key_child(&k, CORE_TABLE_child_write_off, org_id, c->number);
+        memcpy(core_put(m, &k, sizeof now), &now, sizeof now);
+    }
+}
+
+void core_path_free(struct core_machine *m, const struct proto_uuid *org_id, uint64_t child,
+                    int64_t amount, int64_t written_off)
+{
+    struct core_path path;
+    if (!core_child_path(m, org_id, core_child_get(m, org_id, child), &path))
+        return;
+    count_in_path(m, org_id, &path, &(struct change){.spent = -amount});
+    core_path_mark_write_off(m, org_id, &path, -written_off);
 }
 
 void core_path_refused(struct core_machine *m, const struct core_command *x, uint32_t calls)

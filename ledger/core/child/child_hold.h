@@ -3,7 +3,7 @@
  *
  * A hold counts until it ends, also after the end of its child. An overrun counts in the child even
  * above its budget. The correction of an assumed charge does not lower `spent`, because that money
- * would be set aside again, in a window that may be full.
+ * would be set aside again, in a window that may be full. Only the operator can (counted.h).
  */
 #ifndef HOLDFAST_LEDGER_CORE_CHILD_CHILD_HOLD_H
 #define HOLDFAST_LEDGER_CORE_CHILD_CHILD_HOLD_H
@@ -39,11 +39,18 @@ enum proto_code core_answer_child_quota(struct core_command *x, enum proto_child
 void core_path_hold(struct core_machine *m, const struct proto_uuid *org_id,
                     const struct core_path *path, int64_t amount, struct core_hold *h);
 void core_path_add(struct core_machine *m, const struct proto_uuid *org_id,
-                   const struct core_hold *h, int64_t amount, bool whole);
+                   const struct core_hold *h, int64_t amount, int64_t growing);
 void core_path_unconfirm(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h);
 void core_path_end(struct core_machine *m, const struct proto_uuid *org_id,
                    const struct core_hold *h, int64_t spent, const struct proto_command *end);
+/* Notes that so much more of the path's `spent` was written off. The amount may be negative. */
+void core_path_mark_write_off(struct core_machine *m, const struct proto_uuid *org_id,
+                              const struct core_path *path, int64_t amount);
+/* Takes `amount` off the `spent` of the child and its ancestors, if they are still known. That amount
+ * includes written_off. */
+void core_path_free(struct core_machine *m, const struct proto_uuid *org_id, uint64_t child,
+                    int64_t amount, int64_t written_off);
 /* Counts refused calls of the child that has sent x. */
 void core_path_refused(struct core_machine *m, const struct core_command *x, uint32_t calls);
 

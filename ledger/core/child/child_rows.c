@@ -43,6 +43,11 @@ static bool child_row(struct page *p, struct core_child *c)
                                 .agent = core_child_text(c, CORE_CHILD_AGENT),
                                 .session = core_child_text(c, CORE_CHILD_SESSION),
                                 .env = core_child_text(c, CORE_CHILD_ENV)};
+    v.written_off = core_child_written_off(p->m, &p->q->org, c);
+    v.spent -= v.written_off;
+    if (v.state == PROTO_CHILD_active && c->parent == 0 &&
+        c->number <= core_cuts_get(p->m, &p->q->org, c->key)->released)
+        v.set_aside = false;
     v.models.n = core_models_unpack(c->tail, c->models_bytes, v.models.e);
     const struct core_apikey *root = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, c->key);
     if (root && root->env_n > 0)

@@ -6,6 +6,7 @@
 
 #include "ledger/core/access.h"
 #include "ledger/core/apikey.h"
+#include "ledger/core/budget_count.h"
 #include "ledger/core/budget_write.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/people/invitation.h"
@@ -95,7 +96,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
         return;
     }
     core_user_print(&x->before, v->member, u);
-    u->team = now.team;
+    core_budget_change_team(m, x, v->member, now.team);
     u->blocked = now.blocked;
     core_user_set_role(m, &x->org_id, u, now.role);
     if (now.detach_sso)

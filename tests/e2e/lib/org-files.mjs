@@ -20,7 +20,7 @@ export function randomFile({ below, of, some }) {
     const subjects = [org, ...scoped('team', teams), ...keys, ...scoped('member', ['*', ...MEMBERS]), ...scoped('customer', ['*', ...CUSTOMERS])];
     const budget = (whose, window, i) => {
         // A name that tells its subject is changed in place. The other names move between subjects.
-        const name = of([() => undefined, () => names.pop(), () => `${whose.scope} ${whose.subject} ${i}`])();
+        const name = of([() => undefined, () => names.pop(), () => `${whose.scope} ${whose.team ?? whose.subject} ${i}`])();
         const limit = `${(whose === org ? 100 : 1) + below(90)}.50`;
         const throttle = { mode: 'throttle', soft_limit: '0.25', rpm: 1 + below(9) };
         return {
@@ -40,7 +40,7 @@ export function randomFile({ below, of, some }) {
     return {
         version: 1,
         teams: teams.map((name) => ({ name, ...maybe({ models: models(), blocked: true }) })),
-        budgets: subjects.flatMap((whose) => some(WINDOWS, below(3)).map((window, i) => budget(whose, window, i))),
+        budgets: [...subjects, ...teams.map((team) => ({ scope: 'member', subject: '*', team }))].flatMap((whose) => some(WINDOWS, below(3)).map((window, i) => budget(whose, window, i))),
         rate_limits: few(subjects).map((whose) => ({
             ...whose, [of(['rpm', 'tpm'])]: 1 + below(99), ...maybe({ parallel: 1 + below(9), strict: true, skip_cache_reads: true }),
         })),
@@ -57,8 +57,9 @@ const CALLS = product({ team: [null, TEAMS[0]], key: [null, KEYS[0]], member: [n
 /** The rows of `budget list` or `limit list` that bind a call. `replaces(own, each)` tells whether an own rule lifts one with the subject `*`. */
 function binding(rows, call, replaces) {
     const own = rows.filter((row) => row.scope === 'org' || (row.email ?? row.name) === call[row.scope]);
-    const defaults = rows.filter((row) => row.selector === '*' && call[row.scope]);
-    return [...own, ...defaults.filter((each) => !own.some((row) => row.scope === each.scope && replaces(row, each)))];
+    const defaults = rows.filter((row) => row.selector === '*' && call[row.scope] && (!row.team_name || row.team_name === call.team));
+    const narrower = (each) => (each.team_name ? own : [...own, ...defaults.filter((row) => row.team_name)]);
+    return [...own, ...defaults.filter((each) => !narrower(each).some((row) => row.scope === each.scope && replaces(row, each)))];
 }
 
 /** Lists what each kind of call may spend in each window, and how fast it may come: [{call, what, most}]. */

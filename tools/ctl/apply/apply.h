@@ -19,9 +19,10 @@
 /* These patterns match no model. interim.c says why a member's budget has one for a moment. */
 #define APPLY_OWN_MARK "~apply-own"
 #define APPLY_DEFAULT_MARK "~apply-default"
+#define APPLY_TEAM_MARK "~apply-team"
 /* A budget without those marks has this one until it has counted its window's spend (count.c). */
 #define APPLY_COUNT_MARK "~apply-count"
-#define APPLY_MARKS APPLY_OWN_MARK " " APPLY_DEFAULT_MARK " " APPLY_COUNT_MARK
+#define APPLY_MARKS APPLY_OWN_MARK " " APPLY_DEFAULT_MARK " " APPLY_TEAM_MARK " " APPLY_COUNT_MARK
 /* The name of a temporary guardrail (interim_guardrails.c) is this text and a number. */
 #define APPLY_BRIDGE "~apply-"
 
@@ -48,6 +49,7 @@ struct apply {
     unsigned kept;            /* The number of records that only --prune would delete. */
     unsigned spared;          /* The number of keys' rules that --prune leaves alone. */
     uint32_t last_budget;     /* The highest number that a budget has had. */
+    bool has_team_defaults;   /* The file or the ledger has a default for the members of a team. */
     yyjson_mut_val *answers;  /* The answers that notices.c has asked for, by name. */
     struct admin_shelf shelf; /* The advice's cache of names. */
 };
@@ -75,6 +77,7 @@ struct org_record **apply_in_file(struct apply *a, const struct org_record *r);
 /* Both return the head of the list of a subject's budgets. */
 struct org_record **apply_budgets_of(struct apply *a, const char *scope, const char *subject);
 struct org_record **apply_siblings(struct apply *a, const struct org_record *r);
+void apply_add_sibling(struct apply *a, struct org_record *budget);
 /* Returns the kind of record that is the subject of these values, or ORG_KINDS for none. */
 enum org_kind apply_subject_kind(yyjson_mut_val *values);
 void apply_index_close(struct apply *a);

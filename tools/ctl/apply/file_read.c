@@ -165,6 +165,11 @@ static bool check_subject(struct reader *in, const struct org_record *r)
         return refuse(in, org_line(r->entry, "scope"), "subject is missing: which %s", scope);
     if (!needs_subject && subject)
         return refuse(in, org_line(r->entry, "subject"), "the scope org takes no subject");
+    const bool is_default =
+        org_is(r->values, "scope", "member") && org_is(r->values, "subject", "*");
+    if (tree_text(r->values, "team") && !is_default)
+        return refuse(in, org_line(r->entry, "team"),
+                      "team is only for the scope member with the subject \"*\"");
     return true;
 }
 

@@ -67,7 +67,18 @@ struct org_record **apply_budgets_of(struct apply *a, const char *scope, const c
 
 struct org_record **apply_siblings(struct apply *a, const struct org_record *r)
 {
+    if (tree_text(r->values, "team"))
+        return apply_slot(a, "defaults %s", org_text(r->values, "team"));
     return apply_budgets_of(a, org_text(r->values, "scope"), org_text(r->values, "subject"));
+}
+
+void apply_add_sibling(struct apply *a, struct org_record *budget)
+{
+    struct org_record **siblings = apply_siblings(a, budget);
+    budget->sibling = *siblings;
+    *siblings = budget;
+    if (budget->team)
+        a->has_team_defaults = true;
 }
 
 enum org_kind apply_subject_kind(yyjson_mut_val *values)

@@ -68,22 +68,26 @@ static yyjson_mut_val *stricter_budget(struct apply *a, const struct apply_chang
     return interim;
 }
 
-/* A member's own budget replaces the default budgets that have the same list of models. So adding a
- * budget can lift a ceiling, and deleting one can bring a ceiling back. A mark makes the lists
- * differ, so that both budgets bind in the interim. Returns NULL if no mark is needed. */
+/* A member's own budget replaces the default budgets that have the same list of models, and a
+ * team's default replaces the org's. So adding a budget can lift a ceiling, and deleting one can bring
+ * a ceiling back. A mark makes the lists differ, so that both budgets bind in the interim. Returns NULL
+ * if no mark is needed. */
 static const char *mark_for(struct apply *a, const struct apply_change *change)
 {
     const struct org_record *r = change->record;
-    if (!org_is(r->values, "scope", "member") || !*apply_budgets_of(a, "member", "*"))
+    const bool has_defaults = a->has_team_defaults || *apply_budgets_of(a, "member", "*");
+    if (!org_is(r->values, "scope", "member") || !has_defaults)
         return NULL;
     const bool before = enforces(change->before), after = enforces(change->after);
     bool needs_mark = before && after && !org_same(change->before, change->after, "models");
     if (change->live && change->live->is_unfinished)
         needs_mark = true;
-    if (r->subject && before != after)
+    if ((r->subject || r->team) && before != after)
         needs_mark = true;
     if (!needs_mark)
         return NULL;
+    if (r->team)
+        return APPLY_TEAM_MARK;
     return r->subject ? APPLY_OWN_MARK : APPLY_DEFAULT_MARK;
 }
 

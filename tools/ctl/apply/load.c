@@ -88,6 +88,8 @@ static void load_values(struct apply *a, struct org_record *r)
             v = yyjson_mut_str(a->doc, r->subject->unique_name);
         else if (strcmp(f->name, "subject") == 0)
             v = yyjson_mut_obj_get(r->row, "selector");
+        else if (strcmp(f->name, "team") == 0)
+            v = r->team ? yyjson_mut_str(a->doc, r->team->unique_name) : NULL;
         if (!v || yyjson_mut_is_null(v))
             v = org_default(a->doc, r, f);
         tree_put(a->doc, r->values, f->name, v);
@@ -115,18 +117,16 @@ static void load_row(struct apply *a, enum org_kind kind, yyjson_mut_val *row)
     struct org_record *r = org_add(a->doc, &a->live, kind);
     r->row = row;
     r->subject = subject;
+    if (kind == ORG_KEY || kind == ORG_BUDGET)
+        r->team = *numbered(a, ORG_TEAM, number_in(row, "team"));
     load_values(a, r);
     r->unique_name = org_text(r->values, "name");
     if (number_field) {
         r->number = number_in(row, number_field);
         *numbered(a, kind, r->number) = r;
     }
-    if (kind == ORG_KEY)
-        r->team = *numbered(a, ORG_TEAM, number_in(row, "team"));
     if (kind == ORG_BUDGET) {
-        struct org_record **siblings = apply_siblings(a, r);
-        r->sibling = *siblings;
-        *siblings = r;
+        apply_add_sibling(a, r);
         r->is_replaced = org_is(r->values, "name", APPLY_REPLACED);
     }
 }

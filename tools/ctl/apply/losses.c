@@ -7,7 +7,7 @@
 /* A file cannot rename a team: the new name makes an empty team, which would get the budget. */
 static int check_moved_budget(struct apply *a, const struct org_record *budget)
 {
-    const struct org_record *team = budget->subject;
+    const struct org_record *team = budget->subject ? budget->subject : budget->team;
     if (a->prune || !budget->successor || !team || team->kind != ORG_TEAM || team->is_named)
         return CTL_OK;
     const char *loss =

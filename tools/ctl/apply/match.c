@@ -33,7 +33,8 @@ bool apply_deletes(const struct apply *a, const struct org_record *r)
         return false;
     if (r->is_leftover)
         return true;
-    if (r->subject && apply_deletes(a, r->subject))
+    const struct org_record *owner = r->subject ? r->subject : r->team;
+    if (owner && apply_deletes(a, owner))
         return true; /* The ledger deletes a team's rules with the team. */
     return a->wanted.has_section[r->kind] && (r->is_replaced || (a->prune && !is_spared(a, r)));
 }
@@ -112,6 +113,8 @@ static int resolve_names(struct apply *a, struct org_record *r)
     int rv = CTL_OK;
     if (kind != ORG_KINDS)
         rv = resolve(a, r, "subject", kind, &r->subject);
+    else if (tree_text(r->values, "team"))
+        rv = resolve(a, r, "team", ORG_TEAM, &r->team);
     else if (r->kind == ORG_MODEL_LIST && org_is(r->values, "subject", "*"))
         rv = apply_refuse(a, r, "subject", "a model list is for one member; use the scope org");
     else
@@ -162,6 +165,8 @@ static void mark_named(struct apply *a, const struct org_record *r)
         named = *apply_named(a, ORG_TEAM, r->unique_name);
     else if (kind != ORG_KINDS)
         named = *apply_named(a, kind, apply_subject_name(a, r));
+    else if (tree_text(r->values, "team"))
+        named = *apply_named(a, ORG_TEAM, org_text(r->values, "team"));
     if (named)
         named->is_named = true;
 }
@@ -288,8 +293,9 @@ static void take_over_budgets(struct apply *a, bool needs_same_window)
 
 bool apply_lacks_spend(const struct org_record *budget)
 {
+    const struct org_record *owner = budget->subject ? budget->subject : budget->team;
     if (!budget->peer)
-        return !budget->subject || budget->subject->number != 0;
+        return !owner || owner->number != 0;
     return !org_same(budget->values, budget->peer->values, "models") ||
            !org_same(budget->values, budget->peer->values, "window");
 }
@@ -299,9 +305,7 @@ static void complete_budgets(struct apply *a)
     take_over_budgets(a, true);
     take_over_budgets(a, false);
     ORG_EACH (r, &a->wanted, ORG_BUDGET) {
-        struct org_record **siblings = apply_siblings(a, r);
-        r->sibling = *siblings;
-        *siblings = r;
+        apply_add_sibling(a, r);
         const bool is_unfinished = r->peer && r->peer->is_unfinished;
         r->needs_count = apply_is_safe(a) && (is_unfinished || apply_lacks_spend(r));
         if (r->peer) /* The ledger does not store `override`, so it is never a difference. */

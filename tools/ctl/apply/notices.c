@@ -139,6 +139,10 @@ static struct proto_budget_row row_of(struct apply *a, const struct org_record *
         row.subject = budget->subject->number;
     else
         row.subject = UINT32_MAX; /* It has no number yet, and 0 would mean each member. */
+    if (budget->team) {
+        row.team = budget->team->number != 0 ? budget->team->number : UINT32_MAX;
+        row.team_name = admin_text_of(budget->values, "team");
+    }
     JSON_EACH (model, yyjson_mut_obj_get(budget->values, "models"))
         if (row.models.n < PROTO_MAX_allowed)
             row.models.e[row.models.n++].model = admin_text(model);

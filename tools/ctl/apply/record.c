@@ -105,6 +105,8 @@ const char *org_whose(yyjson_mut_doc *doc, const struct org_record *r)
 {
     if (org_is(r->values, "scope", "org"))
         return "the organisation";
+    if (tree_text(r->values, "team"))
+        return tree_print(doc, "each member of team \"%s\"", org_text(r->values, "team"));
     return tree_print(doc, "%s \"%s\"", org_text(r->values, "scope"),
                       org_text(r->values, "subject"));
 }

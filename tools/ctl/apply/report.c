@@ -96,7 +96,7 @@ static const char *show(struct apply *a, const char *field, yyjson_mut_val *valu
 static void print_change(struct apply *a, const struct apply_change *change)
 {
     const struct org_record *r = change->record;
-    const char *in_title = r->unique_name[0] ? "name" : "scope subject window";
+    const char *in_title = r->unique_name[0] ? "name" : "scope subject team window";
     apply_print(a, stdout,
                 tree_print(a->doc, "%c %s", action_signs[action_of(change)],
                            org_text(r->report, "record")));

@@ -115,6 +115,10 @@ static void complete_budget(struct apply *a, const struct org_record *r, yyjson_
         yyjson_mut_obj_remove_key(body, "downgrade_to");
     if (yyjson_mut_get_uint(yyjson_mut_obj_get(body, "rpm")) == 0)
         yyjson_mut_obj_remove_key(body, "rpm");
+    if (!r->team)
+        yyjson_mut_obj_remove_key(body, "team");
+    else /* A new team has no number while the plan is checked, and 0 would mean all teams. */
+        set_number(a, body, "team", r->team->number != 0 ? r->team->number : UINT32_MAX);
     /* A child may exceed its parent between two steps. check.c has compared the final limits. */
     tree_put(a->doc, body, "override", yyjson_mut_true(a->doc));
 }

@@ -20,11 +20,22 @@ static const struct org_field team[] = {
     {"name", NULL, &name}, {"models", "*", &models}, {"blocked", "no", NULL}, {0}};
 
 static const struct org_field budget[] = {
-    {"name", "", &name},          {"scope", NULL, NULL},           {"subject", "", &name},
-    {"window", "monthly", NULL},  {"limit", "unlimited", &limit},  {"models", "*", &models},
-    {"mode", "hard_block", NULL}, {"soft_limit", "0.00", NULL},    {"downgrade_to", "", NULL},
-    {"rpm", "0", NULL},           {"alert_at", "50,80,100", NULL}, {"forecast_alert", "no", NULL},
-    {"status", "402", NULL},      {"override", "no", NULL},        {0},
+    {"name", "", &name},
+    {"scope", NULL, NULL},
+    {"subject", "", &name},
+    {"team", "", &name},
+    {"window", "monthly", NULL},
+    {"limit", "unlimited", &limit},
+    {"models", "*", &models},
+    {"mode", "hard_block", NULL},
+    {"soft_limit", "0.00", NULL},
+    {"downgrade_to", "", NULL},
+    {"rpm", "0", NULL},
+    {"alert_at", "50,80,100", NULL},
+    {"forecast_alert", "no", NULL},
+    {"status", "402", NULL},
+    {"override", "no", NULL},
+    {0},
 };
 
 static const struct org_field rate_limit[] = {

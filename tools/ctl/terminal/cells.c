@@ -47,6 +47,8 @@ const char *cells_subject(const struct screen *s, yyjson_mut_val *row)
 {
     const char *scope = admin_text_of(row, "scope").p;
     const char *name = first_of(s, row, "email member name selector subject");
+    if (strcmp(name, "*") == 0 && value_is_set(row, "team_name"))
+        return screen_format(s, "each %s of %s", scope, value_text(s, row, "team_name"));
     if (strcmp(name, "*") == 0)
         return screen_format(s, "each %s", scope);
     if (value_is_set(row, "email") && is(row, "scope", "member"))
@@ -157,6 +159,7 @@ void cells_of_budget(const struct screen *s, yyjson_mut_val *row)
         show_fullest(s, row);
     remark_on(s, row, "raised by", "raised");
     remark_on(s, row, "set aside:", "set_aside");
+    remark_on(s, row, "written off:", "written_off");
     remark_on(s, row, "only for", "models");
     if (!is(row, "mode", "hard_block"))
         remark_on(s, row, "mode", "mode");

@@ -23,7 +23,7 @@ static const struct view {
      "in=input_tokens out=output_tokens ms=took_ms customer provider", cells_of_call},
     {"channels", NULL, "id=channel name=label kind to state confirmed", "failure", NULL},
     {"children", NULL, "id=child name=label state budget spent left",
-     "key=key_label expires calls refused held set_aside session", NULL},
+     "key=key_label expires calls refused held set_aside session written_off", NULL},
     {"guardrails", NULL, "name bound always checks", NULL, cells_of_guardrail},
     {"holds", "ends_by_itself", "hold held key ends_by_itself", "created", cells_of_hold},
     {"invites", NULL, "id=invite email role state mail",

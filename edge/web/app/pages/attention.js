@@ -18,7 +18,8 @@ const PLACES = [
     [['no_prices', 'provisional_price'], 'models', 'Models and prices'],
     [['channel'], 'alerts', 'Alerts'],
     [['topup'], 'billing', 'Billing'],
-    [['key'], 'keys', 'API keys'],
+    [['write_off'], 'budgets', 'Budgets'],
+    [['key', 'set_aside'], 'keys', 'API keys'],
     [['token'], 'access', 'Admin tokens'],
 ];
 

@@ -9,7 +9,7 @@ import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberFi
 import { withModels } from '../ui/model-list.js';
 import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
-import { subjectFields, withSubject } from '../ui/subject.js';
+import { subjectFields, teamChoices, withSubject } from '../ui/subject.js';
 import { raiseQuestion, twinQuestion } from './budget-questions.js';
 import { memberSpendingCard } from './member-spending.js';
 
@@ -23,7 +23,7 @@ const NAMES_SHOWN = 5;
 
 const isForEach = (budget) => budget.name === '*';
 export const limitOf = (budget) => (budget.limit === null ? Infinity : budget.limit_nanos + budget.raised_nanos);
-const takenOf = (budget) => budget.spent_nanos + budget.held_nanos + (budget.set_aside_nanos ?? 0);
+const takenOf = (budget) => budget.spent_nanos + budget.held_nanos + (budget.set_aside_nanos ?? 0) + (budget.written_off_nanos ?? 0);
 const shareOf = (budget) => (limitOf(budget) === 0 ? 1 : takenOf(budget) / limitOf(budget));
 const modelsText = (budget) => (budget.models?.length > 0 ? budget.models.join(', ') : '');
 export const modelsNote = (budget) => Boolean(modelsText(budget)) && h('div', `Only ${modelsText(budget)}`);
@@ -62,7 +62,8 @@ export function amounts(budget) {
     return h('div', bar(shareOf(budget), stateOf(budget).tone, budget.forecast_nanos / limitOf(budget)), h('div.spread.note',
         h('span', money(budget.spent_nanos), ' of ', money(limitOf(budget)), ` ${THIS[budget.window]}`,
             budget.held_nanos > 0 && [', ', money(budget.held_nanos), ' on hold'],
-            budget.set_aside_nanos > 0 && h('div', money(budget.set_aside_nanos), ' set aside')),
+            budget.set_aside_nanos > 0 && h('div', money(budget.set_aside_nanos), ' set aside'),
+            budget.written_off_nanos > 0 && h('div', money(budget.written_off_nanos), ' written off')),
         h('span', percent(shareOf(budget)))), forecastNote(budget));
 }
 
@@ -147,7 +148,7 @@ async function putUnlessTwin(wanted, changes, second, question) {
     if (!twin) {
         return put(wanted, second);
     }
-    const kept = { scope: undefined, subject: undefined, ...(changes.label === twin.label && { label: undefined }) };
+    const kept = { scope: undefined, subject: undefined, team: undefined, ...(changes.label === twin.label && { label: undefined }) };
     return { ...await put({ ...changes, ...kept, limit: wanted.limit, budget: twin.budget }, second), existed: true };
 }
 
@@ -158,13 +159,22 @@ function createdText(answer) {
     return answer.scope === 'member' ? 'Budget created.' : `Budget created. ${counted(answer) || 'It counts from now on.'}`;
 }
 
+async function teamField() {
+    const teams = teamChoices(await list('team'));
+    return teams.length > 0 && onlyIf(({ scope }) => scope === 'members', choiceField('team', 'Members of', [['', 'The whole organisation'], ...teams]));
+}
+
 /** whom: { scope, subject, name }. Without it the form asks. like: a budget whose values the form begins with. */
 export async function addBudget(whom, like = {}) {
     const second = secondName('budget'), twin = twinQuestion();
     ask({
         title: 'New budget',
         about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
-        fields: [!whom && await subjectFields(Object.keys(SCOPES)), budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second), twin.field],
+        fields: [
+            !whom && await Promise.all([subjectFields(Object.keys(SCOPES)), teamField()]),
+            budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second),
+            twin.field,
+        ],
         submit: 'Create budget',
         send: (values, changes) => putUnlessTwin(whom ? { scope: whom.scope, subject: whom.subject, ...values } : withSubject(values), changes, second, twin),
         done: (answer) => doneWithNotice(createdText(answer))(answer),

@@ -52,8 +52,9 @@ function status({ state, expires, set_aside }) {
 
 /** @param {Child} child */
 const spending = (child) => [
-    bar((child.spent_nanos + child.held_nanos) / child.budget_nanos, child.left_nanos === 0 && child.state === 'active' ? 'bad' : ''),
+    bar((child.spent_nanos + child.held_nanos + (child.written_off_nanos ?? 0)) / child.budget_nanos, child.left_nanos === 0 && child.state === 'active' ? 'bad' : ''),
     h('div.note', money(child.spent_nanos), ' of ', money(child.budget_nanos), child.held_nanos > 0 && [', ', money(child.held_nanos), ' on hold']),
+    Boolean(child.written_off_nanos) && h('div.note', money(child.written_off_nanos), ' written off'),
 ];
 
 /** @param {Row<'key/list'>} key */

@@ -30,9 +30,12 @@ export const giveBudget = (person, like) => addBudget({ scope: 'member', subject
 const titleOf = (budget) => budget.label || (budget.scope === 'member' ? 'Personal budget' : whose(budget));
 
 /** @param {Budget} budget */
-function kindOf({ scope, selector }) {
+function kindOf({ scope, selector, team_name: team }) {
     if (scope !== 'member') {
         return 'Shared with others';
+    }
+    if (team) {
+        return `The same for each member of ${team}`;
     }
     return selector === '*' ? 'The same for each member' : 'Set for this member';
 }

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The names by which budgets know a model. A candidate has up to three: its own, its alias, and that
+ * of its price. From PROTO_LEVEL_DATED on, each of them also counts without its date. So a budget for
+ * a model binds its dated names, and one for a dated name binds only that. Lists of allowed models do
+ * not use these names.
+ */
+#ifndef HOLDFAST_LEDGER_CORE_BUDGET_MODEL_H
+#define HOLDFAST_LEDGER_CORE_BUDGET_MODEL_H
+
+#include "ledger/core/state.h"
+
+enum { CORE_UNDATED_NAMES = 3 };
+
+/* Lists the candidate's names without their dates, as far as they are further names. Returns their
+ * number. */
+uint32_t core_undated_names(const struct core_machine *m, const struct proto_candidate *c,
+                            struct proto_str names[CORE_UNDATED_NAMES]);
+/* Returns whether a budget of the scope model with this subject applies to the candidate. */
+bool core_model_has_name(const struct core_machine *m, const struct proto_candidate *c,
+                         struct proto_str subject);
+/* Returns whether a pattern of the budget matches a name of the candidate. */
+bool core_budget_counts_model(const struct core_machine *m, const struct core_budget *b,
+                              const struct proto_candidate *c);
+
+static inline bool core_budget_is_for_each_model(const struct core_budget *b)
+{
+    return b->scope == PROTO_SCOPE_model && b->wildcard;
+}
+
+/* The instance of such a budget's pool (budget_others.h). */
+static inline struct core_short_hash core_pool_instance(void)
+{
+    struct core_short_hash instance;
+    memset(instance.b, 0xfd, sizeof instance.b);
+    return instance;
+}
+
+static inline bool core_is_pool(const struct core_counter_ref *ref)
+{
+    return memcmp(ref->instance.b, core_pool_instance().b, sizeof ref->instance.b) == 0;
+}
+
+#endif

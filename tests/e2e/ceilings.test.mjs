@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// Budgets and dated names, write-offs, stopped keys, and defaults for a team's members. The keys speak
+// at the ledger's port, where a call can report any cost. Each test has its own org.
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import test, { after } from 'node:test';
+import { DOLLAR, newChild } from './lib/cast.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { join } from './lib/people.mjs';
+import { Port, credential } from './lib/port.mjs';
+import { RESERVE_TOOL, SOURCE, Tenant } from './lib/tenant.mjs';
+
+const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'] });
+const port = await Port.open({ after }, cluster);
+
+/** Holds `held` dollars, and reports `cost`. Returns the hold, and the code of the reserve. */
+async function pay(org, cred, held, cost = held) {
+    const call = { hold: port.newId(), token: randomBytes(32) };
+    const reserve = { token: call.token, ttl_us: 600e6, flags: RESERVE_TOOL, candidates: [{ model: 'tool:search', amount: held * DOLLAR }] };
+    const [{ code }] = await port.batch([['reserve', { cred, id: call.hold }, reserve]]);
+    if (code === 'OK') {
+        await port.all([['settle', { org: org.org }, { ...call, source: SOURCE.provider, cost: cost * DOLLAR }]]);
+    }
+    return { code, hold: call.hold };
+}
+
+const codeOf = async (...args) => (await pay(...args)).code;
+const makeOrg = (name, ...args) => Tenant.create(cluster, name, { deposit: '100', args });
+const lineOf = async (org, kind) => (await org.ctl('attention')).attention.find((line) => line.kind === kind);
+
+async function cut(parent, dollars, more) {
+    const text = credential('sk');
+    await port.all([['child_create', { cred: parent }, { ...newChild(text), budget: dollars * DOLLAR, ...more }]]);
+    return text;
+}
+
+async function personalKey(org, email, ...args) {
+    await join(cluster, org.org, email, 'member', args);
+    return (await org.key(email, '--member', email)).api_key;
+}
+
+test('a_write_off_uses_up_a_budget_until_adjust_frees_it', async () => {
+    const org = await makeOrg('write-off', '--overrun-limit', '0');
+    const budget = await org.budget('org', null, '10'), key = (await org.key('ci')).api_key;
+    await pay(org, key, 1, 4);
+    await pay(org, key, 1, 50);
+    assert.equal(await codeOf(org, key, 1), 'BUDGET_EXCEEDED');
+    const row = await org.counter(budget);
+    assert.deepEqual([row.spent, row.written_off, row.left], ['2.00', '8.00', '0.00']);
+    assert.equal((await org.show()).available, '98.00');
+
+    const { text } = await lineOf(org, 'write_off');
+    assert.match(text, /\$52\.00 was written off in 2 calls of tool:search/);
+    await org.ctl('adjust', '--hold', /hold (\S+)\.$/.exec(text)[1], '--amount', '0.5', '--free-budget', '--reason', 'a wrong report');
+    const freed = await org.counter(budget);
+    assert.deepEqual([freed.spent, freed.written_off, freed.left], ['1.50', '3.00', '5.50']);
+    assert.equal(await codeOf(org, key, 1), 'OK');
+});
+
+test('a_write_off_uses_up_a_child_key', async () => {
+    const org = await makeOrg('child', '--overrun-limit', '0');
+    const child = await cut((await org.key('ci')).api_key, 3);
+    await pay(org, child, 1, 50);
+    assert.equal(await codeOf(org, child, 1), 'BUDGET_EXCEEDED');
+    const [row] = (await org.ctl('child', 'list')).children;
+    assert.deepEqual([row.spent, row.written_off, row.left], ['1.00', '2.00', '0.00']);
+});
+
+test('a_stopped_key_keeps_nothing_aside', async () => {
+    const org = await makeOrg('aside'), ann = 'eve@example.com';
+    const other = (await org.key('other')).api_key;
+    await cut(await personalKey(org, ann), 100, { set_aside: true });
+    assert.notEqual(await codeOf(org, other, 1), 'OK');
+    const line = await lineOf(org, 'set_aside');
+    assert.match(`${line.text} ${line.advice}`, /'eve@example.com'.*\$100.*child revoke/);
+    for (const blocked of ['yes', 'no']) {
+        await org.ctl('member', 'set', '--member', ann, '--blocked', blocked);
+        assert.equal(await codeOf(org, other, 1), 'OK');
+    }
+    assert.equal(await lineOf(org, 'set_aside'), undefined);
+});
+
+test('F90_a_teams_default_replaces_the_orgs_also_for_those_who_join_later', async () => {
+    const org = await makeOrg('teams');
+    await org.ctl('team', 'create', '--name', 'lab');
+    await org.budget('member', '*', '2');
+    await org.budget('member', '*', '5', '--team', 'lab');
+    const ann = await personalKey(org, 'ann@example.com', '--team', 'lab'), bo = await personalKey(org, 'bo@example.com');
+    assert.deepEqual([await codeOf(org, ann, 5), await codeOf(org, ann, 1)], ['OK', 'BUDGET_EXCEEDED']);
+    assert.deepEqual([await codeOf(org, bo, 3), await codeOf(org, bo, 2)], ['BUDGET_EXCEEDED', 'OK']);
+    await org.budget('member', 'ann@example.com', '6');
+    assert.deepEqual([await codeOf(org, ann, 2), await codeOf(org, ann, 1)], ['BUDGET_EXCEEDED', 'OK']);
+    await assert.rejects(org.budget('org', null, '9', '--team', 'lab'), /only for the scope member/);
+});
+
+test('F90_an_org_file_of_either_version_has_team_defaults', async () => {
+    for (const version of [1, 2]) {
+        const org = await makeOrg(`file${version}`), file = `${cluster.dir}/org.json`;
+        for (const limit of ['5.00', '7.00']) {
+            const budgets = [{ scope: 'member', subject: '*', team: 'lab', window: 'monthly', limit }];
+            writeFileSync(file, JSON.stringify({ version, teams: [{ name: 'lab' }], budgets }));
+            await org.ctl('apply', file);
+            assert.deepEqual((await org.ctl('export')).budgets, budgets);
+        }
+    }
+});
