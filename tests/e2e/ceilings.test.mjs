@@ -9,15 +9,16 @@ import { DOLLAR, newChild } from './lib/cast.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { join } from './lib/people.mjs';
 import { Port, credential } from './lib/port.mjs';
-import { RESERVE_TOOL, SOURCE, Tenant } from './lib/tenant.mjs';
+import { SOURCE, Tenant, importPrices, priced } from './lib/tenant.mjs';
 
 const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'] });
+await importPrices(cluster, { small: priced({ input_cost_per_token: '1e-6', output_cost_per_token: '1e-6' }) });
 const port = await Port.open({ after }, cluster);
 
 /** Holds `held` dollars, and reports `cost`. Returns the hold, and the code of the reserve. */
 async function pay(org, cred, held, cost = held) {
     const call = { hold: port.newId(), token: randomBytes(32) };
-    const reserve = { token: call.token, ttl_us: 600e6, flags: RESERVE_TOOL, candidates: [{ model: 'tool:search', amount: held * DOLLAR }] };
+    const reserve = { token: call.token, ttl_us: 600e6, price_version: 1, candidates: [{ model: 'small', amount: held * DOLLAR }] };
     const [{ code }] = await port.batch([['reserve', { cred, id: call.hold }, reserve]]);
     if (code === 'OK') {
         await port.all([['settle', { org: org.org }, { ...call, source: SOURCE.provider, cost: cost * DOLLAR }]]);
@@ -26,7 +27,7 @@ async function pay(org, cred, held, cost = held) {
 }
 
 const codeOf = async (...args) => (await pay(...args)).code;
-const makeOrg = (name, ...args) => Tenant.create(cluster, name, { deposit: '100', args });
+const makeOrg = (name, ...args) => Tenant.create(cluster, name, { deposit: '100', args: ['--allow-provider-cost', 'yes', ...args] });
 const lineOf = async (org, kind) => (await org.ctl('attention')).attention.find((line) => line.kind === kind);
 
 async function cut(parent, dollars, more) {
@@ -51,7 +52,7 @@ test('a_write_off_uses_up_a_budget_until_adjust_frees_it', async () => {
     assert.equal((await org.show()).available, '98.00');
 
     const { text } = await lineOf(org, 'write_off');
-    assert.match(text, /\$52\.00 was written off in 2 calls of tool:search/);
+    assert.match(text, /\$52\.00 was written off in 2 calls of small/);
     await org.ctl('adjust', '--hold', /hold (\S+)\.$/.exec(text)[1], '--amount', '0.5', '--free-budget', '--reason', 'a wrong report');
     const freed = await org.counter(budget);
     assert.deepEqual([freed.spent, freed.written_off, freed.left], ['1.50', '3.00', '5.50']);
@@ -88,7 +89,7 @@ test('F90_a_teams_default_replaces_the_orgs_also_for_those_who_join_later', asyn
     await org.budget('member', '*', '5', '--team', 'lab');
     const ann = await personalKey(org, 'ann@example.com', '--team', 'lab'), bo = await personalKey(org, 'bo@example.com');
     assert.deepEqual([await codeOf(org, ann, 5), await codeOf(org, ann, 1)], ['OK', 'BUDGET_EXCEEDED']);
-    assert.deepEqual([await codeOf(org, bo, 3), await codeOf(org, bo, 2)], ['BUDGET_EXCEEDED', 'OK']);
+    assert.deepEqual([await codeOf(org, bo, 2), await codeOf(org, bo, 1)], ['OK', 'BUDGET_EXCEEDED']);
     await org.budget('member', 'ann@example.com', '6');
     assert.deepEqual([await codeOf(org, ann, 2), await codeOf(org, ann, 1)], ['BUDGET_EXCEEDED', 'OK']);
     await assert.rejects(org.budget('org', null, '9', '--team', 'lab'), /only for the scope member/);

@@ -66,6 +66,26 @@ static uint32_t any_spender(const struct draw *x)
     return user && !rare(x, 5) ? user : draw_any_user(x);
 }
 
+/* Makes `v` a team's default that takes over what a member has spent under the org's. */
+static void take_over_default(const struct draw *x, struct proto_budget_put *v)
+{
+    for (const struct shadow_counter *c = x->s->counter; c < x->s->counter + x->s->counters; c++) {
+        if (c->org != x->org || c->instance.s[0] != *SHADOW_MEMBER || c->spent == 0)
+            continue;
+        const struct shadow_budget *b = &x->o->budget[c->budget];
+        const uint32_t user = shadow_member_named(proto_str_of(c->instance.s + 1));
+        if (!b->live || b->team || user > x->o->people.users || !x->o->people.user[user].team)
+            continue;
+        v->subject = 0;
+        v->selector = proto_str_of("*");
+        v->team = x->o->people.user[user].team;
+        v->window = (uint8_t)b->window;
+        v->models.n = b->models.n;
+        for (uint32_t i = 0; i < v->models.n; i++)
+            v->models.e[i].model = proto_str_of(b->models.pattern[i]);
+    }
+}
+
 void people_budget(struct people_dice *d, unsigned org, struct proto_budget_put *v)
 {
     static const char *const patterns[] = {"model-a", "*-b", "f*t", "m*l-*"};
@@ -84,6 +104,8 @@ void people_budget(struct people_dice *d, unsigned org, struct proto_budget_put 
     v->models.n = !of_members || rare(&x, 4) ? 1 + below(&x, 2) * below(&x, 3) : 0;
     for (uint32_t i = 0; i < v->models.n; i++)
         v->models.e[i].model = proto_str_of(patterns[below(&x, rare(&x, 2) ? 1 : 4)]);
+    if (shadow_level(d->s) >= 15 && of_members && !v->budget && rare(&x, 2))
+        take_over_default(&x, v);
     if (v->given)
         v->given |= below(&x, 2) << offsetof(struct proto_budget_put_nth, models) |
                     (of_members && rare(&x, 2) ? 7 : 0); /* scope, subject and selector */

@@ -281,11 +281,34 @@ struct proto_hash token_of(const struct shadow_hold *h)
     return secret_of(FORGED);
 }
 
+/* Returns the newest hold that is wanted, or else any. */
+static const struct shadow_hold *recent_hold(bool (*is_wanted)(const struct shadow_hold *))
+{
+    const unsigned n = w.shadow.holds;
+    for (unsigned back = 0; back < n && back < 60; back++)
+        if (is_wanted(&w.shadow.hold[n - 1 - back]))
+            return &w.shadow.hold[n - 1 - back];
+    return any_hold();
+}
+
+static bool is_open_in_a_pool(const struct shadow_hold *h)
+{
+    for (unsigned i = 0; i < h->lines && h->state == OPEN; i++)
+        if (h->line[i]->instance.s[0] == *SHADOW_POOL)
+            return true;
+    return false;
+}
+
+static bool counts_a_write_off(const struct shadow_hold *h)
+{
+    return h->counted_off > 0;
+}
+
 static void make_settle(unsigned org)
 {
     static const char *const options[] = {"+us", "+us", "+us", "@fast", "@fast", "@us", "us"};
     static const uint32_t factors[] = {1, 1000000, 100000000, 100000001};
-    const struct shadow_hold *h = any_hold();
+    const struct shadow_hold *h = recent_hold(is_open_in_a_pool);
     if (!h)
         return;
     struct proto_command c = command(PROTO_CMD_settle, one_in(50) ? org : h->org, 0);
@@ -419,7 +442,7 @@ static void make_surplus(const struct shadow_hold *h)
 
 static void make_adjust(void)
 {
-    const struct shadow_hold *h = any_hold();
+    const struct shadow_hold *h = recent_hold(counts_a_write_off);
     if (!h)
         return;
     if (later_field(8))
@@ -433,7 +456,7 @@ static void make_adjust(void)
     if (one_in(8))
         c.body.adjust.amount = INT64_MAX;
     c.body.adjust.free_budget = shadow_level(&w.shadow) >= 14 && !one_in(3);
-    if (c.body.adjust.free_budget && one_in(3))
+    if (c.body.adjust.free_budget && (h->counted_off > 0 || one_in(3)))
         c.body.adjust.amount = 0;
     send(&c);
 }

@@ -287,6 +287,19 @@ static void make_settle(const struct shadow_hold *h)
     make_send(&c);
 }
 
+static void make_adjust(unsigned org)
+{
+    const struct shadow_hold *h = hold_in(org, SETTLED, UINT64_MAX);
+    if (!h)
+        return;
+    struct proto_command c = make_command(PROTO_CMD_adjust, org);
+    c.body.adjust = (struct proto_adjust){.hold = h->id,
+                                          .amount = h->first_charge / 4 * (int64_t)rnd(3),
+                                          .reason = proto_str_of(""),
+                                          .free_budget = !one_in(4)};
+    make_send(&c);
+}
+
 static void make_progress(unsigned org)
 {
     static const enum shadow_state states[] = {OPEN, OPEN, OPEN, OPEN, OPEN, UNCONFIRMED, ASSUMED};
@@ -405,6 +418,8 @@ void make_children(void)
         make_permission(key);
     else if (n < 193 && shadow_level(&w.shadow) >= 14)
         make_stop(org, key);
+    else if (n < 195 && shadow_level(&w.shadow) >= 15)
+        make_adjust(org);
     else
         make_repair(org);
 }

@@ -9,16 +9,16 @@ import { choiceField } from '../ui/form.js';
 /** @import { Row } from '../../answers.ts' */
 /**
  * @typedef {Row<'budget/list'>} Budget
- * @typedef {{ scope: string, subject?: string | number, window: string, mode?: string, models?: string[] }} Wanted
+ * @typedef {{ scope: string, subject?: string | number, team?: string, window: string, mode?: string, models?: string[] }} Wanted
  */
 
 /** @param {string[]} [models] */
 const sorted = (models = []) => models.filter((model) => model !== '*').toSorted().join();
 
 /** @param {Budget} budget @param {Wanted} wanted */
-function hasSubject(budget, { subject = '' }) {
+function hasSubject(budget, { subject = '', team }) {
     if (budget.subject === 0) {
-        return budget.selector === subject;
+        return budget.selector === subject && (team || '#0') === `#${budget.team ?? 0}`;
     }
     return [String(budget.subject), `#${budget.subject}`, budget.email].includes(String(subject).toLowerCase());
 }
