@@ -39,8 +39,10 @@ test('F85_a_name_identifies_a_record', async (t) => {
 
     await t.test('requests at the same moment leave one budget', async () => {
         const { api, limits } = await makeOrg(cluster, 'racing');
+        const atOnce = (...request) => Promise.all([1, 2, 3, 4].map(() => api.send(...request)));
+        await atOnce('budget/list'); // This opens the connections.
         for (const more of [{ window: 'daily' }, { label: 'all' }]) {
-            const answers = await Promise.all([1, 2, 3, 4].map(() => api.send('budget/put', { scope: 'org', limit: '5', update: true, ...more })));
+            const answers = await atOnce('budget/put', { scope: 'org', limit: '5', update: true, ...more });
             const done = answers.filter(({ code }) => code !== 'ambiguous').map(({ json }) => json);
             assert.deepEqual(new Set(done.map(({ budget }) => typeof budget)), new Set(['number']));
             assert.deepEqual([new Set(done.map(({ budget }) => budget)).size, done.filter(({ existed }) => !existed).length], [1, 1]);
