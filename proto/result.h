@@ -53,7 +53,9 @@ PROTO_DECLARE(rate)
  * number. No user has that number, so the secret reaches no member's stored responses.
  * child: the sender of the reserve is this child of `key`. If it or an ancestor has the least left,
  * `budget` is PROTO_BUDGET_OF_CHILD.
- * leased: the call counts as a parallel one only while extends renew its lease (proto/lease.h). */
+ * leased: the call counts as a parallel one only while extends renew its lease (proto/lease.h).
+ * most: a hold that grows could reach this amount, fee included, if all other running calls cost
+ * nothing. The balance does not count while auto-topup is on. 0: nothing limits it, or it is not known. */
 #define PROTO_BUDGET_OF_CHILD UINT32_MAX
 #define PROTO_KEY_ALONE UINT32_C(0x80000000)
 #define PROTO_FIELDS_reserved(F)                                                                   \
@@ -80,7 +82,9 @@ PROTO_DECLARE(rate)
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
     F(U64, child, 0)                                                                               \
     F(LEVEL, lost_edges, PROTO_LEVEL_LOST_EDGES)                                                   \
-    F(BOOL, leased, 0)
+    F(BOOL, leased, 0)                                                                             \
+    F(LEVEL, shrink, PROTO_LEVEL_SHRINK)                                                           \
+    F(I64, most, 0)
 PROTO_DECLARE(reserved)
 /* LIMIT_..., REQUEST_EXCEEDS_LIMIT: the limit that refuses; of several, the one with the longest
  * wait. scope, subject: as in `refused`. instance: the team's name, the key's label, or the name that

@@ -511,6 +511,21 @@ int64_t core_budget_room(const struct core_budget_matches *matches)
     return room > 0 ? room : 0;
 }
 
+int64_t core_budget_unspent(const struct core_budget_matches *matches)
+{
+    int64_t least = INT64_MAX;
+    for (uint32_t i = 0; i < matches->n; i++) {
+        const struct core_budget_match *match = &matches->e[i];
+        if (!blocks(match) || match->of_others || match->budget->limit == PROTO_NO_LIMIT)
+            continue;
+        const int64_t gone = core_add_capped(core_budget_spent(match), unconfirmed_of(match));
+        const int64_t unspent = core_budget_limit(match) - core_add_capped(gone, match->aside);
+        if (unspent < least)
+            least = unspent;
+    }
+    return least;
+}
+
 /* A `*` budget of models can have several counters in one call. */
 static bool has_refused(const struct core_budget_match *match, const struct proto_refused *r)
 {

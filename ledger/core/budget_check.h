@@ -117,6 +117,8 @@ void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,
 bool core_budget_above_soft(const struct core_budget_match *match, int64_t amount);
 /* The most that core_budget_check allows; not negative. */
 int64_t core_budget_room(const struct core_budget_matches *matches);
+/* What the tightest budget would have left if the running calls cost nothing. INT64_MAX: none limits. */
+int64_t core_budget_unspent(const struct core_budget_matches *matches);
 
 /* Adds a new hold's amount to its counters, and lists them in the hold. */
 void core_budget_hold(struct core_machine *m, const struct core_subject *s,

@@ -20,6 +20,7 @@
 #include "proto/tentative.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 /* What is found out on the way to the decision. */
 struct admission {
@@ -442,6 +443,22 @@ static void answer_left(const struct core_budget_left *left, struct proto_reserv
     r->reset_us = left->reset_us;
 }
 
+/* Returns reserved.most. Call it before the hold is counted. */
+static int64_t most_of(const struct core_command *x, const struct admission *a, int64_t amount)
+{
+    const struct core_org *org = x->org;
+    int64_t most = core_budget_unspent(&a->budgets);
+    if (x->who.child)
+        most = MIN(most, core_path_unspent(&a->path));
+    if (org->topup_below == 0) {
+        const int64_t kept = core_path_inside(&a->path) ? 0 : org->aside.free;
+        const int64_t returning = org->account[CORE_HELD] - org->unconfirmed;
+        const int64_t balance = core_add_capped(core_spendable(org), returning);
+        most = MIN(most, balance - core_add_capped(org->debt, kept));
+    }
+    return most == INT64_MAX ? 0 : MAX(most, amount);
+}
+
 /* Whether a budget asks for a cheaper model, and the call keeps its own. */
 static bool misses_cheaper(const struct admission *a)
 {
@@ -481,6 +498,7 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     h->grows = (c->flags & PROTO_RESERVE_GROWS) != 0;
     struct core_budget_left left = core_budget_left(&a->budgets);
     const bool above_soft = m->group.level >= PROTO_LEVEL_SKIPPED && misses_cheaper(a);
+    const int64_t most = h->grows && m->group.level >= PROTO_LEVEL_SHRINK ? most_of(x, a, amount) : 0;
     core_budget_hold(m, &a->subject, &a->budgets, amount, h);
     if (x->who.child) {
         core_path_left(&a->path, &left);
@@ -508,6 +526,7 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     core_expiry_queue_add(&m->expiry, &o);
     core_answer_held(m, x, h, amount);
     x->r->body.reserved.above_soft = above_soft;
+    x->r->body.reserved.most = most;
     if (x->who.child || (a->key->user != 0 && m->group.level >= PROTO_LEVEL_OWN_BATCHES))
         answer_member(m, x, a->key->user);
     if (a->key->user != 0 && a->standing.soon)

@@ -713,6 +713,8 @@ void shadow_throttle(const struct shadow_line *line, unsigned n, int64_t amount,
                      struct shadow_rate *rate, unsigned *rates);
 /* What the budgets that block leave free; not negative. */
 int64_t shadow_room(const struct shadow_line *line, unsigned n);
+/* The same if no call ran. INT64_MAX: no budget has a limit. */
+int64_t shadow_unspent(const struct shadow_line *line, unsigned n);
 
 /* ---- shadow_write_offs.c ---- */
 /* How much of a write-off uses up room, if the hold, which still counts, is charged `spent`. */

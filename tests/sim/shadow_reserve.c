@@ -206,13 +206,40 @@ static unsigned choose(struct shadow *s, unsigned org, uint32_t key, const struc
     return asked;
 }
 
+/* What a growing hold could reach if no other call ran. */
+static int64_t most_of(struct shadow *s, unsigned org, const struct choice *ch, int64_t amount)
+{
+    const struct shadow_org *o = &s->org[org];
+    int64_t most = shadow_unspent(ch->line, ch->n);
+    bool inside = false;
+    for (const struct shadow_child *k = ch->child; k; k = k->parent) {
+        const struct shadow_sums sum = shadow_child_sums(k);
+        const int64_t kept = inside ? 0 : shadow_free_in_child(s, k);
+        most = shadow_least(most,
+                            k->budget - shadow_capped((__int128)sum.spent + sum.unconfirmed + kept));
+        inside = k->set_aside;
+    }
+    if (o->billing.topup != PROTO_TOPUP_on) {
+        const int64_t kept = inside ? 0 : shadow_free_in_org(s, org);
+        const int64_t balance = shadow_capped((__int128)shadow_means(o) + o->account[CORE_HELD] -
+                                              shadow_unconfirmed(s, org));
+        most = shadow_least(most, balance - shadow_capped((__int128)o->debt + kept));
+    }
+    if (most == INT64_MAX)
+        return 0;
+    return most > amount ? most : amount;
+}
+
 static void admit(struct shadow *s, unsigned org, uint32_t key, const struct proto_command *c,
                   const struct proto_hash *digest, struct choice *ch, struct proto_result *r)
 {
     const struct proto_reserve *v = &c->body.reserve;
     struct shadow_org *o = &s->org[org];
-    struct shadow_hold *h = shadow_hold_new(s, org, &c->head.id);
     struct proto_reserved before = {0};
+    if (shadow_level(s) >= 15 && (v->flags & PROTO_RESERVE_GROWS) != 0)
+        before.most = most_of(
+            s, org, ch, (int64_t)shadow_with_fee(o->fee_ppm, v->candidates.e[ch->chosen].amount));
+    struct shadow_hold *h = shadow_hold_new(s, org, &c->head.id);
     if (shadow_level(s) >= 5)
         shadow_left(ch->line, ch->n, &before);
     shadow_child_tell_left(s, ch->child, &before);
@@ -281,6 +308,7 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     r->body.reserved.limit = before.limit;
     r->body.reserved.left = before.left;
     r->body.reserved.reset_us = before.reset_us;
+    r->body.reserved.most = before.most;
     r->body.reserved.above_soft = before.above_soft;
     r->body.reserved.member = shadow_level(s) >= 8 ? s->org[h->org].key[h->key].user : 0;
     const struct shadow_standing standing = shadow_user_standing(s, o, o->key[key].user);

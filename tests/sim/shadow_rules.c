@@ -332,6 +332,21 @@ int64_t shadow_room(const struct shadow_line *line, unsigned n)
     return room;
 }
 
+int64_t shadow_unspent(const struct shadow_line *line, unsigned n)
+{
+    int64_t least = INT64_MAX;
+    for (const struct shadow_line *l = line; l < line + n; l++) {
+        if (!blocks(l) || l->of_others || l->budget->limit == PROTO_NO_LIMIT)
+            continue;
+        struct proto_result r;
+        refusal(l, 0, 0, &r);
+        const struct proto_refused *v = &r.body.refused;
+        least = shadow_least(
+            least, v->limit - shadow_capped((__int128)v->spent + v->unconfirmed + v->set_aside));
+    }
+    return least;
+}
+
 bool shadow_tighter(const struct shadow_line *l, const struct shadow_line *other)
 {
     if (!other || headroom(l) != headroom(other))

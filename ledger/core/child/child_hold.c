@@ -76,6 +76,17 @@ void core_path_left(const struct core_path *path, struct core_budget_left *left)
     }
 }
 
+int64_t core_path_unspent(const struct core_path *path)
+{
+    int64_t least = INT64_MAX;
+    for (uint32_t i = 0; i < path->n; i++) {
+        const struct core_child *c = path->e[i];
+        const int64_t gone = core_add_capped(c->spent, c->unconfirmed);
+        least = MIN(least, c->budget - core_add_capped(gone, kept_in(path, i)));
+    }
+    return least;
+}
+
 enum proto_code core_answer_child_quota(struct core_command *x, enum proto_child_bound bound,
                                         uint32_t limit)
 {

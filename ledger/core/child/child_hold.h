@@ -30,6 +30,8 @@ static inline enum proto_code core_ceilings_check(struct core_machine *m, struct
 
 /* Replaces *left if a child of the path has no more than that. */
 void core_path_left(const struct core_path *path, struct core_budget_left *left);
+/* The same as core_budget_unspent, for the children of the path. */
+int64_t core_path_unspent(const struct core_path *path);
 /* Answers x with QUOTA_EXCEEDED, and returns that code. */
 enum proto_code core_answer_child_quota(struct core_command *x, enum proto_child_bound bound,
                                         uint32_t limit);
