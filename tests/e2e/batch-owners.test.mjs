@@ -8,7 +8,7 @@ import test, { after } from 'node:test';
 import Anthropic from '@anthropic-ai/sdk';
 import { toFile } from 'openai';
 import { Admin } from './lib/admin.mjs';
-import { Batches } from './lib/batches.mjs';
+import { AS_BILLED, Batches } from './lib/batches.mjs';
 import { WITH_DASHBOARD, assertAccessible, launchBrowser } from './lib/dashboard.mjs';
 import { join } from './lib/people.mjs';
 import { program } from './lib/place.mjs';
@@ -80,7 +80,7 @@ async function outcomes(list) {
 const unknown = (made) => Object.fromEntries(Object.entries(made).map(([name, id]) => [name, `x${id}`]));
 
 let clock;
-const rig = await Batches.start({ after }, { ...WITH_DASHBOARD, nodes: 1, edges: 2, prepare: (made) => clock = new Clock(made) });
+const rig = await Batches.start({ after }, { ...WITH_DASHBOARD, nodes: 1, edges: 2, models: { 'tiny-20260101': AS_BILLED }, prepare: (made) => clock = new Clock(made) });
 const { cluster } = rig;
 /** The requests that have reached the provider. */
 const seen = [];
@@ -100,6 +100,15 @@ test('F78_a_batch_counts_in_the_budget_of_its_provider', async () => {
     await refused(client.inline(), 402, 'request_exceeds_budget', /rovider 'mock'/);
     await refused(client.order(file), 402, 'request_exceeds_budget', /rovider 'mock'/);
     assert.equal(rig.bill().size, 1);
+});
+
+test('a_budget_for_a_model_binds_a_batch_of_its_dated_name', async () => {
+    const tenant = await Tenant.create(cluster, 'dated', { deposit: '100' }), dated = ask('hi', { model: 'tiny-20260101' });
+    const client = clientsOf(cluster, (await tenant.key('any')).api_key);
+    const file = await client.upload(line('a', dated));
+    await tenant.budget('model', 'tiny', '0.000001');
+    await refused(client.inline(dated), 402, 'request_exceeds_budget');
+    await refused(client.order(file), 402, 'request_exceeds_budget');
 });
 
 test('F72_a_key_lists_only_its_own_batches_or_its_members', async (t) => {

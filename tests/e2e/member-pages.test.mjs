@@ -219,6 +219,16 @@ test('the forms ask before they make a twin or replace a raise', async () => {
     await act('Delete brisk');
 });
 
+test('F90_the_form_gives_a_team_a_default_beside_that_of_the_org', async () => {
+    await be(admin, 'budgets');
+    await act('New budget', { 'Applies to': 'Each member', 'Members of': 'research', 'Limit ($)': '300' });
+    await shows('Each member of research');
+    await act('Edit Each member of research', { 'Limit ($)': '400' });
+    const { budgets } = await acme.ctl('budget', 'list');
+    assert.deepEqual(budgets.filter(({ team }) => team).map(({ team_name, limit }) => [team_name, limit]), [['research', '400.00']]);
+    await act('Delete Each member of research');
+});
+
 test('F46_only_the_operator_sets_the_time_zone', async () => {
     await be(owner, 'settings');
     await shows('The operator sets it');
