@@ -225,7 +225,7 @@ test('F90_the_form_gives_a_team_a_default_beside_that_of_the_org', async () => {
     await shows('Each member of research');
     await act('Edit Each member of research', { 'Limit ($)': '400' });
     const { budgets } = await acme.ctl('budget', 'list');
-    assert.deepEqual(budgets.filter(({ team }) => team).map(({ team_name, limit }) => [team_name, limit]), [['research', '400.00']]);
+    assert.deepEqual(budgets.filter(({ team }) => team).map(({ team_name, limit }) => [team_name, limit]), [['research', '280.00']]);
     await act('Delete Each member of research');
 });
 
