@@ -221,9 +221,9 @@ test('the forms ask before they make a twin or replace a raise', async () => {
 
 test('F90_the_form_gives_a_team_a_default_beside_that_of_the_org', async () => {
     await be(admin, 'budgets');
-    await act('New budget', { 'Applies to': 'Each member', 'Members of': 'research', 'Limit ($)': '300' });
+    await act('New budget', { 'Applies to': 'Each member', 'Members of': 'research', 'Limit ($)': '250' });
     await shows('Each member of research');
-    await act('Edit Each member of research', { 'Limit ($)': '400' });
+    await act('Edit Each member of research', { 'Limit ($)': '280' });
     const { budgets } = await acme.ctl('budget', 'list');
     assert.deepEqual(budgets.filter(({ team }) => team).map(({ team_name, limit }) => [team_name, limit]), [['research', '280.00']]);
     await act('Delete Each member of research');
