@@ -104,6 +104,8 @@ static void count(const struct payment *p)
     const int64_t all = spent + ch->counted_off;
     int64_t room[CORE_HOLD_COUNTERS_ALL];
     const int64_t *others = spent_by_others(p, room);
+    if (ch->counted_off > 0)
+        core_write_off_mark_children(p->m, p->org_id, p->h, ch->counted_off);
     if (core_hold_has_child(p->h))
         core_path_end(p->m, p->org_id, p->h, all, ch->command);
     core_budget_end(p->m, p->org_id, p->h, all, all > amount ? all - amount : 0, others);

@@ -47,6 +47,11 @@ void core_write_off_mark(struct core_machine *m, const struct proto_uuid *org_id
         c->written_off = core_add_capped(c->written_off, amount);
         core_touch(m, c);
     }
+}
+
+void core_write_off_mark_children(struct core_machine *m, const struct proto_uuid *org_id,
+                                  const struct core_hold *h, int64_t counted)
+{
     const struct core_path path = path_of(m, org_id, h);
     core_path_mark_write_off(m, org_id, &path, counted);
 }

@@ -19,11 +19,14 @@
 int64_t core_write_off_counted(struct core_machine *m, const struct proto_uuid *org_id,
                                const struct core_org *org, const struct core_hold *h, int64_t spent,
                                int64_t written_off);
-/* The hold's counters and children have counted spent + counted. Notes the second part in them.
+/* The hold's counters have counted spent + counted. Notes the second part in them.
  * `others` is as in core_budget_end. */
 void core_write_off_mark(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h, int64_t spent, int64_t counted,
                          const int64_t *others);
+/* The same for its children. They must still have the hold, because a child may be dead without it. */
+void core_write_off_mark_children(struct core_machine *m, const struct proto_uuid *org_id,
+                                  const struct core_hold *h, int64_t counted);
 /* Adds the whole write-off to those of the call's route. `ending` has ended the hold `id`. */
 void core_write_off_note(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h, const struct proto_uuid *id,
