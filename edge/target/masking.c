@@ -132,10 +132,12 @@ static bool is_whole_word(const struct error *e, struct cursor part)
 static bool follows_name(const struct error *e, const struct setting *s, const char *at)
 {
     const size_t n = size_of(s->name), reach = n + NAME_GAP_MAX + size_of(s->value);
+    if (n == 0) /* A parameter without a name is masked wherever it stands. */
+        return true;
     for (const char *p = at - MIN((size_t)(at - e->text), reach); (size_t)(at - p) >= n; p++)
         if (strncasecmp(p, s->name.at, n) == 0 && is_whole_word(e, (struct cursor){p, p + n}))
             return true;
-    return n == 0;
+    return false;
 }
 
 /* A header may have a plain word, such as "request" or "message". Clients need it in the names of
