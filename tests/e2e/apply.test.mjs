@@ -401,6 +401,19 @@ test('an_org_file_loses_nothing_silently', async (t) => {
         await org.apply(0, file('absolute'), '--dry-run');
     });
 
+    await t.test('an edge that cannot count for a list of models gets the budget all the same', async (t) => {
+        const org = await makeOrg(cluster, 'older');
+        await org.ctl('deposit --amount 10');
+        const cost = await spend(cluster, org, await org.ctl('key create'));
+        const refusal = { status: 400, text: JSON.stringify({ error: { code: 'invalid', message: 'count_spent does not go with models' } }) };
+        const isRefused = ({ count_spent: counts, models }) => counts && models?.length > 0;
+        const older = { send: (path, body) => (body && isRefused(JSON.parse(body)) ? refusal : org.api.send(path, body)) };
+        const file = { version: 2, budgets: [{ scope: 'org', limit: 4 }, { scope: 'org', models: ['small'], limit: 2 }] };
+        const { stderr } = await org.apply(0, file, '--url', await watch(t, older, () => true));
+        assert.match(stderr, /could not count.*Upgrade the edge, then run 'budget put --budget 2 --count-spent'/);
+        assert.deepEqual((await org.budgets()).map((row) => [row.spent_nanos, row.models]), [[cost, []], [0, ['small']]]);
+    });
+
     await t.test('the plan has the notices of the commands, and names a raise', async () => {
         const eve = 'eve@example.com', org = await makeOrg(cluster, 'notices', [eve]);
         await org.ctl('org set --credit-line unlimited');
