@@ -220,7 +220,7 @@ static int64_t most_of(struct shadow *s, unsigned org, const struct choice *ch, 
         inside = k->set_aside;
     }
     if (o->billing.topup != PROTO_TOPUP_on) {
-        const int64_t kept = inside ? 0 : shadow_free_in_org(s, org);
+        const int64_t kept = shadow_is_inside(ch->child) ? 0 : shadow_free_in_org(s, org);
         const int64_t balance = shadow_capped((__int128)shadow_means(o) + o->account[CORE_HELD] -
                                               shadow_unconfirmed(s, org));
         most = shadow_least(most, balance - shadow_capped((__int128)o->debt + kept));
