@@ -79,10 +79,12 @@ static struct advice_spender *spender_of(struct admin_advice *a, struct proto_st
     return NULL;
 }
 
-/* A name can have several rows, one for each model or spelling. keep_top() adds them up. */
+/* A name can have several rows, one for each model, date or spelling. keep_top() adds them up. */
 static struct advice_spender *add_spender(struct admin_advice *a, struct proto_str name)
 {
     name = as_counted(a, name);
+    if (a->budget.scope == PROTO_SCOPE_model)
+        name = advice_undated(a, name);
     if (name.n == 0)
         return NULL;
     if (a->n_spenders == a->spenders_max) {
