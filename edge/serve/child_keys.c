@@ -18,6 +18,7 @@ static const struct admin_field shown[] = {
     ADMIN_COLUMN(child_row, budget, MONEY),
     ADMIN_COLUMN(child_row, spent, MONEY),
     ADMIN_COLUMN(child_row, held, MONEY),
+    ADMIN_SPARSE(child_row, written_off, MONEY),
     ADMIN_COLUMN(child_row, left, MONEY),
     ADMIN_COLUMN(child_row, set_aside, SWITCH),
     ADMIN_COLUMN(child_row, calls, NUMBER),

@@ -61,25 +61,45 @@ bool advice_patterns(struct admin_advice *a)
 
 /* ---- defaults ---- */
 
+enum stage { BEGINS, MEMBER, BUDGETS };
+
+static bool note_team(struct admin_advice *a, const union admin_row *row)
+{
+    a->team = row->members.team;
+    return false;
+}
+
+/* The rule is that of core_budget_replaces. The team is known only for the member of a->budget. */
+static bool replaces(const struct admin_advice *a, const struct proto_budget_row *own,
+                     const struct proto_budget_row *by_default)
+{
+    if (by_default->subject != 0)
+        return false;
+    if (by_default->team != 0)
+        return own == &a->budget && by_default->team == a->team;
+    return own->subject != 0 || own->team != 0;
+}
+
+/* Notes b if it has the subject of a->budget, or would bind that subject without a->budget. */
 static void note_window(struct admin_advice *a, const struct proto_budget_row *b)
 {
+    const bool is_replaced = replaces(a, &a->budget, b);
+    if (is_replaced && b->team != 0 && !a->has_team_default) {
+        a->has_team_default = true;
+        for (unsigned i = 1; i <= PROTO_WINDOW_LAST; i++)
+            a->windows[i].has_default = false;
+    }
+    const bool would_bind = is_replaced && (b->team != 0 || !a->has_team_default);
     if (b->mode == PROTO_MODE_alert_only || b->limit == PROTO_NO_LIMIT ||
         b->window > PROTO_WINDOW_LAST)
         return;
     struct advice_window *w = &a->windows[b->window];
-    if (b->subject == a->budget.subject) {
+    if (b->subject == a->budget.subject && b->team == a->budget.team) {
         w->has_own = true;
-    } else if (b->subject == 0 && (!w->has_default || b->limit < w->limit)) {
+    } else if (would_bind && (!w->has_default || b->limit < w->limit)) {
         w->has_default = true;
         w->limit = b->limit;
     }
-}
-
-/* The rule is that of core_budget_replaces. The team of a member is not known here. */
-static bool replaces(const struct proto_budget_row *own, const struct proto_budget_row *by_default)
-{
-    return by_default->subject == 0 && by_default->team == 0 &&
-           (own->subject != 0 || own->team != 0);
 }
 
 static bool compare(struct admin_advice *a, const union admin_row *row)
@@ -90,14 +110,13 @@ static bool compare(struct admin_advice *a, const union admin_row *row)
         (b->mode == PROTO_MODE_alert_only) == (put->mode == PROTO_MODE_alert_only);
     if (!of_members || !same_mode || !advice_same_models(b, put))
         return true;
-    if (put->subject != 0 && b->team == 0)
-        note_window(a, b);
-    if (replaces(b, put) && b->subject != 0)
+    note_window(a, b);
+    if (replaces(a, b, put) && b->subject != 0)
         a->replacing++;
-    else if (replaces(b, put))
+    else if (replaces(a, b, put))
         advice_say(a, a->out, "for the members of the team '%.*s', budget %u replaces this default",
                    ADVICE_STR(b->team_name), (unsigned)b->budget);
-    else if (replaces(put, b))
+    else if (replaces(a, put, b))
         advice_say(a, a->out, "for %s it replaces the default, budget %u (%s)",
                    put->team != 0 ? "this team's members" : "this member", (unsigned)b->budget,
                    proto_window_name(b->window));
@@ -115,6 +134,14 @@ static void tell_lifted(struct admin_advice *a, unsigned window)
     }
     if (put->models.n > 0)
         proto_text_put(&t, "\"");
+    if (put->team != 0) {
+        advice_say(a, a->out,
+                   "no %s limit is left for this team's members; to keep it, give the team a "
+                   "second default with '--window %s --limit %s%s'",
+                   proto_window_name(window), proto_window_name(window),
+                   proto_dollars(a->windows[window].limit).text, models);
+        return;
+    }
     advice_say(a, a->out,
                "no %s limit is left for this member; to keep it: 'budget put --scope member "
                "--subject %u --window %s --limit %s%s'",
@@ -126,8 +153,16 @@ bool advice_defaults(struct admin_advice *a)
 {
     if (!is_put(a) || a->budget.scope != PROTO_SCOPE_member)
         return true;
-    if (a->stage++ == 0)
+    if (a->stage == BEGINS && a->budget.subject != 0) {
+        const struct proto_query member = {
+            .head = {.kind = PROTO_QUERY_members, .of = a->budget.subject}};
+        a->stage = MEMBER;
+        return advice_ask(a, &member, note_team);
+    }
+    if (a->stage != BUDGETS) {
+        a->stage = BUDGETS;
         return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_budgets}, compare);
+    }
     for (unsigned i = 1; i <= PROTO_WINDOW_LAST && a->code == PROTO_OK; i++)
         if (a->windows[i].has_default && !a->windows[i].has_own)
             tell_lifted(a, i);

@@ -9,16 +9,18 @@ import { DOLLAR, newChild } from './lib/cast.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { join } from './lib/people.mjs';
 import { Port, credential } from './lib/port.mjs';
+import { screenOf } from './lib/terminal.mjs';
 import { SOURCE, Tenant, importPrices, priced } from './lib/tenant.mjs';
 
 const cluster = await Cluster.start({ after }, { nodes: 1, edges: 1, initArgs: ['--web-port', '0'] });
-await importPrices(cluster, { small: priced({ input_cost_per_token: '1e-6', output_cost_per_token: '1e-6' }) });
+const price = priced({ input_cost_per_token: '1e-6', output_cost_per_token: '1e-6' });
+await importPrices(cluster, { small: price, 'gpt-5': price, 'gpt-5-2025-08-07': price });
 const port = await Port.open({ after }, cluster);
 
 /** Holds `held` dollars, and reports `cost`. Returns the hold, and the code of the reserve. */
-async function pay(org, cred, held, cost = held) {
+async function pay(org, cred, held, cost = held, model = 'small') {
     const call = { hold: port.newId(), token: randomBytes(32) };
-    const reserve = { token: call.token, ttl_us: 600e6, price_version: 1, candidates: [{ model: 'small', amount: held * DOLLAR }] };
+    const reserve = { token: call.token, ttl_us: 600e6, price_version: 1, candidates: [{ model, amount: held * DOLLAR }] };
     const [{ code }] = await port.batch([['reserve', { cred, id: call.hold }, reserve]]);
     if (code === 'OK') {
         await port.all([['settle', { org: org.org }, { ...call, source: SOURCE.provider, cost: cost * DOLLAR }]]);
@@ -57,6 +59,18 @@ test('a_write_off_uses_up_a_budget_until_adjust_frees_it', async () => {
     const freed = await org.counter(budget);
     assert.deepEqual([freed.spent, freed.written_off, freed.left], ['1.50', '3.00', '5.50']);
     assert.equal(await codeOf(org, key, 1), 'OK');
+    assert.match(await screenOf(org, 'calls'), /written off: \$49/);
+    const { hold } = (await org.ctl('calls')).calls.find((call) => call.written_off === '3.00');
+    assert.match(await screenOf(org, `adjust --hold ${hold} --amount 0 --free-budget`), /budgets no longer count/);
+    assert.equal((await org.counter(budget)).left, '7.50');
+});
+
+test('count_spent_adds_up_a_model_and_its_dated_names', async () => {
+    const org = await makeOrg('dated'), key = (await org.key('ci')).api_key;
+    await pay(org, key, 3, 3, 'gpt-5');
+    await pay(org, key, 2, 2, 'gpt-5-2025-08-07');
+    await org.budget('model', '*', '6', '--count-spent');
+    assert.deepEqual([await codeOf(org, key, 2, 2, 'gpt-5'), await codeOf(org, key, 1, 1, 'gpt-5')], ['BUDGET_EXCEEDED', 'OK']);
 });
 
 test('a_write_off_uses_up_a_child_key', async () => {
@@ -66,6 +80,8 @@ test('a_write_off_uses_up_a_child_key', async () => {
     assert.equal(await codeOf(org, child, 1), 'BUDGET_EXCEEDED');
     const [row] = (await org.ctl('child', 'list')).children;
     assert.deepEqual([row.spent, row.written_off, row.left], ['1.00', '2.00', '0.00']);
+    const answer = await fetch(`${cluster.edgeUrl(1)}/v1/keys/${row.child}`, { headers: { authorization: `Bearer ${child}` } });
+    assert.equal((await answer.json()).written_off, '2.00');
 });
 
 test('a_stopped_key_keeps_nothing_aside', async () => {
@@ -93,6 +109,22 @@ test('F90_a_teams_default_replaces_the_orgs_also_for_those_who_join_later', asyn
     await org.budget('member', 'ann@example.com', '6');
     assert.deepEqual([await codeOf(org, ann, 2), await codeOf(org, ann, 1)], ['BUDGET_EXCEEDED', 'OK']);
     await assert.rejects(org.budget('org', null, '9', '--team', 'lab'), /only for the scope member/);
+});
+
+test('F90_a_daily_budget_names_the_monthly_default_that_it_lifts', async () => {
+    const org = await makeOrg('lifted');
+    const putDaily = async (...args) => (await org.ctl('budget', 'put', '--scope', 'member', '--window', 'daily', '--limit', '1', ...args)).notice;
+    await org.ctl('team', 'create', '--name', 'lab');
+    await org.ctl('budget', 'put', '--scope', 'member', '--subject', '*', '--limit', '2');
+    assert.match(await putDaily('--subject', '*', '--team', 'lab'), /no monthly limit is left for this team's members.*--limit 2\.00/);
+    assert.match(await screenOf(org, 'budget put --scope member --subject * --team lab --limit 5'), /for each member of lab\n/);
+    await join(cluster, org.org, 'cy@example.com', 'member', ['--team', 'lab']);
+    await join(cluster, org.org, 'di@example.com');
+    const file = `${cluster.dir}/lifted.json`;
+    writeFileSync(file, JSON.stringify({ version: 2, budgets: [{ scope: 'member', subject: 'cy@example.com', window: 'daily', limit: 1 }] }));
+    assert.match((await org.ctl('apply', file)).changes[0].notes.join(), /no monthly limit is left for this member.*--limit 5\.00/);
+    assert.match(await putDaily('--subject', 'cy@example.com'), /no monthly limit is left for this member.*--limit 5\.00/);
+    assert.match(await putDaily('--subject', 'di@example.com'), /no monthly limit is left for this member.*--limit 2\.00/);
 });
 
 test('F90_an_org_file_of_either_version_has_team_defaults', async () => {

@@ -57,6 +57,13 @@ test('F75_a_stream_that_the_budget_has_cut_is_reported', async () => {
     assert.match(stderr, /^holdfast-run: streams that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
 });
 
+test('F75_a_run_names_what_write_offs_have_taken', async () => {
+    const strict = await Tenant.create(cluster, 'strict', { deposit: '100', args: ['--overrun-limit', '0'] });
+    const call = callWith(chat('long', { max_tokens: 10, metadata: { mock_tokens: 2000, mock_ignore_max: true } }));
+    const { stderr } = await type((await strict.key('ci')).api_key, 'holdfast-run --budget 1 -- sh -c "$CALL"', { CALL: call });
+    assert.match(stderr, /\$0\.9\d+ of the budget went to write-offs\n.* spent \$0\.0\d+ of \$1\.00/);
+});
+
 test('F75_a_run_says_that_its_key_has_expired', async () => {
     const outlive = 'until curl -s "$HOLDFAST_URL/v1/models/flat" -H "Authorization: Bearer $HOLDFAST_API_KEY" | grep -q key_expired; do :; done';
     const { stderr } = await type(await newKey('short'), 'holdfast-run --budget 1 --expires 1s -- sh -c "$WAIT"', { WAIT: outlive });

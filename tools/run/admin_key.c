@@ -93,6 +93,7 @@ static bool read_budget(const struct run *r, struct run_cost *cost)
     cost->budget_nanos = (int64_t)run_json_number(budget, "/limit_nanos");
     cost->spent_nanos = (int64_t)run_json_number(budget, "/spent_nanos");
     cost->held_nanos = (int64_t)run_json_number(budget, "/held_nanos");
+    cost->written_off_nanos = (int64_t)run_json_number(budget, "/written_off_nanos");
     yyjson_doc_free(budget);
     return true;
 }

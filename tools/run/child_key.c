@@ -128,6 +128,7 @@ static bool read_child(const struct run *r, struct run_cost *cost)
                               .calls = run_json_number(child, "/calls"),
                               .refused = run_json_number(child, "/refused"),
                               .cut_short = run_json_number(child, "/cut_short")};
+    cost->written_off_nanos = (int64_t)run_json_number(child, "/written_off_nanos");
     yyjson_doc_free(child);
     return true;
 }

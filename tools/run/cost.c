@@ -61,6 +61,9 @@ void run_cost_print(const struct run *r, const struct run_cost *cost, bool comma
         warnx("the key expired before the command ended; see --expires");
     if (cost->cut_short > 0)
         warnx("streams that a budget or limit has cut short: %" PRIu64, cost->cut_short);
+    if (cost->written_off_nanos > 0)
+        warnx("calls cost more than they were charged: $%s of the budget went to write-offs",
+              proto_dollars(cost->written_off_nanos).text);
     warnx("%s spent $%s of $%s%s", r->name, proto_dollars(cost->spent_nanos).text,
           proto_dollars(cost->budget_nanos).text, counts);
     if (cost->held_nanos > 0)

@@ -112,7 +112,7 @@ bool run_address_check(struct run *r);
 /* ---- cost.c ---- */
 
 struct run_cost {
-    int64_t budget_nanos, spent_nanos, held_nanos;
+    int64_t budget_nanos, spent_nanos, held_nanos, written_off_nanos;
     bool expired; /* The key ended by itself, before it was revoked. */
     bool has_counts;
     uint64_t calls, refused, cut_short;

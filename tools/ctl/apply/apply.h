@@ -74,8 +74,9 @@ const char *apply_subject_name(struct apply *a, const struct org_record *r);
 struct org_record **apply_unnamed(struct apply *a, const struct org_record *r);
 /* Returns the place of the file's record that has the title of `r`. */
 struct org_record **apply_in_file(struct apply *a, const struct org_record *r);
-/* Both return the head of the list of a subject's budgets. */
+/* These return the head of the list of a subject's budgets. */
 struct org_record **apply_budgets_of(struct apply *a, const char *scope, const char *subject);
+struct org_record **apply_defaults_of(struct apply *a, const char *team);
 struct org_record **apply_siblings(struct apply *a, const struct org_record *r);
 void apply_add_sibling(struct apply *a, struct org_record *budget);
 /* Returns the kind of record that is the subject of these values, or ORG_KINDS for none. */

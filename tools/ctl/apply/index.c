@@ -65,10 +65,15 @@ struct org_record **apply_budgets_of(struct apply *a, const char *scope, const c
     return apply_slot(a, "budgets %s %s", scope, subject);
 }
 
+struct org_record **apply_defaults_of(struct apply *a, const char *team)
+{
+    return apply_slot(a, "defaults %s", team);
+}
+
 struct org_record **apply_siblings(struct apply *a, const struct org_record *r)
 {
     if (tree_text(r->values, "team"))
-        return apply_slot(a, "defaults %s", org_text(r->values, "team"));
+        return apply_defaults_of(a, org_text(r->values, "team"));
     return apply_budgets_of(a, org_text(r->values, "scope"), org_text(r->values, "subject"));
 }
 

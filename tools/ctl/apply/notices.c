@@ -167,8 +167,17 @@ static void answer_with_budgets(struct apply *a, struct admin_task *t, const str
     }
     for (const struct org_record *r = *apply_budgets_of(a, "member", "*"); r; r = r->sibling)
         answer_with_budget(a, t, r);
+    const char *team = org_text(put->subject->row, "team_name");
+    for (const struct org_record *r = *apply_defaults_of(a, team); r; r = r->sibling)
+        answer_with_budget(a, t, r);
     for (const struct org_record *r = *apply_siblings(a, put); r; r = r->sibling)
         answer_with_budget(a, t, r);
+}
+
+static void answer_with_member(struct admin_task *t, const struct org_record *member)
+{
+    const uint32_t team = (uint32_t)yyjson_mut_get_uint(yyjson_mut_obj_get(member->row, "team"));
+    (void)t->on_row(t, &(union admin_row){.members.team = team});
 }
 
 static bool answer_with_prices(struct apply *a, struct admin_task *t)
@@ -199,6 +208,8 @@ static void answer(struct apply *a, struct admin_task *t, const struct org_recor
         answer_with_budgets(a, t, r);
     else if (t->query.head.kind == PROTO_QUERY_prices)
         is_answered = answer_with_prices(a, t);
+    else if (t->query.head.kind == PROTO_QUERY_members)
+        answer_with_member(t, r->subject);
     else
         is_answered = answer_with_usage(a, t);
     t->code = is_answered ? PROTO_OK : PROTO_USAGE_OFF;

@@ -206,6 +206,7 @@ void cells_of_call(const struct screen *s, yyjson_mut_val *row)
     if (yyjson_mut_get_uint(yyjson_mut_obj_get(row, "refused")) > 1)
         remark(s, row, screen_format(s, "%s calls", value_text(s, row, "refused")));
     remark_on(s, row, "", "reason");
+    remark_on(s, row, "written off:", "written_off");
     if (value_is_set(refusal, "budget"))
         remark(s, row, screen_format(s, "budget %s", first_of(s, refusal, "label budget")));
     if (value_is_set(refusal, "guardrail"))

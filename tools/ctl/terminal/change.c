@@ -259,7 +259,7 @@ static const char *say_created(const struct change *h)
         text = screen_format(s, "%s (%s)", text, own_id(h));
     if (h->op->command == PROTO_CMD_budget_put) {
         values = screen_join(s, cells_limit(s, h->known), " for ", cells_subject(s, h->known));
-        values = screen_join(s, values, ", ", given_values(h, "label limit window"));
+        values = screen_join(s, values, ", ", given_values(h, "label limit window team"));
     }
     return screen_join(s, text, ": ", values);
 }
@@ -278,6 +278,8 @@ static const char *updated_value(const struct change *h, const struct admin_fiel
     }
     if (strcmp(f->name, "move_keys") == 0 && has(h->c->request, f->name))
         return "personal keys moved to the member's team";
+    if (strcmp(f->name, "team") == 0 && h->op->command == PROTO_CMD_budget_put)
+        return ""; /* The subject names it. */
     if (h->old != NULL && has(h->now, f->name) && !f->secret)
         return difference(h, f->name);
     return given_value(h, f);
@@ -331,6 +333,10 @@ static const char *say_done(struct change *h)
     h->s.exact = false; /* Balances are rounded, unlike the amounts that the user has typed. */
     for (const char *field; (field = fields_next(s, &watched)) != NULL;)
         values = screen_join(s, values, ", ", difference(h, field));
+    if (has(h->c->request, "free_budget"))
+        values = screen_join(s, values, "; ",
+                             "budgets no longer count what was given back or written off for "
+                             "the call");
     return screen_join(s, text, ": ", values);
 }
 
