@@ -59,7 +59,7 @@ test('F75_a_stream_that_the_budget_has_cut_is_reported', async () => {
 
 test('F75_a_run_names_what_write_offs_have_taken', async () => {
     const strict = await Tenant.create(cluster, 'strict', { deposit: '100', args: ['--overrun-limit', '0'] });
-    const call = callWith(chat('long', { max_tokens: 10, metadata: { mock_tokens: 2000, mock_ignore_max: true } }));
+    const call = callWith(chat('long', { max_tokens: 10, metadata: { mock_prompt_tokens: 2_000_000_000 } }));
     const { stderr } = await type((await strict.key('ci')).api_key, 'holdfast-run --budget 1 -- sh -c "$CALL"', { CALL: call });
     assert.match(stderr, /\$0\.9\d+ of the budget went to write-offs\n.* spent \$0\.0\d+ of \$1\.00/);
 });
