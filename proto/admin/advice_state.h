@@ -107,7 +107,7 @@ struct admin_advice {
         bool has_default, has_own;
         int64_t limit; /* This is the lowest limit of the defaults. */
     } windows[PROTO_WINDOW_LAST + 1];
-    /* `team` is the team of the budget's member. If it has a default, `windows` ignores the org's. */
+    /* This is the member's team. If it has a default, `windows` ignores the org's. */
     uint32_t team;
     bool has_team_default;
 
