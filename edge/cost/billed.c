@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/cost/billed.h"
 
+#include "edge/cost/margin.h"
 #include "edge/dialect/body.h"
 #include "edge/dialect/prefix.h"
 #include "proto/base/random.h"
@@ -12,9 +13,11 @@
 enum {
     WAYS = 4,             /* entries in which a tag can be: a cache line */
     TOKEN_BYTES_MAX = 12, /* of a whole prompt, on average */
-    CALLERS = 1 << 14,    /* several credentials may share one */
+    CALLERS = 1 << 14,    /* places for margins; a new one replaces another in its place */
     STEPS = 32,           /* So many prefixes are looked up together. */
 };
+
+#define FROM_CACHE UINT32_C(0x80000000) /* in entry.tokens: as edge_billed_call.from_cache */
 
 struct entry {
     _Atomic uint64_t tag;
@@ -24,9 +27,14 @@ struct entry {
 
 /* Of a caller on a route. */
 struct caller {
-    _Atomic uint64_t paused_until_ms;
-    _Atomic uint64_t uncounted_until_ms;
-    _Atomic uint32_t drops; /* part of the tags' key, so that entries from before are not found */
+    _Atomic uint64_t until_ms; /* From then on there is no margin, so a reader needs no lock. */
+    uint64_t caller;
+    size_t route;
+    struct edge_margin margin;
+};
+
+struct miss {
+    uint64_t tag, until_ms;
 };
 
 struct density {
@@ -37,11 +45,12 @@ struct density {
 struct edge_billed {
     struct proto_hash secret;
     size_t n_sets;        /* a power of two */
-    pthread_mutex_t lock; /* for all writes, and for `densities` */
+    pthread_mutex_t lock; /* for all writes, and for reading anything but `entries` */
     uint32_t clock;
     _Atomic uint64_t version; /* odd while entries change. So a reader seldom needs the lock */
     struct caller callers[CALLERS];
     struct density densities[EDGE_BILLED_DENSITIES];
+    struct miss misses[EDGE_BILLED_MISSES];
     struct entry entries[];
 };
 
@@ -64,11 +73,6 @@ void edge_billed_free(struct edge_billed *t)
     if (t != NULL)
         pthread_mutex_destroy(&t->lock);
     free(t);
-}
-
-static uint32_t caller_of(uint64_t caller, size_t route)
-{
-    return (uint32_t)((caller + route) % CALLERS);
 }
 
 static struct entry *set_of(struct edge_billed *t, uint64_t tag)
@@ -118,7 +122,7 @@ static void learn_density(struct edge_billed *t, const struct edge_billed_call *
 /* ---- the bound ---- */
 
 static struct proto_hash key_of(const struct edge_billed *t, const struct edge_call *call,
-                                const struct proto_hash *cred, size_t route, uint32_t drops)
+                                const struct proto_hash *cred, size_t route)
 {
     struct proto_hash key;
     struct proto_sha256 h;
@@ -126,7 +130,6 @@ static struct proto_hash key_of(const struct edge_billed *t, const struct edge_c
     proto_sha256_add(&h, &t->secret, sizeof t->secret);
     proto_sha256_add(&h, cred, sizeof *cred);
     proto_sha256_add(&h, &route, sizeof route);
-    proto_sha256_add(&h, &drops, sizeof drops);
     proto_sha256_add(&h, call->dialect->path, strlen(call->dialect->path) + 1);
     proto_sha256_add(&h, call->model, strlen(call->model));
     proto_sha256_out(&h, &key);
@@ -262,8 +265,10 @@ static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
             if (s->opaque || s->images > 0)
                 best.tokens = 0;
             images += s->images;
-            const int64_t tokens = find(t, s->tag);
+            const int64_t stored = find(t, s->tag), tokens = stored & ~FROM_CACHE;
             const struct known found = {tokens, tokens - s->size};
+            if (tokens > 0)
+                out->from_cache = stored != tokens;
             take_if_better(&best, found);
             take_if_better(&before_images, found);
             if (best.tokens > 0)
@@ -287,17 +292,12 @@ static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
 
 int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
                           const struct proto_hash *cred, const struct edge_billed_target *target,
-                          uint64_t now_ms, struct edge_billed_call *out)
+                          struct edge_billed_call *out)
 {
     struct edge_prefix p;
-    const uint32_t place = caller_of(target->caller, target->route);
-    const struct caller *caller = &t->callers[place];
-    const uint32_t drops = caller->drops;
-    const struct proto_hash key = key_of(t, call, cred, target->route, drops);
-    *out = (struct edge_billed_call){.caller = place, .drops = drops};
+    const struct proto_hash key = key_of(t, call, cred, target->route);
+    *out = (struct edge_billed_call){0};
     take_mix(call, &key, out);
-    if (now_ms < caller->paused_until_ms)
-        return INT64_MAX;
     if (edge_prefix_first(&p, call, &key)) {
         add_edits(&p, &call->amends, target->terms);
         read_prefixes(t, call, &p, target->lossy, out);
@@ -308,60 +308,97 @@ int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
 
 /* ---- the bill ---- */
 
-static void put(struct edge_billed *t, uint64_t tag, uint32_t tokens)
+/* A prefix keeps its lowest bill, unless a higher one has just proved that wrong. */
+static void put(struct edge_billed *t, uint64_t tag, uint32_t tokens, bool corrects,
+                bool from_cache)
 {
     struct entry *set = set_of(t, tag), *e = set;
     for (unsigned i = 0; i < WAYS && e->tag != tag; i++)
         if (set[i].tag == tag || t->clock - set[i].used > t->clock - e->used)
             e = &set[i];
-    if (e->tag != tag || tokens < e->tokens)
-        e->tokens = tokens;
+    if (e->tag == tag && !corrects && (e->tokens & ~FROM_CACHE) < tokens)
+        tokens = e->tokens & ~FROM_CACHE;
+    e->tokens = from_cache ? tokens | FROM_CACHE : tokens;
     e->tag = tag;
     e->used = t->clock;
 }
 
-static bool learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens,
-                  uint64_t now_ms)
+static void learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens,
+                  bool from_cache)
 {
-    struct caller *caller = &t->callers[c->caller];
     learn_density(t, c, tokens);
-    if (c->n == 0 || c->drops != caller->drops || tokens <= 0)
-        return true;
-    if (c->bound > 0 && tokens > c->bound) {
-        caller->paused_until_ms = now_ms + EDGE_BILLED_PAUSE_MS;
-        caller->drops++; /* last: whoever sees it, sees the pause */
-        return false;
-    }
+    if (c->n == 0 || tokens <= 0)
+        return;
+    const bool corrects = c->bound > 0 && tokens > c->bound;
     t->clock++;
     tokens = tokens > c->least ? tokens : c->least;
     t->version++;
     for (const struct edge_billed_prefix *p = c->prefixes; p < c->prefixes + c->n; p++) {
         const int64_t unbilled = p->unsteady - p->shown;
-        if (tokens <= UINT32_MAX - unbilled)
-            put(t, p->tag, (uint32_t)(tokens + unbilled));
+        /* Other conversations share the first prefixes, so only a call's end shows its cache. */
+        const bool is_end = p == c->prefixes + c->n - 1 || p >= c->prefixes + EDGE_BILLED_FIRST;
+        if (tokens < FROM_CACHE - unbilled)
+            put(t, p->tag, (uint32_t)(tokens + unbilled), corrects, from_cache && is_end);
     }
     t->version++;
-    return true;
 }
 
-bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens,
-                       uint64_t now_ms)
+void edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens,
+                       int64_t cached)
 {
     pthread_mutex_lock(&t->lock);
-    const bool within_bound = learn(t, c, tokens, now_ms);
+    learn(t, c, tokens, 2 * cached >= tokens);
     pthread_mutex_unlock(&t->lock);
-    return within_bound;
 }
 
-/* ---- counts ---- */
+/* ---- margins ---- */
 
-void edge_billed_pause_counts(struct edge_billed *t, uint64_t caller, size_t route, uint64_t now_ms)
+void edge_billed_note_excess(struct edge_billed *t, uint64_t caller, size_t route, int64_t nanos,
+                             uint64_t now_ms)
 {
-    t->callers[caller_of(caller, route)].uncounted_until_ms = now_ms + EDGE_BILLED_PAUSE_MS;
+    struct caller *c = &t->callers[(caller + route) % CALLERS];
+    pthread_mutex_lock(&t->lock);
+    if (c->caller != caller || c->route != route)
+        c->margin = (struct edge_margin){0};
+    c->caller = caller;
+    c->route = route;
+    edge_margin_note(&c->margin, nanos, now_ms);
+    c->until_ms = now_ms + EDGE_MARGIN_MS;
+    pthread_mutex_unlock(&t->lock);
 }
 
-bool edge_billed_trusts_counts(const struct edge_billed *t, uint64_t caller, size_t route,
-                               uint64_t now_ms)
+int64_t edge_billed_margin(struct edge_billed *t, uint64_t caller, size_t route, uint64_t now_ms)
 {
-    return now_ms >= t->callers[caller_of(caller, route)].uncounted_until_ms;
+    const struct caller *c = &t->callers[(caller + route) % CALLERS];
+    int64_t nanos = 0;
+    if (now_ms >= c->until_ms)
+        return 0;
+    pthread_mutex_lock(&t->lock);
+    if (c->caller == caller && c->route == route)
+        nanos = edge_margin_nanos(&c->margin, now_ms);
+    pthread_mutex_unlock(&t->lock);
+    return nanos;
+}
+
+/* ---- dropped requests. The last prefix is the whole request. ---- */
+
+void edge_billed_note_miss(struct edge_billed *t, const struct edge_billed_call *c, uint64_t now_ms)
+{
+    if (c->n == 0)
+        return;
+    const uint64_t tag = c->prefixes[c->n - 1].tag;
+    pthread_mutex_lock(&t->lock);
+    t->misses[tag % EDGE_BILLED_MISSES] = (struct miss){tag, now_ms + EDGE_BILLED_MISS_MS};
+    pthread_mutex_unlock(&t->lock);
+}
+
+bool edge_billed_paid_miss(struct edge_billed *t, const struct edge_billed_call *c, uint64_t now_ms)
+{
+    if (c->n == 0)
+        return false;
+    const uint64_t tag = c->prefixes[c->n - 1].tag;
+    pthread_mutex_lock(&t->lock);
+    const struct miss miss = t->misses[tag % EDGE_BILLED_MISSES];
+    pthread_mutex_unlock(&t->lock);
+    return miss.tag == tag && now_ms < miss.until_ms;
 }

@@ -3,6 +3,7 @@
  * new call with a known prefix costs at most the least of that, and a token a byte of what is new.
  * So a conversation, which comes back whole in each turn, is held at little more than its cost.
  * The table also knows how dense a caller's texts are (density.h). That is no bound, only an estimate.
+ * It also keeps each caller's margin (margin.h), and which dropped requests have paid a cache miss.
  *
  * All workers of an edge share one table, because a conversation's next turn may reach any of them.
  * Any thread may use it. The oldest entries make room for new ones. The tags
@@ -21,7 +22,8 @@ enum {
     EDGE_BILLED_FIRST = 4,         /* prefixes of a call that are learnt: so many of the first, */
     EDGE_BILLED_LAST = 2,          /* ... and of the last */
     EDGE_BILLED_NAME_MAX = 48,     /* bytes of a client's name in `obstacle` */
-    EDGE_BILLED_PAUSE_MS = 3600000 /* after a call that was billed more than its bound */
+    EDGE_BILLED_MISSES = 4096,     /* dropped requests that have paid a cache miss, */
+    EDGE_BILLED_MISS_MS = 300000,  /* ... for as long as a provider usually keeps its cache */
 };
 
 /* Where and how a call is forwarded. */
@@ -29,13 +31,10 @@ struct edge_billed_target {
     size_t route;
     const struct edge_cloud_terms *terms;
     bool lossy; /* The edge may leave out thinking, or the setting that keeps it. */
-    uint64_t caller; /* edge_request.caller: pauses hold for a key together with its children. */
 };
 
 /* Of one call, until its bill is known. */
 struct edge_billed_call {
-    uint32_t caller; /* place in the table */
-    uint32_t drops;  /* of that caller, when the call was bounded */
     unsigned n;      /* 0: nothing can be learnt of the call */
     struct edge_billed_prefix {
         uint64_t tag;
@@ -46,6 +45,7 @@ struct edge_billed_call {
     int64_t least; /* tokens; a report of fewer is not believed */
     int64_t bound; /* 0: nothing was known */
     int64_t known; /* part of it: tokens of an earlier call, which the provider may have cached */
+    bool from_cache; /* The provider has read most of the last known turn from its cache. */
     int64_t text_bound; /* the bound without the new messages that have files; 0: not known */
     uint64_t density_tag;
     int64_t text_bytes; /* of the body; 0: it is too short for a mix, or is not only text */
@@ -61,21 +61,24 @@ void edge_billed_free(struct edge_billed *t);
  * must be open. cred: the hash of the caller's key. */
 int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
                           const struct proto_hash *cred, const struct edge_billed_target *target,
-                          uint64_t now_ms, struct edge_billed_call *out);
+                          struct edge_billed_call *out);
 /* The input tokens that the call's body probably has, rather too many, by the bills for this
  * credential's texts. INT64_MAX: nothing is known. */
 int64_t edge_billed_estimate(struct edge_billed *t, const struct edge_billed_call *call);
-/* A whole answer has reported so many tokens of input. False: that is more than the bound. Then
- * what this caller has taught of the route is dropped, and it teaches nothing for
- * EDGE_BILLED_PAUSE_MS. Others are not affected: what they are held at rests on their own bills. */
-bool edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *call, int64_t tokens,
-                       uint64_t now_ms);
+/* A whole answer has reported so many tokens of input, and `cached` of them came from the cache. */
+void edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *call, int64_t tokens,
+                       int64_t cached);
 
-/* A bill was above the provider's count. The caller's calls on the route are then not counted
- * for EDGE_BILLED_PAUSE_MS. */
-void edge_billed_pause_counts(struct edge_billed *t, uint64_t caller, size_t route,
-                              uint64_t now_ms);
-bool edge_billed_trusts_counts(const struct edge_billed *t, uint64_t caller, size_t route,
-                               uint64_t now_ms);
+/* `caller` is edge_request.caller, so a key has one margin together with its children. */
+void edge_billed_note_excess(struct edge_billed *t, uint64_t caller, size_t route, int64_t nanos,
+                             uint64_t now_ms);
+int64_t edge_billed_margin(struct edge_billed *t, uint64_t caller, size_t route, uint64_t now_ms);
+
+/* The call was dropped, and its estimate has paid a cache miss. */
+void edge_billed_note_miss(struct edge_billed *t, const struct edge_billed_call *call,
+                           uint64_t now_ms);
+/* Returns whether the same request has lately done that. */
+bool edge_billed_paid_miss(struct edge_billed *t, const struct edge_billed_call *call,
+                           uint64_t now_ms);
 
 #endif

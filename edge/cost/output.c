@@ -5,16 +5,25 @@
 
 enum { PACE_MAX = 1000000000 }; /* so that no product overflows */
 
-void edge_output_begin(struct edge_output *o, const struct edge_profile *profile, uint64_t now_ms)
+void edge_output_begin(struct edge_output *o, const struct edge_profile *profile,
+                       struct edge_whose whose, uint64_t now_ms)
 {
-    *o = (struct edge_output){.profile = profile, .sent_ms = now_ms};
+    *o = (struct edge_output){
+        .profile = profile, .route_pace = edge_profile_pace(profile, whose), .sent_ms = now_ms};
+}
+
+void edge_output_head(struct edge_output *o, int status, uint64_t now_ms)
+{
+    if (o->awaits_head && status < 300)
+        o->head_ms = now_ms;
+    o->awaits_head = false;
 }
 
 /* The time since the last text, if the provider may have worked in it. */
 static uint64_t pause_ms(const struct edge_output *o, uint64_t now_ms)
 {
     if (o->first_text_ms == 0)
-        return now_ms - o->sent_ms;
+        return o->awaits_head ? 0 : now_ms - MAX(o->sent_ms, o->head_ms);
     uint64_t ms = now_ms - o->text_ms;
     return o->behind || ms > OUTPUT_SILENT_MS ? ms : 0;
 }
@@ -71,7 +80,7 @@ void edge_output_text(struct edge_output *o, int64_t text_bytes, int64_t plain_b
 static int64_t highest_pace(const struct edge_output *o)
 {
     int64_t pace;
-    bool fits = !__builtin_mul_overflow(edge_profile_pace(o->profile), 1 + o->others, &pace);
+    bool fits = !__builtin_mul_overflow(o->route_pace, 1 + o->others, &pace);
     return fits && pace < PACE_MAX ? pace : PACE_MAX;
 }
 

@@ -17,6 +17,10 @@ enum {
 
 struct edge_output {
     const struct edge_profile *profile;
+    int64_t route_pace;              /* edge_profile_pace when the request was sent */
+    /* The provider sends its head before it generates, so the time until then is no output. */
+    bool awaits_head;
+    uint64_t head_ms; /* That head came then. 0: the provider may have worked since sent_ms. */
     int64_t others;                  /* answers that are made beside the first one */
     uint64_t sent_ms;                /* the request */
     uint64_t first_text_ms, text_ms; /* 0: none came */
@@ -34,7 +38,10 @@ struct edge_output {
     int64_t pace; /* highest of all windows; 0: no window is full */
 };
 
-void edge_output_begin(struct edge_output *o, const struct edge_profile *profile, uint64_t now_ms);
+void edge_output_begin(struct edge_output *o, const struct edge_profile *profile,
+                       struct edge_whose whose, uint64_t now_ms);
+/* A head has come. An error's head may be that of a proxy, so it tells nothing of the provider. */
+void edge_output_head(struct edge_output *o, int status, uint64_t now_ms);
 /* All text that came so far, as profile.h counts it. */
 void edge_output_text(struct edge_output *o, int64_t text_bytes, int64_t plain_bytes,
                       uint64_t now_ms);

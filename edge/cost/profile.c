@@ -104,6 +104,20 @@ static void learn_unseen(struct edge_profile_most *most, const struct edge_profi
     most->unseen_percent = MAX(most->unseen_percent, percent < PERCENT_MAX ? percent : PERCENT_MAX);
 }
 
+/* An org without a place takes that of the slowest one, if its answer was faster. */
+static void learn_pace(struct edge_org_pace *paces, uint64_t org, int64_t pace)
+{
+    struct edge_org_pace *e = paces;
+    for (unsigned i = 1; i < PROFILE_ORGS && e->org != org; i++)
+        if (paces[i].org == org || paces[i].highest < e->highest)
+            e = &paces[i];
+    if (e->org == org)
+        *e = (struct edge_org_pace){org, MAX(e->highest, pace),
+                                    MAX(e->second, MIN(e->highest, pace))};
+    else if (pace > e->highest)
+        *e = (struct edge_org_pace){org, pace, 0};
+}
+
 /* So one odd answer does not count for ever. */
 static void count_report(struct edge_profile *p)
 {
@@ -125,9 +139,10 @@ void edge_profile_learn(struct edge_profile *p, const struct edge_profile_answer
     bool tells_ratio = shown >= PROFILE_LONG && a->text_bytes > 0;
     if (tells_ratio)
         count_report(p);
-    most->pace = MAX(most->pace, pace_of(a->tokens, a->ms > PACE_LEAST_MS ? a->ms : PACE_LEAST_MS));
+    int64_t pace = pace_of(a->tokens, a->ms > PACE_LEAST_MS ? a->ms : PACE_LEAST_MS);
     if (a->text_ms >= PACE_LEAST_MS)
-        most->pace = MAX(most->pace, pace_of(shown, a->text_ms));
+        pace = MAX(pace, pace_of(shown, a->text_ms));
+    learn_pace(most->paces[a->whose.priority], a->whose.org, pace);
     learn_unseen(most, a, shown);
     if (tells_ratio)
         most->per_1000_bytes =
@@ -177,10 +192,34 @@ bool edge_profile_knows_text(const struct edge_profile *p)
     return ratio_of(p) > 0;
 }
 
-int64_t edge_profile_pace(const struct edge_profile *p)
+/* One answer may have come from a cache, and one org may have such a cache. So a pace that nothing
+ * confirms counts only up to the assumed one. */
+static int64_t believed_pace(const struct edge_org_pace *paces, uint64_t org)
 {
-    int64_t most = MAX(p->most.pace, p->before.pace);
-    return known(p) ? most : MAX(most, PROFILE_PACE_ASSUMED);
+    int64_t highest = 0, confirmed = 0;
+    for (const struct edge_org_pace *e = paces; e < paces + PROFILE_ORGS && e->highest > 0; e++) {
+        confirmed = MAX(confirmed, MIN(highest, e->highest));
+        highest = MAX(highest, e->highest);
+        if (e->org == org)
+            confirmed = MAX(confirmed, e->second);
+    }
+    return MAX(confirmed, MIN(highest, PROFILE_PACE_ASSUMED));
+}
+
+static int64_t pace_of_tier(const struct edge_profile *p, uint64_t org, bool priority)
+{
+    const int64_t now = believed_pace(p->most.paces[priority], org);
+    const int64_t before = believed_pace(p->before.paces[priority], org);
+    return MAX(now, before);
+}
+
+/* The priority tier is never slower than the standard one. It is too rare to become known. */
+int64_t edge_profile_pace(const struct edge_profile *p, struct edge_whose whose)
+{
+    const int64_t standard = pace_of_tier(p, whose.org, false);
+    const int64_t priority = whose.priority ? pace_of_tier(p, whose.org, true) : 0;
+    const int64_t least = known(p) && !whose.priority ? 1 : PROFILE_PACE_ASSUMED;
+    return MAX(MAX(standard, priority), least);
 }
 
 int64_t edge_profile_unseen(const struct edge_profile *p, uint64_t ms, int64_t text_pace)

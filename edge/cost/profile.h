@@ -7,7 +7,6 @@
 #ifndef HOLDFAST_EDGE_COST_PROFILE_H
 #define HOLDFAST_EDGE_COST_PROFILE_H
 
-#include "edge/cost/excess.h"
 #include "edge/cost/habits.h"
 
 enum {
@@ -20,21 +19,34 @@ enum {
     PROFILE_MARKS = 16,    /* tokens of an answer that may have no text: roles, its end, tools */
     PROFILE_LENGTHS = 128, /* classes of length: four for each power of two */
     PROFILE_MODELS = 64,   /* of a route; the last place is for all further ones */
+    PROFILE_ORGS = 4,      /* The paces of so many orgs are kept: the fastest ones. */
+};
+
+/* For whom a pace is learnt or assumed. */
+struct edge_whose {
+    uint64_t org;
+    bool priority; /* The call runs in the priority tier, which has its own pace. */
+};
+
+/* The two fastest answers that one org has got, in tokens a second. */
+struct edge_org_pace {
+    uint64_t org;
+    int64_t highest, second;
 };
 
 /* The highest figures of a span. */
 struct edge_profile_most {
     int64_t per_1000_bytes; /* tokens, beyond PROFILE_MARKS, of 1,000 bytes of text */
-    int64_t pace;           /* tokens a second */
     int64_t unseen_percent; /* the pace of output that was not shown, by that of the text */
+    struct edge_org_pace paces[2][PROFILE_ORGS]; /* by edge_whose.priority */
 };
 
 struct edge_profile {
     struct edge_habits habits;
-    struct edge_excesses excesses;
     uint32_t reports;                             /* of long answers */
     struct edge_profile_most most, before;        /* of this span, and of the one before */
     bool hides;                                   /* an answer had output that was not shown */
+    bool host_named, host_cancelled; /* A stream has named its host; one such host cancels. */
     uint32_t lengths[PROFILE_LENGTHS], n_lengths; /* answers by their tokens; halved when many */
 };
 
@@ -54,6 +66,7 @@ const struct edge_profile *edge_profiles_read(const struct edge_profiles *t, con
 
 /* A whole answer, and what the provider reported of it. */
 struct edge_profile_answer {
+    struct edge_whose whose;
     int64_t tokens;     /* of output, with those that were not shown */
     int64_t hidden;     /* of those */
     int64_t text_bytes; /* generated text and tool arguments */
@@ -76,7 +89,8 @@ int64_t edge_profile_tokens_more(const struct edge_profile *p, int64_t text_byte
 int64_t edge_profile_tokens_at_most(const struct edge_profile *p, int64_t text_bytes,
                                     int64_t plain_bytes);
 bool edge_profile_knows_text(const struct edge_profile *p);
-int64_t edge_profile_pace(const struct edge_profile *p);
+/* Tokens a second. A pace above the assumed one needs two answers of this org, or of two orgs. */
+int64_t edge_profile_pace(const struct edge_profile *p, struct edge_whose whose);
 /* The most tokens that it makes unseen in that time, if its text comes at that pace: it thinks at
  * least as fast as it writes. 0: not known. */
 int64_t edge_profile_unseen(const struct edge_profile *p, uint64_t ms, int64_t text_pace);

@@ -219,7 +219,7 @@ bool edge_call_find_edits(const struct edge_call *call, const struct edge_route 
     edge_unsigned_remove(call, &members, edits);
     if (call->parts.hosts.given || edge_hosts_caps_all(call, route))
         edge_hosts_edit(call, route, &members, edits);
-    if (call->stream && route->provider->may_bill_all)
+    if (call->stream && call->bounds_output)
         edge_thinking_fit(call, max_output, &members, edits);
     if (call->dialect->edit != NULL)
         call->dialect->edit(call, route, max_output, &members, edits);

@@ -194,12 +194,32 @@ static bool put_base64(struct proto_str body, struct base_buf *out)
     return true;
 }
 
+/* Gemini bills the thoughts in a signature as input, but its counter may leave them out. A
+ * signature is base64, so it has more than this many bytes for each of their tokens. */
+static int64_t signature_tokens(struct proto_str body)
+{
+    enum { TOKEN_BYTES = 4 };
+    static const char field[] = "\"thoughtSignature\"";
+    const char *at = body.p, *end = body.p + body.n;
+    int64_t bytes = 0;
+    while ((at = memmem(at, (size_t)(end - at), field, sizeof field - 1)) != NULL) {
+        at += sizeof field - 1;
+        const char *open = memchr(at, '"', (size_t)(end - at));
+        const char *close = open != NULL ? memchr(open + 1, '"', (size_t)(end - open - 1)) : NULL;
+        if (close != NULL)
+            bytes += close - open - 1;
+    }
+    return bytes / TOKEN_BYTES;
+}
+
 bool edge_counter_write(const struct edge_counter *counter, const struct edge_call *call,
                         const char *model, struct proto_str body, struct base_buf *out,
                         int64_t *unseen)
 {
     const struct edge_parts *parts = &call->parts;
     *unseen = parts->hosted > 0 ? EDGE_COUNT_SEARCH_TOKENS : 0;
+    if (counter->action != NULL)
+        *unseen += signature_tokens(body);
     if (!edge_buf_put(out, counter->open))
         return false;
     if (counter->model_prefix != NULL && !put_model(counter, model, out))

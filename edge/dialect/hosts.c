@@ -5,6 +5,7 @@
 #include "proto/each.h"
 #include "proto/money.h"
 
+#include <strings.h>
 #include <sys/param.h>
 
 /* A cap is written in dollars per million tokens, and a price is nano-dollars per 10^9 tokens. */
@@ -139,7 +140,8 @@ static enum verdict judge(const struct edge_call *call, const struct edge_route 
 const char *edge_hosts_unbounded(const struct edge_call *call, const struct edge_route *route)
 {
     const enum verdict verdict = judge(call, route);
-    if (verdict == BOUNDED || (verdict == LACKS_CAPS && call->host_prices.adds_caps))
+    if (verdict == BOUNDED || (verdict != CANNOT_CAP && call->host_prices.adds_caps) ||
+        (verdict == LACKS_CAPS && edge_hosts_caps_all(call, route)))
         return NULL;
     if (verdict == CAP_TOO_HIGH)
         return "provider.max_price is above the catalogue's price";
@@ -148,7 +150,7 @@ const char *edge_hosts_unbounded(const struct edge_call *call, const struct edge
 
 bool edge_hosts_lack_caps(const struct edge_call *call, const struct edge_route *route)
 {
-    return judge(call, route) == LACKS_CAPS && !call->host_prices.adds_caps;
+    return judge(call, route) != CANNOT_CAP && edge_hosts_unbounded(call, route) != NULL;
 }
 
 static bool is_capped(const struct edge_call *call, const struct edge_route *route)
@@ -210,9 +212,9 @@ static void add_cap(struct caps *caps, const char *name, int64_t nanos)
 static struct caps missing_caps(const struct edge_call *call, const struct edge_host_choice *choice)
 {
     struct caps caps = {0};
-    if (choice->max_input == NO_CAP)
+    if (choice->max_input == NO_CAP || choice->max_input > call->host_prices.input)
         add_cap(&caps, "prompt", call->host_prices.input / MILLIONS_PER_PRICE);
-    if (choice->max_output == NO_CAP)
+    if (choice->max_output == NO_CAP || choice->max_output > call->host_prices.output)
         add_cap(&caps, "completion", call->host_prices.output / MILLIONS_PER_PRICE);
     if (choice->max_request_nanos == NO_CAP)
         add_cap(&caps, "request", call->host_prices.request_nanos);
@@ -288,4 +290,37 @@ void edge_hosts_edit(const struct edge_call *call, const struct edge_route *rout
     for (const struct cap *cap = missing.e; cap < missing.e + missing.n; cap++)
         edge_body_edit_set(&inner, edge_member_of(given, cap->name), cap->name, cap->dollars,
                            edits);
+}
+
+/* ---- the host that has taken a stream ---- */
+
+/* OpenRouter's guide to streaming lists these under "Stream cancellation". Other hosts go on. */
+static bool cancels(const char *host)
+{
+    static const char *const hosts[] = {
+        "OpenAI",    "Azure",      "Anthropic",  "Fireworks", "Mancer",    "Recursal",
+        "AnyScale",  "Lepton",     "OctoAI",     "Novita",    "DeepInfra", "Together",
+        "Cohere",    "Hyperbolic", "Infermatic", "Avian",     "xAI",       "Cloudflare",
+        "SFCompute", "Nineteen",   "Liquid",     "Friendli",  "Chutes",    "DeepSeek"};
+    for (size_t i = 0; i < sizeof hosts / sizeof *hosts; i++)
+        if (strcasecmp(host, hosts[i]) == 0)
+            return true;
+    return false;
+}
+
+enum edge_host edge_hosts_named(const char *data, size_t n)
+{
+    static const char field[] = "\"provider\"";
+    if (memmem(data, n, field, sizeof field - 1) == NULL)
+        return EDGE_HOST_UNNAMED;
+    yyjson_doc *doc = edge_json_read_answer(data, n);
+    yyjson_val *root = yyjson_doc_get_root(doc);
+    const char *host = yyjson_get_str(yyjson_obj_get(root, "provider"));
+    if (host == NULL) /* The Messages API has it in its first event's message. */
+        host = yyjson_get_str(yyjson_obj_get(yyjson_obj_get(root, "message"), "provider"));
+    enum edge_host named = EDGE_HOST_UNNAMED;
+    if (host != NULL)
+        named = cancels(host) ? EDGE_HOST_CANCELS : EDGE_HOST_GOES_ON;
+    yyjson_doc_free(doc);
+    return named;
 }

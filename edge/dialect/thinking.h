@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Claude refuses a call whose thinking budget is not below its output bound. So if the edge chooses
- * the bound of a stream that it cannot stop (edge/money/remedy.h), it also lowers that budget.
+ * the bound of a stream (edge/money/remedy.h), it also lowers that budget.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_THINKING_H
 #define HOLDFAST_EDGE_DIALECT_THINKING_H

@@ -115,7 +115,10 @@ static const char *spend_less(const struct edge_exchange *x, int64_t room, const
 
 static int64_t affordable_output(const struct edge_exchange *x, int64_t nanos)
 {
-    const int64_t cover = edge_afford_cover(&x->bound, edge_refusal_needed(&x->error), nanos);
+    const int64_t needed = edge_refusal_needed(&x->error);
+    if (nanos >= needed)
+        return 0;
+    const int64_t cover = edge_afford_cover(&x->bound, needed, nanos);
     return edge_afford_bound(&x->bound, &x->request.call, cover);
 }
 
@@ -177,8 +180,8 @@ void exchange_explain_extend(struct edge_exchange *x, const struct proto_result 
     const struct proto_short_of *s = &r->body.short_of;
     if (x->ctx->config->nm_budget_errors || (!e->has_budget && !e->has_credit))
         return;
-    const __int128 own = (__int128)x->bound.amount_nanos * x->hold.first_with_fee_nanos /
-                         MAX(x->hold.first_nanos, 1);
+    const __int128 own =
+        (__int128)x->bound.amount_nanos * x->hold.grant.nanos / MAX(x->hold.first_nanos, 1);
     __int128 spare; /* after the extension, if nothing were held */
     if (e->has_budget)
         spare =

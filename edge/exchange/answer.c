@@ -61,7 +61,7 @@ static void write_charge(const struct edge_exchange *x, struct head *h)
 /* Like the other headers of the admin API, these do not follow header_prefix. */
 static void add_trial(const struct edge_exchange *x, struct head *h)
 {
-    proto_money_print(x->hold.first_with_fee_nanos, h->held);
+    proto_money_print(x->hold.grant.nanos, h->held);
     add(h, "x-holdfast-held", h->held);
     if (x->request.route != NULL)
         add(h, "x-holdfast-provider", x->request.route->provider->name);
@@ -143,8 +143,8 @@ static void write_cut(const struct edge_exchange *x)
                                  .broken = x->finish == FINISH_BROKEN,
                                  .may_retry = exchange_client_may_retry(x),
                                  .first = !x->reply.passed};
-    size_t n = call->dialect->cut(call, &cut, out, sizeof out);
-    http_write(x->request.http, out, n);
+    if (!x->reply.at_bound || x->reply.end_hidden || x->finish != FINISH_CUT)
+        http_write(x->request.http, out, call->dialect->cut(call, &cut, out, sizeof out));
     if (exchange_signal_of(x) == SIGNAL_BARE_ERROR)
         http_write(x->request.http, out, call->dialect->error(&x->error, out, sizeof out));
     if (call->dialect->no_comments)

@@ -82,8 +82,6 @@ void exchange_forget_count(struct edge_exchange *x);
 
 /* ---- count_hold.c: the holds around a count ---- */
 
-/* Returns what follows the reserve and the moderators. */
-enum exchange_state exchange_cleared(const struct edge_exchange *x);
 /* Returns what follows the release of a count hold that has passed EX_COUNT. */
 enum exchange_state exchange_count_hold_ended(struct edge_exchange *x);
 

@@ -8,11 +8,6 @@
 
 #include "edge/exchange/linger.h"
 
-enum exchange_state exchange_cleared(const struct edge_exchange *x)
-{
-    return x->bound.for_count ? EX_COUNT : EX_FORWARD;
-}
-
 enum exchange_state exchange_count_hold_ended(struct edge_exchange *x)
 {
     if (x->client_gone) {

@@ -6,6 +6,7 @@
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failure.h"
 #include "edge/exchange/learn.h"
+#include "edge/exchange/linger.h"
 #include "edge/exchange/others.h"
 #include "edge/exchange/price.h"
 #include "edge/exchange/stored.h"
@@ -102,7 +103,6 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
         x->constraints.strict = true;
     edge_hold_output(&t, &sizing, *found);
     x->estimate.raised |= x->bound.default_output > 0;
-    x->estimate.now_ms = t.now_ms;
     return true;
 }
 
@@ -139,9 +139,8 @@ static bool measure_body(struct edge_exchange *x)
         x->bound.billed = (struct edge_billed_call){.obstacle = "translation"};
     } else if (!edge_bound_is_free(&x->bound)) {
         const struct edge_billed_target target = {r->route->serial, &x->betas.terms,
-                                                  may_lose_thinking(x), r->caller};
-        (void)edge_billed_bound(x->ctx->billed, &r->call, &r->cred, &target,
-                                                    x->estimate.now_ms, &x->bound.billed);
+                                                  may_lose_thinking(x)};
+        (void)edge_billed_bound(x->ctx->billed, &r->call, &r->cred, &target, &x->bound.billed);
     }
     return true;
 }
@@ -188,7 +187,6 @@ enum exchange_state exchange_bound(struct edge_exchange *x, exchange_then *then)
 
 bool exchange_bound_again(struct edge_exchange *x)
 {
-    const struct edge_bound held = x->bound;
     if (edge_prices_version(x->ctx->prices) != x->price_version) { /* the hold has the old ones */
         edge_guard_fail(&x->guard->is, 503, "the prices have changed meanwhile");
         x->error = x->guard->is.error;
@@ -196,6 +194,36 @@ bool exchange_bound_again(struct edge_exchange *x)
     }
     const bool ok = edge_call_reopen(&x->request.call, &x->error) && bound_at_once(x);
     edge_call_close(&x->request.call);
-    edge_hold_keep(&x->bound, &held);
     return ok;
+}
+
+/* ---- an output bound that the money does not buy ---- */
+
+static enum exchange_state lowered(struct edge_exchange *x, bool ok)
+{
+    edge_call_close(&x->request.call);
+    if (x->client_gone)
+        exchange_blame_client(x);
+    else if (!ok && x->error.status == 0)
+        edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE); /* The prices have changed. */
+    return ok && !x->client_gone ? EX_FORWARD : EX_RELEASE;
+}
+
+static enum exchange_state reopened(struct edge_exchange *x, bool ok)
+{
+    return ok ? exchange_bound(x, lowered) : lowered(x, false);
+}
+
+enum exchange_state exchange_cleared(struct edge_exchange *x)
+{
+    if (x->bound.for_count)
+        return EX_COUNT;
+    if (x->hold.grant.most_nanos == 0 || edge_prices_version(x->ctx->prices) != x->price_version)
+        return EX_FORWARD;
+    const struct edge_try t = exchange_try(x);
+    const struct edge_remedy m = edge_remedy_granted(&t, &x->hold.grant);
+    if (m.kind != EDGE_REMEDY_lower_bound)
+        return EX_FORWARD;
+    edge_remedy_take(&x->constraints, m);
+    return exchange_reopen(x, reopened);
 }

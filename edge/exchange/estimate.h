@@ -11,7 +11,6 @@ struct exchange_estimate {
     uint32_t tried;         /* of the cheaper models */
     bool raised;            /* One of the models has a raised output bound. */
     bool knew_loss;         /* plan.lossy was set when the cheaper model's target was chosen. */
-    uint64_t now_ms;
     exchange_then *then;
     struct exchange_option *options; /* The cheaper models that may run instead, or NULL. */
     unsigned n_options;
@@ -23,6 +22,8 @@ struct exchange_estimate {
 enum exchange_state exchange_bound(struct edge_exchange *x, exchange_then *then);
 /* The same for a request that has changed since its hold. amount_nanos stays what is held. */
 bool exchange_bound_again(struct edge_exchange *x);
+/* Returns what follows the reserve and the moderators. It may first lower the output bound. */
+enum exchange_state exchange_cleared(struct edge_exchange *x);
 /* Runs `work`, which writes the body, as if the client had sent the route's parameters. Without
  * `work`, it reads the call again with them. The call must be open. */
 bool exchange_with_parameters(struct edge_exchange *x, bool (*work)(struct edge_exchange *x));

@@ -25,6 +25,7 @@
 #include "edge/exchange/wait.h"
 #include "edge/hold/refusal.h"
 #include "edge/translate/betas.h"
+#include "proto/base/bytes.h"
 
 struct edge_exchange {
     TAILQ_ENTRY(edge_exchange) entry;
@@ -104,6 +105,7 @@ static inline struct edge_try exchange_try(const struct edge_exchange *x)
         .profiles = exchange_profiles(x),
         .billed = ctx->billed,
         .caller = x->request.caller,
+        .org = base_get_le(x->room.org.b + sizeof(uint64_t), sizeof(uint64_t)),
         .level = ledger_client_level(ctx->ledger),
         .now_ms = uv_now(ctx->loop),
     };
@@ -126,8 +128,10 @@ static inline struct edge_answer exchange_shown(const struct edge_exchange *x)
         .whole = r->whole,
         .stalled = r->client_is_slow || r->lacked_memory,
         .deserted = r->deserted,
+        .dismissed = r->dismissed,
         .left = r->left,
         .cancelled = r->cancelled,
+        .given_up = r->given_up,
         .past_hold = r->past_bound,
         .shut_down = x->plan.shut_down,
     };

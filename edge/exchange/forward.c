@@ -109,8 +109,8 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
     exchange_try_begins(x);
     exchange_trace_sending(x);
     x->asked_us = x->reply.sent_us = exchange_now_us();
-    edge_output_begin(&x->reply.output, exchange_profile(x), uv_now(x->ctx->loop));
-    x->reply.output.others = call->choices - 1;
+    const struct edge_try t = exchange_try(x);
+    edge_answer_expect(&t, &x->reply.output);
     x->reply.meter.usage.may_fall = x->request.route->provider->kind->guesses_input;
     const int rc =
         edge_provider_fetch(route->provider, x->ctx->fetcher, &r, on_progress, x, &x->reply.fetch);

@@ -18,6 +18,7 @@ struct exchange_extend {
     struct edge_exchange *x;  /* NULL: it has ended */
     void (*on_done)(void *x); /* NULL: nobody waits */
     struct edge_step step;
+    int64_t whole_nanos; /* The hold is to shrink from this amount. 0: it is to grow. */
 };
 
 /* ---- the ledger's answer ---- */
@@ -62,7 +63,7 @@ static void explain(struct edge_exchange *x, const struct ledger_answer *a)
         x->refusal.short_org = x->org;
         /* Only the exact shape changes how a running stream ends. */
         const struct edge_config *config = x->ctx->config;
-        if (config->nm_exact || (config->nm_budget_errors && x->reply.fetch == NULL))
+        if (config->nm_exact || (config->nm_budget_errors && x->state == EX_MODERATE))
             edge_error_as_nm(&x->error, x->request.agent, config->nm_exact);
         x->hold.extension.refused = !exchange_refusal_may_pass(a->result->code);
     }
@@ -87,12 +88,17 @@ static void on_extended(void *arg, const struct ledger_answer *a)
         x->hold.extension.under_way = false;
         x->hold.extension.failed = !good;
         edge_metrics_hold(x->ctx->metrics, good ? EDGE_HOLD_EXTENDED : EDGE_HOLD_NOT_EXTENDED);
+        if (good && e->whole_nanos > 0 && a->result->body.reserved.amount >= x->hold.grant.nanos)
+            e->step = (struct edge_step){x->bound.cover.most, e->whole_nanos}; /* It has stayed. */
+        if (good && e->whole_nanos > 0 && x->ctx->n_queued > 0)
+            exchange_alert_queues(x);
         if (good) {
             exchange_lease_renewed(x, x->hold.extension.asked_ms);
             exchange_count_held(x, e->step.nanos);
             edge_grow_take(&x->bound, e->step);
         }
-        if (x->state != EX_SETTLE) /* there x->error tells how the stream has ended */
+        /* In EX_SETTLE, x->error tells how the stream has ended. */
+        if (x->state != EX_SETTLE || (x->reply.at_bound && answered && !good))
             explain(x, answered ? a : NULL);
         if (e->on_done != NULL)
             e->on_done(x);
@@ -112,40 +118,63 @@ void exchange_forget_extend(struct edge_exchange *x)
 
 /* ---- while the stream flows ---- */
 
-static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void *x))
+static void submit(struct edge_exchange *x, const struct proto_command *command,
+                   struct exchange_extend wanted)
 {
-    struct exchange_extend *e = calloc(1, sizeof *e);
+    struct exchange_extend *e = malloc(sizeof *e);
+    const unsigned try_ms = x->state == EX_MODERATE  ? FIRST_TRY_MS
+                            : wanted.on_done != NULL ? LAST_TRY_MS
+                                                     : TRY_MS;
     x->hold.extension.asked_ms = uv_now(x->ctx->loop);
     if (e == NULL)
         return;
+    *e = wanted;
     e->x = x;
-    e->on_done = on_done;
-    e->step = edge_grow_step(&x->bound, output);
-    const int64_t tokens = x->state == EX_MODERATE ? exchange_likely_tokens(x)
-                                                   : x->bound.likely_input + e->step.tokens;
-    struct proto_command command = exchange_extend_command(x);
-    command.body.extend.amount = e->step.nanos - x->bound.amount_nanos;
-    command.body.extend.whole = e->step.tokens == x->bound.cover.most;
-    command.body.extend.tokens = tokens < UINT32_MAX ? (uint32_t)tokens : UINT32_MAX;
-    const unsigned try_ms = x->state == EX_MODERATE ? FIRST_TRY_MS
-                            : on_done != NULL       ? LAST_TRY_MS
-                                                    : TRY_MS;
-    if (ledger_client_submit(x->ctx->ledger, &command, try_ms, true, on_extended, e) == 0)
+    if (ledger_client_submit(x->ctx->ledger, command, try_ms, true, on_extended, e) == 0)
         x->hold.extend = e;
     else
         free(e);
     x->hold.extension.under_way = x->hold.extend != NULL;
 }
 
+static void extend_by(struct edge_exchange *x, struct edge_step step, void (*on_done)(void *x))
+{
+    const int64_t tokens =
+        x->state == EX_MODERATE ? exchange_likely_tokens(x) : x->bound.likely_input + step.tokens;
+    struct proto_command command = exchange_extend_command(x);
+    command.body.extend.amount = step.nanos - x->bound.amount_nanos;
+    command.body.extend.whole = step.tokens == x->bound.cover.most;
+    command.body.extend.tokens = tokens < UINT32_MAX ? (uint32_t)tokens : UINT32_MAX;
+    submit(x, &command, (struct exchange_extend){.on_done = on_done, .step = step});
+}
+
+static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void *x))
+{
+    extend_by(x, edge_grow_step(&x->bound, output), on_done);
+}
+
+static void shrink(struct edge_exchange *x, const struct edge_try *t, const struct edge_answer *a)
+{
+    const int64_t whole_nanos = x->bound.amount_nanos;
+    const struct edge_step step = edge_grow_shrink(t, a, &x->bound);
+    struct proto_command command = exchange_extend_command(x);
+    command.body.extend.ttl_us = 0;
+    command.body.extend.shrink_from = x->hold.grant.nanos;
+    command.body.extend.shrink_to = step.nanos;
+    submit(x, &command, (struct exchange_extend){.step = step, .whole_nanos = whole_nanos});
+}
+
 enum exchange_state exchange_grow(struct edge_exchange *x)
 {
-    if (!edge_bound_can_grow(&x->bound))
+    if (!edge_grow_applies(&x->bound))
         return x->state;
     const struct edge_try t = exchange_try(x);
     const struct edge_answer a = exchange_shown(x);
     const bool same_prices = edge_prices_version(t.prices) == x->price_version;
     const enum edge_growth growth = edge_grow(&t, &a, &x->hold.extension, same_prices, &x->bound);
-    if (growth == EDGE_GROW_COVERED)
+    if (growth == EDGE_GROW_SHRINKS)
+        shrink(x, &t, &a);
+    if (growth == EDGE_GROW_COVERED || growth == EDGE_GROW_SHRINKS)
         return x->state;
     /* A count may show that the input does not need all of its money. */
     if (edge_grow_fails(&x->hold.extension, t.now_ms) &&
@@ -174,6 +203,13 @@ bool exchange_cover_request(struct edge_exchange *x, void (*on_done)(void *x))
 
 bool exchange_catch_up(struct edge_exchange *x, void (*on_done)(void *x))
 {
+    const int64_t wanted_nanos = x->constraints.wanted_nanos;
+    /* As after any cut, the ledger's refusal names the ceiling that has ended the stream. */
+    if (x->reply.at_bound && x->finish == FINISH_CUT && wanted_nanos > x->bound.amount_nanos &&
+        !x->plan.ended) {
+        extend_by(x, (struct edge_step){x->bound.cover.most, wanted_nanos}, on_done);
+        return x->hold.extend != NULL;
+    }
     if (!edge_bound_can_grow(&x->bound) || x->hold.extension.failed || x->finish == FINISH_CUT ||
         x->plan.ended)
         return false;

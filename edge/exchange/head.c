@@ -134,6 +134,7 @@ void exchange_read_head(struct edge_exchange *x)
     struct exchange_reply *r = &x->reply;
     r->status = r->fetch->status;
     r->first_byte_us = exchange_now_us();
+    edge_output_head(&r->output, r->status, uv_now(x->ctx->loop));
     exchange_count_provisional(x);
     edge_metrics_first_byte(x->ctx->metrics, x->request.route->provider,
                             r->first_byte_us - x->asked_us);

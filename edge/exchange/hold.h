@@ -7,13 +7,15 @@
 #include "edge/exchange/deadline.h"
 #include "edge/money/charge.h"
 #include "edge/money/grow.h"
+#include "edge/money/remedy.h"
 
 /* The money of one try, from the ledger's consent to its last decision. */
 struct exchange_hold {
     bool open; /* the ledger holds money, and no settlement has taken it over */
-    char downgraded_from[PROTO_NAME_MAX + 1];  /* the model that the client named; "": it runs */
-    int64_t first_nanos, first_with_fee_nanos; /* what the reserve has asked for, and has got */
-    int64_t held_nanos;                        /* what the ledger holds now */
+    char downgraded_from[PROTO_NAME_MAX + 1]; /* the model that the client named; "": it runs */
+    int64_t first_nanos;                      /* what the reserve has asked for */
+    struct edge_grant grant;                  /* ... and has got */
+    int64_t held_nanos;                       /* what the ledger holds now */
     uint64_t held_ms, amount_ms;     /* since when it holds anything, and since when so much */
     int64_t held_area;               /* micro-dollars x ms, up to amount_ms */
     struct exchange_extend *extend;  /* under way; NULL: none */

@@ -121,6 +121,7 @@ static enum exchange_state dismiss(struct edge_exchange *x)
     bool fails = x->state == EX_RELAY && x->reply.mode == RELAY_ERROR;
     if (fails || x->reply.meter.done || !fetch_body_sent(x->reply.fetch) || !linger(x))
         return exchange_stop(x);
+    x->reply.dismissed = true;
     part(x);
     return x->state;
 }
@@ -140,7 +141,8 @@ static enum exchange_state bar(struct edge_exchange *x)
     edge_error_of_result(&x->error, &r, x->permit.index);
     x->error.stop = x->permit.stop;
     /* A key's holder can revoke its child keys, and must not get a free answer that way. */
-    const bool reads_on = x->permit.barred == PROTO_KEY_REVOKED && edge_try_is_unstoppable(&t);
+    const bool reads_on = x->permit.barred == PROTO_KEY_REVOKED && edge_try_is_unstoppable(&t) &&
+                          !t.route->provider->bills_all; /* There a cut pays for all. */
     if (x->request.call.stream && !reads_on)
         return exchange_cut(x);
     return dismiss(x);
@@ -162,6 +164,8 @@ enum exchange_state exchange_watch(struct edge_exchange *x)
     exchange_watch_headers(x);
     if (!x->reply.lingers && x->reply.fetch->timed_out)
         return late(x);
+    if (x->reply.deserted && x->bound.host_cancels && x->reply.reading.until_ms == 0)
+        (void)plan_reading(x); /* The stream has named its host after the client has left. */
     if (has_read_enough(x))
         return exchange_stop(x);
     if (!x->reply.lingers)

@@ -264,6 +264,7 @@ enum exchange_state exchange_plan(struct edge_exchange *x)
         return exchange_plan_stored(x);
     if (x->plan.begun && !x->plan.again) {
         exchange_skip_target(x);
+        edge_remedy_leave_target(&x->constraints);
         x->plan.passed[x->plan.n_passed++] = exchange_target_mark(x);
     }
     x->plan.begun = true;

@@ -11,11 +11,13 @@
 #include "edge/dialect/transcription.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/forward.h"
+#include "edge/exchange/lowered.h"
 #include "edge/exchange/moderate.h"
 #include "edge/exchange/note.h"
 #include "edge/exchange/stored.h"
 #include "edge/exchange/translate.h"
 #include "edge/exchange/withhold.h"
+#include "edge/money/learn.h"
 #include "edge/target/errors.h"
 #include "proto/base/log.h"
 #include "proto/http/response.h"
@@ -143,6 +145,8 @@ static enum exchange_state settle(struct edge_exchange *x, bool whole, enum exch
         x->finish = FINISH_BROKEN;
     if (!is_charged(x) && exchange_free_events(x)) /* they have no text, only an error */
         pass_guarded(x, true);
+    if (edge_remedy_has_lowered(&x->constraints, &x->bound))
+        exchange_end_lowered(x);
     end_if_refused(x);
     return is_charged(x) ? charge(x) : EX_RELEASE;
 }
@@ -298,11 +302,29 @@ static bool explain_caps(struct edge_exchange *x)
     return true;
 }
 
+static bool is_given_up(struct edge_exchange *x)
+{
+    const uint64_t ms = uv_now(x->ctx->loop) - x->reply.output.sent_ms;
+    if (!edge_may_be_given_up(x->reply.status, ms))
+        return false;
+    const char *text = exchange_error_text(x);
+    yyjson_doc *doc = edge_json_read_answer(text, strlen(text));
+    yyjson_val *root = yyjson_doc_get_root(doc);
+    if (yyjson_is_arr(root)) /* Google may send its error in a list. */
+        root = yyjson_arr_get_first(root);
+    const bool of_provider = yyjson_is_obj(yyjson_obj_get(root, "error"));
+    yyjson_doc_free(doc);
+    return !of_provider;
+}
+
 static enum exchange_state end_error(struct edge_exchange *x, bool complete)
 {
     bool costs = complete && error_costs(x);
     costs |= meter_error(x, edge_buf_str(&x->reply.answer));
-    x->reply.whole = complete && !(shows_nothing(x) && x->reply.meter.generated);
+    x->reply.given_up = !costs && is_given_up(x);
+    costs |= x->reply.given_up;
+    x->reply.whole =
+        complete && !x->reply.given_up && !(shows_nothing(x) && x->reply.meter.generated);
     x->finish = FINISH_ERROR;
     (void)exchange_translate_answer(x);         /* a proxy's error page passes as it is */
     if (complete && exchange_blames_gateway(x)) /* the client cannot mend it */
@@ -400,6 +422,17 @@ static enum exchange_state end_answer(struct edge_exchange *x)
 
 /* ---- the bytes ---- */
 
+/* OpenRouter names the host in its first chunk. A stream that has text before that names none. */
+static void read_host(struct edge_exchange *x, const char *data, size_t n)
+{
+    const enum edge_host host = edge_hosts_named(data, n);
+    if (host == EDGE_HOST_UNNAMED && x->reply.meter.text_bytes == 0)
+        return;
+    const struct edge_try t = exchange_try(x);
+    x->reply.host_known = true;
+    edge_learn_host(&t, &x->bound, host == EDGE_HOST_CANCELS);
+}
+
 /* An event of the provider; or its translation, if that meters by itself. */
 static bool meter_event(void *arg, const char *data, size_t n)
 {
@@ -410,6 +443,8 @@ static bool meter_event(void *arg, const char *data, size_t n)
     bool hidden = (x->reply.translator != NULL ? edge_translated_event : x->upstream->event)(
         call, &x->reply.meter, data, n);
     (void)meter_error(x, (struct proto_str){data, (uint32_t)n});
+    if (x->request.route->provider->may_bill_all && !x->reply.host_known && call->stream)
+        read_host(x, data, n);
     exchange_sign_event(x, data, n);
     if (!hidden)
         x->reply.unjudged_before = x->reply.sse.unjudged;
@@ -428,8 +463,12 @@ static bool meter_event(void *arg, const char *data, size_t n)
 /* An event on its way to the client. */
 static bool on_event(void *arg, const char *data, size_t n)
 {
-    const struct edge_exchange *x = arg;
-    return x->reply.chat_reader == NULL && meter_event(arg, data, n);
+    struct edge_exchange *x = arg;
+    const bool hidden = x->reply.chat_reader == NULL && meter_event(arg, data, n);
+    if (edge_remedy_has_lowered(&x->constraints, &x->bound) &&
+        exchange_hide_lowered_end(x, data, n))
+        return true;
+    return hidden;
 }
 
 static enum exchange_state cut_at_hold(struct edge_exchange *x)

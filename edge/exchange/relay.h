@@ -28,8 +28,13 @@ struct exchange_reply {
     bool began;        /* the client gets this stream, so no other try can follow */
     bool left;         /* we have ended the call; the provider may go on */
     bool deserted;     /* the client has left while the call ran */
+    bool dismissed;    /* The client has had an error, and the answer is read on. */
     bool cancelled;    /* closing the non-streaming call has stopped the provider */
     bool whole;        /* the provider's answer is complete, and so is its report of usage */
+    bool given_up;     /* a proxy has ended the call; the provider may go on */
+    bool host_known;   /* no further event is searched for the name of OpenRouter's host */
+    bool at_bound;     /* the answer has reached an output bound that lack of money has set */
+    bool end_hidden;   /* ... and the client has not got the provider's own end */
     bool body_dropped; /* the forwarded body was sent and freed */
     bool past_bound;   /* the stream was ended at its hold */
     struct edge_reading reading; /* of a stream without a client */

@@ -12,6 +12,8 @@ enum { CLIENT_LEFT = 499 }; /* above it the fault is ours, mostly a ledger that 
  * have ended the call because its client has left. */
 static uint16_t status_of(const struct edge_exchange *x)
 {
+    if (x->reply.at_bound && x->finish == FINISH_ANSWER) /* Lack of money has cut it short. */
+        return (uint16_t)proto_code_http(PROTO_BUDGET_EXCEEDED);
     if (x->reply.status >= 400 ||
         (x->reply.status > 0 && (x->finish == FINISH_ANSWER || x->finish == FINISH_STREAM)))
         return (uint16_t)x->reply.status;

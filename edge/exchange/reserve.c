@@ -189,6 +189,13 @@ static enum exchange_state prepared(struct edge_exchange *x, bool ok)
     return x->guard != NULL ? EX_MODERATE : exchange_cleared(x);
 }
 
+/* If the money does not buy the whole output bound, the hold may serve for a count instead. */
+static bool counts_first(const struct edge_exchange *x)
+{
+    const struct edge_try t = exchange_try(x);
+    return edge_remedy_granted(&t, &x->hold.grant).kind == EDGE_REMEDY_count;
+}
+
 enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledger_answer *a)
 {
     metrics_histogram_add(&x->ctx->metrics->reserve, exchange_now_us() - x->asked_us);
@@ -221,10 +228,12 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     x->limits.budget = (struct exchange_budget){r->budget != 0, r->limit, r->left, r->reset_us};
     x->hold.index = a->index;
     const bool taken = exchange_take_model(x, r->candidate);
+    x->hold.first_nanos = x->bound.amount_nanos;
+    x->hold.grant = (struct edge_grant){r->amount, r->most};
+    if (r->most != 0 && counts_first(x))
+        x->bound.for_count = true;
     if (!x->bound.for_count)
         exchange_new_try(x);
-    x->hold.first_nanos = x->bound.amount_nanos;
-    x->hold.first_with_fee_nanos = r->amount;
     exchange_count_held(x, x->bound.amount_nanos);
     if (r->price_version != x->price_version)
         edge_prices_refresh(x->ctx->prices);

@@ -63,9 +63,15 @@ static struct edge_wait_queue *queue_of(struct edge_exchange *x, const struct pr
     return q;
 }
 
+static uint64_t patience_ms(const struct edge_exchange *x)
+{
+    const struct edge_try t = exchange_try(x);
+    return edge_remedy_patience_ms(&t);
+}
+
 static uint64_t deadline_ms(const struct edge_exchange *x)
 {
-    return x->wait.since_ms + (uint64_t)x->ctx->config->hold_wait_ms - x->wait.waited_ms;
+    return x->wait.since_ms + patience_ms(x) - x->wait.waited_ms;
 }
 
 /* A refusal for money shows that the key is valid, so the call counts in its org's share. */
@@ -100,8 +106,7 @@ static void find_smaller(struct edge_wait_queue *q, const struct proto_result *r
 
 bool exchange_may_wait(const struct edge_exchange *x)
 {
-    return !edge_context_hurries(x->ctx) &&
-           x->wait.waited_ms < (uint64_t)x->ctx->config->hold_wait_ms;
+    return !edge_context_hurries(x->ctx) && x->wait.waited_ms < patience_ms(x);
 }
 
 bool exchange_join_queue(struct edge_exchange *x, const struct proto_result *r)

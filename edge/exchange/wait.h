@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A call that only open holds keep out waits in EX_WAIT, for at most hold_wait_ms. It holds no money.
+ * A call that only open holds keep out waits in EX_WAIT, for edge_remedy_patience_ms at most.
+ * It holds no money.
  *
  * A worker has one queue for each counter of a budget, and one for each org's balance. Only one call
  * of a queue asks the ledger at a time, and it keeps its place while it asks:
@@ -36,7 +37,7 @@ enum exchange_state exchange_wait(struct edge_exchange *x);
 
 /* Returns the list that has the org's queues. Several orgs can share a list. */
 struct edge_wait_list *exchange_wait_list(struct edge_context *ctx, const struct proto_uuid *org);
-/* The call's hold has ended. The queues that it has probably kept waiting become due. */
+/* The call's hold has ended or shrunk. The queues that it has probably kept waiting become due. */
 void exchange_alert_queues(const struct edge_exchange *x);
 /* Returns a call of the queue that is due longest at `by_ms`, or NULL. The caller must move it to
  * EX_GUARD. If by_ms is 0, only a queue that goes on after an answer of the ledger is due. */

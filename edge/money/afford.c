@@ -18,7 +18,7 @@ int64_t edge_refusal_needed(const struct edge_error *e)
 
 int64_t edge_afford_cover(const struct edge_bound *b, int64_t needed_nanos, int64_t nanos)
 {
-    if (nanos <= 0 || nanos >= needed_nanos || b->amount_nanos == 0 || b->cover.most == 0 ||
+    if (nanos <= 0 || needed_nanos <= 0 || b->cover.most == 0 ||
         (b->flags & PROTO_RESERVE_UNPRICED) != 0)
         return 0;
     const __int128 without_fee = (__int128)nanos * b->amount_nanos / needed_nanos;

@@ -12,7 +12,7 @@
 int64_t edge_refusal_left(const struct edge_error *e, const struct proto_result *r);
 int64_t edge_refusal_needed(const struct edge_error *e);
 
-/* Returns the tokens of b->cover that `nanos` pay for, or 0. They count all choices and rounds. */
+/* Returns the tokens of b->cover that `nanos` pay for. They count all choices and rounds. */
 int64_t edge_afford_cover(const struct edge_bound *b, int64_t needed_nanos, int64_t nanos);
 /* Returns the output bound for so many tokens of b->cover. */
 int64_t edge_afford_bound(const struct edge_bound *b, const struct edge_call *call, int64_t cover);

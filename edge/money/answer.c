@@ -23,6 +23,15 @@ int64_t edge_call_all_output(const struct edge_call *call, int64_t each)
     return call->choices * (each + PROFILE_MARKS) + call->extra_output + call->fallback_output;
 }
 
+void edge_answer_expect(const struct edge_try *t, struct edge_output *o)
+{
+    const enum edge_schema schema = t->upstream->schema;
+    edge_output_begin(o, edge_try_profile(t), edge_try_whose(t), t->now_ms);
+    o->others = t->call->choices - 1;
+    o->awaits_head = t->call->stream && t->route->provider->kind->early_head &&
+                     (schema == EDGE_SCHEMA_MESSAGES || schema == EDGE_SCHEMA_RESPONSES);
+}
+
 static bool shows_output(const struct edge_meter *meter)
 {
     return meter->text_bytes > 0 || meter->generated;

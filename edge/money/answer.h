@@ -20,11 +20,25 @@ struct edge_answer {
     bool whole;     /* It is complete, and so is its report. */
     bool stalled;   /* The edge does not read it, because of a slow client or for lack of memory. */
     bool deserted;  /* The client has left while the call ran. */
+    bool dismissed; /* The client has had an error, and the edge has read on. */
     bool left;      /* The edge has closed the call. The provider may go on. */
     bool cancelled; /* That has stopped the provider, although the call is no stream. */
+    bool given_up;  /* A proxy has closed it (edge_may_be_given_up). The provider may go on. */
     bool past_hold; /* The edge has closed it because its provider ignores the output bound. */
     bool shut_down; /* The end of the edge has cut the call. */
 };
+
+enum { EDGE_GIVEN_UP_MS = 30000 };
+
+/* Returns whether a proxy has given up on an answer that the provider may still make and bill,
+ * unless the body is the provider's own JSON error. `ms` is the time since the call was sent. */
+static inline bool edge_may_be_given_up(int status, uint64_t ms)
+{
+    return (status == 504 || status == 524) && ms >= EDGE_GIVEN_UP_MS;
+}
+
+/* The try is sent now. Starts the count of its output. */
+void edge_answer_expect(const struct edge_try *t, struct edge_output *o);
 
 /* Return whether a charge has to estimate that side. `units` are those of the report. */
 bool edge_answer_lacks_input(const struct edge_try *t, const struct edge_answer *a,

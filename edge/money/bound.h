@@ -89,10 +89,14 @@ struct edge_bound {
      * false if these amounts are not known. */
     int64_t other_nanos[EDGE_OTHERS_MAX];
     bool others_bounded;
-    int64_t excess_nanos; /* This part of the hold is the allowance of cost/excess.h. */
+    int64_t margin_nanos; /* This part of the hold is the caller's margin (cost/margin.h). */
     int64_t amount_nanos; /* The ledger is asked to hold this amount. */
     uint32_t flags;       /* The reserve command gets these PROTO_RESERVE_ flags. */
     enum edge_hold_reason reason;
+    bool
+        host_cancels; /* The stream's host at OpenRouter is known to stop when its caller leaves. */
+    /* While a call is sized anew under its hold, this keeps that hold's flags. */
+    uint32_t held_flags;
 };
 
 static inline bool edge_bound_is_provisional(const struct edge_bound *b)

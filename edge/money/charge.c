@@ -21,6 +21,12 @@ static int64_t usual_input(const struct edge_try *t, const struct edge_answer *a
     return text + t->call->input_tokens + t->route->input_overhead_tokens;
 }
 
+/* No client can make the edge end, so such a call may get a guess. */
+static bool is_cut_by_shutdown(const struct edge_answer *a)
+{
+    return a->shut_down && !a->deserted;
+}
+
 static bool broke_off(const struct edge_answer *a)
 {
     return !a->whole || (a->is_stream && (a->meter->failed || !a->meter->done));
@@ -31,9 +37,14 @@ static bool broke_off(const struct edge_answer *a)
 static bool may_be_provoked(const struct edge_answer *a)
 {
     const bool was_slow = a->output->behind || a->output->behind_ms > 0;
-    const bool left = a->left && (!a->shut_down || a->deserted);
-    return a->running || left || was_slow || a->meter->billed_error ||
+    const bool left = a->left && !is_cut_by_shutdown(a);
+    return a->running || left || a->given_up || was_slow || a->meter->billed_error ||
            (!broke_off(a) && !a->meter->usage.seen);
+}
+
+bool edge_charge_is_dropped(const struct edge_try *t, const struct edge_answer *a)
+{
+    return t->bound->billed.from_cache && broke_off(a) && !may_be_provoked(a) && !a->shut_down;
 }
 
 /* A client could make its text look cheaper than it is. So it never gets a guess that it can provoke. */
@@ -63,6 +74,11 @@ static int64_t unreported_rounds(const struct edge_try *t, const struct edge_ans
 
 /* ---- the output ---- */
 
+static bool goes_on_unread(const struct edge_answer *a)
+{
+    return a->left && !a->cancelled;
+}
+
 /* Returns whether the provider may bill all the output that the edge has not read. For a stream that
  * is only assumed if its client can have made the edge give up. */
 static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
@@ -74,8 +90,9 @@ static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
     if (t->route->provider->bills_all)
         return true;
     if (edge_try_is_unstoppable(t))
-        return a->left && (a->deserted || a->stalled);
-    return a->left && !t->call->stream && !a->cancelled;
+        return a->given_up || (a->left && (a->deserted || a->stalled));
+    const bool may_be_usual = is_cut_by_shutdown(a) && !a->dismissed;
+    return !t->call->stream && (a->given_up || (goes_on_unread(a) && !may_be_usual));
 }
 
 /* Returns the most tokens that the text and the time allow. */
@@ -107,7 +124,9 @@ int64_t edge_estimate_output(const struct edge_try *t, const struct edge_answer 
     const int64_t most = call->choices * each + call->extra_output;
     if (runs_to_end(t, a))
         return most;
-    const int64_t shown = shown_output(a);
+    int64_t shown = shown_output(a);
+    if (!call->stream && !a->whole && goes_on_unread(a)) /* Its rest is taken to be usual. */
+        shown += call->choices * edge_profile_usual(a->output->profile);
     return MIN(shown, most);
 }
 
@@ -186,7 +205,7 @@ static enum edge_charge_reason charge_tokens(const struct edge_try *t, const str
 {
     struct proto_settle *s = out->settle;
     const struct edge_usage *usage = &a->meter->usage;
-    const struct edge_dearest dearest = t->bound->dearest;
+    struct edge_dearest dearest = t->bound->dearest;
     const struct edge_price *price = edge_price_billed(t, usage, s);
     struct proto_units units;
     edge_usage_units(usage, &units);
@@ -194,6 +213,10 @@ static enum edge_charge_reason charge_tokens(const struct edge_try *t, const str
     const bool lacks_output = edge_answer_lacks_output(t, a, &units);
     const int64_t input = lacks_input ? edge_estimate_input(t, a) : unreported_rounds(t, a, &units);
     const int64_t output = lacks_output ? unreported_output(t, a, &units) : 0;
+    const bool is_repeat = lacks_input && edge_charge_is_dropped(t, a) &&
+                           edge_billed_paid_miss(t->billed, &t->bound->billed, t->now_ms);
+    if (is_repeat)
+        dearest.input = PROTO_UNIT_cache_read;
     units.n[dearest.input] += input;
     units.n[dearest.output] += output;
     if (!a->whole)
@@ -207,6 +230,8 @@ static enum edge_charge_reason charge_tokens(const struct edge_try *t, const str
         add_error_fee(t, price, s->class, &units);
     const bool guessed = edge_others_charge(t, a, price, &units, out);
     edge_usage_list(&units, s);
+    if (is_repeat)
+        return EDGE_CHARGED_repeat;
     if (lacks_output && runs_to_end(t, a))
         return EDGE_CHARGED_whole_bound;
     if (lacks_input || lacks_output)

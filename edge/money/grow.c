@@ -2,6 +2,7 @@
 #include "edge/money/grow.h"
 
 #include "edge/money/charge.h"
+#include "edge/money/hold.h"
 #include "edge/money/price.h"
 
 #include <sys/param.h>
@@ -73,10 +74,35 @@ bool edge_grow_fails(const struct edge_extension *last, uint64_t now_ms)
     return last->under_way ? now_ms - last->asked_ms >= EDGE_GROW_ANSWER_MS : last->failed;
 }
 
+static int64_t small_cover(const struct edge_try *t, const struct edge_answer *a)
+{
+    return edge_output_tokens(a->output, a->until_ms) + edge_hold_first_piece(t);
+}
+
+static bool may_shrink(const struct edge_try *t, const struct edge_answer *a)
+{
+    const struct edge_bound *b = t->bound;
+    return b->host_cancels && b->flags == 0 && t->level >= PROTO_LEVEL_SHRINK &&
+           edge_try_may_grow(t) && !a->meter->done && small_cover(t, a) < b->cover.most;
+}
+
+struct edge_step edge_grow_shrink(const struct edge_try *t, const struct edge_answer *a,
+                                  struct edge_bound *b)
+{
+    const int64_t tokens = small_cover(t, a);
+    const struct edge_step step = {tokens, edge_cover_nanos(&b->cover, tokens)};
+    b->flags |= PROTO_RESERVE_GROWS;
+    b->cover.first = edge_hold_first_piece(t);
+    edge_grow_take(b, step);
+    return step;
+}
+
 enum edge_growth edge_grow(const struct edge_try *t, const struct edge_answer *a,
                            const struct edge_extension *last, bool same_prices,
                            struct edge_bound *b)
 {
+    if (may_shrink(t, a))
+        return EDGE_GROW_SHRINKS;
     if (!edge_grow_runs_out(b, a, EDGE_GROW_ASK_MS))
         return EDGE_GROW_COVERED;
     const bool fails = edge_grow_fails(last, t->now_ms);

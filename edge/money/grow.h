@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Does a running stream grow, go on, or end? Its hold stays ahead of what the stream has cost (F53).
- * If the hold cannot grow, the stream is cut while there is still time to stop the provider.
+ * If the hold cannot grow, the stream is cut while there is still time to stop the provider. Once
+ * its whole output bound is held, no estimate cuts it.
+ *
+ * A stream at OpenRouter starts with its whole bound, because some hosts bill all of an answer. If
+ * it names a host that cancels, its hold shrinks to a first piece, and grows like any other.
  */
 #ifndef HOLDFAST_EDGE_MONEY_GROW_H
 #define HOLDFAST_EDGE_MONEY_GROW_H
@@ -26,6 +30,7 @@ enum edge_growth {
     EDGE_GROW_COVERED, /* The hold is far enough ahead. */
     EDGE_GROW_WAITS,   /* It is not, but an extend is under way, or has just failed. */
     EDGE_GROW_EXTENDS, /* Ask the ledger for edge_grow_step of edge_cover_next. */
+    EDGE_GROW_SHRINKS, /* Ask the ledger to lower the hold to what edge_grow_shrink returns. */
     EDGE_GROW_REFUSED, /* Cut the stream, because its key or org may no longer spend. */
     EDGE_GROW_USED_UP, /* Cut the stream, because its hold ends soon and cannot grow. */
 };
@@ -35,6 +40,12 @@ enum edge_growth {
 enum edge_growth edge_grow(const struct edge_try *t, const struct edge_answer *a,
                            const struct edge_extension *last, bool same_prices,
                            struct edge_bound *b);
+/* Returns whether edge_grow has anything to decide. */
+static inline bool edge_grow_applies(const struct edge_bound *b)
+{
+    return edge_bound_can_grow(b) || (b->host_cancels && b->flags == 0);
+}
+
 /* Returns whether the hold can grow, and the stream will use it up within this time. */
 bool edge_grow_runs_out(const struct edge_bound *b, const struct edge_answer *a, int64_t ms);
 /* Returns whether the last extend counts as failed. */
@@ -45,6 +56,9 @@ struct edge_step {
     int64_t tokens, nanos;
 };
 struct edge_step edge_grow_step(const struct edge_bound *b, int64_t tokens);
+/* Lets a whole hold start small. `b` has the step at once, because a larger hold does no harm. */
+struct edge_step edge_grow_shrink(const struct edge_try *t, const struct edge_answer *a,
+                                  struct edge_bound *b);
 /* The ledger has granted the step. */
 void edge_grow_take(struct edge_bound *b, struct edge_step step);
 

@@ -32,16 +32,16 @@ void edge_hold_begin(const struct edge_try *t, const struct edge_sizing *s,
 {
     struct edge_call *call = s->call;
     struct edge_bound *b = s->bound;
+    b->held_flags = b->flags;
+    b->host_cancels = false;
     b->window = price != NULL ? price->max_input : 0;
     b->flags = price != NULL ? 0 : PROTO_RESERVE_UNPRICED;
     if (is_free(call->dialect, price))
         b->flags |= PROTO_RESERVE_FREE;
     b->tells_context = call->stores && t->level >= PROTO_LEVEL_TOKENS;
     call->host_prices.known = false;
-    const bool caps_all = edge_hosts_caps_all(call, t->route);
-    if ((call->parts.hosts.given || caps_all) && price != NULL)
-        edge_hosts_set_prices(call, price->points, price->n_points,
-                              t->constraints->caps_hosts || caps_all);
+    if ((call->parts.hosts.given || edge_hosts_caps_all(call, t->route)) && price != NULL)
+        edge_hosts_set_prices(call, price->points, price->n_points, t->constraints->caps_hosts);
 }
 
 /* ---- the output bound ---- */
@@ -65,8 +65,7 @@ static bool rests_on_bound(const struct edge_try *t)
 bool edge_hold_may_raise(const struct edge_try *t)
 {
     const struct edge_constraints *k = t->constraints;
-    const bool holds_all = edge_try_is_unstoppable(t) && t->call->choices == 1;
-    if (!holds_all && (!edge_try_may_grow(t) || k->output > 0))
+    if (!t->call->stream || t->call->choices != 1 || t->route->provider->bills_all)
         return false;
     return !k->unraised && !k->strict && has_default_bound(t) && !rests_on_bound(t);
 }
@@ -117,8 +116,7 @@ bool edge_hold_may_count(const struct edge_try *t)
 {
     if (t->count.asked || (t->bound->flags & (PROTO_RESERVE_UNPRICED | PROTO_RESERVE_FREE)) != 0)
         return false;
-    return edge_counter_of(t->call, t->route) != NULL &&
-           edge_billed_trusts_counts(t->billed, t->caller, t->route->serial, t->now_ms);
+    return edge_counter_of(t->call, t->route) != NULL;
 }
 
 static bool needs_count(const struct edge_try *t)
@@ -163,12 +161,14 @@ static void size_input(const struct edge_try *t, const struct edge_sizing *s,
 
 /* ---- the amount ---- */
 
-/* Other models and an error's fee are held in full from the start. Returns false on overflow. */
+/* Other models, an error's fee and the margin are held at once. Returns false on overflow. */
 static bool add_others(const struct edge_try *t, const struct edge_sizing *s,
                        const struct edge_price *price)
 {
     struct edge_cover *c = &s->bound->cover;
-    const int64_t nanos = edge_sum(edge_others_bound(t, s, price), edge_try_error_fee(t));
+    const int64_t apart = edge_sum(edge_others_bound(t, s, price), edge_try_error_fee(t));
+    s->bound->margin_nanos = edge_billed_margin(t->billed, t->caller, t->route->serial, t->now_ms);
+    const int64_t nanos = edge_sum(apart, s->bound->margin_nanos);
     if (t->call->unbounded != NULL)
         s->bound->flags |= PROTO_RESERVE_UNBOUNDED;
     c->input_nanos = edge_sum(c->input_nanos, nanos);
@@ -178,19 +178,28 @@ static bool add_others(const struct edge_try *t, const struct edge_sizing *s,
 
 int64_t edge_hold_least_piece(const struct edge_try *t)
 {
-    return MAX(PIECE_LEAST_S * edge_profile_pace(edge_try_profile(t)), PROFILE_USUAL_ASSUMED);
+    const int64_t pace = edge_profile_pace(edge_try_profile(t), edge_try_whose(t));
+    return MAX(PIECE_LEAST_S * pace, PROFILE_USUAL_ASSUMED);
 }
 
 /* A stream starts with what most answers of its route need (F53). So a budget is not filled by
  * output that never comes. */
-static void start_small(const struct edge_try *t, const struct edge_profile *p,
-                        struct edge_bound *b)
+int64_t edge_hold_first_piece(const struct edge_try *t)
+{
+    const struct edge_profile *p = edge_try_profile(t);
+    const int64_t usual = edge_profile_usual(p);
+    const int64_t soon = PIECE_S * edge_profile_pace(p, edge_try_whose(t));
+    const int64_t tokens = MAX(MAX(usual, soon), PIECE_LEAST);
+    if (t->constraints->piece == 0)
+        return tokens;
+    const int64_t least = edge_hold_least_piece(t);
+    return MIN(tokens, MAX(t->constraints->piece, least));
+}
+
+static void start_small(const struct edge_try *t, struct edge_bound *b)
 {
     struct edge_cover *c = &b->cover;
-    const int64_t usual = edge_profile_usual(p), soon = PIECE_S * edge_profile_pace(p);
-    c->first = MAX(MAX(usual, soon), PIECE_LEAST);
-    if (t->constraints->piece > 0)
-        c->first = MIN(c->first, MAX(t->constraints->piece, edge_hold_least_piece(t)));
+    c->first = edge_hold_first_piece(t);
     if (c->first < c->most) {
         c->tokens = c->first;
         b->flags |= PROTO_RESERVE_GROWS;
@@ -211,7 +220,7 @@ static bool size_priced(const struct edge_try *t, const struct edge_sizing *s,
         !add_others(t, s, price))
         return false;
     if (edge_try_may_grow(t) && b->flags == 0)
-        start_small(t, profile, b);
+        start_small(t, b);
     if (b->for_count) {
         b->cover.tokens = MIN(b->cover.tokens, PROFILE_USUAL_ASSUMED);
         b->likely_input = edge_bound_least_input(b, t->call);
@@ -264,8 +273,8 @@ static bool size_raised(const struct edge_try *t, const struct edge_sizing *s,
     return true;
 }
 
-enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizing *s,
-                                const struct edge_price *price)
+static enum edge_hold_reason size(const struct edge_try *t, const struct edge_sizing *s,
+                                  const struct edge_price *price)
 {
     struct edge_bound *b = s->bound;
     /* A form's sound is no text. */
@@ -291,13 +300,21 @@ enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizi
     return edge_cover_is_whole(&b->cover) ? EDGE_HOLDS_whole_bound : EDGE_HOLDS_first_piece;
 }
 
-void edge_hold_keep(struct edge_bound *b, const struct edge_bound *held)
+enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizing *s,
+                                const struct edge_price *price)
 {
+    struct edge_bound *b = s->bound;
     struct edge_cover *c = &b->cover;
-    b->flags = held->flags;
-    b->amount_nanos = held->amount_nanos;
-    c->first = held->cover.first;
-    c->tokens = edge_cover_is_whole(&held->cover) ? c->most : MIN(held->cover.tokens, c->most);
+    const struct edge_cover held = *c;
+    const int64_t held_nanos = b->amount_nanos;
+    const enum edge_hold_reason reason = size(t, s, price);
+    if (s->has_hold) {
+        b->flags = b->held_flags;
+        b->amount_nanos = held_nanos;
+        c->first = held.first;
+        c->tokens = edge_cover_is_whole(&held) ? c->most : MIN(held.tokens, c->most);
+    }
+    return reason;
 }
 
 void edge_hold_whole(struct edge_bound *b)

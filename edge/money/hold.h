@@ -23,7 +23,7 @@ struct edge_sizing {
     struct edge_bound *bound; /* The same as the try's. */
     size_t body_bytes;        /* The provider gets so many. */
     uint32_t beta_window;     /* The context window that a beta gives; 0: none does. */
-    bool has_hold; /* The request has changed after its reserve, so that hold's purpose stands. */
+    bool has_hold; /* The call is sized anew after its reserve. It keeps its amount and flags. */
 };
 
 /* Takes the model's limits from `price`, which is NULL for a model without a price. */
@@ -38,8 +38,6 @@ void edge_hold_output(const struct edge_try *t, const struct edge_sizing *s,
 enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizing *s,
                                 const struct edge_price *price);
 
-/* `b` was sized anew while `held` had its hold. Gives it that hold's amount and flags. */
-void edge_hold_keep(struct edge_bound *b, const struct edge_bound *held);
 /* Gives a bound all of its output, because its reserve does not grow. */
 void edge_hold_whole(struct edge_bound *b);
 
@@ -47,6 +45,8 @@ void edge_hold_whole(struct edge_bound *b);
 bool edge_hold_may_count(const struct edge_try *t);
 /* Returns whether the call holds all of a raised bound. */
 bool edge_hold_has_raised_bound(const struct edge_try *t);
+/* Returns the tokens with which a stream's hold starts. */
+int64_t edge_hold_first_piece(const struct edge_try *t);
 /* Returns the tokens of the smallest first piece that leaves time to stop the stream. */
 int64_t edge_hold_least_piece(const struct edge_try *t);
 

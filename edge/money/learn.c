@@ -18,7 +18,9 @@ static int64_t learn_report(const struct edge_try *t, const struct edge_answer *
     const struct edge_usage *u = &a->meter->usage;
     const struct edge_output *o = a->output;
     const int64_t input = edge_units_input(units);
+    const bool priority = u->tier.named ? u->tier.class == PROTO_CLASS_priority : t->call->priority;
     const struct edge_profile_answer answer = {
+        .whose = {t->org, priority},
         .tokens =
             units->n[PROTO_UNIT_output] + units->n[PROTO_UNIT_reasoning] - u->beside.completion,
         .hidden = units->n[PROTO_UNIT_reasoning],
@@ -31,8 +33,11 @@ static int64_t learn_report(const struct edge_try *t, const struct edge_answer *
         return answer.tokens;
     found->reported = true;
     const bool hosted = u->searches + u->fetches + u->images + u->maps > 0;
-    if (!hosted && !edge_billed_learn(t->billed, &t->bound->billed, input, a->until_ms))
-        found->above_billed = (struct edge_excess_tokens){input, t->bound->billed.bound};
+    const struct edge_billed_call *billed = &t->bound->billed;
+    if (!hosted)
+        edge_billed_learn(t->billed, billed, input, units->n[PROTO_UNIT_cache_read]);
+    if (!hosted && billed->bound > 0 && input > billed->bound)
+        found->above_billed = (struct edge_excess_tokens){input, billed->bound};
     /* Several choices are written at once, and a slow client delays an answer: neither shows the
      * model's pace. Nor does an answer from a cache in front of it. */
     if (t->call->bounds_output && t->call->choices == 1 && o->behind_ms == 0 && input > 0)
@@ -56,21 +61,27 @@ static void check_count(const struct edge_try *t, int64_t input, struct edge_fin
     int64_t counted = t->count.tokens;
     if (counted > 0 && t->call->parts.hosted > 0)
         counted = t->bound->input_tokens + t->bound->late_input;
-    if (counted == 0 || input <= counted)
-        return;
-    edge_billed_pause_counts(t->billed, t->caller, t->route->serial, t->now_ms);
-    found->above_count = (struct edge_excess_tokens){input, counted};
+    if (counted > 0 && input > counted)
+        found->above_count = (struct edge_excess_tokens){input, counted};
 }
 
-/* If a call with an open cost is charged more than its bound, later calls hold for that. */
-static void check_open_cost(const struct edge_try *t, const struct edge_usage *usage,
-                            const struct proto_units *reported, const struct proto_settle *s)
+/* Returns what the input has cost beyond an earlier bill or a count, priced as a cache miss. */
+static int64_t excess_of_input(const struct edge_try *t, const struct edge_findings *found,
+                               const struct edge_price *price, unsigned class)
+{
+    const struct edge_excess_tokens *billed = &found->above_billed, *count = &found->above_count;
+    struct proto_units excess = {{0}};
+    excess.n[t->bound->dearest.input] =
+        MAX(billed->tokens - billed->bound, count->tokens - count->bound);
+    return edge_units_cost(price, class, &excess);
+}
+
+/* Returns what a call with an open cost was charged beyond its bound. */
+static int64_t excess_of_cost(const struct edge_try *t, const struct edge_usage *usage,
+                              const struct proto_units *reported, const struct edge_price *price,
+                              const struct proto_settle *s)
 {
     const struct edge_bound *b = t->bound;
-    struct proto_settle unused = *s;
-    const struct edge_price *price = edge_price_billed(t, usage, &unused);
-    if (price == NULL)
-        return;
     struct proto_units charged = {{0}};
     for (uint32_t i = 0; i < s->units.n; i++)
         charged.n[s->units.e[i].unit] = s->units.e[i].n;
@@ -81,9 +92,37 @@ static void check_open_cost(const struct edge_try *t, const struct edge_usage *u
     /* A burst of output can come faster than a stream's hold grows. That is no excess. */
     const int64_t output = MIN(edge_units_output(reported), b->cover.most);
     const int64_t bound = MAX(b->amount_nanos, edge_cover_nanos(&b->cover, output));
-    const int64_t plain_bound = MAX(bound - b->excess_nanos, 0);
-    if (cost > plain_bound)
-        edge_excess_note(&own_profile(t)->excesses, t->caller, cost - plain_bound, t->now_ms);
+    return cost - MAX(bound - b->margin_nanos, 0);
+}
+
+static void learn_margin(const struct edge_try *t, const struct edge_usage *usage,
+                         const struct proto_units *reported, const struct proto_settle *s,
+                         const struct edge_findings *found)
+{
+    const bool is_above = found->above_billed.bound > 0 || found->above_count.bound > 0;
+    if (!is_above && !edge_try_has_open_cost(t))
+        return;
+    struct proto_settle unused = *s;
+    const struct edge_price *price = edge_price_billed(t, usage, &unused);
+    if (price == NULL)
+        return;
+    int64_t excess = is_above ? excess_of_input(t, found, price, s->class) : 0;
+    if (edge_try_has_open_cost(t)) {
+        const int64_t of_cost = excess_of_cost(t, usage, reported, price, s);
+        excess = MAX(excess, of_cost);
+    }
+    if (excess > 0)
+        edge_billed_note_excess(t->billed, t->caller, t->route->serial, excess, t->now_ms);
+}
+
+/* A repeat does not prolong the time for which the first try has paid. */
+static void learn_drop(const struct edge_try *t, const struct edge_answer *a,
+                       const struct proto_units *reported)
+{
+    const struct edge_billed_call *billed = &t->bound->billed;
+    if (edge_charge_is_dropped(t, a) && edge_answer_lacks_input(t, a, reported) &&
+        !edge_billed_paid_miss(t->billed, billed, t->now_ms))
+        edge_billed_note_miss(t->billed, billed, t->now_ms);
 }
 
 /* All organisations share the profiles, so a call without a bound teaches them nothing. */
@@ -101,8 +140,18 @@ struct edge_findings edge_learn(const struct edge_try *t, const struct edge_answ
                                         : edge_meter_least_output(t->call, t->bound, a->meter);
         check_output(t, tokens, &found);
     }
-    if (bounded && edge_try_has_open_cost(t))
-        check_open_cost(t, &a->meter->usage, &units, s);
     check_count(t, edge_units_input(&units), &found);
+    if (bounded)
+        learn_margin(t, &a->meter->usage, &units, s, &found);
+    if (s->source == PROTO_COST_ESTIMATE)
+        learn_drop(t, a, &units);
     return found;
+}
+
+void edge_learn_host(const struct edge_try *t, struct edge_bound *b, bool cancels)
+{
+    struct edge_profile *p = own_profile(t);
+    p->host_named = true;
+    p->host_cancelled |= cancels;
+    b->host_cancels = cancels;
 }

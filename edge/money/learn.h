@@ -21,5 +21,7 @@ struct edge_findings {
 /* `s` is the try's charge. */
 struct edge_findings edge_learn(const struct edge_try *t, const struct edge_answer *a,
                                 const struct proto_settle *s);
+/* A stream at OpenRouter has named its host, or has begun without one. `b` is the try's bound. */
+void edge_learn_host(const struct edge_try *t, struct edge_bound *b, bool cancels);
 
 #endif

@@ -65,8 +65,8 @@ static void take_away(struct proto_units *from, const struct proto_units *part)
 static bool is_unknown(const struct bill *b)
 {
     const struct edge_answer *a = b->answer;
-    return (!b->t->call->stream || !a->passed) && !a->is_error && !b->usage->seen &&
-           (!a->whole || a->meter->text_bytes == 0);
+    return (!b->t->call->stream || !a->passed) && (!a->is_error || a->given_up) &&
+           !b->usage->seen && (!a->whole || a->meter->text_bytes == 0);
 }
 
 /* ---- Anthropic: advisors and fallbacks ---- */

@@ -199,7 +199,6 @@ int64_t edge_others_bound(const struct edge_try *t, const struct edge_sizing *s,
     const bool others = parts->n_others > 0 && !edge_try_is_translated(t);
     int64_t nanos = 0;
     s->bound->others_bounded = false;
-    s->bound->excess_nanos = 0;
     if ((others || parts->by_maps) &&
         (price == NULL || edge_unit_price(price, PROTO_UNIT_output) <= 0))
         call->unbounded = "a part with its own price, beside a model without a price for output";
@@ -216,10 +215,5 @@ int64_t edge_others_bound(const struct edge_try *t, const struct edge_sizing *s,
     if (parts->windows > 0) /* such a part may be a video */
         nanos = edge_sum(nanos, edge_unit_cost(edge_part_price(t, price, "video"), PROTO_UNIT_input,
                                                t->bound->input_tokens));
-    if (edge_try_has_open_cost(t)) {
-        s->bound->excess_nanos =
-            edge_excess_allowance(&edge_try_profile(t)->excesses, t->caller, t->now_ms);
-        nanos = edge_sum(nanos, s->bound->excess_nanos);
-    }
     return edge_sum(nanos, edge_hosts_fees(call, t->route));
 }

@@ -63,7 +63,7 @@ bool edge_reading_plan(const struct edge_try *t, const struct edge_answer *a,
     if (cover->most_nanos == cover->input_nanos && (input == 0 || !t->call->bounds_output))
         return false; /* Nothing would be overcharged. */
     /* Many of OpenRouter's hosts also bill the whole answer, whoever still listens. */
-    if (t->route->provider->bills_all || edge_try_has_open_cost(t))
+    if (t->route->provider->bills_all || (edge_try_has_open_cost(t) && !t->bound->host_cancels))
         return true;
     const int64_t likely = edge_output_likely(a->output, now_ms);
     const int64_t at_most = edge_output_at_most(a->output, now_ms);

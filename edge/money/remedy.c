@@ -9,13 +9,20 @@
 
 #include <sys/param.h>
 
+enum {
+    MORE_TOKENS = 256,     /* A call whose bound is lowered has wanted at least so many more. */
+    ROUNDING_NANOS = 1000, /* The fee of each extend is rounded up. */
+    COUNT_GAIN_PART = 4,   /* A count is worth its time if it may add this part to the bound. */
+};
+
 /* A refusal, with the lower figures that would fit. Each of those is 0 if there is none. */
 struct facts {
     const struct edge_try *t;
     const struct edge_denial *d;
     unsigned code;
-    int64_t for_money; /* An output bound or a first piece. */
-    int64_t for_limit; /* An output bound. */
+    struct edge_remedy bound; /* The output bound that the money buys. */
+    int64_t piece;            /* The first piece that it buys. */
+    int64_t for_limit;        /* The output bound that a strict limit allows. */
 };
 
 static bool lacks_money(const struct edge_denial *d)
@@ -25,34 +32,50 @@ static bool lacks_money(const struct edge_denial *d)
 
 /* ---- holding less output ---- */
 
-/* Returns whether lack of money lowers the output bound, and not only a stream's first piece. Only
- * Responses ends a stream at its bound in a way that agents do not take for success. A stream that the
- * edge cannot stop has only its bound, even if the client has named it. */
-static bool lowers_bound(const struct edge_try *t)
+/* Returns whether lack of money may lower the output bound. A client's own bound stays, unless
+ * nothing else can stop its stream. */
+static bool may_lower_bound(const struct edge_try *t)
 {
     const struct edge_call *call = t->call;
     if (call->lifted_output != 0)
         return false;
-    const bool is_gemini = call->dialect->action != NULL; /* OpenRouter does not serve that API. */
+    const bool is_gemini = call->dialect->action != NULL; /* That API keeps a client's bound. */
     if (edge_try_is_unstoppable(t) && !is_gemini)
         return call->bounds_output && !call->amends.no_bound;
-    if (!edge_bound_is_own(t->bound, call))
-        return false;
-    return !call->stream || call->dialect->schema == EDGE_SCHEMA_RESPONSES;
+    return edge_bound_is_own(t->bound, call);
 }
 
-/* Returns the fewest tokens of output that the call may hold, or 0 if its hold must stay. */
-static int64_t least_tokens(const struct edge_try *t)
+static bool may_lower(const struct edge_try *t)
 {
-    if (t->bound->for_count || t->constraints->in_a_row >= EDGE_LOWERINGS_MAX)
+    return !t->bound->for_count && t->constraints->in_a_row < EDGE_LOWERINGS_MAX;
+}
+
+/* Returns the lowest output bound that the call may get, or 0 if its bound must stay. */
+static int64_t least_bound(const struct edge_try *t)
+{
+    if (!may_lower(t) || !may_lower_bound(t))
         return 0;
-    if (lowers_bound(t)) {
-        const bool is_later_turn = t->call->stream && t->bound->billed.known > 0;
-        return is_later_turn ? EDGE_LOWERED_TURN_LEAST : EDGE_LOWERED_LEAST;
-    }
-    if (edge_try_may_grow(t) && edge_bound_is_exact(t->bound))
-        return edge_hold_least_piece(t);
-    return 0;
+    const bool is_later_turn = t->call->stream && t->bound->billed.known > 0;
+    return is_later_turn ? EDGE_LOWERED_TURN_LEAST : EDGE_LOWERED_LEAST;
+}
+
+/* The same for its first piece. */
+static int64_t least_piece(const struct edge_try *t)
+{
+    if (!may_lower(t) || !edge_try_may_grow(t) || !edge_bound_is_exact(t->bound))
+        return 0;
+    return edge_hold_least_piece(t);
+}
+
+/* Returns the remedy whose bound needs a cover of so many tokens. Its `tokens` are 0 if that bound
+ * is below `least`, or no lower than the present one. */
+static struct edge_remedy lower_bound(const struct edge_try *t, int64_t cover, int64_t least)
+{
+    const int64_t tokens = edge_afford_bound(t->bound, t->call, cover);
+    if (least == 0 || tokens < least || tokens >= t->bound->max_output)
+        return (struct edge_remedy){.kind = EDGE_REMEDY_none};
+    return (struct edge_remedy){EDGE_REMEDY_lower_bound, tokens,
+                                edge_cover_nanos(&t->bound->cover, cover + MORE_TOKENS)};
 }
 
 /* A call is not made smaller while waiting for other calls would serve all of it. */
@@ -67,21 +90,30 @@ static bool may_hold_less(const struct edge_try *t, const struct proto_result *r
            code == PROTO_REQUEST_EXCEEDS_BUDGET || code == PROTO_INSUFFICIENT_CREDIT;
 }
 
-static int64_t affordable(const struct edge_try *t, const struct edge_denial *d, int64_t nanos)
+/* Tries what is left now, and then what would be left without open holds. */
+static void find_less_output(struct facts *f)
 {
-    const int64_t cover = edge_afford_cover(t->bound, edge_refusal_needed(d->error), nanos);
-    return lowers_bound(t) ? edge_afford_bound(t->bound, t->call, cover) : cover;
+    const struct edge_try *t = f->t;
+    const struct edge_denial *d = f->d;
+    if (!lacks_money(d) || !may_hold_less(t, d->result))
+        return;
+    const int64_t needed = edge_refusal_needed(d->error), least = least_piece(t);
+    const int64_t left = edge_refusal_left(d->error, d->result);
+    const int64_t unspent = (int64_t)proto_unspent(d->result);
+    /* If enough seems left, the ledger keeps up to half of the open holds free for their growth. */
+    const int64_t money[] = {left < needed ? left : left - (unspent - left) / 2, unspent};
+    for (size_t i = 0; i < sizeof money / sizeof *money && money[i] < needed; i++) {
+        const int64_t cover = edge_afford_cover(t->bound, needed, money[i]);
+        if (f->bound.tokens == 0)
+            f->bound = lower_bound(t, cover, least_bound(t));
+        if (f->piece == 0 && least > 0 && cover >= least && cover < t->bound->max_output)
+            f->piece = cover;
+    }
 }
 
-static int64_t tokens_for_money(const struct edge_try *t, const struct edge_denial *d)
+static bool holds_less(const struct facts *f)
 {
-    const int64_t least = least_tokens(t);
-    if (least == 0 || !lacks_money(d) || !may_hold_less(t, d->result))
-        return 0;
-    int64_t tokens = affordable(t, d, edge_refusal_left(d->error, d->result));
-    if (tokens < least) /* With the next figure, only open holds keep the call out. */
-        tokens = affordable(t, d, (int64_t)proto_unspent(d->result));
-    return tokens >= least && tokens < t->bound->max_output ? tokens : 0;
+    return f->bound.tokens > 0 || f->piece > 0;
 }
 
 /* A strict limit counts the bound that the edge sets on a call without one. If that can never fit, it
@@ -126,13 +158,13 @@ static bool if_default_bound(const struct facts *f)
 
 static bool if_wait(const struct facts *f)
 {
-    return f->for_money == 0 && lacks_money(f->d) && proto_only_holds_refuse(f->d->result);
+    return !holds_less(f) && lacks_money(f->d) && proto_only_holds_refuse(f->d->result);
 }
 
 static bool if_last_reserve(const struct facts *f)
 {
     const struct edge_repeats *said = &f->d->announced;
-    return f->for_money == 0 && proto_is_tentative(f->d->result, said->waits, said->least_amount);
+    return !holds_less(f) && proto_is_tentative(f->d->result, said->waits, said->least_amount);
 }
 
 static bool if_top_up(const struct facts *f)
@@ -142,12 +174,12 @@ static bool if_top_up(const struct facts *f)
 
 static bool if_lower_bound(const struct facts *f)
 {
-    return f->for_money > 0 && lowers_bound(f->t);
+    return f->bound.tokens > 0;
 }
 
 static bool if_smaller_piece(const struct facts *f)
 {
-    return f->for_money > 0;
+    return f->piece > 0;
 }
 
 /* Only the ledger knows the limits. A reserve with a raised bound therefore claims unlimited tokens,
@@ -210,15 +242,47 @@ struct edge_remedy edge_remedy(const struct edge_try *t, const struct edge_denia
 #define X(name) if_##name,
     static bool (*const applies[])(const struct facts *) = {EDGE_REMEDIES(X)};
 #undef X
-    const struct facts f = {t, d, d->result->code, tokens_for_money(t, d), tokens_for_limit(t, d)};
-    struct edge_remedy remedy = {from, f.for_money};
-    while (!applies[remedy.kind](&f))
-        remedy.kind++;
-    if (remedy.kind == EDGE_REMEDY_default_bound)
-        remedy.tokens = t->bound->default_output;
-    else if (remedy.kind == EDGE_REMEDY_fit_limit)
-        remedy.tokens = f.for_limit;
-    return remedy;
+    struct facts f = {.t = t, .d = d, .code = d->result->code, .for_limit = tokens_for_limit(t, d)};
+    enum edge_remedy_kind kind = from;
+    find_less_output(&f);
+    while (!applies[kind](&f))
+        kind++;
+    switch (kind) {
+    case EDGE_REMEDY_lower_bound:
+        return f.bound;
+    case EDGE_REMEDY_smaller_piece:
+        return (struct edge_remedy){.kind = kind, .tokens = f.piece};
+    case EDGE_REMEDY_default_bound:
+        return (struct edge_remedy){.kind = kind, .tokens = t->bound->default_output};
+    case EDGE_REMEDY_fit_limit:
+        return (struct edge_remedy){.kind = kind, .tokens = f.for_limit};
+    default:
+        return (struct edge_remedy){.kind = kind};
+    }
+}
+
+/* Text that no bill has shown is held at a token a byte, which is at least twice its cost. */
+static bool is_worth_a_count(const struct edge_try *t, int64_t cover)
+{
+    const struct edge_bound *b = t->bound;
+    if (!edge_try_counts_whole_input(t) || !edge_hold_may_count(t))
+        return false;
+    const int64_t unknown = MAX(b->round_input - b->billed.known, 0);
+    const __int128 gain_nanos = (__int128)b->cover.input_nanos * unknown / b->round_input / 2;
+    return gain_nanos * COUNT_GAIN_PART > edge_cover_nanos(&b->cover, cover) - b->cover.input_nanos;
+}
+
+struct edge_remedy edge_remedy_granted(const struct edge_try *t, const struct edge_grant *grant)
+{
+    const struct edge_bound *b = t->bound;
+    if (grant->most_nanos == 0 || b->for_count || !may_lower_bound(t))
+        return (struct edge_remedy){.kind = EDGE_REMEDY_none};
+    const int64_t cover = edge_afford_cover(b, grant->nanos, grant->most_nanos - ROUNDING_NANOS);
+    if (cover >= b->cover.most)
+        return (struct edge_remedy){.kind = EDGE_REMEDY_none};
+    if (is_worth_a_count(t, cover))
+        return (struct edge_remedy){.kind = EDGE_REMEDY_count};
+    return lower_bound(t, cover, MIN(b->cover.tokens, EDGE_LOWERED_TURN_LEAST) - 1);
 }
 
 void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy)
@@ -230,12 +294,15 @@ void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy)
     case EDGE_REMEDY_default_bound:
     case EDGE_REMEDY_fit_limit:
         k->output = remedy.tokens;
+        k->wanted_nanos = 0;
+        k->strict |= remedy.kind == EDGE_REMEDY_fit_limit;
         break;
     case EDGE_REMEDY_last_reserve:
         k->last = true;
         break;
     case EDGE_REMEDY_lower_bound:
         k->output = remedy.tokens;
+        k->wanted_nanos = remedy.wanted_nanos;
         k->lowered = true;
         k->in_a_row++;
         break;
@@ -264,7 +331,9 @@ void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy)
 /* Returns an amount below which holding less output cannot help, or 0 if it never can. */
 static int64_t least_amount(const struct edge_try *t)
 {
-    const int64_t least = least_tokens(t);
+    int64_t least = least_bound(t);
+    if (least == 0)
+        least = least_piece(t);
     if (least == 0 || t->bound->cover.tokens <= least)
         return 0;
     return edge_cover_nanos(&t->bound->cover, least);
@@ -279,4 +348,26 @@ struct edge_repeats edge_remedy_announce(const struct edge_try *t, bool may_wait
     return (struct edge_repeats){.waits = may_wait || t->constraints->lowered ||
                                           edge_hold_has_raised_bound(t),
                                  .least_amount = least_amount(t)};
+}
+
+/* Such a stream holds its whole bound only until its first chunk, unless its hosts never cancel. So
+ * the others wait for that, even if hold_wait_ms is 0. */
+uint64_t edge_remedy_patience_ms(const struct edge_try *t)
+{
+    const uint64_t configured_ms = (uint64_t)t->config->hold_wait_ms;
+    if (!t->call->stream || !t->route->provider->may_bill_all || t->level < PROTO_LEVEL_SHRINK)
+        return configured_ms;
+    const struct edge_profile *p = edge_try_profile(t);
+    if (p->host_named && !p->host_cancelled)
+        return configured_ms;
+    return MAX(configured_ms, EDGE_HOST_WAIT_MS);
+}
+
+void edge_remedy_leave_target(struct edge_constraints *k)
+{
+    if (k->wanted_nanos == 0)
+        return;
+    k->output = k->wanted_nanos = 0;
+    k->in_a_row = 0;
+    k->lowered = false;
 }

@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What can help after the ledger has refused a reserve? The first row of one table that applies.
  *
- * Remedies end. Each one either tightens the call's constraints, which never loosen, or uses up
- * something that its caller counts: a target, or the time to wait. If the caller has none left, it
- * asks for the remedy after that one.
+ * An output bound that the edge chooses is at most what the money buys. So the provider stops the
+ * call in time, whatever its pace is. A hold that starts small can be granted although its whole
+ * bound could not be. edge_remedy_granted therefore lowers such a bound before the call is sent.
+ *
+ * Remedies end. Each one either tightens the call's constraints, which never loosen at one target,
+ * or uses up something that its caller counts: a target, or the time to wait. If the caller has
+ * none left, it asks for the remedy after that one.
  */
 #ifndef HOLDFAST_EDGE_MONEY_REMEDY_H
 #define HOLDFAST_EDGE_MONEY_REMEDY_H
@@ -15,6 +19,8 @@ enum {
     /* For a stream with billed earlier turns. They are probably cached, so a try costs little. */
     EDGE_LOWERED_TURN_LEAST = 512,
     EDGE_LOWERINGS_MAX = 4, /* After so many lower bounds in a row, the refusal stands. */
+    /* A stream at OpenRouter waits this long for other streams to name their hosts (grow.h). */
+    EDGE_HOST_WAIT_MS = 30000,
 };
 
 /* In the order in which they are tried. The ledger has tried the cheaper models before it refuses. */
@@ -46,7 +52,8 @@ enum edge_remedy_kind {
 
 struct edge_remedy {
     enum edge_remedy_kind kind;
-    int64_t tokens; /* The new output bound or first piece, if the remedy has one. */
+    int64_t tokens;       /* The new output bound or first piece, if the remedy has one. */
+    int64_t wanted_nanos; /* For a lower bound, as in struct edge_constraints. */
 };
 
 /* After which refusals the call will ask again. The ledger does not count those (proto/tentative.h). */
@@ -66,12 +73,32 @@ struct edge_denial {
     bool guard_refuses; /* The reserve has only asked whether the guardrails are current. */
 };
 
+/* A granted reserve. Both amounts include the fee. */
+struct edge_grant {
+    int64_t nanos;
+    int64_t most_nanos; /* As proto_reserved.most. */
+};
+
 /* Returns the first remedy that applies, beginning with `from`. */
 struct edge_remedy edge_remedy(const struct edge_try *t, const struct edge_denial *d,
                                enum edge_remedy_kind from);
+/* The ledger has granted the hold, and tells how large it can become. Returns `count`,
+ * `lower_bound` or `none`. */
+struct edge_remedy edge_remedy_granted(const struct edge_try *t, const struct edge_grant *grant);
 /* Tightens the constraints for the next reserve. */
 void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy);
 /* Returns what a reserve announces, but for `reroutes`. may_wait: the call has time to wait. */
 struct edge_repeats edge_remedy_announce(const struct edge_try *t, bool may_wait);
+/* Returns for how long a call may wait for open holds, in all. */
+uint64_t edge_remedy_patience_ms(const struct edge_try *t);
+/* The call goes on to another target, where its money buys another bound. */
+void edge_remedy_leave_target(struct edge_constraints *k);
+
+/* Returns whether lack of money has set the output bound. To reach it is then no success. */
+static inline bool edge_remedy_has_lowered(const struct edge_constraints *k,
+                                           const struct edge_bound *b)
+{
+    return k->wanted_nanos > 0 && b->max_output == k->output;
+}
 
 #endif

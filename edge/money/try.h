@@ -20,10 +20,12 @@
 #include "edge/cost/profile.h"
 #include "edge/money/bound.h"
 
-/* What refusals have taught one call. It starts as zeros, and lasts for all tries of the call. */
+/* What refusals have taught one call. It starts as zeros, and lasts for all its tries. */
 struct edge_constraints {
-    int64_t output;      /* The edge's output bound is at most this. 0: there is no such limit. */
-    int64_t piece;       /* The same for a stream's first piece. */
+    int64_t output; /* The edge's output bound is at most this. 0: there is no such limit. */
+    int64_t piece;  /* The same for a stream's first piece. */
+    /* If lack of money has set `output`, a hold of this amount would have been needed for more. */
+    int64_t wanted_nanos;
     bool lowered;        /* Lack of money has lowered one of those two. */
     unsigned in_a_row;   /* It has done so this often since the call's last wait. */
     bool strict;         /* A strict limit on tokens counts the call. */
@@ -54,6 +56,7 @@ struct edge_try {
     struct edge_profiles *profiles;
     struct edge_billed *billed;
     uint64_t caller; /* The key with its root and children, as edge_request.caller. */
+    uint64_t org;    /* It stands for the org. 0: the key is new to this worker. */
     uint32_t level;  /* The ledger's feature level. */
     uint64_t now_ms;
 };
@@ -64,18 +67,23 @@ static inline const struct edge_profile *edge_try_profile(const struct edge_try 
     return edge_profiles_read(t->profiles, edge_bound_profile_name(t->bound));
 }
 
+static inline struct edge_whose edge_try_whose(const struct edge_try *t)
+{
+    return (struct edge_whose){t->org, t->call->priority};
+}
+
 /* Returns whether the call is a stream that may be billed in full after the edge has closed it, as
  * at some of OpenRouter's hosts. Only its output bound can keep it within a budget. */
 static inline bool edge_try_is_unstoppable(const struct edge_try *t)
 {
-    return t->call->stream && t->route->provider->may_bill_all;
+    const struct edge_provider *p = t->route->provider;
+    return t->call->stream && (p->bills_all || (p->may_bill_all && !t->bound->host_cancels));
 }
 
 /* Returns whether the call's hold can grow, if the call has a price and an upper bound. */
 static inline bool edge_try_may_grow(const struct edge_try *t)
 {
-    return t->call->stream && t->call->choices == 1 && !t->route->provider->bills_all &&
-           !edge_try_is_unstoppable(t);
+    return t->call->stream && t->call->choices == 1 && !edge_try_is_unstoppable(t);
 }
 
 /* Returns whether the provider's own choices set a part of the cost, which only the end of its answer

@@ -82,6 +82,8 @@ struct edge_provider_kind {
     /* The provider's Gemini models refuse a conversation in which a tool call has no thought
      * signature (Gemini's opaque record of the reasoning behind the call). */
     bool wants_signatures;
+    /* In the Messages and Responses APIs, it sends a stream's headers before it generates. */
+    bool early_head;
     bool bills_timeouts;    /* The provider bills a call that it answers with status 408. */
     bool stops_at_close;    /* It stops a non-streaming call when the connection closes. */
     bool regions_cost_more; /* Claude costs more at the provider's regional endpoints. */

@@ -498,7 +498,8 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     h->grows = (c->flags & PROTO_RESERVE_GROWS) != 0;
     struct core_budget_left left = core_budget_left(&a->budgets);
     const bool above_soft = m->group.level >= PROTO_LEVEL_SKIPPED && misses_cheaper(a);
-    const int64_t most = h->grows && m->group.level >= PROTO_LEVEL_SHRINK ? most_of(x, a, amount) : 0;
+    const int64_t most =
+        h->grows && m->group.level >= PROTO_LEVEL_SHRINK ? most_of(x, a, amount) : 0;
     core_budget_hold(m, &a->subject, &a->budgets, amount, h);
     if (x->who.child) {
         core_path_left(&a->path, &left);

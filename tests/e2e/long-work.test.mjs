@@ -288,12 +288,14 @@ test('F53_a_stream_without_a_bound_goes_on_until_its_budget_is_used_up', async (
     const headers = { authorization: `Bearer ${(await poor.key('k')).api_key}` };
     const call = await start(streamed('plain', { max_tokens: undefined }), { headers });
     const flow = call.stream();
-    await clock.pass(3 * MINUTE_MS, { stepMs: 1000, each: () => flow.write(delta(' a'.repeat(400))) });
+    const tokens = call.body.max_tokens;
+    await clock.pass(Math.floor(tokens / 400) * 1000, { stepMs: 1000, each: () => flow.write(delta(' a'.repeat(400))) });
+    flow.end(`${delta('', 'length')}${event({ choices: [], usage: { ...usage, completion_tokens: tokens } })}data: [DONE]\n\n`);
     const { text } = await call.ended();
-    const tokens = text.match(/ a(?= a|")/g).length;
     const cost = nanos(closingComment(text).cost);
     assert.match(text, /"finish_reason":"length"/);
-    assert.ok(tokens > 20_000 && tokens * 4000 <= cost && cost <= nanos('0.2'), `${tokens} tokens cost ${cost}`);
+    assert.match(text, /holdfast ended=credit/);
+    assert.ok(tokens > 49_000 && tokens * 4000 <= cost && cost <= nanos('0.2'), `${tokens} tokens cost ${cost}`);
 });
 
 test('F53_past_the_default_bound_the_hold_covers_what_a_hosted_tool_reads_again', async () => {

@@ -73,6 +73,19 @@ add_test(NAME sim.billing COMMAND ${run_seeds} $<TARGET_FILE:billing-sim> ${bill
 add_test(NAME sim.billing_fails_at_level_8 COMMAND billing-sim --all-mutations)
 set_tests_properties(sim.billing sim.billing_fails_at_level_8 PROPERTIES TIMEOUT 300)
 
+# The edge's rules for money, against a provider's own bill. More: bin/money-sim --seeds 100000
+add_executable(money-sim campaign.c command.c events.c money_check.c money_edge.c money_ledger.c
+                         money_mutants.c money_provider.c money_sim.c secrets.c)
+target_link_libraries(money-sim PRIVATE holdfast_edge holdfast_core)
+foreach(name edge_prices_find edge_prices_row base_random edge_remedy_granted edge_billed_margin
+             edge_billed_paid_miss edge_remedy_patience_ms edge_grow edge_answer_expect)
+    target_link_options(money-sim PRIVATE -Wl,--wrap=${name})
+endforeach()
+math(EXPR money_seeds "${sim_seeds} * 3")
+add_test(NAME sim.money COMMAND ${run_seeds} $<TARGET_FILE:money-sim> ${money_seeds})
+add_test(NAME sim.mutants_of_money COMMAND money-sim --all-mutations)
+set_tests_properties(sim.money sim.mutants_of_money PROPERTIES TIMEOUT 300)
+
 # The whole node. More: bin/holdfast-sim --hours 1; a failing seed prints the command that replays it.
 add_executable(holdfast-sim callers.c campaign.c command.c consensus.c disk.c engine.c events.c
                             lies.c links.c members.c mutants.c promises.c replica.c

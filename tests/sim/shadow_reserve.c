@@ -215,8 +215,8 @@ static int64_t most_of(struct shadow *s, unsigned org, const struct choice *ch, 
     for (const struct shadow_child *k = ch->child; k; k = k->parent) {
         const struct shadow_sums sum = shadow_child_sums(k);
         const int64_t kept = inside ? 0 : shadow_free_in_child(s, k);
-        most = shadow_least(most,
-                            k->budget - shadow_capped((__int128)sum.spent + sum.unconfirmed + kept));
+        most = shadow_least(most, k->budget -
+                                      shadow_capped((__int128)sum.spent + sum.unconfirmed + kept));
         inside = k->set_aside;
     }
     if (o->billing.topup != PROTO_TOPUP_on) {

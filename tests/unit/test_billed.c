@@ -3,6 +3,7 @@
  * (F1, F53).
  */
 #include "edge/cost/billed.h"
+#include "edge/cost/margin.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -41,15 +42,14 @@ static int close_table(void **state)
 }
 
 static int64_t bound_of(const char *body, const struct proto_hash *cred, size_t route,
-                        uint64_t now_ms, struct edge_billed_call *out)
+                        struct edge_billed_call *out)
 {
     struct edge_error error;
     struct edge_call call = {.dialect = dialect};
     assert_true(edge_call_read(&call, body, strlen(body), &error));
     call.image_tokens = (int64_t)call.parts.images * IMAGE_TOKENS;
-    const struct edge_billed_target target = {
-        .route = route, .terms = &no_terms, .caller = cred->b[0]};
-    int64_t bound = edge_billed_bound(t, &call, cred, &target, now_ms, out);
+    const struct edge_billed_target target = {.route = route, .terms = &no_terms};
+    int64_t bound = edge_billed_bound(t, &call, cred, &target, out);
     edge_call_close(&call);
     return bound == INT64_MAX ? NOTHING : bound;
 }
@@ -57,13 +57,13 @@ static int64_t bound_of(const char *body, const struct proto_hash *cred, size_t 
 static int64_t bound(const char *body)
 {
     struct edge_billed_call call;
-    return bound_of(body, &alice, 0, 0, &call);
+    return bound_of(body, &alice, 0, &call);
 }
 
 static void bill(const char *body, int64_t tokens)
 {
     struct edge_billed_call call;
-    (void)bound_of(body, &alice, 0, 0, &call);
+    (void)bound_of(body, &alice, 0, &call);
     edge_billed_learn(t, &call, tokens, 0);
 }
 
@@ -106,8 +106,8 @@ static void F53_only_the_same_beginning_counts(void **state)
     (void)state;
     struct edge_billed_call call;
     bill(FIRST, 100);
-    assert_int_equal(bound_of(FIRST, &bob, 0, 0, &call), NOTHING);
-    assert_int_equal(bound_of(FIRST, &alice, 1, 0, &call), NOTHING);
+    assert_int_equal(bound_of(FIRST, &bob, 0, &call), NOTHING);
+    assert_int_equal(bound_of(FIRST, &alice, 1, &call), NOTHING);
     assert_int_equal(bound(BODY(SYSTEM "," USER("Where are the maps?"), ",\"tools\":[]")), NOTHING);
     /* The cache's marks move from turn to turn. */
     assert_in_range(bound(BODY("{\"role\":\"system\",\"cache_control\":{\"type\":\"ephemeral\"},"
@@ -182,7 +182,7 @@ static void F1_what_may_count_otherwise_the_next_time_is_not_known(void **state)
     struct edge_call call = {.dialect = &edge_dialect_completions};
     assert_true(edge_call_read(&call, FIRST, strlen(FIRST), &error));
     const struct edge_billed_target target = {.terms = &no_terms};
-    (void)edge_billed_bound(t, &call, &alice, &target, 0, &other);
+    (void)edge_billed_bound(t, &call, &alice, &target, &other);
     edge_call_close(&call);
     edge_billed_learn(t, &other, 1, 0);
     assert_int_equal(bound(FIRST), NOTHING);
@@ -280,33 +280,30 @@ static void F64_an_image_is_known_from_its_second_turn_on(void **state)
     assert_int_equal(bound(pdf), NOTHING);
 }
 
-static void F1_a_bill_above_the_bound_drops_what_is_known_for_an_hour(void **state)
+static void F1_a_bill_above_the_bound_corrects_what_its_credential_knows(void **state)
 {
     (void)state;
     struct edge_billed_call call;
     bill(FIRST, 100);
     bill(FIRST, 0); /* no report */
-    int64_t most = bound_of(FIRST, &alice, 0, 0, &call);
-    assert_in_range(most, 100, 200);
-    edge_billed_learn(t, &call, most + 1, 0);
-    assert_int_equal(bound(FIRST), NOTHING);
-    bill(FIRST, 100);
-    assert_int_equal(bound_of(FIRST, &alice, 0, EDGE_BILLED_PAUSE_MS, &call), NOTHING);
-    edge_billed_learn(t, &call, 100, EDGE_BILLED_PAUSE_MS);
-    assert_in_range(bound_of(FIRST, &alice, 0, EDGE_BILLED_PAUSE_MS, &call), 100, 200);
+    (void)bound_of(FIRST, &bob, 0, &call);
+    edge_billed_learn(t, &call, 100, 0);
+    assert_in_range(bound_of(FIRST, &bob, 0, &call), 100, 200);
+    edge_billed_learn(t, &call, 700, 0);
+    assert_in_range(bound_of(FIRST, &bob, 0, &call), 700, 800);
+    assert_in_range(bound(FIRST), 100, 200);
 }
 
-static void F1_a_bill_above_the_bound_is_a_matter_of_its_credential(void **state)
+static void F1_the_margin_is_twice_the_largest_excess_of_the_last_hour(void **state)
 {
     (void)state;
-    struct edge_billed_call call;
-    bill(FIRST, 100);
-    (void)bound_of(FIRST, &bob, 0, 0, &call);
-    edge_billed_learn(t, &call, 100, 0);
-    int64_t most = bound_of(FIRST, &bob, 0, 0, &call);
-    assert_false(edge_billed_learn(t, &call, most + 1, 0));
-    assert_int_equal(bound_of(FIRST, &bob, 0, 0, &call), NOTHING);
-    assert_in_range(bound(FIRST), 100, 200);
+    edge_billed_note_excess(t, 7, 1, 500, 1000);
+    edge_billed_note_excess(t, 7, 1, 200, 2000);
+    assert_int_equal(edge_billed_margin(t, 7, 1, 2000), 1000);
+    assert_int_equal(edge_billed_margin(t, 6, 2, 2000), 0); /* It has the same place. */
+    assert_int_equal(edge_billed_margin(t, 7, 2, 2000), 0);
+    assert_int_equal(edge_billed_margin(t, 7, 1, 1000 + EDGE_MARGIN_MS), 400);
+    assert_int_equal(edge_billed_margin(t, 7, 1, 2000 + EDGE_MARGIN_MS), 0);
 }
 
 #define TABLE_TEST(f) cmocka_unit_test_setup_teardown(f, open_table, close_table)
@@ -323,8 +320,8 @@ int main(void)
         TABLE_TEST(F1_what_may_count_otherwise_the_next_time_is_not_known),
         TABLE_TEST(F53_a_coding_agents_turns_are_known),
         TABLE_TEST(F64_an_image_is_known_from_its_second_turn_on),
-        TABLE_TEST(F1_a_bill_above_the_bound_drops_what_is_known_for_an_hour),
-        TABLE_TEST(F1_a_bill_above_the_bound_is_a_matter_of_its_credential),
+        TABLE_TEST(F1_a_bill_above_the_bound_corrects_what_its_credential_knows),
+        TABLE_TEST(F1_the_margin_is_twice_the_largest_excess_of_the_last_hour),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -11,6 +11,8 @@
 
 #include <cmocka.h>
 
+static const struct edge_whose anybody;
+
 static void learn(struct edge_profile *p, unsigned times, struct edge_profile_answer answer)
 {
     while (times-- > 0)
@@ -79,7 +81,7 @@ static void F61_unseen_output_counts_by_its_time(void **state)
     learn(&p, PROFILE_REPORTS,
           (struct edge_profile_answer){
               .tokens = 1000, .hidden = 700, .text_bytes = 1200, .ms = 10000});
-    edge_output_begin(&o, &p, 1000);
+    edge_output_begin(&o, &p, anybody, 1000);
     assert_int_equal(edge_output_tokens(&o, 11000), 1000);
     assert_int_equal(edge_output_at_most(&o, 11000), 1200);
     assert_true(edge_output_is_hidden(&o, 11000));
@@ -98,8 +100,8 @@ static void F61_unseen_output_is_as_fast_as_the_text_that_follows(void **state)
         .tokens = 4000, .hidden = 3000, .text_bytes = 4000, .ms = 20000, .text_ms = 5000};
     answer.silent_ms = 15000;
     learn(&p, PROFILE_REPORTS, answer);
-    assert_int_equal(edge_profile_pace(&p), 200);
-    edge_output_begin(&o, &p, 1000);
+    assert_int_equal(edge_profile_pace(&p, anybody), 200);
+    edge_output_begin(&o, &p, anybody, 1000);
     assert_int_equal(edge_output_tokens(&o, 31000), 6000);
     for (int64_t s = 0; s <= 10; s++) /* 10 tokens a second */
         edge_output_text(&o, 40 * (s + 1), 40 * (s + 1), 31000 + 1000 * (uint64_t)s);
@@ -116,7 +118,7 @@ static void F61_time_without_text_counts_on_a_route_that_never_hid_any(void **st
     struct edge_profile p = {0};
     struct edge_output o;
     learn(&p, PROFILE_REPORTS, usual);
-    edge_output_begin(&o, &p, 1000);
+    edge_output_begin(&o, &p, anybody, 1000);
     assert_int_equal(edge_output_tokens(&o, 31000), 3000);
     for (int64_t s = 0; s <= 10; s++) /* it writes as ever */
         edge_output_text(&o, 400 * (s + 1), 400 * (s + 1), 31000 + 1000 * (uint64_t)s);
@@ -131,7 +133,7 @@ static void F61_short_answers_teach_no_ratio_and_no_pace(void **state)
     learn(&p, 2 * PROFILE_REPORTS,
           (struct edge_profile_answer){.tokens = 17, .text_bytes = 68, .ms = 1000});
     assert_int_equal(edge_profile_tokens_at_most(&p, 4000, 4000), 4000);
-    assert_int_equal(edge_profile_pace(&p), PROFILE_PACE_ASSUMED);
+    assert_int_equal(edge_profile_pace(&p, anybody), PROFILE_PACE_ASSUMED);
     assert_in_range(edge_profile_usual(&p), 17, 20);
 }
 
@@ -151,7 +153,7 @@ static void F61_unusual_letters_are_not_charged_like_the_prose_of_their_route(vo
     struct edge_profile p = {0};
     struct edge_output o;
     learn(&p, PROFILE_REPORTS, usual);
-    edge_output_begin(&o, &p, 1000);
+    edge_output_begin(&o, &p, anybody, 1000);
     edge_output_text(&o, 10000, 10000, 1000);
     const int64_t of_prose = edge_output_tokens(&o, 1000);
     o.odd_bytes = 1000;
@@ -167,7 +169,7 @@ static void F61_what_a_slow_client_does_not_read_counts_by_its_time(void **state
     struct edge_profile p = {0};
     struct edge_output o;
     learn(&p, PROFILE_REPORTS, usual);
-    edge_output_begin(&o, &p, 1000);
+    edge_output_begin(&o, &p, anybody, 1000);
     edge_output_text(&o, 4, 4, 1000);
     for (uint64_t s = 2; s <= 60; s++) { /* a word a second */
         o.behind = true;
@@ -177,17 +179,48 @@ static void F61_what_a_slow_client_does_not_read_counts_by_its_time(void **state
     assert_in_range(edge_output_at_most(&o, 60000), 5900, 6500);
 }
 
-static void F53_one_odd_answer_does_not_count_for_ever(void **state)
+static void F61_no_single_answer_or_org_sets_the_pace(void **state)
+{
+    (void)state;
+    const struct edge_whose one = {.org = 1}, two = {.org = 2}, three = {.org = 3};
+    struct edge_profile p = {0};
+    struct edge_profile_answer instant = {.whose = one, .tokens = 6000, .text_bytes = 24000};
+    learn(&p, 1, instant);
+    assert_int_equal(edge_profile_pace(&p, one), PROFILE_PACE_ASSUMED);
+    learn(&p, 1, instant);
+    assert_int_equal(edge_profile_pace(&p, one), 6000);
+    assert_int_equal(edge_profile_pace(&p, two), PROFILE_PACE_ASSUMED);
+    instant.whose = two;
+    instant.tokens = 2000;
+    learn(&p, 1, instant);
+    assert_int_equal(edge_profile_pace(&p, three), 2000);
+}
+
+static void F61_the_priority_tier_has_its_own_pace(void **state)
+{
+    (void)state;
+    struct edge_profile p = {0};
+    struct edge_profile_answer fast = usual;
+    fast.whose.priority = true;
+    fast.tokens = 2000;
+    learn(&p, PROFILE_REPORTS, usual);
+    assert_int_equal(edge_profile_pace(&p, fast.whose), PROFILE_PACE_ASSUMED);
+    learn(&p, 2, fast);
+    assert_int_equal(edge_profile_pace(&p, fast.whose), 200);
+    assert_int_equal(edge_profile_pace(&p, anybody), 100);
+}
+
+static void F53_odd_answers_do_not_count_for_ever(void **state)
 {
     (void)state;
     struct edge_profile p = {0};
     struct edge_profile_answer odd = usual;
     odd.tokens = 4000;
-    learn(&p, 1, odd);
+    learn(&p, 2, odd);
     learn(&p, PROFILE_SPAN, usual);
-    assert_int_equal(edge_profile_pace(&p), 400);
+    assert_int_equal(edge_profile_pace(&p, anybody), 400);
     learn(&p, 2 * PROFILE_SPAN, usual);
-    assert_int_equal(edge_profile_pace(&p), 100);
+    assert_int_equal(edge_profile_pace(&p, anybody), 100);
     assert_in_range(edge_profile_tokens(&p, 4000, 4000), 1000, 1300);
 }
 
@@ -198,7 +231,7 @@ static void F61_a_whole_answer_without_a_report_can_have_unseen_output(void **st
     struct edge_output o;
     struct edge_profile_answer answer = {.tokens = 1000, .text_bytes = 4000, .ms = 10000};
     learn(&p, PROFILE_REPORTS, answer);
-    edge_output_begin(&o, &p, 1000);
+    edge_output_begin(&o, &p, anybody, 1000);
     edge_output_text(&o, 4000, 4000, 6000);
     assert_int_equal(edge_output_beside_text(&o, 6000), 0);
     answer.hidden = 900;
@@ -213,7 +246,7 @@ static void F61_every_answer_asked_for_may_think_unseen(void **state)
     struct edge_profile p = {0};
     struct edge_output o;
     learn(&p, PROFILE_REPORTS, usual);
-    edge_output_begin(&o, &p, 1000);
+    edge_output_begin(&o, &p, anybody, 1000);
     o.others = 7;
     assert_int_equal(edge_output_tokens(&o, 4000), 8 * 300);
     assert_int_equal(edge_output_at_most(&o, 4000), 8 * 500);
@@ -227,7 +260,7 @@ static void F61_a_word_has_at_least_a_token(void **state)
     struct edge_output o;
     learn(&p, PROFILE_REPORTS,
           (struct edge_profile_answer){.tokens = 1000, .text_bytes = 20000, .ms = 10000});
-    edge_output_begin(&o, &p, 2000);
+    edge_output_begin(&o, &p, anybody, 2000);
     for (int64_t s = 1; s <= 10; s++) { /* " a a a", 100 words a second */
         o.words = 100 * s;
         edge_output_text(&o, 200 * s, 200 * s, 1000 + 1000 * (uint64_t)s);
@@ -288,7 +321,9 @@ int main(void)
         cmocka_unit_test(F61_only_letters_share_a_token),
         cmocka_unit_test(F61_unusual_letters_are_not_charged_like_the_prose_of_their_route),
         cmocka_unit_test(F61_what_a_slow_client_does_not_read_counts_by_its_time),
-        cmocka_unit_test(F53_one_odd_answer_does_not_count_for_ever),
+        cmocka_unit_test(F61_no_single_answer_or_org_sets_the_pace),
+        cmocka_unit_test(F61_the_priority_tier_has_its_own_pace),
+        cmocka_unit_test(F53_odd_answers_do_not_count_for_ever),
         cmocka_unit_test(F61_a_whole_answer_without_a_report_can_have_unseen_output),
         cmocka_unit_test(F61_every_answer_asked_for_may_think_unseen),
         cmocka_unit_test(F61_a_word_has_at_least_a_token),

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/exchange/lowered.h"
+
+#include "edge/dialect/length.h"
+#include "edge/exchange/exchange_state.h"
+
+bool exchange_hide_lowered_end(struct edge_exchange *x, const char *data, size_t n)
+{
+    struct exchange_reply *r = &x->reply;
+    const struct edge_dialect *dialect = x->request.call.dialect;
+    if (r->at_bound)
+        return r->end_hidden;
+    if (!edge_event_is_at_bound(dialect, data, n))
+        return false;
+    r->at_bound = true;
+    r->end_hidden = !edge_bound_ends_like_cut(dialect) || x->ctx->config->nm_exact;
+    return !edge_bound_ends_like_cut(dialect);
+}
+
+/* A non-streaming answer passes as it is, because it names its bound in a header. Only the reports
+ * count it as cut. A stream gets this error unless the ledger names the ceiling
+ * (exchange_catch_up). */
+void exchange_end_lowered(struct edge_exchange *x)
+{
+    struct exchange_reply *r = &x->reply;
+    if (x->finish == FINISH_ANSWER)
+        r->at_bound = r->meter.usage.completion >= x->request.call.choices * x->bound.max_output;
+    if (!r->at_bound || x->finish != FINISH_STREAM)
+        return;
+    x->finish = FINISH_CUT;
+    edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_CUT);
+    edge_error_of_code(&x->error, PROTO_BUDGET_EXCEEDED);
+    const struct edge_error usual = x->error;
+    edge_error_set(&x->error, usual.status, usual.type, usual.code,
+                   "The answer ends after %lld tokens, because the money did not cover more when "
+                   "it began.",
+                   (long long)x->bound.max_output);
+    x->error.ceiling = usual.ceiling;
+    x->error.no_retry = true;
+}

@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The promises of docs/reference/charging.md, and its named exceptions. These checks know the
+ * provider's truth and the ledger's answers, and none of the edge's rules.
+ */
+#include "tests/sim/money_sim.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <sys/param.h>
+
+enum {
+    RESERVES_MAX = 12, /* No call asks more often without a wait. */
+    ASSUMED_PACE = 150,
+    LEAST_OUTPUT = 1024,
+    OVERHEAD_TOKENS = 256, /* For the call, its new messages, and what the edge adds to the body. */
+    MARGIN_MS = 3600000,
+    REPEAT_MS = 300000,
+    ROUNDING_NANOS = 10000,
+};
+
+static struct {
+    int64_t paid_nanos, billed_nanos, charged_nanos;
+    int64_t excused_nanos; /* The named exceptions have cost so much. */
+    int64_t most_hidden;   /* The provider has reported so many tokens that nothing had shown. */
+    int64_t excess;        /* An input was so far above its count or its earlier bill, */
+    uint64_t excess_ms;    /* ... at this time. */
+} sums;
+
+void check_fail(const char *format, ...)
+{
+    va_list args;
+    if (world.failure[0] != '\0')
+        return;
+    va_start(args, format);
+    (void)vsnprintf(world.failure, sizeof world.failure, format, args);
+    va_end(args);
+}
+
+static double dollars(int64_t nanos)
+{
+    return (double)nanos / 1e9;
+}
+
+static int64_t with_fee(int64_t nanos)
+{
+    return nanos + nanos * world.fee_ppm / 1000000;
+}
+
+void check_begin(void)
+{
+    memset(&sums, 0, sizeof sums);
+}
+
+void check_reserve(struct call *c)
+{
+    c->unspent_nanos = world.limit_nanos - sums.paid_nanos;
+    c->excess_before = world.now_ms - sums.excess_ms < MARGIN_MS ? sums.excess : 0;
+    if (++c->reserves > RESERVES_MAX)
+        check_fail("remedies: they do not end");
+}
+
+static bool is_unstoppable(void)
+{
+    return world.vendor == VENDOR_BILLS_ALL || world.vendor == VENDOR_ROUTER;
+}
+
+/* Returns whether the edge may choose the bound that the provider gets. */
+static bool edge_bounds(const struct client *client)
+{
+    return client->own_bound == 0 || (client->streams && is_unstoppable());
+}
+
+static bool is_repeat(const struct call *c)
+{
+    const struct client *client = c->client;
+    return provider_breaks_off(&c->work) && c->ending == ENDED_FAILED && client->dropped_ms != 0 &&
+           client->reported.from_cache;
+}
+
+/* ---- the ceiling ---- */
+
+static int64_t excuse(enum figure exception, int64_t most_nanos)
+{
+    world.figures[exception]++;
+    return most_nanos;
+}
+
+/* Returns the most that the named exceptions let this call's bill pass its hold or its charge. */
+static int64_t excuses(const struct call *c)
+{
+    const struct work *w = &c->work;
+    const bool is_held = edge_cover_is_whole(&c->bound.cover);
+    const int64_t output_nanos = w->made * world.output_price;
+    int64_t most = 0;
+    if (w->hidden > 0)
+        most += excuse(FIGURE_above_bound, w->hidden * world.input_price);
+    if (is_repeat(c))
+        most += excuse(FIGURE_repeated_miss,
+                       (w->input - w->cached) * (world.input_price - world.cached_price));
+    if (is_held && !c->estimated)
+        return most;
+    if (world.pace > MIN(c->output.route_pace, ASSUMED_PACE))
+        return most + excuse(FIGURE_faster, output_nanos);
+    if (w->goes_on && c->client->streams && !is_unstoppable())
+        return most + excuse(FIGURE_unstopped, output_nanos);
+    return most;
+}
+
+static void check_ceiling(const struct call *c)
+{
+    const int64_t bill = provider_bill(&c->work), hold = c->bound.amount_nanos;
+    const int64_t uncovered = bill - MIN(c->cost_nanos, hold);
+    const int64_t hidden_nanos = c->work.hidden * world.input_price;
+    sums.billed_nanos += bill;
+    sums.charged_nanos += c->cost_nanos;
+    if (edge_bounds(c->client) && with_fee(bill - hidden_nanos) > c->unspent_nanos)
+        check_fail("ceiling: the edge's bound lets the provider bill $%.4f, and $%.4f were left",
+                   dollars(bill), dollars(c->unspent_nanos));
+    if (c->estimated && c->cost_nanos > MAX(hold, c->meter.usage.seen ? c->input_cost_nanos : 0))
+        check_fail("estimate: $%.4f exceed the hold of $%.4f", dollars(c->cost_nanos),
+                   dollars(hold));
+    if (c->work.input <= c->bound.input_tokens + 2 * c->excess_before &&
+        provider_input_bill(&c->work) > hold)
+        check_fail("cover: the hold of $%.4f has no margin for an excess", dollars(hold));
+    if (c->output.route_pace < MIN(world.pace / 2, ASSUMED_PACE))
+        check_fail("cover: the assumed pace is far below the provider's");
+    if (uncovered <= 0)
+        return;
+    if (uncovered > excuses(c))
+        check_fail(
+            "cover: the provider bills $%.4f (fault %d), and $%.4f are charged of $%.4f held",
+            dollars(bill), c->work.fault, dollars(c->cost_nanos), dollars(hold));
+    sums.excused_nanos += uncovered;
+}
+
+/* ---- no harm ---- */
+
+/* The input counts at the price of a cache miss. It counts by its bytes, unless the provider has a
+ * counter or has reported earlier turns. Twice the largest excess comes on top. */
+static int64_t input_with_margin(const struct call *c)
+{
+    const struct client *client = c->client;
+    int64_t tokens = (int64_t)client->body_bytes + 16 * (int64_t)client->n_messages;
+    if (client->reported.tokens > 0)
+        tokens = MIN(tokens, client->reported.tokens + (int64_t)client->body_bytes -
+                                 client->reported.bytes + 16 * (int64_t)client->n_messages);
+    if (world.vendor == VENDOR_RESPONSES || world.vendor == VENDOR_MESSAGES)
+        tokens = MIN(tokens, provider_count(&c->work) * 102 / 100);
+    return (tokens + c->work.hidden + OVERHEAD_TOKENS + 2 * sums.most_hidden) * world.input_price;
+}
+
+/* A bound that the client has named is not lowered. Its call holds all of it, unless it is a
+ * stream. That needs room for its estimate: twice its text, its silence at the highest pace, and a
+ * reserve. */
+static int64_t output_with_margin(const struct call *c, int64_t silent, int64_t wanted)
+{
+    const struct client *client = c->client;
+    if (edge_bounds(client))
+        return MAX(wanted * 3 / 2, LEAST_OUTPUT);
+    if (!client->streams)
+        return client->own_bound;
+    const int64_t pace = MAX(world.pace, ASSUMED_PACE);
+    const int64_t silence = (silent / world.pace + 1) * pace;
+    return MIN(2 * wanted + silence + 12 * pace + LEAST_OUTPUT, client->own_bound);
+}
+
+/* Returns the output that the call would have with any amount of money. */
+static int64_t natural_output(const struct call *c)
+{
+    const struct client *client = c->client;
+    int64_t bound = client->own_bound;
+    if (bound == 0)
+        bound = client->streams && world.vendor != VENDOR_BILLS_ALL ? NEVER : DEFAULT_OUTPUT;
+    return MIN(c->work.wanted, MIN(bound, world.model_output));
+}
+
+static void check_lone_call(const struct call *c)
+{
+    const struct work *w = &c->work;
+    const int64_t wanted = natural_output(c);
+    const bool is_short = c->ending == ENDED_WHOLE && w->made < wanted;
+    const int64_t needed = with_fee(input_with_margin(c) +
+                                    output_with_margin(c, w->silent, wanted) * world.output_price);
+    if (is_short && w->fault == FAULT_NONE && w->made != DEFAULT_OUTPUT)
+        check_fail("harm: an answer that the money has shortened ends as a success");
+    if (c->has_company || w->fault != FAULT_NONE || needed + ROUNDING_NANOS > c->unspent_nanos)
+        return;
+    world.figures[FIGURE_lone_and_fitting]++;
+    if (c->ending == ENDED_REFUSED || c->ending == ENDED_CUT)
+        check_fail("harm: a lone call that needs $%.4f of $%.4f is %s (vendor %d, %s bound, %s)",
+                   dollars(needed), dollars(c->unspent_nanos),
+                   c->ending == ENDED_REFUSED ? "refused" : "cut", world.vendor,
+                   c->client->own_bound > 0 ? "its own" : "no",
+                   sums.most_hidden > 0 ? "after an excess" : "no excess");
+}
+
+/* A stream at a host that cancels soon holds little. So it keeps no other one out, if the money
+ * buys one whole bound beside what the others need. */
+static void check_crowd(const struct call *c)
+{
+    if (world.vendor != VENDOR_ROUTER || !world.stops || world.fault_permille > 0 ||
+        c->ending != ENDED_REFUSED || !c->client->streams)
+        return;
+    int64_t needed =
+        input_with_margin(c) + MAX(c->client->own_bound, DEFAULT_OUTPUT) * world.output_price;
+    for (const struct call *o = world.calls; o < world.calls + world.n_clients; o++) {
+        if (o->state == CALL_IDLE)
+            continue;
+        const int64_t output = o->client->streams ? 24 * MAX(world.pace, ASSUMED_PACE) +
+                                                        8 * (o->work.wanted + LEAST_OUTPUT)
+                                                  : NEVER;
+        needed += 2 * (input_with_margin(o) + output * world.output_price);
+    }
+    if (with_fee(needed) < c->unspent_nanos)
+        check_fail("harm: other streams at a host that cancels keep a call out of $%.4f",
+                   dollars(c->unspent_nanos));
+}
+
+static void check_failure(const struct call *c)
+{
+    const struct work *w = &c->work;
+    const bool has_early_head = world.vendor == VENDOR_RESPONSES || world.vendor == VENDOR_MESSAGES;
+    const int64_t output = (c->cost_nanos - c->input_cost_nanos) / world.output_price;
+    if (is_repeat(c) && !c->meter.usage.seen && world.now_ms - c->client->dropped_ms < REPEAT_MS &&
+        c->input_cost_nanos > c->bound.input_tokens * world.cached_price)
+        check_fail("harm: a dropped request pays $%.4f for a further cache miss",
+                   dollars(c->input_cost_nanos));
+    if (w->fault == FAULT_HANG && c->client->streams && has_early_head &&
+        output > 3 * MAX(world.pace, ASSUMED_PACE))
+        check_fail("harm: a stream without a head pays for %lld tokens", (long long)output);
+}
+
+void check_call(const struct call *c, int64_t paid_nanos)
+{
+    world.figures[FIGURE_calls]++;
+    world.figures[FIGURE_refused] += c->ending == ENDED_REFUSED;
+    world.figures[FIGURE_cut] += c->ending == ENDED_CUT;
+    world.figures[FIGURE_estimated] += c->estimated;
+    if (world.trace)
+        (void)printf(
+            "  ending %d, fault %d; the provider bills $%.6f for %lld tokens of input (%lld "
+            "cached, %lld hidden) and %lld of %lld output (%lld silent)\n",
+            c->ending, c->work.fault, dollars(provider_bill(&c->work)), (long long)c->work.input,
+            (long long)c->work.cached, (long long)c->work.hidden, (long long)c->work.made,
+            (long long)c->work.wanted, (long long)c->work.silent);
+    if (c->ending != ENDED_REFUSED) {
+        check_ceiling(c);
+        check_failure(c);
+    }
+    check_lone_call(c);
+    check_crowd(c);
+    sums.paid_nanos += paid_nanos;
+    if (c->meter.usage.seen)
+        sums.most_hidden = MAX(sums.most_hidden, c->work.hidden);
+    const bool was_sized = c->bound.counted || c->bound.billed.bound > 0;
+    if (c->answer.whole && was_sized && c->work.input - c->bound.input_tokens > sums.excess) {
+        sums.excess = c->work.input - c->bound.input_tokens;
+        sums.excess_ms = world.now_ms;
+    }
+}
+
+void check_end(void)
+{
+    if (with_fee(sums.billed_nanos - sums.excused_nanos) > world.limit_nanos)
+        check_fail("ceiling: the provider bills $%.4f under $%.4f", dollars(sums.billed_nanos),
+                   dollars(world.limit_nanos));
+    world.figures[FIGURE_billed_cents] += (uint64_t)(sums.billed_nanos / PROTO_CENT);
+    world.figures[FIGURE_charged_cents] += (uint64_t)(sums.charged_nanos / PROTO_CENT);
+}

@@ -1,0 +1,281 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Draws a provider, a ceiling and clients from the seed, and lets them talk until the money or
+ * their work ends. A client appends to its conversation, edits it, leaves calls, and repeats failed
+ * ones.
+ */
+#include "tests/sim/money_sim.h"
+
+#include "proto/money.h"
+#include "tests/sim/command.h"
+
+#include <malloc.h>
+#include <stdio.h>
+#include <sys/param.h>
+
+enum { TEXT_BYTES = 1 << 16, CALLS_MAX = 14, START_MS = 1000, OVER_MS = 20 * 3600000 };
+
+struct world world;
+static char text[TEXT_BYTES + MESSAGE_BYTES_MAX];
+
+static unsigned below(unsigned n)
+{
+    return sim_below(&world.random, n);
+}
+
+static bool chance(unsigned permille)
+{
+    return sim_permille(&world.random, permille);
+}
+
+static void write_text(void)
+{
+    static const char *const words[] = {"the ", "call ", "holds ", "money ", "and ", "then ",
+                                        "it ",  "is ",   "sent ",  "to ",    "its ", "model "};
+    struct sim_random r = {1};
+    for (size_t n = 0; n < sizeof text;)
+        for (const char *w = words[sim_below(&r, 12)]; *w != '\0' && n < sizeof text; w++)
+            text[n++] = *w;
+}
+
+/* ---- the clients ---- */
+
+static void write_body(struct client *client)
+{
+    const bool responses = world.vendor == VENDOR_RESPONSES;
+    struct proto_text t = proto_text_over(client->body, sizeof client->body);
+    proto_text_put(&t, client->streams ? "{\"model\":\"m\",\"stream\":true," : "{\"model\":\"m\",");
+    if (client->own_bound > 0) {
+        proto_text_put(&t, responses ? "\"max_output_tokens\":" : "\"max_tokens\":");
+        proto_text_int(&t, client->own_bound);
+        proto_text_put(&t, ",");
+    }
+    proto_text_put(&t, responses ? "\"store\":false,\"input\":[" : "\"messages\":[");
+    for (unsigned i = 0; i < client->n_messages; i++) {
+        const struct message *m = &client->messages[i];
+        proto_text_put(&t, i == 0 ? "{\"role\":\"" : ",{\"role\":\"");
+        proto_text_put(&t, i % 2 == 0 ? "user\",\"content\":\"" : "assistant\",\"content\":\"");
+        memcpy(client->body + t.n, text + m->at, m->bytes);
+        t.n += m->bytes;
+        proto_text_put(&t, "\"}");
+    }
+    proto_text_put(&t, "]}");
+    client->body_bytes = t.n;
+}
+
+static struct message draw_message(unsigned most_bytes)
+{
+    return (struct message){below(TEXT_BYTES), 40 + below(most_bytes - 40)};
+}
+
+static void next_request(struct client *client)
+{
+    const bool is_full = client->n_messages + 2 > MESSAGES_MAX;
+    if (client->n_messages == 0 || is_full ||
+        chance(80)) { /* It begins anew, or edits its start. */
+        client->n_messages = is_full ? 1 : MAX(client->n_messages, 1);
+        client->messages[0] = draw_message(MESSAGE_BYTES_MAX);
+        client->in_cache = client->reported.tokens = 0;
+        client->reported.from_cache = false;
+    } else {
+        client->messages[client->n_messages++] = draw_message(200);
+        client->messages[client->n_messages++] =
+            draw_message(chance(200) ? MESSAGE_BYTES_MAX : 300);
+    }
+    client->dropped_ms = 0;
+    write_body(client);
+}
+
+static void begin_call(struct call *c, struct client *client)
+{
+    memset(c, 0, sizeof *c);
+    c->client = client;
+    c->leaves_ms = !client->is_neighbour && chance(60) ? below(20000) : NEVER;
+    provider_draw(&c->work, client);
+    for (struct call *other = world.calls; other < world.calls + world.n_clients; other++)
+        if (other->state != CALL_IDLE)
+            other->has_company = c->has_company = true;
+    client->calls_left--;
+}
+
+static void take_ending(struct client *client, const struct call *c)
+{
+    const struct work *w = &c->work;
+    client->next_ms = world.now_ms + 1 + below(3000);
+    if (c->ending == ENDED_REFUSED) {
+        client->calls_left = 0;
+        return;
+    }
+    client->in_cache = w->input - w->hidden;
+    if (c->answer.whole) {
+        client->reported.tokens = w->input;
+        client->reported.bytes = (int64_t)client->body_bytes;
+        client->reported.from_cache = 2 * w->cached >= w->input;
+    }
+    if (c->ending != ENDED_FAILED)
+        next_request(client);
+    else if (client->dropped_ms == 0 && provider_breaks_off(w) && !c->meter.usage.seen &&
+             client->reported.from_cache)
+        client->dropped_ms = world.now_ms;
+}
+
+static void draw_client(struct client *client, bool like_first)
+{
+    static const int64_t bounds[] = {2000, 8192, 32000, 64000};
+    const struct client *first = &world.clients[0];
+    memset(client, 0, offsetof(struct client, body));
+    client->streams = like_first ? first->streams : chance(800);
+    if (like_first) {
+        client->own_bound = first->own_bound;
+    } else if (world.vendor == VENDOR_MESSAGES || chance(300)) {
+        const int64_t bound = bounds[below(4)];
+        client->own_bound = MIN(bound, world.model_output);
+    }
+    client->calls_left = 1 + below(MAX(CALLS_MAX / world.n_clients, 2));
+    client->next_ms = world.now_ms + below(2000);
+    next_request(client);
+}
+
+/* Another org has used the route before. A cache in front of the provider may have served it. */
+static void play_neighbour(void)
+{
+    static const unsigned counts[] = {0, 0, 0, 0, 0, 3, 3, 3, 15, 70};
+    static struct client client;
+    struct call *c = &world.calls[0];
+    const unsigned n = counts[below(10)], instant = chance(500) ? below(3) : 0;
+    draw_client(&client, false);
+    client.is_neighbour = true;
+    client.streams = false;
+    client.own_bound = world.model_output;
+    client.messages[0].bytes = 40;
+    write_body(&client);
+    for (unsigned i = 0; i < n; i++) {
+        begin_call(c, &client);
+        c->work.wanted = 400 + below(400);
+        c->work.silent = 0;
+        if (i < instant) {
+            c->work.fault = FAULT_INSTANT;
+            c->work.wanted = 6000;
+        }
+        money_call_begin(c);
+        world.now_ms += (uint64_t)c->work.end_ms;
+        money_call_tick(c);
+    }
+}
+
+/* ---- the world ---- */
+
+/* The bodies are short, so high prices of input stand for long ones. */
+static void draw_prices(void)
+{
+    static const int64_t inputs[] = {5000, 50000, 250000}, longest[] = {8192, 64000, 128000};
+    const int64_t per_token = EDGE_PRICE_UNITS;
+    world.input_price = inputs[below(3)];
+    world.cached_price = world.input_price / 10;
+    world.output_price = 10000 + 10000 * (int64_t)below(5);
+    world.model_output = longest[below(3)];
+    world.row = (struct proto_price){
+        .model = proto_str_of("m"),
+        .max_input = 1000000,
+        .max_output = (uint32_t)world.model_output,
+        .points = {3,
+                   {{.unit = PROTO_UNIT_input, .price = world.input_price * per_token},
+                    {.unit = PROTO_UNIT_output, .price = world.output_price * per_token},
+                    {.unit = PROTO_UNIT_cache_read, .price = world.cached_price * per_token}}}};
+}
+
+static void draw_world(void)
+{
+    static const unsigned cents[] = {30, 100, 300, 1000};
+    draw_prices();
+    world.fee_ppm = chance(300) ? 55000 : 0;
+    world.limit_nanos = (5 + (int64_t)below(cents[below(4)])) * PROTO_CENT;
+    world.limit = below(LIMITS);
+    world.hold_wait_ms = chance(500) ? 30000 : 0;
+    world.vendor = below(VENDORS);
+    world.pace = chance(750) ? 40 + below(111) : 151 + below(450);
+    world.stops = world.vendor != VENDOR_BILLS_ALL && chance(800);
+    world.hides_input = chance(250);
+    world.fault_permille = chance(500) ? 200 : 0;
+    world.miss_permille = chance(500) ? 200 : 0;
+    world.silent_permille = chance(600) ? 600 : 0;
+    world.n_clients = chance(650) ? 1 : 2 + below(CLIENTS_MAX - 1);
+    if (world.trace)
+        (void)printf(
+            "vendor %d, pace %lld, stops %d, limit $%.2f of kind %d, fee %u, %u clients; a "
+            "token costs %lld in and %lld out\n",
+            world.vendor, (long long)world.pace, world.stops, (double)world.limit_nanos / 1e9,
+            world.limit, world.fee_ppm, world.n_clients, (long long)world.input_price,
+            (long long)world.output_price);
+}
+
+/* Returns whether any client has work left. */
+static bool tick(void)
+{
+    bool busy = false;
+    for (unsigned i = 0; i < world.n_clients; i++) {
+        struct client *client = &world.clients[i];
+        struct call *c = &world.calls[i];
+        const bool is_open = c->state != CALL_IDLE;
+        const bool begins = !is_open && client->calls_left > 0 && world.now_ms >= client->next_ms;
+        if (begins) {
+            begin_call(c, client);
+            money_call_begin(c);
+        } else if (is_open) {
+            money_call_tick(c);
+        }
+        if ((begins || is_open) && c->state == CALL_IDLE)
+            take_ending(client, c);
+        busy = busy || c->state != CALL_IDLE || client->calls_left > 0;
+    }
+    return busy;
+}
+
+static bool run(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES])
+{
+    world.random = (struct sim_random){seed};
+    world.now_ms = START_MS;
+    world.figures = figures;
+    world.failure[0] = '\0';
+    draw_world();
+    check_begin();
+    money_edge_open();
+    money_ledger_open();
+    play_neighbour();
+    const bool alike = chance(500);
+    for (unsigned i = 0; i < world.n_clients; i++)
+        draw_client(&world.clients[i], alike && i > 0);
+    while (world.failure[0] == '\0' && tick()) {
+        world.now_ms += TICK_MS;
+        if (world.now_ms > OVER_MS)
+            check_fail("remedies: a call does not end");
+    }
+    check_end();
+    for (struct call *c = world.calls; c < world.calls + CLIENTS_MAX; c++) {
+        edge_call_close(&c->request);
+        c->state = CALL_IDLE;
+    }
+    money_ledger_close();
+    money_edge_close();
+    if (world.failure[0] != '\0')
+        command_failed(seed, world.now_ms, world.failure);
+    return world.failure[0] != '\0';
+}
+
+int main(int argc, char **argv)
+{
+#define X(name) #name,
+    static const char *const figures[] = {MONEY_FIGURES(X) NULL};
+#undef X
+    const struct command_program program = {
+        .name = "money-sim",
+        .about = "Runs the edge's rules for money against a provider with a bill of its own.",
+        .run = run,
+        .figures = figures,
+        .mutants = money_mutants,
+        .n_mutants = MONEY_MUTANTS,
+        .choose = money_mutant_choose,
+        .trace = &world.trace};
+    (void)mallopt(M_MMAP_THRESHOLD, 1 << 20); /* Otherwise each seed would clear a large table. */
+    write_text();
+    return command_main(&program, argc, argv);
+}
