@@ -31,7 +31,7 @@ static const struct {
         {"Calls of an organisation have cost more than it was charged.",
          "The provider may add input: raise the route's input_overhead_tokens. If "
          "a report was wrong, 'holdfastctl adjust --amount 0 --free-budget' with "
-         "the call's hold frees its budgets."},
+         "the call's hold frees its budgets. 'holdfastctl calls' lists the others."},
     [ATTENTION_set_aside] =
         {"Money that is set aside leaves an organisation's other calls no room.",
          "Find the child keys with 'holdfastctl child list --active'. "
@@ -112,7 +112,7 @@ static void add_write_off(struct scan *s, uint32_t place, const struct core_rout
         model = proto_str_of("no priced model");
     proto_uuid_print(&r->hold, hold);
     say(s, ATTENTION_write_off, place, r->since_us,
-        "$%s was written off in %u %s of %.*s%s%.*s. The last one has the hold %s.",
+        "$%s was written off in %u %s of %.*s%s%.*s. One of them has the hold %s.",
         proto_dollars(r->amount).text, (unsigned)r->calls, r->calls == 1 ? "call" : "calls",
         (int)model.n, model.p, r->provider_n > 0 ? " at " : "", r->provider_n, r->provider, hold);
 }

@@ -99,7 +99,8 @@ static void count(const struct payment *p)
     const int64_t written_off = ch->cost - ch->paid_cost;
     if (written_off > 0 && p->m->group.level >= PROTO_LEVEL_WRITE_OFFS) {
         ch->counted_off = core_write_off_counted(p->m, p->org_id, p->org, p->h, spent, written_off);
-        core_write_off_note(p->m, p->org_id, p->h, p->id, ch->command, written_off);
+        core_write_off_note(p->m, p->org_id, p->h, p->id, ch->command, written_off,
+                            ch->counted_off);
     }
     const int64_t all = spent + ch->counted_off;
     int64_t room[CORE_HOLD_COUNTERS_ALL];

@@ -111,7 +111,7 @@ static struct proto_str provider_of(struct core_machine *m, const struct proto_u
 
 void core_write_off_note(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h, const struct proto_uuid *id,
-                         const struct proto_command *ending, int64_t written_off)
+                         const struct proto_command *ending, int64_t written_off, int64_t counted)
 {
     struct core_key k;
     key_of(&k, org_id);
@@ -126,6 +126,7 @@ void core_write_off_note(struct core_machine *m, const struct proto_uuid *org_id
     }
     r->last_us = now_us;
     r->amount = core_add_capped(r->amount, written_off);
+    if (r->calls == 0 || counted > 0)
+        r->hold = *id;
     r->calls++;
-    r->hold = *id;
 }

@@ -27,10 +27,11 @@ void core_write_off_mark(struct core_machine *m, const struct proto_uuid *org_id
 /* The same for its children. They must still have the hold, because a child may be dead without it. */
 void core_write_off_mark_children(struct core_machine *m, const struct proto_uuid *org_id,
                                   const struct core_hold *h, int64_t counted);
-/* Adds the whole write-off to those of the call's route. `ending` has ended the hold `id`. */
+/* Adds the whole write-off to those of the call's route. `ending` has ended the hold `id`.
+ * The route keeps the last hold whose write-off has counted, or else its first hold. */
 void core_write_off_note(struct core_machine *m, const struct proto_uuid *org_id,
                          const struct core_hold *h, const struct proto_uuid *id,
-                         const struct proto_command *ending, int64_t written_off);
+                         const struct proto_command *ending, int64_t written_off, int64_t counted);
 /* Returns NULL if the org has had none. */
 const struct core_write_offs *core_write_offs_get(struct core_machine *m,
                                                   const struct proto_uuid *org_id);

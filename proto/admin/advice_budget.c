@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * After `budget put`: patterns that match no model, own budgets that replace a default for members, and
- * a member's address in the scope user.
+ * a member's address in the scope user. After `budget raise`: a default that does not bind.
  */
 #include "proto/admin/advice_state.h"
 
@@ -8,6 +8,8 @@
 #include "proto/budget.h"
 #include "proto/printed.h"
 #include "proto/str.h"
+
+#include <stdlib.h>
 
 static bool is_put(const struct admin_advice *a)
 {
@@ -102,13 +104,19 @@ static void note_window(struct admin_advice *a, const struct proto_budget_row *b
     }
 }
 
+/* Returns whether b is a budget for members with the models of a->budget, and blocks if that does. */
+static bool is_alike(const struct admin_advice *a, const struct proto_budget_row *b)
+{
+    const bool same_mode =
+        (b->mode == PROTO_MODE_alert_only) == (a->budget.mode == PROTO_MODE_alert_only);
+    return !b->deleted && b->scope == PROTO_SCOPE_member && same_mode &&
+           advice_same_models(b, &a->budget);
+}
+
 static bool compare(struct admin_advice *a, const union admin_row *row)
 {
     const struct proto_budget_row *b = &row->budgets, *put = &a->budget;
-    const bool of_members = !b->deleted && b->scope == PROTO_SCOPE_member;
-    const bool same_mode =
-        (b->mode == PROTO_MODE_alert_only) == (put->mode == PROTO_MODE_alert_only);
-    if (!of_members || !same_mode || !advice_same_models(b, put))
+    if (!is_alike(a, b))
         return true;
     note_window(a, b);
     if (replaces(a, b, put) && b->subject != 0)
@@ -176,6 +184,48 @@ bool advice_defaults(struct admin_advice *a)
         advice_say(a, a->out,
                    "it counts calls with personal keys only; shared keys are not limited by it");
     return true;
+}
+
+/* ---- a raise of a default ---- */
+
+static uint32_t raised_member(struct admin_advice *a)
+{
+    return (uint32_t)strtoul(admin_copy(a->doc, a->command.body.budget_raise.name).p, NULL, 10);
+}
+
+static bool tell_replacing(struct admin_advice *a, const union admin_row *row)
+{
+    const struct proto_budget_row *b = &row->budgets;
+    if (!is_alike(a, b))
+        return true;
+    const bool is_team_default = a->budget.team == 0 && b->team != 0 && b->team == a->team;
+    if (is_team_default || b->subject == raised_member(a))
+        advice_say(a, a->out,
+                   "the raise has no effect now: for this member, budget %u replaces this default",
+                   (unsigned)b->budget);
+    return true;
+}
+
+bool advice_raise(struct admin_advice *a)
+{
+    if (a->op->command != PROTO_CMD_budget_raise || a->command.body.budget_raise.amount == 0 ||
+        a->budget.scope != PROTO_SCOPE_member || a->budget.subject != 0)
+        return true;
+    if (a->stage == BEGINS) {
+        const struct proto_query member = {
+            .head = {.kind = PROTO_QUERY_members, .of = raised_member(a)}};
+        a->stage = MEMBER;
+        return advice_ask(a, &member, note_team);
+    }
+    if (a->stage == BUDGETS || a->code != PROTO_OK)
+        return true;
+    if (a->budget.team != 0 && a->budget.team != a->team) {
+        advice_say(a, a->out, "the raise has no effect now: the member is not in the team '%.*s'",
+                   ADVICE_STR(a->budget.team_name));
+        return true;
+    }
+    a->stage = BUDGETS;
+    return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_budgets}, tell_replacing);
 }
 
 /* ---- the scope user ---- */

@@ -194,6 +194,8 @@ bool advice_patterns(struct admin_advice *a);
 /* Warns if the default budget for the org's members does not apply to a member, because that member
  * has a budget of their own. */
 bool advice_defaults(struct admin_advice *a);
+/* Warns if a default was raised for a member whom it does not bind. */
+bool advice_raise(struct admin_advice *a);
 /* Warns if a budget of the scope user names a member's address. */
 bool advice_user(struct admin_advice *a);
 bool advice_same_models(const struct proto_budget_row *a, const struct proto_budget_row *b);

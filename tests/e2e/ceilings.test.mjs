@@ -65,6 +65,20 @@ test('a_write_off_uses_up_a_budget_until_adjust_frees_it', async () => {
     assert.equal((await org.counter(budget)).left, '7.50');
 });
 
+test('attention_names_the_write_off_that_took_the_room', async () => {
+    const org = await makeOrg('named', '--overrun-limit', '0');
+    const budget = await org.budget('org', null, '4'), key = (await org.key('ci')).api_key;
+    const second = { hold: port.newId(), token: randomBytes(32) };
+    const reserve = { token: second.token, ttl_us: 600e6, price_version: 1, candidates: [{ model: 'small', amount: DOLLAR }] };
+    await port.all([['reserve', { cred: key, id: second.hold }, reserve]]);
+    await pay(org, key, 1, 3);
+    await port.all([['settle', { org: org.org }, { ...second, source: SOURCE.provider, cost: 3 * DOLLAR }]]);
+    const { text } = await lineOf(org, 'write_off');
+    assert.match(text, /\$4\.00 was written off in 2 calls/);
+    await org.ctl('adjust', '--hold', /hold (\S+)\.$/.exec(text)[1], '--amount', '0', '--free-budget', '--reason', 'a wrong report');
+    assert.equal((await org.counter(budget)).left, '2.00');
+});
+
 test('count_spent_adds_up_a_model_and_its_dated_names', async () => {
     const org = await makeOrg('dated'), key = (await org.key('ci')).api_key;
     await pay(org, key, 3, 3, 'gpt-5');
@@ -125,6 +139,20 @@ test('F90_a_daily_budget_names_the_monthly_default_that_it_lifts', async () => {
     assert.match((await org.ctl('apply', file)).changes[0].notes.join(), /no monthly limit is left for this member.*--limit 5\.00/);
     assert.match(await putDaily('--subject', 'cy@example.com'), /no monthly limit is left for this member.*--limit 5\.00/);
     assert.match(await putDaily('--subject', 'di@example.com'), /no monthly limit is left for this member.*--limit 2\.00/);
+});
+
+test('F90_a_raise_of_a_default_that_does_not_bind_the_member_says_so', async () => {
+    const org = await makeOrg('raised'), [fay, gus] = ['fay@example.com', 'gus@example.com'];
+    const raise = async (budget, member) => (await org.ctl('budget', 'raise', '--budget', String(budget), '--member', member, '--by', '1')).notice;
+    await org.ctl('team', 'create', '--name', 'lab');
+    const ofOrg = await org.budget('member', '*', '2'), ofLab = await org.budget('member', '*', '5', '--team', 'lab');
+    await join(cluster, org.org, fay, 'member', ['--team', 'lab']);
+    await join(cluster, org.org, gus);
+    assert.deepEqual([await raise(ofLab, fay), await raise(ofOrg, gus)], [undefined, undefined]);
+    assert.match(await screenOf(org, `budget raise --budget ${ofLab} --member ${gus} --by 1`), /no effect now: the member is not in the team 'lab'/);
+    assert.match(await raise(ofOrg, fay), new RegExp(`no effect now: for this member, budget ${ofLab} replaces`));
+    const own = await org.budget('member', fay, '6');
+    assert.match(await raise(ofLab, fay), new RegExp(`no effect now: for this member, budget ${own} replaces`));
 });
 
 test('F90_an_org_file_of_either_version_has_team_defaults', async () => {
