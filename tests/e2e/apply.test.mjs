@@ -295,15 +295,21 @@ test('an_org_file_loses_nothing_silently', async (t) => {
             (await allRows(org.api, 'key')).find((row) => row.key === key).models,
         ];
         await org.ctl('deposit --amount 10');
+        await org.ctl('team create --name staff');
         for (const member of MEMBERS) {
+            await org.ctl(`member set --member ${member} --team staff`);
             callers.push({ ...await org.api.ok('key/create', { member }), member });
         }
         for (const key of KEYS) {
             callers.push({ ...await org.api.ok('key/rotate', { key }), label: key, customer: 'null' });
         }
-        let known = new Set(), counted = 0;
+        let known = new Set(), counted = 0, countedForStaff = 0;
         for (let round = 0; round < ROUNDS; round++) {
             const { teams, budgets, model_lists: lists } = randomFile(chance);
+            teams.push({ name: 'staff' });
+            if (round % 2 === 1) {
+                budgets.push({ scope: 'member', subject: '*', team: 'staff', limit: 50 });
+            }
             // An hour could end during the test. Every third file reverts the one before it.
             files.push(round % 3 === 2 ? files.at(-2) : { teams, budgets: budgets.filter((row) => row.window !== 'hourly'), model_lists: lists });
             const file = files.at(-1), email = `leaver${round}@example.com`, label = `leaver${round}`;
@@ -319,7 +325,7 @@ test('an_org_file_loses_nothing_silently', async (t) => {
             const named = [...file.budgets, ...file.model_lists, ...leaving].map(({ subject }) => subject);
             const managed = rows.filter((row) => row.scope !== 'key' || named.includes(row.name));
             assert.equal(managed.length, file.budgets.length + leaving.length);
-            for (const row of rows.filter(({ scope, team }) => scope !== 'team' && !team)) { // The callers have no team.
+            for (const row of rows.filter(({ scope, team, team_name: name }) => scope !== 'team' && (!team || name === 'staff'))) { // The other teams make no calls.
                 const each = { member: MEMBERS, customer: ['null'] }[row.scope];
                 for (const name of row.selector === '*' ? each : [row.email ?? row.name]) {
                     const whose = (call) => ({ org: true, key: call.key === row.subject }[row.scope] ?? call[row.scope] === name);
@@ -330,6 +336,7 @@ test('an_org_file_loses_nothing_silently', async (t) => {
                     const isRight = known.has(row.budget) ? counter.spent_nanos >= spent : counter.spent_nanos === spent;
                     assert.ok(isRight, `seed ${chance.seed}, round ${round}: ${spent} are spent under ${JSON.stringify(counter)}`);
                     counted += Number(spent > 0 && !known.has(row.budget));
+                    countedForStaff += Number(spent > 0 && !known.has(row.budget) && row.team_name === 'staff');
                 }
             }
             known = new Set(rows.map((row) => row.budget));
@@ -346,6 +353,7 @@ test('an_org_file_loses_nothing_silently', async (t) => {
             }
         }
         assert.ok(counted > ROUNDS, `only ${counted} new counters had spend to count`);
+        assert.ok(countedForStaff > 0, "no team's default had spend to count");
     });
 
     await t.test('version 2 avoids each loss, and version 1 warns of it', async () => {
@@ -467,6 +475,10 @@ test('an_org_file_loses_nothing_silently', async (t) => {
         for (const text of [`${plain}---\n`, `---\n# empty\n---\n${plain}`, 'version: 2\nx-defaults: &d {limit: 5}\nbudgets:\n- scope: org\n  !!merge <<: *d\n']) {
             await org.apply(0, text, '--dry-run');
         }
+        const merged = 'version: 1\nx-defaults: &d {scope: org, limit: 5}\nbudgets:\n';
+        await org.api.ok('key/revoke', { key: 'web' });
+        assert.match((await org.apply(0, `${merged}- *d\n- <<: *d\n  scope: key\n  subject: web\n`)).stderr, /warning: .*line 5: /);
+        assert.match((await org.apply(2, `${merged}- *d\n- <<: *d\n  limit: 6\n`)).stderr, /line 5: .*line 4/);
         assert.match((await org.apply(2, `${plain}---\n${plain}`)).stderr, /line 4: a second document/);
         assert.match((await org.apply(2, plain.replace('5', 'unlimited'))).stderr, /only the mode throttle can be unlimited/);
         assert.match((await org.apply(2, { version: 2, guardrails: [{ name: 'g', word_list: ['a\nb'] }] })).stderr, /an entry has several lines/);

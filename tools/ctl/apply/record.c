@@ -131,8 +131,7 @@ size_t org_line(yyjson_mut_val *entry, const char *field)
     JSON_KEYS (key, entry)
         if (yyjson_mut_equals_str(key, field))
             return tree_line(key);
-    yyjson_mut_val *first = admin_first_key(entry);
-    return first ? tree_line(first) : 1;
+    return yyjson_mut_is_obj(entry) ? tree_line(entry) : 1;
 }
 
 yyjson_mut_val *org_default(yyjson_mut_doc *doc, const struct org_record *r,

@@ -67,7 +67,8 @@ yyjson_mut_val *tree_read_yaml(yyjson_mut_doc *doc, struct proto_str text, char 
 /* Works like tree_read_yaml, but refuses duplicate keys, and keeps the line of each string. */
 yyjson_mut_val *tree_read_strict_yaml(yyjson_mut_doc *doc, struct proto_str text,
                                       char error[TREE_ERROR]);
-/* Returns the line of a key or string from tree_read_strict_yaml. It must not be a copy. */
-size_t tree_line(yyjson_mut_val *string);
+/* Returns the line of a key, string or mapping from tree_read_strict_yaml. It must not be a copy.
+ * A mapping has the line of its first key, which may be `<<`, or of the alias that stands for it. */
+size_t tree_line(yyjson_mut_val *v);
 
 #endif

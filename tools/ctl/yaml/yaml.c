@@ -27,6 +27,12 @@ struct located {
     char text[];
 };
 
+/* Each mapping is a part of this struct. Its keys can have other lines, if they were merged. */
+struct located_mapping {
+    yyjson_mut_val value;
+    size_t line;
+};
+
 __attribute__((format(printf, 2, 3))) static yyjson_mut_val *refuse(struct reader *r,
                                                                     const char *format, ...)
 {
@@ -77,6 +83,20 @@ static bool has_room(struct reader *r, unsigned depth)
            refuse(r, "more than %d values, with those that aliases repeat", TREE_YAML_NODES);
 }
 
+static yyjson_mut_val *new_mapping(struct reader *r, size_t line)
+{
+    struct located_mapping *mapping = tree_alloc(r->doc, sizeof *mapping);
+    *mapping = (struct located_mapping){.value.tag = YYJSON_TYPE_OBJ, .line = line};
+    return &mapping->value;
+}
+
+/* Gives a mapping the line of the current event. */
+static void locate(const struct reader *r, yyjson_mut_val *v)
+{
+    if (yyjson_mut_is_obj(v))
+        ((struct located_mapping *)v)->line = r->event.start_mark.line + 1;
+}
+
 /* Texts are shared, so a long one costs nothing when it is repeated. */
 static yyjson_mut_val *repeat(struct reader *r, yyjson_mut_val *v, unsigned depth)
 {
@@ -87,7 +107,8 @@ static yyjson_mut_val *repeat(struct reader *r, yyjson_mut_val *v, unsigned dept
         *copy = (yyjson_mut_val){.tag = v->tag, .uni = v->uni};
         return copy;
     }
-    yyjson_mut_val *out = yyjson_mut_is_arr(v) ? yyjson_mut_arr(r->doc) : yyjson_mut_obj(r->doc);
+    yyjson_mut_val *out =
+        yyjson_mut_is_arr(v) ? yyjson_mut_arr(r->doc) : new_mapping(r, tree_line(v));
     JSON_EACH (e, v)
         if (!yyjson_mut_arr_append(out, repeat(r, e, depth + 1)))
             return NULL;
@@ -108,9 +129,11 @@ static yyjson_mut_val *new_string(struct reader *r, const char *text)
     return yyjson_mut_str(r->doc, string->text);
 }
 
-size_t tree_line(yyjson_mut_val *string)
+size_t tree_line(yyjson_mut_val *v)
 {
-    const void *start = string->uni.str - offsetof(struct located, text);
+    if (yyjson_mut_is_obj(v))
+        return ((const struct located_mapping *)v)->line;
+    const void *start = v->uni.str - offsetof(struct located, text);
     return ((const struct located *)start)->line;
 }
 
@@ -173,8 +196,10 @@ static bool is_merge_key(const yaml_event_t *e)
 
 static yyjson_mut_val *read_mapping(struct reader *r, unsigned depth)
 {
-    yyjson_mut_val *out = yyjson_mut_obj(r->doc), *own_keys = yyjson_mut_arr(r->doc);
+    yyjson_mut_val *out = new_mapping(r, 0), *own_keys = yyjson_mut_arr(r->doc);
     while (advance(r)) {
+        if (tree_line(out) == 0)
+            locate(r, out);
         if (r->event.type == YAML_MAPPING_END_EVENT)
             return out;
         const bool merges = is_merge_key(&r->event);
@@ -198,7 +223,11 @@ static yyjson_mut_val *read_node(struct reader *r, unsigned depth)
     const yaml_event_t *e = &r->event;
     if (e->type == YAML_ALIAS_EVENT) {
         yyjson_mut_val *v = yyjson_mut_obj_get(r->anchors, (const char *)e->data.alias.anchor);
-        return v ? repeat(r, v, depth) : refuse(r, "an alias has no anchor that ends before it");
+        if (!v)
+            return refuse(r, "an alias has no anchor that ends before it");
+        v = repeat(r, v, depth);
+        locate(r, v);
+        return v;
     }
     const bool scalar = e->type == YAML_SCALAR_EVENT, list = e->type == YAML_SEQUENCE_START_EVENT;
     const yaml_char_t *anchor = scalar ? e->data.scalar.anchor
