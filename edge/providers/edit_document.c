@@ -8,6 +8,7 @@
 #include "proto/printed.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 
 static const struct section *stored_provider(const struct provider_job *j, const char *name)
@@ -42,6 +43,18 @@ static bool is_placeholder(const struct section_line *line)
             base_ends_with(value, "...") || strcmp(value, "[secret]") == 0);
 }
 
+/* Examples have such words in the place of a key. An own server might really have them as its key,
+ * so `force` accepts them. */
+static bool is_example_key(const char *key)
+{
+    static const char *const patterns[] = {"?(sk-)your[-_ ]*@(key|token)?([-_ ]here)",
+                                           "?(sk-)@(change|replace)?([-_ ])me"};
+    for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++)
+        if (fnmatch(patterns[i], key, FNM_EXTMATCH | FNM_CASEFOLD) == 0)
+            return true;
+    return false;
+}
+
 /* Checks the secrets that differ from the stored ones. An unset variable leaves an empty key. */
 static bool check_secrets(struct provider_job *j, const struct section *s)
 {
@@ -56,8 +69,14 @@ static bool check_secrets(struct provider_job *j, const struct section *s)
                                      "[provider %s] %s is a placeholder: write the secret itself, "
                                      "or leave the line out to keep the stored one",
                                      s->name, line->key);
-        if (strcmp(line->key, "api_key") == 0 && line->value[0] == '\0' && old != NULL &&
-            !provider_flag(j, "force"))
+        if (strcmp(line->key, "api_key") != 0 || provider_flag(j, "force"))
+            continue;
+        if (is_example_key(line->value))
+            return provider_job_fail(j, 400, "invalid",
+                                     "[provider %s] api_key looks like a placeholder: write the "
+                                     "key itself. If this is the key, it needs `force`",
+                                     s->name);
+        if (line->value[0] == '\0' && old != NULL)
             return provider_job_fail(j, 400, "invalid",
                                      "[provider %s] api_key is empty: leave the line out to keep "
                                      "the stored key. Removing the key needs `force`",

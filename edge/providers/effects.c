@@ -188,7 +188,7 @@ static void put_changed_keys(struct provider_job *j)
         const struct section *before = sections_find(&j->stored, &schema_provider, s->name);
         if (before == NULL)
             warn_of_new_provider(j, s);
-        else if (provider_secrets_differ(s, before))
+        else if (provider_keys_differ(s, before))
             yyjson_mut_arr_append(list, provider_job_json(j, s->name));
     }
 }

@@ -121,17 +121,22 @@ void provider_secrets_keep_ids(struct section *s, const struct section *before)
             provider_secrets_add_former(s, line->value);
 }
 
-static bool sends_more(const struct section *s, const struct section *other)
+static bool sends_more(const struct section *s, const struct section *other, enum schema_flag flag)
 {
     if (s == NULL)
         return false;
     for (const struct section_line *line = s->lines; line != NULL; line = line->next)
-        if (is_sent(line) && !has_value(other, line->key, line->value))
+        if (is_sent(line) && has_flag(line, flag) && !has_value(other, line->key, line->value))
             return true;
     return false;
 }
 
 bool provider_secrets_differ(const struct section *a, const struct section *b)
 {
-    return sends_more(a, b) || sends_more(b, a);
+    return sends_more(a, b, SCHEMA_SECRET) || sends_more(b, a, SCHEMA_SECRET);
+}
+
+bool provider_keys_differ(const struct section *a, const struct section *b)
+{
+    return sends_more(a, b, SCHEMA_NOT_IN_FILE) || sends_more(b, a, SCHEMA_NOT_IN_FILE);
 }

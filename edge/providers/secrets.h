@@ -20,5 +20,7 @@ void provider_secrets_add_former(struct section *s, const char *secret);
 void provider_secrets_keep_ids(struct section *s, const struct section *before);
 /* Returns whether the two send different secrets to the provider. NULL sends none. */
 bool provider_secrets_differ(const struct section *a, const struct section *b);
+/* The same for only the API key and a cloud's credentials, without `header` and `query`. */
+bool provider_keys_differ(const struct section *a, const struct section *b);
 
 #endif

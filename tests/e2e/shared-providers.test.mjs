@@ -144,6 +144,13 @@ test('apply tells old and new values but no secret, and refuses a key that is no
     for (const key of ['${OPENAI_API_KEY}', '$KEY', '{{ key }}', '<your key>', 'sk-...']) {
         await refused(site, 'apply', { text: withKey(key), force: true }, 400, /\[provider a\] api_key is a placeholder/);
     }
+    for (const key of ['YOUR_API_KEY', 'sk-your-openai-key-here', 'changeme', 'REPLACE_ME']) {
+        await refused(site, 'apply', { text: withKey(key) }, 400, /\[provider a\] api_key looks like a placeholder/);
+    }
+    await refused(site, 'apply', { text: withKey('sk-your-key-7Qchangeme') }, 422, /^key_refused/);
+    assert.deepEqual((await site.editor.ok('provider/apply', { text: withKey('changeme'), force: true, dry_run: true })).keys_changed, ['a']);
+    const header = await site.editor.ok('provider/set', { name: 'a', settings: ['header=X-Team: lab'], dry_run: true });
+    assert.deepEqual([header.keys_changed, header.settings_changed.map(({ key }) => key)], [[], ['header']]);
     assert.equal(answer.check.result, 'ok');
     const twoKeys = `${withKey(upstream.key('a', 2))}[provider b]\nbase_url = ${upstream.url('b')}\napi_key = ${upstream.key('nobody')}\n`;
     await refused(site, 'apply', { text: twoKeys }, 422, /^key_refused: b refuses the key/);
