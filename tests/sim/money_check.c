@@ -226,7 +226,7 @@ static void check_failure(const struct call *c)
         check_fail("harm: a dropped request pays $%.4f for a further cache miss",
                    dollars(c->input_cost_nanos));
     if (w->fault == FAULT_HANG && c->client->streams && has_early_head &&
-        output > 3 * MAX(world.pace, ASSUMED_PACE))
+        output > 3 * MAX(c->output.route_pace, ASSUMED_PACE))
         check_fail("harm: a stream without a head pays for %lld tokens", (long long)output);
 }
 
@@ -253,8 +253,11 @@ void check_call(const struct call *c, int64_t paid_nanos)
     if (c->meter.usage.seen)
         sums.most_hidden = MAX(sums.most_hidden, c->work.hidden);
     const bool was_sized = c->bound.counted || c->bound.billed.bound > 0;
-    if (c->answer.whole && was_sized && c->work.input - c->bound.input_tokens > sums.excess) {
-        sums.excess = c->work.input - c->bound.input_tokens;
+    /* Input that only exceeds the request's bytes teaches no margin (input_overhead_tokens). */
+    const int64_t earlier = c->bound.counted ? 0 : c->bound.billed.bound;
+    const int64_t expected = MAX(c->bound.input_tokens, earlier);
+    if (c->answer.whole && was_sized && c->work.input - expected > sums.excess) {
+        sums.excess = c->work.input - expected;
         sums.excess_ms = world.now_ms;
     }
 }
