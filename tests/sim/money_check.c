@@ -144,7 +144,10 @@ static int64_t input_with_margin(const struct call *c)
     if (client->reported.tokens > 0)
         tokens = MIN(tokens, client->reported.tokens + (int64_t)client->body_bytes -
                                  client->reported.bytes + 16 * (int64_t)client->n_messages);
-    if (world.vendor == VENDOR_RESPONSES || world.vendor == VENDOR_MESSAGES)
+    /* A stream with its own bound is not counted if it gets its hold. A refused extend cuts it
+     * before a late count can help. */
+    const bool too_late = c->ending == ENDED_CUT && !edge_bounds(client) && !c->bound.counted;
+    if ((world.vendor == VENDOR_RESPONSES || world.vendor == VENDOR_MESSAGES) && !too_late)
         tokens = MIN(tokens, provider_count(&c->work) * 102 / 100);
     return (tokens + c->work.hidden + OVERHEAD_TOKENS + 2 * sums.most_hidden) * world.input_price;
 }

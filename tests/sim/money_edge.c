@@ -225,7 +225,9 @@ static void settle(struct call *c, enum ending ending)
     c->cost_nanos = r->body.settled.cost;
     c->input_cost_nanos = input_cost(s);
     trace(c, "settle", reasons[reason], c->cost_nanos);
-    end(c, ending, c->cost_nanos + r->body.settled.fee - r->body.settled.written_off);
+    /* A budget counts what is written off. The balance does not pay it. */
+    const int64_t unpaid_nanos = world.limit == LIMIT_BALANCE ? r->body.settled.written_off : 0;
+    end(c, ending, c->cost_nanos + r->body.settled.fee - unpaid_nanos);
 }
 
 /* ---- while the call runs ---- */
