@@ -27,7 +27,7 @@ async function setUp(t) {
 
 test('F49_each_developer_gets_200_dollars', async (t) => {
     const { m, paste, accept } = await setUp(t);
-    const [budgets, invite, makeKey, look, exceptions, ...more] = blocks('developers');
+    const [budgets, invite, makeKey, look, exceptions, teamDefault, ...more] = blocks('developers');
     assert.deepEqual(more, [], 'every block is run');
     await accept(await paste(budgets, invite));
     m.key = field('api_key', await paste(makeKey));
@@ -38,6 +38,11 @@ test('F49_each_developer_gets_200_dollars', async (t) => {
     const own = (await m.ctl('budget', 'list', '--member', 'ann@example.com')).budgets;
     assert.deepEqual(own.map((b) => [b.limit, b.spent_nanos > 0]).sort(), [['50.00', false], ['500.00', true]]);
     assert.equal(await limit(), '500.00');
+
+    await paste(teamDefault);
+    await accept(await paste('holdfastctl member invite --email bob@example.com --team platform'));
+    m.key = field('api_key', await paste(makeKey.replaceAll('ann', 'bob')));
+    assert.equal(await limit(), '400.00');
 });
 
 test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
