@@ -103,7 +103,7 @@ const struct edge_counter *edge_counter_of(const struct edge_call *call,
 
 /* ---- the request ---- */
 
-enum treatment { SEND, SEND_OWN_TOOLS, IGNORE, COUNT_BYTES };
+enum treatment { SEND, SEND_OWN_TOOLS, SEND_UNSIGNED, IGNORE, COUNT_BYTES };
 
 /* `quoted` is a field's name as the body has it, perhaps with escapes. */
 static enum treatment treatment_of(const struct edge_counter *counter, bool hides_search,
@@ -118,6 +118,8 @@ static enum treatment treatment_of(const struct edge_counter *counter, bool hide
         treatment = SEND_OWN_TOOLS;
     else if (hides_search && yyjson_equals_str(name, "tool_choice")) /* It may name the search. */
         treatment = COUNT_BYTES;
+    else if (counter->action != NULL && yyjson_equals_str(name, "contents"))
+        treatment = SEND_UNSIGNED;
     else if (edge_gemini_is_among(name, counter->fields))
         treatment = SEND;
     else if (edge_prefix_ignores(name) || edge_json_among(name, unread))
@@ -155,6 +157,49 @@ static bool put_own_tools(const char *list, size_t n, struct base_buf *out, int6
     return ok && edge_buf_put(out, "]");
 }
 
+/* Returns the place of a field's value, or an empty span. The object begins at text[at]. */
+static struct edge_span place_of(const char *text, size_t n, size_t at, yyjson_val *object,
+                                 const char *name)
+{
+    struct edge_members members;
+    const int i = edge_gemini_member_of(object, name);
+    if (i < 0 || !edge_members_find(text, n, at, &members))
+        return (struct edge_span){0};
+    return members.value[i];
+}
+
+/* Adds the field `contents` with a placeholder for each thought signature. Gemini bills the thoughts
+ * in a signature as input, and its counter may or may not count them. So the counter gets none, and
+ * they are held by their size. A signature is base64, so a token takes more than TOKEN_BYTES. */
+static bool put_unsigned(const char *list, size_t n, struct base_buf *out, int64_t *unseen)
+{
+    enum { TOKEN_BYTES = 4 };
+    static const char placeholder[] = "\"" EDGE_NO_SIGNATURE "\"";
+    struct edge_span turn = {0};
+    size_t copied = 0;
+    yyjson_doc *doc = edge_json_parse(list, n);
+    bool ok = doc != NULL && edge_buf_put(out, "\"contents\":");
+    JSON_EACH_ITEM (content, yyjson_doc_get_root(doc)) {
+        turn = edge_item_next(list, n, turn.end);
+        struct edge_span item = {.end = place_of(list, n, turn.at, content, "parts").at};
+        if (item.end == 0)
+            continue;
+        JSON_EACH_ITEM (part, edge_gemini_get(content, "parts")) {
+            item = edge_item_next(list, n, item.end);
+            const struct edge_span signature = place_of(list, n, item.at, part, "thoughtSignature");
+            const size_t bytes = signature.end - signature.at;
+            if (bytes < sizeof placeholder)
+                continue;
+            *unseen += (int64_t)bytes / TOKEN_BYTES;
+            ok = ok && base_buf_add(out, list + copied, signature.at - copied) == 0 &&
+                 edge_buf_put(out, placeholder);
+            copied = signature.end;
+        }
+    }
+    yyjson_doc_free(doc);
+    return ok && base_buf_add(out, list + copied, n - copied) == 0;
+}
+
 static bool put_fields(const struct edge_counter *counter, bool hides_search, struct proto_str body,
                        struct base_buf *out, int64_t *unseen)
 {
@@ -178,6 +223,9 @@ static bool put_fields(const struct edge_counter *counter, bool hides_search, st
         if (treatment == SEND_OWN_TOOLS &&
             !put_own_tools(body.p + value.at, value.end - value.at, out, unseen))
             return false;
+        if (treatment == SEND_UNSIGNED &&
+            !put_unsigned(body.p + value.at, value.end - value.at, out, unseen))
+            return false;
         comma = ",";
     }
     return true;
@@ -194,32 +242,12 @@ static bool put_base64(struct proto_str body, struct base_buf *out)
     return true;
 }
 
-/* Gemini bills the thoughts in a signature as input, but its counter may leave them out. A
- * signature is base64, so it has more than this many bytes for each of their tokens. */
-static int64_t signature_tokens(struct proto_str body)
-{
-    enum { TOKEN_BYTES = 4 };
-    static const char field[] = "\"thoughtSignature\"";
-    const char *at = body.p, *end = body.p + body.n;
-    int64_t bytes = 0;
-    while ((at = memmem(at, (size_t)(end - at), field, sizeof field - 1)) != NULL) {
-        at += sizeof field - 1;
-        const char *open = memchr(at, '"', (size_t)(end - at));
-        const char *close = open != NULL ? memchr(open + 1, '"', (size_t)(end - open - 1)) : NULL;
-        if (close != NULL)
-            bytes += close - open - 1;
-    }
-    return bytes / TOKEN_BYTES;
-}
-
 bool edge_counter_write(const struct edge_counter *counter, const struct edge_call *call,
                         const char *model, struct proto_str body, struct base_buf *out,
                         int64_t *unseen)
 {
     const struct edge_parts *parts = &call->parts;
     *unseen = parts->hosted > 0 ? EDGE_COUNT_SEARCH_TOKENS : 0;
-    if (counter->action != NULL)
-        *unseen += signature_tokens(body);
     if (!edge_buf_put(out, counter->open))
         return false;
     if (counter->model_prefix != NULL && !put_model(counter, model, out))

@@ -21,6 +21,9 @@ enum {
     EDGE_GEMINI_MEMBERS_MAX = 64,
 };
 
+/* Google documents this value for a tool call that its model has not signed. */
+#define EDGE_NO_SIGNATURE "skip_thought_signature_validator"
+
 EDGE_DIALECT_DECLARE(gemini)
 /* A dialect describes how the edge handles one API endpoint. This NULL-terminated list has one
  * dialect for each action that can end a Gemini URL, such as ":countTokens". The general list

@@ -2,6 +2,7 @@
 #include "edge/translate/history.h"
 
 #include "edge/dialect/find.h"
+#include "edge/dialect/gemini.h"
 #include "edge/dialect/unsigned.h"
 #include "edge/translate/hints.h"
 #include "edge/translate/seals.h"

@@ -4,6 +4,7 @@
  */
 #include "edge/translate/seals.h"
 
+#include "edge/dialect/gemini.h"
 #include "edge/dialect/ids.h"
 #include "edge/dialect/unsigned.h"
 #include "proto/each.h"

@@ -12,9 +12,6 @@
 #include "edge/dialect/dialect.h"
 #include "edge/translate/losses.h"
 
-/* Google documents this value for a tool call that its model has not signed. */
-#define EDGE_NO_SIGNATURE "skip_thought_signature_validator"
-
 struct edge_seal {
     unsigned number;       /* Below EDGE_SEALS_MAX. All further seals share the last number. */
     size_t turn;           /* The index of its message or input item. */
