@@ -2,35 +2,50 @@
 #include "edge/dialect/length.h"
 
 #include "edge/dialect/json.h"
+#include "proto/each.h"
 
-/* Where an API names the reason: in a field of an object, which a list or another object holds. */
+/* Where an API names the reason: in a field of an object, which a list or another object holds. A
+ * whole answer of Messages or Responses lacks the outer object. */
 struct place {
     const char *outer, *inner, *field, *reason;
+    const char *synonym; /* Some providers give this reason instead. NULL: none does. */
 };
 
 static struct place place_of(const struct edge_dialect *dialect)
 {
     if (dialect->action != NULL)
-        return (struct place){"candidates", NULL, "finishReason", "MAX_TOKENS"};
+        return (struct place){"candidates", NULL, "finishReason", "MAX_TOKENS", NULL};
     if (dialect->schema == EDGE_SCHEMA_MESSAGES)
-        return (struct place){"delta", NULL, "stop_reason", "max_tokens"};
+        return (struct place){"delta", NULL, "stop_reason", "max_tokens", NULL};
     if (dialect->schema == EDGE_SCHEMA_RESPONSES)
-        return (struct place){"response", "incomplete_details", "reason", "max_output_tokens"};
-    return (struct place){"choices", NULL, "finish_reason", "length"};
+        return (struct place){"response", "incomplete_details", "reason", "max_output_tokens",
+                              "max_tokens"};
+    return (struct place){"choices", NULL, "finish_reason", "length", NULL};
 }
 
-bool edge_event_is_at_bound(const struct edge_dialect *dialect, const char *data, size_t n)
+static bool holds_reason(yyjson_val *holder, const struct place *place, const char *reason)
 {
-    const struct place place = place_of(dialect);
-    if (memmem(data, n, place.reason, strlen(place.reason)) == NULL)
+    if (place->inner != NULL)
+        holder = yyjson_obj_get(holder, place->inner);
+    return yyjson_equals_str(yyjson_obj_get(holder, place->field), reason);
+}
+
+static bool names_reason(const char *data, size_t n, const struct place *place, const char *reason)
+{
+    if (reason == NULL || n == 0 || memmem(data, n, reason, strlen(reason)) == NULL)
         return false;
     yyjson_doc *doc = edge_json_read_answer(data, n);
-    yyjson_val *holder = yyjson_obj_get(yyjson_doc_get_root(doc), place.outer);
-    if (yyjson_is_arr(holder))
-        holder = yyjson_arr_get_first(holder);
-    if (place.inner != NULL)
-        holder = yyjson_obj_get(holder, place.inner);
-    const bool is_at_bound = yyjson_equals_str(yyjson_obj_get(holder, place.field), place.reason);
+    yyjson_val *root = yyjson_doc_get_root(doc), *outer = yyjson_obj_get(root, place->outer);
+    bool named = holds_reason(outer != NULL ? outer : root, place, reason);
+    JSON_EACH_ITEM (choice, outer)
+        named |= holds_reason(choice, place, reason);
     yyjson_doc_free(doc);
-    return is_at_bound;
+    return named;
+}
+
+bool edge_says_at_bound(const struct edge_dialect *dialect, const char *data, size_t n)
+{
+    const struct place place = place_of(dialect);
+    return names_reason(data, n, &place, place.reason) ||
+           names_reason(data, n, &place, place.synonym);
 }

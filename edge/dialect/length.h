@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Recognises the event by which a provider says that a stream has reached its output bound. Pure.
+ * Recognises how a provider says that an answer has reached its output bound. Pure.
  */
 #ifndef HOLDFAST_EDGE_DIALECT_LENGTH_H
 #define HOLDFAST_EDGE_DIALECT_LENGTH_H
 
 #include "edge/dialect/dialect.h"
 
-/* `data` is that of an event in this API. */
-bool edge_event_is_at_bound(const struct edge_dialect *dialect, const char *data, size_t n);
+/* `data` is that of an event in this API, or a whole answer. */
+bool edge_says_at_bound(const struct edge_dialect *dialect, const char *data, size_t n);
 
 /* Returns whether that event looks like the end that dialect->cut writes. It may also have text. */
 static inline bool edge_bound_ends_like_cut(const struct edge_dialect *dialect)

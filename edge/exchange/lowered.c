@@ -10,7 +10,7 @@ bool exchange_hide_lowered_end(struct edge_exchange *x, const char *data, size_t
     const struct edge_dialect *dialect = x->request.call.dialect;
     if (r->at_bound)
         return r->end_hidden;
-    if (!edge_event_is_at_bound(dialect, data, n))
+    if (!edge_says_at_bound(dialect, data, n))
         return false;
     r->at_bound = true;
     r->end_hidden = !edge_bound_ends_like_cut(dialect) || x->ctx->config->nm_exact;
@@ -23,8 +23,13 @@ bool exchange_hide_lowered_end(struct edge_exchange *x, const char *data, size_t
 void exchange_end_lowered(struct edge_exchange *x)
 {
     struct exchange_reply *r = &x->reply;
-    if (x->finish == FINISH_ANSWER)
-        r->at_bound = r->meter.usage.completion >= x->request.call.choices * x->bound.max_output;
+    const struct edge_call *call = &x->request.call;
+    const struct proto_str answer = edge_buf_str(&r->answer);
+    if (r->mode != RELAY_STREAM)
+        r->at_bound = edge_says_at_bound(call->dialect, answer.p, answer.n);
+    /* Some providers name another reason, for example within a tool call. More tokens than the bound
+     * show only that it has not stopped the answer. */
+    r->at_bound |= r->meter.usage.completion == call->choices * x->bound.max_output;
     if (!r->at_bound || x->finish != FINISH_STREAM)
         return;
     x->finish = FINISH_CUT;

@@ -106,6 +106,7 @@ static void end_if_refused(struct edge_exchange *x)
     if (!exchange_guard_refuses(x))
         return;
     x->error = x->guard->is.error;
+    x->reply.at_bound = false; /* The guard has ended the answer before its bound did. */
     /* A moderator that is away has not filtered anything. */
     const bool filtered = x->request.call.dialect->cut != NULL && x->error.status != 503;
     x->finish = !x->reply.began ? FINISH_ERROR : filtered ? FINISH_CUT : FINISH_BROKEN;
@@ -119,7 +120,7 @@ static enum exchange_state charge(const struct edge_exchange *x)
 enum exchange_state exchange_pass_reviewed(struct edge_exchange *x)
 {
     if (exchange_free_events(x))
-        pass_guarded(x, x->finish == FINISH_STREAM);
+        pass_guarded(x, x->finish == FINISH_STREAM || (x->reply.at_bound && x->reply.whole));
     else if (x->reply.mode != RELAY_STREAM && !exchange_guard_refuses(x) &&
              exchange_guard_answer(x))
         pass_as_event(x);

@@ -95,12 +95,20 @@ static int64_t excess_of_cost(const struct edge_try *t, const struct edge_usage 
     return cost - MAX(bound - b->margin_nanos, 0);
 }
 
+/* No provider adds more than a whole context window. A margin for such a report would only keep the
+ * key's calls out. */
+static bool is_absurd(const struct edge_bound *b, const struct proto_units *reported)
+{
+    return b->window > 0 &&
+           edge_units_input(reported) > b->input_tokens + b->late_input + b->window;
+}
+
 static void learn_margin(const struct edge_try *t, const struct edge_usage *usage,
                          const struct proto_units *reported, const struct proto_settle *s,
                          const struct edge_findings *found)
 {
     const bool is_above = found->above_billed.bound > 0 || found->above_count.bound > 0;
-    if (!is_above && !edge_try_has_open_cost(t))
+    if ((!is_above && !edge_try_has_open_cost(t)) || is_absurd(t->bound, reported))
         return;
     struct proto_settle unused = *s;
     const struct edge_price *price = edge_price_billed(t, usage, &unused);

@@ -12,7 +12,7 @@
 enum {
     MORE_TOKENS = 256,     /* A call whose bound is lowered has wanted at least so many more. */
     ROUNDING_NANOS = 1000, /* The fee of each extend is rounded up. */
-    COUNT_GAIN_PART = 4,   /* A count is worth its time if it may add this part to the bound. */
+    COUNT_GAIN_PART = 4,   /* A count is worth its time if it may add this part to the output. */
 };
 
 /* A refusal, with the lower figures that would fit. Each of those is 0 if there is none. */
@@ -67,11 +67,11 @@ static int64_t least_piece(const struct edge_try *t)
     return edge_hold_least_piece(t);
 }
 
-/* Returns the remedy whose bound needs a cover of so many tokens. Its `tokens` are 0 if that bound
- * is below `least`, or no lower than the present one. */
-static struct edge_remedy lower_bound(const struct edge_try *t, int64_t cover, int64_t least)
+/* Returns the remedy for a bound of `tokens`, if the money buys `cover`. Its `tokens` are 0 if that
+ * bound is below `least`, or no lower than the present one. */
+static struct edge_remedy lower_bound(const struct edge_try *t, int64_t cover, int64_t tokens,
+                                      int64_t least)
 {
-    const int64_t tokens = edge_afford_bound(t->bound, t->call, cover);
     if (least == 0 || tokens < least || tokens >= t->bound->max_output)
         return (struct edge_remedy){.kind = EDGE_REMEDY_none};
     return (struct edge_remedy){EDGE_REMEDY_lower_bound, tokens,
@@ -104,8 +104,9 @@ static void find_less_output(struct facts *f)
     const int64_t money[] = {left < needed ? left : left - (unspent - left) / 2, unspent};
     for (size_t i = 0; i < sizeof money / sizeof *money && money[i] < needed; i++) {
         const int64_t cover = edge_afford_cover(t->bound, needed, money[i]);
+        const int64_t tokens = edge_afford_bound(t->bound, t->call, cover);
         if (f->bound.tokens == 0)
-            f->bound = lower_bound(t, cover, least_bound(t));
+            f->bound = lower_bound(t, cover, tokens, least_bound(t));
         if (f->piece == 0 && least > 0 && cover >= least && cover < t->bound->max_output)
             f->piece = cover;
     }
@@ -267,6 +268,9 @@ static bool is_worth_a_count(const struct edge_try *t, int64_t cover)
     const struct edge_bound *b = t->bound;
     if (!edge_try_counts_whole_input(t) || !edge_hold_may_count(t))
         return false;
+    /* Such a stream reports its input at once, which is early enough if its bound stays. */
+    if (t->upstream->schema == EDGE_SCHEMA_MESSAGES && !may_lower_bound(t))
+        return false;
     const int64_t unknown = MAX(b->round_input - b->billed.known, 0);
     const __int128 gain_nanos = (__int128)b->cover.input_nanos * unknown / b->round_input / 2;
     return gain_nanos * COUNT_GAIN_PART > edge_cover_nanos(&b->cover, cover) - b->cover.input_nanos;
@@ -275,14 +279,19 @@ static bool is_worth_a_count(const struct edge_try *t, int64_t cover)
 struct edge_remedy edge_remedy_granted(const struct edge_try *t, const struct edge_grant *grant)
 {
     const struct edge_bound *b = t->bound;
-    if (grant->most_nanos == 0 || b->for_count || !may_lower_bound(t))
+    if (grant->most_nanos == 0 || b->for_count)
         return (struct edge_remedy){.kind = EDGE_REMEDY_none};
     const int64_t cover = edge_afford_cover(b, grant->nanos, grant->most_nanos - ROUNDING_NANOS);
     if (cover >= b->cover.most)
         return (struct edge_remedy){.kind = EDGE_REMEDY_none};
     if (is_worth_a_count(t, cover))
         return (struct edge_remedy){.kind = EDGE_REMEDY_count};
-    return lower_bound(t, cover, MIN(b->cover.tokens, EDGE_LOWERED_TURN_LEAST) - 1);
+    if (!may_lower_bound(t))
+        return (struct edge_remedy){.kind = EDGE_REMEDY_none};
+    /* Output beyond the bound, such as xAI's reasoning, may never come. So it takes at most half of
+     * the money from the bound. If it needs more, the stream's estimate guards the ceiling. */
+    const int64_t tokens = MAX(edge_afford_bound(b, t->call, cover), cover / 2);
+    return lower_bound(t, cover, tokens, MIN(b->cover.tokens, EDGE_LOWERED_TURN_LEAST) - 1);
 }
 
 void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy)

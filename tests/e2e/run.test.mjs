@@ -29,11 +29,19 @@ const budgetOf = async ({ key }) => (await machine.ctl('budget', 'list')).budget
 script('call', `exec curl -sN --fail-with-body "$ANTHROPIC_BASE_URL/v1/messages" -H "Authorization: Bearer $ANTHROPIC_AUTH_TOKEN" \\
     -H 'anthropic-version: 2023-06-01' --json "$1"`);
 
-// This test comes first, because the long answers of the next one raise a stream's first hold.
+// These two tests come first, because the long answers of later ones raise a stream's first hold.
 test('F84_a_stream_that_the_budget_has_cut_is_reported', async () => {
     const body = { ...JSON.parse(bodyWith({ mock_tokens: 60_000, mock_interval_ms: 1 })), stream: true };
     const { stdout, stderr } = await capped(['--budget', '0.02', '--', 'call', JSON.stringify(body)]);
     assert.match(stdout, /does not cover the rest of this call/);
+    assert.match(stderr, /^holdfast-run: streams that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
+});
+
+test('F84_a_stream_that_reaches_its_lowered_bound_is_reported', async () => {
+    const body = { ...JSON.parse(bodyWith({ mock_tokens: 60_000 })), max_tokens: undefined, stream: true };
+    const { stdout, stderr } = await capped(['--budget', '0.02', '--', 'call', JSON.stringify(body)]);
+    assert.match(stdout, /event: error.*holdfast ended=budget_/s);
+    assert.doesNotMatch(stdout, /message_stop/);
     assert.match(stderr, /^holdfast-run: streams that a budget or limit has cut short: 1\n.*; calls: 1, refused: 0\n$/);
 });
 

@@ -99,7 +99,7 @@ static int64_t excuses(const struct call *c)
                        (w->input - w->cached) * (world.input_price - world.cached_price));
     if (is_held && !c->estimated)
         return most;
-    if (world.pace > MIN(c->output.route_pace, ASSUMED_PACE))
+    if (world.pace > c->output.route_pace)
         return most + excuse(FIGURE_faster, output_nanos);
     if (w->goes_on && c->client->streams && !is_unstoppable())
         return most + excuse(FIGURE_unstopped, output_nanos);
@@ -124,6 +124,9 @@ static void check_ceiling(const struct call *c)
         check_fail("cover: the hold of $%.4f has no margin for an excess", dollars(hold));
     if (c->output.route_pace < MIN(world.pace / 2, ASSUMED_PACE))
         check_fail("cover: the assumed pace is far below the provider's");
+    /* Reasoning that could be part of the text doubles a measured pace, and a tick adds a quarter. */
+    if (c->output.route_pace > MAX(3 * world.pace, ASSUMED_PACE))
+        check_fail("harm: the assumed pace is far above the provider's");
     if (uncovered <= 0)
         return;
     if (uncovered > excuses(c))
@@ -144,10 +147,7 @@ static int64_t input_with_margin(const struct call *c)
     if (client->reported.tokens > 0)
         tokens = MIN(tokens, client->reported.tokens + (int64_t)client->body_bytes -
                                  client->reported.bytes + 16 * (int64_t)client->n_messages);
-    /* A stream with its own bound is not counted if it gets its hold. A refused extend cuts it
-     * before a late count can help. */
-    const bool too_late = c->ending == ENDED_CUT && !edge_bounds(client) && !c->bound.counted;
-    if ((world.vendor == VENDOR_RESPONSES || world.vendor == VENDOR_MESSAGES) && !too_late)
+    if (world.vendor == VENDOR_RESPONSES || world.vendor == VENDOR_MESSAGES)
         tokens = MIN(tokens, provider_count(&c->work) * 102 / 100);
     return (tokens + c->work.hidden + OVERHEAD_TOKENS + 2 * sums.most_hidden) * world.input_price;
 }
