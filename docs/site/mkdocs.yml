@@ -79,6 +79,7 @@ nav:
       - clients/gemini.md
       - clients/cline.md
       - clients/opencode.md
+      - clients/cursor.md
       - clients/azure.md
       - clients/langchain.md
       - clients/vercel-ai-sdk.md

@@ -185,7 +185,7 @@ bool edge_amend_is_about_bound(const char *words)
 static const char *switch_member(const struct edge_call *call, const struct edge_route *route,
                                  int64_t max_output, const char *words, struct edge_amends *amends)
 {
-    if (!edge_dialect_upstream(call->dialect, route)->has_newer_bound ||
+    if (!edge_call_upstream(call, route)->has_newer_bound ||
         route->bound_member != EDGE_BOUND_AS_SENT || amends->switched || amends->no_bound)
         return NULL;
     const enum edge_bound_member sent = edge_body_bound_member(call, route);
@@ -222,11 +222,36 @@ static const char *leave_out_hints(const struct edge_call *call, const char *wor
     return "no stream_options";
 }
 
+/* The same for a call that was translated to a response. Its hints have other names there. */
+static const char *leave_out_of_response(const char *words, struct edge_amends *amends)
+{
+    static const struct {
+        const char *name;
+        enum edge_hint hint;
+    } hints[] = {
+        {"reasoning.effort", EDGE_HINT_EFFORT},
+        {"verbosity", EDGE_HINT_VERBOSITY},
+        {"reasoning.encrypted_content", EDGE_HINT_REASONING},
+        {"Encrypted content is not supported", EDGE_HINT_REASONING},
+        {"prompt_cache_options", EDGE_HINT_CACHE_OPTIONS},
+        {"prompt_cache_retention", EDGE_HINT_CACHE_RETENTION},
+    };
+    const unsigned before = amends->no_hints;
+    for (size_t i = 0; i < sizeof hints / sizeof *hints; i++)
+        if (strstr(words, hints[i].name) != NULL)
+            amends->no_hints |= 1U << hints[i].hint;
+    if (amends->no_hints == before)
+        return NULL;
+    return "without the members that were refused";
+}
+
 static const char *leave_out(const struct edge_call *call, const struct edge_route *route,
                              const char *words, struct edge_amends *amends)
 {
     const struct edge_dialect *dialect = call->dialect;
-    const struct edge_dialect *upstream = edge_dialect_upstream(dialect, route);
+    const struct edge_dialect *upstream = edge_call_upstream(call, route);
+    if (upstream != dialect && upstream->schema == EDGE_SCHEMA_RESPONSES)
+        return leave_out_of_response(words, amends);
     if (upstream != dialect)
         return upstream->schema == EDGE_SCHEMA_CHAT ? leave_out_hints(call, words, amends) : NULL;
     if (refuses(words, "metadata") && names_customer(call) &&
@@ -257,7 +282,7 @@ static const char *change_own_bound(const struct edge_call *call, const struct e
     const bool added_bound = call->bounds_output && call->max_output == 0 && !amends->no_bound;
     if (!added_bound || (!names_bound(words) && !names_window(words)))
         return NULL;
-    const bool needs_one = edge_dialect_upstream(call->dialect, route)->needs_bound;
+    const bool needs_one = edge_call_upstream(call, route)->needs_bound;
     if (!needs_one && (names_window(words) || calls_unsupported(words, "max_", max_output) ||
                        amends->lowered == EDGE_AMENDS_MAX - 1)) {
         amends->no_bound = true;

@@ -8,7 +8,7 @@
 
 /* The members of a dialect that are the same for all of them. */
 #define EDGE_ANTHROPIC                                                                             \
-    .schema = EDGE_SCHEMA_MESSAGES, .translated_to = EDGE_SCHEMA_CHAT,                             \
+    .schema = EDGE_SCHEMA_MESSAGES, .translatable = true,                                          \
     .version_header = EDGE_ANTHROPIC_VERSION, .query = "beta=true", .request_id = "request-id",    \
     .request_fields = edge_anthropic_request_fields,                                               \
     .stream_fields = edge_anthropic_stream_fields, .event = edge_anthropic_event,                  \

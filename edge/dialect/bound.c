@@ -32,13 +32,24 @@ int64_t edge_call_own_bound(const struct edge_call *call, const struct edge_rout
     return leave_room(call, route, most, window);
 }
 
+/* Only OpenAI's Responses API refuses a low bound. The client of another API cannot know that. */
+static int64_t least_bound(const struct edge_call *call, const struct edge_route *route)
+{
+    enum { RESPONSE_TOKENS_LEAST = 16 };
+    if (call->max_output >= RESPONSE_TOKENS_LEAST || call->dialect->schema == EDGE_SCHEMA_RESPONSES)
+        return 0;
+    if (edge_call_upstream(call, route)->schema != EDGE_SCHEMA_RESPONSES)
+        return 0;
+    return RESPONSE_TOKENS_LEAST;
+}
+
 int64_t edge_call_max_output(const struct edge_call *call, const struct edge_route *route,
                              const struct edge_config *config, uint32_t model_max, uint32_t window)
 {
     if (!call->bounds_output)
         return 0;
     if (call->max_output > 0)
-        return call->max_output;
+        return MAX(call->max_output, least_bound(call, route));
     int64_t bound = route->max_output > 0 ? route->max_output : config->default_max_output;
     if (model_max > 0 && bound > (int64_t)model_max)
         bound = model_max;
@@ -183,7 +194,9 @@ void edge_call_fit(struct edge_call *call, const struct edge_route *route, const
         call->unbounded = edge_hosts_unbounded(call, route);
     if (call->unbounded == NULL && window == 0)
         call->unbounded = parts->found == EDGE_FOUND_ANY ? "web_fetch" : parts->windowed;
-    call->hour_cache = edge_asks_hour_cache(call);
+    /* The client's cache marks do not survive two translations. */
+    call->hour_cache = edge_asks_hour_cache(call) &&
+                       !edge_dialect_is_composed(call->dialect, edge_call_upstream(call, route));
     call->hour_cache_of_gpt = call->hour_cache && name != NULL && strcasestr(name, "gpt-") != NULL;
     call->priority = call->tier.class == PROTO_CLASS_priority || call->tier.unknown[0] != '\0' ||
                      route->provider->priority_tier;

@@ -67,7 +67,7 @@ static void edit_claude(struct body *b, const char *version, const char *betas, 
 static bool edit(const struct edge_call *call, const struct edge_route *route,
                  const struct edge_cloud_terms *terms, const char *version, struct body *b)
 {
-    const struct edge_dialect *upstream = edge_dialect_upstream(call->dialect, route);
+    const struct edge_dialect *upstream = edge_call_upstream(call, route);
     if (!edge_members_find(b->text.p, b->text.n, 0, &b->members))
         return false;
     b->model = find(b, "model");
@@ -94,7 +94,7 @@ bool edge_cloud_edits(const struct edge_call *call, const struct edge_route *rou
 {
     if (route->provider->layout == EDGE_LAYOUT_PLAIN)
         return false;
-    const struct edge_dialect *upstream = edge_dialect_upstream(call->dialect, route);
+    const struct edge_dialect *upstream = edge_call_upstream(call, route);
     if (route->provider->layout == EDGE_LAYOUT_VERTEX)
         return upstream->schema == EDGE_SCHEMA_CHAT || upstream->schema == EDGE_SCHEMA_MESSAGES;
     return edge_path_invokes(route->provider, upstream->upstream_path,

@@ -83,7 +83,7 @@ const struct edge_counter *edge_counter_of(const struct edge_call *call,
     const struct edge_provider *p = route->provider;
     if (p->counters == 0 || !is_countable(call))
         return NULL;
-    const struct edge_dialect *upstream = edge_dialect_upstream(call->dialect, route);
+    const struct edge_dialect *upstream = edge_call_upstream(call, route);
     if (upstream->action != NULL && (p->counters & EDGE_COUNTS_GEMINI) != 0)
         return p->kind->layout == EDGE_LAYOUT_VERTEX ? &vertex : &gemini;
     if (upstream->schema == EDGE_SCHEMA_RESPONSES && (p->counters & EDGE_COUNTS_RESPONSES) != 0)

@@ -127,6 +127,7 @@ struct edge_amends {
     struct edge_refused refused;
     struct edge_repairs repairs;
     unsigned no_hints; /* that a translation leaves out: a bit for each enum edge_hint */
+    bool as_response;  /* The model has refused a chat, and has asked for the Responses API. */
     /* Of this call alone. */
     bool switched;       /* bound_member was changed */
     bool no_customer;    /* metadata.customer_id is removed, although the answer is stored */
@@ -172,7 +173,7 @@ struct edge_call {
     bool guarded;          /* guardrails check it */
     bool has_parameters;   /* It was read with its route's parameters, which `body` lacks. */
     bool all_turns;        /* it asks that the model reads the reasoning of earlier turns, too */
-    bool has_unsigned;     /* the conversation has reasoning from a chat: unsigned.h */
+    bool has_unsigned;     /* the conversation has translated reasoning: unsigned.h */
     struct edge_tier tier; /* that is asked for */
     struct edge_parts parts;
     /* What is asked for that has a price of its own, as "fast" or "fast+us"; "": nothing. */
@@ -277,9 +278,7 @@ struct edge_dialect {
     /* OpenTelemetry's conventions call the operation by this name. NULL: the end of `path`. */
     const char *operation;
     enum edge_schema schema;
-    /* A provider that does not speak the API gets its calls in this schema (edge/translate).
-     * EDGE_SCHEMA_OTHER: calls are not translated. */
-    enum edge_schema translated_to;
+    bool translatable; /* A provider that does not speak the API can get its calls in another. */
     /* A request that the edge writes itself must have this header. NULL: it needs none. */
     const char *version_header;
 
@@ -340,22 +339,39 @@ EDGE_DIALECT_DECLARE(stored)
 extern const struct edge_dialect *const edge_dialects[]; /* all of them; ends with NULL */
 /* The API that the path belongs to, in any form of path.h; NULL: none. */
 const struct edge_dialect *edge_dialect_find(const char *path);
-/* The API for providers that do not speak this one: edge/translate. NULL: there is none. */
-const struct edge_dialect *edge_dialect_translation(const struct edge_dialect *dialect);
-/* The API in which the route's provider gets such a call: the same, or its translation. */
+/* The API in which the route's provider gets such a call: the same one if it speaks that, and else
+ * the first one of chat, messages and responses that it speaks. */
 const struct edge_dialect *edge_dialect_upstream(const struct edge_dialect *dialect,
                                                  const struct edge_route *route);
+/* The same for one call, whose amends are set. */
+static inline const struct edge_dialect *edge_call_upstream(const struct edge_call *call,
+                                                            const struct edge_route *route)
+{
+    if (call->amends.as_response)
+        return &edge_dialect_responses;
+    return edge_dialect_upstream(call->dialect, route);
+}
+/* Whether a call is translated twice: to a chat, and from there to the API `upstream`. */
+static inline bool edge_dialect_is_composed(const struct edge_dialect *dialect,
+                                            const struct edge_dialect *upstream)
+{
+    return upstream != dialect && dialect->schema != EDGE_SCHEMA_CHAT &&
+           upstream->schema != EDGE_SCHEMA_CHAT;
+}
 /* Whether a call is translated to a chat if its provider gets it in the API `upstream`. */
 static inline bool edge_dialect_becomes_chat(const struct edge_dialect *dialect,
                                              const struct edge_dialect *upstream)
 {
     return upstream != dialect && upstream->schema == EDGE_SCHEMA_CHAT;
 }
-/* Whether a call of this API can go to the route's provider. It becomes a chat only if the provider's
- * section asks for that. */
+/* Whether a call of this API can go to the route's provider. A chat always becomes a message. Any
+ * other translation is made only if the provider's section asks for it. */
 bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_route *route);
-/* Whether it can go there as a chat, if it reaches no target at all. */
+/* Whether it can go there translated, if it reaches no target at all. */
 bool edge_dialect_falls_back(const struct edge_dialect *dialect, const struct edge_route *route);
+/* Whether it would become a response there, or be translated twice. Other targets come first. */
+bool edge_dialect_is_last_resort(const struct edge_dialect *dialect,
+                                 const struct edge_route *route);
 
 /* Parses and reads a body; `call` is zero but for its dialect. False: error is set. The call is to
  * be closed in either case. */

@@ -132,7 +132,7 @@ static bool read_part(struct edge_call *call, yyjson_val *part, unsigned depth,
         return false;
     if (!edge_body_own(part, "file_id", error)) /* for a container */
         return false;
-    call->has_unsigned |= edge_is_unsigned(part);
+    call->has_unsigned |= edge_is_translated(part);
     if (yyjson_equals_str(type, "tool_addition"))
         return read_addition(call, yyjson_obj_get(part, "tool"), error);
     if (yyjson_equals_str(type, "compaction"))

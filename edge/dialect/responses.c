@@ -171,7 +171,10 @@ static bool read_kept(struct edge_call *call, yyjson_val *item, struct edge_erro
     if (edge_id_tail(edge_json_str(id)) == NULL)
         return edge_error_of_request(error, "input", "item_not_found",
                                      "An item of 'input' needs its content, or the id that it had "
-                                     "in a stored response from this gateway.");
+                                     "in a stored response from this gateway. A translated response "
+                                     "is never stored. Set 'store: false', so that the client sends "
+                                     "whole items, or call chat completions: 'openai.chat' in "
+                                     "Vercel's AI SDK.");
     return edge_body_name(id, "input", call->kept_item, error);
 }
 
@@ -180,7 +183,7 @@ static bool read_item(struct edge_call *call, yyjson_val *item, struct edge_erro
     const bool kept = edge_item_is_kept(item);
     if (!kept)
         read_kind(&call->parts, item);
-    call->has_unsigned |= edge_is_unsigned(item);
+    call->has_unsigned |= edge_is_translated(item);
     return edge_body_object(call, item, "input", EDGE_PART_MEMBERS_MAX, error) &&
            (!kept || read_kept(call, item, error)) &&
            read_content(call, yyjson_obj_get(item, "content"), error) &&
@@ -556,7 +559,7 @@ const struct edge_dialect edge_dialect_responses = {
     .upstream_path = "/responses",
     .name = "responses",
     .operation = "chat",
-    .translated_to = EDGE_SCHEMA_CHAT,
+    .translatable = true,
     .bound_field = "max_output_tokens",
     .stores_by_default = true,
     .turns = "input",
@@ -570,7 +573,7 @@ const struct edge_dialect edge_dialect_input_tokens = {
     RESPONSES,
     .path = "/v1/responses/input_tokens",
     .upstream_path = "/responses/input_tokens",
-    .translated_to = EDGE_SCHEMA_CHAT,
+    .translatable = true,
     .free = true,
     .read = read_count,
     .edit = edit_ids,

@@ -122,11 +122,11 @@ static bool has_thinking(yyjson_val *text)
     return edge_text_has(s.p, s.n, "</think");
 }
 
-/* The edge removes unsigned thinking, so that is never billed. */
+/* The edge may remove translated thinking, so a bill need not include it. */
 static void read_thinking(struct edge_turn *t, yyjson_val *thinking)
 {
     t->thinking = true;
-    t->unsteady |= edge_is_unsigned(thinking);
+    t->unsteady |= edge_is_translated(thinking);
 }
 
 static bool read_content(struct edge_turn *t, yyjson_val *content);

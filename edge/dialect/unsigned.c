@@ -33,6 +33,28 @@ bool edge_is_unsigned(yyjson_val *value)
     return member != NULL && yyjson_equals_str(yyjson_obj_get(value, member), EDGE_UNSIGNED);
 }
 
+bool edge_seal_untag(yyjson_val *seal, const char *tag, struct proto_str *rest)
+{
+    const struct proto_str text = edge_json_str(seal);
+    const uint32_t n = (uint32_t)strlen(tag);
+    if (text.n < n || memcmp(text.p, tag, n) != 0)
+        return false;
+    *rest = (struct proto_str){text.p + n, text.n - n};
+    return true;
+}
+
+bool edge_is_translated(yyjson_val *value)
+{
+    static const char *const seals[] = {EDGE_UNSIGNED, EDGE_TAG_THINKING, EDGE_TAG_REDACTED,
+                                        EDGE_TAG_REASONING, NULL};
+    yyjson_val *type = yyjson_obj_get(value, "type");
+    if (yyjson_equals_str(type, "thinking"))
+        return edge_json_begins(yyjson_obj_get(value, "signature"), seals);
+    if (yyjson_equals_str(type, "reasoning"))
+        return edge_json_begins(yyjson_obj_get(value, "encrypted_content"), seals);
+    return yyjson_equals_str(type, "agent_message") && has_unsealed(value);
+}
+
 /* OpenAI's ciphertexts are Fernet tokens, of which the shortest has 100 bytes of base64. */
 bool edge_is_ciphertext(struct proto_str text)
 {
@@ -46,7 +68,7 @@ bool edge_is_ciphertext(struct proto_str text)
 /* Other edits, and the bound of the input, count on these members. The edge has written none of them. */
 static bool may_go(yyjson_val *value)
 {
-    return edge_is_unsigned(value) && yyjson_get_len(yyjson_obj_get(value, "content")) == 0 &&
+    return edge_is_translated(value) && yyjson_get_len(yyjson_obj_get(value, "content")) == 0 &&
            yyjson_obj_get(value, "output") == NULL &&
            yyjson_obj_get(value, "approval_request_id") == NULL &&
            edge_id_tail(edge_json_str(yyjson_obj_get(value, "id"))) == NULL;

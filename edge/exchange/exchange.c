@@ -354,6 +354,7 @@ static void free_exchange(struct edge_exchange *x)
     x->view->calls--;
     edge_call_close(&x->request.call);
     edge_form_close(&x->request.form);
+    base_buf_close(&x->request.reshaped);
     exchange_reset_reply(&x->reply);
     http_discard(x->ctx->loop, x->ctx->memory, &x->forwarded);
     exchange_drop_body(x);

@@ -5,10 +5,11 @@
  *   1. of an alias: the model has room for the call
  *   2. the target's breaker neither pauses nor rests it, it lacks no token, and its provider's budget
  *      has not just refused the call
- *   3. the target loses nothing of the call in a translation
- *   4. of an alias: the cheaper model, or the earlier one
- *   5. the lower priority
- *   6. the higher lot for the conversation
+ *   3. the call need not become a response there, nor be translated twice
+ *   4. the target loses nothing of the call in a translation
+ *   5. of an alias: the cheaper model, or the earlier one
+ *   6. the lower priority
+ *   7. the higher lot for the conversation
  *
  * A loss shows when the call is first translated. The target is then chosen once more.
  */
@@ -71,12 +72,14 @@ static bool pauses(const struct edge_exchange *x, const struct edge_route *route
            edge_provider_lacks_token(route->provider, NULL);
 }
 
-enum loss { LOSES_NOTHING, LOSES_SOME, LOSES_ALL };
+enum loss { LOSES_NOTHING, LOSES_SOME, LOSES_ALL, LAST_RESORT };
 
-/* An API has only one translation, so all targets that need it lose the same. A strict one refuses. */
+/* Targets that need the same translation lose the same. A strict one refuses. */
 static enum loss loss_at(const struct edge_exchange *x, const struct edge_route *route)
 {
     const struct edge_dialect *dialect = x->request.call.dialect;
+    if (edge_dialect_is_last_resort(dialect, route))
+        return LAST_RESORT;
     if (!x->plan.lossy || edge_dialect_upstream(dialect, route) == dialect)
         return LOSES_NOTHING;
     return route->provider->translate_strict ? LOSES_ALL : LOSES_SOME;
@@ -108,8 +111,7 @@ static bool stands_in(const struct edge_exchange *x, const struct edge_provider 
                       const char *model)
 {
     return serves(x, provider, model) ||
-           (provider->translate == EDGE_TRANSLATE_ALWAYS &&
-            edge_dialect_translation(x->request.call.dialect) != NULL);
+           (provider->translate == EDGE_TRANSLATE_ALWAYS && x->request.call.dialect->translatable);
 }
 
 /* instead_of: see exchange_target; NULL: the client has asked for this model. but: is left out. */

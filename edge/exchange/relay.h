@@ -21,8 +21,8 @@ enum relay_mode {
 /* The provider's answer to one try. */
 struct exchange_reply {
     struct fetch_call *fetch;             /* NULL: no call is under way */
-    struct edge_translator *translator;   /* NULL: no stream of messages is being translated */
-    struct edge_chat_reader *chat_reader; /* the same for a chat */
+    struct edge_translator *translator;   /* Makes a chat of the provider's stream; may be NULL. */
+    struct edge_chat_reader *chat_reader; /* Makes the client's stream of a chat; may be NULL. */
     enum relay_mode mode;
     int status;
     bool began;        /* the client gets this stream, so no other try can follow */

@@ -23,6 +23,7 @@ enum topic {
     HISTORY,       /* edge_repairs.history */
     HINTS,         /* edge_repairs.hints, for these values of the call's hints */
     CHAT_HINTS,    /* edge_amends.no_hints, likewise */
+    AS_RESPONSE,   /* edge_amends.as_response, likewise */
 };
 
 enum { ALWAYS = 0 }; /* The subject of an entry that counts for all calls. */
@@ -186,7 +187,7 @@ static bool may_drop_hints(const struct edge_exchange *x)
     const char *first_model = edge_request_model(r, 0);
     if (r->route->provider->translate_strict || r->call.form != NULL)
         return false;
-    return x->plan.failed || edge_dialect_upstream(r->call.dialect, r->route) != r->call.dialect ||
+    return x->plan.failed || edge_call_upstream(&r->call, r->route) != r->call.dialect ||
            strcmp(r->call.model, first_model) != 0 ||
            r->route != edge_targets_route(x->view->targets, first_model);
 }
@@ -224,6 +225,27 @@ void exchange_note_chat_hints(struct edge_exchange *x, const char *words,
         add_hint_lesson(x, CHAT_HINTS, words, added);
 }
 
+/* ---- the API ---- */
+
+/* OpenAI serves some models only as responses. Others take tools with reasoning only there. */
+bool exchange_needs_response(const struct edge_exchange *x, const char *words)
+{
+    const struct edge_provider *provider = x->request.route->provider;
+    return x->upstream->schema == EDGE_SCHEMA_CHAT && strstr(words, "v1/responses") != NULL &&
+           provider->translate != EDGE_TRANSLATE_NEVER &&
+           edge_provider_speaks(provider, edge_dialect_responses.upstream_path);
+}
+
+const char *exchange_repair_api(struct edge_exchange *x, const char *words,
+                                struct edge_amends *amends)
+{
+    if (!exchange_needs_response(x, words) || !open_call(x))
+        return NULL;
+    amends->as_response = true;
+    add_lesson(x, AS_RESPONSE, edge_hints_values(&x->request.call), 1);
+    return "as a response";
+}
+
 /* ---- later calls ---- */
 
 bool exchange_knows_repairs(const struct edge_exchange *x)
@@ -241,7 +263,8 @@ void exchange_recall_repairs(const struct edge_exchange *x, struct edge_amends *
     edge_seals_find(call, recall_seal, &(struct search){.x = x, .repairs = repairs});
     repairs->history = recall(x, HISTORY, ALWAYS);
     amends->no_hints = recall(x, CHAT_HINTS, ALWAYS) | recall(x, CHAT_HINTS, values);
-    if (may_drop_hints(x))
+    amends->as_response = recall(x, AS_RESPONSE, values) != 0;
+    if (amends->as_response || may_drop_hints(x))
         repairs->hints =
             (recall(x, HINTS, ALWAYS) | recall(x, HINTS, values)) & edge_hints_of(call);
 }

@@ -34,6 +34,10 @@ const char *exchange_repair_reasoning(struct edge_exchange *x, const char *words
                                       struct edge_amends *amends);
 const char *exchange_repair_hint(struct edge_exchange *x, const char *words,
                                  struct edge_amends *amends);
+const char *exchange_repair_api(struct edge_exchange *x, const char *words,
+                                struct edge_amends *amends);
+/* Returns whether the model refuses a chat, but would take the call as a response. */
+bool exchange_needs_response(const struct edge_exchange *x, const char *words);
 /* Notes the hints that edge_call_amend has added to amends->no_hints. It may open the call. */
 void exchange_note_chat_hints(struct edge_exchange *x, const char *words,
                               const struct edge_amends *amends);

@@ -278,6 +278,8 @@ static const char *find_change(struct edge_exchange *x, const struct refusal *r,
         change = "without a beta or its field";
     else if (may_repair)
         change = exchange_repair_reasoning(x, r->words, amends);
+    if (change == NULL && may_repair)
+        change = exchange_repair_api(x, r->words, amends);
     if (change == NULL) {
         change = change_additions(x, r, amends);
         if (change != NULL || !may_repair)
@@ -346,6 +348,9 @@ static bool weigh_refusal(struct edge_exchange *x, bool charged, enum verdict *v
         *verdict = VERDICT_NONE;
     else if (*verdict == VERDICT_NONE && elsewhere && exchange_has_other_target(x))
         *verdict = VERDICT_NOT_HERE;
+    else if (r.status == 404 && exchange_needs_response(x, r.words) &&
+             !exchange_has_other_target(x))
+        *verdict = VERDICT_NONE;
     if (*verdict == VERDICT_NONE && amend(x, &r))
         return true;
     if (sealed || (cause == EDGE_CAUSE_WINDOW && exchange_seek_larger_model(x)))

@@ -62,6 +62,7 @@ static size_t kept(const struct edge_exchange *x)
                           r->sse.joined.cap + r->sse.edited.cap + r->unshown_most +
                           (r->mode != RELAY_STREAM || r->review.due ? came : 0);
     size_t bytes = x->forwarded.end + x->tools.end + (answer > 0 ? answer_times(x) * answer : 0);
+    bytes += x->request.reshaped.end;
     if (x->count.request != NULL)
         bytes += exchange_count_memory(x);
     if (r->fetch != NULL)
@@ -94,6 +95,8 @@ static size_t to_prepare(const struct edge_exchange *x)
                          edge_call_takes_parameters(&r->call, r->route) ||
                          edge_dialect_upstream(r->call.dialect, r->route) != r->call.dialect;
     int copies = (rules->policy != NULL ? GUARD_COPIES : 0) + (drafted ? DRAFT_COPIES : 0);
+    if (edge_dialect_is_last_resort(r->call.dialect, r->route))
+        copies += DRAFT_COPIES;
     if (edge_repairs_any(&x->plan.amends.repairs) || exchange_knows_repairs(x))
         copies += DRAFT_COPIES;
     return kept(x) + parsed + (size_t)copies * parsed;

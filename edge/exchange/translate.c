@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Calls whose provider speaks another API than their client (edge/translate): chats that become
- * messages, and messages and responses that become chats. For all other calls these functions translate
- * nothing.
+ * Calls whose provider speaks another API than their client (edge/translate). An answer becomes a
+ * chat's unless it is one, and then the client's unless that is a chat. For all other calls these
+ * functions translate nothing.
  */
 #include "edge/exchange/translate.h"
 
@@ -29,16 +29,19 @@ static struct edge_chat_source source_of(struct edge_exchange *x)
 {
     return (struct edge_chat_source){.call = &x->request.call,
                                      .tools = &x->tools,
+                                     .sealed = !exchange_becomes_chat(x),
                                      .usage = &x->reply.meter.usage,
                                      .id = x->reserve.id,
                                      .created_s = base_wall_us() / 1000000};
 }
 
-/* The provider bills what it gets. So a body with losses is read like a request of its own. */
+/* The provider bills what it gets. So a body whose parts may differ is read again. */
 static bool read_translation(struct edge_exchange *x)
 {
     struct edge_call *call = &x->request.call;
     struct edge_call sent = {.dialect = x->upstream, .hosted_calls = call->hosted_calls};
+    if (call->dialect->free) /* A count goes no further than to a chat. */
+        sent.dialect = &edge_dialect_chat;
     const struct proto_str body = edge_buf_str(&x->forwarded);
     if (yyjson_arr_size(yyjson_obj_get(call->root, "input")) == 0 && call->dialect->free &&
         yyjson_obj_get(call->root, "messages") == NULL)
@@ -56,13 +59,18 @@ static bool write_translation(struct edge_exchange *x)
     x->request.call.guarded = x->guard != NULL;
     if (base_buf_reserve(&x->forwarded, r->call.body_len) < 0) /* so it seldom has to move */
         return edge_error_no_memory(&x->error);
-    const bool ok = exchange_becomes_chat(x)
-                        ? edge_to_chat_request(&r->call, r->route, x->bound.max_output, &x->tools,
-                                               &x->forwarded, &x->losses, &x->error)
-                        : edge_translate_request(&r->call, r->route, x->bound.max_output,
-                                                 &x->forwarded, &x->losses, &x->error);
+    const struct edge_translation translation = {.call = &r->call,
+                                                 .upstream = x->upstream,
+                                                 .route = r->route,
+                                                 .max_output = x->bound.max_output,
+                                                 .tools = &x->tools,
+                                                 .losses = &x->losses};
+    const bool ok = edge_translate_request(&translation, &x->forwarded, &x->error);
+    const bool differs = edge_losses_any(&x->losses) ||
+                         edge_dialect_is_composed(r->call.dialect, x->upstream) ||
+                         x->upstream->schema == EDGE_SCHEMA_RESPONSES;
     x->plan.lossy |= !ok || edge_losses_any(&x->losses);
-    if (!ok || (edge_losses_any(&x->losses) && !read_translation(x)))
+    if (!ok || (differs && !read_translation(x)))
         return false;
     return edge_hosts_append(&r->call, r->route, &x->forwarded) || edge_error_no_memory(&x->error);
 }
@@ -82,12 +90,12 @@ static void choose_betas(struct edge_exchange *x)
                           &x->losses);
 }
 
-/* Chat completions cannot count tokens, and bedrock-runtime lacks Anthropic's path for that. */
+/* A translated count is estimated, and bedrock-runtime lacks Anthropic's path for that. */
 static bool counts_here(const struct edge_exchange *x)
 {
     const bool at_bedrock = x->request.route->provider->layout == EDGE_LAYOUT_BEDROCK &&
                             x->upstream->schema == EDGE_SCHEMA_MESSAGES;
-    return x->request.call.dialect->free && (at_bedrock || exchange_becomes_chat(x));
+    return x->request.call.dialect->free && (at_bedrock || translates(x));
 }
 
 static bool write_in_upstream(struct edge_exchange *x)
@@ -97,6 +105,8 @@ static bool write_in_upstream(struct edge_exchange *x)
     x->losses.full = x->losses.told = false;
     if (translates(x) && !write_translation(x))
         return false;
+    if (edge_losses_any(&r->reshape_losses))
+        edge_losses_merge(&x->losses, &r->reshape_losses);
     choose_betas(x);
     if (translates(x))
         return true;
@@ -137,7 +147,7 @@ static void hash_body(struct edge_exchange *x)
 bool exchange_write_body(struct edge_exchange *x)
 {
     const struct edge_request *r = &x->request;
-    x->upstream = edge_dialect_upstream(r->call.dialect, r->route);
+    x->upstream = edge_call_upstream(&r->call, r->route);
     exchange_drop_body(x);
     if (!write_in_upstream(x) ||
         !edge_cloud_edit(&r->call, r->route, &x->betas.terms, &x->forwarded, &x->error))
@@ -167,39 +177,61 @@ bool exchange_count_here(struct edge_exchange *x)
     return true;
 }
 
+static bool events_to_chat(struct edge_exchange *x, bool last)
+{
+    struct exchange_reply *reply = &x->reply;
+    if (x->upstream->schema == EDGE_SCHEMA_CHAT)
+        return true;
+    if (reply->translator == NULL)
+        reply->translator = edge_translator_new(&x->request.call, x->upstream, &reply->meter,
+                                                base_wall_us() / 1000000);
+    return reply->translator != NULL &&
+           edge_translator_feed(reply->translator, &reply->fetch->in, last);
+}
+
+static bool events_from_chat(struct edge_exchange *x, edge_sse_judge *meter, bool last)
+{
+    struct exchange_reply *reply = &x->reply;
+    if (x->request.call.dialect->schema == EDGE_SCHEMA_CHAT)
+        return true;
+    if (reply->chat_reader == NULL) {
+        const struct edge_chat_source source = source_of(x);
+        reply->chat_reader = edge_chat_reader_new(&source, meter, x);
+    }
+    return reply->chat_reader != NULL &&
+           edge_chat_reader_feed(reply->chat_reader, &reply->fetch->in, last);
+}
+
 bool exchange_translate_events(struct edge_exchange *x, edge_sse_judge *meter)
 {
     struct exchange_reply *reply = &x->reply;
     const bool last = reply->fetch->end == FETCH_COMPLETE;
     if (reply->framed)
         edge_frames_feed(&reply->frames, &reply->fetch->in, last);
-    if (!translates(x))
+    return !translates(x) || (events_to_chat(x, last) && events_from_chat(x, meter, last));
+}
+
+static bool answer_to_chat(struct edge_exchange *x)
+{
+    struct exchange_reply *reply = &x->reply;
+    if (x->upstream->schema == EDGE_SCHEMA_CHAT)
         return true;
-    if (exchange_becomes_chat(x)) {
-        if (reply->chat_reader == NULL) {
-            const struct edge_chat_source source = source_of(x);
-            reply->chat_reader = edge_chat_reader_new(&source, meter, x);
-        }
-        return reply->chat_reader != NULL &&
-               edge_chat_reader_feed(reply->chat_reader, &reply->fetch->in, last);
-    }
-    if (reply->translator == NULL)
-        reply->translator =
-            edge_translator_new(&x->request.call, &reply->meter, base_wall_us() / 1000000);
-    return reply->translator != NULL &&
-           edge_translator_feed(reply->translator, &reply->fetch->in, last);
+    return !reply->meter.off_schema &&
+           edge_translate_answer(&x->request.call, x->upstream, &reply->answer, &reply->meter.usage,
+                                 base_wall_us() / 1000000);
 }
 
 bool exchange_translate_answer(struct edge_exchange *x)
 {
-    if (exchange_becomes_chat(x)) {
-        const struct edge_chat_source source = source_of(x);
-        return edge_chat_answer(&source, x->reply.status, &x->reply.answer);
-    }
     if (!translates(x))
         return true;
-    return !x->reply.meter.off_schema &&
-           edge_translate_answer(&x->reply.answer, &x->reply.meter.usage, base_wall_us() / 1000000);
+    const bool is_chat = answer_to_chat(x);
+    if (x->request.call.dialect->schema == EDGE_SCHEMA_CHAT)
+        return is_chat;
+    if (!is_chat && x->reply.mode != RELAY_ERROR) /* The next step reads errors of any shape. */
+        return false;
+    const struct edge_chat_source source = source_of(x);
+    return edge_chat_answer(&source, x->reply.status, &x->reply.answer);
 }
 
 void exchange_end_translation(struct edge_exchange *x)

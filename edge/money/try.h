@@ -96,7 +96,7 @@ static inline bool edge_try_has_open_cost(const struct edge_try *t)
 
 static inline bool edge_try_is_translated(const struct edge_try *t)
 {
-    return edge_dialect_upstream(t->call->dialect, t->route) != t->call->dialect;
+    return edge_call_upstream(t->call, t->route) != t->call->dialect;
 }
 
 /* Returns whether a count is near the bill. It is not for searches, stored context and a chat's

@@ -200,10 +200,14 @@ static void send_request(struct probe_call *c)
     struct edge_betas betas = {0};
     edge_betas_choose(&betas, call, c->route, NULL, &losses);
     base_buf_clear(&c->forwarded);
-    const bool written =
-        c->upstream != call->dialect
-            ? edge_translate_request(call, c->route, bound, &c->forwarded, &losses, &error)
-            : edge_call_edit(call, c->route, bound, &c->forwarded, &error);
+    const struct edge_translation translation = {.call = call,
+                                                 .upstream = c->upstream,
+                                                 .route = c->route,
+                                                 .max_output = bound,
+                                                 .losses = &losses};
+    const bool written = c->upstream != call->dialect
+                             ? edge_translate_request(&translation, &c->forwarded, &error)
+                             : edge_call_edit(call, c->route, bound, &c->forwarded, &error);
     if (!written || !edge_cloud_edit(call, c->route, &betas.terms, &c->forwarded, &error)) {
         give_up(c, error.message);
         return;

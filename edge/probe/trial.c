@@ -40,8 +40,9 @@ static bool lacks_api(const struct probe_call *c)
 
 static void ask_stream(struct probe_trial *t)
 {
-    /* If chats are translated for this provider, the stream is one of them. */
-    const bool translated = edge_dialect_upstream(&edge_dialect_chat, t->route) == t->api;
+    /* If chats become messages for this provider, the stream is one of them. */
+    const bool translated = t->api->schema == EDGE_SCHEMA_MESSAGES &&
+                            edge_dialect_upstream(&edge_dialect_chat, t->route) == t->api;
     probe_call_start(prepare(t, &t->stream, on_last), translated ? &edge_dialect_chat : t->api,
                      t->model, probe_trial_price(t), true);
 }

@@ -14,27 +14,56 @@ bool edge_models_are_known(struct edge_request *r, struct edge_error *error)
     return false;
 }
 
+/* Returns the APIs in which a call can go to the route, as far as they are known. */
+static uint32_t apis_of(const struct edge_route *route)
+{
+    uint32_t apis = route->provider->dialects;
+    for (const struct edge_dialect *const *d = edge_dialects; apis != 0 && *d != NULL; d++)
+        if ((*d)->name != NULL &&
+            (edge_dialect_reaches(*d, route) || edge_dialect_falls_back(*d, route)))
+            apis |= edge_provider_dialect((*d)->name);
+    return apis;
+}
+
+static bool refuse_api(const struct edge_request *r, struct edge_error *error)
+{
+    const char *model;
+    uint32_t apis = 0;
+    for (unsigned i = 0; (model = edge_request_model(r, i)) != NULL; i++)
+        for (const struct edge_route *route = edge_targets_route(r->targets, model); route != NULL;
+             route = route->next)
+            apis |= apis_of(route);
+    char names[EDGE_DIALECT_NAMES] = "";
+    struct proto_text t = proto_text_over(names, sizeof names);
+    edge_provider_name_dialects(&t, apis);
+    edge_error_of_request(error, "model", "dialect_not_served", "The model '%s' is not served at %s.",
+                          r->asked, r->call.dialect->path);
+    if (apis != 0)
+        edge_error_add(error, " Its APIs are: %s.", names);
+    return false;
+}
+
 bool edge_model_find(struct edge_request *r, struct edge_error *error)
 {
     const struct edge_targets *targets = r->targets;
     const char *model;
-    uint32_t others = 0; /* APIs that its targets are known to speak */
+    const struct edge_dialect *dialect = r->call.dialect;
     bool routed = false;
-    const struct edge_route *as_chat = NULL;
+    const struct edge_route *translated = NULL;
     memcpy(r->asked, r->call.model, sizeof r->asked);
     r->alias = edge_targets_alias(targets, r->asked);
     for (unsigned i = 0; (model = edge_request_model(r, i)) != NULL; i++)
         for (r->route = edge_targets_route(targets, model); r->route != NULL;
              r->route = r->route->next) {
-            if (edge_dialect_reaches(r->call.dialect, r->route))
+            const bool reaches = edge_dialect_reaches(dialect, r->route);
+            if (reaches && !edge_dialect_is_last_resort(dialect, r->route))
                 return true;
             routed = true;
-            others |= r->route->provider->dialects;
-            if (as_chat == NULL && edge_dialect_falls_back(r->call.dialect, r->route))
-                as_chat = r->route;
+            if (translated == NULL && (reaches || edge_dialect_falls_back(dialect, r->route)))
+                translated = r->route;
         }
-    r->route = as_chat;
-    r->falls_back = as_chat != NULL;
+    r->route = translated;
+    r->falls_back = translated != NULL;
     if (r->falls_back)
         return true;
     if (!routed) {
@@ -43,10 +72,5 @@ bool edge_model_find(struct edge_request *r, struct edge_error *error)
         error->param = "model";
         return false;
     }
-    char names[EDGE_DIALECT_NAMES] = "";
-    struct proto_text t = proto_text_over(names, sizeof names);
-    edge_provider_name_dialects(&t, others);
-    return edge_error_of_request(
-        error, "model", "dialect_not_served", "The model '%s' is not served at %s.%s%s%s", r->asked,
-        r->call.dialect->path, others != 0 ? " Its APIs are: " : "", names, others != 0 ? "." : "");
+    return refuse_api(r, error);
 }

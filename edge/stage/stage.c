@@ -2,6 +2,7 @@
 #include "edge/stage/stage.h"
 
 #include "edge/dialect/path.h"
+#include "edge/translate/reshape.h"
 #include "proto/http/request.h"
 
 static bool check_encoding(struct edge_request *r, struct edge_error *error)
@@ -29,6 +30,20 @@ static bool read_form(struct edge_request *r, const char *body, size_t n, struct
     r->call.form = &r->form;
     return edge_form_read(&r->form, http_request_header(r->http, "content-type"), body, n, error) &&
            edge_call_read(&r->call, r->form.json, r->form.json_len, error);
+}
+
+/* Some clients write a chat in the shapes of other APIs. The call goes on with the usual shape. */
+static bool read_json(struct edge_request *r, const char *body, size_t n, struct edge_error *error)
+{
+    struct edge_call *call = &r->call;
+    const bool ok = edge_call_read(call, body, n, error);
+    if (!edge_needs_reshaping(call, ok))
+        return ok;
+    *error = (struct edge_error){0};
+    if (!edge_reshape(call, &r->reshaped, &r->reshape_losses, error))
+        return false;
+    edge_call_close(call);
+    return edge_call_read(call, base_buf_at(&r->reshaped), base_buf_len(&r->reshaped), error);
 }
 
 static const struct edge_stage stages[] = {
@@ -59,7 +74,7 @@ bool edge_request_check_body(struct edge_request *r, struct edge_error *error)
         return edge_call_read(&r->call, "{}", 2, error);
     const char *body = http_request_body(r->http, &n);
     if (!(r->call.dialect->takes_form ? read_form(r, body, n, error)
-                                      : edge_call_read(&r->call, body, n, error)))
+                                      : read_json(r, body, n, error)))
         return false;
     for (size_t i = 0; i < STAGES; i++)
         if (stages[i].body != NULL && !stages[i].body(r, error))

@@ -8,6 +8,7 @@
 
 #include "edge/dialect/dialect.h"
 #include "edge/dialect/form.h"
+#include "edge/translate/losses.h"
 
 struct http_request;
 
@@ -32,6 +33,8 @@ struct edge_request {
     /* what is called, from the body */
     struct edge_call call;          /* its dialect is known from the start */
     struct edge_form form;          /* if the dialect takes one */
+    struct base_buf reshaped;       /* The call's body, if edge/translate/reshape.h has made it. */
+    struct edge_losses reshape_losses;
     char asked[PROTO_NAME_MAX + 1]; /* the model that the client named; call.model is what runs */
     const struct edge_alias *alias; /* of that name; NULL: none */
     bool falls_back;                /* no target takes the call's API: edge_dialect_falls_back */

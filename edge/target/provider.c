@@ -244,6 +244,11 @@ bool edge_provider_speaks(const struct edge_provider *p, const char *upstream_pa
     return (p->dialects & dialect_bit(name, strcspn(name, "/"))) != 0;
 }
 
+uint32_t edge_provider_dialect(const char *name)
+{
+    return dialect_bit(name, strlen(name));
+}
+
 void edge_provider_name_dialects(struct proto_text *t, uint32_t dialects)
 {
     for (unsigned i = 0; i < DIALECTS; i++)

@@ -87,6 +87,8 @@ const char *edge_provider_signer(const struct edge_provider *p, unsigned i);
 /* Whether it serves a path behind its base_url. The path's first part names the API:
  * "/messages/count_tokens" belongs to `messages`. */
 bool edge_provider_speaks(const struct edge_provider *p, const char *upstream_path);
+/* Returns the bit in `dialects` of the API with this name, or 0 if there is none. */
+uint32_t edge_provider_dialect(const char *name);
 /* Writes the names of these APIs: "chat, responses". */
 void edge_provider_name_dialects(struct proto_text *t, uint32_t dialects);
 

@@ -2,7 +2,6 @@
  * A chat's answer as one of Anthropic's messages. A chat reports its tokens at the end, so all of them
  * stand in `message_delta`.
  */
-#include "edge/dialect/unsigned.h"
 #include "edge/translate/reader.h"
 
 #define EVENT(type) "event: " type "\ndata: {'type':'" type "'"
@@ -50,8 +49,8 @@ static void put_block(struct edge_writer *w, struct item *item, bool whole)
 {
     const struct proto_str text = whole ? edge_buf_str(&item->text) : proto_str_of("");
     if (item->kind == ITEM_REASONING) {
-        edge_write(w, "{'type':'thinking','thinking':%s,'signature':'%r'}", text,
-                   proto_str_of(whole ? EDGE_UNSIGNED : ""));
+        edge_write(w, "{'type':'thinking','thinking':%s,'signature':%s}", text,
+                   whole ? reader_seal(item) : proto_str_of(""));
     } else if (item->kind != ITEM_CALL) {
         edge_write(w, "{'type':'text','text':%s}", text);
     } else {
@@ -130,7 +129,7 @@ static void add_to_block(struct edge_chat_reader *r, struct item *item, struct p
 static void close_block(struct edge_chat_reader *r, struct item *item)
 {
     if (item->kind == ITEM_REASONING)
-        put_delta(r, "signature", "signature", proto_str_of(EDGE_UNSIGNED));
+        put_delta(r, "signature", "signature", reader_seal(item));
     edge_write(&r->events, EVENT("content_block_stop") ",'index':%d}\n\n", (int64_t)r->at);
 }
 

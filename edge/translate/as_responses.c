@@ -2,7 +2,6 @@
  * A chat's answer as one of OpenAI's responses. Reasoning is an item's summary: clients show that, and
  * send it back. The response is not stored, and does not repeat the request's settings.
  */
-#include "edge/dialect/unsigned.h"
 #include "edge/translate/reader.h"
 
 #include <stdio.h>
@@ -105,7 +104,7 @@ static void put_item(struct edge_chat_reader *r, struct edge_writer *w, size_t i
     put_id(r, w, i);
     edge_write(w, ",'type':'%r'", proto_str_of(words->type));
     if (item->kind == ITEM_REASONING)
-        edge_write(w, ",'encrypted_content':'" EDGE_UNSIGNED "'");
+        edge_write(w, ",'encrypted_content':%s", reader_seal(item));
     else
         edge_write(w, ",'status':'%r'",
                    proto_str_of(!whole ? "in_progress"

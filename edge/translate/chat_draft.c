@@ -121,6 +121,8 @@ void chat_image(struct chat_draft *c, const char *head, struct proto_str rest, y
 {
     struct edge_writer w = {.out = &c->user.parts};
     begin_part(c, &w, ",{'type':'image_url','image_url':{'url':'%r", head, rest);
+    if (c->d.upstream->schema == EDGE_SCHEMA_MESSAGES) /* Claude has one level of detail. */
+        detail = NULL;
     if (yyjson_equals_str(detail, "original")) /* a chat has nothing finer */
         edge_write(&w, ",'detail':'high'");
     else if (!yyjson_equals_str(detail, "auto"))
@@ -156,6 +158,8 @@ static void put_assistant(struct chat_draft *c)
     else if (c->wants_reasoning && (calls || tools_count(c->tools) > 0) &&
              !edge_hint_is_refused(c->call, EDGE_HINT_REASONING))
         edge_write(w, ",'reasoning_content':' '"); /* an empty one counts as none */
+    if (base_buf_len(&c->thoughts) > 0)
+        edge_write(w, ",'thinking_blocks':[%r]", edge_buf_str(&c->thoughts));
     if (calls)
         edge_write(w, ",'tool_calls':[%r]", edge_buf_str(&c->calls));
     edge_write(w, "}");
@@ -202,6 +206,7 @@ static void end_message(struct chat_draft *c)
     base_buf_clear(&c->text);
     base_buf_clear(&c->parts);
     base_buf_clear(&c->reasoning);
+    base_buf_clear(&c->thoughts);
     base_buf_clear(&c->calls);
     c->open = false;
 }
@@ -261,7 +266,32 @@ void chat_reasoning(struct chat_draft *c, struct proto_str text, yyjson_val *sig
         add_paragraph(c, &c->reasoning, text);
 }
 
-void chat_call(struct chat_draft *c, yyjson_val *id, const struct tool *tool, yyjson_val *arguments)
+void chat_sealed_reasoning(struct chat_draft *c, struct proto_str text, yyjson_val *seal)
+{
+    struct edge_writer w = {.out = &c->thoughts};
+    struct proto_str rest;
+    const bool to_messages = c->d.upstream->schema == EDGE_SCHEMA_MESSAGES;
+    const bool to_responses = c->d.upstream->schema == EDGE_SCHEMA_RESPONSES;
+    if (to_messages && edge_seal_untag(seal, EDGE_TAG_THINKING, &rest))
+        edge_write(&w, ",{'type':'thinking','thinking':%s,'signature':%s}", text, rest);
+    else if (to_messages && edge_seal_untag(seal, EDGE_TAG_REDACTED, &rest))
+        edge_write(&w, ",{'type':'redacted_thinking','data':%s}", rest);
+    else if (to_responses && edge_seal_untag(seal, EDGE_TAG_REASONING, &rest))
+        edge_write(&w, ",{'type':'thinking','thinking':%s,'signature':%v}", text, seal);
+    c->d.w.failed |= w.failed;
+}
+
+static void add_custom_call(struct chat_draft *c, yyjson_val *id, const struct tool *tool,
+                            yyjson_val *input)
+{
+    struct edge_writer w = {.out = &c->calls};
+    edge_write(&w, ",{'id':%s,'type':'custom','custom':{'name':%s,'input':%s}}", edge_json_str(id),
+               proto_str_of(tool->function), edge_json_str(input));
+    c->d.w.failed |= w.failed;
+}
+
+static void add_function_call(struct chat_draft *c, yyjson_val *id, const struct tool *tool,
+                              yyjson_val *arguments)
 {
     struct base_buf json = {0};
     struct edge_writer w = {.out = &c->calls}, inner = {.out = &json};
@@ -279,6 +309,14 @@ void chat_call(struct chat_draft *c, yyjson_val *id, const struct tool *tool, yy
     edge_write(&w, first && c->wants_signatures ? NO_SIGNATURE "}" : "}");
     base_buf_close(&json);
     c->d.w.failed |= w.failed || inner.failed;
+}
+
+void chat_call(struct chat_draft *c, yyjson_val *id, const struct tool *tool, yyjson_val *arguments)
+{
+    if (tool->kind == TOOL_CUSTOM && c->keeps_custom)
+        add_custom_call(c, id, tool, arguments);
+    else
+        add_function_call(c, id, tool, arguments);
     c->unanswered++;
 }
 
@@ -287,6 +325,18 @@ void chat_end_messages(struct chat_draft *c)
     end_message(c);
     end_user(c);
     edge_write(&c->d.w, "]");
+}
+
+bool chat_close(struct chat_draft *c)
+{
+    base_buf_close(&c->text);
+    base_buf_close(&c->parts);
+    base_buf_close(&c->reasoning);
+    base_buf_close(&c->thoughts);
+    base_buf_close(&c->calls);
+    base_buf_close(&c->user.parts);
+    base_buf_close(&c->user.text);
+    return draft_close(&c->d);
 }
 
 /* ---- tools ---- */
@@ -339,6 +389,19 @@ static void put_description(struct chat_draft *c, const struct tool *t, bool fir
     c->d.w.failed |= w.failed;
 }
 
+void chat_put_custom_tool(struct edge_writer *w, struct proto_str name, yyjson_val *flat)
+{
+    yyjson_val *format = yyjson_obj_get(flat, "format");
+    edge_write(w, ",{'type':'custom','custom':{'name':%s", name);
+    edge_write_copy(w, flat, "description");
+    if (yyjson_obj_get(format, "definition") != NULL)
+        edge_write(w, ",'format':{'type':'grammar','grammar':{'syntax':%v,'definition':%v}}",
+                   yyjson_obj_get(format, "syntax"), yyjson_obj_get(format, "definition"));
+    else
+        edge_write_member(w, "format", format);
+    edge_write(w, "}}");
+}
+
 static void put_tool(struct chat_draft *c, const struct tool *t, bool first_of_space)
 {
     struct edge_writer *w = &c->d.w;
@@ -385,7 +448,10 @@ void chat_put_tools(struct chat_draft *c, const char *choice, const struct tool 
         if (!t->offered)
             continue;
         edge_write(w, any ? "" : ",'tools':[");
-        put_tool(c, t, is_first_of_space(c->tools, i));
+        if (t->kind == TOOL_CUSTOM && c->keeps_custom)
+            chat_put_custom_tool(w, proto_str_of(t->function), t->definition);
+        else
+            put_tool(c, t, is_first_of_space(c->tools, i));
         any = true;
     }
     if (!any) {
@@ -394,7 +460,10 @@ void chat_put_tools(struct chat_draft *c, const char *choice, const struct tool 
         return;
     }
     edge_write(w, one_call ? "],'parallel_tool_calls':false" : "]");
-    if (chosen != NULL)
+    if (chosen != NULL && chosen->kind == TOOL_CUSTOM && c->keeps_custom)
+        edge_write(w, ",'tool_choice':{'type':'custom','custom':{'name':%s}}",
+                   proto_str_of(chosen->function));
+    else if (chosen != NULL)
         edge_write(w, ",'tool_choice':{'type':'function','function':{'name':%s}}",
                    proto_str_of(chosen->function));
     else if (choice != NULL)

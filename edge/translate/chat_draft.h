@@ -32,6 +32,7 @@ struct chat_draft {
      * are derived from struct edge_provider_kind (edge/target/kind.h). */
     bool exact_chat, wants_signatures;
     bool wants_reasoning; /* The provider refuses an assistant's message without reasoning. */
+    bool keeps_custom;    /* A custom tool stays one, because the answer is not translated. */
     /* A client can declare tools as "deferred": the model sees them only after a tool search has
      * found them. If the client has asked the provider to run that search, the translation drops
      * the search and sets this flag. The model then sees the deferred tools from the start. */
@@ -45,7 +46,7 @@ struct chat_draft {
     bool open;           /* The current message has not been written to the output yet. */
     /* These buffers collect the current system, assistant or tool message. The field `user`
      * collects a user message. */
-    struct base_buf text, reasoning, calls;
+    struct base_buf text, reasoning, thoughts, calls;
     /* If cache marks are used, a message's content is a list of parts. This buffer holds the
      * current message's finished parts, which come before `text`. */
     struct base_buf parts;
@@ -92,11 +93,17 @@ void chat_file(struct chat_draft *c, const char *head, struct proto_str rest, yy
 /* Adds the model's reasoning from an earlier turn, but only if `signature` is EDGE_UNSIGNED. The
  * edge puts that signature on reasoning that it has translated from a chat response. */
 void chat_reasoning(struct chat_draft *c, struct proto_str text, yyjson_val *signature);
+/* Adds reasoning whose seal has the tag of the provider's API (edge/dialect/unsigned.h) to the
+ * message's `thinking_blocks`. Other reasoning is left out. */
+void chat_sealed_reasoning(struct chat_draft *c, struct proto_str text, yyjson_val *seal);
 /* Adds a tool call to the assistant's message. `arguments` is a JSON value, or a string that
  * contains JSON. For a TOOL_CUSTOM, it is the tool's input text. */
 void chat_call(struct chat_draft *c, yyjson_val *id, const struct tool *tool,
                yyjson_val *arguments);
 void chat_end_messages(struct chat_draft *c);
+
+/* Frees the draft's memory, and returns what draft_close does. */
+bool chat_close(struct chat_draft *c);
 
 /* ---- tools ---- */
 
@@ -105,6 +112,8 @@ void chat_end_messages(struct chat_draft *c);
 bool chat_name_tool(struct chat_draft *c, struct tool *t, yyjson_val *space, struct proto_str name);
 /* Adds the tool, or replaces an earlier definition. */
 void chat_add_tool(struct chat_draft *c, const struct tool *t);
+/* Writes a custom tool of the Responses API as one of a chat. */
+void chat_put_custom_tool(struct edge_writer *w, struct proto_str name, yyjson_val *flat);
 /* Writes the request's `tools` and `tool_choice`. `chosen` is the tool that the model must call, or
  * NULL. If `chosen` is NULL, `choice` is "auto", "none", "required", or NULL if the client has made
  * no choice. `one_call` forbids parallel tool calls. */

@@ -9,6 +9,9 @@
 
 static void refuse(struct draft *d, const char *place, const char *name, const char *reason)
 {
+    static const char *const apis[EDGE_SCHEMAS] = {[EDGE_SCHEMA_CHAT] = "chat completions",
+                                                   [EDGE_SCHEMA_MESSAGES] = "Anthropic's API",
+                                                   [EDGE_SCHEMA_RESPONSES] = "the Responses API"};
     char item[64] = "";
     if (d->refused)
         return;
@@ -17,10 +20,8 @@ static void refuse(struct draft *d, const char *place, const char *name, const c
         snprintf(item, sizeof item, "%s[%zu].", d->list, d->item);
     edge_error_of_request(d->error, d->list, "not_translatable",
                           "'%s%s%.64s'%s cannot be translated to %s, which this model "
-                          "speaks. Change it, leave it out, or call /v1/%s.",
-                          item, place, name, reason,
-                          d->to_chat ? "chat completions" : "Anthropic's API",
-                          d->to_chat ? "chat/completions" : "messages");
+                          "speaks. Change it, leave it out, or call %s.",
+                          item, place, name, reason, apis[d->upstream->schema], d->upstream->path);
 }
 
 void draft_refuse(struct draft *d, const char *place, const char *name)
@@ -119,6 +120,37 @@ void draft_tolerate(struct draft *d, yyjson_val *object, const char *place,
     d->strict = false;
     draft_allow(d, object, place, names);
     d->strict = strict;
+}
+
+/* These fields of OpenAI's API ask for something that the provider cannot do. */
+static const char *const refused[] = {
+    "n",     "logprobs",   "top_logprobs", "logit_bias",    "audio", "modalities",
+    "store", "prediction", "functions",    "function_call", NULL};
+
+/* Many clients send these with the value that asks for nothing. */
+static bool is_neutral(yyjson_val *name, yyjson_val *value)
+{
+    int64_t n;
+    if (edge_json_among(name, DRAFT_NAMES("frequency_penalty", "presence_penalty", "top_logprobs")))
+        return edge_json_number_up(value, &n) && n == 0;
+    if (edge_json_among(name, DRAFT_NAMES("logprobs", "store")))
+        return yyjson_is_false(value);
+    if (yyjson_equals_str(name, "n"))
+        return edge_json_count(value, &n) && n == 1;
+    if (yyjson_equals_str(name, "modalities"))
+        return yyjson_arr_size(value) == 1 &&
+               yyjson_equals_str(yyjson_arr_get_first(value), "text");
+    return yyjson_equals_str(name, "logit_bias") && yyjson_obj_size(value) == 0;
+}
+
+void draft_lack_field(struct draft *d, yyjson_val *name, yyjson_val *value)
+{
+    if (!edge_json_given(value) || is_neutral(name, value))
+        return;
+    if (edge_json_among(name, refused))
+        draft_refuse(d, "", yyjson_get_str(name));
+    else
+        draft_drop(d, "", edge_json_str(name));
 }
 
 yyjson_val *draft_array(struct draft *d, yyjson_val *object, const char *name)

@@ -9,25 +9,31 @@
 #ifndef HOLDFAST_EDGE_TRANSLATE_DRAFT_H
 #define HOLDFAST_EDGE_TRANSLATE_DRAFT_H
 
-#include "edge/dialect/error.h"
+#include "edge/dialect/dialect.h"
 #include "edge/translate/losses.h"
 #include "edge/translate/writer.h"
 
 #define DRAFT_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
 /* Codex adds this field to its items. It tells a model nothing. */
 #define DRAFT_CODEX_LABEL "internal_chat_message_metadata_passthrough"
+#define DRAFT_CACHE_MARK ",'cache_control':{'type':'ephemeral'}"
+/* What Gemini and LiteLLM add to an answer, and want back. It means nothing to another provider. */
+#define DRAFT_FOREIGN_NOTES "extra_content", "thought_signature", "provider_specific_fields"
 
 struct draft {
     struct edge_writer w;
     struct edge_error *error;
     bool refused;
-    bool to_chat;     /* else to messages */
+    const struct edge_dialect *upstream; /* The provider gets the request in this API. */
     const char *list; /* the member of the request whose item is translated; NULL: none */
     size_t item;
     bool strict;     /* The provider has translate_strict. */
     bool guarded;    /* Guardrails check the request. */
     bool lacks_tool; /* A hosted tool was dropped. */
     bool wants_json; /* The system prompt must ask for a JSON object. */
+    bool adds_marks; /* The edge chooses what Claude caches. */
+    bool for_claude; /* The model's name says that it is Claude. */
+    size_t merge_steps; /* The work that schema_merge.c has done for this request. */
     struct edge_losses *losses;
     struct base_buf words; /* A text while it is put together. */
     /* These belong to words.c. */
@@ -60,6 +66,8 @@ void draft_allow(struct draft *d, yyjson_val *object, const char *place, const c
 /* The same for an object whose other fields even a strict draft does not refuse. */
 void draft_tolerate(struct draft *d, yyjson_val *object, const char *place,
                     const char *const *names);
+/* Refuses or drops a field of a chat that the provider's API lacks, unless it asks for nothing. */
+void draft_lack_field(struct draft *d, yyjson_val *name, yyjson_val *value);
 /* A member that must be an array if it is given. */
 yyjson_val *draft_array(struct draft *d, yyjson_val *object, const char *name);
 /* The text without the white space at its end, which is that of Unicode. */
@@ -81,6 +89,14 @@ struct draft_schema {
 };
 /* schema.c: writes the schema in the form that Claude can enforce. */
 void draft_schema(struct draft *d, const struct draft_schema *s);
+
+/* schema_merge.c: returns an equivalent schema in which one place lists all the fields of an object,
+ * so that it can be closed. The caller frees it. NULL: the schema stays as it is. */
+yyjson_doc *draft_merge_schema(struct draft *d, const struct draft_schema *s);
+
+/* These write the fields of the chat d->root, except the model and its bound. */
+void draft_as_message(struct draft *d);                                /* request.c */
+void draft_as_response(struct draft *d, const struct edge_call *call); /* to_responses.c */
 
 /* turns.c: writes `system` and `messages`. */
 void draft_turns(struct draft *d, yyjson_val *messages);

@@ -153,7 +153,9 @@ static void put_block(struct chat_draft *c, yyjson_val *block, bool nested)
         put_call(c, block);
     } else if ((edge_json_is(block, "thinking") || edge_json_is(block, "redacted_thinking")) &&
                by_model) {
-        chat_reasoning(c, edge_json_text(block, "thinking"), yyjson_obj_get(block, "signature"));
+        const struct proto_str thinking = edge_json_text(block, "thinking");
+        chat_reasoning(c, thinking, yyjson_obj_get(block, "signature"));
+        chat_sealed_reasoning(c, thinking, yyjson_obj_get(block, "signature"));
     } else if (edge_json_is(block, "tool_reference")) {
         offer_tool(c, edge_json_text(block, "tool_name"), true);
         chat_text(c, proto_str_of("This tool can now be called:"));

@@ -63,6 +63,8 @@ static void put_tools(struct chat_draft *c, yyjson_val *root)
     const bool named = (edge_json_is(choice, "function") || edge_json_is(choice, "custom")) &&
                        chat_name_tool(c, &chosen, yyjson_obj_get(choice, "namespace"),
                                       edge_json_text(choice, "name"));
+    if (named && edge_json_is(choice, "custom"))
+        chosen.kind = TOOL_CUSTOM;
     if (!named)
         draft_allow_only(&c->d, root, "", "tool_choice", DRAFT_NAMES("auto", "none", "required"));
     chat_put_tools(c, yyjson_get_str(choice), named ? &chosen : NULL,
@@ -207,10 +209,12 @@ static void put_reasoning(struct chat_draft *c, yyjson_val *item)
         if (!edge_json_is(part, "reasoning_text") && !edge_json_is(part, "text"))
             draft_drop_type(&c->d, "content.", part);
     }
+    yyjson_val *seal = yyjson_obj_get(item, "encrypted_content");
     chat_begin(c, CHAT_ASSISTANT);
-    JSON_EACH_ITEM (part, summary) {
-        chat_reasoning(c, edge_json_text(part, "text"), yyjson_obj_get(item, "encrypted_content"));
-    }
+    JSON_EACH_ITEM (part, summary)
+        chat_reasoning(c, edge_json_text(part, "text"), seal);
+    /* The edge has written the signed text as one part. */
+    chat_sealed_reasoning(c, edge_json_text(yyjson_arr_get_first(summary), "text"), seal);
 }
 
 static void put_item(struct chat_draft *c, yyjson_val *item)
@@ -295,6 +299,29 @@ static void check_state(struct chat_draft *c, yyjson_val *root)
                              "nothing is stored: send the whole conversation in each call");
 }
 
+/* Claude refuses to think beside these settings. */
+static bool forbids_thinking(yyjson_val *root)
+{
+    yyjson_val *choice = yyjson_obj_get(root, "tool_choice");
+    return edge_json_given(yyjson_obj_get(root, "temperature")) ||
+           edge_json_given(yyjson_obj_get(root, "top_p")) ||
+           (edge_json_given(choice) && !edge_json_among(choice, DRAFT_NAMES("auto", "none")));
+}
+
+/* An effort asks for reasoning, but some models of Claude think only if `thinking` is set. Their
+ * lowest effort is `low`. */
+static void put_effort(struct chat_draft *c, yyjson_val *effort)
+{
+    const bool to_messages = c->d.upstream->schema == EDGE_SCHEMA_MESSAGES;
+    if (to_messages && edge_json_given(effort) && !yyjson_equals_str(effort, "none") &&
+        !forbids_thinking(c->call->root))
+        edge_write(&c->d.w, ",'thinking':{'type':'adaptive'}");
+    if (to_messages && yyjson_equals_str(effort, "minimal"))
+        edge_write(&c->d.w, ",'reasoning_effort':'low'");
+    else
+        chat_put_hint(c, EDGE_HINT_EFFORT, effort);
+}
+
 static void put_settings(struct chat_draft *c, yyjson_val *root)
 {
     struct edge_writer *w = &c->d.w;
@@ -324,7 +351,7 @@ static void put_settings(struct chat_draft *c, yyjson_val *root)
         chat_put_hint(c, EDGE_HINT_CACHE_RETENTION, yyjson_obj_get(root, "prompt_cache_retention"));
     }
     chat_put_hint(c, EDGE_HINT_USER, yyjson_obj_get(root, "user"));
-    chat_put_hint(c, EDGE_HINT_EFFORT, yyjson_obj_get(reasoning, "effort"));
+    put_effort(c, yyjson_obj_get(reasoning, "effort"));
     chat_put_hint(c, EDGE_HINT_VERBOSITY, yyjson_obj_get(text, "verbosity"));
     put_format(c, yyjson_obj_get(text, "format"));
 }

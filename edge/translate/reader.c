@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/translate/reader.h"
 
+#include "edge/dialect/unsigned.h"
 #include "edge/translate/draft.h"
 #include "proto/each.h"
 #include "proto/text.h"
@@ -119,14 +120,54 @@ static void add_to(struct edge_chat_reader *r, struct item *item, struct proto_s
         r->shape->more(r, item, text);
 }
 
+/* Returns the last item if more of this kind belongs to it, and otherwise a new one or NULL. */
+static struct item *item_for(struct edge_chat_reader *r, enum item_kind kind)
+{
+    struct item *last = r->n_items > 0 ? &r->items[r->n_items - 1] : NULL;
+    if (last != NULL && last->kind == kind && base_buf_len(&last->seal) == 0)
+        return last;
+    return new_item(r, kind);
+}
+
 static void read_text(struct edge_chat_reader *r, enum item_kind kind, struct proto_str text)
 {
     if (text.n == 0)
         return;
-    const bool goes_on = r->n_items > 0 && r->items[r->n_items - 1].kind == kind;
-    struct item *item = goes_on ? &r->items[r->n_items - 1] : new_item(r, kind);
+    struct item *item = item_for(r, kind);
     if (item != NULL)
         add_to(r, item, text);
+}
+
+/* One of `thinking_blocks` ends an item of reasoning. In a stream, its text has come before. */
+static void read_thought(struct edge_chat_reader *r, yyjson_val *block)
+{
+    struct proto_str seal = edge_json_text(block, "signature");
+    const char *tag = EDGE_TAG_THINKING;
+    if (edge_is_translated(block)) {
+        tag = "";
+    } else if (edge_json_is(block, "redacted_thinking")) {
+        tag = EDGE_TAG_REDACTED;
+        seal = edge_json_text(block, "data");
+    }
+    struct item *item = item_for(r, ITEM_REASONING);
+    if (item != NULL && base_buf_len(&item->text) == 0)
+        add_to(r, item, edge_json_text(block, "thinking"));
+    r->failed |= seal.n > r->room;
+    if (item == NULL || r->failed)
+        return;
+    r->room -= seal.n;
+    keep(r, &item->seal, proto_str_of(tag));
+    keep(r, &item->seal, seal);
+}
+
+static void read_reasoning(struct edge_chat_reader *r, yyjson_val *said)
+{
+    yyjson_val *thoughts = r->source.sealed ? yyjson_obj_get(said, "thinking_blocks") : NULL;
+    const struct proto_str text = edge_json_text(said, "reasoning_content");
+    JSON_EACH_ITEM (block, thoughts)
+        read_thought(r, block);
+    if (thoughts == NULL)
+        read_text(r, ITEM_REASONING, text.n > 0 ? text : edge_json_text(said, "reasoning"));
 }
 
 /* Follows the arguments far enough to see their end. */
@@ -268,11 +309,10 @@ static void read_chunk(struct edge_chat_reader *r, yyjson_val *root, bool whole)
 {
     yyjson_val *choice = yyjson_arr_get_first(yyjson_obj_get(root, "choices"));
     yyjson_val *said = yyjson_obj_get(choice, whole ? "message" : "delta");
-    const struct proto_str reasoning = edge_json_text(said, "reasoning_content");
     if (choice == NULL)
         return;
     begin(r, edge_json_text(root, "model"));
-    read_text(r, ITEM_REASONING, reasoning.n > 0 ? reasoning : edge_json_text(said, "reasoning"));
+    read_reasoning(r, said);
     read_content(r, ITEM_TEXT, yyjson_obj_get(said, "content"));
     read_text(r, ITEM_REFUSAL, edge_json_text(said, "refusal"));
     JSON_EACH_ITEM (call, yyjson_obj_get(said, "tool_calls"))
@@ -294,8 +334,10 @@ static void init(struct edge_chat_reader *r, const struct edge_chat_source *sour
 
 static void close_reader(struct edge_chat_reader *r)
 {
-    for (size_t i = 0; i < r->n_items; i++)
+    for (size_t i = 0; i < r->n_items; i++) {
         base_buf_close(&r->items[i].text);
+        base_buf_close(&r->items[i].seal);
+    }
     free(r->items);
     base_buf_close(&r->model);
     base_buf_close(&r->stop_sequence);

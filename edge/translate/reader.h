@@ -21,6 +21,7 @@ struct item {
     enum item_kind { ITEM_REASONING, ITEM_TEXT, ITEM_REFUSAL, ITEM_CALL } kind;
     struct base_buf text; /* This is the item's text, or the arguments of a tool call. */
     bool has_ink;         /* The text has a character other than white space. */
+    struct base_buf seal; /* The tagged seal of reasoning (edge/dialect/unsigned.h), or empty. */
     /* The remaining fields are used only for a tool call. */
     /* This is the call's `index` in the provider's chunks, or -1 if the chunks have no index. */
     int64_t index;
@@ -89,6 +90,8 @@ struct tokens {
     int64_t reasoning; /* These tokens are also counted in `output`. */
 };
 struct tokens reader_tokens(const struct edge_chat_reader *r);
+/* Returns what the client must send back with reasoning: its seal, or EDGE_UNSIGNED. */
+struct proto_str reader_seal(struct item *reasoning);
 /* Parses the arguments of a tool call. Returns NULL if they are not a JSON object. The caller frees
  * the document. */
 yyjson_doc *reader_arguments(struct item *call);

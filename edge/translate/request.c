@@ -2,7 +2,6 @@
  * The members of a chat request as those of Anthropic's messages. The conversation is in turns.c.
  */
 #include "edge/translate/draft.h"
-#include "edge/translate/translate.h"
 #include "proto/each.h"
 #include "proto/hash.h"
 #include "proto/money.h"
@@ -32,56 +31,20 @@ static const char *const known[] = {"model",
                                     "stream_options",
                                     NULL};
 
-/* These fields of OpenAI's API ask for something that the provider cannot do. */
-static const char *const refused[] = {
-    "n",     "logprobs",   "top_logprobs", "logit_bias",    "audio", "modalities",
-    "store", "prediction", "functions",    "function_call", NULL};
-
-/* Many clients send these with the value that asks for nothing. */
-static bool is_neutral(yyjson_val *name, yyjson_val *value)
-{
-    int64_t n;
-    if (edge_json_among(name, DRAFT_NAMES("frequency_penalty", "presence_penalty", "top_logprobs")))
-        return edge_json_number_up(value, &n) && n == 0;
-    if (edge_json_among(name, DRAFT_NAMES("logprobs", "store")))
-        return yyjson_is_false(value);
-    if (yyjson_equals_str(name, "n"))
-        return edge_json_count(value, &n) && n == 1;
-    if (yyjson_equals_str(name, "modalities"))
-        return yyjson_arr_size(value) == 1 &&
-               yyjson_equals_str(yyjson_arr_get_first(value), "text");
-    return yyjson_equals_str(name, "logit_bias") && yyjson_obj_size(value) == 0;
-}
-
 static void put_same(struct draft *d, yyjson_val *root)
 {
     JSON_EACH_FIELD (name, value, root) {
         if (edge_json_among(name, same))
             edge_write_member(&d->w, yyjson_get_str(name), value);
-        else if (!edge_json_given(value) || edge_json_among(name, known) || is_neutral(name, value))
-            continue;
-        else if (edge_json_among(name, refused))
-            draft_refuse(d, "", yyjson_get_str(name));
-        else
-            draft_drop(d, "", edge_json_str(name));
+        else if (!edge_json_among(name, known))
+            draft_lack_field(d, name, value);
     }
 }
 
 /* ---- tools ---- */
 
-/* The provider wants to read that the arguments are an object, also where the schema is silent. */
-static void put_schema(struct draft *d, yyjson_val *schema, bool is_enforced)
+static void put_open_schema(struct draft *d, yyjson_val *schema)
 {
-    if (!yyjson_is_obj(schema) && yyjson_get_len(schema) > 0)
-        draft_refuse(d, "function.", "parameters");
-    if (is_enforced) {
-        const struct draft_schema arguments = {
-            .place = "function.parameters.", .schema = schema, .is_arguments = true};
-        edge_write(&d->w, ",'input_schema':");
-        draft_schema(d, &arguments);
-        edge_write(&d->w, ",'strict':true");
-        return;
-    }
     if (edge_json_given(yyjson_obj_get(schema, "type"))) {
         edge_write(&d->w, ",'input_schema':%v", schema);
         return;
@@ -91,6 +54,35 @@ static void put_schema(struct draft *d, yyjson_val *schema, bool is_enforced)
         if (!yyjson_equals_str(name, "type"))
             edge_write(&d->w, ",%v:%v", name, value);
     edge_write(&d->w, "}");
+}
+
+/* Claude refuses these keywords at the top of a tool's schema. */
+static bool is_combined(yyjson_val *schema)
+{
+    return yyjson_obj_get(schema, "allOf") != NULL || yyjson_obj_get(schema, "anyOf") != NULL ||
+           yyjson_obj_get(schema, "oneOf") != NULL;
+}
+
+/* The provider wants to read that the arguments are an object, also where the schema is silent. */
+static void put_schema(struct draft *d, yyjson_val *schema, bool is_enforced)
+{
+    if (!yyjson_is_obj(schema) && yyjson_get_len(schema) > 0)
+        draft_refuse(d, "function.", "parameters");
+    const struct draft_schema arguments = {
+        .place = "function.parameters.", .schema = schema, .is_arguments = true};
+    if (is_enforced) {
+        edge_write(&d->w, ",'input_schema':");
+        draft_schema(d, &arguments);
+        edge_write(&d->w, ",'strict':true");
+        return;
+    }
+    yyjson_doc *merged = NULL;
+    if (d->for_claude && is_combined(schema))
+        merged = draft_merge_schema(d, &arguments);
+    if (merged != NULL)
+        schema = yyjson_doc_get_root(merged);
+    put_open_schema(d, schema);
+    yyjson_doc_free(merged);
 }
 
 /* Returns whether the tools have a function of that name. A name of NULL stands for any. */
@@ -104,7 +96,7 @@ static bool has_function(yyjson_val *tools, yyjson_val *name)
     return false;
 }
 
-static void put_tool(struct draft *d, yyjson_val *tool)
+static void put_tool(struct draft *d, yyjson_val *tool, bool last)
 {
     yyjson_val *function = yyjson_obj_get(tool, "function");
     if (!edge_json_is(tool, "function")) {
@@ -121,6 +113,8 @@ static void put_tool(struct draft *d, yyjson_val *tool)
     put_schema(d, yyjson_obj_get(function, "parameters"),
                yyjson_is_true(yyjson_obj_get(function, "strict")));
     edge_write_copy(&d->w, tool, "cache_control");
+    if (last && d->adds_marks)
+        edge_write(&d->w, DRAFT_CACHE_MARK);
     edge_write(&d->w, "}");
 }
 
@@ -153,7 +147,7 @@ static void put_tools(struct draft *d, yyjson_val *root)
     const bool any = has_function(tools, NULL);
     edge_write(&d->w, any ? ",'tools':[" : "");
     d->list = "tools";
-    yyjson_arr_foreach(tools, d->item, max, tool) put_tool(d, tool);
+    yyjson_arr_foreach(tools, d->item, max, tool) put_tool(d, tool, d->item + 1 == max);
     d->list = NULL;
     edge_write(&d->w, any ? "]" : "");
     if ((!any || (d->lacks_tool && !has_function(tools, chosen))) && edge_json_given(choice) &&
@@ -291,23 +285,11 @@ static void put_settings(struct draft *d, yyjson_val *root)
     put_user(d, safety.n > 0 ? safety : edge_json_str(yyjson_obj_get(root, "user")));
 }
 
-bool edge_translate_request(const struct edge_call *call, const struct edge_route *route,
-                            int64_t max_output, struct base_buf *out, struct edge_losses *losses,
-                            struct edge_error *error)
+void draft_as_message(struct draft *d)
 {
-    struct draft d = {.w = {.out = out},
-                      .error = error,
-                      .strict = route->provider->translate_strict,
-                      .guarded = call->guarded,
-                      .losses = losses,
-                      .root = call->root};
-    const char *model = edge_route_model(route, call->model);
-    edge_write(&d.w, "{'model':%s,'max_tokens':%d", proto_str_of(model), max_output);
-    put_same(&d, call->root);
-    put_settings(&d, call->root);
-    put_output(&d, call->root);
-    put_tools(&d, call->root);
-    draft_turns(&d, yyjson_obj_get(call->root, "messages"));
-    edge_write(&d.w, "}");
-    return draft_close(&d);
+    put_same(d, d->root);
+    put_settings(d, d->root);
+    put_output(d, d->root);
+    put_tools(d, d->root);
+    draft_turns(d, yyjson_obj_get(d->root, "messages"));
 }

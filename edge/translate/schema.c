@@ -2,6 +2,7 @@
  * Rewrites a JSON schema for Claude's structured outputs and strict tools, which take only a part
  * of JSON Schema. Each other keyword moves into the description of its schema, where the model
  * reads it but nothing enforces it. Every object is closed. Anthropic's SDKs do the same.
+ * Combined schemas are merged first (schema_merge.c).
  *
  * The recursion is bounded, because a body is nested at most EDGE_JSON_DEPTH_MAX deep.
  */
@@ -83,15 +84,17 @@ static enum treatment treatment_of(yyjson_val *keyword, yyjson_val *value, bool 
         return NAMED_SCHEMAS;
     if (yyjson_equals_str(keyword, "oneOf") && has_any_of)
         return DESCRIBE;
-    if (yyjson_is_arr(value) && edge_json_among(keyword, DRAFT_NAMES("anyOf", "allOf", "oneOf")))
+    if (yyjson_is_arr(value) && edge_json_among(keyword, DRAFT_NAMES("anyOf", "oneOf")))
         return LIST_OF_SCHEMAS;
     return DESCRIBE;
 }
 
+static void put_schema(struct draft *d, const struct draft_schema *s);
+
 static void put_inner(struct draft *d, const char *place, yyjson_val *schema)
 {
     if (yyjson_is_obj(schema))
-        draft_schema(d, &(struct draft_schema){.place = place, .schema = schema});
+        put_schema(d, &(struct draft_schema){.place = place, .schema = schema});
     else
         edge_write(&d->w, "%v", schema);
 }
@@ -108,7 +111,7 @@ static void put_keyword(struct draft *d, const char *place, yyjson_val *keyword,
         put_inner(d, place, value);
         break;
     case LIST_OF_SCHEMAS:
-        edge_write(&d->w, yyjson_equals_str(keyword, "allOf") ? ",'allOf':[" : ",'anyOf':[");
+        edge_write(&d->w, ",'anyOf':[");
         JSON_EACH_ITEM (inner, value) {
             edge_write(&d->w, ",");
             put_inner(d, place, inner);
@@ -183,7 +186,7 @@ static void put_description(struct draft *d, const struct draft_schema *s, bool 
         edge_write(&d->w, ",'description':%s", edge_buf_str(&d->words));
 }
 
-void draft_schema(struct draft *d, const struct draft_schema *s)
+static void put_schema(struct draft *d, const struct draft_schema *s)
 {
     const bool has_any_of = edge_json_given(yyjson_obj_get(s->schema, "anyOf"));
     edge_write(&d->w, "{");
@@ -192,4 +195,14 @@ void draft_schema(struct draft *d, const struct draft_schema *s)
     close_object(d, s);
     put_description(d, s, has_any_of);
     edge_write(&d->w, "}");
+}
+
+void draft_schema(struct draft *d, const struct draft_schema *s)
+{
+    struct draft_schema whole = *s;
+    yyjson_doc *merged = draft_merge_schema(d, s);
+    if (merged != NULL)
+        whole.schema = yyjson_doc_get_root(merged);
+    put_schema(d, &whole);
+    yyjson_doc_free(merged);
 }

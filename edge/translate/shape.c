@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What both shapes of a chat's answer need: its tokens, and the arguments of its calls.
  */
+#include "edge/dialect/unsigned.h"
 #include "edge/translate/reader.h"
 
 struct tokens reader_tokens(const struct edge_chat_reader *r)
@@ -15,6 +16,13 @@ struct tokens reader_tokens(const struct edge_chat_reader *r)
     };
     t.fresh = edge_units_input(&units) - t.cached - t.written;
     return t;
+}
+
+struct proto_str reader_seal(struct item *reasoning)
+{
+    if (base_buf_len(&reasoning->seal) == 0)
+        return proto_str_of(EDGE_UNSIGNED);
+    return edge_buf_str(&reasoning->seal);
 }
 
 yyjson_doc *reader_arguments(struct item *call)

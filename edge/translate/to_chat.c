@@ -42,47 +42,48 @@ static const char *mark_of(const struct chat_draft *c, const struct edge_route *
     const enum edge_hint hint = messages ? EDGE_HINT_CACHE_CONTROL : EDGE_HINT_CACHE_BREAKPOINT;
     const char *name = edge_hint_names[hint];
     const bool taken = messages ? route->provider->cache_marks : c->exact_chat;
-    if (!taken || memmem(c->call->body, c->call->body_len, name, strlen(name)) == NULL)
+    if (!taken || c->d.upstream->schema != EDGE_SCHEMA_CHAT)
+        return NULL;
+    if (memmem(c->call->body, c->call->body_len, name, strlen(name)) == NULL)
         return NULL;
     return chat_takes_hint(c, hint) ? name : NULL;
 }
 
-static bool close_draft(struct chat_draft *c)
+/* Sets what only a provider of chats needs. */
+static void fit_to_chat(struct chat_draft *c, const struct edge_provider_kind *kind,
+                        const char *model)
 {
-    base_buf_close(&c->text);
-    base_buf_close(&c->parts);
-    base_buf_close(&c->reasoning);
-    base_buf_close(&c->calls);
-    base_buf_close(&c->user.parts);
-    base_buf_close(&c->user.text);
-    return draft_close(&c->d);
+    const struct edge_amends *amends = &c->call->amends;
+    c->wants_signatures = (kind->wants_signatures && strstr(model, "gemini") != NULL) ||
+                          (amends->repairs.history & EDGE_HISTORY_SIGN_CALLS) != 0;
+    c->wants_reasoning = kind->wants_reasoning || amends->blank_reasoning;
 }
 
-bool edge_to_chat_request(const struct edge_call *call, const struct edge_route *route,
-                          int64_t max_output, struct base_buf *tools, struct base_buf *out,
-                          struct edge_losses *losses, struct edge_error *error)
+bool edge_to_chat_request(const struct edge_translation *t, struct base_buf *out,
+                          struct edge_error *error)
 {
+    const struct edge_call *call = t->call;
+    const struct edge_route *route = t->route;
     const char *model = edge_route_model(route, call->model);
     struct chat_draft c = {
         .d = {.w = {.out = out},
               .error = error,
-              .to_chat = true,
+              .upstream = t->upstream,
               .strict = route->provider->translate_strict,
               .guarded = call->guarded,
-              .losses = losses,
+              .losses = t->losses,
               .root = call->root},
         .call = call,
-        .tools = tools,
-        .exact_chat = route->provider->kind->exact_chat,
-        .wants_signatures =
-            (route->provider->kind->wants_signatures && strstr(model, "gemini") != NULL) ||
-            (call->amends.repairs.history & EDGE_HISTORY_SIGN_CALLS) != 0,
-        .wants_reasoning = route->provider->kind->wants_reasoning || call->amends.blank_reasoning,
+        .tools = t->tools,
+        .exact_chat =
+            route->provider->kind->exact_chat && t->upstream->schema != EDGE_SCHEMA_MESSAGES,
     };
+    if (t->upstream->schema == EDGE_SCHEMA_CHAT)
+        fit_to_chat(&c, route->provider->kind, model);
     c.mark = mark_of(&c, route);
-    base_buf_clear(tools);
+    base_buf_clear(t->tools);
     edge_write(&c.d.w, "{'model':%s", proto_str_of(model));
-    put_bound(&c, route, max_output);
+    put_bound(&c, route, t->max_output);
     if (call->stream)
         edge_write(&c.d.w, call->amends.no_report
                                ? ",'stream':true"
@@ -90,7 +91,7 @@ bool edge_to_chat_request(const struct edge_call *call, const struct edge_route 
     put_metadata(&c, route);
     (is_of_messages(call) ? chat_from_messages : chat_from_responses)(&c);
     edge_write(&c.d.w, "}");
-    return close_draft(&c);
+    return chat_close(&c);
 }
 
 /* In a text the quotes would be escaped, so only a part has these bytes. */

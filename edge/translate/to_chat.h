@@ -13,7 +13,7 @@
 
 #include "edge/dialect/dialect.h"
 #include "edge/dialect/sse.h"
-#include "edge/translate/losses.h"
+#include "edge/translate/translate.h"
 
 enum {
     EDGE_TRANSLATED_TOOLS_MAX = 1024, /* A request with more tools than this is refused. */
@@ -25,12 +25,10 @@ enum {
     EDGE_TRANSLATED_STREAM_MAX = 2 << 20
 };
 
-/* Writes the call as a chat request to `out`. `tools` receives the list of tools, which is needed
- * to translate the response. `losses` must be empty, and receives what was dropped. Returns false
- * and sets `error` on failure. */
-bool edge_to_chat_request(const struct edge_call *call, const struct edge_route *route,
-                          int64_t max_output, struct base_buf *tools, struct base_buf *out,
-                          struct edge_losses *losses, struct edge_error *error);
+/* The step of edge_translate_request that writes a chat. It suits the next step, if t->upstream is
+ * another API. */
+bool edge_to_chat_request(const struct edge_translation *t, struct base_buf *out,
+                          struct edge_error *error);
 /* Writes the response to a request that only counts tokens. The count is estimated from `body`, the
  * translated request. Returns false if memory ran out. */
 bool edge_to_chat_count(const struct edge_call *call, struct proto_str body, struct base_buf *out);
@@ -45,6 +43,7 @@ struct edge_chat_source {
     const struct edge_usage *usage; /* This is the usage that the provider has reported so far. */
     struct proto_uuid id; /* The ids in the translated response are derived from this one. */
     int64_t created_s;
+    bool sealed; /* The edge has made the chat of another API's answer, with `thinking_blocks`. */
 };
 
 /* Translates `answer` in place into the client's API. `answer` must be a non-streaming chat

@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Chat completions for a provider that speaks only Anthropic's messages. A request is translated
- * last, and an answer first. So the rest of the edge sees chat completions. Only the cost is read
- * from the provider's own bytes.
+ * Calls for a provider that speaks another API than the client. Chat completions are the hub:
+ *
+ *   messages  ─┐  to_chat.h             ┌─► messages    request.c; answers: answer.c
+ *              ├────────────► chat ─────┤
+ *   responses ─┘                        └─► responses   to_responses.c; answers: response_answer.c
+ *
+ * A call takes the left step, the right one, or both. A request is translated last, and an answer
+ * first. So the rest of the edge sees the client's API. Only the cost is read from the provider's own
+ * bytes. In a chat, signed reasoning travels in the field `thinking_blocks`.
  *
  * What the provider would refuse for its form alone is mended; docs/reference/api.md lists it. What the edge
  * does not know is dropped and named (losses.h). Any other request that would change its meaning is
@@ -15,14 +21,24 @@
 
 enum { EDGE_THINKING_MAX = 2 << 20 }; /* bytes of thinking in a stream; with more it fails */
 
-/* As edge_call_edit, but `out` always gets a body. `losses` is empty before. False: error is set. */
-bool edge_translate_request(const struct edge_call *call, const struct edge_route *route,
-                            int64_t max_output, struct base_buf *out, struct edge_losses *losses,
+struct edge_translation {
+    const struct edge_call *call;
+    const struct edge_dialect *upstream;
+    const struct edge_route *route;
+    int64_t max_output;
+    struct base_buf *tools; /* It gets the tools for the answer's translation. A chat needs none. */
+    struct edge_losses *losses; /* It is empty before, and gets what was dropped. */
+};
+
+/* As edge_call_edit, but `out` always gets a body. A call that only counts tokens becomes a chat,
+ * whatever `upstream` is. False: error is set. */
+bool edge_translate_request(const struct edge_translation *t, struct base_buf *out,
                             struct edge_error *error);
 
-/* Replaces a whole answer, or an error, by its translation. usage: what it has reported. False: it
- * is neither of them, or memory ran out; it then stays as it is. */
-bool edge_translate_answer(struct base_buf *answer, const struct edge_usage *usage,
+/* Replaces a whole answer of `upstream`, or an error, by a chat's. usage: what it has reported.
+ * False: it is neither of them, or memory ran out; it then stays as it is. */
+bool edge_translate_answer(const struct edge_call *call, const struct edge_dialect *upstream,
+                           struct base_buf *answer, const struct edge_usage *usage,
                            int64_t created_s);
 
 /* ---- streams ---- */
@@ -31,10 +47,11 @@ struct edge_translator;
 
 /* The provider's events are metered in *meter, but for `done` and `failed`. Call and meter must
  * outlive the translator. NULL: no memory. */
-struct edge_translator *edge_translator_new(const struct edge_call *call, struct edge_meter *meter,
-                                            int64_t created_s);
+struct edge_translator *edge_translator_new(const struct edge_call *call,
+                                            const struct edge_dialect *upstream,
+                                            struct edge_meter *meter, int64_t created_s);
 void edge_translator_free(struct edge_translator *t);
-/* Replaces the provider's next bytes, which may be cut anywhere, by whole events for the client.
+/* Replaces the provider's next bytes, which may be cut anywhere, by whole events of a chat.
  * last: no more will come. False: the stream cannot go on; the bytes are gone. */
 bool edge_translator_feed(struct edge_translator *t, struct base_buf *bytes, bool last);
 /* Takes the place of the dialect's `event` for those events: it sets `done` and `failed`. */

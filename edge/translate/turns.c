@@ -5,6 +5,7 @@
  */
 #include "edge/dialect/body.h"
 #include "edge/dialect/data.h"
+#include "edge/dialect/unsigned.h"
 #include "edge/translate/call_ids.h"
 #include "edge/translate/draft.h"
 #include "proto/each.h"
@@ -209,12 +210,11 @@ static void put_content(struct turns *t, yyjson_val *message)
 
 /* ---- what the model has said before ---- */
 
-/* What Gemini and LiteLLM add to an answer, and want back. It means nothing to another provider. */
-#define FOREIGN_NOTES "extra_content", "thought_signature", "provider_specific_fields"
-
 static void put_thinking(struct turns *t, yyjson_val *block)
 {
     yyjson_val *type = yyjson_obj_get(block, "type");
+    if (edge_is_translated(block)) /* It is for another API. */
+        return;
     if (!edge_json_among(type, DRAFT_NAMES("thinking", "redacted_thinking"))) {
         if (t->d->strict)
             draft_refuse(t->d, "thinking_blocks.", "type");
@@ -269,9 +269,9 @@ static void put_call(struct turns *t, yyjson_val *call)
     yyjson_val *function = yyjson_obj_get(call, "function");
     draft_forbid(t->d, call, "tool_calls.", DRAFT_NAMES("custom"));
     draft_allow(t->d, call, "tool_calls.",
-                DRAFT_NAMES("id", "type", "index", "function", "cache_control", FOREIGN_NOTES));
+                DRAFT_NAMES("id", "type", "index", "function", "cache_control", DRAFT_FOREIGN_NOTES));
     draft_allow(t->d, function, "tool_calls.function.",
-                DRAFT_NAMES("name", "arguments", "parsed_arguments", FOREIGN_NOTES));
+                DRAFT_NAMES("name", "arguments", "parsed_arguments", DRAFT_FOREIGN_NOTES));
     begin_block(t, "tool_use");
     edge_write(t->w, ",'id':");
     put_id(t, call, "tool_calls.", "id");
@@ -290,7 +290,7 @@ static void put_assistant(struct turns *t, yyjson_val *message)
     draft_allow(t->d, message, "",
                 DRAFT_NAMES("role", "content", "cache_control", "refusal", "tool_calls",
                             "thinking_blocks", "reasoning_content", "reasoning",
-                            "reasoning_details", "parsed", "annotations", FOREIGN_NOTES));
+                            "reasoning_details", "parsed", "annotations", DRAFT_FOREIGN_NOTES));
     t->role = ASSISTANT;
     JSON_EACH_ITEM (item, thinking)
         put_thinking(t, item);
@@ -343,12 +343,42 @@ static void put_message(struct turns *t, yyjson_val *message)
     }
 }
 
+/* Returns the index of the message with which the call before this one ended, or SIZE_MAX. */
+static size_t end_of_last_call(yyjson_val *messages)
+{
+    size_t i = 0, end = SIZE_MAX;
+    JSON_EACH_ITEM (message, messages) {
+        if (i > 0 && yyjson_equals_str(yyjson_obj_get(message, "role"), "assistant"))
+            end = i - 1;
+        i++;
+    }
+    return end;
+}
+
+/* Claude takes four marks, and the tools have one. The system prompt is shared with other
+ * conversations. The last message is written for the next call. Claude looks back only 20 blocks from
+ * there, so the end of the last call has a mark, too. */
+static void add_mark(struct turns *t, bool ends_call)
+{
+    const bool is_system_prompt = t->role == PREAMBLE && t->d->item == 0;
+    if (!t->has_block || t->w->failed || t->role == ASSISTANT || (!ends_call && !is_system_prompt))
+        return;
+    t->w->out->end--;
+    edge_write(t->w, DRAFT_CACHE_MARK "}");
+}
+
 static void put_turns(struct turns *t, yyjson_val *messages)
 {
     size_t max;
     yyjson_val *message;
     t->d->list = "messages";
-    yyjson_arr_foreach(messages, t->d->item, max, message) put_message(t, message);
+    const size_t last_end = t->d->adds_marks ? end_of_last_call(messages) : SIZE_MAX;
+    yyjson_arr_foreach(messages, t->d->item, max, message)
+    {
+        put_message(t, message);
+        if (t->d->adds_marks)
+            add_mark(t, t->d->item == last_end || t->d->item + 1 == max);
+    }
     t->d->list = NULL;
     if (t->user_is_silent || t->open <= PREAMBLE)
         put_silent_turn(t);

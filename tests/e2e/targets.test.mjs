@@ -171,7 +171,7 @@ test('F29_a_target_gets_only_the_apis_that_it_speaks', async () => {
     const text = body.toString();
     assert.equal(status, 400);
     assert.match(text, /dialect_not_served/);
-    assert.match(text, /Its APIs are: chat, responses\./);
+    assert.match(text, /Its APIs are: chat, messages, responses\./);
 });
 
 test('F29_a_chat_call_fails_over_to_a_translated_target_and_back', async () => {

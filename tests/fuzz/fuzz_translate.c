@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The translations: chat completions to messages, and messages and responses to chat completions. Each
+ * The translations between chat completions, messages and responses, in all six directions. Each
  * input is taken as a request, as an answer and as a stream.
  *
  *   a request   is refused, or becomes one that asks for no more than was held
@@ -8,6 +8,7 @@
  *               close one item after the other
  */
 #include "edge/dialect/body.h"
+#include "edge/translate/reshape.h"
 #include "edge/translate/to_chat.h"
 #include "edge/translate/translate.h"
 #include "tests/fuzz/fuzz.h"
@@ -46,9 +47,9 @@ static void request(const char *p, size_t n)
                      sent = {.dialect = &edge_dialect_messages};
     struct edge_error error = {0};
     struct base_buf out;
+    const struct edge_translation t = {&chat, sent.dialect, &route, OUTPUT, NULL, &losses};
     base_buf_init(&out, 0);
-    if (!edge_call_read(&chat, p, n, &error) ||
-        !edge_translate_request(&chat, &route, OUTPUT, &out, &losses, &error)) {
+    if (!edge_call_read(&chat, p, n, &error) || !edge_translate_request(&t, &out, &error)) {
         FUZZ_HOLDS(error.status == 400);
     } else if (!edge_call_read(&sent, base_buf_at(&out), base_buf_len(&out), &error)) {
         FUZZ_HOLDS(sent.doc != NULL && strcmp(error.code, "duplicate_key") != 0 &&
@@ -68,15 +69,15 @@ static void request(const char *p, size_t n)
     base_buf_close(&out);
 }
 
-static void answer(const char *p, size_t n)
+static void answer(const struct edge_dialect *upstream, const char *p, size_t n)
 {
     const struct edge_call call = {.dialect = &edge_dialect_chat};
     struct edge_meter meter = {0};
     struct base_buf b;
     base_buf_init(&b, 0);
     FUZZ_HOLDS(base_buf_add(&b, p, n) == 0);
-    edge_dialect_messages.answer(&call, &meter, p, n);
-    FUZZ_HOLDS(edge_translate_answer(&b, &meter.usage, 1)
+    upstream->answer(&call, &meter, p, n);
+    FUZZ_HOLDS(edge_translate_answer(&call, upstream, &b, &meter.usage, 1)
                    ? is_json(base_buf_at(&b), base_buf_len(&b))
                    : has_bytes(&b, p, n));
     base_buf_close(&b);
@@ -91,11 +92,11 @@ static bool on_event(void *arg, const char *data, size_t n)
     return false;
 }
 
-static bool stream(const char *p, size_t n, size_t piece, struct base_buf *out)
+static bool stream(const struct edge_dialect *upstream, const char *p, size_t n, size_t piece, struct base_buf *out)
 {
     const struct edge_call call = {.dialect = &edge_dialect_chat, .wants_usage = true};
     struct edge_meter meter = {0};
-    struct edge_translator *t = edge_translator_new(&call, &meter, 1);
+    struct edge_translator *t = edge_translator_new(&call, upstream, &meter, 1);
     struct edge_sse client;
     struct base_buf b;
     bool ok = true;
@@ -114,6 +115,17 @@ static bool stream(const char *p, size_t n, size_t piece, struct base_buf *out)
     edge_sse_close(&client);
     edge_translator_free(t);
     return ok;
+}
+
+static void from_chat(const struct edge_dialect *upstream, const char *p, size_t n)
+{
+    struct base_buf whole, cut;
+    answer(upstream, p, n);
+    const bool ok = stream(upstream, p, n, n, &whole);
+    FUZZ_HOLDS(stream(upstream, p, n, 1 + n % 23, &cut) == ok);
+    FUZZ_HOLDS(!ok || has_bytes(&cut, base_buf_at(&whole), base_buf_len(&whole)));
+    base_buf_close(&whole);
+    base_buf_close(&cut);
 }
 
 /* ---- to chat completions ---- */
@@ -164,10 +176,11 @@ static void request_to_chat(const struct edge_dialect *dialect, const char *p, s
     struct edge_error error = {0};
     struct base_buf out = {0};
     struct edge_losses losses = {0};
+    const struct edge_translation t = {&asked, &edge_dialect_chat, chat_route(), OUTPUT, tools, &losses};
     const bool valid = edge_call_read(&asked, p, n, &error);
     if (valid)
         check_edited(&asked);
-    if (valid && edge_to_chat_request(&asked, chat_route(), OUTPUT, tools, &out, &losses, &error))
+    if (valid && edge_translate_request(&t, &out, &error))
         check_chat(&asked, &out, has_losses(&losses));
     else
         FUZZ_HOLDS(error.status == 400);
@@ -223,20 +236,26 @@ static bool check_event(void *arg, const char *data, size_t n)
     return false;
 }
 
-static bool stream_of_chat(struct edge_chat_source source, const char *p, size_t n, size_t piece,
-                           struct base_buf *out)
+/* The provider's stream is in the API `upstream`. */
+static bool stream_of_chat(struct edge_chat_source source, const struct edge_dialect *upstream,
+                           const char *p, size_t n, size_t piece, struct base_buf *out)
 {
     struct client c = {.call.dialect = source.call->dialect};
     struct edge_sse sse;
     struct base_buf b = {0};
     bool ok = true;
     source.usage = &c.provider.usage;
+    source.sealed = upstream != &edge_dialect_chat;
+    struct edge_translator *t = edge_translator_new(source.call, upstream, &c.provider, 1);
     struct edge_chat_reader *r = edge_chat_reader_new(&source, meter_chunk, &c);
     edge_sse_init(&sse, check_event, &c);
     for (size_t at = 0; ok && at < n; at += piece) {
         const bool last = at + piece >= n;
         FUZZ_HOLDS(base_buf_add(&b, p + at, last ? n - at : piece) == 0);
-        ok = edge_chat_reader_feed(r, &b, last);
+        ok = (!source.sealed || edge_translator_feed(t, &b, last)) &&
+             edge_chat_reader_feed(r, &b, last);
+        if (!ok)
+            break;
         FUZZ_HOLDS(edge_sse_feed(&sse, base_buf_at(&b), base_buf_len(&b), out) == 0);
         FUZZ_HOLDS(edge_sse_unjudged(&sse) == 0);
         base_buf_clear(&b);
@@ -245,10 +264,23 @@ static bool stream_of_chat(struct edge_chat_source source, const char *p, size_t
     base_buf_close(&b);
     edge_sse_close(&sse);
     edge_chat_reader_free(r);
+    edge_translator_free(t);
     return ok;
 }
 
-static void to_chat(const struct edge_dialect *dialect, const char *p, size_t n)
+static void compare_cuts(const struct edge_chat_source *source, const struct edge_dialect *upstream,
+                         const char *p, size_t n)
+{
+    struct base_buf whole = {0}, cut = {0};
+    const bool ok = stream_of_chat(*source, upstream, p, n, n, &whole);
+    FUZZ_HOLDS(stream_of_chat(*source, upstream, p, n, 1 + n % 23, &cut) == ok);
+    FUZZ_HOLDS(!ok || has_bytes(&cut, base_buf_at(&whole), base_buf_len(&whole)));
+    base_buf_close(&whole);
+    base_buf_close(&cut);
+}
+
+/* `other` is the API that is neither the client's nor chat. */
+static void to_chat(const struct edge_dialect *dialect, const struct edge_dialect *other, const char *p, size_t n)
 {
     static const char asked[] =
         "{\"model\":\"m\",\"input\":\"a\",\"tools\":[{\"type\":\"custom\",\"name\":\"c\"},"
@@ -256,36 +288,77 @@ static void to_chat(const struct edge_dialect *dialect, const char *p, size_t n)
         "\"name\":\"n\",\"tools\":[{\"type\":\"function\",\"name\":\"f\"}]}]}";
     static const struct edge_usage usage;
     const struct edge_call call = {.dialect = dialect};
-    struct base_buf tools = {0}, whole = {0}, cut = {0};
+    struct base_buf tools = {0};
     const struct edge_chat_source source = {.call = &call, .tools = &tools, .usage = &usage};
     request_to_chat(dialect, p, n, &tools);
     if (dialect == &edge_dialect_responses) /* the answers may call these tools */
         request_to_chat(dialect, asked, sizeof asked - 1, &tools);
     answer_of_chat(&source, 200, p, n);
     answer_of_chat(&source, 400, p, n);
-    const bool ok = stream_of_chat(source, p, n, n, &whole);
-    FUZZ_HOLDS(stream_of_chat(source, p, n, 1 + n % 23, &cut) == ok);
-    FUZZ_HOLDS(!ok || has_bytes(&cut, base_buf_at(&whole), base_buf_len(&whole)));
+    struct edge_chat_source sealed = source;
+    sealed.sealed = true;
+    answer_of_chat(&sealed, 200, p, n);
+    compare_cuts(&source, &edge_dialect_chat, p, n);
+    compare_cuts(&source, other, p, n);
     base_buf_close(&tools);
-    base_buf_close(&whole);
-    base_buf_close(&cut);
+}
+
+/* ---- requests that are read again before they are held ---- */
+
+/* What is sent names nothing that the provider keeps, and lets it keep nothing. */
+static void request_onward(const struct edge_dialect *dialect, const struct edge_dialect *upstream,
+                           const char *p, size_t n)
+{
+    struct edge_call asked = {.dialect = dialect}, sent = {.dialect = upstream};
+    struct edge_error error = {0};
+    struct base_buf out = {0}, tools = {0};
+    struct edge_losses losses = {0};
+    const struct edge_translation t = {&asked, upstream, chat_route(), OUTPUT, &tools, &losses};
+    if (!edge_call_read(&asked, p, n, &error) || !edge_translate_request(&t, &out, &error)) {
+        FUZZ_HOLDS(error.status == 400);
+    } else if (edge_call_read(&sent, base_buf_at(&out), base_buf_len(&out), &error)) {
+        (void)has_losses(&losses);
+        FUZZ_HOLDS(strcmp(sent.model, asked.model) == 0 && strcmp(sent.option, asked.option) == 0);
+        FUZZ_HOLDS(sent.max_output == OUTPUT && sent.stream == asked.stream && sent.choices == 1);
+        FUZZ_HOLDS(sent.parts.hosted == 0 && sent.parts.unbounded == NULL);
+        FUZZ_HOLDS(!sent.stores && sent.previous[0] == '\0' && sent.kept_item[0] == '\0');
+    } else {
+        FUZZ_HOLDS(is_json(base_buf_at(&out), base_buf_len(&out)));
+    }
+    edge_call_close(&asked);
+    edge_call_close(&sent);
+    base_buf_close(&out);
+    base_buf_close(&tools);
+}
+
+static void reshape(const char *p, size_t n)
+{
+    struct edge_call call = {.dialect = &edge_dialect_chat};
+    struct edge_error error = {0};
+    struct base_buf out = {0};
+    struct edge_losses losses = {0};
+    if (edge_needs_reshaping(&call, edge_call_read(&call, p, n, &error)))
+        FUZZ_HOLDS(edge_reshape(&call, &out, &losses, &error)
+                       ? is_json(base_buf_at(&out), base_buf_len(&out))
+                       : error.status == 400);
+    edge_call_close(&call);
+    base_buf_close(&out);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 {
-    struct base_buf whole, cut;
     if (n == 0)
         return 0;
     char *exact = (char *)fuzz_copy(data, n);
     request(exact, n);
-    answer(exact, n);
-    to_chat(&edge_dialect_messages, exact, n);
-    to_chat(&edge_dialect_responses, exact, n);
-    const bool ok = stream(exact, n, n, &whole);
-    FUZZ_HOLDS(stream(exact, n, 1 + n % 23, &cut) == ok);
-    FUZZ_HOLDS(!ok || has_bytes(&cut, base_buf_at(&whole), base_buf_len(&whole)));
-    base_buf_close(&whole);
-    base_buf_close(&cut);
+    request_onward(&edge_dialect_chat, &edge_dialect_responses, exact, n);
+    request_onward(&edge_dialect_messages, &edge_dialect_responses, exact, n);
+    request_onward(&edge_dialect_responses, &edge_dialect_messages, exact, n);
+    reshape(exact, n);
+    from_chat(&edge_dialect_messages, exact, n);
+    from_chat(&edge_dialect_responses, exact, n);
+    to_chat(&edge_dialect_messages, &edge_dialect_responses, exact, n);
+    to_chat(&edge_dialect_responses, &edge_dialect_messages, exact, n);
     free(exact);
     return 0;
 }

@@ -128,5 +128,5 @@ export function agentTurn(bytes, { api = 'chat', model = MODEL } = {}) {
  * in the mean. stage: from setStage. options: as for agentTurn.
  */
 export function conversation(stage, bytes, options) {
-    return ['--stream', '--body', stage.file(`${options?.api ?? 'chat'}-${bytes}`, agentTurn(bytes, options)), '--turns', TURNS];
+    return ['--stream', '--body', stage.file(`${options?.api ?? 'chat'}-${options?.model ?? 'usual'}-${bytes}`, agentTurn(bytes, options)), '--turns', TURNS];
 }

@@ -8,7 +8,7 @@ import { edgesReady, importPrices, priced, Tenant } from '../../e2e/lib/tenant.m
 
 export const MODEL = 'bench-model';
 export const OTHER_MODEL = 'other-model';
-const KEEP_ALIVE_MS = 600_000; // as nginx has, so that no run begins with new connections to the provider
+export const KEEP_ALIVE_MS = 600_000; // as nginx has, so that no run begins with new connections to the provider
 
 export class Web {
     /** Writes the configuration and the certificates. options: as for a Cluster. */

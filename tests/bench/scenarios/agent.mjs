@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The turns of coding agents: long sessions that grow, with tools and streamed answers. Each Holdfast serves them in
-// three ways: as they are, with values redacted, and translated from Anthropic's messages to a chat.
+// three ways: as they are, with values redacted, and translated from Anthropic's messages to a chat. This release also
+// translates them twice, to a response.
 import assert from 'node:assert/strict';
 import { post } from '../../e2e/lib/tenant.mjs';
 import { agentTurn, conversation, STREAMED } from '../lib/bodies.mjs';
@@ -9,9 +10,10 @@ import { alternating, FEW_RUNS, judgeWork, noteRuns, noteShares } from '../lib/p
 import { GATEWAYS, OLD, RELAY } from '../lib/peers.mjs';
 import { profile } from '../lib/profile.mjs';
 import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
-import { OTHER_MODEL } from '../lib/web.mjs';
+import { KEEP_ALIVE_MS, OTHER_MODEL } from '../lib/web.mjs';
 
 const BYTES = 200_000;
+const COMPOSED_MODEL = 'composed-model';
 
 const variant = (target, how, more) => ({ ...target, id: `${target.id}, ${how}`, name: `${target.name}, ${how}`, ...more });
 
@@ -31,6 +33,17 @@ async function translated(target, provider, args) {
         pids: () => ({ ...target.pids(), provider: provider.pid }) });
 }
 
+/** The same provider, under another name, speaks only responses. */
+async function composed(target, provider, args) {
+    await reconfigure(target, '[provider other]', [
+        '[provider composed]', `base_url = ${provider.url}/v1`, `ca = ${provider.ca}`, `keep_alive_ms = ${KEEP_ALIVE_MS}`,
+        'api_key_env = HOLDFAST_E2E_PROVIDER_KEY', 'dialects = responses',
+        `[route ${COMPOSED_MODEL}]`, 'provider = composed', `price_model = ${OTHER_MODEL}`, '[provider other]',
+    ].join('\n'));
+    return variant(target, 'translated twice', { url: `${target.url}/v1/messages`, args, runs: FEW_RUNS,
+        pids: () => ({ ...target.pids(), provider: provider.pid }) });
+}
+
 export default {
     name: 'agent',
     title: 'Turns of a coding agent',
@@ -40,12 +53,13 @@ export default {
         const agents = ctx.quick ? 2 : 16;
         const stage = await setStage(ctx, { asIf: STREAMED, providers: 2, relay: true });
         const chat = ['--clients', agents, ...conversation(stage, BYTES), ...WHOLE_STREAM];
-        const messages = ['--clients', agents, ...conversation(stage, BYTES, { api: 'messages', model: OTHER_MODEL }), ...WHOLE_MESSAGE_STREAM];
+        const messages = (model) => ['--clients', agents, ...conversation(stage, BYTES, { api: 'messages', model }), ...WHOLE_MESSAGE_STREAM];
         const holdfasts = stage.targets.filter(({ web }) => web);
         const targets = [ // The two rows of a pair follow each other.
             ...holdfasts,
             ...await Promise.all(holdfasts.map(redacted)),
-            ...await Promise.all(holdfasts.map((target) => translated(target, stage.providers[1], messages))),
+            ...await Promise.all(holdfasts.map((target) => translated(target, stage.providers[1], messages(OTHER_MODEL)))),
+            await composed(holdfasts.find(({ id }) => id === HOLDFAST), stage.providers[1], messages(COMPOSED_MODEL)),
             ...stage.targets.filter(({ id, web }) => !web && id !== DIRECT),
         ];
         for (const target of targets) {
@@ -63,6 +77,7 @@ export default {
         result.rows = await alternating(ctx, targets.map((target) => ({ ...target, measure: () => calls(ctx, target, target.args ?? chat) })));
         result.notes.push('Redacted: a guardrail redacts personal data and secrets, and flags prompt injection. Every tenth result has '
             + 'three email addresses and a key', "Translated: the agent sends Anthropic's messages, and the provider gets a chat",
+        'Translated twice: the provider gets the same messages as a response',
         ...targets.flatMap((target) => target.note ?? []));
         noteShares(result, HOLDFAST, [RELAY, ...GATEWAYS]);
         noteShares(result, `${HOLDFAST}, redacted`, [RELAY, 'nginx']);

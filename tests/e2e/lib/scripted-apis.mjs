@@ -48,7 +48,7 @@ function messages({ model, body }, { text, call, searches, signature, summary, t
     };
     const whole = { id: `msg_${n}`, type: 'message', role: 'assistant', model, content, stop_reason: call ? 'tool_use' : 'end_turn', usage };
     const eventsOf = (block, index) => [
-        { type: 'content_block_start', index, content_block: { ...block, ...block.input && { input: {} }, ...block.text && { text: '' } } },
+        { type: 'content_block_start', index, content_block: { ...block, ...block.input && { input: {} }, ...block.text && { text: '' }, ...block.signature && { signature: '' } } },
         ...block.input ? [{ type: 'content_block_delta', index, delta: { type: 'input_json_delta', partial_json: JSON.stringify(block.input) } }] : [],
         ...block.signature ? [{ type: 'content_block_delta', index, delta: { type: 'signature_delta', signature } }] : [],
         ...wordsOf(block.text).map((word) => ({ type: 'content_block_delta', index, delta: { type: 'text_delta', text: word } })),
@@ -78,6 +78,7 @@ function itemEvents(item, index) {
     const place = { output_index: index, item_id: item.id, content_index: 0 };
     return [
         { type: 'response.output_item.added', output_index: index, item: { ...item, ...item.content && { content: [] } } },
+        ...item.content ? [{ type: 'response.content_part.added', ...place, part: { ...item.content[0], text: '' } }] : [],
         ...wordsOf(item.content?.[0].text).map((delta) => ({ type: 'response.output_text.delta', ...place, delta })),
         { type: 'response.output_item.done', output_index: index, item },
     ];
