@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 target_sources(holdfast_edge PRIVATE amend.c anthropic.c anthropic_error.c audio.c bedrock.c body.c
-    bound.c call.c chat.c cloud.c compat.c completions.c data.c dialect.c edit.c embeddings.c
+    bound.c parts.c call.c chat.c cloud.c compat.c completions.c data.c dialect.c edit.c embeddings.c
     error.c error_fields.c find.c form.c gemini.c gemini_answer.c gemini_content.c gemini_error.c
     gemini_json.c identity.c ids.c image.c images.c json.c length.c lift.c media.c messages.c meter.c
     moderations.c multipart.c openai.c openai_error.c others.c outline.c parameters.c path.c pieces.c

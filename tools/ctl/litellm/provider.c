@@ -516,8 +516,8 @@ static const struct {
     {"*//api.@(perplexity|deepinfra|mistral|groq|cerebras|deepseek|moonshot).* ",
      .refusal = "LiteLLM takes its provider from api_base: write PROVIDER/MODEL"},
     {"+([a-z_])/@(responses/|codex-|gpt-5*([! ])-@(pro|codex)|o[1-9]*([! ])-@(pro|deep-research))*",
-     .note = "LiteLLM turns its chats into responses, and the edge does not. If it takes no chats, "
-             "clients must call /v1/responses"},
+     .note = "LiteLLM turns its chats into responses. The edge does so if the provider's refusal "
+             "names /v1/responses. Otherwise give it a provider with dialects = responses"},
     {"@(* text-completion-openai|* azure_text|openai/*@(turbo-instruct|babbage-002|davinci-002)*)",
      .note = "LiteLLM turns its chats into completions. Here clients must call /v1/completions"},
     {"gemini/!(*/v1@(beta|alpha)*(/) *)",
