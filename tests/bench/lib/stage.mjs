@@ -27,7 +27,7 @@ async function startProvider(ctx, tls, asIf) {
         async restart() {
             await mock?.kill();
             mock = new Program(program('holdfast-mock'), ['--port', String(port), '--tls-cert', tls.cert, '--tls-key', tls.key,
-                ...(asIf ? ['--as-if', JSON.stringify({ model: MODEL, messages: [], ...asIf })] : [])]);
+                ...(asIf ? ['--as-if', JSON.stringify({ model: MODEL, messages: [], input: [], ...asIf })] : [])]);
             provider.pid = mock.pid;
             await mock.waitLine(/listening on/);
         },
