@@ -162,13 +162,9 @@ static bool names_bound(const char *words)
 
 static bool names_window(const char *words)
 {
-    static const char *const window[] = {"context length",
-                                         "context window",
-                                         "context size",
-                                         "context limit",
-                                         "max_model_len",
-                                         "`inputs` tokens",
-                                         NULL};
+    static const char *const window[] = {
+        "context length", "context window",    "context size",    "context limit",
+        "max_model_len",  "model token limit", "`inputs` tokens", NULL};
     static const char *const prompt[] = {"messages resulted in", "input exceeds",
                                          "prompt is too long", "input is too long", NULL};
     return edge_text_mentions(words, window) &&

@@ -4,6 +4,7 @@
  */
 #include "edge/dialect/anthropic.h"
 
+#include "edge/dialect/odd_error.h"
 #include "edge/dialect/others.h"
 #include "proto/each.h"
 
@@ -126,7 +127,8 @@ bool edge_anthropic_event(const struct edge_call *call, struct edge_meter *meter
         meter_refusal(meter, yyjson_obj_get(root, "delta"), yyjson_obj_get(root, "usage"));
     } else if (yyjson_equals_str(type, "message_stop")) {
         meter->done = true;
-    } else if (yyjson_equals_str(type, "error")) {
+    } else if (yyjson_equals_str(type, "error") ||
+               (type == NULL && edge_odd_error_read(root, NULL))) {
         meter->done = meter->failed = true;
     }
     yyjson_doc_free(doc);
@@ -146,7 +148,7 @@ void edge_anthropic_answer(const struct edge_call *call, struct edge_meter *mete
         meter_new_block(meter, block);
     meter_stop(meter, root);
     meter_refusal(meter, root, yyjson_obj_get(root, "usage"));
-    meter->failed = meter->failed || yyjson_equals_str(yyjson_obj_get(root, "type"), "error");
+    meter->failed |= edge_json_is(root, "error") || edge_odd_error_read(root, NULL);
     yyjson_doc_free(doc);
 }
 

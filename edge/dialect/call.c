@@ -80,6 +80,15 @@ static bool only_thinks(yyjson_val *extra_body)
            yyjson_obj_get(google, "thinking_config") != NULL;
 }
 
+static bool refuse_member(const struct edge_call *call, const char *name, struct edge_error *error)
+{
+    (void)edge_body_own(call->root, name, error);
+    if (strcmp(name, "conversation") == 0)
+        edge_error_add(error, " Use POST /v1/responses with the earlier turns in 'input', or with "
+                              "'previous_response_id'.");
+    return false;
+}
+
 /* Those that the dialect does not read itself. */
 static bool read_members(struct edge_call *call, struct edge_error *error)
 {
@@ -98,7 +107,7 @@ static bool read_members(struct edge_call *call, struct edge_error *error)
                 error, m->name, "thread_unsupported_request",
                 "'thread' is not served: send the whole conversation in each call.");
         if (m->kind == EDGE_COST_REFUSED)
-            return edge_body_own(call->root, m->name, error);
+            return refuse_member(call, m->name, error);
         if (m->kind == EDGE_COST_WINDOW)
             edge_parts_window(&call->parts, m->name);
         else if (strcmp(m->name, "provider") == 0)

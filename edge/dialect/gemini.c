@@ -257,8 +257,8 @@ static const struct edge_dialect count = {ACTION(":countTokens"), .free = true, 
                                           .edit = edit_models};
 static const struct edge_dialect embed = {ACTION(":embedContent"), .read = read_embed,
                                           .edit = edit_models};
-static const struct edge_dialect embed_all = {ACTION(":batchEmbedContents"), .read = read_embed_all,
-                                              .edit = edit_models};
+const struct edge_dialect edge_dialect_gemini_embeddings = {
+    ACTION(":batchEmbedContents"), .read = read_embed_all, .edit = edit_models};
 
 const struct edge_dialect *const edge_gemini_dialects[] = {
-    &edge_dialect_gemini, &stream, &count, &embed, &embed_all, NULL};
+    &edge_dialect_gemini, &stream, &count, &embed, &edge_dialect_gemini_embeddings, NULL};

@@ -25,6 +25,7 @@ enum {
 #define EDGE_NO_SIGNATURE "skip_thought_signature_validator"
 
 EDGE_DIALECT_DECLARE(gemini)
+EDGE_DIALECT_DECLARE(gemini_embeddings)
 /* A dialect describes how the edge handles one API endpoint. This NULL-terminated list has one
  * dialect for each action that can end a Gemini URL, such as ":countTokens". The general list
  * EDGE_DIALECTS does not include them. */

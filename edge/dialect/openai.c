@@ -2,6 +2,7 @@
 #include "edge/dialect/openai.h"
 
 #include "edge/dialect/cache_mark.h"
+#include "edge/dialect/odd_error.h"
 #include "proto/each.h"
 #include "proto/printed.h"
 
@@ -218,8 +219,11 @@ static yyjson_doc *meter_json(struct edge_meter *meter, const char *text, size_t
     if (doc == NULL)
         return NULL;
     meter_usage(meter, root);
-    meter_choices(meter, yyjson_obj_get(root, "choices"), own);
+    yyjson_val *choices = yyjson_obj_get(root, "choices");
+    meter_choices(meter, choices, own);
     meter_error(meter, root);
+    if (yyjson_arr_size(choices) == 0 && !meter->usage.seen && edge_odd_error_read(root, NULL))
+        meter->failed = true;
     return doc;
 }
 

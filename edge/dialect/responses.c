@@ -4,6 +4,7 @@
 #include "edge/dialect/ids.h"
 #include "edge/dialect/cache_mark.h"
 #include "edge/dialect/input_media.h"
+#include "edge/dialect/odd_error.h"
 #include "edge/dialect/openai.h"
 #include "edge/dialect/others.h"
 #include "edge/dialect/unsigned.h"
@@ -471,6 +472,9 @@ static bool event_responses(const struct edge_call *call, struct edge_meter *met
         meter->usage.images = MAX(meter->usage.images, meter->pieces + 1);
     else if (yyjson_equals_str(type, "response.done")) /* OpenRouter's last event */
         edge_meter_choice(meter, 0, true);
+    else if (type == NULL && (edge_json_given(yyjson_obj_get(root, "error")) ||
+                              edge_odd_error_read(root, NULL)))
+        meter->done = meter->failed = true;
     if (edge_json_begins(type, last)) {
         meter->done = true;
         meter->failed = yyjson_equals_str(type, "error");
@@ -486,6 +490,7 @@ static void answer_responses(const struct edge_call *call, struct edge_meter *me
 {
     yyjson_doc *doc = parse(call, meter, body, n);
     meter_response(meter, yyjson_doc_get_root(doc));
+    meter->failed |= edge_odd_error_read(yyjson_doc_get_root(doc), NULL);
     edge_meter_hour_cache(call, &meter->usage);
     yyjson_doc_free(doc);
 }

@@ -72,8 +72,10 @@ static int take_line(struct edge_sse *s)
         at += 3;
         n -= 3;
     }
-    if (n < 4 || memcmp(line, "data", 4) != 0 || (n > 4 && line[4] != ':'))
+    if (n < 4 || memcmp(line, "data", 4) != 0 || (n > 4 && line[4] != ':')) {
+        s->has_id |= n > 3 && memcmp(line, "id:", 3) == 0;
         return 0;
+    }
     size_t skip = n == 4 ? 4 : n > 5 && line[5] == ' ' ? 6 : 5;
     if (s->data_lines++ == 0) {
         s->data_at = at + skip;

@@ -40,6 +40,7 @@ struct edge_sse {
     bool after_cr;      /* the last byte was a CR; an LF now belongs to the same line end */
     bool closed_event;  /* the last line end has closed an event, */
     bool closed_hidden; /* ... and that one was hidden */
+    bool has_id;        /* An event has had an `id` line. */
     bool started;       /* a line has ended, so a byte-order mark can no longer come */
 };
 
@@ -47,6 +48,14 @@ struct edge_sse {
  * are joined by blanks. 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int edge_sse_copy(struct edge_sse *s, struct base_buf *out,
                                                       size_t *data_at);
+
+/* Returns what ends a comment that is added to this stream. Once an id has passed, OpenAI's Python
+ * SDK takes every blank line for an event, and fails if that has no data. So the comment then has
+ * no blank line, and belongs to the next event. */
+static inline const char *edge_sse_comment_end(const struct edge_sse *s)
+{
+    return s->has_id ? "\n" : "\n\n";
+}
 
 void edge_sse_init(struct edge_sse *s, edge_sse_judge *judge, void *arg);
 void edge_sse_close(struct edge_sse *s);

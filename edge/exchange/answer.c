@@ -154,7 +154,7 @@ static void write_cut(const struct edge_exchange *x)
     proto_text_put(&t, x->error.code);
     proto_text_put(&t, " message=");
     proto_text_json(&t, proto_str_of(x->error.message));
-    proto_text_put(&t, "\n\n");
+    proto_text_put(&t, edge_sse_comment_end(&x->reply.sse));
     http_write(x->request.http, line, t.n);
 }
 
@@ -187,12 +187,13 @@ static void end_stream(struct edge_exchange *x, struct head *h)
         write_cut(x);
     }
     const struct edge_field_names *names = &x->ctx->config->fields;
+    const char *end = edge_sse_comment_end(&x->reply.sse);
     char line[512];
     int n =
         h->settlement == NULL
-            ? snprintf(line, sizeof line, ": holdfast cost=%s receipt=%s\n\n", h->cost, h->receipt)
-            : snprintf(line, sizeof line, ": holdfast settlement=%s hold=%s\n\n", h->settlement,
-                       h->hold);
+            ? snprintf(line, sizeof line, ": holdfast cost=%s receipt=%s%s", h->cost, h->receipt, end)
+            : snprintf(line, sizeof line, ": holdfast settlement=%s hold=%s%s", h->settlement,
+                       h->hold, end);
     if (!x->request.call.dialect->no_comments)
         http_write(x->request.http, line, (size_t)n);
     if (aborts) {

@@ -307,6 +307,7 @@ static enum exchange_state enter(struct edge_exchange *x)
         return exchange_delay(x);
     default: /* EX_DONE */
         exchange_recall_failure(x);
+        exchange_recall_outage(x);
         exchange_answer(x);
         return EX_DONE;
     }
@@ -348,6 +349,7 @@ static void free_exchange(struct edge_exchange *x)
     exchange_guard_close(x);
     free(x->estimate.options);
     free(x->plan.failure);
+    exchange_forget_outage(x);
     base_buf_close(&x->plan.failed_tries);
     TAILQ_REMOVE(&x->ctx->exchanges, x, entry);
     x->ctx->n_exchanges--;

@@ -56,6 +56,7 @@ struct edge_exchange {
     struct proto_hash body_hash; /* of what is forwarded, if the provider's signature needs it */
     struct base_buf tools;     /* of a request that has become a chat */
     struct edge_losses losses; /* The translation has left these out of `forwarded`. */
+    bool wants_base64;         /* The vectors of a translated embedding are to be encoded so. */
     struct edge_betas betas;
     struct edge_bound bound;
     struct edge_constraints constraints;

@@ -94,7 +94,9 @@ static const char *keep_alive_of(const struct edge_exchange *x)
     if (dialect->schema == EDGE_SCHEMA_RESPONSES && agent != NULL &&
         strncasecmp(agent, codex, sizeof codex - 1) == 0)
         return "event: keepalive\ndata: {\"type\":\"keepalive\"}\n\n";
-    return dialect->no_comments ? "\n\n" : ": keep-alive\n\n";
+    if (dialect->no_comments)
+        return "\n\n";
+    return x->reply.sse.has_id ? ": keep-alive\n" : ": keep-alive\n\n"; /* edge_sse_comment_end */
 }
 
 static bool needs_keep_alive(const struct edge_exchange *x, uint64_t now_ms)

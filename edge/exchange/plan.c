@@ -64,11 +64,16 @@ uint64_t exchange_caller(const struct edge_exchange *x)
     return x->request.caller;
 }
 
+static bool breaker_objects(const struct edge_exchange *x, const struct edge_route *route)
+{
+    return edge_breaker_pauses(route->breaker, exchange_caller(x), uv_now(x->ctx->loop)) ||
+           edge_breaker_rests(route->breaker, exchange_caller(x), uv_now(x->ctx->loop));
+}
+
 static bool pauses(const struct edge_exchange *x, const struct edge_route *route)
 {
     return route->provider == x->plan.over_budget ||
-           edge_breaker_pauses(route->breaker, exchange_caller(x), uv_now(x->ctx->loop)) ||
-           edge_breaker_rests(route->breaker, exchange_caller(x), uv_now(x->ctx->loop)) ||
+           (!x->plan.ignores_breakers && breaker_objects(x, route)) ||
            edge_provider_lacks_token(route->provider, NULL);
 }
 
@@ -218,6 +223,18 @@ bool exchange_seek_larger_model(struct edge_exchange *x)
     memcpy(x->plan.full.model, x->request.call.model, sizeof x->plan.full.model);
     x->plan.full.window = MAX(x->plan.full.window, x->bound.window);
     return exchange_has_other_target(x);
+}
+
+bool exchange_seek_paused_target(struct edge_exchange *x)
+{
+    if (x->plan.ignores_breakers || x->hold.downgraded_from[0] != '\0' ||
+        x->request.call.dialect->by_id)
+        return false;
+    x->plan.ignores_breakers = true;
+    const struct edge_route *usual = choose(x, false).route;
+    x->plan.ignores_breakers =
+        usual != NULL && usual != x->request.route && breaker_objects(x, usual);
+    return x->plan.ignores_breakers;
 }
 
 bool exchange_has_lossless_target(const struct edge_exchange *x)

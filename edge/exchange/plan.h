@@ -5,6 +5,7 @@
 #define HOLDFAST_EDGE_EXCHANGE_PLAN_H
 
 #include "edge/exchange/notice.h"
+#include "edge/exchange/outage.h"
 #include "edge/exchange/repair.h"
 #include "edge/exchange/step.h"
 
@@ -50,10 +51,11 @@ struct exchange_plan {
     } full;
     const struct edge_provider *over_budget; /* Its budget has refused the call; NULL: none. */
     struct exchange_way_back way_back;
-    bool again;                 /* it is not passed over */
-    bool lossy;                 /* A translation drops something of the call, or refuses it. */
-    bool failed;                /* A target has failed. */
-    bool outage;                /* One has failed for a reason that may pass. */
+    struct exchange_outage *outage; /* The first failure that may pass; NULL: there was none. */
+    bool again;                     /* it is not passed over */
+    bool lossy;                     /* A translation drops something of the call, or refuses it. */
+    bool failed;                    /* A target has failed. */
+    bool ignores_breakers;          /* See exchange_seek_paused_target. */
     unsigned tries_before;      /* There were so many tries before the present target was chosen. */
     struct edge_losses dropped; /* These are the losses of the last try. */
     struct exchange_skips skips;
@@ -69,6 +71,9 @@ bool exchange_has_other_target(const struct edge_exchange *x);
 /* The input does not fit the present model. From here on, only an alias's models with a larger or
  * unknown window are chosen. Returns whether there is one. */
 bool exchange_seek_larger_model(struct edge_exchange *x);
+/* The present target has refused the request. Returns whether it has the call only because a
+ * breaker pauses or rests a better one. That one is then chosen next. */
+bool exchange_seek_paused_target(struct edge_exchange *x);
 /* Returns whether the body that was written has losses, and a better target has none. */
 bool exchange_has_lossless_target(const struct edge_exchange *x);
 /* Notes x->error as the reason why the present target is skipped, unless it has had a try. */

@@ -7,6 +7,7 @@
 
 #include "edge/dialect/find.h"
 #include "edge/dialect/hosts.h"
+#include "edge/dialect/odd_error.h"
 #include "edge/dialect/outline.h"
 #include "edge/dialect/transcription.h"
 #include "edge/exchange/exchange_state.h"
@@ -18,6 +19,7 @@
 #include "edge/exchange/translate.h"
 #include "edge/exchange/withhold.h"
 #include "edge/money/learn.h"
+#include "edge/target/cause.h"
 #include "edge/target/errors.h"
 #include "proto/base/log.h"
 #include "proto/http/response.h"
@@ -35,8 +37,11 @@ enum {
 static bool meter_error(struct edge_exchange *x, struct proto_str text)
 {
     struct edge_meter *meter = &x->reply.meter;
-    if ((x->reply.mode == RELAY_ERROR || meter->failed) &&
-        edge_kind_bills_error(x->request.route->provider->kind, x->reply.status, text))
+    if (x->reply.mode != RELAY_ERROR && !meter->failed)
+        return meter->billed_error;
+    if (x->reply.delay_ms == 0) /* A translation will drop that part of the error. */
+        x->reply.delay_ms = edge_retry_delay_ms(text.p, text.n);
+    if (edge_kind_bills_error(x->request.route->provider->kind, x->reply.status, text))
         meter->failed = meter->generated = meter->billed_error = true;
     return meter->billed_error;
 }
@@ -246,8 +251,11 @@ static bool pass_rest(struct edge_exchange *x)
     struct exchange_reply *r = &x->reply;
     const bool has_data = edge_sse_unfinished(&r->sse).n > 0;
     int rc = edge_sse_finish(&r->sse, &r->out);
-    if (rc == 0 && base_buf_len(&r->out) > 0)
-        rc = base_buf_add(&r->out, "\n\n", 2); /* our closing comment must not join it */
+    const struct proto_str rest = edge_buf_str(&r->out);
+    if (rc == 0 && rest.n > 0) { /* Our closing comment must not join the event. */
+        const bool lacks_one = r->sse.has_id && rest.p[rest.n - 1] == '\n';
+        rc = base_buf_add(&r->out, "\n\n", lacks_one ? 1 : 2);
+    }
     const bool ok = rc == 0 && !withhold(x, &r->out);
     /* A client that fails at half an event would not read the error behind it. */
     if (has_data && !has_end(r))
@@ -461,11 +469,27 @@ static bool meter_event(void *arg, const char *data, size_t n)
     return hidden;
 }
 
+/* Replaces an error in a provider's own shape by the events at which the client's SDK fails. */
+static bool restate_error(struct edge_exchange *x, struct proto_str data)
+{
+    char id[PROTO_UUID_TEXT];
+    /* A shortened message could end with a part of the key, which nobody would then find. */
+    if (x->upstream != x->request.call.dialect ||
+        edge_provider_key_in(x->request.route->provider, data.p, data.n))
+        return false;
+    proto_uuid_print(&x->reserve.id, id);
+    return edge_odd_error_restate(&x->request.call, data, id, &x->reply.out);
+}
+
 /* An event on its way to the client. */
 static bool on_event(void *arg, const char *data, size_t n)
 {
     struct edge_exchange *x = arg;
+    const bool had_failed = x->reply.meter.failed;
     const bool hidden = x->reply.chat_reader == NULL && meter_event(arg, data, n);
+    if (x->reply.meter.failed && !had_failed &&
+        restate_error(x, (struct proto_str){data, (uint32_t)n}))
+        return true;
     if (edge_remedy_has_lowered(&x->constraints, &x->bound) &&
         exchange_hide_lowered_end(x, data, n))
         return true;

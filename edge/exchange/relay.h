@@ -37,6 +37,8 @@ struct exchange_reply {
     bool end_hidden;   /* ... and the client has not got the provider's own end */
     bool body_dropped; /* the forwarded body was sent and freed */
     bool past_bound;   /* the stream was ended at its hold */
+    bool gives_way;    /* The client gets an earlier target's error in place of this one. */
+    uint64_t delay_ms; /* The error's body asks the edge to wait so long; 0: it does not. */
     struct edge_reading reading; /* of a stream without a client */
     int64_t reported_bytes;      /* of a stream's text, when its last report came */
     uint64_t head_due_ms; /* a stream waits in `answer` until then at most; 0: it does not wait */

@@ -163,19 +163,23 @@ const char *exchange_repair_reasoning(struct edge_exchange *x, const char *words
 {
     struct edge_repairs *repairs = &amends->repairs;
     const unsigned asked = edge_history_refused(&x->request.call, words);
+    const char *change = NULL;
     if ((asked & ~repairs->history) != 0 && may_have_moved(x)) {
         repairs->history |= asked;
         add_lesson(x, HISTORY, ALWAYS, asked);
-        return "with another target's turns adapted";
+        change = "with another target's turns adapted";
     }
+    /* Of these errors, only that about another account's items also concerns their seals. */
+    if (asked != 0 && asked != EDGE_HISTORY_NO_ITEM_IDS)
+        return change;
     /* Claude says this of its own thinking, if the client has edited the turns before it. */
     if (strstr(words, "different conversation") != NULL && !may_have_moved(x))
         return NULL;
     /* A call that becomes a chat has left its seals behind. */
-    if (asked == 0 && !exchange_becomes_chat(x) && edge_seals_are_refused(words) && open_call(x) &&
+    if (!exchange_becomes_chat(x) && edge_seals_are_refused(words) && open_call(x) &&
         remove_seals(x, words, repairs))
         return "without another target's reasoning";
-    return NULL;
+    return change;
 }
 
 /* ---- hints ---- */
@@ -192,6 +196,14 @@ static bool may_drop_hints(const struct edge_exchange *x)
            r->route != edge_targets_route(x->view->targets, first_model);
 }
 
+/* LiteLLM's clients mean `metadata` for the gateway, so even their usual target may refuse it. */
+static unsigned droppable_hints(const struct edge_exchange *x)
+{
+    if (may_drop_hints(x))
+        return ~0U;
+    return x->ctx->config->foreign_keys ? EDGE_HINTS_METADATA : 0;
+}
+
 /* A model that refuses one level of effort must still get the others. */
 static void add_hint_lesson(struct edge_exchange *x, enum topic topic, const char *words,
                             unsigned bits)
@@ -205,8 +217,8 @@ static void add_hint_lesson(struct edge_exchange *x, enum topic topic, const cha
 const char *exchange_repair_hint(struct edge_exchange *x, const char *words,
                                  struct edge_amends *amends)
 {
-    const unsigned named = edge_hints_named(words) & ~amends->repairs.hints;
-    if (named == 0 || !may_drop_hints(x) || !open_call(x))
+    const unsigned named = edge_hints_named(words) & ~amends->repairs.hints & droppable_hints(x);
+    if (named == 0 || !open_call(x))
         return NULL;
     const unsigned present = named & edge_hints_of(&x->request.call);
     if (present == 0)
@@ -264,7 +276,7 @@ void exchange_recall_repairs(const struct edge_exchange *x, struct edge_amends *
     repairs->history = recall(x, HISTORY, ALWAYS);
     amends->no_hints = recall(x, CHAT_HINTS, ALWAYS) | recall(x, CHAT_HINTS, values);
     amends->as_response = recall(x, AS_RESPONSE, values) != 0;
-    if (amends->as_response || may_drop_hints(x))
-        repairs->hints =
-            (recall(x, HINTS, ALWAYS) | recall(x, HINTS, values)) & edge_hints_of(call);
+    repairs->hints = (recall(x, HINTS, ALWAYS) | recall(x, HINTS, values)) & edge_hints_of(call);
+    if (!amends->as_response)
+        repairs->hints &= droppable_hints(x);
 }

@@ -1,25 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Writes a call's body with its repairs (repair.h). The next target may need other repairs, so the
- * call gets the client's body back afterwards.
+ * call gets the client's body back afterwards. LiteLLM's fields are removed in the same way.
  */
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/exchange/translate.h"
 #include "edge/translate/hints.h"
 #include "edge/translate/history.h"
+#include "edge/translate/litellm_fields.h"
 #include "edge/translate/seals.h"
 
 #include <stdlib.h>
 
 /* `out` stays empty if the repairs change nothing. Returns false if memory ran out. */
-static bool write_repaired(const struct edge_call *call, struct base_buf *out,
+static bool write_repaired(const struct edge_exchange *x, struct base_buf *out,
                            struct edge_losses *losses)
 {
+    const struct edge_call *call = &x->request.call;
     yyjson_mut_doc *copy = yyjson_doc_mut_copy(call->doc, NULL);
     if (copy == NULL)
         return false;
     edge_seals_apply(call, copy, losses);
     edge_hints_apply(call, copy, losses);
+    if (x->request.has_litellm_fields)
+        edge_litellm_fields_remove(call, copy, losses);
     const bool changed = edge_history_apply(call, copy, losses) || edge_losses_any(losses);
     char *text = changed ? yyjson_mut_write(copy, 0, NULL) : NULL;
     yyjson_mut_doc_free(copy);
@@ -70,12 +74,12 @@ static void name_losses(struct edge_exchange *x, struct edge_losses *losses)
 bool exchange_with_repairs(struct edge_exchange *x, bool (*work)(struct edge_exchange *x))
 {
     const struct edge_call *call = &x->request.call;
-    const bool repairs = edge_repairs_any(&call->amends.repairs);
+    const bool repairs = edge_repairs_any(&call->amends.repairs) || x->request.has_litellm_fields;
     if (!repairs && call->amends.no_hints == 0)
         return work(x);
     struct base_buf body = {0};
     struct edge_losses losses = {0};
-    if (repairs && !write_repaired(call, &body, &losses))
+    if (repairs && !write_repaired(x, &body, &losses))
         return edge_error_no_memory(&x->error);
     x->losses.hints = 0;
     const bool changed = base_buf_len(&body) > 0;

@@ -4,6 +4,8 @@
  *
  * A target that refuses what the edge has added to the request, or a beta, gets the call again, amended.
  * So does one that refuses another target's reasoning, or a hint (repair.h).
+ * If no repair helps at a fallback, the next target gets the call. If none is left, the client gets
+ * the first target's error (outage.h).
  *
  * A client that has got an early status 200 (head.c) cannot see a later error's status, so its SDK
  * does not retry. If no other target is left, the edge repeats the call once in its place.
@@ -15,6 +17,7 @@
 #include "edge/exchange/retry.h"
 
 #include "edge/dialect/amend.h"
+#include "edge/dialect/find.h"
 #include "edge/exchange/bound_refusal.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failure.h"
@@ -61,7 +64,7 @@ static bool left_in_silence(const struct edge_exchange *x)
 static bool blames_request(struct base_buf *answer)
 {
     static const char *const codes[] = {"\"invalid_request_error\"", "\"invalid_prompt\"",
-                                        "\"context_length_exceeded\""};
+                                        "\"context_length_exceeded\"", "\"validation_error\""};
     const size_t n = base_buf_len(answer);
     for (size_t i = 0; n > 0 && i < sizeof codes / sizeof *codes; i++)
         if (memmem(base_buf_at(answer), n, codes[i], strlen(codes[i])) != NULL)
@@ -118,8 +121,10 @@ static bool is_failure(enum verdict verdict)
 
 static uint64_t asked_wait_ms(const struct edge_exchange *x)
 {
-    return edge_retry_after_ms(exchange_field(x, "retry-after"), exchange_field(x, "retry-after-ms"),
-                               base_wall_us() / 1000000);
+    const uint64_t by_header_ms =
+        edge_retry_after_ms(exchange_field(x, "retry-after"), exchange_field(x, "retry-after-ms"),
+                            base_wall_us() / 1000000);
+    return by_header_ms > 0 ? by_header_ms : x->reply.delay_ms;
 }
 
 /* Returns the error's body, or the data of the stream's last event that names an error. */
@@ -317,10 +322,14 @@ static bool amend(struct edge_exchange *x, const struct refusal *r)
     return true;
 }
 
-/* The target cannot read something that must stay, such as an encrypted compaction. If the one that
- * can has failed, the client must learn that a retry can help. */
-static void blame_failed_target(struct edge_exchange *x)
+/* The target cannot read an encrypted compaction, and the one that can has failed. This case has an
+ * error of its own, which tells the client that a retry can help. */
+static void explain_compaction(struct edge_exchange *x)
 {
+    const struct edge_call *call = &x->request.call;
+    if (!exchange_follows_outage(x) || !edge_text_has(call->body, call->body_len, "\"compaction"))
+        return;
+    exchange_forget_outage(x);
     edge_error_set(&x->error, 502, "provider_error", "provider_unreachable",
                    "A provider has failed, and the next one cannot read the encrypted content of "
                    "this conversation. Try again.");
@@ -355,8 +364,10 @@ static bool weigh_refusal(struct edge_exchange *x, bool charged, enum verdict *v
         return true;
     if (sealed || (cause == EDGE_CAUSE_WINDOW && exchange_seek_larger_model(x)))
         *verdict = VERDICT_NOT_HERE;
-    if (sealed && x->plan.outage)
-        blame_failed_target(x);
+    if (*verdict == VERDICT_NONE && (exchange_follows_outage(x) || exchange_seek_paused_target(x)))
+        *verdict = VERDICT_NOT_HERE; /* The request may be right for another target. */
+    if (sealed)
+        explain_compaction(x);
     if (cause == EDGE_CAUSE_CAPACITY || cause == EDGE_CAUSE_WINDOW)
         x->plan.n_limited++;
     return false;
@@ -395,6 +406,14 @@ static bool plan_repeat(struct edge_exchange *x, enum verdict verdict, bool char
     return true;
 }
 
+/* Returns whether a fallback has ended the try with an error that clients do not retry. A billed
+ * error stays, because a retry could be billed again. */
+static bool gives_way(const struct edge_exchange *x, enum verdict verdict, bool charged)
+{
+    const bool may_pass = verdict == VERDICT_FAILED && x->reply.failure != PROTO_FAILURE_no_credit;
+    return is_refused(x) && !charged && !may_pass && exchange_follows_outage(x);
+}
+
 void exchange_try_ends(struct edge_exchange *x, bool charged)
 {
     enum verdict verdict = verdict_of(x);
@@ -406,7 +425,9 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
         x->plan.may_be_billed = true;
     const bool failed = is_failure(verdict);
     x->plan.failed |= failed;
-    x->plan.outage |= failed && verdict != VERDICT_NOT_HERE;
+    x->reply.gives_way = gives_way(x, verdict, charged);
+    if (x->reply.gives_way)
+        x->finish = FINISH_ERROR; /* Its events must not reach the client. */
     const bool goes_on = again || (wants_retry(x, verdict, charged) && exchange_may_retry(x));
     if (!goes_on && !plan_repeat(x, verdict, charged)) {
         if (failed)
@@ -419,6 +440,8 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
     /* The events of a stream that has not begun are in x->reply.answer. */
     const bool relayed = x->finish == FINISH_ANSWER || x->finish == FINISH_STREAM;
     *f = (struct exchange_failure){x->reserve.id, relayed ? FINISH_ANSWER : FINISH_ERROR, x->error};
+    if (failed && verdict != VERDICT_NOT_HERE)
+        exchange_keep_outage(x);
     x->finish = FINISH_ERROR;
     x->count.hold = (struct proto_uuid){{0}};
     if (again && charged) /* The settled try has the Idempotency-Key, and keeps repeats away. */

@@ -5,9 +5,11 @@
  */
 #include "edge/exchange/translate.h"
 
+#include "edge/dialect/gemini.h"
 #include "edge/dialect/hosts.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/target/request.h"
+#include "edge/translate/embedding.h"
 #include "proto/base/clock.h"
 #include "proto/hash.h"
 #include "proto/http/request.h"
@@ -98,11 +100,31 @@ static bool counts_here(const struct edge_exchange *x)
     return x->request.call.dialect->free && (at_bedrock || translates(x));
 }
 
+static bool write_embedding(struct edge_exchange *x)
+{
+    const struct edge_request *r = &x->request;
+    x->upstream = &edge_dialect_gemini_embeddings;
+    x->wants_base64 = edge_embedding_wants_base64(&r->call);
+    choose_betas(x);
+    return edge_embedding_request(&r->call, r->route, &x->forwarded, &x->losses, &x->error);
+}
+
+/* Google's errors have their message where OpenAI's clients look for it. */
+static bool translate_embedding(struct edge_exchange *x)
+{
+    struct exchange_reply *r = &x->reply;
+    return r->status >= 300 || r->meter.failed ||
+           edge_embedding_answer(x->request.call.model, x->wants_base64, r->meter.usage.prompt,
+                                 &r->answer);
+}
+
 static bool write_in_upstream(struct edge_exchange *x)
 {
     const struct edge_request *r = &x->request;
     x->losses.names[0] = '\0';
     x->losses.full = x->losses.told = false;
+    if (edge_embedding_needs_gemini(&r->call, r->route))
+        return write_embedding(x);
     if (translates(x) && !write_translation(x))
         return false;
     if (edge_losses_any(&r->reshape_losses))
@@ -225,6 +247,8 @@ bool exchange_translate_answer(struct edge_exchange *x)
 {
     if (!translates(x))
         return true;
+    if (x->upstream->action != NULL)
+        return translate_embedding(x);
     const bool is_chat = answer_to_chat(x);
     if (x->request.call.dialect->schema == EDGE_SCHEMA_CHAT)
         return is_chat;

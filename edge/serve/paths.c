@@ -15,6 +15,7 @@
 #include "proto/http/request.h"
 #include "proto/str.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 
 static const char READ[] = "GET, HEAD";
@@ -51,7 +52,7 @@ static bool method_is_allowed(struct edge_context *ctx, struct http_request *req
     /* Codex asks for a WebSocket first. After any other status it does so five times more. */
     if (http_request_header(req, "sec-websocket-key") != NULL) {
         edge_error_set(&error, 426, "invalid_request_error", "websocket_not_served",
-                       "WebSockets are not served. Use HTTP.");
+                       "WebSockets are not served. Use HTTP. The same path takes %s.", methods);
         edge_reply_error(ctx, req, &error, methods);
         return false;
     }
@@ -61,49 +62,66 @@ static bool method_is_allowed(struct edge_context *ctx, struct http_request *req
     return false;
 }
 
-/* Why a path of the providers' APIs is not served; NULL: it is not one of them. */
-static const char *why_not_served(const char *path)
+struct unserved {
+    const char *pattern; /* For fnmatch. It also stands for the paths below it. */
+    const char *why;
+    const char *instead; /* What the client can call; NULL: nothing. */
+};
+
+/* Returns NULL if the path belongs to none of the providers' APIs. */
+static const struct unserved *find_unserved(const char *path)
 {
     static const char SHARED[] =
         "it concerns the provider's account, which all organisations share";
     static const char UNBOUNDED[] = "the gateway cannot bound its cost";
-    static const struct {
-        const char *path, *why;
-    } others[] = {
-        {"/v1/assistants", SHARED},
-        {"/v1/batches", SHARED},
-        {"/v1/chat/completions", SHARED},
-        {"/v1/containers", SHARED},
-        {"/v1/conversations", SHARED},
-        {"/v1/evals", SHARED},
-        {"/v1/files", SHARED},
-        {"/v1/fine_tuning", SHARED},
-        {"/v1/messages/batches", SHARED},
-        {"/v1/organization", SHARED},
-        {"/v1/organizations", SHARED},
-        {"/v1/responses", SHARED},
-        {"/v1/skills", SHARED},
-        {"/v1/threads", SHARED},
-        {"/v1/uploads", SHARED},
-        {"/v1/vector_stores", SHARED},
-        {"/upload/v1/files", SHARED},
-        {"/upload/v1beta/files", SHARED},
-        {"/v1/cachedContents", SHARED},
-        {"/v1beta/batches", SHARED},
-        {"/v1beta/cachedContents", SHARED},
-        {"/v1beta/files", SHARED},
-        {"/v1beta/fileSearchStores", SHARED},
-        {"/v1beta/tunedModels", SHARED},
-        {"/v1/audio", UNBOUNDED},
-        {"/v1/images", UNBOUNDED},
-        {"/v1/realtime", UNBOUNDED},
-        {"/v1/videos", UNBOUNDED},
+    static const char UNSPOKEN[] = "the gateway does not speak this API";
+    static const char RESPONSES[] = "POST /v1/responses with the earlier turns in 'input'";
+    static const char CHAT[] = "POST /v1/chat/completions";
+    static const char BEDROCK[] = "POST /v1/messages or POST /v1/chat/completions";
+    static const char GEMINI[] = "POST /v1beta/models/MODEL:generateContent";
+    static const char SPEECH[] =
+        "POST /v1/audio/transcriptions, POST /v1/chat/completions and POST /v1/audio/speech";
+    static const struct unserved others[] = {
+        {"/v1/assistants", SHARED, RESPONSES},
+        {"/v1/batches", SHARED, NULL},
+        {"/v1/chat/completions", SHARED, NULL},
+        {"/v1/containers", SHARED, NULL},
+        {"/v1/conversations", SHARED, RESPONSES},
+        {"/v1/evals", SHARED, NULL},
+        {"/v1/files", SHARED, NULL},
+        {"/v1/fine_tuning", SHARED, NULL},
+        {"/v1/messages/batches", SHARED, NULL},
+        {"/v1/organization", SHARED, NULL},
+        {"/v1/organizations", SHARED, NULL},
+        {"/v1/responses", SHARED, NULL},
+        {"/v1/skills", SHARED, NULL},
+        {"/v1/threads", SHARED, RESPONSES},
+        {"/v1/uploads", SHARED, NULL},
+        {"/v1/vector_stores", SHARED, NULL},
+        {"/upload/v1/files", SHARED, NULL},
+        {"/upload/v1beta/files", SHARED, NULL},
+        {"/v1/cachedContents", SHARED, NULL},
+        {"/v1beta/batches", SHARED, NULL},
+        {"/v1beta/cachedContents", SHARED, NULL},
+        {"/v1beta/files", SHARED, NULL},
+        {"/v1beta/fileSearchStores", SHARED, NULL},
+        {"/v1beta/tunedModels", SHARED, NULL},
+        {"/v1/audio", UNBOUNDED, NULL},
+        {"/v1/images", UNBOUNDED, NULL},
+        {"/v1/realtime", UNBOUNDED, SPEECH},
+        {"/v1/videos", UNBOUNDED, NULL},
+        {"/v1/live", UNBOUNDED, SPEECH},
+        {"/ws/google.*", UNBOUNDED, GEMINI},
+        {"/v1*/interactions", UNSPOKEN, GEMINI},
+        {"/v1/decisions", UNSPOKEN, CHAT},
+        {"*/model/*/converse*", UNSPOKEN, BEDROCK},
+        {"*/model/*/invoke*", UNSPOKEN, BEDROCK},
     };
+    char below[64];
     for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
-        const size_t n = strlen(others[i].path);
-        if (strncmp(path, others[i].path, n) == 0 &&
-            (path[n] == '\0' || (path[n] == '/' && path[n + 1] != '\0')))
-            return others[i].why;
+        (void)snprintf(below, sizeof below, "%s/?*", others[i].pattern);
+        if (fnmatch(others[i].pattern, path, 0) == 0 || fnmatch(below, path, 0) == 0)
+            return &others[i];
     }
     return NULL;
 }
@@ -113,14 +131,14 @@ static void refuse_path(struct edge_context *ctx, struct http_request *req, cons
     char served[EDGE_ERROR_MESSAGE];
     struct edge_error error;
     struct proto_text t = proto_text_over(served, sizeof served);
-    const char *why = why_not_served(path);
+    const struct unserved *unserved = find_unserved(path);
     for (const struct edge_dialect *const *d = edge_dialects; *d != NULL; d++) {
         proto_text_put(&t, d == edge_dialects ? "" : d[1] != NULL ? ", " : " and ");
         proto_text_put(&t, (*d)->path);
     }
-    if (why != NULL)
+    if (unserved != NULL)
         edge_error_set(&error, 404, "invalid_request_error", "not_served",
-                       "%.256s is not served: %s.", path, why);
+                       "%.256s is not served: %s.", path, unserved->why);
     else if (edge_reply_to_gemini(req))
         edge_error_set(
             &error, 404, "invalid_request_error", "unknown_url",
@@ -140,6 +158,8 @@ static void refuse_path(struct edge_context *ctx, struct http_request *req, cons
                            ? ""
                            : " GET /readyz tells whether calls are served. For the dashboard, "
                              "'holdfastctl web' prints a link.");
+    if (unserved != NULL && unserved->instead != NULL)
+        edge_error_add(&error, " Use %s.", unserved->instead);
     edge_reply_error(ctx, req, &error, NULL);
 }
 

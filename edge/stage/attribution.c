@@ -6,6 +6,7 @@
 
 #include "edge/base/sender.h"
 #include "edge/dialect/body.h"
+#include "edge/translate/litellm_fields.h"
 #include "proto/http/request.h"
 
 static bool read_field(const struct edge_request *r, const char *name, char out[PROTO_NAME_MAX + 1],
@@ -52,6 +53,7 @@ bool edge_attribution_read(struct edge_request *r, struct edge_error *error)
 
 bool edge_foreign_customer_read(struct edge_request *r, struct edge_error *error)
 {
+    r->has_litellm_fields = r->config->foreign_keys && edge_litellm_fields_found(&r->call);
     return (!r->config->foreign_keys && r->customer[0] == '\0') ||
            edge_body_foreign_customer(&r->call, r->customer, error);
 }

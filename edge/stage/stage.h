@@ -38,6 +38,7 @@ struct edge_request {
     char asked[PROTO_NAME_MAX + 1]; /* the model that the client named; call.model is what runs */
     const struct edge_alias *alias; /* of that name; NULL: none */
     bool falls_back;                /* no target takes the call's API: edge_dialect_falls_back */
+    bool has_litellm_fields;        /* No provider gets them: edge/translate/litellm_fields.h. */
     uint64_t conversation;          /* the same for all its turns; see edge_route_lot */
     const struct edge_route *route; /* the target; the exchange chooses it */
 };

@@ -2,11 +2,13 @@
 #include "edge/target/cause.h"
 
 #include "edge/target/breaker.h"
+#include "proto/each.h"
 
 #include <curl/curl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <yyjson.h>
 
 /* The first row whose text is in the error counts. */
 static const struct {
@@ -40,6 +42,14 @@ static const struct {
     {EDGE_CAUSE_WINDOW, "maximum prompt length"},
     {EDGE_CAUSE_WINDOW, "maximum model length"},
     {EDGE_CAUSE_WINDOW, "reduce the length of the messages"},
+    {EDGE_CAUSE_WINDOW, "range of input length"},      /* DashScope */
+    {EDGE_CAUSE_WINDOW, "exceeded model token limit"}, /* Kimi */
+    {EDGE_CAUSE_WINDOW, "prompt exceeds max length"},  /* z.ai, as are the next two */
+    {EDGE_CAUSE_WINDOW, "prompt too long"},
+    {EDGE_CAUSE_WINDOW, "context_window_exceeded"},
+    {EDGE_CAUSE_WINDOW, "maximum allowed input length"},
+    {EDGE_CAUSE_WINDOW, "prompt token count"},
+    {EDGE_CAUSE_WINDOW, "token limit exceeded"},
 };
 
 enum edge_cause edge_cause_of(int status, const char *words)
@@ -54,6 +64,11 @@ enum edge_cause edge_cause_of(int status, const char *words)
     return EDGE_CAUSE_NONE;
 }
 
+static uint64_t bounded_wait_ms(double ms)
+{
+    return ms > 0 ? (uint64_t)MIN(ms, EDGE_BREAKER_PAUSE_MAX_MS) : 0;
+}
+
 uint64_t edge_retry_after_ms(const char *retry_after, const char *retry_after_ms, int64_t now_s)
 {
     double ms = 0;
@@ -65,5 +80,22 @@ uint64_t edge_retry_after_ms(const char *retry_after, const char *retry_after_ms
         if (end == retry_after) /* It may be a date: RFC 9110, section 10.2.3. */
             ms = 1000 * (double)(curl_getdate(retry_after, NULL) - now_s);
     }
-    return ms > 0 ? (uint64_t)MIN(ms, EDGE_BREAKER_PAUSE_MAX_MS) : 0;
+    return bounded_wait_ms(ms);
+}
+
+uint64_t edge_retry_delay_ms(const char *error, size_t n)
+{
+    enum { ERROR_MAX = 65536 }; /* Google's errors are far shorter. */
+    double ms = 0;
+    yyjson_doc *doc = n <= ERROR_MAX ? yyjson_read(error, n, 0) : NULL;
+    yyjson_val *root = yyjson_doc_get_root(doc);
+    if (yyjson_is_arr(root)) /* At its OpenAI path, Google sends the error in a list. */
+        root = yyjson_arr_get_first(root);
+    JSON_EACH_ITEM (detail, yyjson_ptr_get(root, "/error/details")) {
+        const char *delay = yyjson_get_str(yyjson_obj_get(detail, "retryDelay"));
+        if (delay != NULL)
+            ms = 1000 * strtod(delay, NULL);
+    }
+    yyjson_doc_free(doc);
+    return bounded_wait_ms(ms);
 }

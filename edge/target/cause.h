@@ -5,6 +5,7 @@
 #ifndef HOLDFAST_EDGE_TARGET_CAUSE_H
 #define HOLDFAST_EDGE_TARGET_CAUSE_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 enum edge_cause {
@@ -20,5 +21,7 @@ enum edge_cause edge_cause_of(int status, const char *words);
 /* Reads the headers Retry-After and retry-after-ms; either may be NULL. Returns milliseconds, at
  * most EDGE_BREAKER_PAUSE_MAX_MS, or 0 if neither names a wait. now_s is the wall clock. */
 uint64_t edge_retry_after_ms(const char *retry_after, const char *retry_after_ms, int64_t now_s);
+/* The same for the field retryDelay, such as "37s", which Google sends in an error's body. */
+uint64_t edge_retry_delay_ms(const char *error, size_t n);
 
 #endif

@@ -2,6 +2,7 @@
  * The errors of providers that speak chat completions. They have many shapes. The edge judges an error
  * by its words after the translation (edge/exchange/retry.c), so message, type and code are kept.
  */
+#include "edge/dialect/odd_error.h"
 #include "edge/translate/reader.h"
 
 /* An error that comes with status 200 may name a status as its code. */
@@ -19,6 +20,15 @@ bool failure_read(struct failure *f, yyjson_val *root, int status, struct proto_
         root = yyjson_arr_get_first(root);
     yyjson_val *error = yyjson_obj_get(root, "error");
     const bool has_error = yyjson_is_obj(error) || edge_json_str(error).n > 0;
+    struct edge_odd_error odd;
+    if (status < 300 && edge_odd_error_read(root, &odd)) {
+        *f = (struct failure){.status = odd.status,
+                              .message = odd.message,
+                              .type = proto_str_of(odd.type),
+                              .code = odd.code};
+        f->too_long = proto_str_eq(f->code, proto_str_of("context_length_exceeded"));
+        return true;
+    }
     if (root == NULL || (status < 300 && !has_error))
         return false;
     *f = (struct failure){.status = status, .message = edge_json_str(error)};

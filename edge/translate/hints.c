@@ -21,6 +21,10 @@ static const struct {
     const char *pointer;              /* The field in the client's request. */
     const char *names[NAMES_MAX + 1]; /* What errors call it, also after a translation. */
 } hints[] = {
+    {"/metadata", {"metadata"}},
+    {"/store", {"store"}},
+    {"/safety_identifier", {"safety_identifier"}},
+    {"/user", {"user"}},
     {"/top_k", {"top_k"}},
     {"/top_p", {"top_p", "topP"}},
     {"/min_p", {"min_p"}},
@@ -56,10 +60,20 @@ static const struct {
 enum { HINTS = sizeof hints / sizeof *hints };
 _Static_assert(HINTS <= 32, "each hint has a bit");
 
+/* The first rows only label a chat for the provider's records. They are no hints in other APIs: a
+ * response without `store` would be stored. Their names are common words, so an error counts only
+ * if it calls a field unknown. */
+enum { LABELS = 4 };
+
 unsigned edge_hints_named(const char *words)
 {
+    static const char *const unknown[] = {"unknown name",      "unknown param",
+                                          "unknown field",     "unrecognized",
+                                          "unsupported param", "is unsupported",
+                                          "extra_forbidden",   "extra inputs",
+                                          "only allowed when", NULL};
     unsigned named = 0;
-    for (unsigned i = 0; i < HINTS; i++)
+    for (unsigned i = edge_text_mentions(words, unknown) ? 0 : LABELS; i < HINTS; i++)
         for (const char *const *name = hints[i].names; *name != NULL; name++)
             if (edge_text_names(words, *name, strlen(*name)))
                 named |= 1U << i;
@@ -79,7 +93,7 @@ bool edge_hints_depend_on_values(const char *words)
 unsigned edge_hints_of(const struct edge_call *call)
 {
     unsigned present = 0;
-    for (unsigned i = 0; i < HINTS; i++)
+    for (unsigned i = call->dialect->schema == EDGE_SCHEMA_CHAT ? 0 : LABELS; i < HINTS; i++)
         if (yyjson_ptr_get(call->root, hints[i].pointer) != NULL)
             present |= 1U << i;
     return present;
@@ -100,7 +114,7 @@ uint64_t edge_hints_values(const struct edge_call *call)
     struct proto_hash hash;
     proto_sha256_init(&h);
     proto_sha256_add(&h, &has_tools, sizeof has_tools);
-    for (unsigned i = 0; i < HINTS; i++) {
+    for (unsigned i = LABELS; i < HINTS; i++) {
         yyjson_val *value = yyjson_ptr_get(call->root, hints[i].pointer);
         add_scalar(&h, value);
         JSON_EACH_FIELD (name, inner, value)

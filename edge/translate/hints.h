@@ -12,6 +12,7 @@
 #include "edge/translate/losses.h"
 
 /* Hints are sets of bits, as in edge_repairs.hints. `words` come from edge_error_words. */
+enum { EDGE_HINTS_METADATA = 1 << 0 }; /* The set that has only a chat's `metadata`. */
 
 /* Returns the hints that an error names. The lowest bit is its most likely cause. */
 unsigned edge_hints_named(const char *words);

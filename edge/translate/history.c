@@ -5,11 +5,13 @@
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/unsigned.h"
 #include "edge/translate/hints.h"
+#include "edge/translate/history_ids.h"
 #include "edge/translate/seals.h"
 
-/* Providers return reasoning in these fields of a chat's message or tool call. */
-static const char *const fields[] = {"reasoning", "reasoning_content", "reasoning_details",
-                                     "thinking_blocks", "extra_content"};
+/* Providers return these fields in a chat's message or tool call, and clients send them back. */
+static const char *const fields[] = {
+    "reasoning",     "reasoning_content", "reasoning_details", "thinking_blocks",
+    "extra_content", "refusal",           "annotations",       "provider_specific_fields"};
 enum { FIELDS = sizeof fields / sizeof *fields };
 
 unsigned edge_history_refused(const struct edge_call *call, const char *words)
@@ -20,12 +22,19 @@ unsigned edge_history_refused(const struct edge_call *call, const char *words)
                                               "must start with a thinking block", NULL};
     static const char *const unknown[] = {"unsupported",  "not permitted", "not allowed",
                                           "unrecognized", "unknown",       NULL};
+    static const char *const missing[] = {"passed back", "missing", NULL};
+    const unsigned of_ids = history_ids_refused(words);
+    if (of_ids != 0)
+        return of_ids;
     if (edge_text_mentions(words, unsigned_call))
         return EDGE_HISTORY_SIGN_CALLS;
     if (edge_text_mentions(words, no_thinking))
         return EDGE_HISTORY_NO_THINKING;
-    if (call->dialect->schema != EDGE_SCHEMA_CHAT || strstr(words, "messages") == NULL ||
-        !edge_text_mentions(words, unknown))
+    if (call->dialect->schema != EDGE_SCHEMA_CHAT)
+        return 0;
+    if (strstr(words, "reasoning_content") != NULL && edge_text_mentions(words, missing))
+        return EDGE_HISTORY_BLANK_REASONING;
+    if (strstr(words, "messages") == NULL || !edge_text_mentions(words, unknown))
         return 0;
     unsigned edits = 0;
     for (unsigned i = 0; i < FIELDS; i++)
@@ -62,6 +71,16 @@ static bool sign_first_call(yyjson_mut_doc *doc, yyjson_mut_val *message)
             return !has(part, "thoughtSignature") && !has(part, "thought_signature") &&
                    yyjson_mut_obj_add_str(doc, part, "thoughtSignature", EDGE_NO_SIGNATURE);
     return false;
+}
+
+/* An empty reasoning_content counts as none. Returns whether a blank one was added. */
+static bool add_reasoning(yyjson_mut_doc *doc, yyjson_mut_val *message)
+{
+    static const char name[] = "reasoning_content";
+    if (!has_value(message, "role", "assistant") ||
+        yyjson_mut_get_len(yyjson_mut_obj_get(message, name)) > 0)
+        return false;
+    return yyjson_mut_obj_put(message, yyjson_mut_str(doc, name), yyjson_mut_str(doc, " "));
 }
 
 static void remove_field(yyjson_mut_val *message, const char *name, struct edge_losses *losses)
@@ -106,11 +125,13 @@ bool edge_history_apply(const struct edge_call *call, yyjson_mut_doc *copy,
 {
     const unsigned edits = call->amends.repairs.history;
     yyjson_mut_val *root = yyjson_mut_doc_get_root(copy);
+    bool added = history_ids_apply(call, copy, losses);
     yyjson_mut_arr_iter messages = elements(root, call->dialect->turns);
-    bool added = false;
     for (yyjson_mut_val *message; (message = yyjson_mut_arr_iter_next(&messages)) != NULL;) {
         if ((edits & EDGE_HISTORY_SIGN_CALLS) != 0)
             added |= sign_first_call(copy, message);
+        if ((edits & EDGE_HISTORY_BLANK_REASONING) != 0)
+            added |= add_reasoning(copy, message);
         for (unsigned i = 0; i < FIELDS; i++)
             if ((edits & (unsigned)EDGE_HISTORY_FIRST_FIELD << i) != 0)
                 remove_field(message, fields[i], losses);

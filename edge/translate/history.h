@@ -11,15 +11,20 @@
 
 /* The bits of edge_repairs.history. Each further bit removes one field from a chat's messages. */
 enum {
-    EDGE_HISTORY_SIGN_CALLS = 1 << 0,  /* Unsigned tool calls get Gemini's placeholder. */
-    EDGE_HISTORY_NO_THINKING = 1 << 1, /* A tool loop that lacks thinking goes on without it. */
-    EDGE_HISTORY_FIRST_FIELD = 1 << 2,
+    EDGE_HISTORY_SIGN_CALLS = 1 << 0,      /* Unsigned tool calls get Gemini's placeholder. */
+    EDGE_HISTORY_NO_THINKING = 1 << 1,     /* A tool loop that lacks thinking goes on without it. */
+    EDGE_HISTORY_BLANK_REASONING = 1 << 2, /* A chat's answers get a blank reasoning_content. */
+    EDGE_HISTORY_SHORT_CALL_IDS = 1 << 3,  /* Tool calls get ids of nine letters or digits. */
+    EDGE_HISTORY_PLAIN_CALL_IDS = 1 << 4,  /* Only those with a long or unusual id get one. */
+    EDGE_HISTORY_NO_ODD_ITEM_IDS = 1 << 5, /* Input items lose ids that OpenAI would not make. */
+    EDGE_HISTORY_NO_ITEM_IDS = 1 << 6,     /* They also lose the ids of another account. */
+    EDGE_HISTORY_FIRST_FIELD = 1 << 7,
 };
 
 /* Returns the edits that an error with these words (edge_error_words) asks for, or 0. */
 unsigned edge_history_refused(const struct edge_call *call, const char *words);
 /* Makes the edits of call->amends.repairs in a copy of the call's document. Returns whether they
- * have added anything. What they remove is named in `losses`. */
+ * have added or replaced anything. What they remove is named in `losses`. */
 bool edge_history_apply(const struct edge_call *call, yyjson_mut_doc *copy,
                         struct edge_losses *losses);
 

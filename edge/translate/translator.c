@@ -1,11 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Hands a provider's answer, or each event of its stream, to the reader of its API (chunks.h).
  */
+#include "edge/dialect/odd_error.h"
 #include "edge/translate/chunks.h"
 
 #include <stdlib.h>
 
 enum { HEAD_MAX = 1024 }; /* bytes that begin each chunk: the answer's id and model */
+
+/* Each event and error of the two APIs has a type. */
+static bool read_odd_error(yyjson_val *root, struct edge_odd_error *odd)
+{
+    return yyjson_obj_get(root, "type") == NULL && edge_odd_error_read(root, odd);
+}
+
+static void put_odd_error(struct edge_writer *w, const struct edge_odd_error *odd)
+{
+    edge_write(w, "{'error':{'message':%s,'type':%s,'param':null,'code':%s}}", odd->message,
+               proto_str_of(odd->type), odd->code);
+}
 
 bool edge_translate_answer(const struct edge_call *call, const struct edge_dialect *upstream,
                            struct base_buf *answer, const struct edge_usage *usage,
@@ -16,7 +29,10 @@ bool edge_translate_answer(const struct edge_call *call, const struct edge_diale
     yyjson_doc *doc = edge_json_parse(base_buf_at(answer), base_buf_len(answer));
     const struct whole_answer whole = {yyjson_doc_get_root(doc), usage, created_s,
                                        edge_dialect_is_composed(call->dialect, upstream)};
-    if (upstream->schema == EDGE_SCHEMA_RESPONSES)
+    struct edge_odd_error odd;
+    if (read_odd_error(whole.root, &odd))
+        put_odd_error(&w, &odd);
+    else if (upstream->schema == EDGE_SCHEMA_RESPONSES)
         response_to_chat(&w, &whole);
     else
         message_to_chat(&w, &whole);
@@ -38,6 +54,14 @@ static void meter_event(struct edge_translator *t, const char *data, size_t n)
     t->meter->failed = failed;
 }
 
+static void end_with_odd_error(struct edge_translator *t, const struct edge_odd_error *odd)
+{
+    edge_write(&t->w, "data: ");
+    put_odd_error(&t->w, odd);
+    edge_write(&t->w, "\n\n");
+    chunk_end_stream(t, true);
+}
+
 static bool on_event(void *arg, const char *data, size_t n)
 {
     struct edge_translator *t = arg;
@@ -50,7 +74,10 @@ static bool on_event(void *arg, const char *data, size_t n)
         return true;
     yyjson_doc *doc = edge_json_parse(data, n);
     t->w.failed |= doc == NULL;
-    if (of_response)
+    struct edge_odd_error odd;
+    if (read_odd_error(yyjson_doc_get_root(doc), &odd))
+        end_with_odd_error(t, &odd);
+    else if (of_response)
         response_event_to_chat(t, yyjson_doc_get_root(doc));
     else
         message_event_to_chat(t, yyjson_doc_get_root(doc));

@@ -24,11 +24,12 @@ const POOL = Array.from({ length: 11 }, (_, i) => `k${i}`);
 const PROVIDERS = {
     ...Object.fromEntries(['a', 'b', ...POOL].map((name) => [name, 'api_key_file = provider.key'])),
     claude: 'dialects = messages', strict: 'dialects = messages\ntranslate_strict = true', local: 'dialects = chat',
+    chats: 'dialects = chat\ntranslate = true',
 };
-const unused = Array.from({ length: 40 }, (_, i) => `m${i}`); // Their breakers have seen nothing.
+const unused = Array.from({ length: 90 }, (_, i) => `m${i}`); // Their breakers have seen nothing.
 const MODELS = {
     ...Object.fromEntries(unused.map((model) => [model, ['a', 'b']])),
-    pool: POOL, claude: ['claude'], strict: ['strict'], local: ['local'], gem: ['ga', 'gb'], small: ['a', 'b'], equal: ['a'], large: ['b'],
+    pool: POOL, trio: ['a', 'b', 'k0'], translated: ['a', 'chats'], claude: ['claude'], strict: ['strict'], local: ['local'], gem: ['ga', 'gb'], small: ['a', 'b'], equal: ['a'], large: ['b'],
 };
 writeFileSync(join(cluster.dir, 'provider.key'), 'the-secret-that-signs-stored-ids', { mode: 0o600 });
 const conf = join(cluster.dir, 'edge-1.conf');
@@ -74,14 +75,16 @@ const SDKS = {
 /** rule(provider, body) returns an act, or nothing for a good answer. `story` is the status and the providers that got the call. */
 async function call(api, body, rule = () => {}, key = KEY) {
     running = { rule, path: [] };
-    let [status, headers] = [200, {}];
+    let [status, said] = [200, ''];
+    let headers;
     try {
         headers = await SDKS[api](key.api_key, body);
     } catch (error) {
         assert.ok(error.status, error);
-        ({ status } = error);
+        ({ status, message: said } = error);
+        headers = Object.fromEntries(error.headers ?? []);
     }
-    return { story: `${status} ${running.path}`, sent: running.sent, dropped: headers['x-holdfast-dropped'], tries: headers['x-holdfast-tries'] };
+    return { story: `${status} ${running.path}`, sent: running.sent, said, headers, dropped: headers['x-holdfast-dropped'], tries: headers['x-holdfast-tries'] };
 }
 const story = async (...args) => (await call(...args)).story;
 
@@ -207,6 +210,117 @@ test('F83_turns_of_another_kind_of_model_are_adapted', async () => {
     assert.equal(await story('chat', { model: 'local', messages }, rule), '400 local');
 });
 
+const answer = (status, body) => ({ res }) => res.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+const toolTurn = (id, more) => [
+    { role: 'assistant', tool_calls: [{ id, type: 'function', function: { name: 'map', arguments: '{}' } }], ...more },
+    { role: 'tool', tool_call_id: id, content: '6' }];
+const callItems = (id) => [{ type: 'function_call', id, call_id: 'call_1', name: 'map', arguments: '{}' }, { type: 'function_call_output', call_id: 'call_1', output: '6' }];
+const reasoned = (id, letter) => ({ type: 'reasoning', id, summary: [], encrypted_content: sealOf(letter) });
+const saidItem = (id) => ({ type: 'message', id, role: 'assistant', content: [{ type: 'output_text', text: 'Six.' }] });
+const callIds = ({ messages }) => messages.flatMap((one) => one.tool_calls?.map(({ id }) => id) ?? one.tool_call_id ?? []);
+const itemIds = ({ input }) => input.flatMap(({ id }) => id ?? []);
+
+function mistralRule(_, body) {
+    const extra = ['store', 'user'].filter((name) => name in body)
+        .map((name) => ({ type: 'extra_forbidden', loc: ['body', name], msg: 'Extra inputs are not permitted' }));
+    if (extra.length > 0) {
+        return answer(422, { object: 'error', message: { detail: extra }, type: 'invalid_request_error' });
+    }
+    const wrong = callIds(body).find((id) => !/^[a-zA-Z0-9]{9}$/.test(id));
+    return wrong && answer(400, { object: 'error', message: `Tool call id was ${wrong} but must be a-z, A-Z, 0-9, with a length of 9.` });
+}
+
+/** The second provider, the API, the request, that provider's rule, how often it refuses, and a check of what it accepts. */
+const REFUSALS = [
+    // github.com/maximhq/bifrost, its tests
+    ['Bedrock', 'responses', () => ({ input: [USER, reasoned('rs_a', 'a'), ...callItems('fc_a')] }),
+        (name, body) => foreignTo(name, body) && refuse('encrypted content missing recognized prefix (expected `rsn_` or `smry_`)', { code: 'validation_error' }),
+        1, (sent) => assert.equal(sent.input.length, 3)],
+    // Several public gateways quote this text.
+    ['Azure', 'responses', () => ({ input: [USER, saidItem('msg_a'), USER, reasoned('rs_a', 'a'), ...callItems('fc_a')] }),
+        (_, body) => itemIds(body).length > 0 && refuse('The requested item was created under a different Azure OpenAI resource.'),
+        1, (sent) => assert.equal(sent.input.length, 5)],
+    // github.com/openai/codex/issues/33176
+    ['OpenAI', 'responses', () => ({ input: [USER, reasoned('item_0', 'b'), saidItem('item_1'), ...callItems('item_2'), saidItem('msg_3'), USER] }),
+        (_, body) => itemIds(body).some((id) => id.startsWith('item')) && refuse("Invalid 'input[2].id': 'item_1'. Expected an ID that begins with 'msg'."),
+        1, (sent) => assert.deepEqual([itemIds(sent), sent.input.length], [['msg_3'], 6])],
+    ['OpenAI_with_a_long_id', 'chat', () => ({ messages: [USER, ...toolTurn('x'.repeat(41)), ...toolTurn('call_1')] }),
+        (_, body) => callIds(body).some((id) => id.length > 40) && refuse("Invalid 'messages[1].tool_calls[0].id': string too long."),
+        1, (sent) => assert.match(String(callIds(sent)), /^(\w{9}),\1,call_1,call_1$/)],
+    // github.com/earendil-works/pi/issues/3636
+    ['DeepSeek', 'chat', () => ({ messages: [USER, ...toolTurn('call_1'), ...toolTurn('call_2', { reasoning_content: 'Hm.' })] }),
+        (_, { messages }) => messages.some((one) => one.tool_calls && !one.reasoning_content)
+            && refuse('The `reasoning_content` in the thinking mode must be passed back to the API.'),
+        1, (sent) => assert.deepEqual(sent.messages.flatMap((one) => one.reasoning_content ?? []), [' ', 'Hm.'])],
+    // github.com/nearai/ironclaw/issues/1241, github.com/Gitlawb/openclaude/issues/739
+    ['Mistral', 'chat', () => ({ store: false, user: 'ada', messages: [USER, ...toolTurn('call_1'), ...toolTurn('call_2'), ...toolTurn('abcDEF123')] }),
+        mistralRule, 3, (sent) => assert.match(String(callIds(sent)), /^(\w{9}),\1,(?!\1)(\w{9}),\2,abcDEF123,abcDEF123$/)],
+    // github.com/Routstr/routstr-core/issues/505
+    ['Gemini', 'chat', () => ({ store: false, user: 'ada', messages: [USER, ...toolTurn('call_1')] }),
+        (_, body) => 'store' in body && answer(400, [{ error: { code: 400, message: 'Invalid JSON payload received. Unknown name "store": Cannot find field.' } }]),
+        1, (sent) => assert.equal(sent.user, 'ada')],
+];
+
+for (const [provider, api, talk, rule, refusals, check] of REFUSALS) {
+    test(`F83_a_tool_loop_goes_on_at_${provider}`, async () => {
+        for (const stream of [false, true]) {
+            const body = { model: unused.pop(), stream, ...talk() };
+            const first = await call(api, body, firstDoes(acts.status(503), rule));
+            assert.equal(first.story, `200 a${',b'.repeat(1 + refusals)}`);
+            check(first.sent);
+            const next = await call(api, body, firstDoes(acts.status(503), rule));
+            assert.deepEqual([next.story, next.sent], ['200 a,b', first.sent]);
+        }
+    });
+}
+
+test('F83_a_translated_tool_loop_gets_ids_that_Mistral_takes', async () => {
+    const messages = [USER, { role: 'assistant', content: [{ type: 'tool_use', id: 'toolu_01', name: 'map', input: {} }] },
+        { role: 'user', content: [{ type: 'tool_result', tool_use_id: 'toolu_01', content: '6' }] }];
+    for (const [api, body] of [['messages', { messages }], ['responses', { stream: true, input: [USER, ...callItems('fc_1')] }]]) {
+        const got = await call(api, { model: 'translated', ...body }, firstDoes(acts.status(503), mistralRule));
+        assert.equal(got.story, '200 a,chats,chats');
+        assert.match(String(callIds(got.sent)), /^(\w{9}),\1$/);
+    }
+});
+
+test('F83_a_response_never_loses_store_false', async () => {
+    const got = await call('responses', { model: unused.pop() }, firstDoes(acts.status(503), () => refuse("Unknown parameter: 'store'.")));
+    assert.deepEqual([got.story, got.sent.store], ['503 a,b', false]);
+});
+
+test('F83_a_refusal_without_a_repair_gives_the_error_of_the_first_target', async () => {
+    const down = acts.status(503, { 'retry-after': '0' });
+    for (const [api, stream, act] of [
+        ['chat', false, refuse('No.')], ['messages', true, refuse('No.', { status: 422 })], ['responses', false, refuse('No.', { status: 404 })],
+        ['chat', true, acts.error('invalid_request_error')], ['chat', false, refuse('Pay.', { status: 402 })],
+    ]) {
+        const { story: path, said, headers } = await call(api, { model: unused.pop(), stream }, firstDoes(down, () => act));
+        assert.deepEqual([path, headers['retry-after'], headers['x-holdfast-request-cost']], ['503 a,b', '0', '0']);
+        assert.match(said, /a says 503/);
+    }
+    assert.equal(await story('chat', { model: 'trio' }, firstDoes(down, (name) => name === 'b' && refuse('No.'))), '200 a,b,k0');
+    assert.equal(await story('chat', { model: 'trio' }, firstDoes(down, () => refuse('No.'))), '503 a,b,k0');
+    const billed = refuse('No.', { usage: { prompt_tokens: 9, completion_tokens: 1 } });
+    assert.equal(await story('chat', { model: unused.pop() }, firstDoes(down, () => billed)), '400 a,b');
+});
+
+test('F83_the_retry_after_such_a_refusal_reaches_the_resting_target', async () => {
+    const body = { model: unused.pop() };
+    const limited = firstDoes(acts.status(429, { 'retry-after': '60' }), () => refuse('No.'));
+    assert.equal(await story('chat', body, limited), '429 a,b');
+    assert.equal(await story('chat', body, limited), '429 b,a');
+    assert.equal(await story('chat', body, () => refuse('No.')), '400 b,a');
+});
+
+test('F83_a_target_rests_for_the_retryDelay_of_Google', async () => {
+    const error = { code: 429, message: 'Slow down.', details: [{ '@type': 'type.googleapis.com/google.rpc.RetryInfo', retryDelay: '59s' }] };
+    for (const limited of [answer(429, { error }), answer(429, [{ error }])]) {
+        const body = { model: unused.pop() };
+        assert.deepEqual([await story('chat', body, firstDoes(limited)), await story('chat', body)], ['200 a,b', '200 b']);
+    }
+});
+
 test('F83_a_compaction_is_never_removed', async () => {
     const body = { model: unused.pop(), input: [{ type: 'compaction', encrypted_content: sealOf('a') }, USER] };
     assert.equal(await story('responses', body, firstDoes(acts.status(429, { 'retry-after': '60' }), openAiRule)), '502 a,b');
@@ -302,6 +416,9 @@ test('F83_a_full_window_goes_only_to_a_larger_model_of_an_alias', async () => {
     for (const [api, stream, act] of [['messages', false, full], ['responses', true, acts.error('context_length_exceeded')]]) {
         const got = await call(api, { model: 'auto', stream }, (_, { model }) => model !== 'large' && act);
         assert.deepEqual([got.story, got.sent.model], ['200 a,b', 'large']);
+    }
+    for (const text of ['Range of input length should be [1, 129024]', 'Your request exceeded model token limit: 262144', 'Prompt exceeds max length']) {
+        assert.equal(await story('chat', { model: 'auto' }, (_, { model }) => model !== 'large' && refuse(text)), '200 a,b');
     }
     assert.equal(await story('messages', { model: 'auto' }, () => full), '400 a,b');
     assert.equal(await story('messages', { model: 'small' }, () => full), '400 a');

@@ -129,10 +129,13 @@ stage_install() { calendar=real run_node install tests/install/*.test.mjs; }
 
 stage_extra() {
     local -x HOLDFAST_MEMORY_FULL=1 HOLDFAST_LITELLM_COMPARE=1 HOLDFAST_LITELLM='' HOLDFAST_KUBERNETES=''
+    local -x HOLDFAST_PYTHON_SDK=''
     say 'extra: fetching LiteLLM'
     ! tests/bench/peers litellm >>"$logs/extra.log" 2>&1 || HOLDFAST_LITELLM=$root/build/peers/litellm
     [ ! -d build/tools/kubernetes ] || HOLDFAST_KUBERNETES=$root/build/tools/kubernetes/bin
-    run_node extra tests/e2e/{memory,many-streams,import-compared,litellm-routes,kubernetes}.test.mjs
+    say "extra: fetching OpenAI's Python SDK"
+    ! tests/runner/python-sdk >>"$logs/extra.log" 2>&1 || HOLDFAST_PYTHON_SDK=$root/build/python-sdk/bin/python
+    run_node extra tests/e2e/{memory,many-streams,import-compared,litellm-routes,kubernetes,python-sdk}.test.mjs
 }
 
 # The lock file stays as it is, and the next run without --newest-agents returns to it.
