@@ -22,15 +22,21 @@ static bool has_unsealed(yyjson_val *item)
     return false;
 }
 
-bool edge_is_unsigned(yyjson_val *value)
+static bool has_mark(yyjson_val *value, const char *const *marks)
 {
     yyjson_val *type = yyjson_obj_get(value, "type");
-    if (yyjson_equals_str(type, "agent_message"))
-        return has_unsealed(value);
-    const char *member = yyjson_equals_str(type, "thinking")    ? "signature"
-                         : yyjson_equals_str(type, "reasoning") ? "encrypted_content"
-                                                                : NULL;
-    return member != NULL && yyjson_equals_str(yyjson_obj_get(value, member), EDGE_UNSIGNED);
+    if (yyjson_equals_str(type, "thinking"))
+        return edge_json_begins(yyjson_obj_get(value, "signature"), marks);
+    if (yyjson_equals_str(type, "reasoning"))
+        return edge_json_begins(yyjson_obj_get(value, "encrypted_content"), marks);
+    return yyjson_equals_str(type, "agent_message") && has_unsealed(value);
+}
+
+/* The ciphertext of a response does not sign the summary beside it. */
+bool edge_is_unsigned(yyjson_val *value)
+{
+    static const char *const marks[] = {EDGE_UNSIGNED, EDGE_TAG_REASONING, NULL};
+    return has_mark(value, marks);
 }
 
 bool edge_seal_untag(yyjson_val *seal, const char *tag, struct proto_str *rest)
@@ -45,14 +51,9 @@ bool edge_seal_untag(yyjson_val *seal, const char *tag, struct proto_str *rest)
 
 bool edge_is_translated(yyjson_val *value)
 {
-    static const char *const seals[] = {EDGE_UNSIGNED, EDGE_TAG_THINKING, EDGE_TAG_REDACTED,
-                                        EDGE_TAG_REASONING, NULL};
-    yyjson_val *type = yyjson_obj_get(value, "type");
-    if (yyjson_equals_str(type, "thinking"))
-        return edge_json_begins(yyjson_obj_get(value, "signature"), seals);
-    if (yyjson_equals_str(type, "reasoning"))
-        return edge_json_begins(yyjson_obj_get(value, "encrypted_content"), seals);
-    return yyjson_equals_str(type, "agent_message") && has_unsealed(value);
+    static const char *const marks[] = {EDGE_UNSIGNED, EDGE_TAG_REASONING, EDGE_TAG_THINKING,
+                                        EDGE_TAG_REDACTED, NULL};
+    return has_mark(value, marks);
 }
 
 /* OpenAI's ciphertexts are Fernet tokens, of which the shortest has 100 bytes of base64. */

@@ -14,7 +14,6 @@
 #include "edge/exchange/guard.h"
 
 #include "edge/exchange/exchange_state.h"
-#include "edge/exchange/translate.h"
 #include "edge/guard/document.h"
 #include "edge/guard/memo.h"
 #include "proto/base/log.h"
@@ -269,7 +268,8 @@ void exchange_guard_try(struct edge_exchange *x)
         return;
     edge_guard_stream_free(x->guard->stream);
     x->guard->stream = NULL;
-    x->guard->is.unsigned_answer = exchange_becomes_chat(x);
+    x->guard->is.unsigned_answer =
+        x->upstream != x->request.call.dialect && x->upstream->schema != EDGE_SCHEMA_MESSAGES;
     edge_passages_close(&x->guard->is.passages);
 }
 
