@@ -28,13 +28,10 @@ bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_
     return route->provider->translate == EDGE_TRANSLATE_ALWAYS;
 }
 
-/* [route *] names no model. It would send an agent's prompt for Claude to a provider that has no
- * Claude. The clients of chats have no such default model. */
 bool edge_dialect_falls_back(const struct edge_dialect *dialect, const struct edge_route *route)
 {
     return edge_dialect_upstream(dialect, route) != dialect &&
-           route->provider->translate == EDGE_TRANSLATE_IF_NEEDED &&
-           (dialect->schema == EDGE_SCHEMA_CHAT || strcmp(route->model, "*") != 0);
+           route->provider->translate == EDGE_TRANSLATE_IF_NEEDED;
 }
 
 bool edge_dialect_is_last_resort(const struct edge_dialect *dialect, const struct edge_route *route)

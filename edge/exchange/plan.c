@@ -15,6 +15,7 @@
  */
 #include "edge/exchange/plan.h"
 
+#include "edge/dialect/fallback.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/stored.h"
 #include "edge/target/request.h"
@@ -54,7 +55,7 @@ static bool suits(const struct edge_exchange *x, const struct edge_route *route,
 {
     const struct edge_dialect *dialect = x->request.call.dialect;
     /* A translation refuses a call that names a stored response, and tells why. */
-    const bool takes = (x->request.falls_back && edge_dialect_falls_back(dialect, route)) ||
+    const bool takes = (x->request.falls_back && edge_model_falls_back(dialect, route, model)) ||
                        (edge_dialect_reaches(dialect, route) && exchange_finds_previous(x, route));
     return takes && !is_passed(x, route, model);
 }

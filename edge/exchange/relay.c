@@ -21,6 +21,7 @@
 #include "edge/money/learn.h"
 #include "edge/target/cause.h"
 #include "edge/target/errors.h"
+#include "proto/base/shell.h"
 #include "proto/base/log.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
@@ -311,6 +312,26 @@ static bool explain_caps(struct edge_exchange *x)
     return true;
 }
 
+/* A server that lacks an API does not say so, and clients take its 404 for a missing model. */
+static bool explain_missing_api(struct edge_exchange *x)
+{
+    static const char *const things[] = {"model",    "Model",    "item", "Item",
+                                         "previous", "Previous", "file", NULL};
+    const struct edge_provider *provider = x->request.route->provider;
+    const bool is_translatable =
+        x->upstream == &edge_dialect_messages || x->upstream == &edge_dialect_responses;
+    if (x->reply.status != 404 || provider->dialects != 0 || !is_translatable ||
+        edge_text_mentions(exchange_error_text(x), things))
+        return false;
+    edge_error_set(&x->error, 404, "invalid_request_error", "dialect_not_served",
+                   "The provider has answered 404 for %s, so it may lack this API. For the "
+                   "operator: name its APIs in the setting `dialects`, and the edge translates "
+                   "such calls: holdfastctl provider set %s --set dialects=chat --set "
+                   "translate=true",
+                   x->upstream->path, base_shell_word(provider->name).text);
+    return true;
+}
+
 static bool is_given_up(struct edge_exchange *x)
 {
     const uint64_t ms = uv_now(x->ctx->loop) - x->reply.output.sent_ms;
@@ -338,7 +359,7 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
     (void)exchange_translate_answer(x);         /* a proxy's error page passes as it is */
     if (complete && exchange_blames_gateway(x)) /* the client cannot mend it */
         fail(x, "provider_misconfigured", "The provider did not accept the gateway's call.");
-    else if (complete && !explain_caps(x) && !withhold(x, &x->reply.answer) &&
+    else if (complete && !explain_caps(x) && !explain_missing_api(x) && !withhold(x, &x->reply.answer) &&
              (!costs || exchange_keep_answer(x) || exchange_guard_answer(x)))
         x->finish = FINISH_ANSWER;
     else if (exchange_guard_refuses(x))

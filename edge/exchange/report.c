@@ -5,6 +5,7 @@
 
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failure.h"
+#include "edge/mirror/unpriced.h"
 
 enum { CLIENT_LEFT = 499 }; /* above it the fault is ours, mostly a ledger that is away */
 
@@ -48,13 +49,20 @@ void exchange_report_ending(struct edge_exchange *x, struct proto_command *c, ui
     x->reply.sent_us = 0;
 }
 
+static bool has_code(const struct edge_error *e, const char *code)
+{
+    return e->code != NULL && strcmp(e->code, code) == 0;
+}
+
 struct proto_uuid exchange_report_refusal(struct edge_exchange *x)
 {
     static const struct proto_uuid none;
     const struct edge_request *r = &x->request;
     const struct edge_error *e = &x->error;
     const bool blocked = e->ceiling == EDGE_CEILING_guardrail;
-    const bool lacks_token = e->code != NULL && strcmp(e->code, "provider_token_missing") == 0;
+    const bool lacks_token = has_code(e, "provider_token_missing");
+    if (x->refusal.code == PROTO_MODEL_UNPRICED && has_code(e, "model_unpriced"))
+        edge_unpriced_count(r->call.model);
     if (x->plan.tries > 0 || x->refusal.logged || e->status == 401 ||
         (e->status >= CLIENT_LEFT && !lacks_token))
         return x->refusal.logged || !proto_uuid_none(&x->org) ? x->reserve.id : none;
@@ -65,6 +73,8 @@ struct proto_uuid exchange_report_refusal(struct edge_exchange *x)
     struct proto_tally call = edge_refusal_tally(r, e);
     call.code = x->refusal.code;
     call.model = proto_str_of(x->bound.known_as);
+    if (has_code(e, "model_not_found") || has_code(e, "dialect_not_served"))
+        call.model = proto_str_of(r->asked);
     if (lacks_token) {
         call.model = proto_str_of(r->call.model);
         call.cause.n = 1;

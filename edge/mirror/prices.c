@@ -8,6 +8,7 @@
 #include "proto/base/check.h"
 #include "proto/base/log.h"
 #include "proto/row.h"
+#include "proto/provider/preset.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -199,15 +200,29 @@ const struct edge_price *edge_prices_find(const struct edge_prices *p, const cha
     return p->active != NULL ? price_table_find(p->active, model) : NULL;
 }
 
+static const struct edge_price *find_prefixed(const struct edge_prices *p, const char *prefix,
+                                              const char *model)
+{
+    char both[2 * PROTO_NAME_MAX + 2];
+    const int n = snprintf(both, sizeof both, "%s/%s", prefix, model);
+    return n > 0 && n <= PROTO_NAME_MAX ? edge_prices_find(p, both) : NULL;
+}
+
 static const struct edge_price *find_at(const struct edge_prices *p, const struct edge_route *route,
                                         const char *model)
 {
-    const struct edge_price *price = NULL;
-    char both[2 * PROTO_NAME_MAX + 2];
-    int n = snprintf(both, sizeof both, "%s/%s", route->provider->name, model);
-    if (n > 0 && n <= PROTO_NAME_MAX)
-        price = edge_prices_find(p, both);
+    const struct edge_price *price = find_prefixed(p, route->provider->name, model);
     return price != NULL ? price : edge_prices_find(p, model);
+}
+
+/* A provider may have any name, but public catalogues know it by the prefix of its kind. */
+static const struct edge_price *find_by_kind(const struct edge_prices *p,
+                                             const struct edge_route *route, const char *model)
+{
+    const struct provider_preset *preset = provider_preset_named(route->provider->kind->name);
+    if (preset == NULL || preset->price_prefix == NULL)
+        return NULL;
+    return find_prefixed(p, preset->price_prefix, model);
 }
 
 const struct edge_price *edge_prices_named(const struct edge_prices *p,
@@ -220,11 +235,16 @@ const struct edge_price *edge_prices_named(const struct edge_prices *p,
 const struct edge_price *edge_prices_row(const struct edge_prices *p,
                                          const struct edge_route *route, const char *model)
 {
+    const bool by_model =
+        route->price_model[0] == '\0' && ledger_client_level(p->link) >= PROTO_LEVEL_PRICING;
     const struct edge_price *price = NULL;
-    if (route->price_model[0] == '\0' && route->upstream_model[0] != '\0' &&
-        ledger_client_level(p->link) >= PROTO_LEVEL_PRICING)
+    if (by_model && route->upstream_model[0] != '\0')
         price = find_at(p, route, route->upstream_model);
-    return price != NULL ? price : edge_prices_named(p, route, model);
+    if (price == NULL)
+        price = edge_prices_named(p, route, model);
+    if (price == NULL && by_model)
+        price = find_by_kind(p, route, edge_route_model(route, model));
+    return price;
 }
 
 const struct edge_price *edge_prices_scaled(const struct edge_prices *p,

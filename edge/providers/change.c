@@ -46,7 +46,9 @@ struct section *provider_change_find(struct provider_job *j, const char *name)
         return s;
     const char *advice = "";
     if (edge_targets_provider(&j->before->all, proto_str_of(name)) != NULL)
-        advice = ". It is in the edge's file: 'holdfastctl provider adopt' shares it";
+        advice =
+            ". It is in the edge's file: make this change with holdfastctl on that machine, or "
+            "run 'holdfastctl provider adopt' there";
     provider_job_fail(j, 404, proto_code_name(PROTO_NOT_FOUND),
                       "there is no shared provider '%.*s'%s", PROTO_NAME_MAX, name, advice);
     return NULL;
@@ -153,6 +155,8 @@ static void answer(struct provider_job *j, uint32_t version)
     yyjson_mut_obj_add_bool(c->doc, c->out, "dry_run", provider_flag(j, "dry_run"));
     provider_job_put(j, c->out, "summary", j->summary);
     provider_effects_write(j);
+    if (j->added != NULL)
+        provider_usual_prices_write(j);
     yyjson_mut_obj_add_val(c->doc, c->out, "warnings", j->warnings);
     admin_call_reply(c, 200);
 }

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The changes that bring a whole text: apply, adopt and rollback.
+ * The changes that bring a whole text: apply and rollback.
  */
 #include "edge/providers/job.h"
 
 #include "edge/providers/secrets.h"
 #include "proto/base/str.h"
-#include "proto/printed.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -108,69 +107,6 @@ void provider_apply(struct provider_job *j)
     }
     j->unchecked = j->edited.first;
     provider_change_commit(j, "apply");
-}
-
-/* ---- adopt ---- */
-
-/* Removes the shared sections that the given one replaces, as it did while it was in the file. */
-static void drop_replaced(struct provider_job *j, const struct section *given)
-{
-    char model[BASE_CONF_LINE_MAX];
-    struct proto_str name = proto_str_of(given->name);
-    const char *space = strrchr(given->name, ' ');
-    if (given->schema == &schema_provider) {
-        section_remove(sections_find(&j->edited, &schema_provider, given->name));
-        return;
-    }
-    if (given->schema == &schema_target && space != NULL)
-        name = proto_name_trim((struct proto_str){name.p, (uint32_t)(space - name.p)});
-    (void)snprintf(model, sizeof model, "%.*s", (int)name.n, name.p);
-    provider_model_drop(j, model);
-}
-
-/* Without an id_secret, a provider signs ids with its key. Each such secret is written down, so
- * that the ids outlive the key, and edges that still have the file accept the same ids. */
-static void keep_signers(struct provider_job *j, const struct edge_provider *p)
-{
-    struct section *s = sections_find(&j->edited, &schema_provider, p->name);
-    if (p->signer != NULL && strlen(p->signer) >= EDGE_KEY_PART_MIN)
-        section_set(s, "id_secret", p->signer);
-    for (unsigned i = 0; edge_provider_signer(p, i) != NULL; i++)
-        provider_secrets_add_former(s, edge_provider_signer(p, i));
-    section_set(s, "former_api_key", NULL);
-    provider_secrets_keep_ids(s, stored_provider(j, p->name));
-}
-
-/* If the text is invalid, nothing happens here, and the commit reports the error. */
-static void keep_all_signers(struct provider_job *j)
-{
-    char error[BASE_CONF_ERROR];
-    struct edge_merged *m = NULL;
-    char *text = sections_text(&j->edited, SECTIONS_WITH_SECRETS);
-    const struct edge_document document = {.text = text};
-    if (text != NULL && edge_document_merge(&document, NULL, &m, error) == 0)
-        for (unsigned i = 0; i < m->document.n_providers; i++)
-            if (sections_find(&j->given, &schema_provider, m->document.providers[i].name) != NULL)
-                keep_signers(j, &m->document.providers[i]);
-    edge_merged_free(m);
-    base_typed_free(text);
-}
-
-void provider_adopt(struct provider_job *j)
-{
-    char names[PROTO_REASON_MAX];
-    struct proto_text t = proto_text_over(names, sizeof names);
-    if (!provider_change_begin(j) || !provider_change_read(j, provider_text(j, "text"), &j->given))
-        return;
-    for (const struct section *s = j->given.first; s != NULL; s = s->next)
-        drop_replaced(j, s);
-    for (const struct section *s = j->given.first; s != NULL; s = s->next) {
-        section_copy(sections_add(&j->edited, s->schema, s->name), s);
-        if (s->schema == &schema_provider)
-            proto_text_printf(&t, " %s", s->name);
-    }
-    keep_all_signers(j);
-    provider_change_commit(j, "adopt%s", names);
 }
 
 /* ---- rollback ---- */

@@ -138,7 +138,7 @@ void provider_add(struct provider_job *j)
         append_models(j, name);
     else
         provider_usual_models_append(j, name, preset);
-    j->checked = name;
+    j->checked = j->added = name;
     provider_change_commit(j, "add %s", name);
 }
 
@@ -181,14 +181,29 @@ void provider_set(struct provider_job *j)
     provider_change_commit(j, "set %s:%s", name, changed.n > 0 ? keys : " nothing");
 }
 
+/* The targets are named, too. Else they would return with a new provider of that name. */
+static void remove_from_files(struct provider_job *j, const struct edge_provider *p)
+{
+    const struct edge_targets *t = &j->before->all;
+    provider_ignore(j, "provider", p->name);
+    for (const struct edge_route *r = t->routes; r < t->routes + t->n_routes; r++)
+        if (r->provider == p)
+            provider_ignore_target(j, r->model, p->name);
+}
+
 void provider_remove(struct provider_job *j)
 {
     const char *name = provider_text(j, "name");
     if (!provider_change_begin(j))
         return;
-    struct section *s = provider_change_find(j, name);
-    if (s == NULL || !provider_targets_drop(j, name, NULL))
-        return;
-    section_remove(s);
+    const struct edge_provider *p = edge_targets_provider(&j->before->all, proto_str_of(name));
+    if (p != NULL && p->origin == EDGE_FROM_FILE && provider_may_ignore(j)) {
+        remove_from_files(j, p);
+    } else {
+        struct section *s = provider_change_find(j, name);
+        if (s == NULL || !provider_targets_drop(j, name, NULL))
+            return;
+        section_remove(s);
+    }
     provider_change_commit(j, "remove %s", name);
 }

@@ -131,6 +131,12 @@ void provider_model_drop(struct provider_job *j, const char *model)
         section_remove(section_of(&j->edited, r));
 }
 
+void provider_model_take(struct provider_job *j, const char *model, const char *provider)
+{
+    provider_model_drop(j, model);
+    (void)add_target(j, model, provider);
+}
+
 /* ---- route ---- */
 
 /* A provider that served the model keeps its settings, also those of a pattern. Otherwise adding a

@@ -41,6 +41,7 @@ struct provider_job {
     /* A change turns `stored` into `edited`, which becomes new_text and `after`. */
     struct sections stored, edited, given; /* `given` has the sections that are adopted. */
     const char *checked;                   /* The provider whose key is checked, or NULL. */
+    const char *added;                     /* The provider that is new, or NULL. */
     const struct section *unchecked;       /* From this section on, changed keys are checked. */
     char summary[PROTO_REASON_MAX + 1];
     char *new_text;
@@ -52,6 +53,7 @@ struct provider_job {
         const struct edge_provider *provider;
         struct fetch_server server;
         struct fetch_call *fetch;
+        bool is_call;      /* The request is the empty call that follows a GET. */
         uint64_t until_ms; /* All checks of a job end by this time. 0: none has begun. */
         enum provider_key_result { KEY_UNKNOWN, KEY_OK, KEY_REFUSED } result;
         char message[BASE_CONF_ERROR];
@@ -118,15 +120,25 @@ bool provider_change_settings(struct provider_job *j, struct section *s);
 __attribute__((format(printf, 2, 3))) void provider_change_commit(struct provider_job *j,
                                                                   const char *format, ...);
 
-/* ---- edit_provider.c, edit_route.c and edit_document.c: the routes that change ---- */
+/* ---- edit_provider.c, edit_route.c, edit_document.c and adopt.c: the routes that change ---- */
 provider_step provider_add, provider_set, provider_remove, provider_route;
 provider_step provider_apply, provider_adopt, provider_rollback;
+/* For a dry run: lets the job go on as if the request's text `adopted` had been adopted before. */
+bool provider_adopt_assume(struct provider_job *j);
+
+/* ---- ignore.c: makes all edges ignore sections of their files (edge/shared/merge.h) ---- */
+/* Returns whether all edges can load such a document. */
+bool provider_may_ignore(const struct provider_job *j);
+void provider_ignore(struct provider_job *j, const char *kind, const char *name);
+void provider_ignore_target(struct provider_job *j, const char *model, const char *provider);
 
 /* ---- edit_route.c: helpers. Each takes the targets so far from j->before. ---- */
 /* Makes the provider the model's last fallback, unless it has a target for the model. */
 void provider_targets_append(struct provider_job *j, const char *model, const char *provider);
 /* Removes the provider's targets, except those for the listed models. `kept` may be NULL. */
 bool provider_targets_drop(struct provider_job *j, const char *provider, yyjson_mut_val *kept);
+/* Makes the provider the model's only target. */
+void provider_model_take(struct provider_job *j, const char *model, const char *provider);
 /* Removes all targets and the alias of that name. */
 void provider_model_drop(struct provider_job *j, const char *model);
 
@@ -135,6 +147,13 @@ struct provider_preset;
 /* Gives a new provider its preset's models. A second account becomes the fallback of the first. */
 void provider_usual_models_append(struct provider_job *j, const char *name,
                                   const struct provider_preset *preset);
+
+/* ---- usual_prices.c ---- */
+/* Adds usual_unpriced to the answer, and warns if it names a model of the provider j->added. */
+void provider_usual_prices_write(struct provider_job *j);
+
+/* ---- callable.c: a route without a job, for everybody who is signed in ---- */
+void provider_models_serve(struct admin_call *c);
 
 /* ---- effects.c ---- */
 /* Refuses a change that gives a paid target the price of an own server (edge/mirror/own_price.h). */

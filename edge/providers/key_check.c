@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Checks a provider's key by asking for its list of models, which costs nothing.
+ * Checks a provider's key by requests that cost nothing. Its preset says which ones prove the key.
  */
 #include "edge/providers/job.h"
 
@@ -14,6 +14,13 @@
 
 enum { ANSWER_MAX = 64 * 1024 }; /* The status decides, so a longer list is not read to its end. */
 
+static const struct provider_preset *preset_of(const struct provider_job *j)
+{
+    static const struct provider_preset usual = {.key_check = PROVIDER_CHECK_BY_GET};
+    const struct provider_preset *preset = provider_preset_named(j->check.provider->kind->name);
+    return preset != NULL ? preset : &usual;
+}
+
 static void finish(struct provider_job *j, int status, const char *words)
 {
     static const struct {
@@ -27,6 +34,8 @@ static void finish(struct provider_job *j, int status, const char *words)
         proto_text_printf(&t, " (status %d)", status);
     if (words[0] != '\0')
         proto_text_printf(&t, ": %s", words);
+    if (j->check.result == KEY_REFUSED && preset_of(j)->key_advice != NULL)
+        proto_text_printf(&t, "%s %s", t.base[t.n - 1] == '.' ? "" : ".", preset_of(j)->key_advice);
     yyjson_mut_obj_remove_key(j->call->out, "check");
     yyjson_mut_val *check = yyjson_mut_obj_add_obj(j->call->doc, j->call->out, "check");
     provider_job_put(j, check, "result", results[j->check.result].name);
@@ -45,50 +54,119 @@ static bool is_refusal(int status, const char *body)
     return status == 401 || status == 403 || (status == 400 && strcasestr(body, "api key") != NULL);
 }
 
-static void on_answer(void *arg, struct fetch_call *call)
-{
-    struct provider_job *j = arg;
-    char words[PROBE_QUOTE_BYTES] = "";
-    const int status = call->status;
-    const bool has_body = call->end == FETCH_COMPLETE && base_buf_add(&call->in, "", 1) == 0;
-    const char *body = has_body ? base_buf_at(&call->in) : "";
-    if (status == 200 && !probe_is_html(body))
-        j->check.result = KEY_OK;
-    else if (status == 200)
-        (void)snprintf(words, sizeof words, "base_url leads to a web page, not to an API");
-    else
-        (void)probe_quote(j->check.provider, has_body ? body : call->why, words);
-    if (is_refusal(status, body))
-        j->check.result = KEY_REFUSED;
-    fetch_free(call);
-    j->check.fetch = NULL;
-    finish(j, status, words);
-}
+static void on_answer(void *arg, struct fetch_call *call);
 
-void provider_key_check(struct provider_job *j, const struct edge_provider *p, provider_step *then)
+static void ask(struct provider_job *j, struct fetch_request *request)
 {
-    const struct provider_preset *preset = provider_preset_named(p->kind->name);
-    struct fetch_request request = edge_listed_request(p);
-    if (preset != NULL && preset->check_path != NULL)
-        request.path = preset->check_path;
-    j->then = then;
-    j->check.provider = p;
-    j->check.result = KEY_UNKNOWN;
+    const struct edge_provider *p = j->check.provider;
     const uint64_t now_ms = base_mono_ms();
-    if (j->check.until_ms == 0)
-        j->check.until_ms = now_ms + PROVIDER_CHECK_MS;
+    j->check.result = KEY_UNKNOWN;
     if (now_ms >= j->check.until_ms) {
         finish(j, 0, "other keys took all the time; see 'holdfastctl provider test'");
         return;
     }
     j->check.server = p->server;
     j->check.server.request_timeout_ms = (int64_t)(j->check.until_ms - now_ms);
-    request.server = &j->check.server;
-    const int rc = edge_provider_fetch(p, j->ctx->fetcher, &request, on_answer, j, &j->check.fetch);
+    request->server = &j->check.server;
+    const int rc = edge_provider_fetch(p, j->ctx->fetcher, request, on_answer, j, &j->check.fetch);
     if (rc == 0)
         fetch_collect(j->check.fetch, ANSWER_MAX);
     else if (rc == -ENOKEY)
         finish(j, 0, "the edge has no access token for it yet");
     else
         finish(j, 0, strerror(-rc));
+}
+
+/* A call without a model and messages cannot run. */
+static void send_empty_call(struct provider_job *j)
+{
+    static const char body[] = "{}";
+    struct fetch_request request = {.path = "/chat/completions",
+                                    .body = body,
+                                    .body_len = strlen(body),
+                                    .fields = {"Content-Type: application/json"}};
+    j->check.is_call = true;
+    ask(j, &request);
+}
+
+static enum provider_check method_of(const struct provider_job *j)
+{
+    const struct edge_provider *p = j->check.provider;
+    if (p->server.credential == NULL || !edge_provider_speaks(p, "/chat"))
+        return PROVIDER_CHECK_BY_GET;
+    return preset_of(j)->key_check;
+}
+
+/* Returns why a GET's status 200 does not prove the key, or NULL. */
+static const char *doubt_of(const struct provider_job *j, const char *body)
+{
+    if (probe_is_html(body))
+        return "base_url leads to a web page, not to an API";
+    if (strstr(body, "UnknownOperationException") != NULL)
+        return "it has no list of models, so the key is unchecked";
+    if (method_of(j) == PROVIDER_CHECK_NEVER)
+        return "its list of models is public, so the key is unchecked";
+    return NULL;
+}
+
+struct answer {
+    int status;
+    bool refuses;
+    const char *doubt; /* Why it does not prove the key, or NULL. */
+};
+
+static void judge_get(struct provider_job *j, const struct answer *a)
+{
+    if (a->doubt != NULL) {
+        j->check.result = a->refuses ? KEY_REFUSED : KEY_UNKNOWN;
+        finish(j, a->status, a->doubt);
+    } else if (method_of(j) == PROVIDER_CHECK_BY_CALL) {
+        send_empty_call(j);
+    } else {
+        j->check.result = KEY_OK;
+        finish(j, a->status, "");
+    }
+}
+
+/* Some servers answer 401 for a model that they lack, so a refusal is no proof either. */
+static void judge_call(struct provider_job *j, const struct answer *a)
+{
+    if (a->refuses) {
+        finish(j, a->status,
+               "it lists its models, but refuses an empty call, so the key is unchecked");
+        return;
+    }
+    j->check.result = KEY_OK;
+    finish(j, 200, "");
+}
+
+static void on_answer(void *arg, struct fetch_call *call)
+{
+    struct provider_job *j = arg;
+    char words[PROBE_QUOTE_BYTES] = "";
+    const bool has_body = call->end == FETCH_COMPLETE && base_buf_add(&call->in, "", 1) == 0;
+    const char *body = has_body ? base_buf_at(&call->in) : "";
+    (void)probe_quote(j->check.provider, has_body ? body : call->why, words);
+    struct answer a = {call->status, is_refusal(call->status, body), words};
+    if (a.status == 200)
+        a.doubt = doubt_of(j, body);
+    fetch_free(call);
+    j->check.fetch = NULL;
+    if (j->check.is_call)
+        judge_call(j, &a);
+    else
+        judge_get(j, &a);
+}
+
+void provider_key_check(struct provider_job *j, const struct edge_provider *p, provider_step *then)
+{
+    struct fetch_request request = edge_listed_request(p);
+    j->then = then;
+    j->check.provider = p;
+    j->check.is_call = false;
+    if (preset_of(j)->check_path != NULL)
+        request.path = preset_of(j)->check_path;
+    if (j->check.until_ms == 0)
+        j->check.until_ms = base_mono_ms() + PROVIDER_CHECK_MS;
+    ask(j, &request);
 }

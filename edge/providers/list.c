@@ -88,8 +88,18 @@ static void put_aliases(const struct provider_job *j, const struct edge_targets 
     }
 }
 
+static void put_ignored(const struct provider_job *j)
+{
+    yyjson_mut_val *list = yyjson_mut_obj_add_arr(j->call->doc, j->call->out, "ignored");
+    if (j->before == NULL)
+        return;
+    for (const struct section *s = j->before->ignored.first; s != NULL; s = s->next)
+        yyjson_mut_arr_append(list, provider_job_json(j, s->name));
+}
+
 static void answer_list(struct provider_job *j)
 {
+    put_ignored(j);
     put_providers(j, provider_job_targets(j));
     put_routes(j, provider_job_targets(j));
     put_aliases(j, provider_job_targets(j));

@@ -14,12 +14,13 @@
     X("presets", "GET", false, provider_presets_list, "", "")                                      \
     X("show", "GET", false, provider_show, "", "version")                                          \
     X("test", "POST", false, provider_test, "name", "")                                            \
-    X("add", "POST", true, provider_add, "", "name preset base_url api_key models settings")       \
-    X("set", "POST", true, provider_set, "name", "base_url api_key models settings")               \
-    X("remove", "POST", true, provider_remove, "name", "")                                         \
-    X("route", "POST", true, provider_route, "model to", "settings")                               \
+    X("add", "POST", true, provider_add, "",                                                       \
+      "name preset base_url api_key models settings keep_local")                                   \
+    X("set", "POST", true, provider_set, "name", "base_url api_key models settings adopted")       \
+    X("remove", "POST", true, provider_remove, "name", "adopted")                                  \
+    X("route", "POST", true, provider_route, "model to", "settings adopted")                       \
     X("apply", "POST", true, provider_apply, "text", "")                                           \
-    X("adopt", "POST", true, provider_adopt, "text", "")                                           \
+    X("adopt", "POST", true, provider_adopt, "text", "everywhere")                                 \
     X("rollback", "POST", true, provider_rollback, "", "to")
 
 static const char of_every_change[] = "dry_run force version";
@@ -71,7 +72,7 @@ static const char *fault_of(const struct verb *verb, const char *name, yyjson_mu
     if (!edge_list_has(verb->required, name) && !edge_list_has(verb->optional, name) &&
         !(verb->changes && edge_list_has(of_every_change, name)))
         return ": no such field";
-    if (edge_list_has("dry_run force", name))
+    if (edge_list_has("dry_run force everywhere keep_local", name))
         return yyjson_mut_is_bool(v) ? NULL : ": expected true or false";
     if (strcmp(name, "version") == 0 || verb->run == provider_rollback)
         return is_version(v) ? NULL : ": expected the number of a version";
@@ -119,11 +120,17 @@ static bool read_parameters(struct admin_call *c)
 
 /* ---- requests ---- */
 
+static void run(struct provider_job *j)
+{
+    if (provider_field(j, "adopted") == NULL || provider_adopt_assume(j))
+        verb_of(j->call)->run(j);
+}
+
 static void on_allowed(struct admin_call *c)
 {
     const struct verb *verb = verb_of(c);
     if (read_parameters(c) && check_fields(c, verb))
-        provider_job_start(c, verb->run);
+        provider_job_start(c, run);
 }
 
 static void serve(struct admin_call *c)
@@ -135,7 +142,8 @@ static void serve(struct admin_call *c)
 }
 
 #define X(name, method, ...) {PREFIX name, method, serve},
-const struct admin_route provider_routes[] = {VERBS(X){0}};
+const struct admin_route provider_routes[] = {
+    VERBS(X){PREFIX "models", "GET", provider_models_serve}, {0}};
 #undef X
 
 void provider_routes_close(struct edge_admin *port)

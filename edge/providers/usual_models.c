@@ -3,6 +3,8 @@
  */
 #include "edge/providers/job.h"
 
+#include "edge/mirror/spelling.h"
+#include "proto/base/str.h"
 #include "proto/provider/preset.h"
 
 #include <stdio.h>
@@ -27,6 +29,48 @@ static void follow_first_account(struct provider_job *j, const char *name,
                       any->provider->name, any->provider->name, name);
 }
 
+/* `setup` gives a local server such a route, if there is no other provider for all models. */
+static bool goes_to_local_server(const struct edge_route *any)
+{
+    return any != NULL && any->next == NULL && strcmp(any->price_model, "local") == 0 &&
+           !edge_local_price_is_misplaced(any);
+}
+
+static bool is_mock(const struct edge_targets *t, const struct edge_provider *p)
+{
+    for (const struct edge_route *r = t->routes; r < t->routes + t->n_routes; r++)
+        if (r->provider == p && base_starts_with(r->model, "mock-"))
+            return true;
+    return false;
+}
+
+/* The mock invents an answer for every model, so any provider replaces it. A real server gives `*`
+ * up only to a first provider whose models no prefix covers. */
+static bool replaces_local_server(const struct provider_job *j, const struct edge_route *any,
+                                  const struct provider_preset *preset)
+{
+    if (is_mock(&j->before->all, any->provider))
+        return true;
+    const unsigned n_local = any->provider->origin == EDGE_FROM_FILE ? 0 : 1;
+    const bool needs_any = preset->models == NULL || preset == &provider_presets[PRESET_openai];
+    return needs_any && !preset->self_hosted && j->before->document.n_providers == n_local;
+}
+
+static void take_from_local_server(struct provider_job *j, const char *name,
+                                   const struct edge_route *any)
+{
+    provider_model_take(j, "*", name);
+    if (any->origin == EDGE_FROM_DOCUMENT)
+        return;
+    if (provider_may_ignore(j))
+        provider_ignore_target(j, "*", any->provider->name);
+    else
+        provider_job_warn(j,
+                          "%s keeps all models without a route: delete [route *] from each "
+                          "edge.conf, and reload",
+                          any->provider->name);
+}
+
 void provider_usual_models_append(struct provider_job *j, const char *name,
                                   const struct provider_preset *preset)
 {
@@ -46,8 +90,12 @@ void provider_usual_models_append(struct provider_job *j, const char *name,
         else
             provider_targets_append(j, model, name);
     }
+    if (provider_flag(j, "keep_local") && goes_to_local_server(any))
+        return;
     if (follows)
         follow_first_account(j, name, any);
+    else if (goes_to_local_server(any) && replaces_local_server(j, any, preset))
+        take_from_local_server(j, name, any);
     else if (j->before->document.n_providers == 0 && !is_any_taken)
         provider_targets_append(j, "*", name);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/serve/model_facts.h"
 
-#include "edge/dialect/dialect.h"
+#include "edge/dialect/fallback.h"
 #include "proto/printed.h"
 
 #include <stdio.h>
@@ -59,7 +59,7 @@ static void put_facts(struct proto_text *t, const struct edge_price *price)
 }
 
 /* The APIs for conversations that reach one of the model's targets. Nothing, if that is not known. */
-static void put_dialects(struct proto_text *t, const struct edge_route *first)
+static void put_dialects(struct proto_text *t, const struct edge_route *first, const char *model)
 {
     static const struct edge_dialect *const apis[] = {&edge_dialect_chat, &edge_dialect_messages,
                                                       &edge_dialect_responses};
@@ -70,7 +70,7 @@ static void put_dialects(struct proto_text *t, const struct edge_route *first)
     for (size_t i = 0; i < sizeof apis / sizeof apis[0]; i++) {
         const struct edge_route *route = first;
         while (route != NULL && !edge_dialect_reaches(apis[i], route) &&
-               !edge_dialect_falls_back(apis[i], route))
+               !edge_model_falls_back(apis[i], route, model))
             route = route->next;
         if (route != NULL)
             put_name(t, n++ > 0 ? "," : "", apis[i]->name);
@@ -86,7 +86,7 @@ void edge_model_put(struct proto_text *t, const char *model, const struct edge_r
     put_name(
         t, ",\"type\":\"model\",\"created_at\":\"1970-01-01T00:00:00Z\",\"display_name\":", model);
     put_facts(t, price);
-    put_dialects(t, route);
+    put_dialects(t, route, model);
     proto_text_put(t, "}");
 }
 

@@ -28,6 +28,19 @@ static int parse(const struct edge_document *d, struct base_conf **conf, char *e
     return schema_check_shared(*conf, error);
 }
 
+static int read_ignored(struct sections *out, const struct base_conf *conf, char *error)
+{
+    struct base_conf_entry entry;
+    for (unsigned i = 0; base_conf_entry(conf, i, &entry); i++) {
+        const char *name = base_conf_name(entry.section, schema_ignore.name);
+        if (name != NULL && sections_add(out, &schema_ignore, name) == NULL) {
+            memcpy(error, out->error, BASE_CONF_ERROR);
+            return -EINVAL;
+        }
+    }
+    return 0;
+}
+
 int edge_document_merge(const struct edge_document *d, const struct edge_targets *file,
                         struct edge_merged **out, char error[BASE_CONF_ERROR])
 {
@@ -42,6 +55,8 @@ int edge_document_merge(const struct edge_document *d, const struct edge_targets
     int rc = parse(d, &conf, error);
     if (rc == 0)
         rc = edge_targets_read(&m->document, conf, error);
+    if (rc == 0)
+        rc = read_ignored(&m->ignored, conf, error);
     if (rc == 0)
         rc = base_conf_done(conf, error);
     if (rc == 0)

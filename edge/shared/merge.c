@@ -4,12 +4,15 @@
 #include "proto/base/format.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* One of the two inputs, while it is copied. */
 struct part {
-    const struct edge_targets *own, *other;
+    const struct edge_merged *merged;
+    const struct edge_targets *own;
+    const struct part *other;
     bool is_file;
     struct edge_targets *all;
     char *error;
@@ -38,18 +41,47 @@ static bool counts(const struct part *p, bool is_in_both, enum edge_origin *orig
     return true;
 }
 
-static bool has_provider(const struct edge_targets *t, const char *name)
+bool edge_merged_ignores(const struct edge_merged *m, const char *kind, const char *name)
 {
-    const struct edge_provider *provider = edge_targets_provider(t, proto_str_of(name));
-    return provider != NULL && provider->if_missing == NULL;
+    char title[BASE_CONF_LINE_MAX];
+    (void)snprintf(title, sizeof title, "%s %s", kind, name);
+    return sections_find(&m->ignored, &schema_ignore, title) != NULL;
 }
 
-static bool has_model(const struct edge_targets *t, const char *name)
+bool edge_merged_ignores_target(const struct edge_merged *m, const char *model,
+                                const char *provider)
 {
-    const struct edge_route *route = t->n_routes > 0 ? edge_targets_route(t, name) : NULL;
-    if (route != NULL && strcmp(route->model, name) == 0)
+    char name[2 * (PROTO_NAME_MAX + 1)];
+    if (edge_merged_ignores(m, "provider", provider) &&
+        edge_targets_provider(&m->document, proto_str_of(provider)) == NULL)
         return true;
-    return edge_targets_alias(t, name) != NULL;
+    (void)snprintf(name, sizeof name, "%s %s", model, provider);
+    return edge_merged_ignores(m, "target", name);
+}
+
+static bool is_ignored(const struct part *p, const char *kind, const char *name)
+{
+    return p->is_file && edge_merged_ignores(p->merged, kind, name);
+}
+
+static bool is_ignored_target(const struct part *p, const struct edge_route *route)
+{
+    return p->is_file && edge_merged_ignores_target(p->merged, route->model, route->provider->name);
+}
+
+static bool has_provider(const struct part *p, const char *name)
+{
+    const struct edge_provider *provider = edge_targets_provider(p->own, proto_str_of(name));
+    return provider != NULL && provider->if_missing == NULL && !is_ignored(p, "provider", name);
+}
+
+static bool has_model(const struct part *p, const char *name)
+{
+    const struct edge_route *route = p->own->n_routes > 0 ? edge_targets_route(p->own, name) : NULL;
+    for (; route != NULL && strcmp(route->model, name) == 0; route = route->next)
+        if (!is_ignored_target(p, route))
+            return true;
+    return edge_targets_alias(p->own, name) != NULL && !is_ignored(p, "alias", name);
 }
 
 static int copy_providers(const struct part *p)
@@ -57,7 +89,8 @@ static int copy_providers(const struct part *p)
     for (unsigned i = 0; i < p->own->n_providers; i++) {
         const struct edge_provider *from = &p->own->providers[i];
         enum edge_origin origin;
-        if (from->if_missing != NULL || !counts(p, has_provider(p->other, from->name), &origin))
+        if (from->if_missing != NULL || is_ignored(p, "provider", from->name) ||
+            !counts(p, has_provider(p->other, from->name), &origin))
             continue;
         if (p->all->n_providers == EDGE_PROVIDERS_MAX)
             return too_many(p, EDGE_PROVIDERS_MAX, "providers");
@@ -78,7 +111,7 @@ static int copy_routes(const struct part *p)
     for (unsigned i = 0; i < p->own->n_routes; i++) {
         const struct edge_route *from = &p->own->routes[i];
         enum edge_origin origin;
-        if (!counts(p, has_model(p->other, from->model), &origin))
+        if (is_ignored_target(p, from) || !counts(p, has_model(p->other, from->model), &origin))
             continue;
         const struct edge_provider *provider =
             edge_targets_provider(p->all, proto_str_of(from->provider->name));
@@ -100,7 +133,8 @@ static int copy_aliases(const struct part *p)
     for (unsigned i = 0; i < p->own->n_aliases; i++) {
         const struct edge_alias *from = &p->own->aliases[i];
         enum edge_origin origin;
-        if (!counts(p, has_model(p->other, from->name), &origin))
+        if (is_ignored(p, "alias", from->name) ||
+            !counts(p, has_model(p->other, from->name), &origin))
             continue;
         for (unsigned k = 0; k < from->n_models; k++)
             if (edge_targets_route(p->all, from->models[k]) == NULL)
@@ -123,9 +157,9 @@ static int of_both(int (*copy)(const struct part *p), const struct part parts[2]
 int edge_merged_join(struct edge_merged *m, const struct edge_targets *file,
                      char error[BASE_CONF_ERROR])
 {
-    const struct part parts[] = {
-        {.own = file, .other = &m->document, .is_file = true, .all = &m->all, .error = error},
-        {.own = &m->document, .other = file, .all = &m->all, .error = error}};
+    const struct part parts[2] = {
+        {m, file, .other = &parts[1], .is_file = true, .all = &m->all, .error = error},
+        {m, &m->document, .other = &parts[0], .all = &m->all, .error = error}};
     int rc = of_both(copy_providers, parts);
     if (rc == 0)
         rc = of_both(copy_routes, parts);
@@ -159,5 +193,6 @@ void edge_merged_free(struct edge_merged *m)
             base_typed_free(m->all.providers[i].former[k]);
     free(m->all.routes);
     edge_targets_close(&m->document);
+    sections_close(&m->ignored);
     free(m);
 }

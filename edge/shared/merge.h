@@ -4,6 +4,10 @@
  * The file wins, by whole names: its provider replaces the shared provider of that name, and its
  * targets or alias for a model replace all shared ones for that model. Settings are never mixed.
  *
+ * The document can take a section from the files of all edges, which no edge can edit:
+ * [ignore provider NAME], [ignore target MODEL PROVIDER] or [ignore alias NAME]. The file's other
+ * targets at an ignored provider go to the shared one of that name. Without one, they are dropped.
+ *
  * Merging reads no file and no variable, and does not change the file's targets. So any thread may
  * merge, and a half-edited edge.conf or an expired certificate cannot stop a new version.
  */
@@ -11,10 +15,12 @@
 #define HOLDFAST_EDGE_SHARED_MERGE_H
 
 #include "edge/target/targets.h"
+#include "proto/provider/sections.h"
 
 struct edge_merged {
     uint32_t version; /* The version of the document. */
     struct edge_targets document;
+    struct sections ignored; /* The [ignore] sections of the document. */
     /* The result. Its providers and routes are shallow copies, so the file's targets must outlive
      * it. Only a provider's `former` belongs to the copy. */
     struct edge_targets all;
@@ -27,6 +33,10 @@ struct edge_merged *edge_merged_new(void);
 __attribute__((warn_unused_result)) int edge_merged_join(struct edge_merged *m,
                                                          const struct edge_targets *file,
                                                          char error[BASE_CONF_ERROR]);
+/* Returns whether the document ignores the files' section, such as "provider" "local". */
+bool edge_merged_ignores(const struct edge_merged *m, const char *kind, const char *name);
+bool edge_merged_ignores_target(const struct edge_merged *m, const char *model,
+                                const char *provider);
 void edge_merged_free(struct edge_merged *m); /* `m` may be NULL. */
 
 #endif

@@ -3,6 +3,8 @@
  */
 #include "edge/stage/stage.h"
 
+#include "edge/dialect/fallback.h"
+
 /* Without the shared providers, a model could go to the wrong provider, or seem not to exist. */
 bool edge_models_are_known(struct edge_request *r, struct edge_error *error)
 {
@@ -15,12 +17,12 @@ bool edge_models_are_known(struct edge_request *r, struct edge_error *error)
 }
 
 /* Returns the APIs in which a call can go to the route, as far as they are known. */
-static uint32_t apis_of(const struct edge_route *route)
+static uint32_t apis_of(const struct edge_route *route, const char *model)
 {
     uint32_t apis = route->provider->dialects;
     for (const struct edge_dialect *const *d = edge_dialects; apis != 0 && *d != NULL; d++)
         if ((*d)->name != NULL &&
-            (edge_dialect_reaches(*d, route) || edge_dialect_falls_back(*d, route)))
+            (edge_dialect_reaches(*d, route) || edge_model_falls_back(*d, route, model)))
             apis |= edge_provider_dialect((*d)->name);
     return apis;
 }
@@ -32,7 +34,7 @@ static bool refuse_api(const struct edge_request *r, struct edge_error *error)
     for (unsigned i = 0; (model = edge_request_model(r, i)) != NULL; i++)
         for (const struct edge_route *route = edge_targets_route(r->targets, model); route != NULL;
              route = route->next)
-            apis |= apis_of(route);
+            apis |= apis_of(route, model);
     char names[EDGE_DIALECT_NAMES] = "";
     struct proto_text t = proto_text_over(names, sizeof names);
     edge_provider_name_dialects(&t, apis);
@@ -59,7 +61,7 @@ bool edge_model_find(struct edge_request *r, struct edge_error *error)
             if (reaches && !edge_dialect_is_last_resort(dialect, r->route))
                 return true;
             routed = true;
-            if (translated == NULL && (reaches || edge_dialect_falls_back(dialect, r->route)))
+            if (translated == NULL && (reaches || edge_model_falls_back(dialect, r->route, model)))
                 translated = r->route;
         }
     r->route = translated;

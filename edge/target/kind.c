@@ -18,11 +18,7 @@ static const char *const xai_billed[] = {"violates usage guidelines", NULL};
 
 /* Of two rows with one name, `kind` chooses the first. The last row takes every other host. */
 static const struct edge_provider_kind kinds[] = {
-    {"openai", "api.openai.com",
-     .dialects = "chat completions embeddings responses images audio moderations",
-     .bound_member = EDGE_BOUND_MAX_COMPLETION_TOKENS, .refuses_metadata = true, .exact_chat = true,
-     .counters = EDGE_COUNTS_RESPONSES, .early_head = true},
-    {"openai", "*.api.openai.com", .bound_member = EDGE_BOUND_MAX_COMPLETION_TOKENS,
+    {"openai", "api.openai.com *.api.openai.com", .bound_member = EDGE_BOUND_MAX_COMPLETION_TOKENS,
      .refuses_metadata = true, .exact_chat = true, .counters = EDGE_COUNTS_RESPONSES,
      .early_head = true},
     {"azure", "*.openai.azure.com", .credential = "api-key",
@@ -34,8 +30,8 @@ static const struct edge_provider_kind kinds[] = {
      .hosts_claude = true, .exact_chat = true, .layout = EDGE_LAYOUT_DEPLOYMENTS,
      .billed_errors = azure_billed, .bills_timeouts = true, .trace_name = "azure.ai.openai",
      .counters = EDGE_COUNTS_MESSAGES},
-    {"anthropic", "api.anthropic.com", .credential = "x-api-key", .dialects = "messages",
-     .counters = EDGE_COUNTS_MESSAGES, .early_head = true},
+    {"anthropic", "api.anthropic.com", .credential = "x-api-key", .counters = EDGE_COUNTS_MESSAGES,
+     .early_head = true},
     {"bedrock", "bedrock-runtime*.amazonaws.com bedrock-mantle.*.api.aws",
      .layout = EDGE_LAYOUT_BEDROCK, .bound_member = EDGE_BOUND_MAX_COMPLETION_TOKENS,
      .hosts_claude = true, .own_batches = true, .regions_cost_more = true,

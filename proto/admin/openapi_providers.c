@@ -44,6 +44,12 @@
     "'description':'each is KEY=VALUE; an empty value removes the key'}"
 #define PROVIDER_FIELDS \
     TEXT("name") "," TEXT("base_url") "," TEXT("api_key") "," TEXTS("models") "," SETTINGS
+#define ADOPTED \
+    "'adopted':{'type':'string','description':'for a dry run: a text of provider/adopt to assume'}"
+#define KEEP_LOCAL \
+    "'keep_local':{'type':'boolean','description':'a local server keeps the route *'}"
+#define EVERYWHERE \
+    "'everywhere':{'type':'boolean','description':'all edges ignore these sections in their files'}"
 #define CHANGE(verb, summary, required, fields) \
     {"provider/" verb, summary " It needs the edit token.", \
      OBJECT(required, fields "," SWITCH("dry_run") "," SWITCH("force") "," \
@@ -56,6 +62,7 @@ static const char changed[] = OBJECT(
     ROWS("moved", TEXT("model") "," TEXTS("from") "," TEXTS("to")) ","
     ROWS("settings_changed", TEXT("section") "," TEXT("key") "," MAYBE_TEXT("from") ","
         MAYBE_TEXT("to")) ","
+    TEXTS("usual_unpriced") "," TEXTS("skipped") "," SWITCH("everywhere") ","
     TEXTS("unpriced") "," TEXTS("keys_changed") "," TEXTS("warnings") "," KEY_CHECK);
 
 const struct route admin_openapi_providers[] = {
@@ -78,7 +85,10 @@ const struct route admin_openapi_providers[] = {
         MAYBE_TEXT("notice") "," ROWS("providers", PROVIDER) ","
         ROWS("routes", TEXT("model") "," ORIGIN "," ROWS("targets", TARGET)) ","
         ROWS("aliases", TEXT("name") "," ORIGIN "," TEXTS("models") "," TEXT("by")) ","
-        ROWS("edges", EDGE)),
+        ROWS("edges", EDGE) "," TEXTS("ignored")),
+     true},
+    {"provider/models", "Lists the priced models that this edge can call, with their providers.", NULL,
+     OBJECT("'models'", ROWS("models", TEXT("model") "," TEXT("price_row") "," TEXTS("providers"))),
      true},
     {"provider/presets", "Lists the presets of provider/add.", NULL,
      OBJECT("'presets'", ROWS("presets",
@@ -90,17 +100,17 @@ const struct route admin_openapi_providers[] = {
     {"provider/test", "Checks a provider's key, without cost.", OBJECT("'name'", TEXT("name")),
      OBJECT("'name','check'", TEXT("name") "," KEY_CHECK), true},
     CHANGE("add", "Adds a provider, as the last fallback of its models.", "",
-           TEXT("preset") "," PROVIDER_FIELDS),
+           TEXT("preset") "," PROVIDER_FIELDS "," KEEP_LOCAL),
     CHANGE("set", "Changes a provider. A new base_url needs its secrets again.", "'name'",
-           PROVIDER_FIELDS),
-    CHANGE("remove", "Removes a provider and its targets.", "'name'", TEXT("name")),
+           PROVIDER_FIELDS "," ADOPTED),
+    CHANGE("remove", "Removes a provider and its targets.", "'name'", TEXT("name") "," ADOPTED),
     CHANGE("route",
            "Sets a model's targets in their order, each as PROVIDER or PROVIDER=UPSTREAM_MODEL.",
-           "'model','to'", TEXT("model") "," TEXTS("to") "," SETTINGS),
+           "'model','to'", TEXT("model") "," TEXTS("to") "," SETTINGS "," ADOPTED),
     CHANGE("apply", "Replaces the document. Secrets that the text omits are kept.", "'text'",
            TEXT("text")),
     CHANGE("adopt", "Adds sections from an edge's file, with their secrets inline.", "'text'",
-           TEXT("text")),
+           TEXT("text") "," EVERYWHERE),
     CHANGE("rollback", "Stores an earlier version as the next one.", "", COUNT("to")),
     {0}};
 /* clang-format on */

@@ -234,5 +234,6 @@ const struct schema schema_provider = {"provider", provider_keys, COUNT(provider
 const struct schema schema_route = {"route", route_keys, COUNT(route_keys)};
 const struct schema schema_target = {"target", route_keys + 1, COUNT(route_keys) - 1};
 const struct schema schema_alias = {"alias", alias_keys, COUNT(alias_keys)};
+const struct schema schema_ignore = {.name = "ignore"};
 const struct schema *const schemas[] = {&schema_provider, &schema_route, &schema_target,
                                         &schema_alias, NULL};

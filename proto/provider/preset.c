@@ -4,34 +4,75 @@
 #include <fnmatch.h>
 #include <strings.h>
 
-const struct provider_preset provider_presets[] = {
-    {"openai", "OpenAI", "https://api.openai.com/v1",
-     .models = "gpt-* chatgpt-* o1* o3* o4* text-embedding-*", .example_model = "gpt-4o-mini",
-     .key_variable = "OPENAI_API_KEY"},
-    {"anthropic", "Anthropic", "https://api.anthropic.com/v1", .models = "claude-*",
-     .example_model = "claude-haiku-4-5", .key_variable = "ANTHROPIC_API_KEY"},
-    {"gemini", "Gemini", "https://generativelanguage.googleapis.com/v1beta/openai",
-     .models = "gemini-*", .example_model = "gemini-2.5-flash", .key_variable = "GEMINI_API_KEY"},
-    {"azure", "Azure", .key_variable = "AZURE_OPENAI_API_KEY"},
-    {"bedrock", "Bedrock", .key_variable = "AWS_BEARER_TOKEN_BEDROCK"},
-    {"deepseek", "DeepSeek", "https://api.deepseek.com/v1", .models = "deepseek-*",
-     .example_model = "deepseek-flash", .key_variable = "DEEPSEEK_API_KEY"},
-    {"mistral", "Mistral", "https://api.mistral.ai/v1",
-     .models = "mistral-* ministral-* magistral-* codestral-* devstral-*",
-     .example_model = "mistral-small-latest", .key_variable = "MISTRAL_API_KEY"},
-    {"xai", "xAI", "https://api.x.ai/v1", .models = "grok-*", .example_model = "grok-4.7",
-     .key_variable = "XAI_API_KEY"},
-    {"dashscope", "DashScope", "https://dashscope.aliyuncs.com/compatible-mode/v1",
-     .models = "qwen*", .key_variable = "DASHSCOPE_API_KEY"},
-    {"groq", "Groq", "https://api.groq.com/openai/v1", .key_variable = "GROQ_API_KEY"},
+/* Nothing is translated between these APIs. Providers add them often, so their calls are always
+ * sent, and the provider's own answer tells whether it serves them. */
+#define UNTRANSLATED " completions embeddings images audio moderations rerank"
+
+const struct provider_preset provider_presets[PRESETS + 1] = {
+    [PRESET_openai] = {"openai", "OpenAI", "https://api.openai.com/v1",
+                       .dialects = "chat responses completions embeddings images audio moderations",
+                       .models = "gpt-* chatgpt-* o1* o3* o4* text-embedding-*",
+                       .example_model = "gpt-4o-mini", .key_variable = "OPENAI_API_KEY",
+                       .has_counter = true},
+    [PRESET_anthropic] = {"anthropic", "Anthropic", "https://api.anthropic.com/v1",
+                          .dialects = "messages", .models = "claude-*",
+                          .example_model = "claude-haiku-4-5", .key_variable = "ANTHROPIC_API_KEY",
+                          .has_counter = true},
+    [PRESET_gemini] = {"gemini", "Gemini",
+                       "https://generativelanguage.googleapis.com/v1beta/openai",
+                       .dialects = "chat gemini" UNTRANSLATED, .models = "gemini-*",
+                       .example_model = "gemini-3.5-flash-lite", .price_prefix = "gemini",
+                       .key_variable = "GEMINI_API_KEY", .has_counter = true},
+    [PRESET_azure] = {"azure", "Azure", .dialects = "chat responses" UNTRANSLATED,
+                      .price_prefix = "azure", .key_variable = "AZURE_OPENAI_API_KEY",
+                      .anthropic_apart = true, .has_counter = true},
+    [PRESET_bedrock] = {"bedrock", "Bedrock", .dialects = "chat responses" UNTRANSLATED,
+                        .dialects_urls = "*/openai/* *://bedrock-mantle.*",
+                        .price_prefix = "bedrock", .key_variable = "AWS_BEARER_TOKEN_BEDROCK",
+                        .anthropic_apart = true, .has_counter = true},
+    [PRESET_deepseek] = {"deepseek", "DeepSeek", "https://api.deepseek.com/v1",
+                         .dialects = "chat responses" UNTRANSLATED, .models = "deepseek-*",
+                         .example_model = "deepseek-flash", .usual_models = "deepseek-v4-pro",
+                         .price_prefix = "deepseek", .key_variable = "DEEPSEEK_API_KEY",
+                         .anthropic_apart = true},
+    [PRESET_mistral] = {"mistral", "Mistral", "https://api.mistral.ai/v1",
+                        .dialects = "chat" UNTRANSLATED,
+                        .models = "mistral-* ministral-* magistral-* codestral-* devstral-*",
+                        .example_model = "mistral-small-latest",
+                        .usual_models =
+                            "mistral-medium-latest mistral-large-latest codestral-latest",
+                        .price_prefix = "mistral", .key_variable = "MISTRAL_API_KEY"},
+    [PRESET_xai] = {"xai", "xAI", "https://api.x.ai/v1",
+                    .dialects = "chat messages responses" UNTRANSLATED, .models = "grok-*",
+                    .example_model = "grok-4.7", .price_prefix = "xai",
+                    .key_variable = "XAI_API_KEY"},
+    [PRESET_dashscope] = {"dashscope", "DashScope",
+                          "https://dashscope.aliyuncs.com/compatible-mode/v1",
+                          .dialects = "chat responses" UNTRANSLATED, .models = "qwen*",
+                          .example_model = "qwen-plus", .usual_models = "qwen-max",
+                          .price_prefix = "dashscope", .key_variable = "DASHSCOPE_API_KEY",
+                          .key_advice = "A key works only in its own region. An international one "
+                                        "needs the base URL "
+                                        "https://dashscope-intl.aliyuncs.com/compatible-mode/v1",
+                          .anthropic_apart = true},
+    [PRESET_groq] = {"groq", "Groq", "https://api.groq.com/openai/v1",
+                     .dialects = "chat responses" UNTRANSLATED,
+                     .example_model = "openai/gpt-oss-20b", .usual_models = "openai/gpt-oss-120b",
+                     .price_prefix = "groq", .key_variable = "GROQ_API_KEY"},
     /* Its list of models is public, so it would accept any key. */
-    {"openrouter", "OpenRouter", "https://openrouter.ai/api/v1",
-     .key_variable = "OPENROUTER_API_KEY", .check_path = "/key", .caps_hosts = true},
-    {"ollama", "Ollama", .keyless = true, .self_hosted = true},
-    {"vllm", "vLLM", .keyless = true, .self_hosted = true},
-    {"llamacpp", "llama.cpp", .keyless = true, .self_hosted = true},
-    {"other", "Another server with OpenAI's API", .keyless = true},
-    {0},
+    [PRESET_openrouter] = {"openrouter", "OpenRouter", "https://openrouter.ai/api/v1",
+                           .dialects = "chat messages responses" UNTRANSLATED,
+                           .example_model = "openai/gpt-5-mini",
+                           .usual_models = "anthropic/claude-haiku-4.5",
+                           .price_prefix = "openrouter", .key_variable = "OPENROUTER_API_KEY",
+                           .check_path = "/key", .caps_hosts = true},
+    [PRESET_ollama] = {"ollama", "Ollama", .key_check = PROVIDER_CHECK_NEVER, .keyless = true,
+                       .self_hosted = true},
+    [PRESET_vllm] = {"vllm", "vLLM", .keyless = true, .self_hosted = true},
+    [PRESET_llamacpp] = {"llamacpp", "llama.cpp", .key_check = PROVIDER_CHECK_BY_CALL,
+                         .keyless = true, .self_hosted = true},
+    [PRESET_other] = {"other", "Another server with OpenAI's API",
+                      .key_check = PROVIDER_CHECK_BY_CALL, .keyless = true},
 };
 
 const struct provider_preset *provider_preset_named(const char *name)
@@ -44,9 +85,12 @@ const struct provider_preset *provider_preset_named(const char *name)
 
 bool provider_preset_has_counter(const char *kind, const char *base_url)
 {
-    if (kind != NULL)
-        return fnmatch("@(openai|anthropic|gemini|azure|bedrock|vertex)", kind, FNM_EXTMATCH) == 0;
-    return fnmatch("https://?(+([a-z]).)api.openai.com/*", base_url, FNM_EXTMATCH) == 0;
+    if (kind == NULL)
+        return fnmatch("https://?(+([a-z]).)api.openai.com/*", base_url, FNM_EXTMATCH) == 0;
+    const struct provider_preset *preset = provider_preset_named(kind);
+    if (preset == NULL)
+        return strcasecmp(kind, "vertex") == 0;
+    return preset->has_counter;
 }
 
 void provider_preset_put_names(struct proto_text *t)

@@ -1,28 +1,58 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What `provider add` and `setup` fill in for a known provider. A preset has the name of its kind
- * (edge/target/kind.h). Vertex has none, because its credentials are a file.
+ * What is known of each provider: its URL, its APIs, its models and their prices, and how its key is
+ * checked. The edge, the dashboard, `setup`, `provider add` and the import all read this table.
+ *
+ * A preset has the name of its kind, which describes the details of a call (edge/target/kind.h).
+ * Vertex has none, because its credentials are a file.
  */
 #ifndef HOLDFAST_PROTO_PROVIDER_PRESET_H
 #define HOLDFAST_PROTO_PROVIDER_PRESET_H
 
 #include "proto/text.h"
 
+/* The names of the presets, except `other`. The operator gives the URL of those in NEEDS_URL. */
+/* clang-format off */
+#define PROVIDER_PRESETS(HAS_URL, NEEDS_URL)                                                       \
+    HAS_URL(openai) HAS_URL(anthropic) HAS_URL(gemini) NEEDS_URL(azure) NEEDS_URL(bedrock)         \
+    HAS_URL(deepseek) HAS_URL(mistral) HAS_URL(xai) HAS_URL(dashscope) HAS_URL(groq)               \
+    HAS_URL(openrouter) NEEDS_URL(ollama) NEEDS_URL(vllm) NEEDS_URL(llamacpp)
+/* clang-format on */
+#define X(name) PRESET_##name,
+enum { PROVIDER_PRESETS(X, X) PRESET_other, PRESETS };
+#undef X
+
+/* How a key is checked without cost. */
+enum provider_check {
+    PROVIDER_CHECK_BY_GET,  /* The GET of `check_path` needs the key. */
+    PROVIDER_CHECK_BY_CALL, /* That GET may be public, so an empty call follows it. */
+    PROVIDER_CHECK_NEVER,   /* That GET is public, and shows only that the server answers. */
+};
+
+/* Lists are separated by spaces. */
 struct provider_preset {
     const char *name, *title;
     const char *base_url; /* NULL: the operator must give it. */
-    /* The routes that it gets, separated by spaces. NULL: its models' names have no own prefix. */
+    /* The default of the setting `dialects`. NULL: they depend on the server and its version. */
+    const char *dialects;
+    const char *dialects_urls; /* They hold for the URLs that match these patterns. NULL: all. */
+    /* The routes that it gets. NULL: its models' names have no own prefix. */
     const char *models;
-    const char *example_model; /* a cheap model for a first call, or NULL */
+    const char *example_model; /* a current, cheap model for a first call, or NULL */
+    const char *usual_models;  /* further models that should have a price, or NULL */
+    const char *price_prefix;  /* Public catalogues name its models PREFIX/MODEL. NULL: MODEL. */
     const char *key_variable;  /* where its SDK looks for the key, or NULL */
-    /* A GET of this path behind the base URL checks a key for free. NULL: "/models". */
-    const char *check_path;
-    bool caps_hosts;  /* A new provider gets `cap_hosts = true`. */
-    bool keyless;     /* It may run without a key. */
-    bool self_hosted; /* The operator runs it, so its models have no public price. */
+    const char *check_path;    /* behind the base URL. NULL: "/models" */
+    const char *key_advice;    /* what to try if it refuses a key, or NULL */
+    enum provider_check key_check;
+    bool anthropic_apart; /* Below a path with /anthropic/, it speaks only that API. */
+    bool has_counter;     /* It counts tokens for free. */
+    bool caps_hosts;      /* A new provider gets `cap_hosts = true`. */
+    bool keyless;         /* It may run without a key. */
+    bool self_hosted;     /* The operator runs it, so its models have no public price. */
 };
 
 /* A row without a name ends them. */
-extern const struct provider_preset provider_presets[];
+extern const struct provider_preset provider_presets[PRESETS + 1];
 
 /* Returns NULL if no preset has that name. */
 const struct provider_preset *provider_preset_named(const char *name);

@@ -6,6 +6,8 @@
 #include "proto/price.h"
 #include "proto/printed.h"
 
+#include <fnmatch.h>
+
 enum { FACTOR_DIGITS = 6 };
 
 const struct schema *schema_of(const char *section)
@@ -13,6 +15,8 @@ const struct schema *schema_of(const char *section)
     for (size_t i = 0; schemas[i] != NULL; i++)
         if (base_conf_name(section, schemas[i]->name) != NULL)
             return schemas[i];
+    if (base_conf_name(section, schema_ignore.name) != NULL)
+        return &schema_ignore;
     return NULL;
 }
 
@@ -148,6 +152,10 @@ static const char *fault_of_shared(const struct base_conf_entry *e)
     if (schema == NULL)
         return "the shared document has only [provider], [route], [target] and [alias] sections, "
                "each with a name";
+    if (schema == &schema_ignore &&
+        fnmatch("ignore @(provider|target *|alias) *", e->section, FNM_EXTMATCH) != 0)
+        return "expected [ignore provider NAME], [ignore target MODEL PROVIDER] or "
+               "[ignore alias NAME]";
     if (e->key[0] == '\0')
         return NULL;
     const struct schema_key *row = schema_find(schema, e->key);

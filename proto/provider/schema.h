@@ -63,6 +63,8 @@ struct schema {
 };
 extern const struct schema schema_provider, schema_route, schema_target, schema_alias;
 extern const struct schema *const schemas[]; /* NULL ends them. */
+/* [ignore SECTION] has no keys, and stands only in the shared document: see edge/shared/merge.h. */
+extern const struct schema schema_ignore;
 
 struct schema_value {
     const char *text; /* NULL: the key is absent. It lives as long as the configuration. */

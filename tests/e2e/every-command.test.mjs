@@ -72,7 +72,7 @@ const OTHERS = [
     ['cluster add --node 2', 'config', 'usage'], ['cluster remove --node 2', 'CLUSTER_NOT_READY', 'usage'],
     ['cluster set-time --reason test', 'CLUSTER_NOT_READY', 'usage'],
     ['price import prices.json', '', 'usage'], ['price update --from CATALOGUE --yes', '', 'usage'],
-    ['price set mine --input 1 --output 2', '', 'usage'], ['price rollback', '', 'usage'], ['price versions', '', 'usage'],
+    ['price set mine --input 1 --output 2', '', 'edit_token_needed'], ['price rollback', '', 'edit_token_needed'], ['price versions', '', 'usage'],
     ['price rebate', '', 'usage'], ['reconcile --provider mock bill.csv', 'provider', 'usage'],
     ['import litellm config.yaml --org acme --edge edge-1.conf', '', 'usage'], ['heads close', '', 'usage'], ['hold release --key 2', '', 'usage'],
     ['outbox resume', '', 'usage'], ['service make --name new --out new.token', '', 'usage'],

@@ -65,7 +65,7 @@ const RIGHTS = [
     [EVERYBODY, ['totals', 'courier', 'edges']],
     [EVERYBODY, ['heads']],
     [['operator token'], ['head_close']],
-    [KNOWN, ['whoami', 'price/active'], NO_CHILD_OVER_HTTP],
+    [KNOWN, ['whoami', 'price/active', 'provider/models'], NO_CHILD_OVER_HTTP],
     [KNOWN, ['operations']],
     [EVERYBODY, ['prices'], { http: { may: KNOWN, ...NO_CHILD_OVER_HTTP.http } }],
 

@@ -165,6 +165,7 @@ export const REQUESTS = {
     heads: { noOrg: true },
     head_close: cluster({}),
     prices: list('price/list', { noOrg: true }),
+    'provider/models': list('provider/models', { noOrg: true }),
     'price/active': list('price/active', { noOrg: true }),
     whoami: list('whoami', { noOrg: true }),
 

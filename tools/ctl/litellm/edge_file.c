@@ -12,25 +12,27 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define BEGIN "; BEGIN of 'holdfastctl import litellm'. The next import replaces these lines.\n"
-#define END "\n; END of 'holdfastctl import litellm'\n"
 #define SECRET_FILE "foreign.key"
+
+static const struct ini_marks marks = {
+    "; BEGIN of 'holdfastctl import litellm'. The next import replaces these lines.\n",
+    "; END of 'holdfastctl import litellm'\n"};
 
 /* ---- reading ---- */
 
-static int split(struct edge_file *f, const char *text)
+static int find_block(struct edge_file *f, const char *text)
 {
-    yyjson_mut_doc *doc = f->plan->doc;
-    const char *begin = strstr(text, BEGIN), *end = strstr(begin ? begin : text, END);
-    if (!begin != !end)
+    struct ini ini;
+    ini_open(&ini, text);
+    char *block = ini_block(&ini, marks);
+    ini_close(&ini);
+    if (!block)
         return ctl_fail(f->plan->c, CTL_USAGE, "files",
                         "%s has only one of the lines BEGIN and END of an earlier import", f->path);
-    f->before = tree_print(doc, "%.*s", (int)(begin ? (size_t)(begin - text) : strlen(text)), text);
-    if (begin) {
-        begin += strlen(BEGIN);
-        f->block = tree_print(doc, "%.*s", (int)(end > begin ? end - begin : 0), begin);
-        f->after = tree_print(doc, "%s", end + strlen(END));
-    }
+    const int n = (int)strlen(block);
+    f->text = tree_print(f->plan->doc, "%s", text);
+    f->block = tree_print(f->plan->doc, "%.*s", n > 0 ? n - 1 : 0, block);
+    base_typed_free(block);
     return CTL_OK;
 }
 
@@ -54,14 +56,13 @@ int edge_file_read(struct edge_file *f, struct plan *p, const char *path)
 {
     char why[BASE_CONF_ERROR], *secret = NULL;
     struct base_conf *conf;
-    *f = (struct edge_file){p,           path,        .before = "",
-                            .block = "", .after = "", .sections = yyjson_mut_arr(p->doc)};
+    *f = (struct edge_file){p, path, .text = "", .block = "", .sections = yyjson_mut_arr(p->doc)};
     if (!path)
         return CTL_OK;
     f->dir = dirname((char *)tree_print(p->doc, "%s", path));
     f->name = basename((char *)tree_print(p->doc, "%s", path));
     char *text = base_typed_read_loose(path, DISK_FILE_MAX, NULL, why);
-    int rv = text ? split(f, text) : ctl_fail(p->c, CTL_USAGE, "files", "%s: %s", path, why);
+    int rv = text ? find_block(f, text) : ctl_fail(p->c, CTL_USAGE, "files", "%s: %s", path, why);
     base_typed_free(text);
     if (rv != CTL_OK)
         return rv;
@@ -139,13 +140,22 @@ static bool names_file(const struct config *k, const char *name)
     return false;
 }
 
+static const char *with_block(const struct edge_file *f, const char *sections)
+{
+    struct ini ini;
+    ini_open(&ini, f->text);
+    ini_set_block(&ini, marks, tree_print(f->plan->doc, "%s\n", sections));
+    char *edited = ini_text(&ini);
+    const char *text = tree_print(f->plan->doc, "%s", edited);
+    base_typed_free(edited);
+    ini_close(&ini);
+    return text;
+}
+
 int edge_file_put_config(struct edge_file *f, struct config *k, const char *sections)
 {
     struct plan *p = f->plan;
-    const size_t n = strlen(f->before);
-    const char *text =
-        tree_print(p->doc, "%s%s" BEGIN "%s" END "%s", f->before,
-                   n > 1 && strcmp(f->before + n - 2, "\n\n") != 0 ? "\n" : "", sections, f->after);
+    const char *text = with_block(f, sections);
     int rv = CTL_OK;
     if (strlen(text) > DISK_FILE_MAX)
         return ctl_fail(p->c, CTL_USAGE, "files", "edge.conf would have more than 1 MiB");

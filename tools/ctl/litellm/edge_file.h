@@ -16,8 +16,8 @@ struct edge_file {
     /* `path` is the path of edge.conf, and `dir` and `name` are its two parts. `path` is NULL if
      * the user only previews the import and has no edge.conf. */
     const char *path, *dir, *name;
-    /* These are the parts of the file before, between and after the two marker lines. */
-    const char *before, *block, *after;
+    /* These are the whole file, and its part between the two marker lines. */
+    const char *text, *block;
     /* This array names the sections outside the markers, such as "route gpt-4o". */
     yyjson_mut_val *sections;
     /* `foreign_keys` is the path of the file with the HMAC secret that the gateway needs to accept

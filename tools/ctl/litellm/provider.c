@@ -27,7 +27,7 @@ struct draft {
 struct family {
     const char *names; /* LiteLLM's prefixes; the first is that of its rows of prices */
     const char *kind;
-    const char *base;      /* NULL: api_base is needed */
+    const char *base;      /* NULL: that of its preset; without one, api_base is needed */
     const char *variables; /* X of X_API_KEY and X_API_BASE */
     void (*read)(struct draft *p);
     bool keyless; /* a key is optional */
@@ -227,10 +227,18 @@ static bool is_claude(const struct draft *p)
 
 /* ---- families ---- */
 
+static const char *base_of(const struct draft *p)
+{
+    const struct provider_preset *preset = provider_preset_named(p->d->family);
+    if (p->family->base == NULL && preset != NULL)
+        return preset->base_url;
+    return p->family->base;
+}
+
 static void read_plain(struct draft *p)
 {
     const char *preset = strcmp(p->d->family, "openai") == 0 ? "OPENAI_ORGANIZATION" : NULL;
-    put_base(p, take_base(p, p->family->base, "/chat/completions"), "");
+    put_base(p, take_base(p, base_of(p), "/chat/completions"), "");
     put_key(p);
     if (has(p, "organization", preset))
         put(p, "header",
@@ -241,8 +249,7 @@ static void read_plain(struct draft *p)
 static void read_versioned(struct draft *p)
 {
     const char *version = strcmp(p->d->family, "cohere") == 0 ? "/v2" : "/v1";
-    put_base(p,
-             take_base(p, p->family->base, "/v1?(/messages)|/v2?(/rerank)|/api/@(chat|generate)"),
+    put_base(p, take_base(p, base_of(p), "/v1?(/messages)|/v2?(/rerank)|/api/@(chat|generate)"),
              version);
     put_key(p);
 }
@@ -250,7 +257,7 @@ static void read_versioned(struct draft *p)
 /* LiteLLM adds /models/MODEL:generateContent. Only a mirror of Google's API has /openai for chats. */
 static void read_gemini(struct draft *p)
 {
-    const char *base = take_base(p, p->family->base, "");
+    const char *base = take_base(p, base_of(p), "");
     put_base(p, base, tree_matches(base, "*/v1@(beta|alpha)") ? "/openai" : "");
     put_key(p);
 }
@@ -412,8 +419,7 @@ static void read_vertex(struct draft *p)
 }
 
 static const struct family families[] = {
-    {"openai text-completion-openai", NULL, "https://api.openai.com/v1", "OPENAI", read_plain,
-     false},
+    {"openai text-completion-openai", NULL, NULL, "OPENAI", read_plain, false},
     {"anthropic", "anthropic", "https://api.anthropic.com", "ANTHROPIC", read_versioned, false},
     {"azure azure_text", "azure", NULL, "AZURE", read_azure, false},
     {"azure_ai", "azure", NULL, "AZURE_AI", read_foundry, false},
@@ -428,20 +434,19 @@ static const struct family families[] = {
     {"litellm_proxy", NULL, NULL, "LITELLM_PROXY", read_plain, true},
     {"cerebras", NULL, "https://api.cerebras.ai/v1", "CEREBRAS", read_plain, false},
     {"codestral", "mistral", "https://codestral.mistral.ai/v1", "CODESTRAL", read_plain, false},
-    {"dashscope", "dashscope", "https://dashscope.aliyuncs.com/compatible-mode/v1", "DASHSCOPE",
-     read_plain, false},
+    {"dashscope", "dashscope", NULL, "DASHSCOPE", read_plain, false},
     {"cohere", NULL, "https://api.cohere.com", "COHERE", read_versioned, false},
     {"deepinfra", NULL, "https://api.deepinfra.com/v1/openai", "DEEPINFRA", read_plain, false},
     {"deepseek", "deepseek", "https://api.deepseek.com/beta", "DEEPSEEK", read_plain, false},
     {"fireworks_ai", NULL, "https://api.fireworks.ai/inference/v1", "FIREWORKS_AI", read_plain,
      false},
-    {"groq", "groq", "https://api.groq.com/openai/v1", "GROQ", read_plain, false},
+    {"groq", "groq", NULL, "GROQ", read_plain, false},
     {"mistral", "mistral", "https://api.mistral.ai", "MISTRAL", read_versioned, false},
     {"moonshot", NULL, "https://api.moonshot.ai/v1", "MOONSHOT", read_plain, false},
-    {"openrouter", "openrouter", "https://openrouter.ai/api/v1", "OPENROUTER", read_plain, false},
+    {"openrouter", "openrouter", NULL, "OPENROUTER", read_plain, false},
     {"perplexity", NULL, "https://api.perplexity.ai", "PERPLEXITYAI", read_plain, false},
     {"together_ai", NULL, "https://api.together.xyz/v1", "TOGETHERAI", read_plain, false},
-    {"xai", "xai", "https://api.x.ai/v1", "XAI", read_plain, false},
+    {"xai", "xai", NULL, "XAI", read_plain, false},
 };
 
 /* The family of a model that is named without one; NULL: not known. */

@@ -98,6 +98,10 @@ struct price_change {
  * define the option --dry-run, and also --yes if it may ask for confirmation. */
 int price_change(struct ctl *c, const struct args *a, struct price_change *change);
 
+/* ---- price_remote.c ---- */
+/* Sends `set` or `rollback` to the admin API at c->url, and prints the changes. */
+int price_remote(struct ctl *c, const struct args *a, yyjson_mut_val *body);
+
 /* ---- price_built_in.c ---- */
 /* Loads the built-in prices into `table`, and writes their name and date to change->source. */
 int price_built_in_open(struct ctl *c, struct prices *table, struct price_change *change);

@@ -226,6 +226,25 @@ static void advise_set(struct ctl *c, const struct price_change *change)
         price_warn(c, "* is no pattern here: only a model named %s gets this price", s->model);
 }
 
+static int set_by_url(struct ctl *c, const struct setting *s)
+{
+    const struct args *a = s->a;
+    const bool is_usual = s->edit.class == PROTO_CLASS_standard && s->edit.above == 0;
+    if (!is_usual || args_given(a, "like") || args_given(a, "source"))
+        return ctl_fail(c, CTL_USAGE, "usage",
+                        "the admin API (--url) has no --like, --class, --above or --source");
+    yyjson_mut_val *body = yyjson_mut_obj(c->doc);
+    out_text(c, body, "model", s->model);
+    for (const struct args_option *o = options; o->type == price_type; o++)
+        if (args_given(a, o->name))
+            out_text(c, body, proto_unit_name((unsigned)o->min), args_text(a, o->name));
+    if (s->edit.max_input > 0)
+        out_uint(c, body, "max_input", s->edit.max_input);
+    if (s->edit.max_output > 0)
+        out_uint(c, body, "max_output", s->edit.max_output);
+    return price_remote(c, a, body);
+}
+
 static int set(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
@@ -237,6 +256,8 @@ static int set(void *ctx, const struct args *a)
         rv = read_edit(c, a, &s.edit);
     if (rv != CTL_OK)
         return rv;
+    if (c->url)
+        return set_by_url(c, &s);
     if (args_given(a, "like"))
         s.like = proto_plain_trim(proto_str_of(args_text(a, "like")));
     if (args_given(a, "source"))
@@ -255,5 +276,5 @@ const struct args_command cmd_price_set = {
     .operand = "MODEL",
     .notes = "A price that is not given stays, unless it is derived. The prices of long calls, of "
              "service classes and of the rows MODEL@OPTION change by the same factor. A new model "
-             "needs --input and --output, or --like.",
+             "needs --input and --output, or --like. With --url, it needs the edit token.",
     .example = "holdfastctl price set my-model --input 0.15 --output 0.60"};

@@ -81,7 +81,13 @@ static int rollback(void *ctx, const struct args *a)
     struct rollback r = {.to = (uint32_t)args_number(a, "to")};
     struct price_change change = {
         .kind = PRICE_RESTORE, .make = make_rollback, .advise = advise_rollback, .ctx = &r};
-    return price_change(ctx, a, &change);
+    struct ctl *c = ctx;
+    if (!c->url)
+        return price_change(c, a, &change);
+    yyjson_mut_val *body = yyjson_mut_obj(c->doc);
+    if (r.to > 0)
+        out_uint(c, body, "to", r.to);
+    return price_remote(c, a, body);
 }
 
 static const struct args_option rollback_options[] = {

@@ -107,7 +107,7 @@ static int change(struct ctl *c, const struct args *a, yyjson_mut_val *body)
     const int rv = provider_open(c);
     if (rv != CTL_OK)
         return rv;
-    return provider_report(c, provider_change(c, a, a->command->name, body));
+    return provider_report(c, provider_change_adopting(c, a, body));
 }
 
 /* ---- add ---- */
@@ -135,61 +135,32 @@ static int put_first_key(struct ctl *c, const struct args *a, const struct provi
                   preset->title);
 }
 
-static yyjson_mut_val *any_route(yyjson_mut_val *list)
+/* The provider is added, whatever becomes of the update. */
+static void offer_price_update(struct ctl *c, const struct args *a)
 {
-    JSON_EACH (route, yyjson_mut_obj_get(list, "routes"))
-        if (strcmp(admin_text_of(route, "model").p, "*") == 0)
-            return route;
-    return NULL;
+    static const char *const words[] = {"holdfastctl", "price", "update", NULL};
+    struct ctl own = {.config = c->config, .timeout_ms = c->timeout_ms, .doc = c->doc};
+    struct args update;
+    bool wanted = true;
+    (void)fflush(stdout);
+    if (ask_yes(&own, "Download today's prices, and show what would change?", &wanted) != CTL_OK ||
+        !wanted || args_read(&update, a->program, 3, (char **)words) != ARGS_RUN)
+        return;
+    own.out = yyjson_mut_obj(c->doc);
+    if (update.command->run(&own, &update) == CTL_OK)
+        (void)printf("the prices are up to date\n");
+    else
+        (void)fprintf(stderr, "holdfastctl: price update: %s\n", own.error);
+    ctl_close(&own);
 }
 
-static bool file_hides_no_wildcard(yyjson_mut_val *list, const void *unused)
+/* A script gives the key in a file, and must not be asked. */
+static bool may_offer_prices(const struct ctl *c, const struct args *a)
 {
-    (void)unused;
-    return !yyjson_mut_is_true(yyjson_mut_obj_get(any_route(list), "replaced"));
-}
-
-static size_t count_shared(yyjson_mut_val *list)
-{
-    size_t n = 0;
-    JSON_EACH (provider, yyjson_mut_obj_get(list, "providers"))
-        if (strcmp(admin_text_of(provider, "source").p, "shared") == 0)
-            n++;
-    return n;
-}
-
-static void drop_warnings_on(struct ctl *c, const char *section)
-{
-    yyjson_mut_val *warning;
-    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(c->out, "warnings"));
-    while ((warning = yyjson_mut_arr_iter_next(&all)) != NULL)
-        if (strstr(admin_text(warning).p, section))
-            (void)yyjson_mut_arr_iter_remove(&all);
-}
-
-/* After a setup with a local server, such as the mock, the [route *] of edge.conf wins over that of
- * the first shared provider. If no prefix covers all of that provider's models, it needs the route. */
-static int take_route_of_local_server(struct ctl *c)
-{
-    yyjson_mut_val *list = NULL;
-    bool removed = false;
-    const struct disk_path dir = provider_folder_of(c->conf.path);
-    if (c->url != c->conf.web_url || !disk_has(dir.text, PLACE_DONE))
-        return CTL_OK;
-    int rv = provider_get(c, "list", NULL, &list);
-    if (rv == CTL_OK && count_shared(list) == 1 && !file_hides_no_wildcard(list, NULL))
-        rv = setup_remove_local_route(c, dir.text, &removed);
-    if (rv != CTL_OK || !removed)
-        return rv;
-    if (!provider_await(c, file_hides_no_wildcard, NULL, &list)) {
-        provider_notice(
-            c, "[route *] was removed from edge.conf, but the edge has not reloaded: see its log");
-        return CTL_UNWELL;
-    }
-    drop_warnings_on(c, "[route *]");
-    provider_notice(c, "[route *] was removed from edge.conf: models without a route go to this "
-                       "provider, at their own prices");
-    return CTL_OK;
+    const bool is_dialogue = ask_is_possible() && !c->json && !args_given(a, "key-file") &&
+                             !args_given(a, "set-file") && !args_given(a, "dry-run");
+    return is_dialogue && c->url == c->conf.web_url &&
+           yyjson_mut_arr_size(yyjson_mut_obj_get(c->out, "usual_unpriced")) > 0;
 }
 
 static int add(void *ctx, const struct args *a)
@@ -213,11 +184,19 @@ static int add(void *ctx, const struct args *a)
         rv = put_first_key(c, a, preset, body);
     if (rv == CTL_OK)
         rv = provider_change(c, a, "add", body);
-    const bool needs_any_route = !preset->models || strcmp(preset->name, "openai") == 0;
-    if (rv == CTL_OK && needs_any_route && !preset->self_hosted && !args_given(a, "dry-run"))
-        rv = take_route_of_local_server(c);
-    return provider_report(c, rv);
+    rv = provider_report(c, rv);
+    if (rv == CTL_OK && may_offer_prices(c, a))
+        offer_price_update(c, a);
+    return rv;
 }
+
+#define LISTED(name) " " #name ","
+#define SKIPPED(name)
+#define PRESETS_WITH_URL PROVIDER_PRESETS(LISTED, SKIPPED)
+#define PRESETS_WITHOUT_URL PROVIDER_PRESETS(SKIPPED, LISTED)
+
+#define ADOPTS                                                                                     \
+    "If the provider stands in the edge.conf beside ctl.conf, that file is adopted first."
 
 #define SET_OPTION                                                                                 \
     "set", "KEY=VALUE", .help = "a key of 'provider keys'; KEY= removes it; may be repeated",      \
@@ -243,10 +222,10 @@ const struct args_command cmd_provider_add = {
     .operand = "NAME",
     .options = add_options,
     .exits = provider_exits,
-    .notes = "On a terminal it asks for the key. The presets are openai, anthropic, gemini, "
-             "deepseek, mistral, xai, dashscope, groq and openrouter, and with --base-url also "
-             "azure, bedrock, ollama, vllm, llamacpp and other.\n\n"
-             "Without --models, the first provider also gets every model that has no route. If a "
+    .notes = "On a terminal it asks for the key. The presets are" PRESETS_WITH_URL
+             " and with --base-url also" PRESETS_WITHOUT_URL " and other.\n\n"
+             "Without --models, the first provider also gets every model that has no route, also "
+             "from the mock. If a "
              "route of the same name exists, the new provider is its last fallback. A name in "
              "--models leaves a wider route, such as gpt-*; 'provider route' makes a fallback.",
     .example = "holdfastctl provider add anthropic\n"
@@ -289,7 +268,7 @@ const struct args_command cmd_provider_set = {
     .operand = "NAME",
     .options = set_options,
     .exits = provider_exits,
-    .notes = "On a terminal and without options, it asks for a new key.",
+    .notes = "On a terminal and without options, it asks for a new key. " ADOPTS,
     .example = "holdfastctl provider set mistral --key-file new.key"};
 
 static int route(void *ctx, const struct args *a)
@@ -322,7 +301,8 @@ const struct args_command cmd_provider_route = {
     .options = route_options,
     .exits = provider_exits,
     .notes = "MODEL is a name, a prefix such as 'gpt-*', or '*'. A later provider gets a call only "
-             "if those before it fail. --set applies to each target.",
+             "if those before it fail. --set applies to each target. If the route or a provider "
+             "stands in the edge.conf beside ctl.conf, that file is adopted first.",
     .example = "holdfastctl provider route gpt-5 --to openai,azure=my-gpt-5"};
 
 static int remove_provider(void *ctx, const struct args *a)
@@ -340,6 +320,7 @@ const struct args_command cmd_provider_remove = {.name = "remove",
                                                  .operand = "NAME",
                                                  .options = remove_options,
                                                  .exits = provider_exits,
+                                                 .notes = ADOPTS,
                                                  .example = "holdfastctl provider remove mistral"};
 
 static int apply(void *ctx, const struct args *a)

@@ -96,6 +96,8 @@ static int list(void *ctx, const struct args *a)
     print_routes(c);
     print_table(named_rows(c, "aliases", "alias"), of_aliases);
     print_table(named_rows(c, "edges", "edge"), of_edges);
+    JSON_EACH (section, yyjson_mut_obj_get(c->out, "ignored"))
+        (void)printf("the edges ignore [%s] in edge.conf\n", admin_text(section).p);
     return CTL_OK;
 }
 

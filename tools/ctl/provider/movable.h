@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds the sections of an edge.conf that the shared document can hold, and removes them from that
- * file's text. The edge must route every model as before, so a model's targets move only together.
+ * Finds the sections of an edge.conf that the shared document can hold.
+ * The edge must route every model as before, so a model's targets move only together.
  */
 #ifndef HOLDFAST_TOOLS_CTL_PROVIDER_MOVABLE_H
 #define HOLDFAST_TOOLS_CTL_PROVIDER_MOVABLE_H
@@ -12,7 +12,5 @@
  * must stay in the file, it adds a sentence to `stay`. On failure, it sets out->error. */
 void movable_find(struct ctl *c, struct base_conf *conf, struct sections *out,
                   yyjson_mut_val *stay);
-/* Returns the text without the sections of `moved` and their comments. The caller frees it. */
-char *movable_cut(const char *text, const struct sections *moved);
 
 #endif

@@ -41,4 +41,9 @@ void provider_notice(struct ctl *c, const char *text);
 /* Prints the response of a change for people, and returns `status`. */
 int provider_report(struct ctl *c, int status);
 
+/* ---- cmd_adopt.c ---- */
+/* Like provider_change, for `set`, `route` and `remove`. If the body names something that stands in
+ * the edge.conf beside ctl.conf, that file is adopted first. A refused change adopts nothing. */
+int provider_change_adopting(struct ctl *c, const struct args *a, yyjson_mut_val *body);
+
 #endif

@@ -220,7 +220,9 @@ int provider_report(struct ctl *c, int status)
     else
         print_each(c, "keys_changed", "the key of ",
                    " changes, and was not checked: see 'holdfastctl provider test'");
-    print_each(c, "unpriced", "", " has no price: see 'holdfastctl price set --help'");
+    print_each(
+        c, "unpriced", "",
+        " has no price: see 'holdfastctl price set --help', or run 'holdfastctl price update'");
     print_each(c, "warnings", "warning: ", "");
     print_each(c, "notices", "", "");
     yyjson_mut_val *edges = yyjson_mut_obj_get(c->out, "edges");

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The one change that a second setup makes: it adds OpenAI or Anthropic to an installation that
- * began with a local server, such as the mock. The routes become those of a first setup with both.
+ * lacks it. The routes become those of a first setup with both.
  *
  * The record has a hash of edge.conf. If anybody else has changed that file, it stays as it is, and
- * unapplied.c prints the lines. `provider add` takes [route *] from the local server on the same terms.
+ * unapplied.c tells what to do.
  */
 #include "proto/base/file.h"
 #include "proto/hash.h"
@@ -50,10 +50,7 @@ bool setup_edge_conf_is_noted(const struct setup *s)
 
 static bool is_as_first_written(const struct setup *s)
 {
-    if (setup_has_other_edges(s) || setup_shares(s))
-        return false;
-    const bool began_local = yyjson_mut_obj_get(s->record, "models") != NULL;
-    return began_local && setup_edge_conf_is_noted(s);
+    return !setup_has_other_edges(s) && !setup_shares(s) && setup_edge_conf_is_noted(s);
 }
 
 /* After the first setup, the providers' variables often lead clients to the edge. */
@@ -71,14 +68,19 @@ static int refuse_own_url(struct setup *s, const struct setup_stands *stands, en
         return CTL_OK;
     return ctl_fail(s->c, CTL_USAGE, "usage",
                     "%s is Holdfast's own URL, not that of %s: unset $%s, or give another --%s",
-                    url, f->title, f->url_variable, f->url_flag);
+                    url, f->preset->title, f->url_variable, f->url_flag);
 }
 
 /* A key in the environment is not enough: it may be there for another program. */
-static int read_providers(struct setup *s)
+static int read_providers(struct setup *s, bool *has_anthropic)
 {
     struct setup_stands stands;
+    if (!args_given(s->a, "openai-key-file") && !args_given(s->a, "anthropic-key-file"))
+        return CTL_OK;
     int rv = setup_read_stands(s, &stands);
+    *has_anthropic = stands.has[PROVIDER_ANTHROPIC];
+    if (rv == CTL_OK)
+        setup_add_shared_stands(s, &stands);
     for (enum provider_id id = 0; rv == CTL_OK && id < PROVIDER_LOCAL; id++) {
         if (stands.has[id] || !args_given(s->a, provider_facts[id].key_flag))
             continue;
@@ -97,14 +99,14 @@ static int write_keys(struct setup *s)
     const struct disk_path keys = disk_path(s->place.dir, "keys");
     int rv = providers_write_keys(s->c, &s->providers, s->place.dir);
     for (enum provider_id id = 0; rv == CTL_OK && id < PROVIDER_LOCAL; id++) {
-        const struct disk_path file = disk_path(keys.text, provider_facts[id].name);
+        const struct disk_path file = disk_path(keys.text, provider_facts[id].preset->name);
         if (s->added[id] && s->place.system)
             rv = owner_give_file(s->c, &s->place, file.text);
     }
     return rv;
 }
 
-static int write_edge_conf(struct setup *s)
+static int write_edge_conf(struct setup *s, bool has_anthropic)
 {
     struct ini_edit edits[PROVIDER_LOCAL * EDITS_OF_PROVIDER + 1] = {{0}}, *edit = edits;
     const struct provider *one = s->providers.one;
@@ -112,8 +114,9 @@ static int write_edge_conf(struct setup *s)
         *edit++ = (struct ini_edit){"provider anthropic", "api_key_file", "keys/anthropic"};
         *edit++ = (struct ini_edit){"provider anthropic", "kind", "anthropic"};
         *edit++ = (struct ini_edit){"provider anthropic", "base_url", one[PROVIDER_ANTHROPIC].url};
-        *edit++ = (struct ini_edit){"route claude-*", "provider", "anthropic"};
     }
+    if (s->added[PROVIDER_ANTHROPIC] || has_anthropic) /* It may have had only [route *]. */
+        *edit++ = (struct ini_edit){"route claude-*", "provider", "anthropic"};
     if (s->added[PROVIDER_OPENAI]) {
         *edit++ = (struct ini_edit){"provider openai", "api_key_file", "keys/openai"};
         *edit++ = (struct ini_edit){"provider openai", "base_url", one[PROVIDER_OPENAI].url};
@@ -123,14 +126,14 @@ static int write_edge_conf(struct setup *s)
     return ini_set(s->c, s->place.dir, "edge.conf", "edge.conf", edits);
 }
 
-static int write_files(struct setup *s)
+static int write_files(struct setup *s, bool has_anthropic)
 {
     int rv = rights_lower_or_refuse(s->c, &s->place);
     if (rv == CTL_OK)
         rv = write_keys(s);
     rights_restore_for_top(&s->place);
     if (rv == CTL_OK)
-        rv = write_edge_conf(s);
+        rv = write_edge_conf(s, has_anthropic);
     if (rv == CTL_OK) {
         setup_note_edge_conf(s, s->place.dir);
         setup_note_added_flags(s);
@@ -145,9 +148,10 @@ int setup_add_providers(struct setup *s)
     /* A container gives its flags at each start, and they count only at the first. */
     if (args_given(s->a, "container") || setup_recovers(s) || !is_as_first_written(s))
         return CTL_OK;
-    int rv = read_providers(s);
+    bool has_anthropic = false;
+    int rv = read_providers(s, &has_anthropic);
     if (rv == CTL_OK && setup_has_added(s))
-        rv = write_files(s);
+        rv = write_files(s, has_anthropic);
     providers_wipe(&s->providers);
     if (rv != CTL_OK || !setup_has_added(s))
         return rv;
@@ -165,26 +169,4 @@ int setup_reload_edge(struct ctl *c, const struct place *p, bool *done)
         return ctl_fail(c, CTL_USAGE, "failed",
                         "the provider was added, but the edge was not reloaded: send it SIGHUP");
     return CTL_OK;
-}
-
-int setup_remove_local_route(struct ctl *c, const char *dir, bool *removed)
-{
-    struct setup s = {.c = c};
-    struct setup_stands stands = {0};
-    int rv = place_find(c, dir, &s.place);
-    if (rv == CTL_OK)
-        rv = rights_lower_or_refuse(c, &s.place);
-    if (rv == CTL_OK)
-        rv = setup_read_record(c, dir, &s.record);
-    if (rv == CTL_OK)
-        rv = setup_read_stands(&s, &stands);
-    const bool edits = rv == CTL_OK && !stands.has[PROVIDER_OPENAI] && is_as_first_written(&s);
-    if (edits) {
-        rights_restore_for_top(&s.place);
-        rv = INI_SET(c, dir, "edge.conf", {.section = "route *"});
-    }
-    (void)rights_restore();
-    if (rv != CTL_OK || !edits)
-        return rv;
-    return setup_reload_edge(c, &s.place, removed);
 }

@@ -53,8 +53,8 @@ static void become(const struct child *child, const struct groups *groups, pid_t
         return;
     (void)unsetenv("HOLDFAST_TOKEN");
     for (enum provider_id id = 0; !child->keys && id < PROVIDERS; id++)
-        if (provider_facts[id].key_variable)
-            (void)unsetenv(provider_facts[id].key_variable);
+        if (provider_facts[id].preset->key_variable)
+            (void)unsetenv(provider_facts[id].preset->key_variable);
     if (child->sandbox && !sandbox_enter(child->sandbox))
         return;
     (void)sigprocmask(SIG_SETMASK, &blocked, NULL);

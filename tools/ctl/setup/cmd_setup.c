@@ -361,7 +361,7 @@ const struct args_command cmd_setup = {
              "As root it hands the programs to systemd. Otherwise 'holdfastctl run' keeps them "
              "running.\n\n"
              "A second setup finishes one that was interrupted. It changes nothing that stands, "
-             "but after a setup with --local-url it can add the provider of a key file.",
+             "but it can add OpenAI or Anthropic from a key file.",
     .example = "holdfastctl setup\n"
                "holdfastctl setup --provider gemini --key-file gemini.key\n"
                "holdfastctl setup --yes --run --local-url http://127.0.0.1:11434/v1"};

@@ -23,40 +23,32 @@ static bool is_admin_section(const char *section)
 }
 
 /* Two edges cannot serve their metrics at one address. */
-static bool is_taken_address(const struct edge_folder *f, const struct base_conf_entry *entry)
+static bool has_taken_address(const struct edge_folder *f)
 {
     char host[REACH_HOST_MAX];
     uint16_t port;
-    if (strcmp(entry->section, "edge") != 0 || strcmp(entry->key, "metrics") != 0)
-        return false;
     const char *address = base_conf_get(f->conf, "edge", "metrics");
+    if (!address)
+        return false;
     if (f->same_machine || !base_address_split(address, host, sizeof host, &port))
         return true;
     return !reach_is_loopback(host) && !reach_is_any(host);
 }
 
-/* Comments are not copied, because they can hold old secrets. */
-static void print_settings(struct ctl *c, const struct edge_folder *f, FILE *out)
+static void leave_out(struct ctl *c, const struct edge_folder *f, struct ini *ini)
 {
-    struct base_conf_entry entry;
-    disk_print(out, "; %s: an edge without a node.\n", f->name.text);
-    for (unsigned i = 0; base_conf_entry(f->conf, i, &entry); i++) {
-        const bool begins_section = entry.key[0] == '\0';
-        const bool for_admins = is_admin_section(entry.section);
-        if (for_admins && begins_section)
-            yyjson_mut_arr_add_strcpy(c->doc, f->left_out, disk_format("[%s]", entry.section).text);
-        if (for_admins || strcmp(entry.section, "tls") == 0)
-            continue;
-        if (begins_section)
-            disk_print(out, "\n[%s]\n", entry.section);
-        else if (is_taken_address(f, &entry))
-            yyjson_mut_arr_add_str(c->doc, f->left_out, "[edge] metrics");
-        else
-            disk_print(out, "%s = %s\n", entry.key, entry.value);
+    const char *section;
+    if (has_taken_address(f)) {
+        yyjson_mut_arr_add_str(c->doc, f->left_out, "[edge] metrics");
+        ini_apply(ini, (struct ini_edit){.section = "edge", .key = "metrics"});
     }
-    if (f->tls)
-        disk_print(out, "\n[tls]\ncert = certs/%s-web.crt\nkey = certs/%s-web.key\n", f->name.text,
-                   f->name.text);
+    for (unsigned i = 0; (section = base_conf_section(f->conf, i)) != NULL; i++) {
+        if (!is_admin_section(section))
+            continue;
+        yyjson_mut_arr_add_strcpy(c->doc, f->left_out, disk_format("[%s]", section).text);
+        ini_apply(ini, (struct ini_edit){.section = section});
+    }
+    ini_apply(ini, (struct ini_edit){.section = "tls"});
 }
 
 /* Returns the larger of `least` and the value that the first edge has for this key of [edge]. */
@@ -69,23 +61,45 @@ static struct disk_path at_least(const struct edge_folder *f, const char *key, i
     return disk_format("%lld", (long long)value);
 }
 
+static void set(struct ini *ini, const char *section, const char *key, const char *value)
+{
+    ini_apply(ini, (struct ini_edit){section, key, value});
+}
+
+static void give_own_settings(const struct edge_folder *f, struct ini *ini)
+{
+    if (f->tls) {
+        set(ini, "tls", "key", disk_format("certs/%s-web.key", f->name.text).text);
+        set(ini, "tls", "cert", disk_format("certs/%s-web.crt", f->name.text).text);
+    }
+    if (f->any_address)
+        set(ini, "edge", "name_has_address", "true");
+    if (f->trusted_proxies)
+        set(ini, "edge", "trusted_proxies", f->trusted_proxies);
+    set(ini, "edge", "listen", f->listen.text);
+    set(ini, "edge", "drain_delay_ms", at_least(f, "drain_delay_ms", DRAIN_DELAY_MS).text);
+    set(ini, "edge", "drain_timeout_ms", at_least(f, "drain_timeout_ms", DRAIN_MS).text);
+    set(ini, "ledger", "cluster", "cluster.conf");
+    set(ini, "ledger", "ca", "certs/client-ca.crt");
+    set(ini, "ledger", "cert", disk_format("certs/%s.pem", f->name.text).text);
+}
+
+/* Comments are not copied, because they can hold old secrets. */
 static int write_edge_conf(struct ctl *c, const struct edge_folder *f)
 {
+    struct ini ini;
     struct disk_text text;
-    print_settings(c, f, disk_text_open(&text));
-    int rv = disk_write(c, f->dir.text, "edge.conf", disk_text_close(&text), 0600);
-    free(text.p);
-    if (rv == CTL_OK && f->any_address)
-        rv = INI_SET(c, f->dir.text, "edge.conf", {"edge", "name_has_address", "true"});
-    if (rv == CTL_OK && f->trusted_proxies)
-        rv = INI_SET(c, f->dir.text, "edge.conf", {"edge", "trusted_proxies", f->trusted_proxies});
-    if (rv != CTL_OK)
-        return rv;
-    return INI_SET(c, f->dir.text, "edge.conf", {"edge", "listen", f->listen.text},
-                   {"edge", "drain_delay_ms", at_least(f, "drain_delay_ms", DRAIN_DELAY_MS).text},
-                   {"edge", "drain_timeout_ms", at_least(f, "drain_timeout_ms", DRAIN_MS).text},
-                   {"ledger", "cluster", "cluster.conf"}, {"ledger", "ca", "certs/client-ca.crt"},
-                   {"ledger", "cert", disk_format("certs/%s.pem", f->name.text).text});
+    ini_open_settings(&ini, f->conf);
+    leave_out(c, f, &ini);
+    give_own_settings(f, &ini);
+    char *settings = ini_text(&ini);
+    ini_close(&ini);
+    disk_print(disk_text_open(&text), "; %s: an edge without a node.\n\n%s", f->name.text,
+               settings);
+    const int rv = disk_write(c, f->dir.text, "edge.conf", disk_text_close(&text), 0600);
+    base_typed_free(text.p);
+    base_typed_free(settings);
+    return rv;
 }
 
 /* ---- what the new edge.conf names ---- */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Changes settings in an INI configuration file, and leaves all other lines as they are.
+ * The one editor of configuration files. It leaves all other lines as they are. The programs' own
+ * parser (proto/base/conf.h) reads each line, so it finds every spelling that they accept.
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_INI_H
 #define HOLDFAST_TOOLS_CTL_SETUP_INI_H
@@ -8,7 +9,7 @@
 
 struct ini_edit {
     /* An edit sets `key = value` in [section]. If `value` is NULL, the edit removes that setting.
-     * If `key` is NULL, it removes the whole section. */
+     * If `key` is NULL, it removes the whole section, with the comments above its lines. */
     const char *section, *key, *value;
 };
 
@@ -19,5 +20,27 @@ int ini_set(struct ctl *c, const char *dir, const char *name, const char *as,
             const struct ini_edit *edits);
 #define INI_SET(c, dir, name, ...)                                                                 \
     ini_set(c, dir, name, name, (const struct ini_edit[]){__VA_ARGS__, {0}})
+
+/* A text that is being edited. The program aborts if memory runs out. */
+struct ini {
+    struct ini_line *first;
+};
+void ini_open(struct ini *ini, const char *text);
+/* Starts with the settings of `conf`, without any comment. */
+void ini_open_settings(struct ini *ini, const struct base_conf *conf);
+void ini_apply(struct ini *ini, struct ini_edit edit);
+/* Returns the text, which the caller frees with base_typed_free. */
+char *ini_text(const struct ini *ini);
+void ini_close(struct ini *ini);
+
+/* A command owns the lines between two comments, its *block*. No edit removes those two. */
+struct ini_marks {
+    const char *begin, *end; /* Whole lines that begin with "; BEGIN of '" and "; END of '". */
+};
+/* Returns the block's text, which is "" without the comments, or NULL if one of them is missing.
+ * The caller frees it with base_typed_free. */
+char *ini_block(const struct ini *ini, struct ini_marks marks);
+/* Replaces the block, or adds it at the end. */
+void ini_set_block(struct ini *ini, struct ini_marks marks, const char *text);
 
 #endif

@@ -27,7 +27,7 @@ int providers_write_keys(struct ctl *c, const struct providers *p, const char *d
     for (enum provider_id id = 0; rv == CTL_OK && id < PROVIDERS; id++) {
         (void)snprintf(line, sizeof line, "%s\n", p->one[id].key);
         if (p->one[id].key[0] && !p->shares)
-            rv = disk_write(c, keys.text, provider_facts[id].name, line, 0600);
+            rv = disk_write(c, keys.text, provider_facts[id].preset->name, line, 0600);
     }
     explicit_bzero(line, sizeof line);
     return rv == CTL_OK && p->authorities ? write_authorities(c, p->authorities, keys.text) : rv;
@@ -63,7 +63,7 @@ static void add_providers(struct sections *all, const struct providers *p)
         if (!p->one[id].used)
             continue;
         struct section *s =
-            add_provider(all, provider_facts[id].name, kinds[id], &p->one[id], p->shares);
+            add_provider(all, provider_facts[id].preset->name, kinds[id], &p->one[id], p->shares);
         if (id == PROVIDER_LOCAL && p->authorities)
             section_set(s, "ca", "keys/" LOCAL_AUTHORITIES);
     }
@@ -89,7 +89,7 @@ static void add_routes(struct sections *all, const struct providers *p)
         (void)add_route(all, p->model[i], "local");
     if (p->one[PROVIDER_ANTHROPIC].used && (rest != PROVIDER_ANTHROPIC || p->shares))
         (void)add_route(all, "claude-*", "anthropic");
-    struct section *any = add_route(all, "*", provider_facts[rest].name);
+    struct section *any = add_route(all, "*", provider_facts[rest].preset->name);
     if (rest != PROVIDER_LOCAL)
         return;
     section_comment(any, "all of them have one price, and one name in reports");

@@ -12,12 +12,13 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+static const struct provider_preset local_preset = {.name = "local", .title = "the local server"};
+
 const struct provider_facts provider_facts[PROVIDERS] = {
-    {"openai", "OpenAI", "https://api.openai.com/v1", "openai-url", "openai-key-file",
-     "OPENAI_BASE_URL", "OPENAI_API_KEY", "gpt-4o-mini"},
-    {"anthropic", "Anthropic", "https://api.anthropic.com/v1", "anthropic-url",
-     "anthropic-key-file", "ANTHROPIC_BASE_URL", "ANTHROPIC_API_KEY", "claude-haiku-4-5"},
-    {"local", "the local server", NULL, "local-url", "local-key-file", NULL, NULL, NULL}};
+    {&provider_presets[PRESET_openai], "openai-url", "openai-key-file", "OPENAI_BASE_URL"},
+    {&provider_presets[PRESET_anthropic], "anthropic-url", "anthropic-key-file",
+     "ANTHROPIC_BASE_URL"},
+    {&local_preset, "local-url", "local-key-file", NULL}};
 
 #define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)
 
@@ -81,7 +82,7 @@ static int take_url(struct ctl *c, const char *text, void *ctx)
         !reach_host_of(url, host))
         return refuse(c, "expected a URL with http:// or https://, such as %s",
                       p->id == PROVIDER_LOCAL ? "http://127.0.0.1:11434/v1"
-                                              : provider_facts[p->id].url);
+                                              : provider_facts[p->id].preset->base_url);
     if (!is_visible_ascii(url) || strpbrk(url, ";#\"'\\?@"))
         return refuse(c, "a base URL has no blanks, quotes, ';', '#', '?' or '@'");
     const char *authority = strstr(url, "://") + 3;
@@ -119,9 +120,9 @@ static int read_key_file(struct ctl *c, const char *file, struct provider *p)
 static int read_key(struct ctl *c, const struct args *a, struct provider *p)
 {
     const struct provider_facts *f = &provider_facts[p->id];
-    const char *file = args_text(a, f->key_flag), *value = variable(f->key_variable);
+    const char *file = args_text(a, f->key_flag), *value = variable(f->preset->key_variable);
     if (!file)
-        return value ? blame(c, take_key(c, value, p), "$", f->key_variable) : CTL_OK;
+        return value ? blame(c, take_key(c, value, p), "$", f->preset->key_variable) : CTL_OK;
     return blame(c, read_key_file(c, file, p), "--", f->key_flag);
 }
 
@@ -166,7 +167,7 @@ static int read_url(struct ctl *c, const struct args *a, struct provider *p)
         return blame(c, take_url(c, flag, p), "--", f->url_flag);
     if (value && p->key[0])
         return blame(c, take_url(c, value, p), "$", f->url_variable);
-    return f->url ? take_url(c, f->url, p) : CTL_OK;
+    return f->preset->base_url ? take_url(c, f->preset->base_url, p) : CTL_OK;
 }
 
 static int read_cloud(struct ctl *c, const struct args *a, bool asks, bool named,
@@ -176,25 +177,25 @@ static int read_cloud(struct ctl *c, const struct args *a, bool asks, bool named
     char question[128];
     bool wanted = true;
     int rv = CTL_OK;
-    (void)snprintf(question, sizeof question, "Use %s, with the key in $%s?", f->title,
-                   f->key_variable);
+    (void)snprintf(question, sizeof question, "Use %s, with the key in $%s?", f->preset->title,
+                   f->preset->key_variable);
     const bool has_flags = args_given(a, f->key_flag) || args_given(a, f->url_flag);
-    if (asks && variable(f->key_variable) && !has_flags)
+    if (asks && variable(f->preset->key_variable) && !has_flags)
         rv = ask_yes(c, question, &wanted);
     if (rv == CTL_OK && wanted)
         rv = read_key(c, a, p);
     const bool lacks = rv == CTL_OK && asks && !p->key[0] && (!named || args_given(a, f->url_flag));
-    if (lacks && getenv("SUDO_USER") && !variable(f->key_variable))
+    if (lacks && getenv("SUDO_USER") && !variable(f->preset->key_variable))
         (void)fprintf(stderr, "sudo does not pass $%s on. If you have a key, paste it.\n",
-                      f->key_variable);
+                      f->preset->key_variable);
     if (lacks)
-        rv = ask_key(c, f->title, p);
+        rv = ask_key(c, f->preset->title, p);
     if (rv == CTL_OK)
         rv = read_url(c, a, p);
     p->used = p->key[0] != '\0';
     if (rv == CTL_OK && !p->used && args_given(a, f->url_flag))
-        return refuse(c, "--%s needs a key: set $%s, or give --%s", f->url_flag, f->key_variable,
-                      f->key_flag);
+        return refuse(c, "--%s needs a key: set $%s, or give --%s", f->url_flag,
+                      f->preset->key_variable, f->key_flag);
     return rv;
 }
 
@@ -421,7 +422,7 @@ static int read_preset(struct ctl *c, const struct args *a, bool asks, struct pr
                                       "none", .take = take_preset, .ctx = p});
     if (rv == CTL_OK && p->preset) {
         enum provider_id id = 0; /* OpenAI and Anthropic have rules for their URLs. */
-        while (id < PROVIDER_LOCAL && strcmp(provider_facts[id].name, p->preset->name) != 0)
+        while (id < PROVIDER_LOCAL && strcmp(provider_facts[id].preset->name, p->preset->name) != 0)
             id++;
         p->of_preset.id = id;
         rv = read_preset_url(c, a, asks, p);

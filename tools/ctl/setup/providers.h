@@ -17,16 +17,12 @@ enum {
     PROVIDER_MODELS_MAX = 32
 };
 
+/* The providers that have flags of their own. */
 struct provider_facts {
-    /* This names the provider's section in edge.conf, and the file in keys/ that holds the
-     * provider's API key. */
-    const char *name;
-    const char *title;
-    const char *url; /* This is the default base URL, or NULL if there is none. */
+    /* Its name is that of the provider's section in edge.conf, and of its key's file in keys/. */
+    const struct provider_preset *preset;
     const char *url_flag, *key_flag;
-    /* These environment variables give the URL and the API key. Either name may be NULL. */
-    const char *url_variable, *key_variable;
-    const char *example_model;
+    const char *url_variable; /* This environment variable gives the URL. It may be NULL. */
 };
 extern const struct provider_facts provider_facts[PROVIDERS];
 

@@ -2,6 +2,7 @@
  * The end of a setup: what stands, and the lines to use it with. It is collected in c->out, which
  * is the answer of --json, and printed from there.
  */
+#include "proto/prices/prices.h"
 #include "tools/ctl/setup/setup.h"
 
 #include "proto/base/terminal.h"
@@ -83,7 +84,7 @@ static const char *example_model(const struct setup *s, const struct setup_stand
 {
     for (enum provider_id id = 0; id < PROVIDER_LOCAL; id++)
         if (t->has[id])
-            return provider_facts[id].example_model;
+            return provider_facts[id].preset->example_model;
     if (t->example_model && !t->has[PROVIDER_LOCAL])
         return t->example_model;
     return local_model(s);
@@ -177,6 +178,30 @@ static void add_survivor_notices(struct setup *s, yyjson_mut_val *notices)
              place_command(&s->place, "outbox resume").text);
 }
 
+/* Returns whether the built-in prices lack one of these models, which spaces separate. */
+static bool lacks_built_in_price(const char *models)
+{
+    char why[PRICES_ERROR_MAX];
+    struct prices table = {0};
+    bool lacks = false;
+    if (!models || prices_built_in(&table, why) != 0)
+        return false;
+    for (struct proto_str list = proto_str_of(models); list.n > 0 && !lacks;)
+        lacks = !prices_find(&table, proto_plain_item(&list, " "));
+    prices_close(&table);
+    return lacks;
+}
+
+static void add_price_notice(struct setup *s, yyjson_mut_val *notices)
+{
+    const struct provider_preset *preset = s->providers.preset;
+    if (!preset)
+        return;
+    if (lacks_built_in_price(preset->example_model) || lacks_built_in_price(preset->usual_models))
+        add_line(s->c, notices, "Usual models of %s have no price yet. Before a call, run: %s",
+                 preset->title, place_command(&s->place, "price update").text);
+}
+
 static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mut_val *notices)
 {
     struct ctl *c = s->c;
@@ -186,6 +211,7 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "Local models cost $%s for a million tokens of input, and $%s for "
                  "output.",
                  setup_text(s->record, "input"), setup_text(s->record, "output"));
+    add_price_notice(s, notices);
     if (t->has_no_provider && !setup_is_edge_only(s))
         add_line(c, notices,
                  "There is no provider yet. Add one on the dashboard's page Providers, with the "

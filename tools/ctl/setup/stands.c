@@ -57,7 +57,7 @@ static void read_providers(struct ctl *c, struct base_conf *conf, struct setup_s
         out_text(c, row, "name", name);
         out_text(c, row, "base_url", url);
         for (enum provider_id id = 0; id < PROVIDERS; id++)
-            out->has[id] = out->has[id] || strcmp(name, provider_facts[id].name) == 0;
+            out->has[id] = out->has[id] || strcmp(name, provider_facts[id].preset->name) == 0;
     }
 }
 

@@ -4,6 +4,7 @@
  */
 #include "proto/base/conf.h"
 #include "proto/base/typed.h"
+#include "tools/ctl/setup/document.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <stdlib.h>
@@ -102,13 +103,14 @@ static void print_provider(FILE *out, const struct setup *s, enum provider_id id
     const struct provider_facts *f = &provider_facts[id];
     const char *url = args_text(s->a, f->url_flag);
     if (!url)
-        url = f->url;
+        url = f->preset->base_url;
     const bool lacks_version = id == PROVIDER_ANTHROPIC && !strstr(url, "/v1");
     disk_print(out,
                "add [provider %s] and a [route] to %s/edge.conf. Put the key into keys/%s beside "
                "it, with the owner of batches.token and the mode 600. Add these lines:\n"
                "[provider %s]\nbase_url = %s%s\napi_key_file = keys/%s\n",
-               f->name, s->place.dir, f->name, f->name, url, lacks_version ? "/v1" : "", f->name);
+               f->preset->name, s->place.dir, f->preset->name, f->preset->name, url,
+               lacks_version ? "/v1" : "", f->preset->name);
     if (id == PROVIDER_ANTHROPIC)
         disk_print(out, "kind = anthropic\n");
 }
@@ -117,7 +119,8 @@ static void print_provider(FILE *out, const struct setup *s, enum provider_id id
 static void print_route(FILE *out, struct base_conf *conf, enum provider_id id)
 {
     const char *route = id == PROVIDER_ANTHROPIC ? "route claude-*" : "route *";
-    const char *name = provider_facts[id].name, *before = base_conf_get(conf, route, "provider");
+    const char *name = provider_facts[id].preset->name,
+               *before = base_conf_get(conf, route, "provider");
     const char *price = base_conf_get(conf, route, "price_model");
     if (before && strcmp(before, "anthropic") == 0 &&
         !base_conf_get(conf, "route claude-*", "provider"))
@@ -138,18 +141,21 @@ static bool tell_how_to_add(const struct setup *s, enum provider_id id, struct d
 {
     char error[BASE_CONF_ERROR];
     struct base_conf *conf;
+    const struct disk_path words = disk_format("provider add %s", provider_facts[id].preset->name);
     if (setup_shares(s)) {
-        const struct disk_path words = disk_format("provider add %s", provider_facts[id].name);
         disk_print(disk_text_open(how), "to add this provider (or with 'set', to change it): %s",
                    place_command(&s->place, words.text).text);
         return true;
     }
     if (base_conf_load(&conf, disk_path(s->place.dir, "edge.conf").text, error) != 0)
         return false;
-    const bool lacks =
-        !base_conf_get(conf, disk_format("provider %s", provider_facts[id].name).text, "base_url");
+    const bool lacks = !base_conf_get(
+        conf, disk_format("provider %s", provider_facts[id].preset->name).text, "base_url");
     if (lacks) {
         FILE *out = disk_text_open(how);
+        if (disk_has(s->place.dir, DOCUMENT_TOKEN_FILE))
+            disk_print(out, "to add this provider: %s\n    Or by hand: ",
+                       place_command(&s->place, words.text).text);
         print_provider(out, s, id);
         print_route(out, conf, id);
         if (setup_has_other_edges(s))
@@ -179,8 +185,8 @@ static void check_variable(struct setup *s, yyjson_mut_val *list, enum provider_
     const struct provider_facts *f = &provider_facts[id];
     char why[BASE_TYPED_WHY];
     struct disk_text how;
-    const struct disk_path file = disk_path(disk_path(s->place.dir, "keys").text, f->name);
-    char *given = base_typed_key(getenv(f->key_variable), why);
+    const struct disk_path file = disk_path(disk_path(s->place.dir, "keys").text, f->preset->name);
+    char *given = base_typed_key(getenv(f->preset->key_variable), why);
     char *kept = base_typed_key_file(file.text, DISK_FILE_MAX, why);
     const bool is_shared = setup_shares(s) && !kept; /* A container gives it at each start. */
     const bool is_providers_key = given && given[0] && strncmp(given, "sk-hf-", 6) != 0;
@@ -191,8 +197,8 @@ static void check_variable(struct setup *s, yyjson_mut_val *list, enum provider_
         else if (!tell_how_to_add(s, id, &how))
             disk_print(disk_text_open(&how),
                        "check [provider %s] and its key in %s/edge.conf, and reload the edge",
-                       f->name, s->place.dir);
-        add(s, list, "$", f->key_variable, &how);
+                       f->preset->name, s->place.dir);
+        add(s, list, "$", f->preset->key_variable, &how);
     }
     base_typed_free(given);
     base_typed_free(kept);
@@ -229,6 +235,7 @@ void setup_list_unapplied(struct setup *s)
         add(s, list, "--", w->flag, &how);
     }
     for (enum provider_id id = 0; id < PROVIDERS; id++)
-        if (provider_facts[id].key_variable && !args_given(s->a, provider_facts[id].key_flag))
+        if (provider_facts[id].preset->key_variable &&
+            !args_given(s->a, provider_facts[id].key_flag))
             check_variable(s, list, id);
 }

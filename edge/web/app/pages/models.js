@@ -12,7 +12,8 @@ import { setPrice, undoPrices } from './price-dialogs.js';
 /** @import { Me, Row, View } from '../../answers.ts' */
 /** @import { Point, Price } from '../catalogue.js' */
 /**
- * @typedef {Price & {use?: Row<'usage'>, barred?: string}} Model Without points, the catalogue lacks the model. `barred` says whose list does.
+ * @typedef {Price & {use?: Row<'usage'>, barred?: string, served?: Row<'provider/models'>[]}} Model
+ *     Without points, the catalogue lacks the model. `barred` says whose list does. `served` has the names that clients can call at this price.
  */
 
 const USE_DAYS = 30;
@@ -23,13 +24,20 @@ const priceColumn = (unit) => [UNITS[unit], (/** @type {Model} */ row) => {
     return point ? dollarsOf(point) : muted('–');
 }, 'number'];
 
+/** A row such as MODEL@fast prices an option of a request, and is no model. */
+const OPTION = /@(?!default$|latest$)[a-z+]+$/;
+
+/** @param {Model} row */
+const whereServed = (row) => (row.served ?? [])
+    .map(({ model, providers }) => `${model === row.model ? 'At' : `As ${model} at`} ${providers.join(', ')}`);
+
 /** @param {Model} row */
 function nameCell(row) {
     const pieces = row.points.filter((point) => isUsual(point) && PIECES.includes(point.unit) && point.unit !== 'web_search');
     const name = h('a', { href: linkHere({ model: row.model }), onclick: () => scrollTo(0, 0) }, row.model);
     return named([name, ' ', row.points.length === 0 ? badge('Not in the catalogue', 'warn') : row.use && badge('In use', 'good'),
         row.barred && [' ', badge(row.barred)]],
-        pieces.map((point) => `${UNITS[point.unit]}: ${dollarsOf(point)}`).join(', '));
+        [...whereServed(row), pieces.map((point) => `${UNITS[point.unit]}: ${dollarsOf(point)}`).join(', ')].filter(Boolean).join(' · '));
 }
 
 /**
@@ -74,19 +82,26 @@ const takesEdits = (me) => me.sees_providers && get('provider/list', NO_ORG).the
 
 /** @param {View} view */
 export async function modelsPage({ query, me }) {
-    const [{ version, prices }, uses, lists, mayEdit] =
-        await Promise.all([catalogue(), getAll('usage', { by: 'model', since: `${USE_DAYS}d`, partial: true }), listsOf(me), takesEdits(me)]);
+    const [{ version, prices }, uses, lists, mayEdit, callable] = await Promise.all([
+        catalogue(), getAll('usage', { by: 'model', since: `${USE_DAYS}d`, partial: true }), listsOf(me), takesEdits(me), get('provider/models', NO_ORG)]);
+    /** @type {Map<string, Row<'provider/models'>[]>} */
+    const served = new Map();
+    for (const one of callable.models) {
+        served.set(one.price_row, [...served.get(one.price_row) ?? [], one]);
+    }
     const byName = new Map(prices.map((price) => [price.model, price]));
     const used = uses.filter((use) => use.model && !isTool(use.model)).sort((a, b) => b.spent_nanos - a.spent_nanos)
         .map((use) => ({ model: use.model, points: [], ...byName.get(use.model), use }));
     const usedNames = new Set(used.map((row) => row.model));
     /** @type {Model[]} */
     const rows = [...used, ...prices.filter((price) => !usedNames.has(price.model))]
+        .map((row) => ({ ...row, served: served.get(row.model) }))
+        .sort((a, b) => Number(usedNames.has(b.model) || Boolean(b.served)) - Number(usedNames.has(a.model) || Boolean(a.served)))
         .map((row) => ({ ...row, barred: lists.find(([, models]) => !allows(models, row.model.replace(/@[a-z+]+$/, '')) && !allows(models, row.model))?.[0] }))
         .sort((a, b) => Number(Boolean(a.barred)) - Number(Boolean(b.barred)));
     const chosen = rows.find((row) => row.model === query.model);
     return [
-        heading('Models and prices', `Dollars per million tokens. The models that you have called in the last ${USE_DAYS} days come first.`,
+        heading('Models and prices', `Dollars per million tokens. The models that you have called in the last ${USE_DAYS} days come first, then those that have a provider.`,
             searchBox('Find a model'), mayEdit && button('Set price', () => setPrice(), 'primary')),
         chosen && details(chosen, mayEdit),
         card({
@@ -100,7 +115,7 @@ export async function modelsPage({ query, me }) {
                 (use ? h('a', { href: link('usage', { model, period: `${USE_DAYS}d` }) }, money(use.spent_nanos)) : muted('–')), 'number',
             (/** @type {Model} */ { use }) => use?.spent_nanos ?? 0],
             ...mayEdit ? [['Actions', (/** @type {Model} */ { model }) => rowActions(model, { 'Set price': () => setPrice(model) }), 'buttons']] : [],
-        ], rows.filter((row) => isFound(row.model)), {
+        ], rows.filter((row) => isFound(row.model) && (query.find || row.use || !OPTION.test(row.model))), {
             ifEmpty: empty('No model found', mayEdit ? '“Set price” adds one.'
                 : ['The operator adds one with ', h('code', 'holdfastctl price set MODEL --input 0.15 --output 0.60'), '.']),
         })),

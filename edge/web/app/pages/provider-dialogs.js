@@ -4,7 +4,7 @@ import { NO_ORG, get, post } from '../api.js';
 import { sentence } from '../format.js';
 import { h } from '../ui/dom.js';
 import { postEdit } from '../ui/edit-token.js';
-import { SECRET, ask, checkField, choiceField, linesField, moreOptions, onlyIf, sideBySide, tell, textField, toast } from '../ui/form.js';
+import { SECRET, ask, checkField, choiceField, dialog, form, linesField, moreOptions, onlyIf, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
 
 /** @import { Answer, Path } from '../../answers.ts' */
@@ -20,9 +20,11 @@ import { withModels } from '../ui/model-list.js';
 const inOrder = (providers) => providers.join(', then ') || 'no provider';
 
 /** @param {Change} change */
-const effectsOf = ({ moved, unpriced, warnings }) => [
-    warnings.map((text) => h('p.consequence.warn', sentence(text))),
+const effectsOf = ({ moved, unpriced, usual_unpriced = [], warnings }) => [
+    warnings.map((text) => h('p.consequence.warn', sentence(text.replace(/ 'holdfastctl price update'.*/, '')))),
     unpriced.length > 0 && h('p.consequence.warn', `These models have no price yet, so their calls may be refused: ${unpriced.join(', ')}.`),
+    usual_unpriced.length + unpriced.length > 0
+        && [h('p.muted', 'To download today’s prices, run this on the server:'), secretBox('sudo holdfastctl price update')],
     moved.length > 0 && h('ul.verdicts', { tabindex: 0, 'aria-label': 'Models that move' },
         moved.map(({ model, from, to }) => h('li', h('p.name', model), h('p.muted', `${inOrder(from)} → ${inOrder(to)}`)))),
 ];
@@ -55,8 +57,40 @@ const presetFields = ({ name, base_url, models }) => onlyIf((/** @type {Values} 
     textField('base_url', 'Base URL', { type: 'url', required: !base_url, placeholder: base_url ?? 'The server’s address, usually ending in /v1' }),
     textField('models', 'Models', { placeholder: models.join(', '), hint: 'Optional. Names with commas between them. A name may end with *.' }));
 
+/**
+ * Asks whether the local server keeps the route *. The dialog lies over the form.
+ * @param {string} local @param {string} added @returns {Promise<boolean>}
+ */
+async function keepsLocal(local, added) {
+    /** @type {boolean | undefined} */
+    let keeps;
+    const element = dialog('Where do all other models go?', `Today your local server “${local}” gets every model that has no route, even a mistyped one.`, form({
+        fields: choiceField('to', 'Models without a route', [['added', `Go to ${added}, at their own prices`], ['local', `Stay with ${local}`]],
+            { hint: 'The models that have their own route stay with the local server.' }),
+        submit: 'Add provider',
+        cancel: () => element.close(),
+        send(/** @type {Values} */ { to }) {
+            keeps = to === 'local';
+            element.close();
+        },
+    }));
+    await new Promise((resolve) => element.addEventListener('close', resolve));
+    return keeps ?? Promise.reject(new Error('Nothing was changed.'));
+}
+
+/** @param {Providers} list @param {object} request */
+async function sendNewProvider({ routes }, request) {
+    const local = routes.find(({ model }) => model === '*')?.targets.find(({ price_row }) => price_row === 'local')?.provider;
+    const preview = local ? await postEdit('provider/add', { ...request, dry_run: true }) : null;
+    const move = preview?.moved.find(({ model }) => model === '*');
+    if (!local || !move || move.to.includes(local)) {
+        return postEdit('provider/add', request);
+    }
+    return postEdit('provider/add', { ...request, keep_local: await keepsLocal(local, move.to[0]) });
+}
+
 export async function addProvider() {
-    const { presets } = await get('provider/presets', NO_ORG);
+    const [{ presets }, list] = await Promise.all([get('provider/presets', NO_ORG), get('provider/list', NO_ORG)]);
     ask({
         title: 'Add a provider',
         about: 'All edges get it. If another provider serves a model already, the new one becomes its fallback.',
@@ -67,7 +101,7 @@ export async function addProvider() {
             moreFields(),
         ],
         submit: 'Add provider',
-        send: (/** @type {Values} */ values) => postEdit('provider/add', requestOf(values)),
+        send: (/** @type {Values} */ values) => sendNewProvider(list, requestOf(values)),
         done: report('Provider added'),
     });
 }

@@ -46,7 +46,7 @@ const providersCard = (list) => card({}, table([
     ['Actions', (/** @type {Provider} */ row) => rowActions(row.name, {
         Test: row.kind !== '' && (() => testProvider(row)),
         Edit: mayEdit(list, row) && (() => editProvider(row)),
-        Remove: mayEdit(list, row) && (() => removeProvider(row)),
+        Remove: list.editable && row.kind !== '' && !row.replaced && (() => removeProvider(row)),
     }), 'buttons'],
 ], list.providers, { ifEmpty: empty('No providers yet', 'Add one with its API key. Until then, no call can be served.') }));
 
@@ -111,7 +111,7 @@ function edgeStatus(edge, version) {
 
 /** @param {Providers} list */
 function edgesCard(list) {
-    const { edges, version } = list;
+    const { edges, version, ignored = [] } = list;
     const current = edges.filter((edge) => edge.version >= version && edge.state !== 'silent');
     return edges.length > 0 && card({
         title: 'Edges',
@@ -121,7 +121,7 @@ function edgesCard(list) {
         ['Edge', (/** @type {Edge} */ edge) => named(edge.name)],
         ['Version', (/** @type {Edge} */ edge) => edge.version || muted('None')],
         ['Status', (/** @type {Edge} */ edge) => edgeStatus(edge, version)],
-    ], edges));
+    ], edges), ignored.length > 0 && h('div.card-foot', h('p', muted(`The edges ignore these sections of edge.conf: ${ignored.map((name) => `[${name}]`).join(', ')}.`))));
 }
 
 /** The operator can open it without an organisation. @param {View} view */

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/mirror/unpriced.h"
+
+#include "proto/base/clock.h"
+
+#include <pthread.h>
+#include <stdio.h>
+#include <string.h>
+
+static struct refused {
+    char model[PROTO_NAME_MAX + 1];
+    uint64_t calls, last_ms;
+} table[EDGE_UNPRICED_MODELS];
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+
+static bool is_recent(const struct refused *r, uint64_t now_ms)
+{
+    return now_ms < r->last_ms + EDGE_UNPRICED_MINUTES * UINT64_C(60000);
+}
+
+/* Returns the model's entry, or else the oldest one. */
+static struct refused *place_of(const char *model)
+{
+    struct refused *oldest = table;
+    for (struct refused *r = table; r < table + EDGE_UNPRICED_MODELS; r++) {
+        if (strcmp(r->model, model) == 0)
+            return r;
+        if (r->last_ms < oldest->last_ms)
+            oldest = r;
+    }
+    return oldest;
+}
+
+void edge_unpriced_count(const char *model)
+{
+    const uint64_t now_ms = base_mono_ms();
+    pthread_mutex_lock(&lock);
+    struct refused *r = place_of(model);
+    if (strcmp(r->model, model) != 0 || !is_recent(r, now_ms)) {
+        (void)snprintf(r->model, sizeof r->model, "%s", model);
+        r->calls = 0;
+    }
+    r->calls++;
+    r->last_ms = now_ms;
+    pthread_mutex_unlock(&lock);
+}
+
+static void list_model(struct attention_list *list, const struct edge_prices *prices,
+                       const struct edge_route *first, const char *model)
+{
+    for (const struct edge_route *route = first; route != NULL; route = route->next)
+        if (edge_prices_row(prices, route, model) != NULL)
+            return;
+    if (first != NULL)
+        attention_say(list, ATTENTION_provisional_price, model, 0,
+                      "Run 'holdfastctl price update', or set its price on the page Models and "
+                      "prices. If the name is mistyped, correct the client.",
+                      "Calls of the model %s are refused, because it has no price at %s.", model,
+                      first->provider->name);
+}
+
+void edge_unpriced_list(struct attention_list *list, const struct edge_prices *prices,
+                        const struct edge_targets *targets)
+{
+    const uint64_t now_ms = base_mono_ms();
+    pthread_mutex_lock(&lock);
+    for (const struct refused *r = table; r < table + EDGE_UNPRICED_MODELS; r++)
+        if (r->calls >= EDGE_UNPRICED_CALLS && is_recent(r, now_ms))
+            list_model(list, prices, edge_targets_route(targets, r->model), r->model);
+    pthread_mutex_unlock(&lock);
+}

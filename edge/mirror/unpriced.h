@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Remembers the models whose calls are refused for lack of a price, for the list of what needs
+ * attention. All workers share one table, and any thread may call these functions.
+ *
+ * Clients choose the names. So a single typing error is not listed, and a new name replaces the one
+ * that was refused longest ago.
+ */
+#ifndef HOLDFAST_EDGE_MIRROR_UNPRICED_H
+#define HOLDFAST_EDGE_MIRROR_UNPRICED_H
+
+#include "edge/mirror/prices.h"
+#include "proto/attention.h"
+
+enum {
+    EDGE_UNPRICED_MODELS = 64,
+    EDGE_UNPRICED_CALLS = 3,    /* A model is listed from this many refusals on. */
+    EDGE_UNPRICED_MINUTES = 60, /* It is forgotten this long after the last one. */
+};
+
+void edge_unpriced_count(const char *model);
+/* Adds a line for each such model that has a route, and still lacks a price. */
+void edge_unpriced_list(struct attention_list *list, const struct edge_prices *prices,
+                        const struct edge_targets *targets);
+
+#endif
