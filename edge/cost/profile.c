@@ -139,10 +139,14 @@ void edge_profile_learn(struct edge_profile *p, const struct edge_profile_answer
     bool tells_ratio = shown >= PROFILE_LONG && a->text_bytes > 0;
     if (tells_ratio)
         count_report(p);
-    int64_t pace = pace_of(a->tokens, a->ms > PACE_LEAST_MS ? a->ms : PACE_LEAST_MS);
-    if (a->text_ms >= PACE_LEAST_MS)
-        pace = MAX(pace, pace_of(shown, a->text_ms));
-    learn_pace(most->paces[a->whose.priority], a->whose.org, pace);
+    if (a->ms >= PACE_LEAST_MS) { /* A quicker answer may have come from a cache. */
+        int64_t pace = pace_of(a->tokens, a->ms);
+        if (a->text_ms >= PACE_LEAST_MS)
+            pace = MAX(pace, pace_of(shown, a->text_ms));
+        learn_pace(most->paces[a->whose.priority], a->whose.org, pace);
+        if (tells_ratio)
+            most->timed++;
+    }
     learn_unseen(most, a, shown);
     if (tells_ratio)
         most->per_1000_bytes =
@@ -218,7 +222,8 @@ int64_t edge_profile_pace(const struct edge_profile *p, struct edge_whose whose)
 {
     const int64_t standard = pace_of_tier(p, whose.org, false);
     const int64_t priority = whose.priority ? pace_of_tier(p, whose.org, true) : 0;
-    const int64_t least = known(p) && !whose.priority ? 1 : PROFILE_PACE_ASSUMED;
+    const bool is_known = p->most.timed + p->before.timed >= PROFILE_REPORTS;
+    const int64_t least = is_known && !whose.priority ? 1 : PROFILE_PACE_ASSUMED;
     return MAX(MAX(standard, priority), least);
 }
 

@@ -38,15 +38,16 @@ struct edge_org_pace {
 struct edge_profile_most {
     int64_t per_1000_bytes; /* tokens, beyond PROFILE_MARKS, of 1,000 bytes of text */
     int64_t unseen_percent; /* the pace of output that was not shown, by that of the text */
+    uint32_t timed;         /* Long answers that have shown a pace. */
     struct edge_org_pace paces[2][PROFILE_ORGS]; /* by edge_whose.priority */
 };
 
 struct edge_profile {
     struct edge_habits habits;
-    uint32_t reports;                             /* of long answers */
-    struct edge_profile_most most, before;        /* of this span, and of the one before */
-    bool hides;                                   /* an answer had output that was not shown */
-    bool host_named, host_cancelled; /* A stream has named its host; one such host cancels. */
+    uint32_t reports;                      /* of long answers */
+    struct edge_profile_most most, before; /* of this span, and of the one before */
+    bool hides;                            /* an answer had output that was not shown */
+    bool host_named, host_cancelled;       /* A stream has named its host; one such host cancels. */
     uint32_t lengths[PROFILE_LENGTHS], n_lengths; /* answers by their tokens; halved when many */
 };
 
@@ -89,7 +90,8 @@ int64_t edge_profile_tokens_more(const struct edge_profile *p, int64_t text_byte
 int64_t edge_profile_tokens_at_most(const struct edge_profile *p, int64_t text_bytes,
                                     int64_t plain_bytes);
 bool edge_profile_knows_text(const struct edge_profile *p);
-/* Tokens a second. A pace above the assumed one needs two answers of this org, or of two orgs. */
+/* Tokens a second. A pace above the assumed one needs two answers of this org, or of two orgs.
+ * Answers that came within a second do not count. */
 int64_t edge_profile_pace(const struct edge_profile *p, struct edge_whose whose);
 /* The most tokens that it makes unseen in that time, if its text comes at that pace: it thinks at
  * least as fast as it writes. 0: not known. */

@@ -134,6 +134,25 @@ static int64_t smallest_hold(const struct edge_exchange *x)
     return with_fee(x, price_of_call(x) + each / EDGE_PRICE_UNITS * tokens);
 }
 
+/* Ends a sentence about the hold with the part that makes up most of it. */
+static const char *why_needed(const struct edge_exchange *x)
+{
+    const struct edge_call *call = &x->request.call;
+    const struct edge_bound *b = &x->bound;
+    if (b->for_count)
+        return " before its input can be counted";
+    if ((b->flags & PROTO_RESERVE_UNPRICED) != 0)
+        return "";
+    const int64_t half = b->amount_nanos / 2;
+    if (call->bounds_output && b->cover.input_nanos < half)
+        return ", mostly for its output";
+    const bool has_others = call->parts.n_others > 0 || call->parts.queries > 0;
+    const int64_t input = b->cover.input_nanos - b->margin_nanos - price_of_call(x);
+    if (call->dialect->turns != NULL && !has_others && input >= half)
+        return ", in case the provider's cache misses";
+    return "";
+}
+
 /* Says what is left, and why the call needs more. Returns a remedy that helps with what is left. */
 static const char *explain_money(struct edge_exchange *x, const struct proto_result *r,
                                  const char *lower, struct proto_text *cause)
@@ -141,15 +160,7 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
     struct edge_error *e = &x->error;
     const struct edge_call *call = &x->request.call;
     const int64_t room = edge_refusal_left(e, r);
-    const bool may_cache = call->dialect->turns != NULL &&
-                           (x->bound.flags & PROTO_RESERVE_UNPRICED) == 0 &&
-                           x->bound.cover.input_nanos > price_of_call(x);
-    const char *why = "";
-    if (x->bound.for_count)
-        why = " before its input can be counted";
-    else if (may_cache)
-        why = ", in case the provider's cache misses";
-    edge_error_word_left(e, r->code, why);
+    edge_error_word_left(e, r->code, why_needed(x));
     if (r->code == PROTO_REQUEST_EXCEEDS_BUDGET && room < e->budget.limit)
         proto_text_printf(cause, "$%s of the budget is left.",
                           proto_dollars(room - room % EDGE_NOTHING_NANOS).text);
@@ -188,8 +199,13 @@ void exchange_explain_extend(struct edge_exchange *x, const struct proto_result 
             (__int128)e->budget.limit - e->budget.spent - e->budget.set_aside - e->budget.needed;
     else
         spare = (__int128)edge_refusal_left(e, r) + s->held - s->needed;
-    if (own > spare)
-        edge_error_word_outgrown(e, (int64_t)own);
+    if (own <= spare)
+        return;
+    edge_error_word_outgrown(e, (int64_t)own);
+    const struct edge_call *call = &x->request.call;
+    if (x->state == EX_RELAY && !edge_bound_is_own(&x->bound, call) && call->max_output > 0)
+        edge_error_add(e, " A lower %s may help: no estimate cuts a stream whose whole bound fits.",
+                       call->dialect->bound_field);
 }
 
 static void name_allowance(struct edge_exchange *x)

@@ -37,7 +37,7 @@ struct exchange_counts {
     } asked[EXCHANGE_COUNTS_MAX];
     unsigned n;
     struct exchange_count_request *request; /* NULL: no count is under way */
-    struct proto_uuid hold;                 /* The count hold that the next reserve replaces. */
+    struct proto_uuid hold;                 /* The unused hold that the next reserve replaces. */
     uint64_t waited_ms;
     fetch_progress *on_reply; /* the driver's */
 };

@@ -185,9 +185,14 @@ enum exchange_state exchange_bound(struct edge_exchange *x, exchange_then *then)
     return exchange_aside(x, reads ? bytes : 0, read_parameters, bound_long);
 }
 
+static bool has_new_prices(const struct edge_exchange *x)
+{
+    return edge_prices_version(x->ctx->prices) != x->price_version;
+}
+
 bool exchange_bound_again(struct edge_exchange *x)
 {
-    if (edge_prices_version(x->ctx->prices) != x->price_version) { /* the hold has the old ones */
+    if (has_new_prices(x)) { /* the hold has the old ones */
         edge_guard_fail(&x->guard->is, 503, "the prices have changed meanwhile");
         x->error = x->guard->is.error;
         return false;
@@ -199,14 +204,25 @@ bool exchange_bound_again(struct edge_exchange *x)
 
 /* ---- an output bound that the money does not buy ---- */
 
+/* The hold has the old prices, which the edge no longer knows. So a new reserve replaces it, as
+ * after a count (count_hold.c). */
+static enum exchange_state reserve_anew(struct edge_exchange *x)
+{
+    edge_remedy_leave_target(&x->constraints);
+    x->count.hold = x->reserve.id;
+    return EX_RELEASE;
+}
+
 static enum exchange_state lowered(struct edge_exchange *x, bool ok)
 {
     edge_call_close(&x->request.call);
-    if (x->client_gone)
+    if (x->client_gone) {
         exchange_blame_client(x);
-    else if (!ok && x->error.status == 0)
-        edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE); /* The prices have changed. */
-    return ok && !x->client_gone ? EX_FORWARD : EX_RELEASE;
+        return EX_RELEASE;
+    }
+    if (has_new_prices(x))
+        return reserve_anew(x);
+    return ok ? EX_FORWARD : EX_RELEASE;
 }
 
 static enum exchange_state reopened(struct edge_exchange *x, bool ok)
@@ -218,7 +234,7 @@ enum exchange_state exchange_cleared(struct edge_exchange *x)
 {
     if (x->bound.for_count)
         return EX_COUNT;
-    if (x->hold.grant.most_nanos == 0 || edge_prices_version(x->ctx->prices) != x->price_version)
+    if (x->hold.grant.most_nanos == 0)
         return EX_FORWARD;
     const struct edge_try t = exchange_try(x);
     const struct edge_remedy m = edge_remedy_granted(&t, &x->hold.grant);

@@ -177,10 +177,20 @@ static void on_settled(void *arg, const struct edge_settled *settled)
     run(x, exchange_settled(x, settled));
 }
 
-static void on_caught_up(void *arg)
+static void on_ceiling_named(void *arg)
 {
     struct edge_exchange *x = arg;
     run(x, exchange_settle(x, on_settled));
+}
+
+static enum exchange_state caught_up(struct edge_exchange *x)
+{
+    return exchange_name_ceiling(x, on_ceiling_named) ? EX_SETTLE : exchange_settle(x, on_settled);
+}
+
+static void on_caught_up(void *arg)
+{
+    run(arg, caught_up(arg));
 }
 
 static enum exchange_state settle(struct edge_exchange *x)
@@ -190,7 +200,7 @@ static enum exchange_state settle(struct edge_exchange *x)
         return EX_SETTLE;
     }
     exchange_forget_count(x);
-    return exchange_catch_up(x, on_caught_up) ? EX_SETTLE : exchange_settle(x, on_settled);
+    return exchange_catch_up(x, on_caught_up) ? EX_SETTLE : caught_up(x);
 }
 
 static void on_counted(void *arg, struct fetch_call *call)

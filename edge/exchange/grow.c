@@ -110,8 +110,10 @@ static void on_extended(void *arg, const struct ledger_answer *a)
 
 void exchange_forget_extend(struct edge_exchange *x)
 {
-    if (x->hold.extend != NULL)
+    if (x->hold.extend != NULL) {
+        x->hold.unanswered = x->hold.extend->step;
         x->hold.extend->x = NULL;
+    }
     x->hold.extend = NULL;
     x->hold.extension.under_way = false;
 }
@@ -201,22 +203,32 @@ bool exchange_cover_request(struct edge_exchange *x, void (*on_done)(void *x))
     return true;
 }
 
+/* ---- after the stream's end ---- */
+
 bool exchange_catch_up(struct edge_exchange *x, void (*on_done)(void *x))
 {
-    const int64_t wanted_nanos = x->constraints.wanted_nanos;
-    /* As after any cut, the ledger's refusal names the ceiling that has ended the stream. */
-    if (x->reply.at_bound && x->finish == FINISH_CUT && wanted_nanos > x->bound.amount_nanos &&
-        !x->plan.ended) {
-        extend_by(x, (struct edge_step){x->bound.cover.most, wanted_nanos}, on_done);
-        return x->hold.extend != NULL;
-    }
-    if (!edge_bound_can_grow(&x->bound) || x->hold.extension.failed || x->finish == FINISH_CUT ||
-        x->plan.ended)
+    const bool is_cut = x->finish == FINISH_CUT && !x->reply.at_bound;
+    if (!edge_bound_can_grow(&x->bound) || x->hold.extension.failed || is_cut || x->plan.ended)
         return false;
     const struct edge_try t = exchange_try(x);
     const struct edge_answer a = exchange_shown(x);
+    /* The ledger has probably granted that step, and the money may not buy it twice. If it has not,
+     * the report is charged all the same. */
+    if (x->hold.unanswered.tokens > x->bound.cover.tokens && edge_answer_is_reported(&t, &a))
+        edge_grow_take(&x->bound, x->hold.unanswered);
     const int64_t tokens = edge_grow_catch_up(&t, &a);
     if (tokens > 0)
         extend(x, tokens, on_done);
+    return x->hold.extend != NULL;
+}
+
+bool exchange_name_ceiling(struct edge_exchange *x, void (*on_done)(void *x))
+{
+    const int64_t wanted_nanos = x->constraints.wanted_nanos;
+    const bool is_named = x->error.has_budget || x->error.has_credit;
+    if (!x->reply.at_bound || x->finish != FINISH_CUT || is_named || x->plan.ended ||
+        wanted_nanos <= x->bound.amount_nanos)
+        return false;
+    extend_by(x, (struct edge_step){x->bound.cover.most, wanted_nanos}, on_done);
     return x->hold.extend != NULL;
 }

@@ -20,6 +20,7 @@ struct exchange_hold {
     int64_t held_area;               /* micro-dollars x ms, up to amount_ms */
     struct exchange_extend *extend;  /* under way; NULL: none */
     struct edge_extension extension; /* If it has failed, x->error tells why. */
+    struct edge_step unanswered;     /* of an extend that was under way when the call ended */
     uint64_t noted_ms;               /* when its cost was noted; 0: it was not */
     struct exchange_deadline deadline;
     /* its end */
@@ -53,9 +54,12 @@ enum exchange_state exchange_grow(struct edge_exchange *x);
  * decided. If it fails, or x->hold.extend is NULL at once, x->error tells why. */
 bool exchange_cover_request(struct edge_exchange *x, void (*on_done)(void *x));
 void exchange_forget_extend(struct edge_exchange *x);
-/* The stream has ended, and its text came faster than its hold could grow. If an estimate needs more
+/* The stream has ended, and its output came faster than its hold could grow. If its charge needs more
  * than is held, the hold is extended once more. True: on_done comes when that is decided. */
 bool exchange_catch_up(struct edge_exchange *x, void (*on_done)(void *x));
+/* If the stream has reached a lowered bound, asks for more money. As after any cut, the ledger's
+ * refusal then names the ceiling. True: on_done comes when that is decided. */
+bool exchange_name_ceiling(struct edge_exchange *x, void (*on_done)(void *x));
 
 /* charge.c. Sets *settle to what the call costs by what is known now. others: room for
  * settle->others, or NULL. */

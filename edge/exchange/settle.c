@@ -90,7 +90,7 @@ enum exchange_state exchange_release(struct edge_exchange *x, edge_settlement_do
     struct edge_settlement_request r = {.command.head.kind = PROTO_CMD_release};
     r.command.body.release =
         (struct proto_release){.hold = x->reserve.id, .token = x->reserve.token};
-    if (proto_uuid_eq(&x->count.hold, &x->reserve.id))
+    if (x->bound.for_count && proto_uuid_eq(&x->count.hold, &x->reserve.id))
         r.command.body.release.reason = PROTO_RELEASE_COUNT;
     edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_RELEASED);
     return start(x, &r, on_settled);

@@ -6,6 +6,7 @@
 enum {
     TOKEN_BYTES_MAX = 16, /* Longer tokens of text are rare. */
     SLACK_BYTES = 2048,
+    SLACK_TOKENS = 128, /* The report of an answer at its bound may lack so many. */
 };
 
 /* Too few rather than too many, so that no provider is blamed for keeping to its bound. A provider
@@ -16,6 +17,17 @@ int64_t edge_meter_least_output(const struct edge_call *call, const struct edge_
     const bool only_text = !call->parts.audio_out && b->dearest.output != PROTO_UNIT_image_output;
     return MAX(meter->words - meter->words / 8,
                only_text ? (meter->text_bytes - SLACK_BYTES) / TOKEN_BYTES_MAX : 0);
+}
+
+bool edge_meter_is_below_bound(const struct edge_call *call, const struct edge_bound *b,
+                               const struct edge_meter *meter)
+{
+    struct proto_units units;
+    edge_usage_units(&meter->usage, &units);
+    const int64_t output = edge_units_output(&units);
+    const bool is_final =
+        !meter->opens && output > 0 && output >= edge_meter_least_output(call, b, meter);
+    return is_final && output < b->max_output - SLACK_TOKENS;
 }
 
 int64_t edge_call_all_output(const struct edge_call *call, int64_t each)

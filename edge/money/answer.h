@@ -50,6 +50,10 @@ bool edge_answer_is_reported(const struct edge_try *t, const struct edge_answer 
 /* Returns whether the reports so far tell the input. */
 bool edge_answer_has_input(const struct edge_try *t, const struct edge_answer *a);
 
+/* Returns whether the report shows that the answer has ended well below its output bound. Providers
+ * also name that bound as the reason if the context window is full. */
+bool edge_meter_is_below_bound(const struct edge_call *call, const struct edge_bound *b,
+                               const struct edge_meter *meter);
 /* Returns the tokens that the text so far surely has. */
 int64_t edge_meter_least_output(const struct edge_call *call, const struct edge_bound *b,
                                 const struct edge_meter *meter);

@@ -136,13 +136,25 @@ void edge_grow_take(struct edge_bound *b, struct edge_step step)
     }
 }
 
+/* A report needs no hold. But the money buys the edge's own bound, so output within it is no overrun. */
+static int64_t output_to_hold(const struct edge_try *t, const struct edge_answer *a)
+{
+    const bool has_much_text = a->meter->text_bytes > t->bound->cover.tokens;
+    if (has_much_text && !edge_answer_is_reported(t, a))
+        return edge_estimate_output(t, a);
+    if (!edge_bound_is_own(t->bound, t->call))
+        return 0;
+    struct proto_units units;
+    edge_usage_units(&a->meter->usage, &units);
+    return edge_units_output(&units);
+}
+
 int64_t edge_grow_catch_up(const struct edge_try *t, const struct edge_answer *a)
 {
     const struct edge_cover *c = &t->bound->cover;
-    if (!edge_bound_can_grow(t->bound) || a->meter->text_bytes <= c->tokens ||
-        edge_answer_is_reported(t, a))
+    if (!edge_bound_can_grow(t->bound))
         return 0;
-    const int64_t tokens = edge_estimate_output(t, a) - c->beside;
+    const int64_t tokens = output_to_hold(t, a) - c->beside;
     return tokens > c->tokens ? tokens : 0;
 }
 

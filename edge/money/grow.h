@@ -62,8 +62,8 @@ struct edge_step edge_grow_shrink(const struct edge_try *t, const struct edge_an
 /* The ledger has granted the step. */
 void edge_grow_take(struct edge_bound *b, struct edge_step step);
 
-/* The stream has ended, and its text may have come faster than its hold could grow. Returns the
- * tokens to which the hold must grow for the estimate, or 0. */
+/* The stream has ended, and its output may have come faster than its hold could grow. Returns the
+ * tokens to which the hold must grow for the charge, or 0. */
 int64_t edge_grow_catch_up(const struct edge_try *t, const struct edge_answer *a);
 /* Returns whether the text is surely more than the hold can ever cover. */
 bool edge_grow_is_past_hold(const struct edge_call *call, const struct edge_bound *b,

@@ -28,7 +28,8 @@ const clock = new FastClock({ after });
 const cluster = Cluster.make({ after }, { nodes: 1, edges: 1, providerUrl: `${providerUrl}/v1`, env: clock.env });
 await cluster.init();
 const route = (kind) => [`[provider ${kind}]`, `base_url = ${providerUrl}/${kind}`, `kind = ${kind}`, 'count_input = no', `[route ${kind}]`, `provider = ${kind}`];
-appendFileSync(join(cluster.dir, 'edge-1.conf'), ['', '[edge]', 'drain_timeout_ms = 0', ...route('openrouter'), ...route('anthropic'), ''].join('\n'));
+appendFileSync(join(cluster.dir, 'edge-1.conf'), ['', '[edge]', 'drain_timeout_ms = 0', ...route('openrouter'), ...route('anthropic'),
+    '[moderator judge]', `base_url = ${providerUrl}/judge`, 'kind = chat', ''].join('\n'));
 await cluster.startAll();
 const price = priced({ input_cost_per_token: '0.0000001', output_cost_per_token: '0.000025', max_input_tokens: 2_000_000, max_output_tokens: 64_000 });
 await importPrices(cluster, { plain: price, openrouter: price, anthropic: price });
@@ -42,6 +43,7 @@ async function orgWith(limit) {
     const { api_key: key } = await tenant.key('k');
     await tenant.ctl('budget', 'put', '--scope', 'org', '--limit', limit);
     return {
+        ctl: (...words) => tenant.ctl(...words),
         call: (body, options) => post(cluster.edgeUrl(1), key, body, { agent: false, ...options }),
         fetch: (path, body, signal) => fetch(cluster.edgeUrl(1) + path, {
             method: 'POST', headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' }, body: JSON.stringify(body), signal,
@@ -81,6 +83,24 @@ test('F53_a_long_request_gets_the_bound_that_its_input_leaves', async () => {
     assert.equal(call.body.max_tokens, 35_599);
     call.stream().end(end(5));
     assert.equal((await answer).headers['x-holdfast-max-output'], '35599');
+});
+
+test('F53_the_bound_is_what_the_money_buys_although_prices_change_before_the_call_is_sent', async () => {
+    const org = await orgWith('1');
+    await org.ctl('guardrail', 'put', '--name', 'judged', '--moderation', 'block', '--moderator', 'judge');
+    await org.ctl('guardrail', 'bind', '--name', 'judged', '--scope', 'org');
+    const answer = org.call(ask('plain'));
+    const question = await nextTry();
+    await importPrices(cluster, { plain: price, openrouter: price, anthropic: price, newer: price });
+    const other = (await orgWith('1')).call(ask('newer')); // The edge has the new prices when it sends this.
+    (await nextTry()).stream().end(end(5));
+    await other;
+    question.response.end('{"choices":[{"message":{"content":"safe"}}]}');
+    const call = await nextTry();
+    assert.equal(call.body.max_tokens, 39_999);
+    call.stream().end(end(5));
+    assert.equal((await answer).status, 200);
+    assert.equal(await org.spent(), nanos('0.000126'));
 });
 
 for (const [limit, more] of [['5', {}], ['5', { max_tokens: 64_000 }], ['1', { max_tokens: 64_000 }]]) {

@@ -184,16 +184,31 @@ static void F61_no_single_answer_or_org_sets_the_pace(void **state)
     (void)state;
     const struct edge_whose one = {.org = 1}, two = {.org = 2}, three = {.org = 3};
     struct edge_profile p = {0};
-    struct edge_profile_answer instant = {.whose = one, .tokens = 6000, .text_bytes = 24000};
-    learn(&p, 1, instant);
+    struct edge_profile_answer fast = {.whose = one, .tokens = 12000, .ms = 2000};
+    learn(&p, 1, fast);
     assert_int_equal(edge_profile_pace(&p, one), PROFILE_PACE_ASSUMED);
-    learn(&p, 1, instant);
+    learn(&p, 1, fast);
     assert_int_equal(edge_profile_pace(&p, one), 6000);
     assert_int_equal(edge_profile_pace(&p, two), PROFILE_PACE_ASSUMED);
-    instant.whose = two;
-    instant.tokens = 2000;
-    learn(&p, 1, instant);
+    fast.whose = two;
+    fast.tokens = 4000;
+    learn(&p, 1, fast);
     assert_int_equal(edge_profile_pace(&p, three), 2000);
+}
+
+static void F61_answers_that_come_at_once_neither_raise_nor_lower_the_pace(void **state)
+{
+    (void)state;
+    struct edge_profile p = {0};
+    const struct edge_profile_answer instant = {.tokens = 6000, .text_bytes = 24000, .ms = 30};
+    learn(&p, PROFILE_REPORTS, instant);
+    assert_int_equal(edge_profile_pace(&p, anybody), PROFILE_PACE_ASSUMED);
+    learn(&p, 1, usual);
+    assert_int_equal(edge_profile_pace(&p, anybody), PROFILE_PACE_ASSUMED);
+    learn(&p, PROFILE_REPORTS, usual);
+    assert_int_equal(edge_profile_pace(&p, anybody), 100);
+    learn(&p, 3 * PROFILE_SPAN, instant);
+    assert_int_equal(edge_profile_pace(&p, anybody), PROFILE_PACE_ASSUMED);
 }
 
 static void F61_the_priority_tier_has_its_own_pace(void **state)
@@ -322,6 +337,7 @@ int main(void)
         cmocka_unit_test(F61_unusual_letters_are_not_charged_like_the_prose_of_their_route),
         cmocka_unit_test(F61_what_a_slow_client_does_not_read_counts_by_its_time),
         cmocka_unit_test(F61_no_single_answer_or_org_sets_the_pace),
+        cmocka_unit_test(F61_answers_that_come_at_once_neither_raise_nor_lower_the_pace),
         cmocka_unit_test(F61_the_priority_tier_has_its_own_pace),
         cmocka_unit_test(F53_odd_answers_do_not_count_for_ever),
         cmocka_unit_test(F61_a_whole_answer_without_a_report_can_have_unseen_output),
