@@ -81,6 +81,7 @@ void edge_mix_of(struct edge_mix *mix, const char *text, size_t n, uint64_t secr
         secret = secret * 6364136223846793005U + 1442695040888963407U; /* Knuth's generator */
         const unsigned char *p =
             (const unsigned char *)text + w * part + (secret >> 33) % (part - WINDOW_BYTES + 1);
+#pragma GCC unroll 4
         for (size_t i = 0; i < WINDOW_BYTES; i++)
             counts[class_of(p[i], p[i + 1], &character)]++;
     }
