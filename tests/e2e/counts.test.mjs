@@ -75,7 +75,7 @@ test('F84_50_endless_streams_with_growing_holds_stay_within_the_budget', async (
     assert.ok(await holds(1, 'extended') + await holds(2, 'extended') + await holds(3, 'extended') > 0);
 });
 
-// A whole answer teaches its edge a pace, which changes later holds. So it comes last, and each API has its own edge.
+// A whole answer can teach its edge a pace, which changes later holds. So it comes last, and each API has its own edge.
 for (const [api, stream] of Object.entries(STREAMS)) {
     /** Returns when a stream that holds the last money has found room for more output. */
     const outgrow = async (name) => {
@@ -135,9 +135,13 @@ test('F84_the_hold_for_a_count_is_listed_with_its_reason', async () => {
 });
 
 test('F84_a_first_piece_shrinks_to_the_money_but_not_below_four_seconds_of_output', async () => {
-    provider.generate = () => ({ status: 'completed', output: [], usage: { input_tokens: 5, output_tokens: 100_000 } });
+    // Only answers that take a second teach a pace, and it needs two of them.
+    provider.generate = () => pause(1100, { status: 'completed', output: [], usage: { input_tokens: 5, output_tokens: 3000 } });
     provider.count = () => ({ input_tokens: 5 });
-    await (await orgWith('teacher', '5')).call('responses', { input: 'hi', max_output_tokens: 100_000 });
+    for (const name of ['teacher', 'witness']) {
+        const { call } = await orgWith(name, '5');
+        await (await call('responses', { input: 'hi', max_output_tokens: 3000 })).text();
+    }
     provider.generate = (response) => void response.writeHead(409).end('{}');
     const stream = async (name, limit) => (await orgWith(name, limit.toFixed(4))).call('responses', { input: 'hi', stream: true, max_output_tokens: 1_000_000 });
     const { error } = await (await stream('poor', 0.03)).json();
