@@ -12,7 +12,7 @@
 
 #define FIELDS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-static const struct edge_counter anthropic = {
+static const struct edge_token_counter anthropic = {
     .path = "/messages/count_tokens",
     .fields = FIELDS("messages", "system", "tools", "tool_choice", "thinking", "output_config",
                      "output_format", "context_management", "anthropic_version"),
@@ -22,7 +22,7 @@ static const struct edge_counter anthropic = {
     .result = "input_tokens",
     .refuses_search = true,
 };
-static const struct edge_counter openai = {
+static const struct edge_token_counter openai = {
     .path = "/responses/input_tokens",
     .fields = FIELDS("input", "instructions", "tools", "tool_choice", "parallel_tool_calls",
                      "personality", "reasoning", "text", "truncation"),
@@ -31,7 +31,7 @@ static const struct edge_counter openai = {
     .model_prefix = "",
     .result = "input_tokens",
 };
-static const struct edge_counter chat_files = {
+static const struct edge_token_counter chat_files = {
     .path = "/responses/input_tokens",
     .open = "{",
     .close = "}",
@@ -39,7 +39,7 @@ static const struct edge_counter chat_files = {
     .result = "input_tokens",
     .files_only = true,
 };
-static const struct edge_counter gemini = {
+static const struct edge_token_counter gemini = {
     .action = ":countTokens",
     .fields = FIELDS("contents", "systemInstruction", "tools", "toolConfig", "generationConfig"),
     .open = "{\"generateContentRequest\":{",
@@ -47,14 +47,14 @@ static const struct edge_counter gemini = {
     .model_prefix = "models/",
     .result = "totalTokens",
 };
-static const struct edge_counter vertex = {
+static const struct edge_token_counter vertex = {
     .action = ":countTokens",
     .fields = FIELDS("contents", "systemInstruction", "tools", "generationConfig"),
     .open = "{",
     .close = "}",
     .result = "totalTokens",
 };
-static const struct edge_counter bedrock = {
+static const struct edge_token_counter bedrock = {
     .open = "{\"input\":{\"invokeModel\":{\"body\":\"",
     .close = "\"}}}",
     .result = "inputTokens",
@@ -77,8 +77,8 @@ static bool is_countable(const struct edge_call *call)
     return parts->windows > 0 || (parts->hosted == 0 && call->previous[0] == '\0');
 }
 
-const struct edge_counter *edge_counter_of(const struct edge_call *call,
-                                           const struct edge_route *route)
+const struct edge_token_counter *edge_counter_of(const struct edge_call *call,
+                                                 const struct edge_route *route)
 {
     const struct edge_provider *p = route->provider;
     if (p->counters == 0 || !is_countable(call))
@@ -106,7 +106,7 @@ const struct edge_counter *edge_counter_of(const struct edge_call *call,
 enum treatment { SEND, SEND_OWN_TOOLS, SEND_UNSIGNED, IGNORE, COUNT_BYTES };
 
 /* `quoted` is a field's name as the body has it, perhaps with escapes. */
-static enum treatment treatment_of(const struct edge_counter *counter, bool hides_search,
+static enum treatment treatment_of(const struct edge_token_counter *counter, bool hides_search,
                                    const char *quoted, size_t n)
 {
     static const char *const unread[] = {"include", "safetySettings", "speed", "inference_geo",
@@ -128,7 +128,8 @@ static enum treatment treatment_of(const struct edge_counter *counter, bool hide
     return treatment;
 }
 
-static bool put_model(const struct edge_counter *counter, const char *model, struct base_buf *out)
+static bool put_model(const struct edge_token_counter *counter, const char *model,
+                      struct base_buf *out)
 {
     return edge_buf_put(out, "\"model\":\"") && edge_buf_put(out, counter->model_prefix) &&
            edge_json_escape(out, proto_str_of(model)) == 0 && edge_buf_put(out, "\"");
@@ -170,10 +171,9 @@ static struct edge_span place_of(const char *text, size_t n, size_t at, yyjson_v
 
 /* Adds the field `contents` with a placeholder for each thought signature. Gemini bills the thoughts
  * in a signature as input, and its counter may or may not count them. So the counter gets none, and
- * they are held by their size. A signature is base64, so a token takes more than TOKEN_BYTES. */
-static bool put_unsigned(const char *list, size_t n, struct base_buf *out, int64_t *unseen)
+ * they are held by their size. */
+static bool put_unsigned(const char *list, size_t n, struct base_buf *out, int64_t *signature_bytes)
 {
-    enum { TOKEN_BYTES = 4 };
     static const char placeholder[] = "\"" EDGE_NO_SIGNATURE "\"";
     struct edge_span turn = {0};
     size_t copied = 0;
@@ -190,7 +190,7 @@ static bool put_unsigned(const char *list, size_t n, struct base_buf *out, int64
             const size_t bytes = signature.end - signature.at;
             if (bytes < sizeof placeholder)
                 continue;
-            *unseen += (int64_t)bytes / TOKEN_BYTES;
+            *signature_bytes += (int64_t)bytes;
             ok = ok && base_buf_add(out, list + copied, signature.at - copied) == 0 &&
                  edge_buf_put(out, placeholder);
             copied = signature.end;
@@ -200,8 +200,8 @@ static bool put_unsigned(const char *list, size_t n, struct base_buf *out, int64
     return ok && base_buf_add(out, list + copied, n - copied) == 0;
 }
 
-static bool put_fields(const struct edge_counter *counter, bool hides_search, struct proto_str body,
-                       struct base_buf *out, int64_t *unseen)
+static bool put_fields(const struct edge_token_counter *counter, bool hides_search,
+                       struct proto_str body, struct base_buf *out, struct edge_unseen *unseen)
 {
     struct edge_members fields;
     const char *comma = counter->model_prefix != NULL ? "," : "";
@@ -213,7 +213,7 @@ static bool put_fields(const struct edge_counter *counter, bool hides_search, st
         const enum treatment treatment =
             treatment_of(counter, hides_search, body.p + name.at, name.end - name.at);
         if (treatment == COUNT_BYTES)
-            *unseen += (int64_t)bytes;
+            unseen->tokens += (int64_t)bytes;
         if (treatment == COUNT_BYTES || treatment == IGNORE)
             continue;
         if (!edge_buf_put(out, comma))
@@ -221,10 +221,10 @@ static bool put_fields(const struct edge_counter *counter, bool hides_search, st
         if (treatment == SEND && base_buf_add(out, body.p + name.at, bytes) < 0)
             return false;
         if (treatment == SEND_OWN_TOOLS &&
-            !put_own_tools(body.p + value.at, value.end - value.at, out, unseen))
+            !put_own_tools(body.p + value.at, value.end - value.at, out, &unseen->tokens))
             return false;
         if (treatment == SEND_UNSIGNED &&
-            !put_unsigned(body.p + value.at, value.end - value.at, out, unseen))
+            !put_unsigned(body.p + value.at, value.end - value.at, out, &unseen->signature_bytes))
             return false;
         comma = ",";
     }
@@ -242,18 +242,18 @@ static bool put_base64(struct proto_str body, struct base_buf *out)
     return true;
 }
 
-bool edge_counter_write(const struct edge_counter *counter, const struct edge_call *call,
+bool edge_counter_write(const struct edge_token_counter *counter, const struct edge_call *call,
                         const char *model, struct proto_str body, struct base_buf *out,
-                        int64_t *unseen)
+                        struct edge_unseen *unseen)
 {
     const struct edge_parts *parts = &call->parts;
-    *unseen = parts->hosted > 0 ? EDGE_COUNT_SEARCH_TOKENS : 0;
+    *unseen = (struct edge_unseen){.tokens = parts->hosted > 0 ? EDGE_COUNT_SEARCH_TOKENS : 0};
     if (!edge_buf_put(out, counter->open))
         return false;
     if (counter->model_prefix != NULL && !put_model(counter, model, out))
         return false;
     if (counter->files_only) { /* parts->tokens takes the files' bytes off. */
-        *unseen += MAX(body.n + parts->tokens + parts->longer + call->image_tokens, 0);
+        unseen->tokens += MAX(body.n + parts->tokens + parts->longer + call->image_tokens, 0);
         return edge_buf_put(out, ",") && edge_counted_files_write(body, out) &&
                edge_buf_put(out, counter->close);
     }
@@ -266,7 +266,7 @@ bool edge_counter_write(const struct edge_counter *counter, const struct edge_ca
 
 /* ---- the response ---- */
 
-int64_t edge_counter_read(const struct edge_counter *counter, struct proto_str response)
+int64_t edge_counter_read(const struct edge_token_counter *counter, struct proto_str response)
 {
     int64_t tokens = 0;
     yyjson_doc *doc = edge_json_parse(response.p, response.n);
@@ -276,4 +276,14 @@ int64_t edge_counter_read(const struct edge_counter *counter, struct proto_str r
     if (!ok || tokens == 0 || tokens > EDGE_TOKENS_MAX)
         return 0;
     return tokens + (tokens * EDGE_COUNT_MARGIN_PERCENT + 99) / 100 + EDGE_COUNT_MARGIN_TOKENS;
+}
+
+/* Thoughts are about the rest of the request, so a signature is taken to be as dense as that. But it
+ * holds at least a token for TOKEN_BYTES, which the base64 of ordinary text does not reach. */
+int64_t edge_unseen_tokens(const struct edge_unseen *unseen, int64_t counted, size_t bytes)
+{
+    enum { TOKEN_BYTES = 4 };
+    const int64_t size = unseen->signature_bytes;
+    const int64_t as_dense = size * MIN(counted, (int64_t)bytes) / (int64_t)MAX(bytes, 1);
+    return unseen->tokens + MAX(as_dense, size / TOKEN_BYTES);
 }

@@ -13,7 +13,7 @@ enum { EDGE_COUNT_MARGIN_PERCENT = 2, EDGE_COUNT_MARGIN_TOKENS = 64 };
 /* The provider explains its web search to the model. A count may lack these tokens. */
 enum { EDGE_COUNT_SEARCH_TOKENS = 8192 };
 
-struct edge_counter {
+struct edge_token_counter {
     const char *path;   /* The API's standard path. NULL: the path names the model. */
     const char *action; /* In Gemini's API, this follows the model in the path. */
     /* It takes these fields of the call, and refuses others. NULL: it takes the body in base64. */
@@ -27,16 +27,23 @@ struct edge_counter {
 
 /* Returns NULL if the target has no counter, or if a count would not bound the call's input. Call
  * edge_call_fit first. */
-const struct edge_counter *edge_counter_of(const struct edge_call *call,
-                                           const struct edge_route *route);
+const struct edge_token_counter *edge_counter_of(const struct edge_call *call,
+                                                 const struct edge_route *route);
+
+/* What a counter does not get, although a model may read it. */
+struct edge_unseen {
+    int64_t tokens;          /* at most, without stored context and signatures */
+    int64_t signature_bytes; /* of Gemini's thought signatures */
+};
 
 /* Adds the counter's request to `out`. `body` is the call as the provider gets it, and `model` the
- * provider's name. *unseen gets the most tokens of what the counter does not take, but a model may
- * read, without stored context. Returns false if memory runs out, or the body cannot be counted. */
-bool edge_counter_write(const struct edge_counter *counter, const struct edge_call *call,
+ * provider's name. Returns false if memory runs out, or the body cannot be counted. */
+bool edge_counter_write(const struct edge_token_counter *counter, const struct edge_call *call,
                         const char *model, struct proto_str body, struct base_buf *out,
-                        int64_t *unseen);
+                        struct edge_unseen *unseen);
 /* Returns the count with its margin, or 0 if the response has none. */
-int64_t edge_counter_read(const struct edge_counter *counter, struct proto_str response);
+int64_t edge_counter_read(const struct edge_token_counter *counter, struct proto_str response);
+/* Returns the tokens to hold beside a count of `counted` tokens, whose request had `bytes`. */
+int64_t edge_unseen_tokens(const struct edge_unseen *unseen, int64_t counted, size_t bytes);
 
 #endif

@@ -34,7 +34,7 @@ static bool begin(struct edge_exchange *x)
     const size_t needed = http_claim_bytes(&x->room.claim) + BODY_COPIES * exchange_body_bytes(x);
     x->count.asked[x->count.n++] = (struct exchange_count){.target = exchange_target_mark(x),
                                                            .body_bytes = (int64_t)r->call.body_len};
-    const struct edge_counter *counter = edge_counter_of(&r->call, r->route);
+    const struct edge_token_counter *counter = edge_counter_of(&r->call, r->route);
     if (counter == NULL || (x->ctx->memory->scarce && !http_claim_fits(&x->room.claim, needed)))
         return false;
     struct exchange_count_request *q = malloc(sizeof *q);
@@ -72,7 +72,7 @@ static bool write_request(struct edge_exchange *x, struct edge_scanner *scanner)
     const struct proto_str body = forwarded_body(x, &joined);
     const bool ok =
         body.n > 0 && edge_counter_write(q->counter, &r->call, model, body, &q->body, &q->unseen);
-    q->unseen += x->bound.stored_tokens;
+    q->unseen.tokens += x->bound.stored_tokens;
     base_buf_close(&joined);
     if (ok && edge_provider_signs(r->route->provider))
         proto_sha256_of(base_buf_at(&q->body), base_buf_len(&q->body), &q->body_hash);
@@ -120,7 +120,8 @@ void exchange_take_count(struct edge_exchange *x)
     if (q->fetch->end == FETCH_COMPLETE && q->fetch->status == 200)
         tokens = edge_counter_read(q->counter, edge_buf_str(&q->fetch->in));
     if (tokens > 0) {
-        x->count.asked[x->count.n - 1].tokens = tokens + q->unseen + route->input_overhead_tokens;
+        const int64_t unseen = edge_unseen_tokens(&q->unseen, tokens, base_buf_len(&q->body));
+        x->count.asked[x->count.n - 1].tokens = tokens + unseen + route->input_overhead_tokens;
         edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_COUNTED);
     } else {
         edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_NOT_COUNTED);

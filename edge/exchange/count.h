@@ -13,6 +13,7 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_COUNT_H
 #define HOLDFAST_EDGE_EXCHANGE_COUNT_H
 
+#include "edge/dialect/counter.h"
 #include "edge/exchange/step.h"
 #include "edge/money/try.h"
 
@@ -43,12 +44,12 @@ struct exchange_counts {
 };
 
 struct exchange_count_request {
-    const struct edge_counter *counter;
+    const struct edge_token_counter *counter;
     struct fetch_server server; /* The provider's, with the count's deadline. */
     struct fetch_call *fetch;
     struct base_buf body;
     struct proto_hash body_hash;
-    int64_t unseen; /* as in edge_counter_write */
+    struct edge_unseen unseen;
     uint64_t since_ms;
     bool repeated;
 };
