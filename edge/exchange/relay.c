@@ -318,9 +318,10 @@ static bool explain_missing_api(struct edge_exchange *x)
     static const char *const things[] = {"model",    "Model",    "item", "Item",
                                          "previous", "Previous", "file", NULL};
     const struct edge_provider *provider = x->request.route->provider;
-    const bool is_translatable =
-        x->upstream == &edge_dialect_messages || x->upstream == &edge_dialect_responses;
-    if (x->reply.status != 404 || provider->dialects != 0 || !is_translatable ||
+    /* Every server has chats, and one with an API may still lack the paths below it. */
+    const bool may_be_missing =
+        x->upstream->translatable && strchr(x->upstream->upstream_path + 1, '/') == NULL;
+    if (x->reply.status != 404 || provider->dialects != 0 || !may_be_missing ||
         edge_text_mentions(exchange_error_text(x), things))
         return false;
     edge_error_set(&x->error, 404, "invalid_request_error", "dialect_not_served",
