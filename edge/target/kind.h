@@ -39,9 +39,9 @@ struct edge_provider_kind {
     const char *name;
     /* A URL has this kind if its HOST[:PORT] matches one of these space-separated patterns. */
     const char *hosts;
-    /* These are the defaults for the [provider] settings of the same names. NULL means that the
-     * default for all providers applies. */
-    const char *credential, *dialects;
+    /* This is the default for the [provider] setting of the same name. NULL means that the default
+     * for all providers applies. The provider's APIs are in its preset (proto/provider/preset.h). */
+    const char *credential;
     /* OpenTelemetry's conventions call the provider by this name. If it is NULL, `name` is used. */
     const char *trace_name;
     /* By this request header, the provider sends a conversation to the server that has its prompt
