@@ -132,8 +132,10 @@ static bool write_in_upstream(struct edge_exchange *x)
     choose_betas(x);
     if (translates(x))
         return true;
-    /* A body that is edited or read again must be in one piece. */
-    if (x->betas.terms.n_removed == 0 && !edge_cloud_edits(&r->call, r->route) && !counts_here(x))
+    /* A body that is edited or read again must be in one piece. So must one that has lost LiteLLM's
+     * fields: pieces would point into a copy that repaired_body.c frees before they are sent. */
+    if (x->betas.terms.n_removed == 0 && !edge_cloud_edits(&r->call, r->route) && !counts_here(x) &&
+        !r->has_litellm_fields)
         return edge_call_edit_pieces(&r->call, r->route, x->bound.max_output, &x->forwarded,
                                      &x->pieces, &x->error);
     return edge_call_edit(&r->call, r->route, x->bound.max_output, &x->forwarded, &x->error);

@@ -16,6 +16,14 @@ static bool is_worth_caching(yyjson_val *chat)
     return false;
 }
 
+static bool input_adds_tools(const struct edge_call *call)
+{
+    JSON_EACH_ITEM (item, yyjson_obj_get(call->root, "input"))
+        if (yyjson_obj_get(item, "tools") != NULL)
+            return true;
+    return false;
+}
+
 static bool from_chat(const struct edge_translation *t, yyjson_val *chat, struct base_buf *out,
                       struct edge_error *error)
 {
@@ -39,6 +47,8 @@ static bool from_chat(const struct edge_translation *t, yyjson_val *chat, struct
         d.adds_marks = call->dialect->schema == EDGE_SCHEMA_RESPONSES && is_worth_caching(chat);
         draft_as_message(&d);
     }
+    /* A merged schema can be far longer than the client's. No earlier bill includes a new tool. */
+    t->losses->told |= d.merge_steps > 0 && input_adds_tools(call);
     edge_write(&d.w, "}");
     return draft_close(&d);
 }

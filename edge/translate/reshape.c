@@ -72,7 +72,108 @@ static void put_choice(struct edge_writer *w, yyjson_val *choice)
         edge_write(w, "%v", choice);
 }
 
-static bool nest_tools(const struct edge_call *call, struct base_buf *out, struct edge_error *error)
+/* ---- Anthropic's blocks for calls and results, which come with its tools ---- */
+
+static size_t count_blocks(yyjson_val *content, const char *type)
+{
+    size_t n = 0;
+    JSON_EACH_ITEM (block, content)
+        n += edge_json_is(block, type);
+    return n;
+}
+
+/* Writes a message without its blocks of this type, and without its closing brace. */
+static void begin_rest(struct edge_writer *w, yyjson_val *message, const char *type)
+{
+    yyjson_val *content = yyjson_obj_get(message, "content");
+    edge_write(w, ",{");
+    JSON_EACH_FIELD (name, value, message)
+        if (!edge_json_among(name, DRAFT_NAMES("content", "tool_calls")))
+            edge_write(w, ",%v:%v", name, value);
+    if (count_blocks(content, type) == yyjson_arr_size(content)) {
+        edge_write(w, ",'content':null");
+        return;
+    }
+    edge_write(w, ",'content':[");
+    JSON_EACH_ITEM (block, content)
+        if (!edge_json_is(block, type))
+            edge_write(w, ",%v", block);
+    edge_write(w, "]");
+}
+
+static void put_call(struct edge_writer *w, yyjson_val *block)
+{
+    struct base_buf arguments = {0};
+    struct edge_writer json = {.out = &arguments};
+    yyjson_val *input = yyjson_obj_get(block, "input");
+    if (edge_json_given(input))
+        edge_write(&json, "%v", input);
+    else
+        edge_write(&json, "{}");
+    edge_write(w, ",{'id':%v,'type':'function','function':{'name':%v,'arguments':%s}",
+               yyjson_obj_get(block, "id"), yyjson_obj_get(block, "name"),
+               edge_buf_str(&arguments));
+    edge_write_copy(w, block, "cache_control");
+    edge_write(w, "}");
+    w->failed |= json.failed;
+    base_buf_close(&arguments);
+}
+
+static void put_calls(struct edge_writer *w, yyjson_val *message)
+{
+    begin_rest(w, message, "tool_use");
+    edge_write(w, ",'tool_calls':[");
+    JSON_EACH_ITEM (call, yyjson_obj_get(message, "tool_calls"))
+        edge_write(w, ",%v", call);
+    JSON_EACH_ITEM (block, yyjson_obj_get(message, "content"))
+        if (edge_json_is(block, "tool_use"))
+            put_call(w, block);
+    edge_write(w, "]}");
+}
+
+static void put_result(struct edge_writer *w, yyjson_val *block, struct edge_losses *losses)
+{
+    yyjson_val *content = yyjson_obj_get(block, "content");
+    edge_write(w, ",{'role':'tool','tool_call_id':%v", yyjson_obj_get(block, "tool_use_id"));
+    if (yyjson_get_len(content) > 0)
+        edge_write(w, ",'content':%v", content);
+    else
+        edge_write(w, ",'content':''");
+    edge_write_copy(w, block, "cache_control");
+    edge_write(w, "}");
+    if (yyjson_is_true(yyjson_obj_get(block, "is_error")))
+        edge_losses_add(losses, "messages.content.", proto_str_of("is_error"));
+}
+
+/* In a chat, the results directly follow their calls. The user's own words come after them. */
+static void put_results(struct edge_writer *w, yyjson_val *message, struct edge_losses *losses)
+{
+    yyjson_val *content = yyjson_obj_get(message, "content");
+    JSON_EACH_ITEM (block, content)
+        if (edge_json_is(block, "tool_result"))
+            put_result(w, block, losses);
+    if (count_blocks(content, "tool_result") == yyjson_arr_size(content))
+        return;
+    begin_rest(w, message, "tool_result");
+    edge_write(w, "}");
+}
+
+static void put_message(struct edge_writer *w, yyjson_val *message, struct edge_losses *losses)
+{
+    yyjson_val *role = yyjson_obj_get(message, "role");
+    yyjson_val *content = yyjson_obj_get(message, "content");
+    if (yyjson_equals_str(role, "assistant") && count_blocks(content, "tool_use") > 0)
+        put_calls(w, message);
+    else if (yyjson_equals_str(role, "user") && count_blocks(content, "tool_result") > 0)
+        put_results(w, message, losses);
+    else
+        edge_write(w, ",%v", message);
+}
+
+/* ---- a chat with flat tools ---- */
+
+static bool nest_tools(const struct edge_call *call, struct base_buf *out,
+                       struct edge_losses *losses, struct edge_error *error)
 {
     struct edge_writer w = {.out = out};
     edge_write(&w, "{");
@@ -82,6 +183,11 @@ static bool nest_tools(const struct edge_call *call, struct base_buf *out, struc
             edge_write(&w, "[");
             JSON_EACH_ITEM (tool, value)
                 put_tool(&w, tool);
+            edge_write(&w, "]");
+        } else if (yyjson_equals_str(name, "messages")) {
+            edge_write(&w, "[");
+            JSON_EACH_ITEM (message, value)
+                put_message(&w, message, losses);
             edge_write(&w, "]");
         } else if (yyjson_equals_str(name, "tool_choice")) {
             put_choice(&w, value);
@@ -129,7 +235,7 @@ bool edge_reshape(const struct edge_call *call, struct base_buf *out, struct edg
                   struct edge_error *error)
 {
     if (!is_response(call->root))
-        return nest_tools(call, out, error);
+        return nest_tools(call, out, losses, error);
     struct edge_call response = {.dialect = &edge_dialect_responses,
                                  .hosted_calls = call->hosted_calls,
                                  .named_by_path = call->named_by_path};
