@@ -326,9 +326,9 @@ static bool explain_missing_api(struct edge_exchange *x)
         return false;
     edge_error_set(&x->error, 404, "invalid_request_error", "dialect_not_served",
                    "The provider has answered 404 for %s, so it may lack this API. For the "
-                   "operator: name its APIs in the setting `dialects`, and the edge translates "
-                   "such calls: holdfastctl provider set %s --set dialects=chat --set "
-                   "translate=true",
+                   "operator: name all its APIs in the setting `dialects`, and the edge translates "
+                   "such calls. If it has nothing but chats: holdfastctl provider set %s --set "
+                   "dialects=chat --set translate=true",
                    x->upstream->path, base_shell_word(provider->name).text);
     return true;
 }

@@ -3,6 +3,7 @@
  */
 #include "edge/providers/job.h"
 
+#include "edge/dialect/dialect.h"
 #include "edge/mirror/own_price.h"
 #include "edge/providers/secrets.h"
 #include "proto/base/shell.h"
@@ -11,6 +12,39 @@
 static bool is_first(const struct edge_targets *t, const struct edge_route *route)
 {
     return route == t->routes || route[-1].next != route;
+}
+
+/* ---- targets with different APIs ---- */
+
+/* Returns the first target that is known to take the API's calls in its turn, or NULL. */
+static const struct edge_route *preferred_target(const struct edge_route *route,
+                                                 const struct edge_dialect *api)
+{
+    for (; route != NULL; route = route->next)
+        if (route->provider->dialects != 0 && edge_dialect_reaches(api, route) &&
+            !edge_dialect_is_last_resort(api, route))
+            break;
+    return route;
+}
+
+/* The order of a model's targets does not hold for an API that only some of them speak. */
+static void warn_of_api(struct provider_job *j, const struct edge_route *first,
+                        const struct edge_dialect *api)
+{
+    const struct edge_route *preferred = preferred_target(first, api);
+    if (preferred == NULL)
+        return;
+    if (!edge_provider_speaks(first->provider, api->upstream_path) && preferred != first)
+        provider_job_warn(j, "calls of %s at %s go to %s first, because %s lacks that API",
+                          first->model, api->path, preferred->provider->name,
+                          first->provider->name);
+    for (const struct edge_route *r = first; r != NULL; r = r->next)
+        if (!edge_dialect_reaches(api, r) && edge_dialect_falls_back(api, r))
+            provider_job_warn(j,
+                              "%s gets no calls of %s at %s, not even in a failover, until you "
+                              "run: holdfastctl provider set %s --set translate=true",
+                              r->provider->name, r->model, api->path,
+                              base_shell_word(r->provider->name).text);
 }
 
 /* ---- models that move ---- */
@@ -32,7 +66,7 @@ static void put_providers(const struct provider_job *j, yyjson_mut_val *to, cons
         yyjson_mut_arr_append(list, provider_job_json(j, route->provider->name));
 }
 
-static void put_if_moved(const struct provider_job *j, yyjson_mut_val *list, const char *model)
+static void put_if_moved(struct provider_job *j, yyjson_mut_val *list, const char *model)
 {
     const struct edge_route *from = edge_targets_route(provider_job_targets(j), model);
     const struct edge_route *to = edge_targets_route(&j->after->all, model);
@@ -42,9 +76,14 @@ static void put_if_moved(const struct provider_job *j, yyjson_mut_val *list, con
     provider_job_put(j, move, "model", model);
     put_providers(j, move, "from", from);
     put_providers(j, move, "to", to);
+    if (to == NULL || strcmp(to->model, model) != 0)
+        return;
+    warn_of_api(j, to, &edge_dialect_chat);
+    warn_of_api(j, to, &edge_dialect_messages);
+    warn_of_api(j, to, &edge_dialect_responses);
 }
 
-static void put_moved(const struct provider_job *j)
+static void put_moved(struct provider_job *j)
 {
     const struct edge_targets *before = provider_job_targets(j), *after = &j->after->all;
     yyjson_mut_val *list = yyjson_mut_obj_add_arr(j->call->doc, j->call->out, "moved");
@@ -174,7 +213,10 @@ static void warn_of_new_provider(struct provider_job *j, const struct section *s
     const struct edge_provider *p = edge_targets_provider(&j->after->all, proto_str_of(s->name));
     const struct provider_preset *preset = provider_preset_named(p->kind->name);
     if (!has_target(&j->after->all, p))
-        provider_job_warn(j, "%s serves no model until a route names it", p->name);
+        provider_job_warn(j,
+                          "%s serves no model until a route names it, as in: holdfastctl provider "
+                          "route MODEL --to %s",
+                          p->name, base_shell_word(p->name).text);
     if (preset != NULL && !preset->keyless && !provider_secrets_differ(s, NULL))
         provider_job_warn(j, "%s has no key", p->name);
 }

@@ -42,6 +42,10 @@ static bool refuse_api(const struct edge_request *r, struct edge_error *error)
                           r->asked, r->call.dialect->path);
     if (apis != 0)
         edge_error_add(error, " Its APIs are: %s.", names);
+    const struct edge_route *any = r->targets->any_route;
+    if (r->alias == NULL && any != NULL && edge_targets_route(r->targets, r->asked) == any &&
+        edge_dialect_falls_back(r->call.dialect, any))
+        edge_error_add(error, " It has no route of its own: check its name, or ask for a route.");
     return false;
 }
 

@@ -129,6 +129,25 @@ test('F89_the_404_of_an_unknown_server_names_the_setting_that_helps', async (t) 
     assert.deepEqual([(await call('messages', 'own')).status, (await call('responses', 'own')).status], [200, 200]);
 });
 
+test('F89_a_route_over_different_apis_says_where_its_order_does_not_hold', async (t) => {
+    await withProvider(t, 'anthropic');
+    await withProvider(t, 'openai');
+    assert.match((await call('responses', 'gtp-4o')).json.error.message, /no route of its own: check its name/);
+    assert.match(String((await withProvider(t, 'groq')).warnings), /holdfastctl provider route MODEL --to my-groq/);
+    const { warnings } = await m.ctl('provider', 'route', 'claude-haiku-4-5', '--to', 'my-anthropic,my-openai=gpt-4o-mini');
+    assert.deepEqual(warnings.map((warning) => warning.split(',')[0]), [
+        'my-openai gets no calls of claude-haiku-4-5 at /v1/messages',
+        'calls of claude-haiku-4-5 at /v1/responses go to my-openai first',
+        'my-anthropic gets no calls of claude-haiku-4-5 at /v1/responses',
+    ]);
+    await call('responses', 'claude-haiku-4-5');
+    assert.equal(front.calls.at(-1), 'responses');
+
+    await m.ctl(...warnings[0].split('holdfastctl ')[1].split(' '));
+    const again = await m.ctl('provider', 'route', 'claude-sonnet-5', '--to', 'my-anthropic,my-openai=gpt-4o-mini');
+    assert.doesNotMatch(String(again.warnings), /\/v1\/messages/);
+});
+
 test('F89_a_prompt_for_claude_is_not_translated_for_the_provider_of_all_other_models', async (t) => {
     await withProvider(t, 'groq');
     assert.match((await call('messages', 'claude-haiku-4-5')).json.error.message, /is not served at/);
