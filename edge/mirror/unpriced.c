@@ -2,10 +2,13 @@
 #include "edge/mirror/unpriced.h"
 
 #include "proto/base/clock.h"
+#include "proto/provider/preset.h"
 
 #include <pthread.h>
 #include <stdio.h>
 #include <string.h>
+
+enum { NOTICE_LEVEL = 15 };
 
 static struct refused {
     char model[PROTO_NAME_MAX + 1];
@@ -46,27 +49,54 @@ void edge_unpriced_count(const char *model)
     pthread_mutex_unlock(&lock);
 }
 
-static void list_model(struct attention_list *list, const struct edge_prices *prices,
-                       const struct edge_route *first, const char *model)
+static bool lacks_price(const struct edge_prices *prices, const struct edge_route *first,
+                        const char *model)
 {
     for (const struct edge_route *route = first; route != NULL; route = route->next)
         if (edge_prices_row(prices, route, model) != NULL)
-            return;
-    if (first != NULL)
-        attention_say(list, ATTENTION_provisional_price, model, 0,
-                      "Run 'holdfastctl price update', or set its price on the page Models and "
-                      "prices. If the name is mistyped, correct the client.",
-                      "Calls of the model %s are refused, because it has no price at %s.", model,
-                      first->provider->name);
+            return false;
+    return first != NULL;
+}
+
+static bool is_expected(const struct edge_route *route, const char *model)
+{
+    const struct provider_preset *preset = provider_preset_named(route->provider->kind->name);
+    if (!route->wild)
+        return true;
+    if (preset == NULL || preset->example_model == NULL)
+        return false;
+    return strcmp(preset->example_model, model) == 0 ||
+           (preset->usual_models != NULL && edge_list_has(preset->usual_models, model));
+}
+
+static void say(struct attention_list *list, const char *subject, const char *model,
+                const struct edge_route *route)
+{
+    attention_say(list, ATTENTION_provisional_price, subject, 0,
+                  "Run 'holdfastctl price update', or set its price on the page Models and "
+                  "prices. If the name is mistyped, correct the client.",
+                  "Calls of the model %s are refused, because it has no price at %s.", model,
+                  route->provider->name);
 }
 
 void edge_unpriced_list(struct attention_list *list, const struct edge_prices *prices,
-                        const struct edge_targets *targets)
+                        const struct edge_targets *targets, unsigned level)
 {
     const uint64_t now_ms = base_mono_ms();
+    const struct refused *most = NULL; /* The unexpected model with the most calls. */
     pthread_mutex_lock(&lock);
-    for (const struct refused *r = table; r < table + EDGE_UNPRICED_MODELS; r++)
-        if (r->calls >= EDGE_UNPRICED_CALLS && is_recent(r, now_ms))
-            list_model(list, prices, edge_targets_route(targets, r->model), r->model);
+    for (const struct refused *r = table; r < table + EDGE_UNPRICED_MODELS; r++) {
+        if (r->calls < EDGE_UNPRICED_CALLS || !is_recent(r, now_ms))
+            continue;
+        const struct edge_route *route = edge_targets_route(targets, r->model);
+        if (!lacks_price(prices, route, r->model))
+            continue;
+        if (is_expected(route, r->model))
+            say(list, r->model, r->model, route);
+        else if (most == NULL || r->calls > most->calls)
+            most = r;
+    }
+    if (most != NULL && level >= NOTICE_LEVEL)
+        say(list, "*", most->model, edge_targets_route(targets, most->model));
     pthread_mutex_unlock(&lock);
 }

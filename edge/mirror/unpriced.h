@@ -3,7 +3,8 @@
  * attention. All workers share one table, and any thread may call these functions.
  *
  * Clients choose the names. So a single typing error is not listed, and a new name replaces the one
- * that was refused longest ago.
+ * that was refused longest ago. Only a model that a route or a preset names is a fault. All others
+ * share one notice with the subject `*`, so no client can fail `status --check` or cause an alert.
  */
 #ifndef HOLDFAST_EDGE_MIRROR_UNPRICED_H
 #define HOLDFAST_EDGE_MIRROR_UNPRICED_H
@@ -18,8 +19,9 @@ enum {
 };
 
 void edge_unpriced_count(const char *model);
-/* Adds a line for each such model that has a route, and still lacks a price. */
+/* Adds a line for each such model that has a route, and still lacks a price. Nodes before
+ * level 15 would take the notice for a fault. */
 void edge_unpriced_list(struct attention_list *list, const struct edge_prices *prices,
-                        const struct edge_targets *targets);
+                        const struct edge_targets *targets, unsigned level);
 
 #endif

@@ -55,10 +55,33 @@ static void drop_replaced(struct provider_job *j, const struct section *given)
         provider_model_drop(j, names.model);
 }
 
-static void ignore_given(struct provider_job *j)
+static bool gives_target(const struct provider_job *j, const char *model, const char *provider)
 {
     for (const struct section *s = j->given.first; s != NULL; s = s->next) {
         const struct names names = names_of(s);
+        if (names.provider != NULL && strcmp(names.provider, provider) == 0 &&
+            strcmp(names.model, model) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* `name` is a provider or a model. The targets of a model count only together. */
+static bool concerns(const struct provider_job *j, const struct section *s, const char *name)
+{
+    const struct names names = names_of(s);
+    if (strcmp(names.model, name) == 0)
+        return true;
+    return names.provider != NULL && gives_target(j, names.model, name);
+}
+
+/* Ignores the given sections that concern the provider or model `name`, or all if that is NULL. */
+static void ignore_given(struct provider_job *j, const char *name)
+{
+    for (const struct section *s = j->given.first; s != NULL; s = s->next) {
+        const struct names names = names_of(s);
+        if (name != NULL && !concerns(j, s, name))
+            continue;
         if (names.provider != NULL)
             provider_ignore_target(j, names.model, names.provider);
         else
@@ -115,10 +138,10 @@ void provider_adopt(struct provider_job *j)
     if (!take_sections(j, provider_text(j, "text"), skipped))
         return;
     yyjson_mut_obj_add_val(j->call->doc, j->call->out, "skipped", skipped);
-    const bool everywhere = provider_flag(j, "everywhere") && provider_may_ignore(j);
+    const bool everywhere = provider_field(j, "everywhere") != NULL && provider_may_ignore(j);
     yyjson_mut_obj_add_bool(j->call->doc, j->call->out, "everywhere", everywhere);
     if (everywhere)
-        ignore_given(j);
+        ignore_given(j, provider_text(j, "everywhere"));
     for (const struct section *s = j->given.first; s != NULL; s = s->next)
         if (s->schema == &schema_provider)
             proto_text_printf(&t, " %s", s->name);
@@ -133,7 +156,7 @@ bool provider_adopt_assume(struct provider_job *j)
         return admin_call_fail_field(j->call, "adopted", " is only for a dry run");
     if (!take_sections(j, provider_text(j, "adopted"), yyjson_mut_arr(j->call->doc)))
         return false;
-    ignore_given(j);
+    ignore_given(j, NULL);
     base_typed_free(j->text);
     j->text = sections_text(&j->edited, SECTIONS_WITH_SECRETS);
     if (j->text == NULL)

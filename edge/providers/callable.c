@@ -1,15 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
  * GET /admin/v1/provider/models lists the priced models that this edge can call, with their
- * providers. Every API key gets the same facts from /v1/models, so any credential may ask.
+ * providers. Any credential may ask. Like /v1/models, it shows a tenant only the allowed models, and
+ * only the first provider of each.
  */
 #include "edge/providers/job.h"
 
+#include "edge/admin/edit_token.h"
+#include "edge/serve/models.h"
 #include "edge/target/known.h"
 #include "proto/prices/edit.h"
 
-static void put_model(struct admin_call *c, const char *model, const struct edge_route *first,
-                      const struct edge_price *price)
+static void put_model(struct admin_call *c, const struct proto_identity *who, const char *model,
+                      const struct edge_route *first, const struct edge_price *price)
 {
+    const bool sees_all = admin_sees_providers(c->port->config, who);
+    if (!sees_all && !edge_models_offer(c->port->calls_context, who, model))
+        return;
     yyjson_mut_val *row = yyjson_mut_arr_add_obj(c->doc, yyjson_mut_obj_get(c->out, "models"));
     yyjson_mut_obj_add_strncpy(c->doc, row, "model", model, base_typed_utf8(model, strlen(model)));
     yyjson_mut_obj_add_strcpy(c->doc, row, "price_row", price->model);
@@ -17,28 +23,32 @@ static void put_model(struct admin_call *c, const char *model, const struct edge
     for (const struct edge_route *r = first; r != NULL; r = r->next) {
         const char *name = r->provider->name;
         yyjson_mut_arr_add_strncpy(c->doc, providers, name, base_typed_utf8(name, strlen(name)));
+        if (!sees_all)
+            break;
     }
 }
 
-static void put_named_models(struct admin_call *c, const struct edge_context *ctx)
+static void put_named_models(struct admin_call *c, const struct proto_identity *who)
 {
+    const struct edge_context *ctx = c->port->calls_context;
     const struct edge_targets *t = ctx->view->targets;
     for (const struct edge_route *r = t->routes; r < t->routes + t->n_routes; r++) {
         const struct edge_price *price = edge_prices_row(ctx->prices, r, r->model);
         if (!r->wild && price != NULL && r == edge_targets_route(t, r->model))
-            put_model(c, r->model, r, price);
+            put_model(c, who, r->model, r, price);
     }
 }
 
 /* A host such as Groq has a model only if the catalogue has a row PROVIDER/MODEL. */
-static void put_if_served(struct admin_call *c, const struct edge_context *ctx,
+static void put_if_served(struct admin_call *c, const struct proto_identity *who,
                           const struct edge_price *row, const char *model)
 {
+    const struct edge_context *ctx = c->port->calls_context;
     const struct edge_route *route = edge_targets_route(ctx->view->targets, model);
     if (route == NULL || !route->wild || edge_prices_row(ctx->prices, route, model) != row)
         return;
     if (model != row->model || edge_named_model(route, model))
-        put_model(c, model, route, row);
+        put_model(c, who, model, route, row);
 }
 
 static void on_identity(struct admin_call *c, const struct ledger_answer *a)
@@ -52,14 +62,14 @@ static void on_identity(struct admin_call *c, const struct ledger_answer *a)
         return;
     }
     yyjson_mut_obj_add_arr(c->doc, c->out, "models");
-    put_named_models(c, ctx);
+    put_named_models(c, &who.whoami);
     for (uint32_t i = 0; (row = edge_prices_at(ctx->prices, i)) != NULL; i++) {
         const char *slash = strchr(row->model, '/');
         if (prices_without_option(proto_str_of(row->model)).n < strlen(row->model))
             continue;
-        put_if_served(c, ctx, row, row->model);
+        put_if_served(c, &who.whoami, row, row->model);
         if (slash != NULL)
-            put_if_served(c, ctx, row, slash + 1);
+            put_if_served(c, &who.whoami, row, slash + 1);
     }
     admin_call_reply(c, 200);
 }

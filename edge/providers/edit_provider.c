@@ -4,6 +4,7 @@
 #include "edge/providers/job.h"
 
 #include "edge/providers/secrets.h"
+#include "edge/target/apis.h"
 #include "proto/printed.h"
 #include "proto/provider/preset.h"
 
@@ -119,6 +120,8 @@ static bool add_section(struct provider_job *j, const char *name,
     if (kind == NULL)
         return true;
     set_cap_hosts(j, s, kind->name);
+    if (!edge_apis_are_default(kind, url) && section_get(s, "dialects") == NULL)
+        section_set(s, "dialects", edge_apis_of_kind(kind, url));
     if (kind->counters != 0 && section_get(s, "count_input") == NULL)
         section_set(s, "count_input", "all");
     return true;

@@ -72,7 +72,7 @@ static const char *fault_of(const struct verb *verb, const char *name, yyjson_mu
     if (!edge_list_has(verb->required, name) && !edge_list_has(verb->optional, name) &&
         !(verb->changes && edge_list_has(of_every_change, name)))
         return ": no such field";
-    if (edge_list_has("dry_run force everywhere keep_local", name))
+    if (edge_list_has("dry_run force keep_local", name))
         return yyjson_mut_is_bool(v) ? NULL : ": expected true or false";
     if (strcmp(name, "version") == 0 || verb->run == provider_rollback)
         return is_version(v) ? NULL : ": expected the number of a version";

@@ -45,12 +45,16 @@ static bool is_mock(const struct edge_targets *t, const struct edge_provider *p)
 }
 
 /* The mock invents an answer for every model, so any provider replaces it. A real server gives `*`
- * up only to a first provider whose models no prefix covers. */
+ * up only on request, and to a first provider whose models no prefix covers. */
 static bool replaces_local_server(const struct provider_job *j, const struct edge_route *any,
                                   const struct provider_preset *preset)
 {
+    if (any->origin != EDGE_FROM_DOCUMENT && !provider_may_ignore(j))
+        return false;
     if (is_mock(&j->before->all, any->provider))
         return true;
+    if (provider_field(j, "keep_local") == NULL)
+        return false;
     const unsigned n_local = any->provider->origin == EDGE_FROM_FILE ? 0 : 1;
     const bool needs_any = preset->models == NULL || preset == &provider_presets[PRESET_openai];
     return needs_any && !preset->self_hosted && j->before->document.n_providers == n_local;
@@ -60,15 +64,8 @@ static void take_from_local_server(struct provider_job *j, const char *name,
                                    const struct edge_route *any)
 {
     provider_model_take(j, "*", name);
-    if (any->origin == EDGE_FROM_DOCUMENT)
-        return;
-    if (provider_may_ignore(j))
+    if (any->origin != EDGE_FROM_DOCUMENT)
         provider_ignore_target(j, "*", any->provider->name);
-    else
-        provider_job_warn(j,
-                          "%s keeps all models without a route: delete [route *] from each "
-                          "edge.conf, and reload",
-                          any->provider->name);
 }
 
 void provider_usual_models_append(struct provider_job *j, const char *name,

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/target/provider.h"
 
+#include "edge/target/apis.h"
 #include "edge/target/connection.h"
 #include "edge/target/path.h"
 #include "edge/target/source.h"
 #include "proto/base/random.h"
 #include "proto/price.h"
 #include "proto/printed.h"
-#include "proto/provider/preset.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -257,27 +257,13 @@ void edge_provider_name_dialects(struct proto_text *t, uint32_t dialects)
             proto_text_printf(t, "%s%s", dialects & ((1u << i) - 1) ? ", " : "", dialect_names[i]);
 }
 
-/* Returns NULL if the provider's APIs are not known. */
-static const char *dialects_of_preset(const struct edge_provider *p)
-{
-    const struct provider_preset *preset = provider_preset_named(p->kind->name);
-    const char *url = p->server.base_url;
-    if (preset == NULL)
-        return NULL;
-    if (preset->anthropic_apart && strstr(url, "/anthropic/") != NULL)
-        return "messages";
-    if (preset->dialects_urls != NULL && !edge_kind_matches(preset->dialects_urls, url))
-        return NULL;
-    return preset->dialects;
-}
-
 static int read_dialects(const struct reading *r, struct edge_provider *p)
 {
     const char *list = r->values.dialects.text;
     if (list == NULL && edge_path_is_vertex(p))
         list = "chat gemini";
-    if (list == NULL)
-        list = dialects_of_preset(p);
+    if (list == NULL && edge_apis_are_default(p->kind, p->server.base_url))
+        list = edge_apis_of_kind(p->kind, p->server.base_url);
     if (list == NULL)
         return 0;
     for (size_t n; (n = strcspn(list, " ,")) > 0; list += n + strspn(list + n, " ,")) {

@@ -47,9 +47,9 @@
 #define ADOPTED \
     "'adopted':{'type':'string','description':'for a dry run: a text of provider/adopt to assume'}"
 #define KEEP_LOCAL \
-    "'keep_local':{'type':'boolean','description':'a local server keeps the route *'}"
+    "'keep_local':{'type':'boolean','description':'unless given, only the mock loses the route *'}"
 #define EVERYWHERE \
-    "'everywhere':{'type':'boolean','description':'all edges ignore these sections in their files'}"
+    "'everywhere':{'type':'string','description':'a provider or model whose sections all edges ignore'}"
 #define CHANGE(verb, summary, required, fields) \
     {"provider/" verb, summary " It needs the edit token.", \
      OBJECT(required, fields "," SWITCH("dry_run") "," SWITCH("force") "," \

@@ -3,7 +3,7 @@
 // Each provider is the mock, behind a front that has only that provider's real paths.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -148,6 +148,16 @@ test('F89_a_route_over_different_apis_says_where_its_order_does_not_hold', async
     assert.doesNotMatch(String(again.warnings), /\/v1\/messages/);
 });
 
+test('F89_a_relay_that_is_configured_only_by_its_kind_gets_each_api_as_it_is', async () => {
+    appendFileSync(m.file('edge.conf'), `[provider relay]\nkind = mistral\nbase_url = ${urlOf('xai')}\napi_key_file = ${join(m.home, 'right.key')}\n`
+        + '[route relayed]\nprovider = relay\nprice_model = gpt-4o-mini\n');
+    m.started.at(-1).signal('SIGHUP');
+    await until('the reload', async () => (await m.ctl('provider', 'list')).providers.length === 1);
+    for (const api of ALL) {
+        assert.deepEqual([(await call(api, 'relayed')).status, front.calls.at(-1)], [200, api]);
+    }
+});
+
 test('F89_a_prompt_for_claude_is_not_translated_for_the_provider_of_all_other_models', async (t) => {
     await withProvider(t, 'groq');
     assert.match((await call('messages', 'claude-haiku-4-5')).json.error.message, /is not served at/);
@@ -165,13 +175,13 @@ test('F80_dashscope_s_refusal_names_the_international_host', async () => {
 });
 
 test('F89_calls_without_a_price_need_attention_until_the_update_that_add_offers', async (t) => {
-    const lines = async () => (await m.ctl('status')).attention.filter((line) => /has no price/.test(line.text)).map((line) => line.subject);
+    const lines = async () => (await m.ctl('status')).attention.filter((line) => /has no price/.test(line.text)).map((line) => `${line.severity} ${line.subject}`);
     await withProvider(t, 'dashscope');
-    for (const model of ['qwen-typo', 'qwen-max', 'qwen-max', 'qwen-max']) {
+    for (const model of ['qwen-once', ...Array(3).fill(['qwen-typo', 'qwen-max']).flat()]) {
         assert.equal((await call('chat', model)).json.error.code, 'model_unpriced');
     }
-    await until('the line', async () => (await lines()).length > 0);
-    assert.deepEqual(await lines(), ['qwen-max']);
+    await until('the lines', async () => (await lines()).length > 1);
+    assert.deepEqual(await lines(), ['warning qwen-max', 'notice *']);
 
     front.catalogue = { 'dashscope/qwen-max': PRICE };
     const dialogue = [['API key of second', `${PROVIDER_KEY}\n`], ['Download today', 'yes\ny\n']];
@@ -181,7 +191,7 @@ test('F89_calls_without_a_price_need_attention_until_the_update_that_add_offers'
     t.diagnostic(shown);
     assert.equal(status, 0, shown);
     assert.equal((await call('chat', 'qwen-max')).status, 200);
-    await until('the line to end', async () => (await lines()).length === 0);
+    await until('the line to end', async () => (await lines()).length === 1);
 });
 
 test('F40_a_call_of_a_model_without_a_route_is_listed_with_its_name', async () => {

@@ -2,7 +2,9 @@
 // F80: it does not matter whether a provider stands in edge.conf or in the shared document. Every provider is a mock.
 // HOLDFAST_PICTURES=DIR saves a picture of each page that is checked.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { DESKTOP, assertAccessible, launchBrowser, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
@@ -70,12 +72,45 @@ test('F80_the_command_leaves_and_removes_the_mock_at_every_edge', async (t) => {
     assert.deepEqual(await costs('gtp-4o'), ['model_unpriced', 'model_unpriced']);
     assert.deepEqual(await costs('mock-small'), [LOCAL_COST, LOCAL_COST]);
     const { stdout } = await m.provider('remove', 'local');
-    assert.match(stdout, /mock-small goes to groq \(before: local\)[^]*the other edges ignore these sections/);
+    assert.match(stdout, /mock-small goes to groq \(before: local\)[^]*the other edges ignore the sections of local/);
     assert.deepEqual(await costs('gpt-4o'), [GPT_4O_COST, GPT_4O_COST]);
     const received = async () => (await (await fetch(`${local}/mock/stats`)).json()).received;
     const before = await received();
     await costs('mock-small');
     assert.equal(await received(), before);
+});
+
+test('F80_a_real_local_server_loses_all_other_models_only_in_an_unedited_file', async (t) => {
+    const server = createServer((request, response) => response.end('{"object":"list","data":[{"id":"llama"}]}'));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close().closeAllConnections());
+    const m = await start(t, {}, '--local-url', `http://127.0.0.1:${server.address().port}/v1`);
+    const add = () => m.provider('add', 'openai', '--base-url', `${paid}/v1`, '--key-file', 'paid.key');
+    const ofAny = async () => (await m.ctl('provider', 'list')).routes.find(({ model }) => model === '*').targets[0].provider;
+    const unedited = m.edgeConf();
+    appendFileSync(m.file('edge.conf'), '; Our prompts stay here.\n');
+    assert.deepEqual([(await add()).status, await ofAny()], [0, 'local']);
+    await m.ctl('provider', 'remove', 'openai');
+    writeFileSync(m.file('edge.conf'), unedited);
+    assert.match((await add()).stdout, /\[route \*\] was removed from edge.conf/);
+    assert.equal(await ofAny(), 'openai');
+});
+
+test('F80_a_change_takes_only_its_own_sections_from_the_files_of_other_edges', async (t) => {
+    const m = await start(t, { OPENAI_API_KEY: PROVIDER_KEY }, '--yes', '--local-url', `${local}/v1`);
+    const other = new Machine(t, paid, {});
+    await m.shell('holdfastctl add-edge --dir holdfast --host 127.0.0.4 --plain-http');
+    await other.setup('--join', join(m.home, 'edge-10'));
+    await other.run();
+    await until('both edges to report', async () => (await m.ctl('provider', 'list')).edges.length === 2);
+    await m.ctl('provider', 'set', 'openai', '--set', 'price_factor=2');
+    assert.deepEqual((await m.ctl('provider', 'list')).ignored, ['provider openai', 'target * openai']);
+
+    // A key learns no more than /v1/models tells it.
+    await m.ctl('provider', 'route', 'gpt-4o', '--to', 'openai,local');
+    const url = `${new URL((await m.ctl('web')).link).origin}/admin/v1/provider/models`;
+    const { models } = await (await fetch(url, { headers: { authorization: `Bearer ${m.key}` } })).json();
+    assert.deepEqual(models.find(({ model }) => model === 'gpt-4o').providers, ['openai']);
 });
 
 test('F80_the_page_asks_before_it_leaves_the_mock_and_then_removes_it', async (t) => {

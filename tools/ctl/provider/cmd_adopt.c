@@ -16,7 +16,7 @@ struct adopt {
     const struct args *a;
     const char *file; /* NULL: the edge.conf beside ctl.conf. */
     bool force;
-    bool everywhere; /* All edges are to ignore the sections in their files. */
+    const char *everywhere; /* The provider or model whose sections all edges are to ignore. */
     struct disk_path path, dir;
     struct place place; /* It is set only if the file is that of a setup. */
     char *text;
@@ -97,7 +97,7 @@ static int send_sections(struct adopt *d)
         return rv;
     out_bool(c, body, "force", d->force);
     if (d->everywhere)
-        out_bool(c, body, "everywhere", true);
+        out_text(c, body, "everywhere", d->everywhere);
     if (d->moved.first)
         rv = provider_change(c, d->a, "adopt", body);
     else
@@ -147,10 +147,14 @@ static bool has_reloaded(yyjson_mut_val *list, const void *moved)
            !has_row_of_file(yyjson_mut_obj_get(list, "routes"), "model", &schema_route, moved);
 }
 
-static void tell_of_other_edges(struct ctl *c)
+static void tell_of_other_edges(const struct adopt *d)
 {
+    struct ctl *c = d->c;
     if (yyjson_mut_is_true(yyjson_mut_obj_get(c->out, "everywhere")))
-        provider_notice(c, "the other edges ignore these sections in their files from now on");
+        provider_notice(c, disk_format("the other edges ignore the sections of %s in their files "
+                                       "from now on. The rest of their files still wins",
+                                       d->everywhere)
+                               .text);
     else
         provider_notice(
             c, "the other edges' files still win: delete these sections there, and reload");
@@ -166,7 +170,7 @@ static int reload(struct adopt *d)
     if (rv != CTL_OK)
         return rv;
     if (yyjson_mut_arr_size(yyjson_mut_obj_get(c->out, "edges")) > 1)
-        tell_of_other_edges(c);
+        tell_of_other_edges(d);
     if (!signalled) {
         provider_notice(c, "send SIGHUP to this file's edge, so that it uses the shared sections");
     } else if (!provider_await(c, has_reloaded, &d->moved, &list)) {
@@ -299,7 +303,8 @@ static int change_with_file(struct adopt *d, yyjson_mut_val *list, yyjson_mut_va
     if (unmovable || !d->moved.first)
         return provider_change(c, d->a, verb, body);
     /* The command can reload only the edge of its own setup. */
-    d->everywhere = yyjson_mut_arr_size(yyjson_mut_obj_get(list, "edges")) > 1 || !d->place.dir[0];
+    if (yyjson_mut_arr_size(yyjson_mut_obj_get(list, "edges")) > 1 || !d->place.dir[0])
+        d->everywhere = admin_text_of(body, strcmp(verb, "route") == 0 ? "model" : "name").p;
     return adopt_for(d, body);
 }
 
@@ -315,10 +320,14 @@ int provider_change_adopting(struct ctl *c, const struct args *a, yyjson_mut_val
     if (!needs_file(list, body))
         return provider_change(c, a, a->command->name, body);
     int rv = open_file(&d);
-    if (rv == CTL_OK)
+    const bool is_open = rv == CTL_OK;
+    if (is_open)
         rv = change_with_file(&d, list, body);
     close_file(&d);
-    return rv;
+    if (is_open)
+        return rv;
+    c->error[0] = '\0'; /* A shared route can be changed without the file, and the edge warns. */
+    return provider_change(c, a, a->command->name, body);
 }
 
 /* ---- the command ---- */

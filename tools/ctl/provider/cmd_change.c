@@ -135,6 +135,64 @@ static int put_first_key(struct ctl *c, const struct args *a, const struct provi
                   preset->title);
 }
 
+static yyjson_mut_val *any_route(yyjson_mut_val *list)
+{
+    JSON_EACH (route, yyjson_mut_obj_get(list, "routes"))
+        if (strcmp(admin_text_of(route, "model").p, "*") == 0)
+            return route;
+    return NULL;
+}
+
+static bool file_hides_no_wildcard(yyjson_mut_val *list, const void *unused)
+{
+    (void)unused;
+    return !yyjson_mut_is_true(yyjson_mut_obj_get(any_route(list), "replaced"));
+}
+
+static size_t count_shared(yyjson_mut_val *list)
+{
+    size_t n = 0;
+    JSON_EACH (provider, yyjson_mut_obj_get(list, "providers"))
+        if (strcmp(admin_text_of(provider, "source").p, "shared") == 0)
+            n++;
+    return n;
+}
+
+static void drop_warnings_on(struct ctl *c, const char *section)
+{
+    yyjson_mut_val *warning;
+    yyjson_mut_arr_iter all = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(c->out, "warnings"));
+    while ((warning = yyjson_mut_arr_iter_next(&all)) != NULL)
+        if (strstr(admin_text(warning).p, section))
+            (void)yyjson_mut_arr_iter_remove(&all);
+}
+
+/* After a setup with a local server, such as the mock, the [route *] of edge.conf wins over that of
+ * the first shared provider. If no prefix covers all of that provider's models, it needs the route.
+ * From level 15 on, the edge has taken the route from the mock already. */
+static int take_route_of_local_server(struct ctl *c)
+{
+    yyjson_mut_val *list = NULL;
+    bool removed = false;
+    const struct disk_path dir = provider_folder_of(c->conf.path);
+    if (c->url != c->conf.web_url || !disk_has(dir.text, PLACE_DONE))
+        return CTL_OK;
+    int rv = provider_get(c, "list", NULL, &list);
+    if (rv == CTL_OK && count_shared(list) == 1 && !file_hides_no_wildcard(list, NULL))
+        rv = setup_remove_local_route(c, dir.text, &removed);
+    if (rv != CTL_OK || !removed)
+        return rv;
+    if (!provider_await(c, file_hides_no_wildcard, NULL, &list)) {
+        provider_notice(
+            c, "[route *] was removed from edge.conf, but the edge has not reloaded: see its log");
+        return CTL_UNWELL;
+    }
+    drop_warnings_on(c, "[route *]");
+    provider_notice(c, "[route *] was removed from edge.conf: models without a route go to this "
+                       "provider, at their own prices");
+    return CTL_OK;
+}
+
 /* The provider is added, whatever becomes of the update. */
 static void offer_price_update(struct ctl *c, const struct args *a)
 {
@@ -184,6 +242,9 @@ static int add(void *ctx, const struct args *a)
         rv = put_first_key(c, a, preset, body);
     if (rv == CTL_OK)
         rv = provider_change(c, a, "add", body);
+    const bool needs_any_route = !preset->models || preset == &provider_presets[PRESET_openai];
+    if (rv == CTL_OK && needs_any_route && !preset->self_hosted && !args_given(a, "dry-run"))
+        rv = take_route_of_local_server(c);
     rv = provider_report(c, rv);
     if (rv == CTL_OK && may_offer_prices(c, a))
         offer_price_update(c, a);

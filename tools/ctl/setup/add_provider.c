@@ -3,7 +3,7 @@
  * lacks it. The routes become those of a first setup with both.
  *
  * The record has a hash of edge.conf. If anybody else has changed that file, it stays as it is, and
- * unapplied.c tells what to do.
+ * unapplied.c tells what to do. `provider add` takes [route *] from the local server on the same terms.
  */
 #include "proto/base/file.h"
 #include "proto/hash.h"
@@ -169,4 +169,28 @@ int setup_reload_edge(struct ctl *c, const struct place *p, bool *done)
         return ctl_fail(c, CTL_USAGE, "failed",
                         "the provider was added, but the edge was not reloaded: send it SIGHUP");
     return CTL_OK;
+}
+
+int setup_remove_local_route(struct ctl *c, const char *dir, bool *removed)
+{
+    struct setup s = {.c = c};
+    struct setup_stands stands = {0};
+    int rv = place_find(c, dir, &s.place);
+    if (rv == CTL_OK)
+        rv = rights_lower_or_refuse(c, &s.place);
+    if (rv == CTL_OK)
+        rv = setup_read_record(c, dir, &s.record);
+    if (rv == CTL_OK)
+        rv = setup_read_stands(&s, &stands);
+    const bool began_local = yyjson_mut_obj_get(s.record, "models") != NULL;
+    const bool edits =
+        rv == CTL_OK && began_local && !stands.has[PROVIDER_OPENAI] && is_as_first_written(&s);
+    if (edits) {
+        rights_restore_for_top(&s.place);
+        rv = INI_SET(c, dir, "edge.conf", {.section = "route *"});
+    }
+    (void)rights_restore();
+    if (rv != CTL_OK || !edits)
+        return rv;
+    return setup_reload_edge(c, &s.place, removed);
 }

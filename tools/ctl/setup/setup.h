@@ -120,6 +120,9 @@ setup_step setup_update_record;
 
 /* ---- add_provider.c ---- */
 setup_step setup_add_providers;
+/* Removes the [route *] to the local server from the edge.conf in `dir`, so that the shared one
+ * counts, and reloads the edge. *removed stays false where that is not safe. */
+int setup_remove_local_route(struct ctl *c, const char *dir, bool *removed);
 /* Reloads the installation's edge. *done stays false if systemd and `run` do not run it. */
 int setup_reload_edge(struct ctl *c, const struct place *p, bool *done);
 /* Notes a hash of DIR/edge.conf in the record, by which a later setup sees an edit. */

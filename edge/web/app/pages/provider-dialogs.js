@@ -81,7 +81,7 @@ async function keepsLocal(local, added) {
 /** @param {Providers} list @param {object} request */
 async function sendNewProvider({ routes }, request) {
     const local = routes.find(({ model }) => model === '*')?.targets.find(({ price_row }) => price_row === 'local')?.provider;
-    const preview = local ? await postEdit('provider/add', { ...request, dry_run: true }) : null;
+    const preview = local ? await postEdit('provider/add', { ...request, keep_local: false, dry_run: true }) : null;
     const move = preview?.moved.find(({ model }) => model === '*');
     if (!local || !move || move.to.includes(local)) {
         return postEdit('provider/add', request);
