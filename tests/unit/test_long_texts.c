@@ -431,7 +431,8 @@ static void words_are_found_as_by_memmem(void **state)
         put_inside(below(100));
         put(ANY(hours));
         put_inside(below(2) * below(100));
-        struct edge_call call = {.body = fenced(), .body_len = length};
+        struct edge_call call = {
+            .dialect = &edge_dialect_chat, .body = fenced(), .body_len = length};
         edge_call_fit(&call, &route, "m", 0, 0);
         assert_int_equal(call.hour_cache, has("\"ttl\":1") || has("\"TTL\"") || has("\\u0074"));
         assert_int_equal(edge_text_has(call.body, length, word), has(word));
