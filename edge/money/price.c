@@ -235,8 +235,11 @@ const struct edge_price *edge_price_billed(const struct edge_try *t, const struc
     if (*region != '\0' && edge_region_is_in(region, proto_str_of(t->bound->price_model)))
         region = "";
     const struct edge_price *row = billed_tier(t, &usage->tier, held);
-    if (row == NULL && (row = edge_row_with(t, region)) != NULL)
-        region = "";
+    if (row == NULL) {
+        row = edge_row_with(t, region);
+        if (row != NULL)
+            region = "";
+    }
     const struct edge_price *ran =
         edge_row_at_speed(t, usage, row != NULL ? row->model : t->bound->price_model);
     row = ran != NULL ? ran : row;

@@ -11,6 +11,7 @@
 #include "edge/money/price.h"
 #include "proto/base/check.h"
 #include "proto/base/random.h"
+#include "tests/sim/wrap.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -30,25 +31,20 @@ static const struct proto_hash token = {{1}};
 
 /* ---- what the linker puts in the place of the catalogue and of chance ---- */
 
-const struct edge_price *__wrap_edge_prices_find(const struct edge_prices *p, const char *model);
-const struct edge_price *__wrap_edge_prices_row(const struct edge_prices *p,
-                                                const struct edge_route *route, const char *model);
-void __wrap_base_random(void *p, size_t n);
-
-const struct edge_price *__wrap_edge_prices_find(const struct edge_prices *p, const char *model)
+WRAP(const struct edge_price *, edge_prices_find, const struct edge_prices *p, const char *model)
 {
     (void)p;
     return strcmp(model, edge.price.model) == 0 ? &edge.price : NULL;
 }
 
-const struct edge_price *__wrap_edge_prices_row(const struct edge_prices *p,
-                                                const struct edge_route *route, const char *model)
+WRAP(const struct edge_price *, edge_prices_row, const struct edge_prices *p,
+     const struct edge_route *route, const char *model)
 {
     (void)route;
     return __wrap_edge_prices_find(p, model);
 }
 
-void __wrap_base_random(void *p, size_t n)
+WRAP(void, base_random, void *p, size_t n)
 {
     for (size_t i = 0; i < n; i++)
         ((uint8_t *)p)[i] = (uint8_t)sim_random(&world.random);

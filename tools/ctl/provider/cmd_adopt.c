@@ -317,7 +317,7 @@ int provider_change_adopting(struct ctl *c, const struct args *a, yyjson_mut_val
     if (has_file && provider_get(c, "list", NULL, &list) == CTL_UNAVAILABLE)
         return CTL_UNAVAILABLE;
     c->error[0] = '\0'; /* The change names its own cause. */
-    if (!needs_file(list, body))
+    if (list == NULL || !needs_file(list, body))
         return provider_change(c, a, a->command->name, body);
     int rv = open_file(&d);
     const bool is_open = rv == CTL_OK;
