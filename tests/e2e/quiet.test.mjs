@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // An installation with few calls or none writes little, and its idle courier still does its job.
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { WriteCounter } from '../bench/lib/writes.mjs';
@@ -27,8 +27,12 @@ function countWrites(t, clock) {
     };
 }
 
-/** A new node saves the cluster's addresses once, on a thread that the fast clock does not move. */
-const savedRoster = (data) => until('the roster', () => existsSync(join(data, 'roster')));
+/**
+ * A new node saves the roster again once it is a member, on a thread that the fast clock does not move.
+ * In MessagePack, the file then ends with `true` and three empty fields.
+ */
+const MEMBER = 'c300c400a0';
+const savedRoster = (data) => until('the roster', () => readFileSync(join(data, 'roster'), 'hex').endsWith(MEMBER));
 
 test('a setup writes nothing while it is idle, and little more than its log for lone calls', async (t) => {
     const CALLS = 40;
