@@ -369,6 +369,7 @@ test('F66_a_reload_keeps_tokens_and_ids_and_waits_for_new_credentials', async ()
     const { id } = await openai().responses.create({ model: 'sidecar', input: 'river', max_output_tokens: 16 });
     const asked = Promise.withResolvers();
     account('late').onToken = (...request) => asked.resolve(request);
+    const earlier = account('down').tokens.length;
     account('down').onToken = null;
     appendFileSync(file('edge-1.conf'), byEntra('late'));
     writeFileSync(file('edge-1.conf'), readFileSync(file('edge-1.conf'), 'utf8').replace('watch_key_file = true', '$&\nid_secret_file = ids'));
@@ -377,7 +378,10 @@ test('F66_a_reload_keeps_tokens_and_ids_and_waits_for_new_credentials', async ()
     assert.equal(await shown('azure'), before[0]);
     account('late').grant(...request);
     await reloaded;
-    assert.deepEqual([await shown('late'), await shown('down')], [account('late').tokens[0], account('down').tokens.at(-1)]);
+    assert.equal(await shown('late'), account('late').tokens[0]);
+    // The old configuration's retry may ask for a token beside the new one, and either can be first.
+    const token = await shown('down');
+    assert.ok(account('down').tokens.slice(earlier).includes(token));
     assert.deepEqual([await shown('azure'), account('azure').asked.length], before);
     assert.equal((await openai().responses.retrieve(id)).id.split('_hf')[0], id.split('_hf')[0]);
 });
