@@ -21,8 +21,8 @@
 #include "edge/money/learn.h"
 #include "edge/target/cause.h"
 #include "edge/target/errors.h"
-#include "proto/base/shell.h"
 #include "proto/base/log.h"
+#include "proto/base/shell.h"
 #include "proto/http/response.h"
 #include "proto/http/server.h"
 
@@ -360,7 +360,8 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
     (void)exchange_translate_answer(x);         /* a proxy's error page passes as it is */
     if (complete && exchange_blames_gateway(x)) /* the client cannot mend it */
         fail(x, "provider_misconfigured", "The provider did not accept the gateway's call.");
-    else if (complete && !explain_caps(x) && !explain_missing_api(x) && !withhold(x, &x->reply.answer) &&
+    else if (complete && !explain_caps(x) && !explain_missing_api(x) &&
+             !withhold(x, &x->reply.answer) &&
              (!costs || exchange_keep_answer(x) || exchange_guard_answer(x)))
         x->finish = FINISH_ANSWER;
     else if (exchange_guard_refuses(x))
@@ -491,7 +492,7 @@ static bool meter_event(void *arg, const char *data, size_t n)
     return hidden;
 }
 
-/* Replaces an error in a provider's own shape by the events at which the client's SDK fails. */
+/* Rewrites an error in an unusual format as the error events that SDKs recognize. */
 static bool restate_error(struct edge_exchange *x, struct proto_str data)
 {
     char id[PROTO_UUID_TEXT];

@@ -16,7 +16,7 @@
 /* References can make a small schema expand without end. Beyond these limits it is not merged. */
 enum {
     PARTS_MAX = 64,       /* Schemas that apply to one value. */
-    MERGE_DEPTH_MAX = 48, /* Levels of the merged schema. */
+    MERGE_DEPTH_MAX = 48, /* How deeply a merged schema may nest. */
     STEPS_MAX = 8 << 20,  /* Values that are visited for all schemas of a request. */
     STEPS_OF_BYTE = 4,    /* Each byte that is written counts as so many steps. */
 };
