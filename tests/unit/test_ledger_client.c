@@ -139,18 +139,22 @@ static void on_frame(void *ctx, struct net_conn *conn, struct net_frame *m)
     unsigned k = atomic_fetch_add(&f->requests, 1);
     CHECK(proto_request_open(&r, &h, &n));
     remember(f, &r, n);
-    const struct step *step = &f->script[k < SCRIPT_MAX ? k : SCRIPT_MAX - 1];
-    if (step->status == GARBAGE)
+    pthread_mutex_lock(&f->mutex);
+    const struct step step = f->script[k < SCRIPT_MAX ? k : SCRIPT_MAX - 1];
+    pthread_mutex_unlock(&f->mutex);
+    if (step.status == GARBAGE)
         send_back(conn, m->tag, "?", 1);
-    else if (step->status != SILENT)
-        answer(f, conn, m->tag, step, h.kind, n);
+    else if (step.status != SILENT)
+        answer(f, conn, m->tag, &step, h.kind, n);
     net_frame_free(m);
 }
 
 static void script(struct fake *f, const struct step *steps, unsigned n)
 {
+    pthread_mutex_lock(&f->mutex);
     for (unsigned i = 0; i < SCRIPT_MAX; i++)
         f->script[i] = steps[i < n ? i : n - 1];
+    pthread_mutex_unlock(&f->mutex);
 }
 
 static void open_port(void *arg)
@@ -181,10 +185,22 @@ static void node_stop(struct fake *f)
 }
 
 /* Of the worlds made from now on: */
-static unsigned attempt_ms = 100;
+static unsigned attempt_ms = WAIT_MS;
 static unsigned configured = NODES; /* so many nodes are in the client's configuration */
 static unsigned members_ms;
 
+/* Runs the client's loop for one turn of a wait for some condition. It fails once the turns add up to
+ * WAIT_MS. */
+static void turn(struct world *w, unsigned *waited_ms)
+{
+    enum { TURN_MS = 5 };
+    const bool never = false;
+    assert_true(*waited_ms < WAIT_MS);
+    assert_false(ledger_client_wait(w->client, &never, TURN_MS));
+    *waited_ms += TURN_MS;
+}
+
+/* Returns when the client is connected to each configured node, so no test races a handshake. */
 static struct world *world_new(const struct step *one, unsigned n_one, const struct step *two,
                                unsigned n_two)
 {
@@ -214,6 +230,10 @@ static struct world *world_new(const struct step *one, unsigned n_one, const str
                        "node-%u.ledger.holdfast", i + 1);
     }
     assert_int_equal(ledger_client_new(&w->client, &config, error), 0);
+    unsigned waited_ms = 0;
+    for (unsigned i = 0; i < configured; i++)
+        while (!ledger_channel_connected(w->client->channel, i))
+            turn(w, &waited_ms);
     return w;
 }
 
@@ -312,12 +332,14 @@ static void F43_members_are_learned_before_they_are_needed(void **state)
     members_ms = 20;
     struct world *w = world_new(&done, 1, &done, 1);
     struct outcome o;
-    bool never = false;
+    const struct ledger_node *nodes;
+    unsigned waited_ms = 0;
     tell(2, w->node[1].address);
     submit(w, &o, WAIT_MS, false);
     assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
     assert_int_equal(o.node, 1);
-    (void)ledger_client_wait(w->client, &never, 300);
+    while (ledger_client_nodes(w->client, &nodes) < NODES)
+        turn(w, &waited_ms);
     node_stop(&w->node[0]);
     submit(w, &o, WAIT_MS, false);
     assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
@@ -341,15 +363,16 @@ static void F43_a_wrong_hint_takes_no_configured_node_away(void **state)
     struct world *w = world_new(lies, 2, &none, 1);
     const struct ledger_node *nodes;
     struct outcome o;
-    submit(w, &o, 3000, false);
-    assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
-    assert_int_equal(o.outcome, LEDGER_UNAVAILABLE);
-    assert_true(atomic_load(&w->node[0].requests) > LEDGER_NODES_MAX);
+    unsigned waited_ms = 0;
+    submit(w, &o, 2 * WAIT_MS, false);
+    while (atomic_load(&w->node[0].requests) <= LEDGER_NODES_MAX + 1)
+        turn(w, &waited_ms);
+    assert_false(o.done);
     assert_int_equal(ledger_client_nodes(w->client, &nodes), LEDGER_NODES_MAX);
     assert_string_equal(nodes[1].address, w->node[1].address);
     script(&w->node[1], (struct step[]){{PROTO_REPLY_done, 2}}, 1);
-    submit(w, &o, WAIT_MS, false);
     assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
+    assert_int_equal(o.outcome, LEDGER_ANSWERED);
     assert_int_equal(o.node, 2);
     world_free(w);
     tell(0, "");
@@ -379,12 +402,14 @@ static void F6_unknown_outcome_is_retried_with_the_same_id(void **state)
 static void F6_silence_until_the_deadline_is_unknown_not_refused(void **state)
 {
     (void)state;
+    attempt_ms = 100;
     struct world *w = world_new((struct step[]){{SILENT, 0}}, 1, (struct step[]){{SILENT, 0}}, 1);
     struct outcome o;
     submit(w, &o, 300, false);
     assert_true(ledger_client_wait(w->client, &o.done, WAIT_MS));
     assert_int_equal(o.outcome, LEDGER_UNKNOWN);
     world_free(w);
+    attempt_ms = WAIT_MS;
 }
 
 /* Submits until the outcome is not UNKNOWN. It is UNKNOWN where the deadline passes while a node has
@@ -537,7 +562,6 @@ static void F43_a_third_quick_commit_waits_only_if_holds_outpace_their_answers(v
 static void F43_a_silent_leader_is_doubted(void **state)
 {
     (void)state;
-    attempt_ms = WAIT_MS;
     const struct step hangs[] = {{PROTO_REPLY_done, 1}, {SILENT, 0}};
     struct world *w = world_new(hangs, 2, (struct step[]){{PROTO_REPLY_not_leader, 1}}, 1);
     struct outcome o;
@@ -550,7 +574,6 @@ static void F43_a_silent_leader_is_doubted(void **state)
     assert_int_equal(o.outcome, LEDGER_ANSWERED);
     assert_int_equal(o.node, 2);
     assert_true(saw(&w->node[0], &id) && saw(&w->node[1], &id));
-    attempt_ms = 100;
     world_free(w);
 }
 
@@ -576,7 +599,7 @@ static void F86_queries_leave_a_frozen_leader(void **state)
         assert_int_equal(queries[i].node, 2);
     }
     world_free(w);
-    attempt_ms = 100;
+    attempt_ms = WAIT_MS;
     configured = NODES;
 }
 
