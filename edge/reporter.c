@@ -134,7 +134,7 @@ static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
     survey_expiry_line(&list, &expiry);
     edge_certificate_names_list(&list, ctx->view->generation->config, r->name);
     edge_novelties_list(&list);
-    edge_unpriced_list(&list, ctx->prices, targets, ledger_client_level(ctx->ledger));
+    edge_unpriced_list(&list, ctx->prices, targets);
     attention_date(&list, &r->lines, base_wall_us() - ctx->metrics->gauges.clock_error_us);
     attention_replace(&r->lines, &list);
 }

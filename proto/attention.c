@@ -56,18 +56,10 @@ static struct attention_line *line_at(const struct attention_list *list, unsigne
     return &lines[i];
 }
 
-/* This line is about names that only clients have chosen (edge/mirror/unpriced.h). */
-static enum attention_severity severity_of_line(const struct attention_line *line)
-{
-    if (line->kind == ATTENTION_provisional_price && strcmp(line->subject, "*") == 0)
-        return ATTENTION_notice;
-    return attention_severity_of(line->kind);
-}
-
 static int compare(const void *first, const void *second)
 {
     const struct attention_line *a = first, *b = second;
-    int order = (int)severity_of_line(a) - (int)severity_of_line(b);
+    int order = (int)attention_severity_of(a->kind) - (int)attention_severity_of(b->kind);
     if (order == 0)
         order = (int)a->kind - (int)b->kind;
     if (order == 0)
@@ -97,7 +89,7 @@ const struct attention_line *attention_find(const struct attention_list *list,
 bool attention_has_fault(const struct attention_list *list)
 {
     for (unsigned i = 0; i < list->n; i++)
-        if (severity_of_line(line_at(list, i)) != ATTENTION_notice)
+        if (attention_severity_of(line_at(list, i)->kind) != ATTENTION_notice)
             return true;
     return false;
 }
@@ -146,7 +138,7 @@ struct proto_attention_row attention_row(const struct attention_list *list, unsi
 {
     const struct attention_line *line = line_at(list, i);
     return (struct proto_attention_row){.kind = (uint8_t)line->kind,
-                                        .severity = (uint8_t)severity_of_line(line),
+                                        .severity = (uint8_t)attention_severity_of(line->kind),
                                         .subject = proto_str_of(line->subject),
                                         .org = proto_str_of(line->org),
                                         .since_us = line->since_us,

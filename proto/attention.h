@@ -39,7 +39,9 @@
     X(23, operator_org, notice)                                                                    \
     X(24, unconfirmed_holds, warning)                                                              \
     X(25, write_off, warning)                                                                      \
-    X(26, set_aside, warning)
+    X(26, set_aside, warning)                                                                      \
+    X(27, unknown_model, notice)                                                                   \
+    X(28, bill, warning)
 /* A notice is no fault: it does not fail `status --check`, and causes no alert. */
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)
 

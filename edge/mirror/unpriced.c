@@ -8,8 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { NOTICE_LEVEL = 15 };
-
 static struct refused {
     char model[PROTO_NAME_MAX + 1];
     uint64_t calls, last_ms;
@@ -69,10 +67,10 @@ static bool is_expected(const struct edge_route *route, const char *model)
            (preset->usual_models != NULL && edge_list_has(preset->usual_models, model));
 }
 
-static void say(struct attention_list *list, const char *subject, const char *model,
-                const struct edge_route *route)
+static void say(struct attention_list *list, enum attention_kind kind, const char *subject,
+                const char *model, const struct edge_route *route)
 {
-    attention_say(list, ATTENTION_provisional_price, subject, 0,
+    attention_say(list, kind, subject, 0,
                   "Run 'holdfastctl price update', or set its price on the page Models and "
                   "prices. If the name is mistyped, correct the client.",
                   "Calls of the model %s are refused, because it has no price at %s.", model,
@@ -80,7 +78,7 @@ static void say(struct attention_list *list, const char *subject, const char *mo
 }
 
 void edge_unpriced_list(struct attention_list *list, const struct edge_prices *prices,
-                        const struct edge_targets *targets, unsigned level)
+                        const struct edge_targets *targets)
 {
     const uint64_t now_ms = base_mono_ms();
     const struct refused *most = NULL; /* The unexpected model with the most calls. */
@@ -92,11 +90,12 @@ void edge_unpriced_list(struct attention_list *list, const struct edge_prices *p
         if (!lacks_price(prices, route, r->model))
             continue;
         if (is_expected(route, r->model))
-            say(list, r->model, r->model, route);
+            say(list, ATTENTION_provisional_price, r->model, r->model, route);
         else if (most == NULL || r->calls > most->calls)
             most = r;
     }
-    if (most != NULL && level >= NOTICE_LEVEL)
-        say(list, "*", most->model, edge_targets_route(targets, most->model));
+    if (most != NULL)
+        say(list, ATTENTION_unknown_model, "*", most->model,
+            edge_targets_route(targets, most->model));
     pthread_mutex_unlock(&lock);
 }

@@ -4,7 +4,7 @@
  *
  * Clients choose the names. So a single typing error is not listed, and a new name replaces the one
  * that was refused longest ago. Only a model that a route or a preset names is a fault. All others
- * share one notice with the subject `*`, so no client can fail `status --check` or cause an alert.
+ * share one notice (`unknown_model`), so no client can fail `status --check` or cause an alert.
  */
 #ifndef HOLDFAST_EDGE_MIRROR_UNPRICED_H
 #define HOLDFAST_EDGE_MIRROR_UNPRICED_H
@@ -19,9 +19,8 @@ enum {
 };
 
 void edge_unpriced_count(const char *model);
-/* Adds a line for each such model that has a route, and still lacks a price. Nodes before
- * level 15 would take the notice for a fault. */
+/* Adds a line for each such model that has a route, and still lacks a price. */
 void edge_unpriced_list(struct attention_list *list, const struct edge_prices *prices,
-                        const struct edge_targets *targets, unsigned level);
+                        const struct edge_targets *targets);
 
 #endif

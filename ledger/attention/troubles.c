@@ -66,12 +66,13 @@ static void read_ledger(struct troubles *t, struct core_machine *m, const struct
  * that is down says nothing about its disk. */
 static bool can_be_seen(const struct trouble *t, const struct troubles_view *v)
 {
-    const bool compares_nodes = t->kind == ATTENTION_clock || t->kind == ATTENTION_history;
+    const bool needs_all_nodes =
+        t->kind == ATTENTION_clock || t->kind == ATTENTION_history || t->kind == ATTENTION_bill;
     if (t->kind == ATTENTION_unconfirmed_holds) /* The leader needs no edge to see them. */
         return !t->is_partial;
     if (!v->edges_report || !attention_has_room(v->list, t->kind))
         return false;
-    if (compares_nodes && v->list->of_kind[ATTENTION_node] > 0)
+    if (needs_all_nodes && v->list->of_kind[ATTENTION_node] > 0)
         return false;
     return attention_find(v->list, ATTENTION_node, t->subject) == NULL &&
            attention_find(v->list, ATTENTION_edge, t->subject) == NULL;

@@ -112,14 +112,7 @@ void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_n
 
 unsigned watch_count(const struct watch *w, enum attention_kind kind)
 {
-    /* The metric has the kind's severity, so it leaves out a line that is only a notice. */
-    unsigned n = w->of_orgs.of_kind[kind];
-    for (unsigned i = 0; i < w->of_cluster.n; i++) {
-        const struct proto_attention_row row = attention_row(&w->of_cluster, i);
-        if (row.kind == kind && row.severity == attention_severity_of(row.kind))
-            n++;
-    }
-    return n;
+    return w->of_cluster.of_kind[kind] + w->of_orgs.of_kind[kind];
 }
 
 void watch_close(struct watch *w)

@@ -14,8 +14,8 @@ const LINES_OPEN = 5; // Further lines are folded away.
 const PLACES = [
     [['provider', 'credential'], 'providers', 'Providers'],
     [['edge', 'no_edge', 'node', 'clock', 'disk', 'certificate', 'certificate_name', 'level', 'history', 'backup', 'drift', 'operator_org',
-        'unconfirmed_holds'], 'cluster', 'Cluster'],
-    [['no_prices', 'provisional_price'], 'models', 'Models and prices'],
+        'unconfirmed_holds', 'bill'], 'cluster', 'Cluster'],
+    [['no_prices', 'provisional_price', 'unknown_model'], 'models', 'Models and prices'],
     [['channel'], 'alerts', 'Alerts'],
     [['topup'], 'billing', 'Billing'],
     [['write_off'], 'budgets', 'Budgets'],
