@@ -78,6 +78,18 @@ test('a_verdict_is_the_median_of_the_ratios_of_alternating_pairs', async () => {
     assert.equal(Math.round(ours / theirs), 4);
 });
 
+test('gateways_are_compared_only_over_rounds_in_which_all_ran', (t) => {
+    const { docs, read } = copyOfPages(t);
+    const row = (id, ...figures) => ({ id, name: id, runs: figures.map((figure) => ({ per_cpu_second: figure })) });
+    const small = {
+        name: 'small', title: 'small', when: '1', command: 'small', versions: {}, machine: {}, settings: {}, notes: [], columns: [],
+        rows: [row('holdfast', 100, 900, 100, 900, 900), row('nginx', 200, undefined, 200), row('portkey', undefined)],
+    };
+    writePages(docs, [small], ['small']);
+    assert.match(read()[0], /^\| holdfast \| yes \| 100 \|.*\n\| nginx \| no \| 200 \|.*\n\| portkey \| no \| – \|/m);
+    assert.deepEqual([...chart([small]).matchAll(/>(\d+)<\/text>/g)].map(([, figure]) => figure), ['100', '200']);
+});
+
 test('a_repeated_command_is_no_failure_and_each_failure_has_its_kind', () => {
     const counts = { 'reserve OK': 5000, 'settle OK': 5000, 'answered as duplicate': 1024, 'unavailable': 3, 'unfinished': 0 };
     const result = { rows: [{ name: 'keys', runs: [outcomes(counts)] }], notes: [] };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws the calls for each CPU second of each gateway as SVG: a panel of bars for each scenario. The picture has a
 // background of its own, so it reads alike on light and dark pages.
+import { commonRounds } from './pairs.mjs';
 import { figure, of } from './table.mjs';
 
 const PANELS = [
@@ -22,8 +23,9 @@ function bar({ id, name, value }, most, y) {
         + text(MARGIN + NAMES + width + 8, y, figure(value), weight);
 }
 
-function barsOf(result) {
-    const rows = GATEWAYS.flatMap((id) => result?.rows.find((row) => row.id === id && of(row, 'per_cpu_second')) ?? []);
+function barsOf(result = { rows: [] }) {
+    const common = commonRounds(result, GATEWAYS, 'per_cpu_second');
+    const rows = GATEWAYS.flatMap((id) => common.rows.find((row) => row.id === id && row.runs.length > 0) ?? []);
     return rows.map((row) => ({ ...row, value: of(row, 'per_cpu_second').median }));
 }
 

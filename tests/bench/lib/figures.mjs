@@ -2,7 +2,7 @@
 // The sentences and tables of docs/reference/performance.md that have figures. A figure that was not measured is NaN,
 // and a line with a NaN is left out.
 import { HOLDFAST } from './ledger.mjs';
-import { ratios, REACHED, series } from './pairs.mjs';
+import { commonRounds, ratios, REACHED, series } from './pairs.mjs';
 import { GATEWAYS } from './peers.mjs';
 import { figure, median } from './table.mjs';
 
@@ -60,13 +60,16 @@ function headlines({ result, at, atRate, calm, most, ratio }) {
 
 function comparison({ result, at }) {
     const orDash = (value, unit = '') => (Number.isFinite(value) ? about(value) + unit : '–');
-    const rows = result('small').rows.filter(({ id }) => id === HOLDFAST || GATEWAYS.includes(id)).map(({ id, name }) => [
+    const compared = [HOLDFAST, ...GATEWAYS];
+    const beside = (name, id, key) => median(series(commonRounds(result(name), [...compared, 'direct'], key), id, key));
+    const work = (name, id) => beside(name, id, 'per_cpu_second');
+    const rows = result('small').rows.filter(({ id }) => compared.includes(id)).map(({ id, name }) => [
         name,
         id === HOLDFAST ? 'yes' : 'no',
-        ...['small', 'agent', 'streams'].map((scenario) => orDash(at(scenario, id, 'per_cpu_second'))),
-        ...['small', 'large'].map((key) => orDash(at('first-byte', id, key) - at('first-byte', 'direct', key), ' ms later')),
+        ...['small', 'agent', 'streams'].map((scenario) => orDash(work(scenario, id))),
+        ...['small', 'large'].map((key) => orDash(beside('first-byte', id, key) - beside('first-byte', 'direct', key), ' ms later')),
     ]);
-    const withLedger = (name) => about(1e6 / (1e6 / at(name, HOLDFAST, 'per_cpu_second') + at(name, HOLDFAST, 'ledger_us')));
+    const withLedger = (name) => about(1e6 / (1e6 / work(name, HOLDFAST) + at(name, HOLDFAST, 'ledger_us')));
     return measuredOnly([
         table(['gateway', 'holds money here', 'small calls', 'turns of 200 KB', 'stream events', 'first byte, small call', 'first byte, turn'], rows),
         `Holdfast's row counts the CPU of its edge. With that of all three ledger nodes, it is ${withLedger('small')} small calls or ${withLedger('agent')} turns.`,

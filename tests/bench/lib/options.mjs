@@ -23,7 +23,7 @@ options:
                      suits them. dafd1f6 is a peer, too
   --runs N           measured runs of each row; the tables show the median, and
                      the lowest and highest run (default: ${RUNS}, or fewer).
-                     Beside rows with a target, other rows have at most 3
+                     Some rows that nothing is compared with have at most 3
   --seconds SECONDS  how long a run of calls is measured; some scenarios take a
                      multiple of it (default: 1.5)
   --warmup SECONDS   how long it runs before that (default: 0.3)

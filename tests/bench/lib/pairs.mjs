@@ -46,6 +46,17 @@ export async function alternating(ctx, cases) {
 /** The figures of a row, round by round. Empty if there is no such row. */
 export const series = (result, id, key) => result.rows.find((row) => row.id === id)?.runs.map((run) => run[key]) ?? [];
 
+/**
+ * The result with only these rows, and only the rounds in which each of them has the figure `key`. The machine's speed
+ * drifts, so medians over different rounds cannot be compared. A row that never has the figure is left out.
+ */
+export function commonRounds(result, ids, key) {
+    const has = (run) => Number.isFinite(run?.[key]);
+    const rows = result.rows.filter((row) => ids.includes(row.id) && row.runs.some(has));
+    const isCommon = (_, round) => rows.every((row) => has(row.runs[round]));
+    return { ...result, rows: rows.map((row) => ({ ...row, runs: row.runs.filter(isCommon) })) };
+}
+
 export const ratios = (result, id, otherId, key) => series(result, otherId, key).map((other, i) => series(result, id, key)[i] / other);
 
 /** As ratios, for cycles at the ledger. A round has no figure if a command failed, or if the row `id` did not reach its rate. */

@@ -80,7 +80,7 @@ export async function setStage(ctx, { asIf, peers = PEERS, providers: count = 1,
     const others = await Promise.all([
         ...releases(ctx).filter(({ id }) => isChosen(id)).map(startRelease),
         ...relay ? [start(RELAY)] : [],
-        ...GATEWAYS.filter(isChosen).map(async (id) => ({ ...await start(id), runs: FEW_RUNS })),
+        ...GATEWAYS.filter(isChosen).map(start),
     ]);
     const tls = await sameTls(web);
     ctx.result.settings.tls = tls.name;

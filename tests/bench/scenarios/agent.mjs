@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { post } from '../../e2e/lib/tenant.mjs';
 import { agentTurn, conversation, STREAMED } from '../lib/bodies.mjs';
 import { calls, reconfigure, warmUp, WHOLE_MESSAGE_STREAM, WHOLE_STREAM } from '../lib/calls.mjs';
-import { alternating, FEW_RUNS, judgeWork, noteRuns, noteShares } from '../lib/pairs.mjs';
+import { alternating, judgeWork, noteRuns, noteShares } from '../lib/pairs.mjs';
 import { GATEWAYS, OLD, RELAY } from '../lib/peers.mjs';
 import { profile } from '../lib/profile.mjs';
 import { DIRECT, HOLDFAST, setStage } from '../lib/stage.mjs';
@@ -29,7 +29,7 @@ async function redacted(target) {
 /** The provider of OTHER_MODEL then speaks only chat completions. */
 async function translated(target, provider, args) {
     await reconfigure(target, '[provider other]', '[provider other]\ndialects = chat');
-    return variant(target, 'translated', { url: `${target.url}/v1/messages`, args, runs: FEW_RUNS,
+    return variant(target, 'translated', { url: `${target.url}/v1/messages`, args,
         pids: () => ({ ...target.pids(), provider: provider.pid }) });
 }
 
@@ -40,7 +40,7 @@ async function composed(target, provider, args) {
         'api_key_env = HOLDFAST_E2E_PROVIDER_KEY', 'dialects = responses',
         `[route ${COMPOSED_MODEL}]`, 'provider = composed', `price_model = ${OTHER_MODEL}`, '[provider other]',
     ].join('\n'));
-    return variant(target, 'translated twice', { url: `${target.url}/v1/messages`, args, runs: FEW_RUNS,
+    return variant(target, 'translated twice', { url: `${target.url}/v1/messages`, args,
         pids: () => ({ ...target.pids(), provider: provider.pid }) });
 }
 
@@ -89,5 +89,6 @@ export default {
     judge(result) {
         judgeWork(result, 'plain turns', HOLDFAST, 0.95);
         judgeWork(result, 'redacted turns', `${HOLDFAST}, redacted`, 0.95, `${OLD}, redacted`);
+        judgeWork(result, 'translated turns', `${HOLDFAST}, translated`, 0.95, `${OLD}, translated`);
     },
 };
