@@ -71,7 +71,7 @@ run_files() {
 # that share a network would take each other's ports.
 run_node() {
     local node=("$root/tests/isolate" node) slots=$((3 * $(nproc)))
-    build release && fetch_packages "$1" || return
+    build "$programs" && fetch_packages "$1" || return
     tests/isolate true 2>/dev/null || node=(node) slots=1
     run_files "$1" $slots "${@:2}"
 }

@@ -11,10 +11,15 @@ skip_stage() {
     judge_skips <<<"$stage: $1"
 }
 
+# These flags build in about half the time of a release. A report needs only lines and functions.
+light=(-DCMAKE_BUILD_TYPE=None '-DCMAKE_C_FLAGS=-Og -g1 -pipe -Dyyjson_inline=inline')
+
+# Most of this stage's time is its build, so it has a light one. The compiler's warnings depend on the
+# flags, and only those of a release are errors.
 stage_main() {
-    local files slow='^(bench[.]|replay[.]damage|lint[.]linters|lint[.]selftest)'
-    build release || return
-    slots=$(($(nproc) + 1)) HOLDFAST_SIM_BRIEF=1 run_ctest main release -E "$mutants|$slow"
+    local files programs=main repeated='^replay[.](damage|scratch|bench)'
+    build main "${light[@]}" -DHOLDFAST_ALL_TESTS=OFF -DHOLDFAST_WERROR=OFF || return
+    slots=$(($(nproc) + 1)) HOLDFAST_SIM_BRIEF=1 run_ctest main main -E "$mutants|$repeated"
     mapfile -t files < <(awk '/^[^#].* main( |$)/ { print "tests/" $1 ".test.mjs" }' tests/schedule.txt)
     HOLDFAST_CHAOS_BRIEF=1 run_node main "${files[@]}"
 }
@@ -59,10 +64,8 @@ brief_chaos() {
     fi
 }
 
-# These flags build fast. A report needs only lines and functions.
-sanitized=(-DCMAKE_BUILD_TYPE=None '-DCMAKE_C_FLAGS=-Og -g1 -pipe -Dyyjson_inline=inline')
-build_asan() { build asan "${sanitized[@]}" -DHOLDFAST_SANITIZE=address,undefined; }
-build_tsan() { target=threaded build tsan "${sanitized[@]}" -DHOLDFAST_SANITIZE=thread; }
+build_asan() { build asan "${light[@]}" -DHOLDFAST_SANITIZE=address,undefined; }
+build_tsan() { target=threaded build tsan "${light[@]}" -DHOLDFAST_SANITIZE=thread; }
 
 stage_asan() {
     local programs=asan

@@ -16,7 +16,7 @@ process.env.HOLDFAST_PRICES_URL = 'http://127.0.0.1:9/prices.json';
 export function program(name) {
     const folders = process.env.HOLDFAST_BIN
         ? [process.env.HOLDFAST_BIN]
-        : ['build/test/release/bin', 'build/release/bin'].map((folder) => join(root, folder));
+        : ['build/test/release/bin', 'build/test/main/bin', 'build/release/bin'].map((folder) => join(root, folder));
     const found = folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
     if (!found) {
         throw new Error(`no program ${name} in ${folders.join(' or ')}: build first, or set HOLDFAST_BIN`);
