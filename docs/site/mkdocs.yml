@@ -26,53 +26,31 @@ markdown_extensions:
 # tests/e2e/manual.test.mjs names each page that is missing here.
 nav:
   - Home: index.md
-  - Start:
-      - start/install.md
-      - start/first-call.md
+  - Install: start/install.md
+  - Your first week: start/first-week.md
+  - Dashboard: guides/dashboard.md
+  - Budgets: guides/budgets.md
+  - People: guides/people.md
+  - Clients: clients/README.md
+  - Agents: guides/agents.md
+  - Providers: providers/routes.md
+  - Reports: guides/reports.md
+  - Troubleshooting: operate/troubleshooting.md
+  - Background:
       - start/concepts.md
       - start/glossary.md
-      - start/by-hand.md
-  - Guides:
-      - guides/dashboard.md
-      - guides/budgets.md
-      - guides/developers.md
-      - guides/agents.md
-      - guides/rate-limits.md
-      - guides/org-file.md
+      - start/setup.md
+      - guides/from-litellm.md
+  - More rules:
       - guides/alerts.md
       - guides/webhooks.md
-      - guides/people.md
-      - guides/sign-in.md
-      - guides/scim.md
-      - guides/reports.md
-      - guides/export.md
-      - guides/statements.md
-      - guides/reconcile.md
-      - guides/audit.md
-      - guides/proofs.md
-      - guides/selling-access.md
-      - guides/payments.md
+      - guides/rate-limits.md
       - guides/guardrails.md
       - guides/detectors.md
-      - guides/batches.md
-      - guides/direct-clients.md
-      - guides/from-litellm.md
-  - Providers:
-      - providers/routes.md
-      - providers/failover.md
-      - providers/probe.md
-      - providers/prices.md
-      - providers/catalogues.md
-      - providers/azure.md
-      - providers/bedrock.md
-      - providers/vertex.md
-      - providers/identity.md
-      - providers/gemini.md
-      - providers/own-server.md
-      - providers/translation.md
-      - providers/media.md
-  - Clients:
-      - clients/README.md
+      - guides/org-file.md
+      - guides/sign-in.md
+      - guides/scim.md
+  - More on clients:
       - clients/sdks.md
       - clients/claude-code.md
       - clients/codex.md
@@ -85,23 +63,48 @@ nav:
       - clients/vercel-ai-sdk.md
       - clients/librechat.md
       - clients/open-webui.md
+      - guides/direct-clients.md
+  - More on providers:
+      - providers/failover.md
+      - providers/probe.md
+      - providers/prices.md
+      - providers/catalogues.md
+      - providers/azure.md
+      - providers/bedrock.md
+      - providers/vertex.md
+      - providers/identity.md
+      - providers/gemini.md
+      - providers/openrouter.md
+      - providers/own-server.md
+      - providers/translation.md
+      - providers/media.md
+      - guides/batches.md
+  - The books:
+      - guides/statements.md
+      - guides/reconcile.md
+      - guides/audit.md
   - Operate:
-      - operate/three-machines.md
-      - operate/add-edge.md
-      - operate/autoscale.md
-      - operate/containers.md
       - operate/tls.md
-      - operate/reload.md
       - operate/monitoring.md
       - operate/tracing.md
       - operate/backup.md
+      - operate/reload.md
       - operate/upgrade.md
       - operate/upgrade-early.md
       - operate/migrate.md
       - operate/security.md
       - operate/stolen-secrets.md
-      - operate/troubleshooting.md
       - SECURITY.md
+  - More machines:
+      - operate/three-machines.md
+      - operate/add-edge.md
+      - operate/autoscale.md
+      - operate/containers.md
+      - start/by-hand.md
+  - Sell access:
+      - guides/selling-access.md
+      - guides/payments.md
+      - guides/proofs.md
   - Reference:
       - reference/commands.md
       - reference/options.md

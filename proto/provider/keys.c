@@ -70,14 +70,14 @@ static const struct schema_key provider_keys[] = {
      .help = "a further header for each request"},
     {"query", .flags = SCHEMA_SHARED | SCHEMA_SECRET, .help = "further parameters for each URL"},
     {PROVIDER(pass_headers), .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
-     .help = "further [headers of the client](../providers/probe.md#headers-that-pass) that reach "
+     .help = "further [headers of the client](../providers/routes.md#headers-that-pass) that reach "
              "the provider"},
     {"betas", .flags = SCHEMA_SHARED, .usual = "`*`",
      .help = "the values of `anthropic-beta` that pass"},
     {PROVIDER(trust_zeros), BOOL, .flags = SCHEMA_SHARED, .help = "believe a report of no tokens"},
     {PROVIDER(trust_cost), BOOL, .flags = SCHEMA_SHARED,
      .help = "charge the provider's own figure, to organisations with `--allow-provider-cost yes`. "
-             "Without the key, [OpenRouter's figure](../providers/probe.md#openrouters-hosts) is "
+             "Without the key, [OpenRouter's figure](../providers/openrouter.md) is "
              "the least charge"},
     {PROVIDER(cost_header), .flags = SCHEMA_SHARED, .usual = "`x-nemo-response-cost`",
      .help = "the header with that figure"},
@@ -102,16 +102,15 @@ static const struct schema_key provider_keys[] = {
     {PROVIDER(price_factor), FACTOR, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
      .help = "multiplies the catalogue's prices"},
     {PROVIDER(cap_hosts), BOOL, .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
-     .help = "each call excludes [OpenRouter's hosts](../providers/probe.md#openrouters-hosts) "
+     .help = "each call excludes [OpenRouter's hosts](../providers/openrouter.md) "
              "that cost more than it is charged"},
     {PROVIDER(count_input), CHOICE(counted_inputs), .flags = SCHEMA_SHARED | SCHEMA_NO_MODERATOR,
      .help = "when the edge [asks the provider to count](charging.md#counting-the-input) a call's "
              "input. A kind without a known counter is asked only if this is set"},
     {PROVIDER(bills_all), BOOL, .flags = SCHEMA_SHARED,
-     .help =
-         "the provider bills a whole response even if it is closed early, so the edge reads to "
-         "the end. Without the key, [OpenRouter](../providers/probe.md#openrouters-hosts) has its "
-         "own rule"},
+     .help = "the provider bills a whole response even if it is closed early, so the edge reads to "
+             "the end. Without the key, [OpenRouter](../providers/openrouter.md) has its "
+             "own rule"},
     {PROVIDER(max_output_field), CHOICE(output_fields), .flags = SCHEMA_SHARED, .usual = "by kind",
      .help = "the field that carries the output bound"},
     {"id_secret", .flags = INLINE_SECRET | SCHEMA_SIGNS_IDS, .usual = "a random one",

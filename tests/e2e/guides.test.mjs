@@ -25,29 +25,28 @@ async function setUp(t) {
     return { m, paste, accept };
 }
 
-test('F49_each_developer_gets_200_dollars', async (t) => {
+test('F49_F90_each_member_gets_a_budget', async (t) => {
     const { m, paste, accept } = await setUp(t);
-    const [budgets, invite, makeKey, look, exceptions, teamDefault, ...more] = blocks('developers');
-    assert.deepEqual(more, [], 'every block is run');
-    await accept(await paste(budgets, invite));
-    m.key = field('api_key', await paste(makeKey));
-    const limit = async () => (await m.call()).headers.get('x-holdfast-budget-limit');
-    assert.equal(await limit(), '200.00');
-    assert.match(await paste(look), /SPENT.*LEFT[^]* 199\.99[^]*^ann@example.com +0\.0000/m);
-    await paste(exceptions);
+    const [team, members, teamDefault] = blocks('budgets');
+    const limitOf = async (email) => {
+        m.key = field('api_key', await paste(`holdfastctl key create --member ${email}`));
+        return (await m.call()).headers.get('x-holdfast-budget-limit');
+    };
+    await paste(team);
+    for (const person of ['ann@example.com', 'bob@example.com --team research']) {
+        await accept(await paste(`holdfastctl member invite --email ${person}`));
+    }
+    await paste(members);
+    assert.deepEqual([await limitOf('ann@example.com'), await limitOf('bob@example.com')], ['500.00', '200.00']);
     const own = (await m.ctl('budget', 'list', '--member', 'ann@example.com')).budgets;
     assert.deepEqual(own.map((b) => [b.limit, b.spent_nanos > 0]).sort(), [['50.00', false], ['500.00', true]]);
-    assert.equal(await limit(), '500.00');
-
     await paste(teamDefault);
-    await accept(await paste('holdfastctl member invite --email bob@example.com --team platform'));
-    m.key = field('api_key', await paste(makeKey.replaceAll('ann', 'bob')));
-    assert.equal(await limit(), '400.00');
+    assert.equal(await limitOf('bob@example.com'), '250.00');
 });
 
 test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
     const { m, paste } = await setUp(t);
-    m.key = field('api_key', await paste(...blocks('budgets')));
+    m.key = field('api_key', await paste(...blocks('budgets').filter((block) => !block.includes('--scope member'))));
     const { budgets } = await m.ctl('budget', 'list');
     assert.deepEqual(budgets.map((b) => [b.mode, b.scope, b.window, b.limit, b.soft_limit, b.raised]), [
         ['hard_block', 'org', 'monthly', '1000.00', '0.00', '0.00'],

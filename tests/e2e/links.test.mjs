@@ -19,11 +19,12 @@ function links(name, text = prose(name)) {
         .map(([, path, anchor]) => ({ file: path ? join(dirname(name), path) : name, anchor }));
 }
 
-/** The anchors that GitHub gives the headings. The second heading "A" is a-1. */
+/** The anchors that GitHub gives the headings, and those of sections that have moved. The second heading "A" is a-1. */
 function anchors(name) {
     const plain = [...prose(name).matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
         heading.replaceAll(/\]\([^)]*\)/g, '').toLowerCase().replaceAll(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-'));
-    return plain.map((anchor, at) => {
+    const kept = [...prose(name).matchAll(/<a id="([\w-]+)">/g)].map(([, id]) => id);
+    return [...plain, ...kept].map((anchor, at) => {
         const before = plain.slice(0, at).filter((other) => other === anchor).length;
         return before ? `${anchor}-${before}` : anchor;
     });
@@ -41,6 +42,15 @@ test('F49_every_page_that_the_code_names_exists', () => {
     const named = git('grep', '-oE', 'docs/[A-Za-z0-9/-]+[.]md', '--', ':!*.md', ...ofOtherTrees);
     assert.ok(named.length > 20);
     assert.deepEqual(named.filter((line) => !existsSync(join(root, line.split(':').at(-1)))), []);
+});
+
+test('F49_the_addresses_that_released_programs_print_still_work', () => {
+    assert.deepEqual(['headers-that-pass', 'openrouters-hosts'].filter((id) => !anchors('docs/providers/probe.md').includes(id)), []);
+});
+
+test('F49_no_link_leads_to_a_page_that_has_moved', () => {
+    const moved = pages.filter((page) => /^This page has moved/m.test(prose(page)));
+    assert.deepEqual(pages.flatMap((page) => links(page).filter(({ file }) => moved.includes(file)).map(({ file }) => `${page}: ${file}`)), []);
 });
 
 // The site and the packages have only docs/.

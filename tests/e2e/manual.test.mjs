@@ -23,10 +23,11 @@ test('F49_only_pages_on_upgrades_and_for_developers_name_commits', async () => {
     assert.deepEqual(named, []);
 });
 
-test('F49_the_navigation_has_every_page', () => {
+test('F49_the_navigation_has_every_page_that_has_not_moved', () => {
+    const current = pages.filter((name) => !/^This page has moved/m.test(text(name)));
     const listed = text(CONFIG).split('\nnav:')[1].match(/\S+\.md$/gm).map((name) => `docs/${name}`);
-    assert.deepEqual(pages.filter((name) => !listed.includes(name)), [], `add these to ${CONFIG}`);
-    assert.deepEqual(listed.filter((name) => !pages.includes(name)), [], `remove these from ${CONFIG}`);
+    assert.deepEqual(current.filter((name) => !listed.includes(name)), [], `add these to ${CONFIG}`);
+    assert.deepEqual(listed.filter((name) => !current.includes(name)), [], `remove these from ${CONFIG}`);
 });
 
 test('F49_the_site_builds_strictly', { skip: noMkdocs }, async (t) => {

@@ -140,26 +140,21 @@ test('F67_all_addresses_and_the_default_ports', { skip: notAlone }, async (t) =>
     }
 });
 
-test('F49_getting_started_as_written', { skip: notAlone }, async (t) => {
-    const page = readFileSync(join(root, 'docs/start/first-call.md'), 'utf8');
-    const [setup, call, lower, raise, look, replay, quiet, local, open, ...more] = [...page.matchAll(/^```sh\n([^]*?)^```$/gm)].map((match) => match[1]);
+test('F49_the_other_ways_to_set_up_as_written', { skip: notAlone }, async (t) => {
+    const page = readFileSync(join(root, 'docs/start/setup.md'), 'utf8');
+    const [quiet, local, open, ...more] = [...page.matchAll(/^```sh\n([^]*?)^```$/gm)].map((match) => match[1]);
     assert.deepEqual(more, [], 'every block is run');
     const m = new Machine(t, 'http://127.0.0.1:11434');
-    // A folder stands in for the system's, and `holdfastctl run` for systemd.
+    // A folder stands in for the system's.
     const { stdout } = await run('unshare', [...ALONE, `${LOOPBACK_UP}
         sudo() { while [[ $1 != holdfast?* ]]; do shift; done; "$@"; }
-        holdfastctl() { if [ "$1" = setup ]; then set -- "$@" --dir "$HOLDFAST_CTL_CONF"; fi; command holdfastctl "$@"; }
+        holdfastctl() { command holdfastctl "$@" --dir "$HOLDFAST_CTL_CONF"; }
         exec 3< <(holdfast-mock --port 11434) && read -ru 3
         export HOLDFAST_CTL_CONF=quiet; ${quiet}
         export HOLDFAST_CTL_CONF=open; ${open}
-        export HOLDFAST_CTL_CONF=local; ${local.replace(' --run', '')}
-        export HOLDFAST_CTL_CONF=first; KEY=$({ ${setup} } | sed -n 's/^  Key *//p')
-        exec 4< <(holdfastctl run --dir first 2>&1) && grep -q prices_loaded <&4
-        ${call}${lower}${call}${raise}${call}${look}${replay.replace('/var/lib/holdfast', 'first/data')}`],
+        export HOLDFAST_CTL_CONF=local; ${local.replace(' --run', '')}`],
     { cwd: m.home, env: m.env, deadlineMs: 90_000 });
     assert.match(stdout, /acme\n +Budget +\$50[^]*https:\/\/llm.example.com:7406\/v1[^]*cost \$0.20 /);
-    assert.deepEqual(stdout.match(/HTTP\/1.1 \d+/g), ['HTTP/1.1 200', 'HTTP/1.1 402', 'HTTP/1.1 200']);
-    assert.match(stdout, /x-holdfast-request-cost[^]*quorum +yes[^]*gpt-4o-mini +0\.0000[^]*notebook[^]*link +http[^]*internally consistent/);
 });
 
 test('F67_bad_input_is_named_before_anything_is_written', async (t) => {
