@@ -6,18 +6,18 @@ import { program, root, temporary } from './place.mjs';
 import { run } from './process.mjs';
 import { until } from './wait.mjs';
 
-/** Returns {output, link, made: {web}, ctl} once the reports have the calls of today. */
+/** Returns {output, link, made: {web}, ctl, top, stop} once the reports have the calls of today. */
 export async function startDemo(t, moreEnv = {}) {
     const env = { HOLDFAST_DEMO_BIN: dirname(program('holdfast-demo-clock.so')), HOLDFAST_ORG: 'acme', ...moreEnv };
-    const quickstart = (...args) => run(join(top, 'tools/quickstart'), args, { env, deadlineMs: 240_000 });
-    t.after(() => quickstart('--stop')); // This must happen before the folder is deleted.
+    const stop = () => run(join(top, 'tools/quickstart'), ['--stop'], { env: { HOLDFAST_DEMO_BIN: '' }, deadlineMs: 240_000 });
+    t.after(stop); // This must happen before the folder is deleted.
     const top = join(temporary(t), 'a clone');
     for (const path of ['tools/quickstart', 'tools/demo']) {
         cpSync(join(root, path), join(top, path), { recursive: true });
     }
-    const { stdout: output } = await quickstart('--keep');
+    const { stdout: output } = await run(join(top, 'tools/quickstart'), ['--keep'], { env, deadlineMs: 240_000 });
     const [link] = /http:\S+#\S+/.exec(output);
     const ctl = async (...args) => (await run(program('holdfastctl'), [...args, '--config', join(top, 'build/demo/cluster'), '--json'], { env })).json;
     await until('all spend in the reports', async () => (await ctl('usage')).usage[0]?.spent === (await ctl('org', 'show')).usage);
-    return { output, link, made: { web: new URL(link).origin }, ctl };
+    return { output, link, made: { web: new URL(link).origin }, ctl, top, stop };
 }
