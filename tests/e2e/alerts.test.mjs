@@ -82,7 +82,7 @@ test('F48_other_causes_for_which_every_call_is_refused_raise_an_alert', { skip }
     ], {
         HoldfastTimeAhead: critical({}, "The ledger's time is ahead. From ten minutes on, every call is refused: correct the clocks, then run 'holdfastctl cluster set-time'"),
         HoldfastEdgeRefuses: critical({ instance: 'edge-1' }, "Edge edge-1 answers most calls with 503: see its log, and 'holdfastctl status'"),
-        HoldfastNoPrices: critical(edge(1), "Edge edge-1 has no prices, so it refuses every call: run 'holdfastctl price import'"),
+        HoldfastNoPrices: critical(edge(1), "Edge edge-1 has no prices, so it refuses every call: run 'holdfastctl price import --built-in'"),
     });
 });
 

@@ -91,7 +91,7 @@ test('F49_the_first_week_as_written', async (t) => {
     await until('the alert on her budget', () => slack.messages.some((message) => message.includes('ann@example.com')));
 
     await until('all calls in the usage', async () => /"199\.000/.test(JSON.stringify(await m.ctl('usage', '--by', 'member'))));
-    assert.match(await step(/spent/), /research[^]*^ann@example.com +199\.000[^]*199\.00/m);
+    assert.match(await step(/spent/), /research.* 199\.000[^]* 199\.000.*ann@example.com[^]*^gpt-costly +199\.00[^]*\$199\.00/m);
 
     await step(/Raise/);
     assert.equal((await call('gpt-costly')).status, 200);

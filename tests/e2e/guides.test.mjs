@@ -53,14 +53,14 @@ test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
         ['hard_block', 'team', 'monthly', '400.00', '0.00', '50.00'],
         ['hard_block', 'session', 'absolute', '5.00', '0.00', '0.00'],
         ['auto_downgrade', 'team', 'daily', '10.00', '8.00', '0.00'],
-        ['throttle', 'customer', 'monthly', null, '5.00', '0.00'],
+        ['throttle', 'agent', 'monthly', null, '5.00', '0.00'],
         ['alert_only', 'key', 'monthly', '20.00', '0.00', '0.00'],
         ['hard_block', 'org', 'daily', '10.00', '0.00', '0.00'],
         ['auto_downgrade', 'org', 'daily', '100.00', '80.00', '0.00'],
         ['hard_block', 'org', 'monthly', '1000.00', '0.00', '0.00'],
     ]);
     const call = async () => {
-        const { status, headers } = await m.call('gpt-4o', { user: 'ann' });
+        const { status, headers } = await m.call('gpt-4o');
         return [status, headers.get('x-holdfast-downgraded-from')];
     };
     assert.deepEqual(await call(), [200, null]);

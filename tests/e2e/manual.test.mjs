@@ -23,6 +23,17 @@ test('F49_only_pages_on_upgrades_and_for_developers_name_commits', async () => {
     assert.deepEqual(named, []);
 });
 
+// The image's tag has today's version. The generated references describe the commands that show and raise the level.
+test('F49_only_pages_on_upgrades_and_for_developers_name_levels_and_old_versions', () => {
+    const today = /project\(holdfast\s+VERSION (\S+)/i.exec(text('CMakeLists.txt'))[1];
+    const numbered = /\blevels? \d+|(?<![\d.])0\.\d{1,2}\.\d(?!\.?\d)/i;
+    const offends = (name, line) => numbered.test(line.replaceAll(`holdfast:${today}`, ''))
+        || (/feature level/i.test(line) && !/reference\/(commands|options|metrics)|glossary/.test(name));
+    const found = ['README.md', ...pages].filter((name) => !/^docs\/(develop\/|operate\/(upgrade|migrate)|reference\/changelog)/.test(name))
+        .flatMap((name) => text(name).split('\n').flatMap((line, at) => (offends(name, line) ? [`${name}:${at + 1}`] : [])));
+    assert.deepEqual(found, [], 'move these facts into the table "In a mixed cluster" of docs/operate/upgrade.md');
+});
+
 test('F49_the_navigation_has_every_page_that_has_not_moved', () => {
     const current = pages.filter((name) => !/^This page has moved/m.test(text(name)));
     const listed = text(CONFIG).split('\nnav:')[1].match(/\S+\.md$/gm).map((name) => `docs/${name}`);

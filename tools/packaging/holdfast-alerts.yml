@@ -77,7 +77,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Edge {{ $labels.instance }} has no prices, so it refuses every call: run 'holdfastctl price import'"
+          summary: "Edge {{ $labels.instance }} has no prices, so it refuses every call: run 'holdfastctl price import --built-in'"
       - alert: HoldfastUsageBroken
         expr: holdfast_ledger_fault{name=~"usage_damaged|usage_failing"} == 1
         for: 1m
