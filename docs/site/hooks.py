@@ -21,13 +21,6 @@ Worker = class extends Worker {
 LOADER = """<script>if (location.protocol === "file:") document.write('<script src="%s"><\\/script>')</script>"""
 
 
-def on_page_markdown(markdown, page, **_):
-    """A page that has moved only keeps its address working, so the search leaves it out."""
-    if "\nThis page has moved" in markdown:
-        page.meta["search"] = {"exclude": True}
-    return markdown
-
-
 def on_page_content(html, **_):
     """GitHub needs a backslash before a | in a table's code. mkdocs would show it."""
     return re.sub(r"<td>.*", lambda cell: cell[0].replace("\\|", "|"), html)
