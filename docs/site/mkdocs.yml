@@ -130,4 +130,3 @@ nav:
       - develop/log-format.md
       - develop/features.md
       - develop/benchmarks.md
-      - develop/usable-budget.md

@@ -9,7 +9,7 @@ import { ENDLESS_TARGETS, FILE_TURNS, MANY_EDGES, SCALED, SCALED_POINTS, TARGETS
 const USAGE = `usage: tests/isolate node tests/bench/usable/main.mjs [--real] [--answer-ms N] [--only PATTERN]
 
 Prints the share of a budget that each run uses, as a Markdown table. The exit status is 1 if a
-run misses its target. HOLDFAST_BIN names the programs. See docs/develop/usable-budget.md.
+run misses its target. HOLDFAST_BIN names the programs. See docs/develop/benchmarks.md.
 
   --real          the real agents, in place of single conversations of their shapes;
                   an endless task is measured with both
