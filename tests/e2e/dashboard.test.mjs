@@ -182,7 +182,7 @@ test('F46_budgets_limits_guardrails_and_alerts_are_set_by_forms', async () => {
     await answers(key, 200, { text: 'project bluebird' });
 
     await visit(page, 'Alerts');
-    assert.match(await secretOf('New recipient', { Name: 'hook', 'Send by': 'Webhook', 'Webhook URL': 'https://hooks.example/a' }), /^whsec_/);
+    assert.match(await secretOf('New channel', { Name: 'hook', 'Send by': 'Webhook', 'Webhook URL': 'https://hooks.example/a' }), /^whsec_/);
     await send('Low balance alert', { 'Alert when': '12,50' });
     await dialog.getByText(/^Alert when the balance falls below \(\$\): expected dollars without a comma/).waitFor();
     await press('Cancel');

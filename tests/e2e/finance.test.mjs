@@ -119,7 +119,7 @@ test('F70_why_was_this_call_refused', async () => {
     assert.match(await page.locator('dialog[open]').innerText(), facts);
     await look('refused');
 
-    await walk(link('Calls'));
+    await walk(link('Usage'), link('Calls'));
     await page.getByLabel('Find a call').fill(id);
     await main.getByText('The call needed').waitFor();
     assert.match(await main.innerText(), facts);
@@ -146,7 +146,7 @@ test('F70_what_did_each_team_spend_last_month', async () => {
 test('F70_a_statement_for_us_and_an_invoice_for_our_customer', async () => {
     const statement = await command('A statement for us');
     assert.equal(statement.spend_nanos, spent(lastMonth));
-    const [printed] = await Promise.all([page.waitForEvent('popup'), walk(link('Billing'), link('Page to print'))]);
+    const [printed] = await Promise.all([page.waitForEvent('popup'), walk(link('What is on the statement?'), link('Page to print'))]);
     await printed.getByText('Closing balance').waitFor();
     assert.ok((await printed.locator('body').innerText()).includes(Math.abs(statement.closing_balance).toLocaleString('en-US', { style: 'currency', currency: 'USD' })));
     await printed.close();
@@ -155,7 +155,7 @@ test('F70_a_statement_for_us_and_an_invoice_for_our_customer', async () => {
     const cost = spent(lastMonth.filter(({ customer }) => customer === 'Alder Health'));
     const { total_nanos: total, lines } = await command('A statement for us', 1);
     assert.ok(Math.abs(total - 1.2 * cost) <= lines.length * 0.005e9, 'each line is rounded to cents');
-    await walk(link('Customers'), page.getByRole('button', { name: 'Invoice Alder Health' }));
+    await walk(link('All customers'), page.getByRole('button', { name: 'Invoice Alder Health' }));
     await titled(page, 'Invoice for Alder Health');
     await page.getByLabel('Markup').fill('2,');
     await page.getByText('The markup must be a number').waitFor();

@@ -19,7 +19,7 @@ test('F46_a_guardrail_can_be_made_below_level_3', async (t) => {
     t.after(() => browser.close());
     const page = await browser.newPage({ viewport: DESKTOP });
     await page.goto((await cluster.ctl('web', '--org', 'acme')).link);
-    await page.locator('nav').waitFor();
+    await page.locator('.menu').waitFor();
     await visit(page, 'Guardrails');
 
     const dialog = page.locator('dialog[open]');

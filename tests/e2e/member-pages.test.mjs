@@ -168,7 +168,7 @@ test('F69_a_refused_member_comes_first_until_a_raise_in_the_table_of_members', a
     assert.match(await members.last().innerText(), /None in 31 days/);
     await look('budgets-of-members');
     await visit(page, 'Overview');
-    assert.equal(await page.locator('main h2').first().textContent(), 'Who is refused');
+    assert.equal(await page.locator('.page > :not(.stack) h2').first().textContent(), 'Who is refused');
     assert.equal(await page.locator('.card', { hasText: /^(Who is refused|Budgets at risk)/ }).getByText(mia.email).count(), 1);
     await look('overview-refused');
     await visit(page, 'Budgets');
@@ -231,7 +231,7 @@ test('F90_the_form_gives_a_team_a_default_beside_that_of_the_org', async () => {
 
 test('F46_only_the_operator_sets_the_time_zone', async () => {
     await be(owner, 'settings');
-    await shows('The operator sets it');
+    await shows('sudo holdfastctl org set --org acme --time-zone');
     await be(signedIn(url, await stranger(url).start((await cluster.ctl('web')).link)), 'settings?org=acme');
     await act('Change time zone', { 'Time zone': 'Etc/UTC' });
     assert.equal((await acme.show()).time_zone, 'Etc/UTC');

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { Admin } from './lib/admin.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { DESKTOP, WITH_DASHBOARD, launchBrowser, makeCompany, pageTitles } from './lib/dashboard.mjs';
+import { DESKTOP, WITH_DASHBOARD, launchBrowser, makeCompany, pageTitles, visit } from './lib/dashboard.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { edgesReady } from './lib/tenant.mjs';
@@ -41,9 +41,11 @@ test('F46_every_page_is_ready_in_under_a_second', async (t) => {
     t.after(() => browser.close());
     const page = await browser.newPage({ viewport: DESKTOP });
     await page.goto((await acme.ctl('web')).link);
-    await pageTitles(page);
-    const times = [];
-    const menu = await page.locator('nav a').evaluateAll((links) => links.map((link) => `${link.hash}?`));
+    const times = [], menu = [];
+    for (const title of await pageTitles(page)) {
+        await visit(page, title);
+        menu.push(`${new URL(page.url()).hash}?`);
+    }
     for (const view of [...menu, '#/usage?by=session&', '#/usage?key=%231&']) {
         await page.goto('about:blank');
         await page.goto(`${cluster.made.web}/${view}period=30d`, { waitUntil: 'commit' });

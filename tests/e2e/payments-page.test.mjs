@@ -34,7 +34,7 @@ const shows = (text) => page.getByText(text).first().waitFor();
 async function openBilling(link) {
     await page.goto('about:blank');
     await page.goto(link);
-    await page.locator('nav').waitFor();
+    await page.locator('.menu').waitFor();
     await visit(page, 'Billing');
 }
 
@@ -62,7 +62,7 @@ async function look(name) {
 
 test('F41_an_owner_pays_sets_auto_topup_and_mends_its_failure', async () => {
     await page.goto(await acme.link());
-    await page.locator('nav').waitFor();
+    await page.locator('.menu').waitFor();
     await visit(page, 'Overview');
     await page.getByRole('link', { name: 'Add money' }).click();
     await shows('No payment yet');

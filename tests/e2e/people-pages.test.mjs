@@ -76,7 +76,7 @@ async function accept(link, password = '') {
     const page = await open(link);
     assert.match(await page.locator('section.card').innerText(), /^Join /);
     await submit(page, { 'Choose a password': password }, 'Accept the invitation');
-    await page.locator('nav').waitFor();
+    await page.locator('.menu').waitFor();
     return page;
 }
 

@@ -90,7 +90,7 @@ test('F46_a_new_owner_adds_a_provider_with_the_edit_token', async () => {
     await page.getByLabel('Choose a password').fill('a long walk by the sea');
     await page.getByRole('button', { name: 'Accept the invitation' }).click();
     await titled(page, 'Overview');
-    assert.equal(await main.locator('h2').first().textContent(), 'Try a call');
+    assert.equal(await main.locator('.page > .card h2').first().textContent(), 'Try a call');
     await press('Add provider');
     await submit('Add a provider', { Kind: 'vLLM', Name: 'gpu', 'API key': 'sk-mistyped-key', 'Base URL': `${provider.url}/v1`, Models: 'tern' });
     await submit('Edit token', { Token: machine.key });
@@ -139,8 +139,8 @@ test('F46_a_price_is_changed_and_the_change_is_undone', async () => {
 
 test('F46_a_broken_key_shows_on_the_overview_is_alerted_and_is_replaced', async () => {
     await visit(page, 'Alerts');
-    await press('New recipient');
-    await submit('New recipient', { Name: 'on call', 'Send by': 'Webhook', 'Webhook URL': hook.url('/alerts') });
+    await press('New channel');
+    await submit('New channel', { Name: 'on call', 'Send by': 'Webhook', 'Webhook URL': hook.url('/alerts') });
     await submit('Copy the signing secret');
     await act('Switch on', 'Mail members');
     await shows('Switch off');

@@ -21,7 +21,7 @@ const remembered = new Map();
  * Pages reload every few seconds. This asks again only if `version` has changed, or the question has failed.
  * @type {<T>(name: string, version: unknown[], ask: () => Promise<T>) => Promise<T>}
  */
-function remember(name, version, ask) {
+export function remember(name, version, ask) {
     if (remembered.get(name)?.version !== String(version)) {
         const answer = ask();
         answer.catch(() => remembered.delete(name));

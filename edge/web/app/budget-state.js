@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A budget's state and forecast in words. The ledger decides both; nothing is computed here.
 import { get } from './api.js';
-import { clock, count, date, day, minute, money, plural } from './format.js';
+import { clock, count, date, day, minute, money } from './format.js';
 import { h } from './ui/dom.js';
 import { badge } from './ui/parts.js';
 
@@ -88,9 +88,8 @@ export function subjectsNote(budget) {
 
 /** What can be said if no budget is at risk. @param {Budget[]} budgets */
 export function noRiskText(budgets) {
-    const open = budgets.filter(({ state, outlook }) => state === 'unknown' || (state === 'low' && outlook !== 'on_track')).length;
-    if (open > 0) {
-        return { title: 'Budgets at risk: not known yet', about: `It is too early for the forecast of ${plural(open, 'budget')}.` };
+    if (budgets.some(({ state, outlook }) => state === 'unknown' || (state === 'low' && outlook !== 'on_track'))) {
+        return { title: 'Budgets' }; // It is too early for a forecast.
     }
     return { title: 'No budget is at risk', about: 'None is on pace to run out.' };
 }

@@ -10,6 +10,9 @@ import { banner, figure } from './ui/parts.js';
 /** @param {Org} org */
 const isUnlimited = (org) => org.credit_line === 'unlimited';
 
+/** A company that pays its providers itself has an unlimited credit line, and has paid nothing in. @param {Org} org */
+export const hasBalance = (org) => !isUnlimited(org) || org.funding_nanos + org.drawn_nanos !== 0;
+
 /** @param {Org} org */
 const leftNanos = (org) => org.balance_nanos + org.credit_left_nanos - org.debt_nanos;
 
@@ -60,11 +63,11 @@ export function balanceFigure(org) {
  */
 export function creditBanner(org, byCard) {
     if (org.uncapped) {
-        return banner('warn', ['Nothing caps what this organisation spends in all: its credit line is unlimited. Add a ',
+        return banner('warn', ['Nothing caps what this organisation spends in all. Add a ',
             h('a', { href: link('budgets') }, 'budget'), ' for the whole organisation that refuses calls.']);
     }
     const what = org.drawn_nanos > 0 ? 'credit line is used up' : 'balance is empty';
     const how = byCard ? ['An owner adds money on the page ', h('a', { href: link('billing') }, 'Billing')]
-        : ['The operator adds money with ', h('code', 'holdfastctl deposit')];
+        : [h('code', 'holdfastctl deposit'), ' on the server adds money'];
     return leftNanos(org) === 0 && banner('warn', [`The ${what}, so calls are refused. `, how, '.']);
 }

@@ -3,6 +3,7 @@
 // A page is an async function from { org, query, me, can, mayChange } to elements. It keeps no state.
 // me is the answer of `whoami`. can('keys') tells whether the person has a right; mayChange is can('manage').
 import { ApiError, NO_ORG, get, onRefusal, setMayExport } from './api.js';
+import { ACCOUNT, mayOpen, needsOrg, pageNamed, tabsFor } from './menu.js';
 import { lockedOutBanner } from './pages/account.js';
 import { invitePage } from './pages/invite.js';
 import { orgsPage } from './pages/orgs.js';
@@ -13,7 +14,7 @@ import { ssoPage } from './pages/sso.js';
 import { forgetTrial } from './pages/try.js';
 import { aRole, canOf, rightsOf } from './rights.js';
 import { route } from './route.js';
-import { ACCOUNT, INSTALLATION, INVOICE, PAGES, TRY, alone, closeMenu, mayOpen, shell } from './shell.js';
+import { alone, closeMenu, shell } from './shell.js';
 import { signInAgain } from './ui/again.js';
 import { update } from './ui/dom.js';
 import { forgetEditToken } from './ui/edit-token.js';
@@ -30,12 +31,12 @@ const UNKNOWN = { title: 'Not found', render: () => heading('No such page', 'Cho
 const FORBIDDEN = { title: 'Not allowed', render: () => heading('Not for your role', 'An owner or an admin can give you another role.') };
 
 const app = document.getElementById('app');
-let shown = {}; // { me, org, page, notice, content, hash }
+let shown = {}; // { me, org, page, tabs, notice, content, hash }
 let latest = 0; // of several loads under way, only the latest may show its result
 let timer;
 
 function pageFor(me, name) {
-    const page = [...PAGES, ACCOUNT, INVOICE, TRY].find((one) => one.name === name) ?? UNKNOWN;
+    const page = pageNamed(name) ?? UNKNOWN;
     return mayOpen(me, page) ? page : FORBIDDEN;
 }
 
@@ -66,16 +67,17 @@ async function load(view) {
     await goHome(me);
     Object.assign(view, { me, hash: location.hash });
     const { page, query } = route();
+    view.page = pageFor(me, page);
     if (me.role === 'operator' && !query.org) {
-        Object.assign(view, { page: INSTALLATION.find(({ name }) => name === page) ?? ORGS, org: null });
+        Object.assign(view, { page: needsOrg(view.page) ? ORGS : view.page, org: null });
     } else {
-        view.page = pageFor(me, page);
         const org = await get('org/show');
         view.org = { ...org, title: org.title || me.title || org.name };
         setZone(view.org);
     }
     const can = canOf(me);
     setMayExport(can('export'));
+    view.tabs = await tabsFor(view);
     view.notice = can('account') && await lockedOutBanner(me, view.page === ACCOUNT);
     view.content = await view.page.render({ org: view.org, query, me, can, mayChange: can('manage') });
 }

@@ -66,17 +66,60 @@ export async function unfold(dialog, label) {
 /** Signing out loads the dashboard anew. */
 export const signOut = (page) => Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Sign out', exact: true }).click()]);
 
-export async function pageTitles(page) {
-    await page.locator('nav a').first().waitFor({ state: 'attached' });
-    return page.locator('nav a').allTextContents();
-}
+/** The entries of the menu, each with its tabs. */
+const MENU = {
+    Overview: ['Overview'],
+    Usage: ['Usage', 'Calls', 'Customers', 'Billing', 'Statements'],
+    Budgets: ['Budgets', 'Rate limits', 'Alerts'],
+    Keys: ['API keys', 'My keys', 'Admin tokens'],
+    People: ['Members', 'Teams'],
+    Models: ['Models and prices', 'Providers', 'Guardrails'],
+    Settings: ['Settings', 'Audit log', 'Cluster'],
+};
 
-/** Opens a page by the menu. */
-export async function visit(page, title) {
-    if (!await page.locator('nav').isVisible()) {
+const entries = (page) => page.locator('.menu a');
+const tabs = (page) => page.locator('.tabs a');
+
+/** Clicks on an entry of the menu. On a phone the menu is closed, and a developer's has a fold. */
+async function openEntry(page, entry) {
+    if (!await page.locator('.menu').isVisible()) {
         await page.getByRole('button', { name: 'Menu' }).click();
     }
-    await page.locator('nav').getByText(title, { exact: true }).click();
+    if (!await entry.isVisible()) {
+        await page.locator('.menu summary').click();
+    }
+    await entry.click();
+    await entry.and(page.locator('[aria-current]')).waitFor({ state: 'attached' });
+    await upToDate(page);
+}
+
+/** The titles of all pages that the menu and its tabs offer. It opens each entry, and then returns to the present page. */
+export async function pageTitles(page) {
+    await entries(page).first().waitFor({ state: 'attached' });
+    const [address, heading] = [page.url(), await page.locator('h1').textContent()];
+    const titles = [];
+    for (const entry of await entries(page).all()) {
+        await openEntry(page, entry);
+        titles.push(...await tabs(page).count() > 0 ? await tabs(page).allTextContents() : [await page.locator('h1').textContent()]);
+    }
+    await page.evaluate((to) => location.assign(to), address.includes('#') ? address : `${address}#/`);
+    await titled(page, heading);
+    await upToDate(page);
+    return titles;
+}
+
+/** Opens a page by the menu and its tab. An entry with only one page has that page's title. */
+export async function visit(page, title) {
+    const [name] = Object.entries(MENU).find(([, titles]) => titles.includes(title));
+    const entry = entries(page).filter({ hasText: new RegExp(`^(${name}|${title})$`) });
+    await upToDate(page);
+    const isOpen = await entry.getAttribute('aria-current') && await tabs(page).count() > 0;
+    if (!isOpen) {
+        await openEntry(page, entry);
+    }
+    if (isOpen || await tabs(page).count() > 0 && await page.locator('.tabs [aria-current]').textContent() !== title) {
+        await tabs(page).getByText(title, { exact: true }).click();
+    }
     await titled(page, title);
     await upToDate(page);
 }

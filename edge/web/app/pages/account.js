@@ -15,7 +15,7 @@ import { enter, goToSso, leave, nameField, newPasswordField, waysIn, whosePasswo
 const needs = 'account';
 /** @type {Record<string, string>} */
 const METHODS = {
-    mail: 'Mailed link', operator: 'Link from the operator', password: 'Password', sso: 'SSO', invitation: 'Invitation', sign_up: 'Sign-up',
+    mail: 'Mailed link', operator: 'Link from the server', password: 'Password', sso: 'SSO', invitation: 'Invitation', sign_up: 'Sign-up',
 };
 
 /**

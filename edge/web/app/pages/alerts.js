@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Alerts about spending, and who receives them.
+// Alerts about spending, and the channels that get them.
 import { get, post } from '../api.js';
+import { hasBalance } from '../credit.js';
 import { dollars, minute, money, sentence, whose, zone } from '../format.js';
 import { link } from '../route.js';
 import { ask, askWhy, choiceField, moneyField, onlyIf, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
 import { h } from '../ui/dom.js';
+import { mailServerFold, mailServerSteps } from '../ui/mail-server.js';
 import { doneWithNotice, secondName, sentences } from '../ui/names.js';
 import { addButton, badge, banner, button, card, empty, heading, named, pager, rowActions, setting, table } from '../ui/parts.js';
 import { PER, budgetName } from './budgets.js';
@@ -12,21 +14,31 @@ import { PER, budgetName } from './budgets.js';
 const KINDS = { email: 'E-mail', slack: 'Slack', teams: 'Microsoft Teams', webhook: 'Webhook' };
 const nameOf = (channel) => channel.label || channel.to;
 
-const add = (second = secondName('channel', 'recipient')) => ask({
-    title: 'New recipient',
+/** The API refers every owner to the operator. An owner who sees the providers is that person. */
+function adviceFor(me, answer) {
+    if (!me.sees_providers) {
+        return answer;
+    }
+    const advice = answer.courier === 'no_mail' ? '' : '. On the server, “holdfastctl status” says what to do';
+    return { ...answer, notice: answer.notice?.replace('; ask the operator of Holdfast', advice) };
+}
+
+const add = (me, second = secondName('channel')) => ask({
+    title: 'New channel',
     about: 'It gets every alert of this organisation.',
     fields: [
         sideBySide(textField('label', 'Name', { required: true }), choiceField('kind', 'Send by', KINDS)),
         onlyIf(({ kind }) => kind === 'email',
-            textField('to', 'E-mail address', { type: 'email', required: true, hint: 'It gets a code first. Enter that code here.' })),
+            textField('to', 'E-mail address', { type: 'email', required: true, hint: 'It gets a code first. Enter that code here.' }),
+            mailServerFold()),
         onlyIf(({ kind }) => kind !== 'email', textField('to', 'Webhook URL', { type: 'url', required: true })),
         second.field,
     ],
-    submit: 'Add recipient',
+    submit: 'Add channel',
     send: (values) => second.check(values.label).then(() => post('channel/put', values)),
     done: (answer) => (answer.secret
         ? tell('Copy the signing secret now', 'It is shown only this once. Your server checks alerts with it.', secretBox(answer.secret))
-        : doneWithNotice('Recipient added.')(answer)),
+        : doneWithNotice('Channel added.')(adviceFor(me, answer))),
 });
 
 const confirm = (channel) => ask({
@@ -37,8 +49,8 @@ const confirm = (channel) => ask({
     done: doneWithNotice('Address confirmed.'),
 });
 
-const sendTest = ({ channel }) => post('channel/test', { channel })
-    .then((answer) => toast(answer.notice ? ['The message is queued.', ...sentences(answer)].join(' ') : 'The message is on its way.'));
+const sendTest = (me, { channel }) => post('channel/test', { channel })
+    .then((answer) => toast(answer.notice ? ['The message is queued.', ...sentences(adviceFor(me, answer))].join(' ') : 'The message is on its way.'));
 
 const STATES = {
     active: ['Active', 'good'],
@@ -56,8 +68,8 @@ const statusOf = ({ state, confirmed, failure }) => h('div',
 const remove = (channel) => askWhy('channel/delete', { channel: channel.channel }, {
     title: `Delete “${nameOf(channel)}”?`,
     about: 'It gets no more alerts.',
-    submit: 'Delete recipient',
-    done: 'Recipient deleted.',
+    submit: 'Delete channel',
+    done: 'Channel deleted.',
 });
 
 const setLowBalance = (org) => ask({
@@ -72,7 +84,8 @@ const setLowBalance = (org) => ask({
 
 const switchMails = (on) => ask({
     title: on ? 'Mail members about their budgets?' : 'Stop these mails?',
-    about: on && 'This needs a mail server, which the operator sets up.',
+    about: on && 'This needs a mail server.',
+    fields: on && mailServerFold(),
     submit: on ? 'Send the mails' : 'Stop the mails',
     send: () => post('settings/set', { budget_mails: on }),
     done: doneWithNotice('Saved.'),
@@ -150,8 +163,8 @@ const DESCRIBE = {
     }),
 };
 
-export async function alertsPage({ org, query, can, mayChange }) {
-    const [{ alerts, next }, recipients, settings] = await Promise.all([
+export async function alertsPage({ org, query, me, can, mayChange }) {
+    const [{ alerts, next }, listed, settings] = await Promise.all([
         get('alert/list', { after: query.after }), get('channel/list'), get('settings/show').catch(() => null)]); // below level 5 there are no settings
     const rows = alerts.filter(({ kind }) => Object.hasOwn(DESCRIBE, kind))
         .map((alert) => ({ time: alert.time, ...DESCRIBE[alert.kind](alert) }));
@@ -159,18 +172,19 @@ export async function alertsPage({ org, query, can, mayChange }) {
     const low = org.low_balance_nanos > 0 ? `, and when the balance falls below ${dollars(org.low_balance_nanos)}` : '';
     return [
         heading('Alerts', `Sent when a budget fills up${low}.`,
-            mayChange && [button('Low balance alert', () => setLowBalance(org)), addButton('New recipient', () => add())]),
-        Boolean(recipients.notice) && banner(recipients.channels.length > 0 ? 'bad' : 'warn', sentences(recipients).join(' ')),
-        card({ title: 'Recipients', about: aboutPayments && 'Owners also get alerts about payments by mail.' }, table([
-            ['Recipient', (channel) => named(nameOf(channel), channel.label && channel.to)],
+            mayChange && [(hasBalance(org) || org.low_balance_nanos > 0) && button('Low balance alert', () => setLowBalance(org)), addButton('New channel', () => add(me))]),
+        Boolean(listed.notice) && banner(listed.channels.length > 0 ? 'bad' : 'warn', sentences(adviceFor(me, listed)).join(' ')),
+        listed.courier === 'no_mail' && mayChange && card({ title: 'Set up a mail server' }, h('div.list', mailServerSteps())),
+        card({ title: 'Channels', about: aboutPayments && 'Owners also get alerts about payments by mail.' }, table([
+            ['Channel', (channel) => named(nameOf(channel), channel.label && channel.to)],
             ['Sent by', (channel) => KINDS[channel.kind]],
             ['Status', statusOf],
             ['Actions', (channel) => mayChange && rowActions(nameOf(channel), {
                 'Enter code': !channel.confirmed && (() => confirm(channel)),
-                [channel.confirmed ? 'Test' : 'Send again']: () => sendTest(channel),
+                [channel.confirmed ? 'Test' : 'Send again']: () => sendTest(me, channel),
                 Delete: () => remove(channel),
             }), 'buttons'],
-        ], recipients.channels, { ifEmpty: empty('Alerts appear only on this page', 'Add an e-mail address, Slack, Teams or a webhook to be told at once.') })),
+        ], listed.channels, { ifEmpty: empty('Alerts appear only on this page', 'Add an e-mail address, Slack, Teams or a webhook to be told at once.') })),
         settings && mailsCard(settings, can('access')),
         card({ title: 'Last 90 days' }, table([
             ['About', (row) => row.about],

@@ -7,7 +7,7 @@ import { h } from '../ui/dom.js';
 import { card, empty, figure, heading, isFound, muted, named, pager, searchBox, table } from '../ui/parts.js';
 import { budgetName } from './budgets.js';
 
-const NOUNS = { org: 'organisation', channel: 'alert recipient', limit: 'rate limit', token: 'admin token', link: 'sign-in link' };
+const NOUNS = { org: 'organisation', channel: 'alert channel', limit: 'rate limit', token: 'admin token', link: 'sign-in link' };
 const VERBS = { put: 'saved', set: 'changed', make: 'created', bind: 'applied or removed' };
 const ACTIONS = {
     deposit: 'Money added', grant: 'Credit granted', refund: 'Money refunded', adjust: 'Charge corrected',

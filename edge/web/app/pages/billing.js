@@ -62,3 +62,6 @@ export async function billingPage(context) {
         payments,
     ];
 }
+
+/** Takes the place of Billing for an organisation that is not billed. @param {View} view */
+export const statementsPage = async (view) => [heading('Statements', 'What each month has cost.'), await statementsCard(view)];

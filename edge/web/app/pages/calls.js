@@ -51,7 +51,7 @@ const factsOf = (call) => [
 ];
 
 const details = (call) => tell('Call', timeOf(call), facts(['Result', result(call)], ...factsOf(call)),
-    call.hold && call.spent_nanos > 0 && h('p.note', 'Send the hold to your operator for a proof of this charge. ', h('a', { href: '#/proof' }, 'Check a proof')));
+    call.hold && call.spent_nanos > 0 && h('p.note', 'With the hold, whoever runs Holdfast can make a proof of this charge. ', h('a', { href: '#/proof' }, 'Check a proof')));
 
 function idBox() {
     const box = searchBox('Find a call by its id');

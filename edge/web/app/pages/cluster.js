@@ -94,7 +94,7 @@ const edgesCard = ({ edges, lost_edges: lost }) => card({ title: 'Edges', about:
 export async function clusterPage({ me }) {
     const [cluster, attention] = await Promise.all([get('cluster', NO_ORG), attentionCard(me, 'cluster')]);
     return [
-        heading('Cluster', 'The machines that serve all organisations.'),
+        heading('Cluster', 'The machines that run Holdfast.'),
         attention,
         card({ title: 'Books' }, auditRow(cluster), backupRow(cluster), historyRow(cluster)),
         nodesCard(cluster),

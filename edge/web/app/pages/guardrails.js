@@ -38,7 +38,7 @@ const fineFields = (guardrail) => moreOptions(
         choiceField('restore', 'Put hidden values back', RESTORE, { value: guardrail.restore })),
     onlyIf(({ moderation }) => moderation !== 'off', textField('moderator', 'Moderator', {
         value: guardrail.moderator, placeholder: 'The first one',
-        hint: 'The operator sets moderators up, and knows their names. Only Presidio can hide; the others refuse instead.',
+        hint: 'Moderators and their names are set in edge.conf. Only Presidio can hide; the others refuse instead.',
     })));
 
 const checkChoice = (guardrail, { name, title, canHide }) => choiceField(name, title,

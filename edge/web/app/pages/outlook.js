@@ -57,6 +57,9 @@ export function forecastFigure(month, budgets) {
     return figure('Forecast', money(nanos), [`${end}: `, h('span', { class: over > 0 && 'warning' }, verdict)]);
 }
 
+/** On this page, only the tile Forecast says that it is too early for one. @param {Budget} budget */
+const briefMeter = (budget) => meter(budget.outlook === 'too_early' ? { ...budget, outlook: undefined } : budget);
+
 /** A counter under a budget for each member or name is called after that one. @param {Budget} budget */
 const titleOf = (budget) => budget.email || (budget.selector === '*' ? whose(budget) : budgetName(budget));
 
@@ -68,7 +71,7 @@ function listCard(title, budgets, mayRaise) {
     const linkText = budgets.length > BUDGETS_SHOWN ? 'See the others' : 'All budgets';
     return budgets.length > 0 && card({ title, action: h('a', { href: link('budgets') }, linkText) },
         h('ul.list', budgets.slice(0, BUDGETS_SHOWN).map((budget) => h('li',
-            h('div.spread', h('span.name', oneLine(titleOf(budget))), h('div', mayRaise && !budget.shared && raiseButton(budget))), meter(budget)))));
+            h('div.spread', h('span.name', oneLine(titleOf(budget))), h('div', mayRaise && !budget.shared && raiseButton(budget))), briefMeter(budget)))));
 }
 
 /** Takes the place of the budgets at risk when there are none. @param {Budget[]} budgets all @param {Budget[]} calm those with one counter */
@@ -78,7 +81,7 @@ function calmCard(budgets, calm) {
         return card({ title: 'Budgets', action }, empty('No budgets yet', 'A budget stops calls before they overspend.'));
     }
     const shown = [...calm, ...budgets.filter(({ name }) => name === '*')].slice(0, BUDGETS_SHOWN);
-    return card({ ...noRiskText(budgets), action }, h('ul.list', shown.map((budget) => h('li', h('div.name', budgetName(budget)), meter(budget)))));
+    return card({ ...noRiskText(budgets), action }, h('ul.list', shown.map((budget) => h('li', h('div.name', budgetName(budget)), briefMeter(budget)))));
 }
 
 /** A budget that stops more people comes earlier. @param {Budget} budget */

@@ -16,7 +16,7 @@ import { topupBanner } from './auto-topup.js';
 import { budgetCards, forecastFigure, leftFigure } from './outlook.js';
 import { refusedKeysCard, spendReports } from './spenders.js';
 import { firstTryCard, tryLink } from './try.js';
-import { welcomeCard } from './welcome.js';
+import { neverHadMoney, nextStepsCard } from './welcome.js';
 
 const pause = (org) => askWhy('org/pause', {}, {
     title: 'Pause all calls?',
@@ -74,10 +74,11 @@ const failedFigure = ({ errors }) => (errors > 0
 const refusedFigure = ({ refused }) => figure('Refused', count(refused),
     refused > 0 ? h('a', { href: link('calls', { event: 'refused' }) }, 'See why') : 'Stopped before any cost');
 
-const questions = () => card({}, h('ul.questions', [
+const questions = (can) => card({}, h('ul.questions', [
     ['What changed since last week?', link('usage', { period: '7d', compare: 1 })],
     ['What did each team spend last month?', link('teams', { period: 'last-month' })],
-].map(([text, href]) => h('li', h('a', { href }, text)))));
+    can('access') && ['What is on the statement?', link('statements')],
+].filter(Boolean).map(([text, href]) => h('li', h('a', { href }, text)))));
 
 /** The balance and the pause button must work while reports do not. */
 function asProblem(error) {
@@ -101,16 +102,17 @@ export async function overviewPage(view) {
         spendReports(period).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(org, mayChange), byCard && get('billing/show').catch(asProblem),
         !period.isPast && org.open_holds > 0 && batchesCard(), attentionCard(me), firstTryCard(view)]);
     const refusedKeys = !refused && total?.refused > 0 && await refusedKeysCard(period).catch((error) => asProblem(error).problem);
-    const aboutMoney = (me.role === 'owner' && welcomeCard(org, byCard)) || creditBanner(org, byCard);
+    const steps = !period.isPast && await nextStepsCard(view, byCard);
+    const aboutMoney = !(steps && neverHadMoney(org)) && creditBanner(org, byCard);
     return [
         heading('Overview', `What ${org.title} spends on AI models.`, period.picker, !tryCard && tryLink(can),
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
         // The form below keeps its place, and so its focus, while these come and go.
-        h('div.stack', problem, Boolean(live.drift_nanos) && banner('bad', 'The books do not balance. Tell the operator of Holdfast.'),
-            billing && topupBanner(billing, can('own') && !org.deleted), aboutMoney),
+        h('div.stack', problem, Boolean(live.drift_nanos) && banner('bad', 'The books do not balance. Whoever runs Holdfast must audit them.'),
+            billing && topupBanner(billing, can('own') && !org.deleted), aboutMoney, tryCard && steps),
         tryCard?.(),
         attention,
-        !aboutMoney && !problem && firstStep(org, can),
+        h('div.stack', !tryCard && steps, !steps && !aboutMoney && !problem && firstStep(org, can)),
         h('dl.figures',
             left,
             total && figure('Spent', money(total.spent_nanos), [h('div', period.isPast ? period.span : period.title), plural(total.calls, 'call')]),
@@ -120,7 +122,7 @@ export async function overviewPage(view) {
         batches,
         chart,
         h('div.columns', rankings, others),
-        org.settled > 0 && questions(),
+        org.settled > 0 && questions(can),
         !live.problem && liveCard(live),
     ];
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an organisation's own admins choose, what Holdfast stores, and deleting the organisation.
 import { get, post } from '../api.js';
-import { count, plural, zone } from '../format.js';
+import { count, plural, word, zone } from '../format.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
-import { ask, askWhy, numberField, textField, toast, typeToConfirm } from '../ui/form.js';
+import { ask, askWhy, numberField, secretBox, textField, toast, typeToConfirm } from '../ui/form.js';
 import { modelsField, onlyText, withModels } from '../ui/model-list.js';
 import { doneWithNotice } from '../ui/names.js';
 import { banner, button, card, heading, setting } from '../ui/parts.js';
@@ -37,9 +37,12 @@ const modelsSetting = ({ models, operator_models }) => setting('Models', onlyTex
         send: (/** @type {{ models?: string }} */ values) => post('settings/set', withModels({ models: values.models ?? '' })),
     })));
 
+/** It names this browser's zone, which is the likely wish. @param {Org} org */
+const zoneCommand = (org) => `sudo holdfastctl org set --org ${word(org.name, org.org)} --time-zone ${Intl.DateTimeFormat().resolvedOptions().timeZone}`;
+
 /** The ledger lets only the operator set the zone. @param {Org} org @param {Me} me */
 const zoneSetting = (org, me) => setting('Time zone', zone(), ['The days and months of budgets and reports begin in it.',
-    me.role !== 'operator' && [' The operator sets it with ', h('code', 'holdfastctl org set --time-zone'), '.']],
+    me.role !== 'operator' && [' This command on the server sets it:', secretBox(zoneCommand(org))]],
 me.role === 'operator' && button('Change time zone', () => ask({
     title: 'Time zone', about: 'Budgets go on with what is spent.', submit: 'Save', needs, done: 'Saved.',
     fields: textField('time_zone', 'Time zone', { value: org.time_zone, required: true, hint: 'A name such as Europe/Amsterdam, or an offset such as +05:30.' }),
@@ -49,9 +52,9 @@ me.role === 'operator' && button('Change time zone', () => ask({
 /** @param {Settings} settings */
 const requireSso = ({ without_sso }) => ask({
     title: 'Allow only SSO?',
-    about: 'Passwords and mailed links then work for nobody. Admin tokens and links from the operator still work.',
+    about: 'Passwords and mailed links then work for nobody. Admin tokens and links that are made on the server still work.',
     fields: without_sso > 0 && banner('warn', `${plural(without_sso, 'member')} ${without_sso === 1 ? 'has' : 'have'} not connected SSO. `
-        + 'When their sessions end, they cannot sign in until the operator makes them a link. Ask them to connect SSO on the page Account first.', null),
+        + 'When their sessions end, they cannot sign in until a link is made for them on the server. Ask them to connect SSO on the page Account first.', null),
     submit: 'Allow only SSO', style: without_sso > 0 ? 'danger' : 'primary', needs,
     send: () => post('settings/set', { sso_only: true }),
     done: 'Everybody must now sign in by SSO.',
@@ -86,7 +89,7 @@ function ssoSetting(settings, me) {
 const deleteOrg = ({ title }, me) => askWhy('org/delete', { confirm: title }, {
     title: `Delete ${title}?`,
     about: 'This cannot be undone. All its keys and tokens stop at once, and everybody is signed out. Calls that are running are still charged. '
-        + 'The operator keeps its money and history.',
+        + 'Its money and history stay in the ledger.',
     fields: typeToConfirm(title),
     submit: 'Delete for good', needs: 'own',
     done: () => (me.member ? leave : toast)(`${title} is deleted.`),
@@ -110,16 +113,26 @@ const shareList = (shared) => ask({
 /** @param {Answer<'batch/quota'>} quota */
 const batchesCard = (quota) => card({ title: 'Batches' },
     setting('Stored at providers', `${size(quota.stored_bytes)} of ${size(quota.max_stored_bytes)}`,
-        'An upload counts until it is deleted, or for at most 30 days. The operator sets the quota.'),
+        ['An upload counts until it is deleted, or for at most 30 days. On the server, ', h('code', 'holdfastctl batch set'), ' changes the quota.']),
     setting('Lists of batches', quota.shared_list ? 'Shared by all keys' : 'Each key lists its own', 'The personal keys of one member count as one key.',
         button(quota.shared_list ? 'Stop sharing' : 'Share', () => shareList(!quota.shared_list))));
 
-const dataCard = () => card({ title: 'What Holdfast stores', about: 'This is the same for every organisation.' },
+const dataCard = () => card({ title: 'What Holdfast stores' },
     setting('Prompts and answers', 'Never stored', ['They only pass through to the provider, whose own terms apply. The system prompts that you add under ',
         h('a', { href: link('guardrails') }, 'Guardrails'), ' are settings, and are stored.']),
-    setting('Single calls', 'Listed until their space is needed', 'Time, key, model, tokens, cost, and names such as the customer. '
-        + 'The operator sets the space, by default 2 GiB for all organisations. The ledger’s log and its backups can keep them longer.'),
+    setting('Single calls', 'Listed until their space is needed', 'Time, key, model, tokens, cost, and the names that a call carries. '
+        + 'By default that space is 2 GiB. The ledger’s log and its backups can keep them longer.'),
     setting('Sums of usage', 'Kept for ever by day', 'By hour for 60 days, and by minute for 6 hours.'));
+
+/** The way to the pages that have no tab before they are used. */
+const sellingFold = () => h('details.card.fold', h('summary', 'Charge others for their calls'),
+    setting('Customers', 'Tell their costs apart, and write invoices',
+        ['Your application names the customer of a call in ', h('code', 'metadata.customer_id'), '.'],
+        h('a.button', { href: link('customers') }, 'Open Customers')),
+    setting('Billing', 'Give each one an organisation with a prepaid balance',
+        ['On the server, begin with ', h('code', 'holdfastctl org create'), ' and ', h('code', 'holdfastctl deposit'), '. The ',
+            h('a', { href: link('manual') }, 'manual'), ' also explains plans and payments by card.'],
+        h('a.button', { href: link('billing') }, 'Open Billing')));
 
 /** @param {View} view */
 export async function settingsPage({ org, me, can }) {
@@ -140,6 +153,7 @@ export async function settingsPage({ org, me, can }) {
                 change('Change when personal keys stop', () => numberField('key_days', 'Days', { value: settings.key_days, max: 3650, required: true })))),
         quota && batchesCard(quota),
         dataCard(),
+        me.sees_providers && sellingFold(),
         can('own') && !org.deleted && card({}, setting('Deleting', 'Cannot be undone', `All keys, tokens and sessions of ${org.title} stop for good.`,
             button('Delete the organisation', () => deleteOrg(org, me), 'caution'))),
     ];

@@ -4,6 +4,7 @@ import { duration, isTool, percent, zone } from '../format.js';
 import { periodOf } from '../period.js';
 import { COLUMNS, DIMENSIONS, MEASURES, csvButton, filterChips, filtersOf, gapBanner, nameLink, nameOf, totalOf, usage, usageChart } from '../report.js';
 import { link, linkHere } from '../route.js';
+import { withoutUnused } from '../selling.js';
 import { h } from '../ui/dom.js';
 import { badge, card, heading, muted, named, picker, table } from '../ui/parts.js';
 import { sortedPart } from '../ui/sort.js';
@@ -28,8 +29,9 @@ export async function usagePage({ org, query, can }) {
     const { by = filters.model ? 'team' : 'model', show = 'spent' } = query;
     const measure = MEASURES[show] ?? MEASURES.spent;
     const chartBy = by === 'session' ? 'model' : by; // sessions are many and short, so a chart of five says little
-    const [rows, chart, chips, gaps] = await Promise.all([
-        usage(period, { ...filters, by, top: TOP }), usageChart(period, chartBy, measure, filters), filterChips(filters), gapBanner(period)]);
+    const [rows, chart, chips, gaps, dimensions] = await Promise.all([
+        usage(period, { ...filters, by, top: TOP }), usageChart(period, chartBy, measure, filters), filterChips(filters), gapBanner(period),
+        withoutUnused(org, { ...DIMENSIONS, model: 'Model or tool', session: 'Session or run' }, by)]);
     const total = totalOf(rows);
     const others = rows.filter((row) => row.other);
     const time = (ms) => ms > 0 && duration(ms);
@@ -40,7 +42,7 @@ export async function usagePage({ org, query, can }) {
         gaps,
         h('div.actions',
             picker('Show', 'show', Object.entries(MEASURES).map(([name, { title }]) => [name, title]), show),
-            picker('By', 'by', { ...DIMENSIONS, model: 'Model or tool', session: 'Session or run' }, by),
+            picker('By', 'by', dimensions, by),
             chips, chips.length > 0 && h('a.plain', { href: link('calls', filters) }, 'List these calls')),
         card({ title: `${measure.title} by ${DIMENSIONS[chartBy].toLowerCase()}`, action: h('span.note', `By the ${period.step}, ${zone()}`) }, chart),
         rows.length > 0 && card({}, table([

@@ -1,28 +1,78 @@
 // SPDX-License-Identifier: Apache-2.0
-// What comes next for an organisation that has never had money, as after a sign-up.
+// The next steps of a young organisation. Each is read from its state, and leaves the list when it is done.
+import { asUnknown } from '../activity.js';
+import { NO_ORG, get } from '../api.js';
 import { word } from '../format.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { secretBox } from '../ui/form.js';
-import { card, setting } from '../ui/parts.js';
+import { card } from '../ui/parts.js';
 
-/** @import { Org } from '../../answers.ts' */
+/** @import { Answer, Org, Row, View } from '../../answers.ts' */
+/** @typedef {{ title: string, page?: string, about: unknown }} Step */
+
+const HOUR_MS = 3600e3;
+const YOUNG_MS = 7 * 24 * HOUR_MS; // Not everybody needs every step, so the list also ends by age.
+
+/** An organisation is in this state after a sign-up. @param {Org} org */
+export const neverHadMoney = (org) => org.settled === 0 && org.balance_nanos === 0 && org.credit_line_nanos === 0 && org.credit_line !== 'unlimited';
+
+/** "Try a call" makes keys for an hour, which no application can use. @param {Row<'key/list'>} key */
+const isLasting = ({ created, expires }) => !expires || Date.parse(expires) - Date.parse(created ?? '') > 2 * HOUR_MS;
+
+/** The edge also knows the mock by the names of its models. @param {Answer<'provider/list'>} list */
+function hasRealProvider({ providers, routes }) {
+    const mocks = routes.filter(({ model }) => model?.startsWith('mock-')).flatMap(({ targets }) => targets.map(({ provider }) => provider));
+    return providers.some(({ name }) => !mocks.includes(name));
+}
+
+/** Each returns its step, or false if that is done or not this person's. @type {((view: View, byCard: boolean) => Promise<Step | false>)[]} */
+const STEPS = [
+    async ({ org }, byCard) => {
+        if (!neverHadMoney(org)) {
+            return false;
+        }
+        const why = 'The balance is empty, so calls are refused.';
+        if (byCard) {
+            return { title: 'Add money', page: 'billing', about: `${why} An owner can pay by card.` };
+        }
+        const command = `holdfastctl deposit --org ${word(org.name, org.org)} --amount 100`;
+        return { title: 'Get money', about: [`${why} Whoever runs Holdfast adds some with this command:`, secretBox(command)] };
+    },
+    async ({ me }) => Boolean(me.sees_providers) && !hasRealProvider(await get('provider/list', NO_ORG))
+        && { title: 'Add a provider', page: 'providers', about: 'Paste the API key of OpenAI, Anthropic or another one.' },
+    async () => (await get('budget/list')).budgets.every(({ deleted }) => deleted)
+        && { title: 'Set a budget', page: 'budgets', about: 'It stops calls before they overspend.' },
+    async () => (await get('settings/show')).members <= 1 && (await get('invite/list')).invites.length === 0
+        && { title: 'Invite people', page: 'members', about: 'Each one gets a role, and keys of their own.' },
+    async ({ org }) => {
+        if (!(await get('key/list')).keys.some(isLasting)) {
+            return { title: 'Make a key', page: 'keys', about: 'It comes with lines to paste into your application.' };
+        }
+        return org.settled === 0 && { title: 'Use a key', page: 'keys', about: 'No calls yet. Put a key into your application, and its spend appears here.' };
+    },
+    async () => !(await get('channel/list')).channels.some(({ confirmed }) => confirmed)
+        && { title: 'Get alerts', page: 'alerts', about: 'Add a channel, such as Slack or e-mail, to hear when a budget fills up.' },
+];
+
+/** @param {Step} step */
+function item({ title, page, about }) {
+    const name = page ? h('a', { href: link(page) }, title) : title;
+    return h('li', h('strong', name), h('div.note', about));
+}
 
 /**
- * @param {string} page
- * @param {string} text
- */
-const goTo = (page, text) => h('a.button', { href: link(page) }, text);
-
-/**
- * @param {Org} org
+ * For those who manage the organisation, until its first call and during its first week. A step whose state is unknown is left out.
+ * @param {View} view
  * @param {boolean} byCard whether this installation takes payments
  */
-export const welcomeCard = (org, byCard) => org.settled === 0 && org.balance_nanos === 0 && org.credit_line_nanos === 0 && org.credit_line !== 'unlimited'
-    && card({ title: `Welcome to ${org.title}`, about: 'Three steps lead to the first call.' },
-        setting('1. Get money', 'The balance is empty, so calls are refused.',
-            byCard ? 'You can pay by card.' : ['Ask whoever runs Holdfast to add some. They use this command:',
-                secretBox(`holdfastctl deposit --org ${word(org.name, org.org)} --amount 100`)],
-            byCard && goTo('billing', 'Add money')),
-        setting('2. Invite people', 'Each one gets a role, and keys of their own.', 'You can do this now.', goTo('members', 'Invite people')),
-        setting('3. Make a key', 'Put it into your application.', 'Its spend appears here.', goTo('keys', 'Make a key')));
+export async function nextStepsCard(view, byCard) {
+    const { org, can } = view;
+    const isYoung = org.settled === 0 || Date.now() - Date.parse(org.created ?? '') < YOUNG_MS;
+    if (!isYoung || org.deleted || !can('access')) {
+        return false;
+    }
+    const steps = (await Promise.all(STEPS.map((step) => step(view, byCard).catch(asUnknown)))).flatMap((step) => step || []);
+    const head = org.settled === 0 ? { title: `Welcome to ${org.title}`, about: 'These are the next steps.' } : { title: 'Next steps' };
+    return steps.length > 0 && card(head, h('ol.steps', steps.map(item)));
+}

@@ -4,6 +4,7 @@
 import { get, getAll, list } from '../api.js';
 import { SCOPES, capital } from '../format.js';
 import { choose } from '../route.js';
+import { withoutUnused } from '../selling.js';
 import { h } from './dom.js';
 import { ask, onlyIf, textField, toast } from './form.js';
 import { banner, button, muted, options } from './parts.js';
@@ -130,7 +131,7 @@ export const withNameFilters = (page) => async (/** @type {View} */ view) => {
     const [[heading, ...rest], answer] = await Promise.all([page(view),
         filters.length > 0 ? get('usage', { ...Object.fromEntries(filters), since: OFFERED_SINCE, partial: true }).catch(() => ({})) : {}]);
     heading.querySelector('.actions').prepend(h('label.picker', muted('Filter'),
-        h('select', { onchange: addFilter }, options({ '': 'Choose…', ...FILTERS }, ''))));
+        h('select', { onchange: addFilter }, options([['', 'Choose…'], ...await withoutUnused(view.org, FILTERS)], ''))));
     return [heading, filterBanner(answer, ({ scope }) => scope), ...rest];
 };
 

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Where the manual is. It is installed with the programs, and a browser follows no link from a web page to a file.
+import { h } from '../ui/dom.js';
+import { secretBox } from '../ui/form.js';
+import { card, heading, setting } from '../ui/parts.js';
+
+const FOLDER = 'share/doc/holdfast';
+
+export const manualPage = () => [
+    heading('Manual', 'The manual is installed with Holdfast, so it describes your version.'),
+    card({},
+        setting('On the server', 'Open this address in a browser', [
+            'That is its place in the Debian package. The tar file has it under ', h('code', FOLDER), '.',
+            secretBox(`file:///usr/${FOLDER}/html/index.html`),
+        ]),
+        setting('On your computer', 'Copy the folder', [
+            'Put the server’s name in place of SERVER. Then open ', h('code', 'holdfast-manual/index.html'), '. The search works without a network.',
+            secretBox(`scp -r SERVER:/usr/${FOLDER}/html holdfast-manual`),
+        ]),
+        setting('In a terminal', 'Ask the command', ['Every command explains itself.', secretBox('holdfastctl --help')])),
+];

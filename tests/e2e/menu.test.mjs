@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+// F46: the dashboard's menu and first steps, as one company meets them after `setup`.
+// HOLDFAST_PICTURES=FOLDER saves a picture of each view.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { after, afterEach } from 'node:test';
+import { DESKTOP, LOOKS, assertAccessible, launchBrowser, pageTitles, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
+import { program } from './lib/place.mjs';
+import { run } from './lib/process.mjs';
+import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
+import { until } from './lib/wait.mjs';
+
+const machine = new Machine({ after }, await startMock({ after }));
+const stands = await machine.setup('--owner', 'owner@example.com', ...FREE_PORTS);
+const [browser] = await Promise.all([launchBrowser(), machine.run()]);
+after(() => browser.close());
+
+const errors = [];
+afterEach(() => assert.deepEqual(errors.splice(0), []));
+
+async function accept(link, title) {
+    const page = await browser.newPage({ viewport: DESKTOP, timezoneId: 'Europe/Amsterdam' });
+    page.on('pageerror', (error) => errors.push(error.stack));
+    await page.goto(link);
+    await page.getByLabel('Choose a password').fill('a long walk by the sea');
+    await pressButton(page, 'Accept the invitation');
+    await titled(page, title);
+    return page;
+}
+
+async function look(page, name) {
+    for (const [colorScheme, viewport] of LOOKS) {
+        await page.emulateMedia({ colorScheme });
+        await page.setViewportSize(viewport);
+        await assertAccessible(page);
+        if (process.env.HOLDFAST_PICTURES) {
+            await page.screenshot({ path: join(process.env.HOLDFAST_PICTURES, `menu-${name}-${viewport.width}-${colorScheme}.png`) });
+        }
+    }
+}
+
+const owner = await accept(stands.owner_link, 'Overview');
+const entries = (page) => page.locator('.menu a:visible').allTextContents();
+const has = (selector, texts) => until(`${selector}: ${texts}`, async () => String(await owner.locator(selector).allTextContents()) === String(texts));
+const open = (page, name) => page.goto(new URL(`#/${name}`, page.url()).href);
+let developerLink;
+
+test('F46_seven_entries_lead_to_all_pages_and_none_speaks_of_selling', async () => {
+    assert.deepEqual(await entries(owner), ['Overview', 'Usage', 'Budgets', 'Keys', 'People', 'Models', 'Settings']);
+    assert.deepEqual(await pageTitles(owner), ['Overview', 'Usage', 'Calls', 'Statements', 'Budgets', 'Rate limits', 'Alerts', 'API keys', 'My keys', 'Admin tokens',
+        'Members', 'Teams', 'Models and prices', 'Providers', 'Guardrails', 'Settings', 'Audit log', 'Cluster']);
+    for (const title of ['Overview', 'Usage', 'Alerts', 'Settings']) {
+        await visit(owner, title);
+        assert.doesNotMatch(await owner.locator('main').innerText(), /credit|customer|\bplans?\b|payment|operator|low balance|recipient/i, title);
+    }
+});
+
+test('F46_the_keyboard_reaches_the_tabs', async () => {
+    await visit(owner, 'Members');
+    await owner.keyboard.press('Shift+Tab');
+    await owner.keyboard.press('Enter');
+    await titled(owner, 'Teams');
+    assert.deepEqual(await owner.locator('nav [aria-current]').allTextContents(), ['People', 'Teams']);
+});
+
+test('F46_the_pages_show_what_sets_the_time_zone_and_the_mail_server', async () => {
+    await visit(owner, 'Settings');
+    const command = await owner.locator('.secret code').textContent();
+    await machine.ctl(...command.split(' ').slice(2));
+    assert.equal((await machine.ctl('org', 'show')).time_zone, 'Europe/Amsterdam');
+
+    await machine.ctl('channel', 'put', '--label', 'finance', '--kind', 'email', '--to', 'fin@example.com');
+    await visit(owner, 'Alerts');
+    const lines = await owner.locator('main .snippet code').textContent();
+    assert.equal(await owner.getByRole('alert').textContent(), 'Nothing delivers e-mail: no mail server is set up.');
+    await look(owner, 'mail-server');
+    writeFileSync(machine.file('mail.conf'), readFileSync(machine.file('edge.conf'), 'utf8').replace(/^\[courier]\n/m, `$&${lines}\n`));
+    await run(program('holdfast-edge'), ['--config', machine.file('mail.conf'), '--check'], { env: { ...machine.env, SMTP_PASSWORD: 'secret' } });
+    await machine.ctl('channel', 'delete', '--channel', 'finance');
+});
+
+test('F46_a_young_overview_lists_the_open_steps_and_says_once_that_a_forecast_is_too_early', async () => {
+    await visit(owner, 'Overview');
+    await has('.steps strong', ['Invite people', 'Use a key', 'Get alerts']);
+    await look(owner, 'first-day');
+    await machine.ctl('budget', 'put', '--scope', 'org', '--window', 'weekly', '--limit', '20');
+    assert.equal((await machine.call()).status, 200);
+    await has('.steps strong', ['Invite people', 'Get alerts']);
+    await owner.getByText('1 call').first().waitFor();
+    assert.deepEqual((await owner.locator('main').innerText()).match(/too early|not known yet|first forecast/gi), ['Not known yet']);
+    await look(owner, 'first-call');
+
+    developerLink = (await machine.ctl('member', 'invite', '--email', 'dev@example.com', '--role', 'member', '--mail', 'no')).link;
+    await has('.steps strong', ['Get alerts']);
+    await machine.ctl('channel', 'put', '--label', 'hook', '--kind', 'webhook', '--to', 'https://127.0.0.1:9/alerts');
+    await owner.getByRole('heading', { name: 'Next steps' }).waitFor({ state: 'detached' });
+});
+
+test('F46_a_developer_sees_three_entries_and_own_figures_first_and_can_open_the_rest', async () => {
+    const developer = await accept(developerLink, 'My keys');
+    assert.deepEqual(await entries(developer), ['Keys', 'Usage', 'Models']);
+    await look(developer, 'developer');
+    for (const title of ['Usage', 'Calls']) {
+        await visit(developer, title);
+        assert.equal(await developer.locator('.chip').textContent(), 'Member: dev@example.com ×');
+    }
+    assert.deepEqual(await pageTitles(developer), ['My keys', 'API keys', 'Usage', 'Calls', 'Models and prices', 'Guardrails',
+        'Overview', 'Budgets', 'Rate limits', 'Alerts', 'Members', 'Teams']);
+    for (const [name, title] of [['customers', 'Customers'], ['billing', 'Billing'], ['statements', 'Not for your role'], ['manual', 'Manual']]) {
+        await open(developer, name);
+        await titled(developer, title);
+    }
+    await look(developer, 'manual');
+    await developer.close();
+});
+
+test('F46_customers_and_billing_get_their_tabs_once_they_are_used', async () => {
+    await visit(owner, 'Settings');
+    await owner.getByText('Charge others for their calls').click();
+    await owner.getByRole('link', { name: 'Open Customers' }).click();
+    await titled(owner, 'Customers');
+    await upToDate(owner);
+    assert.equal((await machine.call(stands.model, { metadata: { customer_id: 'globex' } })).status, 200);
+    await machine.ctl('deposit', '--amount', '5');
+    await visit(owner, 'Calls');
+    await has('.tabs a', ['Usage', 'Calls', 'Customers', 'Billing']);
+    await look(owner, 'selling');
+});
