@@ -28,6 +28,7 @@ enum {
     ARGS_OPERANDS_MAX = 1000,
     ARGS_EXPECTED_MAX = 160,
     ARGS_PATH_MAX = 64,
+    ARGS_SUGGESTION_MAX = 2048,
 };
 
 struct args;
@@ -106,12 +107,21 @@ struct args_alias {
     const char *word, *means; /* NULL ends a table */
 };
 
+/* What a refused command line probably meant. All zero: nothing is known. */
+struct args_suggestion {
+    const char *replacement; /* the name of the command or option for the first wrong word */
+    char lines[ARGS_SUGGESTION_MAX]; /* whole commands, each as an indented line */
+};
+typedef void args_suggester(const struct args *refused, struct args_suggestion *out);
+
 struct args_program {
     struct args_command command;            /* its name is the program's */
     const struct args_elsewhere *elsewhere; /* NULL: none */
     const struct args_alias *aliases;       /* NULL: none */
+    args_suggester *suggest;                /* NULL: none */
     const char *version;
-    const char *overview; /* if set, --help shows this text, and only "help all" the whole help */
+    /* If set, --help and the bare program show this text, and only "help all" the whole help. */
+    const char *overview;
     const struct args_option *common; /* options of every command; NULL: none */
     const struct args_exit *exits;
     bool strict;      /* a second value for a command's own option is refused */
@@ -129,6 +139,8 @@ struct args {
     const struct args_program *program;
     const struct args_command *command; /* what is to be run */
     char path[ARGS_PATH_MAX];           /* "holdfast-ledger backup" */
+    const char *const *rest;            /* the words behind those of `path`, ended by NULL */
+    bool quiet;                         /* errors are not printed */
     const char *operand;                /* NULL: not given */
     bool json;                          /* --json stands on the command line */
     bool help, help_all, version;
@@ -147,6 +159,10 @@ struct args {
 int args_read(struct args *args, const struct args_program *program, int argc, char **argv)
     __attribute__((warn_unused_result));
 
+/* Reads `words` in the place of from->rest, and prints nothing. Returns whether they are right,
+ * although required options may be missing. */
+bool args_try(struct args *args, const struct args *from, const char *const *words);
+
 const char *args_text(const struct args *args, const char *name); /* NULL: none, and no preset */
 int64_t args_number(const struct args *args, const char *name);   /* 0: none, and no preset */
 bool args_given(const struct args *args, const char *name);
@@ -154,7 +170,8 @@ bool args_given(const struct args *args, const char *name);
  * with 0. */
 const char *args_next(const struct args *args, const char *name, unsigned *at);
 
-/* Says that the command line is wrong, and where its help is. Returns ARGS_WRONG. */
+/* Says that the command line is wrong, what it may have meant, and where its help is. Returns
+ * ARGS_WRONG. */
 int args_refuse(const struct args *args, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Says why a command failed, on stderr and, with --json, on stdout. code: a word for machines. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The known word that somebody most likely meant. Private to proto/args.
+ * The known word that somebody most likely meant.
  */
 #ifndef HOLDFAST_PROTO_ARGS_NEAR_H
 #define HOLDFAST_PROTO_ARGS_NEAR_H

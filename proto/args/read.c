@@ -32,11 +32,40 @@ void args_error(const struct args *a, const char *code, const char *message)
     (void)puts("}");
 }
 
+/* An entry without the command's words is for every option, but only for a first command. */
+static const char *advice_for(const struct args *a, const char *word)
+{
+    char line[2 * ARGS_PATH_MAX];
+    const int n = (int)strcspn(word, "=");
+    (void)snprintf(line, sizeof line, "%s %.*s", a->path, n, word);
+    const char *words = line + strlen(a->program->command.name) + 1;
+    for (const struct args_elsewhere *e = a->program->elsewhere; e && e->word; e++)
+        if (strcmp(e->word, words) == 0 || (word[0] == '-' && strcmp(e->word, word) == 0))
+            return e->advice;
+    return NULL;
+}
+
+/* A command with advice of its own gets no suggestion. */
+static struct args_suggestion suggestion_for(const struct args *a)
+{
+    struct args_suggestion s = {0};
+    if (!a->program->suggest || !a->rest || a->quiet)
+        return s;
+    if (!a->command->commands || !a->rest[0] || !advice_for(a, a->rest[0]))
+        a->program->suggest(a, &s);
+    return s;
+}
+
 int args_refuse(const struct args *a, const char *format, ...)
 {
     char message[512];
+    if (a->quiet)
+        return ARGS_WRONG;
     BASE_FORMAT(message, sizeof message, format);
     args_error(a, "usage", message);
+    const struct args_suggestion s = suggestion_for(a);
+    if (s.replacement)
+        (void)fprintf(stderr, "You may mean:\n%s", s.lines);
     (void)fprintf(stderr, "Try '%s --help'.\n", a->path);
     return ARGS_WRONG;
 }
@@ -80,19 +109,6 @@ static int find_known(const struct args *a, const char *name)
 
 /* ---- options ---- */
 
-/* An entry without the command's words is for every option, but only for a first command. */
-static const char *advice_for(const struct args *a, const char *word)
-{
-    char line[2 * ARGS_PATH_MAX];
-    const int n = (int)strcspn(word, "=");
-    (void)snprintf(line, sizeof line, "%s %.*s", a->path, n, word);
-    const char *words = line + strlen(a->program->command.name) + 1;
-    for (const struct args_elsewhere *e = a->program->elsewhere; e && e->word; e++)
-        if (strcmp(e->word, words) == 0 || (word[0] == '-' && strcmp(e->word, word) == 0))
-            return e->advice;
-    return NULL;
-}
-
 static int unknown_option(const struct args *a, const char *word)
 {
     const struct args_option *o;
@@ -103,6 +119,8 @@ static int unknown_option(const struct args *a, const char *word)
         near_try(&near, o->name);
     near_try(&near, "help");
     near_try(&near, "version");
+    if (suggestion_for(a).replacement) /* It knows the meaning, and not only the spelling. */
+        near.best = NULL;
     if (near.best)
         return args_refuse(a, "unknown option: %s (did you mean --%s?)", word, near.best);
     return args_refuse(a, "unknown option: %s", word);
@@ -185,7 +203,7 @@ static int keep_value(struct args *a, const struct args_option *o, struct args_v
 }
 
 /* argv[*at] is an option; *at moves to its value, where that is a word of its own. */
-static int read_option(struct args *a, char **argv, int *at)
+static int read_option(struct args *a, const char *const *argv, int *at)
 {
     const char *word = argv[*at], *name = word + 2, *equals = strchr(word, '=');
     size_t n = equals ? (size_t)(equals - name) : strlen(name);
@@ -243,17 +261,17 @@ static int keep_operand(struct args *a, const char *word, bool is_first)
     return ARGS_RUN;
 }
 
-static int read_words(struct args *a, char **argv, int at)
+static int read_words(struct args *a)
 {
-    const int first = at;
+    const char *const *argv = a->rest;
     bool options = true;
-    for (int rv = ARGS_RUN; argv[at]; at++) {
+    for (int at = 0, rv = ARGS_RUN; argv[at]; at++) {
         if (options && strcmp(argv[at], "--") == 0)
             options = false;
         else if (options && argv[at][0] == '-' && argv[at][1] != '\0')
             rv = read_option(a, argv, &at);
         else
-            rv = keep_operand(a, argv[at], at == first);
+            rv = keep_operand(a, argv[at], at == 0);
         if (rv != ARGS_RUN)
             return rv;
     }
@@ -290,7 +308,10 @@ static int unknown_command(const struct args *a, const char *word)
     struct near near = near_to(word);
     for (const struct args_command *const *c = a->command->commands; *c; c++)
         near_try(&near, (*c)->name);
-    if (near.best)
+    const struct args_suggestion s = suggestion_for(a);
+    if (s.replacement)
+        near.best = s.replacement;
+    if (near.best && near.best[0]) /* No word replaces one that is only in the wrong place. */
         return args_refuse(a, "unknown command: %s (did you mean %s?)", word, near.best);
     return args_refuse(a, "unknown command: %s", word);
 }
@@ -325,18 +346,18 @@ static const struct args_command *find_command(const struct args *a, const char 
     return found;
 }
 
-/* Follows the words from argv[1] on through the tables; *at is then the first one behind them. */
-static int read_command(struct args *a, char **argv, int *at)
+/* Follows the first words of a->rest through the tables, and takes them off. */
+static int read_command(struct args *a)
 {
-    for (*at = 1; a->command->commands && argv[*at] && argv[*at][0] != '-'; ++*at) {
-        if (strcmp(argv[*at], "help") == 0 || (a->help && strcmp(argv[*at], "all") == 0)) {
-            a->help_all = strcmp(argv[*at], "all") == 0;
+    for (const char *word; a->command->commands && (word = *a->rest) && word[0] != '-'; a->rest++) {
+        if (strcmp(word, "help") == 0 || (a->help && strcmp(word, "all") == 0)) {
+            a->help_all = strcmp(word, "all") == 0;
             a->help = true;
             continue;
         }
-        const struct args_command *c = find_command(a, argv[*at]);
+        const struct args_command *c = find_command(a, word);
         if (!c)
-            return unknown_command(a, argv[*at]);
+            return unknown_command(a, word);
         size_t n = strlen(a->path);
         (void)snprintf(a->path + n, sizeof a->path - n, " %s", c->name);
         a->command = c;
@@ -345,14 +366,30 @@ static int read_command(struct args *a, char **argv, int *at)
 }
 
 /* A group of commands understands --help and --version alone. */
-static int read_group(struct args *a, char **argv, int at)
+static int read_group(struct args *a)
 {
-    const char *word = argv[at];
+    const char *word = a->rest[0];
     if (word && (strcmp(word, "-h") == 0 || strcmp(word, "--help") == 0))
         a->help = true;
     else if (word && strcmp(word, "--version") == 0)
         a->version = true;
     return a->help || a->version ? ARGS_RUN : missing_command(a, word);
+}
+
+static int read_rest(struct args *a)
+{
+    const int rv = read_command(a);
+    if (rv != ARGS_RUN)
+        return rv;
+    return a->command->run ? read_words(a) : read_group(a);
+}
+
+bool args_try(struct args *a, const struct args *from, const char *const *words)
+{
+    *a = (struct args){
+        .program = from->program, .command = from->command, .rest = words, .quiet = true};
+    memcpy(a->path, from->path, sizeof a->path);
+    return read_rest(a) == ARGS_RUN;
 }
 
 static void put_version(const struct args_program *program)
@@ -375,16 +412,18 @@ static int put_form(const struct args *a, const char *form)
 
 int args_read(struct args *a, const struct args_program *program, int argc, char **argv)
 {
-    int at;
     *a = (struct args){.program = program, .command = &program->command};
     (void)snprintf(a->path, sizeof a->path, "%s", program->command.name);
     for (int i = 1; i < argc; i++) /* first, because it also holds for errors */
         a->json = a->json || strcmp(argv[i], "--json") == 0;
     if (argc == 2 && strncmp(argv[1], "--help=", 7) == 0)
         return put_form(a, argv[1] + 7);
-    int rv = read_command(a, argv, &at);
-    if (rv == ARGS_RUN)
-        rv = a->command->run ? read_words(a, argv, at) : read_group(a, argv, at);
+    if (argc == 1 && program->overview) {
+        (void)fputs(program->overview, stderr);
+        return ARGS_WRONG;
+    }
+    a->rest = (const char *const *)argv + 1;
+    const int rv = read_rest(a);
     if (rv != ARGS_RUN)
         return rv;
     if (!a->help && !a->version)

@@ -3,7 +3,7 @@
 # usage: programs.sh PROGRAM...
 # F47: all programs have one style of command line. --help describes every command in 80 columns,
 # --version is the same everywhere, and a wrong command line ends with status 2 and one line on
-# stderr that names the program and the word, then a line that says where the help is.
+# stderr that names the program and the word, then any suggestion, and where the help is.
 set -euo pipefail
 
 . "$(dirname "$0")/lib.sh"
@@ -45,18 +45,53 @@ describes() {
     done
 }
 
-# fits_one_screen PROGRAM: its --help is short, begins with ten commands, and names each command once.
+# fits_one_screen PROGRAM: its --help has the commands of a first week, and the bare program shows it.
 fits_one_screen() {
-    local all usual others
-    try 0 "$1" help all
-    all=$(sed -n '/^commands:/,/COMMAND/s/^  \([a-z][a-z-]*\) .*/\1/p' <<<"$out" | sort)
+    local short noun verbs verb n=0
     try 0 "$1" --help
-    [ "$(wc -l <<<"$out")" -lt 24 ] || fail "--help and the prompt need more than 24 lines"
-    [ "$(wc -L <<<"$out")" -le 80 ] || fail "--help is wider than 80 columns"
-    usual=$(sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p' <<<"$out")
-    others=$(sed -n 's/^  [A-Z][a-z]*: *//p' <<<"$out" | sed 's/, /\n/g')
-    [ "$(wc -l <<<"$usual")" = 10 ] || fail "--help does not begin with ten commands: $usual"
-    [ "$(sort <<<"$usual"$'\n'"$others")" = "$all" ] || fail "--help and 'help all' name different commands"
+    short=$out
+    [ "$(wc -l <<<"$short")" -lt 24 ] || fail "--help and the prompt need more than 24 lines"
+    [ "$(wc -L <<<"$short")" -le 80 ] || fail "--help is wider than 80 columns"
+    [[ $short == *'  provider '* && $short != *@(deposit|customer|plan|operator)* ]] || fail "--help is not for one company"
+    while read -r noun verbs; do
+        for verb in ${verbs//|/ } --version; do try 0 "$1" "$noun" "$verb" --help; done
+        n=$((n + $(tr '|' '\n' <<<"$verbs" | wc -l)))
+    done < <(sed -n 's/^  \([a-z][a-z |]*\)  [A-Z].*/\1/p' <<<"$short")
+    ((n >= 20 && n <= 30)) || fail "--help has $n commands"
+    try 2 "$1"
+    [[ -z $out && $err == "$short" ]] || fail "the bare program does not show the short help: $out$err"
+}
+
+# suggests LINES PROGRAM ARGS...: the command line is refused, and exactly these commands are suggested.
+suggests() {
+    wrong '' "${@:2}"
+    [ "$(sed -n 's/^  holdfastctl //p' <<<"$err")" = "$1" ] || fail "'${*:3}' does not suggest '$1': $err"
+}
+
+corrects_commands() {
+    local pair
+    suggests 'team create --name NAME' "$1" team add
+    suggests "team create 'R&D'\\''s \$(id)' --models 'gpt-*'" "$1" team add "R&D's \$(id)" --models 'gpt-*'
+    suggests 'team create research' "$1" create teams research
+    suggests 'key create --label ci' "$1" key add --name=ci
+    suggests 'key revoke ci' "$1" keys remove ci
+    suggests 'member invite ann@example.com --role admin' "$1" member create ann@example.com --role admin
+    suggests $'provider add xai\nprovider set xai' "$1" provider put xai
+    suggests 'budget show monthly' "$1" budget get monthly
+    suggests 'budget put --budget monthly --limit 5' "$1" budget set monthly --limit 5
+    suggests 'budget put --scope team --subject lab --limit 5' "$1" budget put --team lab --limit 5
+    suggests 'budget put --scope key --subject ci --limit 5 --update' "$1" budget set --key ci --limit 5
+    suggests 'limit put --scope team --subject lab --rpm 5' "$1" limit put --scope team --team lab --rpm 5
+    # No suggestion is wrong itself, has a secret or a control character, or contradicts other advice.
+    suggests 'team create --help' "$1" team add lab --colour red
+    suggests 'team create --help' "$1" team add $'lab\e[2J'
+    suggests 'channel put --kind slack --to ...' "$1" channel add --kind slack --to https://127.0.0.1/secret
+    suggests '' "$1" budget put --scope member --team lab --limit 5
+    suggests '' "$1" key rename ci
+    for pair in run:holdfast-run 'audit:holdfastctl replay' 'plan:--dry-run'; do
+        try 0 "$1" "${pair%%:*}" --help
+        [[ ${out//$'\n'/ } == *"${pair#*:}"* ]] || fail "the help of ${pair%%:*} does not name ${pair#*:}"
+    done
 }
 
 version=
@@ -132,6 +167,7 @@ for program in "$@"; do
         ;;
     holdfastctl)
         fits_one_screen "$program"
+        corrects_commands "$program"
         wrong 'a command is missing: create, list, show, set, pause, resume or delete' "$program" org
         wrong 'unknown command: deopsit (did you mean deposit?)' "$program" deopsit
         wrong 'options stand after the command: --config' "$program" --config x org list

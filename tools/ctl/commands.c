@@ -8,6 +8,7 @@
 #include "tools/ctl/daily/commands.h"
 #include "tools/ctl/setup/expose.h"
 #include "tools/ctl/provider/provider.h"
+#include "tools/ctl/suggest.h"
 
 #include <stdio.h>
 
@@ -70,8 +71,9 @@ static const struct args_elsewhere elsewhere[] = {
     {"team show", "'team list' shows the settings, and 'usage --team NAME' the spend"},
     {"key rename", "use 'key set NAME --label NEW'"},
     {"team rename", "use 'team set NAME --name NEW'"},
-    {"budget set", "use 'budget put --budget NAME'"},
-    {"member add", "use 'member invite ADDRESS'"},
+    {"balance", "'budget list' shows what is left, and 'org show' the accounts"},
+    {"user", "people are members: see 'holdfastctl member --help'"},
+    {"run --budget", "to run a program under a budget, use holdfast-run"},
     {"key set --budget", BUDGET_OF("key")},
     {"team create --budget", BUDGET_OF("team")},
     {"team set --budget", BUDGET_OF("team")},
@@ -80,30 +82,31 @@ static const struct args_elsewhere elsewhere[] = {
     {"--dir", "here --config names the folder of a setup"},
     {0}};
 
-/* The overview names every command, and fits a terminal of 24 lines and 80 columns. */
+/* The overview has the commands of a first week, and fits a terminal of 24 lines and 80 columns. */
 static const char overview[] =
     "usage: holdfastctl COMMAND [options]\n"
-    "usual commands:\n"
-    "  setup      Sets Holdfast up on this machine.\n"
-    "  status     Shows whether the ledger's nodes are healthy.\n"
-    "  web        Prints a link that opens the dashboard, signed in.\n"
-    "  key        Manages the keys that API clients present.\n"
-    "  budget     Manages spending limits.\n"
-    "  team       Manages the teams of an organisation.\n"
-    "  member     Manages the people of an organisation.\n"
-    "  usage      Adds up spend by team, member, key, model and more.\n"
-    "  calls      Lists single calls, the latest first.\n"
-    "  price      Manages the price catalogue.\n\n"
-    "more commands, by topic:\n"
-    "  Rules:     settings, provider, limit, guardrail, prompt, export, apply, import\n"
-    "  Reports:   statement, reconcile, live, facts, gaps, heads, hold, batch\n"
-    "  Alerts:    attention, alert, channel, outbox, audit, refusals\n"
-    "  Access:    org, invite, login, logout, whoami, account, token, service, child\n"
-    "  Credit:    deposit, grant, refund, chargeback, adjust, rebate\n"
-    "  Selling:   billing, payment, topup, plan, customer\n"
-    "  Machines:  run, expose, grow, add-edge, init, cluster, certs, vault, uuid\n"
-    "  Upkeep:    backup, replay, daily, completion\n"
-    "See 'holdfastctl COMMAND --help', or 'holdfastctl help all' for the full list.\n";
+    "\n"
+    "  setup                     Sets Holdfast up on this machine.\n"
+    "  status                    Says whether something needs attention.\n"
+    "  web                       Prints a link that opens the dashboard, signed in.\n"
+    "  expose                    Opens the API and the dashboard to other machines.\n"
+    "\n"
+    "  provider add|list|remove  Manages the providers that serve the models.\n"
+    "  price update              Gets today's prices.\n"
+    "  team create|list          Manages teams.\n"
+    "  member invite|list|set    Manages people.\n"
+    "  key create|list|revoke    Manages the keys that API clients present.\n"
+    "  budget put|list|raise     Manages spending limits.\n"
+    "  channel put               Sends alerts to a webhook, Slack or an address.\n"
+    "\n"
+    "  usage                     Adds up spend by team, member, key or model.\n"
+    "  calls                     Lists single calls; --failed says why they failed.\n"
+    "  statement                 Shows a month's spend.\n"
+    "  backup                    Backs up the ledger.\n"
+    "  replay                    Audits the books.\n"
+    "\n"
+    "'holdfastctl COMMAND --help' shows all verbs and options of a command.\n"
+    "'holdfastctl help all' adds rate limits, guardrails, clusters and reselling.\n";
 
 const struct args_program *ctl_program(void)
 {
@@ -114,6 +117,7 @@ const struct args_program *ctl_program(void)
         .common = common,
         .elsewhere = elsewhere,
         .aliases = aliases,
+        .suggest = ctl_suggest,
         .exits = exits,
         .strict = true,
         .command = {.name = "holdfastctl",

@@ -390,6 +390,19 @@ static const struct {
                {"service", &cmd_service_make},  {"account", &cmd_account_password},
                {"payment", &cmd_payment_start}, {"payment", &cmd_payment_portal}};
 
+/* Returns a note for the nouns that people take for something else, or NULL. */
+static const char *mistaken_for(const struct admin_noun *noun)
+{
+    if (strcmp(noun->name, "audit") == 0)
+        return "To audit the books, see 'holdfastctl replay'. For the calls of API clients, see "
+               "'holdfastctl calls'.";
+    if (strcmp(noun->name, "plan") == 0)
+        return "Plans are for selling access to other organisations. To preview the changes of an "
+               "org file, see 'holdfastctl apply FILE --dry-run'. To limit spend, see 'holdfastctl "
+               "budget'.";
+    return NULL;
+}
+
 /* Checks an option's value alone, before anything is sent. */
 static bool check_value(const struct args_option *o, const char *text, int64_t *number,
                         char expected[ARGS_EXPECTED_MAX])
@@ -512,7 +525,10 @@ void ctl_operations(const struct args_command **commands)
         g->command = (struct args_command){.name = noun->name,
                                            .summary = noun->summary,
                                            .commands = g->commands,
+                                           .notes = mistaken_for(noun),
                                            .example = g->verbs[0].example};
+        if (!noun->summary && g->command.notes)
+            g->verbs[0].command.notes = g->command.notes;
         if (!noun->summary && all > 1) /* the others refine the one without a verb */
             g->verbs[0].command.commands = g->commands + 1;
         *commands++ = noun->summary ? &g->command : g->commands[0];

@@ -43,5 +43,6 @@ const struct args_command cmd_run = {
              "again after 0.25 to 10 seconds, unless its configuration or its data were refused. "
              "SIGHUP is passed on, and SIGUSR1 restarts the edge. "
              "SIGTERM or Ctrl-C lets the edge finish its calls, and then "
-             "stops the node. A second one does not wait for the calls.",
+             "stops the node. A second one does not wait for the calls.\n\n"
+             "To run a program, such as an agent, under a budget, see 'holdfast-run --help'.",
     .example = "holdfastctl run"};
