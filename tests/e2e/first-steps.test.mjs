@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a person sees in a terminal after installing: setup, completion, a mistyped run, replay and joins.
+// What a person sees in a terminal after installing: setup, status, completion, a mistyped run, replay and joins.
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
+import { stripVTControlCharacters } from 'node:util';
 import { type } from './lib/pages.mjs';
 import { program, root } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, childrenOf, startMock } from './lib/set-up.mjs';
+import { until } from './lib/wait.mjs';
 
 const mock = await startMock({ after });
 const first = new Machine({ after }, mock);
@@ -17,6 +19,9 @@ await first.run();
 const onTerminal = async (words, { dialogue = [], env = {} } = {}) => (await run('python3',
     [join(root, 'tests/e2e/lib/terminal.py'), JSON.stringify(dialogue), ...words],
     { cwd: first.home, env: { ...first.env, HOLDFAST_CTL_CONF: first.dir, ...env } })).json;
+
+const screen = async (command, env) => (await onTerminal([program('holdfastctl'), ...command.split(' ')], { env })).shown;
+const RESELLING = /\b(balance|credit|funding|drawn|plans?\b|customer|operator)/i;
 
 /** Starts `setup --run` on a terminal, and returns its lines once the welcome and the edge's log are there. */
 async function setUpAndRun(t, flags) {
@@ -37,6 +42,8 @@ test('F67_setup_run_prints_the_welcome_before_the_log', async (t) => {
     const [welcome, log] = (await setUpAndRun(t, FREE_PORTS.join(' '))).split('Holdfast runs until');
     assert.doesNotMatch(welcome, /"level"|^ready /m);
     assert.match(log, /^ready node=/m);
+    assert.ok(existsSync(/asks for the edit token:\s+cat (\S+)/.exec(welcome)[1]));
+    assert.doesNotMatch(welcome, RESELLING);
 });
 
 test('F67_bash_completes_names_and_never_expands_them', async () => {
@@ -84,6 +91,33 @@ test('F67_the_table_of_replay_has_the_spend', async () => {
     const { shown } = await onTerminal([program('holdfast-replay'), '--data', first.file('data/node')]);
     await first.run();
     assert.match(shown, new RegExp(`name +spend +sum +balance +drift +status\nmain +${cost} +0.00 +0.00 +0 +ok$`, 'm'));
+    assert.doesNotMatch(stripVTControlCharacters(shown), /.{81}/);
+});
+
+test('F47_status_begins_with_whether_something_needs_attention', async () => {
+    const begins = (sentence) => until(sentence, async () => (await screen('status')).startsWith(sentence));
+    await begins('Nothing needs attention.\n\n');
+    await first.ctl('org', 'pause');
+    assert.notEqual((await first.call()).status, 200);
+    await begins('Every call of the last minute was refused or failed');
+    assert.match(await screen('status'), /^all_well +yes$/m);
+    assert.match(await screen('status', { HOLDFAST_PLAIN: '1' }), /^cluster /);
+    await first.ctl('org', 'resume');
+    assert.equal((await first.call()).status, 200);
+    await begins('Nothing needs attention.');
+
+    await first.started.at(-1).end();
+    assert.match(await screen('status'), /^The ledger needs attention: .*\n\nattention +\S/);
+    await first.run();
+});
+
+test('F47_one_company_reads_of_credit_only_after_a_deposit', async () => {
+    for (const command of ['status', 'web', 'org show', 'org list', 'usage', 'calls', 'budget list', 'budget show monthly', 'key list']) {
+        assert.doesNotMatch(await screen(command), RESELLING, command);
+    }
+    assert.match(await screen('org show', { HOLDFAST_PLAIN: '1' }), /^credit_line +unlimited$/m);
+    await first.ctl('deposit', '--amount', '5');
+    assert.match(await screen('org show'), /^balance +\$[45][^]*^credit_line +unlimited$/m);
 });
 
 test('F67_a_join_tells_what_the_cluster_survives_and_is_no_warning', async (t) => {

@@ -12,7 +12,7 @@
 #include <sys/param.h>
 
 enum { ASK_MS = 2000, LINE_BYTES = 1024 };
-/* `status` looks for refusing budgets in so many orgs, and lists so many budgets. */
+/* `status` looks for refusing budgets and failing calls in so many orgs, and lists so many budgets. */
 enum { REFUSING_ORGS = 32, REFUSING_BUDGETS = 20 };
 
 /* ---- asking ---- */
@@ -247,4 +247,71 @@ void ctl_attention_out(struct ctl *c, const struct survey_node *leader,
         const struct proto_attention_row row = attention_row(list, i);
         line_out(c, lines, &row);
     }
+}
+
+/* ---- the first sentence ---- */
+
+static bool count_last_minute(struct ctl *c, const struct proto_uuid *org, int64_t *served,
+                              int64_t *failed)
+{
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_live, org);
+    if (next_row(&at)) {
+        const struct proto_live_row *n = &at.row.live;
+        *served += MAX(n->settled, n->opened - n->released); /* A running call counts, too. */
+        *failed += n->released + n->refused_402 + n->refused_429 + n->refused_other + n->blocked;
+    }
+    return ctl_done(&at) == CTL_OK;
+}
+
+/* The list has no line for a paused org, a budget that is used up, or a model without a route. It
+ * also lags behind a provider's failure. Returns false if the answer is not known. */
+static bool all_calls_fail(struct ctl *c)
+{
+    int64_t served = 0, failed = 0;
+    ctl_try_token(c);
+    bool known = !proto_hash_none(&c->cred);
+    struct ctl_cursor orgs = ctl_cursor(c, PROTO_QUERY_orgs, NULL);
+    for (unsigned n = 0; known && served == 0 && next_row(&orgs); n++)
+        known = n < REFUSING_ORGS && count_last_minute(c, &orgs.row.orgs.org, &served, &failed);
+    known = ctl_done(&orgs) == CTL_OK && known;
+    c->cred = (struct proto_hash){0};
+    return known && served == 0 && failed > 0;
+}
+
+static unsigned count_faults(const struct attention_list *list)
+{
+    unsigned n = 0;
+    for (unsigned i = 0; i < list->n; i++)
+        if (attention_severity_of(attention_row(list, i).kind) != ATTENTION_notice)
+            n++;
+    return n;
+}
+
+void ctl_attention_sum_up(struct ctl *c, const struct survey_node *leader, bool all_well,
+                          const struct attention_list *list)
+{
+    char text[LINE_BYTES];
+    struct proto_text t = proto_text_over(text, sizeof text);
+    const unsigned faults = count_faults(list);
+    const size_t refusing = yyjson_mut_arr_size(yyjson_mut_obj_get(c->out, "refusing_budgets"));
+    if (leader == NULL)
+        proto_text_put(&t, "The ledger needs attention: no leader answers, and calls need one.");
+    else if (faults > 1)
+        proto_text_printf(&t, "%u things need attention.", faults);
+    else if (faults == 1 || !all_well)
+        proto_text_put(&t, "One thing needs attention.");
+    else if (can_ask(c, leader) && all_calls_fail(c))
+        proto_text_put(&t, "Every call of the last minute was refused or failed, which may need "
+                           "attention.\n'holdfastctl calls --failed' says why.");
+    else if (refusing > 1)
+        proto_text_put(&t, "Nothing needs attention, but some budgets are refusing calls.");
+    else if (refusing == 1)
+        proto_text_put(&t, "Nothing needs attention, but a budget is refusing calls.");
+    else if (list->n > 0)
+        proto_text_put(&t, "Nothing needs attention now, but note what follows.");
+    else
+        proto_text_put(&t, "Nothing needs attention.");
+    yyjson_mut_val *lines = yyjson_mut_obj_remove_key(c->out, "attention");
+    yyjson_mut_obj_insert(c->out, yyjson_mut_str(c->doc, "attention"), lines, 0);
+    out_text(c, c->out, "headline", text);
 }

@@ -11,6 +11,7 @@
 #include "tools/ctl/attention.h"
 #include "tools/ctl/courier.h"
 #include "tools/ctl/setup/renewal.h"
+#include "tools/ctl/terminal/answer.h"
 #include "tools/ctl/terminal/value.h"
 
 #include <errno.h>
@@ -263,6 +264,8 @@ static int status(void *ctx, const struct args *a)
     if (expiry.ends_s != 0)
         out_text(c, c->out, "expiry", expiry.text);
     ctl_attention_out(c, leader, &attention);
+    if (terminal_is_used(c))
+        ctl_attention_sum_up(c, leader, well, &attention);
     attention_close(&attention);
     if (!leader)
         return CTL_UNAVAILABLE;

@@ -3,6 +3,8 @@
  */
 #include "tools/ctl/ctl.h"
 
+#include "tools/ctl/terminal/answer.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -16,7 +18,10 @@ static int make_link(struct ctl *c, struct proto_command *cmd)
         return rv;
     snprintf(link, sizeof link, "%s/#/join/%s", c->conf.web_url, secret);
     out_text(c, c->out, "link", link);
-    out_text(c, c->out, "role", proto_role_name(cmd->body.link_make.role));
+    if (terminal_is_used(c) && cmd->body.link_make.role == PROTO_ROLE_operator)
+        out_text(c, c->out, "sentence", "This link works once, and gives all rights:");
+    else
+        out_text(c, c->out, "role", proto_role_name(cmd->body.link_make.role));
     return CTL_OK;
 }
 

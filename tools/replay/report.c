@@ -70,6 +70,9 @@ static const char *result_word(const struct replay *r)
 
 /* ---- text ---- */
 
+/* A long line breaks earlier on a terminal, to fit 80 columns. */
+#define NEXT_LINE "\n         "
+
 static struct proto_printed drift_text(const struct row *w)
 {
     if (w->drift == 0)
@@ -257,10 +260,11 @@ static void print_result(const struct replay *r)
     } else if (f->digest_met) {
         (void)printf("result   proven against digest %" PRIu64 "\n", r->o->digest_index);
     } else {
-        (void)puts(
-            "result   internally consistent\n"
-            "         (a log that was rewritten as a whole is found only with a head that was "
-            "kept\n         elsewhere: --expect-head)");
+        const bool is_narrow = base_is_for_person(STDOUT_FILENO);
+        (void)printf("result   internally consistent\n"
+                     "         (a log that was rewritten as a whole is found only with a head that%s"
+                     "was kept%selsewhere: --expect-head)\n",
+                     is_narrow ? NEXT_LINE : " ", is_narrow ? " " : NEXT_LINE);
     }
 }
 
@@ -284,10 +288,11 @@ void report_text(const struct replay *r)
         (void)printf("migrated entries 1 to %" PRIu64 " were executed by the rules of b675346\n",
                      f->migrated);
     if (f->compared)
-        (void)printf("state    at entry %" PRIu64 ", %s: %" PRIu64 " records equal, %" PRIu64
+        (void)printf("state    at entry %" PRIu64 ", %s:%s%" PRIu64 " records equal, %" PRIu64
                      " dead ones deleted, %" PRIu32 " open holds\n"
                      "chain    %" PRIu64 ":%s\n",
-                     f->applied.index, proto_timestamp(f->applied.clock_us).text, f->records,
+                     f->applied.index, proto_timestamp(f->applied.clock_us).text,
+                     base_is_for_person(STDOUT_FILENO) ? NEXT_LINE : " ", f->records,
                      f->records_dead, f->open_holds, f->applied.index,
                      proto_hash_print(&f->applied.chain, hash));
     if (r->verdict.exit == REPLAY_PROVEN)

@@ -6,6 +6,7 @@
 #include "tools/ctl/setup/setup.h"
 
 #include "proto/base/terminal.h"
+#include "tools/ctl/setup/document.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -352,6 +353,15 @@ static void say_dashboard(const struct setup *s, yyjson_mut_val *out)
             place_command(&s->place, "member invite --role owner --email ADDRESS").text);
 }
 
+static void say_edit_token(const struct setup *s)
+{
+    if (!disk_has(s->place.dir, DOCUMENT_TOKEN_FILE))
+        return;
+    say("  To change providers or prices, the dashboard asks for the edit token:\n    %scat %s\n",
+        s->place.system ? "sudo " : "",
+        place_quoted(disk_path(s->place.dir, DOCUMENT_TOKEN_FILE).text).text);
+}
+
 static yyjson_mut_val *first_with_advice(yyjson_mut_val *list, const char *how)
 {
     yyjson_mut_val *row;
@@ -385,8 +395,10 @@ static void say_all(const struct setup *s, yyjson_mut_val *out)
     say_facts(s, out);
     if (setup_text(out, "curl")[0])
         say_clients(out);
-    if (!setup_is_edge_only(s))
+    if (!setup_is_edge_only(s)) {
         say_dashboard(s, out);
+        say_edit_token(s);
+    }
     yyjson_mut_arr_iter rows = yyjson_mut_arr_iter_with(yyjson_mut_obj_get(out, "notices"));
     while ((row = yyjson_mut_arr_iter_next(&rows)) != NULL)
         say("%s%s\n", rows.idx == 1 ? "\n" : "", yyjson_mut_get_str(row));

@@ -31,6 +31,31 @@ static void adapt_budget(struct ctl *c, const struct screen *s)
             out_text(c, c->out, field, value_text(s, budget, field));
 }
 
+/* A company pays its providers itself. `setup` gives it an unlimited credit line, and it has no
+ * deposits, so its accounts only repeat its spend. */
+static void hide_unused_credit(const struct screen *s, yyjson_mut_val *org)
+{
+    if (strcmp(value_phrase(s, org, "credit_line"), "unlimited") != 0 ||
+        value_nanos(org, "funding") != -value_nanos(org, "drawn") || value_is_set(org, "debt"))
+        return;
+    remove_fields(s, org, "balance available promo funding credit_line drawn credit_left debt");
+    const char *fields = "fees fee_ppm low_balance";
+    for (const char *field; (field = fields_next(s, &fields)) != NULL;)
+        if (!value_is_set(org, field))
+            yyjson_mut_obj_remove_key(org, field);
+}
+
+static void adapt_orgs(struct ctl *c, const struct screen *s, const struct admin_operation *op)
+{
+    if (op->rows == NULL) {
+        hide_unused_credit(s, c->out);
+        return;
+    }
+    yyjson_mut_val *orgs = yyjson_mut_obj_get(c->out, op->rows);
+    if (yyjson_mut_arr_size(orgs) == 1)
+        hide_unused_credit(s, yyjson_mut_arr_get_first(orgs));
+}
+
 void terminal_adapt(struct ctl *c, const struct admin_operation *op)
 {
     const struct screen s = screen_open(c->doc);
@@ -38,6 +63,8 @@ void terminal_adapt(struct ctl *c, const struct admin_operation *op)
         out_text(c, c->out, "legend", list_hide_ended(&s, yyjson_mut_obj_get(c->out, op->rows)));
     if (op->query == PROTO_QUERY_budget)
         adapt_budget(c, &s);
+    if (op->query == PROTO_QUERY_orgs)
+        adapt_orgs(c, &s, op);
     if (op->query == PROTO_QUERY_refusals)
         out_text(c, c->out, "legend",
                  "These are refused admin requests. For refused calls, see 'holdfastctl calls "
@@ -56,9 +83,16 @@ void terminal_adapt_error(struct ctl *c)
                        "\n%s does not exist. For another installation, give --config or --url.",
                        c->conf.path);
     const char *escaped = "";
+    /* In one company, the person who is refused here is often the operator. */
+    const bool names_operator = c->url != NULL && strstr(c->error, "the operator") != NULL &&
+                                strcmp(c->code, proto_code_name(PROTO_FORBIDDEN)) == 0;
     char *rest = c->error;
     for (const char *line; (line = strsep(&rest, "\n")) != NULL;)
         escaped = screen_join(&s, escaped, "\n", screen_escape(&s, line));
+    if (names_operator)
+        escaped =
+            screen_join(&s, escaped, "\n",
+                        "The operator is whoever runs holdfastctl on the server, without --url.");
     (void)snprintf(c->error, sizeof c->error, "%s", escaped);
 }
 
@@ -142,6 +176,10 @@ void terminal_print(struct ctl *c, const char *path)
     s.exact = c->request == NULL; /* Prices, and the drift of the books, are not rounded. */
     yyjson_mut_val *rows = yyjson_mut_obj_remove_key(c->out, c->table);
     const char *legend = take_text(c, "legend");
+    const char *headline = take_text(c, "headline");
+    screen_wrap(&s, "", headline);
+    if (headline[0] != '\0')
+        (void)putchar('\n');
     print_warnings(&s, take_text(c, "notice"));
     replace_receipt(c, &s, path);
     print_change(c, &s);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Prints a command's answer on a terminal: first its warnings, then the sentence about a change with
- * any secret or link, then the other fields, and then the table. print.c serves pipes and --json.
+ * Prints a command's answer on a terminal: first any headline, then its warnings, the sentence about
+ * a change with any secret or link, the other fields, and the table. print.c serves pipes and --json.
  */
 #ifndef HOLDFAST_TOOLS_CTL_TERMINAL_ANSWER_H
 #define HOLDFAST_TOOLS_CTL_TERMINAL_ANSWER_H
