@@ -116,6 +116,7 @@ test('F47_one_company_reads_of_credit_only_after_a_deposit', async () => {
         assert.doesNotMatch(await screen(command), RESELLING, command);
     }
     assert.match(await screen('org show', { HOLDFAST_PLAIN: '1' }), /^credit_line +unlimited$/m);
+    assert.match(await screen('budget delete monthly'), /^! no budget caps the whole organisation/);
     await first.ctl('deposit', '--amount', '5');
     assert.match(await screen('org show'), /^balance +\$[45][^]*^credit_line +unlimited$/m);
 });

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/terminal/answer.h"
 
+#include "proto/admin/advice.h"
 #include "proto/base/check.h"
 #include "proto/str.h"
 #include "tools/ctl/session_file.h"
@@ -105,8 +106,12 @@ static const char *take_text(struct ctl *c, const char *field)
 
 static void print_warnings(const struct screen *s, const char *lines)
 {
-    for (struct proto_str rest = proto_str_of(lines); rest.n > 0;)
-        screen_wrap(s, "! ", admin_copy(s->doc, proto_str_take(&rest, '\n')).p);
+    for (struct proto_str rest = proto_str_of(lines); rest.n > 0;) {
+        const char *line = admin_copy(s->doc, proto_str_take(&rest, '\n')).p;
+        if (strcmp(line, ADMIN_UNCAPPED) == 0) /* One company has never chosen a credit line. */
+            line = ADMIN_NO_BUDGET_CAPS;
+        screen_wrap(s, "! ", line);
+    }
 }
 
 /* A command that is no admin operation has changed something if its answer has a receipt.
