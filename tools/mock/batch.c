@@ -113,6 +113,7 @@ static int answer_line(struct mock_worker *worker, struct mock_batch *b, yyjson_
     if (status != 0)
         return shape->error(body, status, message) == 0 ? status : 500;
     ask.batch = b->id;
+    ask.key = b->key;
     mock_answer_init(&answer, worker, &ask);
     if (shape->answer(body, &answer) != 0)
         return 500;

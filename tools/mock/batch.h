@@ -60,6 +60,7 @@ struct mock_batch {
     enum mock_endpoint endpoint; /* MOCK_MESSAGES marks an Anthropic batch. */
     enum mock_batch_state state;
     bool deleted;
+    uint32_t key; /* that has created it, as in mock_ask */
     int64_t created, ended;
     struct mock_file *input; /* The input file has one request on each line. */
     /* `output` holds the results, and `errors` holds the results of failed lines. Each is NULL

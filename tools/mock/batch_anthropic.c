@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Anthropic's /v1/messages/batches.
  */
+#include "tools/mock/account.h"
 #include "tools/mock/batch.h"
 
 #include "proto/http/request.h"
@@ -129,6 +130,7 @@ static void create(struct mock_worker *worker, struct http_request *req)
     } else if (!b) {
         refuse(req, 500, "no memory");
     } else {
+        b->key = mock_account_key(worker, req);
         mock_batch_reply(req, b, print);
         mock_batch_begin(worker, b);
     }

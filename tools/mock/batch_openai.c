@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * OpenAI's /v1/files, for the purpose `batch` only, and /v1/batches.
  */
+#include "tools/mock/account.h"
 #include "tools/mock/batch.h"
 
 #include "proto/http/request.h"
@@ -210,6 +211,7 @@ static void begin(struct mock_worker *worker, struct http_request *req, struct m
         return;
     }
     b->metadata = yyjson_val_write(metadata, 0, NULL);
+    b->key = mock_account_key(worker, req);
     reply_as(req, b, "validating");
     mock_batch_begin(worker, b);
 }

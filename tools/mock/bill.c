@@ -9,14 +9,12 @@
  * CLOCK_MONOTONIC: its input, and from started_ms on the tokens that `pace` makes until
  * T + notice_ms, at most `output`.
  */
-#include "tools/mock/mock.h"
+#include "tools/mock/account.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
-
-enum { SEARCH_NANOS = 10000000 }; /* $0.01 */
 
 static int file = -1; /* opened before the workers start; a line is one write() */
 
@@ -26,27 +24,17 @@ int mock_bill_open(const char *path)
     return file < 0 ? -errno : 0;
 }
 
-/* What is read from a cache costs a tenth; what is written there, five quarters; for an hour,
- * twice as much. */
-static uint64_t input_cost(const struct mock_ask *ask, uint64_t price_nanos)
-{
-    uint64_t written = ask->written_tokens, hour = ask->written_1h_tokens;
-    uint64_t plain = ask->prompt_tokens - ask->cached_tokens - written - hour;
-    return (plain * 100 + ask->cached_tokens * 10 + written * 125 + hour * 200) * price_nanos / 100;
-}
-
 void mock_bill_write(const struct mock_worker *worker, const struct mock_answer *answer,
                      uint64_t output, const char *end)
 {
     const struct mock_ask *ask = answer->ask;
-    const struct mock_options *o = worker->options;
     const struct mock_generation *g = &ask->generation;
     struct base_buf line;
-    if (file < 0 || mock_is_free(ask->endpoint))
+    if ((file < 0 && !worker->options->admin_key) || mock_is_free(ask->endpoint))
         return;
-    uint64_t cost = input_cost(ask, (uint64_t)o->price_in_nanos) +
-                    output * (uint64_t)o->price_out_nanos + ask->searches * SEARCH_NANOS;
-    cost = ask->batch ? (cost + ask->searches * SEARCH_NANOS) / 2 : cost; /* tokens cost half */
+    const uint64_t cost = mock_account_charge(worker->options, ask, output);
+    if (file < 0)
+        return;
     base_buf_init(&line, 0);
     int rv =
         mock_printf(&line,

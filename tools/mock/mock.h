@@ -66,7 +66,7 @@
  * With --as-if JSON the mock reads that in place of each body, which costs a benchmark less time.
  * The prompt then has a token for every 4 bytes of the real body.
  *
- * batch.h describes batches and their files.
+ * batch.h describes batches and their files, and account.h the reports of --admin-key.
  *
  * With --strict it has the habits of one real provider (strict.h).
  *
@@ -147,6 +147,7 @@ struct mock_options {
     int64_t price_in_nanos;
     int64_t price_out_nanos;
     const char *api_key;
+    const char *admin_key;
     const char *script_dir;
     const char *as_if; /* the JSON that is read in place of each body; NULL: none */
     unsigned workers;
@@ -213,6 +214,7 @@ struct mock_ask {
     char format[16]; /* of a transcript */
     const char *tool; /* that the answer calls; NULL: none */
     const char *batch; /* the id of the batch that it is a line of; NULL: none */
+    uint32_t key;      /* its number in the account (account.h) */
     uint32_t inputs;
     uint32_t piece;
     uint32_t sequence; /* of the next event, where events have numbers */

@@ -3,6 +3,7 @@
  * (ask.c).
  */
 #include "proto/http/request.h"
+#include "tools/mock/account.h"
 #include "tools/mock/batch.h"
 #include "tools/mock/gemini.h"
 #include "tools/mock/strict.h"
@@ -69,6 +70,7 @@ static void serve_call(struct mock_worker *worker, struct http_request *req,
                                       http_request_header(req, "content-type"), body, len, &message)
         : is_gemini(req) ? mock_gemini_read(&ask, worker->options, req, &message)
                          : mock_ask_read(&ask, worker->options, endpoint, body, len, &message);
+    ask.key = mock_account_key(worker, req);
     if (status) {
         mock_count(&mock_stats.failed, 1);
         mock_reply_failure(req, endpoint, status, message);
@@ -151,6 +153,8 @@ void mock_on_request(void *context, struct http_request *req)
     }
     if (strncmp(path, STORED, sizeof STORED - 1) == 0)
         serve_stored(worker, req, path + sizeof STORED - 1);
+    else if (worker->options->admin_key && mock_is_account_path(path))
+        mock_account_serve(worker, req);
     else if (mock_is_batch_path(path))
         serve_batch(worker, req, path);
     else if (http_request_method(req) == HTTP_METHOD_GET)
