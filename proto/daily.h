@@ -17,6 +17,9 @@
 /* A scheduler offers the job a start once in each such period of the clock. */
 enum { DAILY_TICK_S = 600 };
 
+/* The providers whose bills can be compared (daily_bill.h). */
+enum daily_account { DAILY_OPENAI, DAILY_ANTHROPIC, DAILY_ACCOUNTS };
+
 /* The states from DAILY_FLAWED on need attention. */
 enum daily_state {
     DAILY_OFF,
@@ -34,6 +37,7 @@ struct daily_facts {
     int64_t backup_us, audited_us; /* 0: none yet */
     bool drift;
     char problem[PROTO_REASON_MAX + 1];
+    char bills[DAILY_ACCOUNTS][PROTO_REASON_MAX + 1]; /* as in daily_bill.h; "": not connected */
 };
 
 const char *daily_state_name(enum daily_state state);

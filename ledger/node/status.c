@@ -4,6 +4,7 @@
 #include "ledger/node/answer.h"
 #include "ledger/node/node_state.h"
 #include "ledger/node/reply.h"
+#include "proto/daily_bill.h"
 #include "proto/level.h"
 
 #include <stdio.h>
@@ -12,7 +13,7 @@
 #error "the build names the version"
 #endif
 
-enum { NAMES = 4 * PUMP_SERVERS_MAX + FAULT_COUNT + 1 };
+enum { NAMES = 4 * PUMP_SERVERS_MAX + FAULT_COUNT + 1 + DAILY_ACCOUNTS };
 
 /* A status while it is filled. Its texts point into `name` and into the node. */
 struct filling {
@@ -159,6 +160,17 @@ static void put_daily(struct filling *f, const struct node_io *io)
     put_fact(f, DAILY_FACT_AUDITED, f->daily.audited_us, f->daily.drift ? "drift was found" : "");
 }
 
+static void put_bills(struct filling *f)
+{
+    for (enum daily_account account = 0; account < DAILY_ACCOUNTS; account++) {
+        if (f->daily.bills[account][0] == '\0')
+            continue;
+        char *name = f->name[f->names++];
+        (void)snprintf(name, sizeof f->name[0], DAILY_FACT_BILL "%s", daily_account_name(account));
+        put_fact(f, name, 0, f->daily.bills[account]);
+    }
+}
+
 static void put_facts(struct filling *f, const struct node *n)
 {
     put_fact(f, "level", core_machine_level(n->machine), "");
@@ -180,6 +192,7 @@ static void put_facts(struct filling *f, const struct node *n)
             put_fact(f, "client", (int64_t)n->view.peer[i].id, client);
     }
     put_daily(f, &n->io);
+    put_bills(f);
     put_usage(f, &n->io);
     if (n->io.expiry)
         f->expiry = n->io.expiry(n->io.ctx);

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The node's side of the daily job (ledger/daily): it publishes the job's record, and keeps the log
- * that the next backup needs. It runs on the loop thread, where the small record is always cached.
+ * The node's side of the daily job (ledger/daily): it publishes the job's records, and keeps the log
+ * that the next backup needs. It runs on the loop thread, where the small records are always cached.
  */
 #include "ledger/server/server_state.h"
 
 #include "ledger/daily/schedule.h"
 #include "proto/base/clock.h"
+#include "proto/daily_bill.h"
 #include "proto/printed.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 enum { LOOK_EVERY_MS = 1000, MEASURED_AFTER_MS = 5 * DISK_SPACE_EVERY_MS };
 
@@ -44,6 +47,21 @@ static struct daily_facts facts_of(const struct daily_record *r)
     return f;
 }
 
+static void read_bill(const char *data, enum daily_account account, struct daily_facts *f)
+{
+    char path[PATH_MAX], line[PROTO_REASON_MAX];
+    (void)snprintf(path, sizeof path, "%s/" DAILY_BILL_FILE, data, daily_account_name(account));
+    const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return;
+    (void)fcntl(fd, F_SETFL, O_NOATIME); /* The loop must not wait for a write. */
+    const ssize_t n = read(fd, line, sizeof line);
+    (void)close(fd);
+    if (n > 0)
+        attention_copy_text(f->bills[account], sizeof f->bills[account],
+                            (struct proto_str){line, (uint32_t)n});
+}
+
 struct daily_facts server_daily(void *ctx, bool fresh)
 {
     struct server *s = ctx;
@@ -59,6 +77,8 @@ struct daily_facts server_daily(void *ctx, bool fresh)
         disk_space_restart_trend(&s->node.disk, now_ms);
     s->daily.began_us = r.began_us;
     s->daily.facts = facts_of(&r);
+    for (enum daily_account account = 0; account < DAILY_ACCOUNTS; account++)
+        read_bill(s->node.config->data, account, &s->daily.facts);
     return s->daily.facts;
 }
 

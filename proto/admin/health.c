@@ -86,3 +86,12 @@ void admin_daily_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct dai
     yyjson_mut_obj_add_str(doc, to, "audit", audit);
     admin_put_time(doc, to, "audited_until", daily->audited_us);
 }
+
+void admin_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct daily_bill *bill)
+{
+    yyjson_mut_val *day = yyjson_mut_null(doc);
+    if (bill->agrees_through != 0)
+        day = yyjson_mut_strcpy(doc, daily_date(bill->agrees_through).text);
+    yyjson_mut_obj_add_str(doc, to, "bill", daily_bill_state_name(bill->state));
+    yyjson_mut_obj_add_val(doc, to, "bill_agrees_through", day);
+}

@@ -6,7 +6,7 @@
 #define HOLDFAST_PROTO_ADMIN_HEALTH_H
 
 #include "proto/admin/admin.h"
-#include "proto/daily.h"
+#include "proto/daily_bill.h"
 #include "proto/health.h"
 
 /* Adds name, state, build, seen, shares, version and error to the object. */
@@ -17,5 +17,7 @@ void admin_health_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
                         const struct proto_provider_health *p, const struct vault *key);
 /* Adds `backup`, `last_backup`, `audit` and `audited_until`, of a node or of the cluster. */
 void admin_daily_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct daily_facts *daily);
+/* Adds `bill` and `bill_agrees_through`. */
+void admin_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct daily_bill *bill);
 
 #endif

@@ -31,6 +31,10 @@
         "'enum':['off','waiting','ok','flawed','skipped','failed','overdue']}," \
     MAYBE_TEXT("last_backup") ",'audit':{'type':'string','enum':['none','clean','differs']}," \
     MAYBE_TEXT("audited_until")
+#define BILL \
+    "'bill':{'type':'string'," \
+        "'enum':['off','agrees','tolerated','waiting','differs','failing']}," \
+    MAYBE_TEXT("bill_agrees_through")
 #define NODE \
     COUNT("id") "," TEXT("address") "," SWITCH("reachable") "," TEXT("state") "," TEXT("why") "," \
     TEXT("role") "," TEXT("build") "," COUNT("disk_free_bytes") "," COUNT("disk_total_bytes") "," \
@@ -71,10 +75,11 @@ const struct route admin_openapi_providers[] = {
      "the operator, the edit token, and the owners of [web] operator_org.",
      NULL,
      OBJECT("'leader','nodes','edges','lost_edges','history_first','history_since','history_copies',"
-            "'backup','last_backup','audit','audited_until'",
+            "'backup','last_backup','audit','audited_until','bill','bill_agrees_through'",
         "'leader':{'type':['integer','null']}," ROWS("nodes", NODE) "," ROWS("edges", EDGE) ","
         ROWS("lost_edges", EDGE) ","
-        COUNT("history_first") "," MAYBE_TEXT("history_since") "," COUNT("history_copies") "," DAILY),
+        COUNT("history_first") "," MAYBE_TEXT("history_since") "," COUNT("history_copies") ","
+        DAILY "," BILL),
      true},
     {"provider/list",
      "Lists the providers with their health, each model's targets and price rows, and the edges. "

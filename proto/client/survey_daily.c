@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/survey_daily.h"
 
+#include "proto/daily_bill.h"
 #include "proto/str.h"
 
 #include <sys/param.h>
@@ -19,9 +20,24 @@ static const struct {
                                      "check 'systemctl status holdfast-daily.timer'."},
 };
 
+static bool read_bill(struct daily_facts *daily, const struct proto_fact *f)
+{
+    for (enum daily_account account = 0; account < DAILY_ACCOUNTS; account++) {
+        char name[PROTO_NAME_MAX];
+        (void)snprintf(name, sizeof name, DAILY_FACT_BILL "%s", daily_account_name(account));
+        if (proto_str_is(f->name, name)) {
+            attention_copy_text(daily->bills[account], sizeof daily->bills[account], f->text);
+            return true;
+        }
+    }
+    return false;
+}
+
 bool survey_daily_read(struct daily_facts *daily, const struct proto_fact *f)
 {
     const size_t skip = strlen(DAILY_FACT_BACKUP);
+    if (proto_str_starts_with(f->name, DAILY_FACT_BILL))
+        return read_bill(daily, f);
     if (proto_str_is(f->name, DAILY_FACT_AUDITED)) {
         daily->audited_us = f->number;
         daily->drift = f->text.n > 0;

@@ -2,6 +2,7 @@
  * Turns a survey into lines of the list of what needs attention.
  */
 #include "proto/client/survey.h"
+#include "proto/client/survey_bill.h"
 #include "proto/client/survey_daily.h"
 
 #include <inttypes.h>
@@ -51,6 +52,7 @@ void survey_lines(struct attention_list *list, const struct survey_node *nodes, 
         add_node(list, &nodes[i], &health);
     }
     survey_history_lines(list, nodes, n);
+    survey_bill_lines(list, nodes, n);
     if (!survey_clocks_well(nodes, n, clocks))
         attention_say(list, ATTENTION_clock, "", 0, "Run a time service on every node.",
                       "A clock is wrong: %s.", clocks);

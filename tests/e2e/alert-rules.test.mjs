@@ -80,6 +80,7 @@ const CASES = [
     ['HistoryAtRisk', { 'leader attention.*"history"': becomes(1) }, 18],
     ['CertificateName', { 'leader attention.*"certificate_name"': becomes(1) }],
     ['UnconfirmedHolds', { 'leader attention.*"unconfirmed_holds"': becomes(1) }],
+    ['BillDiffers', { 'leader attention.*"bill"': becomes(1) }],
     ['NoEdge', { 'leader attention.*no_edge': becomes(1) }],
 ];
 

@@ -66,7 +66,7 @@ test('F87 the page, the route and status agree on a backup and its audit', async
     await look('cluster');
 
     const [answer, status] = [await owner.ok('cluster'), await cluster.ctl('status')];
-    for (const field of ['history_first', 'history_since', 'history_copies', 'backup', 'last_backup', 'audit', 'audited_until']) {
+    for (const field of ['history_first', 'history_since', 'history_copies', 'backup', 'last_backup', 'audit', 'audited_until', 'bill', 'bill_agrees_through']) {
         assert.equal(answer[field], status[field], field);
     }
     assert.deepEqual(status.nodes.map(({ backup, audit }) => `${backup} ${audit}`), ['ok clean', 'off none', 'off none']);

@@ -2,16 +2,17 @@
 // F86: a lasting trouble of the cluster reaches the operator's channels once, and once when it ends.
 // tests/unit/test_troubles.c has the rules for the timing.
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { ADMIN_KEY, callAt, startBillingMock } from './lib/bill.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { FastClock, MINUTE_MS } from './lib/fast-clock.mjs';
 import { run } from './lib/process.mjs';
 import { addCourier, environment, startReceivers } from './lib/receivers.mjs';
 import { oldPrograms } from './lib/released.mjs';
 import { reload } from './lib/reload.mjs';
-import { Tenant, importPrices, priced } from './lib/tenant.mjs';
+import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 function edit(cluster, name, from, to) {
@@ -20,11 +21,12 @@ function edit(cluster, name, from, to) {
 }
 
 /** Starts the nodes, and gives each edge a courier. `passUntil` lets time pass until its condition holds. */
-async function prepare(t, { nodes, edges, stepMs }) {
+async function prepare(t, { nodes, edges, stepMs, billed = false }) {
     let cluster = null;
     t.after(() => cluster.stop());
     const clock = new FastClock(t);
-    cluster = Cluster.make(t, { nodes, edges, initArgs: ['--web-port', '0'], env: { ...environment, ...clock.env } });
+    const mock = billed && await startBillingMock(t, clock.env);
+    cluster = Cluster.make(t, { nodes, edges, ...billed && { providerUrl: `${mock}/v1` }, initArgs: ['--web-port', '0'], env: { ...environment, ...clock.env } });
     await cluster.init();
     const pass = (ms) => clock.pass(ms, { stepMs });
     const passUntil = (what, condition) => until(what, async () => {
@@ -48,7 +50,7 @@ async function prepare(t, { nodes, edges, stepMs }) {
         return org;
     };
     const told = (name) => web.at(`/${name}`).flatMap(({ json }) => json.alerts);
-    return { cluster, relay, web, pass, passUntil, orgWithHook, told };
+    return { cluster, clock, mock, relay, web, pass, passUntil, orgWithHook, told };
 }
 
 test('F86 a sole org hears once of a dead node and of its return, although leader and courier change', async (t) => {
@@ -125,4 +127,38 @@ test('F86 a certificate without the edge\'s name is listed, and no tenant hears 
     await passUntil('the end', () => told('acme')[2]);
     assert.deepEqual(told('acme').map(({ kind }) => kind), ['trouble', 'test', 'trouble_ended']);
     assert.deepEqual((await tenant.ctl('alert', 'list')).alerts, []);
+});
+
+test('F91 a finding alerts once although two machines compare the bill, and either can accept it', async (t) => {
+    const { cluster, clock, mock, pass, passUntil, orgWithHook, told } = await prepare(t, { nodes: 2, edges: 1, stepMs: 500, billed: true });
+    const acme = await orgWithHook('acme');
+    await acme.ctl('deposit', '--amount', '1');
+    await cluster.startEdge(1);
+    const { api_key: key } = await acme.key('app');
+    await until('a call', async () => (await post(cluster.edgeUrl(1), key, chat('flat'))).status === 200);
+    const passDays = (days) => clock.pass(days * 1440 * MINUTE_MS, { stepMs: days * 1440 * MINUTE_MS });
+    await passDays(1);
+    await callAt(mock, 'sk-of-a-script', 'flat');
+    await passDays(2);
+    await cluster.leader();
+
+    // Each folder looks like the installation of one node.
+    const files = readdirSync(cluster.dir).filter((name) => !/^node-\d.conf/.test(name));
+    writeFileSync(join(cluster.dir, 'admin.key'), ADMIN_KEY);
+    const reconcile = async (n, ...args) => (await run(cluster.program('holdfastctl'), ['reconcile', '--json', '--dir', `machine-${n}`, ...args],
+        { cwd: cluster.dir, env: cluster.env, check: false })).json.accounts[0];
+    for (const n of [1, 2]) {
+        const dir = join(cluster.dir, `machine-${n}`);
+        mkdirSync(dir);
+        files.forEach((name) => symlinkSync(`../${name}`, join(dir, name)));
+        symlinkSync(`../node-${n}.conf`, join(dir, 'node.conf'));
+        const { bill } = await reconcile(n, '--connect', 'openai', '--key-file', 'admin.key', '--base-url', mock, '--ours', 'key_1', '--provider', 'mock');
+        assert.equal(bill, 'differs');
+    }
+    const began = await passUntil('the alert', () => told('acme')[0]);
+    assert.deepEqual([began.trouble, began.title], ['bill', 'Warning: The bill of openai has spend of another key']);
+    await pass(MINUTE_MS / 4);
+    await reconcile(2, '--accept', began.name);
+    const { bill, attention } = await cluster.ctl('status');
+    assert.deepEqual([bill, attention.filter(({ kind }) => kind === 'bill'), told('acme').length], ['tolerated', [], 1]);
 });

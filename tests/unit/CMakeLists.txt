@@ -3,7 +3,7 @@
 # So the thread sanitizer leaves them out.
 set(one_thread admin args backup billed captured_edge certs chat_body checkpoint clock_guard
     cluster_conf conf courier crowd data_dir dead_reader disk_space divergence drift edge_config
-    edge_errors estimate family forecast formats guard handover histogram http_memory http_parser
+    edge_errors estimate family findings forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
     outline prices profile progress pump redact refusal refusals scan sections sheet sse state_sweep stripe
     health slices slow_disk targets typed usage usage_store usage_zones vote_store wire zone_data)
@@ -71,6 +71,7 @@ add_dependencies(test_growing_holds holdfast-mock)
 hf_unit_test(running_calls hf_edge_rig)
 add_dependencies(test_running_calls holdfast-mock)
 hf_unit_test(billed holdfast_edge)
+hf_unit_test(findings holdfast_bill)
 hf_unit_test(long_texts holdfast_edge)
 hf_unit_test(slices holdfast_edge hf::zlib)
 hf_unit_test(stripe holdfast_edge)

@@ -73,7 +73,7 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
         const bool of_node_clocks = row.kind == ATTENTION_clock && row.subject.n == 0;
         if (row.kind != ATTENTION_node && !of_node_clocks && row.kind != ATTENTION_disk &&
             row.kind != ATTENTION_history && row.kind != ATTENTION_backup &&
-            row.kind != ATTENTION_drift)
+            row.kind != ATTENTION_drift && row.kind != ATTENTION_bill)
             attention_add(list, &row);
     }
     if (list->of_kind[ATTENTION_certificate] == 0)

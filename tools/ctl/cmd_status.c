@@ -6,6 +6,7 @@
 #include "proto/admin/health.h"
 #include "proto/base/clock.h"
 #include "proto/base/terminal.h"
+#include "proto/client/survey_bill.h"
 #include "proto/client/survey_daily.h"
 #include "proto/printed.h"
 #include "tools/ctl/attention.h"
@@ -176,6 +177,30 @@ static void daily_out(struct ctl *c, const struct survey_node *nodes, unsigned n
     }
 }
 
+static void bill_out(struct ctl *c, const struct survey_node *nodes, unsigned n)
+{
+    static const char *const texts[DAILY_BILL_STATES] = {
+        [DAILY_BILL_OFF] = "not compared; see 'holdfastctl reconcile --help'",
+        [DAILY_BILL_AGREES] = "agrees",
+        [DAILY_BILL_TOLERATED] = "has only small or accepted differences",
+        [DAILY_BILL_WAITING] = "has no day to compare yet",
+        [DAILY_BILL_DIFFERS] = "differs",
+        [DAILY_BILL_FAILING] = "cannot be compared"};
+    const struct daily_bill bill = survey_bill_of(nodes, n);
+    char room[PROTO_NAME_MAX];
+    if (c->json || !base_is_for_person(STDOUT_FILENO)) {
+        admin_bill_write(c->doc, c->out, &bill);
+        return;
+    }
+    struct proto_text text = proto_text_over(room, sizeof room);
+    proto_text_put(&text, texts[bill.state]);
+    if (bill.agrees_through != 0 && bill.state >= DAILY_BILL_DIFFERS)
+        proto_text_put(&text, "; no finding");
+    if (bill.agrees_through != 0)
+        proto_text_printf(&text, " up to %s", daily_date(bill.agrees_through).text);
+    out_text(c, c->out, "bill", room);
+}
+
 /* unwell NULL: all is well. */
 static void cluster_out(struct ctl *c, const struct survey_node *nodes,
                         const struct survey_node *leader, const struct proto_courier_row *courier,
@@ -218,8 +243,10 @@ static void cluster_out(struct ctl *c, const struct survey_node *nodes,
         out_null(c, c->out, "chains_agree");
     ctl_courier_out(c, courier);
     history_out(c, nodes, n);
-    if (known)
+    if (known) {
         daily_out(c, nodes, n);
+        bill_out(c, nodes, n);
+    }
     yyjson_mut_val *list = out_table(c, "nodes", columns);
     for (unsigned i = 0; i < n; i++)
         node_out(c, out_row(c, list), &cluster->nodes[i], &nodes[i], leader, &health[i]);
@@ -307,7 +334,9 @@ const struct args_command cmd_status = {
         "history_copies counts the nodes that have it. A seeded node fetches the older entries "
         "while it serves. Wait for that with --history before you replace the next node.\n\n"
         "backup is the worst state of the nodes' daily jobs. last_backup and audited_until are the "
-        "latest times of any node. audit is none, clean (drift 0) or differs.\n\n"
+        "latest times of any node. audit is none, clean (drift 0) or differs. bill is the worst "
+        "outcome of 'reconcile --fetch', and bill_agrees_through the last day before any open "
+        "finding.\n\n"
         "lost_edges lists the edges of the last hours that stopped without signing off. They are "
         "no fault.\n\n"
         "attention lists what is wrong, since when, and what to do. all_well and --strict cover "

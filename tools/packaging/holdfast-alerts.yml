@@ -234,6 +234,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "An edge's certificate lacks its name, so clients refuse it: 'holdfastctl status' gives the command"
+      - alert: HoldfastBillDiffers
+        expr: max(holdfast_ledger_attention{kind="bill"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A provider's bill differs from the books, or cannot be compared: 'holdfastctl status' names the cause"
       - alert: HoldfastAlertsWait
         expr: max(holdfast_ledger_alerts_waiting) > 0 or max(delta(holdfast_ledger_alerts_dead[1h])) > 0
         for: 15m

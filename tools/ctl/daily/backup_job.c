@@ -5,7 +5,6 @@
 #include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/rights.h"
 #include "tools/ctl/setup/sandbox.h"
-#include "tools/ctl/setup/units.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -109,15 +108,6 @@ static int write_settings(struct ctl *c, const struct own_node *node)
     return rv;
 }
 
-/* An installation that was upgraded from an archive may lack the timer. */
-static int start_timer(struct ctl *c, const struct place *p)
-{
-    if (!units_active(p))
-        return CTL_OK;
-    const int rv = units_place(c, p);
-    return rv == CTL_OK ? units_restart(c, UNITS_DAILY) : rv;
-}
-
 int backup_job_set(struct ctl *c, struct own_node *node, bool on, const char *to)
 {
     int lock = -1;
@@ -128,7 +118,7 @@ int backup_job_set(struct ctl *c, struct own_node *node, bool on, const char *to
     if (rv == CTL_OK && on)
         rv = prepare_folder(c, node, to);
     if (rv == CTL_OK && on)
-        rv = start_timer(c, &node->place);
+        rv = own_node_start_timer(c, node);
     if (rv == CTL_OK)
         rv = plan(c, node);
     if (rv == CTL_OK)

@@ -5,10 +5,15 @@
  */
 #include "tools/ctl/daily/backup_job.h"
 #include "tools/ctl/daily/commands.h"
+#include "tools/ctl/reconcile/fetch.h"
 
+/* The backup comes first, because it may only begin in its own ten minutes of an hour. */
 static int run(void *ctx, const struct args *a)
 {
-    return backup_job_run(ctx, a);
+    const int status = backup_job_run(ctx, a);
+    if (!fetch_daily(ctx, a) && status == CTL_OK)
+        return CTL_REFUSED;
+    return status;
 }
 
 static const struct args_option options[] = {
@@ -16,18 +21,19 @@ static const struct args_option options[] = {
     {"clear-drift", .help = "forget drift; if it is found again, accept the present books"},
     {PLACE_DIR_OPTION},
     {0}};
-static const struct args_exit exits[] = {
-    {0, "done, not due, or turned off"},
-    {1, "the run failed, was skipped, or found a problem with an earlier backup"},
-    {2, "the command line or the configuration is wrong"},
-    {4, "this audit or an earlier one has found drift"},
-    {0}};
+static const struct args_exit exits[] = {{0, "done, not due, or turned off"},
+                                         {1, "the run failed, was skipped, found a problem with an "
+                                             "earlier backup, or could not fetch a bill"},
+                                         {2, "the command line or the configuration is wrong"},
+                                         {4, "this audit or an earlier one has found drift"},
+                                         {0}};
 const struct args_command cmd_daily = {
     .name = "daily",
-    .summary = "Runs this machine's daily backup and audit now.",
+    .summary = "Runs this machine's daily backup, audit and comparison of bills now.",
     .run = run,
     .options = options,
     .exits = exits,
     .notes = "holdfast-daily.timer and 'holdfastctl run' do this by themselves. 'holdfastctl "
-             "backup --daily on' turns it on.",
+             "backup --daily on' turns the backup on, and 'holdfastctl reconcile --connect' the "
+             "comparison.",
     .example = "holdfastctl daily"};

@@ -5,6 +5,7 @@
 #include "proto/daily.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/rights.h"
+#include "tools/ctl/setup/units.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -79,6 +80,14 @@ int own_node_find(struct ctl *c, const struct args *a, struct own_node *node)
 struct disk_path own_node_backups(const struct own_node *node)
 {
     return disk_format(DAILY_NODE_FOLDER, node->backups.text, node->id);
+}
+
+int own_node_start_timer(struct ctl *c, const struct own_node *node)
+{
+    if (!units_active(&node->place))
+        return CTL_OK;
+    const int rv = units_place(c, &node->place);
+    return rv == CTL_OK ? units_restart(c, UNITS_DAILY) : rv;
 }
 
 void own_node_add(struct own_node_command *command, const char *word, const char *value)

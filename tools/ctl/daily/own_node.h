@@ -32,6 +32,8 @@ struct own_node_command {
 int own_node_find(struct ctl *c, const struct args *a, struct own_node *node);
 /* Returns the node's own subfolder of `backups`. */
 struct disk_path own_node_backups(const struct own_node *node);
+/* Starts the timer of the daily job. An installation that was upgraded from an archive may lack it. */
+int own_node_start_timer(struct ctl *c, const struct own_node *node);
 /* Appends a word, and `value` unless that is NULL. */
 void own_node_add(struct own_node_command *command, const char *word, const char *value);
 /* Runs the command as the node's user, with --json if `c` has it. The program prints the answer.

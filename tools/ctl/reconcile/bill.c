@@ -11,6 +11,8 @@
 #include "proto/text.h"
 #include "proto/wire.h"
 
+#include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 
 static const char *const series_names[] = {
@@ -58,6 +60,48 @@ bool bill_set_model(struct bill_row *row, struct proto_str name)
         return false;
     *(char *)mempcpy(row->model, name.p, name.n) = '\0';
     return true;
+}
+
+/* Clients call a model by its alias, and exports list the version that has answered. */
+static void cut_version(char *name)
+{
+#define D "[0-9]"
+    static const struct {
+        const char *pattern;
+        size_t n;
+    } ends[] = {{"?*-20" D D "-" D D "-" D D, 11},
+                {"?*-20" D D D D D D, 9},
+                {"?*-[01]" D D D, 5},
+                {"?*-latest", 7},
+                {"claude-*-0", 2}};
+#undef D
+    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
+        if (fnmatch(ends[i].pattern, name, 0) == 0) {
+            name[strlen(name) - ends[i].n] = '\0';
+            return;
+        }
+}
+
+void bill_plain_model(struct proto_str name, char out[PROTO_NAME_MAX + 1])
+{
+    size_t n = 0;
+    for (uint32_t i = 0; i < name.n && n < PROTO_NAME_MAX; i++) {
+        out[n++] = (char)tolower((unsigned char)name.p[i]);
+        n = name.p[i] == '/' && i + 1 < name.n ? 0 : n;
+    }
+    out[n] = '\0';
+    cut_version(out);
+}
+
+void bill_copy_text(char *out, size_t size, struct proto_str text)
+{
+    size_t n = 0;
+    for (; n < text.n && n + 1 < size; n++) {
+        out[n] = text.p[n];
+        if (out[n] < ' ' || out[n] > '~')
+            out[n] = '?';
+    }
+    out[n] = '\0';
 }
 
 static enum bill_answer answer_of(const char *said, const char *no, const char *yes)
@@ -249,7 +293,7 @@ static bool choose_days(struct bill *b, struct spans all)
         b->has_tokens |= rows[i].has_tokens;
         b->has_cost |= rows[i].has_cost;
     }
-    if (!b->has_tokens && !b->has_cost)
+    if (!b->has_tokens && !b->has_cost && !b->may_be_idle)
         return bill_fail(b, "the exports have no tokens and no cost");
     if (b->since_us == 0)
         b->since_us = (time_us[0] + BILL_DAY_US - 1) / BILL_DAY_US * BILL_DAY_US;

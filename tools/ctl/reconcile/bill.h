@@ -68,7 +68,11 @@ struct bill_row {
     bool has_tokens, has_cost;
     int64_t cost;
     int64_t rounding; /* The true cost may differ from `cost` by this much. */
+    /* In a row of cost, this is the model if `cost_unit` is a kind of token. Otherwise it is the name
+     * of the line item, and `cost_unit` is PROTO_UNIT_request. Only JSON has these two and `key`. */
     char model[PROTO_NAME_MAX + 1];
+    enum proto_unit cost_unit;
+    char key[PROTO_NAME_MAX + 1]; /* This is the id of the API key, or empty. */
     /* The token counts are indexed by enum proto_unit. No token is counted under two units. */
     int64_t tokens[PROTO_UNIT_request];
     int64_t calls;  /* The number of calls is 0 if the export does not give it. */
@@ -143,6 +147,9 @@ struct bill {
     /* The period to compare runs from since_us to until_us, which are both at midnight. If either
      * is 0, bill_finish derives it from the exports. */
     int64_t since_us, until_us;
+    bool may_be_idle; /* The caller has downloaded the pages itself, so they may lack any use. */
+    /* This is the earliest `data_refreshed_at` of any page, or 0 if none has one. */
+    int64_t refreshed_us;
     /* bill_finish sets `has_tokens`, `has_cost`, `loose_cost` and `rows`. */
     bool has_tokens, has_cost;
     /* If true, the costs may be incomplete: some come from a kind of export in which a missing page
@@ -189,6 +196,12 @@ struct bill_date {
 /* Formats a time as "2027-01-31", and adds the time of day unless it is midnight. */
 struct bill_date bill_date(int64_t us);
 
+/* Normalizes a model's name, so that ledger and bill agree: "openai/gpt-4o-2024-08-06" becomes
+ * "gpt-4o". */
+void bill_plain_model(struct proto_str name, char out[PROTO_NAME_MAX + 1]);
+/* Copies as much of a provider's text as fits. All but printable ASCII becomes '?'. */
+void bill_copy_text(char *out, size_t size, struct proto_str text);
+
 /* ---- helpers in bill.c for the JSON and CSV parsers ---- */
 /* Writes an error message to b->why, and returns false. */
 __attribute__((format(printf, 2, 3))) bool bill_fail(struct bill *b, const char *format, ...);
@@ -208,6 +221,21 @@ bool bill_take_parts(struct bill_row *row, bool nested);
 
 /* ---- bill_json.c: OpenAI's and Anthropic's pages ---- */
 bool bill_read_json(struct bill *b, const char *file, const char *text);
+
+/* ---- bill_page.c: single replies of the providers' APIs ---- */
+enum { BILL_CURSOR_MAX = 1024 };
+/* Adds the rows of one page of a report. `cursor` gets the value that asks for the next page, or ""
+ * after the last one. */
+bool bill_read_page(struct bill *b, const char *file, struct proto_str reply,
+                    char cursor[BILL_CURSOR_MAX]);
+
+/* An entry is a project or an API key. Its hint is the redacted secret of a key. */
+struct bill_entry {
+    char id[PROTO_NAME_MAX + 1], name[PROTO_NAME_MAX + 1], hint[PROTO_NAME_MAX + 1];
+};
+/* The same for one page of a list. It appends to `entries`, and uses only b->why. */
+bool bill_read_list(struct bill *b, const char *file, struct proto_str reply,
+                    struct base_buf *entries, char cursor[BILL_CURSOR_MAX]);
 
 /* ---- bill_csv.c ---- */
 /* Parses a value of --map, which assigns CSV columns to fields: "day=Date,cost=Amount (USD)". The

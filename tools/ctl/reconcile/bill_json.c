@@ -121,6 +121,51 @@ static bool read_tokens(const struct reader *r, yyjson_val *group, yyjson_val *u
 
 /* ---- money ---- */
 
+/* The providers spell kinds of tokens in many ways, such as "cached input" and
+ * "cache_read_input_tokens". The first word that occurs decides. */
+static enum proto_unit unit_of(const char *text)
+{
+    static const struct {
+        const char *word;
+        enum proto_unit unit;
+    } words[] = {{"output", PROTO_UNIT_output},     {"uncached", PROTO_UNIT_input},
+                 {"write", PROTO_UNIT_cache_write}, {"creation", PROTO_UNIT_cache_write},
+                 {"cache", PROTO_UNIT_cache_read},  {"input", PROTO_UNIT_input},
+                 {"embedding", PROTO_UNIT_input}};
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (strstr(text, words[i].word))
+            return words[i].unit;
+    return PROTO_UNIT_request;
+}
+
+/* OpenAI's line item reads "MODEL, KIND". It may lack the kind, or begin with "TIER | ". */
+static void read_line_item(const char *item, struct bill_row *row)
+{
+    const char *comma = strrchr(item, ','), *bar = strstr(item, " | ");
+    struct proto_str name = proto_str_of(item);
+    row->cost_unit = unit_of(comma ? comma : item);
+    if (row->cost_unit != PROTO_UNIT_request) {
+        const char *end = comma ? comma : item + name.n;
+        if (bar && bar + strlen(" | ") < end)
+            name.p = bar + strlen(" | ");
+        name.n = (uint32_t)(end - name.p);
+    }
+    bill_copy_text(row->model, sizeof row->model, name);
+}
+
+/* Says whose a cost is, and what it is for. */
+static void read_cost_group(yyjson_val *group, struct bill_row *row)
+{
+    bill_copy_text(row->key, sizeof row->key, text_of(get(group, "api_key_id")));
+    if (get(group, "line_item")) {
+        read_line_item(word(group, "line_item"), row);
+        return;
+    }
+    row->cost_unit = unit_of(word(group, "token_type"));
+    const char *name = row->cost_unit == PROTO_UNIT_request ? "cost_type" : "model";
+    bill_copy_text(row->model, sizeof row->model, text_of(get(group, name)));
+}
+
 /* OpenAI: {amount: {value: dollars, currency}}. Anthropic: {amount: "cents", currency}. */
 static bool read_cost(const struct reader *r, yyjson_val *cost, struct bill_row *row)
 {
@@ -146,6 +191,8 @@ static bool add_row(struct reader *r, yyjson_val *group, yyjson_val *figures)
     const bool cost = s->series == BILL_COSTS || s->series == BILL_COST_ROWS;
     if (!(cost ? read_cost(r, figures, &row) : read_tokens(r, group, figures, &row)))
         return false;
+    if (cost)
+        read_cost_group(group, &row);
     row.seen_us = r->refreshed_us;
     row.saved_us = r->refreshed_us != 0 ? r->refreshed_us : r->b->saved_us;
     s->used |= row.has_tokens || row.cost > 0;
@@ -238,6 +285,8 @@ static bool read_answer(struct reader *r, yyjson_val *page)
     const struct proto_str error = text_of(get(get(page, "error"), "message"));
     if (!cell_time(text_of(get(page, "data_refreshed_at")), 0, &r->refreshed_us))
         r->refreshed_us = 0;
+    else if (r->b->refreshed_us == 0 || r->refreshed_us < r->b->refreshed_us)
+        r->b->refreshed_us = r->refreshed_us;
     if (yyjson_is_arr(get(page, "data")))
         return read_page(r, get(page, "data"), yyjson_is_true(get(page, "has_more")));
     if (error.n > 0 && error.n <= ERROR_SHOWN && proto_utf8_clean(error))

@@ -6,33 +6,11 @@
 #include "proto/printed.h"
 #include "tools/ctl/price/price.h"
 
-#include <ctype.h>
-#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 /* ---- names of models ---- */
-
-/* Clients call a model by its alias, and exports list the version that has answered. */
-static void cut_version(char *name)
-{
-#define D "[0-9]"
-    static const struct {
-        const char *pattern;
-        size_t n;
-    } ends[] = {{"?*-20" D D "-" D D "-" D D, 11},
-                {"?*-20" D D D D D D, 9},
-                {"?*-[01]" D D D, 5},
-                {"?*-latest", 7},
-                {"claude-*-0", 2}};
-#undef D
-    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
-        if (fnmatch(ends[i].pattern, name, 0) == 0) {
-            name[strlen(name) - ends[i].n] = '\0';
-            return;
-        }
-}
 
 static struct proto_str their_name(const struct books *k, struct proto_str ours)
 {
@@ -46,15 +24,9 @@ static struct proto_str their_name(const struct books *k, struct proto_str ours)
 void books_model(const struct books *k, struct proto_str name, bool ours,
                  char out[PROTO_NAME_MAX + 1])
 {
-    size_t n = 0;
     if (ours && name.n > 0)
         name = their_name(k, prices_without_option(name));
-    for (uint32_t i = 0; i < name.n && n < PROTO_NAME_MAX; i++) {
-        out[n++] = (char)tolower((unsigned char)name.p[i]);
-        n = name.p[i] == '/' && i + 1 < name.n ? 0 : n;
-    }
-    out[n] = '\0';
-    cut_version(out);
+    bill_plain_model(name, out);
 }
 
 static bool is_skipped(const struct books *k, const char *model)

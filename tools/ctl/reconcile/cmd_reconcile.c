@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfastctl reconcile: reads the files, runs the steps of books.h, and sends the rebates. Nothing
- * is sent before all exports and all calls have been read and checked.
+ * is sent before all exports and all calls have been read and checked. Without files, the command
+ * downloads the bill itself (fetch.h).
  */
 #include "proto/admin/csv.h"
 #include "proto/base/clock.h"
 #include "proto/printed.h"
 #include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/books.h"
+#include "tools/ctl/reconcile/connect.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
-enum { PROVIDERS_MAX = 8, MODELS_MAX = 24, MAPS_MAX = 8 }; /* times that an option is given */
+/* An option may be given so many times. */
+enum { PROVIDERS_MAX = 8, MODELS_MAX = 24, MAPS_MAX = 8, IDS_MAX = 16 };
 
 /* ---- the exports ---- */
 
@@ -156,20 +159,56 @@ static int compare(struct books *k)
     return books_report(k);
 }
 
-static int reconcile(void *ctx, const struct args *a)
+static int compare_files(struct ctl *c, const struct args *a)
 {
     struct bill bill;
-    struct books books = {.c = ctx,
+    struct books books = {.c = c,
                           .a = a,
                           .bill = &bill,
                           .now_us = base_wall_us(),
                           .tolerance_ppm = args_number(a, "tolerance")};
-    int rv = read_options(ctx, a, &bill);
-    rv = rv ? rv : read_bill(ctx, a, &bill);
+    if (!args_given(a, "provider"))
+        return ctl_fail(c, CTL_USAGE, "usage", "--provider NAME is missing");
+    if (a->n_operands == 0)
+        return ctl_fail(c, CTL_USAGE, "usage", "FILE... is missing");
+    int rv = read_options(c, a, &bill);
+    rv = rv ? rv : read_bill(c, a, &bill);
     rv = rv ? rv : compare(&books);
     books_close(&books);
     bill_close(&bill);
     return rv;
+}
+
+/* The first form whose option is given applies. The last one, with files, needs none. */
+static const struct form {
+    const char *option, *takes;
+    int (*run)(struct ctl *c, const struct args *a);
+} forms[] = {
+    {"connect", "connect|key-file|base-url|ours|provider|expect|dir", connect_account},
+    {"disconnect", "disconnect|dir", connect_end},
+    {"accept", "fetch|accept|expect|dir", fetch_bills},
+    {"expect", "fetch|accept|expect|dir", fetch_bills},
+    {"fetch", "fetch|accept|expect|dir", fetch_bills},
+    {NULL,
+     "provider|apply|total|downloaded|tolerance|since|until|model|skip-model|map|decimal|dates|csv",
+     compare_files},
+};
+
+static int reconcile(void *ctx, const struct args *a)
+{
+    const struct form *form = forms;
+    while (form->option && !args_given(a, form->option))
+        form++;
+    for (const struct args_option *o = a->command->options; o->name; o++) {
+        if (!args_given(a, o->name) || proto_plain_word(form->takes, proto_str_of(o->name)).n > 0)
+            continue;
+        if (!form->option)
+            return ctl_fail(ctx, CTL_USAGE, "usage", "--%s needs --connect", o->name);
+        return ctl_fail(ctx, CTL_USAGE, "usage", "--%s takes no --%s", form->option, o->name);
+    }
+    if (form->option && a->n_operands > 0)
+        return ctl_fail(ctx, CTL_USAGE, "usage", "--%s takes no FILE", form->option);
+    return form->run(ctx, a);
 }
 
 /* In millionths. Without its sign, "5" could be meant as dollars. */
@@ -185,8 +224,23 @@ static bool percent_type(const struct args_option *o, const char *text, int64_t 
 }
 
 static const struct args_option options[] = {
-    {"provider", "NAME", .help = "the section of the edges whose calls this account has billed",
-     .required = true, .repeat = PROVIDERS_MAX, ARGS_TEXT(1, PROTO_NAME_MAX)},
+    {"connect", "openai|anthropic",
+     .help = "store a reporting key, and compare this account's bill each day", ARGS_WORD},
+    {"key-file", "FILE", .help = "read the reporting key from this file, and do not ask for it"},
+    {"base-url", "URL", .help = "the provider's API, if it is not at its usual address"},
+    {"ours", "ID", .help = "the provider's id of a key that Holdfast uses; former ids stay",
+     .repeat = IDS_MAX, ARGS_TEXT(1, PROTO_NAME_MAX)},
+    {"fetch", .help = "compare the bills of the connected accounts now"},
+    {"accept", "ID", .help = "end this finding; it returns if a day after today differs",
+     .repeat = IDS_MAX, ARGS_TEXT(1, PROTO_NAME_MAX)},
+    {"expect", "ID", .help = "never report this finding, or the key with this id",
+     .repeat = IDS_MAX, ARGS_TEXT(1, PROTO_NAME_MAX)},
+    {"disconnect", "openai|anthropic", .help = "delete the reporting key, and stop comparing",
+     ARGS_WORD},
+    {PLACE_DIR_OPTION},
+    {"provider", "NAME",
+     .help = "the section of the edges whose calls this account has billed; files need it",
+     .repeat = PROVIDERS_MAX, ARGS_TEXT(1, PROTO_NAME_MAX)},
     {"apply", .help = "give back what estimated and assumed calls were overcharged"},
     {"total", "DOLLARS", .help = "the provider's own sum for these days; the exports must reach it",
      ARGS_MONEY},
@@ -207,22 +261,25 @@ static const struct args_option options[] = {
 
 static const struct args_exit exits[] = {
     {CTL_OK, "every day is within the tolerance"},
-    {CTL_REFUSED, "a day differs by more, an export is too old, or the ledger refused"},
+    {CTL_REFUSED,
+     "a finding is open, a day differs by more, an export is too old, or the ledger refused"},
     {CTL_USAGE, "the command line is wrong, or an export is wrong or not whole"},
-    {CTL_UNAVAILABLE, "the ledger is not available; run the same command again"},
+    {CTL_UNAVAILABLE, "the ledger or the provider is not available; run the same command again"},
     {0}};
 
 const struct args_command cmd_reconcile = {
     .name = "reconcile",
-    .summary = "Compares the charges with a provider's usage and cost exports.",
+    .summary = "Compares the charges with a provider's bill, each day or from exported files.",
     .run = reconcile,
     .options = options,
-    .operand = "FILE...",
+    .operand = "[FILE...]",
     .exits = exits,
     .notes =
+        "--connect and --fetch work on a node's machine, and change no price, budget or balance. "
         "A FILE is CSV, as from OpenAI's or Anthropic's console, or has pages of their JSON. The "
         "fields of --map are day, model, service_tier, workspace, currency, requests, "
         "input_tokens, uncached_tokens, cached_tokens, cache_write_tokens, cache_write_1h_tokens, "
         "output_tokens, cost and cents. Without --apply nothing changes. See "
         "docs/guides/reconcile.md.",
-    .example = "holdfastctl reconcile --provider openai usage.json costs.json --apply"};
+    .example = "holdfastctl reconcile --connect openai\n"
+               "holdfastctl reconcile --provider openai usage.json costs.json --apply"};

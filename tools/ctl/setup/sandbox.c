@@ -109,7 +109,8 @@ static bool has_name(const char *path, const char *pattern)
  * readable while node.conf is half edited. */
 static bool may_read(const struct sandbox *s, const char *path)
 {
-    if (has_name(path, "*@(@(peer|client|web)-ca.key|operator.token|edit.token|setup.key)*"))
+    if (has_name(path,
+                 "*@(@(peer|client|web)-ca.key|@(operator|edit).token|@(setup|reporting).key)*"))
         return false;
     if (!is_within(path, s->dir) && !is_within(path, s->certs))
         return true;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Keeps a node or an edge from the secrets that it does not need, although they belong to its user.
  *
- * - Neither reads the keys of the CAs, the operator's token or the edit token.
+ * - Neither reads the keys of the CAs, the operator's token, the edit token or a reporting key.
  * - An edge does not read a node's key.
  * - In the installation's folder, a node reads only its data and what node.conf names.
  * - Both write only their data and temporary files, and so no configuration and no program.

@@ -40,6 +40,20 @@ function auditRow({ audit, audited_until: until }) {
 }
 
 /** @param {Cluster} cluster */
+function billRow({ bill, bill_agrees_through: day }) {
+    const said = {
+        off: 'Not compared',
+        waiting: 'No day can be compared yet',
+        agrees: `Agrees with the books up to ${day}`,
+        tolerated: `Only small or accepted differences up to ${day}`,
+        differs: [badge('Differs', 'warn'), day && ` No finding up to ${day}`],
+        failing: [badge('Cannot be compared', 'warn'), day && ` No finding up to ${day}`],
+    };
+    const command = h('code', `holdfastctl reconcile ${bill === 'off' ? '--connect openai' : '--fetch'}`);
+    return setting('Provider’s bill', said[bill], ['Run ', command, ` on a node’s machine ${bill === 'off' ? 'to compare it each day' : 'for the report'}.`]);
+}
+
+/** @param {Cluster} cluster */
 function backupRow({ backup, last_backup: last }) {
     const note = backup === 'off'
         ? ['Daily backups are off. Run ', h('code', 'holdfastctl backup --daily on'), ' on each node’s machine.']
@@ -96,7 +110,7 @@ export async function clusterPage({ me }) {
     return [
         heading('Cluster', 'The machines that run Holdfast.'),
         attention,
-        card({ title: 'Books' }, auditRow(cluster), backupRow(cluster), historyRow(cluster)),
+        card({ title: 'Books' }, auditRow(cluster), billRow(cluster), backupRow(cluster), historyRow(cluster)),
         nodesCard(cluster),
         edgesCard(cluster),
     ];

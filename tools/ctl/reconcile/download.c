@@ -1,0 +1,375 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/reconcile/download.h"
+
+#include "proto/base/format.h"
+#include "proto/base/typed.h"
+#include "tools/ctl/libcurl.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+enum {
+    HTTP_OK = 200,
+    MESSAGE_SHOWN = 300, /* bytes of a provider's error */
+    KEY_PIECE = 8,       /* A text with so many bytes of the key is not shown. */
+    ROWS_BYTES_MAX = 512 << 20,
+};
+
+static const struct report {
+    enum daily_account account;
+    const char *path, *query;
+    bool is_ours; /* It is filtered by our keys. */
+} reports[] = {
+    {DAILY_OPENAI, "organization/costs", "limit=7&group_by[]=api_key_id&group_by[]=line_item",
+     false},
+    {DAILY_OPENAI, "organization/usage/completions",
+     "limit=31&group_by[]=model&group_by[]=service_tier&group_by[]=batch", true},
+    {DAILY_OPENAI, "organization/usage/embeddings", "limit=31&group_by[]=model", true},
+    {DAILY_ANTHROPIC, "organizations/analytics/cost",
+     "beta=true&limit=1000&group_by[]=api_key_id&group_by[]=model&group_by[]=cost_type"
+     "&group_by[]=token_type",
+     false},
+    {DAILY_ANTHROPIC, "organizations/analytics/usage",
+     "beta=true&limit=1000&group_by[]=model&group_by[]=service_tier&group_by[]=context_window"
+     "&group_by[]=inference_geo&group_by[]=speed",
+     true},
+};
+
+struct download {
+    struct ctl *c;
+    const struct account *account;
+    CURL *easy;
+    CURLU *url;
+    struct base_buf body;
+    bool is_too_large;
+    char why[CURL_ERROR_SIZE];
+};
+
+/* The pages of one path go to `bill`, or with `entries` there. */
+struct pages {
+    const char *path, *query, *cursor_name;
+    struct bill bill;
+    struct base_buf *entries;
+};
+
+/* ---- errors ---- */
+
+static bool quotes_key(const char *text, const char *key)
+{
+    const size_t n = strlen(key), piece = MIN(n, KEY_PIECE);
+    for (size_t i = 0; i + piece <= n; i++)
+        if (memmem(text, strlen(text), key + i, piece))
+            return true;
+    return false;
+}
+
+__attribute__((format(printf, 3, 4))) static int fail(struct download *d, const char *code,
+                                                      const char *format, ...)
+{
+    char text[BILL_WHY_MAX];
+    BASE_FORMAT(text, sizeof text, format);
+    return ctl_fail(d->c, CTL_UNAVAILABLE, code, "%s: %s", d->account->name, text);
+}
+
+static int fail_with_message(struct download *d, const char *path, long status)
+{
+    char message[MESSAGE_SHOWN];
+    yyjson_doc *doc = yyjson_read(base_buf_at(&d->body), base_buf_len(&d->body), 0);
+    const char *said = yyjson_get_str(yyjson_doc_ptr_get(doc, "/error/message"));
+    if (!said || quotes_key(said, d->account->key))
+        said = "";
+    bill_copy_text(message, sizeof message, proto_str_of(said));
+    yyjson_doc_free(doc);
+    return fail(d, "download", "%s answers with the HTTP status %ld%s%s", path, status,
+                message[0] ? ": " : "", message);
+}
+
+static int check_status(struct download *d, const char *path, long status)
+{
+    if (status == 401 || status == 403)
+        return fail(d, DOWNLOAD_REFUSED,
+                    "%s refuses the reporting key with the HTTP status %ld. It needs an admin key, "
+                    "not a key for calls",
+                    path, status);
+    if (status == 429)
+        return fail(d, "download", "%s answers 429, too many requests: try again later", path);
+    if (status >= 300 && status < 400)
+        return fail(d, "download", "%s redirects, and the reporting key is not sent on", path);
+    if (status != HTTP_OK)
+        return fail_with_message(d, path, status);
+    if (d->body.base && memmem(d->body.base, d->body.end, d->account->key, strlen(d->account->key)))
+        return fail(d, "download", "the reply of %s quotes the reporting key", path);
+    return CTL_OK;
+}
+
+/* ---- requests ---- */
+
+/* The bytes come unpacked, so the limit also holds for gzip. */
+static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
+{
+    struct download *d = arg;
+    const int rv = base_buf_add(&d->body, p, one * n);
+    d->is_too_large = rv == -ENOBUFS;
+    return rv == 0 ? n : 0;
+}
+
+static int load_libcurl(struct ctl *c)
+{
+    const char *missing = libcurl_load();
+    return missing ? ctl_fail(c, CTL_USAGE, "config", "this needs libcurl: %s", missing) : CTL_OK;
+}
+
+static int download_open(struct download *d, struct ctl *c, const struct account *account)
+{
+    *d = (struct download){.c = c, .account = account, .body.limit = BILL_FILE_MAX};
+    if (load_libcurl(c) != CTL_OK)
+        return CTL_USAGE;
+    d->easy = libcurl.easy_init();
+    d->url = libcurl.url();
+    if (!d->easy || !d->url)
+        return fail(d, "memory", "no memory");
+    libcurl.easy_setopt(d->easy, CURLOPT_CURLU, d->url);
+    libcurl.easy_setopt(d->easy, CURLOPT_WRITEFUNCTION, on_bytes);
+    libcurl.easy_setopt(d->easy, CURLOPT_WRITEDATA, d);
+    libcurl.easy_setopt(d->easy, CURLOPT_ERRORBUFFER, d->why);
+    libcurl.easy_setopt(d->easy, CURLOPT_USERAGENT, "holdfastctl");
+    libcurl.easy_setopt(d->easy, CURLOPT_ACCEPT_ENCODING, "gzip");
+    libcurl.easy_setopt(d->easy, CURLOPT_CONNECTTIMEOUT_MS, (long)c->timeout_ms);
+    libcurl.easy_setopt(d->easy, CURLOPT_TIMEOUT_MS, (long)DOWNLOAD_MS);
+    return CTL_OK;
+}
+
+static void download_close(struct download *d)
+{
+    if (d->easy)
+        libcurl.easy_cleanup(d->easy);
+    if (d->url)
+        libcurl.url_cleanup(d->url);
+    base_buf_close(&d->body);
+}
+
+static CURLcode perform(struct download *d)
+{
+    const bool is_openai = d->account->kind == DAILY_OPENAI;
+    char secret[ACCOUNT_KEY_MAX + sizeof "authorization: Bearer "];
+    struct curl_slist beta = {(char[]){"anthropic-beta: analytics-usage-cost-2026-08-24"}, NULL};
+    struct curl_slist version = {(char[]){"anthropic-version: 2023-06-01"}, &beta};
+    struct curl_slist headers = {secret, is_openai ? NULL : &version};
+    (void)snprintf(secret, sizeof secret, "%s%s",
+                   is_openai ? "authorization: Bearer " : "x-api-key: ", d->account->key);
+    libcurl.easy_setopt(d->easy, CURLOPT_HTTPHEADER, &headers);
+    const CURLcode code = libcurl.easy_perform(d->easy);
+    libcurl.easy_setopt(d->easy, CURLOPT_HTTPHEADER, NULL);
+    explicit_bzero(secret, sizeof secret);
+    return code;
+}
+
+static void print_escaped(FILE *f, const char *text)
+{
+    for (const unsigned char *p = (const unsigned char *)text; *p; p++)
+        disk_print(f, isalnum(*p) || strchr("-_", *p) ? "%c" : "%%%02X", *p);
+}
+
+static int get(struct download *d, const struct pages *p, const char *cursor)
+{
+    struct disk_text address;
+    long status = 0;
+    FILE *f = disk_text_open(&address);
+    disk_print(f, "%s/v1/%s?%s", d->account->base_url, p->path, p->query);
+    if (cursor[0]) {
+        disk_print(f, "&%s=", p->cursor_name);
+        print_escaped(f, cursor);
+    }
+    const enum libcurl_way way = libcurl_set_url(d->url, disk_text_close(&address));
+    free(address.p);
+    if (way == LIBCURL_UNSAFE)
+        return fail(d, "config", "its address is neither https:// nor on loopback");
+    /* A proxy would see the key in plain HTTP. NULL stands for that of the environment. */
+    libcurl.easy_setopt(d->easy, CURLOPT_PROXY, way == LIBCURL_HTTPS ? NULL : "");
+    base_buf_clear(&d->body);
+    const CURLcode code = perform(d);
+    if (d->is_too_large)
+        return fail(d, "download", "the reply of %s is larger than %d MiB", p->path,
+                    BILL_FILE_MAX >> 20);
+    if (code != CURLE_OK)
+        return fail(d, "download", "%s: %s", p->path,
+                    d->why[0] ? d->why : libcurl.easy_strerror(code));
+    libcurl.easy_getinfo(d->easy, CURLINFO_RESPONSE_CODE, &status);
+    return check_status(d, p->path, status);
+}
+
+static int get_pages(struct download *d, struct pages *p)
+{
+    uint64_t seen[DOWNLOAD_PAGES_MAX];
+    char cursor[BILL_CURSOR_MAX] = "";
+    for (unsigned n = 0; n < DOWNLOAD_PAGES_MAX; n++) {
+        const int rv = get(d, p, cursor);
+        if (rv != CTL_OK)
+            return rv;
+        const struct proto_str reply = {base_buf_at(&d->body), (uint32_t)base_buf_len(&d->body)};
+        const bool ok = p->entries ? bill_read_list(&p->bill, p->path, reply, p->entries, cursor)
+                                   : bill_read_page(&p->bill, p->path, reply, cursor);
+        if (!ok)
+            return fail(d, "download", "%s", p->bill.why);
+        if (cursor[0] == '\0')
+            return CTL_OK;
+        seen[n] = bill_hash(cursor);
+        for (unsigned i = 0; i < n; i++)
+            if (seen[i] == seen[n])
+                return fail(d, "download", "%s repeats the cursor of an earlier page", p->path);
+    }
+    return fail(d, "download", "%s has more than %d pages", p->path, DOWNLOAD_PAGES_MAX);
+}
+
+/* ---- reports ---- */
+
+/* The caller frees the result. */
+static char *query_of(const struct account *account, const struct report *report,
+                      const struct bill *b)
+{
+    struct disk_text query;
+    FILE *f = disk_text_open(&query);
+    disk_print(f, "%s", report->query);
+    if (account->kind == DAILY_OPENAI)
+        disk_print(f, "&bucket_width=1d&start_time=%" PRId64 "&end_time=%" PRId64,
+                   b->since_us / 1000000, b->until_us / 1000000);
+    else
+        disk_print(f, "&time_bucket_width=1d&starting_at=%sT00:00:00Z&ending_at=%sT00:00:00Z",
+                   bill_date(b->since_us).text, bill_date(b->until_us).text);
+    for (unsigned i = 0; report->is_ours && i < account->ours.n; i++) {
+        disk_print(f, "&api_key_ids[]=");
+        print_escaped(f, account->ours.e[i].text);
+    }
+    return disk_text_close(&query);
+}
+
+/* OpenAI has a bucket for each day, even for one without use. */
+static int check_buckets(struct download *d, const struct pages *p)
+{
+    const struct bill *b = &p->bill;
+    for (int64_t day_us = b->since_us; day_us < b->until_us; day_us += BILL_DAY_US) {
+        bool found = false;
+        TALLY_EACH (bill_span, span, b->spans)
+            found = found || span->start_us == day_us;
+        if (!found)
+            return fail(d, "download", "the reply of %s lacks the day %s", p->path,
+                        bill_date(day_us).text);
+    }
+    return CTL_OK;
+}
+
+static int get_report(struct download *d, const struct report *report, int first, int last,
+                      struct download_bill *out)
+{
+    struct pages p = {.path = report->path,
+                      .cursor_name = "page",
+                      .bill = {.since_us = first * BILL_DAY_US,
+                               .until_us = (last + 1) * BILL_DAY_US,
+                               .may_be_idle = true,
+                               .rows.limit = ROWS_BYTES_MAX,
+                               .spans.limit = ROWS_BYTES_MAX}};
+    struct bill *b = &p.bill;
+    char *query = query_of(d->account, report, b);
+    p.query = query;
+    int rv = get_pages(d, &p);
+    if (rv == CTL_OK && report->account == DAILY_OPENAI)
+        rv = check_buckets(d, &p);
+    if (rv == CTL_OK && !(bill_finish(b) &&
+                          (b->rows.end == 0 || bill_add(b, &out->rows, b->rows.base, b->rows.end))))
+        rv = fail(d, "download", "%s", b->why);
+    if (b->refreshed_us != 0 && (out->refreshed_us == 0 || b->refreshed_us < out->refreshed_us))
+        out->refreshed_us = b->refreshed_us;
+    bill_close(b);
+    free(query);
+    return rv;
+}
+
+int download_bill(struct ctl *c, const struct account *account, int first, int last,
+                  struct download_bill *out)
+{
+    struct download d;
+    int rv = download_open(&d, c, account);
+    for (size_t i = 0; rv == CTL_OK && i < sizeof reports / sizeof *reports; i++)
+        if (reports[i].account == account->kind)
+            rv = get_report(&d, &reports[i], first, last, out);
+    download_close(&d);
+    return rv;
+}
+
+/* ---- keys ---- */
+
+static int get_list(struct download *d, const char *path, struct base_buf *entries)
+{
+    const char *cursor_name = d->account->kind == DAILY_OPENAI ? "after" : "after_id";
+    return get_pages(d, &(struct pages){path, "limit=100", cursor_name, .entries = entries});
+}
+
+/* OpenAI lists keys only by project. */
+static int get_keys_of_projects(struct download *d, struct base_buf *keys)
+{
+    struct base_buf projects = {0};
+    int rv = get_list(d, "organization/projects", &projects);
+    TALLY_EACH (bill_entry, project, projects) {
+        struct disk_text path;
+        if (rv != CTL_OK)
+            break;
+        FILE *f = disk_text_open(&path);
+        disk_print(f, "organization/projects/");
+        print_escaped(f, project->id);
+        disk_print(f, "/api_keys");
+        rv = get_list(d, disk_text_close(&path), keys);
+        free(path.p);
+    }
+    base_buf_close(&projects);
+    return rv;
+}
+
+int download_keys(struct ctl *c, const struct account *account, struct base_buf *keys)
+{
+    struct download d;
+    int rv = download_open(&d, c, account);
+    if (rv == CTL_OK && account->kind == DAILY_OPENAI)
+        rv = get_keys_of_projects(&d, keys);
+    else if (rv == CTL_OK)
+        rv = get_list(&d, "organizations/api_keys", keys);
+    download_close(&d);
+    return rv;
+}
+
+/* ---- the address ---- */
+
+static bool is_safe(const char *url)
+{
+    for (const char *p = url; *p; p++)
+        if (!isgraph((unsigned char)*p) || strchr("@?#", *p))
+            return false;
+    CURLU *parsed = libcurl.url();
+    const bool safe = parsed && libcurl_set_url(parsed, url) != LIBCURL_UNSAFE;
+    libcurl.url_cleanup(parsed);
+    return safe;
+}
+
+/* The base URL of OpenAI's SDK ends with /v1, and that of Anthropic's does not. */
+int download_set_url(struct ctl *c, struct account *account, const char *url)
+{
+    static const char *const usual[DAILY_ACCOUNTS] = {
+        [DAILY_OPENAI] = "https://api.openai.com", [DAILY_ANTHROPIC] = "https://api.anthropic.com"};
+    if (!url)
+        url = usual[account->kind];
+    size_t n = strlen(url);
+    if (load_libcurl(c) != CTL_OK)
+        return CTL_USAGE;
+    if (n > ACCOUNT_URL_MAX || !is_safe(url))
+        return ctl_fail(c, CTL_USAGE, "usage",
+                        "--base-url: expected https://HOST/PATH, or http:// on loopback, without "
+                        "a user or a query");
+    while (url[n - 1] == '/')
+        n--;
+    if (strncmp(url + n - strlen("/v1"), "/v1", strlen("/v1")) == 0)
+        n -= strlen("/v1");
+    (void)snprintf(account->base_url, sizeof account->base_url, "%.*s", (int)n, url);
+    return CTL_OK;
+}

@@ -1,0 +1,365 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/reconcile/findings.h"
+
+#include "proto/base/shell.h"
+#include "proto/base/terminal.h"
+#include "tools/ctl/price/price.h"
+#include "tools/ctl/reconcile/correction.h"
+#include "tools/ctl/terminal/screen.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+enum { SHOWN_PARTS = 1000 }; /* A finding below this part of the bill is noise. */
+enum { TEXT_MAX = 1024, NAMES_SHOWN = 5, PRICE_DIGITS = 10000, FACTOR_STEP_PPM = 1000 };
+
+struct writer {
+    struct ctl *c;
+    const struct place *place;
+    const struct account *account;
+    const struct tally_input *in;
+};
+
+/* A finding's `command` has the words after "holdfastctl", or is empty. */
+struct wording {
+    struct proto_text text, command;
+};
+
+/* People get cents, unless these would show 0. */
+static struct proto_printed dollars(int64_t nanos)
+{
+    const int64_t size = llabs(nanos);
+    if (size < PROTO_CENT)
+        return proto_dollars(size);
+    return proto_dollars((size + PROTO_CENT / 2) / PROTO_CENT * PROTO_CENT);
+}
+
+static const char *more_or_less(const struct judge_finding *f)
+{
+    return f->amount < 0 ? "less" : "more";
+}
+
+static void put_items(struct proto_text *text, const struct tally *t)
+{
+    unsigned n = 0;
+    TALLY_EACH (tally_amount, item, t->items) {
+        if (n < NAMES_SHOWN)
+            proto_text_printf(text, "%s'%s' %s$%s", n > 0 ? ", " : "", item->name,
+                              item->cost < 0 ? "-" : "", dollars(item->cost).text);
+        n++;
+    }
+    if (n > NAMES_SHOWN)
+        proto_text_printf(text, ", and %u more", n - NAMES_SHOWN);
+}
+
+/* ---- prices ---- */
+
+static const struct {
+    enum proto_unit unit;
+    const char *option;
+} units[] = {{PROTO_UNIT_input, "input"},
+             {PROTO_UNIT_cache_read, "cache-read"},
+             {PROTO_UNIT_cache_write, "cache-write"},
+             {PROTO_UNIT_cache_write_1h, "cache-write-1h"},
+             {PROTO_UNIT_output, "output"}};
+
+/* Returns price x part / whole with four significant digits, as dollars for a million tokens. */
+static const char *price_text(int64_t price, int64_t part, int64_t whole,
+                              char text[ADMIN_PRICE_TEXT_MAX])
+{
+    int64_t step = 1;
+    price = (int64_t)MIN((__int128)MAX(price, 0) * part / whole, INT64_MAX / 2);
+    while (price / step >= PRICE_DIGITS)
+        step *= 10;
+    return price_dollars(PROTO_UNIT_input, (price + step / 2) / step * step, text);
+}
+
+static bool differs(const struct correction *c, enum tally_kind kind)
+{
+    const int64_t charged_ppm = c->charged_ppm ? c->charged_ppm : PROTO_FACTOR_ONE;
+    return c->billed_ppm[kind] != 0 && !correction_is_close(c->billed_ppm[kind], charged_ppm);
+}
+
+/* `price set` derives the price of cached input from a new price of input, unless it is given. */
+static void put_price_command(struct wording *w, const struct correction *c,
+                              const struct proto_price *row)
+{
+    char text[ADMIN_PRICE_TEXT_MAX];
+    proto_text_printf(&w->command, "price set %s", base_shell_word(c->row).text);
+    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
+        const enum proto_unit unit = units[i].unit;
+        const enum tally_kind kind = tally_kind_of(unit);
+        const int64_t price = prices_at(row, PROTO_CLASS_standard, unit, 0);
+        const bool is_kept =
+            kind == TALLY_CACHED && differs(c, TALLY_INPUT) && c->billed_ppm[kind] != 0;
+        const bool is_as_input = kind == TALLY_INPUT && unit != PROTO_UNIT_input &&
+                                 price == prices_at(row, PROTO_CLASS_standard, PROTO_UNIT_input, 0);
+        if ((differs(c, kind) || is_kept) && !is_as_input)
+            proto_text_printf(&w->command, " --%s %s", units[i].option,
+                              price_text(price, c->billed_ppm[kind], c->charged_ppm, text));
+    }
+}
+
+static void word_price(const struct writer *r, struct wording *w, const struct judge_finding *f,
+                       const struct tally *t)
+{
+    static const struct {
+        const char *name;
+        enum proto_unit unit;
+    } kinds[TALLY_KINDS] = {{"input", PROTO_UNIT_input},
+                            {"cached input", PROTO_UNIT_cache_read},
+                            {"output", PROTO_UNIT_output}};
+    char billed[ADMIN_PRICE_TEXT_MAX], ours[ADMIN_PRICE_TEXT_MAX];
+    struct correction c = {0};
+    bool any = false;
+    TALLY_EACH (tally_model, m, t->models)
+        if (strcmp(m->name, f->subject) == 0)
+            c = correction_of(t, m);
+    const struct proto_price *row = prices_find(r->in->catalogue, proto_str_of(c.row));
+    const int64_t charged_ppm = c.charged_ppm ? c.charged_ppm : PROTO_FACTOR_ONE;
+    proto_text_printf(&w->text, "The tokens of %s agree, but are billed $%s %s than was charged.",
+                      f->subject, dollars(f->amount).text, more_or_less(f));
+    for (enum tally_kind kind = 0; row && kind < TALLY_KINDS; kind++) {
+        if (!differs(&c, kind))
+            continue;
+        const int64_t price = prices_at(row, PROTO_CLASS_standard, kinds[kind].unit, 0);
+        proto_text_printf(&w->text, " A million tokens of %s cost $%s, and our price is $%s.",
+                          kinds[kind].name,
+                          price_text(price, c.billed_ppm[kind], PROTO_FACTOR_ONE, billed),
+                          price_text(price, charged_ppm, PROTO_FACTOR_ONE, ours));
+        any = true;
+    }
+    if (any && c.charged_ppm != 0)
+        put_price_command(w, &c, row);
+    else
+        proto_text_put(&w->text, " Today's catalogue does not give these charges. Unless the price "
+                                 "has been corrected since, check the route's price_factor.");
+}
+
+static void word_factor(const struct writer *r, struct wording *w, const struct judge_finding *f,
+                        const struct tally *t)
+{
+    const int64_t steps = (correction_factor(t) + FACTOR_STEP_PPM / 2) / FACTOR_STEP_PPM;
+    const double factor = (double)steps * FACTOR_STEP_PPM / PROTO_FACTOR_ONE;
+    proto_text_printf(&w->text,
+                      "All prices differ by one factor: the bill has $%s %s than was charged.",
+                      dollars(f->amount).text, more_or_less(f));
+    if (steps == 0)
+        return;
+    proto_text_printf(&w->text, " With price_factor = %g, today's catalogue gives the bill.",
+                      factor);
+    if (r->account->providers.n == 1)
+        proto_text_printf(&w->command, "provider set %s --set price_factor=%g",
+                          base_shell_word(r->account->providers.e[0].text).text, factor);
+}
+
+/* ---- the other causes ---- */
+
+static void word_elsewhere(struct wording *w, const struct judge_finding *f, const struct tally *t)
+{
+    const struct tally_model *most = NULL;
+    TALLY_EACH (tally_model, m, t->models)
+        if (!most || m->volume > most->volume)
+            most = m;
+    proto_text_printf(&w->text,
+                      "Holdfast's key is used elsewhere: it has tokens for $%s that neither calls "
+                      "nor estimates explain, most of them of %s. Rotate the key, unless you know "
+                      "that use.",
+                      dollars(f->size).text, most ? most->name : "no model");
+}
+
+static void word_unexplained(const struct writer *r, struct wording *w,
+                             const struct judge_finding *f, const struct tally *t)
+{
+    if (f->size == llabs(f->amount))
+        proto_text_printf(&w->text, "The bill has $%s %s than the books explain.",
+                          dollars(f->size).text, more_or_less(f));
+    else
+        proto_text_printf(&w->text, "The bill differs by $%s in all, in both directions.",
+                          dollars(f->size).text);
+    if (f->first < r->in->detailed)
+        proto_text_put(&w->text, " The node no longer has the single calls, so only sums were "
+                                 "compared.");
+    if (t->items.end > 0) {
+        proto_text_put(&w->text, " These items have no tokens or no key: ");
+        put_items(&w->text, t);
+        proto_text_put(&w->text, ".");
+    }
+}
+
+static void word(const struct writer *r, struct wording *w, const struct judge_finding *f,
+                 const struct tally *t)
+{
+    const struct base_shell_word key = base_shell_word(f->subject);
+    switch (f->cause) {
+    case DAILY_OTHER_KEY:
+        proto_text_printf(&w->text,
+                          "The key %s has spent $%s around Holdfast. Revoke it, or say that you "
+                          "know its use.",
+                          f->subject, dollars(f->size).text);
+        proto_text_printf(&w->command, "reconcile --expect %s", f->id);
+        break;
+    case DAILY_ROTATED:
+        proto_text_printf(&w->text,
+                          "The unknown key %s has $%s, and Holdfast's keys lack about as much. Was "
+                          "the key rotated? Then say that the new one is Holdfast's.",
+                          f->subject, dollars(f->size).text);
+        proto_text_printf(&w->command, "reconcile --connect %s --ours %s", r->account->name,
+                          key.text);
+        break;
+    case DAILY_KEY_ELSEWHERE:
+        word_elsewhere(w, f, t);
+        break;
+    case DAILY_WRONG_PRICE:
+        word_price(r, w, f, t);
+        break;
+    case DAILY_PRICE_FACTOR:
+        word_factor(r, w, f, t);
+        break;
+    default:
+        word_unexplained(r, w, f, t);
+    }
+}
+
+/* ---- the report ---- */
+
+static bool write_finding(const struct writer *r, yyjson_mut_val *list,
+                          const struct judge_finding *f)
+{
+    static const char *const statuses[] = {
+        [JUDGE_SMALL] = "small", [JUDGE_OPEN] = "open", [JUDGE_ACCEPTED] = "accepted"};
+    struct ctl *c = r->c;
+    char text[TEXT_MAX], command[TEXT_MAX];
+    struct wording w = {proto_text_over(text, sizeof text),
+                        proto_text_over(command, sizeof command)};
+    struct tally t;
+    const bool ok = f->cause == DAILY_UNEXPLAINED
+                        ? tally_open(&t, r->in, f->first, f->last)
+                        : tally_open(&t, r->in, f->example_first, f->example_last);
+    word(r, &w, f, &t);
+    tally_close(&t);
+    yyjson_mut_val *row = out_row(c, list);
+    out_text(c, row, "id", f->id);
+    out_text(c, row, "status", statuses[f->status]);
+    out_text(c, row, "cause", daily_cause_name(f->cause));
+    out_text(c, row, "subject", f->subject);
+    out_text(c, row, "first_day", daily_date(f->first).text);
+    out_text(c, row, "last_day", daily_date(f->last).text);
+    out_money(c, row, "difference", f->amount);
+    out_text(c, row, "text", text);
+    if (command[0] && f->status != JUDGE_ACCEPTED)
+        out_text(c, row, "command", place_command(r->place, command).text);
+    if (f->status == JUDGE_OPEN)
+        out_text(c, row, "accept",
+                 place_command(r->place, disk_format("reconcile --accept %s", f->id).text).text);
+    return ok;
+}
+
+static void write_result(struct ctl *c, yyjson_mut_val *report, const struct judge_verdict *v,
+                         const struct tally *t)
+{
+    static const char *const results[DAILY_BILL_STATES] = {
+        [DAILY_BILL_AGREES] = "The books agree with the bill",
+        [DAILY_BILL_TOLERATED] = "Only small or accepted differences remain",
+        [DAILY_BILL_DIFFERS] = "The books differ from the bill"};
+    char text[TEXT_MAX];
+    struct proto_text result = proto_text_over(text, sizeof text);
+    proto_text_printf(&result, "%s, from %s to %s. Holdfast has charged $%s, and is billed %s$%s.",
+                      results[v->state], daily_date(v->first).text, daily_date(v->last).text,
+                      dollars(t->charged).text, t->billed < 0 ? "-" : "", dollars(t->billed).text);
+    if (t->items.end > 0) {
+        proto_text_put(&result, " That includes ");
+        put_items(&result, t);
+        proto_text_put(&result, ".");
+    }
+    if (v->state == DAILY_BILL_AGREES &&
+        llabs(t->charged - t->billed) > tally_scale(t->billed, JUDGE_PERCENT, 100))
+        proto_text_put(&result, " Estimates and calls across midnight explain the rest.");
+    if (t->others + t->expected != 0)
+        proto_text_printf(&result, " Other keys are billed $%s.",
+                          dollars(t->others + t->expected).text);
+    out_text(c, report, "result", text);
+}
+
+static void write_sums(struct ctl *c, yyjson_mut_val *report, const struct judge_verdict *v,
+                       const struct tally *t)
+{
+    out_money(c, report, "charged", t->charged);
+    out_money(c, report, "billed", t->billed);
+    out_money(c, report, "other_keys", t->others + t->expected);
+    yyjson_mut_val *list = yyjson_mut_obj_add_arr(c->doc, report, "items");
+    TALLY_EACH (tally_amount, item, t->items) {
+        yyjson_mut_val *row = out_row(c, list);
+        out_text(c, row, "name", item->name);
+        out_money(c, row, "billed", item->cost);
+    }
+    list = yyjson_mut_obj_add_arr(c->doc, report, "days");
+    for (int day = v->first; day <= v->last; day++) {
+        yyjson_mut_val *row = out_row(c, list);
+        out_text(c, row, "day", daily_date(day).text);
+        out_money(c, row, "charged", v->days[day - v->first].charged);
+        out_money(c, row, "billed", v->days[day - v->first].billed);
+    }
+}
+
+int findings_write(struct ctl *c, yyjson_mut_val *report, const struct place *place,
+                   const struct account *account, const struct tally_input *in,
+                   const struct judge_verdict *v)
+{
+    const struct writer r = {c, place, account, in};
+    struct tally t;
+    bool ok = tally_open(&t, in, v->first, v->last);
+    write_result(c, report, v, &t);
+    write_sums(c, report, v, &t);
+    const int64_t least_shown = t.billed / SHOWN_PARTS;
+    tally_close(&t);
+    /* Small findings are shown only where they keep the books from agreeing. */
+    yyjson_mut_val *list = yyjson_mut_obj_add_arr(c->doc, report, "findings");
+    TALLY_EACH (judge_finding, f, v->findings)
+        if (f->status != JUDGE_SMALL ||
+            (v->state == DAILY_BILL_TOLERATED && f->size >= least_shown))
+            ok = ok && write_finding(&r, list, f);
+    return ok ? CTL_OK : ctl_fail(c, CTL_USAGE, "memory", "no memory");
+}
+
+/* ---- for people ---- */
+
+static const char *text_of(yyjson_mut_val *object, const char *name)
+{
+    return yyjson_mut_get_str(yyjson_mut_obj_get(object, name));
+}
+
+static void print_paragraph(const struct screen *s, const char *prefix, const char *text)
+{
+    if (base_is_for_person(fileno(s->out)))
+        screen_wrap(s, prefix, text);
+    else
+        disk_print(s->out, "%s%s\n", prefix, text);
+}
+
+/* A command is never wrapped, so that it can be copied. */
+static void print_finding(const struct screen *s, yyjson_mut_val *f)
+{
+    const char *first = text_of(f, "first_day"), *last = text_of(f, "last_day");
+    const char *status = text_of(f, "status");
+    disk_print(s->out, "\n%s (%s, %s), %s", text_of(f, "id"), text_of(f, "cause"), status, first);
+    if (strcmp(first, last) != 0)
+        disk_print(s->out, " to %s", last);
+    disk_print(s->out, "\n");
+    if (strcmp(status, "accepted") != 0)
+        print_paragraph(s, "  ", text_of(f, "text"));
+    if (text_of(f, "command"))
+        disk_print(s->out, "    %s\n", text_of(f, "command"));
+    if (text_of(f, "accept"))
+        disk_print(s->out, "  To accept the days so far:\n    %s\n", text_of(f, "accept"));
+}
+
+void findings_print(struct ctl *c, FILE *out, yyjson_mut_val *report)
+{
+    struct screen s = screen_open(c->doc);
+    s.out = out;
+    print_paragraph(&s, "",
+                    screen_join(&s, text_of(report, "account"), ": ", text_of(report, "result")));
+    JSON_EACH (finding, yyjson_mut_obj_get(report, "findings"))
+        print_finding(&s, finding);
+}
