@@ -7,7 +7,7 @@ add_library(holdfast_admin STATIC alert.c audit.c batch.c billing.c budget.c cha
     advice_search.c call_id.c child.c why.c
     lines.c refusal_counts.c word_list.c
     compare.c compare_period.c document.c invoice.c paper.c statement.c statement_all.c
-    statement_head.c statement_org.c
+    statement_head.c statement_org.c statement_rows.c statement_totals.c
     csv.c head.c import.c litellm.c outbox.c sheet.c sheet_words.c
     attention.c hold_end_all.c tries.c
     json.c task.c task_list.c task_read.c update.c update_kinds.c update_twin.c

@@ -101,6 +101,7 @@ static bool take_org(struct admin_task *t, const union admin_row *row)
     d->title = org->title.n > 0 ? admin_copy(d->doc, org->title).p : d->name;
     d->billing_day = org->billing_day;
     d->created_us = org->created_us;
+    d->has_deposits = org->funding != -org->drawn;
     if (admin_period_begin(&d->period, org, d->request, &d->asked))
         d->rows++;
     return false;

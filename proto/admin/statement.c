@@ -2,7 +2,7 @@
  * The operation `statement`. The ledger has a month's money, and the usage store has its lines:
  *
  *   [the present month] -> the month -> [the time that is added up] -> lines -> [the org's sum]
- *            -> [all calls of a doubtful name] -> the month again -> [payments] -> compare
+ *            -> [all calls of a doubtful name] -> the month again -> [payments or totals] -> compare
  *
  * Both count a charge, a correction and a rebate at the time when it is made. So they must agree to
  * the nano-dollar, unless calls have ended between the two readings of the month.
@@ -16,7 +16,8 @@
 
 #include <stdlib.h>
 
-enum { BEGUN, PRESENT, MONTH, TIME, LINES, SUM, EVER, AGAIN, PAYMENTS }; /* what was asked last */
+/* What was asked last. */
+enum { BEGUN, PRESENT, MONTH, TIME, LINES, SUM, EVER, AGAIN, PAYMENTS, TOTALS };
 enum { SPELLINGS_AMONG = 10000 }; /* A name is compared with so many others that spent most. */
 
 /* ---- the request ---- */
@@ -118,6 +119,8 @@ static void take_row(struct admin_document *d, const union admin_row *row)
         s->known |= row->usage.calls > 0;
     else if (s->step == PAYMENTS)
         statement_org_take_payment(d, &row->audit);
+    else if (s->step == TOTALS)
+        statement_totals_take(d, &row->usage);
     else
         s->month = row->month;
 }
@@ -221,6 +224,15 @@ static bool ask_ever(struct admin_document *d, struct statement *s, struct proto
     return true;
 }
 
+static bool ask_totals_or_finish(struct admin_document *d, struct statement *s,
+                                 struct proto_query *q)
+{
+    q->usage.by = (uint8_t)statement_totals_next(d);
+    if (q->usage.by == 0)
+        return finish(d, s);
+    return ask_usage(d, TOTALS, q);
+}
+
 /* After cluster set-time, a month to come can have transfers. */
 static bool has_begun(const struct proto_month_row *m)
 {
@@ -268,8 +280,10 @@ static bool next(struct admin_document *d, struct proto_query *q)
             "that %s has no calls in that month, but %s has: no invoice was made",
             proto_dimension_name(s->subject), s->meant);
     default:
-        if (s->step == PAYMENTS || is_invoice(d) || s->month.payments == 0)
+        if (s->step == PAYMENTS || is_invoice(d))
             return finish(d, s);
+        if (s->month.payments == 0)
+            return ask_totals_or_finish(d, s, q);
         s->step = PAYMENTS;
         q->head = (struct proto_query_head){.kind = PROTO_QUERY_audit, .of = 1};
         return true;
@@ -309,6 +323,9 @@ static const struct admin_field fields[] = {
     ADMIN_ASIDE("due", TEXT, "the date by which it must be paid"),
     ADMIN_ASIDE("note", TEXT, "stands under the total, such as how to pay"),
     ADMIN_ASK("partial", partial, FLAG, "answer also if a part of the month's usage is missing"),
+    ADMIN_ASIDE("totals", FLAG,
+                "without deposits, add up by team, member, model and provider, as HTML and a "
+                "terminal do"),
     ADMIN_SMALL_AMOUNTS,
     {0}};
 

@@ -48,6 +48,9 @@ struct statement {
     int64_t fee;              /* This is the fee in the lines, less what was given back of it. */
     int64_t listed;           /* This is the sum of the single payments that were found. */
     yyjson_mut_val *payments; /* This JSON array has those payments, the oldest first. */
+    /* `totals` is the JSON object of statement_totals.c, or NULL if the statement has none.
+     * `total_rows` is its array that is being read. */
+    yyjson_mut_val *totals, *total_rows;
     /* An invoice without calls may be meant for the subject that has this quoted name. */
     char meant[PROTO_NAME_MAX + 32];
     bool known;  /* The invoice's own subject has had calls at some time. */
@@ -154,6 +157,12 @@ void statement_org_lay_out(const struct admin_document *d, struct paper *p);
 /* Returns the org's statement as rows for CSV. It is a callback of struct admin_author. */
 yyjson_mut_val *statement_org_table(const struct admin_document *d,
                                     const struct admin_field **columns);
+
+/* Returns the dimension of the next totals that the org's statement needs, or 0. */
+unsigned statement_totals_next(struct admin_document *d);
+/* Takes one row of the usage by that dimension. */
+void statement_totals_take(struct admin_document *d, const struct proto_usage_row *row);
+void statement_totals_lay_out(const struct admin_document *d, struct paper *p);
 
 /* Checks the request's fields that only invoices have. Returns false if it refuses the request. */
 bool invoice_check(struct admin_reader *r, bool is_invoice);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The org's own statement: from the opening to the closing balance, then usage by team and model.
+ * For people, totals (statement_totals.c) can take the place of the balance.
  * JSON and CSV have exact amounts. Text and HTML have cents, which add up, too.
  */
 #include "proto/admin/statement.h"
@@ -118,21 +119,13 @@ void statement_org_write(struct admin_document *d)
         statement_write_use(d, to, &line[i]);
         admin_put_money(d->doc, to, "amount", line[i].spent);
     }
+    if (s->totals != NULL)
+        yyjson_mut_obj_add_val(d->doc, d->out, "totals", s->totals);
     admin_put_money(d->doc, d->out, "total",
                     s->month.booked ? statement_spent(&s->month) : s->usage);
 }
 
 /* ---- rows ---- */
-
-yyjson_mut_val *statement_item(const struct admin_document *d, yyjson_mut_val *rows,
-                               const char *title, int64_t amount)
-{
-    yyjson_mut_val *row = yyjson_mut_obj(d->doc);
-    yyjson_mut_obj_add_str(d->doc, row, "item", title);
-    admin_put_money(d->doc, row, "amount", amount);
-    yyjson_mut_arr_append(rows, row);
-    return row;
-}
 
 /* A copy of the lines, which adds up to the total. */
 static yyjson_mut_val *usage_rows(const struct admin_document *d)
@@ -183,45 +176,6 @@ yyjson_mut_val *statement_org_table(const struct admin_document *d,
 
 /* ---- for people ---- */
 
-void statement_lay_out_lines(const struct admin_document *d, struct paper *p,
-                             const struct paper_column *columns, yyjson_mut_val *lines,
-                             int64_t owed)
-{
-    bool any_estimated = false;
-    uint64_t sum = 0;
-    yyjson_mut_val *const exact = lines;
-    lines = yyjson_mut_val_mut_copy(d->doc, lines);
-    JSON_EACH (line, lines) {
-        const bool rebate = admin_is_true(line, "rebate");
-        const char *model = admin_text_of(line, "model").p;
-        char text[PROTO_NAME_MAX + 16];
-        sum += (uint64_t)statement_number(line, "amount_nanos");
-        if (!rebate && !admin_is_true(line, "estimated"))
-            continue;
-        (void)snprintf(text, sizeof text, rebate ? "Rebate: %s" : "%s *",
-                       model[0] ? model : "Unknown");
-        admin_put_text(d->doc, line, "model", proto_str_of(text));
-        for (const struct paper_column *c = columns; rebate && c->title; c++)
-            if (c->cell == PAPER_COUNT)
-                yyjson_mut_obj_remove_key(line, c->member);
-        any_estimated |= !rebate;
-    }
-    yyjson_mut_val *total = paper_round(d->doc, columns, lines, owed);
-    paper_restore_small(p, columns, lines, exact);
-    paper_restore_small(p, columns, total, statement_item(d, NULL, "Total", (int64_t)sum));
-    paper_table(p, columns, lines, total);
-    if (any_estimated)
-        paper_note(p, "* Partly estimated: the exact usage of some calls was not known.");
-}
-
-void statement_lay_out_items(struct paper *p, const char *heading, yyjson_mut_val *rows,
-                             yyjson_mut_val *total)
-{
-    const struct paper_column columns[] = {
-        {heading, "item", PAPER_NAME, NULL}, {"Amount", "amount_nanos", PAPER_DOLLARS, NULL}, {0}};
-    paper_table(p, columns, rows, total);
-}
-
 static void lay_out_balances(const struct admin_document *d, struct paper *p)
 {
     const struct proto_month_row *m = month_of(d);
@@ -249,33 +203,58 @@ static void lay_out_balances(const struct admin_document *d, struct paper *p)
         statement_lay_out_items(p, "In the closing balance", rows, NULL);
 }
 
-void statement_org_lay_out(const struct admin_document *d, struct paper *p)
+static const struct paper_column line_columns[] = {
+    {"Team", "team", PAPER_NAME, "No team"}, STATEMENT_USE_ON_PAPER, {0}};
+
+#define ROUNDED                                                                                    \
+    "Amounts are rounded to cents so that they add up. CSV and JSON have the exact amounts."
+
+static void lay_out_without_deposits(const struct admin_document *d, struct paper *p)
 {
-    static const struct paper_column columns[] = {
-        {"Team", "team", PAPER_NAME, "No team"}, STATEMENT_USE_ON_PAPER, {0}};
+    statement_totals_lay_out(d, p);
+    statement_lay_out_lines(d, p, line_columns, usage_rows(d), 0);
+    if (month_of(d)->fee != 0)
+        paper_note(p, "The amounts include the fee. " ROUNDED);
+    else
+        paper_note(p, ROUNDED);
+}
+
+static void lay_out_account(const struct admin_document *d, struct paper *p)
+{
     static const struct paper_column payments[] = {{"Paid on", "date", PAPER_NAME, NULL},
                                                    {"Kind", "item", PAPER_NAME, NULL},
                                                    {"Note", "note", PAPER_NAME, NULL},
                                                    {"Amount", "amount_nanos", PAPER_DOLLARS, NULL},
                                                    {0}};
     const struct statement *s = d->own;
-    char title[32];
-    (void)snprintf(title, sizeof title, "Statement %s", admin_text_at(d->out, "/month"));
-    paper_begin(p, title);
-    paper_sheet(p, title);
-    paper_facts(p, (struct paper_fact[]){{"From", statement_issuer(d), true},
-                                         {"Organisation", d->title, false},
-                                         {"Period", statement_days(d), false},
-                                         {"Currency", "US dollars", false},
-                                         {0}});
-    paper_note(p, admin_text_at(d->out, "/notice"));
     if (month_of(d)->booked)
         lay_out_balances(d, p);
     if (s->month.payments != 0) /* One less rounds half a cent down, as the balance does. */
         paper_table(p, payments, s->payments,
                     paper_round(d->doc, payments, s->payments, s->month.opening - 1));
-    statement_lay_out_lines(d, p, columns, usage_rows(d), statement_owed_before(&s->month));
-    paper_note(p, "The amounts of teams include the fee. Amounts are rounded to cents so that they "
-                  "add up. CSV and JSON have the exact amounts.");
+    statement_lay_out_lines(d, p, line_columns, usage_rows(d), statement_owed_before(&s->month));
+    paper_note(p, "The amounts of teams include the fee. " ROUNDED);
+}
+
+void statement_org_lay_out(const struct admin_document *d, struct paper *p)
+{
+    const struct statement *s = d->own;
+    const char *from = statement_issuer(d);
+    if (s->totals != NULL && d->task->issuer[0] == '\0')
+        from = admin_text_at(d->request, "/from"); /* A company is its own operator. */
+    char title[32];
+    (void)snprintf(title, sizeof title, "Statement %s", admin_text_at(d->out, "/month"));
+    paper_begin(p, title);
+    paper_sheet(p, title);
+    paper_facts(p, (struct paper_fact[]){{"From", from, true},
+                                         {"Organisation", d->title, false},
+                                         {"Period", statement_days(d), false},
+                                         {"Currency", "US dollars", false},
+                                         {0}});
+    paper_note(p, admin_text_at(d->out, "/notice"));
+    if (s->totals != NULL)
+        lay_out_without_deposits(d, p);
+    else
+        lay_out_account(d, p);
     paper_end(p);
 }

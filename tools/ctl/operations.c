@@ -287,16 +287,19 @@ static int run_here(struct ctl *c, const struct verb *verb, struct proto_command
     return t.field ? refuse_field(c, t.field, t.why) : rv;
 }
 
-/* An edge before 0.15.0 refuses `small_amounts`, so it is asked again without that parameter. */
+/* An older edge refuses the parameters for a terminal, so it is asked again without them. */
 static int fetch_document(struct ctl *c, const char *path, const struct admin_operation *op,
                           const struct proto_query *q)
 {
+    static const char *const for_terminal[] = {"small_amounts", "totals", NULL};
     const int rv = ctl_remote(c, c->args, path, op, yyjson_mut_val_mut_copy(c->doc, c->request), q);
-    if (rv == CTL_OK || strstr(c->error, "small_amounts") == NULL)
-        return rv;
-    yyjson_mut_obj_remove_key(c->request, "small_amounts");
-    c->error[0] = c->code[0] = '\0';
-    return ctl_remote(c, c->args, path, op, c->request, q);
+    for (const char *const *name = for_terminal; rv != CTL_OK && *name != NULL; name++) {
+        if (strstr(c->error, *name) != NULL && yyjson_mut_obj_remove_key(c->request, *name)) {
+            c->error[0] = c->code[0] = '\0';
+            return fetch_document(c, path, op, q);
+        }
+    }
+    return rv;
 }
 
 static int run_by_edge(struct ctl *c, const struct verb *verb)
@@ -358,8 +361,11 @@ static int run(void *ctx, const struct args *a)
         rv = ctl_ask_if_name_is_taken(c, &command);
     if (rv != CTL_OK)
         return rv;
-    if (op->author && c->format == ADMIN_PLAIN && terminal_is_used(c))
+    if (op->author && c->format == ADMIN_PLAIN && terminal_is_used(c)) {
         admin_put(c->doc, c->request, "small_amounts", yyjson_mut_true(c->doc));
+        if (op->query == PROTO_QUERY_month && op->verb == NULL)
+            admin_put(c->doc, c->request, "totals", yyjson_mut_true(c->doc));
+    }
     const uint64_t mark = ctl_delivery_mark(c, &command.head);
     const struct proto_uuid org = command.head.org;
     yyjson_mut_val *before = terminal_is_used(c) ? change_read(c, &org) : NULL;

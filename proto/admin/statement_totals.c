@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The *totals* of a statement: the month's spend by team, member, model and provider. An org without
+ * deposits pays its providers itself, so its balance only mirrors what it has spent. People then see
+ * the totals in place of the balance.
+ */
+#include "proto/admin/statement.h"
+
+#include "proto/vault.h"
+
+static const struct dimension {
+    uint8_t by;
+    const char *title, *if_empty;
+} dimensions[] = {
+    {PROTO_BY_team, "Team", "No team"},
+    {PROTO_BY_member, "Member", "Shared keys"},
+    {PROTO_BY_model, "Model", "Unknown"},
+    {PROTO_BY_provider, "Provider", "No provider"},
+};
+enum { DIMENSIONS = sizeof dimensions / sizeof *dimensions };
+
+/* Money that came in and went out again shows in the month's own figures. */
+static bool has_deposits(const struct admin_document *d, const struct proto_month_row *m)
+{
+    return d->has_deposits || m->opening > 0 || m->payments != 0 || m->grants != 0 ||
+           m->refunds != 0 || m->chargebacks != 0 || m->reversed != 0 || m->written_off != 0;
+}
+
+unsigned statement_totals_next(struct admin_document *d)
+{
+    struct statement *s = d->own;
+    const bool is_wanted = admin_is_true(d->request, "totals") || d->task->format == ADMIN_HTML;
+    if (!is_wanted || has_deposits(d, &s->month))
+        return 0;
+    if (s->totals == NULL)
+        s->totals = yyjson_mut_obj(d->doc);
+    const size_t done = yyjson_mut_obj_size(s->totals);
+    if (done == DIMENSIONS)
+        return 0;
+    const unsigned by = dimensions[done].by;
+    s->total_rows = yyjson_mut_obj_add_arr(d->doc, s->totals, proto_dimension_name(by));
+    return by;
+}
+
+/* An erased member has only a number. */
+static struct proto_str member_name(const struct admin_document *d,
+                                    const struct proto_usage_row *row)
+{
+    char name[VAULT_TEXT_MAX + 1];
+    const struct vault *vault = d->task->reader.vault;
+    if (row->member == 0)
+        return proto_str_of("");
+    if (vault == NULL || !vault_open(vault, row->address, name))
+        (void)snprintf(name, sizeof name, "Member #%u", row->member);
+    return admin_copy(d->doc, proto_str_of(name));
+}
+
+void statement_totals_take(struct admin_document *d, const struct proto_usage_row *row)
+{
+    const struct statement *s = d->own;
+    const unsigned by = d->task->query.usage.by;
+    if (row->spent == 0 && row->calls == 0)
+        return;
+    yyjson_mut_val *to = yyjson_mut_arr_add_obj(d->doc, s->total_rows);
+    if (by == PROTO_BY_member)
+        admin_put_text(d->doc, to, "name", member_name(d, row));
+    else
+        admin_put_text(d->doc, to, "name", admin_name_in_sum(row, by));
+    yyjson_mut_obj_add_sint(d->doc, to, "calls", row->calls);
+    admin_put_money(d->doc, to, "amount", row->spent);
+}
+
+static bool has_a_name(yyjson_mut_val *rows)
+{
+    JSON_EACH (row, rows)
+        if (admin_text_of(row, "name").n > 0)
+            return true;
+    return false;
+}
+
+/* A table without any name, such as that of an org without teams, would only repeat the total. */
+void statement_totals_lay_out(const struct admin_document *d, struct paper *p)
+{
+    const struct statement *s = d->own;
+    for (const struct dimension *it = dimensions; it < dimensions + DIMENSIONS; it++) {
+        const struct paper_column columns[] = {{it->title, "name", PAPER_NAME, it->if_empty},
+                                               {"Calls", "calls", PAPER_COUNT, NULL},
+                                               {"Amount", "amount_nanos", PAPER_DOLLARS, NULL},
+                                               {0}};
+        yyjson_mut_val *rows = yyjson_mut_obj_get(s->totals, proto_dimension_name(it->by));
+        if (has_a_name(rows))
+            statement_lay_out_lines(d, p, columns, rows, 0);
+    }
+}
