@@ -162,7 +162,7 @@ static void make_name(char name[RUN_NAME_MAX])
 
 static int run(void *command, const struct args *a)
 {
-    struct run r = {.args = a};
+    struct run r = {.args = a, .program = *(char *const *)command};
     const char *url = run_variable("HOLDFAST_URL");
     if (args_given(a, "url"))
         url = args_text(a, "url");
@@ -198,7 +198,9 @@ static const struct args_option options[] = {
     {"models", "LIST", .help = "the models that it may use (default: all)"},
     {"child", .help = "use a child of $HOLDFAST_API_KEY, even with an admin's rights"},
     {"set-aside", .help = "keep the whole budget for this run, or do not start"},
-    {"label", "TEXT", .help = "the child key's label (default: the run's name)", NAME},
+    {"label", "TEXT",
+     .help = "the child key's label (default: the run's name; on a terminal also the program's)",
+     NAME},
     {"session", "NAME", .help = "the session of all calls (default: the run's name)", NAME},
     {"customer", "NAME", .help = "the customer of all calls", NAME},
     {"user", "NAME", .help = "the user of all calls", NAME},

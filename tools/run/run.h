@@ -24,6 +24,7 @@ enum { RUN_URL_MAX = 2048, RUN_NAME_MAX = 24, RUN_WHY_MAX = 1024 };
 struct run {
     const struct args *args;
     char name[RUN_NAME_MAX];  /* "run-7f3a91c2e05b" */
+    const char *program;      /* The first word of the command. */
     char url[RUN_URL_MAX];    /* The API's address, without /v1. */
     char ca_bundle[PATH_MAX]; /* A temporary file; "": the system's CAs are enough. */
     bool has_own_ca;          /* That file includes the installation's CA. */
