@@ -9,8 +9,7 @@
 #include <openssl/x509v3.h>
 #include <stdio.h>
 
-/* Returns the file's first certificate, or NULL. */
-static X509 *read_certificate(const char *file)
+X509 *edge_certificate_read(const char *file)
 {
     char why[BASE_TYPED_WHY], *text = pem_text_read(file, PEM_FILE_BYTES_MAX, why);
     X509 *certificate = NULL;
@@ -37,7 +36,7 @@ static void compare(struct edge_config *config, const char *section, const char 
     char host[sizeof config->missing_name], warning[4 * BASE_CONF_ERROR];
     if (file == NULL || !base_url_host(url, host, sizeof host))
         return;
-    X509 *certificate = read_certificate(file);
+    X509 *certificate = edge_certificate_read(file);
     if (certificate != NULL && !has_name(certificate, host)) {
         (void)snprintf(warning, sizeof warning,
                        "[%s] cert: %s lacks the name %s, so clients of %s will refuse it. Name "
@@ -70,7 +69,7 @@ static void compare_address(struct edge_config *config)
     const char *host = config->host;
     if (config->tls_cert == NULL || strcmp(host, "0.0.0.0") == 0 || strcmp(host, "::") == 0)
         return;
-    X509 *certificate = read_certificate(config->tls_cert);
+    X509 *certificate = edge_certificate_read(config->tls_cert);
     if (certificate != NULL && !has_dns_name(certificate) && !has_name(certificate, host))
         (void)snprintf(config->missing_name, sizeof config->missing_name, "%s", host);
     X509_free(certificate);

@@ -7,6 +7,10 @@
 #include "edge/base/config.h"
 #include "proto/attention.h"
 
+#include <openssl/types.h>
+
+/* Returns the file's first certificate, which the caller frees, or NULL. */
+X509 *edge_certificate_read(const char *file);
 /* Warns of each certificate that lacks its name, and sets config->missing_name. That is no error,
  * because a load balancer may show clients another certificate. With trusted_proxies that is
  * expected, so nothing is compared. */

@@ -3,6 +3,7 @@
 
 #include "edge/certificate_names.h"
 #include "edge/fetch/trust.h"
+#include "edge/own_ca.h"
 #include "proto/http/server_tls.h"
 #include "proto/net/dates.h"
 #include "proto/net/keyring.h"
@@ -103,8 +104,10 @@ int edge_certificates_load(struct edge_certificates *c, struct edge_config *conf
         rc = check_dates(config->tls_cert, NET_DATES_CHAIN, use, error);
     if (rc == 0)
         rc = check_dates(config->web.cert_file, NET_DATES_CHAIN, use, error);
-    if (rc == 0)
+    if (rc == 0) {
         edge_certificate_names_warn(config);
+        edge_own_ca_load(config);
+    }
     if (rc == 0)
         rc = load_ledger(&c->ledger, &config->ledger, use, error);
     for (unsigned i = 0; rc == 0 && i < config->targets.n_providers; i++)

@@ -142,6 +142,8 @@ void admin_attempt_name(struct admin_call *c, const char *address);
 void admin_attempt_show(struct admin_call *c, const char *text);
 /* Reads the bearer token or the cookie. false: the call has failed. */
 bool admin_credential_read(struct admin_call *c);
+/* Reads only the cookie. Returns false, and leaves *cred as it is, if the request has none. */
+bool admin_session_read(const struct admin_call *c, struct proto_hash *cred);
 /* Whether a browser says that our own page asks. false: the call has failed. */
 bool admin_origin_check(struct admin_call *c);
 /* Makes a session's secret for c->command, whose field `hash` is. An answer 200 sets the cookie. */

@@ -8,13 +8,20 @@
 
 #include <strings.h>
 
+/* Only the operator token makes an admin who is neither a member nor a token, whose label is never
+ * empty. That is the session of `holdfastctl web --org`, and of the link that `setup` prints. */
+static bool is_operators_link(const struct proto_identity *who)
+{
+    return (who->rights & PROTO_RIGHT_manage) && who->member == 0 && who->label.n == 0;
+}
+
 bool admin_sees_providers(const struct edge_config *config, const struct proto_identity *who)
 {
     const struct proto_str named = proto_str_of(config->web.operator_org);
     struct proto_uuid org;
     if (who->role == PROTO_ROLE_operator || (who->rights & PROTO_RIGHT_providers))
         return true;
-    if (!(who->rights & PROTO_RIGHT_own) || named.n == 0)
+    if (named.n == 0 || !((who->rights & PROTO_RIGHT_own) || is_operators_link(who)))
         return false;
     if (proto_uuid_parse(named, &org))
         return proto_uuid_eq(&org, &who->org);

@@ -15,7 +15,8 @@
 void admin_edit_token_check(struct admin_call *c, void (*then)(struct admin_call *c));
 /* The same for a request that only reads. It accepts whom admin_sees_providers accepts. */
 void admin_providers_reader_check(struct admin_call *c, void (*then)(struct admin_call *c));
-/* Returns true for the operator, the edit token, and the owners of [web] operator_org. */
+/* Returns true for the operator and the edit token. In [web] operator_org, it also does for the
+ * owners, and for an admin's session from the operator's link. */
 bool admin_sees_providers(const struct edge_config *config, const struct proto_identity *who);
 
 #endif

@@ -24,6 +24,17 @@ static void serve_uuid(struct admin_call *c)
     admin_call_reply(c, 200);
 }
 
+/* A CA's certificate is no secret. */
+static void serve_ca(struct admin_call *c)
+{
+    const struct edge_web_config *web = &c->port->reloaded->web;
+    if (web->api_ca != NULL) {
+        yyjson_mut_obj_add_strcpy(c->doc, c->out, "certificate", web->api_ca);
+        yyjson_mut_obj_add_strcpy(c->doc, c->out, "sha256", web->api_ca_sha256);
+    }
+    admin_call_reply(c, 200);
+}
+
 static void serve_import(struct admin_call *c)
 {
     c->op = &admin_member_import;
@@ -56,6 +67,7 @@ static struct admin_route find_route(struct admin_call *c, const char *path)
         {"/admin/v1/price/rollback", "POST", admin_price_rollback},
         {ADMIN_TRIAL_PATH, "POST", admin_trial_serve},
         {ADMIN_IMPORT_PATH, "POST", serve_import},
+        {"/admin/v1/ca", "GET", serve_ca},
         {"/admin/v1/cluster", "GET", admin_cluster_serve},
         {"/admin/v1/operations", "GET", serve_operations},
         {"/admin/v1/uuid", "GET", serve_uuid},

@@ -108,6 +108,15 @@ static bool read_foreign_key(struct admin_call *c, const char *text)
     return true;
 }
 
+bool admin_session_read(const struct admin_call *c, struct proto_hash *cred)
+{
+    const char *text = admin_cookie_find(c, session_cookie);
+    if (!base_starts_with(text, "wb-hf-"))
+        return false;
+    proto_key_hash((struct proto_str){text, (uint32_t)strcspn(text, "; ")}, cred);
+    return true;
+}
+
 bool admin_credential_read(struct admin_call *c)
 {
     const char *field = http_request_header(c->req, "authorization");

@@ -152,5 +152,6 @@ void edge_web_config_close(struct edge_web_config *c)
 {
     http_tls_free(c->tls);
     free(c->cert_file);
+    free(c->api_ca);
     vault_wipe(&c->vault);
 }

@@ -175,10 +175,6 @@ static void on_stored(struct admin_call *c, const struct ledger_answer *a)
 static void store(struct provider_job *j)
 {
     struct proto_providers_put *put = &j->call->command.body.providers_put;
-    if (provider_flag(j, "dry_run") || !is_changed(j)) {
-        answer(j, j->newest);
-        return;
-    }
     j->sealed = malloc(PROTO_PROVIDERS_SEALED_MAX);
     if (j->sealed == NULL) {
         provider_job_fail(j, 503, "unavailable", "out of memory");
@@ -186,7 +182,7 @@ static void store(struct provider_job *j)
     }
     j->call->command.head.kind = PROTO_CMD_providers_put;
     put->version = j->newest + 1;
-    put->summary = proto_str_of(j->summary);
+    put->summary = provider_summary_with_author(j);
     put->sealed.p = (const char *)j->sealed;
     put->sealed.n = (uint32_t)providers_seal(&j->ctx->config->providers_key, put->version,
                                              proto_str_of(j->new_text), j->sealed);
@@ -215,11 +211,13 @@ static provider_step on_checked;
 static void check_next(struct provider_job *j)
 {
     const char *name = next_to_check(j);
-    if (name == NULL)
-        store(j);
-    else
+    if (name != NULL)
         provider_key_check(j, edge_targets_provider(&j->after->document, proto_str_of(name)),
                            on_checked);
+    else if (provider_flag(j, "dry_run") || !is_changed(j))
+        answer(j, j->newest);
+    else
+        provider_author_find(j, store);
 }
 
 static void on_checked(struct provider_job *j)

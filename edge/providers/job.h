@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * One request under /admin/v1/provider. This header is private to edge/providers.
  *
- *   credential --> fresh prices --> the newest version --+--> list, show or test
- *                                                        |
- *        providers_put <-- key check <-- parse <-- edit <-+
+ *   credential --> fresh prices --> the newest version ----+--> list, show or test
+ *                                                          |
+ *  providers_put <- author <- key check <- parse <- edit <-+
  *
  * A job belongs to its admin call, and is freed with the answer. So when a function here returns
  * false or NULL, the request has been refused, and the job must not be used again.
@@ -14,6 +14,7 @@
 #include "edge/admin/call.h"
 #include "edge/exchange/context.h"
 #include "edge/shared/document.h"
+#include "proto/providers_audit.h"
 
 enum {
     PROVIDER_CHECK_MS = 10000, /* The time for all key checks of a request. */
@@ -48,6 +49,10 @@ struct provider_job {
     struct edge_merged *after;
     uint8_t *sealed;
     yyjson_mut_val *warnings;
+
+    struct proto_hash edit_token; /* The call's credential, while it asks about the session. */
+    struct proto_author author;   /* Its member is 0 if no member has sent the request. */
+    char audited[PROTO_REASON_MAX + 1]; /* The summary, as the ledger gets it. */
 
     struct {
         const struct edge_provider *provider;
@@ -154,6 +159,13 @@ void provider_usual_prices_write(struct provider_job *j);
 
 /* ---- callable.c: a route without a job, for everybody who is signed in ---- */
 void provider_models_serve(struct admin_call *c);
+
+/* ---- audit.c ---- */
+/* Fills j->author from the request's session, if it has one, and calls `then`. */
+void provider_author_find(struct provider_job *j, provider_step *then);
+struct proto_str provider_summary_with_author(struct provider_job *j);
+/* A route without a job, for those who see the providers. */
+void provider_changes_serve(struct admin_call *c);
 
 /* ---- effects.c ---- */
 /* Refuses a change that gives a paid target the price of an own server (edge/mirror/own_price.h). */

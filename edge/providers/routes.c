@@ -143,7 +143,9 @@ static void serve(struct admin_call *c)
 
 #define X(name, method, ...) {PREFIX name, method, serve},
 const struct admin_route provider_routes[] = {
-    VERBS(X){PREFIX "models", "GET", provider_models_serve}, {0}};
+    VERBS(X){PREFIX "models", "GET", provider_models_serve},
+    {PREFIX "changes", "GET", provider_changes_serve},
+    {0}};
 #undef X
 
 void provider_routes_close(struct edge_admin *port)

@@ -4,6 +4,7 @@
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/page.h"
 #include "ledger/core/people/user.h"
+#include "proto/providers_audit.h"
 
 /* A text that did not fit may end inside a character, which would make its row unreadable. */
 static size_t whole_characters(const struct proto_text *t)
@@ -120,6 +121,17 @@ static struct proto_str token_name(struct page *p, const struct core_audit *a)
     return t ? core_str(t->label, t->label_n) : core_str("", 0);
 }
 
+/* The author of a change of providers takes the place of the edit token's name. */
+static void name_author(struct page *p, struct proto_audit_row *v)
+{
+    struct proto_author author;
+    if (v->kind != PROTO_CMD_providers_put || !proto_author_take(&v->reason, &author))
+        return;
+    v->who = core_str("", 0);
+    v->member = author.member;
+    v->address = core_user_address(p->m, &author.org, author.member);
+}
+
 static bool audit_row(struct page *p, uint32_t number)
 {
     const struct core_audit *a = core_get_numbered(p->m, CORE_TABLE_audit, &p->q->org, number);
@@ -142,13 +154,27 @@ static bool audit_row(struct page *p, uint32_t number)
     v.about = address_in(p, v.after);
     if (v.about.n == 0)
         v.about = address_in(p, v.before);
+    name_author(p, &v);
     RETURN_ROW(p, audit_row, &v)
+}
+
+static bool providers_change_row(struct page *p, uint32_t number)
+{
+    if (number % PROTO_AUDIT_SCAN == 0 && number + 1 != p->after)
+        return false; /* The next page begins here. */
+    const struct core_audit *a = core_get_numbered(p->m, CORE_TABLE_audit, &p->q->org, number);
+    return !a || a->kind != PROTO_CMD_providers_put || audit_row(p, number);
 }
 
 static void read_audit(struct page *p)
 {
     const uint32_t last = p->org ? p->org->audits : p->m->group.audits;
-    (p->q->of ? core_page_list_back : core_page_list)(p, last, audit_row);
+    if (proto_asks_for_provider_changes(p->q))
+        core_page_list_back(p, last, providers_change_row);
+    else if (p->q->of)
+        core_page_list_back(p, last, audit_row);
+    else
+        core_page_list(p, last, audit_row);
 }
 
 const struct core_reader core_read_audit = {.rows = read_audit, .any_org = true};

@@ -7,6 +7,7 @@
 #include "ledger/core/login.h"
 #include "ledger/core/page.h"
 #include "ledger/core/refusals.h"
+#include "proto/providers_audit.h"
 
 #include <errno.h>
 
@@ -35,6 +36,9 @@ static enum proto_code may_read(struct page *p, const struct core_reader *reader
     p->who = core_authority_of(p->m, &q->cred);
     if (p->who.role == PROTO_ROLE_none)
         return PROTO_UNAUTHENTICATED;
+    if (proto_asks_for_provider_changes(q) &&
+        (p->who.rights & (PROTO_RIGHT_audit | PROTO_RIGHT_providers)))
+        return PROTO_OK;
     if (!core_authority_may_read(&p->who, q->kind))
         return PROTO_FORBIDDEN;
     if (q->kind == PROTO_QUERY_whoami)

@@ -439,6 +439,10 @@ static const struct route routes[] = {
      OBJECT("'model','messages'",
             TEXT("model") ",'messages':{'type':'array','items':" EMPTY "}," COUNT("max_tokens")),
      EMPTY, true},
+    {"ca",
+     "Shows the installation's own CA as PEM, with its SHA-256 fingerprint. Both fields are absent "
+     "unless that CA has signed the certificate which clients of the API see.",
+     NULL, OBJECT("", TEXT("certificate") "," TEXT("sha256")), false},
     {"price/set",
      "Changes the prices of one model, or adds it. It needs the edit token. Prices are dollars per "
      "million, but per item for request, web_search, image and second.",

@@ -95,6 +95,15 @@ const struct route admin_openapi_providers[] = {
     {"provider/models", "Lists the priced models that this edge can call, with their providers.", NULL,
      OBJECT("'models'", ROWS("models", TEXT("model") "," TEXT("price_row") "," TEXTS("providers"))),
      true},
+    {"provider/changes",
+     "Lists the audit trail's changes of providers, the latest first. While `next` is not null, "
+     "?after=NEXT gives older ones. It is for those who may read provider/list.",
+     NULL,
+     OBJECT("'changes','next'", "'next':{'type':['integer','null']}," ROWS("changes",
+        COUNT("number") "," TEXT("time") "," COUNT("index") "," TEXT("action") "," TEXT("role") ","
+        TEXT("who") "," TEXT("actor") "," MAYBE_TEXT("ip") "," TEXT("before") "," TEXT("after") ","
+        TEXT("reason") "," COUNT("member") "," MAYBE_TEXT("email") "," MAYBE_TEXT("about"))),
+     true},
     {"provider/presets", "Lists the presets of provider/add.", NULL,
      OBJECT("'presets'", ROWS("presets",
         TEXT("name") "," TEXT("title") "," MAYBE_TEXT("base_url") "," SWITCH("keyless") ","

@@ -73,7 +73,7 @@ const RIGHTS = [
     [['providers service'], ['providers_put']],
     [['operator token', 'providers service'], ['price_import']],
     [EVERYBODY, ['providers']],
-    [OPERATOR, ['cluster', 'provider/list', 'provider/presets', 'provider/show', 'provider/test']],
+    [OPERATOR, ['cluster', 'provider/list', 'provider/changes', 'provider/presets', 'provider/show', 'provider/test']],
     [[], ['provider/add', 'provider/set', 'provider/remove', 'provider/route', 'provider/apply', 'provider/adopt', 'provider/rollback'],
         { but: { edit_token_needed: KNOWN } }],
     [[], ['price/set', 'price/rollback'], { but: { edit_token_needed: KNOWN } }],
@@ -155,7 +155,7 @@ const RIGHTS = [
     [['invitation'], ['invite_accept'], { http: { but: { UNAUTHENTICATED: [...CALLERS, ...TOKENS] } } }],
     [['invitation'], ['invite/show'], { but: { UNAUTHENTICATED: KNOWN.filter((name) => name !== 'invitation') } }],
     [['people service'], ['link_ask', 'password_use', 'sso_use', 'org_found', 'vault_check']],
-    [['nothing'], ['uuid', 'sign-in/methods', 'sign-in/password', 'sign-in/link', 'sign-up/ask', 'sign-up/show', 'sign-up/finish',
+    [['nothing'], ['uuid', 'ca', 'sign-in/methods', 'sign-in/password', 'sign-in/link', 'sign-up/ask', 'sign-up/show', 'sign-up/finish',
         'sso/start', 'sso/finish'], OPEN],
 
     // Calls and alerts. To end a hold, its token is enough

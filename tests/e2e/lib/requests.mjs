@@ -166,6 +166,7 @@ export const REQUESTS = {
     head_close: cluster({}),
     prices: list('price/list', { noOrg: true }),
     'provider/models': list('provider/models', { noOrg: true }),
+    'provider/changes': list('provider/changes', { noOrg: true }),
     'price/active': list('price/active', { noOrg: true }),
     whoami: list('whoami', { noOrg: true }),
 
@@ -374,6 +375,7 @@ export const REQUESTS = {
     operations: list('operations', { noOrg: true }),
     ...Object.fromEntries(Object.entries({
         'uuid': [],
+        'ca': [],
         'sign-in/methods': [],
         'sso/start': [{ name: 'none' }, 'sso_unknown'],
         'sign-in/password': [{ email: email(), password: 'fifteen bytes or more' }, 'SIGN_IN_FAILED'],

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The changes of providers in the cluster's audit trail (proto/providers_audit.h): who makes one,
+ * and GET /admin/v1/provider/changes, which lists them.
+ */
+#include "edge/providers/job.h"
+
+#include "edge/admin/edit_token.h"
+#include "proto/providers_audit.h"
+
+/* ---- the author ---- */
+
+/* A session that has ended names nobody, and does not stop the change. */
+static void on_session(struct admin_call *c, const struct ledger_answer *a)
+{
+    struct provider_job *j = c->own;
+    union admin_row who;
+    c->takes_refusals = false;
+    c->command.head.cred = j->edit_token;
+    if (a->answer->code == PROTO_OK && admin_answer_row(a, PROTO_QUERY_whoami, &who))
+        j->author = (struct proto_author){who.whoami.member, who.whoami.org};
+    j->then(j);
+}
+
+void provider_author_find(struct provider_job *j, provider_step *then)
+{
+    struct admin_call *c = j->call;
+    j->edit_token = c->command.head.cred;
+    if (!admin_session_read(c, &c->command.head.cred)) {
+        then(j);
+        return;
+    }
+    j->then = then;
+    c->takes_refusals = true;
+    c->query = (struct proto_query){.head.kind = PROTO_QUERY_whoami};
+    admin_call_ask(c, on_session);
+}
+
+struct proto_str provider_summary_with_author(struct provider_job *j)
+{
+    struct proto_text t = proto_text_over(j->audited, sizeof j->audited);
+    if (j->author.member != 0)
+        proto_author_put(&t, &j->author);
+    const size_t room = PROTO_REASON_MAX - t.n;
+    proto_text_raw(&t, j->summary, base_typed_utf8(j->summary, strnlen(j->summary, room)));
+    return (struct proto_str){j->audited, (uint32_t)t.n};
+}
+
+/* ---- the list ---- */
+
+/* The table has this operation, so the search ends. */
+static const struct admin_operation *audit_operation(void)
+{
+    const struct admin_noun *const *noun = admin_nouns;
+    while ((*noun)->operations->query != PROTO_QUERY_audit)
+        noun++;
+    return (*noun)->operations;
+}
+
+static void on_changes(struct admin_call *c, const struct ledger_answer *a)
+{
+    yyjson_mut_val *changes = yyjson_mut_obj_add_arr(c->doc, c->out, "changes");
+    union admin_row row;
+    while (admin_answer_row(a, PROTO_QUERY_audit, &row))
+        (void)admin_write_row(c->doc, yyjson_mut_arr_add_obj(c->doc, changes), audit_operation(),
+                              &c->query, &row, admin_call_vault(c));
+    if (a->answer->next != 0)
+        yyjson_mut_obj_add_uint(c->doc, c->out, "next", a->answer->next);
+    else
+        yyjson_mut_obj_add_null(c->doc, c->out, "next");
+    admin_call_reply(c, 200);
+}
+
+static void on_allowed(struct admin_call *c)
+{
+    const char *text = admin_input_take(c, "after");
+    int64_t after = 0;
+    if (text != NULL && (!proto_plain_integer(proto_str_of(text), &after) || after < 0)) {
+        admin_call_fail_field(c, "after", ": expected `next` of the page before");
+    } else if (yyjson_mut_obj_size(c->parameters) > 0) {
+        admin_call_fail(c, 400, "invalid", "this path takes only the parameter after");
+    } else if (ledger_client_level(c->port->ledger) < PROTO_AUDIT_OF_PROVIDERS_LEVEL) {
+        admin_call_fail(c, 409, proto_code_name(PROTO_LEVEL_TOO_LOW),
+                        "this list needs feature level %d: run 'holdfastctl cluster upgrade'",
+                        PROTO_AUDIT_OF_PROVIDERS_LEVEL);
+    } else {
+        c->query = (struct proto_query){.head = {.kind = PROTO_QUERY_audit,
+                                                 .of = PROTO_AUDIT_OF_PROVIDERS,
+                                                 .after = (uint64_t)after}};
+        admin_call_ask(c, on_changes);
+    }
+}
+
+void provider_changes_serve(struct admin_call *c)
+{
+    admin_providers_reader_check(c, on_allowed);
+}
