@@ -28,6 +28,7 @@ interface Undocumented {
     'statement': {
         period: { first_day: string, last_day: string, time_zone: string },
         lines: InvoiceLine[],
+        totals?: Record<'team' | 'member' | 'model' | 'provider', { name: string, calls: number, amount_nanos: number }[]>,
         invoices: { customer: string, number: string, total_nanos: number }[],
     };
     'usage/compare': {

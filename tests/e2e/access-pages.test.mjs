@@ -66,7 +66,7 @@ test('the pages set lists of models, blocks and the limits of members', async (t
     await act('Edit Each member', () => dialog.getByLabel('Calls a minute').fill('7'));
     await shows('7 each');
 
-    await be(mia, 'models');
+    await be(mia, 'models?show=all');
     await shows('Not allowed for you');
     assert.deepEqual((await page.locator('.card tbody th').allInnerTexts()).map((text) => text.trim()).sort(), ['a-1', 'a-2 Not allowed for you',
         'a-3 Not allowed in your team', 'b-1 Not allowed in the organisation', 'c-1 Not allowed by the operator', 'cloud/a-4']);

@@ -31,7 +31,7 @@ test('the_page_lists_models_in_use_first_finds_one_and_follows_a_new_version', a
     await firstRow(/^worker In use\s+\$0\.15\s+–\s+\$0\.60\s+\$0\.0/);
 
     await cluster.ctl('price', 'set', 'worker', '--input', '0.25');
-    await page.getByRole('heading', { name: 'Version 2' }).waitFor();
+    await page.getByText('Version 2 of the catalogue').waitFor();
     await firstRow(/^worker In use\s+\$0\.25/);
     await page.getByRole('link', { name: 'worker' }).click();
     await page.getByText('holdfastctl price set worker --input 0.25 --output 0.60').waitFor();

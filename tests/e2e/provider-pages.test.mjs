@@ -240,7 +240,7 @@ test('F74_a_key_opens_its_tree_and_revoking_a_child_returns_what_is_set_aside', 
     assert.match(await main.locator('table').first().innerText(), /lint[^]*nightly[^]*\$0\.50 of \$5\.00\s+\$4\.50[^]*review[^]*\$0\.50 of \$2\.00\s+\$1\.50/);
     await look('tree');
     await act('Revoke nightly', 'Revoke “nightly”');
-    await shows('Revoked', row('review'));
+    await shows('Finished', row('review'));
     assert.equal((await api('chat/completions', review.api_key, chat('tern'))).status, 401);
     await visit(page, 'Budgets');
     assert.doesNotMatch(await main.innerText(), /set aside/);

@@ -5,6 +5,7 @@ import { capital, clock, count, date, exactDollars, keyName, second, zone } from
 import { csvButton } from '../report.js';
 import { h } from '../ui/dom.js';
 import { card, empty, figure, heading, isFound, muted, named, pager, searchBox, table } from '../ui/parts.js';
+import { changeTitle, isOfProviders, providerChanges } from './audit-providers.js';
 import { budgetName } from './budgets.js';
 
 const NOUNS = { org: 'organisation', channel: 'alert channel', limit: 'rate limit', token: 'admin token', link: 'sign-in link' };
@@ -81,7 +82,10 @@ function change(entry, names) {
     return h('ul.pairs', [...new Map([...(isRecord ? before : []), ...after])].map(item));
 }
 
-function sender({ who, email, member, role, ip }) {
+function sender({ action, who, email, member, role, ip }) {
+    if (isOfProviders({ action }) && role === 'service') {
+        return named(member > 0 ? email || `Member #${member}` : 'Edit token', [member > 0 && 'With the edit token', ip].filter(Boolean).join(' · '));
+    }
     const token = who !== email && who; // without a token, `who` is the address
     const person = email || (member > 0 && `Member #${member}`);
     const kind = token ? `${role === 'scim' ? 'SCIM' : capital(role)} token${person ? ` of ${person}` : ''}` : person && capital(role);
@@ -93,23 +97,39 @@ const refusalsCard = (refusals) => refusals && card({ title: 'Refused in the las
     figure('For another organisation', count(refusals.other_orgs), 'Requests from here that named another one')));
 
 const isRefusal = (entry) => entry.after.startsWith(SSO_REFUSED);
-const titleOf = (entry) => (isRefusal(entry) ? 'Sign-in refused' : actionName(entry.action));
+
+function titleOf(entry) {
+    if (isOfProviders(entry)) {
+        return changeTitle(entry);
+    }
+    return isRefusal(entry) ? 'Sign-in refused' : actionName(entry.action);
+}
+
+function details(entry, names) {
+    if (isOfProviders(entry)) { // Its reason is the edge's summary of the change.
+        return [h('div.name', entry.reason), change(entry, names)];
+    }
+    return [isRefusal(entry) ? capital(entry.after) : change(entry, names), entry.reason && h('div.note', `Reason: ${entry.reason}`)];
+}
+
 const matches = (entry) => isFound(titleOf(entry), entry.action, entry.about, entry.who, entry.email, entry.ip, entry.reason, entry.before, entry.after);
 
 /** The API has no filter, so a search reads on until it has enough. Another letter ends it. */
-async function entries({ find, after }) {
+async function entries({ find, after }, me) {
     const { hash } = location;
     const { rows, next } = await getPages('audit', { latest: 'yes', after },
         (read) => !find || read.length >= SEARCHED_MAX || read.filter(matches).length >= FOUND_ENOUGH || location.hash !== hash);
-    return { audit: rows.filter(matches), next };
+    const changes = me.sees_providers ? await providerChanges(Number(after), next ? rows.at(-1).index : 0) : [];
+    return { audit: [...rows, ...changes].sort((a, b) => b.index - a.index).filter(matches), next };
 }
 
-export async function auditPage({ query, can }) {
-    const [{ audit, next }, refusals] = await Promise.all([entries(query), get('refusals').catch(() => null)]); // the trail does not depend on these counts
+export async function auditPage({ query, me, can }) {
+    const [{ audit, next }, refusals] = await Promise.all([entries(query, me), get('refusals').catch(() => null)]); // the trail does not depend on these counts
     const states = audit.flatMap((entry) => [pairs(entry.before), pairs(entry.after)]);
     const [teams, keys, budgets] = await Promise.all(['team', 'key', 'budget']
         .map((noun) => numbered(noun, states.map((state) => Number(state.get(noun))))));
     const names = {
+        credit_line: new Map([['1000000000.00', 'unlimited']]),
         by: new Map(Object.entries(METHODS)),
         team: new Map([['0', 'none'], ...teams.map((team) => [String(team.team), team.name])]),
         key: new Map(keys.map((key) => [String(key.key), keyName(key)])),
@@ -120,10 +140,9 @@ export async function auditPage({ query, can }) {
         refusalsCard(refusals),
         card({}, table([
             ['Action', (entry) => named(titleOf(entry), entry.about), 'who address', titleOf],
-            ['Details', (entry) => [isRefusal(entry) ? capital(entry.after) : change(entry, names),
-                entry.reason && h('div.note', `Reason: ${entry.reason}`)], 'wide'],
+            ['Details', (entry) => details(entry, names), 'wide'],
             ['By', sender, 'who address', (entry) => entry.who || entry.email || entry.role],
-            [`Time (${zone()})`, (entry) => second(entry.time), 'when', (entry) => entry.number],
+            [`Time (${zone()})`, (entry) => second(entry.time), 'when', (entry) => entry.index],
         ], audit, {
             ifEmpty: query.find
                 ? empty('No entry matches', next ? 'There may be older ones.' : 'The search covers actions, people, IP addresses, reasons and recorded values.')

@@ -234,7 +234,7 @@ export const raiseFor = (counter) => raiseBudget({ ...counter, name: addressOf(c
 
 export const removeBudget = (budget) => askWhy('budget/delete', { budget: budget.budget }, {
     title: `Delete “${budgetName(budget)}”?`,
-    about: 'Only the other budgets and the balance or credit line will limit these calls.',
+    about: 'It will no longer limit these calls. Other budgets still apply.',
     submit: 'Delete budget',
     done: 'Budget deleted.',
 });
@@ -277,7 +277,7 @@ export async function budgetsPage({ org, mayChange }) {
                 Raise: () => raiseBudget(budget), Edit: () => editBudget(budget), Delete: () => removeBudget(budget),
             }), 'buttons'],
         ], budgets.toSorted((a, b) => isRefusing(b) - isRefusing(a) || isAtRisk(b) - isAtRisk(a) || a.key_revoked - b.key_revoked), {
-            ifEmpty: empty('No budgets yet', 'Only the balance or credit line limits spending. Begin with a monthly budget for the whole organisation.'),
+            ifEmpty: empty('No budgets yet', 'Begin with a monthly budget for the whole organisation.'),
         })),
         budgets.some(isForMembers) && await memberSpendingCard(org, mayChange && raiseFor),
     ];

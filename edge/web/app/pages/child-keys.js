@@ -3,6 +3,7 @@
 import { getPages } from '../api.js';
 import { capital, count, keyName, minute, money, zone } from '../format.js';
 import { link, linkHere } from '../route.js';
+import { isRunName, programOf } from '../runs.js';
 import { h } from '../ui/dom.js';
 import { askWhy } from '../ui/form.js';
 import { badge, bar, card, empty, muted, named, picker, rowActions, table } from '../ui/parts.js';
@@ -14,7 +15,10 @@ const CHILDREN_SHOWN = 1024; // The page reads about this many of the newest chi
 const SHOW = { '': 'All', yes: 'Active' };
 
 /** @param {Row<'child/list'>} child */
-const nameOf = (child) => child.label || child.session || `Child ${child.child}`;
+const nameOf = (child) => programOf(child.label) || child.label || child.session || `Child ${child.child}`;
+
+/** The keys below a run have its session. @param {Child} child */
+const isOfRun = ({ label, session }) => isRunName(session) || isRunName(label) || Boolean(programOf(label));
 
 /** Puts each child under its parent. A child whose parent is not among the rows begins a tree. @param {Row<'child/list'>[]} rows */
 function asTree(rows) {
@@ -40,10 +44,15 @@ const revoke = (child) => askWhy('child/revoke', { child: child.child }, {
 /** @param {Child} child */
 const title = (child) => h(child.level > 0 ? 'div.branch' : 'div', { style: `--level: ${child.level}` }, named(
     child.session ? h('a', { href: link('usage', { session: child.session }) }, nameOf(child)) : nameOf(child),
-    [`#${child.child}`, child.parent && `under #${child.parent}`, child.agent, child.models.length > 0 && `only ${child.models.join(', ')}`].filter(Boolean).join(' · ')));
+    [`#${child.child}`, child.parent && `under #${child.parent}`, programOf(child.label) && child.session, child.agent,
+        child.models.length > 0 && `only ${child.models.join(', ')}`].filter(Boolean).join(' · ')));
 
 /** @param {Child} child */
-function status({ state, expires, set_aside }) {
+function status(child) {
+    const { state, expires, set_aside } = child;
+    if (state === 'revoked' && isOfRun(child)) {
+        return badge('Finished');
+    }
     if (state !== 'active') {
         return badge(capital(state));
     }
@@ -76,6 +85,7 @@ export async function treeCard(keys, { query, me, can }) {
     }, table([
         ['Child key', title],
         ['Status', status, 'wide'],
+        [`Started (${zone()})`, (/** @type {Child} */ child) => minute(child.created), 'when'],
         ['Spent', spending, 'meter'],
         ['Left', (/** @type {Child} */ child) => (child.state === 'active' ? money(child.left_nanos) : muted('–')), 'number'],
         ['Calls', (/** @type {Child} */ child) => count(child.calls), 'number'],

@@ -5,6 +5,7 @@ import { list, numbered, post } from '../api.js';
 import { date, keyName, keyStart, minute, money, zone } from '../format.js';
 import { STOPS, memberLink } from '../people.js';
 import { link } from '../route.js';
+import { isRunName } from '../runs.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, onlyIf, sideBySide, textField, typeToConfirm } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
@@ -12,8 +13,9 @@ import { doneWithNotice, memberField, nameField, nameWarning, secondName } from 
 import { showKey } from '../ui/new-key.js';
 import { addButton, badge, card, empty, heading, isFound, muted, named, oneLine, picker, rowActions, searchBox, table } from '../ui/parts.js';
 import { teamChoices } from '../ui/subject.js';
-import { WINDOWS, budgetOf, meter } from './budgets.js';
+import { WINDOWS } from './budgets.js';
 import { treeCard, treeLink } from './child-keys.js';
+import { ceilingCell, withMemberCounters, workingBadge } from './key-ceiling.js';
 
 export const EXPIRY = { never: 'Never', '7d': 'In 7 days', '30d': 'In 30 days', '90d': 'In 90 days', '365d': 'In a year' };
 const NOTICED_MAX = 256; // the latest keys are compared with the names of calls
@@ -114,7 +116,10 @@ function isShown(key, { show, find }) {
     return !show || show === (key.member > 0 ? 'personal' : 'shared');
 }
 
-function status(key, me) {
+function status(key, me, budgets) {
+    if (key.revoked && isRunName(key.label)) {
+        return [badge('Finished'), h('div.note.failure', `Started ${minute(key.created)} ${zone()}`)];
+    }
     if (hasEnded(key)) {
         return badge(key.revoked ? 'Revoked' : 'Expired');
     }
@@ -126,7 +131,7 @@ function status(key, me) {
         return [badge('Stopped', 'warn'), h('div.note.failure', `${stop.why}. `, key.member === me.member && stop.advice)];
     }
     return [
-        badge('Active', 'good'),
+        workingBadge(key, budgets),
         key.expires && h('div.note', `Until ${date(key.expires)}`),
         key.maker_left && h('div.note.failure', 'Its maker is no longer an admin, and knows the secret. Rotate it.'),
         key.stops && h('div.note', `Stops ${date(key.stops)} without a sign-in`),
@@ -151,9 +156,9 @@ function actions(key, { me, can }) {
     });
 }
 
-export const personalKeysTable = (keys, view, ifEmpty) => table([
+export const personalKeysTable = (keys, budgets, view, ifEmpty) => table([
     ['Key', title],
-    ['Status', (key) => status(key, view.me)],
+    ['Status', (key) => status(key, view.me, budgets)],
     ['Spent in all', (key) => money(key.spent_nanos), 'number'],
     ['Created', (key) => date(key.created), 'when'],
     ['Actions', (key) => actions(key, view), 'buttons'],
@@ -169,9 +174,10 @@ function noKeys(keys, { find }) {
 
 export async function keysPage(view) {
     const { org, query, me, can } = view;
-    const [keys, budgets, activity] = await Promise.all([list('key'), list('budget'), activityOf(org, 'key')]);
+    const [keys, budgets, activity] = await Promise.all([list('key'), list('budget').then(withMemberCounters), activityOf(org, 'key')]);
+    const comesFirst = (key) => !can('manage') && key.member > 0 && key.member === me.member;
     const rows = keys.filter((key) => isShown(key, query) && isFound(key.label, keyStart(key), key.team_name, key.env, key.email))
-        .sort((a, b) => a.revoked - b.revoked || b.key - a.key);
+        .sort((a, b) => a.revoked - b.revoked || comesFirst(b) - comesFirst(a) || b.key - a.key);
     const withNames = rows.filter((key) => !key.revoked && (key.env || key.models.length > 0)).slice(0, NOTICED_MAX);
     const told = new Map((await numbered('key', withNames.map(({ key }) => key))).map((key) => [key.key, key]));
     return [
@@ -181,10 +187,10 @@ export async function keysPage(view) {
         card({}, table([
             ['Key', (key) => [title(key), nameWarning(told.get(key.key))], 'key', keyName],
             ['Member and team', holder, '', (key) => `${key.team_name} ${key.email ?? ''}`],
-            ['Status', (key) => status(key, me)],
+            ['Status', (key) => status(key, me, budgets)],
             ['Spent in all', (key) => money(key.spent_nanos), 'number', (key) => key.spent_nanos],
             ['Last use', (key) => lastDayText(activity, lastDay(activity, key.key)), 'when day', (key) => lastDay(activity, key.key)],
-            ['Own budget', (key) => meter(budgetOf(budgets, 'key', key.key)), 'meter narrow'],
+            ['Budget', (key) => ceilingCell(key, budgets, hasEnded(key)), 'meter narrow'],
             ['Actions', (key) => actions(key, view), 'buttons'],
         ], rows, { atFirst: KEYS_AT_FIRST, ifEmpty: noKeys(keys, query) })),
     ];

@@ -13,12 +13,16 @@ import { MODES, addBudget, amounts, editBudget, modelsNote, raiseBudget, removeB
  * @typedef {Me | Member} Person
  */
 
-/** The member's own counters come first, then the budgets of team and organisation. @param {Person} person @returns {Promise<Budget[]>} */
+/** The scopes that bind all personal keys, in the order of the table. */
+const OF_PERSON = ['member', 'team', 'org'];
+
+/** The member's own counters, and all other budgets that can bind a personal key. @param {Person} person @returns {Promise<Budget[]>} */
 export async function budgetsOf(person) {
     const [{ budgets }, all] = await Promise.all([get('budget/list', { member: person.member }), getAll('budget/list')]);
-    const isShared = (/** @type {Budget} */ { scope, subject, deleted }) => !deleted && (scope === 'org' || (scope === 'team' && subject === person.team));
-    const counters = budgets.map((budget) => ({ ...budget, name: addressOf(person) }));
-    const rank = (/** @type {Budget} */ { scope }) => ['member', 'team', 'org'].indexOf(scope ?? '');
+    const isShared = (/** @type {Budget} */ { scope, subject, deleted }) => !deleted
+        && (['org', 'key', 'env'].includes(scope ?? '') || (scope === 'team' && subject === person.team));
+    const counters = budgets.map((budget) => ({ ...budget, member: person.member, name: addressOf(person) }));
+    const rank = (/** @type {Budget} */ { scope }) => OF_PERSON.indexOf(scope ?? '');
     return [...counters, ...all.filter(isShared)].sort((a, b) => rank(a) - rank(b) || a.models.length - b.models.length);
 }
 
@@ -59,5 +63,6 @@ export function budgetsTable(budgets, changeable) {
         [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : 'Never'), 'when'],
         ['Actions', (budget) => changeable && actions(budget, changeable), 'buttons'],
     ];
-    return table(columns, budgets, { ifEmpty: empty('No budget applies', 'Only the organisation’s balance or credit line limits these keys.') });
+    return table(columns, budgets.filter(({ scope }) => OF_PERSON.includes(scope ?? '')),
+        { ifEmpty: empty('No budget applies', 'Neither this person, nor the team, nor the organisation has a budget.') });
 }

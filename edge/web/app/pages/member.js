@@ -61,7 +61,7 @@ export async function memberPage(view) {
                 action: can('manage') && addButton('New budget', () => giveBudget(member), ''),
             }, budgetsTable(budgets, can('manage') && member)),
             accessCard(me, member),
-            card({ title: 'Personal keys' }, personalKeysTable(keys, view, empty('No personal keys', 'Members make them on the page My keys.'))),
+            card({ title: 'Personal keys' }, personalKeysTable(keys, budgets, view, empty('No personal keys', 'Members make them on the page My keys.'))),
         ],
     ];
 }

@@ -2,21 +2,22 @@
 // The price catalogue. Whoever runs the installation can change it here, and others see the command.
 import { NO_ORG, get, getAll } from '../api.js';
 import { PIECES, UNITS, catalogue, dollarsOf, isUsual, usual } from '../catalogue.js';
-import { count, isTool, money } from '../format.js';
+import { count, isTool, money, plural } from '../format.js';
 import { link, linkHere } from '../route.js';
 import { h } from '../ui/dom.js';
 import { allows } from '../ui/model-list.js';
-import { badge, button, card, empty, heading, isFound, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
+import { badge, button, card, empty, heading, isFound, muted, named, picker, rowActions, searchBox, table } from '../ui/parts.js';
 import { setPrice, undoPrices } from './price-dialogs.js';
 
 /** @import { Me, Row, View } from '../../answers.ts' */
 /** @import { Point, Price } from '../catalogue.js' */
 /**
- * @typedef {Price & {use?: Row<'usage'>, barred?: string, served?: Row<'provider/models'>[]}} Model
- *     Without points, the catalogue lacks the model. `barred` says whose list does. `served` has the names that clients can call at this price.
+ * @typedef {Price & {use?: Row<'usage'>, barred?: string, served?: Row<'provider/models'>}} Model
+ *     Without points, the catalogue lacks the model. `barred` says whose list does. `served`: a provider is known to have it.
  */
 
 const USE_DAYS = 30;
+const SHOW = { '': 'Models to call', all: 'All prices' };
 
 /** @param {string} unit */
 const priceColumn = (unit) => [UNITS[unit], (/** @type {Model} */ row) => {
@@ -28,13 +29,18 @@ const priceColumn = (unit) => [UNITS[unit], (/** @type {Model} */ row) => {
 const OPTION = /@(?!default$|latest$)[a-z+]+$/;
 
 /** @param {Model} row */
-const whereServed = (row) => (row.served ?? [])
-    .map(({ model, providers }) => `${model === row.model ? 'At' : `As ${model} at`} ${providers.join(', ')}`);
+const priceRow = (row) => row.served?.price_row ?? row.model;
+
+/** @param {Model} row */
+const whereServed = (row) => (row.served ? [`At ${row.served.providers.join(', ')}`, priceRow(row) !== row.model && `Priced as ${priceRow(row)}`] : []);
+
+/** @param {Model} row */
+const isCallable = (row) => !row.barred && (Boolean(row.served) || (row.points.length > 0 && Number(row.use?.calls) > 0));
 
 /** @param {Model} row */
 function nameCell(row) {
     const pieces = row.points.filter((point) => isUsual(point) && PIECES.includes(point.unit) && point.unit !== 'web_search');
-    const name = h('a', { href: linkHere({ model: row.model }), onclick: () => scrollTo(0, 0) }, row.model);
+    const name = h('a', { href: linkHere({ model: priceRow(row) }), onclick: () => scrollTo(0, 0) }, row.model);
     return named([name, ' ', row.points.length === 0 ? badge('Not in the catalogue', 'warn') : row.use && badge('In use', 'good'),
         row.barred && [' ', badge(row.barred)]],
         [...whereServed(row), pieces.map((point) => `${UNITS[point.unit]}: ${dollarsOf(point)}`).join(', ')].filter(Boolean).join(' · '));
@@ -80,33 +86,48 @@ async function listsOf({ model_lists: own }) {
 /** @param {Me} me */
 const takesEdits = (me) => me.sees_providers && get('provider/list', NO_ORG).then(({ editable }) => editable, () => false);
 
+/**
+ * Each name that has a price, a provider or calls. Those that can be called come first, and among them those that have cost most.
+ * @param {Price[]} prices @param {Row<'provider/models'>[]} callable @param {Row<'usage'>[]} uses @param {[string, string[]][]} lists
+ * @returns {Model[]}
+ */
+function modelsOf(prices, callable, uses, lists) {
+    const priceOf = new Map(prices.map((price) => [price.model, price]));
+    const servedOf = new Map(callable.map((one) => [one.model, one]));
+    const useOf = new Map(uses.filter(({ model }) => model && !isTool(model)).map((use) => [use.model, use]));
+    const rows = [...new Set([...servedOf.keys(), ...useOf.keys(), ...priceOf.keys()])].map((model) => {
+        const served = servedOf.get(model);
+        const names = [model, model.replace(/@[a-z+]+$/, ''), served?.price_row ?? model];
+        const barred = lists.find(([, models]) => !names.some((name) => allows(models, name)))?.[0];
+        return { points: [], ...priceOf.get(served?.price_row ?? model), model, served, use: useOf.get(model), barred };
+    });
+    const spent = (/** @type {Model} */ row) => row.use?.spent_nanos ?? -1;
+    return rows.sort((a, b) => Number(isCallable(b)) - Number(isCallable(a)) || Number(Boolean(a.barred)) - Number(Boolean(b.barred)) || spent(b) - spent(a));
+}
+
+/** @param {View['query']} query @param {boolean} mayEdit */
+function noModels({ find, show }, mayEdit) {
+    if (!find && !show) {
+        return empty('No model is known to be served', 'A model needs a provider and a price. To see the whole catalogue, choose “All prices” under Show.');
+    }
+    return empty('No model found', mayEdit ? '“Set price” adds one.'
+        : ['The operator adds one with ', h('code', 'holdfastctl price set MODEL --input 0.15 --output 0.60'), '.']);
+}
+
 /** @param {View} view */
 export async function modelsPage({ query, me }) {
     const [{ version, prices }, uses, lists, mayEdit, callable] = await Promise.all([
         catalogue(), getAll('usage', { by: 'model', since: `${USE_DAYS}d`, partial: true }), listsOf(me), takesEdits(me), get('provider/models', NO_ORG)]);
-    /** @type {Map<string, Row<'provider/models'>[]>} */
-    const served = new Map();
-    for (const one of callable.models) {
-        served.set(one.price_row, [...served.get(one.price_row) ?? [], one]);
-    }
-    const byName = new Map(prices.map((price) => [price.model, price]));
-    const used = uses.filter((use) => use.model && !isTool(use.model)).sort((a, b) => b.spent_nanos - a.spent_nanos)
-        .map((use) => ({ model: use.model, points: [], ...byName.get(use.model), use }));
-    const usedNames = new Set(used.map((row) => row.model));
-    /** @type {Model[]} */
-    const rows = [...used, ...prices.filter((price) => !usedNames.has(price.model))]
-        .map((row) => ({ ...row, served: served.get(row.model) }))
-        .sort((a, b) => Number(usedNames.has(b.model) || Boolean(b.served)) - Number(usedNames.has(a.model) || Boolean(a.served)))
-        .map((row) => ({ ...row, barred: lists.find(([, models]) => !allows(models, row.model.replace(/@[a-z+]+$/, '')) && !allows(models, row.model))?.[0] }))
-        .sort((a, b) => Number(Boolean(a.barred)) - Number(Boolean(b.barred)));
+    const rows = modelsOf(prices, callable.models, uses, lists);
     const chosen = rows.find((row) => row.model === query.model);
+    const isShown = (/** @type {Model} */ row) => isCallable(row) || Boolean(row.use) || (query.show === 'all' && !OPTION.test(row.model));
     return [
-        heading('Models and prices', `Dollars per million tokens. The models that you have called in the last ${USE_DAYS} days come first, then those that have a provider.`,
-            searchBox('Find a model'), mayEdit && button('Set price', () => setPrice(), 'primary')),
+        heading('Models and prices', 'What you can call, in dollars per million tokens. The search covers all prices.',
+            searchBox('Find a model'), picker('Show', 'show', SHOW, query.show), mayEdit && button('Set price', () => setPrice(), 'primary')),
         chosen && details(chosen, mayEdit),
         card({
-            title: version ? `Version ${version}` : 'No prices yet',
-            about: version > 0 && `Models with a price: ${count(prices.length)}`,
+            title: query.find || query.show ? 'All prices' : 'Models to call',
+            about: version ? `Version ${version} of the catalogue has ${plural(prices.length, 'price')}.` : 'The catalogue has no prices yet.',
             action: mayEdit && version > 1 && button('Undo', undoPrices),
         }, table([
             ['Model', nameCell, '', (/** @type {Model} */ row) => row.model],
@@ -114,10 +135,7 @@ export async function modelsPage({ query, me }) {
             [`Spent in ${USE_DAYS} days`, (/** @type {Model} */ { model, use }) =>
                 (use ? h('a', { href: link('usage', { model, period: `${USE_DAYS}d` }) }, money(use.spent_nanos)) : muted('–')), 'number',
             (/** @type {Model} */ { use }) => use?.spent_nanos ?? 0],
-            ...mayEdit ? [['Actions', (/** @type {Model} */ { model }) => rowActions(model, { 'Set price': () => setPrice(model) }), 'buttons']] : [],
-        ], rows.filter((row) => isFound(row.model) && (query.find || row.use || !OPTION.test(row.model))), {
-            ifEmpty: empty('No model found', mayEdit ? '“Set price” adds one.'
-                : ['The operator adds one with ', h('code', 'holdfastctl price set MODEL --input 0.15 --output 0.60'), '.']),
-        })),
+            ...mayEdit ? [['Actions', (/** @type {Model} */ row) => rowActions(row.model, { 'Set price': () => setPrice(priceRow(row)) }), 'buttons']] : [],
+        ], rows.filter((row) => (query.find ? isFound(row.model) : isShown(row))), { ifEmpty: noModels(query, mayEdit) })),
     ];
 }

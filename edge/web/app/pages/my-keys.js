@@ -6,7 +6,8 @@ import { STOPS, keysOf } from '../people.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { ask, choiceField, sideBySide, textField } from '../ui/form.js';
-import { showClients, showKey } from '../ui/new-key.js';
+import { showClients, showKey, snippet } from '../ui/new-key.js';
+import { CA_LINES, caButton, caFingerprint, ownCa } from '../ui/own-ca.js';
 import { addButton, banner, button, card, empty, heading } from '../ui/parts.js';
 import { treeCard } from './child-keys.js';
 import { EXPIRY, personalKeysTable } from './keys.js';
@@ -26,10 +27,16 @@ const create = (me) => ask({
     done: (/** @type {Answer<'key/create'>} */ answer) => showKey(answer, me.api_url, me.models),
 });
 
+/** @param {Answer<'ca'>} ca */
+const caCard = (ca) => card({
+    title: 'Certificate', about: 'Clients must trust Holdfast’s own CA. Save it in your home folder, and set these variables where the client runs.',
+    action: caButton(ca),
+}, h('div.list', snippet('the lines for the CA', CA_LINES), caFingerprint(ca)));
+
 /** @param {View} view */
 export async function myKeysPage(view) {
     const { me, can } = view;
-    const [keys, budgets] = await Promise.all([keysOf(me.member), budgetsOf(me)]);
+    const [keys, budgets, ca] = await Promise.all([keysOf(me.member), budgetsOf(me), can('keys') && ownCa(me.api_url)]);
     const stop = STOPS[me.keys_stopped ?? ''];
     return [
         heading('My keys', 'Your personal keys, and what you have left to spend.', tryLink(can), can('keys') && addButton('New key', () => create(me))),
@@ -46,7 +53,8 @@ export async function myKeysPage(view) {
             about: ['Base URL: ', h('code', `${me.api_url}/v1`),
                 me.models.length > 0 && ['. They may use only ', h('a', { href: link('models') }, 'some models'), '.']],
             action: can('keys') && keys.length > 0 && button('Connect a client', () => showClients(me.api_url)),
-        }, personalKeysTable(keys, view, empty('No keys yet',
+        }, personalKeysTable(keys, budgets, view, empty('No keys yet',
             can('keys') ? 'Create one. It comes with lines to paste into Claude Code, Codex, an SDK or curl.' : 'Viewers cannot make keys.'))),
+        ca && caCard(ca),
     ];
 }

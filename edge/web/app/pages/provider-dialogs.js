@@ -3,7 +3,7 @@
 import { NO_ORG, get, post } from '../api.js';
 import { sentence } from '../format.js';
 import { h } from '../ui/dom.js';
-import { postEdit } from '../ui/edit-token.js';
+import { editTokenNote, postEdit } from '../ui/edit-token.js';
 import { SECRET, ask, checkField, choiceField, dialog, form, linesField, moreOptions, onlyIf, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
 
@@ -95,6 +95,7 @@ export async function addProvider() {
         title: 'Add a provider',
         about: 'All edges get it. If another provider serves a model already, the new one becomes its fallback.',
         fields: [
+            editTokenNote(),
             sideBySide(choiceField('preset', 'Kind', presets.map(({ name, title }) => [name, title])), textField('name', 'Name', { placeholder: 'That of its kind' })),
             keyField({ hint: 'It is checked free of charge, and never shown again. Your own server may need none.' }),
             presets.map(presetFields),
@@ -111,6 +112,7 @@ export const editProvider = ({ name, base_url }) => ask({
     title: `Edit “${name}”`,
     about: 'Running calls end with the old settings.',
     fields: [
+        editTokenNote(),
         keyField({ placeholder: 'Unchanged', hint: 'Paste a new key to replace the old one. It is checked first.' }),
         textField('base_url', 'Base URL', { type: 'url', required: true, value: base_url, hint: 'A new URL needs the key again.' }),
         moreFields(),
@@ -185,6 +187,7 @@ export function editRoute({ providers, version }, route) {
         title: route ? 'Edit route' : 'New route',
         about: 'A fallback gets calls only while the providers before it fail.',
         fields: [
+            editTokenNote(),
             textField('model', 'Model', { required: true, value: route?.model, readonly: Boolean(route), hint: 'The name that clients send. It may end with *.' }),
             places.map((i) => targetFields(names, route, i)),
             sharesLoad && h('p.consequence.warn', 'Some of these providers share the load. After saving, they are tried in this order.'),
@@ -200,9 +203,9 @@ export async function editAsText() {
     ask({
         title: 'Edit as text',
         about: 'The shared providers, routes and aliases, in the syntax of edge.conf.',
-        fields: linesField('text', `Version ${version}`, {
+        fields: [editTokenNote(), linesField('text', `Version ${version}`, {
             value: text, rows: 16, class: 'source', spellcheck: 'false', required: true, hint: 'Secrets are not shown, and stay as they are.',
-        }),
+        })],
         submit: 'Apply',
         send: (/** @type {Values} */ values) => postEdit('provider/apply', { ...values, version }),
         done: report('Providers saved'),

@@ -48,7 +48,7 @@ const providersCard = (list) => card({}, table([
         Edit: mayEdit(list, row) && (() => editProvider(row)),
         Remove: list.editable && row.kind !== '' && !row.replaced && (() => removeProvider(row)),
     }), 'buttons'],
-], list.providers, { ifEmpty: empty('No providers yet', 'Add one with its API key. Until then, no call can be served.') }));
+], list.providers, { ifEmpty: empty('No providers yet', 'Add one with its API key and the edit token. Until then, no call can be served.') }));
 
 /** Targets of one priority share the load. @param {Route} route */
 function targetsCell({ targets }) {
@@ -128,7 +128,7 @@ function edgesCard(list) {
 export async function providersPage({ org, can }) {
     const list = await get('provider/list', NO_ORG);
     return [
-        heading('Providers', 'Where the calls of all organisations go.',
+        heading('Providers', 'Where calls go.',
             org && list.providers.length > 0 && tryLink(can), list.editable && addButton('Add provider', addProvider)),
         list.notice && banner('bad', sentence(list.notice), null),
         !list.editable && !list.notice && banner('', ['Providers are set in edge.conf. To change them on this page, begin with ', h('code', 'holdfastctl provider init'), '.'], null),

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The statement of a billing month, on the page Billing; and the page with invoices for the organisation's customers.
 import { ApiError, get, url } from '../api.js';
-import { count, exactDollars, money, plural } from '../format.js';
+import { count, exactDollars, money, plural, sum } from '../format.js';
 import { choose, link, route } from '../route.js';
+import { hasCustomers } from '../selling.js';
 import { h } from '../ui/dom.js';
 import { ask, linesField, sideBySide, textField } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
-import { banner, button, card, empty, heading, muted, named, picker, setting, table } from '../ui/parts.js';
+import { banner, button, card, empty, figure, heading, muted, named, picker, setting, table } from '../ui/parts.js';
 import { localOf } from '../zone.js';
 
 /** @import { Answer, Org, View } from '../../answers.ts' */
@@ -14,6 +15,7 @@ import { localOf } from '../zone.js';
 /** @typedef {Answer<'statement'>} Statement */
 /** @typedef {Statement['lines'][number]} Line */
 /** @typedef {Statement['invoices'][number]} Invoice */
+/** @typedef {NonNullable<Statement['totals']>['team'][number]} Total */
 
 /** Each item has its field, its title, its sign, and whether it is left out when it is zero. */
 const ITEMS = /** @type {const} */ ([
@@ -106,6 +108,24 @@ function balanceTable(statement) {
     ], rows.filter(({ rare, nanos }) => !rare || nanos !== 0), { rowStyle: (/** @type {typeof rows[0]} */ row) => row === rows.at(-1) && 'total' });
 }
 
+/** Each dimension of the totals has its title, and the words for a row without a name. */
+const TOTALS = /** @type {const} */ ([['team', 'Team', 'No team'], ['member', 'Member', 'Shared keys'], ['model', 'Model', 'Unknown'], ['provider', 'Provider', 'No provider']]);
+const TOTALS_AT_FIRST = 10;
+
+/** Without deposits, these take the place of the balance. @param {NonNullable<Statement['totals']>} totals */
+const totalsCards = (totals) => h('div.columns.tables', TOTALS.map(([by, title, ifEmpty]) => totals[by].some(({ name }) => name)
+    && card({ title: `By ${by}` }, table([
+        [title, (/** @type {Total} */ row) => named(row.name || ifEmpty)],
+        ['Calls', (/** @type {Total} */ row) => count(row.calls), 'number'],
+        ['Amount', (/** @type {Total} */ row) => money(row.amount_nanos), 'number'],
+    ], totals[by], { atFirst: TOTALS_AT_FIRST }))));
+
+/** @param {Statement} statement */
+const summary = (statement) => (statement.totals
+    ? h('dl.signals.few', figure('Spent', money(statement.total_nanos), ''),
+        figure('Calls', count(sum(statement.totals.model, (/** @type {Total} */ row) => row.calls)), ''))
+    : balanceTable(statement));
+
 /** @param {View} view */
 export async function statementsCard({ org, query, can }) {
     if (!can('access')) {
@@ -113,15 +133,17 @@ export async function statementsCard({ org, query, can }) {
     }
     const months = monthsOf(org);
     const month = query.month ?? (months[1] ?? months[0])[0];
-    const { statement, refused } = await statementOf({ month });
-    return card({
-        title: 'Statements',
+    const { statement, refused } = await statementOf({ month, totals: 'yes' });
+    const printed = statement?.totals ? 'each team’s models' : 'each payment, team and model';
+    const invoices = await hasCustomers(org) && h('a', { href: link('invoice', { month }) }, 'Invoices for your customers');
+    return [card({
+        title: 'Statement',
         about: statement && `${daysOf(statement)}. ${statement.notice ?? ''}`,
         action: h('div.actions', picker('Month', 'month', months, month), statement && ways({ month }, '')),
     },
-    statement ? balanceTable(statement) : empty('No statement', refused),
-    h('div.card-foot.wraps', muted('The page to print has each payment, team and model. The CSV has exact amounts.'),
-        h('a', { href: link('invoice', { month }) }, 'Invoices for your customers')));
+    statement ? summary(statement) : empty('No statement', refused),
+    h('div.card-foot.wraps', muted(`The page to print also has ${printed}. The CSV has exact amounts.`), invoices)),
+    statement?.totals && totalsCards(statement.totals)];
 }
 
 /**
@@ -153,11 +175,11 @@ function editDetails(request) {
 
 /** @param {Statement} invoice */
 function linesTable({ lines, total_nanos: total }) {
-    const figure = (/** @type {string} */ title, /** @type {'calls' | 'input_tokens' | 'output_tokens'} */ member) => [title, (/** @type {Line} */ row) => row[member] !== undefined && !row.rebate && count(row[member]), 'number'];
+    const counted = (/** @type {string} */ title, /** @type {'calls' | 'input_tokens' | 'output_tokens'} */ member) => [title, (/** @type {Line} */ row) => row[member] !== undefined && !row.rebate && count(row[member]), 'number'];
     const last = { model: 'Total', amount_nanos: total };
     return table([
         ['Model', (/** @type {Line} */ row) => named(row.rebate ? `Rebate: ${row.model || 'Unknown'}` : row.model || 'Unknown', row.estimated && 'Partly estimated')],
-        figure('Calls', 'calls'), figure('Input tokens', 'input_tokens'), figure('Output tokens', 'output_tokens'),
+        counted('Calls', 'calls'), counted('Input tokens', 'input_tokens'), counted('Output tokens', 'output_tokens'),
         ['Amount', (/** @type {Line} */ row) => exactDollars(row.amount_nanos), 'number'],
     ], [...lines, last], { atFirst: Infinity, rowStyle: (/** @type {Line} */ row) => row === last && 'total' });
 }

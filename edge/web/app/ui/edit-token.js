@@ -25,6 +25,13 @@ function keep(token) {
     timer = window.setTimeout(forgetEditToken, KEPT_MINUTES * 60_000);
 }
 
+const keptToken = () => kept && Date.now() < kept.until && kept.token;
+
+const whereItIs = () => ['It is the file edit.token in the folder that setup has made. Usually this command shows it: ', h('code', 'sudo cat /etc/holdfast/edit.token')];
+
+/** Stands at the top of a form that will ask for the token. */
+export const editTokenNote = () => !keptToken() && h('p.consequence.good', 'Saving asks for the edit token. ', whereItIs());
+
 /** @param {unknown} error */
 const refusesToken = (error) => error instanceof ApiError && [401, 403].includes(error.status);
 
@@ -40,7 +47,7 @@ async function askForToken(send) {
     const element = dialog('Edit token', `Being signed in is not enough to change providers or prices. This tab keeps the token for ${KEPT_MINUTES} minutes.`, form({
         fields: textField('token', 'Token', {
             ...SECRET, required: true, pattern: '\\s*[\\w\\-]+\\s*', title: 'The one line of the file edit.token',
-            hint: ['It is in the folder that setup has made. Usually this command shows it: ', h('code', 'sudo cat /etc/holdfast/edit.token')],
+            hint: whereItIs(),
         }),
         submit: 'Continue',
         cancel: () => element.close(),
@@ -61,9 +68,10 @@ async function askForToken(send) {
 
 /** @type {<P extends Path>(path: P, body: object) => Promise<Answer<P>>} */
 export async function postEdit(path, body) {
-    if (kept && Date.now() < kept.until) {
+    const known = keptToken();
+    if (known) {
         try {
-            return await postWithToken(path, body, kept.token);
+            return await postWithToken(path, body, known);
         } catch (error) {
             if (!refusesToken(error)) {
                 throw error;

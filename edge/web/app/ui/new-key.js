@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// A new key, with the base URL and lines to paste. The lines are those of docs/clients/; a test compares them.
+// A new key, with the base URL and lines to paste. The lines are those of the manual; a test compares or runs them.
 import { h } from './dom.js';
 import { choiceField, copyButton, onlyIf, secretBox, tell } from './form.js';
 import { sentences } from './names.js';
+import { CA_LINES, caButton, caFingerprint, ownCa } from './own-ca.js';
 
 /** @import { Answer } from '../../answers.ts' */
 
 const EXAMPLE_MODEL = 'gpt-4o-mini';
+const WITH_RUN = 'A capped run with holdfast-run';
+const WITH_CURL = 'A capped run with only curl (Mac)';
 
 /** @type {Record<string, string>} */
 const LINES = {
@@ -18,6 +21,7 @@ const LINES = {
     'Anthropic SDK': 'export ANTHROPIC_BASE_URL=$EDGE\nexport ANTHROPIC_API_KEY=$KEY',
     'Claude Code': 'export ANTHROPIC_BASE_URL=$EDGE\nexport ANTHROPIC_AUTH_TOKEN=$KEY\nunset ANTHROPIC_API_KEY',
     Codex: 'codex login --with-api-key <<< "$KEY"\ncodex -c openai_base_url="$EDGE/v1"',
+    'Gemini CLI': 'export GOOGLE_GEMINI_BASE_URL=$EDGE\nexport GEMINI_API_KEY=$KEY\nunset GOOGLE_API_KEY',
     Cline: 'cline auth --provider openai-compatible --baseurl "$EDGE/v1" --apikey "$KEY" --modelid "$MODEL"',
     opencode: `cat > opencode.json <<END
 {
@@ -32,6 +36,31 @@ const LINES = {
 }
 END
 export KEY=$KEY`,
+    [WITH_RUN]: `export HOLDFAST_URL=$EDGE
+export HOLDFAST_API_KEY=$KEY
+holdfast-run --budget 5 -- claude`,
+    [WITH_CURL]: String.raw`export HOLDFAST_URL=$EDGE
+export HOLDFAST_API_KEY=$KEY
+cat > capped.sh <<'END'
+api() { curl -sS --fail-with-body -H "Authorization: Bearer $HOLDFAST_API_KEY" "$@"; }
+run=run-$(od -An -N6 -tx1 /dev/urandom | tr -dc 0-9a-f)
+order=$(printf '{"budget": "5", "expires": "2h", "label": "%s %s", "session": "%s"}' "$(basename "$1")" "$run" "$run")
+child=$(api "$HOLDFAST_URL/v1/keys" -d "$order") || { echo "$child"; exit 1; }
+id=$(echo "$child" | sed 's/.*"id":\([0-9]*\).*/\1/')
+key=$(echo "$child" | sed 's/.*"api_key":"\([^"]*\)".*/\1/')
+trap 'api -X DELETE "$HOLDFAST_URL/v1/keys/$id"' EXIT
+trap 'exit 1' HUP INT TERM
+env -u ANTHROPIC_API_KEY -u OPENAI_API_KEY -u GEMINI_API_KEY -u GOOGLE_API_KEY HOLDFAST_API_KEY="$key" \
+    ANTHROPIC_BASE_URL="$HOLDFAST_URL" ANTHROPIC_AUTH_TOKEN="$key" "$@"
+END
+sh capped.sh claude`,
+};
+
+/** @type {Record<string, string>} */
+const NOTES = {
+    'Gemini CLI': 'Choose “Use Gemini API Key” when it asks.',
+    [WITH_RUN]: 'This run of Claude Code can spend at most $5. Other programs work, too. holdfast-run is in Holdfast’s package for Linux.',
+    [WITH_CURL]: 'This run of Claude Code can spend at most $5, within two hours. The script needs only curl, so it also suits a Mac.',
 };
 
 /** A text to copy. @param {string} what for screen readers @param {string} text */
@@ -39,6 +68,15 @@ export function snippet(what, text) {
     const copy = copyButton(text);
     copy.setAttribute('aria-label', `Copy ${what}`);
     return h('div.snippet', h('pre', h('code', text)), copy);
+}
+
+/** The dialog does not wait for the CA, because it shows a secret only once. @param {string} url */
+function trustField(url) {
+    const field = h('div', h('p.note', 'If a client does not trust the certificate, ask your administrator for its CA file. Name that file in ',
+        h('code', 'SSL_CERT_FILE'), ' and ', h('code', 'NODE_EXTRA_CA_CERTS'), '.'));
+    ownCa(url).then((ca) => ca && field.replaceChildren(h('details', h('summary', 'Clients must trust Holdfast’s own CA'), h('div.fields',
+        h('p', 'Save it in your home folder, and set these variables where the client runs.'), h('div', caButton(ca)), snippet('the lines for the CA', CA_LINES), caFingerprint(ca)))));
+    return field;
 }
 
 /** @param {string} url @param {string} key @param {string[]} models those that the key may use */
@@ -49,9 +87,9 @@ function clientFields(url, key, models) {
         h('div.field', h('p.name', 'Base URL'), snippet('the base URL', `${url}/v1`), h('p.note', 'Anthropic’s clients take it without /v1.')),
         choiceField('client', 'Lines to paste for', Object.keys(LINES).map((name) => [name, name])),
         Object.entries(LINES).map(([name, lines]) => onlyIf((/** @type {{ client: string }} */ { client }) => client === name,
-            snippet(`the lines for ${name}`, lines.replace(/\$(EDGE|KEY|MODEL)/g, (_, variable) => values[variable])))),
-        url.startsWith('https:') && h('p.note', 'If a client does not trust the certificate, ask your operator for its CA file. Name that file in ',
-            h('code', 'SSL_CERT_FILE'), ' and ', h('code', 'NODE_EXTRA_CA_CERTS'), '.'),
+            snippet(`the lines for ${name}`, lines.replace(/\$(EDGE|KEY|MODEL)/g, (_, variable) => values[variable])),
+            NOTES[name] && h('p.note', NOTES[name]))),
+        url.startsWith('https:') && trustField(url),
     ];
 }
 

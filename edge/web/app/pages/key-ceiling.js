@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ceiling of a key: of all budgets that count its calls, the one that refuses them first.
+import { asUnknown } from '../activity.js';
+import { getAll } from '../api.js';
+import { isRefusing, stateOf } from '../budget-state.js';
+import { money, whose } from '../format.js';
+import { h } from '../ui/dom.js';
+import { badge, bar, muted } from '../ui/parts.js';
+import { THIS, budgetOf, limitOf, meter } from './budgets.js';
+
+/** @import { Row } from '../../answers.ts' */
+/**
+ * @typedef {Row<'budget/list'>} Budget
+ * @typedef {Row<'key/list'>} Key
+ */
+
+/**
+ * Replaces the budgets for members by each member's counters.
+ * @param {Budget[]} budgets all of the organisation @returns {Promise<Budget[]>}
+ */
+export async function withMemberCounters(budgets) {
+    const others = budgets.filter(({ scope }) => scope !== 'member');
+    const counters = others.length < budgets.length && await getAll('budget/members').catch(asUnknown);
+    return [...others, .../** @type {Budget[]} */ (counters || [])];
+}
+
+/** Budgets for the names that a call sends, such as a customer's, are not the key's. @param {Budget} budget @param {Key} key */
+function counts(budget, key) {
+    switch (budget.scope) {
+    case 'org': return true;
+    case 'team': return budget.subject === key.team;
+    case 'key': return budget.subject === key.key;
+    case 'member': return budget.member === key.member;
+    case 'env': return budget.name === key.env;
+    default: return false;
+    }
+}
+
+/** @param {Budget} budget */
+const stopsCalls = (budget) => isRefusing(budget) || (budget.state === 'used_up' && budget.mode === 'hard_block');
+
+/** Those that stop calls come first, and then those with the least left. @param {Key} key @param {Budget[]} budgets */
+const ceilingsOf = (key, budgets) => budgets.filter((budget) => counts(budget, key) && budget.mode !== 'alert_only' && budget.limit !== null)
+    .sort((a, b) => Number(stopsCalls(b)) - Number(stopsCalls(a)) || a.left_nanos - b.left_nanos);
+
+/** @param {Budget} budget */
+const isForAllModels = ({ models }) => models.length === 0;
+
+/** @param {Budget} budget */
+const nameOf = (budget) => ({ member: 'Personal budget', key: 'Own budget' })[budget.scope ?? ''] ?? whose(budget);
+
+/** The state of a key that is neither stopped nor ended. @param {Key} key @param {Budget[]} budgets */
+export function workingBadge(key, budgets) {
+    const stopping = ceilingsOf(key, budgets).filter(stopsCalls);
+    const ofAll = stopping.find(isForAllModels);
+    if (ofAll) {
+        return [badge(isRefusing(ofAll) ? 'Refused' : 'Budget used up', 'bad'), h('div.note', nameOf(ofAll))];
+    }
+    const models = new Set(stopping.flatMap((budget) => budget.models));
+    return [badge('Active', 'good'), models.size > 0 && h('div.note.warning', `Over budget for ${[...models].join(', ')}`)];
+}
+
+/** @param {Budget} budget */
+const leftOf = (budget) => [
+    h('div.note', nameOf(budget)),
+    bar(limitOf(budget) > 0 ? 1 - budget.left_nanos / limitOf(budget) : 1, stateOf(budget).tone),
+    h('div.note', money(budget.left_nanos), ` left ${THIS[/** @type {keyof THIS} */ (budget.window)]}`),
+];
+
+/** The ceiling, and below it the key's own budget if that is another one. @param {Key} key @param {Budget[]} budgets @param {boolean} hasEnded */
+export function ceilingCell(key, budgets, hasEnded) {
+    const own = budgetOf(budgets, 'key', key.key);
+    const ceiling = !hasEnded && ceilingsOf(key, budgets).find(isForAllModels);
+    if (!ceiling && !own) {
+        return muted('None');
+    }
+    return [ceiling && ceiling !== own && leftOf(ceiling), own && [h('div.note', nameOf(own)), meter(own)]];
+}
