@@ -58,6 +58,10 @@ test('F87 the page, the route and status agree on a backup and its audit', async
     await visit(page, 'Cluster');
     await shows('Daily backups are off');
     await shows('Not audited yet');
+    await shows('Not compared');
+    const nowS = Math.floor(Date.now() / 1000);
+    writeFileSync(path(cluster.dataDir(2), 'BILL.openai'), `agrees 0 20819 20820 ${nowS} ${nowS}`);
+    await shows('Agrees with the books up to 2027-01-02');
     await cluster.ledger('daily', 1, '--to', path(cluster.dir, 'backups'));
     await shows(/^Audited up to .*, drift 0$/);
     await shows('The log reaches back to the first entry on 3 nodes.');
