@@ -5,6 +5,7 @@
 #include "edge/scan/fold.h"
 #include "edge/scan/list.h"
 #include "edge/scan/token.h"
+#include "proto/base/random.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -123,7 +124,7 @@ static bool build(struct edge_scan_list *list, const char *const *words, size_t 
     while ((size_t)1 << list->slot_bits < 4 * tokens)
         list->slot_bits++;
     /* A tenant cannot choose words that crowd one part of the table. */
-    arc4random_buf(&list->multiplier, sizeof list->multiplier);
+    base_random(&list->multiplier, sizeof list->multiplier);
     list->multiplier |= 1;
     list->slots = calloc((size_t)1 << list->slot_bits, sizeof *list->slots);
     list->heads = calloc((size_t)1 << list->slot_bits, 1);

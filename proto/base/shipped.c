@@ -9,6 +9,15 @@
 
 enum { NAME_ROOM = 64 };
 
+/* The libraries come from Debian, so they find only this bundle by themselves. */
+#define DEBIAN_BUNDLE "/etc/ssl/certs/ca-certificates.crt"
+
+static const char *const other_bundles[] = {
+    "/etc/pki/tls/certs/ca-bundle.crt",                  /* Red Hat, Amazon Linux */
+    "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", /* Fedora */
+    "/etc/ssl/ca-bundle.pem",                            /* SUSE */
+};
+
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static char authorities[PATH_MAX + NAME_ROOM], zones[PATH_MAX + NAME_ROOM]; /* empty: unknown */
 
@@ -23,19 +32,26 @@ static void find_paths(void)
     (void)snprintf(zones, sizeof zones, "%s/share/holdfast/zoneinfo", prefix);
 }
 
-static const char *in_place_of(const char *of_system, const char *shipped)
+static const char *if_shipped(const char *path)
 {
-    if (access(of_system, F_OK) == 0 || pthread_once(&once, find_paths) != 0)
+    if (pthread_once(&once, find_paths) != 0 || access(path, R_OK) != 0)
         return NULL;
-    return access(shipped, R_OK) == 0 ? shipped : NULL;
+    return path;
 }
 
 const char *base_shipped_authorities(void)
 {
-    return in_place_of("/etc/ssl/certs/ca-certificates.crt", authorities);
+    if (access(DEBIAN_BUNDLE, F_OK) == 0)
+        return NULL;
+    for (size_t i = 0; i < sizeof other_bundles / sizeof *other_bundles; i++)
+        if (access(other_bundles[i], R_OK) == 0)
+            return other_bundles[i];
+    return if_shipped(authorities);
 }
 
 const char *base_shipped_zones(void)
 {
-    return in_place_of("/usr/share/zoneinfo/UTC", zones);
+    if (access("/usr/share/zoneinfo/UTC", F_OK) == 0)
+        return NULL;
+    return if_shipped(zones);
 }

@@ -7,7 +7,8 @@
 #ifndef HOLDFAST_PROTO_BASE_SHIPPED_H
 #define HOLDFAST_PROTO_BASE_SHIPPED_H
 
-/* Returns the path of the shipped CA bundle, or NULL if the system's bundle should be used. */
+/* Returns the path of the CA bundle to use in place of the libraries' default, which is Debian's:
+ * that of another distribution, or else the shipped one. NULL: use the default. */
 const char *base_shipped_authorities(void);
 /* Returns the directory of the shipped time zones, or NULL if the system's should be used. */
 const char *base_shipped_zones(void);

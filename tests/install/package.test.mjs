@@ -2,7 +2,7 @@
 // `cmake --install` and `tools/package --from` on the build under test. Nothing is installed on this
 // machine. tests/install/roots tries the packages in bare systems.
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, renameSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, renameSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { program, root, temporary } from '../e2e/lib/place.mjs';
@@ -14,6 +14,8 @@ import { Holdfast } from './lib/use.mjs';
 const SHIPPED = ['holdfast-bench', 'holdfast-edge', 'holdfast-hold', 'holdfast-ledger', 'holdfast-mock', 'holdfast-replay', 'holdfast-run', 'holdfastctl'];
 const SLOW = { deadlineMs: 280e3 };
 const build = dirname(dirname(program('holdfastctl')));
+const WITH_MOUNTS = ['unshare', '--map-root-user', '--mount'];
+const noMounts = (await run(WITH_MOUNTS[0], [...WITH_MOUNTS.slice(1), 'true'], { check: false })).status !== 0 && 'this system allows no namespaces';
 const text = (...path) => readFileSync(join(...path), 'utf8');
 
 /** [{words, options}] of a command and all below it, as --help shows them. */
@@ -135,11 +137,12 @@ test('F65_one_command_makes_the_packages', async (t) => {
 
     await t.test('both have the manual as a site', { skip: noMkdocs }, () => [join(dir, 'deb/usr'), moved].forEach(hasSite));
 
-    await t.test('the tar file has every library but the C library, and their licences', async () => {
+    await t.test('the tar file has every library but those of glibc and GCC, and their licences', async () => {
         for (const path of [...SHIPPED.map((name) => join(moved, 'bin', name)), join(moved, 'lib/holdfast/b675346/bin/holdfast-machine')]) {
             const outside = [...(await run('ldd', [path])).stdout.matchAll(/^\t(\S+) => (.*)/gm)].filter(([, , from]) => !from.startsWith(moved));
-            assert.deepEqual(outside.map(([, name]) => name).filter((name) => !/^lib(c|m|pthread|resolv)\.so/.test(name)), [], path);
+            assert.deepEqual(outside.map(([, name]) => name).filter((name) => !/^lib(c|m|pthread|resolv|stdc\+\+|gcc_s)\.so/.test(name)), [], path);
         }
+        assert.match(text(moved, 'share/doc/holdfast/NEEDS.txt'), deb.includes('+deb12') ? / glibc 2\.34 or newer/ : / glibc 2\.\d+ or newer/);
         const licences = join(moved, 'share/doc/holdfast/licenses');
         assert.match(text(licences, 'SOURCES.txt'), /^libnettle8\S* +apt-get source nettle=\d/m);
         assert.ok(existsSync(join(licences, 'libbearssl0.txt')) && existsSync(join(licences, 'common-licenses/LGPL-3')));
@@ -153,4 +156,33 @@ test('F65_one_command_makes_the_packages', async (t) => {
         await holdfast.stop();
         await holdfast.migratesOldData(join(dir, 'old'));
     });
+
+    await t.test("it trusts a provider whose CA is only in Red Hat's file", { skip: noMounts }, async (t) => {
+        const etc = join(dir, 'etc'), certs = join(dir, 'provider');
+        await run(join(links, 'holdfastctl'), ['certs', 'init', '--out', certs]);
+        cpSync(join(certs, 'web-ca.crt'), join(etc, 'pki/tls/certs/ca-bundle.crt'));
+        const enter = [...WITH_MOUNTS, 'sh', '-c', 'mount --bind "$0" /etc && exec unshare --map-user=1000 --map-group=1000 "$@"', etc];
+        const holdfast = new Holdfast(new Machine(t, { enter, home: dir }), { bin: links, dir: join(dir, 'red hat') });
+        await holdfast.startMock('--tls-cert', join(certs, 'edge-1-web.crt'), '--tls-key', join(certs, 'edge-1-web.key'));
+        await holdfast.setUpAndRun('--port', '0', '--web-port', '0', '--ledger-port', '0');
+        const answer = await holdfast.machine.call(holdfast.url, holdfast.key);
+        assert.equal(answer.status, 200, answer.body);
+        await holdfast.stop();
+    });
+});
+
+test('F68_packing_names_a_file_that_needs_a_newer_glibc', async (t) => {
+    const dir = temporary(t);
+    const check = async (name, call, ...options) => {
+        writeFileSync(join(dir, 'main.c'), `#include <stdlib.h>\nint main(void) { return (int)${call}(); }\n`);
+        await run('cc', ['-o', join(dir, name), join(dir, 'main.c'), ...options]);
+        const script = 'die() { echo "$1" && exit 1; } && . "$0/tools/packaging/pack.sh" && check_versions "$1"';
+        const { status, stdout } = await run('bash', ['-c', script, root, join(dir, name)], { check: false });
+        return [status, stdout.split('\n').slice(1, -1)];
+    };
+    assert.deepEqual(await check('old', 'random'), [0, []]);
+    assert.deepEqual(await check('new', 'arc4random'), [1, ['  new needs GLIBC_2.36 for arc4random']]);
+    if (process.arch === 'x64') {
+        assert.deepEqual(await check('packed', 'random', '-Wl,-z,pack-relative-relocs'), [1, ['  packed needs GLIBC_ABI_DT_RELR']]);
+    }
 });

@@ -3,6 +3,7 @@
  * the socket and feeds the session. So the loop knows when the socket is empty, without one more
  * read.
  */
+#include "proto/base/shipped.h"
 #include "proto/net/pem.h"
 #include "tools/bench/http.h"
 
@@ -37,6 +38,9 @@ int http_tls_init(struct http_load *l)
     if (l->o->ca_file)
         return trust(l->context, l->o->ca_file);
     (void)SSL_CTX_set_default_verify_paths(l->context); /* if not, each handshake says so */
+    const char *bundle = base_shipped_authorities();
+    if (bundle)
+        return trust(l->context, bundle);
     return 0;
 }
 

@@ -2,7 +2,10 @@
 # shellcheck shell=bash disable=SC2154 # tools/package sets root, work and debian
 # Turns the files of `cmake --install` into a .deb and a tar file. Part of tools/package.
 
-glibc='^(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|util)\.so\.[0-9]+)$'
+# Every system has these. Debian's copies of GCC's two libraries would need a newer glibc.
+of_the_system='^(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|util|stdc[+][+]|gcc_s)\.so\.[0-9]+)$'
+# The newest symbol versions of glibc 2.34 and GCC 11, which RHEL 9 and Amazon Linux 2023 have.
+declare -A newest_allowed=([GLIBC]=2.34 [GLIBCXX]=3.4.29 [CXXABI]=1.3.13 [GCC]=11.0)
 not_in_debian_12='^lib(raft|llhttp|yyjson)\.so'
 
 strip=strip ldd=(ldd)
@@ -53,6 +56,45 @@ carry() {
         patchelf --force-rpath --set-rpath \
             "\$ORIGIN/$(realpath --relative-to="${program%/*}" "$1/lib/holdfast")" "$program"
     done < <(programs_of "$1")
+}
+
+# --- symbol versions -----------------------------------------------------------------------------
+
+# versions_of FILE...: prints the versions that they need of the system's libraries, such as GLIBC_2.34.
+versions_of() {
+    LC_ALL=C readelf --wide --version-info "$@" |
+        awk '$2 == "Name:" && $3 ~ /^(GLIBC|GLIBCXX|CXXABI|GCC)_/ { print $3 }' | sort -uV
+}
+
+# A version without a number, such as GLIBC_ABI_DT_RELR, counts as too new.
+is_allowed() {
+    local number=${1#*_}
+    [[ $number == [0-9]* ]] && dpkg --compare-versions "$number" le "${newest_allowed[${1%%_*}]}"
+}
+
+# check_versions FILE...: fails if one of them would not start on the oldest system.
+check_versions() {
+    local file needed symbols faults=''
+    for file in "$@"; do
+        for needed in $(versions_of "$file"); do
+            ! is_allowed "$needed" || continue
+            symbols=$(LC_ALL=C readelf --wide --dyn-syms "$file" |
+                awk -v needed="$needed" 'split($8, part, "@") == 2 && part[2] == needed { print part[1] }' |
+                paste -sd ' ')
+            faults+=$'\n'"  ${file##*/} needs $needed${symbols:+ for $symbols}"
+        done
+    done
+    [ -z "$faults" ] ||
+        die "the tar file must run with glibc ${newest_allowed[GLIBC]} and the libraries of GCC 11, but:$faults"
+}
+
+# needs_of FILE...: prints what a system must have for them.
+needs_of() {
+    local versions glibc glibcxx
+    versions=$(versions_of "$@")
+    glibc=$(grep '^GLIBC_[0-9]' <<<"$versions" | tail -n 1)
+    glibcxx=$(grep '^GLIBCXX_[0-9]' <<<"$versions" | tail -n 1)
+    echo "glibc ${glibc#*_} or newer, and a libstdc++ with $glibcxx"
 }
 
 # --- licences ------------------------------------------------------------------------------------
@@ -144,16 +186,23 @@ CONTROL
 
 # --- the tar file --------------------------------------------------------------------------------
 
-# It has all libraries but the C library, and data for a system that lacks its own.
+# It has all libraries but those of glibc and GCC, and data for a system that lacks its own.
 pack_tar() { # pack_tar PREFIX OUT
-    local name=holdfast-$version-linux-$arch libraries carried packages
+    local name=holdfast-$version-linux-$arch libraries carried packages files needs
     local dir=$work/$name
     say "packing $name"
     mv "$1" "$dir"
     libraries=$(libraries_of "$dir")
-    libraries=$(awk -v re="${glibc//\\/\\\\}" '$1 !~ re' <<<"$libraries")
+    libraries=$(awk -v re="${of_the_system//\\/\\\\}" '$1 !~ re' <<<"$libraries")
     mapfile -t carried < <(cut -d ' ' -f 2 <<<"$libraries")
     carry "$dir" <<<"$libraries"
+
+    mapfile -t files < <(programs_of "$dir")
+    files+=("$dir"/lib/holdfast/*.so*)
+    [ "$debian" != 12 ] || check_versions "${files[@]}"
+    needs=$(needs_of "${files[@]}")
+    say "the tar file needs $needs"
+    echo "These programs need Linux with $needs." >"$dir/share/doc/holdfast/NEEDS.txt"
 
     # Not this machine's own bundle: it may trust a private authority.
     dpkg-query -L ca-certificates | grep '^/usr/share/ca-certificates/.*\.crt$' |
