@@ -55,9 +55,9 @@ export class Machine {
         return program;
     }
 
-    /** A call to /v1/chat/completions. Returns {status, body}; status 0: no answer. */
-    async call(url, key, body = {}) {
-        const line = [...this.network, 'curl', '-s', '--noproxy', '*', '--max-time', '30', '-w', '\n%{http_code}',
+    /** A call to /v1/chat/completions. Returns {status, body}; status 0: no answer. `options` are curl's. */
+    async call(url, key, body = {}, options = []) {
+        const line = [...this.network, 'curl', ...options, '-s', '--noproxy', '*', '--max-time', '30', '-w', '\n%{http_code}',
             '-H', `Authorization: Bearer ${key}`, '-H', 'Content-Type: application/json',
             '-d', JSON.stringify({ model: 'gpt-4o-mini', max_tokens: 20, messages: [{ role: 'user', content: 'Hello' }], ...body }),
             `${url}/chat/completions`];
@@ -91,6 +91,13 @@ export class Root {
     /** Runs a script with this machine's network, for apt. No program of Holdfast serves that way. */
     online(script) {
         return roots('in_root', this.name, 'sh', '-ec', script);
+    }
+
+    /** As online(), for a script that makes roots of its own. It needs / to be a mount. */
+    async onlineWithMounts(script) {
+        const bound = 'mount --bind "$roots/$1" "$roots/$1" && in_root "$@"';
+        return roots('unshare', '--mount', 'bash', '-c', `root=$1 && shift && . "$root/tools/packaging/roots.sh" && ${bound}`,
+            'bash', root, this.name, 'sh', '-ec', script);
     }
 
     /** Starts it with a network of its own. */

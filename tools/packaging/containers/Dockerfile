@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Builds Holdfast from its source tree, which is the build context. The targets are image, demo and tests.
-# docs/operate/containers.md describes them. Docker's old builder must be able to read this file.
+# docs/operate/containers.md describes them. tools/package copies its files out of the stage package.
+# Docker's old builder must be able to read this file.
 ARG BASE=docker.io/library/debian:13-slim
 
 FROM $BASE AS tools
@@ -10,8 +11,10 @@ RUN tools/setup --package
 
 FROM tools AS package
 ARG CFLAGS=-O2
+ARG HOLDFAST_MAINTAINER
+ARG PACKAGE_OPTIONS
 COPY . .
-RUN rm -rf build && tools/package && dpkg-deb --raw-extract build/packages/*.deb /package
+RUN rm -rf build && tools/package $PACKAGE_OPTIONS && dpkg-deb --raw-extract build/packages/*.deb /package
 
 FROM $BASE AS system
 COPY --from=package /package/DEBIAN/control /tmp/
