@@ -3,12 +3,13 @@
 // The mock stands in for both providers, localhost for the company's name, and a script for Claude Code.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { makeAuthority } from './lib/authority.mjs';
+import { ADMIN_KEY } from './lib/bill.mjs';
 import { linesUnder } from './lib/manual.mjs';
 import { assertShows, checkpointed, type } from './lib/pages.mjs';
 import { root, trust } from './lib/place.mjs';
@@ -38,7 +39,7 @@ async function startSlack(t) {
 }
 
 test('F49_the_first_week_as_written', async (t) => {
-    const mock = await startMock(t, '--api-key', PROVIDER_KEY), slack = await startSlack(t);
+    const mock = await startMock(t, '--api-key', PROVIDER_KEY, '--admin-key', ADMIN_KEY), slack = await startSlack(t);
     const m = new Machine(t, mock);
     const headings = readFileSync(join(root, 'docs', PAGE), 'utf8').match(/(?<=^## ).*/gm);
 
@@ -91,7 +92,10 @@ test('F49_the_first_week_as_written', async (t) => {
     await until('the alert on her budget', () => slack.messages.some((message) => message.includes('ann@example.com')));
 
     await until('all calls in the usage', async () => /"199\.000/.test(JSON.stringify(await m.ctl('usage', '--by', 'member'))));
-    assert.match(await step(/spent/), /research.* 199\.000[^]* 199\.000.*ann@example.com[^]*^gpt-costly +199\.00[^]*\$199\.00/m);
+    writeFileSync(join(m.home, 'admin.key'), ADMIN_KEY);
+    const spend = await step(/spent/, (script) => `${script} --base-url ${mock} --key-file admin.key --ours key_1`);
+    assert.match(spend, /research.* 199\.000[^]* 199\.000.*ann@example.com[^]*^gpt-costly +199\.00[^]*\$199\.00/m);
+    assert.ok(existsSync(m.file('openai-reporting.key')), spend);
 
     await step(/Raise/);
     assert.equal((await call('gpt-costly')).status, 200);
