@@ -25,7 +25,10 @@ own_arch() { uname -m | sed -e s/x86_64/amd64/ -e s/aarch64/arm64/; }
 # give_back PATH...: what root has made in the source tree belongs to the tree's owner.
 give_back() { chown -hR --reference="$root" "$@"; }
 
-has_debootstrap() { PATH=$PATH:/usr/sbin command -v debootstrap >/dev/null; }
+find_debootstrap() { PATH=$PATH:/usr/sbin command -v debootstrap; }
+
+# debootstrap has no option that prints the mirror which it uses by default.
+default_mirror() { sed -n 's/^DEF_MIRROR="\(.*\)"$/\1/p' "$(find_debootstrap)"; }
 
 install_debootstrap() {
     if command -v apt-get >/dev/null; then
@@ -40,7 +43,7 @@ install_debootstrap() {
 # need_debootstrap [--no-install]
 need_debootstrap() {
     local log=$roots/debootstrap.log
-    ! has_debootstrap || return 0
+    ! find_debootstrap >/dev/null || return 0
     if [ $# = 0 ]; then
         echo 'installing debootstrap'
         mkdir -p "$roots"
@@ -71,7 +74,7 @@ debian_keyring() {
 # run_debootstrap SUITE NAME: with a keyring named, debootstrap accepts nothing that is not signed.
 # It cannot work in a path with spaces, so it gets a link.
 run_debootstrap() (
-    mirror=${HOLDFAST_MIRROR:-http://deb.debian.org/debian}
+    mirror=${HOLDFAST_MIRROR:-$(default_mirror)}
     keyring=$(debian_keyring "$mirror") && links=$(mktemp -d) || exit
     trap 'rm -r "$links"' EXIT
     ln -s "$(realpath "$roots")" "$links/roots"
@@ -129,7 +132,7 @@ copy_network_settings() {
     for file in /usr/local/share/ca-certificates/{,*/}*.crt /etc/pki/ca-trust/source/anchors/*; do
         [ ! -f "$file" ] || install -D -m 0644 "$file" "$dir/usr/local/share/ca-certificates/$(basename "$file" .crt).crt"
     done
-    [ ! -x "$dir/usr/sbin/update-ca-certificates" ] || in_root "$1" update-ca-certificates >/dev/null
+    [ ! -x "$dir/usr/sbin/update-ca-certificates" ] || in_root "$1" update-ca-certificates &>/dev/null
     [ -n "$registry" ] || ! command -v npm >/dev/null || registry=$(npm config get registry)
     for home in "${@:2}"; do
         printf '%s\n' cafile=/etc/ssl/certs/ca-certificates.crt ${registry:+"registry=$registry"} >"$dir$home/.npmrc"

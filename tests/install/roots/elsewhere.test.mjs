@@ -10,7 +10,7 @@ import { Holdfast } from '../lib/use.mjs';
 import { INSTALL, PATIENT, UNITS, boot, states } from './systemd.mjs';
 
 const SLOW = { deadlineMs: 3600e3 };
-const CLONE = '/home/user/my clone';
+const CLONE = '/srv/my clone';
 const ANNOUNCED = /^Holdfast is built on Debian, .*\nWith sudo, .*\n.* about \d.* GB/;
 
 const asUser = (script) => `cd "${CLONE}" && setpriv --reuid=user --regid=user --init-groups env HOME=/home/user sh -ec '${script}' 2>&1`;
