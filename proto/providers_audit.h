@@ -16,9 +16,9 @@
 
 enum {
     /* With this `of` and no org, the query `audit` gives only the changes of providers, the latest
-     * first. The ledger answers anybody with the right `audit` or `providers`. The edge decides who
-     * sees them, as it does for the providers themselves. A page can be empty although another one
-     * follows. */
+     * first. The ledger answers the operator, the edit token, and a service that signs people in.
+     * It does not know [web] operator_org, so that service asks for the people there. A page can be
+     * empty although another one follows. */
     PROTO_AUDIT_OF_PROVIDERS = 2,
     PROTO_AUDIT_OF_PROVIDERS_LEVEL = 15, /* From this level on, all nodes know that value. */
     PROTO_AUDIT_SCAN = 1024,             /* One such page looks at no more entries. */

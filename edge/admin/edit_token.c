@@ -96,6 +96,7 @@ static void on_reader(struct admin_call *c, const struct ledger_answer *a)
     union admin_row row = {0};
     if (!read_identity(c, a, &row))
         return;
+    admin_cause_row(&c->cause, NULL, PROTO_QUERY_whoami, &row);
     if (admin_sees_providers(c->port->config, &row.whoami))
         c->if_allowed(c);
     else

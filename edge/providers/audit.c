@@ -58,6 +58,10 @@ static const struct admin_operation *audit_operation(void)
 
 static void on_changes(struct admin_call *c, const struct ledger_answer *a)
 {
+    if (a->answer->code != PROTO_OK) {
+        admin_call_fail(c, 409, "sign_in_unavailable", "the ledger refuses the token of [people]");
+        return;
+    }
     yyjson_mut_val *changes = yyjson_mut_obj_add_arr(c->doc, c->out, "changes");
     union admin_row row;
     while (admin_answer_row(a, PROTO_QUERY_audit, &row))
@@ -68,6 +72,20 @@ static void on_changes(struct admin_call *c, const struct ledger_answer *a)
     else
         yyjson_mut_obj_add_null(c->doc, c->out, "next");
     admin_call_reply(c, 200);
+}
+
+/* No credential of an org reads the cluster's trail, so the edge asks with its own token. */
+static void ask_for_person(struct admin_call *c)
+{
+    const struct edge_config *config = c->port->config;
+    if (!config->people.enabled) {
+        admin_call_fail(c, 409, "sign_in_off",
+                        "on an edge without [people], only the operator gets this list");
+        return;
+    }
+    c->command.head.cred = edge_token_cred(&config->tokens[EDGE_PEOPLE]);
+    c->takes_refusals = true;
+    admin_call_ask(c, on_changes);
 }
 
 static void on_allowed(struct admin_call *c)
@@ -86,7 +104,10 @@ static void on_allowed(struct admin_call *c)
         c->query = (struct proto_query){.head = {.kind = PROTO_QUERY_audit,
                                                  .of = PROTO_AUDIT_OF_PROVIDERS,
                                                  .after = (uint64_t)after}};
-        admin_call_ask(c, on_changes);
+        if (c->cause.rights & (PROTO_RIGHT_operate | PROTO_RIGHT_providers))
+            admin_call_ask(c, on_changes);
+        else
+            ask_for_person(c);
     }
 }
 

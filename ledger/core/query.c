@@ -37,7 +37,7 @@ static enum proto_code may_read(struct page *p, const struct core_reader *reader
     if (p->who.role == PROTO_ROLE_none)
         return PROTO_UNAUTHENTICATED;
     if (proto_asks_for_provider_changes(q) &&
-        (p->who.rights & (PROTO_RIGHT_audit | PROTO_RIGHT_providers)))
+        (p->who.rights & (PROTO_RIGHT_providers | PROTO_RIGHT_people)))
         return PROTO_OK;
     if (!core_authority_may_read(&p->who, q->kind))
         return PROTO_FORBIDDEN;

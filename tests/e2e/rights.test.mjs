@@ -73,6 +73,7 @@ const RIGHTS = [
     [['providers service'], ['providers_put']],
     [['operator token', 'providers service'], ['price_import']],
     [EVERYBODY, ['providers']],
+    [[...OPERATOR, 'providers service', 'people service'], ['audit of the providers']],
     [OPERATOR, ['cluster', 'provider/list', 'provider/changes', 'provider/presets', 'provider/show', 'provider/test']],
     [[], ['provider/add', 'provider/set', 'provider/remove', 'provider/route', 'provider/apply', 'provider/adopt', 'provider/rollback'],
         { but: { edit_token_needed: KNOWN } }],

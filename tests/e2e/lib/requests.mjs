@@ -190,6 +190,7 @@ export const REQUESTS = {
     'people_set that turns sso_only off': { route: 'settings/set', prepare: ssoOnly, body: { sso_only: false } },
     audit: list('audit'),
     'audit of the cluster': { noOrg: true },
+    'audit of the providers': { noOrg: true, body: { of: 2 } },
     refusals: list('refusals'),
 
     ...Object.fromEntries(['deposit', 'grant', 'refund', 'chargeback'].map((kind) => [kind, money(kind)])),

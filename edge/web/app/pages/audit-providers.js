@@ -23,6 +23,6 @@ export const changeTitle = ({ reason }) => TITLES[reason.split(' ')[0]] ?? 'Prov
 export async function providerChanges(after, oldest) {
     const newest = after ? (await get('audit', { latest: 'yes', after: after + 1 })).audit.at(0)?.index ?? 0 : Infinity;
     const { rows } = await getPages('provider/changes', NO_ORG, (read) => read.some(({ index }) => index < oldest))
-        .catch(onStatus(409, { rows: [] })); // A cluster that is not upgraded does not have the list.
+        .catch(onStatus(409, { rows: [] })); // The list needs an upgraded cluster, and an edge with [people].
     return rows.filter(({ index }) => index >= oldest && index < newest);
 }
