@@ -86,6 +86,8 @@ corrects_commands() {
     suggests 'team create --help' "$1" team add lab --colour red
     suggests 'team create --help' "$1" team add $'lab\e[2J'
     suggests 'channel put --kind slack --to ...' "$1" channel add --kind slack --to https://127.0.0.1/secret
+    suggests 'key revoke sk-hf-...' "$1" keys remove sk-hf-0123456789abcdef
+    suggests 'provider add gpu --base-url=https://...' "$1" provider create gpu --base-url=https://ann:secret@127.0.0.1/v1
     suggests '' "$1" budget put --scope member --team lab --limit 5
     suggests '' "$1" key rename ci
     for pair in run:holdfast-run 'audit:holdfastctl replay' 'plan:--dry-run'; do

@@ -196,13 +196,28 @@ static bool hides_value(const struct line *l, const char *word)
     return takes(l, file_option) && !base_is_for_person(STDERR_FILENO);
 }
 
+/* A URL can have a password, and somebody may paste a whole key in place of its name. */
+static void put_word(struct proto_text *t, const char *word)
+{
+    static const char *const before_secret[] = {"://", "-hf-", NULL};
+    size_t n = strlen(word);
+    for (const char *const *mark = before_secret; *mark != NULL; mark++) {
+        const char *at = memmem(word, n, *mark, strlen(*mark));
+        if (at != NULL && !base_is_for_person(STDERR_FILENO))
+            n = (size_t)(at - word) + strlen(*mark);
+    }
+    char shown[ARGUMENT_BYTES + sizeof "..."];
+    (void)snprintf(shown, sizeof shown, "%.*s%s", (int)n, word, word[n] != '\0' ? "..." : "");
+    proto_text_printf(t, " %s", base_shell_word(shown).text);
+}
+
 static void put_words(struct proto_text *t, const struct line *l)
 {
     proto_text_put(t, l->refused->path);
     for (unsigned i = 0; i < l->n; i++) {
         const char *word = l->words[i];
         if (!hides_value(l, word)) {
-            proto_text_printf(t, " %s", base_shell_word(word).text);
+            put_word(t, word);
             continue;
         }
         proto_text_printf(t, " %.*s ...", (int)strcspn(word, "="), word);
