@@ -355,7 +355,7 @@ static void say_dashboard(const struct setup *s, yyjson_mut_val *out)
 
 static void say_edit_token(const struct setup *s)
 {
-    if (!disk_has(s->place.dir, DOCUMENT_TOKEN_FILE))
+    if (!base_is_for_person(STDOUT_FILENO) || !disk_has(s->place.dir, DOCUMENT_TOKEN_FILE))
         return;
     say("  To change providers or prices, the dashboard asks for the edit token:\n    %scat %s\n",
         s->place.system ? "sudo " : "",
