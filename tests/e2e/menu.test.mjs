@@ -56,6 +56,27 @@ test('F46_seven_entries_lead_to_all_pages_and_none_speaks_of_selling', async () 
     }
 });
 
+test('F46_the_forms_offer_no_customer_and_all_time_is_searched_for_one_only_once', async () => {
+    const { created } = await machine.ctl('org', 'show');
+    const searches = [], hour = new Date().setUTCMinutes(0, 0, 0);
+    const note = (request) => request.url().includes('by=customer') && searches.push(new URL(request.url()).searchParams.get('since'));
+    await open(owner, 'budgets');
+    await owner.clock.setFixedTime(hour);
+    await owner.reload();
+    owner.on('request', note);
+    for (const [minute, title, form] of [[1, 'Budgets', 'New budget'], [2, 'Rate limits', 'New limit']]) {
+        await owner.clock.setFixedTime(hour + minute * 60e3);
+        await visit(owner, title);
+        await pressButton(owner, form);
+        await owner.getByLabel('Applies to').waitFor();
+        assert.doesNotMatch(await owner.getByLabel('Applies to').innerText(), /customer/i);
+        await owner.keyboard.press('Escape');
+    }
+    owner.off('request', note);
+    await owner.clock.setSystemTime(Date.now());
+    assert.deepEqual(searches.map((since) => since === created), [true, false, false]);
+});
+
 test('F46_the_keyboard_reaches_the_tabs', async () => {
     await visit(owner, 'Members');
     await owner.keyboard.press('Shift+Tab');
@@ -78,6 +99,15 @@ test('F46_the_pages_show_what_sets_the_time_zone_and_the_mail_server', async () 
     writeFileSync(machine.file('mail.conf'), readFileSync(machine.file('edge.conf'), 'utf8').replace(/^\[courier]\n/m, `$&${lines}\n`));
     await run(program('holdfast-edge'), ['--config', machine.file('mail.conf'), '--check'], { env: { ...machine.env, SMTP_PASSWORD: 'secret' } });
     await machine.ctl('channel', 'delete', '--channel', 'finance');
+
+    await visit(owner, 'Members');
+    await pressButton(owner, 'Invite');
+    await owner.getByLabel('E-mail address').fill('ann@example.com');
+    await pressButton(owner, 'Send invitation');
+    assert.match(await owner.getByRole('dialog', { name: 'Copy the link' }).innerText(), /no mail server is set up\. You can give.*How to set up a mail server/s);
+    await owner.keyboard.press('Escape');
+    await machine.ctl('invite', 'revoke', '--invite', '2');
+    await owner.reload();
 });
 
 test('F46_a_young_overview_lists_the_open_steps_and_says_once_that_a_forecast_is_too_early', async () => {
@@ -121,6 +151,10 @@ test('F46_customers_and_billing_get_their_tabs_once_they_are_used', async () => 
     await owner.getByRole('link', { name: 'Open Customers' }).click();
     await titled(owner, 'Customers');
     await upToDate(owner);
+    await pressButton(owner, 'Cap each customer');
+    await owner.getByLabel('Limit ($)').fill('5');
+    await pressButton(owner, 'Create budget');
+    await until('the budget', async () => (await machine.ctl('budget', 'list')).budgets.some(({ scope, name }) => scope === 'customer' && name === '*'));
     assert.equal((await machine.call(stands.model, { metadata: { customer_id: 'globex' } })).status, 200);
     await machine.ctl('deposit', '--amount', '5');
     await visit(owner, 'Calls');

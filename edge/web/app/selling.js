@@ -9,6 +9,7 @@ import { stripeOffer } from './stripe.js';
 /** @import { Org } from '../answers.ts' */
 
 const ASK_AGAIN_MS = 10_000;
+const HOUR_MS = 3600e3;
 
 /**
  * Pages reload every few seconds, so the answer is kept for a while. If there is none, nothing is hidden.
@@ -20,12 +21,29 @@ async function isUsed(name, org, ask) {
     return await remember(name, [org.org, Math.floor(Date.now() / ASK_AGAIN_MS)], ask).catch(asUnknown) ?? true;
 }
 
-/** Whether a call has ever named a customer, or a customer is blocked. @param {Org} org */
+/** @param {string | null} since */
+async function hasNamedCustomer(since) {
+    const { usage } = await get('usage', { by: 'customer', top: 1, since, partial: true });
+    return usage.some((row) => row.customer || row.other);
+}
+
+/** Whether a call has ever named a customer, or a customer is blocked. All time is read only once an hour. @param {Org} org */
 export const hasCustomers = (org) => isUsed('customers', org, async () => {
-    const [{ usage }, { customers }] = await Promise.all([
-        get('usage', { by: 'customer', top: 1, since: org.created, partial: true }), get('customer/list')]);
-    return usage.some((row) => row.customer || row.other) || customers.length > 0;
+    const lastHour = new Date((Math.floor(Date.now() / HOUR_MS) - 1) * HOUR_MS).toISOString();
+    return await remember('customers of all time', [org.org, lastHour], () => hasNamedCustomer(org.created))
+        || await hasNamedCustomer(lastHour) || (await get('customer/list')).customers.length > 0;
 });
+
+/**
+ * The scopes that a form offers. "customer" is left out until it is used.
+ * @param {Org} org
+ * @param {string[]} scopes
+ * @param {{ scope: string | null }[]} rows the budgets or limits that exist
+ */
+export async function scopesInUse(org, scopes, rows) {
+    const withCustomer = rows.some(({ scope }) => scope === 'customer') || await hasCustomers(org);
+    return scopes.filter((scope) => scope !== 'customer' || withCustomer);
+}
 
 /**
  * The choices of a picker, as pairs. "customer" is left out if there are none, unless it is chosen.

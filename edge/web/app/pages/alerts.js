@@ -6,22 +6,13 @@ import { dollars, minute, money, sentence, whose, zone } from '../format.js';
 import { link } from '../route.js';
 import { ask, askWhy, choiceField, moneyField, onlyIf, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
 import { h } from '../ui/dom.js';
-import { mailServerFold, mailServerSteps } from '../ui/mail-server.js';
+import { adviceFor, mailServerFold, mailServerSteps } from '../ui/mail-server.js';
 import { doneWithNotice, secondName, sentences } from '../ui/names.js';
 import { addButton, badge, banner, button, card, empty, heading, named, pager, rowActions, setting, table } from '../ui/parts.js';
 import { PER, budgetName } from './budgets.js';
 
 const KINDS = { email: 'E-mail', slack: 'Slack', teams: 'Microsoft Teams', webhook: 'Webhook' };
 const nameOf = (channel) => channel.label || channel.to;
-
-/** The API refers every owner to the operator. An owner who sees the providers is that person. */
-function adviceFor(me, answer) {
-    if (!me.sees_providers) {
-        return answer;
-    }
-    const advice = answer.courier === 'no_mail' ? '' : '. On the server, “holdfastctl status” says what to do';
-    return { ...answer, notice: answer.notice?.replace('; ask the operator of Holdfast', advice) };
-}
 
 const add = (me, second = secondName('channel')) => ask({
     title: 'New channel',

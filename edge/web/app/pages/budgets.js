@@ -4,6 +4,7 @@ import { get, list, post } from '../api.js';
 import { forecastNote, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
+import { scopesInUse } from '../selling.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
@@ -164,14 +165,14 @@ async function teamField() {
     return teams.length > 0 && onlyIf(({ scope }) => scope === 'members', choiceField('team', 'Members of', [['', 'The whole organisation'], ...teams]));
 }
 
-/** whom: { scope, subject, name }. Without it the form asks. like: a budget whose values the form begins with. */
-export async function addBudget(whom, like = {}) {
+/** whom: { scope, subject, name }. Without it the form offers `scopes`. like: a budget whose values the form begins with. */
+export async function addBudget(whom, like = {}, scopes = []) {
     const second = secondName('budget'), twin = twinQuestion();
     ask({
         title: 'New budget',
         about: whom ? whose(whom) : 'A call must fit every budget that applies to it.',
         fields: [
-            !whom && await Promise.all([subjectFields(Object.keys(SCOPES)), teamField()]),
+            !whom && await Promise.all([subjectFields(scopes), teamField()]),
             budgetFields({ ...like, scope: whom?.scope, selector: whom?.subject }, second),
             twin.field,
         ],
@@ -263,8 +264,9 @@ export async function budgetsPage({ org, mayChange }) {
     const budgets = await list('budget');
     const names = await namesAtRisk(budgets.filter((budget) => !isForMembers(budget)));
     const namesOf = ({ budget }) => names.filter((counter) => counter.budget === budget);
+    const add = async () => addBudget(null, {}, await scopesInUse(org, Object.keys(SCOPES), budgets));
     return [
-        heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', () => addBudget())),
+        heading('Budgets', 'Every call is checked against its budgets before it runs.', mayChange && addButton('New budget', add)),
         card({}, table([
             ['Budget', (budget) => named(budget.label || whose(budget), [budget.label && whose(budget), modelsNote(budget)]), '', budgetName],
             ['Spent and forecast', (budget) => [amounts(budget), warning(budget),

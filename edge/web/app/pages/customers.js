@@ -7,7 +7,7 @@ import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { askWhy } from '../ui/form.js';
 import { datalist, doneWithNotice, filterBanner, isNearMiss, nameWarning } from '../ui/names.js';
-import { badge, card, empty, heading, isFound, named, rowActions, searchBox, table } from '../ui/parts.js';
+import { badge, button, card, empty, heading, isFound, named, rowActions, searchBox, table } from '../ui/parts.js';
 import { sortedPart } from '../ui/sort.js';
 import { addBudget, budgetOf, editBudget, fullest, meter } from './budgets.js';
 
@@ -57,7 +57,8 @@ export async function customersPage({ org, query, can, mayChange }) {
     return [
         heading('Customers', `What it costs to serve each of your customers${period.isPast ? `: ${period.span}` : ''}.`,
             search, datalist('customers', top.filter(isNamed).map((row) => row.customer)), period.picker,
-            can('export') && csvButton('usage', period, { by: 'customer' })),
+            can('export') && csvButton('usage', period, { by: 'customer' }),
+            mayChange && !forEach && button('Cap each customer', () => addBudget({ scope: 'customer', subject: '*', name: '*' }))),
         gaps,
         isNearMiss(found) && filterBanner(found, () => 'find'),
         card({}, table([

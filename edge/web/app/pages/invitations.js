@@ -6,6 +6,7 @@ import { ROLES, manages } from '../people.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, secretBox, tell, textField, toast } from '../ui/form.js';
+import { adviceFor, lacksMailServer, mailServerFold } from '../ui/mail-server.js';
 import { sentences } from '../ui/names.js';
 import { badge, card, empty, heading, isFound, muted, named, pager, rowActions, searchBox, table } from '../ui/parts.js';
 import { placeFields } from './member-dialogs.js';
@@ -18,9 +19,12 @@ const ROWS_ABOVE_ROSTER = 5;
 /** @type {Record<string, [string, string]>} */
 const MAIL = { none: ['Not mailed', ''], waiting: ['Waiting', 'warn'], sent: ['Sent', 'good'], failed: ['Failed', 'bad'] };
 
-/** @param {Answer<'member/invite'>} answer */
-function showInvited(answer) {
-    const notes = sentences(answer).map((text) => h('p', text));
+/** @param {Me} me @param {Answer<'member/invite'>} answer */
+function showInvited(me, answer) {
+    const notes = sentences(adviceFor(me, answer)).map((text) => h('p', text));
+    if (me.sees_providers && lacksMailServer(answer)) {
+        notes.push(mailServerFold());
+    }
     if (answer.link) {
         tell('Copy the link now', `It works once, for whoever opens it. Give it only to ${answer.email}.`, secretBox(answer.link), notes);
     } else if (notes.length > 0) {
@@ -40,7 +44,7 @@ export const invite = async (me, former) => ask({
     ],
     submit: 'Send invitation',
     send: (/** @type {object} */ values) => post('member/invite', values),
-    done: showInvited,
+    done: (/** @type {Answer<'member/invite'>} */ answer) => showInvited(me, answer),
 });
 
 /** @param {Invitation} invitation */

@@ -2,6 +2,7 @@
 // Limits on calls and tokens a minute, and on calls at once.
 import { list, post, postWithNewer } from '../api.js';
 import { count, whose } from '../format.js';
+import { scopesInUse } from '../selling.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, numberField, sideBySide } from '../ui/form.js';
 import { doneWithNotice, nameWarning } from '../ui/names.js';
@@ -22,11 +23,11 @@ const create = ({ skip_cache_reads: skips, strict, ...values }) =>
 
 const COUNTS_ALL = 'Rate limit saved. It counts cache reads, too: leaving them out needs an upgrade of the cluster.';
 
-const put = async (limit) => ask({
+const put = async (limit, scopes) => ask({
     title: limit ? 'Edit rate limit' : 'New rate limit',
     about: limit && whose(limit),
     fields: [
-        !limit && await subjectFields(['org', 'team', 'member', 'key', 'customer']),
+        !limit && await subjectFields(scopes),
         sideBySide(KINDS.map(({ name, title }) => numberField(name, title, { value: limit?.[name] || null, placeholder: 'No limit' }))),
         checkField('skip_cache_reads', 'Do not count tokens that are read from the provider’s cache', limit ? limit.skip_cache_reads : true),
         checkField('strict', 'Strict: count each call with the most tokens that it can use', limit?.strict),
@@ -56,15 +57,17 @@ function gauge(limit, { name, counter }) {
 export async function limitsPage({ org, mayChange }) {
     const ceilings = KINDS.filter(({ name }) => org[`max_${name}`])
         .map(({ name, title }) => `${count(org[`max_${name}`])} ${title.toLowerCase()}`);
+    const limits = await list('limit');
+    const add = async () => put(null, await scopesInUse(org, ['org', 'team', 'member', 'key', 'customer'], limits));
     return [
         heading('Rate limits', 'How fast calls may come. A call over a limit costs nothing and is told when to try again.',
-            mayChange && addButton('New limit', () => put())),
+            mayChange && addButton('New limit', add)),
         ceilings.length > 0 && banner('', `The operator allows this organisation at most ${ceilings.join(', ')}.`),
         card({}, table([
             ['Applies to', (limit) => [named(whose(limit), kindOf(limit)), nameWarning(limit)]],
             ...KINDS.map((kind) => [kind.title, (limit) => gauge(limit, kind)]),
             ['Actions', (limit) => mayChange && rowActions(whose(limit), { Edit: () => put(limit), Delete: () => remove(limit) }), 'buttons'],
-        ], await list('limit'), {
+        ], limits, {
             ifEmpty: empty('No rate limits', 'A limit keeps a runaway script from using up a month’s budget in minutes.'),
         })),
     ];

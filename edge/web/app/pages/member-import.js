@@ -5,11 +5,12 @@ import { capital, count, plural } from '../format.js';
 import { ROLES } from '../people.js';
 import { h } from '../ui/dom.js';
 import { ask, moreOptions, sideBySide, tell, textField } from '../ui/form.js';
+import { adviceFor } from '../ui/mail-server.js';
 import { sentences } from '../ui/names.js';
 import { snippet } from '../ui/new-key.js';
 import { badge, named } from '../ui/parts.js';
 
-/** @import { Answer, Row } from '../../answers.ts' */
+/** @import { Answer, Me, Row } from '../../answers.ts' */
 /** @typedef {Answer<'member/import'>} Import */
 
 const BODY_BYTES_MAX = 128 * 1024; // of a request to the admin API
@@ -57,8 +58,8 @@ function showResults(answer) {
         links.length > 0 && [h('p', 'Copy the links now. Each works once, for whoever opens it.'), snippet('the links', links.join('\n'))]);
 }
 
-/** @param {{ request: object, answer: Import }} checked */
-function showVerdicts({ request, answer }) {
+/** @param {{ me: Me, request: object, answer: Import }} checked */
+function showVerdicts({ me, request, answer }) {
     const invitations = answer.rows.filter((row) => row.verdict === 'invite').length;
     if (invitations === 0) {
         tell('Nobody to invite', 'Nothing was sent. To choose columns, import the file again with “More options”.', verdicts(answer));
@@ -69,12 +70,13 @@ function showVerdicts({ request, answer }) {
         about: 'Nothing is sent yet. Refused and skipped rows are left out.',
         fields: verdicts(answer),
         submit: `Send ${plural(invitations, 'invitation')}`,
-        send: () => post('member/import', { ...request, send: true }),
+        send: async () => adviceFor(me, await post('member/import', { ...request, send: true })),
         done: showResults,
     });
 }
 
-export function importMembers() {
+/** @param {Me} me */
+export function importMembers(me) {
     const field = textField('file', 'CSV file', { type: 'file', accept: '.csv,.tsv,.txt,text/csv', required: true });
     const column = (/** @type {string} */ kind) => textField(`${kind}_column`, `${capital(kind)} column`, { placeholder: 'Automatic' });
     const choices = moreOptions(h('p.note', 'Give a column’s name or number, or “none”. The status column tells who has left.'),
@@ -96,7 +98,7 @@ export function importMembers() {
                 choices.open ||= error.message.includes('email_column');
                 throw new Error(error.message.replace('(--email-column, or email_column)', 'above'));
             });
-            return { request, answer };
+            return { me, request, answer: adviceFor(me, answer) };
         },
         done: showVerdicts,
     });

@@ -94,7 +94,7 @@ export async function membersPage(view) {
     const [{ rows, next }, invitations] = await Promise.all([roster(query), can('access') && isPlain && invitationsCard(me)]);
     return [
         heading('Members', 'The people of this organisation.', searchBox('Find a member'), picker('Show', 'show', SHOW, query.show),
-            can('access') && [button('Import CSV', () => importMembers()), addButton('Invite', () => invite(me))]),
+            can('access') && [button('Import CSV', () => importMembers(me)), addButton('Invite', () => invite(me))]),
         invitations,
         card({}, table(columns(me), rows, {
             ifEmpty: isPlain

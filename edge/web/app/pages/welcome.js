@@ -55,6 +55,19 @@ const STEPS = [
         && { title: 'Get alerts', page: 'alerts', about: 'Add a channel, such as Slack or e-mail, to hear when a budget fills up.' },
 ];
 
+/** The Overview reloads every few seconds, so it asks no more about a step that was done. @type {Set<string>} */
+const done = new Set();
+
+/** @param {number} number its place in STEPS @param {View} view @param {boolean} byCard */
+async function openStep(number, view, byCard) {
+    const name = String([number, view.org.org, view.me.role, view.me.sees_providers]);
+    const step = !done.has(name) && await STEPS[number](view, byCard).catch(asUnknown);
+    if (step === false) {
+        done.add(name);
+    }
+    return step;
+}
+
 /** @param {Step} step */
 function item({ title, page, about }) {
     const name = page ? h('a', { href: link(page) }, title) : title;
@@ -72,7 +85,7 @@ export async function nextStepsCard(view, byCard) {
     if (!isYoung || org.deleted || !can('access')) {
         return false;
     }
-    const steps = (await Promise.all(STEPS.map((step) => step(view, byCard).catch(asUnknown)))).flatMap((step) => step || []);
+    const steps = (await Promise.all(STEPS.map((_, number) => openStep(number, view, byCard)))).flatMap((step) => step || []);
     const head = org.settled === 0 ? { title: `Welcome to ${org.title}`, about: 'These are the next steps.' } : { title: 'Next steps' };
     return steps.length > 0 && card(head, h('ol.steps', steps.map(item)));
 }
