@@ -138,17 +138,17 @@ static enum proto_unit unit_of(const char *text)
     return PROTO_UNIT_request;
 }
 
-/* OpenAI's line item reads "MODEL, KIND". It may lack the kind, or begin with "TIER | ". */
+/* OpenAI's line item reads "[TIER | ]MODEL[ MODALITY], KIND[, long context]". That of an embedding
+ * is only its model. */
 static void read_line_item(const char *item, struct bill_row *row)
 {
-    const char *comma = strrchr(item, ','), *bar = strstr(item, " | ");
+    const char *comma = strchr(item, ','), *bar = strstr(item, " | ");
     struct proto_str name = proto_str_of(item);
     row->cost_unit = unit_of(comma ? comma : item);
     if (row->cost_unit != PROTO_UNIT_request) {
-        const char *end = comma ? comma : item + name.n;
-        if (bar && bar + strlen(" | ") < end)
+        if (bar && (!comma || bar < comma))
             name.p = bar + strlen(" | ");
-        name.n = (uint32_t)(end - name.p);
+        name.n = (uint32_t)strcspn(name.p, comma ? " ," : "");
     }
     bill_copy_text(row->model, sizeof row->model, name);
 }
