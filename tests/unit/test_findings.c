@@ -38,6 +38,7 @@ static struct world {
     struct tally_ids accepted;
     struct tally_input in;
     struct judge_verdict verdict;
+    struct daily_bill earlier;
 } w;
 
 static int64_t below(int64_t n)
@@ -156,7 +157,7 @@ static const char *judged(void)
                                 &w.catalogue,
                                 w.in.detailed};
     base_buf_close(&w.verdict.findings);
-    w.verdict = (struct judge_verdict){.first = FIRST, .last = LAST};
+    w.verdict = (struct judge_verdict){.first = FIRST, .last = LAST, .earlier = w.earlier};
     assert_true(judge_bill(&w.verdict, &w.in, "openai"));
     TALLY_EACH (judge_finding, f, w.verdict.findings)
         if (f->status == JUDGE_OPEN)
@@ -177,6 +178,15 @@ static void accept_first(int until)
     (void)snprintf(w.accepted.e[0].text, sizeof w.accepted.e[0].text, "%s", first_open()->id);
     w.accepted.e[0].until = until;
     w.accepted.n = 1;
+}
+
+/* The next run knows this one's first finding, and no longer has any single call. */
+static void publish_and_prune(void)
+{
+    w.earlier = (struct daily_bill){.agrees_through = w.verdict.agrees_through, .n_findings = 1};
+    w.earlier.findings[0].cause = first_open()->cause;
+    memcpy(w.earlier.findings[0].id, first_open()->id + strlen("openai-"), DAILY_BILL_ID);
+    w.in.detailed = LAST + 1;
 }
 
 static const int64_t forty_dollars[TALLY_KINDS] = {8000000, 0, 3000000};
@@ -303,6 +313,90 @@ static void F91_a_model_under_another_name_is_no_outside_use(void **state)
     assert_string_equal(judged(), "");
 }
 
+static void F91_an_alias_with_its_own_service_tier_is_no_outside_use(void **state)
+{
+    (void)state;
+    begin_month(1, (struct fault){0});
+    struct tally_charge c = {"openai/alias", FAULTY, FAULTY, FAULTY, true, .cost = 20 * DOLLAR};
+    memcpy(c.tokens, forty_dollars, sizeof c.tokens);
+    assert_int_equal(base_buf_add(&w.charges, &c, sizeof c), 0);
+    bill(FAULTY, "ours", 0, forty_dollars, true);
+    assert_string_equal(judged(), "");
+    bill(FAULTY, "ours", 0, forty_dollars, false);
+    assert_string_equal(judged(), "elsewhere ;");
+}
+
+static void F91_a_large_expected_key_hides_no_difference_of_ours(void **state)
+{
+    (void)state;
+    begin_month(1, (struct fault){0});
+    add_cost(FAULTY, "research", "gpt-a", PROTO_UNIT_output, 100000 * DOLLAR);
+    assert_string_equal(judged(), "other_key research;");
+    accept_first(TALLY_FOR_EVER);
+    bill(FAULTY, "ours", 0, forty_dollars, false);
+    assert_string_equal(judged(), "elsewhere ;");
+}
+
+static void F91_a_finding_keeps_its_id_when_its_calls_are_pruned(void **state)
+{
+    static const struct {
+        struct fault fault;
+        const char *found;
+    } cases[] = {{{.percent[1][TALLY_OUTPUT] = 200}, "price gpt-b;"},
+                 {{.percent = {{80, 80, 80}, {80, 80, 80}}}, "factor ;"},
+                 {{.key = "new"}, "rotated new;"},
+                 {{.key = NULL}, "elsewhere ;"}};
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        begin_month(1, cases[i].fault);
+        if (strcmp(cases[i].found, "elsewhere ;") == 0)
+            bill(FAULTY, "ours", 0, forty_dollars, false);
+        assert_string_equal(judged(), cases[i].found);
+        publish_and_prune();
+        assert_string_equal(judged(), cases[i].found);
+        accept_first(TALLY_FOR_EVER);
+        w.earlier = (struct daily_bill){0};
+        assert_string_equal(judged(), "");
+    }
+
+    /* A day that had agreed is no part of the earlier finding. */
+    begin_month(1, cases[0].fault);
+    (void)judged();
+    publish_and_prune();
+    add_cost(FIRST, "ours", "storage", PROTO_UNIT_request, 40 * DOLLAR);
+    assert_string_equal(judged(), "unexplained ;price gpt-b;");
+}
+
+static void F91_line_items_name_their_model_and_kind(void **state)
+{
+    static const struct {
+        const char *item, *name;
+        enum proto_unit unit;
+    } cases[] = {
+        {"gpt-a-2026-08-06, input_tokens", "gpt-a-2026-08-06", PROTO_UNIT_input},
+        {"gpt-a, cached input", "gpt-a", PROTO_UNIT_cache_read},
+        {"gpt-a, cache writes - 12hr", "gpt-a", PROTO_UNIT_cache_write},
+        {"priority | gpt-a, output, long context", "gpt-a", PROTO_UNIT_output},
+        {"gpt-a audio, input", "gpt-a", PROTO_UNIT_input},
+        {"text-embedding-a", "text-embedding-a", PROTO_UNIT_input},
+        {"web search tool calls | gpt-a", "web search tool calls | gpt-a", PROTO_UNIT_request},
+        {"gpt-a, training", "gpt-a, training", PROTO_UNIT_request}};
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        char page[256];
+        struct bill b = {0};
+        size_t n;
+        (void)snprintf(page, sizeof page,
+                       "{\"data\":[{\"start_time\":1798675200,\"end_time\":1798761600,"
+                       "\"results\":[{\"amount\":{\"value\":0E-6176},\"line_item\":\"%s\"}]}]}",
+                       cases[i].item);
+        assert_true(bill_read_json(&b, "costs", page));
+        assert_string_equal(bill_rows(&b, &n)->model, cases[i].name);
+        assert_int_equal(bill_rows(&b, &n)->cost_unit, cases[i].unit);
+        bill_close(&b);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -314,6 +408,10 @@ int main(void)
         cmocka_unit_test(F91_items_and_sums_have_no_cause),
         cmocka_unit_test(F91_what_no_day_shows_is_found_in_the_sum),
         cmocka_unit_test(F91_a_model_under_another_name_is_no_outside_use),
+        cmocka_unit_test(F91_an_alias_with_its_own_service_tier_is_no_outside_use),
+        cmocka_unit_test(F91_a_large_expected_key_hides_no_difference_of_ours),
+        cmocka_unit_test(F91_a_finding_keeps_its_id_when_its_calls_are_pruned),
+        cmocka_unit_test(F91_line_items_name_their_model_and_kind),
     };
     return cmocka_run_group_tests(tests, NULL, end_month);
 }

@@ -133,6 +133,7 @@ static int compare(struct run *r)
 {
     struct judge_verdict *v = &r->verdict;
     uint32_t version;
+    v->earlier = r->outcome;
     v->last = today() - 2;
     v->first = v->last + 1 - JUDGE_DAYS;
     int rv = charges_read(r->c, &r->account->providers, v->first - 1, &r->charges);

@@ -54,13 +54,14 @@ static int after_accepted_days(const struct judge *j)
     return day;
 }
 
-/* Returns whether the size is JUDGE_PERCENT of these days' bill or charges. */
+/* Returns whether the size is JUDGE_PERCENT of these days' charges, or of the bill of our keys. Other
+ * keys do not count, because they may spend so much that no difference of ours would show. */
 static bool is_noticeable(const struct judge_verdict *v, int64_t size, int first, int last)
 {
     int64_t whole = 0;
     for (int day = MAX(first, v->first); day <= last; day++) {
         const struct judge_day *d = &v->days[day - v->first];
-        tally_add(&whole, MAX(d->charged, d->billed + d->others));
+        tally_add(&whole, MAX(d->charged, d->billed));
     }
     return size > 0 && size >= tally_scale(whole, JUDGE_PERCENT, 100);
 }
@@ -82,6 +83,42 @@ static void note(struct judge *j, struct difference d, enum daily_cause cause, c
         j->lacks_memory = true;
 }
 
+/* Returns whether the finding is accepted for ever, or was open on this day at the last run. */
+static bool is_known(const struct judge *j, enum daily_cause cause, const char *subject, int day)
+{
+    const struct daily_bill *earlier = &j->v->earlier;
+    char id[JUDGE_ID_MAX];
+    name_finding(j, cause, subject, id);
+    if (tally_until(j->in->accepted, id) == TALLY_FOR_EVER)
+        return true;
+    for (unsigned i = 0; i < earlier->n_findings; i++)
+        if (earlier->findings[i].cause != DAILY_ACCEPTED &&
+            strcmp(earlier->findings[i].id, id + strlen(j->account) + 1) == 0)
+            return day > earlier->agrees_through;
+    return false;
+}
+
+/* Sums show no cause. A finding must not return as unexplained when its single calls are pruned, so
+ * the difference stays with a known finding that can have caused it. */
+static void note_sum(struct judge *j, struct difference d, const struct tally *t)
+{
+    enum daily_cause cause = DAILY_UNEXPLAINED;
+    const char *subject = "";
+    if (d.last < after_accepted_days(j))
+        return;
+    if (is_known(j, DAILY_PRICE_FACTOR, "", d.last))
+        cause = DAILY_PRICE_FACTOR;
+    if (t->unexplained > 0 && is_known(j, DAILY_KEY_ELSEWHERE, "", d.last))
+        cause = DAILY_KEY_ELSEWHERE;
+    TALLY_EACH (tally_model, m, t->models) {
+        if (is_known(j, DAILY_WRONG_PRICE, m->name, d.last)) {
+            cause = DAILY_WRONG_PRICE;
+            subject = m->name;
+        }
+    }
+    note(j, d, cause, subject, t->unexplained);
+}
+
 static struct judge_day find_differences(struct judge *j, int first, int last)
 {
     struct tally t;
@@ -94,11 +131,12 @@ static struct judge_day find_differences(struct judge *j, int first, int last)
     note(j, d, DAILY_KEY_ELSEWHERE, "", t.elsewhere);
     TALLY_EACH (tally_model, m, t.models)
         note(j, d, DAILY_WRONG_PRICE, m->name, m->price);
-    /* An accepted difference must not return without its cause when the single calls are pruned. */
-    if (first >= j->in->detailed || last >= after_accepted_days(j))
+    if (first < j->in->detailed)
+        note_sum(j, d, &t);
+    else
         note(j, d, DAILY_UNEXPLAINED, "", t.unexplained);
     tally_close(&t);
-    return (struct judge_day){t.charged, t.billed, t.others};
+    return (struct judge_day){t.charged, t.billed};
 }
 
 static bool is_open_price(const struct judge *j, const struct difference *d)

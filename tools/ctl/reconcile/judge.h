@@ -29,11 +29,12 @@ struct judge_finding {
 };
 
 struct judge_day {
-    int64_t charged, billed, others;
+    int64_t charged, billed;
 };
 
 struct judge_verdict {
-    int first, last; /* the judged days; the caller sets them */
+    int first, last;           /* the judged days; the caller sets them */
+    struct daily_bill earlier; /* the outcome of the last run; the caller sets it */
     enum daily_bill_state state;
     int agrees_through; /* 0: not even the first day agrees */
     struct judge_day days[JUDGE_DAYS];

@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 enum { LONG_CONTEXT = 200001, PRICED_UNITS = 1000000000 };
+enum { ROUNDING_PARTS = 1000 }; /* Sums agree if they differ by at most this part. */
 
 int tally_until(const struct tally_ids *ids, const char *text)
 {
@@ -244,11 +245,36 @@ static void explain_lacking(struct tally *t, const struct balance *b)
         tally_add(&t->unexplained, -b->lacking);
 }
 
+/* Returns the bounds of all models together, as those of one. */
+static struct tally_model all_models(const struct tally *t)
+{
+    struct tally_model all = {0};
+    TALLY_EACH (tally_model, m, t->models) {
+        tally_add(&all.least, m->least);
+        tally_add(&all.most, m->most);
+    }
+    return all;
+}
+
+/* The bill has an alias's calls under their model. They shift its average rates, so its extra tokens
+ * may seem to cost more than the alias lacks. Then only the sum can be trusted. */
+static bool only_names_differ(const struct tally *t, const struct balance *b)
+{
+    const struct tally_model all = all_models(t);
+    return b->extra > 0 && b->lacking > 0 &&
+           llabs(outside(t->billed, all.least, all.most)) <= t->billed / ROUNDING_PARTS;
+}
+
 static void find_causes(struct tally *t)
 {
     TALLY_EACH (tally_model, m, t->models)
         split_difference(m);
     struct balance b = balance_of(t);
+    if (only_names_differ(t, &b)) {
+        TALLY_EACH (tally_model, m, t->models)
+            m->price = 0;
+        return;
+    }
     explain_items(t, &b);
     explain_extra(t, &b);
     explain_lacking(t, &b);
@@ -256,12 +282,10 @@ static void find_causes(struct tally *t)
 
 static void compare_sums(struct tally *t)
 {
-    int64_t least = 0, most = 0;
-    TALLY_EACH (tally_model, m, t->models) {
-        tally_add(&least, m->least);
-        tally_add(&most, m->most);
-    }
-    t->unexplained = outside(t->billed, least, most);
+    const struct tally_model all = all_models(t);
+    t->unexplained = MAX(t->billed - all.most, 0);
+    explain_lacking(t, &(struct balance){.lacking = MAX(all.least - t->billed, 0),
+                                         .unused = all.most - t->billed});
 }
 
 bool tally_open(struct tally *t, const struct tally_input *in, int first, int last)
