@@ -71,6 +71,11 @@ test('F91 nothing is fetched before --connect, which stores only a key that work
             ...args.includes('--base-url') ? [] : ['--base-url', rig.relay]);
         assert.deepEqual([status, cause.test(stderr)], [2, true], stderr);
     }
+    await m.shell('mkdir of-init && touch of-init/node-1.conf');
+    for (const folder of ['of-init', 'of-compose']) {
+        const { stderr } = await rig.connect('openai', '--dir', `${m.home}/${folder}`);
+        assert.match(stderr, /has no node that 'holdfastctl setup' has installed.*compare exported files/);
+    }
     assert.deepEqual([rig.requests.length, (await rig.status()).bill], [0, 'off']);
     const ofCalls = await rig.ctl('reconcile', '--connect', 'openai', '--key-file', m.file('keys/openai'), '--base-url', rig.relay, '--ours', 'key_1');
     assert.match(ofCalls.stderr, /needs an admin key/);
@@ -232,6 +237,7 @@ test('F91 late data are waited for, and a revised day changes its finding', asyn
 test('F91 another key is named, and can be expected', async () => {
     const found = await judge(() => rig.callAround('sk-of-a-script', 'gpt-a'));
     assert.deepEqual([causesOf(found), found.open[0].difference], [['other_key key_3'], '40.00']);
+    assert.match(found.open[0].text, /If a provider of Holdfast has it, connect again with --ours/);
     await rig.alerted([found.open[0].id]);
     await m.shell(found.open[0].command);
     const later = await judge(() => rig.callAround('sk-of-a-script', 'gpt-a'));
@@ -294,14 +300,20 @@ test('F91 a key that has what ours lacks is asked about', async () => {
     assert.deepEqual((await rig.fetch()).open, []);
 });
 
-test('F91 without single calls, sums are compared', async () => {
+test('F91 without single calls, sums are compared, and a finding keeps its id', async () => {
+    const found = await judge(() => rig.callAround('sk-rotated-at-openai', 'gpt-a'));
+    assert.deepEqual(causesOf(found), ['elsewhere']);
     await Promise.all(rig.programs.map((each) => each.end()));
     rig.printed += rig.programs.flatMap(({ lines }) => lines).join('\n');
     appendFileSync(m.file('node.conf'), '[report]\ncalls_mb = 0\n');
     await rig.startPrograms();
     await judge();
     await until('the calls to be pruned', async () => /USAGE_INCOMPLETE/i.test((await rig.ctl('facts')).stderr));
-    assert.deepEqual((await rig.fetch()).open, []);
+    const pruned = await rig.fetch();
+    assert.deepEqual(pruned.open.map(({ id }) => id), [found.open[0].id]);
+    assert.match(pruned.open[0].text, /only sums were compared/);
+    await settle(pruned);
+    await judge();
     await rig.control('account/item?name=credit&nanos=400000000000&key=1&days_ago=2');
     const { open } = await rig.fetch();
     assert.deepEqual(open.map(({ cause }) => cause), ['unexplained']);

@@ -231,9 +231,17 @@ static int open_ledger(struct ctl *c, const struct own_node *node)
     return rv;
 }
 
+/* These two errors are worded for `setup`. A cluster that exists needs other advice. */
 int fetch_open(struct ctl *c, const struct args *a, struct own_node *node)
 {
     const int rv = own_node_find(c, a, node);
+    if (rv != CTL_OK && proto_plain_word("not_set_up|exists", proto_str_of(c->code)).n > 0)
+        return ctl_fail(
+            c, rv, "not_set_up",
+            "%s has no node that 'holdfastctl setup' has installed%s. With a cluster of "
+            "'init', Compose or Kubernetes, compare exported files: "
+            "docs/guides/reconcile.md",
+            node->place.dir, node->place.usual ? place_sudo_hint() : "");
     return rv == CTL_OK ? open_ledger(c, node) : rv;
 }
 

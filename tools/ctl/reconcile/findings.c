@@ -161,11 +161,13 @@ static void word_elsewhere(struct wording *w, const struct judge_finding *f, con
     TALLY_EACH (tally_model, m, t->models)
         if (!most || m->volume > most->volume)
             most = m;
-    proto_text_printf(&w->text,
-                      "Holdfast's key is used elsewhere: it has tokens for $%s that neither calls "
-                      "nor estimates explain, most of them of %s. Rotate the key, unless you know "
-                      "that use.",
-                      dollars(f->size).text, most ? most->name : "no model");
+    proto_text_printf(
+        &w->text,
+        "Holdfast's key is used elsewhere: it has tokens for $%s that neither calls "
+        "nor estimates explain, most of them of %s. If a further provider of Holdfast "
+        "has the key, connect again with --provider for each provider. Otherwise "
+        "rotate the key, unless you know that use.",
+        dollars(f->size).text, most ? most->name : "no model");
 }
 
 static void word_unexplained(const struct writer *r, struct wording *w,
@@ -191,12 +193,19 @@ static void word(const struct writer *r, struct wording *w, const struct judge_f
                  const struct tally *t)
 {
     const struct base_shell_word key = base_shell_word(f->subject);
+    const bool is_of_a_key = f->cause == DAILY_OTHER_KEY || f->cause == DAILY_ROTATED;
+    if (!is_of_a_key && f->example_first < r->in->detailed) {
+        word_unexplained(r, w, f, t);
+        return;
+    }
     switch (f->cause) {
     case DAILY_OTHER_KEY:
-        proto_text_printf(&w->text,
-                          "The key %s has spent $%s around Holdfast. Revoke it, or say that you "
-                          "know its use.",
-                          f->subject, dollars(f->size).text);
+        proto_text_printf(
+            &w->text,
+            "The key %s has spent $%s around Holdfast. If a provider of Holdfast "
+            "has it, connect again with --ours and with --provider for each provider. "
+            "Otherwise revoke it, or say that you know its use.",
+            f->subject, dollars(f->size).text);
         proto_text_printf(&w->command, "reconcile --expect %s", f->id);
         break;
     case DAILY_ROTATED:
