@@ -109,6 +109,23 @@ test('each change of providers is once in the audit log, with the person', async
     assert.deepEqual(await changesAt((await main.getByRole('link', { name: 'Older' }).getAttribute('href')).slice(2)), ['Route changed', 'Provider added']);
 });
 
+test('the audit log reads the older changes of providers only once', async (t) => {
+    const asked = { latest: 0, older: 0 };
+    await page.goto('about:blank');
+    t.after(() => page.unrouteAll());
+    await page.route('**/provider/changes*', (route) => { // In a long trail, the first page can be empty.
+        if (route.request().url().includes('after=')) {
+            asked.older++;
+            return route.continue();
+        }
+        asked.latest++;
+        return route.fulfill({ json: { changes: [], next: 1_000_000 } });
+    });
+    await open('audit', owner);
+    await until('two refreshes', () => asked.latest >= 3);
+    assert.deepEqual([asked.older, (await names())[0]], [1, 'Provider changed']);
+});
+
 test('a key shows the ceiling that binds it, and Models what can be called', async () => {
     await machine.ctl('team', 'create', '--name', 'research');
     await machine.ctl('budget', 'put', '--scope', 'org', '--window', 'monthly', '--limit', '2000', '--update');
