@@ -113,12 +113,23 @@ static int check_bill(struct run *r)
     return CTL_OK;
 }
 
+/* A verdict on only the days after a gap would end the findings of the days before it. */
+static int check_books(struct run *r)
+{
+    if (r->charges.complete <= r->verdict.first)
+        return CTL_OK;
+    return ctl_fail(r->c, CTL_UNAVAILABLE, "gap",
+                    "%s: the node's usage store has a gap on %s. The comparison goes on once the "
+                    "node has closed it. To begin after the gap, use --disconnect, and --connect",
+                    r->account->name, daily_date(r->charges.complete - 1).text);
+}
+
 static void say_waiting(struct run *r)
 {
     struct disk_path text = disk_format("No day can be compared yet. The first is %s, a day after "
                                         "its end, once the provider has it.",
                                         daily_date(r->verdict.first).text);
-    if (r->outcome.first_day == 0)
+    if (r->charges.first_call == 0)
         text =
             disk_format("No day can be compared yet: no call has gone to the provider %s. If the "
                         "edges have another name for it, give --provider with --connect.",
@@ -127,8 +138,27 @@ static void say_waiting(struct run *r)
     r->verdict.state = DAILY_BILL_WAITING;
 }
 
-/* A day is judged 24 hours after its end. The day of the first call is left out, because the key may
- * have been used without Holdfast until then. A waiting account is downloaded, too, to try its key. */
+/* Empty books and an empty bill prove nothing, because both may be the wrong ones. */
+static bool is_idle(const struct run *r)
+{
+    TALLY_EACH (bill_row, row, r->bill.rows)
+        if (row->has_cost && row->cost != 0)
+            return false;
+    return r->charges.first_call == 0;
+}
+
+/* The key may have been used without Holdfast until the first call, or else until the first run. So
+ * the comparison begins on the next day. That day never moves forward, which would end findings. */
+static void find_first_day(struct run *r)
+{
+    int day = today() + 1;
+    if (r->charges.first_call != 0)
+        day = MAX(r->charges.first_call + 1, r->charges.complete);
+    if (r->outcome.first_day == 0 || day < r->outcome.first_day)
+        r->outcome.first_day = day;
+}
+
+/* A day is judged 24 hours after its end. A waiting account is downloaded, too, to try its key. */
 static int compare(struct run *r)
 {
     struct judge_verdict *v = &r->verdict;
@@ -139,17 +169,18 @@ static int compare(struct run *r)
     int rv = charges_read(r->c, &r->account->providers, v->first - 1, &r->charges);
     if (rv != CTL_OK)
         return rv;
-    if (r->outcome.first_day == 0 && r->charges.first_call != 0)
-        r->outcome.first_day = r->charges.first_call + 1;
-    v->first = MAX(v->first, MAX(r->outcome.first_day, r->charges.complete));
-    rv = download_bill(r->c, r->account, MIN(v->first, v->last), v->last, &r->bill);
+    find_first_day(r);
+    v->first = MAX(v->first, r->outcome.first_day);
+    rv = check_books(r);
+    if (rv == CTL_OK)
+        rv = download_bill(r->c, r->account, MIN(v->first, v->last), v->last, &r->bill);
     if (r->bill.refreshed_us != 0)
         v->last = MIN(v->last, (int)(r->bill.refreshed_us / BILL_DAY_US) - 1);
     if (rv == CTL_OK)
         rv = check_bill(r);
     if (rv != CTL_OK)
         return rv;
-    if (r->outcome.first_day == 0 || v->first > v->last) {
+    if (v->first > v->last || is_idle(r)) {
         say_waiting(r);
         return CTL_OK;
     }
@@ -216,6 +247,18 @@ static int fetch_to(struct ctl *c, const struct own_node *node, const struct acc
 int fetch_account(struct ctl *c, const struct own_node *node, const struct account *account)
 {
     return fetch_to(c, node, account, c->json ? NULL : stdout);
+}
+
+/* Open findings stay, so that they do not alert again. The next run is due as after a failure. */
+int fetch_withdraw(struct ctl *c, const struct own_node *node, enum daily_account kind)
+{
+    struct daily_bill outcome = account_outcome(node, kind);
+    if (outcome.state == DAILY_BILL_OFF)
+        return CTL_OK;
+    outcome.state = MAX(outcome.state, DAILY_BILL_WAITING);
+    outcome.agrees_through = 0;
+    outcome.compared_s = MIN(outcome.compared_s, base_wall_us() / 1000000 - DAY_S);
+    return account_publish(c, node, kind, &outcome);
 }
 
 /* ---- the commands ---- */

@@ -27,6 +27,8 @@ int fetch_take_ids(struct ctl *c, const struct args *a, const char *option, stru
 /* Compares one account, publishes the outcome, and reports it. CTL_REFUSED without an error means
  * that a finding is open. */
 int fetch_account(struct ctl *c, const struct own_node *node, const struct account *account);
+/* Withdraws the published agreement. Call it before the account's settings change. */
+int fetch_withdraw(struct ctl *c, const struct own_node *node, enum daily_account kind);
 
 /* Runs `reconcile --fetch`, with --accept and --expect. */
 int fetch_bills(struct ctl *c, const struct args *a);
