@@ -3,8 +3,21 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/typed.h"
+#include "proto/health.h"
+#include "tools/ctl/price/price.h"
+#include "tools/ctl/reconcile/charges.h"
 #include "tools/ctl/reconcile/download.h"
+#include "tools/ctl/reconcile/judge.h"
 #include "tools/ctl/setup/ask.h"
+
+#include <stdlib.h>
+
+enum { PROVIDERS_SHOWN = 8 };
+
+static int today(void)
+{
+    return (int)(base_wall_us() / BILL_DAY_US);
+}
 
 static enum daily_account kind_of(const struct args *a, const char *option)
 {
@@ -115,6 +128,58 @@ static int ask_for_ours(struct ctl *c, struct account *account)
     return rv;
 }
 
+/* ---- the names of providers ---- */
+
+/* A provider that has been removed or renamed is still known by its calls. */
+static int check_provider(struct ctl *c, const struct proto_health *edges, struct tally_id name)
+{
+    char room[CTL_ERROR_MAX / 2];
+    struct proto_text names = proto_text_over(room, sizeof room);
+    struct charges charges;
+    for (unsigned i = 0; i < edges->n; i++) {
+        if (strcmp(edges->providers[i].name, name.text) == 0)
+            return CTL_OK;
+        price_add_name(&names, edges->providers[i].name, i, PROVIDERS_SHOWN);
+    }
+    const struct tally_ids only = {{name}, 1};
+    const int rv = charges_read(c, &only, today() - 1 - JUDGE_DAYS, &charges);
+    base_buf_close(&charges.rows);
+    if (rv != CTL_OK || charges.first_call != 0)
+        return rv;
+    return ctl_fail(c, CTL_USAGE, "provider",
+                    "no edge has the provider %s, and no recent call has gone to it: give "
+                    "--provider NAME. The edges have %s",
+                    name.text, room);
+}
+
+/* While no edge reports a provider, any name is taken. A wrong one then gives a finding. */
+static int check_providers(struct ctl *c, const struct tally_ids *providers)
+{
+    struct proto_health *edges = calloc(1, sizeof *edges);
+    if (!edges)
+        return ctl_fail(c, CTL_USAGE, "memory", "no memory");
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_edges, NULL);
+    while (ctl_next(&at))
+        proto_health_add(edges, &at.row.edges);
+    int rv = ctl_done(&at);
+    for (unsigned i = 0; rv == CTL_OK && edges->n > 0 && i < providers->n; i++)
+        rv = check_provider(c, edges, providers->e[i]);
+    free(edges);
+    return rv;
+}
+
+/* The stored names stay, unless others are given. */
+static int take_providers(struct ctl *c, const struct args *a, struct account *account)
+{
+    if (account->providers.n > 0 && !args_given(a, "provider"))
+        return CTL_OK;
+    account->providers.n = 0;
+    int rv = fetch_take_ids(c, a, "provider", &account->providers);
+    if (rv == CTL_OK && account->providers.n == 0)
+        rv = account_add_id(c, &account->providers, account->name, TALLY_FOR_EVER);
+    return rv == CTL_OK ? check_providers(c, &account->providers) : rv;
+}
+
 /* ---- the commands ---- */
 
 static int take_settings(struct ctl *c, const struct args *a, struct account *account)
@@ -122,12 +187,8 @@ static int take_settings(struct ctl *c, const struct args *a, struct account *ac
     int rv = CTL_OK;
     if (args_given(a, "base-url") || !account->base_url[0])
         rv = download_set_url(c, account, args_text(a, "base-url"));
-    if (args_given(a, "provider"))
-        account->providers.n = 0;
     if (rv == CTL_OK)
-        rv = fetch_take_ids(c, a, "provider", &account->providers);
-    if (rv == CTL_OK && account->providers.n == 0)
-        rv = account_add_id(c, &account->providers, account->name, TALLY_FOR_EVER);
+        rv = take_providers(c, a, account);
     if (rv == CTL_OK)
         rv = fetch_take_ids(c, a, "ours", &account->ours);
     if (rv == CTL_OK)
@@ -137,7 +198,7 @@ static int take_settings(struct ctl *c, const struct args *a, struct account *ac
 
 static int try_key(struct ctl *c, const struct account *account)
 {
-    const int yesterday = (int)(base_wall_us() / BILL_DAY_US) - 1;
+    const int yesterday = today() - 1;
     struct download_bill bill = {0};
     const int rv = download_bill(c, account, yesterday, yesterday, &bill);
     base_buf_close(&bill.rows);
@@ -163,6 +224,8 @@ int connect_account(struct ctl *c, const struct args *a)
         rv = try_key(c, &account);
     if (rv == CTL_OK)
         rv = own_node_start_timer(c, &node);
+    if (rv == CTL_OK)
+        rv = fetch_withdraw(c, &node, account.kind);
     if (rv == CTL_OK)
         rv = account_save(c, &node, &account);
     if (rv == CTL_OK) {
