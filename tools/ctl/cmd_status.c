@@ -336,7 +336,7 @@ const struct args_command cmd_status = {
         "backup is the worst state of the nodes' daily jobs. last_backup and audited_until are the "
         "latest times of any node. audit is none, clean (drift 0) or differs. bill is the worst "
         "outcome of 'reconcile --fetch', and bill_agrees_through the last day before any open "
-        "finding.\n\n"
+        "finding. Both cover only the last 30 days.\n\n"
         "lost_edges lists the edges of the last hours that stopped without signing off. They are "
         "no fault.\n\n"
         "attention lists what is wrong, since when, and what to do. all_well and --strict cover "
