@@ -37,18 +37,35 @@ void exchange_count_provisional(const struct edge_exchange *x)
              BASE_S("provider", x->request.route->provider->name), BASE_S("hint", hint), NULL);
 }
 
+/* Returns the model that the client has probably meant, if that is served. Else it returns NULL. */
+static const char *meant_model(const struct edge_exchange *x)
+{
+    const struct edge_request *r = &x->request;
+    if (r->alias != NULL || !r->route->wild) /* The configuration has this name. */
+        return NULL;
+    const char *meant = edge_like_spelling(x->ctx->prices, r->call.model);
+    if (meant == NULL || edge_targets_route(r->targets, meant) == NULL)
+        return NULL;
+    return meant;
+}
+
 void exchange_refuse_unpriced(struct edge_exchange *x)
 {
     struct edge_error *e = &x->error;
     const char *own = x->request.call.model, *other = x->request.route->price_model;
     const bool two = other[0] != '\0' && strcmp(own, other) != 0;
     const struct edge_like like = edge_like_find(x->ctx->prices, x->request.route, own);
+    const char *meant = meant_model(x);
     edge_error_set(e, e->status, e->type, e->code,
-                   "The model '%s'%s%s%s has no price and cannot be budgeted. GET /v1/models lists "
-                   "the models that have one. The operator can add one: holdfastctl price set %s "
-                   "--like %s, with --input DOLLARS --output DOLLARS (per million tokens) if they "
-                   "differ. Or get today's prices: holdfastctl price update",
-                   own, two ? " (its price_model: '" : "", two ? other : "", two ? "')" : "",
+                   "The model '%s'%s%s%s has no price and cannot be budgeted.", own,
+                   two ? " (its price_model: '" : "", two ? other : "", two ? "')" : "");
+    if (meant != NULL)
+        edge_error_add(e, " Did you mean '%s'?", meant);
+    edge_error_add(e,
+                   " GET /v1/models lists the models that have one. To add a price, run on the "
+                   "server: holdfastctl price set %s --like %s, with --input DOLLARS --output "
+                   "DOLLARS (per million tokens) if they differ. Or get today's prices: "
+                   "holdfastctl price update",
                    base_shell_word(like.name).text,
                    base_shell_word(like.row != NULL ? like.row->model : "SIMILAR_MODEL").text);
     e->param = "model";

@@ -3,7 +3,11 @@
  */
 #include "edge/mirror/like.h"
 
+#include "proto/base/str.h"
 #include "proto/family.h"
+
+/* A misspelt name has at most so many wrong letters, and at most one in three. */
+enum { TYPOS_MAX = 2 };
 
 /* Prices for searches or for the cache alone do not limit what a model is used for. */
 static bool is_free(const struct edge_price *row)
@@ -69,4 +73,34 @@ struct edge_like edge_like_find(const struct edge_prices *prices, const struct e
             return like;
     }
     return edge_like_of(prices, provider, model);
+}
+
+static bool have_same_digits(const char *a, const char *b)
+{
+    static const char digits[] = "0123456789";
+    for (;; a++, b++) {
+        a += strcspn(a, digits);
+        b += strcspn(b, digits);
+        if (*a != *b || *a == '\0')
+            return *a == *b;
+    }
+}
+
+const char *edge_like_spelling(const struct edge_prices *prices, const char *name)
+{
+    const size_t n = strlen(name);
+    size_t least = MIN(n / 3, (size_t)TYPOS_MAX) + 1;
+    const char *best = NULL;
+    const struct edge_price *row;
+    for (uint32_t i = 0; (row = edge_prices_at(prices, i)) != NULL; i++) {
+        const size_t other = strlen(row->model);
+        if (MAX(n, other) - MIN(n, other) >= least || !have_same_digits(name, row->model))
+            continue;
+        const size_t distance = base_distance(name, row->model);
+        if (distance > 0 && distance < least) {
+            least = distance;
+            best = row->model;
+        }
+    }
+    return best;
 }

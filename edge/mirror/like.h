@@ -31,5 +31,8 @@ struct edge_like edge_like_of(const struct edge_prices *prices, const char *prov
  * result's `name` points to the name that was used. */
 struct edge_like edge_like_find(const struct edge_prices *prices, const struct edge_route *route,
                                 const char *model);
+/* Returns the priced model that `name` most likely misspells, or NULL if there is none. It has the
+ * same digits, because another version or size is another model. */
+const char *edge_like_spelling(const struct edge_prices *prices, const char *name);
 
 #endif
