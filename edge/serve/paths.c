@@ -126,6 +126,18 @@ static const struct unserved *find_unserved(const char *path)
     return NULL;
 }
 
+/* OpenAI's clients need a base URL with /v1, and Anthropic's need one without it. */
+static const char *base_url_advice(const char *path)
+{
+    char longer[EDGE_PATH_BYTES];
+    if (strncmp(path, "/v1/v1/", strlen("/v1/v1/")) == 0)
+        return " Remove /v1 from the base URL: this client adds it.";
+    if (snprintf(longer, sizeof longer, "/v1%s", path) < EDGE_PATH_BYTES &&
+        (edge_dialect_find(longer) != NULL || strcmp(path, "/models") == 0))
+        return " Add /v1 to the base URL.";
+    return "";
+}
+
 static void refuse_path(struct edge_context *ctx, struct http_request *req, const char *path)
 {
     char served[EDGE_ERROR_MESSAGE];
@@ -152,8 +164,8 @@ static void refuse_path(struct edge_context *ctx, struct http_request *req, cons
                        "dashboard.");
     else
         edge_error_set(&error, 404, "invalid_request_error", "unknown_url",
-                       "Unknown request URL: %s %.256s. Served are POST %s, and GET /v1/models.%s",
-                       http_request_method_name(req), path, served,
+                       "Unknown request URL: %s %.256s.%s Served are POST %s, and GET /v1/models.%s",
+                       http_request_method_name(req), path, base_url_advice(path), served,
                        strncmp(path, "/v1/", 4) == 0
                            ? ""
                            : " GET /readyz tells whether calls are served. For the dashboard, "
