@@ -204,6 +204,13 @@ test('calls_follow_prints_each_call_once_and_in_order', async (t) => {
     assert.match((await acme.tryCtl('calls', '--follow', '--month', 'this')).stderr, /--follow takes no/);
 });
 
+test('an_answer_that_ran_out_of_money_is_not_blamed_on_the_provider', async () => {
+    const { api_key: key } = await beta.ctl('key', 'create', '--label', 'short', '--budget', '0.002');
+    await post(cluster.edgeUrl(1), key, chat(MODEL, { max_tokens: undefined, metadata: { mock_tokens: '16000' } }));
+    await until('the call to be listed', async () => (await beta.ctl('calls', '--failed', '--key', 'short')).calls.length === 1);
+    assert.match(await screen('calls --failed --key short', beta.local), /402 .*\s+Holdfast cut the answer off when its money ran out$/m);
+});
+
 test('before_setup_each_command_says_so', async (t) => {
     const cwd = temporary(t);
     const env = { HOLDFAST_CTL_CONF: 'ctl.conf', HOLDFAST_SESSION_FILE: `${cwd}/session`, HOLDFAST_API_KEY: '', HOLDFAST_URL: '' };
