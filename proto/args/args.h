@@ -96,7 +96,8 @@ struct args_command {
 };
 
 /* A command or "--option" that people try although the program lacks it. Words of the command
- * line may stand before it, as in "key show" and "key set --budget". */
+ * line may stand before it, as in "key show" and "key set --budget". A "*" stands for any
+ * command that resembles none of its group. */
 struct args_elsewhere {
     const char *word; /* NULL ends a table */
     const char *advice;

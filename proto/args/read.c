@@ -313,6 +313,8 @@ static int unknown_command(const struct args *a, const char *word)
         near.best = s.replacement;
     if (near.best && near.best[0]) /* No word replaces one that is only in the wrong place. */
         return args_refuse(a, "unknown command: %s (did you mean %s?)", word, near.best);
+    if (advice_for(a, "*"))
+        return args_refuse(a, "unknown command: %s (%s)", word, advice_for(a, "*"));
     return args_refuse(a, "unknown command: %s", word);
 }
 

@@ -32,7 +32,9 @@ test('F67_common_mistakes_are_told_the_next_step', async (t) => {
     await m.setup(...FREE_PORTS);
     const ctl = (...args) => attempt(m, 'holdfastctl', ...args).then(({ stdout, stderr }) => stdout + stderr);
     for (const [words, advice] of [['reload', /systemctl reload holdfast-edge/], ['restore', /holdfast-ledger restore/],
-        ['provider add', /NAME is missing/], ['status --dir x', /--config/]]) {
+        ['provider add', /NAME is missing/], ['status --dir x', /--config/], ['spend', /'usage' adds up/],
+        ['invite bob@example.com', /member invite ADDRESS/], ['invite lst', /holdfastctl invite list/],
+        ['budgets', /holdfastctl budget list\n/], ['keys --all', /holdfastctl key list --all\n/], ['reconcile', /--connect openai[^]*--fetch/]]) {
         assert.match(await ctl(...words.split(' ')), advice);
     }
     for (const said of await Promise.all([['status'], ['key', 'list']].map((words) => ctl(...words, '--config', m.dir, '--timeout', '1')))) {

@@ -56,6 +56,7 @@ static const struct args_alias aliases[] = {
     {"create", "put"}, {"delete", "revoke"}, {"delete", "remove"}, {0}};
 
 #define BUDGET_OF(scope) "use 'budget put --update --scope " scope " --subject NAME --limit DOLLARS'"
+#define SPEND "'usage' adds up the spend, and 'budget list' shows what is left"
 static const struct args_elsewhere elsewhere[] = {
     {"start", "use 'systemctl start holdfast-ledger holdfast-edge', or 'holdfastctl run'"},
     {"stop", "use 'systemctl stop holdfast-edge holdfast-ledger', or end 'holdfastctl run'"},
@@ -72,6 +73,9 @@ static const struct args_elsewhere elsewhere[] = {
     {"key rename", "use 'key set NAME --label NEW'"},
     {"team rename", "use 'team set NAME --name NEW'"},
     {"balance", "'budget list' shows what is left, and 'org show' the accounts"},
+    {"spend", SPEND},
+    {"cost", SPEND},
+    {"invite *", "to invite somebody, use 'holdfastctl member invite ADDRESS'"},
     {"user", "people are members: see 'holdfastctl member --help'"},
     {"run --budget", "to run a program under a budget, use holdfast-run"},
     {"key set --budget", BUDGET_OF("key")},

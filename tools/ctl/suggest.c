@@ -358,6 +358,14 @@ static void follow_verb(struct line l, const char *typed, const char *const *arg
         offer_help(&l, out);
 }
 
+/* A plural without a verb, as `keys`, asks for the list. */
+static bool asks_for_list(const struct args_command *group, const char *noun)
+{
+    const size_t n = strlen(group->name);
+    return group->commands != NULL && strncmp(noun, group->name, n) == 0 &&
+           strcmp(noun + n, "s") == 0;
+}
+
 /* The first word is wrong. It is a verb in `create team`, and a misspelt noun in `teams list`. */
 static void follow_noun(struct line l, const char *const *words, struct args_suggestion *out)
 {
@@ -377,6 +385,8 @@ static void follow_noun(struct line l, const char *const *words, struct args_sug
     l = with_command(l, group, noun);
     if (is_command_word(&l, verb))
         follow_verb(l, verb, words + 2, out);
+    else if (!verb_is_first && asks_for_list(group, noun))
+        follow_verb(l, "list", words + 1, out);
     else if (verb_is_first || !offer(l, words + 1, out))
         offer_help(&l, out);
 }

@@ -77,8 +77,8 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct proto_command *command)
         if (!yyjson_mut_obj_get(c->request, lookup.what))
             (void)fprintf(stderr, "To use the existing %s instead, give --update.\n", lookup.what);
         (void)fprintf(stderr,
-                      "Another %s is called '%.*s'. Commands will need the %s to tell them apart. "
-                      "Go on? [y/N] ",
+                      "Another %s is called '%.*s'.\n"
+                      "Commands will need the %s to tell them apart. Go on? [y/N] ",
                       lookup.what, (int)name.n, name.p, kind == ADMIN_UUID ? "UUID" : "number");
         return says_yes() ? CTL_OK : ctl_fail(c, CTL_REFUSED, "cancelled", "nothing was changed");
     }

@@ -167,6 +167,10 @@ static int compare_files(struct ctl *c, const struct args *a)
                           .bill = &bill,
                           .now_us = base_wall_us(),
                           .tolerance_ppm = args_number(a, "tolerance")};
+    if (!args_given(a, "provider") && a->n_operands == 0)
+        return ctl_fail(
+            c, CTL_USAGE, "usage",
+            "--provider NAME is missing, or give --connect openai|anthropic, or --fetch");
     if (!args_given(a, "provider"))
         return ctl_fail(c, CTL_USAGE, "usage", "--provider NAME is missing");
     if (a->n_operands == 0)

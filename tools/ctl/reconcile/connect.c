@@ -57,7 +57,8 @@ static int take_key(struct ctl *c, const struct args *a, struct account *account
     account_close(account);
     if (!ask_is_possible())
         return ctl_fail(c, CTL_USAGE, "usage", "without a terminal, --connect needs --key-file");
-    const struct disk_path question = disk_format("An admin key of %s", account->name);
+    const struct disk_path question =
+        disk_format("An admin key of %s (it is not shown)", account->name);
     int rv = CTL_OK;
     while (rv == CTL_OK && !account->key[0])
         rv = ask_line(c,
@@ -105,6 +106,7 @@ static int choose_keys(struct ctl *c, struct choice *choice)
     int rv = CTL_OK;
     if (choice->keys.end == 0)
         return ctl_fail(c, CTL_USAGE, "usage", "the account lists no API key: give --ours ID");
+    disk_print(stderr, "The account has these API keys:\n");
     TALLY_EACH (bill_entry, key, choice->keys)
         disk_print(stderr, "%3u  %s  %s  %s\n", ++number, key->id, key->hint, key->name);
     if (!ask_is_possible())

@@ -338,7 +338,7 @@ static void say_clients(yyjson_mut_val *out)
 static void say_dashboard(const struct setup *s, yyjson_mut_val *out)
 {
     if (setup_text(out, "owner_link")[0]) {
-        say("\nThe dashboard. This link makes %s its owner. It works once, within 7 days:\n  %s\n",
+        say("\nThe dashboard. This link makes %s its owner.\nIt works once, within 7 days:\n  %s\n",
             setup_text(out, "owner"), setup_text(out, "owner_link"));
         return;
     }
