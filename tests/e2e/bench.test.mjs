@@ -122,7 +122,7 @@ test('no_bar_is_met_without_its_measurement', async () => {
 test('no_comparison_is_met_without_both_of_its_rows', async () => {
     const good = { per_second: 50_000, per_cpu_second: 2, failed: 0, kb: 1, gb_a_day: 0, reserve_p50: 1, rise: 1 };
     const worse = { per_second: 20_000, per_cpu_second: 1, failed: 0, kb: 4, gb_a_day: 1, reserve_p50: 4, rise: 4 };
-    const endings = { agent: ['', ', redacted'], small: [''], streams: [''], cycles: [''], neighbours: [''], offered: [', 1000'], quiet: [', 1', ', used', ', idle'] };
+    const endings = { agent: ['', ', redacted', ', translated'], small: [''], streams: [''], cycles: [''], neighbours: [''], offered: [', 1000'], quiet: [', 1', ', used', ', idle'] };
     async function met(scenario, ours, theirs) {
         const rows = endings[scenario].flatMap((end) => [[`holdfast${end}`, [ours]], [`c5cb549${end}`, theirs ? [theirs] : []]]);
         return (await judged(scenario, Object.fromEntries(rows))).met;
