@@ -52,7 +52,7 @@ struct daily_finding {
 struct daily_bill {
     enum daily_bill_state state;
     bool refused;                  /* The provider has refused the reporting key at the last try. */
-    int first_day, agrees_through; /* the first whole day with calls; 0: there is none */
+    int first_day, agrees_through; /* The comparison begins on first_day. 0 means none. */
     int64_t compared_s,
         tried_s; /* Until the first success, compared_s is the day before the first try. */
     struct daily_finding findings[DAILY_BILL_FINDINGS];

@@ -46,7 +46,8 @@ static struct daily_bill bill_of(const struct survey_node *nodes, unsigned n, un
         if (!is_accepted(nodes, n, account, bill.findings[k].id))
             bill.findings[open++] = bill.findings[k];
     bill.n_findings = open;
-    if (bill.state != DAILY_BILL_OFF && (bill.refused || age_s > DAILY_BILL_OVERDUE_DAYS * DAY_S))
+    const bool is_overdue = age_s > (int64_t)DAILY_BILL_OVERDUE_DAYS * DAY_S;
+    if (bill.state != DAILY_BILL_OFF && (bill.refused || is_overdue))
         bill.state = DAILY_BILL_FAILING;
     else if (bill.state == DAILY_BILL_DIFFERS && open == 0)
         bill.state =

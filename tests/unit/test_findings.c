@@ -129,11 +129,12 @@ static void begin_month(unsigned seed, struct fault fault)
         char name[PROTO_NAME_MAX];
         (void)snprintf(name, sizeof name, "openai/%s", names[model]);
         struct proto_price row = {.model = proto_str_of(name)};
-        for (uint8_t class = 0; class <= PROTO_CLASS_batch; class += PROTO_CLASS_batch)
+        for (unsigned class = 0; class <= PROTO_CLASS_batch; class += PROTO_CLASS_batch)
             for (unsigned i = 0; i < TALLY_KINDS; i++) {
                 const unsigned kind = (TALLY_KINDS - i) % TALLY_KINDS; /* in the order of units */
-                row.points.e[row.points.n++] = (struct proto_point){
-                    class, (uint8_t)units[kind], 0, nanos[model][kind] * DOLLAR / (class ? 2 : 1)};
+                row.points.e[row.points.n++] =
+                    (struct proto_point){(uint8_t)class, (uint8_t)units[kind], 0,
+                                         nanos[model][kind] * DOLLAR / (class ? 2 : 1)};
             }
         assert_int_equal(prices_put(&w.catalogue, &row), 0);
     }
@@ -234,7 +235,7 @@ static void F91_a_wrong_price_is_found_with_its_kind_of_token(void **state)
         assert_string_equal(c.row, "openai/gpt-b");
         assert_int_equal(c.charged_ppm, PROTO_FACTOR_ONE);
         assert_true(correction_is_close(c.billed_ppm[TALLY_INPUT], PROTO_FACTOR_ONE));
-        assert_true(correction_is_close(c.billed_ppm[TALLY_OUTPUT], 2 * PROTO_FACTOR_ONE));
+        assert_true(correction_is_close(c.billed_ppm[TALLY_OUTPUT], (int64_t)2 * PROTO_FACTOR_ONE));
         tally_close(&t);
     }
 }

@@ -163,7 +163,7 @@ static void name_budget(struct line *l)
         add(l, "--scope");
         add(l, "org");
     } else if (l->intent == CHANGE && *first != NULL && **first != '-') {
-        memmove(first + 1, first, (l->n - l->n_path + 1) * sizeof *first);
+        memmove((void *)(first + 1), (const void *)first, (l->n - l->n_path + 1) * sizeof *first);
         *first = "--budget";
         l->n++;
     } else if (l->intent == CHANGE) {

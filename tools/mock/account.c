@@ -11,7 +11,7 @@
 enum { SEARCH_NANOS = 10000000 }; /* $0.01 */
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static struct mock_account account = {.lag_s = 6 * MOCK_HOUR_S};
+static struct mock_account account = {.lag_s = (int64_t)6 * MOCK_HOUR_S};
 static struct price {
     char model[MOCK_NAME_MAX];
     int64_t in_nanos, out_nanos;

@@ -54,7 +54,9 @@ static const char *decode(const char *p, const char *ends, char out[MOCK_NAME_MA
 {
     size_t n = 0;
     for (; *p && !strchr(ends, *p); p++) {
-        char c = *p == '+' ? ' ' : *p;
+        char c = *p;
+        if (c == '+')
+            c = ' ';
         if (*p == '%' && isxdigit((unsigned char)p[1]) && isxdigit((unsigned char)p[2])) {
             c = (char)strtol((char[]){p[1], p[2], '\0'}, NULL, 16);
             p += 2;
@@ -132,7 +134,8 @@ static const char *read_range(struct report *r)
         return "starting_at, ending_at and time_bucket_width=1d are required";
     r->start_s = start_us / 1000000;
     r->end_s = end_us / 1000000;
-    return r->end_s - r->start_s > RANGE_DAYS * MOCK_DAY_S ? "the range exceeds 31 days" : NULL;
+    return r->end_s - r->start_s > (int64_t)RANGE_DAYS * MOCK_DAY_S ? "the range exceeds 31 days"
+                                                                    : NULL;
 }
 
 static const char *read_query(struct report *r)

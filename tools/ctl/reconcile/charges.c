@@ -52,7 +52,7 @@ static int sum_order(const void *left, const void *right)
 /* Returns false if memory runs out. */
 static bool add(struct reading *r, const struct sum *more)
 {
-    struct sum **found = tfind(more, &r->sums, sum_order);
+    struct sum **found = (struct sum **)tfind(more, &r->sums, sum_order);
     if (!found) {
         struct sum *copy = malloc(sizeof *copy);
         if (copy && tsearch(memcpy(copy, more, sizeof *copy), &r->sums, sum_order))

@@ -20,22 +20,20 @@ enum {
 
 static const struct report {
     enum daily_account account;
-    const char *path, *query;
     bool is_ours; /* It is filtered by our keys. */
+    const char *path, *query;
 } reports[] = {
-    {DAILY_OPENAI, "organization/costs", "limit=7&group_by[]=api_key_id&group_by[]=line_item",
-     false},
-    {DAILY_OPENAI, "organization/usage/completions",
-     "limit=31&group_by[]=model&group_by[]=service_tier&group_by[]=batch", true},
-    {DAILY_OPENAI, "organization/usage/embeddings", "limit=31&group_by[]=model", true},
-    {DAILY_ANTHROPIC, "organizations/analytics/cost",
+    {DAILY_OPENAI, false, "organization/costs",
+     "limit=7&group_by[]=api_key_id&group_by[]=line_item"},
+    {DAILY_OPENAI, true, "organization/usage/completions",
+     "limit=31&group_by[]=model&group_by[]=service_tier&group_by[]=batch"},
+    {DAILY_OPENAI, true, "organization/usage/embeddings", "limit=31&group_by[]=model"},
+    {DAILY_ANTHROPIC, false, "organizations/analytics/cost",
      "beta=true&limit=1000&group_by[]=api_key_id&group_by[]=model&group_by[]=cost_type"
-     "&group_by[]=token_type",
-     false},
-    {DAILY_ANTHROPIC, "organizations/analytics/usage",
+     "&group_by[]=token_type"},
+    {DAILY_ANTHROPIC, true, "organizations/analytics/usage",
      "beta=true&limit=1000&group_by[]=model&group_by[]=service_tier&group_by[]=context_window"
-     "&group_by[]=inference_geo&group_by[]=speed",
-     true},
+     "&group_by[]=inference_geo&group_by[]=speed"},
 };
 
 struct download {

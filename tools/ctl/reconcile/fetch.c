@@ -376,7 +376,7 @@ static bool is_due(const struct own_node *node, enum daily_account kind)
     if (last.tried_s > now_s)
         return true;
     return last.compared_s / DAY_S < now_s / DAY_S &&
-           now_s - last.tried_s >= FETCH_RETRY_HOURS * HOUR_S;
+           now_s - last.tried_s >= (int64_t)FETCH_RETRY_HOURS * HOUR_S;
 }
 
 /* An operator may have deleted the key's file. Then the outcome must not become overdue. */

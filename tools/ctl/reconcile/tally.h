@@ -87,8 +87,8 @@ enum tally_kind tally_kind_of(unsigned unit);
 
 /* Declares `item`, and loops over an array of `struct type` in a base_buf. */
 #define TALLY_EACH(type, item, buf)                                                                \
-    for (struct type *item = (void *)(buf).base; item && (char *)item < (buf).base + (buf).end;    \
-         item++)
+    for (struct type * (item) = (void *)(buf).base;                                                \
+         (item) && (char *)(item) < (buf).base + (buf).end; (item)++)
 
 /* Figures saturate far above any real one, so that no bill can cause an overflow. */
 static inline int64_t tally_bounded(__int128 n)
