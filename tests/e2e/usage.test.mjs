@@ -38,7 +38,7 @@ const refusal = async (...args) => (await acme.tryCtl(...args)).json.error?.code
 const status = async (n) => (await cluster.ctl('status')).nodes[n - 1];
 const has = (row, wanted) => assert.deepEqual(Object.fromEntries(Object.keys(wanted).map((name) => [name, row[name]])), wanted);
 
-const page = ['export', 'reports'].map((name) => readFileSync(join(root, `docs/guides/${name}.md`), 'utf8')).join('');
+const page = readFileSync(join(root, 'docs/guides/reports.md'), 'utf8');
 const documented = (words) => [...page.matchAll(/^```\w+\n([^]*?)^```$/gm)].find((block) => block[1].includes(words))[1];
 const rebuildNode1 = documented('holdfast-replay').replaceAll(/ \/\S*\/node\b/g, ' data/node-1');
 assert.doesNotMatch(rebuildNode1, / \//, 'it removes nothing outside the folder of the cluster');
@@ -119,12 +119,13 @@ test('F36_an_org_sees_its_own_usage_and_a_key_none', async () => {
 
 test('F40_the_documented_reports_run_and_no_name_is_a_formula', async () => {
     await call({ user: FORMULA });
-    const printed = await shell(documented('--since 7d --csv'), { HOLDFAST_ORG: 'acme' });
+    assert.match(await shell(documented('--since 7d --csv'), { HOLDFAST_ORG: 'acme' }), /^email,member,spent,cost,fee,/m);
+    const printed = await shell('holdfastctl usage --org acme --by customer --since 7d --csv');
     assert.match(printed, /^customer,spent,cost,fee,/m);
     assert.ok(printed.includes('\n"\'=HYPERLINK(""x""),;\'@y",0.0000'), printed);
     const { admin_token: token } = await acme.ctl('token', 'create', '--label', 'finance', '--role', 'viewer');
     const get = (more) => fetch(cluster.made.web + /`GET (\S+)`/.exec(page)[1] + more, { headers: { authorization: `Bearer ${token}` } });
-    assert.equal(await (await get('')).text(), await shell('holdfastctl usage --org acme --by customer --csv'));
+    assert.equal(await (await get('')).text(), await shell('holdfastctl usage --org acme --by member --csv'));
     assert.equal((await get(`&org=${poor.org}`)).status, 403);
     assert.match(await shell('holdfastctl calls --org acme --event adjusted --csv'), /,-0\.000000007,/);
 });

@@ -12,7 +12,7 @@ export async function startDemo(t, moreEnv = {}) {
     const stop = () => run(join(top, 'tools/quickstart'), ['--stop'], { env: { HOLDFAST_DEMO_BIN: '' }, deadlineMs: 240_000 });
     t.after(stop); // This must happen before the folder is deleted.
     const top = join(temporary(t), 'a clone');
-    for (const path of ['tools/quickstart', 'tools/demo']) {
+    for (const path of ['tools/quickstart', 'tools/demo', 'tools/packaging']) {
         cpSync(join(root, path), join(top, path), { recursive: true });
     }
     const { stdout: output } = await run(join(top, 'tools/quickstart'), ['--keep'], { env, deadlineMs: 240_000 });
