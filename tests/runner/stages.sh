@@ -17,7 +17,8 @@ light=(-DCMAKE_BUILD_TYPE=None '-DCMAKE_C_FLAGS=-Og -g1 -pipe -Dyyjson_inline=in
 # Most of this stage's time is its build, so it has a light one. The compiler's warnings depend on the
 # flags, and only those of a release are errors.
 stage_main() {
-    local files programs=main repeated='^replay[.](damage|scratch|bench)'
+    local files programs=main repeated='^(replay[.](damage|scratch|bench|backups)|unit[.]core_random)'
+    local -x HOLDFAST_CASES=chat.case,messages.case,responses.case,gemini.case,broken.case,last-money.case
     build main "${light[@]}" -DHOLDFAST_ALL_TESTS=OFF -DHOLDFAST_WERROR=OFF || return
     slots=$(($(nproc) + 1)) HOLDFAST_SIM_BRIEF=1 run_ctest main main -E "$mutants|$repeated"
     mapfile -t files < <(awk '/^[^#].* main( |$)/ { print "tests/" $1 ".test.mjs" }' tests/schedule.txt)
