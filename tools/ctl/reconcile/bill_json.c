@@ -153,7 +153,7 @@ static void read_line_item(const char *item, struct bill_row *row)
     bill_copy_text(row->model, sizeof row->model, name);
 }
 
-/* Says whose a cost is, and what it is for. */
+/* Reads which API key has caused a cost, and which item was billed. */
 static void read_cost_group(yyjson_val *group, struct bill_row *row)
 {
     bill_copy_text(row->key, sizeof row->key, text_of(get(group, "api_key_id")));

@@ -111,7 +111,8 @@ static bool take_adjustment(struct reading *r, const struct proto_call_row *f)
     return add(r, &sum);
 }
 
-/* The cost of a correction is what it adds to an assumed call, which stays as an upper bound. */
+/* Adds one call to the sums. A correction counts only with what it adds to an assumed call,
+ * because the assumed charge still serves as an upper bound. */
 static bool take_fact(struct reading *r, const union admin_row *row)
 {
     const struct proto_call_row *f = &row->facts;

@@ -302,7 +302,8 @@ int fetch_take_ids(struct ctl *c, const struct args *a, const char *option, stru
     return rv;
 }
 
-/* A finding counts as known if it is published, or if the published ones are not all. */
+/* Checks that `id` names a published finding. A full list may have left findings out, so then any
+ * id of that account passes. */
 static int check_accepted(struct ctl *c, const struct own_node *node, const char *id)
 {
     for (enum daily_account kind = 0; kind < DAILY_ACCOUNTS; kind++) {

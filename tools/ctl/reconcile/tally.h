@@ -50,7 +50,7 @@ struct tally_input {
 };
 
 struct tally_model {
-    char name[PROTO_NAME_MAX + 1];      /* from bill_plain_model() */
+    char name[PROTO_NAME_MAX + 1];      /* The name has no provider and no date. */
     const struct tally_charge *largest; /* It names the catalogue's row; NULL: there is no call. */
     int64_t billed[TALLY_KINDS], billed_tokens[TALLY_KINDS];
     int64_t listed[TALLY_KINDS]; /* the billed tokens at the prices of today's catalogue */
