@@ -27,10 +27,10 @@ static void keep(struct edge_web_config *web, X509 *ca)
     unsigned n;
     char *pem;
     BIO *out = BIO_new(BIO_s_mem());
-    if (out != NULL && PEM_write_bio_X509(out, ca) == 1 &&
+    if (out != NULL && PEM_write_bio_X509(out, ca) == 1 && BIO_write(out, "", 1) == 1 &&
         X509_digest(ca, EVP_sha256(), digest, &n) == 1) {
-        const long length = BIO_get_mem_data(out, &pem);
-        web->api_ca = strndup(pem, (size_t)length);
+        (void)BIO_get_mem_data(out, &pem);
+        web->api_ca = strdup(pem);
         struct proto_text t = proto_text_over(web->api_ca_sha256, sizeof web->api_ca_sha256);
         for (unsigned i = 0; i < n; i++)
             proto_text_printf(&t, "%s%02X", i > 0 ? ":" : "", digest[i]);
