@@ -9,7 +9,7 @@ import { HOLDFAST, setStage } from '../lib/stage.mjs';
 import { figure } from '../lib/table.mjs';
 
 const INTERVAL_MS = 50;
-const SHARE = { portkey: 0.5, litellm: 0.1 }; // of the streams. These keep them busy, and more would take long to open
+const SHARE = { portkey: 0.5, litellm: 0.04 }; // of the streams. These keep them busy; with more, a slow machine never opens the last
 
 export default {
     name: 'streams',
