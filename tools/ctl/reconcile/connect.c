@@ -124,7 +124,8 @@ static int ask_for_ours(struct ctl *c, struct account *account)
     if (rv == CTL_OK)
         rv = choose_keys(c, &choice);
     else if (strcmp(c->code, DOWNLOAD_REFUSED) == 0)
-        rv = ctl_fail(c, rv, DOWNLOAD_REFUSED, "%s. With --ours ID, it need not list keys",
+        rv = ctl_fail(c, rv, DOWNLOAD_REFUSED,
+                      "%s. If it is an admin key that may not list API keys, add --ours ID",
                       disk_format("%s", c->error).text);
     base_buf_close(&choice.keys);
     return rv;
