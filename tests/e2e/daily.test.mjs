@@ -180,7 +180,7 @@ test('F87_the_last_good_backup_survives', async (t) => {
         assert.ok(existsSync(left));
         shim.free(16 * MB);
         await daily.day({ env: shim.env });
-        assert.deepEqual(daily.kept(), [good, daily.record().backup]);
+        assert.deepEqual(daily.kept(), [good, daily.record().backup].sort());
     });
     await t.test('another disk, which no hard link reaches, and which fills without notice', { skip: noMounts }, async () => {
         const disk = temporary(t), saved = join(temporary(t), 'saved');
