@@ -69,8 +69,8 @@ export default {
                 return { bodies_mib: bodies.mib, bodies_times: bodies.times, answer_mib: answer.mib, answer_times: answer.times };
             },
         })));
-        result.about = `How far the peak of the edge's memory rises: for ${count} bodies of ${mib} MiB that wait for the provider, `
-            + `and for an answer of ${figure(answerBytes / 1e6)} MB that is no stream.`;
+        result.about = `The increase of the edge's peak memory: for ${count} bodies of ${mib} MiB that wait for the provider, `
+            + `and for an answer of ${figure(answerBytes / 1e6)} MB that is not streamed.`;
         result.columns = [
             { key: 'bodies_mib', head: 'bodies, MiB' },
             { key: 'bodies_times', head: 'times their bytes', digits: 2, single: true },

@@ -123,7 +123,7 @@ export default {
     runs: 3,
     async run(ctx) {
         const { result, quick } = ctx;
-        result.about = "The edge's CPU time, and how far the peak of its memory rises. The streams have one run.";
+        result.about = "The edge's CPU time, and the increase of its peak memory. The rows for streams are measured once.";
         result.columns = [{ key: 'cpu_ms', head: 'CPU, ms', digits: 2 }, { key: 'mib', head: 'MiB', digits: 1, single: true }];
         const sizes = quick ? [40_000, 4, 10] : [200_000, usualStreams(ctx), 1000];
         for (const start of [turns, openStreams, members]) {

@@ -302,8 +302,8 @@ int fetch_take_ids(struct ctl *c, const struct args *a, const char *option, stru
     return rv;
 }
 
-/* Checks that `id` names a published finding. A full list may have left findings out, so then any
- * id of that account passes. */
+/* Checks that `id` names a published finding. If an account's list has reached its limit, some
+ * findings may be missing from it, so any id of that account is accepted. */
 static int check_accepted(struct ctl *c, const struct own_node *node, const char *id)
 {
     for (enum daily_account kind = 0; kind < DAILY_ACCOUNTS; kind++) {

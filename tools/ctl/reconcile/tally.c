@@ -148,7 +148,8 @@ static int64_t outside(int64_t n, int64_t least, int64_t most)
 }
 
 /* Returns what the tokens cost at the bill's own rates. An estimate counts all input as uncached,
- * so input beyond the bill's is valued as cached input, as far as the bill has more of that. */
+ * so it can have more uncached tokens than the bill. Those extra tokens get the price of cached
+ * input, up to the number of billed cached tokens that the estimate lacks. */
 static int64_t value_of(const struct tally_model *m, const int64_t tokens[TALLY_KINDS])
 {
     const int64_t *billed = m->billed_tokens;
