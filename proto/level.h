@@ -63,7 +63,11 @@ enum {
     PROTO_LEVEL_TEAM_DEFAULTS = 15, /* a default budget for the members of one team */
     PROTO_LEVEL_ANY_MODEL = 15,     /* one hold for all fallbacks under a budget for each model */
     PROTO_LEVEL_SHRINK = 15,        /* a running call's hold can become smaller */
-    PROTO_LEVEL_LATEST = 15,
+    PROTO_LEVEL_MOVES = 16,         /* the majority commits a node's new address */
+    PROTO_LEVEL_RESTORES = 16,      /* the log records each restore and survivor */
+    PROTO_LEVEL_NEW_TOKEN = 16,     /* the client CA's key can make a new operator token */
+    PROTO_LEVEL_LONE_SETTINGS = 16, /* the cluster remembers what only one machine has */
+    PROTO_LEVEL_LATEST = 16,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 
