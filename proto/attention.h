@@ -42,7 +42,8 @@
     X(26, set_aside, notice)                                                                       \
     X(27, unknown_model, notice)                                                                   \
     X(28, bill, warning)                                                                           \
-    X(29, low_price, notice)
+    X(29, low_price, notice)                                                                       \
+    X(30, refused_edge, warning)
 /* A notice is no fault: it does not fail `status --check`, and causes no alert. */
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)
 

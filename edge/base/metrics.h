@@ -77,6 +77,9 @@ struct edge_gauges {
     /* How far this machine's clock is ahead of the ledger's time, if the ledger refuses it; else 0.
      * Only the worker that reports sets it. */
     _Atomic int64_t clock_error_us;
+    /* Why the ledger takes no holds: enum edge_stoppage (edge/serve/health.h). The same worker sets
+     * it. */
+    _Atomic int64_t stoppage;
     _Atomic int64_t ended; /* The worker has settled what it could, and takes no more calls. */
     _Atomic int64_t memory_limit, memory_used, memory_rules, memory_waiting, memory_waits,
         memory_refusals;

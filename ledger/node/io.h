@@ -17,6 +17,7 @@
 #include "ledger/store/state_store.h"
 #include "proto/daily.h"
 #include "proto/net/expiry.h"
+#include "proto/refused_edges.h"
 
 /* How far back the node's log reaches, for its status. */
 struct node_history {
@@ -84,6 +85,8 @@ struct node_io {
     void (*faults)(void *ctx, struct faults *f);
     /* The certificate that needs a warning first. May be NULL. */
     struct net_expiry (*expiry)(void *ctx);
+    /* The edges that the client port refuses. May be NULL. */
+    const struct refused_edges *(*refused_edges)(void *ctx);
 };
 
 #endif

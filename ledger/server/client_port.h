@@ -10,6 +10,7 @@
 
 #include "ledger/node/request.h"
 #include "proto/net/service.h"
+#include "proto/refused_edges.h"
 
 enum {
     CLIENT_PORT_CONNS_MAX = 1024,
@@ -30,6 +31,8 @@ struct client_port_config {
     /* On the port's thread. false: the node is stopping, and the request stays the port's. */
     bool (*on_request)(void *ctx, struct request *r);
     void (*on_open)(void *ctx, const struct net_conn *conn); /* may be NULL */
+    /* The client has proven its key, but is refused. May be NULL. */
+    void (*on_refused)(void *ctx, const struct net_conn *conn, enum refused_cause cause);
     net_service_at_once *at_once;                            /* may be NULL */
 };
 

@@ -6,6 +6,7 @@
  *   seed_port.c   questions of nodes that are being seeded
  *   usage.c       reports of who spent what
  *   expiry.c      certificates that expire soon
+ *   refused.c     the edges that the client port refuses
  *   daily.c       the outcome of the daily backup and audit
  *   attention.c   the edges' reports, and what needs attention
  *   gossip.c      nodes that have moved or left, and revocations
@@ -68,6 +69,7 @@ struct server {
         struct net_expiry client; /* from a recent handshake */
         uint64_t client_until_ms, look_ms, log_ms;
     } expiry;
+    struct refused_edges refused;
     struct {
         struct daily_facts facts;
         int64_t first_due_us; /* of a job that has written no record yet */
@@ -129,6 +131,10 @@ void server_usage_applied(struct server *s);
 void server_expiry_on_client(void *ctx, const struct net_conn *conn);
 struct net_expiry server_expiry(void *ctx);
 void server_expiry_turn(struct server *s);
+
+/* refused.c: client_port_config.on_refused and node_io.refused_edges. */
+void server_refused_on_client(void *ctx, const struct net_conn *conn, enum refused_cause cause);
+const struct refused_edges *server_refused_edges(void *ctx);
 
 /* daily.c. The first one is node_io.daily. */
 struct daily_facts server_daily(void *ctx, bool fresh);

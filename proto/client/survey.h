@@ -10,6 +10,7 @@
 #include "proto/client/survey_history.h"
 #include "proto/daily.h"
 #include "proto/net/expiry.h"
+#include "proto/refused_edges.h"
 
 struct survey {
     unsigned left; /* nodes that have yet to answer or time out */
@@ -40,6 +41,7 @@ struct survey_node {
     int64_t usage_lag, usage_gaps; /* lag in log entries; -1: it keeps no usage */
     bool disk_short, disk_fills, refusing;
     struct net_expiry expiry;
+    struct refused_edges refused;
     struct daily_facts daily;
     struct survey_log log;
     /* Its worst fault (ledger/node/faults.h); "": it has none. */
@@ -92,6 +94,8 @@ bool survey_clocks_well(const struct survey_node *nodes, unsigned n, char text[S
 bool survey_is_well(const struct survey_health *h);
 /* Adds the lines about nodes, clocks, disks and the certificates that the nodes see. */
 void survey_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n);
+/* Returns the edges that any of the nodes refuses. */
+struct refused_edges survey_refused_edges(const struct survey_node *nodes, unsigned n);
 /* Adds the line about a certificate, if it needs a warning. */
 void survey_expiry_line(struct attention_list *list, const struct net_expiry *e);
 

@@ -41,6 +41,7 @@ struct net_service_config {
     net_service_at_once *at_once;                             /* may be NULL */
     bool (*is_known)(void *ctx, const struct sockaddr *from); /* as in listener.h; may be NULL */
     void (*on_open)(void *ctx, const struct net_conn *conn);  /* after a handshake; may be NULL */
+    void (*on_refused)(void *ctx, const struct net_conn *conn); /* as in listener.h; may be NULL */
 };
 
 /* 0, or a negative code with the cause in `error`. */
@@ -57,5 +58,7 @@ void net_service_answer(struct net_frame *request, struct net_frame *reply);
 void net_service_post(struct net_frame *request, struct net_frame *reply);
 /* "address:port" of the sender. On the service's thread, before the answer. */
 const char *net_service_peer(const struct net_frame *request);
+/* The sender's connection, or NULL if that has closed. The same rules apply. */
+const struct net_conn *net_service_conn(const struct net_frame *request);
 
 #endif
