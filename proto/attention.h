@@ -43,7 +43,10 @@
     X(27, unknown_model, notice)                                                                   \
     X(28, bill, warning)                                                                           \
     X(29, low_price, notice)                                                                       \
-    X(30, refused_edge, warning)
+    X(30, refused_edge, warning)                                                                   \
+    X(31, lost_setting, warning)                                                                   \
+    X(32, lone_mail, notice)                                                                       \
+    X(33, stale_token, notice)
 /* A notice is no fault: it does not fail `status --check`, and causes no alert. */
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)
 

@@ -680,6 +680,20 @@ PROTO_DECLARE(cluster_remove)
  * retry of this very command is, too. */
 #define PROTO_FIELDS_operator_rotate(F) F(SECRET, secret, 0)
 PROTO_DECLARE(operator_rotate)
+/* Replaces the operator token without a credential. The leader checks the other two fields before it
+ * proposes the command (ledger/node/token_reset.h). */
+enum { PROTO_SIGNATURE_BYTES = 64 };
+#define PROTO_FIELDS_operator_reset(F)                                                             \
+    F(SECRET, secret, 0)                                                                           \
+    F(UUID, challenge, 0)                                                                          \
+    F(BIN, signature, PROTO_SIGNATURE_BYTES)
+PROTO_DECLARE(operator_reset)
+/* Remembers where a setting exists (proto/lone.h). A `machine` of 0 forgets the setting. */
+#define PROTO_FIELDS_setting_note(F)                                                               \
+    F(STR, name, PROTO_NAME_MAX)                                                                   \
+    F(U64, machine, 0)                                                                             \
+    F(STR, place, PROTO_NAME_MAX)
+PROTO_DECLARE(setting_note)
 /* Sets replicated time back to time_us, after wrong clocks had moved it ahead. */
 #define PROTO_FIELDS_cluster_set_time(F)                                                           \
     F(I64, time_us, 0)                                                                             \
@@ -873,6 +887,8 @@ PROTO_DECLARE(org_open)
     X(93, session_start, 0, session, FIRST, passes)                                                \
     X(94, session_end, 0, session, FIRST, passes)                                                  \
     X(95, org_open, 0, operate, FIRST, passes)                                                     \
+    X(98, operator_reset, 0, none, NEW_TOKEN, passes)                                              \
+    X(99, setting_note, 1, host, LONE_SETTINGS, passes)                                            \
     X(100, invite_make, 0, access, PEOPLE, refused)                                                \
     X(101, invite_revoke, 0, access, PEOPLE, passes)                                               \
     X(102, invite_accept, 0, session, PEOPLE, passes)                                              \

@@ -63,7 +63,8 @@ const char *proto_edge_state_name(unsigned state);
  *   version    of the shared providers that it has loaded
  *   error      why it has not loaded the newest version, sealed
  *   providers  proto_provider_report messages, one after the other
- *   lines      proto_attention_row messages, for what only an edge can see */
+ *   lines      proto_attention_row messages, for what only an edge can see
+ *   sightings  proto_sighting messages (lone.h), of the edge itself and of the nodes */
 #define PROTO_FIELDS_edge_row(F)                                                                   \
     F(U64, process, 0)                                                                             \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
@@ -74,7 +75,9 @@ const char *proto_edge_state_name(unsigned state);
     F(U32, version, 0)                                                                             \
     F(BIN, error, PROTO_EDGE_SEALED_MAX)                                                           \
     F(BIN, providers, PROTO_EDGE_REPORT_MAX)                                                       \
-    F(BIN, lines, PROTO_EDGE_REPORT_MAX)
+    F(BIN, lines, PROTO_EDGE_REPORT_MAX)                                                           \
+    F(LEVEL, lone, PROTO_LEVEL_LONE_SETTINGS)                                                      \
+    F(BIN, sightings, PROTO_EDGE_REPORT_MAX)
 PROTO_DECLARE(edge_row)
 
 /* As `of` in the query `edges`: the lost edges follow the others. They have not signed off with

@@ -51,7 +51,7 @@ struct core_handler {
      * a trial. */
     void (*run)(struct core_machine *m, struct core_command *x);
     enum core_org_use org;
-    bool by_token;   /* authorised by the hold's token, not by a credential */
+    bool by_token;   /* authorised by a hold's token or a signature, not by a credential */
     bool own_record; /* finds its earlier outcome itself when it is sent again */
 };
 

@@ -126,6 +126,15 @@ static void note_trouble(struct core_machine *m, const struct proto_uuid *id, st
     set_link(m, id, open.newer, open.alert->next_outage);
 }
 
+void core_outage_tell_event(struct core_machine *m, const struct proto_trouble *event)
+{
+    struct core_alert a = alert_of(PROTO_ALERT_trouble, event->kind, event->subject);
+    const struct proto_uuid *id = core_operator_org(m, proto_str_of(""));
+    struct core_org *org = id ? core_org_get(m, id) : NULL;
+    if (org != NULL && core_alert_write(m, id, org, &a, 0))
+        keep_texts(m, id, org->alerts, event);
+}
+
 static void warn_of_expiry(struct core_machine *m, struct proto_str label)
 {
     const struct core_alert a = alert_of(PROTO_ALERT_certificate, label, proto_str_of(""));

@@ -14,6 +14,8 @@
 
 /* Writes the alerts for the lease's verdicts, and for its warning about a certificate. */
 void core_outages_note(struct core_machine *m, const struct proto_outbox_lease *lease);
+/* Writes the alert of a trouble that is a single event. It is never open, so no end follows. */
+void core_outage_tell_event(struct core_machine *m, const struct proto_trouble *event);
 /* Returns the org's open outage that follows `after`, the first one for NULL, or NULL at the end. */
 const struct core_alert *core_outage_next(struct core_machine *m, const struct proto_uuid *org,
                                           const struct core_alert *after);

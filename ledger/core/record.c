@@ -278,6 +278,11 @@ static bool operator_org_fits(const struct core_operator_org *o, size_t vlen)
     return vlen == sizeof *o && o->name_n <= sizeof o->name;
 }
 
+static bool setting_fits(const struct core_setting *s, size_t vlen)
+{
+    return vlen == sizeof *s && s->place_n <= sizeof s->place;
+}
+
 static bool trouble_fits(const struct core_trouble *t, size_t vlen)
 {
     return vlen == sizeof *t && t->text_n <= sizeof t->text && t->advice_n <= sizeof t->advice;

@@ -105,6 +105,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   streak        as counter                          the calls that it has refused (refusing.h)
  *   operator_org  -                                   one record: that setting (operator_org.h)
  *   trouble       org, number of an alert             its texts, if it is about a trouble (outage.h)
+ *   setting       its name                            the machine that has it (setting.h)
  *   write_offs    org                                 its latest ones, by route (write_off.h)
  *   child_write_off  as child                         see record_child.h */
 #define CORE_TABLES(X)                                                                             \
@@ -185,10 +186,11 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(75, operator_org, other, lasting, struct core_operator_org, checked, never)                  \
     X(76, trouble, org, brief, struct core_trouble, checked, by_time)                              \
     X(77, write_offs, org, lasting, struct core_write_offs, checked, never)                        \
-    X(78, child_write_off, org, brief, struct core_child_write_off, fixed, by_time)
+    X(78, child_write_off, org, brief, struct core_child_write_off, fixed, by_time)                \
+    X(80, setting, other, lasting, struct core_setting, checked, never)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
-enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 78 };
+enum core_table { CORE_TABLES(X) CORE_TABLE_LAST = 80 };
 #undef X
 
 enum core_table_key { CORE_KEY_other, CORE_KEY_org, CORE_KEY_hold };
@@ -989,6 +991,14 @@ struct core_operator_org {
     char name[PROTO_NAME_MAX]; /* or a UUID */
 };
 
+/* Where a setting was last seen (proto/lone.h). The key is the setting's name. */
+struct core_setting {
+    uint64_t machine; /* 0: the setting is forgotten */
+    uint8_t place_n;
+    uint8_t pad[7];
+    char place[PROTO_NAME_MAX];
+};
+
 enum core_item_kind { CORE_ITEM_ALERT, CORE_ITEM_INVITE, CORE_ITEM_OWNER, CORE_ITEM_NOTICE };
 struct core_outbox_item {
     int64_t due_us; /* on the clock; dead: when its alert is forgotten */
@@ -1129,6 +1139,7 @@ _Static_assert(sizeof(struct core_channel) == 1320, "channel record");
 _Static_assert(sizeof(struct core_alert) == 336, "alert record");
 _Static_assert(sizeof(struct core_trouble) == 824, "trouble record");
 _Static_assert(sizeof(struct core_operator_org) == 136, "operator_org record");
+_Static_assert(sizeof(struct core_setting) == 144, "setting record");
 _Static_assert(sizeof(struct core_outbox_item) == 152, "item record");
 _Static_assert(sizeof(struct proto_point) == 16, "price points are stored as they are");
 _Static_assert(sizeof(struct core_hold) + sizeof(uint64_t) +

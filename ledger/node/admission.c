@@ -142,6 +142,8 @@ enum proto_code node_admit(void *ctx, const struct request_command *c, const cha
                        (unsigned)needed, (unsigned)core_machine_level(n->machine));
         return PROTO_LEVEL_TOO_LOW;
     }
+    if (kind == PROTO_CMD_operator_reset)
+        return token_reset_admit(n, c);
     if (kind == PROTO_CMD_budget_put || kind == PROTO_CMD_budget_delete)
         return admit_budget_change(n, c);
     return proto_command_cluster(kind) ? admit_cluster(n, c) : PROTO_OK;

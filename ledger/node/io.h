@@ -87,6 +87,8 @@ struct node_io {
     struct net_expiry (*expiry)(void *ctx);
     /* The edges that the client port refuses. May be NULL. */
     const struct refused_edges *(*refused_edges)(void *ctx);
+    /* Returns whether the client CA has signed this reset of the operator token. May be NULL. */
+    bool (*is_signed)(void *ctx, const struct proto_operator_reset *reset);
 };
 
 #endif

@@ -21,6 +21,7 @@
 #include "ledger/node/reads.h"
 #include "ledger/node/round.h"
 #include "ledger/node/slow_disk.h"
+#include "ledger/node/token_reset.h"
 #include "ledger/node/view.h"
 #include "ledger/report/counters.h"
 #include "ledger/report/drift.h"
@@ -61,6 +62,7 @@ struct node {
     struct disk_space disk;
     struct slow_disk slow_disk;
     struct stall stall;
+    struct token_reset token_reset;
     struct progress progress; /* of the followers, while we lead */
     uint64_t redial_ms;       /* the connections to the other nodes are checked next */
     struct {
