@@ -3,6 +3,7 @@
  *
  *   backup_STATE   the time of the last good backup, and the problem as text
  *   audited        the time up to which the books are audited, and a text if an audit found drift
+ *                  or a fork. Older programs take both for drift, which is critical, too
  */
 #ifndef HOLDFAST_PROTO_DAILY_H
 #define HOLDFAST_PROTO_DAILY_H
@@ -11,6 +12,8 @@
 
 #define DAILY_FACT_BACKUP "backup_"
 #define DAILY_FACT_AUDITED "audited"
+#define DAILY_TEXT_DRIFT "drift was found"
+#define DAILY_TEXT_FORK "a fork was found"
 /* Each node has a subfolder in the folder for backups. This format takes that and the node's id. */
 #define DAILY_NODE_FOLDER "%s/node-%u"
 
@@ -36,6 +39,7 @@ struct daily_facts {
     enum daily_state state;
     int64_t backup_us, audited_us; /* 0: none yet */
     bool drift;
+    bool forked; /* The log does not continue one of the node's backups. */
     bool chosen_folder; /* The backups go to a folder that is not the default. */
     uint64_t machine;   /* as in proto/lone.h; 0: not known */
     char problem[PROTO_REASON_MAX + 1];

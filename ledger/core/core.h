@@ -180,7 +180,8 @@ struct core_outcome {
 __attribute__((warn_unused_result)) int core_machine_apply(struct core_machine *m, uint64_t index,
                                                            uint64_t term, const void *payload,
                                                            size_t n, struct core_outcome *out);
-/* For all other entries (barriers, configurations): moves the position and the chain only. */
+/* For all other entries (barriers, configurations): moves the position and the chain, and notes a
+ * restore (restores.h). */
 __attribute__((warn_unused_result)) int core_machine_skip(struct core_machine *m, uint64_t index,
                                                           uint64_t term, uint8_t kind,
                                                           const void *payload, size_t n);

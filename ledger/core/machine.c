@@ -9,6 +9,7 @@
 #include "ledger/core/low_balance.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/prefetch.h"
+#include "ledger/core/restores.h"
 #include "ledger/core/billing/topup.h"
 
 #include "proto/chain.h"
@@ -215,6 +216,7 @@ static void move_clock(struct core_machine *m, uint64_t term, int64_t stamp_us)
     if (term != m->group.grace_term) {
         m->group.grace_term = term;
         m->group.grace_until_us = m->at.clock_us + CORE_HOLD_GRACE_US;
+        core_restores_end_silence(m);
     }
 }
 
@@ -366,6 +368,9 @@ int core_machine_skip(struct core_machine *m, uint64_t index, uint64_t term, uin
                       const void *payload, size_t n)
 {
     if (entry_follows(m, index, term))
+        return m->failed;
+    core_restores_note(m, term, kind);
+    if (m->failed)
         return m->failed;
     uint8_t head[2] = {0x03, kind};
     struct proto_sha256 h;

@@ -107,7 +107,8 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
  *   trouble       org, number of an alert             its texts, if it is about a trouble (outage.h)
  *   setting       its name                            the machine that has it (setting.h)
  *   write_offs    org                                 its latest ones, by route (write_off.h)
- *   child_write_off  as child                         see record_child.h */
+ *   child_write_off  as child                         see record_child.h
+ *   restores      -                                   one record: the latest ones (restores.h) */
 #define CORE_TABLES(X)                                                                             \
     X(1, group, other, lasting, struct core_group, fixed, never)                                   \
     X(2, org, org, lasting, struct core_org, fixed, never)                                         \
@@ -187,6 +188,7 @@ _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "records are stored li
     X(76, trouble, org, brief, struct core_trouble, checked, by_time)                              \
     X(77, write_offs, org, lasting, struct core_write_offs, checked, never)                        \
     X(78, child_write_off, org, brief, struct core_child_write_off, fixed, by_time)                \
+    X(79, restores, other, lasting, struct core_restores, fixed, never)                            \
     X(80, setting, other, lasting, struct core_setting, checked, never)
 
 #define X(number, name, ...) CORE_TABLE_##name = number,
@@ -745,6 +747,19 @@ struct core_write_offs {
     struct core_route_write_off route[CORE_WRITE_OFF_ROUTES];
 };
 
+/* A restore or survivor (restores.h). The log is silent from from_us to until_us. */
+struct core_restore {
+    uint64_t index;
+    int64_t from_us, until_us; /* until_us 0: no batch has followed yet */
+    uint8_t survivor;
+    uint8_t pad[7];
+};
+enum { CORE_RESTORES_KEPT = 8 };
+struct core_restores {
+    uint64_t count;                                 /* of all that were ever recorded */
+    struct core_restore latest[CORE_RESTORES_KEPT]; /* the newest first; index 0: none */
+};
+
 /* The outcome of a command under its id, to answer retries with. */
 struct core_done {
     struct core_short_hash digest;
@@ -1116,6 +1131,7 @@ _Static_assert(sizeof(struct core_hold_rate) == 36, "a hold's rate");
 _Static_assert(sizeof(struct core_hold) == 120, "hold record");
 _Static_assert(sizeof(struct core_closed) == 160, "closed record");
 _Static_assert(sizeof(struct core_write_offs) == 1216, "write_offs record");
+_Static_assert(sizeof(struct core_restores) == 264, "restores record");
 _Static_assert(sizeof(struct core_done) == 40, "command record");
 _Static_assert(sizeof(struct core_idempotency) == 24, "idempotency record");
 _Static_assert(sizeof(struct core_price) == 144, "price record");

@@ -27,6 +27,9 @@ struct node_history {
     bool fetches;     /* The node is fetching older entries, or is looking for them. */
     unsigned percent;
     char trouble[PROTO_REASON_MAX]; /* why the fetching keeps failing; "": it does not */
+    const char *archive;            /* its folder; NULL: it has none */
+    bool archive_is_read;           /* The next two are known. */
+    uint64_t archive_first, archive_last; /* 0: the archive has no entries of this cluster */
 };
 
 struct node_io {

@@ -11,6 +11,7 @@
 #include "proto/daily.h"
 #include "proto/net/expiry.h"
 #include "proto/refused_edges.h"
+#include "proto/restores.h"
 
 struct survey {
     unsigned left; /* nodes that have yet to answer or time out */
@@ -44,6 +45,7 @@ struct survey_node {
     struct refused_edges refused;
     struct daily_facts daily;
     struct survey_log log;
+    struct restore_facts restores;
     /* Its worst fault (ledger/node/faults.h); "": it has none. */
     char fault[32], fault_text[PROTO_REASON_MAX + 1];
     bool fault_is_cause; /* of whatever else is wrong with it */

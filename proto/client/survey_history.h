@@ -18,6 +18,12 @@ struct survey_log {
     bool fetches;     /* It is fetching older entries, or is looking for them. */
     int64_t percent;
     char trouble[PROTO_REASON_MAX + 1]; /* why the fetching keeps failing; "": it does not */
+    struct survey_archive {
+        bool told;            /* Nodes before 0.20.0 tell nothing about their archives. */
+        bool unread;          /* The node has just started, and has yet to read it. */
+        uint64_t first, last; /* 0: it has no entries */
+        char folder[PROTO_REASON_MAX + 1]; /* "": the node has none */
+    } archive;
 };
 
 struct survey_history {

@@ -184,6 +184,8 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return true;
     CORE_GROWN(X)
 #undef X
+    if (key[0] == CORE_TABLE_restores)
+        return level < 16;
     if (key[0] == CORE_TABLE_write_offs || key[0] == CORE_TABLE_child_write_off ||
         (key[0] == CORE_TABLE_closed && vlen > sizeof(struct core_closed)))
         return level < 15;
