@@ -61,6 +61,8 @@ static int read_node(struct base_conf *f, struct node_config *c, char error[BASE
         (rv = read_listen(f, "peer_listen", c->self->peer, c->peer_listen, error)) != 0)
         return rv;
     rv = read_listen(f, "client_listen", c->self->client, c->client_listen, error);
+    if (rv == 0)
+        rv = former_read(&c->former, f, error);
     if (rv == 0 && base_conf_get(f, "node", "metrics"))
         rv = base_conf_address(f, "node", "metrics", c->metrics_host, sizeof c->metrics_host,
                                &c->metrics_port, error);

@@ -7,6 +7,7 @@
  *             data = DIR
  *             peer_listen, client_listen = HOST:PORT   if they differ from cluster.conf's
  *             metrics = HOST:PORT        for Prometheus; without it no metrics are served
+ *             retires = UUID, UUID       the clusters that this one replaces (former.h)
  *   [tls]     peer_ca, peer_cert, client_ca, client_cert   PEM; a cert file holds its key too
  *             revoked = FILE             keys whose certificates are refused (proto/net/revoked.h)
  *   [raft]    election_timeout_ms = 500  heartbeat_ms = 100
@@ -38,11 +39,13 @@
 #define HOLDFAST_LEDGER_NODE_CONFIG_H
 
 #include "proto/client/cluster_conf.h"
+#include "proto/client/former.h"
 
 struct node_config {
     uint32_t id;
     struct cluster_conf cluster;
     const struct cluster_node *self; /* in cluster */
+    struct former former;
     char *cluster_file;
     char *data;
     char *peer_ca, *peer_cert, *client_ca, *client_cert;

@@ -13,7 +13,8 @@
 #define NODE_FAULTS(X)                                                                             \
     X(stalled)                                                                                     \
     X(gone_back)                                                                                   \
-    X(duplicate) X(map_full) X(slow_disk) X(usage_damaged) X(usage_failing) X(unarchived)
+    X(duplicate)                                                                                   \
+    X(map_full) X(old_nodes) X(slow_disk) X(usage_damaged) X(usage_failing) X(unarchived)
 
 enum fault {
 #define X(word) FAULT_##word,

@@ -269,6 +269,14 @@ static bool get_head(struct proto_reader *r, struct message_head *h, uint64_t *k
     return true;
 }
 
+bool message_peek(const void *bytes, size_t n, struct message_head *out)
+{
+    struct proto_reader r = proto_reader_over(bytes, n);
+    uint64_t version, kind;
+    return proto_get_array_of(&r, HEAD_FIELDS) && proto_get_uint(&r, &version, UINT32_MAX) &&
+           version == MESSAGE_VERSION && get_head(&r, out, &kind);
+}
+
 int message_decode(const void *bytes, size_t n, struct message *out,
                    struct log_entry entries[MESSAGE_ENTRIES_MAX], const char **why)
 {

@@ -62,5 +62,7 @@ void message_put_body(struct proto_writer *w, const struct raft_message *m,
 __attribute__((warn_unused_result)) int
 message_decode(const void *bytes, size_t n, struct message *out,
                struct log_entry entries[MESSAGE_ENTRIES_MAX], const char **why);
+/* Reads only the head, also of a message for another cluster. */
+bool message_peek(const void *bytes, size_t n, struct message_head *out);
 
 #endif

@@ -2,6 +2,7 @@
  * The data directory: made by `init`, opened and checked at each start.
  */
 #include "ledger/copy/migrated.h"
+#include "ledger/server/retirement.h"
 #include "ledger/server/server.h"
 #include "ledger/server/server_state.h"
 #include "ledger/store/files.h"
@@ -92,7 +93,7 @@ int server_open_directory(struct server *s, struct log_recovered *recovered)
     int rv = format_check(config->data, &why); /* first: such data must not be rebuilt */
     if (rv != 0)
         return refuse(s, rv, why.text);
-    if (refuse_marked(s) != 0)
+    if (refuse_marked(s) != 0 || retirement_refuse_start(s) != 0)
         return -EIO;
     s->dir_config = (struct data_dir_config){.log = {.segment_bytes = config->segment_bytes}};
     rv = data_dir_open(&s->dir, config->data, &id, &s->dir_config, &why);

@@ -2,6 +2,7 @@
  * What the deciding part asks for (ledger/node/io.h), done by the log and checkpoint threads, LMDB
  * and sockets. Loop thread.
  */
+#include "ledger/server/retirement.h"
 #include "ledger/server/server_state.h"
 
 #include "ledger/store/diverged.h"
@@ -140,6 +141,7 @@ static void faults(void *ctx, struct faults *f)
     const bool loses = s->node.config->trim_unarchived;
     server_usage_faults(s, f);
     server_gossip_faults(s, f);
+    retirement_faults(s, f);
     if (map_is_short(s))
         faults_set(f, FAULT_map_full, FAULT_CAUSE,
                    "its state fills its map of %" PRIu64

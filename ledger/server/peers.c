@@ -82,6 +82,9 @@ static void on_closed(void *ctx, struct net_conn *c, const char *cause)
 static void on_answer(void *ctx, struct net_conn *c, struct net_frame *f)
 {
     struct peer *q = ctx;
+    const struct peers_config *config = &q->peers->config;
+    if (config->on_answer && c == net_dialer_conn(q->dialer))
+        config->on_answer(config->ctx, q->id, net_dialer_address(q->dialer), f);
     gossip_link_answered(&q->link, c, f);
     net_frame_free(f);
     if (gossip_link_is_outdated(&q->link))

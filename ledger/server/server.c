@@ -3,6 +3,7 @@
  * other, then the loop runs, then everything is closed.
  */
 #include "ledger/server/server.h"
+#include "ledger/server/retirement.h"
 #include "ledger/server/server_state.h"
 
 #include "proto/base/descriptors.h"
@@ -55,8 +56,18 @@ static void limit_connections(struct server *s)
 static void on_peer_message(void *ctx, const void *bytes, size_t n)
 {
     struct server *s = ctx;
+    retirement_on_message(s, bytes, n);
     if (!s->node.failed && !s->ended)
         node_on_message(&s->node, server_now(), bytes, n);
+}
+
+static struct net_frame *answer_peer(void *ctx, const struct net_conn *conn,
+                                     const struct net_frame *request)
+{
+    struct net_frame *notice = retirement_tell(ctx, request);
+    if (notice)
+        return notice;
+    return server_gossip_with_peer(ctx, conn, request);
 }
 
 static void on_peer_gone(void *ctx, uint64_t id)
@@ -93,7 +104,8 @@ static int open_peers(struct server *s)
                                   .ctx = s,
                                   .on_message = on_peer_message,
                                   .on_request = server_on_seed_request,
-                                  .at_once = server_gossip_with_peer,
+                                  .on_answer = retirement_on_answer,
+                                  .at_once = answer_peer,
                                   .gossip = s->gossip.known,
                                   .client_ring = s->certificates.client.ring,
                                   .on_gone = on_peer_gone};

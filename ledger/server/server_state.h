@@ -10,6 +10,7 @@
  *   daily.c       the outcome of the daily backup and audit
  *   attention.c   the edges' reports, and what needs attention
  *   gossip.c      nodes that have moved or left, and revocations
+ *   retirement.c  nodes of a cluster that a restore or a survivor has replaced
  *   loop.c        the loop thread: events, timers, the end
  *   effects.c     what the deciding part asks for: disk, sockets, random bytes
  * All of it runs on the loop thread, but for the callbacks that post to the mailbox.
@@ -85,6 +86,11 @@ struct server {
         uint64_t conf;    /* the index of the configuration that was announced last */
         struct rivals rivals;
     } gossip;
+    struct {
+        uint32_t id; /* of the last one that has called */
+        struct proto_uuid cluster;
+        uint64_t until_ms; /* The fault ends then. */
+    } old_node;
     struct peers *peers;
     struct client_port *port;
     struct server_metrics *metrics; /* NULL: not configured */

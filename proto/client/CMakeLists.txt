@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The ledger client, cluster.conf and ctl.conf.
 add_library(holdfast_client STATIC channel.c client.c cluster_conf.c ctl_conf.c deadline.c dispatch.c doubt.c item.c leader.c
+                                   former.c
                                    gossip.c recall.c roster.c survey_bill.c survey_daily.c
                                    learn.c new_id.c reply.c survey.c survey_clocks.c survey_health.c
                                    survey_history.c survey_lines.c)

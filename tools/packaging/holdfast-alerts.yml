@@ -55,6 +55,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Node {{ $labels.instance }} was put back to an old copy of its data, which can lose charges. Seed a node instead; 'holdfastctl status' says whether it has caught up"
+      - alert: HoldfastOldNodes
+        expr: holdfast_ledger_fault{name="old_nodes"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "A machine of the cluster that {{ $labels.instance }} has replaced runs again, so budgets can be spent twice. Turn it off"
       - alert: HoldfastDuplicateNode
         expr: holdfast_ledger_fault{name="duplicate"} == 1
         labels: {severity: critical}

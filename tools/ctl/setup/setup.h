@@ -37,6 +37,8 @@ struct setup {
     struct providers providers; /* The providers that this run writes. */
     bool added[PROVIDERS];      /* A second setup has added these. */
     size_t n_nodes;             /* The size of the cluster, if this run has joined one. */
+    bool left_others;           /* A restore has taken the other nodes out of cluster.conf. */
+    bool moved_to_loopback;     /* A restore has found addresses of another machine. */
     bool took_ca_keys;          /* A second join has brought them. */
     /* The fields from here to `forwarded` are set only for a new installation. */
     struct init_plan plan;

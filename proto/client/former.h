@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The *former* clusters, which a restore or a survivor has replaced by this one. `setup` lists their
+ * UUIDs as `retires` in [node] of node.conf, and `grow` copies that file to each new machine. It is
+ * not in cluster.conf, because edges of older releases read that file, and refuse unknown keys.
+ */
+#ifndef HOLDFAST_PROTO_CLIENT_FORMER_H
+#define HOLDFAST_PROTO_CLIENT_FORMER_H
+
+#include "proto/base/conf.h"
+#include "proto/types.h"
+
+enum {
+    FORMER_MAX = 16, /* A further cluster takes the place of the oldest. */
+    FORMER_TEXT = FORMER_MAX * 40,
+};
+
+/* All zero is the empty list. The oldest cluster comes first. */
+struct former {
+    struct proto_uuid cluster[FORMER_MAX];
+    unsigned n;
+};
+
+/* Adds the clusters that a node.conf lists. Returns 0 or -EINVAL. */
+__attribute__((warn_unused_result)) int former_read(struct former *f, struct base_conf *node,
+                                                    char error[BASE_CONF_ERROR]);
+bool former_has(const struct former *f, const struct proto_uuid *cluster);
+/* Does nothing if the list has that cluster. */
+void former_add(struct former *f, const struct proto_uuid *cluster);
+/* Writes the value for `retires`. */
+void former_print(const struct former *f, char out[FORMER_TEXT]);
+
+#endif
