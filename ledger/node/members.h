@@ -4,6 +4,7 @@
  *
  *   cluster_add --> joining (gets the log, has no vote) --it has caught up, with our chain--> voter
  *   cluster_remove --> gone
+ *   members_move --> the same member at another address
  *
  * The state keeps the last accepted command (struct core_member_change). It is open until a newer
  * configuration is in the log. Whoever leads carries it out, so it survives its first leader. For
@@ -26,6 +27,10 @@ enum { MEMBERS_JOIN_LAG = 256 /* entries that a joining node may lack when it ge
 struct members {
     bool admitted;        /* one is in the entry that is being filled */
     uint64_t index, term; /* of the last entry with one */
+    struct {
+        uint64_t node, until_ms;
+        char address[PUMP_ADDRESS_MAX];
+    } move; /* of members_move */
 };
 
 /* Whether the command may be proposed now. If not, `reason` says why. */
@@ -35,6 +40,10 @@ enum proto_code members_admit(struct members *m, const struct view *v,
 /* An entry is about to be filled; it was submitted. */
 void members_filling(struct members *m);
 void members_submitted(struct members *m, uint64_t index, uint64_t term);
+
+/* Asks this leader to give a member another address in the log. The request lapses after
+ * VIEW_SILENT_MS, and no other one is taken until then. */
+void members_move(struct members *m, const struct view *v, uint64_t node, const char *address);
 
 enum members_step {
     MEMBERS_STAY,

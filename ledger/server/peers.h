@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Messages between nodes, over mutual TLS with the peers' CA (proto/net). Each node dials every
  * other one to send, and has one port to receive. A message may be lost, never blocks, and arrives
- * whole. The sender's id is in the message; a certificate of the CA is enough to be heard.
+ * whole. The sender's id is in the message.
+ *
+ * A copy of a machine has its certificates, too. So a message is heard only if it comes from the
+ * process that has answered our gossip at a peer's address. Nodes before 0.16.0 do not gossip, and
+ * a certificate of the CA is enough for them.
  *
  * A node that is being seeded also sends requests: frames with a tag, which are answered on the
  * same connection (proto/net/service.h).
@@ -46,6 +50,8 @@ struct peers_config {
     net_service_at_once *at_once;            /* may be NULL */
     struct gossip *gossip;                   /* NULL: the peers are not asked for news */
     struct net_keyring *client_ring;         /* has the CA that signs revocations */
+    /* Judges each answer to our gossip. After false, the answer is dropped. Needed with `gossip`. */
+    bool (*believes)(void *ctx, const struct gossip_message *answer);
 };
 
 struct peers;
@@ -68,6 +74,10 @@ void peers_send(struct peers *p, uint64_t id, const void *head, size_t head_len,
 void peers_learn(struct peers *p, uint64_t id, const char *address);
 /* Also dials the addresses that the other nodes announce, and asks each peer for news. */
 void peers_gossip(struct peers *p, const struct roster *roster, uint64_t self);
+/* Returns whether this process was the last to answer at the address of a peer. */
+bool peers_has_process(const struct peers *p, uint64_t process);
+/* Returns when the peer has last answered on the open connection, in base_mono_ms; or 0. */
+uint64_t peers_answered_ms(struct peers *p, uint64_t id);
 /* Two machines that claim to be this node, as a peer reports them; or "". */
 const char *peers_rivals(const struct peers *p);
 /* Closes a connection that may be dead, and dials again. After a network partition TCP alone could

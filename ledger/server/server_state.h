@@ -23,6 +23,7 @@
 #include "ledger/node/node.h"
 #include "ledger/report/live.h"
 #include "ledger/server/certificates.h"
+#include "ledger/server/claims.h"
 #include "ledger/server/client_port.h"
 #include "ledger/server/history_thread.h"
 #include "ledger/server/key_members.h"
@@ -85,6 +86,7 @@ struct server {
         bool has_news;    /* The peers have yet to get that roster. */
         uint64_t conf;    /* the index of the configuration that was announced last */
         struct rivals rivals;
+        struct claims claims;
     } gossip;
     struct {
         uint32_t id; /* of the last one that has called */
@@ -155,6 +157,7 @@ void server_attention_turn(struct server *s);
 /* gossip.c */
 __attribute__((warn_unused_result)) int server_open_gossip(struct server *s, uint64_t incarnation);
 net_service_at_once server_gossip_with_client, server_gossip_with_peer;
+bool server_gossip_believes(void *ctx, const struct gossip_message *answer);
 void server_gossip_turn(struct server *s);
 void server_gossip_faults(const struct server *s, struct faults *f);
 

@@ -22,6 +22,7 @@ struct client {
     struct net_conn *conn;   /* NULL: closed */
     struct net_frame *frame; /* the request that waits; the connection is paused */
     unsigned in_flight;
+    uint64_t label;
 };
 
 struct net_service {
@@ -163,6 +164,18 @@ static void on_open(void *ctx, struct net_conn *conn)
         c->service->config.on_open(c->service->config.ctx, conn);
 }
 
+void net_service_set_label(const struct net_conn *conn, uint64_t label)
+{
+    struct client *c = net_conn_user(conn);
+    c->label = label;
+}
+
+uint64_t net_service_label(const struct net_frame *message)
+{
+    const struct client *c = message->to;
+    return c->label;
+}
+
 static bool answer_at_once(const struct net_service *s, struct net_conn *conn,
                            const struct net_frame *request)
 {
@@ -182,6 +195,7 @@ static void on_frame(void *ctx, struct net_conn *conn, struct net_frame *f)
     struct client *c = net_conn_user(conn);
     const bool asks = (f->tag & NET_TAG_ASKS) != 0;
     if (!asks && s->config.on_message) {
+        f->to = c;
         s->config.on_message(s->config.ctx, f);
     } else if (!asks || answer_at_once(s, conn, f)) {
         net_frame_free(f);

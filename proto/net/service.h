@@ -52,6 +52,10 @@ __attribute__((warn_unused_result)) int net_service_open(struct net_service **ou
 /* After the thread has stopped and every request has been answered. */
 void net_service_free(struct net_service *s);
 
+/* The owner may give a connection a number, which is 0 at first. on_message can ask for it. */
+void net_service_set_label(const struct net_conn *conn, uint64_t label);
+uint64_t net_service_label(const struct net_frame *message);
+
 /* Both take request and reply, and never call back. reply NULL: there is none, and the client times
  * out. */
 void net_service_answer(struct net_frame *request, struct net_frame *reply);
