@@ -24,6 +24,11 @@ enum {
     REFUSED_EDGE_FACT_BYTES = 128,
 };
 
+/* This advice is for a certificate that expires or has expired. It takes the edge's name. */
+#define RENEW_EDGE_ADVICE                                                                          \
+    "On the machine that made it, run 'holdfastctl certs renew --name %s'. Copy the renewed "      \
+    "files to the edge, and reload it."
+
 enum refused_cause { REFUSED_OTHER_CLUSTER, REFUSED_EXPIRED, REFUSED_REVOKED, REFUSED_CAUSES };
 
 struct refused_edge {
