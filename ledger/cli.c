@@ -274,6 +274,7 @@ int cli_restore(void *config, const struct args *args)
                                            .conf_len = (size_t)len,
                                            .usage = node->usage,
                                            .archive = args_text(args, "archive"),
+                                           .survivor = args_given(args, "survivor"),
                                            .segment_bytes = node->segment_bytes};
     int rv = format_check(node->data, &why);
     if (rv == 0)

@@ -178,6 +178,7 @@ static const struct args_option restore_options[] = {
     {OPTION_CONFIG},
     {"from", "DIR", .help = "the backup; the same one on every node", .required = true},
     {"archive", "DIR", .help = "the old log, if restore says that reports would lack something"},
+    {"survivor", .help = "audits name it a survivor; 'holdfastctl setup --survivor' gives this"},
     {OPTION_JSON},
     {OPTION_PROGRESS},
     {0}};

@@ -7,7 +7,7 @@
 #include "ledger/copy/format.h"
 #include "ledger/copy/restore_usage.h"
 #include "ledger/copy/state_copy.h"
-#include "ledger/core/record.h"
+#include "ledger/core/restores.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
 #include "ledger/store/origin.h"
@@ -189,8 +189,9 @@ static int copy_roster(const struct restoring *k, struct store_why *why)
 static int add_configuration(struct restoring *k, struct store_why *why)
 {
     struct core_outcome none;
+    const unsigned terms = k->config->survivor ? CORE_SURVIVOR_TERMS : CORE_RESTORE_TERMS;
     const struct log_entry e = {.index = k->machine.at.index + 1,
-                                .term = k->machine.at.term + 1,
+                                .term = k->machine.at.term + terms,
                                 .data = k->config->conf,
                                 .len = (uint32_t)k->config->conf_len,
                                 .kind = ENTRY_CHANGE};

@@ -20,6 +20,7 @@ struct restore_config {
     uint64_t segment_bytes; /* of its log; 0: the default */
     bool usage;             /* the node keeps usage (restore_usage.h) */
     const char *archive;    /* with the entries before the backup's log; NULL: none */
+    bool survivor;          /* The log marks it as one (ledger/core/restores.h). */
 };
 
 /* from: a backup. watch may be NULL. -EEXIST: data is not empty. -EINVAL: the new cluster has the

@@ -180,7 +180,7 @@ static int copy_ledger(struct survivor *v)
     if (rv == CTL_OK)
         rv = SETUP_RUN_LEDGER(v->s, "node.conf", "backup", "--to", backup.text, "--uncommitted");
     if (rv == CTL_OK)
-        rv = SETUP_RUN_LEDGER(v->s, NEXT_NODE, "restore", "--from", backup.text);
+        rv = SETUP_RUN_LEDGER(v->s, NEXT_NODE, "restore", "--from", backup.text, "--survivor");
     if (rv != CTL_OK)
         (void)remove_temporary_files(v); /* They may have filled the disk. */
     return rv;
