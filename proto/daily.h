@@ -14,6 +14,7 @@
 #define DAILY_FACT_AUDITED "audited"
 #define DAILY_TEXT_DRIFT "drift was found"
 #define DAILY_TEXT_FORK "a fork was found"
+#define DAILY_PROBLEM_FORK "the log does not continue one of the backups"
 /* Each node has a subfolder in the folder for backups. This format takes that and the node's id. */
 #define DAILY_NODE_FOLDER "%s/node-%u"
 

@@ -15,7 +15,8 @@ void admin_edge_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct prot
 /* Adds state, calls, failures, paused_targets and last_error. If p is NULL, the state is idle. */
 void admin_health_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
                         const struct proto_provider_health *p, const struct vault *key);
-/* Adds `backup`, `last_backup`, `audit` and `audited_until`, of a node or of the cluster. */
+/* Adds `backup`, `last_backup`, `audit` and `audited_until`, of a node or of the cluster. It adds
+ * `forked` only if that is true. */
 void admin_daily_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct daily_facts *daily);
 /* Adds `bill` and `bill_agrees_through`. */
 void admin_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct daily_bill *bill);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Judges from a survey how far back the nodes' logs reach, and how many copies they are. Archives
- * and backups are not counted. Nodes before 0.16.0 do not say where their logs begin.
+ * count only for `complete` (survey_last_copy.h). Nodes before 0.16.0 do not say where their logs begin.
  */
 #ifndef HOLDFAST_PROTO_CLIENT_SURVEY_HISTORY_H
 #define HOLDFAST_PROTO_CLIENT_SURVEY_HISTORY_H
@@ -30,7 +30,7 @@ struct survey_history {
     uint64_t first;   /* the oldest entry that any member has; 0: not known */
     int64_t since_us; /* its time; 0: not known */
     unsigned copies;  /* members that are known to have it */
-    bool complete;    /* Every member answers, and none has anything left to fetch. */
+    bool complete;    /* All members answer, none has to fetch, and none has a last copy. */
 };
 
 struct survey_history survey_history_of(const struct survey_node *nodes, unsigned n);
