@@ -8,6 +8,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+enum { READ_BUSY_MS = 10000 };
+
 static const char schema[] =
     "PRAGMA page_size = 8192; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;"
     "PRAGMA cache_size = -32768; PRAGMA journal_size_limit = 67108864; PRAGMA secure_delete = FAST;"
@@ -109,6 +111,41 @@ int usage_db_inspect(sqlite3 *sqlite)
     return rv;
 }
 
+static void refuse_newer(struct usage_db *db)
+{
+    const int64_t found = read_format(db->sqlite);
+    if (found <= USAGE_FORMAT_ZONES)
+        return;
+    (void)store_why_newer(&db->why, "it", (uint64_t)found, USAGE_FORMAT_ZONES);
+    db->failed = true;
+}
+
+void usage_db_open_read(struct usage_db *db, const char *path, enum usage_access access)
+{
+    static const char *const parameters[] = {[USAGE_READ_ALONE] = "immutable=1",
+                                             [USAGE_READ_COPY] = "readonly_shm=1",
+                                             [USAGE_READ_LIVE] = "mode=ro"};
+    const int flags = SQLITE_OPEN_READONLY | SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX;
+    sqlite3_str *text = sqlite3_str_new(NULL);
+    sqlite3_str_appendall(text, "file:");
+    for (const char *p = path; *p; p++)
+        sqlite3_str_appendf(text, "%%%02x", (unsigned char)*p);
+    sqlite3_str_appendf(text, "?%s", parameters[access]);
+    char *uri = sqlite3_str_finish(text);
+    *db = (struct usage_db){0};
+    if (uri)
+        check(db, sqlite3_open_v2(uri, &db->sqlite, flags, NULL));
+    else
+        usage_db_fail(db, "out of memory");
+    sqlite3_free(uri);
+    if (db->failed)
+        return;
+    /* The file may come from anybody, and a view could run without end. */
+    (void)sqlite3_db_config(db->sqlite, SQLITE_DBCONFIG_ENABLE_VIEW, 0, NULL);
+    sqlite3_busy_timeout(db->sqlite, READ_BUSY_MS);
+    refuse_newer(db);
+}
+
 void usage_db_open(struct usage_db *db, const char *path)
 {
     *db = (struct usage_db){0};
@@ -120,12 +157,9 @@ void usage_db_open(struct usage_db *db, const char *path)
           sqlite3_open_v2(path, &db->sqlite, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL));
     if (db->failed)
         return;
-    const int64_t found = read_format(db->sqlite); /* before the schema makes its tables */
-    if (found > USAGE_FORMAT_ZONES) {
-        (void)store_why_newer(&db->why, "it", (uint64_t)found, USAGE_FORMAT_ZONES);
-        db->failed = true;
+    refuse_newer(db); /* before the schema makes its tables */
+    if (db->failed)
         return;
-    }
     check(db, sqlite3_create_function(db->sqlite, "plus", 2, SQLITE_UTF8, NULL, plus, NULL, NULL));
     check(db, sqlite3_exec(db->sqlite, schema, NULL, NULL, NULL));
     const int64_t format = usage_db_number(db, USAGE_SQL(db, "SELECT format FROM position", {0}));

@@ -43,6 +43,14 @@ struct usage_value {
 
 /* Makes the file if there is none. Close it even after a failure. */
 void usage_db_open(struct usage_db *db, const char *path);
+/* How a file is read. Only USAGE_READ_LIVE touches the files beside it. */
+enum usage_access {
+    USAGE_READ_ALONE, /* Nobody writes it, and it has no write-ahead log. */
+    USAGE_READ_COPY,  /* Nobody writes it, but it has such a log. */
+    USAGE_READ_LIVE,
+};
+/* Opens an existing file for reading. Close it even after a failure. */
+void usage_db_open_read(struct usage_db *db, const char *path, enum usage_access access);
 void usage_db_close(struct usage_db *db);
 void usage_db_fail(struct usage_db *db, const char *cause);
 void usage_db_damaged(struct usage_db *db, const char *cause);

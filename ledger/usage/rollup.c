@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/usage/rollup.h"
 
+#include "ledger/usage/layout.h"
+
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -80,6 +82,23 @@ static int64_t kept_from(const struct usage_rollup *r, unsigned step, struct usa
     if (step == PROTO_STEP_HOUR)
         return round_down(r->aged_us, PROTO_STEP_DAY, days) - USAGE_HOURS_KEPT_US;
     return INT64_MIN;
+}
+
+_Static_assert((int)CUTS == USAGE_CUTS, "layout.h has the number of cuts");
+
+int64_t usage_layout_series(int64_t book, unsigned cut, unsigned step)
+{
+    return series_of(book, cut, step);
+}
+
+struct proto_span usage_layout_day(int64_t time_us, struct usage_days days)
+{
+    return row_at(time_us, PROTO_STEP_DAY, days);
+}
+
+int64_t usage_layout_kept(const struct usage_rollup *r, unsigned step, struct usage_days days)
+{
+    return kept_from(r, step, days);
 }
 
 void usage_rollup_init(struct usage_rollup *r, struct usage_db *db)

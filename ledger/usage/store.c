@@ -55,6 +55,19 @@ static void write_opened(struct usage_store *s)
     base_buf_clear(&s->places);
 }
 
+static const struct usage_fact *read_opened(struct usage_db *db, uint64_t link, char *room)
+{
+    sqlite3_stmt *row = USAGE_SQL(db, "SELECT fact FROM opened WHERE place = ?", USAGE_INT(link));
+    if (!usage_db_row(db, row))
+        return NULL;
+    struct proto_str fact = usage_db_bytes(row, 0);
+    if (fact.n == 0 || fact.n > USAGE_FACT_MAX)
+        return NULL;
+    fact.p = memcpy(room, fact.p, fact.n);
+    sqlite3_reset(row);
+    return usage_fact_next(&fact);
+}
+
 /* NULL: it was opened in a gap. room: USAGE_FACT_MAX bytes for it. */
 static const struct usage_fact *take_opened(struct usage_store *s, const struct usage_fact *end,
                                             char *room)
@@ -65,18 +78,12 @@ static const struct usage_fact *take_opened(struct usage_store *s, const struct 
         p->ended = ended;
         return (const void *)(s->opened.base + p->at);
     }
-    sqlite3_stmt *row =
-        USAGE_SQL(&s->db, "SELECT fact FROM opened WHERE place = ?", USAGE_INT(end->link));
-    if (!usage_db_row(&s->db, row))
-        return NULL;
-    struct proto_str fact = usage_db_bytes(row, 0);
-    if (fact.n == 0 || fact.n > USAGE_FACT_MAX)
-        return NULL;
-    fact.p = memcpy(room, fact.p, fact.n);
-    sqlite3_reset(row);
-    if (ended)
+    const struct usage_fact *opened = read_opened(&s->db, end->link, room);
+    if (opened && ended)
         USAGE_RUN(&s->db, "DELETE FROM opened WHERE place = ?", USAGE_INT(end->link));
-    return usage_fact_next(&fact);
+    if (!opened && s->earlier)
+        return read_opened(&s->earlier->db, end->link, room);
+    return opened;
 }
 
 /* ---- the call that an adjustment is about ---- */
@@ -103,6 +110,8 @@ static const struct usage_fact *find_settled(struct usage_store *s, const struct
                                     .ctx = &x,
                                     .on_fact = on_candidate};
     usage_blocks_walk(&s->blocks, &walk);
+    if (!x.found && s->earlier)
+        usage_blocks_walk(&s->earlier->blocks, &walk);
     return x.found;
 }
 
@@ -233,7 +242,41 @@ bool usage_store_replace(struct usage_store *s, struct usage_store *from, int64_
     return usage_db_end(&s->db);
 }
 
+void usage_store_pin(struct usage_store *s)
+{
+    USAGE_RUN(&s->db, "BEGIN", {0});
+    read_position(s);
+}
+
 /* ---- life ---- */
+
+static void init_parts(struct usage_store *s, int lock, int64_t calls_bytes)
+{
+    s->lock = lock;
+    usage_rollup_init(&s->rollup, &s->db);
+    usage_blocks_init(&s->blocks, &s->db, calls_bytes);
+}
+
+struct usage_store *usage_store_new_temporary(int64_t calls_bytes)
+{
+    struct usage_store *s = calloc(1, sizeof *s);
+    if (!s)
+        return NULL;
+    usage_db_open(&s->db, ""); /* SQLite takes the empty name for a temporary file. */
+    init_parts(s, -1, calls_bytes);
+    s->db.failed = !usage_db_end(&s->db);
+    return s;
+}
+
+struct usage_store *usage_store_new_reader(const char *path, enum usage_access access)
+{
+    struct usage_store *s = calloc(1, sizeof *s);
+    if (!s)
+        return NULL;
+    usage_db_open_read(&s->db, path, access);
+    init_parts(s, -1, INT64_MAX);
+    return s;
+}
 
 struct usage_store *usage_store_new(const char *dir, int64_t calls_bytes, struct store_why *why)
 {
@@ -248,10 +291,8 @@ struct usage_store *usage_store_new(const char *dir, int64_t calls_bytes, struct
         free(s);
         return NULL;
     }
-    s->lock = lock;
     usage_db_open(&s->db, files_path(dir, "usage.sqlite", path));
-    usage_rollup_init(&s->rollup, &s->db);
-    usage_blocks_init(&s->blocks, &s->db, calls_bytes);
+    init_parts(s, lock, calls_bytes);
     read_position(s);
     if (usage_db_end(&s->db))
         return s;
@@ -271,6 +312,7 @@ void usage_store_free(struct usage_store *s)
     usage_blocks_close(&s->blocks);
     usage_rollup_close(&s->rollup);
     usage_db_close(&s->db);
-    (void)close(s->lock);
+    if (s->lock >= 0)
+        (void)close(s->lock);
     free(s);
 }

@@ -37,12 +37,20 @@ struct usage_store {
     bool failing;                   /* the last commit has failed */
     bool locked;                    /* that was because of another program's lock, which may end */
     struct base_buf opened, places; /* the calls that this transaction has opened; their index */
-    int lock;
+    int lock;                       /* -1: none */
+    /* This store continues that one, which has the names of earlier calls. It is usually NULL. */
+    struct usage_store *earlier;
 };
 
 /* Makes DIR if it is not there. One process at a time. NULL: see why; errno is EUCLEAN if the store
  * is damaged. */
 struct usage_store *usage_store_new(const char *dir, int64_t calls_bytes, struct store_why *why);
+/* These two return NULL only without memory. Any other failure is in the store's db. The first makes
+ * an empty store in an unlinked file of $TMPDIR. The second opens a file for reading. */
+struct usage_store *usage_store_new_temporary(int64_t calls_bytes);
+struct usage_store *usage_store_new_reader(const char *path, enum usage_access access);
+/* Reads a reader's position again. Its contents then stay the same until usage_db_end. */
+void usage_store_pin(struct usage_store *s);
 void usage_store_free(struct usage_store *s);
 
 void usage_store_begin(struct usage_store *s, int64_t now_us);
