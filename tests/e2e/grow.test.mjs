@@ -106,9 +106,10 @@ test('F67_the_recipe_grows_one_machine_into_three', async (t) => {
 
     await t.test('F45_all_three_are_restored_with_one_new_uuid', async () => {
         const restore = ['--restore', join(first.home, 'backup/2026-11-22')], { uuid } = await second.ctl('uuid');
-        await Promise.all(machines.map((m) => m.started.at(-1).end()));
-        await Promise.all(machines.map((m) => m.shell('mv holdfast/data/node old')));
+        const loseData = (m) => m.started.at(-1).end().then(() => m.shell('mv holdfast/data/node old'));
+        await loseData(second);
         assert.match((await second.trySetup(restore)).stderr, /several nodes. If only this one is lost, use --seed/);
+        await Promise.all(machines.filter((m) => m !== second).map(loseData));
         await Promise.all(machines.map((m) => m.start('setup', '--run', '--uuid', uuid, ...restore).waitLine(/runs until/)));
         assert.match(second.started.at(-1).lines.join('\n'), /revoke them again.*\n.*card payments wait.* outbox resume/);
         await second.ctl('status', '--wait', '60');

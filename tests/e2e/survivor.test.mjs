@@ -82,6 +82,29 @@ test('F86_the_last_of_three_machines_serves_alone_and_grows_again', async (t) =>
         assert.equal(await callAt(first, 2), 200);
     });
 
+    await t.test('F93_old_machines_that_return_stop_and_the_survivor_says_so', async () => {
+        const keepers = [first, third].map((old) => old.start('run'));
+        for (const keeper of keepers) {
+            await keeper.waitLine(/this node is retired.*node 2 at 127.0.0.2.*data are kept.*delete \S+RETIRED/);
+            await keeper.waitLine(/holdfast-ledger ended with status 3, and stays down/);
+        }
+        const status = JSON.parse(await survivor.shell('holdfastctl status --config holdfast --json || true'));
+        assert.deepEqual([status.all_well, status.nodes[0].state], [false, 'old_nodes']);
+        assert.match(status.attention.find((line) => line.severity === 'critical' && line.kind === 'node').text, new RegExp(`${oldUuid}.*spent twice`));
+        await Promise.all(keepers.map((keeper) => keeper.end()));
+
+        await survivor.started.at(-1).end();
+        await first.start('run').waitLine(/this node is retired/); // It needs no second notice.
+        await first.started.at(-1).end();
+        for (const old of [first, third]) {
+            await old.shell('rm holdfast/data/node/RETIRED');
+            old.start('run');
+        }
+        assert.equal((await third.ctl('status', '--wait', '60')).cluster, oldUuid);
+        await Promise.all([first, third].map(cutPower));
+        await type(machines, RESTART, survivor);
+    });
+
     await t.test('an added edge needs the new cluster.conf', async () => {
         await assert.rejects(added.ctl('status', '--timeout', '1'));
         copyFileSync(survivor.file('cluster.conf'), added.file('cluster.conf'));

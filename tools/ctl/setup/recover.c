@@ -3,8 +3,8 @@
  * node's data are lost. holdfast-ledger brings the data back, and the later steps start the programs.
  */
 #include "proto/base/check.h"
-#include "tools/ctl/setup/ini.h"
 #include "tools/ctl/setup/owner.h"
+#include "tools/ctl/setup/restore.h"
 #include "tools/ctl/setup/setup.h"
 #include "tools/ctl/setup/units.h"
 
@@ -48,30 +48,6 @@ int setup_run_ledger(struct setup *s, const char *conf, const char *const *words
     return ctl_fail(s->c, CTL_USAGE, "failed", "'holdfast-ledger %s' has failed", verb);
 }
 
-/* A restored cluster has a new uuid, so that no node of the old one can join it. */
-static int restore(struct setup *s)
-{
-    struct cluster_conf cluster;
-    struct proto_uuid fresh;
-    char why[BASE_CONF_ERROR], old[PROTO_UUID_TEXT], made[PROTO_UUID_TEXT];
-    const char *dir = s->place.dir, *given = args_text(s->a, "uuid");
-    if (cluster_conf_load(&cluster, disk_path(dir, "cluster.conf").text, why) != 0)
-        return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
-    if (cluster.n_nodes > 1 && !given)
-        return ctl_fail(s->c, CTL_USAGE, "usage",
-                        "the cluster has several nodes. If only this one is lost, use --seed. Else "
-                        "give each the same --uuid, from 'holdfastctl uuid'");
-    ledger_new_id(&fresh);
-    proto_uuid_print(&fresh, made);
-    proto_uuid_print(&cluster.uuid, old);
-    int rv = INI_SET(s->c, dir, "cluster.conf", {"cluster", "uuid", given ? given : made});
-    if (rv == CTL_OK)
-        rv = SETUP_RUN_LEDGER(s, "node.conf", "restore", "--from", args_text(s->a, "restore"));
-    if (rv != CTL_OK)
-        (void)INI_SET(s->c, dir, "cluster.conf", {"cluster", "uuid", old});
-    return rv;
-}
-
 /* The restore runs as the service's user, who controls the folder that it writes to. */
 static int check_backup(struct setup *s)
 {
@@ -100,7 +76,7 @@ static int recover(struct setup *s, const char *data)
         rv = owner_give_files(s->c, &s->place, s->place.dir);
     if (rv != CTL_OK)
         return rv;
-    return args_given(s->a, "seed") ? SETUP_RUN_LEDGER(s, "node.conf", "seed") : restore(s);
+    return args_given(s->a, "seed") ? SETUP_RUN_LEDGER(s, "node.conf", "seed") : setup_restore(s);
 }
 
 /* An empty ledger must not take the place of one that was lost. */

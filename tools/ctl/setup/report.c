@@ -179,6 +179,30 @@ static void add_survivor_notices(struct setup *s, yyjson_mut_val *notices)
              place_command(&s->place, "outbox resume").text);
 }
 
+static void add_restore_notices(struct setup *s, yyjson_mut_val *notices)
+{
+    struct ctl *c = s->c;
+    const char *node = "1";
+    if (setup_joins(s))
+        node = setup_text(s->record, "node");
+    if (s->left_others)
+        add_line(c, notices,
+                 "This node is now a cluster of one. Keep the old machines off. For new ones, run "
+                 "'holdfastctl grow', with this machine as number %s in --hosts.",
+                 node);
+    if (s->moved_to_loopback)
+        add_line(c, notices,
+                 "This machine lacks the old one's address, so Holdfast listens on 127.0.0.1. To "
+                 "serve other machines, run 'holdfastctl grow' with --open-edge, or: %s",
+                 place_command(&s->place, "expose --host NAME").text);
+    add_line(
+        c, notices,
+        "Keys, tokens and members that were revoked after the backup work: revoke them again.");
+    add_line(c, notices,
+             "Alerts and card payments wait. Enter any payments since the backup, then run: %s",
+             place_command(&s->place, "outbox resume").text);
+}
+
 /* Returns whether the built-in prices lack one of these models, which spaces separate. */
 static bool lacks_built_in_price(const char *models)
 {
@@ -235,14 +259,8 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
     if (s->keeper.lock > 0 && !args_given(s->a, "run") && setup_joins(s))
         add_line(c, notices,
                  "The cluster counts on this node. With two nodes, it serves only while both run.");
-    if (args_given(s->a, "restore")) {
-        add_line(
-            c, notices,
-            "Keys, tokens and members that were revoked after the backup work: revoke them again.");
-        add_line(c, notices,
-                 "Alerts and card payments wait. Enter any payments since the backup, then run: %s",
-                 place_command(&s->place, "outbox resume").text);
-    }
+    if (args_given(s->a, "restore"))
+        add_restore_notices(s, notices);
     if (args_given(s->a, "survivor"))
         add_survivor_notices(s, notices);
     if (args_given(s->a, "seed"))
