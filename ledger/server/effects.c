@@ -8,6 +8,8 @@
 #include "ledger/store/diverged.h"
 #include "proto/base/check.h"
 #include "proto/client/recall.h"
+#include "proto/net/ca_signature.h"
+#include "proto/token_reset.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -160,6 +162,20 @@ static void history(void *ctx, struct node_history *out)
     history_thread_describe(&s->history, &s->node, out);
 }
 
+static bool is_signed(void *ctx, const struct proto_operator_reset *reset)
+{
+    struct server *s = ctx;
+    const struct proto_reset_claim claim = {s->node.config->cluster.uuid, reset->challenge,
+                                            reset->secret};
+    if (reset->signature.n != NET_SIGNATURE_BYTES)
+        return false;
+    struct net_keys *keys = net_keyring_take(s->certificates.client.ring);
+    const bool valid = net_ca_verify(&keys->anchors, PROTO_RESET_PURPOSE, &claim, sizeof claim,
+                                     (const uint8_t *)reset->signature.p);
+    net_keys_release(keys);
+    return valid;
+}
+
 struct node_io server_io(struct server *s)
 {
     return (struct node_io){.ctx = s,
@@ -181,6 +197,7 @@ struct node_io server_io(struct server *s)
                             .mark = mark,
                             .faults = faults,
                             .history = history,
+                            .is_signed = is_signed,
                             .daily = server_daily,
                             .expiry = server_expiry,
                             .attention_query = server_attention_query,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 # Frames over mutual TLS on a libuv loop: how nodes, edges and tools reach each other.
-add_library(holdfast_net STATIC blocking_client.c check.c conn.c dates.c dialer.c expiry.c frame.c framing.c handshakes.c identity.c
+add_library(holdfast_net STATIC blocking_client.c ca_signature.c check.c conn.c dates.c dialer.c expiry.c frame.c framing.c handshakes.c identity.c
                                 keyring.c listener.c loop.c pem.c revocation.c revoked.c service.c session.c thread.c)
 target_link_libraries(holdfast_net PUBLIC holdfast_base hf::uv hf::bearssl Threads::Threads)

@@ -42,10 +42,24 @@ static int read_lines(struct ctl *c, struct attention_list *list)
     return ctl_done(&at);
 }
 
+/* The ledger may refuse the list to a token that it knows, but it answers whoami. */
+static void add_stale_token(struct ctl *c, struct attention_list *list)
+{
+    if (c->token_file == NULL && ctl_probe(c, PROTO_QUERY_whoami) == CTL_REFUSED)
+        attention_say(list, ATTENTION_stale_token, "", 0,
+                      "Copy the present token from the machine that has it. If it is lost, run "
+                      "'holdfastctl token reset --out new.token' where client-ca.key is.",
+                      "This machine's operator token is stale: the ledger refuses %s.",
+                      c->conf.token_file);
+    c->error[0] = c->code[0] = '\0';
+}
+
 static bool ask_leader(struct ctl *c, struct attention_list *list)
 {
     ctl_try_token(c);
     int rv = read_lines(c, list);
+    if (rv == CTL_REFUSED && !proto_hash_none(&c->cred))
+        add_stale_token(c, list);
     c->cred = (struct proto_hash){0};
     if (rv == CTL_REFUSED) /* The token is not the operator's. */
         rv = read_lines(c, list);

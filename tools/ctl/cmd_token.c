@@ -3,7 +3,7 @@
  * ledger hears of it, so that it cannot be lost.
  */
 #include "tools/certs/store.h"
-#include "tools/ctl/ctl.h"
+#include "tools/ctl/lost_machine.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -30,7 +30,7 @@ int ctl_new_token(struct ctl *c, const char *path, admin_token_text *make,
 }
 
 /* The first answer may have been lost. Then the retry is refused, as it has the old token. */
-static int check_new(struct ctl *c, const struct proto_hash *secret)
+int ctl_check_new_token(struct ctl *c, const struct proto_hash *secret)
 {
     c->cred = *secret;
     int rv = ctl_probe(c, PROTO_QUERY_whoami);
@@ -53,7 +53,7 @@ static int rotate(void *ctx, const struct args *a)
     out_text(c, c->out, "token_file", args_text(a, "out"));
     rv = ctl_command(c, &cmd, &reply);
     if (rv == CTL_REFUSED && reply.result.code == PROTO_UNAUTHENTICATED)
-        return check_new(c, &cmd.body.operator_rotate.secret);
+        return ctl_check_new_token(c, &cmd.body.operator_rotate.secret);
     if (rv == CTL_OK)
         out_receipt(c, &reply);
     return rv;

@@ -394,7 +394,8 @@ static const struct {
 } by_hand[] = {{"hold", &cmd_hold_release},     {"outbox", &cmd_outbox_resume},
                {"member", &cmd_member_import},  {"token", &cmd_token_rotate},
                {"service", &cmd_service_make},  {"account", &cmd_account_password},
-               {"payment", &cmd_payment_start}, {"payment", &cmd_payment_portal}};
+               {"payment", &cmd_payment_start}, {"payment", &cmd_payment_portal},
+               {"token", &cmd_token_reset}};
 
 /* Returns a note for the nouns that people take for something else, or NULL. */
 static const char *mistaken_for(const struct admin_noun *noun)

@@ -77,6 +77,7 @@ static const struct wording wordings[] = {
     {"team delete", "team list", "Deleted {}", NULL},
     {"team set", "team list", NULL, NULL},
     {"token create", "token list", NULL, NULL},
+    {"token reset", NULL, "Replaced the operator token by the one in {token_file}", NULL},
     {"token revoke", "token list", "Revoked {}", NULL},
     {"token rotate", NULL, "Replaced the operator token by the one in {token_file}", NULL},
     {"topup off", NULL, "Switched auto-topup off", NULL},
