@@ -10,6 +10,7 @@
 #include "edge/probe/quote.h"
 #include "edge/serve/health.h"
 #include "edge/shared/inbox.h"
+#include "edge/sightings.h"
 #include "edge/target/outcomes.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
@@ -26,7 +27,7 @@ enum {
     FAREWELL_MS = 1000, /* An edge that signs off waits this long for the leader. */
     SURVEY_MS = 4000,
     CLOCK_AHEAD_MAX_S = 300, /* The ledger refuses the calls of an edge that is further ahead. */
-    HEAD_BYTES = 1024,       /* of a report without its two lists */
+    HEAD_BYTES = 1024,       /* of a report without its lists */
 };
 
 struct edge_reporter {
@@ -40,6 +41,7 @@ struct edge_reporter {
     struct survey_node nodes[LEDGER_NODES_MAX];
     unsigned n_nodes; /* of the survey under way; 0: there is none */
     struct attention_list of_nodes, lines;
+    struct edge_sightings sightings;
     uint8_t lists[PROTO_EDGE_REPORT_MAX - HEAD_BYTES], encoded[PROTO_EDGE_REPORT_MAX];
 };
 
@@ -214,6 +216,7 @@ static void survey_nodes(struct edge_reporter *r, const struct edge_context *ctx
         const struct survey_node *leader = survey_leader(r->nodes, r->n_nodes);
         if (leader != NULL) {
             compare_clocks(ctx, leader);
+            edge_sightings_take(&r->sightings, r->nodes, r->n_nodes);
             attention_close(&r->of_nodes);
             survey_lines(&r->of_nodes, r->nodes, r->n_nodes);
         }
@@ -244,7 +247,7 @@ static void on_farewell(void *arg, const struct ledger_answer *a)
     r->leaving = false;
 }
 
-/* The providers always fit. Of the lines, the reader takes those that are complete. */
+/* The sightings and the providers always fit. Of the lines, the reader takes those that are complete. */
 static struct proto_str encode(struct edge_reporter *r, const struct edge_context *ctx,
                                const char *error)
 {
@@ -253,15 +256,19 @@ static struct proto_str encode(struct edge_reporter *r, const struct edge_contex
     struct proto_writer w = proto_writer_over(r->encoded, sizeof r->encoded);
     struct proto_edge_row row = r->sent;
     uint8_t sealed[PROTO_EDGE_SEALED_MAX];
+    if (ledger_client_level(ctx->ledger) >= PROTO_LEVEL_LONE_SETTINGS)
+        edge_sightings_put(&r->sightings, ctx->view->generation->config, r->name, &lists);
+    row.sightings = (struct proto_str){(const char *)r->lists, (uint32_t)lists.n};
     for (unsigned i = 0; i < targets->n_providers; i++)
         put_provider(&lists, ctx, &targets->providers[i]);
-    row.providers = (struct proto_str){(const char *)r->lists, (uint32_t)lists.n};
+    row.providers.p = row.sightings.p + row.sightings.n;
+    row.providers.n = (uint32_t)lists.n - row.sightings.n;
     for (unsigned i = 0; i < r->lines.n; i++) {
         const struct proto_attention_row line = attention_row(&r->lines, i);
         proto_attention_row_put(&lists, &line);
     }
     row.lines.p = row.providers.p + row.providers.n;
-    row.lines.n = (uint32_t)lists.n - row.providers.n;
+    row.lines.n = (uint32_t)lists.n - row.sightings.n - row.providers.n;
     row.error = seal(ctx->config, error, sealed);
     proto_edge_row_put(&w, &row);
     return (struct proto_str){(const char *)r->encoded, (uint32_t)w.n};

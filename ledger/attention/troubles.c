@@ -66,8 +66,8 @@ static void read_ledger(struct troubles *t, struct core_machine *m, const struct
  * that is down says nothing about its disk. */
 static bool can_be_seen(const struct trouble *t, const struct troubles_view *v)
 {
-    const bool needs_all_nodes =
-        t->kind == ATTENTION_clock || t->kind == ATTENTION_history || t->kind == ATTENTION_bill;
+    const bool needs_all_nodes = t->kind == ATTENTION_clock || t->kind == ATTENTION_history ||
+                                 t->kind == ATTENTION_bill || t->kind == ATTENTION_lost_setting;
     if (t->kind == ATTENTION_unconfirmed_holds) /* The leader needs no edge to see them. */
         return !t->is_partial;
     if (!v->edges_report || !attention_has_room(v->list, t->kind))

@@ -49,6 +49,7 @@ static void look_at_cluster(struct watch *w, struct core_machine *m, const struc
                       "Edges and providers are not watched below feature level %d.",
                       PROTO_LEVEL_ATTENTION);
     add_courier(&list, m, now->wall_us);
+    lone_settings_add(&w->lone, &list, &w->reports, m, now->mono_ms);
     price_lines_add(&list, m, &w->prices, now->wall_us);
     hold_lines_add(&list, m, &w->holds, now->wall_us);
     recipient_look(&w->recipient, &list, m, now->mono_ms);
@@ -171,7 +172,7 @@ static void list_lines(struct watch *w, struct page *p, const struct watch_now *
 
 static bool put_edge(struct page *p, struct proto_edge_row row)
 {
-    row.lines = proto_str_of(""); /* The query `attention` has them. */
+    row.lines = row.sightings = proto_str_of(""); /* The query `attention` has what they say. */
     RETURN_LONG_ROW(p, edge_row, &row)
 }
 

@@ -10,6 +10,7 @@
 #define HOLDFAST_LEDGER_ATTENTION_WATCH_H
 
 #include "ledger/attention/hold_lines.h"
+#include "ledger/attention/lone_settings.h"
 #include "ledger/attention/price_lines.h"
 #include "ledger/attention/recipient.h"
 #include "ledger/attention/reports.h"
@@ -34,6 +35,7 @@ struct watch {
     struct reports reports;
     struct price_age prices;
     struct hold_lines holds;
+    struct lone_settings lone;
     struct recipient recipient;
     struct troubles troubles;
     struct attention_list of_cluster, of_orgs;

@@ -85,8 +85,13 @@ static int update_record(struct daily_job *j, struct store_why *why)
     struct daily_record *r = &j->record;
     const bool on = j->folder[0] != '\0';
     const bool clears = !on && j->clears_drift;
-    if (on == (r->state != DAILY_OFF) && !r->running && !clears)
-        return 0;
+    const bool was_chosen = r->chosen_folder;
+    r->chosen_folder = on && daily_is_chosen_folder(j->config, j->folder);
+    if (on == (r->state != DAILY_OFF) && !r->running && !clears) {
+        if (r->chosen_folder == was_chosen)
+            return 0;
+        return daily_record_write(j->config, r, why);
+    }
     r->problem = (struct store_why){""};
     if (clears)
         r->drift = (struct store_why){""};

@@ -14,7 +14,7 @@
 enum { FILE_MAX = 16384 };
 
 #define NUMBERS(X) X(due_us) X(began_us) X(backup_us) X(audited_us) X(index) X(assumed) X(verified)
-#define FLAGS(X) X(running) X(accepted)
+#define FLAGS(X) X(running) X(accepted) X(chosen_folder)
 #define TEXTS(X) X(problem, problem.text) X(backup, backup) X(digest, digest) X(drift, drift.text)
 
 static const char *text_of(yyjson_val *object, const char *key)
@@ -41,6 +41,14 @@ static int decode(const struct node_config *config, yyjson_val *object, struct d
     TEXTS(X)
 #undef X
     return 0;
+}
+
+bool daily_is_chosen_folder(const struct node_config *config, const char *folder)
+{
+    const char *slash = strrchr(config->data, '/');
+    if (slash == NULL)
+        return folder[0] == '/';
+    return strncmp(folder, config->data, (size_t)(slash - config->data) + 1) != 0;
 }
 
 int daily_record_read(const struct node_config *config, struct daily_record *out)

@@ -17,6 +17,7 @@ struct daily_record {
     struct store_why problem;
     int64_t due_us, began_us; /* of the next run; of the last attempt */
     bool running;             /* That attempt has not recorded its end. */
+    bool chosen_folder;       /* as daily_is_chosen_folder says of the present settings */
     /* The last good backup. */
     char backup[DAILY_PATH_MAX], digest[DAILY_DIGEST_MAX];
     int64_t backup_us, audited_us, index;
@@ -26,6 +27,8 @@ struct daily_record {
     struct store_why drift; /* the first finding that nobody has cleared */
 };
 
+/* Returns whether a folder for backups is not beside the node's data, where `setup` puts it. */
+bool daily_is_chosen_folder(const struct node_config *config, const char *folder);
 /* Without a record of this cluster, *out is all zero and the result is -ENOENT. Any other error means
  * that the file cannot be read. */
 int daily_record_read(const struct node_config *config, struct daily_record *out);

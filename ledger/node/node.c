@@ -543,10 +543,21 @@ static bool go_round(struct node *n)
     return again;
 }
 
+static bool may_propose(struct node *n)
+{
+    return !n->failed && n->view.role == PUMP_LEADER && divergence_sound(&n->divergence) &&
+           !handover_is_calm(&n->handover, &n->view) && clock_is_good(n);
+}
+
+void node_propose_own(struct node *n, struct proto_command *c)
+{
+    if (may_propose(n))
+        node_pump_result(n, node_propose_command(n, c));
+}
+
 void node_propose(struct node *n)
 {
-    if (n->failed || n->view.role != PUMP_LEADER || !divergence_sound(&n->divergence) ||
-        handover_is_calm(&n->handover, &n->view) || !clock_is_good(n))
+    if (!may_propose(n))
         return;
     do
         node_pump_result(n, node_propose_entries(n));

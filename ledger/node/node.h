@@ -55,6 +55,9 @@ void node_on_stop(struct node *n, struct pump_now now);
 void node_timers(struct node *n, struct pump_now now);
 /* Everything that may become an entry now. */
 void node_propose(struct node *n);
+/* Proposes a small command in the operator's name, if an entry is possible now. Nobody gets its
+ * result, so the caller repeats it until the state shows it. */
+void node_propose_own(struct node *n, struct proto_command *c);
 /* How long to wait for the next event, from the last one on. */
 uint64_t node_wait_ms(const struct node *n);
 /* The node stops, and leadership is somewhere else, or, alone, nothing is under way. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/node/propose.h"
 
+#include "ledger/core/state.h"
 #include "ledger/node/admission.h"
 #include "ledger/node/node_state.h"
 #include "proto/base/log.h"
@@ -142,6 +143,20 @@ int node_propose_entries(struct node *n)
                (intake_waiting(&n->intake) > 0 || entry_is_due(n)))
             rv = propose_batch(n);
     return rv == PUMP_NOT_LEADER || rv == -EBUSY ? 0 : rv; /* these two: not now */
+}
+
+int node_propose_command(struct node *n, struct proto_command *c)
+{
+    uint8_t batch[PROTO_BATCH_HEADER_MAX + 2 * OWN_COMMAND_MAX];
+    uint64_t index, term;
+    struct proto_writer w = proto_writer_over(batch, sizeof batch);
+    const struct proto_batch_header h = header_of(n);
+    c->head.cred = n->machine->group.operator_hash;
+    proto_batch_begin(&w, &h, 1);
+    if (!add_own(n, &w, c))
+        return 0;
+    const int rv = pump_submit(n->pump, n->view.now, batch, w.n, &index, &term);
+    return rv == PUMP_NOT_LEADER || rv == -EBUSY ? 0 : rv;
 }
 
 int node_propose_probe(struct node *n)

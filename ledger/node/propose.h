@@ -23,12 +23,16 @@ enum {
 };
 
 struct node;
+struct proto_command;
 
 /* Everything that may become an entry now. 0, or a final code of consensus. */
 __attribute__((warn_unused_result)) int node_propose_entries(struct node *n);
 /* Proposes an empty entry (slow_disk.h), even if the intake has no room for a further entry. Returns
  * the same. */
 __attribute__((warn_unused_result)) int node_propose_probe(struct node *n);
+/* As node_propose_own (node.h). Returns the same. */
+__attribute__((warn_unused_result)) int node_propose_command(struct node *n,
+                                                             struct proto_command *c);
 /* When holds or gathered commands are due, by the leader's monotonic clock; UINT64_MAX: never. */
 uint64_t node_propose_due_ms(const struct node *n);
 

@@ -6,6 +6,7 @@
 #include "ledger/node/reply.h"
 #include "proto/daily_bill.h"
 #include "proto/level.h"
+#include "proto/lone.h"
 
 #include <stdio.h>
 
@@ -171,6 +172,15 @@ static void put_bills(struct filling *f)
     }
 }
 
+/* Without the last fact, nobody concludes that a setting was turned off. */
+static void put_machine(struct filling *f)
+{
+    if (f->daily.chosen_folder)
+        put_fact(f, LONE_FACT_FOLDER, 1, "");
+    if (f->daily.machine != 0)
+        put_fact(f, LONE_FACT_MACHINE, (int64_t)f->daily.machine, "");
+}
+
 static void put_facts(struct filling *f, const struct node *n)
 {
     put_fact(f, "level", core_machine_level(n->machine), "");
@@ -193,6 +203,7 @@ static void put_facts(struct filling *f, const struct node *n)
     }
     put_daily(f, &n->io);
     put_bills(f);
+    put_machine(f);
     put_usage(f, &n->io);
     if (n->io.expiry)
         f->expiry = n->io.expiry(n->io.ctx);

@@ -6,6 +6,7 @@
 
 #include "ledger/daily/schedule.h"
 #include "proto/base/clock.h"
+#include "proto/base/folder_id.h"
 #include "proto/daily_bill.h"
 #include "proto/printed.h"
 
@@ -26,6 +27,7 @@ static void read_record(struct server *s, struct daily_record *r)
     if (rv == -ENOENT && config->backup_daily) {
         r->state = DAILY_WAITING;
         r->due_us = s->daily.first_due_us;
+        r->chosen_folder = daily_is_chosen_folder(config, config->backup_folder);
     } else if (rv == -EUCLEAN || rv == -EIO || rv == -EACCES) {
         r->state = DAILY_FAILED;
         r->problem = (struct store_why){"the file DAILY in its data directory cannot be read"};
@@ -37,6 +39,7 @@ static struct daily_facts facts_of(const struct daily_record *r)
     struct daily_facts f = {.state = r->state,
                             .backup_us = r->backup_us,
                             .audited_us = r->audited_us,
+                            .chosen_folder = r->chosen_folder,
                             .drift = r->drift.text[0] != '\0'};
     attention_copy_text(f.problem, sizeof f.problem, proto_str_of(r->problem.text));
     if (r->state < DAILY_SKIPPED && daily_is_overdue(r, base_wall_us())) {
@@ -76,7 +79,11 @@ struct daily_facts server_daily(void *ctx, bool fresh)
     if (s->daily.wrote_ms != 0 && now_ms - s->daily.wrote_ms <= MEASURED_AFTER_MS)
         disk_space_restart_trend(&s->node.disk, now_ms);
     s->daily.began_us = r.began_us;
+    uint64_t machine = s->daily.facts.machine;
+    if (machine == 0)
+        machine = base_folder_id(s->node.config->client_ca);
     s->daily.facts = facts_of(&r);
+    s->daily.facts.machine = machine;
     for (enum daily_account account = 0; account < DAILY_ACCOUNTS; account++)
         read_bill(s->node.config->data, account, &s->daily.facts);
     return s->daily.facts;

@@ -2,6 +2,7 @@
 #include "proto/client/survey_daily.h"
 
 #include "proto/daily_bill.h"
+#include "proto/lone.h"
 #include "proto/str.h"
 
 #include <sys/param.h>
@@ -38,6 +39,14 @@ bool survey_daily_read(struct daily_facts *daily, const struct proto_fact *f)
     const size_t skip = strlen(DAILY_FACT_BACKUP);
     if (proto_str_starts_with(f->name, DAILY_FACT_BILL))
         return read_bill(daily, f);
+    if (proto_str_is(f->name, LONE_FACT_MACHINE)) {
+        daily->machine = (uint64_t)f->number;
+        return true;
+    }
+    if (proto_str_is(f->name, LONE_FACT_FOLDER)) {
+        daily->chosen_folder = true;
+        return true;
+    }
     if (proto_str_is(f->name, DAILY_FACT_AUDITED)) {
         daily->audited_us = f->number;
         daily->drift = f->text.n > 0;

@@ -57,7 +57,8 @@ const RIGHTS = [
     // The cluster, and the operator's terms
     [[], ['genesis'], { but: { ALREADY_INITIALISED: EVERYBODY } }],
     [['operator token'], ['feature_level', 'cluster_transfer', 'cluster_add', 'cluster_remove', 'cluster_set_time', 'operator_rotate',
-        'service_make', 'link_make', 'member_link', 'outbox_resume', 'vault_replace']],
+        'service_make', 'link_make', 'member_link', 'outbox_resume', 'vault_replace', 'setting_note']],
+    [[], ['operator_reset'], { but: { VERSION_CONFLICT: EVERYBODY } }], // It needs a signature: see lost-machine.test.mjs.
     [OPERATOR, ['org_create', 'org_set', 'audit of the cluster', 'deposit', 'grant', 'refund', 'chargeback',
         'adjust', 'rebate', 'hold_end', 'unconfirmed', 'services', 'service_revoke', 'org_resume after the operator\'s pause']],
     [['operator session'], ['org_open']],

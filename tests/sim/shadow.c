@@ -37,6 +37,23 @@ static void operator_rotate(struct shadow *s, const struct proto_hash *hash, str
         s->operator_hash = *hash;
 }
 
+static void operator_reset(struct shadow *s, const struct proto_operator_reset *v,
+                           struct proto_result *r)
+{
+    operator_rotate(s, &v->secret, r);
+    if (r->code == PROTO_OK)
+        shadow_tell_event(s);
+}
+
+/* The streams name a setting by one of the first letters. */
+static void setting_note(struct shadow *s, const struct proto_setting_note *v,
+                         struct proto_result *r)
+{
+    bool *remembered = &s->has_setting[*v->name.p - 'a'];
+    shadow_code(r, v->machine != 0 || *remembered ? PROTO_OK : PROTO_NOT_FOUND);
+    *remembered = v->machine != 0;
+}
+
 static void price_import(struct shadow *s, const struct proto_price_import *v,
                          const struct proto_hash *sender, struct proto_result *r)
 {
@@ -191,6 +208,8 @@ bool shadow_too_new(uint32_t level, const uint8_t *key, size_t vlen)
         return level < 15;
     if (key[0] == CORE_TABLE_operator_org || key[0] == CORE_TABLE_trouble)
         return level < 13;
+    if (key[0] == CORE_TABLE_setting)
+        return level < 16;
     if (key[0] == CORE_TABLE_streak)
         return level < 12;
     if (key[0] >= CORE_TABLE_child && key[0] <= CORE_TABLE_aside)
@@ -215,6 +234,8 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if (c->head.kind == PROTO_CMD_operator_reset || c->head.kind == PROTO_CMD_setting_note)
+        return 16;
     if ((c->head.kind == PROTO_CMD_adjust && c->body.adjust.free_budget) ||
         (c->head.kind == PROTO_CMD_budget_put && budget->team) ||
         (c->head.kind == PROTO_CMD_extend &&
@@ -407,6 +428,9 @@ static void run(struct shadow *s, unsigned org, const struct shadow_sender *by,
     case PROTO_CMD_operator_rotate:
         operator_rotate(s, &c->body.operator_rotate.secret, r);
         break;
+    case PROTO_CMD_setting_note:
+        setting_note(s, &c->body.setting_note, r);
+        break;
     case PROTO_CMD_feature_level:
         feature_level(s, c->body.feature_level.level, r);
         break;
@@ -533,6 +557,8 @@ static unsigned check_values(const struct proto_command *c)
         return c->body.settle.cost >= 0 ? PROTO_OK : PROTO_AMOUNT_INVALID;
     case PROTO_CMD_providers_put:
         return c->body.providers_put.sealed.n > 0 ? PROTO_OK : PROTO_MALFORMED;
+    case PROTO_CMD_operator_reset:
+        return proto_hash_none(&c->head.cred) ? PROTO_OK : PROTO_MALFORMED;
     case PROTO_CMD_note_put:
         return shadow_note_values(&c->body.note_put);
     default:
@@ -659,6 +685,10 @@ static void execute(struct shadow *s, const struct proto_command *c,
     if (code == PROTO_OK && (kind == PROTO_CMD_settle || kind == PROTO_CMD_release ||
                              kind == PROTO_CMD_batch_open || kind == PROTO_CMD_batch_note))
         s->about = shadow_org_of(&c->head.org);
+    if (code == PROTO_OK && kind == PROTO_CMD_operator_reset) {
+        operator_reset(s, &c->body.operator_reset, r);
+        return;
+    }
     if (code == PROTO_OK && kind == PROTO_CMD_settle) {
         shadow_settle(s, c, r);
         return;

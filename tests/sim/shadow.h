@@ -363,6 +363,7 @@ struct shadow {
     unsigned times_set;
     uint64_t index, term;
     uint32_t ordinal;
+    bool has_setting[2];
     struct proto_hash operator_hash, pending_by; /* the operator then */
     struct shadow_org org[SHADOW_ORGS];
     struct proto_uuid operator_org; /* the setting; all zero: none */
@@ -655,6 +656,8 @@ bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t
 /* To all confirmed channels, and to the owners. */
 void shadow_alert_owners(struct shadow *s, const struct shadow_alert *a);
 void shadow_outages(struct shadow *s, const struct proto_outbox_lease *v);
+/* The operator's org is told of a single event. */
+void shadow_tell_event(struct shadow *s);
 /* The first alert of this entry that the machine has not written like that; NULL: they are the
  * same. */
 const char *shadow_alerts_differ(struct shadow *s, struct core_machine *m);

@@ -80,6 +80,14 @@ static void tell_of_trouble(struct shadow *s, unsigned org, const struct proto_t
         shadow_seen.trouble_ended++;
 }
 
+void shadow_tell_event(struct shadow *s)
+{
+    const unsigned org = told_org(s, proto_str_of(""));
+    if (org < SHADOW_ORGS && !s->org[org].deleted)
+        (void)shadow_alert_write(s, &(struct shadow_alert){.org = org, .kind = PROTO_ALERT_trouble},
+                                 0);
+}
+
 void shadow_outages(struct shadow *s, const struct proto_outbox_lease *v)
 {
     if (shadow_level(s) >= 13 && (v->names_org || v->outages.n > 0) &&

@@ -159,6 +159,7 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_member_link:
     case PROTO_CMD_price_import:
     case PROTO_CMD_operator_rotate:
+    case PROTO_CMD_setting_note:
     case PROTO_CMD_outbox_lease:
     case PROTO_CMD_outbox_report:
     case PROTO_CMD_outbox_resume:
@@ -222,6 +223,7 @@ static bool needs_org(const struct proto_command *c)
     case PROTO_CMD_price_import:
     case PROTO_CMD_providers_put:
     case PROTO_CMD_operator_rotate:
+    case PROTO_CMD_setting_note:
     case PROTO_CMD_outbox_lease:
     case PROTO_CMD_outbox_report:
     case PROTO_CMD_outbox_resume:

@@ -7,6 +7,7 @@
 #include "proto/attention.h"
 #include "proto/base/clock.h"
 #include "proto/level.h"
+#include "tools/ctl/lost_machine.h"
 
 #include <stdio.h>
 #include <time.h>
@@ -405,6 +406,7 @@ static const struct args_command *const commands[] = {&cluster_status,
                                                       &cluster_add,
                                                       &cluster_remove,
                                                       &cluster_set_time,
+                                                      &cmd_cluster_forget,
                                                       NULL};
 const struct args_command cmd_cluster = {.name = "cluster",
                                          .summary = "Manages members, leadership, feature level.",

@@ -9,6 +9,7 @@
 #include "proto/base/typed.h"
 #include "proto/vault.h"
 #include "tools/ctl/delivery.h"
+#include "tools/ctl/lost_machine.h"
 #include "tools/ctl/terminal/answer.h"
 #include "tools/ctl/terminal/change.h"
 #include "tools/ctl/terminal/ended_holds.h"

@@ -143,6 +143,8 @@ export const REQUESTS = {
         prepare: ({ port }) => until('node 2 to be added', async () => (await port.batch([['cluster_remove', {}, { node: 2 }]]))[0].code !== 'CLUSTER_NOT_READY') },
     cluster_set_time: { ...cluster(() => ({ time_us: Date.now() * 1000 })), prepare: timeAhead },
     operator_rotate: cluster(({ cast }) => ({ secret: sha256(cast.site.operator) }), 'KEY_EXISTS'),
+    operator_reset: cluster(() => ({ secret: secret(), challenge: randomBytes(16), signature: randomBytes(64) })),
+    setting_note: cluster({ name: 'mail_server' }, 'NOT_FOUND'),
     price_import: cluster({ version: 9, first: 1, count: 1, rows: encode(['m', 0, 0, []]) }, 'VERSION_CONFLICT'),
     providers_put: cluster({ version: 9, sealed: randomBytes(40) }, 'VERSION_CONFLICT'),
     providers: { noOrg: true },
