@@ -9,6 +9,7 @@
 #include "proto/base/check.h"
 #include "proto/client/recall.h"
 #include "proto/net/ca_signature.h"
+#include "proto/net/keyring.h"
 #include "proto/token_reset.h"
 
 #include <errno.h>

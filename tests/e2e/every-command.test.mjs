@@ -70,7 +70,7 @@ const OTHERS = [
     ['add-edge --dir nowhere --port 7416', 'not_set_up', 'not_set_up'],
     ['cluster status', '', 'usage'], ['cluster transfer --to 1', '', 'usage'], ['cluster upgrade', '', 'usage'],
     ['cluster add --node 2', 'config', 'usage'], ['cluster remove --node 2', 'CLUSTER_NOT_READY', 'usage'],
-    ['cluster set-time --reason test', 'CLUSTER_NOT_READY', 'usage'],
+    ['cluster set-time --reason test', 'CLUSTER_NOT_READY', 'usage'], ['cluster forget mail_server', 'NOT_FOUND', 'usage'],
     ['price import prices.json', '', 'usage'], ['price update --from CATALOGUE --yes', '', 'usage'],
     ['price set mine --input 1 --output 2', '', 'edit_token_needed'], ['price rollback', '', 'edit_token_needed'], ['price versions', '', 'usage'],
     ['price rebate', '', 'usage'], ['reconcile --provider mock bill.csv', 'provider', 'usage'],
@@ -86,6 +86,7 @@ const OTHERS = [
     ['payment portal', 'payments_off', 'payments_off'],
     ['member link --member 1', '', 'FORBIDDEN'], ['account leave', 'FORBIDDEN', ''], ['logout', '', ''],
     ['vault replace --out new.key --reason lost', '', 'usage'], ['token rotate --out next.token', '', 'usage'],
+    ['token reset --out reset.token', '', 'usage'],
 ];
 
 /** Maps each command that can be run, as "key list", to its help. */
