@@ -7,11 +7,11 @@ PROTO_DEFINE(sighting)
 
 const char *lone_setting_name(enum lone_setting setting)
 {
-    static const char *const names[LONE_SETTINGS] = {
-        [LONE_MAIL_SERVER] = "mail_server",
-        [LONE_BACKUP_FOLDER] = "backup_folder",
-        [LONE_OPENAI_KEY] = "openai_reporting_key",
-        [LONE_ANTHROPIC_KEY] = "anthropic_reporting_key"};
+    static const char *const names[LONE_SETTINGS] = {[LONE_MAIL_SERVER] = "mail_server",
+                                                     [LONE_BACKUP_FOLDER] = "backup_folder",
+                                                     [LONE_OPENAI_KEY] = "openai_reporting_key",
+                                                     [LONE_ANTHROPIC_KEY] =
+                                                         "anthropic_reporting_key"};
     return names[setting];
 }
 

@@ -79,7 +79,8 @@ static void say_lost(struct attention_list *list, enum lone_setting setting,
     attention_copy_text(place, sizeof place, core_str(remembered->place, remembered->place_n));
     if (attention_find(list, ATTENTION_node, place) != NULL)
         return;
-    (void)snprintf(advice, sizeof advice, "%s To do without it, run 'holdfastctl cluster forget %s'.",
+    (void)snprintf(advice, sizeof advice,
+                   "%s To do without it, run 'holdfastctl cluster forget %s'.",
                    texts[setting].remedy, name);
     attention_say(list, ATTENTION_lost_setting, name, 0, advice,
                   "%s: the machine that had this setting for %s %s is gone.", texts[setting].what,

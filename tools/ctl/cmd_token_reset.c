@@ -39,8 +39,8 @@ static int check_level(struct ctl *c)
                     PROTO_LEVEL_NEW_TOKEN);
 }
 
-static int send_signed(struct ctl *c, const struct net_identity *ca, const struct proto_hash *secret,
-                       struct ctl_reply *reply)
+static int send_signed(struct ctl *c, const struct net_identity *ca,
+                       const struct proto_hash *secret, struct ctl_reply *reply)
 {
     uint8_t signature[NET_SIGNATURE_BYTES];
     struct proto_reset_claim claim = {.cluster = c->conf.ledger.cluster.uuid};
