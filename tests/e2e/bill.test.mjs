@@ -284,6 +284,9 @@ test('F91 a discount on everything is one finding, and price_factor ends it', as
         assert.match(text, /price_factor = 0\.8,/);
         await m.shell(command);
     }
+    const again = await rig.fetch(); // The ratio must not be applied to the corrected factor.
+    assert.deepEqual(again.open.map(({ command }) => command), [undefined, undefined]);
+    assert.match(again.open[0].text, /It is 0\.8 times the charges/);
     await settle(found);
     const later = await judge(() => setPrice('claude-c', 1.6, 0.8).then(usualCalls));
     assert.deepEqual(causesOf(later), ['price claude-c']);
@@ -298,6 +301,22 @@ test('F91 a key that has what ours lacks is asked about', async () => {
     await rig.alerted([found.open[0].id]);
     await m.shell(found.open[0].command);
     assert.deepEqual((await rig.fetch()).open, []);
+});
+
+test('F94 one setting leaves out all other keys, and a second discount multiplies the factor', async () => {
+    const found = await judge(async () => {
+        await Promise.all(['sk-of-ada', 'sk-of-bob'].map((key) => rig.callAround(key, 'gpt-a')));
+        await Promise.all([setPrice('gpt-a', 0.4, 0.4), setPrice('gpt-b', 0.4, 0.8)]);
+    });
+    assert.deepEqual(causesOf(found), ['factor', 'other_key key_5', 'other_key key_6']);
+    const left = await rig.fetch('--expect', 'other-keys');
+    assert.deepEqual(left.open.map(({ command }) => /price_factor=\S+/.exec(command)[0]), ['price_factor=0.4']);
+    const { models, charged, billed } = left.openai;
+    const sum = (field) => models.reduce((all, row) => all + row[`${field}_nanos`], 0) / 1e9;
+    assert.deepEqual([models.map(({ model }) => model).sort(), sum('charged'), sum('billed')], [['gpt-a', 'gpt-b'], Number(charged), Number(billed)]);
+    assert.match((await rig.ctl('reconcile', '--fetch')).stdout, /^ {2}gpt-b: charged \$[\d.]+, billed \$[\d.]+$/m);
+    await Promise.all([setPrice('gpt-a', 0.8, 0.8), setPrice('gpt-b', 0.8, 1.6)]);
+    await rig.fetch('--accept', left.open[0].id);
 });
 
 test('F91 without single calls, sums are compared, and a finding keeps its id', async () => {

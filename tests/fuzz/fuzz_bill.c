@@ -33,15 +33,15 @@ static size_t read_times(const char *text, unsigned times)
 static void judge_rows(const struct bill *b)
 {
     static const struct tally_ids ours = {{{"key_1", TALLY_FOR_EVER}}, 1}, none;
-    struct tally_input in = {.ours = &ours, .accepted = &none, .catalogue = &(struct prices){0}};
+    struct tally_input in = {.ours = &ours, .accepted = &none};
     in.rows = bill_rows(b, &in.n_rows);
     const int day = (int)(in.rows[0].time_us / BILL_DAY_US);
     struct judge_verdict v = {.first = day - 1, .last = day + 1};
     in.charges = &(struct tally_charge){"gpt-x", day, day, day, true, JUDGE_NANOS, {9, 0, 9}, 0};
     in.n_charges = 1;
-    FUZZ_HOLDS(judge_bill(&v, &in, "openai"));
+    FUZZ_HOLDS(judge_bill(&v, &in, &(struct correction_settings){0}, "openai"));
     FUZZ_HOLDS((v.state == DAILY_BILL_DIFFERS) == (v.agrees_through != v.last));
-    base_buf_close(&v.findings);
+    judge_close(&v);
 }
 
 static void read_reply(struct proto_str reply)

@@ -2,7 +2,7 @@
 # These programs, and those of ledger/core, link no function that starts a thread (see nm -u).
 # So the thread sanitizer leaves them out.
 set(one_thread admin args backup billed captured_edge certs chat_body checkpoint clock_guard
-    cluster_conf conf courier crowd data_dir dead_reader disk_space divergence drift edge_config
+    cluster_conf conf corrections courier crowd data_dir dead_reader disk_space divergence drift edge_config
     edge_errors estimate family findings forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
     outline prices profile progress pump redact refusal refusals scan sections sheet sse state_sweep stripe
@@ -72,6 +72,7 @@ hf_unit_test(running_calls hf_edge_rig)
 add_dependencies(test_running_calls holdfast-mock)
 hf_unit_test(billed holdfast_edge)
 hf_unit_test(findings holdfast_bill)
+hf_unit_test(corrections holdfast_bill)
 hf_unit_test(long_texts holdfast_edge)
 hf_unit_test(slices holdfast_edge hf::zlib)
 hf_unit_test(stripe holdfast_edge)

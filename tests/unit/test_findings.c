@@ -3,8 +3,6 @@
  * exact calls, broken streams, calls that were assumed, searches, and batches across midnight.
  * tests/e2e/bill.test.mjs has the cases with the shipped programs.
  */
-#include "proto/prices/edit.h"
-#include "tools/ctl/reconcile/correction.h"
 #include "tools/ctl/reconcile/judge.h"
 
 #include <setjmp.h>
@@ -27,14 +25,14 @@ static const enum proto_unit units[TALLY_KINDS] = {PROTO_UNIT_input, PROTO_UNIT_
 struct fault {
     int percent[MODELS][TALLY_KINDS]; /* of our prices; 0 stands for 100 */
     const char *key;                  /* It bills our calls to this key; NULL: to ours. */
-    bool only_batches;
+    bool only_batches, no_batches;
 };
 
 static struct world {
     uint64_t random;
     struct fault fault;
     struct base_buf rows, charges;
-    struct prices catalogue;
+    struct correction_settings settings;
     struct tally_ids accepted;
     struct tally_input in;
     struct judge_verdict verdict;
@@ -81,7 +79,9 @@ static void bill(int day, const char *key, unsigned model, const int64_t tokens[
 static void call(int day, unsigned model)
 {
     enum { STREAM, ASSUMED, BATCH, MIDNIGHT, SEARCH, WAYS = 12 };
-    const int64_t way = w.fault.only_batches ? BATCH : below(WAYS);
+    int64_t way = w.fault.only_batches ? BATCH : below(WAYS);
+    if (way == BATCH && w.fault.no_batches)
+        way = MIDNIGHT;
     const int64_t size = way < SEARCH && !w.fault.only_batches ? 4000 : 80000;
     const int64_t used[TALLY_KINDS] = {8 * size + below(size), below(4 * size),
                                        4 * size + below(size)};
@@ -114,8 +114,8 @@ static int end_month(void **state)
     (void)state;
     base_buf_close(&w.rows);
     base_buf_close(&w.charges);
-    base_buf_close(&w.verdict.findings);
-    prices_close(&w.catalogue);
+    judge_close(&w.verdict);
+    prices_close(&w.settings.catalogue);
     w = (struct world){0};
     return 0;
 }
@@ -136,7 +136,7 @@ static void begin_month(unsigned seed, struct fault fault)
                     (struct proto_point){(uint8_t)class, (uint8_t)units[kind], 0,
                                          nanos[model][kind] * DOLLAR / (class ? 2 : 1)};
             }
-        assert_int_equal(prices_put(&w.catalogue, &row), 0);
+        assert_int_equal(prices_put(&w.settings.catalogue, &row), 0);
     }
     for (int day = FIRST - 1; day <= LAST + 1; day++)
         for (unsigned i = 0; i < CALLS; i++)
@@ -155,11 +155,10 @@ static const char *judged(void)
                                 w.charges.end / sizeof(struct tally_charge),
                                 &ours,
                                 &w.accepted,
-                                &w.catalogue,
                                 w.in.detailed};
-    base_buf_close(&w.verdict.findings);
+    judge_close(&w.verdict);
     w.verdict = (struct judge_verdict){.first = FIRST, .last = LAST, .earlier = w.earlier};
-    assert_true(judge_bill(&w.verdict, &w.in, "openai"));
+    assert_true(judge_bill(&w.verdict, &w.in, &w.settings, "openai"));
     TALLY_EACH (judge_finding, f, w.verdict.findings)
         if (f->status == JUDGE_OPEN)
             proto_text_printf(&text, "%s %s;", daily_cause_name(f->cause), f->subject);
@@ -224,19 +223,17 @@ static void F91_a_wrong_price_is_found_with_its_kind_of_token(void **state)
 {
     (void)state;
     for (unsigned seed = 1; seed <= SEEDS; seed++) {
-        struct tally t;
-        struct correction c = {0};
+        struct prices_edit e;
         begin_month(seed, (struct fault){.percent[1][TALLY_OUTPUT] = 200});
         assert_string_equal(judged(), "price gpt-b;");
-        assert_true(tally_open(&t, &w.in, first_open()->example_first, first_open()->example_last));
-        TALLY_EACH (tally_model, m, t.models)
-            if (strcmp(m->name, "gpt-b") == 0)
-                c = correction_of(&t, m);
-        assert_string_equal(c.row, "openai/gpt-b");
-        assert_int_equal(c.charged_ppm, PROTO_FACTOR_ONE);
-        assert_true(correction_is_close(c.billed_ppm[TALLY_INPUT], PROTO_FACTOR_ONE));
-        assert_true(correction_is_close(c.billed_ppm[TALLY_OUTPUT], (int64_t)2 * PROTO_FACTOR_ONE));
-        tally_close(&t);
+        /* With one tier, the bill shows the price, although the mix of tokens hardly changes. */
+        begin_month(seed, (struct fault){.percent[1][TALLY_OUTPUT] = 200, .no_batches = true});
+        assert_string_equal(judged(), "price gpt-b;");
+        const struct correction_days days = judge_days_of(&w.verdict, first_open(), 0);
+        assert_true(correction_prices(&w.settings, days, days, "gpt-b", &e));
+        assert_string_equal(e.model.p, "openai/gpt-b");
+        assert_int_equal(e.price[PROTO_UNIT_input], -1);
+        assert_int_equal(e.price[PROTO_UNIT_output], 2 * nanos[1][TALLY_OUTPUT] * DOLLAR);
     }
 }
 
@@ -244,16 +241,14 @@ static void F91_opposite_errors_are_two_findings_and_a_discount_is_one(void **st
 {
     (void)state;
     for (unsigned seed = 1; seed <= SEEDS; seed++) {
-        struct tally t;
         begin_month(seed, (struct fault){.percent = {{120, 120, 120}, {70, 70, 70}}});
         const char *found = judged();
         assert_true(strcmp(found, "price gpt-a;price gpt-b;") == 0 ||
                     strcmp(found, "price gpt-b;price gpt-a;") == 0);
         begin_month(seed, (struct fault){.percent = {{80, 80, 80}, {80, 80, 80}}});
         assert_string_equal(judged(), "factor ;");
-        assert_true(tally_open(&t, &w.in, first_open()->example_first, first_open()->example_last));
-        assert_true(correction_is_close(correction_factor(&t), 800000));
-        tally_close(&t);
+        const struct correction_days days = judge_days_of(&w.verdict, first_open(), 0);
+        assert_int_equal(correction_factor(&w.settings, days, PROTO_FACTOR_ONE), 800000);
         accept_first(TALLY_FOR_EVER);
         assert_string_equal(judged(), "");
         bill(LAST, "ours", 0, forty_dollars, false);
@@ -327,6 +322,18 @@ static void F91_an_alias_with_its_own_service_tier_is_no_outside_use(void **stat
     assert_string_equal(judged(), "elsewhere ;");
 }
 
+static void F94_a_model_without_reported_tokens_is_compared_in_dollars(void **state)
+{
+    (void)state;
+    begin_month(1, (struct fault){0});
+    struct tally_charge c = {"image", FAULTY, FAULTY, FAULTY, true, 20 * DOLLAR, {9, 0, 9}, 0};
+    assert_int_equal(base_buf_add(&w.charges, &c, sizeof c), 0);
+    add_cost(FAULTY, "ours", "image", PROTO_UNIT_output, 20 * DOLLAR);
+    assert_string_equal(judged(), "");
+    add_cost(FAULTY, "ours", "image", PROTO_UNIT_output, 20 * DOLLAR);
+    assert_string_equal(judged(), "unexplained ;");
+}
+
 static void F91_a_large_expected_key_hides_no_difference_of_ours(void **state)
 {
     (void)state;
@@ -376,7 +383,7 @@ static void F91_line_items_name_their_model_and_kind(void **state)
     } cases[] = {
         {"gpt-a-2026-08-06, input_tokens", "gpt-a-2026-08-06", PROTO_UNIT_input},
         {"gpt-a, cached input", "gpt-a", PROTO_UNIT_cache_read},
-        {"gpt-a, cache writes - 12hr", "gpt-a", PROTO_UNIT_cache_write},
+        {"gpt-a, cache writes - 12hr", "gpt-a", PROTO_UNIT_cache_write_1h},
         {"priority | gpt-a, output, long context", "gpt-a", PROTO_UNIT_output},
         {"gpt-a audio, input", "gpt-a", PROTO_UNIT_input},
         {"text-embedding-a", "text-embedding-a", PROTO_UNIT_input},
@@ -410,6 +417,7 @@ int main(void)
         cmocka_unit_test(F91_what_no_day_shows_is_found_in_the_sum),
         cmocka_unit_test(F91_a_model_under_another_name_is_no_outside_use),
         cmocka_unit_test(F91_an_alias_with_its_own_service_tier_is_no_outside_use),
+        cmocka_unit_test(F94_a_model_without_reported_tokens_is_compared_in_dollars),
         cmocka_unit_test(F91_a_large_expected_key_hides_no_difference_of_ours),
         cmocka_unit_test(F91_a_finding_keeps_its_id_when_its_calls_are_pruned),
         cmocka_unit_test(F91_line_items_name_their_model_and_kind),

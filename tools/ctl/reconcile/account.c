@@ -51,10 +51,12 @@ int account_set_key(struct ctl *c, struct account *account, const char *key)
 
 int account_add_id(struct ctl *c, struct tally_ids *ids, const char *text, int until)
 {
-    unsigned i = 0;
+    unsigned i = 0, most = TALLY_IDS_MAX;
+    if (strcmp(text, TALLY_OTHER_KEYS) == 0 || tally_until(ids, TALLY_OTHER_KEYS) != 0)
+        most++;
     while (i < ids->n && strcmp(ids->e[i].text, text) != 0)
         i++;
-    if (i == TALLY_IDS_MAX)
+    if (i == most)
         return ctl_fail(c, CTL_USAGE, "config", "an account has at most %d ids of one kind",
                         TALLY_IDS_MAX);
     if (i == ids->n) {

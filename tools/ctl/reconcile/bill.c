@@ -117,12 +117,13 @@ void bill_set_terms(struct bill_row *row, const char *tier, const char *window, 
     static const char *const tiers[PROTO_CLASS_COUNT] = {
         [PROTO_CLASS_standard] = "default|standard",
         [PROTO_CLASS_priority] = "priority|priority_on_demand",
-        [PROTO_CLASS_flex] = "flex|flex_discount",
+        [PROTO_CLASS_flex] = "flex|flex-tier|flex_discount",
         [PROTO_CLASS_batch] = "batch"};
     unsigned class = 0;
     while (class < PROTO_CLASS_COUNT && proto_plain_word(tiers[class], proto_str_of(tier)).n == 0)
         class ++;
     row->class = class;
+    row->is_free = strcmp(tier, "incentivized-tier") == 0;
     /* Excel writes "=" or "?" for a sign that its code page lacks, or reads UTF-8 as that page. */
     row->long_context = answer_of(window, "0-200k|≤ 200k|= 200k|? 200k|â‰¤ 200k", "200k-1M");
     row->fast = answer_of(speed, "standard", "fast");

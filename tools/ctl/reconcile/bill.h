@@ -77,6 +77,7 @@ struct bill_row {
     int64_t tokens[PROTO_UNIT_request];
     int64_t calls;  /* The number of calls is 0 if the export does not give it. */
     bool any_input; /* The export does not separate cached from uncached input tokens. */
+    bool is_free;   /* The provider gives these tokens for free, in return for shared data. */
     unsigned class; /* This is the service tier, or PROTO_CLASS_COUNT if the export names none. */
     enum bill_answer long_context, fast, regional;
 };

@@ -237,7 +237,7 @@ static const struct args_option options[] = {
     {"fetch", .help = "compare the bills of the connected accounts now"},
     {"accept", "ID", .help = "end this finding; it returns if a day after today differs",
      .repeat = IDS_MAX, ARGS_TEXT(1, PROTO_NAME_MAX)},
-    {"expect", "ID", .help = "never report this finding, or the key with this id",
+    {"expect", "ID", .help = "never report this finding, the key with this id, or with other-keys any other key",
      .repeat = IDS_MAX, ARGS_TEXT(1, PROTO_NAME_MAX)},
     {"disconnect", "openai|anthropic", .help = "delete the reporting key, and stop comparing",
      ARGS_WORD},

@@ -1,28 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Works out which prices would have made a tally agree. It is pure. The charges show that a price
- * is wrong, and the catalogue shows which one, because the bill's tokens can be priced by it.
- * Factors are in millionths.
+ * Works out which setting would have made the tallies of some days agree. It is pure. A correction
+ * must fit each of these days, and in doubt there is none. Factors and ratios are in millionths.
+ *
+ * A correction comes from the *ratio* of billed to charged dollars, which needs no price. Where that
+ * cannot tell which price differs, the bill's own dollars for a token may, on a day with one tier.
  */
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_CORRECTION_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_CORRECTION_H
 
+#include "proto/prices/edit.h"
 #include "tools/ctl/reconcile/tally.h"
 
-struct correction {
-    char row[PROTO_NAME_MAX + 1]; /* of the catalogue */
-    /* The bill's prices are the catalogue's times these. 0: the bill has no such tokens. */
-    int64_t billed_ppm[TALLY_KINDS];
-    /* The charges are the catalogue's prices times this, which is the provider's price_factor. 0: no
-     * factor fits, for example because the catalogue has been corrected since. */
-    int64_t charged_ppm;
+/* What the edges charge today. */
+struct correction_settings {
+    struct prices catalogue;
+    int64_t factor_ppm; /* the price_factor of all calls; 0: it is not known, or differs */
+    int steady;         /* From this day on, neither it nor a price in use has changed. */
 };
 
-struct correction correction_of(const struct tally *t, const struct tally_model *m);
-/* Returns whether one factor for all prices would remove the differences of the models' prices. */
-bool correction_is_uniform(const struct tally *t);
-/* Returns the price_factor at which the catalogue gives the bill, or 0 if it prices nothing. */
-int64_t correction_factor(const struct tally *t);
-/* Returns whether the two differ by at most 0.5 %. */
-bool correction_is_close(int64_t a, int64_t b);
+/* The tallies of consecutive days. */
+struct correction_days {
+    const struct tally *begin, *end;
+};
+
+/* Returns whether the day shows that all prices differ by one factor. It is one of `days`. */
+bool correction_is_uniform(const struct correction_settings *s, struct correction_days days,
+                           const struct tally *day);
+/* Returns what takes the place of `factor_ppm`, or 0 if the days have no single, sure ratio. */
+int64_t correction_factor(const struct correction_settings *s, struct correction_days days,
+                          int64_t factor_ppm);
+/* Sets *out to what `price set` must be given for this model. Returns false if that is not sure.
+ * `steady` are those of the days that had today's settings. */
+bool correction_prices(const struct correction_settings *s, struct correction_days days,
+                       struct correction_days steady, const char *model, struct prices_edit *out);
 
 #endif

@@ -8,6 +8,7 @@
 #include "tools/ctl/reconcile/charges.h"
 #include "tools/ctl/reconcile/download.h"
 #include "tools/ctl/reconcile/findings.h"
+#include "tools/ctl/reconcile/settings.h"
 #include "tools/ctl/setup/rights.h"
 
 #include <sys/param.h>
@@ -23,7 +24,7 @@ struct run {
     struct daily_bill outcome; /* It begins as the last one. */
     struct charges charges;
     struct download_bill bill;
-    struct prices catalogue;
+    struct correction_settings settings;
     struct judge_verdict verdict;
 };
 
@@ -84,12 +85,23 @@ static int judge(struct run *r)
         .n_charges = r->charges.rows.end / sizeof *in.charges,
         .ours = &r->account->ours,
         .accepted = &r->account->accepted,
-        .catalogue = &r->catalogue,
         .detailed = r->charges.detailed,
     };
-    if (!judge_bill(&r->verdict, &in, r->account->name))
+    int rv = settings_read(r->c, &r->node->place, r->account, &r->settings);
+    if (rv == CTL_OK && !judge_bill(&r->verdict, &in, &r->settings, r->account->name))
         return ctl_fail(r->c, CTL_USAGE, "memory", "no memory");
-    return findings_write(r->c, r->report, &r->node->place, r->account, &in, &r->verdict);
+    int since = TALLY_FOR_EVER;
+    TALLY_EACH (judge_finding, f, r->verdict.findings)
+        if ((f->cause == DAILY_PRICE_FACTOR || f->cause == DAILY_WRONG_PRICE) &&
+            f->status != JUDGE_ACCEPTED)
+            since = MIN(since, MAX(f->first, f->last - JUDGE_ADVICE_DAYS));
+    if (rv == CTL_OK && since != TALLY_FOR_EVER)
+        rv = settings_find_changes(r->c, &in, since, &r->settings);
+    if (rv != CTL_OK)
+        return rv;
+    return findings_write(
+        &(struct findings){r->c, &r->node->place, r->account, &in, &r->settings, &r->verdict},
+        r->report);
 }
 
 /* A report without any row would look like a difference, but is more likely a fault. */
@@ -162,7 +174,6 @@ static void find_first_day(struct run *r)
 static int compare(struct run *r)
 {
     struct judge_verdict *v = &r->verdict;
-    uint32_t version;
     v->earlier = r->outcome;
     v->last = today() - 2;
     v->first = v->last + 1 - JUDGE_DAYS;
@@ -184,8 +195,7 @@ static int compare(struct run *r)
         say_waiting(r);
         return CTL_OK;
     }
-    rv = price_read_active(r->c, &version, &r->catalogue);
-    return rv == CTL_OK ? judge(r) : rv;
+    return judge(r);
 }
 
 /* The time is published first, so that a run that is killed is not repeated every ten minutes. */
@@ -227,8 +237,8 @@ static int fetch_to(struct ctl *c, const struct own_node *node, const struct acc
     const int rv = run_account(&r);
     base_buf_close(&r.charges.rows);
     base_buf_close(&r.bill.rows);
-    base_buf_close(&r.verdict.findings);
-    prices_close(&r.catalogue);
+    judge_close(&r.verdict);
+    prices_close(&r.settings.catalogue);
     if (rv != CTL_OK)
         return rv;
     admin_bill_write(c->doc, r.report, &r.outcome);

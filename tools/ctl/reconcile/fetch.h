@@ -4,6 +4,7 @@
  *   account.h    the reporting key, and the outcome that the node publishes
  *   charges.h    reads the books
  *   download.h   reads the bill
+ *   settings.h   reads the prices and the factor of today
  *   judge.h      finds the differences and their causes, without I/O
  *   findings.h   words them for the operator
  *

@@ -4,21 +4,14 @@
 #include "proto/base/shell.h"
 #include "proto/base/terminal.h"
 #include "tools/ctl/price/price.h"
-#include "tools/ctl/reconcile/correction.h"
 #include "tools/ctl/terminal/screen.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
 
 enum { SHOWN_PARTS = 1000 }; /* A finding below this part of the bill is noise. */
-enum { TEXT_MAX = 1024, NAMES_SHOWN = 5, PRICE_DIGITS = 10000, FACTOR_STEP_PPM = 1000 };
-
-struct writer {
-    struct ctl *c;
-    const struct place *place;
-    const struct account *account;
-    const struct tally_input *in;
-};
+enum { FACTOR_LEAST_PPM = PROTO_FACTOR_ONE / 100, FACTOR_MOST_PPM = 10 * PROTO_FACTOR_ONE };
+enum { TEXT_MAX = 1024, NAMES_SHOWN = 5 };
 
 /* A finding's `command` has the words after "holdfastctl", or is empty. */
 struct wording {
@@ -56,101 +49,84 @@ static void put_items(struct proto_text *text, const struct tally *t)
 
 static const struct {
     enum proto_unit unit;
-    const char *option;
-} units[] = {{PROTO_UNIT_input, "input"},
-             {PROTO_UNIT_cache_read, "cache-read"},
-             {PROTO_UNIT_cache_write, "cache-write"},
-             {PROTO_UNIT_cache_write_1h, "cache-write-1h"},
-             {PROTO_UNIT_output, "output"}};
+    const char *option, *name;
+} units[] = {{PROTO_UNIT_input, "input", "input"},
+             {PROTO_UNIT_cache_read, "cache-read", "cached input"},
+             {PROTO_UNIT_cache_write, "cache-write", "cache writes"},
+             {PROTO_UNIT_cache_write_1h, "cache-write-1h", "cache writes for an hour"},
+             {PROTO_UNIT_output, "output", "output"}};
 
-/* Returns price x part / whole with four significant digits, as dollars for a million tokens. */
-static const char *price_text(int64_t price, int64_t part, int64_t whole,
-                              char text[ADMIN_PRICE_TEXT_MAX])
+static bool bills_unit(struct correction_days days, const char *model, enum proto_unit unit)
 {
-    int64_t step = 1;
-    price = (int64_t)MIN((__int128)MAX(price, 0) * part / whole, INT64_MAX / 2);
-    while (price / step >= PRICE_DIGITS)
-        step *= 10;
-    return price_dollars(PROTO_UNIT_input, (price + step / 2) / step * step, text);
+    for (const struct tally *t = days.begin; t < days.end; t++)
+        TALLY_EACH (tally_model, m, t->groups)
+            if (strcmp(m->name, model) == 0 && m->tokens[unit] > 0)
+                return true;
+    return false;
 }
 
-static bool differs(const struct correction *c, enum tally_kind kind)
+/* The text has the prices with the factor, as they are billed and charged. */
+static const char *with_factor(const struct findings *r, int64_t price,
+                               char text[ADMIN_PRICE_TEXT_MAX])
 {
-    const int64_t charged_ppm = c->charged_ppm ? c->charged_ppm : PROTO_FACTOR_ONE;
-    return c->billed_ppm[kind] != 0 && !correction_is_close(c->billed_ppm[kind], charged_ppm);
+    if (r->settings->factor_ppm != 0)
+        price = (int64_t)MIN((__int128)price * r->settings->factor_ppm / PROTO_FACTOR_ONE, INT64_MAX);
+    return admin_price_print(price, text);
 }
 
-/* `price set` derives the price of cached input from a new price of input, unless it is given. */
-static void put_price_command(struct wording *w, const struct correction *c,
-                              const struct proto_price *row)
+static void word_price(const struct findings *r, struct wording *w, const struct judge_finding *f)
 {
-    char text[ADMIN_PRICE_TEXT_MAX];
-    proto_text_printf(&w->command, "price set %s", base_shell_word(c->row).text);
-    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
-        const enum proto_unit unit = units[i].unit;
-        const enum tally_kind kind = tally_kind_of(unit);
-        const int64_t price = prices_at(row, PROTO_CLASS_standard, unit, 0);
-        const bool is_kept =
-            kind == TALLY_CACHED && differs(c, TALLY_INPUT) && c->billed_ppm[kind] != 0;
-        const bool is_as_input = kind == TALLY_INPUT && unit != PROTO_UNIT_input &&
-                                 price == prices_at(row, PROTO_CLASS_standard, PROTO_UNIT_input, 0);
-        if ((differs(c, kind) || is_kept) && !is_as_input)
-            proto_text_printf(&w->command, " --%s %s", units[i].option,
-                              price_text(price, c->billed_ppm[kind], c->charged_ppm, text));
-    }
-}
-
-static void word_price(const struct writer *r, struct wording *w, const struct judge_finding *f,
-                       const struct tally *t)
-{
-    static const struct {
-        const char *name;
-        enum proto_unit unit;
-    } kinds[TALLY_KINDS] = {{"input", PROTO_UNIT_input},
-                            {"cached input", PROTO_UNIT_cache_read},
-                            {"output", PROTO_UNIT_output}};
+    const struct correction_days days = judge_days_of(r->v, f, 0);
     char billed[ADMIN_PRICE_TEXT_MAX], ours[ADMIN_PRICE_TEXT_MAX];
-    struct correction c = {0};
-    bool any = false;
-    TALLY_EACH (tally_model, m, t->models)
-        if (strcmp(m->name, f->subject) == 0)
-            c = correction_of(t, m);
-    const struct proto_price *row = prices_find(r->in->catalogue, proto_str_of(c.row));
-    const int64_t charged_ppm = c.charged_ppm ? c.charged_ppm : PROTO_FACTOR_ONE;
+    struct prices_edit e;
     proto_text_printf(&w->text, "The tokens of %s agree, but are billed $%s %s than was charged.",
                       f->subject, dollars(f->amount).text, more_or_less(f));
-    for (enum tally_kind kind = 0; row && kind < TALLY_KINDS; kind++) {
-        if (!differs(&c, kind))
-            continue;
-        const int64_t price = prices_at(row, PROTO_CLASS_standard, kinds[kind].unit, 0);
-        proto_text_printf(&w->text, " A million tokens of %s cost $%s, and our price is $%s.",
-                          kinds[kind].name,
-                          price_text(price, c.billed_ppm[kind], PROTO_FACTOR_ONE, billed),
-                          price_text(price, charged_ppm, PROTO_FACTOR_ONE, ours));
-        any = true;
+    if (!correction_prices(r->settings, days, judge_days_of(r->v, f, r->settings->steady), f->subject, &e)) {
+        proto_text_put(&w->text, " The bill does not show which price differs. Unless it has been "
+                                 "corrected since, compare the model's prices with the provider's, "
+                                 "and check the route's price_factor.");
+        return;
     }
-    if (any && c.charged_ppm != 0)
-        put_price_command(w, &c, row);
-    else
-        proto_text_put(&w->text, " Today's catalogue does not give these charges. Unless the price "
-                                 "has been corrected since, check the route's price_factor.");
+    const struct proto_price *row = prices_find(&r->settings->catalogue, e.model);
+    proto_text_printf(&w->command, "price set %s", base_shell_word(ctl_copy(r->c, e.model)).text);
+    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
+        const int64_t price = e.price[units[i].unit];
+        const int64_t old = prices_at(row, PROTO_CLASS_standard, units[i].unit, 0);
+        if (price < 0)
+            continue;
+        proto_text_printf(&w->command, " --%s %s", units[i].option, admin_price_print(price, ours));
+        if (price != old && bills_unit(days, f->subject, units[i].unit))
+            proto_text_printf(&w->text, " A million tokens of %s cost $%s, and our price is $%s.",
+                              units[i].name, with_factor(r, price, billed),
+                              with_factor(r, old, ours));
+    }
 }
 
-static void word_factor(const struct writer *r, struct wording *w, const struct judge_finding *f,
-                        const struct tally *t)
+/* The ratio corrects the factor that the calls had. So only days with today's settings give one. */
+static void word_factor(const struct findings *r, struct wording *w, const struct judge_finding *f)
 {
-    const int64_t steps = (correction_factor(t) + FACTOR_STEP_PPM / 2) / FACTOR_STEP_PPM;
-    const double factor = (double)steps * FACTOR_STEP_PPM / PROTO_FACTOR_ONE;
+    const struct correction_settings *s = r->settings;
+    const double one = PROTO_FACTOR_ONE;
+    const int64_t ratio_ppm = correction_factor(s, judge_days_of(r->v, f, 0), PROTO_FACTOR_ONE);
+    const int64_t ppm = correction_factor(s, judge_days_of(r->v, f, s->steady), s->factor_ppm);
     proto_text_printf(&w->text,
                       "All prices differ by one factor: the bill has $%s %s than was charged.",
                       dollars(f->amount).text, more_or_less(f));
-    if (steps == 0)
-        return;
-    proto_text_printf(&w->text, " With price_factor = %g, today's catalogue gives the bill.",
-                      factor);
-    if (r->account->providers.n == 1)
-        proto_text_printf(&w->command, "provider set %s --set price_factor=%g",
-                          base_shell_word(r->account->providers.e[0].text).text, factor);
+    if (ppm >= FACTOR_LEAST_PPM && ppm <= FACTOR_MOST_PPM) {
+        proto_text_printf(&w->text, " With price_factor = %g, today's catalogue gives the bill.",
+                          (double)ppm / one);
+        if (r->account->providers.n == 1)
+            proto_text_printf(&w->command, "provider set %s --set price_factor=%g",
+                              base_shell_word(r->account->providers.e[0].text).text,
+                              (double)ppm / one);
+    } else if (ratio_ppm != 0) {
+        proto_text_printf(&w->text,
+                          " It is %g times the charges. Unless that has been corrected since, "
+                          "multiply each price_factor of the provider and its routes by that.",
+                          (double)ratio_ppm / one);
+    } else {
+        proto_text_put(&w->text, " The latest days do not show that factor for sure.");
+    }
 }
 
 /* ---- the other causes ---- */
@@ -158,7 +134,7 @@ static void word_factor(const struct writer *r, struct wording *w, const struct 
 static void word_elsewhere(struct wording *w, const struct judge_finding *f, const struct tally *t)
 {
     const struct tally_model *most = NULL;
-    TALLY_EACH (tally_model, m, t->models)
+    TALLY_EACH (tally_model, m, t->groups)
         if (!most || m->volume > most->volume)
             most = m;
     proto_text_printf(
@@ -170,7 +146,7 @@ static void word_elsewhere(struct wording *w, const struct judge_finding *f, con
         dollars(f->size).text, most ? most->name : "no model");
 }
 
-static void word_unexplained(const struct writer *r, struct wording *w,
+static void word_unexplained(const struct findings *r, struct wording *w,
                              const struct judge_finding *f, const struct tally *t)
 {
     if (f->size == llabs(f->amount))
@@ -182,6 +158,9 @@ static void word_unexplained(const struct writer *r, struct wording *w,
     if (f->first < r->in->detailed)
         proto_text_put(&w->text, " The node no longer has the single calls, so only sums were "
                                  "compared.");
+    TALLY_EACH (tally_model, m, t->models)
+        if (m->has_free)
+            proto_text_printf(&w->text, " Some tokens of %s were free.", m->name);
     if (t->items.end > 0) {
         proto_text_put(&w->text, " These items have no tokens or no key: ");
         put_items(&w->text, t);
@@ -189,22 +168,36 @@ static void word_unexplained(const struct writer *r, struct wording *w,
     }
 }
 
-static void word(const struct writer *r, struct wording *w, const struct judge_finding *f,
-                 const struct tally *t)
+/* Returns false if memory runs out. */
+static bool word_from_tally(const struct findings *r, struct wording *w,
+                            const struct judge_finding *f)
+{
+    const bool is_elsewhere = f->cause == DAILY_KEY_ELSEWHERE && f->last >= r->in->detailed;
+    struct tally t;
+    const bool ok =
+        tally_open(&t, r->in, MAX(f->first, is_elsewhere ? r->in->detailed : 0), f->last);
+    if (is_elsewhere)
+        word_elsewhere(w, f, &t);
+    else
+        word_unexplained(r, w, f, &t);
+    tally_close(&t);
+    return ok;
+}
+
+/* Returns false if memory runs out. */
+static bool word(const struct findings *r, struct wording *w, const struct judge_finding *f)
 {
     const struct base_shell_word key = base_shell_word(f->subject);
     const bool is_of_a_key = f->cause == DAILY_OTHER_KEY || f->cause == DAILY_ROTATED;
-    if (!is_of_a_key && f->example_first < r->in->detailed) {
-        word_unexplained(r, w, f, t);
-        return;
-    }
+    if (!is_of_a_key && f->last < r->in->detailed)
+        return word_from_tally(r, w, f);
     switch (f->cause) {
     case DAILY_OTHER_KEY:
         proto_text_printf(
             &w->text,
             "The key %s has spent $%s around Holdfast. If a provider of Holdfast "
             "has it, connect again with --ours and with --provider for each provider. "
-            "Otherwise revoke it, or say that you know its use.",
+            "Otherwise revoke it, or say that you know its use. --expect " TALLY_OTHER_KEYS " says that of all other keys.",
             f->subject, dollars(f->size).text);
         proto_text_printf(&w->command, "reconcile --expect %s", f->id);
         break;
@@ -216,23 +209,21 @@ static void word(const struct writer *r, struct wording *w, const struct judge_f
         proto_text_printf(&w->command, "reconcile --connect %s --ours %s", r->account->name,
                           key.text);
         break;
-    case DAILY_KEY_ELSEWHERE:
-        word_elsewhere(w, f, t);
-        break;
     case DAILY_WRONG_PRICE:
-        word_price(r, w, f, t);
+        word_price(r, w, f);
         break;
     case DAILY_PRICE_FACTOR:
-        word_factor(r, w, f, t);
+        word_factor(r, w, f);
         break;
     default:
-        word_unexplained(r, w, f, t);
+        return word_from_tally(r, w, f);
     }
+    return true;
 }
 
 /* ---- the report ---- */
 
-static bool write_finding(const struct writer *r, yyjson_mut_val *list,
+static bool write_finding(const struct findings *r, yyjson_mut_val *list,
                           const struct judge_finding *f)
 {
     static const char *const statuses[] = {
@@ -241,12 +232,7 @@ static bool write_finding(const struct writer *r, yyjson_mut_val *list,
     char text[TEXT_MAX], command[TEXT_MAX];
     struct wording w = {proto_text_over(text, sizeof text),
                         proto_text_over(command, sizeof command)};
-    struct tally t;
-    const bool ok = f->cause == DAILY_UNEXPLAINED
-                        ? tally_open(&t, r->in, f->first, f->last)
-                        : tally_open(&t, r->in, f->example_first, f->example_last);
-    word(r, &w, f, &t);
-    tally_close(&t);
+    const bool ok = word(r, &w, f);
     yyjson_mut_val *row = out_row(c, list);
     out_text(c, row, "id", f->id);
     out_text(c, row, "status", statuses[f->status]);
@@ -284,9 +270,9 @@ static void write_result(struct ctl *c, yyjson_mut_val *report, const struct jud
     if (v->state == DAILY_BILL_AGREES &&
         llabs(t->charged - t->billed) > tally_scale(t->billed, JUDGE_PERCENT, 100))
         proto_text_put(&result, " Estimates and calls across midnight explain the rest.");
-    if (t->others + t->expected != 0)
+    if (t->others != 0)
         proto_text_printf(&result, " Other keys are billed $%s.",
-                          dollars(t->others + t->expected).text);
+                          dollars(t->others).text);
     out_text(c, report, "result", text);
 }
 
@@ -295,12 +281,21 @@ static void write_sums(struct ctl *c, yyjson_mut_val *report, const struct judge
 {
     out_money(c, report, "charged", t->charged);
     out_money(c, report, "billed", t->billed);
-    out_money(c, report, "other_keys", t->others + t->expected);
+    out_money(c, report, "other_keys", t->others);
     yyjson_mut_val *list = yyjson_mut_obj_add_arr(c->doc, report, "items");
     TALLY_EACH (tally_amount, item, t->items) {
         yyjson_mut_val *row = out_row(c, list);
         out_text(c, row, "name", item->name);
         out_money(c, row, "billed", item->cost);
+    }
+    list = yyjson_mut_obj_add_arr(c->doc, report, "models");
+    TALLY_EACH (tally_model, m, t->models) {
+        if (m->charged == 0 && m->billed == 0)
+            continue;
+        yyjson_mut_val *row = out_row(c, list);
+        out_text(c, row, "model", m->name);
+        out_money(c, row, "charged", m->charged);
+        out_money(c, row, "billed", m->billed);
     }
     list = yyjson_mut_obj_add_arr(c->doc, report, "days");
     for (int day = v->first; day <= v->last; day++) {
@@ -311,13 +306,12 @@ static void write_sums(struct ctl *c, yyjson_mut_val *report, const struct judge
     }
 }
 
-int findings_write(struct ctl *c, yyjson_mut_val *report, const struct place *place,
-                   const struct account *account, const struct tally_input *in,
-                   const struct judge_verdict *v)
+int findings_write(const struct findings *r, yyjson_mut_val *report)
 {
-    const struct writer r = {c, place, account, in};
+    const struct judge_verdict *v = r->v;
+    struct ctl *c = r->c;
     struct tally t;
-    bool ok = tally_open(&t, in, v->first, v->last);
+    bool ok = tally_open(&t, r->in, v->first, v->last);
     write_result(c, report, v, &t);
     write_sums(c, report, v, &t);
     const int64_t least_shown = t.billed / SHOWN_PARTS;
@@ -327,7 +321,7 @@ int findings_write(struct ctl *c, yyjson_mut_val *report, const struct place *pl
     TALLY_EACH (judge_finding, f, v->findings)
         if (f->status != JUDGE_SMALL ||
             (v->state == DAILY_BILL_TOLERATED && f->size >= least_shown))
-            ok = ok && write_finding(&r, list, f);
+            ok = ok && write_finding(r, list, f);
     return ok ? CTL_OK : ctl_fail(c, CTL_USAGE, "memory", "no memory");
 }
 
@@ -363,6 +357,15 @@ static void print_finding(const struct screen *s, yyjson_mut_val *f)
         disk_print(s->out, "  To accept the days so far:\n    %s\n", text_of(f, "accept"));
 }
 
+static void print_model(FILE *out, yyjson_mut_val *m)
+{
+    const int64_t charged = yyjson_mut_get_sint(yyjson_mut_obj_get(m, "charged_nanos"));
+    const int64_t billed = yyjson_mut_get_sint(yyjson_mut_obj_get(m, "billed_nanos"));
+    const char *name = text_of(m, "model");
+    disk_print(out, "  %s: charged $%s, billed %s$%s\n", name[0] ? name : "(only sums)",
+               dollars(charged).text, billed < 0 ? "-" : "", dollars(billed).text);
+}
+
 void findings_print(struct ctl *c, FILE *out, yyjson_mut_val *report)
 {
     struct screen s = screen_open(c->doc);
@@ -371,4 +374,9 @@ void findings_print(struct ctl *c, FILE *out, yyjson_mut_val *report)
                     screen_join(&s, text_of(report, "account"), ": ", text_of(report, "result")));
     JSON_EACH (finding, yyjson_mut_obj_get(report, "findings"))
         print_finding(&s, finding);
+    if (yyjson_mut_arr_size(yyjson_mut_obj_get(report, "findings")) == 0)
+        return;
+    disk_print(out, "\nBy model, on all compared days:\n");
+    JSON_EACH (model, yyjson_mut_obj_get(report, "models"))
+        print_model(out, model);
 }

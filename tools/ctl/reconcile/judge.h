@@ -9,10 +9,13 @@
 #define HOLDFAST_TOOLS_CTL_RECONCILE_JUDGE_H
 
 #include "proto/daily_bill.h"
-#include "tools/ctl/reconcile/tally.h"
+#include "tools/ctl/reconcile/correction.h"
 
 #define JUDGE_NANOS PROTO_NANOS_PER_DOLLAR
 enum { JUDGE_PERCENT = 1, JUDGE_DAYS = 30, JUDGE_ID_MAX = 24 };
+
+/* A correction must fit so many of its finding's latest days, and all later ones. */
+enum { JUDGE_ADVICE_DAYS = 7 };
 
 enum judge_status { JUDGE_SMALL, JUDGE_OPEN, JUDGE_ACCEPTED };
 
@@ -23,13 +26,8 @@ struct judge_finding {
     char subject[PROTO_NAME_MAX + 1]; /* a key's id, a model, or "" */
     int first, last;
     int64_t amount, size; /* The bill is higher by `amount`. In `size`, no day cancels another. */
-    /* A tally of these days shows the finding well. They are among its latest. */
-    int example_first, example_last;
-    int64_t example_size, last_size; /* These are private to judge.c. */
-};
-
-struct judge_day {
-    int64_t charged, billed;
+    int64_t last_size;    /* the part of `size` that the day `last` has */
+    size_t place;         /* Findings are listed in this order. */
 };
 
 struct judge_verdict {
@@ -37,13 +35,18 @@ struct judge_verdict {
     struct daily_bill earlier; /* the outcome of the last run; the caller sets it */
     enum daily_bill_state state;
     int agrees_through; /* 0: not even the first day agrees */
-    struct judge_day days[JUDGE_DAYS];
+    struct tally days[JUDGE_DAYS];
     /* These are struct judge_finding, the earliest first. An id occurs twice if it has both accepted
-     * days and later ones. The caller closes the buffer. */
+     * days and later ones. */
     struct base_buf findings;
 };
 
-/* Judges 1 to JUDGE_DAYS days. Returns false if memory runs out. */
-bool judge_bill(struct judge_verdict *v, const struct tally_input *in, const char *account);
+/* Judges 1 to JUDGE_DAYS days. Returns false if memory runs out. Always close the verdict. */
+bool judge_bill(struct judge_verdict *v, const struct tally_input *in,
+                const struct correction_settings *settings, const char *account);
+void judge_close(struct judge_verdict *v);
+/* Returns the days that a correction of this finding must fit. None lies before `since`. */
+struct correction_days judge_days_of(const struct judge_verdict *v, const struct judge_finding *f,
+                                     int since);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A *tally* sets a provider's bill against the ledger's charges, for one day or several. It is pure:
- * it has no clock and no I/O. Days count from 1970 in UTC, and money is in nano-dollars.
+ * it has no clock and no I/O. It prices nothing, because only the edge knew each call's service tier,
+ * context and region. Days count from 1970 in UTC, and money is in nano-dollars.
  *
  * The books only give bounds. The *least* that the bill must have are the exact calls that lie
  * wholly within the days. The *most* also has the estimates, and the calls that the provider may
@@ -9,10 +10,10 @@
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_TALLY_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_TALLY_H
 
-#include "proto/prices/prices.h"
 #include "tools/ctl/reconcile/bill.h"
 
 #define TALLY_NO_KEY "none" /* This id stands for the rows of a bill that name no key. */
+#define TALLY_OTHER_KEYS "other-keys" /* This id stands for each key that is not ours. */
 #define TALLY_FOR_EVER INT32_MAX
 
 enum { TALLY_IDS_MAX = 64 };
@@ -35,7 +36,7 @@ struct tally_ids {
     struct tally_id {
         char text[PROTO_NAME_MAX + 1];
         int until;
-    } e[TALLY_IDS_MAX];
+    } e[TALLY_IDS_MAX + 1]; /* TALLY_OTHER_KEYS also fits into a full set. */
     unsigned n;
 };
 
@@ -45,18 +46,22 @@ struct tally_input {
     const struct tally_charge *charges;
     size_t n_rows, n_charges;
     const struct tally_ids *ours, *accepted;
-    const struct prices *catalogue;
     int detailed; /* Before this day the ledger has only sums, so no cause can be told. */
 };
 
 struct tally_model {
     char name[PROTO_NAME_MAX + 1];      /* The name has no provider and no date. */
     const struct tally_charge *largest; /* It names the catalogue's row; NULL: there is no call. */
-    int64_t billed[TALLY_KINDS], billed_tokens[TALLY_KINDS];
-    int64_t listed[TALLY_KINDS]; /* the billed tokens at the prices of today's catalogue */
+    int64_t charged, billed;
+    int64_t costs[PROTO_UNIT_request], tokens[PROTO_UNIT_request]; /* the bill, by unit */
     int64_t least, least_tokens[TALLY_KINDS], most, most_tokens[TALLY_KINDS], blind;
+    int64_t least_billed; /* the tokens of `least` at the bill's average rates */
     /* The bill is higher by so much because of other tokens, and because of another price. */
     int64_t volume, price;
+    bool is_mixed; /* The bill's rates are averages, as of several service tiers. */
+    bool has_rows; /* Several rows of the catalogue have priced the calls. */
+    bool is_vague; /* A difference of `price` cannot be blamed on one model's prices. */
+    bool has_free; /* The provider has given some tokens for free. */
 };
 
 /* The dollars of a key, or of a line item. */
@@ -66,15 +71,19 @@ struct tally_amount {
 };
 
 struct tally {
-    struct base_buf models; /* of struct tally_model */
-    /* These have struct tally_amount: the keys that are not ours, and what is billed without tokens
-     * or without a key. */
+    /* These have struct tally_model. `models` has each name. `groups` has what can be compared: the
+     * models whose tokens the bill has under other names are one group. */
+    struct base_buf models, groups;
+    /* These have struct tally_amount, sorted by name: the keys that are not ours, and what is billed
+     * without tokens or without a key. */
     struct base_buf keys, items;
-    int64_t charged, billed;            /* `billed` is of our keys, and includes `in_items`. */
-    int64_t in_items, others, expected; /* of the items; of the keys; of expected keys */
-    /* These are the differences, beside the models' prices. */
-    int64_t elsewhere, unexplained;
-    const struct tally_amount *rotated; /* This key has about what ours lack; NULL: none has. */
+    int64_t charged, billed;    /* `billed` is of our keys, and includes `in_items`. */
+    int64_t in_items, searches; /* Calls have paid for the `searches` among the items. */
+    int64_t others;             /* the dollars of all other keys */
+    /* These are the differences, beside the groups' prices. `vague` may be due to prices, and
+     * `lacking` is what the bill of our keys lacks. */
+    int64_t elsewhere, unexplained, vague, lacking;
+    const struct tally_amount *rotated; /* With this key the bill would agree; NULL: with none. */
 };
 
 /* Tallies the days from `first` to `last`. Returns false if memory runs out. Always close it. */
@@ -84,6 +93,10 @@ void tally_close(struct tally *t);
 /* Returns 0 if the set lacks the id. */
 int tally_until(const struct tally_ids *ids, const char *text);
 enum tally_kind tally_kind_of(unsigned unit);
+/* Adds up those of a model's `costs` or `tokens` that are of this kind. */
+int64_t tally_of_kind(const int64_t of_unit[PROTO_UNIT_request], enum tally_kind kind);
+/* Returns what a key that is not ours was billed. */
+int64_t tally_of_key(const struct tally *t, const struct tally_amount *key);
 
 /* Declares `item`, and loops over an array of `struct type` in a base_buf. */
 #define TALLY_EACH(type, item, buf)                                                                \
@@ -108,11 +121,6 @@ static inline void tally_add(int64_t *sum, int64_t n)
 static inline int64_t tally_scale(int64_t n, int64_t part, int64_t whole)
 {
     return whole > 0 ? tally_bounded((__int128)n * part / whole) : 0;
-}
-
-static inline int64_t tally_sum(const int64_t of_kind[TALLY_KINDS])
-{
-    return of_kind[TALLY_INPUT] + of_kind[TALLY_CACHED] + of_kind[TALLY_OUTPUT];
 }
 
 #endif
