@@ -57,12 +57,14 @@ static void add_prices(struct prices *to, const char *name, unsigned model)
         {2000, 8000, 200, 2500}, {1000, 6000, 500, 1250}, {5000, 25000, 500, 6250}};
     static const int64_t of_class[] = {PERCENT, 200, 50};
     struct proto_price row = {.model = proto_str_of(name)};
-    for (unsigned class = 0; class <= PROTO_CLASS_flex; class++) {
+    for (unsigned class = 0; class <= PROTO_CLASS_flex; class ++) {
         for (unsigned unit = 0; unit < UNITS; unit++) {
             const int64_t price = nanos[model][unit] * TOKENS_PRICED * of_class[class] / PERCENT;
             const int64_t when_long = unit == PROTO_UNIT_output ? price * 3 / 2 : price * 2;
-            row.points.e[row.points.n++] = (struct proto_point){(uint8_t)class, (uint8_t)unit, 0, price};
-            row.points.e[row.points.n++] = (struct proto_point){(uint8_t)class, (uint8_t)unit, LONG, when_long};
+            row.points.e[row.points.n++] =
+                (struct proto_point){(uint8_t)class, (uint8_t)unit, 0, price};
+            row.points.e[row.points.n++] =
+                (struct proto_point){(uint8_t)class, (uint8_t)unit, LONG, when_long};
         }
     }
     assert_int_equal(prices_put(to, &row), 0);
@@ -93,7 +95,8 @@ static int64_t input_of(const struct call *c)
            c->tokens[PROTO_UNIT_cache_write];
 }
 
-static int64_t cost_of(const struct prices *p, const char *name, const struct call *c, unsigned unit)
+static int64_t cost_of(const struct prices *p, const char *name, const struct call *c,
+                       unsigned unit)
 {
     const struct proto_price *row = prices_find(p, proto_str_of(name));
     const int64_t price = proto_price_of(row->points.e, row->points.n, c->class, unit, input_of(c));
@@ -174,7 +177,7 @@ static void begin_month(unsigned seed, enum fault fault)
     w.since = FIRST + (int)below(JUDGE_DAYS - 5);
     w.models = 1 + (unsigned)below(MODELS);
     w.unit = (unsigned)below(UNITS);
-    w.change_ppm = fault == ONE_PRICE ? 2 * ONE : changes[below(sizeof changes / sizeof *changes)];
+    w.change_ppm = fault == ONE_PRICE ? 2000000 : changes[below(sizeof changes / sizeof *changes)];
     w.list_ppm = w.settings.factor_ppm = below(4) == 0 ? 800000 : ONE;
     w.ours = (struct tally_ids){{{"ours", TALLY_FOR_EVER}}, 1};
     w.other_keys = below(3) == 0 ? (unsigned)below(70) : 0;
@@ -236,7 +239,8 @@ static bool follow(const struct judge_finding *f)
             w.settings.factor_ppm = ppm;
         return ppm != 0;
     }
-    if (f->cause != DAILY_WRONG_PRICE || !correction_prices(&w.settings, days, days, f->subject, &edit))
+    if (f->cause != DAILY_WRONG_PRICE ||
+        !correction_prices(&w.settings, days, days, f->subject, &edit))
         return false;
     assert_int_equal(prices_set(&w.settings.catalogue, &edit), 0);
     return true;
@@ -245,7 +249,8 @@ static bool follow(const struct judge_finding *f)
 /* Uncertain calls can leave a doubt. Then there is no factor, or one within a percent. */
 static bool has_true_factor(void)
 {
-    const int64_t ppm = w.settings.factor_ppm, true_ppm = tally_scale(w.list_ppm, w.change_ppm, ONE);
+    const int64_t ppm = w.settings.factor_ppm,
+                  true_ppm = tally_scale(w.list_ppm, w.change_ppm, ONE);
     if (w.percent[BROKEN] == 0 && w.percent[MIDNIGHT] == 0)
         return ppm == true_ppm;
     return ppm == w.list_ppm || llabs(ppm - true_ppm) <= true_ppm / PERCENT;

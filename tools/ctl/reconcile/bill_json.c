@@ -128,10 +128,10 @@ static enum proto_unit unit_of(const char *text)
     static const struct {
         const char *word;
         enum proto_unit unit;
-    } words[] = {{"output", PROTO_UNIT_output},        {"uncached", PROTO_UNIT_input},
-                 {"1h", PROTO_UNIT_cache_write_1h},    {"12h", PROTO_UNIT_cache_write_1h},
-                 {"write", PROTO_UNIT_cache_write},    {"creation", PROTO_UNIT_cache_write},
-                 {"cache", PROTO_UNIT_cache_read},     {"input", PROTO_UNIT_input},
+    } words[] = {{"output", PROTO_UNIT_output},     {"uncached", PROTO_UNIT_input},
+                 {"1h", PROTO_UNIT_cache_write_1h}, {"12h", PROTO_UNIT_cache_write_1h},
+                 {"write", PROTO_UNIT_cache_write}, {"creation", PROTO_UNIT_cache_write},
+                 {"cache", PROTO_UNIT_cache_read},  {"input", PROTO_UNIT_input},
                  {"embedding", PROTO_UNIT_input}};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++)
         if (strstr(text, words[i].word))

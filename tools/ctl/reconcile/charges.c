@@ -3,9 +3,8 @@
 
 #include "proto/base/clock.h"
 #include "proto/level.h"
-#include "proto/provisional.h"
-#include "proto/str.h"
 #include "tools/ctl/price/price.h"
+#include "tools/ctl/reconcile/facts.h"
 
 #include <search.h>
 #include <stdlib.h>
@@ -16,16 +15,11 @@
 #define SKEW_US MINUTE_US         /* A provider may date a call this much before or after it ran. */
 #define LONGEST_US (25 * HOUR_US) /* A batch ends within 24 hours. */
 
-struct sum {
-    struct tally_charge charge;
-    bool is_named; /* These calls name one of the providers. The others name none. */
-};
-
 struct reading {
     struct ctl *c;
-    const struct tally_ids *providers;
     struct charges *out;
-    void *sums; /* a tsearch() tree of struct sum */
+    struct facts facts;
+    void *sums; /* a tsearch() tree of struct tally_charge */
     int today;
     bool has_batches; /* of the org that is being read */
 };
@@ -39,51 +33,41 @@ static int day_of(int64_t us)
 
 static int sum_order(const void *left, const void *right)
 {
-    const struct sum *a = left, *b = right;
-    const int orders[] = {a->charge.day - b->charge.day, a->charge.first - b->charge.first,
-                          a->charge.last - b->charge.last, a->charge.exact - b->charge.exact,
-                          a->is_named - b->is_named};
+    const struct tally_charge *a = left, *b = right;
+    const int orders[] = {a->day - b->day, a->first - b->first, a->last - b->last,
+                          a->exact - b->exact};
     for (size_t i = 0; i < sizeof orders / sizeof *orders; i++)
         if (orders[i] != 0)
             return orders[i];
-    return strcmp(a->charge.model, b->charge.model);
+    return strcmp(a->model, b->model);
 }
 
 /* Returns false if memory runs out. */
-static bool add(struct reading *r, const struct sum *more)
+static bool add(struct reading *r, const struct tally_charge *more)
 {
-    struct sum **found = (struct sum **)tfind(more, &r->sums, sum_order);
+    struct tally_charge **found = (struct tally_charge **)tfind(more, &r->sums, sum_order);
     if (!found) {
-        struct sum *copy = malloc(sizeof *copy);
+        struct tally_charge *copy = malloc(sizeof *copy);
         if (copy && tsearch(memcpy(copy, more, sizeof *copy), &r->sums, sum_order))
             return true;
         free(copy);
         return false;
     }
-    struct tally_charge *sum = &(*found)->charge;
-    tally_add(&sum->cost, more->charge.cost);
-    tally_add(&sum->blind, more->charge.blind);
+    tally_add(&(*found)->cost, more->cost);
+    tally_add(&(*found)->blind, more->blind);
     for (unsigned kind = 0; kind < TALLY_KINDS; kind++)
-        tally_add(&sum->tokens[kind], more->charge.tokens[kind]);
+        tally_add(&(*found)->tokens[kind], more->tokens[kind]);
     return true;
 }
 
 /* Returns a charge for calls that ran between these times. */
-static struct tally_charge charge_between(int64_t start_us, int64_t end_us, struct proto_str model)
+static struct tally_charge charge_between(int64_t start_us, int64_t end_us, const char *model)
 {
     struct tally_charge charge = {.day = day_of(start_us),
                                   .first = day_of(start_us - SKEW_US),
                                   .last = day_of(MIN(end_us, start_us + LONGEST_US) + SKEW_US)};
-    (void)snprintf(charge.model, sizeof charge.model, "%.*s", (int)model.n, model.p);
+    (void)snprintf(charge.model, sizeof charge.model, "%s", model);
     return charge;
-}
-
-static bool is_ours(const struct reading *r, struct proto_str provider)
-{
-    for (unsigned i = 0; i < r->providers->n; i++)
-        if (proto_str_is(provider, r->providers->e[i].text))
-            return true;
-    return false;
 }
 
 static void note_call(struct reading *r, int day)
@@ -94,72 +78,56 @@ static void note_call(struct reading *r, int day)
 
 /* ---- single calls ---- */
 
-/* The surplus of a provisional price corrects its day. Other adjustments change only what an org
- * has paid, and not what its calls have cost. */
-static bool take_adjustment(struct reading *r, const struct proto_call_row *f)
+/* Only a settled call is certain. The surplus of a provisional price corrects its day. */
+static bool take_call(void *ctx, const struct facts_call *call, const char *model)
 {
-    char reason[PROTO_NAME_MAX + 1];
-    int64_t day_us;
-    (void)snprintf(reason, sizeof reason, "%.*s", (int)f->reason.n, f->reason.p);
-    if (!proto_uuid_none(&f->hold) || !proto_str_starts_with(f->reason, PROTO_SURPLUS_REASON) ||
-        !args_date_parse(reason + strlen(PROTO_SURPLUS_REASON), &day_us))
-        return true;
-    const int64_t noon_us = day_us + BILL_DAY_US / 2;
-    struct sum sum = {charge_between(noon_us, noon_us, f->model), f->provider.n > 0};
-    sum.charge.exact = !f->estimated;
-    sum.charge.cost = f->cost;
-    return add(r, &sum);
+    struct tally_charge c =
+        charge_between(MIN(call->start_us, call->last_us), call->last_us, model);
+    if (call->event == PROTO_EVENT_ADJUSTED) {
+        c.exact = call->exact;
+        c.cost = call->listed;
+        return add(ctx, &c);
+    }
+    c.exact = call->exact && call->event == PROTO_EVENT_SETTLED && call->provider[0];
+    c.cost = MAX(call->listed, 0);
+    c.tokens[TALLY_INPUT] = call->input - call->cached;
+    c.tokens[TALLY_CACHED] = call->cached;
+    c.tokens[TALLY_OUTPUT] = call->output;
+    /* A batch takes no time of its own, and its estimate counts no tokens for unread lines. */
+    if (!c.exact && (call->input == 0 || call->took_ms == 0))
+        c.blind = c.cost;
+    if (call->provider[0])
+        note_call(ctx, c.day);
+    return add(ctx, &c);
 }
 
-/* Adds one call to the sums. A correction counts only with what it adds to an assumed call,
- * because the assumed charge still serves as an upper bound. */
 static bool take_fact(struct reading *r, const union admin_row *row)
 {
-    const struct proto_call_row *f = &row->facts;
-    const bool is_named = f->provider.n > 0, is_settled = f->event == PROTO_EVENT_SETTLED;
-    if (f->event == PROTO_EVENT_REFUSED || f->event == PROTO_EVENT_RELEASED ||
-        (is_named && !is_ours(r, f->provider)))
-        return true;
-    if (f->event == PROTO_EVENT_ADJUSTED)
-        return take_adjustment(r, f);
-    const int64_t start_us = MIN(proto_uuid_time_ms(&f->hold) * 1000, f->time_us);
-    struct sum sum = {charge_between(start_us, f->time_us, f->model), is_named};
-    struct tally_charge *c = &sum.charge;
-    c->exact = is_settled && is_named && !f->estimated;
-    c->cost = MAX(f->cost, 0);
-    c->tokens[TALLY_INPUT] = f->input_tokens - f->cached_tokens;
-    c->tokens[TALLY_CACHED] = f->cached_tokens;
-    c->tokens[TALLY_OUTPUT] = f->output_tokens;
-    /* A batch takes no time of its own, and its estimate counts no tokens for unread lines. */
-    if (!c->exact && (f->input_tokens == 0 || f->took_ms == 0))
-        c->blind = c->cost;
-    if (is_named)
-        note_call(r, c->day);
-    return add(r, &sum);
+    return facts_take(&r->facts, &row->facts);
 }
 
 /* ---- sums, and holds ---- */
 
-/* A row has the calls that have ended in one hour. */
+/* A row has the calls that have ended in one hour. Those without a provider may be ours. */
 static bool take_hour(struct reading *r, const union admin_row *row)
 {
     const struct proto_usage_row *u = &row->usage;
     const bool is_named = u->provider.n > 0;
-    if (is_named && !is_ours(r, u->provider))
+    if (is_named && !facts_is_ours(&r->facts, u->provider))
         return true;
-    struct sum exact = {{.day = day_of(u->time_us),
-                         .first = day_of(u->time_us - (r->has_batches ? LONGEST_US : HOUR_US)),
-                         .last = day_of(u->time_us + HOUR_US - 1)},
-                        true};
-    struct sum uncertain = exact;
-    uncertain.charge.cost = u->estimated;
+    struct tally_charge exact = {.day = day_of(u->time_us),
+                                 .first =
+                                     day_of(u->time_us - (r->has_batches ? LONGEST_US : HOUR_US)),
+                                 .last = day_of(u->time_us + HOUR_US - 1)};
+    struct tally_charge uncertain = exact;
+    uncertain.cost = u->estimated;
     if (!is_named)
         return add(r, &uncertain);
-    uncertain.charge.cost += u->given_back;
-    exact.charge.exact = true;
-    exact.charge.cost = MAX(u->cost - u->estimated, 0);
+    uncertain.cost += u->given_back;
+    exact.exact = true;
+    exact.cost = MAX(u->cost - u->estimated, 0);
     if (u->cost > 0)
-        note_call(r, exact.charge.day);
+        note_call(r, exact.day);
     return add(r, &exact) && add(r, &uncertain);
 }
 
@@ -168,11 +136,10 @@ static int read_holds(struct reading *r, const struct proto_uuid *org)
 {
     struct ctl_cursor at = ctl_cursor(r->c, PROTO_QUERY_holds, org);
     while (ctl_next(&at)) {
-        const struct proto_hold_row *hold = &at.row.holds;
-        struct sum sum = {charge_between(hold->created_us, BILL_END_US, proto_str_of("")), true};
-        sum.charge.day = 0;
-        sum.charge.cost = hold->amount;
-        if (!add(r, &sum))
+        struct tally_charge c = charge_between(at.row.holds.created_us, BILL_END_US, "");
+        c.day = 0;
+        c.cost = c.blind = at.row.holds.amount;
+        if (!add(r, &c))
             ctl_reject(&at);
     }
     return ctl_done(&at);
@@ -232,45 +199,21 @@ static int read_org(struct reading *r, const struct proto_uuid *org, int since)
     return rv;
 }
 
-/* ---- the rows ---- */
-
-/* Moves the tree's sums into an array. Returns false if memory runs out. */
-static bool drain(struct reading *r, struct base_buf *all)
-{
-    bool ok = true;
-    while (r->sums) {
-        struct sum *sum = *(struct sum **)r->sums;
-        (void)tdelete(sum, &r->sums, sum_order);
-        ok = ok && base_buf_add(all, sum, sizeof *sum) == 0;
-        free(sum);
-    }
-    return ok;
-}
-
-/* A call without a provider, such as an assumed one, counts if ours has served its model. */
-static bool belongs(const struct base_buf *all, const struct sum *sum)
-{
-    if (sum->is_named)
-        return true;
-    TALLY_EACH (sum, other, *all)
-        if (other->is_named && strcmp(other->charge.model, sum->charge.model) == 0)
-            return true;
-    return false;
-}
-
 int charges_read(struct ctl *c, const struct tally_ids *providers, int since, struct charges *out)
 {
-    struct reading r = {c, providers, out, .today = day_of(base_wall_us())};
-    struct base_buf all = {0};
+    struct reading r = {c, out, .today = day_of(base_wall_us())};
+    r.facts = (struct facts){c, providers, .until_us = BILL_END_US, .take = take_call, .ctx = &r};
     *out = (struct charges){0};
     struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_orgs, NULL);
     while (ctl_next(&at))
         at.status = read_org(&r, &at.row.orgs.org, since);
     const int rv = ctl_done(&at);
-    bool ok = drain(&r, &all);
-    TALLY_EACH (sum, sum, all)
-        if (ok && belongs(&all, sum))
-            ok = base_buf_add(&out->rows, &sum->charge, sizeof sum->charge) == 0;
-    base_buf_close(&all);
+    bool ok = facts_close(&r.facts, rv == CTL_OK);
+    while (r.sums) {
+        struct tally_charge *sum = *(struct tally_charge **)r.sums;
+        (void)tdelete(sum, &r.sums, sum_order);
+        ok = ok && base_buf_add(&out->rows, sum, sizeof *sum) == 0;
+        free(sum);
+    }
     return ok ? rv : ctl_fail(c, CTL_USAGE, "memory", "no memory");
 }

@@ -87,9 +87,9 @@ static bool has_rates(const struct correction_settings *s, const struct tally *t
 
 /* Uncertain calls leave only bounds for a ratio. It is estimated from the exact calls' tokens. */
 struct ratio {
-    int64_t low, high;       /* the bounds that all models and days allow */
-    int64_t best, doubt_ppm; /* the estimate with the smallest uncertain part of its bill */
-    int64_t lowest, highest; /* of all estimates */
+    int64_t low, high;             /* the bounds that all models and days allow */
+    int64_t best, doubt_ppm;       /* the estimate with the smallest uncertain part of its bill */
+    int64_t lowest, highest;       /* of all estimates */
     unsigned estimates, differing; /* The bounds of `differing` models exclude 1. */
     bool has_free;
 };
@@ -262,7 +262,8 @@ static struct ratio ratio_of_unit(struct correction_days days, const char *model
             part.least_billed = of_exact_calls(m, unit, part.billed);
         }
         part.least = m->least - (m->least_billed - part.least_billed);
-        add_estimate(&r, &part, items + (m->billed - m->least_billed) - (part.billed - part.least_billed));
+        add_estimate(&r, &part,
+                     items + (m->billed - m->least_billed) - (part.billed - part.least_billed));
         part.least = m->least - (m->billed - part.billed) - items;
         part.most = m->most - (m->billed - part.billed);
         (void)add_bounds(&r, &part, 0);

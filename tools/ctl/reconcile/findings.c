@@ -70,7 +70,8 @@ static const char *with_factor(const struct findings *r, int64_t price,
                                char text[ADMIN_PRICE_TEXT_MAX])
 {
     if (r->settings->factor_ppm != 0)
-        price = (int64_t)MIN((__int128)price * r->settings->factor_ppm / PROTO_FACTOR_ONE, INT64_MAX);
+        price =
+            (int64_t)MIN((__int128)price * r->settings->factor_ppm / PROTO_FACTOR_ONE, INT64_MAX);
     return admin_price_print(price, text);
 }
 
@@ -81,7 +82,8 @@ static void word_price(const struct findings *r, struct wording *w, const struct
     struct prices_edit e;
     proto_text_printf(&w->text, "The tokens of %s agree, but are billed $%s %s than was charged.",
                       f->subject, dollars(f->amount).text, more_or_less(f));
-    if (!correction_prices(r->settings, days, judge_days_of(r->v, f, r->settings->steady), f->subject, &e)) {
+    if (!correction_prices(r->settings, days, judge_days_of(r->v, f, r->settings->steady),
+                           f->subject, &e)) {
         proto_text_put(&w->text, " The bill does not show which price differs. Unless it has been "
                                  "corrected since, compare the model's prices with the provider's, "
                                  "and check the route's price_factor.");
@@ -197,7 +199,8 @@ static bool word(const struct findings *r, struct wording *w, const struct judge
             &w->text,
             "The key %s has spent $%s around Holdfast. If a provider of Holdfast "
             "has it, connect again with --ours and with --provider for each provider. "
-            "Otherwise revoke it, or say that you know its use. --expect " TALLY_OTHER_KEYS " says that of all other keys.",
+            "Otherwise revoke it, or say that you know its use. --expect " TALLY_OTHER_KEYS
+            " says that of all other keys.",
             f->subject, dollars(f->size).text);
         proto_text_printf(&w->command, "reconcile --expect %s", f->id);
         break;
@@ -271,8 +274,7 @@ static void write_result(struct ctl *c, yyjson_mut_val *report, const struct jud
         llabs(t->charged - t->billed) > tally_scale(t->billed, JUDGE_PERCENT, 100))
         proto_text_put(&result, " Estimates and calls across midnight explain the rest.");
     if (t->others != 0)
-        proto_text_printf(&result, " Other keys are billed $%s.",
-                          dollars(t->others).text);
+        proto_text_printf(&result, " Other keys are billed $%s.", dollars(t->others).text);
     out_text(c, report, "result", text);
 }
 

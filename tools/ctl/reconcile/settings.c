@@ -3,7 +3,6 @@
 
 #include "proto/base/typed.h"
 #include "proto/level.h"
-#include "proto/provider/schema.h"
 #include "tools/ctl/price/price.h"
 #include "tools/ctl/setup/document.h"
 #include "tools/ctl/setup/rights.h"

@@ -12,7 +12,7 @@
 
 #include "tools/ctl/reconcile/bill.h"
 
-#define TALLY_NO_KEY "none" /* This id stands for the rows of a bill that name no key. */
+#define TALLY_NO_KEY "none"           /* This id stands for the rows of a bill that name no key. */
 #define TALLY_OTHER_KEYS "other-keys" /* This id stands for each key that is not ours. */
 #define TALLY_FOR_EVER INT32_MAX
 
