@@ -214,8 +214,11 @@ bool replay_execute(struct replay *r, const struct log_entry *e)
     r->entry = e;
     if (command)
         keep_books_at(r, batch.header.stamp_us);
+    if (!replay_restores_before(&r->restores, r->machine.core, e))
+        return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0, "no memory");
     if (!replay_apply(r, e, &out))
         return false;
+    replay_restores_after(&r->restores, r->machine.core, e);
     r->trace->index = e->index;
     r->facts.entries++;
     r->facts.commands += out.n;

@@ -23,6 +23,7 @@
 #include "tools/replay/leaders.h"
 #include "tools/replay/options.h"
 #include "tools/replay/rates.h"
+#include "tools/replay/restores.h"
 #include "tools/replay/source.h"
 #include "tools/replay/usage.h"
 #include "tools/replay/verdict.h"
@@ -70,6 +71,7 @@ struct replay {
     struct disk_machine machine;
     struct state_store *scratch; /* the machine's store; NULL: its records fit into memory */
     size_t changed_records;      /* so many changed ones are written to the scratch */
+    struct replay_restores restores;
     struct replay_books books;
     struct replay_rates rates; /* only with --rates */
     struct replay_usage usage;

@@ -304,6 +304,7 @@ void report_text(const struct replay *r)
     print_committed(f);
     print_tail(r);
     print_leaders(r);
+    replay_restores_text(&r->restores);
     if (r->o->has_receipt && f->receipt_met && r->verdict.exit == REPLAY_PROVEN)
         (void)printf("receipt  %" PRIu64 ":%" PRIu32 " stands in this log: %s\n",
                      r->o->receipt_index, r->o->receipt_ordinal, f->receipt);
@@ -443,6 +444,7 @@ void report_json(const struct replay *r)
     if (r->verdict.exit == REPLAY_PROVEN)
         scope_json(r);
     put_leaders(r);
+    replay_restores_json(&r->restores);
     if (r->o->rates)
         (void)printf(",\"rates\":{\"calls\":%" PRIu64 ",\"fullest_minute\":%" PRIu32
                      ",\"its_limit\":%" PRIu32 "}",

@@ -220,6 +220,7 @@ void replay_close(struct replay *r)
 {
     disk_machine_close(&r->machine);
     state_store_close(r->scratch);
+    replay_restores_close(&r->restores);
     replay_books_close(&r->books);
     replay_usage_close(&r->usage);
     replay_rates_close(&r->rates);

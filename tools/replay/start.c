@@ -242,6 +242,8 @@ static bool start_at_backup(struct replay *r, const struct audited *audited)
         return false;
     if (!replay_check_digest(r) || !replay_check_claims(r, &f->start) || !open_books(r))
         return blame_start(r);
+    if (!replay_restores_carry(&r->restores, r->machine.core))
+        return REPLAY_FAIL(&r->verdict, REPLAY_UNUSABLE, 0, "no memory");
     if (!check_history(r, audited))
         return false;
     return audited->index >= f->start.index || catch_up(r);
