@@ -20,6 +20,7 @@
 #include "proto/money.h"
 #include "shadow_children.h"
 #include "shadow_world.h"
+#include "shadow_restores.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -368,6 +369,7 @@ static void entry(void)
     compare_alerts();
     compare_billing();
     children_check();
+    fail_if(shadow_restores_differ(&w.shadow, w.rig.stored));
     fail_if(shadow_batches_differ(&w.shadow, w.rig.stored)); /* the one that restarts */
     if (w.shadow.index % 64 == 0)
         compare_counters();

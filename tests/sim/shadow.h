@@ -355,7 +355,16 @@ struct shadow_login {
     bool revoked, used, opened[SHADOW_ORGS];
 };
 
+enum { SHADOW_RESTORES = 8 };
+struct shadow_restore {
+    uint64_t index;
+    int64_t from_us, until_us;
+    bool survivor;
+};
+
 struct shadow {
+    struct shadow_restore restore[SHADOW_RESTORES]; /* a ring */
+    unsigned restores;
     int64_t clock_us, grace_until_us;
     /* Of the last cluster_set_time: what it took off the clock, what it set, the clock and the time
      * of day before; and the latest time of day before any of them. */

@@ -3,6 +3,7 @@
  */
 #include "shadow.h"
 #include "shadow_children.h"
+#include "shadow_restores.h"
 
 #include <stdlib.h>
 
@@ -232,6 +233,7 @@ uint32_t shadow_entry(struct shadow *s, uint64_t term, int64_t stamp_us)
     if (term != s->term)
         s->grace_until_us = s->clock_us + GRACE;
     s->term = term;
+    shadow_restores_end(s);
     const uint32_t expired = expire_holds(s);
     shadow_children_expire(s);
     shadow_leases_expire(s);

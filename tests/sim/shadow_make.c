@@ -3,6 +3,7 @@
  * in the future, and amounts near the ends of int64.
  */
 #include "shadow_world.h"
+#include "shadow_restores.h"
 
 #include <stdio.h>
 
@@ -894,9 +895,13 @@ void pass_time(void)
         w.clock_us += (int64_t)rnd((uint64_t)(20 * SECOND));
     if (one_in(150)) {
         w.term += 1 + rnd(2);
-        if (one_in(2)) { /* a new leader's barrier */
-            rig_skip(&w.rig, w.term);
+        if (one_in(2)) { /* a new leader's barrier, or a restore's configuration */
+            const uint64_t terms = w.term - w.rig.log[w.rig.entries - 1].term;
+            const bool restores = w.shadow.index % 4 != 0;
+            rig_skip(&w.rig, w.term, restores ? ENTRY_CHANGE : ENTRY_BARRIER);
             w.shadow.index++;
+            if (restores)
+                shadow_restore(&w.shadow, terms);
         }
     }
 }

@@ -81,7 +81,7 @@ static void one(struct core_machine *m, uint64_t index, const struct rig_entry *
                 struct core_outcome *out)
 {
     int rv = e->payload ? core_machine_apply(m, index, e->term, e->payload, e->n, out)
-                        : core_machine_skip(m, index, e->term, 1, NULL, 0);
+                        : core_machine_skip(m, index, e->term, e->kind, NULL, 0);
     must(rv, m, "apply");
 }
 
@@ -174,10 +174,11 @@ void rig_apply(struct rig *g, uint64_t term, const void *payload, size_t n,
     both(g, out);
 }
 
-void rig_skip(struct rig *g, uint64_t term)
+void rig_skip(struct rig *g, uint64_t term, enum entry_kind kind)
 {
     struct core_outcome out;
     keep(g, term, NULL, 0);
+    g->log[g->entries - 1].kind = (uint8_t)kind;
     both(g, &out);
 }
 

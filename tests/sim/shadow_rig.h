@@ -7,12 +7,14 @@
 #define HOLDFAST_TESTS_SIM_SHADOW_RIG_H
 
 #include "ledger/core/core.h"
+#include "ledger/store/entry.h"
 #include "tests/unit/record_map.h"
 
 struct rig_entry {
     uint8_t *payload; /* NULL: not an entry with commands */
     size_t n;
     uint64_t term;
+    uint8_t kind; /* of an entry without commands */
 };
 
 struct rig {
@@ -34,7 +36,7 @@ uint64_t rig_random(struct rig *g, uint64_t below);
 /* Applies the entry to both; *out is that of `plain`. Ends the program if they differ. */
 void rig_apply(struct rig *g, uint64_t term, const void *payload, size_t n,
                struct core_outcome *out);
-void rig_skip(struct rig *g, uint64_t term);
+void rig_skip(struct rig *g, uint64_t term, enum entry_kind kind);
 /* Writes a last checkpoint, and compares all records that are not dead. */
 void rig_compare_records(struct rig *g);
 /* Prints the reason and how to repeat the run, and ends the program. */

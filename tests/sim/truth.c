@@ -8,6 +8,7 @@
 
 #include "tests/sim/books.h"
 
+#include "ledger/core/restores.h"
 #include "proto/base/check.h"
 #include "proto/batch.h"
 #include "proto/hash.h"
@@ -343,7 +344,10 @@ static void make_truth(struct sim_world *w, uint64_t index, const struct sim_ent
 {
     struct core_outcome out = {0};
     struct core_position at;
+    struct core_restore restore;
     bool command = e->kind == ENTRY_COMMAND;
+    if (core_restore_is_next(w->oracle, e->term, e->kind, &restore))
+        sim_fail(w, "entry %" PRIu64 " is a leader's, but looks like a restore", index);
     int rv = command ? core_machine_apply(w->oracle, index, e->term, e->data, e->len, &out)
                      : core_machine_skip(w->oracle, index, e->term, e->kind, e->data, e->len);
     if (rv != 0) {
