@@ -3,9 +3,11 @@
 
 #include "edge/admin/edit_token.h"
 #include "proto/admin/health.h"
+#include "proto/admin/restores.h"
 #include "proto/client/survey_bill.h"
 #include "proto/client/survey_daily.h"
 #include "proto/client/survey_history.h"
+#include "proto/client/survey_restores.h"
 
 #include <stdlib.h>
 
@@ -49,6 +51,7 @@ static void on_surveyed(struct survey *survey)
     const struct survey_node *leader = survey_leader(s->nodes, s->n);
     const struct survey_history history = survey_history_of(s->nodes, s->n);
     const struct daily_facts daily = survey_daily_of(s->nodes, s->n);
+    const struct restore_facts restores = survey_restores_of(s->nodes, s->n);
     const struct daily_bill bill = survey_bill_of(s->nodes, s->n);
     yyjson_mut_val *list = yyjson_mut_obj_add_arr(c->doc, c->out, "nodes");
     for (unsigned i = 0; i < s->n; i++)
@@ -60,6 +63,7 @@ static void on_surveyed(struct survey *survey)
     yyjson_mut_obj_add_uint(c->doc, c->out, "history_first", history.first);
     admin_put_time(c->doc, c->out, "history_since", history.since_us);
     yyjson_mut_obj_add_uint(c->doc, c->out, "history_copies", history.copies);
+    admin_restores_write(c->doc, c->out, &restores);
     admin_daily_write(c->doc, c->out, &daily);
     admin_bill_write(c->doc, c->out, &bill);
     admin_call_reply(c, 200);

@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <yyjson.h>
 
 /* ---- the answer ---- */
 
@@ -21,6 +22,28 @@ static void print_time(const char *label, int64_t us)
 {
     const struct proto_printed time = proto_timestamp(us);
     (void)printf("%s%.10s %.5s UTC", label, time.text, strchr(time.text, 'T') + 1);
+}
+
+/* Prints those that the audit of the backup has met. */
+static void print_restores(const char *backup)
+{
+    char path[PATH_MAX];
+    yyjson_doc *report = yyjson_read_file(files_path(backup, DAILY_REPORT, path),
+                                          YYJSON_READ_ALLOW_INVALID_UNICODE, NULL, NULL);
+    yyjson_val *list = yyjson_obj_get(yyjson_doc_get_root(report), "restores");
+    for (size_t i = 0; i < yyjson_arr_size(list); i++) {
+        yyjson_val *one = yyjson_arr_get(list, i);
+        const char *kind = yyjson_get_str(yyjson_obj_get(one, "kind"));
+        const char *from = yyjson_get_str(yyjson_obj_get(one, "silent_from"));
+        const char *until = yyjson_get_str(yyjson_obj_get(one, "silent_until"));
+        if (!kind || !from)
+            continue;
+        (void)printf("  %-8s  the log is silent from %.19sZ", kind, from);
+        if (until)
+            (void)printf(" to %.19sZ", until);
+        (void)putchar('\n');
+    }
+    yyjson_doc_free(report);
 }
 
 static void print_last_good(const struct daily_record *r)
@@ -32,6 +55,7 @@ static void print_last_good(const struct daily_record *r)
     else
         (void)printf(", from entry 1\n");
     (void)printf("  digest    %s\n", r->digest);
+    print_restores(r->backup);
 }
 
 static void print_text(const struct daily_job *j)
@@ -43,6 +67,8 @@ static void print_text(const struct daily_job *j)
         (void)printf("  problem   %s\n", r->problem.text);
     if (r->drift.text[0])
         (void)printf("  drift     %s\n", r->drift.text);
+    if (r->fork[0])
+        (void)printf("  fork      %s has entries that the log has lost\n", r->fork);
     if (r->state == DAILY_OFF)
         return;
     (void)printf("  folder    %s\n", j->folder);
@@ -66,7 +92,7 @@ static int answer(const struct daily_job *j, const struct args *args)
     }
     if (args_given(args, "plan"))
         return NODE_EXIT_OK;
-    if (j->record.drift.text[0])
+    if (j->record.drift.text[0] || j->record.fork[0])
         return NODE_EXIT_DIVERGED;
     return j->record.state >= DAILY_FLAWED ? NODE_EXIT_FATAL : NODE_EXIT_OK;
 }
@@ -97,6 +123,7 @@ static int update_record(struct daily_job *j, struct store_why *why)
         r->drift = (struct store_why){""};
     if (!on) {
         r->state = DAILY_OFF;
+        r->fork[0] = '\0'; /* No run would end it. */
     } else if (r->running) {
         r->state = DAILY_FAILED;
         r->problem = (struct store_why){DAILY_INTERRUPTED};
@@ -199,7 +226,7 @@ static const struct args_exit exits[] = {
     {NODE_EXIT_OK, "done, not due, or turned off"},
     {NODE_EXIT_FATAL, "the run failed, was skipped, or found a problem with an earlier backup"},
     {NODE_EXIT_USAGE, "the command line or the configuration is wrong"},
-    {NODE_EXIT_DIVERGED, "this audit or an earlier one has found drift"},
+    {NODE_EXIT_DIVERGED, "this audit or an earlier one has found drift, or a backup is a fork"},
     {0}};
 const struct args_command daily_command = {
     .name = "daily",

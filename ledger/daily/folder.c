@@ -120,6 +120,18 @@ void daily_folder_read(struct daily_job *j)
                    stamp, cluster_tag(j).text);
 }
 
+void daily_folder_visit(struct daily_job *j,
+                        void (*visit)(struct daily_job *j, const struct daily_backup *b))
+{
+    struct daily_backup b;
+    struct store_why why;
+    struct listing l = list(j, "");
+    (void)snprintf(l.pattern, sizeof l.pattern, "!(.|..|*.partial|*.deleting)");
+    while (next(&l, b.path))
+        if (read_manifest(j, &b, &why) == 0)
+            visit(j, &b);
+}
+
 /* ---- deleting ---- */
 
 /* A file that somebody has added to the backup stays, and so does its folder. */

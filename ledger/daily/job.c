@@ -103,6 +103,7 @@ static int run_steps(struct daily_job *j, struct store_why *why)
     rv = back_up(j, why);
     if (rv)
         return rv;
+    daily_forks_find(j);
     daily_folder_prune(j, DAILY_UNAUDITED);
     rv = daily_audit(j, &audit, why);
     if (rv == -EBADMSG)

@@ -41,7 +41,8 @@ struct daily_job {
     struct backup_shared shared;
     uint64_t log_bytes; /* at most so much of the log is written */
     struct daily_backup fresh;
-    struct store_why flaw; /* "": none was found */
+    struct daily_backup fork; /* the newest one that this run has found */
+    struct store_why flaw;    /* "": none was found */
 };
 
 /* job.c. It runs all steps, and writes their outcome to the record. The caller has the lock. */
@@ -63,7 +64,18 @@ void daily_folder_prune(const struct daily_job *j, const char *suffix);
  * Returns whether it did. The caller holds the log against trimming. */
 bool daily_folder_make_room(const struct daily_job *j);
 
+/* Calls `visit` for each of the node's backups in the folder, whatever its name. */
+void daily_folder_visit(struct daily_job *j,
+                        void (*visit)(struct daily_job *j, const struct daily_backup *b));
+
+/* forks.c. Call it when j->fresh is taken. It sets j->record.fork, and takes backups that the log
+ * does not continue out of j->earlier. */
+void daily_forks_find(struct daily_job *j);
+
 /* log_copies.c */
+enum daily_descent { DAILY_CONTINUED, DAILY_FORKED, DAILY_UNDECIDED };
+/* Tells whether the node's log continues the backup. Call it when j->fresh is taken. */
+enum daily_descent daily_log_descent(const struct daily_job *j, const struct daily_backup *b);
 /* Sets j->shared and j->log_bytes. It tries a hard link in the folder `scratch`. The caller holds
  * the log against trimming. */
 int daily_log_plan(struct daily_job *j, const char *scratch, struct store_why *why);

@@ -232,3 +232,50 @@ bool daily_log_is_at_hand(const struct daily_job *j, const struct daily_backup *
         return false;
     return log_has_end || (j->archive && has_last_entry(j->archive, old));
 }
+
+/* ---- forks ---- */
+
+static bool covers(const struct archive *a, uint64_t index)
+{
+    return a && archive_first(a) <= index && index <= archive_last(a);
+}
+
+/* An entry that cannot be read decides nothing. */
+static enum daily_descent descent_in(struct archive *a, const struct daily_backup *b)
+{
+    struct log_page page;
+    struct store_why why;
+    enum daily_descent descent = DAILY_UNDECIDED;
+    log_page_init(&page);
+    if (covers(a, b->m.index) && archive_read(a, b->m.index, 1, 1, &page, &why) > 0)
+        descent = ends_with(b, page.entries) ? DAILY_CONTINUED : DAILY_FORKED;
+    log_page_close(&page);
+    return descent;
+}
+
+/* The node may be behind the others, or somebody may have taken this backup during the run. */
+static enum daily_descent descent_of_longer(const struct daily_job *j, const struct daily_backup *b)
+{
+    struct log_store *log;
+    struct store_why why;
+    if (!j->fresh.m.current || open_node_log(j, &log, &why) != 0)
+        return DAILY_UNDECIDED;
+    const bool is_in_log = log_has_last_entry(log, b);
+    log_store_close(log);
+    return is_in_log ? DAILY_CONTINUED : DAILY_FORKED;
+}
+
+enum daily_descent daily_log_descent(const struct daily_job *j, const struct daily_backup *b)
+{
+    struct archive *fresh = NULL;
+    struct store_why why;
+    if (b->m.index > j->fresh.m.index)
+        return descent_of_longer(j, b);
+    if (b->m.index < j->fresh.m.log_first)
+        return descent_in(j->archive, b);
+    enum daily_descent descent = DAILY_UNDECIDED;
+    if (open_log_of(&j->fresh, &fresh, &why) == 0)
+        descent = descent_in(fresh, b);
+    archive_close(fresh);
+    return descent;
+}

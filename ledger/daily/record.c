@@ -15,7 +15,8 @@ enum { FILE_MAX = 16384 };
 
 #define NUMBERS(X) X(due_us) X(began_us) X(backup_us) X(audited_us) X(index) X(assumed) X(verified)
 #define FLAGS(X) X(running) X(accepted) X(chosen_folder)
-#define TEXTS(X) X(problem, problem.text) X(backup, backup) X(digest, digest) X(drift, drift.text)
+#define TEXTS(X)                                                                                   \
+    X(problem, problem.text) X(backup, backup) X(digest, digest) X(drift, drift.text) X(fork, fork)
 
 static const char *text_of(yyjson_val *object, const char *key)
 {

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/node/status.h"
 
+#include "ledger/core/restores.h"
 #include "ledger/node/answer.h"
 #include "ledger/node/node_state.h"
 #include "ledger/node/reply.h"
+#include "proto/attention.h"
 #include "proto/daily_bill.h"
 #include "proto/level.h"
 #include "proto/lone.h"
+#include "proto/restores.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #ifndef HOLDFAST_VERSION
@@ -24,6 +28,8 @@ struct filling {
     struct net_expiry expiry;
     struct faults faults;
     struct node_history history;
+    char archive[PROTO_REASON_MAX];
+    char restores[CORE_RESTORES_KEPT][64];
     struct daily_facts daily;
 };
 
@@ -133,6 +139,19 @@ static void put_usage(struct filling *f, const struct node_io *io)
     }
 }
 
+/* archive_last is -1 until the node has read its archive. */
+static void put_archive(struct filling *f, const struct node_history *h)
+{
+    if (h->archive) {
+        attention_copy_text(f->archive, sizeof f->archive, proto_str_of(h->archive));
+        put_fact(f, "archive", (int64_t)h->archive_first, f->archive);
+    }
+    if (h->archive && !h->archive_is_read)
+        put_fact(f, "archive_last", -1, "");
+    else if (h->archive || h->trims)
+        put_fact(f, "archive_last", (int64_t)h->archive_last, "");
+}
+
 /* If the list is full, the last facts are dropped. So history_first follows those that qualify it. */
 static void put_history(struct filling *f, const struct node_io *io)
 {
@@ -144,8 +163,36 @@ static void put_history(struct filling *f, const struct node_io *io)
         put_fact(f, "history_fetch", h->percent, h->trouble);
     if (h->trims)
         put_fact(f, "history_trims", 1, "");
+    put_archive(f, h);
     put_fact(f, "history_first", (int64_t)h->first, "");
     put_fact(f, "history_since", h->since_us, "");
+}
+
+/* A restore below PROTO_LEVEL_RESTORES has no record, but its cluster has another UUID than the
+ * genesis. */
+static void put_restores(struct filling *f, const struct node *n)
+{
+    const struct core_restores all = core_machine_restores(n->machine);
+    if (all.count > 0)
+        put_fact(f, RESTORES_FACT, (int64_t)all.count, "");
+    else if (core_machine_initialised(n->machine) &&
+             !proto_uuid_eq(core_machine_cluster(n->machine), &n->config->cluster.uuid))
+        put_fact(f, RESTORES_FACT, 1, "");
+    for (unsigned i = 0; i < CORE_RESTORES_KEPT && all.latest[i].index > 0; i++) {
+        const struct core_restore *one = &all.latest[i];
+        (void)snprintf(f->restores[i], sizeof f->restores[i], "%s_%" PRIu64 "_%" PRId64,
+                       restore_kind_name(one->survivor), one->index, one->from_us);
+        put_fact(f, f->restores[i], one->until_us, "");
+    }
+}
+
+static const char *finding_of(const struct daily_facts *daily)
+{
+    if (daily->drift)
+        return DAILY_TEXT_DRIFT;
+    if (daily->forked)
+        return DAILY_TEXT_FORK;
+    return "";
 }
 
 static void put_daily(struct filling *f, const struct node_io *io)
@@ -158,7 +205,7 @@ static void put_daily(struct filling *f, const struct node_io *io)
     (void)snprintf(name, sizeof f->name[0], DAILY_FACT_BACKUP "%s",
                    daily_state_name(f->daily.state));
     put_fact(f, name, f->daily.backup_us, f->daily.problem);
-    put_fact(f, DAILY_FACT_AUDITED, f->daily.audited_us, f->daily.drift ? "drift was found" : "");
+    put_fact(f, DAILY_FACT_AUDITED, f->daily.audited_us, finding_of(&f->daily));
 }
 
 static void put_bills(struct filling *f)
@@ -210,6 +257,7 @@ static void put_facts(struct filling *f, const struct node *n)
     if (f->expiry.ends_s != 0)
         put_fact(f, "expiry", f->expiry.ends_s, f->expiry.text);
     put_history(f, &n->io);
+    put_restores(f, n);
 }
 
 /* ---- the whole ---- */

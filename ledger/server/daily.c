@@ -40,7 +40,8 @@ static struct daily_facts facts_of(const struct daily_record *r)
                             .backup_us = r->backup_us,
                             .audited_us = r->audited_us,
                             .chosen_folder = r->chosen_folder,
-                            .drift = r->drift.text[0] != '\0'};
+                            .drift = r->drift.text[0] != '\0',
+                            .forked = r->fork[0] != '\0'};
     attention_copy_text(f.problem, sizeof f.problem, proto_str_of(r->problem.text));
     if (r->state < DAILY_SKIPPED && daily_is_overdue(r, base_wall_us())) {
         f.state = DAILY_OVERDUE;

@@ -161,6 +161,13 @@ static void history(void *ctx, struct node_history *out)
 {
     struct server *s = ctx;
     history_thread_describe(&s->history, &s->node, out);
+    if (!s->archiver)
+        return;
+    const struct archive_range range = archive_thread_range(s->archiver);
+    out->archive = s->node.config->archive;
+    out->archive_is_read = range.is_read;
+    out->archive_first = range.first;
+    out->archive_last = range.last;
 }
 
 static bool is_signed(void *ctx, const struct proto_operator_reset *reset)

@@ -19,7 +19,8 @@ struct archive_thread {
     struct log_store *log;
     struct thread thread;
     atomic_bool paused;
-    uint64_t applied;                    /* guarded by the thread's mutex, as is the next */
+    uint64_t applied;                    /* guarded by the thread's mutex, as are the next two */
+    struct archive_range range;
     struct store_why failure;            /* of the last try; "": it worked */
     char told[sizeof(struct store_why)]; /* the last reported failure; used by the thread only */
 };
@@ -45,6 +46,30 @@ uint64_t archive_wanted(struct log_store *log, const struct archive_thread_confi
 }
 
 /* ---- the thread ---- */
+
+/* `a` may be NULL. */
+static void note_range(struct archive_thread *t, const struct archive *a)
+{
+    struct archive_range range = {.is_read = true};
+    if (a && archive_files(a) > 0 &&
+        proto_uuid_eq(&archive_facts(a, 0)->cluster, &t->config.owner.cluster)) {
+        range.first = archive_first(a);
+        range.last = archive_last(a);
+    }
+    thread_lock(&t->thread);
+    t->range = range;
+    thread_unlock(&t->thread);
+}
+
+static void read_range(struct archive_thread *t)
+{
+    struct archive *a;
+    struct store_why ignored;
+    if (!t->config.archive || archive_open(&a, t->config.archive, ARCHIVE_READ, &ignored) != 0)
+        a = NULL;
+    note_range(t, a);
+    archive_close(a);
+}
 
 static bool go_on(void *ctx, uint64_t last, uint64_t raw_bytes)
 {
@@ -105,12 +130,15 @@ static int archive(struct archive_thread *t, uint64_t applied, uint64_t *archive
     if (!t->config.archive)
         return 0;
     int rv = archive_open(&a, t->config.archive, ARCHIVE_WRITE, why);
-    if (rv)
+    if (rv) {
+        read_range(t);
         return rv;
+    }
     rv = add_sealed(t, a, applied, why);
     if (rv == 0)
         rv = check_cover(t, a, why);
     *archived = archive_last(a);
+    note_range(t, a);
     archive_close(a);
     return rv;
 }
@@ -144,8 +172,10 @@ static void look(struct archive_thread *t, uint64_t applied)
 {
     struct store_why why = {{0}};
     uint64_t archived;
-    if (t->paused || !is_agreed(t->log, applied))
+    if (t->paused || !is_agreed(t->log, applied)) {
+        read_range(t);
         return;
+    }
     const uint64_t checked_from = log_store_first(t->log);
     int rv = archive(t, applied, &archived, &why);
     thread_lock(&t->thread);
@@ -179,6 +209,7 @@ static void run(void *arg)
 {
     struct archive_thread *t = arg;
     uint64_t applied;
+    read_range(t);
     while (wait_for_turn(t, &applied))
         look(t, applied);
 }
@@ -219,6 +250,14 @@ bool archive_thread_fails(struct archive_thread *t, struct store_why *why)
     *why = t->failure;
     thread_unlock(&t->thread);
     return why->text[0] != '\0';
+}
+
+struct archive_range archive_thread_range(struct archive_thread *t)
+{
+    thread_lock(&t->thread);
+    const struct archive_range range = t->range;
+    thread_unlock(&t->thread);
+    return range;
 }
 
 void archive_thread_stop(struct archive_thread *t)

@@ -41,6 +41,12 @@ void archive_thread_applied(struct archive_thread *t, uint64_t index);
 void archive_thread_pause(struct archive_thread *t, bool paused);
 /* Whether the last try to archive has failed, and why. Any thread. */
 bool archive_thread_fails(struct archive_thread *t, struct store_why *why);
+/* The entries in the archive. It has none if it cannot be read, or is another cluster's. */
+struct archive_range {
+    bool is_read; /* The thread has looked at least once. */
+    uint64_t first, last;
+};
+struct archive_range archive_thread_range(struct archive_thread *t); /* Any thread. */
 void archive_thread_stop(struct archive_thread *t); /* cancels a copy under way */
 
 /* The first entry that the log must keep by these rules; 0: all. archived: the last archived entry.

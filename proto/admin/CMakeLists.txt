@@ -9,7 +9,7 @@ add_library(holdfast_admin STATIC alert.c audit.c batch.c billing.c budget.c cha
     compare.c compare_period.c document.c invoice.c paper.c statement.c statement_all.c
     statement_head.c statement_org.c statement_rows.c statement_totals.c
     csv.c head.c import.c litellm.c outbox.c sheet.c sheet_words.c
-    attention.c hold_end_all.c tries.c
+    attention.c hold_end_all.c restores.c tries.c
     json.c task.c task_list.c task_read.c update.c update_kinds.c update_twin.c
     account.c invite.c member.c person.c reader.c settings.c)
 target_link_libraries(holdfast_admin PUBLIC holdfast_args holdfast_delivery holdfast_proto holdfast_vault hf::yyjson hf::utf8proc hf::csv)

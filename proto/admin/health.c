@@ -77,7 +77,7 @@ void admin_health_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
 void admin_daily_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct daily_facts *daily)
 {
     const char *audit = "none";
-    if (daily->drift)
+    if (daily->drift || daily->forked)
         audit = "differs";
     else if (daily->audited_us != 0)
         audit = "clean";
@@ -85,6 +85,8 @@ void admin_daily_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct dai
     admin_put_time(doc, to, "last_backup", daily->backup_us);
     yyjson_mut_obj_add_str(doc, to, "audit", audit);
     admin_put_time(doc, to, "audited_until", daily->audited_us);
+    if (daily->forked)
+        yyjson_mut_obj_add_bool(doc, to, "forked", true);
 }
 
 void admin_bill_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct daily_bill *bill)

@@ -26,7 +26,11 @@
 #define EDGE \
     TEXT("name") "," TEXT("state") "," TEXT("build") "," TEXT("seen") "," SWITCH("shares") "," \
     COUNT("version") "," MAYBE_TEXT("error")
+#define RESTORE \
+    "'kind':{'type':'string','enum':['restore','survivor']}," COUNT("index") "," \
+    TEXT("silent_from") "," MAYBE_TEXT("silent_until")
 #define DAILY \
+    SWITCH("forked") "," \
     "'backup':{'type':'string'," \
         "'enum':['off','waiting','ok','flawed','skipped','failed','overdue']}," \
     MAYBE_TEXT("last_backup") ",'audit':{'type':'string','enum':['none','clean','differs']}," \
@@ -72,14 +76,16 @@ static const char changed[] = OBJECT(
 
 const struct route admin_openapi_providers[] = {
     {"cluster",
-     "Shows the nodes, the edges, the oldest log entry, and the last backup and audit. It is for "
-     "the operator, the edit token, and the owners of [web] operator_org.",
+     "Shows the nodes, the edges, the oldest log entry, restores, and the last backup and audit. "
+     "It is for the operator, the edit token, and the owners of [web] operator_org.",
      NULL,
      OBJECT("'leader','nodes','edges','lost_edges','history_first','history_since','history_copies',"
+            "'restores','restores_unlisted',"
             "'backup','last_backup','audit','audited_until','bill','bill_agrees_through'",
         "'leader':{'type':['integer','null']}," ROWS("nodes", NODE) "," ROWS("edges", EDGE) ","
         ROWS("lost_edges", EDGE) ","
         COUNT("history_first") "," MAYBE_TEXT("history_since") "," COUNT("history_copies") ","
+        ROWS("restores", RESTORE) "," COUNT("restores_unlisted") ","
         DAILY "," BILL),
      true},
     {"provider/list",

@@ -4,6 +4,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/str.h"
 #include "proto/client/survey_daily.h"
+#include "proto/client/survey_restores.h"
 #include "proto/str.h"
 
 #include <stdio.h>
@@ -62,6 +63,14 @@ static bool read_history(struct survey_log *log, const struct proto_fact *fact)
         log->fetches = true;
         log->percent = fact->number;
         attention_copy_text(log->trouble, sizeof log->trouble, fact->text);
+    } else if (proto_str_is(fact->name, "archive")) {
+        log->archive.first = (uint64_t)fact->number;
+        attention_copy_text(log->archive.folder, sizeof log->archive.folder, fact->text);
+    } else if (proto_str_is(fact->name, "archive_last")) {
+        log->archive.told = true;
+        log->archive.unread = fact->number < 0;
+        if (fact->number > 0)
+            log->archive.last = (uint64_t)fact->number;
     } else {
         return false;
     }
@@ -80,6 +89,8 @@ static void read_fact(struct survey_node *n, const struct proto_fact *f)
     size_t used = strlen(n->note);
     if (proto_str_is(f->name, "client"))
         return; /* the ledger client has read it */
+    if (survey_restores_read(&n->restores, f))
+        return;
     if (survey_daily_read(&n->daily, f) || read_history(&n->log, f) || read_fault(n, f))
         return;
     if (proto_str_is(f->name, "level"))

@@ -49,7 +49,8 @@ bool survey_daily_read(struct daily_facts *daily, const struct proto_fact *f)
     }
     if (proto_str_is(f->name, DAILY_FACT_AUDITED)) {
         daily->audited_us = f->number;
-        daily->drift = f->text.n > 0;
+        daily->forked = proto_str_is(f->text, DAILY_TEXT_FORK);
+        daily->drift = f->text.n > 0 && !daily->forked;
         return true;
     }
     if (f->name.n <= skip || memcmp(f->name.p, DAILY_FACT_BACKUP, skip) != 0)
@@ -70,6 +71,7 @@ struct daily_facts survey_daily_of(const struct survey_node *nodes, unsigned n)
         all.backup_us = MAX(all.backup_us, one->backup_us);
         all.audited_us = MAX(all.audited_us, one->audited_us);
         all.drift = all.drift || one->drift;
+        all.forked = all.forked || one->forked;
         if (one->state > all.state) {
             all.state = one->state;
             memcpy(all.problem, one->problem, sizeof all.problem);
@@ -81,7 +83,16 @@ struct daily_facts survey_daily_of(const struct survey_node *nodes, unsigned n)
 void survey_daily_lines(struct attention_list *list, const char *id,
                         const struct daily_facts *daily)
 {
-    if (lines[daily->state].what)
+    const bool is_only_forked = daily->forked && strcmp(daily->problem, DAILY_PROBLEM_FORK) == 0;
+    if (daily->forked)
+        attention_say(list, ATTENTION_drift, id, 0,
+                      "Charges may be lost, and revoked keys may work again. 'holdfastctl daily' "
+                      "on its machine names the backup. The manual's page Backup and restore has "
+                      "the next steps.",
+                      "The log of node %s does not continue one of its backups, although there was "
+                      "no restore.",
+                      id);
+    if (lines[daily->state].what && !is_only_forked)
         attention_say(list, ATTENTION_backup, id, 0, lines[daily->state].advice,
                       "The daily backup of node %s %s: %s.", id, lines[daily->state].what,
                       daily->problem);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/survey_history.h"
 
-#include "proto/client/survey.h"
+#include "proto/client/survey_last_copy.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -43,14 +43,16 @@ struct survey_history survey_history_of(const struct survey_node *nodes, unsigne
             h.copies++;
             h.since_us = MAX(h.since_us, node->log.since_us);
         }
-        if (!node->reachable || will_fetch(&node->log, h.first))
+        if (!node->reachable || node->log.archive.unread || will_fetch(&node->log, h.first))
             h.complete = false;
     }
+    if (survey_last_copy_of(m.node, m.n).holder != NULL)
+        h.complete = false;
     return h;
 }
 
-/* One copy is no fault if all other members have deleted theirs on purpose, or if there are none. */
-static void add_sole_copy(struct attention_list *list, const struct members *m, uint64_t oldest)
+/* Adds a line if another member is going to fetch the oldest part of the only log that has it. */
+static void add_awaited_copy(struct attention_list *list, const struct members *m, uint64_t oldest)
 {
     uint64_t second = UINT64_MAX;
     unsigned holder = 0;
@@ -77,8 +79,12 @@ void survey_history_lines(struct attention_list *list, const struct survey_node 
 {
     const struct members m = members_of(nodes, n);
     const struct survey_history h = survey_history_of(nodes, n);
-    if (h.copies == 1)
-        add_sole_copy(list, &m, h.first);
+    const struct survey_last_copy part = survey_last_copy_of(m.node, m.n);
+    /* These lines have one subject, so the first one counts. Nobody fetches an archived part. */
+    if (h.copies == 1 && (part.holder == NULL || part.first >= h.first))
+        add_awaited_copy(list, &m, h.first);
+    if (part.holder != NULL)
+        survey_last_copy_line(list, &part);
     for (unsigned i = 0; i < m.n; i++) {
         char id[16];
         if (m.node[i]->log.trouble[0] == '\0')

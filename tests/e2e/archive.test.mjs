@@ -2,7 +2,7 @@
 // The log's archive and its trimming (F45) on a cluster under load: what is trimmed stands in the
 // archive, replay reads both as one log, trimmed nodes start again and go on, backups of them restore.
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { appendFileSync, copyFileSync, cpSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
@@ -206,4 +206,44 @@ test('F45_F40_reports_are_whole_after_a_restore_of_a_trimmed_node_and_with_an_ar
         return json.last + 1 >= taken.json.log_first || !await bench(1);
     }, { deadlineMs: 60_000 });
     assert.deepEqual(await restored(ofSeeded, '--archive', archive(sound)), { whole: true, gaps: 0, said: '' });
+});
+
+test('F94_the_history_outlives_all_machines_if_the_operator_copies_what_status_names', async (t) => {
+    const three = Cluster.make(t, { nodes: 3, edges: 0 });
+    const folder = (n) => join(three.dir, `archive-${n}`);
+    await three.init();
+    for (const n of numbers) {
+        appendFileSync(join(three.dir, `node-${n}.conf`), `\n[limits]\nsegment_mb = 1\ncheckpoint_ms = 200\n[log]\narchive = archive-${n}\nkeep_mb = 2\n`);
+    }
+    await three.startAll();
+    await until('trimmed logs', async () => await bench(1, three) && (await three.ctl('status')).history_first > 1, { deadlineMs: 90_000 });
+    const replace = async (n) => {
+        await three.endNode(n);
+        for (const path of [three.dataDir(n), folder(n)]) {
+            rmSync(path, { recursive: true });
+        }
+        assert.equal((await ledger('seed', three, n)).status, 0);
+        await three.startNode(n);
+    };
+    const passes = () => three.ctl('status', '--strict', '--history', '--wait', '25');
+    await replace(1);
+    await passes();
+    await replace(2);
+    const { text, advice } = await until('advice to copy', async () => {
+        const { attention, nodes } = await three.ctl('status');
+        return nodes.every((node) => node.history_percent === undefined) && attention.find((line) => line.advice.startsWith('Copy the archive'));
+    });
+    assert.equal((await three.tryCtl('status', '--history')).status, 4);
+    assert.match(text, /^Only node 3 has the log entries 1 to \d+\.$/);
+    assert.equal(advice, `Copy the archive ${folder(3)} of node 3 to the machine of node 1. Stop that node, put the copy in place of its archive ${folder(1)}, and start it.`);
+
+    await three.endNode(1);
+    rmSync(folder(1), { recursive: true, force: true });
+    cpSync(folder(3), folder(1), { recursive: true, filter: (path) => !path.endsWith('.new') });
+    await three.startNode(1);
+    assert.equal((await passes()).nodes[0].archive_first, 1);
+    await replace(3);
+    await until('node 1 to have the last copy', async () => (await three.ctl('status')).attention.some((line) => line.text.startsWith('Only node 1 has the log entries 1 ')));
+    const { status, stderr } = await three.replay(1, '--archive', folder(1));
+    assert.equal(status, 0, stderr);
 });

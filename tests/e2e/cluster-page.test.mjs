@@ -2,7 +2,7 @@
 // F87: the dashboard and `status` show the nodes, the edges, the history, the last backup and the audit.
 // The tests build on each other. HOLDFAST_PICTURES=DIR saves a picture of each page that is checked.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join as path } from 'node:path';
 import test, { after } from 'node:test';
 import Ajv2020 from 'ajv/dist/2020.js';
@@ -70,8 +70,8 @@ test('F87 the page, the route and status agree on a backup and its audit', async
     await look('cluster');
 
     const [answer, status] = [await owner.ok('cluster'), await cluster.ctl('status')];
-    for (const field of ['history_first', 'history_since', 'history_copies', 'backup', 'last_backup', 'audit', 'audited_until', 'bill', 'bill_agrees_through']) {
-        assert.equal(answer[field], status[field], field);
+    for (const field of ['history_first', 'history_since', 'history_copies', 'restores', 'restores_unlisted', 'backup', 'last_backup', 'audit', 'audited_until', 'bill', 'bill_agrees_through']) {
+        assert.deepEqual(answer[field], status[field], field);
     }
     assert.deepEqual(status.nodes.map(({ backup, audit }) => `${backup} ${audit}`), ['ok clean', 'off none', 'off none']);
     const { schema } = (await owner.ok('operations')).paths['/admin/v1/cluster'].get.responses[200].content['application/json'];
@@ -96,4 +96,24 @@ test('F87 the page shows a dead node, a failed backup and drift', async () => {
     }
     assert.doesNotMatch(await page.locator('main').innerText(), /drift 0/);
     await look('cluster-troubled');
+});
+
+test('F94 the page names a restore, and a backup that the log does not continue', async (t) => {
+    const backup = path(cluster.dir, 'monday');
+    await cluster.ledger('backup', 1, '--to', backup);
+    const heir = Cluster.make(t, { ...WITH_DASHBOARD, nodes: 1, edges: 1 });
+    await heir.init();
+    copyFileSync(path(cluster.dir, 'operator.token'), path(heir.dir, 'operator.token'));
+    assert.equal((await heir.ledger('restore', 1, '--from', backup)).status, 0);
+    heir.started.add(1);
+    await heir.startAll();
+    await heir.ledger('daily', 1, '--to', path(heir.dir, 'backups'));
+    edit(path(heir.dataDir(1), 'DAILY'), (text) => JSON.stringify({ ...JSON.parse(text), fork: backup }));
+    await page.setViewportSize(DESKTOP);
+    await page.goto((await heir.ctl('web')).link);
+    await visit(page, 'Cluster');
+    await shows(/^The log is silent from .* to /);
+    await shows(`A backup was restored at entry ${(await heir.ctl('status')).restores[0].index}.`);
+    await shows('Entries are lost');
+    await look('cluster-restored');
 });

@@ -62,19 +62,34 @@ test('F87_each_day_continues_the_last_one', async (t) => {
         assert.equal(daily.kept().length, 3);
         assert.ok(existsSync(last.backup));
     });
-    await t.test('after a reset to a snapshot, the backup of the lost entries stays', async () => {
+    await t.test('after a reset to a snapshot, the backup of the lost entries stays, and is critical', async () => {
         const { cluster } = daily, data = cluster.dataDir(1);
         await cluster.endNode(1);
         cpSync(data, `${data}.snapshot`, { recursive: true });
         await cluster.startNode(1);
+        await daily.day();
+        await daily.work();
         const lost = await daily.day();
         await cluster.endNode(1);
         rmSync(data, { recursive: true });
         renameSync(`${data}.snapshot`, data);
         await cluster.startNode(1);
-        await daily.day();
-        await daily.day();
+        await cluster.leader();
+        for (const log of ['shorter', 'longer']) {
+            const { status, state, fork, drift } = await daily.attempt();
+            assert.deepEqual([status, state, fork, drift], [4, 'flawed', lost.backup, ''], `the log is ${log} than the backup's`);
+            assert.equal(await daily.attention(), 'critical: The log of node 1 does not continue one of its backups, although there was no restore.');
+            for (let i = 0; i < 4; i++) {
+                await daily.work();
+            }
+        }
         await daily.restore(lost);
+
+        const aside = temporary(t);
+        renameSync(lost.backup, join(aside, 'newer'));
+        renameSync((await daily.attempt()).fork, join(aside, 'older'));
+        await daily.day();
+        assert.equal(await daily.attention(), '');
     });
 });
 

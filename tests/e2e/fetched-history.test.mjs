@@ -2,7 +2,7 @@
 // A seeded node fetches the older log from the other nodes, so the history outlives its machines (F87).
 // tests/unit/test_history.c has the kills at each step, and the sources that trim or are damaged.
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, existsSync, rmSync } from 'node:fs';
+import { appendFileSync, copyFileSync, cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { fixedChance } from '../chaos/lib/chance.mjs';
@@ -128,15 +128,27 @@ test('F87_nodes_without_room_for_the_history_vote_and_status_names_the_only_copy
     assert.deepEqual([firsts(after), warnings(after)], [[1, 1, 1], []]);
 });
 
-test('F87_one_copy_needs_no_attention_under_a_retention_or_on_a_lone_node', async (t) => {
+test('F94_under_a_retention_status_says_how_to_copy_the_only_log', async (t) => {
     const cluster = await seededByOld(t, [2, 3]);
     for (const n of NODES) {
         configure(cluster, n, `[log]\narchive = archive-${n}\nkeep_hours = 72`);
         await upgrade(cluster, n);
     }
+    await cluster.ctl('status', '--strict', '--wait', '25');
+    const { status, json } = await cluster.tryCtl('status', '--history');
+    assert.deepEqual([status, warnings(json)], [4, [`Only node 1 has the log entries 1 to ${json.nodes[1].first_index - 1}.`]]);
+    assert.match(json.attention.find(({ kind }) => kind === 'history').advice, /^Back up node 1, and copy the backup's folder 'log' to the machine of node 2\./);
+    const backup = join(temporary(t), 'backup');
+    await succeeds(cluster.ledger('backup', 1, '--to', backup));
+    await cluster.endNode(2);
+    rmSync(join(cluster.dir, 'archive-2'), { recursive: true, force: true });
+    cpSync(join(backup, 'log'), join(cluster.dir, 'archive-2'), { recursive: true });
+    await cluster.startNode(2);
+    await succeeds(cluster.replay(2, '--archive', join(cluster.dir, 'archive-2')));
+
     for (const one of [cluster, await Cluster.start(t, { nodes: 1, edges: 0 })]) {
-        const status = await fetched(one);
-        assert.deepEqual([status.history_first, status.history_copies, warnings(status)], [1, 1, []]);
+        const after = await fetched(one);
+        assert.deepEqual([after.history_first, after.history_copies, warnings(after)], [1, 1, []]);
     }
     await replace(cluster, 3);
     assert.equal((await fetched(cluster)).history_copies, 2);

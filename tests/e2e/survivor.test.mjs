@@ -79,6 +79,7 @@ test('F86_the_last_of_three_machines_serves_alone_and_grows_again', async (t) =>
         assert.notEqual((await survivor.ctl('status', '--strict')).cluster, oldUuid);
         assert.deepEqual(readdirSync(survivor.file('data')).filter((name) => name.startsWith('node')), ['node', `node.before-${oldUuid}`]);
         await charged(survivor, 3);
+        assert.deepEqual((await survivor.ctl('status')).restores.map(({ kind }) => kind), ['survivor']);
         assert.equal(await callAt(first, 2), 200);
     });
 

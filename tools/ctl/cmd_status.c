@@ -4,10 +4,12 @@
 #include "tools/ctl/nodes.h"
 
 #include "proto/admin/health.h"
+#include "proto/admin/restores.h"
 #include "proto/base/clock.h"
 #include "proto/base/terminal.h"
 #include "proto/client/survey_bill.h"
 #include "proto/client/survey_daily.h"
+#include "proto/client/survey_restores.h"
 #include "proto/printed.h"
 #include "tools/ctl/attention.h"
 #include "tools/ctl/courier.h"
@@ -71,6 +73,10 @@ static void node_out(struct ctl *c, yyjson_mut_val *to, const struct cluster_nod
     }
     if (n->log.first > 0)
         out_uint(c, to, "first_index", n->log.first);
+    if (n->log.archive.last > 0) {
+        out_uint(c, to, "archive_first", n->log.archive.first);
+        out_uint(c, to, "archive_last", n->log.archive.last);
+    }
     if (n->log.fetches)
         out_int(c, to, "history_percent", n->log.percent);
     out_hash(c, to, "chain", &s->chain);
@@ -152,6 +158,15 @@ static void history_out(struct ctl *c, const struct survey_node *nodes, unsigned
     out_bool(c, c->out, "history_complete", history.complete);
 }
 
+static void restores_out(struct ctl *c, const struct survey_node *nodes, unsigned n)
+{
+    const struct restore_facts restores = survey_restores_of(nodes, n);
+    if (c->json)
+        admin_restores_write(c->doc, c->out, &restores);
+    else
+        admin_restores_say(c->doc, c->out, &restores);
+}
+
 static void daily_out(struct ctl *c, const struct survey_node *nodes, unsigned n)
 {
     const struct daily_facts daily = survey_daily_of(nodes, n);
@@ -168,6 +183,8 @@ static void daily_out(struct ctl *c, const struct survey_node *nodes, unsigned n
         out_time(c, c->out, "last_backup", daily.backup_us);
     if (daily.drift) {
         out_text(c, c->out, "audited", "drift was found");
+    } else if (daily.forked) {
+        out_text(c, c->out, "audited", DAILY_PROBLEM_FORK);
     } else if (daily.audited_us != 0) {
         const struct screen screen = screen_open(c->doc);
         yyjson_mut_val *audit = yyjson_mut_obj(c->doc);
@@ -244,6 +261,7 @@ static void cluster_out(struct ctl *c, const struct survey_node *nodes,
     ctl_courier_out(c, courier);
     history_out(c, nodes, n);
     if (known) {
+        restores_out(c, nodes, n);
         daily_out(c, nodes, n);
         bill_out(c, nodes, n);
     }
@@ -305,7 +323,7 @@ static const struct args_option options[] = {
      ARGS_TIME(1000, 3600000)},
     {"strict", .help = "end with status 4 if a node is not well, or nothing delivers to a channel"},
     {"check", .help = "end with status 4 if anything needs attention"},
-    {"history", .help = "end with status 4 if a node is down, or has yet to fetch older log entries"},
+    {"history", .help = "end with status 4 if a node is down, fetches, or has the only copy of entries"},
     {0}};
 const struct args_command cmd_status = {
     .name = "status",
@@ -332,7 +350,10 @@ const struct args_command cmd_status = {
         "fault.\n\n"
         "history_first and history_since name the oldest entry in any node's log, and "
         "history_copies counts the nodes that have it. A seeded node fetches the older entries "
-        "while it serves. Wait for that with --history before you replace the next node.\n\n"
+        "while it serves. Wait for that with --history before you replace the next node. It also "
+        "waits while only one node has some entries, in its log or its archive.\n\n"
+        "restores lists each restore and survivor, with the time for which the log is silent. They "
+        "are no fault.\n\n"
         "backup is the worst state of the nodes' daily jobs. last_backup and audited_until are the "
         "latest times of any node. audit is none, clean (drift 0) or differs. bill is the worst "
         "outcome of 'reconcile --fetch', and bill_agrees_through the last day before any open "

@@ -21,12 +21,13 @@ static const struct args_option options[] = {
     {"clear-drift", .help = "forget drift; if it is found again, accept the present books"},
     {PLACE_DIR_OPTION},
     {0}};
-static const struct args_exit exits[] = {{0, "done, not due, or turned off"},
-                                         {1, "the run failed, was skipped, found a problem with an "
-                                             "earlier backup, or could not fetch a bill"},
-                                         {2, "the command line or the configuration is wrong"},
-                                         {4, "this audit or an earlier one has found drift"},
-                                         {0}};
+static const struct args_exit exits[] = {
+    {0, "done, not due, or turned off"},
+    {1, "the run failed, was skipped, found a problem with an "
+        "earlier backup, or could not fetch a bill"},
+    {2, "the command line or the configuration is wrong"},
+    {4, "this audit or an earlier one has found drift, or a backup is a fork"},
+    {0}};
 const struct args_command cmd_daily = {
     .name = "daily",
     .summary = "Runs this machine's daily backup, audit and comparison of bills now.",

@@ -32,7 +32,10 @@ const when = (time) => `${minute(time)} ${zone()}`;
 const backupBadge = (state) => state in BACKUP_FAULTS && [' ', badge(BACKUP_FAULTS[state], 'warn')];
 
 /** @param {Cluster} cluster */
-function auditRow({ audit, audited_until: until }) {
+function auditRow({ audit, audited_until: until, forked }) {
+    if (forked) {
+        return setting('Audit', badge('Entries are lost', 'bad'), 'The log of a node does not continue one of its backups.');
+    }
     if (audit === 'differs') {
         return setting('Audit', badge('Drift was found', 'bad'), 'The books of a node differ from its log.');
     }
@@ -71,15 +74,28 @@ function historyRow({ history_first: first, history_since: since, history_copies
         [`The log reaches back to ${entry} on ${plural(copies, 'node')}.`, first > 1 && ' An audit must begin at a backup, or read an archive.']);
 }
 
+/** @param {Cluster['restores'][number]} restore */
+function restoreRow({ kind, index, silent_from: from, silent_until: until }) {
+    const cause = kind === 'survivor' ? 'One node went on alone' : 'A backup was restored';
+    return setting(capital(kind), `The log is silent from ${until ? `${minute(from)} to ${when(until)}` : when(from)}`,
+        `${cause} at entry ${count(index)}. Calls and changes of that time may be missing from the books.`);
+}
+
+/** An older edge does not report restores. @param {Cluster} cluster */
+const restoreRows = ({ restores = [], restores_unlisted: unlisted }) => [
+    unlisted > 0 && setting('Earlier restores', `At least ${count(unlisted)}`, ['Run ', h('code', 'holdfastctl replay'), ' on a node’s machine for their times.']),
+    ...restores.map(restoreRow),
+];
+
 /** @param {LedgerNode} node */
 const freeSpace = ({ disk_free_bytes: free, disk_total_bytes: total }) => total > 0 && [`${(free / 2 ** 30).toFixed(1)} GiB`, muted(` · ${percent(free / total)}`)];
 
 /** @param {LedgerNode} node */
-function nodeBackup({ backup, last_backup: last, audit }) {
+function nodeBackup({ backup, last_backup: last, audit, forked }) {
     if (backup === 'off') {
         return muted('Off');
     }
-    return [last ? minute(last) : muted('None yet'), backupBadge(backup), audit === 'differs' && [' ', badge('Drift', 'bad')]];
+    return [last ? minute(last) : muted('None yet'), backupBadge(backup), audit === 'differs' && [' ', badge(forked ? 'Fork' : 'Drift', 'bad')]];
 }
 
 /** @param {Cluster} cluster */
@@ -110,7 +126,7 @@ export async function clusterPage({ me }) {
     return [
         heading('Cluster', 'The machines that run Holdfast.'),
         attention,
-        card({ title: 'Books' }, auditRow(cluster), billRow(cluster), backupRow(cluster), historyRow(cluster)),
+        card({ title: 'Books' }, auditRow(cluster), billRow(cluster), backupRow(cluster), historyRow(cluster), ...restoreRows(cluster)),
         nodesCard(cluster),
         edgesCard(cluster),
     ];

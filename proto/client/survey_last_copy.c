@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/client/survey_last_copy.h"
+
+#include "proto/printed.h"
+
+#include <inttypes.h>
+
+enum { FOLDER_SHOWN = 90 }; /* The advice has room for two paths of this length. */
+
+static bool is_known(const struct survey_log *log)
+{
+    return log->first > 0 && !log->archive.unread && (log->archive.told || !log->trims);
+}
+
+static bool has_archive(const struct survey_log *log)
+{
+    return log->archive.folder[0] != '\0';
+}
+
+static bool has_entry(const struct survey_log *log, uint64_t index)
+{
+    return index >= log->first || (index >= log->archive.first && index <= log->archive.last);
+}
+
+/* Returns the next entry after `index` at which a copy begins or has ended, or UINT64_MAX. */
+static uint64_t next_change(const struct survey_node *const *members, unsigned n, uint64_t index)
+{
+    uint64_t next = UINT64_MAX;
+    for (unsigned i = 0; i < n; i++) {
+        const struct survey_log *log = &members[i]->log;
+        const uint64_t changes[] = {log->first, log->archive.first, log->archive.last + 1};
+        for (size_t k = 0; k < sizeof changes / sizeof *changes; k++)
+            if (changes[k] > index && changes[k] < next)
+                next = changes[k];
+    }
+    return next;
+}
+
+/* Returns the member that alone has this entry and means to keep it, or NULL. */
+static const struct survey_node *sole_keeper(const struct survey_node *const *members, unsigned n,
+                                             uint64_t index)
+{
+    const struct survey_node *holder = NULL;
+    for (unsigned i = 0; i < n; i++) {
+        if (!has_entry(&members[i]->log, index))
+            continue;
+        if (holder != NULL)
+            return NULL;
+        holder = members[i];
+    }
+    if (holder != NULL && holder->log.trims && !has_archive(&holder->log))
+        return NULL;
+    return holder;
+}
+
+static const struct survey_node *choose_taker(const struct survey_node *const *members, unsigned n,
+                                              const struct survey_node *holder)
+{
+    const struct survey_node *taker = NULL;
+    for (unsigned i = 0; i < n; i++)
+        if (members[i] != holder &&
+            (taker == NULL || (!has_archive(&taker->log) && has_archive(&members[i]->log))))
+            taker = members[i];
+    return taker;
+}
+
+struct survey_last_copy survey_last_copy_of(const struct survey_node *const *members, unsigned n)
+{
+    struct survey_last_copy part = {0};
+    if (n < 2)
+        return part;
+    for (unsigned i = 0; i < n; i++)
+        if (!is_known(&members[i]->log))
+            return part;
+    for (uint64_t at = 1; at != UINT64_MAX; at = next_change(members, n, at)) {
+        const struct survey_node *holder = sole_keeper(members, n, at);
+        if (part.holder != NULL && holder != part.holder) {
+            part.last = at - 1;
+            part.taker = choose_taker(members, n, part.holder);
+            break;
+        }
+        if (part.holder == NULL)
+            part = (struct survey_last_copy){.holder = holder, .first = at};
+    }
+    return part;
+}
+
+/* ---- the line ---- */
+
+static void put_archive(struct proto_text *t, const struct survey_log *log)
+{
+    proto_text_put(t, "archive");
+    if (strlen(log->archive.folder) <= FOLDER_SHOWN)
+        proto_text_printf(t, " %s", log->archive.folder);
+}
+
+/* The taker goes on archiving into the copy, which must therefore reach up to the taker's log. A
+ * backup's log is an archive, too, and also has the entries of the open segment. */
+static void put_source(struct proto_text *t, const struct survey_last_copy *part)
+{
+    const struct survey_log *log = &part->holder->log;
+    const unsigned holder = part->holder->id;
+    const uint64_t needed = part->taker->log.first - 1;
+    if (log->archive.last == 0 || log->archive.first >= log->first) {
+        proto_text_printf(t, "Back up node %u, and copy the backup's folder 'log'", holder);
+        return;
+    }
+    if (log->archive.last < needed)
+        proto_text_printf(t, "Wait until node %u has archived entry %" PRIu64 ". ", holder, needed);
+    proto_text_put(t, "Copy the ");
+    put_archive(t, log);
+    proto_text_printf(t, " of node %u", holder);
+}
+
+void survey_last_copy_line(struct attention_list *list, const struct survey_last_copy *part)
+{
+    char advice[PROTO_ATTENTION_TEXT_MAX];
+    struct proto_text t = proto_text_over(advice, sizeof advice);
+    put_source(&t, part);
+    proto_text_printf(&t, " to the machine of node %u. Stop that node, ",
+                      (unsigned)part->taker->id);
+    if (has_archive(&part->taker->log)) {
+        proto_text_put(&t, "put the copy in place of its ");
+        put_archive(&t, &part->taker->log);
+    } else {
+        proto_text_put(&t, "name the copy as its archive in [log]");
+    }
+    proto_text_put(&t, ", and start it.");
+    attention_say(list, ATTENTION_history, "", 0, advice,
+                  "Only node %u has the log entries %" PRIu64 " to %" PRIu64 ".",
+                  (unsigned)part->holder->id, part->first, part->last);
+}
