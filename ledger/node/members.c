@@ -2,6 +2,7 @@
 #include "ledger/node/members.h"
 
 #include <stdio.h>
+#include <string.h>
 
 /* The first voter but `but` that is not heard, lacks the newest configuration (it would not know
  * of its own vote), or lacks entries that are not in our log any more. 0: all are well. */
@@ -155,6 +156,33 @@ static bool promote(const struct view *v, const struct divergence *d, uint32_t l
     return false;
 }
 
+void members_move(struct members *m, const struct view *v, uint64_t node, const char *address)
+{
+    if (v->now.mono_ms < m->move.until_ms || strlen(address) >= sizeof m->move.address)
+        return;
+    m->move.node = node;
+    m->move.until_ms = v->now.mono_ms + VIEW_SILENT_MS;
+    (void)snprintf(m->move.address, sizeof m->move.address, "%s", address);
+}
+
+/* The voters stay the same, so a move needs only a majority. No two members share an address. */
+static bool move(const struct members *m, const struct view *v, struct pump_member *member,
+                 unsigned n)
+{
+    struct pump_member *moved = NULL;
+    if (v->now.mono_ms >= m->move.until_ms)
+        return false;
+    for (unsigned i = 0; i < n; i++) {
+        if (strcmp(member[i].address, m->move.address) == 0)
+            return false;
+        if (member[i].id == m->move.node)
+            moved = &member[i];
+    }
+    if (moved)
+        moved->address = m->move.address;
+    return moved != NULL;
+}
+
 enum members_step members_next(const struct members *m, const struct view *v,
                                const struct divergence *d, const struct core_machine *machine,
                                struct pump_member member[PUMP_SERVERS_MAX], unsigned *n)
@@ -162,7 +190,12 @@ enum members_step members_next(const struct members *m, const struct view *v,
     const struct core_member_change *c = core_machine_member_change(machine);
     bool open = is_open(c, v);
     if (v->role != PUMP_LEADER || !v->leads_firmly || v->changing || is_in_log(m, v) ||
-        !divergence_sound(d) || unwell(v, open && c->remove ? c->node : 0) != 0)
+        !divergence_sound(d))
+        return MEMBERS_STAY;
+    /* A new configuration would close an open change. */
+    if (!open && move(m, v, member, *n))
+        return MEMBERS_CHANGE;
+    if (unwell(v, open && c->remove ? c->node : 0) != 0)
         return MEMBERS_STAY;
     if (!open)
         return promote(v, d, core_machine_level(machine), member, *n) ? MEMBERS_CHANGE

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A node's part in gossip (proto/client/gossip.h). It announces its own addresses and the log's
- * members, answers on both ports, and follows the nodes that have moved. If its own node has moved
- * to another machine, it ends. Loop thread.
+ * members, answers on both ports, and follows the nodes that have moved. claims.h decides whom it
+ * believes. If its own node has moved to another machine, it ends. Loop thread.
  */
 #include "ledger/server/server_state.h"
 
@@ -19,11 +19,34 @@ static int end_if_replaced(struct server *s, const struct gossip_message *known)
     if (!roster_outranks(&known->roster, &known->sender))
         return 0;
     (void)snprintf(why, sizeof why,
-                   "node %u is now at %s. Turn this machine off. To use it again, stop the other "
-                   "one, move this data directory away, and seed it",
+                   "node %u is now at %s. Turn this machine off, and keep its data until "
+                   "'holdfastctl status --strict --history' passes on the other machines",
                    (unsigned)known->sender.id,
                    roster_find(&known->roster, known->sender.id)->claim.peer);
     return node_fail(&s->node, NODE_EXIT_DATA, "this machine was replaced", why);
+}
+
+static bool has_other_members(const struct roster *r, uint32_t self)
+{
+    for (const struct roster_row *row = r->row; row < r->row + r->n; row++)
+        if (row->member && row->claim.id != self)
+            return true;
+    return false;
+}
+
+/* A copy that ran would take over as soon as its original restarts. Older nodes would even believe
+ * it at once. */
+static int end_if_copied(struct server *s, const struct roster_claim *last)
+{
+    char why[PROTO_NAME_MAX + 240];
+    if (!has_other_members(&s->node.addresses.roster, last->id) || !claims_original_runs(s, last))
+        return 0;
+    (void)snprintf(why, sizeof why,
+                   "node %u still runs at %s. To move it, turn that machine off first, and copy its "
+                   "data again. For a rehearsal, see 'Make a test copy' in "
+                   "docs/operate/three-machines.md",
+                   (unsigned)last->id, last->peer);
+    return node_fail(&s->node, NODE_EXIT_DATA, "this machine is a copy", why);
 }
 
 int server_open_gossip(struct server *s, uint64_t incarnation)
@@ -43,6 +66,9 @@ int server_open_gossip(struct server *s, uint64_t incarnation)
     s->node.addresses.roster = known.roster;
     memcpy(own.peer, c->self->peer, sizeof own.peer);
     memcpy(own.client, c->self->client, sizeof own.client);
+    s->gossip.claims.is_moving = last.id == own.id && strcmp(last.peer, own.peer) != 0;
+    if (s->gossip.claims.is_moving && end_if_copied(s, &last) != 0)
+        return -EIO;
     own.since = last.since;
     if (!roster_same_addresses(&own, &last))
         own.since = MAX(incarnation, roster_find(&known.roster, own.id)->claim.since + 1);
@@ -70,7 +96,7 @@ static void follow_roster(struct server *s)
                  BASE_S("to", roster_find(&known.roster, old->id)->claim.peer), NULL);
     }
     *before = known.roster;
-    /* Each connection begins with gossip, so a replaced machine ends before it answers Raft. */
+    /* A peer is heard only after its answer, so a replaced machine ends before it answers Raft. */
     (void)end_if_replaced(s, &known);
 }
 
@@ -95,6 +121,8 @@ static void announce_members(struct server *s)
 void server_gossip_turn(struct server *s)
 {
     struct gossip_message known;
+    if (s->node.view.leader != 0)
+        s->gossip.claims.is_moving = false;
     announce_members(s);
     follow_roster(s);
     if (!gossip_is_due(s->gossip.known, s->node.view.now.mono_ms) && !s->gossip.has_news)
@@ -116,6 +144,22 @@ struct net_frame *server_gossip_with_client(void *ctx, const struct net_conn *co
     return gossip_answer(s->gossip.known, s->certificates.client.ring, &request, "");
 }
 
+static void believe(struct server *s, const struct gossip_message *m)
+{
+    gossip_merge(s->gossip.known, &m->roster);
+    follow_roster(s);
+}
+
+bool server_gossip_believes(void *ctx, const struct gossip_message *answer)
+{
+    struct server *s = ctx;
+    if (!proto_uuid_eq(&answer->cluster, &s->node.config->cluster.uuid) ||
+        !claims_believe_answer(s, answer))
+        return false;
+    believe(s, answer);
+    return true;
+}
+
 struct net_frame *server_gossip_with_peer(void *ctx, const struct net_conn *conn,
                                           const struct net_frame *f)
 {
@@ -125,8 +169,9 @@ struct net_frame *server_gossip_with_peer(void *ctx, const struct net_conn *conn
     if (!gossip_decode(f->bytes, f->len, &request))
         return NULL;
     if (request.sender.id != 0 && proto_uuid_eq(&request.cluster, &s->node.config->cluster.uuid)) {
-        gossip_merge(s->gossip.known, &request.roster);
-        follow_roster(s);
+        net_service_set_label(conn, request.process);
+        if (claims_believe_caller(s, &request))
+            believe(s, &request);
         rivals = rivals_heard(&s->gossip.rivals, &request, net_conn_peer(conn), base_mono_ms());
     }
     if (rivals[0])

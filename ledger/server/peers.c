@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/server/peers.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/net/dialer.h"
 
@@ -16,6 +17,9 @@ struct peer {
     struct gossip_link link;
     char learned[PUMP_ADDRESS_MAX]; /* its address in the log; "": it is in our configuration */
     uint64_t named;                 /* peers.turn when the log named it last */
+    /* Of the last answer to our gossip. They outlast the connection. */
+    struct roster_claim claim;
+    uint64_t process, answered_ms;
 };
 
 struct peers {
@@ -78,6 +82,40 @@ static void on_closed(void *ctx, struct net_conn *c, const char *cause)
         q->peers->config.on_gone(q->peers->config.ctx, q->id);
 }
 
+uint64_t peers_answered_ms(struct peers *p, uint64_t id)
+{
+    const struct peer *q = find(p, id);
+    if (!q || q->link.node.id == 0 || q->process == 0)
+        return 0;
+    return q->answered_ms;
+}
+
+bool peers_has_process(const struct peers *p, uint64_t process)
+{
+    for (unsigned i = 0; process != 0 && i < p->n; i++)
+        if (p->peer[i].process == process)
+            return true;
+    return false;
+}
+
+/* Returns false if the answer is not from the peer, but from a copy or a replaced machine. */
+static bool take_answer(struct peer *q, struct net_conn *c, const struct net_frame *f)
+{
+    const struct peers_config *config = &q->peers->config;
+    struct gossip_message answer;
+    if (c != q->link.conn || !gossip_decode(f->bytes, f->len, &answer))
+        return true;
+    if (!config->believes(config->ctx, &answer))
+        return false;
+    gossip_link_answered(&q->link, c, f);
+    if (gossip_link_is_outdated(&q->link))
+        return false;
+    q->claim = answer.sender;
+    q->process = answer.process;
+    q->answered_ms = base_mono_ms();
+    return true;
+}
+
 /* Peers send only gossip on the connection that we made. */
 static void on_answer(void *ctx, struct net_conn *c, struct net_frame *f)
 {
@@ -85,16 +123,17 @@ static void on_answer(void *ctx, struct net_conn *c, struct net_frame *f)
     const struct peers_config *config = &q->peers->config;
     if (config->on_answer && c == net_dialer_conn(q->dialer))
         config->on_answer(config->ctx, q->id, net_dialer_address(q->dialer), f);
-    gossip_link_answered(&q->link, c, f);
-    net_frame_free(f);
-    if (gossip_link_is_outdated(&q->link))
+    if (!take_answer(q, c, f))
         net_dialer_redial(q->dialer);
+    net_frame_free(f);
 }
 
 static void on_message(void *ctx, struct net_frame *f)
 {
     const struct peers *p = ctx;
-    p->config.on_message(p->config.ctx, f->bytes, f->len);
+    const uint64_t process = net_service_label(f); /* 0: the sender has not gossiped */
+    if (process == 0 || peers_has_process(p, process))
+        p->config.on_message(p->config.ctx, f->bytes, f->len);
     net_frame_free(f);
 }
 
@@ -172,6 +211,7 @@ static int open_learned(struct peers *p, struct peer *q, const struct peers_peer
         return rv;
     q = q ? q : &p->peer[p->n - 1];
     q->id = config->id;
+    q->process = 0;
     q->named = p->turn;
     (void)snprintf(q->learned, sizeof q->learned, "%s", config->address);
     return 0;
@@ -204,6 +244,8 @@ void peers_gossip(struct peers *p, const struct roster *roster, uint64_t self)
     for (struct peer *q = p->peer; q < p->peer + p->n; q++) {
         const struct roster_claim *claim = &roster_find(roster, q->id)->claim;
         net_dialer_announce(q->dialer, claim->peer);
+        if (roster_outranks(roster, &q->claim))
+            q->process = 0;
         if (gossip_link_is_outdated(&q->link))
             net_dialer_redial(q->dialer);
         else

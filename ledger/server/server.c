@@ -107,6 +107,7 @@ static int open_peers(struct server *s)
                                   .on_answer = retirement_on_answer,
                                   .at_once = answer_peer,
                                   .gossip = s->gossip.known,
+                                  .believes = server_gossip_believes,
                                   .client_ring = s->certificates.client.ring,
                                   .on_gone = on_peer_gone};
     for (unsigned i = 0; i < c->cluster.n_nodes; i++) {

@@ -68,7 +68,7 @@ test('F86_all_machines_are_replaced_and_nobody_touches_the_edge', async (t) => {
             const old = apart.launch('old-3');
             await within('the old machine to end', old.exited);
             assert.equal(old.exit.code, 3, start);
-            assert.match(old.story(), /this machine was replaced.*node 3 is now at 127\.0\.0\.13:/);
+            assert.match(old.story(), /this machine was replaced.*node 3 is now at 127\.0\.0\.13:.*keep its data/);
             assert.equal(/"ready"/.test(old.story()), start === 'told by node 1');
         }
         assert.doesNotMatch(cluster.nodes.get(1).story(100), /"leader":[1-9]/);
@@ -252,6 +252,110 @@ test('F86_two_machines_that_claim_to_be_one_node_are_reported', async (t) => {
     const alone = apart.launch('copy');
     await within('the old machine to end without a rival', alone.exited);
     assert.match(alone.story(), /this machine was replaced/);
+});
+
+test('F93_a_copy_of_the_disks_changes_nothing', async (t) => {
+    const apart = await Apart.make(t, { nodes: 3, edges: 1 });
+    const { cluster } = apart;
+    const all = [1, 2, 3];
+    const hostsOf = (rows) => rows.map((row) => row.address.split(':')[0]);
+    await cluster.startAll();
+    const { call } = await customer(cluster);
+    for (const n of all) {
+        for (const other of all) {
+            await remembers(apart, `node-${n}`, apart.address('node-1', other, 'peer'));
+        }
+    }
+    await Promise.all(all.map((n) => cluster.endNode(n)));
+    all.forEach((n) => cpSync(cluster.dataDir(n), apart.path(`disk-${n}`), { recursive: true }));
+    await Promise.all(all.map((n) => cluster.startNode(n)));
+    await allWell(cluster);
+
+    /** Prepares a machine with the disk of node n. Its cluster.conf has new addresses for `moved`. */
+    function copy(kind, n, moved) {
+        const name = `${kind}-${n}`;
+        apart.clone(n, name);
+        cpSync(apart.path(`disk-${n}`), apart.path(`${name}/data`), { recursive: true });
+        moved.forEach((other) => apart.point(name, other, `127.0.0.3${other}`));
+        return name;
+    }
+
+    async function isUnchanged() {
+        assert.deepEqual(all.map((n) => cluster.nodes.get(n).exit), [null, null, null]);
+        assert.equal(await call(1), 200);
+        assert.deepEqual(hostsOf((await cluster.ctl('cluster', 'status')).members), Array(3).fill('127.0.0.1'));
+        for (const name of ['node-1', 'node-2', 'node-3', 'edge-1']) {
+            const file = apart.path(`data/${name}/roster`);
+            assert.ok(!existsSync(file) || !readFileSync(file).includes('127.0.0.3'), name);
+        }
+    }
+
+    await t.test('a copy at a new address does not start while its original answers', async () => {
+        for (const node of all.map((n) => apart.launch(copy('all', n, all)))) {
+            await within('the copy to end', node.exited);
+            assert.equal(node.exit.code, 3);
+            assert.match(node.story(), /this machine is a copy.*still runs at 127\.0\.0\.1:/);
+        }
+        await isUnchanged();
+    });
+
+    // Without its roster, a copy does not look for its original, as if it could not reach that.
+    for (const [kind, copied] of [['one', [1]], ['two', [1, 2]]]) {
+        await t.test(`${kind} that run are refused, also while an original is off`, async () => {
+            await cluster.lead(3);
+            const names = copied.map((n) => copy(kind, n, copied));
+            names.forEach((name) => rmSync(apart.path(`${name}/data/roster`)));
+            const copies = names.map((name) => apart.launch(name));
+            await until('status to tell', async () => /Node 1 is duplicate/.test(JSON.stringify(await cluster.ctl('status'))));
+            await cluster.killNode(1);
+            const refusals = () => cluster.nodes.get(3).story(1000).match(/claim to an address is refused/g)?.length ?? 0;
+            const before = refusals();
+            await until('two more refusals', () => refusals() >= before + 2);
+            await cluster.startNode(1);
+            await cluster.lead(1);
+            await isUnchanged();
+            await Promise.all(copies.map((node) => node.end()));
+        });
+    }
+
+    await t.test('a node moves only when a majority commits that', async () => {
+        await Promise.all([cluster.endNode(2), cluster.endNode(3)]);
+        apart.point('node-3', 3, '127.0.0.13');
+        await cluster.startNode(3);
+        await cluster.nodes.get(1).waitLine(/no majority has committed it/);
+        assert.doesNotMatch(cluster.nodes.get(1).story(1000), /node_moved/);
+        await cluster.startNode(2);
+        await allWell(cluster);
+        assert.equal(hostsOf((await cluster.ctl('cluster', 'status')).members)[2], '127.0.0.13');
+    });
+});
+
+test('F93_copies_that_announce_the_same_addresses_are_not_heard', async (t) => {
+    const apart = await Apart.make(t, { nodes: 3, edges: 1 });
+    const { cluster } = apart;
+    const all = [1, 2, 3];
+    await cluster.startAll();
+    const { call } = await customer(cluster);
+    await Promise.all(all.map((n) => cluster.endNode(n)));
+    for (const n of all) {
+        apart.clone(n, `copy-${n}`);
+        cpSync(cluster.dataDir(n), apart.path(`copy-${n}/data`), { recursive: true });
+        const listen = ['peer', 'client'].map((key) => `${key}_listen = ${apart.address('node-1', n, key).replace('.1:', '.9:')}`);
+        apart.edit(`copy-${n}.conf`, '[node]', ['[node]', ...listen].join('\n'));
+        // After this start, the copy's messages are newer than those of its original.
+        const first = apart.launch(`copy-${n}`);
+        await first.waitLine(/"ready"/);
+        await first.end();
+    }
+    await Promise.all(all.map((n) => cluster.startNode(n)));
+    all.forEach((n) => apart.launch(`copy-${n}`));
+    for (const n of all) {
+        await cluster.nodes.get(n).waitLine(/two machines claim to be one node/);
+    }
+    for (const n of all) {
+        await cluster.lead(n);
+        assert.equal(await call(1), 200);
+    }
 });
 
 const OWN_HOSTS = ['unshare', '-rm', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"'];

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfastctl grow: makes the files for more machines, or for a replacement, on any machine that has
- * the CA keys. It works on files alone. `setup --join` on each new machine changes the cluster.
+ * the CA keys. It changes only files. `setup --join` on each new machine changes the cluster.
  *
  * The log keeps naming node 1 by its address on loopback. That does no harm: a node takes an
  * address from the log only if it knows no other.
@@ -148,6 +148,48 @@ static bool all_nodes_move(const struct grow *g)
         if (stays(g, g->before.nodes[i].id, g->before.nodes[i].client, g->plan.client_port))
             return false;
     return true;
+}
+
+static const char *present_peer(const struct cluster_node *node)
+{
+    if (node->announced_peer[0])
+        return node->announced_peer;
+    return node->peer;
+}
+
+static bool is_planned(const struct grow *g, const char *address)
+{
+    for (uint32_t id = 1; id <= g->plan.nodes; id++)
+        if (stays(g, id, address, g->plan.peer_port))
+            return true;
+    return false;
+}
+
+/* If all machines move while an old one runs, this machine is a copy. A node that answers at its
+ * new address, too, only gets another name. */
+static int check_old_machines(struct grow *g)
+{
+    struct cluster_conf known = g->before;
+    cluster_conf_recall(&known, disk_path(g->place.dir, "cluster.conf").text, NULL);
+    const struct cluster_node *const end = known.nodes + known.n_nodes;
+    if (known.n_nodes == 1)
+        return CTL_OK;
+    for (const struct cluster_node *node = known.nodes; node < end; node++)
+        if (stays(g, node->id, present_peer(node), g->plan.peer_port))
+            return CTL_OK;
+    for (const struct cluster_node *node = known.nodes; node < end; node++) {
+        const char *old = present_peer(node);
+        const unsigned i = node->id - 1;
+        if (i >= g->plan.nodes || is_planned(g, old) || !reach_is_open(old) ||
+            reach_is_open(reach_address("", g->plan.node_host[i], g->plan.peer_port[i]).text))
+            continue;
+        return ctl_fail(g->c, CTL_REFUSED, "exists",
+                        "node %u still answers at %s. To move all machines, turn the old ones off "
+                        "first. For a rehearsal, see 'Make a test copy' in "
+                        "docs/operate/three-machines.md",
+                        node->id, old);
+    }
+    return CTL_OK;
 }
 
 /* Every edge's certificate gets the names by which colleagues call this one. */
@@ -395,8 +437,8 @@ static void report(struct grow *g)
 static int run(void *ctx, const struct args *a)
 {
     static int (*const steps[])(struct grow *) = {
-        read_hosts,        read_ports,     check_positions, check_moves,
-        read_public_hosts, write_machines, write_own_files};
+        read_hosts,         read_ports,        check_positions, check_moves,
+        check_old_machines, read_public_hosts, write_machines,  write_own_files};
     static struct grow g;
     struct ctl *c = ctx;
     g = (struct grow){.c = c, .a = a, .not_copied = yyjson_mut_arr(c->doc)};
