@@ -41,11 +41,12 @@ static int end_if_copied(struct server *s, const struct roster_claim *last)
     char why[PROTO_NAME_MAX + 240];
     if (!has_other_members(&s->node.addresses.roster, last->id) || !claims_original_runs(s, last))
         return 0;
-    (void)snprintf(why, sizeof why,
-                   "node %u still runs at %s. To move it, turn that machine off first, and copy its "
-                   "data again. For a rehearsal, see 'Make a test copy' in "
-                   "docs/operate/three-machines.md",
-                   (unsigned)last->id, last->peer);
+    (void)snprintf(
+        why, sizeof why,
+        "node %u still runs at %s. To move it, turn that machine off first, and copy its "
+        "data again. For a rehearsal, see 'Make a test copy' in "
+        "docs/operate/three-machines.md",
+        (unsigned)last->id, last->peer);
     return node_fail(&s->node, NODE_EXIT_DATA, "this machine is a copy", why);
 }
 

@@ -301,7 +301,7 @@ test('F93_a_copy_of_the_disks_changes_nothing', async (t) => {
 
     // Without its roster, a copy does not look for its original, as if it could not reach that.
     for (const [kind, copied] of [['one', [1]], ['two', [1, 2]]]) {
-        await t.test(`${kind} that run are refused, also while an original is off`, async () => {
+        await t.test(`copies that run are refused, also while an original is off: ${kind}`, async () => {
             await cluster.lead(3);
             const names = copied.map((n) => copy(kind, n, copied));
             names.forEach((name) => rmSync(apart.path(`${name}/data/roster`)));
@@ -327,6 +327,7 @@ test('F93_a_copy_of_the_disks_changes_nothing', async (t) => {
         await cluster.startNode(2);
         await allWell(cluster);
         assert.equal(hostsOf((await cluster.ctl('cluster', 'status')).members)[2], '127.0.0.13');
+        assert.match([1, 2].map((n) => cluster.nodes.get(n).story(1000)).join(), /the members of the cluster change/);
     });
 });
 
@@ -356,6 +357,7 @@ test('F93_copies_that_announce_the_same_addresses_are_not_heard', async (t) => {
         await cluster.lead(n);
         assert.equal(await call(1), 200);
     }
+    assert.doesNotMatch(all.map((n) => cluster.nodes.get(n).story(1000)).join(), /gone back/);
 });
 
 const OWN_HOSTS = ['unshare', '-rm', 'sh', '-c', 'mount --bind "$0" /etc/hosts && exec "$@"'];
