@@ -92,7 +92,7 @@ static bool moves_a_running_node(struct server *s, const struct roster *theirs,
         if (!is_new(s, &row->claim))
             continue;
         const uint64_t answered_ms = peers_answered_ms(s->peers, row->claim.id);
-        if (row->claim.id == s->node.view.self || answered_ms > stranger->first_ms)
+        if (row->claim.id == s->node.view.self || answered_ms >= stranger->first_ms)
             stranger->is_copy = true;
         if (answered_ms > 0 && answered_ms + CLAIMS_SILENT_MS > stranger->last_ms)
             runs = true;
@@ -120,6 +120,8 @@ static const char *judge(struct server *s, const struct roster *theirs,
                          struct claims_stranger *stranger)
 {
     const bool runs = moves_a_running_node(s, theirs, stranger);
+    if (runs && !stranger->is_copy)
+        s->gossip.has_news = true; /* The peers are asked at once, and an answer decides. */
     if (runs || stranger->is_copy)
         return "it has run beside a node that it would replace: stop the copy";
     if (moves_a_majority(s, theirs))

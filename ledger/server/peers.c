@@ -85,7 +85,7 @@ static void on_closed(void *ctx, struct net_conn *c, const char *cause)
 uint64_t peers_answered_ms(struct peers *p, uint64_t id)
 {
     const struct peer *q = find(p, id);
-    if (!q || q->link.node.id == 0 || q->process == 0)
+    if (!q || q->process == 0)
         return 0;
     return q->answered_ms;
 }

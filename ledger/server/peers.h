@@ -76,7 +76,7 @@ void peers_learn(struct peers *p, uint64_t id, const char *address);
 void peers_gossip(struct peers *p, const struct roster *roster, uint64_t self);
 /* Returns whether this process was the last to answer at the address of a peer. */
 bool peers_has_process(const struct peers *p, uint64_t process);
-/* Returns when the peer has last answered on the open connection, in base_mono_ms; or 0. */
+/* Returns when the peer has last answered our gossip, in base_mono_ms; or 0. */
 uint64_t peers_answered_ms(struct peers *p, uint64_t id);
 /* Two machines that claim to be this node, as a peer reports them; or "". */
 const char *peers_rivals(const struct peers *p);

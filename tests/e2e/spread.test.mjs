@@ -148,11 +148,13 @@ test('F86_the_news_of_a_move_does_not_freeze_a_node_with_a_hung_disk', async (t)
     const disk = new Shim(cluster.dir, 'node-1');
     cluster.launch = (n) => (n === 1 ? { env: disk.env } : {});
     await cluster.startAll();
-    await cluster.lead(2);
-    await allWell(cluster);
     await remembers(apart, 'node-1', apart.address('node-3', 3, 'peer'));
-    await cluster.endNode(3);
+    await Promise.all([cluster.endNode(2), cluster.endNode(3)]);
+    // With a hung disk, no majority can commit the move. So node 2 has the address in its file.
+    apart.point('node-2', 3, '127.0.0.13');
     apart.point('node-3', 3, '127.0.0.13');
+    await cluster.startNode(2);
+    await cluster.lead(2);
     disk.hang(true);
     try {
         await cluster.startNode(3);
