@@ -131,7 +131,8 @@ static int prepare(struct survivor *v)
         return disk_fail(v->s->c, "open", path.text);
     int rv = CTL_OK;
     if (flock(lock, LOCK_EX | LOCK_NB) != 0)
-        rv = ctl_fail(v->s->c, CTL_USAGE, "busy", "first stop the node that uses %s", v->next.data.text);
+        rv = ctl_fail(v->s->c, CTL_USAGE, "busy", "first stop the node that uses %s",
+                      v->next.data.text);
     if (rv == CTL_OK)
         rv = remove_temporary_files(v);
     if (rv == CTL_OK)
