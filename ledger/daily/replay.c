@@ -35,6 +35,23 @@ bool daily_replay_digest(const struct daily_backup *b, char out[DAILY_DIGEST_MAX
     return out[0] != '\0';
 }
 
+struct daily_reports daily_replay_reports(const struct daily_backup *b)
+{
+    yyjson_doc *report = read_report(b);
+    yyjson_val *reports = yyjson_obj_get(yyjson_doc_get_root(report), "reports");
+    yyjson_val *result = yyjson_obj_get(reports, "result");
+    yyjson_val *first = yyjson_arr_get_first(yyjson_obj_get(reports, "differences"));
+    const char *day = yyjson_get_str(yyjson_obj_get(first, "day"));
+    struct daily_reports out = {
+        .equal = yyjson_equals_str(result, "equal"),
+        .differ = yyjson_equals_str(result, "differ"),
+        .start_lacks = yyjson_obj_get(yyjson_obj_get(reports, "not_checked"), "start") != NULL};
+    if (day)
+        (void)snprintf(out.day, sizeof out.day, "%s", day);
+    yyjson_doc_free(report);
+    return out;
+}
+
 /* Returns only if it has failed. The link is read and not followed, because an upgrade may have
  * replaced this program's file. */
 static void exec_replay(const struct daily_job *j, const struct daily_backup *start,

@@ -13,4 +13,12 @@ int daily_replay(const struct daily_job *j, const struct daily_backup *start, co
 /* Gives the digest in a backup's report. Returns false if it has none. */
 bool daily_replay_digest(const struct daily_backup *b, char out[DAILY_DIGEST_MAX]);
 
+/* What a backup's report says about its usage store. All is zero if it says nothing. */
+struct daily_reports {
+    bool equal, differ;
+    bool start_lacks; /* The start's store could not vouch for some days. */
+    char day[16];     /* of the first difference; "": the store is damaged */
+};
+struct daily_reports daily_replay_reports(const struct daily_backup *b);
+
 #endif

@@ -68,7 +68,8 @@ test('F79_the_operator_learns_of_a_new_model_and_gives_its_surplus_back', async 
     const body = { model: 'resold', max_tokens: 9, messages: [{ role: 'user', content: 'hi' }], fallbacks };
     assert.equal((await post(cluster.edgeUrl(1), key, JSON.stringify(body), { path: '/v1/messages' })).status, 200);
     assert.equal((await cluster.ctl('price', 'list')).provisional, undefined);
-    assert.equal((await cluster.replay(1)).status, 0);
+    const { status: audited, json: { reports } } = await cluster.replay(1);
+    assert.deepEqual([audited, reports.result, reports.not_checked], [0, 'equal', {}]);
 });
 
 test('F79_with_adjust_and_reconcile_the_charges_end_at_the_true_cost', async (t) => {

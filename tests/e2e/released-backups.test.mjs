@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // F87: holdfast-replay reads the backup of every release (tests/released), and begins at it.
 import assert from 'node:assert/strict';
-import { chmodSync, copyFileSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { program, root } from './lib/place.mjs';
@@ -42,6 +42,7 @@ for (const release of RELEASES) {
         const report = await audit(backup, '--old-programs', oldPrograms(FIRST), '--expect-head', `${head.index}:${head.chain}`);
         assert.deepEqual(differences(replays[0].orgs, report.orgs), []);
         assert.ok(report.records > 100);
+        assert.equal(report.reports.result, existsSync(join(backup, 'usage')) ? 'equal' : 'not_checked');
         assert.deepEqual(changeTimes(backup), before);
     });
 }
@@ -51,7 +52,9 @@ for (const release of LATER) {
         const { cluster } = await openFixture(t, release);
         const backup = join(cluster.dir, 'backup'), whole = await audit(backup);
         for (const n of [1, 2, 3]) {
-            assert.equal((await audit(cluster.dataDir(n), '--from-backup', backup, '--expect-digest', whole.digest)).digest, whole.digest);
+            const { digest, reports } = await audit(cluster.dataDir(n), '--from-backup', backup, '--expect-digest', whole.digest);
+            assert.equal(digest, whole.digest);
+            assert.equal(reports.result, existsSync(join(cluster.dataDir(n), 'usage')) ? 'equal' : 'not_checked');
         }
         const trimmed = await backUp(cluster, 3);
         assert.equal((await tryAudit(trimmed)).json.reason, 'missing_history');

@@ -94,6 +94,7 @@ async function equalsReplay(tenant, months) {
         const { json } = await run(cluster.program('holdfast-replay'),
             ['--data', join(cluster.dir, 'data/node-1'), '--org', tenant.org, '--since', statement.period.since, '--at', last, '--json']);
         assert.deepEqual(charges(json.orgs[0]), charges(statement), statement.month);
+        assert.deepEqual([json.reports.result, json.reports.not_checked], ['equal', {}]);
     }
     return Object.fromEntries(all.map((statement, i) => [months[i], statement]));
 }
@@ -581,6 +582,8 @@ test('F70_usage_that_does_not_add_up_is_refused', async (t) => {
     await shop.call(1);
     await isRefused(shop, '2032-06', /does not add up/, -456);
     assert.match((await cluster.tryCtl('statement', 'all', '--month', '2032-06')).stderr, /usage of 'shop' does not add up/);
+    const { reports } = (await cluster.replay(1)).json;
+    assert.deepEqual([reports.result, Object.keys(reports.not_checked)], ['equal', ['gap']]);
 });
 
 test('F70_months_before_the_level_have_only_lines', async (t) => {

@@ -64,7 +64,8 @@ async function restart(report, meanwhile) {
 /** Compares the node's report with replay's own books. Returns a detailed one. */
 async function equalsBooks(n) {
     await lead(n);
-    const books = (await cluster.replay(n, '--org', acme.org)).json.orgs[0].accounts_with_tail_nanos;
+    const { orgs: [{ accounts_with_tail_nanos: books }], reports } = (await cluster.replay(n, '--org', acme.org)).json;
+    assert.equal(reports.result, 'equal');
     const [total] = await usage();
     has(total, { cost_nanos: books.usage, fee_nanos: books.fees, spent_nanos: nanos('100') - books.available });
     return [await usage('--by', 'customer', '--and', 'model', '--step', 'minute'), await acme.ctl('calls', '--limit', '300')];

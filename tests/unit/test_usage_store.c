@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The usage store alone, with times and amounts of names that no test of whole programs reaches.
  */
+#include "ledger/usage/compare.h"
 #include "ledger/usage/keeper.h"
 #include "ledger/usage/page.h"
 #include "ledger/usage/search.h"
@@ -494,6 +495,80 @@ static void F79_provisional_calls_with_the_longest_names_are_kept_until_a_gap(vo
     assert_int_equal(provisional_rows(0), 0);
 }
 
+/* Compares the store with one that has taken all facts at once, and has kept all their names. */
+static void assert_compares(bool differs, unsigned excuses)
+{
+    static struct usage_comparison c;
+    struct usage_store *audited = store;
+    store = usage_store_new_temporary(INT64_MAX);
+    commit();
+    c = (struct usage_comparison){.audited = audited, .added = store};
+    store = audited;
+    usage_compare(&c);
+    assert_true(usage_db_end(&c.added->db) && usage_db_end(&store->db));
+    usage_store_free(c.added);
+    assert_int_equal(c.rows > 0, differs);
+    for (unsigned i = 0; i < USAGE_EXCUSES; i++)
+        assert_int_equal(c.excused[i].end_us != 0, excuses >> i & 1);
+}
+
+static void make_named_call(unsigned customer, int64_t cost)
+{
+    call.model = proto_str_of("small");
+    make_call(customer, cost);
+}
+
+/* Adds 1 to what a row of the customer c1 has spent. */
+static void raise_one_row(void)
+{
+    USAGE_RUN(&store->db,
+              "UPDATE sums SET sum = plus(sum, x'0001') WHERE (series, time, who) = "
+              "(SELECT series, time, who FROM sums WHERE instr(who, x'026331') LIMIT 1)",
+              {0});
+    assert_int_equal(sqlite3_changes(store->db.sqlite), 1);
+}
+
+static void F94_folded_names_are_excused_and_their_money_is_not(void **state)
+{
+    (void)state;
+    store->rollup.day_rows = 20;
+    for (unsigned i = 0; i < 30; i++)
+        make_named_call(i, 10 + i);
+    commit();
+    assert_compares(false, 1 << USAGE_EXCUSE_NAMES);
+    raise_one_row();
+    assert_compares(true, 1 << USAGE_EXCUSE_NAMES);
+}
+
+static void F94_the_names_of_an_expired_call_are_excused_and_its_money_is_not(void **state)
+{
+    (void)state;
+    store->blocks.keep_bytes = 0;
+    make_named_call(1, 10);
+    commit();
+    assert_compares(false, 0);
+    call.settle_index = call.index;
+    tell(PROTO_EVENT_ADJUSTED, &adjust, -3);
+    commit();
+    assert_compares(false, 1 << USAGE_EXCUSE_NAMES);
+    raise_one_row();
+    assert_compares(true, 1 << USAGE_EXCUSE_NAMES);
+}
+
+static void F94_an_estimate_is_excused_only_if_all_cuts_lack_its_mark(void **state)
+{
+    (void)state;
+    call.flags = PROTO_FLAG_ESTIMATED;
+    make_named_call(1, 10);
+    commit();
+    /* The mark is the last figure of each sum, and takes two bytes. */
+#define UNMARK "UPDATE sums SET sum = substr(sum, 1, length(sum) - 2) WHERE series "
+    USAGE_RUN(&store->db, UNMARK "= (SELECT min(series) + 2 FROM sums)", {0});
+    assert_compares(true, 0);
+    USAGE_RUN(&store->db, UNMARK "!= (SELECT min(series) + 2 FROM sums)", {0});
+    assert_compares(false, 1 << USAGE_EXCUSE_MARKS);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -512,6 +587,9 @@ int main(void)
         TEST(F40_a_search_reads_only_the_time_of_its_id_and_finds_late_events),
         TEST(F40_a_receipt_finds_its_call_among_those_of_its_entry),
         TEST(F52_a_refusal_with_the_longest_names_keeps_its_figures),
+        TEST(F94_folded_names_are_excused_and_their_money_is_not),
+        TEST(F94_the_names_of_an_expired_call_are_excused_and_its_money_is_not),
+        TEST(F94_an_estimate_is_excused_only_if_all_cuts_lack_its_mark),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

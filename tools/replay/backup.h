@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Opens the parts of a backup, and compares them with its manifest. Nothing is written there, not
- * even a lock file. The usage store is not part of the books, and is not read.
+ * even a lock file. The usage store is not part of the books, and reports.h reads it.
  *
  * -EUCLEAN: a part is missing, or is not the one in the manifest. The caller closes *out, also after
  * a failure.

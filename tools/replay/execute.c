@@ -25,6 +25,7 @@ static void on_call(void *ctx, const struct core_call *call)
     struct replay *r = ctx;
     if (r->usage.store)
         usage_note(&r->usage.notes, call);
+    reports_note(&r->reports, call);
 }
 
 static void on_result(void *ctx, uint64_t index, uint32_t ordinal, int64_t time_us,

@@ -34,6 +34,8 @@ static int scan(const struct replay_options *o, struct replay_trace *trace)
         report_text(&r);
     if (opened && code != REPLAY_PROVEN)
         (void)fprintf(stderr, "holdfast-replay: %s\n", r.verdict.text);
+    if (code == REPLAY_PROVEN && r.reports.result == REPORTS_DIFFER)
+        (void)fputs("holdfast-replay: warning: the usage store differs from the log\n", stderr);
     if (fflush(stdout) != 0 || ferror(stdout)) {
         (void)fprintf(stderr, "holdfast-replay: cannot write the report: %s\n", strerror(errno));
         code = REPLAY_UNUSABLE;

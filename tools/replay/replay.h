@@ -9,6 +9,7 @@
  *   compare.c   machine and books against the node's state
  *   digest.c    the hash of the chain and the whole state
  *   committed.c the entries after the checkpoint that the sums include
+ *   reports.c   the usage store against the log
  *   judge.c     what can be said only at the end
  *   report.c    the output, from what the others have left here
  *
@@ -23,6 +24,7 @@
 #include "tools/replay/leaders.h"
 #include "tools/replay/options.h"
 #include "tools/replay/rates.h"
+#include "tools/replay/reports.h"
 #include "tools/replay/restores.h"
 #include "tools/replay/source.h"
 #include "tools/replay/usage.h"
@@ -75,6 +77,7 @@ struct replay {
     struct replay_books books;
     struct replay_rates rates; /* only with --rates */
     struct replay_usage usage;
+    struct replay_reports reports;
     struct replay_leaders leaders; /* those that named another chain */
     const struct log_entry *entry; /* the one that is being executed */
     bool began;                    /* false: there is only a verdict to report */

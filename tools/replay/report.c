@@ -3,6 +3,7 @@
 
 #include "proto/base/terminal.h"
 #include "proto/printed.h"
+#include "tools/replay/reports_print.h"
 #include "tools/replay/scope.h"
 
 #include <inttypes.h>
@@ -297,6 +298,8 @@ void report_text(const struct replay *r)
                      proto_hash_print(&f->applied.chain, hash));
     if (r->verdict.exit == REPLAY_PROVEN)
         print_total_spend(r);
+    if (r->verdict.exit == REPLAY_PROVEN)
+        reports_text(r);
     if (r->o->rates)
         (void)printf("rates    %" PRIu64 " calls under limits; the fullest minute had %" PRIu32
                      " of %" PRIu32 "\n",
@@ -311,6 +314,8 @@ void report_text(const struct replay *r)
     if (r->verdict.exit == REPLAY_PROVEN)
         scope_text(r);
     print_result(r);
+    if (r->verdict.exit == REPLAY_PROVEN && r->reports.result == REPORTS_DIFFER)
+        (void)puts("         but the reports DIFFER, so statements may be wrong");
 }
 
 /* ---- JSON ---- */
@@ -445,6 +450,8 @@ void report_json(const struct replay *r)
         scope_json(r);
     put_leaders(r);
     replay_restores_json(&r->restores);
+    if (r->verdict.exit == REPLAY_PROVEN)
+        reports_json(r);
     if (r->o->rates)
         (void)printf(",\"rates\":{\"calls\":%" PRIu64 ",\"fullest_minute\":%" PRIu32
                      ",\"its_limit\":%" PRIu32 "}",

@@ -47,6 +47,7 @@ static bool execute_page(struct replay *r)
         if (!replay_execute(r, e) ||
             !replay_usage_write(&r->usage, r->machine.core, false, &r->verdict))
             return false;
+        reports_follow(r);
     }
     return true;
 }
@@ -185,7 +186,11 @@ static bool begin(struct replay *r)
     r->began = true;
     if (r->o->usage && !replay_usage_open(&r->usage, r->o->usage, &r->verdict))
         return false;
-    return r->o->from_backup || replay_old_log(r);
+    if (!r->o->from_backup && !replay_old_log(r))
+        return false;
+    if (!r->o->usage)
+        reports_begin(r);
+    return true;
 }
 
 int replay_run(struct replay *r, const struct replay_options *o, struct replay_trace *trace)
@@ -200,6 +205,7 @@ int replay_run(struct replay *r, const struct replay_options *o, struct replay_t
     if (o->transactions && !o->json)
         dump_transfer_head(!o->has_org);
     if (begin(r) && compare_state(r) && execute_committed(r) && execute_tail(r)) {
+        reports_end(r);
         judge_emptiness(r);
         judge_identity(r);
         judge_rates(r);
@@ -223,6 +229,7 @@ void replay_close(struct replay *r)
     replay_restores_close(&r->restores);
     replay_books_close(&r->books);
     replay_usage_close(&r->usage);
+    reports_close(&r->reports);
     replay_rates_close(&r->rates);
     term_runs_close(&r->tail_terms);
     source_close(&r->source);

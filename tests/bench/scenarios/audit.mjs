@@ -38,6 +38,9 @@ export default {
         for (const days of [SHORT_DAYS, LONG_DAYS]) {
             await run(program('replay-fixture'), [node(days), days * entriesADay, CALLS_AN_ENTRY, 0, entriesADay].map(String), { deadlineMs: DEADLINE_MS });
             const yesterday = `${node(days)}.0`, today = `${node(days)}.1`;
+            for (const backup of [yesterday, today]) { // The fixture has no usage store, and an audit checks that, too.
+                await timed(replay, '--data', backup, '--usage', join(backup, 'usage'));
+            }
             const { digest } = await timed(replay, '--data', yesterday);
             cases.push({
                 id: `day ${days}`,
