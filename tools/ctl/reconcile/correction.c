@@ -199,8 +199,9 @@ static bool ratio_stays(const struct tally *day)
 {
     const int64_t a = ratio_of(day, day + 1).best, b = ratio_of(day + 1, day + 2).best;
     const int64_t shift = llabs(output_share(day) - output_share(day + 1));
-    return a > 0 && b > 0 && shift >= SHIFT_PPM &&
-           tally_scale(llabs(a - b), ONE, a) <= shift / SHIFT_PARTS;
+    /* A ratio that is close to 1 hardly moves with the mix, whatever has caused it. */
+    const int64_t allowed = MIN(shift / SHIFT_PARTS, tally_scale(shift, llabs(a - ONE), ONE));
+    return a > 0 && b > 0 && shift >= SHIFT_PPM && tally_scale(llabs(a - b), ONE, a) <= allowed;
 }
 
 /* The factor of today may already be the corrected one, so no factor is tried, too. */
@@ -261,9 +262,11 @@ static struct ratio ratio_of_unit(struct correction_days days, const char *model
             part.billed = m->costs[unit];
             part.least_billed = of_exact_calls(m, unit, part.billed);
         }
-        part.least = m->least - (m->least_billed - part.least_billed);
-        add_estimate(&r, &part,
-                     items + (m->billed - m->least_billed) - (part.billed - part.least_billed));
+        part.least = m->least - (m->least_billed - part.least_billed) - t->searches;
+        const int64_t uncertain = m->billed - m->least_billed - (part.billed - part.least_billed);
+        /* Among several models, it is not known whose calls have paid for the searches. */
+        if (t->searches == 0 || t->groups.end == sizeof *m)
+            add_estimate(&r, &part, uncertain + MAX(items - t->searches, 0));
         part.least = m->least - (m->billed - part.billed) - items;
         part.most = m->most - (m->billed - part.billed);
         (void)add_bounds(&r, &part, 0);
