@@ -1,27 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/mirror/own_price.h"
 
-#include "proto/prices/prices.h"
+#include "edge/mirror/list_price.h"
 #include "proto/provider/preset.h"
 
 #include <stdio.h>
 
-/* All workers share this table. It stays empty if there is no memory for it. */
-static struct prices built_in;
-
-static void read_built_in(void)
-{
-    char error[PRICES_ERROR_MAX];
-    if (prices_built_in(&built_in, error) < 0)
-        built_in = (struct prices){0};
-}
-
 /* A row does not say who has set it. But one that is not below its vendor's price covers the bill. */
 static bool covers_built_in(const struct edge_price *price)
 {
-    static uv_once_t once = UV_ONCE_INIT;
-    uv_once(&once, read_built_in);
-    const struct proto_price *vendor = prices_find(&built_in, proto_str_of(price->model));
+    const struct proto_price *vendor = edge_built_in_row(price->model);
     if (vendor == NULL)
         return false;
     for (uint32_t i = 0; i < vendor->points.n; i++) {

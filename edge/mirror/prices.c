@@ -4,6 +4,7 @@
  */
 #include "edge/mirror/prices.h"
 
+#include "edge/mirror/list_price.h"
 #include "edge/mirror/price_table.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
@@ -277,6 +278,10 @@ static const struct edge_price *find_own(const struct edge_prices *p,
         price = edge_prices_named(p, route, model);
     if (price == NULL && by_model)
         price = find_by_kind(p, route, edge_route_model(route, model));
+    /* The row of an upstream_model stays, because budgets and lists know that name only by it. */
+    if (price != NULL && by_model && edge_route_resells(route) &&
+        price == edge_prices_named(p, route, model))
+        price = edge_resold_row(p, price);
     return price;
 }
 

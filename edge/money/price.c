@@ -4,6 +4,7 @@
 #include "edge/dialect/hosts.h"
 #include "edge/dialect/json.h"
 #include "edge/mirror/like.h"
+#include "edge/mirror/list_price.h"
 #include "edge/money/region.h"
 #include "proto/provisional.h"
 
@@ -149,8 +150,11 @@ static bool name_row(const struct edge_try *t, struct edge_bound *b, const struc
     b->plain_bytes = splits ? (uint8_t)plain : 0;
     if (edge_bound_is_provisional(t->bound))
         return true;
-    if (price != NULL && (route->upstream_model[0] != '\0' || b->needs_caps)) {
-        const struct edge_price *named = edge_prices_named(t->prices, route, call->model);
+    const bool is_renamed = route->upstream_model[0] != '\0' || b->needs_caps;
+    const struct edge_price *named = NULL;
+    if (price != NULL && (is_renamed || edge_route_resells(route)))
+        named = edge_prices_named(t->prices, route, call->model);
+    if (price != NULL && (is_renamed || named != NULL)) {
         name = named != NULL ? named->model : call->model;
         if (b->by_option)
             return name_option(name, call->option, b->known_as);

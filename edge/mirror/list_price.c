@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/mirror/list_price.h"
+
+#include "proto/prices/prices.h"
+#include "proto/provider/preset.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* Catalogues have the other vendors' models at Azure under this prefix. */
+#define FOUNDRY "azure_ai"
+
+/* All workers share this table. It stays empty if there is no memory for it. */
+static struct prices built_in;
+
+static void read_built_in(void)
+{
+    char error[PRICES_ERROR_MAX];
+    if (prices_built_in(&built_in, error) < 0)
+        built_in = (struct prices){0};
+}
+
+const struct proto_price *edge_built_in_row(const char *model)
+{
+    static uv_once_t once = UV_ONCE_INIT;
+    uv_once(&once, read_built_in);
+    return prices_find(&built_in, proto_str_of(model));
+}
+
+static const struct edge_price *find_under(const struct edge_prices *prices, const char *prefix,
+                                           const char *model)
+{
+    char name[PROTO_NAME_MAX + 1];
+    if (snprintf(name, sizeof name, "%s/%s", prefix, model) >= (int)sizeof name)
+        return NULL;
+    return edge_prices_find(prices, name);
+}
+
+static bool has_points(const struct edge_price *row, const struct proto_point *points, uint32_t n)
+{
+    if (row->n_points != n)
+        return false;
+    for (uint32_t i = 0; i < n; i++) {
+        const struct proto_point *a = &row->points[i], *b = &points[i];
+        if (a->class != b->class || a->unit != b->unit || a->above != b->above ||
+            a->price != b->price)
+            return false;
+    }
+    return true;
+}
+
+/* A public catalogue repeats a bare row under its vendor's prefix, and `price set` changes only one
+ * of the two. */
+static bool is_list_price(const struct edge_prices *prices, const struct edge_price *row)
+{
+    const struct proto_price *known = edge_built_in_row(row->model);
+    if (known != NULL && has_points(row, known->points.e, known->points.n))
+        return true;
+    for (const struct provider_preset *vendor = provider_presets; vendor->name != NULL; vendor++) {
+        const struct edge_price *twin = find_under(prices, vendor->name, row->model);
+        if (twin != NULL && has_points(row, twin->points, twin->n_points))
+            return true;
+    }
+    return false;
+}
+
+static int64_t standard_price(const struct edge_price *row, unsigned unit)
+{
+    return proto_price_of(row->points, row->n_points, PROTO_CLASS_standard, unit, 0);
+}
+
+bool edge_route_resells(const struct edge_route *route)
+{
+    const struct provider_preset *preset = provider_preset_named(route->provider->kind->name);
+    if (preset == NULL || preset->price_prefix == NULL)
+        return false;
+    return strstr(preset->price_prefix, FOUNDRY) != NULL;
+}
+
+const struct edge_price *edge_resold_row(const struct edge_prices *prices,
+                                         const struct edge_price *row)
+{
+    const struct edge_price *resold = find_under(prices, FOUNDRY, row->model);
+    if (resold == NULL)
+        return row;
+    /* At the same price, the vendor's row is better: it has more classes, tiers and options. */
+    const bool is_same =
+        standard_price(resold, PROTO_UNIT_input) == standard_price(row, PROTO_UNIT_input) &&
+        standard_price(resold, PROTO_UNIT_output) == standard_price(row, PROTO_UNIT_output);
+    if (is_same || edge_price_blended(resold) <= 0 || !is_list_price(prices, row))
+        return row;
+    return resold;
+}

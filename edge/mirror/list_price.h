@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Tells a vendor's list price from the operator's own price. A row does not say who has set it, so
+ * it is compared with the rows that the vendor is known to have.
+ */
+#ifndef HOLDFAST_EDGE_MIRROR_LIST_PRICE_H
+#define HOLDFAST_EDGE_MIRROR_LIST_PRICE_H
+
+#include "edge/mirror/prices.h"
+
+/* Returns the built-in row of this model, or NULL. Any thread. */
+const struct proto_price *edge_built_in_row(const char *model);
+/* Returns whether the target's provider sells other vendors' models at prices of its own. */
+bool edge_route_resells(const struct edge_route *route);
+/* Returns such a provider's row for the model of `row`, if it has another price, and `row` is only
+ * the vendor's list price. Otherwise it returns `row`. */
+const struct edge_price *edge_resold_row(const struct edge_prices *prices,
+                                         const struct edge_price *row);
+
+#endif
