@@ -116,11 +116,13 @@ void ini_open_settings(struct ini *ini, const struct base_conf *conf)
 {
     struct base_conf_entry entry;
     struct ini_line **end = &ini->first;
+    const char *section = "";
     ini->first = NULL;
     for (unsigned i = 0; base_conf_entry(conf, i, &entry); i++) {
-        if (entry.key[0] == '\0')
+        if (strcmp(entry.section, section) != 0) /* A repeated header has no entry of its own. */
             end = insert_header(new_paragraph(ini), entry.section);
-        else
+        section = entry.section;
+        if (entry.key[0] != '\0')
             end = insert_setting(end, entry.key, entry.value);
     }
 }
