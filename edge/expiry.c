@@ -5,6 +5,10 @@
 #include "proto/http/server_tls.h"
 #include "proto/net/keyring.h"
 
+#include <fnmatch.h>
+#include <stdio.h>
+#include <string.h>
+
 enum { SHOW_MS = 2000 };
 
 static void on_status(void *answered, const struct ledger_answer *a)
@@ -29,14 +33,25 @@ static void show_to_a_node(struct ledger_client_config link)
     ledger_client_free(client);
 }
 
+/* holdfastctl calls the certificate that it issues to an edge NAME-web.crt. */
+static void note_port(struct net_expiry *e, struct http_tls *tls, const char *file,
+                      const char *whose)
+{
+    char edge[NET_EXPIRY_EDGE_MAX + 1] = "";
+    const char *name = basename(file);
+    if (fnmatch("edge-+([0-9])-web.crt", name, FNM_EXTMATCH) == 0)
+        (void)snprintf(edge, sizeof edge, "%.*s", (int)(strrchr(name, '-') - name), name);
+    net_expiry_note_edge(e, http_tls_dates(tls), whose, edge);
+}
+
 struct net_expiry edge_expiry_of_ports(const struct edge_certificates *certificates,
                                        const struct edge_config *config)
 {
     struct net_expiry e = {0};
     if (certificates->api)
-        net_expiry_note(&e, http_tls_dates(certificates->api), "[tls] in edge.conf");
+        note_port(&e, certificates->api, config->tls_cert, "[tls] in edge.conf");
     if (config->web.tls)
-        net_expiry_note(&e, http_tls_dates(config->web.tls), "[web] in edge.conf");
+        note_port(&e, config->web.tls, config->web.cert_file, "[web] in edge.conf");
     return e;
 }
 

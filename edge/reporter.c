@@ -207,6 +207,13 @@ static void compare_clocks(const struct edge_context *ctx, const struct survey_n
     g->clock_error_us = ahead_us;
 }
 
+static enum edge_stoppage stoppage_of(const struct survey_node *leader)
+{
+    if (leader->refusing)
+        return EDGE_STOPPAGE_DISK_SHORT;
+    return EDGE_STOPPAGE_NONE;
+}
+
 /* What a survey finds during an election is outdated before a leader can be told. The earlier
  * lines stay then, because nothing shows that their causes have ended. */
 static void survey_nodes(struct edge_reporter *r, const struct edge_context *ctx)
@@ -217,6 +224,7 @@ static void survey_nodes(struct edge_reporter *r, const struct edge_context *ctx
         if (leader != NULL) {
             compare_clocks(ctx, leader);
             edge_sightings_take(&r->sightings, r->nodes, r->n_nodes);
+            ctx->metrics->gauges.stoppage = stoppage_of(leader);
             attention_close(&r->of_nodes);
             survey_lines(&r->of_nodes, r->nodes, r->n_nodes);
         }

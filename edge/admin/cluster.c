@@ -53,6 +53,8 @@ static void on_surveyed(struct survey *survey)
     const struct daily_facts daily = survey_daily_of(s->nodes, s->n);
     const struct restore_facts restores = survey_restores_of(s->nodes, s->n);
     const struct daily_bill bill = survey_bill_of(s->nodes, s->n);
+    const struct refused_edges refused = survey_refused_edges(s->nodes, s->n);
+    admin_refused_edges_write(c->doc, c->out, &refused);
     yyjson_mut_val *list = yyjson_mut_obj_add_arr(c->doc, c->out, "nodes");
     for (unsigned i = 0; i < s->n; i++)
         put_node(s, i, leader, yyjson_mut_arr_add_obj(c->doc, list));

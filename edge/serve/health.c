@@ -72,20 +72,32 @@ static struct cause cause_of(const struct edge_context *ctx, bool ledger_answers
     return faults[edge_health_fault(ctx)];
 }
 
-/* The next connection may reach any worker, so the answer is that of the least ready one. */
-void edge_health_ready(struct edge_context *ctx, struct http_request *req, const char *rest)
+static struct cause stoppage_of(const struct edge_context *ctx)
+{
+    for (unsigned i = 0; i < ctx->n_workers; i++)
+        if (ctx->workers[i]->gauges.stoppage == EDGE_STOPPAGE_DISK_SHORT)
+            return (struct cause){"ledger_disk_nearly_full",
+                                  "The ledger's nodes need more disk space."};
+    return (struct cause){0};
+}
+
+/* The next connection may reach any worker, so the answer is that of the least ready one. If the
+ * edge itself is ready, `otherwise` is the answer. */
+static void reply_readiness(struct edge_context *ctx, struct http_request *req,
+                            struct cause otherwise)
 {
     char body[256];
     bool ledger = true;
     uint32_t version = UINT32_MAX;
-    (void)rest;
     edge_health_publish(ctx);
     for (unsigned i = 0; i < ctx->n_workers; i++) {
         const struct edge_gauges *g = &ctx->workers[i]->gauges;
         ledger = ledger && g->ledger_answers != 0;
         version = MIN(version, (uint32_t)g->price_version);
     }
-    const struct cause cause = cause_of(ctx, ledger);
+    struct cause cause = cause_of(ctx, ledger);
+    if (cause.name == NULL)
+        cause = otherwise;
     const bool ready = cause.name == NULL;
     struct proto_text t = proto_text_over(body, sizeof body);
     proto_text_put(&t, ready ? "{\"status\":\"ready\"" : "{\"status\":\"not ready\"");
@@ -98,4 +110,16 @@ void edge_health_ready(struct edge_context *ctx, struct http_request *req, const
     }
     proto_text_put(&t, "}\n");
     edge_reply_json(ctx, req, ready ? 200 : 503, body, t.n);
+}
+
+void edge_health_ready(struct edge_context *ctx, struct http_request *req, const char *rest)
+{
+    (void)rest;
+    reply_readiness(ctx, req, (struct cause){0});
+}
+
+void edge_health_calls(struct edge_context *ctx, struct http_request *req, const char *rest)
+{
+    (void)rest;
+    reply_readiness(ctx, req, stoppage_of(ctx));
 }

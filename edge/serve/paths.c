@@ -34,6 +34,7 @@ static const struct {
     {"/v1beta/models", READ, edge_models_list},
     {"/v1beta/models/", READ, edge_models_get},
     {"/readyz", READ, edge_health_ready},
+    {"/readyz/calls", READ, edge_health_calls},
     {"/v1/key", READ, edge_key_info},
     {"/v1/keys", "POST", edge_child_keys_cut},
     {"/v1/keys/", "GET, DELETE", edge_child_keys_one},

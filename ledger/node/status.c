@@ -26,6 +26,7 @@ struct filling {
     char name[NAMES][32];
     unsigned names;
     struct net_expiry expiry;
+    char refused[REFUSED_EDGES_MAX][REFUSED_EDGE_FACT_BYTES];
     struct faults faults;
     struct node_history history;
     char archive[PROTO_REASON_MAX];
@@ -228,6 +229,18 @@ static void put_machine(struct filling *f)
         put_fact(f, LONE_FACT_MACHINE, (int64_t)f->daily.machine, "");
 }
 
+/* These facts come last, so that refused edges cannot push any other out of the list. */
+static void put_edges(struct filling *f, const struct node_io *io)
+{
+    if (f->expiry.edge[0] != '\0')
+        put_fact(f, "expiry_edge", 0, f->expiry.edge);
+    if (!io->refused_edges)
+        return;
+    const struct refused_edges *refused = io->refused_edges(io->ctx);
+    for (unsigned i = 0; i < refused->n && f->s.facts.n < PROTO_MAX_fact; i++)
+        f->s.facts.e[f->s.facts.n++] = refused_edge_fact(&refused->of[i], f->refused[i]);
+}
+
 static void put_facts(struct filling *f, const struct node *n)
 {
     put_fact(f, "level", core_machine_level(n->machine), "");
@@ -258,6 +271,7 @@ static void put_facts(struct filling *f, const struct node *n)
         put_fact(f, "expiry", f->expiry.ends_s, f->expiry.text);
     put_history(f, &n->io);
     put_restores(f, n);
+    put_edges(f, &n->io);
 }
 
 /* ---- the whole ---- */

@@ -3,6 +3,7 @@
 
 #include "ledger/node/reply.h"
 #include "proto/base/log.h"
+#include "proto/net/client_cert.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -20,6 +21,21 @@ static struct net_frame *refusal_reply(const struct request_refusal *refusal)
     return reply_frame(NULL, &head);
 }
 
+static void tell_refusal(const struct client_port *p, const struct net_conn *conn,
+                         enum refused_cause cause)
+{
+    if (p->config.on_refused && conn)
+        p->config.on_refused(p->config.ctx, conn, cause);
+}
+
+static void on_refused(void *ctx, const struct net_conn *conn)
+{
+    if (net_conn_refusal(conn) == NET_REFUSED_REVOKED)
+        tell_refusal(ctx, conn, REFUSED_REVOKED);
+    else
+        tell_refusal(ctx, conn, REFUSED_EXPIRED);
+}
+
 static void on_frame(void *ctx, struct net_frame *f)
 {
     static const struct request_refusal stopping = {.status = PROTO_REPLY_unavailable,
@@ -30,6 +46,8 @@ static void on_frame(void *ctx, struct net_frame *f)
     if (!r) {
         base_log_seldom(BASE_LOG_WARN, "request refused", refusal.detail,
                         BASE_S("peer", net_service_peer(f)), NULL);
+        if (refusal.status == PROTO_REPLY_wrong_cluster)
+            tell_refusal(p, net_service_conn(f), REFUSED_OTHER_CLUSTER);
         net_service_answer(f, refusal_reply(&refusal));
     } else if (!p->config.on_request(p->config.ctx, r)) {
         client_port_answer(r, refusal_reply(&stopping));
@@ -78,7 +96,8 @@ int client_port_open(struct client_port **out, struct net_thread *thread,
         .ctx = p,
         .on_request = on_frame,
         .at_once = at_once,
-        .on_open = on_open};
+        .on_open = on_open,
+        .on_refused = on_refused};
     int rv = net_service_open(&p->service, thread, &service, error);
     if (rv != 0) {
         free(p);

@@ -208,6 +208,7 @@ struct node_io server_io(struct server *s)
                             .is_signed = is_signed,
                             .daily = server_daily,
                             .expiry = server_expiry,
+                            .refused_edges = server_refused_edges,
                             .attention_query = server_attention_query,
                             .call = server_usage_call,
                             .usage_query = server_usage_query,

@@ -7,6 +7,7 @@
 #include "ledger/server/server_state.h"
 
 #include "proto/base/clock.h"
+#include "proto/net/client_cert.h"
 #include "proto/net/conn.h"
 #include "proto/net/keyring.h"
 
@@ -18,10 +19,11 @@ void server_expiry_on_client(void *ctx, const struct net_conn *conn)
 {
     struct server *s = ctx;
     struct net_expiry e = {0};
-    char whose[NET_EXPIRY_TEXT];
+    char whose[NET_EXPIRY_TEXT], edge[NET_EXPIRY_EDGE_MAX + 1];
     const uint64_t now_ms = base_mono_ms();
     (void)snprintf(whose, sizeof whose, "the edge or tool at %s", net_conn_peer(conn));
-    net_expiry_note(&e, net_conn_peer_dates(conn), whose);
+    net_conn_edge_name(conn, edge, sizeof edge);
+    net_expiry_note_edge(&e, net_conn_peer_dates(conn), whose, edge);
     if (e.ends_s == 0 || (now_ms < s->expiry.client_until_ms && s->expiry.client.ends_s < e.ends_s))
         return;
     s->expiry.client = e;

@@ -147,6 +147,7 @@ static int open_port(struct server *s)
                                               .handshakes_max = s->handshakes_max,
                                               .ctx = s,
                                               .on_request = on_request,
+                                              .on_refused = server_refused_on_client,
                                               .at_once = server_gossip_with_client,
                                               .on_open = server_expiry_on_client};
     int rv = client_port_open(&s->port, s->net, &config, error);

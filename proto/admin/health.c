@@ -40,6 +40,20 @@ void admin_edge_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct prot
         yyjson_mut_obj_add_str(doc, to, "error", "see 'holdfastctl provider list'");
 }
 
+void admin_refused_edges_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                               const struct refused_edges *refused)
+{
+    yyjson_mut_val *list = yyjson_mut_obj_add_arr(doc, to, "refused_edges");
+    for (const struct refused_edge *edge = refused->of; edge < refused->of + refused->n; edge++) {
+        yyjson_mut_val *row = yyjson_mut_arr_add_obj(doc, list);
+        yyjson_mut_obj_add_strcpy(doc, row, "name", edge->name);
+        yyjson_mut_obj_add_strcpy(doc, row, "address", edge->address);
+        yyjson_mut_obj_add_str(doc, row, "cause", refused_cause_name(edge->cause));
+        yyjson_mut_obj_add_str(doc, row, "why", refused_cause_text(edge->cause));
+        admin_put_time(doc, row, "since", edge->since_us);
+    }
+}
+
 static void write_last_error(yyjson_mut_doc *doc, yyjson_mut_val *to,
                              const struct proto_provider_health *p, const struct vault *key)
 {

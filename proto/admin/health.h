@@ -8,10 +8,14 @@
 #include "proto/admin/admin.h"
 #include "proto/daily_bill.h"
 #include "proto/health.h"
+#include "proto/refused_edges.h"
 
 /* Adds name, state, build, seen, shares, version and error to the object. */
 void admin_edge_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct proto_edge_row *edge,
                       const struct vault *key);
+/* Adds the list `refused_edges`. */
+void admin_refused_edges_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
+                               const struct refused_edges *refused);
 /* Adds state, calls, failures, paused_targets and last_error. If p is NULL, the state is idle. */
 void admin_health_write(yyjson_mut_doc *doc, yyjson_mut_val *to,
                         const struct proto_provider_health *p, const struct vault *key);

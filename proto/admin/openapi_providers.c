@@ -29,6 +29,10 @@
 #define RESTORE \
     "'kind':{'type':'string','enum':['restore','survivor']}," COUNT("index") "," \
     TEXT("silent_from") "," MAYBE_TEXT("silent_until")
+#define REFUSED_EDGE \
+    TEXT("name") "," TEXT("address") "," \
+    "'cause':{'type':'string','enum':['other_cluster','expired','revoked']}," \
+    TEXT("why") "," TEXT("since")
 #define DAILY \
     SWITCH("forked") "," \
     "'backup':{'type':'string'," \
@@ -79,11 +83,12 @@ const struct route admin_openapi_providers[] = {
      "Shows the nodes, the edges, the oldest log entry, restores, and the last backup and audit. "
      "It is for the operator, the edit token, and the owners of [web] operator_org.",
      NULL,
-     OBJECT("'leader','nodes','edges','lost_edges','history_first','history_since','history_copies',"
+     OBJECT("'leader','nodes','edges','lost_edges','refused_edges',"
+            "'history_first','history_since','history_copies',"
             "'restores','restores_unlisted',"
             "'backup','last_backup','audit','audited_until','bill','bill_agrees_through'",
         "'leader':{'type':['integer','null']}," ROWS("nodes", NODE) "," ROWS("edges", EDGE) ","
-        ROWS("lost_edges", EDGE) ","
+        ROWS("lost_edges", EDGE) "," ROWS("refused_edges", REFUSED_EDGE) ","
         COUNT("history_first") "," MAYBE_TEXT("history_since") "," COUNT("history_copies") ","
         ROWS("restores", RESTORE) "," COUNT("restores_unlisted") ","
         DAILY "," BILL),

@@ -83,6 +83,15 @@ static void read_expiry(struct net_expiry *e, const struct proto_fact *f)
     (void)snprintf(e->text, sizeof e->text, "%.*s", (int)f->text.n, f->text.p);
 }
 
+/* Returns false if the fact is about something else. */
+static bool read_edge(struct survey_node *n, const struct proto_fact *f)
+{
+    if (!proto_str_is(f->name, "expiry_edge"))
+        return refused_edges_read(&n->refused, f);
+    attention_copy_text(n->expiry.edge, sizeof n->expiry.edge, f->text);
+    return true;
+}
+
 /* Facts that this program does not know are shown if they are text. */
 static void read_fact(struct survey_node *n, const struct proto_fact *f)
 {
@@ -92,6 +101,8 @@ static void read_fact(struct survey_node *n, const struct proto_fact *f)
     if (survey_restores_read(&n->restores, f))
         return;
     if (survey_daily_read(&n->daily, f) || read_history(&n->log, f) || read_fault(n, f))
+        return;
+    if (read_edge(n, f))
         return;
     if (proto_str_is(f->name, "level"))
         n->level = f->number;

@@ -15,10 +15,23 @@ bool survey_is_well(const struct survey_health *h)
 
 void survey_expiry_line(struct attention_list *list, const struct net_expiry *e)
 {
-    if (e->ends_s != 0)
-        attention_say(list, ATTENTION_certificate, e->text, 0,
-                      "Renew it, and reload: see 'holdfastctl certs renew --help'.",
-                      "A certificate expires soon: %s.", e->text);
+    char advice[PROTO_ATTENTION_TEXT_MAX] =
+        "Renew it, and reload: see 'holdfastctl certs renew --help'.";
+    if (e->ends_s == 0)
+        return;
+    if (e->edge[0] != '\0')
+        (void)snprintf(advice, sizeof advice, RENEW_EDGE_ADVICE, e->edge);
+    attention_say(list, ATTENTION_certificate, e->text, 0, advice,
+                  "A certificate expires soon: %s.", e->text);
+}
+
+struct refused_edges survey_refused_edges(const struct survey_node *nodes, unsigned n)
+{
+    struct refused_edges all = {0};
+    for (const struct survey_node *node = nodes; node < nodes + n; node++)
+        for (unsigned i = 0; i < node->refused.n; i++)
+            refused_edges_add(&all, &node->refused.of[i]);
+    return all;
 }
 
 static void add_node(struct attention_list *list, const struct survey_node *node,
@@ -45,12 +58,14 @@ static void add_node(struct attention_list *list, const struct survey_node *node
 void survey_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n)
 {
     const struct survey_node *leader = survey_leader(nodes, n);
+    const struct refused_edges refused = survey_refused_edges(nodes, n);
     char clocks[SURVEY_CLOCKS_TEXT];
     for (unsigned i = 0; i < n; i++) {
         struct survey_health health;
         survey_judge(nodes, n, i, nodes[i].id, leader, &health);
         add_node(list, &nodes[i], &health);
     }
+    refused_edges_lines(list, &refused);
     survey_history_lines(list, nodes, n);
     survey_bill_lines(list, nodes, n);
     if (!survey_clocks_well(nodes, n, clocks))

@@ -36,6 +36,7 @@ struct net_conn {
     uv_write_t write;
     enum state state;
     bool was_open; /* when it ended */
+    enum net_refusal refusal;
     bool reading;  /* libuv reads from the socket */
     bool writing;  /* libuv writes `inflight` */
     bool paused;
@@ -256,6 +257,11 @@ static void engine_closed(struct net_conn *c)
 static void become_open(struct net_conn *c)
 {
     uint8_t greeting[NET_GREETING];
+    c->refusal = c->session->refusal;
+    if (c->refusal != NET_NOT_REFUSED) { /* Our Finished message is still in `out`, and stays. */
+        end(c, net_session_cause(c->session));
+        return;
+    }
     if (c->maker.on_finished && !c->maker.on_finished(c->maker.ctx, c)) {
         end(c, "too many connections");
         return;
@@ -518,6 +524,27 @@ const char *net_conn_peer(const struct net_conn *c)
 struct net_dates net_conn_peer_dates(const struct net_conn *c)
 {
     return net_dates_of(c->session->leaf, c->session->leaf_n);
+}
+
+enum net_refusal net_conn_refusal(const struct net_conn *c)
+{
+    return c->refusal;
+}
+
+/* The name goes into commands that people copy, so it may have no character of the shell. */
+void net_conn_edge_name(const struct net_conn *c, char *out, size_t size)
+{
+    static const char domain[] = ".edge.holdfast";
+    static const char allowed[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+    const char *name = c->session->common_name;
+    const size_t n = strlen(name);
+    out[0] = '\0';
+    if (n <= strlen(domain) || strspn(name, allowed) != n)
+        return;
+    const size_t own = n - strlen(domain);
+    if (strcmp(name + own, domain) == 0)
+        (void)snprintf(out, size, "%.*s", (int)own, name);
 }
 
 void net_conn_set_user(struct net_conn *c, void *user)

@@ -5,6 +5,7 @@
 #include "proto/base/log.h"
 
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 enum { DAY_S = 86400, DAY_MS = 1000 * DAY_S };
@@ -18,6 +19,12 @@ static bool is_near(struct net_dates d)
 
 void net_expiry_note(struct net_expiry *e, struct net_dates dates, const char *whose)
 {
+    net_expiry_note_edge(e, dates, whose, "");
+}
+
+void net_expiry_note_edge(struct net_expiry *e, struct net_dates dates, const char *whose,
+                          const char *edge)
+{
     struct net_expiry one = {.ends_s = dates.ends_s};
     const time_t ends = dates.ends_s;
     char date[16] = "";
@@ -28,6 +35,10 @@ void net_expiry_note(struct net_expiry *e, struct net_dates dates, const char *w
         (void)strftime(date, sizeof date, "%Y-%m-%d", &tm);
     (void)snprintf(one.text, sizeof one.text, "the certificate of %.70s is valid only until %s",
                    whose, date);
+    const size_t n = strlen(one.text);
+    if (edge[0] != '\0')
+        (void)snprintf(one.text + n, sizeof one.text - n, " (%s)", edge);
+    (void)snprintf(one.edge, sizeof one.edge, "%s", edge);
     net_expiry_merge(e, &one);
 }
 

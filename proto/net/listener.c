@@ -4,6 +4,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/conf.h"
 #include "proto/base/log.h"
+#include "proto/net/client_cert.h"
 #include "proto/net/conn_maker.h"
 #include "proto/net/handshakes.h"
 #include "proto/net/loop_member.h"
@@ -46,6 +47,8 @@ static void on_conn_end(void *ctx, struct net_conn *c, bool was_open, const char
     net_handshakes_remove(&n->handshakes, c, false);
     base_log_seldom(BASE_LOG_WARN, "connection refused", cause, BASE_S("port", n->config.address),
                     BASE_S("peer", net_conn_peer(c)), NULL);
+    if (n->config.on_refused && net_conn_refusal(c) != NET_NOT_REFUSED)
+        n->config.on_refused(n->config.ctx, c);
 }
 
 static void on_bytes(void *ctx, struct net_conn *c)

@@ -35,6 +35,8 @@ struct net_listener_config {
     /* Whether an address is one of the cluster's, whose handshakes come first. NULL: only those are
      * known from which a handshake has been finished. */
     bool (*is_known)(void *ctx, const struct sockaddr *from);
+    /* A client has proven its key, but its certificate is refused (client_cert.h). May be NULL. */
+    void (*on_refused)(void *ctx, const struct net_conn *conn);
     void *ctx;
 };
 

@@ -148,6 +148,12 @@ const char *net_service_peer(const struct net_frame *request)
     return c->conn ? net_conn_peer(c->conn) : "disconnected";
 }
 
+const struct net_conn *net_service_conn(const struct net_frame *request)
+{
+    const struct client *c = request->to;
+    return c->conn;
+}
+
 /* ---- connections ---- */
 
 static void on_open(void *ctx, struct net_conn *conn)
@@ -235,6 +241,7 @@ static void open_listener(void *arg)
         .conns_max = s->config.conns_max,
         .handshakes_max = s->config.handshakes_max,
         .is_known = s->config.is_known,
+        .on_refused = s->config.on_refused,
         .ctx = s->config.ctx,
         .conn = {.tls = s->tls,
                  .pattern = s->config.pattern,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/net/session.h"
 
+#include "proto/net/dates.h"
 #include "proto/net/keyring.h"
 #include "proto/net/revoked.h"
 
@@ -9,8 +10,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
+#include <time.h>
 
 enum { ERR_REVOKED = 100, CERTIFICATE_MAX = 8192 }; /* a code that BearSSL does not use */
+enum { DAY_S = 86400, EPOCH_DAYS = 719528 /* 1970-01-01: BearSSL counts days from the year 0 */ };
 
 struct net_tls {
     struct net_keyring *ring;
@@ -81,12 +85,41 @@ static struct net_session *session_of(const br_x509_class **ctx)
     return (void *)((char *)(void *)ctx - offsetof(struct net_session, x509));
 }
 
+/* BearSSL stops at the dates of an expired certificate, before it has checked the signature. So a
+ * server checks such a chain as of its last second, and refuses the client later. */
+static void release_leaf(struct net_session *s)
+{
+    if (!s->holds_leaf)
+        return;
+    s->holds_leaf = false;
+    const int64_t ends_s = net_dates_of(s->leaf, s->leaf_n).ends_s;
+    if (s->is_server && ends_s > 0 && ends_s < time(NULL)) {
+        s->refusal = NET_REFUSED_EXPIRED;
+        br_x509_minimal_set_time(&s->x509, (uint32_t)(ends_s / DAY_S + EPOCH_DAYS),
+                                 (uint32_t)(ends_s % DAY_S));
+    }
+    br_x509_minimal_vtable.append(&s->x509.vtable, s->leaf, s->leaf_n);
+}
+
 static void append(const br_x509_class **ctx, const unsigned char *bytes, size_t n)
 {
     struct net_session *s = session_of(ctx);
-    for (size_t i = 0; s->x509.num_certs == 0 && i < n && s->leaf_n < sizeof s->leaf; i++)
-        s->leaf[s->leaf_n++] = bytes[i];
-    br_x509_minimal_vtable.append(ctx, bytes, n);
+    size_t held = 0;
+    if (s->holds_leaf) {
+        held = MIN(n, sizeof s->leaf - s->leaf_n);
+        memcpy(s->leaf + s->leaf_n, bytes, held);
+        s->leaf_n += held;
+    }
+    if (held == n)
+        return;
+    release_leaf(s);
+    br_x509_minimal_vtable.append(ctx, bytes + held, n - held);
+}
+
+static void end_cert(const br_x509_class **ctx)
+{
+    release_leaf(session_of(ctx));
+    br_x509_minimal_vtable.end_cert(ctx);
 }
 
 static bool look_up(struct net_session *s)
@@ -100,7 +133,12 @@ static unsigned end_chain(const br_x509_class **ctx)
 {
     struct net_session *s = session_of(ctx);
     const unsigned code = br_x509_minimal_vtable.end_chain(ctx);
-    return code == 0 && look_up(s) ? ERR_REVOKED : code;
+    if (code != 0 || !look_up(s))
+        return code;
+    if (!s->is_server)
+        return ERR_REVOKED;
+    s->refusal = NET_REFUSED_REVOKED;
+    return 0;
 }
 
 bool net_session_revoked(struct net_session *s)
@@ -128,6 +166,7 @@ static void init_client(struct net_session *s, const struct net_keys *keys)
 /* A client without a certificate is refused: BR_OPT_TOLERATE_NO_CLIENT_AUTH is not set. */
 static void init_server(struct net_session *s, const struct net_keys *keys)
 {
+    static const unsigned char common_name_oid[] = {3, 0x55, 0x04, 0x03};
     const struct net_identity *id = &keys->identity;
     br_ssl_server_context *c = &s->side.server;
     if (br_skey_decoder_key_type(&id->key) == BR_KEYTYPE_RSA)
@@ -137,6 +176,9 @@ static void init_server(struct net_session *s, const struct net_keys *keys)
                                    br_skey_decoder_get_ec(&id->key));
     s->engine = &c->eng;
     br_x509_minimal_init_full(&s->x509, keys->anchors.anchor, keys->anchors.n);
+    s->name_element = (br_name_element){
+        .oid = common_name_oid, .buf = s->common_name, .len = sizeof s->common_name};
+    br_x509_minimal_set_name_elements(&s->x509, &s->name_element, 1);
     br_ssl_engine_set_x509(s->engine, &s->x509.vtable);
     br_ssl_engine_set_default_ecdsa(s->engine);
     br_ssl_engine_set_default_rsavrfy(s->engine);
@@ -155,9 +197,14 @@ struct net_session *net_session_new(const struct net_tls *tls, const char *serve
         init_server(s, s->keys);
     s->revoked = tls->revoked;
     s->leaf_n = 0;
+    s->holds_leaf = true;
+    s->is_server = server_name == NULL;
+    s->refusal = NET_NOT_REFUSED;
+    s->common_name[0] = '\0';
     s->checks = br_x509_minimal_vtable;
     s->checks.start_cert = start_cert;
     s->checks.append = append;
+    s->checks.end_cert = end_cert;
     s->checks.end_chain = end_chain;
     s->x509.vtable = &s->checks;
     br_ssl_engine_set_versions(s->engine, BR_TLS12, BR_TLS12);
@@ -186,7 +233,11 @@ void net_session_free(struct net_session *s)
 const char *net_session_cause(const struct net_session *s)
 {
     int e = br_ssl_engine_last_error(s->engine);
-    if (e >= BR_ERR_SEND_FATAL_ALERT)
+    if (e == BR_ERR_OK && s->refusal == NET_REFUSED_EXPIRED)
+        e = BR_ERR_X509_EXPIRED;
+    else if (e == BR_ERR_OK && s->refusal == NET_REFUSED_REVOKED)
+        e = ERR_REVOKED;
+    else if (e >= BR_ERR_SEND_FATAL_ALERT)
         e -= BR_ERR_SEND_FATAL_ALERT;
     else if (e >= BR_ERR_RECV_FATAL_ALERT)
         return "TLS: the other side refused us: our certificate is not signed by its CA, or not "

@@ -5,6 +5,7 @@
 #ifndef HOLDFAST_PROTO_NET_SESSION_H
 #define HOLDFAST_PROTO_NET_SESSION_H
 
+#include "proto/net/client_cert.h"
 #include "proto/net/tls.h"
 
 #include <bearssl.h>
@@ -20,11 +21,17 @@ struct net_session {
     br_ssl_engine_context *engine; /* part of `side` */
     struct net_keys *keys;         /* a reference: the engine points into them */
     br_x509_minimal_context x509;
-    br_x509_class checks;        /* of x509: BearSSL's, three of them extended */
+    br_x509_class checks;        /* of x509: BearSSL's, four of them extended */
     struct net_revoked *revoked; /* NULL: there is no list */
     unsigned revoked_version;    /* of the list that the other side's key was looked up in */
     unsigned char leaf[NET_LEAF_HEAD]; /* the start of the other side's certificate */
     size_t leaf_n;
+    bool holds_leaf; /* The check has yet to get `leaf`. */
+    /* Only a server sets these. Its engine finishes the handshake in spite of a refusal. */
+    bool is_server;
+    enum net_refusal refusal;
+    br_name_element name_element;
+    char common_name[NET_COMMON_NAME_MAX + 1]; /* of the other side's certificate */
     unsigned char in[BR_SSL_BUFSIZE_INPUT];
     unsigned char out[BR_SSL_BUFSIZE_OUTPUT];
 };
@@ -36,7 +43,7 @@ void net_session_free(struct net_session *s); /* wipes it */
 /* After the handshake: the other side's key has been revoked since. */
 bool net_session_revoked(struct net_session *s);
 
-/* Why the engine closed: static text. */
+/* Why the engine closed, or why the finished handshake is refused: static text. */
 const char *net_session_cause(const struct net_session *s);
 
 #endif

@@ -98,6 +98,13 @@ test('F87 the page shows a dead node, a failed backup and drift', async () => {
     await look('cluster-troubled');
 });
 
+test('F93 the page names an edge that the ledger refuses', async () => {
+    await cluster.ctl('certs', 'revoke', 'edge-2', '--out', path(cluster.dir, 'certs'));
+    for (const text of [/^Refused$/, /^Its certificate is revoked/, 'The ledger refuses the edge edge-2 at 127.0.0.1', '--name edge-2 --force']) {
+        await shows(text);
+    }
+});
+
 test('F94 the page names a restore, and a backup that the log does not continue', async (t) => {
     const backup = path(cluster.dir, 'monday');
     await cluster.ledger('backup', 1, '--to', backup);

@@ -112,13 +112,22 @@ test('F40_F48_a_usage_store_that_cannot_be_written_is_named_until_it_can', async
     await well();
 });
 
+/** Waits until the check from outside names this cause. `statuses`: of that check, and of the load balancers' one. */
+async function outsideCheckSays(cause, statuses) {
+    const ask = (path) => fetch(`${cluster.edgeUrl(1)}${path}`);
+    await until('the check from outside', async () => (await (await ask('/readyz/calls')).json()).cause === cause);
+    assert.deepEqual([(await ask('/readyz/calls')).status, (await ask('/readyz')).status], statuses);
+}
+
 test('F48_F51_status_fails_while_calls_are_refused_for_lack_of_disk', async () => {
     await acme.quiet();
     shim.free(100 << 20);
     await unwell('disk_short', /only 100 MB are free, and every new call is refused: make room/, 'HoldfastNoRoom');
     assert.equal(await call(), 503);
+    await outsideCheckSays('ledger_disk_nearly_full', [503, 200]);
     shim.mend();
     await until('calls to be served', async () => await call() === 200);
+    await outsideCheckSays(undefined, [200, 200]);
 });
 
 test('F48_F51_a_disk_that_hangs_and_an_archive_that_fails_are_named', async () => {
@@ -127,6 +136,7 @@ test('F48_F51_a_disk_that_hangs_and_an_archive_that_fails_are_named', async () =
     shim.flushSlower(30_000_000);
     assert.equal((await acme.tryCtl('deposit', '--amount', '1', '--timeout', '1')).status, 3);
     await unwell('stalled', /has not finished a write.*no call is served/, 'HoldfastDiskStalls');
+    await outsideCheckSays('no_ledger', [503, 503]);
     shim.mend();
     await cluster.killNode(1);
     await cluster.startNode(1);

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
@@ -108,6 +108,53 @@ test('F51_a_dialer_refuses_a_node_of_another_name', async (t) => {
 
 const call = (edge) => post(cluster.edgeUrl(edge), key.api_key, chat('flat'));
 const revokedList = certs('revoked.txt');
+
+const refusedEdges = async () => (await cluster.ctl('status')).refused_edges.map(({ name, cause }) => `${name} ${cause}`);
+
+/** Opens a relay to the port that spoils the client's proof of its key, which is the message CertificateVerify. */
+async function withoutProof(t, target) {
+    const HANDSHAKE = 22, CERTIFICATE_VERIFY = 15, HEAD = 5;
+    const relay = createServer((from) => {
+        const to = connect(target.port, '127.0.0.1');
+        let bytes = NONE;
+        to.on('error', () => from.destroy()).pipe(from);
+        from.on('error', () => to.destroy()).on('data', (more) => {
+            bytes = Buffer.concat([bytes, more]);
+            while (bytes.length >= HEAD && bytes.length >= HEAD + bytes.readUInt16BE(3)) {
+                const record = bytes.subarray(0, HEAD + bytes.readUInt16BE(3));
+                if (record[0] === HANDSHAKE && record[HEAD] === CERTIFICATE_VERIFY) {
+                    record[record.length - 1] ^= 1;
+                }
+                to.write(record);
+                bytes = bytes.subarray(record.length);
+            }
+        });
+    });
+    await once(relay.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => relay.close());
+    return { ...target, port: relay.address().port };
+}
+
+test('F93_only_an_edge_with_proof_of_its_key_is_listed_as_refused_and_the_list_is_bounded', { skip: !openssl && 'no openssl' }, async (t) => {
+    const leader = await cluster.leader();
+    const follower = { ...client, port: port('client', leader === 1 ? 2 : 1) };
+    const expired = (name, ca = 'client-ca') => forged(`${name}.holdfast`, { ca, expired: true });
+    await cluster.ctl('certs', 'init', '--out', join(cluster.dir, 'strange')); // Its CAs have the same names.
+    await refused(follower, expired('edge-20.edge', '../strange/client-ca'));
+    await refused(follower, expired('edge-21.edge', null));
+    await refused(follower, expired('edge-22.edge', 'peer-ca'));
+    await refused(await withoutProof(t, follower), expired('edge-23.edge'));
+    await refused(follower, expired('alice.ctl'));
+    await refused(follower, expired('edge-24;x.edge'));
+    assert.deepEqual(await refusedEdges(), []);
+
+    const edges = Array.from({ length: 13 }, (_, i) => `edge-${30 + i}`);
+    const identities = edges.map((name) => expired(`${name}.edge`));
+    for (const identity of [identities[0], ...identities]) {
+        await refused(follower, identity);
+    }
+    assert.deepEqual(await refusedEdges(), edges.slice(0, 12).map((name) => `${name} expired`));
+});
 
 test('F51_a_revoked_edge_is_cut_off_and_the_others_go_on', async (t) => {
     const first = readFileSync(revokedList, 'utf8');

@@ -178,6 +178,7 @@ test('F27_answers_are_as_documented', async () => {
         fields: ['Origin: https://a.example.org', 'Access-Control-Request-Method: POST', 'Access-Control-Request-Headers: authorization'] }));
     await expect(200, undefined, '/healthz', 'get', call('GET', '/healthz', { apiKey: null }));
     await expect(200, undefined, '/readyz', 'get', call('GET', '/readyz', { apiKey: null }));
+    await expect(200, undefined, '/readyz/calls', 'get', call('GET', '/readyz/calls', { apiKey: null }));
 });
 
 test('F74_F77_child_keys_and_holds_are_as_documented', async () => {
@@ -304,6 +305,7 @@ test('F17_without_a_ledger_it_is_as_documented', async () => {
     await expect(503, 'ledger_unavailable', '/v1/models', 'get', call('GET', '/v1/models'));
     await until('not ready', async () => (await call('GET', '/readyz', { apiKey: null })).status === 503);
     await expect(503, undefined, '/readyz', 'get', call('GET', '/readyz', { apiKey: null }));
+    await expect(503, undefined, '/readyz/calls', 'get', call('GET', '/readyz/calls', { apiKey: null }));
 });
 
 test('F27_all_that_is_documented_was_seen', () => {

@@ -87,7 +87,8 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
         const bool of_node_clocks = row.kind == ATTENTION_clock && row.subject.n == 0;
         if (row.kind != ATTENTION_node && !of_node_clocks && row.kind != ATTENTION_disk &&
             row.kind != ATTENTION_history && row.kind != ATTENTION_backup &&
-            row.kind != ATTENTION_drift && row.kind != ATTENTION_bill)
+            row.kind != ATTENTION_drift && row.kind != ATTENTION_bill &&
+            row.kind != ATTENTION_refused_edge)
             attention_add(list, &row);
     }
     if (list->of_kind[ATTENTION_certificate] == 0)
@@ -143,6 +144,20 @@ static void edge_out(struct ctl *c, yyjson_mut_val *list, const struct proto_edg
     else
         say(c, list, "%.*s %s", (int)edge->name.n, edge->name.p,
             proto_edge_state_name(edge->state));
+}
+
+void ctl_refused_edges_out(struct ctl *c, const struct survey_node *nodes)
+{
+    const struct refused_edges refused =
+        survey_refused_edges(nodes, c->conf.ledger.cluster.n_nodes);
+    if (c->json) {
+        admin_refused_edges_write(c->doc, c->out, &refused);
+    } else if (refused.n > 0) {
+        yyjson_mut_val *list = out_list(c, "refused_edges");
+        for (const struct refused_edge *edge = refused.of; edge < refused.of + refused.n; edge++)
+            say(c, list, "%s at %s: %s", edge->name, edge->address,
+                refused_cause_text(edge->cause));
+    }
 }
 
 static void provider_out(struct ctl *c, yyjson_mut_val *list, const struct proto_provider_health *p)

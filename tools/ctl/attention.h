@@ -19,6 +19,8 @@ bool ctl_attention_fails_check(struct ctl *c, const struct attention_list *list)
  * be NULL. */
 void ctl_attention_out(struct ctl *c, const struct survey_node *leader,
                        const struct attention_list *list);
+/* Adds `refused_edges` to c->out. They need no leader. */
+void ctl_refused_edges_out(struct ctl *c, const struct survey_node *nodes);
 /* For a terminal: makes c->out begin with a sentence that says whether something needs attention,
  * and with the list. It follows ctl_attention_out(). */
 void ctl_attention_sum_up(struct ctl *c, const struct survey_node *leader, bool all_well,

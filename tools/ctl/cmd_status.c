@@ -308,6 +308,7 @@ static int status(void *ctx, const struct args *a)
     cluster_out(c, nodes, leader, &courier, health, well ? NULL : unwell);
     if (expiry.ends_s != 0)
         out_text(c, c->out, "expiry", expiry.text);
+    ctl_refused_edges_out(c, nodes);
     ctl_attention_out(c, leader, &attention);
     if (terminal_is_used(c))
         ctl_attention_sum_up(c, leader, well, &attention);
@@ -359,7 +360,8 @@ const struct args_command cmd_status = {
         "outcome of 'reconcile --fetch', and bill_agrees_through the last day before any open "
         "finding. Both cover only the last 30 days.\n\n"
         "lost_edges lists the edges of the last hours that stopped without signing off. They are "
-        "no fault.\n\n"
+        "no fault. refused_edges lists those with another UUID, or an expired or revoked "
+        "certificate.\n\n"
         "attention lists what is wrong, since when, and what to do. all_well and --strict cover "
         "only nodes, clocks and the courier; --check covers the whole list, apart from notices and "
         "edges that have stopped reporting.\n\n"

@@ -26,17 +26,23 @@ static int renew(void *ctx, const struct args *a)
         rv = rights_lower_or_refuse(c, &place);
     if (rv != CTL_OK)
         return rv;
-    return renewal_report(c, &place, reload);
+    return renewal_report(c, &place, args_text(a, "name"), reload);
 }
 
-static const struct args_option options[] = {{PLACE_DIR_OPTION}, {0}};
+static const struct args_option options[] = {
+    {"name", "NAME", .help = "renew those of another machine instead, such as edge-10 or node-2"},
+    {PLACE_DIR_OPTION},
+    {0}};
 const struct args_command cmd_certs_renew = {
     .name = "renew",
     .summary = "Renews the certificates of 'setup' that end within 90 days.",
     .run = renew,
     .options = options,
     .notes = "It keeps their names and keys, and reloads the node and the edge. It needs the "
-             "files *-ca.key in the folder certs. If they are on another machine, use "
-             "'certs issue --force' there.\n\n"
-             "holdfast-certs.timer and 'holdfastctl run' do this by themselves.",
-    .example = "holdfastctl certs renew"};
+             "files *-ca.key in the folder certs. holdfast-certs.timer and 'holdfastctl run' do "
+             "this by themselves.\n\n"
+             "An added edge has no such keys. Run this with --name on the machine that made it, "
+             "copy the renewed files into its folder certs, and reload it. In a cluster without "
+             "'setup', use 'certs issue --force'.",
+    .example = "holdfastctl certs renew\n"
+               "holdfastctl certs renew --name edge-10"};

@@ -40,37 +40,61 @@ static struct outcome find_file(const char *dir, const struct use *use)
     return o;
 }
 
-/* A failure does not stop the others. Returns whether one was renewed. */
-static bool renew_each(const struct place *p, struct outcome all[USES])
+/* A failure does not stop the others. */
+static void renew_own(const struct place *p, struct outcome all[USES])
 {
-    bool any = false;
     for (size_t i = 0; i < USES; i++) {
         struct outcome *o = &all[i];
         *o = find_file(p->dir, &uses[i]);
         if (o->file.text[0])
             o->result = certs_renew(disk_path(p->dir, "certs").text, o->file.text, &o->error);
-        any = any || o->result == CERTS_RENEWED;
     }
-    return any;
 }
 
-static bool renew_all(const struct place *p, struct outcome all[USES])
+/* Renews this folder's copies of the certificates of another machine or a person. */
+static void renew_named(const struct place *p, const char *name, struct outcome all[USES])
 {
-    bool any = false;
+    static const char *const endings[] = {".pem", "-client.pem", "-web.crt"};
+    const struct disk_path dir = disk_path(p->dir, "certs");
+    struct outcome *o = all;
+    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++) {
+        const struct disk_path file = disk_format("%s%s", name, endings[i]);
+        if (strchr(name, '/') || !disk_has(dir.text, file.text))
+            continue;
+        o->file = disk_path(dir.text, file.text);
+        o->result = certs_renew(dir.text, o->file.text, &o->error);
+        o++;
+    }
+    if (o == all)
+        o->result = certs_fail(&o->error, -ENOENT,
+                               "%s has no certificate of %s. Run this on the machine that made "
+                               "it, or make a new edge with 'holdfastctl add-edge'",
+                               dir.text, name);
+}
+
+/* If `name` is NULL, it renews the installation's own certificates. Returns whether one was
+ * renewed. */
+static bool renew_all(const struct place *p, const char *name, struct outcome all[USES])
+{
     memset(all, 0, USES * sizeof *all);
-    if (rights_try_lower(p))
-        any = renew_each(p, all);
-    else
+    if (!rights_try_lower(p))
         all[0].result = certs_fail(&all[0].error, -EPERM, "cannot act as the owner of %s: %s",
                                    p->dir, strerror(errno));
+    else if (name)
+        renew_named(p, name, all);
+    else
+        renew_own(p, all);
     (void)rights_restore();
-    return any;
+    for (size_t i = 0; i < USES; i++)
+        if (all[i].result == CERTS_RENEWED)
+            return true;
+    return false;
 }
 
 bool renewal_run(const struct place *p)
 {
     struct outcome all[USES];
-    const bool any = renew_all(p, all);
+    const bool any = renew_all(p, NULL, all);
     for (size_t i = 0; i < USES; i++) {
         if (all[i].result == CERTS_RENEWED)
             (void)fprintf(stderr, "holdfastctl: renewed %s\n", all[i].file.text);
@@ -94,18 +118,20 @@ static void out_files(struct ctl *c, const char *name, const struct outcome all[
 {
     yyjson_mut_val *list = out_list(c, name);
     for (size_t i = 0; i < USES; i++)
-        if (all[i].result == result)
+        if (all[i].result == result && all[i].file.text[0])
             yyjson_mut_arr_add_strcpy(c->doc, list, all[i].file.text);
 }
 
-int renewal_report(struct ctl *c, const struct place *p, renewal_reload *reload)
+int renewal_report(struct ctl *c, const struct place *p, const char *name, renewal_reload *reload)
 {
     struct outcome all[USES];
     int rv = CTL_OK;
-    if (renew_all(p, all))
+    if (renew_all(p, name, all) && name == NULL)
         rv = reload(c, p);
     out_files(c, "renewed", all, CERTS_RENEWED);
     out_files(c, "without_ca_key", all, CERTS_NO_CA);
+    if (name)
+        out_files(c, "not_due", all, CERTS_NOT_DUE);
     for (size_t i = 0; i < USES; i++)
         if (all[i].result < 0)
             return ctl_fail(c, CTL_USAGE, "files", "%s", all[i].error.text);

@@ -14,7 +14,7 @@ const LINES_OPEN = 5; // Further lines are folded away.
 const PLACES = [
     [['provider', 'credential'], 'providers', 'Providers'],
     [['edge', 'no_edge', 'node', 'clock', 'disk', 'certificate', 'certificate_name', 'level', 'history', 'backup', 'drift', 'operator_org',
-        'unconfirmed_holds', 'bill', 'lost_setting', 'lone_mail'], 'cluster', 'Cluster'],
+        'unconfirmed_holds', 'refused_edge', 'bill', 'lost_setting', 'lone_mail'], 'cluster', 'Cluster'],
     [['no_prices', 'provisional_price', 'unknown_model', 'low_price'], 'models', 'Models and prices'],
     [['channel'], 'alerts', 'Alerts'],
     [['topup'], 'billing', 'Billing'],

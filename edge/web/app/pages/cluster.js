@@ -10,7 +10,7 @@ import { attentionCard } from './attention.js';
 /**
  * @typedef {Answer<'cluster'>} Cluster
  * @typedef {Cluster['nodes'][number]} LedgerNode
- * @typedef {Cluster['edges'][number]} Edge
+ * @typedef {Pick<Cluster['edges'][number], 'name' | 'state' | 'build' | 'seen' | 'error'> & {address?: string}} Edge
  */
 
 /** Any other state of a node or an edge is bad. @type {Record<string, [string, string]>} */
@@ -113,12 +113,15 @@ const nodesCard = ({ nodes, leader }) => card({
 /** @param {Edge} edge */
 const lostNote = ({ state, seen }) => state === 'lost' && h('div.note', `It did not sign off. Its last report came at ${when(seen)}.`);
 
+/** @param {Cluster['refused_edges'][number]} edge @returns {Edge} */
+const refusedRow = ({ name, address, why, since }) => ({ name, address, state: 'refused', build: '', seen: since, error: sentence(why) });
+
 /** @param {Cluster} cluster */
-const edgesCard = ({ edges, lost_edges: lost }) => card({ title: 'Edges', about: 'They take the calls, and keep no money.' }, table([
-    ['Edge', (/** @type {Edge} */ edge) => named(edge.name)],
+const edgesCard = ({ edges, lost_edges: lost, refused_edges: refused }) => card({ title: 'Edges', about: 'They take the calls, and keep no money.' }, table([
+    ['Edge', (/** @type {Edge} */ edge) => named(edge.name, edge.address)],
     ['Status', (/** @type {Edge} */ edge) => [stateBadge(edge.state), lostNote(edge), edge.error && h('div.note.failure', edge.error)], 'wide'],
     ['Version', (/** @type {Edge} */ edge) => edge.build],
-], [...edges, ...lost], { ifEmpty: empty('No edge has reported', 'Edges report from feature level 11 on. A new leader hears of them within seconds.') }));
+], [...refused.map(refusedRow), ...edges, ...lost], { ifEmpty: empty('No edge has reported', 'Edges report from feature level 11 on. A new leader hears of them within seconds.') }));
 
 /** The operator can open it without an organisation. @param {View} view */
 export async function clusterPage({ me }) {
