@@ -467,6 +467,11 @@ static void run_seed(uint64_t seed)
         entry();
         learn_secrets();
     }
+    for (int i = 0; i < 4; i++) {
+        make_reset_and_note();
+        entry();
+        learn_secrets();
+    }
     compare_counters();
     outlive_children();
     fail_if(books_months_wrong(&w.shadow.operator_hash));

@@ -608,19 +608,23 @@ static void make_operator(unsigned org)
     memset(&c.head.org, 0, sizeof c.head.org);
     c.body.operator_rotate.secret =
         secret_of(taken && one_in(4) ? taken : FIRST_OPERATOR + (uint32_t)rnd(4));
-    if (shadow_level(&w.shadow) >= 16 && one_in(2)) {
-        static const char signature[PROTO_SIGNATURE_BYTES];
-        const struct proto_hash secret = c.body.operator_rotate.secret;
-        c.head.kind = PROTO_CMD_operator_reset;
-        c.body.operator_reset = (struct proto_operator_reset){
-            .secret = secret, .signature = {signature, sizeof signature}};
-        if (!one_in(8))
-            c.head.cred = (struct proto_hash){{0}};
-    } else if (shadow_level(&w.shadow) >= 16 && one_in(2)) {
-        c.head.kind = PROTO_CMD_setting_note;
-        c.body.setting_note = (struct proto_setting_note){
-            .name = proto_str_of(one_in(2) ? "a" : "b"), .machine = rnd(2)};
-    }
+    send(&c);
+}
+
+void make_reset_and_note(void)
+{
+    static const char signature[PROTO_SIGNATURE_BYTES];
+    struct proto_command c = command(PROTO_CMD_setting_note, 0, w.operator);
+    memset(&c.head.org, 0, sizeof c.head.org);
+    c.body.setting_note =
+        (struct proto_setting_note){.name = proto_str_of(one_in(2) ? "a" : "b"), .machine = rnd(2)};
+    send(&c);
+    c.head.kind = PROTO_CMD_operator_reset;
+    c.body.operator_reset =
+        (struct proto_operator_reset){.secret = secret_of(FIRST_OPERATOR + (uint32_t)rnd(4)),
+                                      .signature = {signature, sizeof signature}};
+    if (!one_in(8))
+        c.head.cred = (struct proto_hash){{0}};
     send(&c);
 }
 

@@ -46,6 +46,8 @@ uint64_t rnd(uint64_t below);
 bool one_in(uint64_t n);
 void make_one(void);
 void make_key(unsigned org);
+/* The commands that follow the loss of a machine. */
+void make_reset_and_note(void);
 void make_level(void); /* raises it by one */
 void make_begin(void); /* genesis, orgs, teams: one entry */
 /* Reads the numbers and secrets of keys, and the operator's secret, from the shadow. */
