@@ -244,6 +244,7 @@ test('the cluster of b675346 is migrated, answers as before, and goes on', async
     await t.test('replay proves both parts of the log, and receipts from both', async () => {
         for (const [n, claim] of [[1, receipt], [2, stored.receipts[0].receipt], [3, stored.receipts.at(-1).receipt]]) {
             const { json } = await succeeds(replay(cluster, n, '--archive', archiveOf(cluster), '--expect-head', oldHead, '--verify-receipt', claim));
+            assert.deepEqual([json.reports.result, Object.keys(json.reports.not_checked)], ['equal', ['gap']]);
             assert.deepEqual([json.result, json.migrated_after, json.drift_nanos], ['proven', stored.head.index, 0]);
             assert.equal(json.receipt.result.code, 'OK');
         }

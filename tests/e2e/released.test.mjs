@@ -114,6 +114,7 @@ for (const [release, level] of Object.entries(LEVELS)) {
             const varying = { seconds: 0, data: '' };
             const { orgs } = stored.replays[0]; // for the killed node 2, the release left committed entries out of its sums
             assert.deepEqual(differences({ ...stored.replays[n - 1], orgs, ...varying }, { ...json, ...varying }), []);
+            assert.notEqual(json.reports.result, 'differ');
         }
         const { chains, commands } = await readLog(cluster, 1);
         assert.ok(stored.receipts.length > 100);
