@@ -3,7 +3,7 @@
 // its calendar, and run in order. tests/unit/test_findings.c judges many drawn months.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, chmodSync, existsSync, statSync } from 'node:fs';
+import { appendFileSync, chmodSync, existsSync, statSync, utimesSync } from 'node:fs';
 import test, { after } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import Anthropic from '@anthropic-ai/sdk';
@@ -286,7 +286,7 @@ test('F91 a discount on everything is one finding, and price_factor ends it', as
     }
     const again = await rig.fetch(); // The ratio must not be applied to the corrected factor.
     assert.deepEqual(again.open.map(({ command }) => command), [undefined, undefined]);
-    assert.match(again.open[0].text, /It is 0\.8 times the charges/);
+    assert.match(again.open[0].text, new RegExp(`only days from ${rig.today(1)} on count`));
     await settle(found);
     const later = await judge(() => setPrice('claude-c', 1.6, 0.8).then(usualCalls));
     assert.deepEqual(causesOf(later), ['price claude-c']);
@@ -315,6 +315,9 @@ test('F94 one setting leaves out all other keys, and a second discount multiplie
     const sum = (field) => models.reduce((all, row) => all + row[`${field}_nanos`], 0) / 1e9;
     assert.deepEqual([models.map(({ model }) => model).sort(), sum('charged'), sum('billed')], [['gpt-a', 'gpt-b'], Number(charged), Number(billed)]);
     assert.match((await rig.ctl('reconcile', '--fetch')).stdout, /^ {2}gpt-b: charged \$[\d.]+, billed \$[\d.]+$/m);
+    const edited = new Date(rig.clock.now()); // An edit may have removed a route's factor.
+    utimesSync(m.file('edge.conf'), edited, edited);
+    assert.deepEqual((await rig.fetch()).open.map(({ command }) => command), [undefined]);
     await Promise.all([setPrice('gpt-a', 0.8, 0.8), setPrice('gpt-b', 0.8, 1.6)]);
     await rig.fetch('--accept', left.open[0].id);
 });

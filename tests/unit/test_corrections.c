@@ -34,6 +34,7 @@ static struct world {
     enum fault fault;
     int since; /* The fault begins on this day. */
     unsigned models, unit, other_keys;
+    bool has_one_row; /* All calls are priced as the last model, as with `price_model`. */
     int64_t percent[TRAITS], change_ppm, list_ppm; /* The provider bills its list times list_ppm. */
     struct call calls[JUDGE_DAYS * CALLS];
     struct prices list;
@@ -143,6 +144,8 @@ static void bill(const struct call *c)
 static void charge(struct call c)
 {
     const char *name = c.is[ALIAS] ? aliases[c.model] : names[c.model];
+    if (w.has_one_row)
+        name = names[MODELS - 1];
     struct tally_charge sum = {.day = c.day, .first = c.day, .last = c.day + c.is[MIDNIGHT]};
     sum.exact = !c.is[BROKEN];
     if (c.is[BROKEN])
@@ -186,6 +189,9 @@ static void begin_month(unsigned seed, enum fault fault)
             w.percent[trait] = 1 + below(trait >= BROKEN ? 10 : PERCENT);
     if (below(4) == 0)
         w.percent[ALIAS] = PERCENT;
+    /* Only calls with the usual prices can show which price differs. */
+    if ((fault == ONE_PRICE || fault == ONE_MODEL) && seed % 2 == 0)
+        w.percent[FLEX] = w.percent[PRIORITY] = w.percent[LONG_CONTEXT] = w.percent[IN_US] = 0;
     for (unsigned model = 0; model < MODELS; model++) {
         add_prices(&w.list, names[model], model);
         add_prices(&w.settings.catalogue, names[model], model);
@@ -321,6 +327,45 @@ static void F94_free_tokens_get_no_command(void **state)
     assert_int_equal(check_months(FREE_TOKENS), 0);
 }
 
+/* A lower price or factor would fit these calls, but charge too little for a standard one. */
+static void F94_a_tier_that_the_catalogue_lacks_gets_no_command(void **state)
+{
+    (void)state;
+    for (unsigned seed = 1; seed <= SEEDS / 4; seed++) {
+        begin_month(seed, NONE);
+        for (unsigned i = 0; i < JUDGE_DAYS * CALLS; i++)
+            if (w.calls[i].model == 0 || seed % 2 == 0)
+                w.calls[i].class = PROTO_CLASS_flex;
+        for (unsigned i = 0; i < 2 * MODELS; i++) {
+            const char *name = i < MODELS ? names[i] : aliases[i - MODELS];
+            struct proto_price row = *prices_find(&w.settings.catalogue, proto_str_of(name));
+            row.model = proto_str_of(name);
+            row.points.n = 2 * UNITS; /* These are the standard prices. */
+            assert_int_equal(prices_put(&w.settings.catalogue, &row), 0);
+        }
+        judge_from(FIRST);
+        assert_int_equal(w.verdict.state, DAILY_BILL_DIFFERS);
+        TALLY_EACH (judge_finding, f, w.verdict.findings)
+            assert_false(follow(f));
+    }
+}
+
+static void F94_models_that_share_a_row_get_no_average_price(void **state)
+{
+    (void)state;
+    begin_month(1, NONE);
+    w.has_one_row = true;
+    for (unsigned i = 0; i < JUDGE_DAYS * CALLS; i++) {
+        struct call plain = {.day = w.calls[i].day, .model = i % MODELS};
+        memcpy(plain.tokens, (int64_t[UNITS]){50000, 50000}, sizeof plain.tokens);
+        w.calls[i] = plain;
+    }
+    judge_from(FIRST);
+    assert_int_equal(w.verdict.state, DAILY_BILL_DIFFERS);
+    TALLY_EACH (judge_finding, f, w.verdict.findings)
+        assert_false(follow(f));
+}
+
 static void F94_the_rotated_key_is_found_among_others(void **state)
 {
     (void)state;
@@ -334,6 +379,8 @@ int main(void)
         cmocka_unit_test(F94_a_discount_gets_just_the_true_factor),
         cmocka_unit_test(F94_an_advised_price_makes_the_calls_agree),
         cmocka_unit_test(F94_free_tokens_get_no_command),
+        cmocka_unit_test(F94_a_tier_that_the_catalogue_lacks_gets_no_command),
+        cmocka_unit_test(F94_models_that_share_a_row_get_no_average_price),
         cmocka_unit_test(F94_the_rotated_key_is_found_among_others),
     };
     return cmocka_run_group_tests(tests, NULL, end_month);

@@ -12,8 +12,7 @@ enum {
     SHIFT_PARTS = 10,         /* A ratio has stayed if it moves by at most this part of that. */
     ROUNDEST_PPM = ONE / 100, /* Most discounts are whole percents. */
     PRICE_DIGITS = 100000,    /* A price has at most five significant digits. */
-    SURE_DAYS = 3,            /* So many days or estimates do not agree by chance. */
-    ALL_UNITS = PROTO_UNIT_request,
+    SURE_ESTIMATES = 3,       /* So many estimates do not agree by chance. */
     PRICED_UNITS = 1000000000,
 };
 
@@ -91,7 +90,7 @@ struct ratio {
     int64_t best, doubt_ppm;       /* the estimate with the smallest uncertain part of its bill */
     int64_t lowest, highest;       /* of all estimates */
     unsigned estimates, differing; /* The bounds of `differing` models exclude 1. */
-    bool has_free;
+    bool has_free, has_standard;
 };
 
 static void add_estimate(struct ratio *r, const struct tally_model *m, int64_t items)
@@ -132,6 +131,7 @@ static void add_day(struct ratio *r, const struct tally *t)
             is_whole = false;
             continue;
         }
+        r->has_standard |= m->has_standard;
         if (add_bounds(r, m, items))
             r->differing++;
         if (items == 0)
@@ -147,25 +147,18 @@ static void add_day(struct ratio *r, const struct tally *t)
     }
 }
 
-static const struct ratio any_ratio = {.high = INT64_MAX / 64, .lowest = INT64_MAX};
-
-/* Sets `best` to 0 unless the bounds leave a ratio, and it is not 1. */
-static void conclude(struct ratio *r)
-{
-    r->best = MIN(MAX(r->best, r->low), r->high);
-    if (r->estimates == 0 || !is_at_most(r->low, r->high) ||
-        (is_at_most(r->low, ONE) && is_at_most(ONE, r->high)))
-        r->best = 0;
-    if (r->estimates >= SURE_DAYS)
-        r->doubt_ppm = MIN(r->doubt_ppm, tally_scale(r->highest - r->lowest, ONE, r->best));
-}
-
+/* `best` is 0 unless the bounds leave a ratio, and it is not 1. */
 static struct ratio ratio_of(const struct tally *begin, const struct tally *end)
 {
-    struct ratio r = any_ratio;
+    struct ratio r = {.high = tally_bounded(INT64_MAX), .lowest = INT64_MAX};
     for (const struct tally *t = begin; t < end; t++)
         add_day(&r, t);
-    conclude(&r);
+    r.best = MIN(MAX(r.best, r.low), r.high);
+    if (r.estimates == 0 || !is_at_most(r.low, r.high) ||
+        (is_at_most(r.low, ONE) && is_at_most(ONE, r.high)))
+        r.best = 0;
+    if (r.estimates >= SURE_ESTIMATES)
+        r.doubt_ppm = MIN(r.doubt_ppm, tally_scale(r.highest - r.lowest, ONE, r.best));
     return r;
 }
 
@@ -176,7 +169,7 @@ static int64_t sure_product(const struct ratio *r, int64_t factor_ppm)
     const int64_t exact = tally_scale(r->best, factor_ppm, ONE);
     const int64_t doubt = tally_scale(r->best, r->doubt_ppm, ONE);
     const int64_t low = MAX(r->low, r->best - doubt), high = MIN(r->high, r->best + doubt);
-    if (r->best == 0 || r->has_free || tally_scale(high - low, ONE, r->best) > DOUBT_PPM)
+    if (r->best == 0 || tally_scale(high - low, ONE, r->best) > DOUBT_PPM)
         return 0;
     for (int64_t step = ROUNDEST_PPM; step > 1; step /= 10) {
         const int64_t ppm = tally_scale(rounded(exact, step), ONE, factor_ppm);
@@ -225,6 +218,9 @@ int64_t correction_factor(const struct correction_settings *s, struct correction
                           int64_t factor_ppm)
 {
     struct ratio r = ratio_of(days.begin, days.end);
+    /* Without standard calls, the catalogue may only lack the price of another service tier. */
+    if (r.has_free || !r.has_standard)
+        return 0;
     for (const struct tally *t = days.begin; t < days.end; t++)
         if (rates_confirm(s, t, r.best))
             r.doubt_ppm = 0;
@@ -241,58 +237,6 @@ static const struct tally_model *group_of(const struct tally *t, const char *mod
     return NULL;
 }
 
-/* Returns the part of a unit's dollars that the exact calls have, by their tokens. */
-static int64_t of_exact_calls(const struct tally_model *m, unsigned unit, int64_t cost)
-{
-    const enum tally_kind kind = tally_kind_of(unit);
-    return tally_scale(cost, m->least_tokens[kind], tally_of_kind(m->tokens, kind));
-}
-
-/* Returns the ratio of one unit if all others are billed as charged, or with ALL_UNITS the model's. */
-static struct ratio ratio_of_unit(struct correction_days days, const char *model, unsigned unit)
-{
-    struct ratio r = any_ratio;
-    for (const struct tally *t = days.begin; t < days.end; t++) {
-        const struct tally_model *m = group_of(t, model);
-        if (!m)
-            continue;
-        const int64_t items = MAX(t->in_items, 0);
-        struct tally_model part = {.billed = m->billed, .least_billed = m->least_billed};
-        if (unit != ALL_UNITS) {
-            part.billed = m->costs[unit];
-            part.least_billed = of_exact_calls(m, unit, part.billed);
-        }
-        part.least = m->least - (m->least_billed - part.least_billed) - t->searches;
-        const int64_t uncertain = m->billed - m->least_billed - (part.billed - part.least_billed);
-        /* Among several models, it is not known whose calls have paid for the searches. */
-        if (t->searches == 0 || t->groups.end == sizeof *m)
-            add_estimate(&r, &part, uncertain + MAX(items - t->searches, 0));
-        part.least = m->least - (m->billed - part.billed) - items;
-        part.most = m->most - (m->billed - part.billed);
-        (void)add_bounds(&r, &part, 0);
-    }
-    conclude(&r);
-    return r;
-}
-
-/* The mix of tokens changes from day to day, so only the true unit keeps its ratio. */
-static bool change_from_ratios(struct correction_days days, const char *model,
-                               int64_t ppm[PROTO_UNIT_request])
-{
-    unsigned fitting = 0;
-    int64_t change_ppm = 0;
-    for (unsigned unit = 0; unit <= ALL_UNITS; unit++) {
-        const struct ratio r = ratio_of_unit(days, model, unit);
-        if (r.best == 0 || r.estimates < SURE_DAYS)
-            continue;
-        fitting++;
-        change_ppm = sure_product(&r, ONE);
-        for (unsigned u = 0; u < ALL_UNITS; u++)
-            ppm[u] = u == unit || unit == ALL_UNITS ? change_ppm : ONE;
-    }
-    return fitting == 1 && change_ppm != 0;
-}
-
 /* Takes these changes of prices out of the bill again, and returns whether that gives the charges.
  * With `exactly`, it must give those of the exact calls, with all searches or with none. */
 static bool explains(const struct tally *t, const struct tally_model *m,
@@ -301,8 +245,9 @@ static bool explains(const struct tally *t, const struct tally_model *m,
     int64_t charged = 0, least = 0;
     for (unsigned unit = 0; unit < PROTO_UNIT_request; unit++) {
         const int64_t cost = tally_scale(m->costs[unit], ONE, change_ppm[unit]);
+        const enum tally_kind kind = tally_kind_of(unit);
         tally_add(&charged, cost);
-        tally_add(&least, of_exact_calls(m, unit, cost));
+        tally_add(&least, tally_scale(cost, m->least_tokens[kind], tally_of_kind(m->tokens, kind)));
         if (m->costs[unit] != 0 && change_ppm[unit] == 0)
             return false;
     }
@@ -355,13 +300,13 @@ static bool change_from_rates(const struct correction_settings *s, struct correc
     return false;
 }
 
-/* A ratio corrects the prices that the calls had, so it counts only on days with today's. */
+/* Where today's factor is not known, a route's own may have corrected the earlier days already. */
 bool correction_prices(const struct correction_settings *s, struct correction_days days,
                        struct correction_days steady, const char *model, struct prices_edit *out)
 {
     const struct proto_price *row = NULL;
     int64_t ppm[PROTO_UNIT_request];
-    if (!change_from_rates(s, days, model, ppm) && !change_from_ratios(steady, model, ppm))
+    if (!change_from_rates(s, s->factor_ppm != 0 ? days : steady, model, ppm))
         return false;
     for (const struct tally *t = days.begin; t < days.end; t++) {
         const struct tally_model *m = group_of(t, model);

@@ -2,8 +2,8 @@
  * Works out which setting would have made the tallies of some days agree. It is pure. A correction
  * must fit each of these days, and in doubt there is none. Factors and ratios are in millionths.
  *
- * A correction comes from the *ratio* of billed to charged dollars, which needs no price. Where that
- * cannot tell which price differs, the bill's own dollars for a token may, on a day with one tier.
+ * A factor comes from the *ratio* of billed to charged dollars, which needs no price. A price comes
+ * from the bill's own dollars for a token, on a day when all calls of the model had the usual prices.
  */
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_CORRECTION_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_CORRECTION_H

@@ -87,18 +87,18 @@ static int judge(struct run *r)
         .accepted = &r->account->accepted,
         .detailed = r->charges.detailed,
     };
-    int rv = settings_read(r->c, &r->node->place, r->account, &r->settings);
-    if (rv == CTL_OK && !judge_bill(&r->verdict, &in, &r->settings, r->account->name))
+    const int rv = settings_read(r->c, &r->node->place, r->account, &r->settings);
+    if (rv != CTL_OK)
+        return rv;
+    if (!judge_bill(&r->verdict, &in, &r->settings, r->account->name))
         return ctl_fail(r->c, CTL_USAGE, "memory", "no memory");
     int since = TALLY_FOR_EVER;
     TALLY_EACH (judge_finding, f, r->verdict.findings)
         if ((f->cause == DAILY_PRICE_FACTOR || f->cause == DAILY_WRONG_PRICE) &&
             f->status != JUDGE_ACCEPTED)
             since = MIN(since, MAX(f->first, f->last - JUDGE_ADVICE_DAYS));
-    if (rv == CTL_OK && since != TALLY_FOR_EVER)
-        rv = settings_find_changes(r->c, &in, since, &r->settings);
-    if (rv != CTL_OK)
-        return rv;
+    if (since != TALLY_FOR_EVER)
+        settings_find_changes(r->c, &in, since, &r->settings);
     return findings_write(
         &(struct findings){r->c, &r->node->place, r->account, &in, &r->settings, &r->verdict},
         r->report);

@@ -109,25 +109,29 @@ static void word_factor(const struct findings *r, struct wording *w, const struc
 {
     const struct correction_settings *s = r->settings;
     const double one = PROTO_FACTOR_ONE;
-    const int64_t ratio_ppm = correction_factor(s, judge_days_of(r->v, f, 0), PROTO_FACTOR_ONE);
-    const int64_t ppm = correction_factor(s, judge_days_of(r->v, f, s->steady), s->factor_ppm);
+    const int64_t ppm = correction_factor(s, judge_days_of(r->v, f, s->steady),
+                                          s->factor_ppm != 0 ? s->factor_ppm : PROTO_FACTOR_ONE);
     proto_text_printf(&w->text,
                       "All prices differ by one factor: the bill has $%s %s than was charged.",
                       dollars(f->amount).text, more_or_less(f));
-    if (ppm >= FACTOR_LEAST_PPM && ppm <= FACTOR_MOST_PPM) {
-        proto_text_printf(&w->text, " With price_factor = %g, today's catalogue gives the bill.",
+    if (ppm < FACTOR_LEAST_PPM || ppm > FACTOR_MOST_PPM) {
+        proto_text_put(&w->text, " The latest days do not show that factor for sure.");
+        if (s->steady > f->first)
+            proto_text_printf(&w->text, " Settings have changed, so only days from %s on count.",
+                              daily_date(s->steady).text);
+    } else if (s->factor_ppm == 0) {
+        proto_text_printf(&w->text,
+                          " Multiply each price_factor of the provider and its routes by %g.",
+                          (double)ppm / one);
+    } else {
+        proto_text_printf(&w->text,
+                          " With price_factor = %g, today's catalogue gives the bill. That factor "
+                          "also applies to models that are not on the bill.",
                           (double)ppm / one);
         if (r->account->providers.n == 1)
             proto_text_printf(&w->command, "provider set %s --set price_factor=%g",
                               base_shell_word(r->account->providers.e[0].text).text,
                               (double)ppm / one);
-    } else if (ratio_ppm != 0) {
-        proto_text_printf(&w->text,
-                          " It is %g times the charges. Unless that has been corrected since, "
-                          "multiply each price_factor of the provider and its routes by that.",
-                          (double)ratio_ppm / one);
-    } else {
-        proto_text_put(&w->text, " The latest days do not show that factor for sure.");
     }
 }
 

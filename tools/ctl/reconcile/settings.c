@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/reconcile/settings.h"
 
+#include "proto/base/clock.h"
 #include "proto/base/typed.h"
 #include "proto/level.h"
 #include "tools/ctl/price/price.h"
@@ -24,11 +25,10 @@ static void note_change(struct correction_settings *s, int64_t time_us)
     s->steady = MAX(s->steady, (int)(time_us / BILL_DAY_US) + 1);
 }
 
-/* A route with its own factor ignores its provider's. Returns whether `conf` has the provider. */
-static bool read_factors(struct base_conf *conf, struct factors *f)
+/* A route with its own factor ignores its provider's. */
+static void read_factors(struct base_conf *conf, struct factors *f)
 {
     const char *section;
-    bool found = false;
     for (unsigned i = 0; (section = base_conf_section(conf, i)) != NULL; i++) {
         const char *name = base_conf_name(section, "provider");
         const char *factor = base_conf_get(conf, section, "price_factor");
@@ -44,9 +44,7 @@ static bool read_factors(struct base_conf *conf, struct factors *f)
             (f->ppm != 0 && f->ppm != ppm))
             f->differ = true;
         f->ppm = ppm;
-        found = true;
     }
-    return found;
 }
 
 static void ignore_warning(void *ctx, const char *text)
@@ -56,20 +54,18 @@ static void ignore_warning(void *ctx, const char *text)
 }
 
 /* Frees the text. One that cannot be read may have any factor. */
-static bool read_text(char *text, struct factors *f)
+static void read_text(char *text, struct factors *f)
 {
     char why[BASE_CONF_ERROR];
     struct base_conf *conf = NULL;
-    bool found = false;
     if (text && base_conf_parse(&conf, "providers", text, why) == 0) {
         base_conf_on_warning(conf, ignore_warning, NULL);
-        found = read_factors(conf, f);
+        read_factors(conf, f);
     } else {
         f->differ = true;
     }
     base_conf_free(conf);
     base_typed_free(text);
-    return found;
 }
 
 static void read_files(const struct place *place, const struct proto_providers_row *shared,
@@ -80,14 +76,17 @@ static void read_files(const struct place *place, const struct proto_providers_r
     struct vault key;
     struct stat st;
     size_t n;
-    if (stat(own.text, &st) == 0 && read_text(base_typed_read(own.text, DISK_FILE_MAX, &n, why), f))
+    if (stat(own.text, &st) == 0) {
+        /* Any edit may have removed a route's factor, which the calls before it had. */
         note_change(out, (int64_t)st.st_mtime * SECOND_US);
+        read_text(base_typed_read(own.text, DISK_FILE_MAX, &n, why), f);
+    }
     if (shared->version == 0)
         return;
     if (vault_read(&key, disk_path(place->dir, DOCUMENT_KEY_FILE).text, why) == 0)
         text = providers_open(&key, shared->version, shared->sealed);
     vault_wipe(&key);
-    (void)read_text(text, f);
+    read_text(text, f);
 }
 
 int settings_read(struct ctl *c, const struct place *place, const struct account *account,
@@ -119,8 +118,8 @@ static bool has_same_prices(const struct tally_input *in, const struct prices *n
     return true;
 }
 
-int settings_find_changes(struct ctl *c, const struct tally_input *in, int since,
-                          struct correction_settings *s)
+void settings_find_changes(struct ctl *c, const struct tally_input *in, int since,
+                           struct correction_settings *s)
 {
     struct price_history h = {0};
     struct ctl_cursor at = {.c = c, .query.head = {.kind = PROTO_QUERY_audit, .of = 1}};
@@ -140,5 +139,9 @@ int settings_find_changes(struct ctl *c, const struct tally_input *in, int since
         prices_close(&before);
     }
     price_history_close(&h);
-    return rv;
+    /* The findings stand without the history, which only their advice needs. */
+    if (rv != CTL_OK) {
+        price_forgive(c);
+        note_change(s, base_wall_us());
+    }
 }

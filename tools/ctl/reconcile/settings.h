@@ -8,11 +8,11 @@
 #include "tools/ctl/reconcile/account.h"
 #include "tools/ctl/reconcile/correction.h"
 
-/* Fills *out, whose catalogue the caller closes. Both functions return an enum ctl_exit. */
+/* Fills *out, whose catalogue the caller closes. Returns an enum ctl_exit. */
 int settings_read(struct ctl *c, const struct place *place, const struct account *account,
                   struct correction_settings *out);
 /* Raises s->steady past each change, since that day, of the providers or of these calls' prices. */
-int settings_find_changes(struct ctl *c, const struct tally_input *in, int since,
-                          struct correction_settings *s);
+void settings_find_changes(struct ctl *c, const struct tally_input *in, int since,
+                           struct correction_settings *s);
 
 #endif

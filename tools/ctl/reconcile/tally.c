@@ -106,6 +106,7 @@ static void add_model(struct tally_model *sum, const struct tally_model *m)
         tally_add(&sum->least_tokens[kind], m->least_tokens[kind]);
         tally_add(&sum->most_tokens[kind], m->most_tokens[kind]);
     }
+    sum->has_standard |= m->has_standard;
     sum->is_mixed |= m->is_mixed;
     sum->has_rows |= m->has_rows;
     sum->is_vague |= m->is_vague;
@@ -138,15 +139,21 @@ static bool add_charge(struct tally *t, const struct tally_charge *c, int first,
     return add_to_model(t, row_of(c), &m);
 }
 
+static bool is_standard(const struct bill_row *row)
+{
+    return row->class == PROTO_CLASS_standard || row->class == PROTO_CLASS_COUNT;
+}
+
 static bool has_special_price(const struct bill_row *row)
 {
-    return (row->class != PROTO_CLASS_standard && row->class != PROTO_CLASS_COUNT) ||
-           row->long_context == BILL_YES || row->fast == BILL_YES || row->regional == BILL_YES;
+    return !is_standard(row) || row->long_context == BILL_YES || row->fast == BILL_YES ||
+           row->regional == BILL_YES;
 }
 
 static bool add_tokens(struct tally *t, const struct bill_row *row)
 {
     struct tally_model m = {.is_mixed = has_special_price(row), .has_free = row->is_free};
+    m.has_standard = is_standard(row);
     memcpy(m.tokens, row->tokens, sizeof m.tokens);
     return add_to_model(t, proto_str_of(row->model), &m);
 }
@@ -282,6 +289,7 @@ static void join_groups(struct tally *t, bool (*is_target)(const struct tally_mo
             continue;
         }
         joined.is_vague |= joined.largest && m->largest;
+        joined.is_mixed |= joined.billed > 0 && m->billed > 0;
         if (!joined.largest || m->volume > 0)
             memcpy(joined.name, m->name, sizeof joined.name);
         add_model(&joined, m);

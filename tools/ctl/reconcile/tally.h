@@ -58,10 +58,11 @@ struct tally_model {
     int64_t least_billed; /* the tokens of `least` at the bill's average rates */
     /* The bill is higher by so much because of other tokens, and because of another price. */
     int64_t volume, price;
-    bool is_mixed; /* The bill's rates are averages, as of several service tiers. */
-    bool has_rows; /* Several rows of the catalogue have priced the calls. */
-    bool is_vague; /* A difference of `price` cannot be blamed on one model's prices. */
-    bool has_free; /* The provider has given some tokens for free. */
+    bool has_standard; /* The bill has tokens of the standard service tier. */
+    bool is_mixed;     /* The bill's rates are averages, as of several service tiers. */
+    bool has_rows;     /* Several rows of the catalogue have priced the calls. */
+    bool is_vague;     /* A difference of `price` cannot be blamed on one model's prices. */
+    bool has_free;     /* The provider has given some tokens for free. */
 };
 
 /* The dollars of a key, or of a line item. */
