@@ -24,6 +24,8 @@ void server_attention_turn(struct server *s)
         return;
     const struct watch_now now = now_of(&s->node.view);
     watch_refresh(&s->watch, s->node.machine, &now);
+    if (!now.leads)
+        return;
     struct proto_command note = {.head.kind = PROTO_CMD_setting_note};
     if (lone_settings_next_note(&s->watch.reports, s->node.machine, &note.body.setting_note))
         node_propose_own(&s->node, &note);
