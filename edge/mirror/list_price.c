@@ -36,17 +36,16 @@ static const struct edge_price *find_under(const struct edge_prices *prices, con
     return edge_prices_find(prices, name);
 }
 
-static bool has_points(const struct edge_price *row, const struct proto_point *points, uint32_t n)
+static int64_t standard_price(const struct edge_price *row, unsigned unit)
 {
-    if (row->n_points != n)
-        return false;
-    for (uint32_t i = 0; i < n; i++) {
-        const struct proto_point *a = &row->points[i], *b = &points[i];
-        if (a->class != b->class || a->unit != b->unit || a->above != b->above ||
-            a->price != b->price)
-            return false;
-    }
-    return true;
+    return proto_price_of(row->points, row->n_points, PROTO_CLASS_standard, unit, 0);
+}
+
+/* Two sources of one list price differ in their classes and tiers, so those are not compared. */
+static bool costs_the_same(const struct edge_price *a, const struct edge_price *b)
+{
+    return standard_price(a, PROTO_UNIT_input) == standard_price(b, PROTO_UNIT_input) &&
+           standard_price(a, PROTO_UNIT_output) == standard_price(b, PROTO_UNIT_output);
 }
 
 /* A public catalogue repeats a bare row under its vendor's prefix, and `price set` changes only one
@@ -54,19 +53,17 @@ static bool has_points(const struct edge_price *row, const struct proto_point *p
 static bool is_list_price(const struct edge_prices *prices, const struct edge_price *row)
 {
     const struct proto_price *known = edge_built_in_row(row->model);
-    if (known != NULL && has_points(row, known->points.e, known->points.n))
-        return true;
+    if (known != NULL) {
+        const struct edge_price listed = {.points = known->points.e, .n_points = known->points.n};
+        if (costs_the_same(row, &listed))
+            return true;
+    }
     for (const struct provider_preset *vendor = provider_presets; vendor->name != NULL; vendor++) {
         const struct edge_price *twin = find_under(prices, vendor->name, row->model);
-        if (twin != NULL && has_points(row, twin->points, twin->n_points))
+        if (twin != NULL && costs_the_same(row, twin))
             return true;
     }
     return false;
-}
-
-static int64_t standard_price(const struct edge_price *row, unsigned unit)
-{
-    return proto_price_of(row->points, row->n_points, PROTO_CLASS_standard, unit, 0);
 }
 
 bool edge_route_resells(const struct edge_route *route)
@@ -77,17 +74,13 @@ bool edge_route_resells(const struct edge_route *route)
     return strstr(preset->price_prefix, FOUNDRY) != NULL;
 }
 
-const struct edge_price *edge_resold_row(const struct edge_prices *prices,
-                                         const struct edge_price *row)
+bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_price *resold,
+                            const struct edge_price *row)
 {
-    const struct edge_price *resold = find_under(prices, FOUNDRY, row->model);
-    if (resold == NULL)
-        return row;
+    if (resold == NULL || edge_price_blended(resold) <= 0)
+        return false;
+    if (standard_price(resold, PROTO_UNIT_output) < 0 && standard_price(row, PROTO_UNIT_output) > 0)
+        return false;
     /* At the same price, the vendor's row is better: it has more classes, tiers and options. */
-    const bool is_same =
-        standard_price(resold, PROTO_UNIT_input) == standard_price(row, PROTO_UNIT_input) &&
-        standard_price(resold, PROTO_UNIT_output) == standard_price(row, PROTO_UNIT_output);
-    if (is_same || edge_price_blended(resold) <= 0 || !is_list_price(prices, row))
-        return row;
-    return resold;
+    return !costs_the_same(resold, row) && is_list_price(prices, row);
 }

@@ -280,8 +280,11 @@ static const struct edge_price *find_own(const struct edge_prices *p,
         price = find_by_kind(p, route, edge_route_model(route, model));
     /* The row of an upstream_model stays, because budgets and lists know that name only by it. */
     if (price != NULL && by_model && edge_route_resells(route) &&
-        price == edge_prices_named(p, route, model))
-        price = edge_resold_row(p, price);
+        price == edge_prices_named(p, route, model)) {
+        const struct edge_price *resold = find_by_kind(p, route, price->model);
+        if (edge_resold_row_counts(p, resold, price))
+            price = resold;
+    }
     return price;
 }
 
