@@ -8,8 +8,9 @@ import { callEach, chargesEqualTheBill } from './checks.mjs';
 import { hostsOf, moveCommand } from './members.mjs';
 import { signIn } from './token.mjs';
 
-const STOPS_WITHIN_MS = 15_000; // The manual's ten seconds, and a start on a busy machine.
+const RETIRES_WITHIN_MS = 10_000;
 const RETIRED = /this node is retired/;
+const REPLACED = /this machine was replaced/;
 const STARTED = /ready node=|"level":"error"/;
 
 const isFree = (life, machine) => !life.machines.some((present) => present.address === machine.address);
@@ -53,7 +54,7 @@ function fateOf(life, { why, machines, cluster, knows }) {
     }
     const hasSuccessor = life.machines.some((present) => present.id === machines[0].id);
     if (why === 'replaced' && cluster === life.cluster && reached.length > 0 && hasSuccessor) {
-        return /this machine was replaced/;
+        return REPLACED;
     }
     return null;
 }
@@ -63,8 +64,12 @@ export async function bootOld(life) {
     life.former = life.former.filter((one) => !one.machines.includes(machines[0])); // Its disks are wiped afterwards.
     life.tell(`${why}: ${hostsOf(machines)}`);
     const before = await shapeOf(from), fate = fateOf(life, group);
-    await Promise.all(machines.map((machine) => machine.start('run').waitLine(fate ?? STARTED, { deadlineMs: STOPS_WITHIN_MS })));
+    await Promise.all(machines.map((machine) => machine.start('run').waitLine(STARTED)));
+    if (fate === REPLACED) {
+        await machines[0].keeper.waitLine(REPLACED);
+    }
     if (fate === RETIRED) {
+        await Promise.all(machines.map((machine) => machine.keeper.waitLine(RETIRED, { deadlineMs: RETIRES_WITHIN_MS })));
         await until('a critical alert', async () => (await from.ctl('status')).nodes.some((node) => node.state === 'old_nodes'));
     }
     await assertUnharmed(life, from, before);
