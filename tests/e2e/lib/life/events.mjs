@@ -25,7 +25,7 @@ export const EVENTS = {
     'boot-old': { happen: bootOld, weight: () => 2, when: (life) => bootable(life).length > 0 },
     'boot-copy': { happen: bootCopy, when: hasSeveral },
     'rotate': { happen: rotate, when: always },
-    'retention': { happen: retain, early: true, when: (life) => !hasRetention(life) },
+    'retention': { happen: retain, early: true, when: always },
     'upgrade': { happen: upgrade, early: true, weight: () => 4, when: (life) => !isUpgraded(life) },
     'months': { happen: letMonthsPass, early: true, when: always },
 };

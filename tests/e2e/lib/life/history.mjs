@@ -37,22 +37,30 @@ export function keepArchive(life, machine) {
 const fillLog = (from) => run(program('holdfast-bench'), ['ledger', '--config', from.file('ctl.conf'), '--model', 'gpt-4o-mini',
     '--clients', '12', '--seconds', '2', '--warmup', '0'], { env: from.environment });
 
-/** Sets a retention on each machine, and waits until every node has trimmed its log. */
-export async function retain(life) {
-    const from = await signIn(life, life.anyMachine());
-    await until('a log that is long enough to be trimmed', async () => {
-        await fillLog(from);
-        const secondSegments = life.machines.map((machine) => Number(readdirSync(machine.file('data/node/log')).sort()[1]));
-        return (await from.ctl('status')).nodes.every((node) => node.last_index > Math.max(...secondSegments) + KEPT_ENTRIES);
-    }, { deadlineMs: 3000 * PATIENCE_S });
+async function setRetention(life, from) {
     for (const machine of life.machines) {
         appendFileSync(machine.file('node.conf'), '\n[log]\narchive = data/archive\nkeep_mb = 1\n');
         await machine.restart();
         await life.allWell(from);
     }
+}
+
+/** Sets a retention if there is none, and lets the log grow until every node has trimmed all that it has now. */
+export async function retain(life) {
+    const from = await signIn(life, life.anyMachine());
+    const nodes = async () => (await from.ctl('status')).nodes;
+    const present = Math.max(...(await nodes()).map((node) => node.last_index));
+    const nextSegmentOf = (machine) => readdirSync(machine.file('data/node/log')).sort().map(Number).find((first) => first > present);
+    await until('a log that is long enough to be trimmed', async () => {
+        await fillLog(from);
+        return (await nodes()).every((node) => node.last_index > Math.max(...life.machines.map(nextSegmentOf)) + KEPT_ENTRIES);
+    }, { deadlineMs: 3000 * PATIENCE_S });
+    if (!hasRetention(life)) {
+        await setRetention(life, from);
+    }
     await until('every node to trim its log', async () => {
         life.books.enter(await from.callWith(life.key)); // A node trims only after a further checkpoint.
-        return (await from.ctl('status')).nodes.every((node) => node.first_index > 1);
+        return (await nodes()).every((node) => node.first_index > present);
     }, { ...PATIENTLY, everyMs: 1500 });
     await awaitHistory(life, from);
 }
@@ -95,14 +103,35 @@ export async function awaitHistory(life, from) {
     assert.fail(`status still names a last copy after ${COPIES_MAX} of its advices`);
 }
 
-/** Returns the report of an audit from entry 1 on this machine, or null if its log and the archives do not reach there. */
-export async function auditFromEntry1(life, machine) {
-    for (const archive of [[], ...life.keptArchives.map((folder) => ['--archive', folder])]) {
-        const { status, json, stderr } = await machine.type(['replay', ...archive], { check: false });
-        if (json.reason !== 'missing_history') {
-            assert.equal(status, 0, `the audit of ${machine.name} ${archive.join(' ')}: ${stderr}${JSON.stringify(json)}`);
-            return json;
-        }
+/** Returns the report of a replay, or null if it lacks entries. */
+async function audit(machine, words) {
+    const { status, json, stderr } = await machine.type(['replay', ...words], { check: false });
+    if (json.reason === 'missing_history') {
+        return null;
     }
-    return null;
+    assert.equal(status, 0, `the audit of ${machine.name} ${words.join(' ')}: ${stderr}${JSON.stringify(json)}`);
+    return json;
 }
+
+/** Returns the report of an audit from entry 1 on this machine, or null if its log and the archives do not reach there. */
+export async function auditFromEntry1(life, machine, words = []) {
+    let report = await audit(machine, words);
+    for (const archive of life.keptArchives) {
+        report ??= await audit(machine, [...words, '--archive', archive]);
+    }
+    return report;
+}
+
+/** An audit reads one archive. So a new cluster begins with an audited backup, at which later audits can begin. */
+export async function auditFirstBackup(life, machine) {
+    life.firstBackup = null;
+    if (life.keptArchives.length === 0 || life.hasLostHistory) {
+        return;
+    }
+    const { directory } = await machine.ctl('backup', '--to', join(life.folder, `first-backup-${life.story.length}`));
+    const report = await auditFromEntry1(life, machine, ['--data', directory]);
+    assert.ok(report, 'the first backup cannot be audited from entry 1');
+    life.firstBackup = ['--from-backup', directory, '--expect-digest', report.digest];
+}
+
+export const auditFromFirstBackup = (life, machine) => life.firstBackup && audit(machine, life.firstBackup);

@@ -24,6 +24,8 @@ export class Life {
     backups = [];
     /** The archives of the clusters before a restore or a survivor. */
     keptArchives = [];
+    /** The options that let an audit begin at the present cluster's first backup. */
+    firstBackup = null;
     /** What has happened, a line for each event. */
     story = [];
     hasRotatedToken = false;

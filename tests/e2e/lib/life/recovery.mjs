@@ -7,7 +7,7 @@ import { GUIDE } from '../grown.mjs';
 import { until } from '../wait.mjs';
 import { callEach } from './checks.mjs';
 import { section } from './commands.mjs';
-import { auditFromEntry1, keepArchive, nameNewArchive } from './history.mjs';
+import { auditFirstBackup, auditFromEntry1, keepArchive, nameNewArchive } from './history.mjs';
 import { todaysPrograms } from './time.mjs';
 import { signIn } from './token.mjs';
 
@@ -62,6 +62,7 @@ export async function restore(life) {
         await machine.ctl('cluster', 'upgrade');
     }
     await machine.ctl(...command('outbox resume'));
+    await auditFirstBackup(life, machine);
 }
 
 /** All machines but one are lost. That one may have been off for the last calls. */
@@ -85,4 +86,5 @@ export async function survive(life) {
     goOn(life, survivor, 'survivor', remains);
     await signIn(life, survivor);
     await survivor.ctl(...command('outbox resume'));
+    await auditFirstBackup(life, survivor);
 }
