@@ -2,26 +2,11 @@
 #include "proto/client/survey_history.h"
 
 #include "proto/client/survey_last_copy.h"
+#include "proto/client/survey_members.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/param.h>
-
-struct members {
-    const struct survey_node *node[LEDGER_NODES_MAX];
-    unsigned n;
-};
-
-/* Without a leader's list, every node counts. */
-static struct members members_of(const struct survey_node *nodes, unsigned n)
-{
-    const struct survey_node *leader = survey_leader(nodes, n);
-    struct members m = {0};
-    for (unsigned i = 0; i < n; i++)
-        if (!leader || leader->n_members == 0 || survey_member_of(leader, nodes[i].id))
-            m.node[m.n++] = &nodes[i];
-    return m;
-}
 
 static bool will_fetch(const struct survey_log *log, uint64_t oldest)
 {
@@ -30,7 +15,7 @@ static bool will_fetch(const struct survey_log *log, uint64_t oldest)
 
 struct survey_history survey_history_of(const struct survey_node *nodes, unsigned n)
 {
-    const struct members m = members_of(nodes, n);
+    const struct survey_members m = survey_members_of(nodes, n);
     struct survey_history h = {.complete = true};
     for (unsigned i = 0; i < m.n; i++) {
         const struct survey_log *log = &m.node[i]->log;
@@ -46,13 +31,14 @@ struct survey_history survey_history_of(const struct survey_node *nodes, unsigne
         if (!node->reachable || node->log.archive.unread || will_fetch(&node->log, h.first))
             h.complete = false;
     }
-    if (survey_last_copy_of(m.node, m.n).holder != NULL)
+    if (survey_last_copy_of(nodes, n).holder != NULL)
         h.complete = false;
     return h;
 }
 
 /* Adds a line if another member is going to fetch the oldest part of the only log that has it. */
-static void add_awaited_copy(struct attention_list *list, const struct members *m, uint64_t oldest)
+static void add_awaited_copy(struct attention_list *list, const struct survey_members *m,
+                             uint64_t oldest)
 {
     uint64_t second = UINT64_MAX;
     unsigned holder = 0;
@@ -77,13 +63,13 @@ static void add_awaited_copy(struct attention_list *list, const struct members *
 
 void survey_history_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n)
 {
-    const struct members m = members_of(nodes, n);
+    const struct survey_members m = survey_members_of(nodes, n);
     const struct survey_history h = survey_history_of(nodes, n);
-    const struct survey_last_copy part = survey_last_copy_of(m.node, m.n);
+    const struct survey_last_copy part = survey_last_copy_of(nodes, n);
     /* These lines have one subject, so the first one counts. Nobody fetches an archived part. */
     if (h.copies == 1 && (part.holder == NULL || part.first >= h.first))
         add_awaited_copy(list, &m, h.first);
-    if (part.holder != NULL)
+    if (part.is_fault)
         survey_last_copy_line(list, &part);
     for (unsigned i = 0; i < m.n; i++) {
         char id[16];

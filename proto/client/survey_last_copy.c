@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/survey_last_copy.h"
 
+#include "proto/client/survey_members.h"
 #include "proto/printed.h"
 
 #include <inttypes.h>
@@ -22,12 +23,18 @@ static bool has_entry(const struct survey_log *log, uint64_t index)
     return index >= log->first || (index >= log->archive.first && index <= log->archive.last);
 }
 
+/* Otherwise the node deletes its old entries on purpose. */
+static bool keeps_history(const struct survey_log *log)
+{
+    return !log->trims || has_archive(log);
+}
+
 /* Returns the next entry after `index` at which a copy begins or has ended, or UINT64_MAX. */
-static uint64_t next_change(const struct survey_node *const *members, unsigned n, uint64_t index)
+static uint64_t next_change(const struct survey_members *m, uint64_t index)
 {
     uint64_t next = UINT64_MAX;
-    for (unsigned i = 0; i < n; i++) {
-        const struct survey_log *log = &members[i]->log;
+    for (unsigned i = 0; i < m->n; i++) {
+        const struct survey_log *log = &m->node[i]->log;
         const uint64_t changes[] = {log->first, log->archive.first, log->archive.last + 1};
         for (size_t k = 0; k < sizeof changes / sizeof *changes; k++)
             if (changes[k] > index && changes[k] < next)
@@ -37,46 +44,47 @@ static uint64_t next_change(const struct survey_node *const *members, unsigned n
 }
 
 /* Returns the member that alone has this entry and means to keep it, or NULL. */
-static const struct survey_node *sole_keeper(const struct survey_node *const *members, unsigned n,
-                                             uint64_t index)
+static const struct survey_node *sole_keeper(const struct survey_members *m, uint64_t index)
 {
     const struct survey_node *holder = NULL;
-    for (unsigned i = 0; i < n; i++) {
-        if (!has_entry(&members[i]->log, index))
+    for (unsigned i = 0; i < m->n; i++) {
+        if (!has_entry(&m->node[i]->log, index))
             continue;
         if (holder != NULL)
             return NULL;
-        holder = members[i];
+        holder = m->node[i];
     }
-    if (holder != NULL && holder->log.trims && !has_archive(&holder->log))
+    if (holder != NULL && !keeps_history(&holder->log))
         return NULL;
     return holder;
 }
 
-static const struct survey_node *choose_taker(const struct survey_node *const *members, unsigned n,
-                                              const struct survey_node *holder)
+static void choose_taker(const struct survey_members *m, struct survey_last_copy *part)
 {
-    const struct survey_node *taker = NULL;
-    for (unsigned i = 0; i < n; i++)
-        if (members[i] != holder &&
-            (taker == NULL || (!has_archive(&taker->log) && has_archive(&members[i]->log))))
-            taker = members[i];
-    return taker;
+    for (unsigned i = 0; i < m->n; i++) {
+        const struct survey_node *node = m->node[i];
+        if (node == part->holder)
+            continue;
+        if (part->taker == NULL || (!has_archive(&part->taker->log) && has_archive(&node->log)))
+            part->taker = node;
+        part->is_fault = part->is_fault || keeps_history(&node->log);
+    }
 }
 
-struct survey_last_copy survey_last_copy_of(const struct survey_node *const *members, unsigned n)
+struct survey_last_copy survey_last_copy_of(const struct survey_node *nodes, unsigned n)
 {
+    const struct survey_members m = survey_members_of(nodes, n);
     struct survey_last_copy part = {0};
-    if (n < 2)
+    if (m.n < 2)
         return part;
-    for (unsigned i = 0; i < n; i++)
-        if (!is_known(&members[i]->log))
+    for (unsigned i = 0; i < m.n; i++)
+        if (!is_known(&m.node[i]->log))
             return part;
-    for (uint64_t at = 1; at != UINT64_MAX; at = next_change(members, n, at)) {
-        const struct survey_node *holder = sole_keeper(members, n, at);
+    for (uint64_t at = 1; at != UINT64_MAX; at = next_change(&m, at)) {
+        const struct survey_node *holder = sole_keeper(&m, at);
         if (part.holder != NULL && holder != part.holder) {
             part.last = at - 1;
-            part.taker = choose_taker(members, n, part.holder);
+            choose_taker(&m, &part);
             break;
         }
         if (part.holder == NULL)

@@ -130,14 +130,22 @@ test('F87_nodes_without_room_for_the_history_vote_and_status_names_the_only_copy
 
 test('F94_under_a_retention_status_says_how_to_copy_the_only_log', async (t) => {
     const cluster = await seededByOld(t, [2, 3]);
+    configure(cluster, 1, '[log]\narchive = archive-1');
     for (const n of NODES) {
-        configure(cluster, n, `[log]\narchive = archive-${n}\nkeep_hours = 72`);
+        configure(cluster, n, '[log]\nkeep_hours = 72\ntrim_unarchived = true');
         await upgrade(cluster, n);
     }
-    await cluster.ctl('status', '--strict', '--wait', '25');
+    const chosen = await cluster.ctl('status', '--strict', '--wait', '25');
+    const line = `Only node 1 has the log entries 1 to ${chosen.nodes[1].first_index - 1}.`;
+    assert.deepEqual(warnings(chosen), [], 'the others are set to keep no copy');
     const { status, json } = await cluster.tryCtl('status', '--history');
-    assert.deepEqual([status, warnings(json)], [4, [`Only node 1 has the log entries 1 to ${json.nodes[1].first_index - 1}.`]]);
-    assert.match(json.attention.find(({ kind }) => kind === 'history').advice, /^Back up node 1, and copy the backup's folder 'log' to the machine of node 2\./);
+    assert.deepEqual([status, warnings(json)], [4, [line]]);
+
+    configure(cluster, 2, '[log]\narchive = archive-2');
+    await upgrade(cluster, 2);
+    const wanted = await until('a warning', async () => (await cluster.ctl('status', '--wait', '25')).attention.find(({ kind }) => kind === 'history'));
+    assert.equal(wanted.text, line);
+    assert.match(wanted.advice, /^Back up node 1, and copy the backup's folder 'log' to the machine of node 2\./);
     const backup = join(temporary(t), 'backup');
     await succeeds(cluster.ledger('backup', 1, '--to', backup));
     await cluster.endNode(2);

@@ -6,6 +6,7 @@
 #include "proto/base/format.h"
 #include "proto/base/terminal.h"
 #include "proto/budget.h"
+#include "proto/client/survey_last_copy.h"
 #include "proto/printed.h"
 
 #include <stdlib.h>
@@ -96,6 +97,18 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
     attention_date(list, &of_leader, base_wall_us());
     attention_sort(list);
     attention_close(&of_leader);
+}
+
+void ctl_attention_add_last_copy(struct ctl *c, const struct survey_node *nodes,
+                                 struct attention_list *list)
+{
+    const struct survey_last_copy part = survey_last_copy_of(nodes, c->conf.ledger.cluster.n_nodes);
+    const struct attention_list no_earlier = {0};
+    if (part.holder == NULL)
+        return;
+    survey_last_copy_line(list, &part);
+    attention_date(list, &no_earlier, base_wall_us());
+    attention_sort(list);
 }
 
 /* Returns whether an edge reports a fault of its own, or the leader does not say. */

@@ -12,6 +12,9 @@
  * that has just left another query unanswered is not asked. */
 void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool leader_answers,
                        const struct net_expiry *expiry, struct attention_list *list);
+/* For `status --history`: names a last copy of the history, also one that is no fault. */
+void ctl_attention_add_last_copy(struct ctl *c, const struct survey_node *nodes,
+                                 struct attention_list *list);
 /* Returns whether the list fails `status --check`. Notices do not. Nor does the line of a silent
  * edge, because an autoscaler deletes machines every day. */
 bool ctl_attention_fails_check(struct ctl *c, const struct attention_list *list);

@@ -298,8 +298,10 @@ static int status(void *ctx, const struct args *a)
         well = judge(c, nodes, leader, ctl_courier_unwell(c, &courier), health, unwell);
         ctl_attention_ask(c, nodes, courier.state != 0, &expiry, &attention);
         passes = (well || !strict) && (!whole_list || !ctl_attention_fails_check(c, &attention));
-        if (args_given(a, "history"))
+        if (args_given(a, "history")) {
             passes = passes && survey_history_of(nodes, c->conf.ledger.cluster.n_nodes).complete;
+            ctl_attention_add_last_copy(c, nodes, &attention);
+        }
         if ((leader && passes) || base_mono_ms() >= until_ms)
             break;
         attention_close(&attention);
