@@ -118,6 +118,9 @@ int daily_audit(struct daily_job *j, struct daily_audit *out, struct store_why *
 {
     *out = (struct daily_audit){0};
     int rv = from_best_start(j, out, why);
+    /* Replay reports a damaged file just as it reports drift, and a run rereads only some files. */
+    if (rv == -EBADMSG && daily_log_reread(j, why) != 0)
+        return -EUCLEAN;
     if (rv == -EBADMSG && j->clears_drift) {
         out->accepted = true;
         rv = from_itself(j, out, why);

@@ -76,6 +76,9 @@ void daily_forks_find(struct daily_job *j);
 enum daily_descent { DAILY_CONTINUED, DAILY_FORKED, DAILY_UNDECIDED };
 /* Tells whether the node's log continues the backup. Call it when j->fresh is taken. */
 enum daily_descent daily_log_descent(const struct daily_job *j, const struct daily_backup *b);
+/* Reads the whole log of j->fresh. -EUCLEAN: a file is damaged. The next run then rereads that file
+ * first, and so does not share it. */
+int daily_log_reread(struct daily_job *j, struct store_why *why);
 /* Sets j->shared and j->log_bytes. It tries a hard link in the folder `scratch`. The caller holds
  * the log against trimming. */
 int daily_log_plan(struct daily_job *j, const char *scratch, struct store_why *why);

@@ -191,6 +191,23 @@ bool daily_log_reaches(struct daily_job *j, uint64_t first)
     return false;
 }
 
+int daily_log_reread(struct daily_job *j, struct store_why *why)
+{
+    struct archive *a = NULL;
+    struct store_why cause;
+    int rv = open_log_of(&j->fresh, &a, &cause);
+    for (unsigned i = 0; rv == 0 && i < archive_files(a); i++) {
+        const struct log_file_facts *f = archive_facts(a, i);
+        rv = reread(a, f->first, f->last, &cause);
+        if (rv)
+            j->record.verified = (int64_t)f->first - 1;
+    }
+    archive_close(a);
+    if (rv)
+        return store_why_set(why, -EUCLEAN, "the backup's log is damaged: %s", cause.text);
+    return 0;
+}
+
 static bool has_last_entry(struct archive *a, const struct daily_backup *old)
 {
     struct log_page page;
