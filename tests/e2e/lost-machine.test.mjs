@@ -51,7 +51,9 @@ test('F93 the key of the client CA replaces a lost operator token', async (t) =>
     await cluster.startEdge(1);
     assert.deepEqual(await lines('stale_token'), []);
     await cluster.ctl('token', 'rotate', '--out', file('lost.token'));
-    assert.match((await lines('stale_token'))[0].advice, /holdfastctl token reset/);
+    const [stale] = await lines('stale_token');
+    assert.match(stale.advice, /holdfastctl token reset/);
+    assert.doesNotMatch(stale.since, /^1970/);
     assert.equal((await cluster.tryCtl('status', '--check', '--wait', '20')).status, 0);
 
     const safe = temporary(t), foreign = temporary(t);

@@ -47,9 +47,10 @@ static int read_lines(struct ctl *c, struct attention_list *list)
 static void add_stale_token(struct ctl *c, struct attention_list *list)
 {
     if (c->token_file == NULL && ctl_probe(c, PROTO_QUERY_whoami) == CTL_REFUSED)
-        attention_say(list, ATTENTION_stale_token, "", 0,
+        attention_say(list, ATTENTION_stale_token, "", base_wall_us(),
                       "Copy the present token from the machine that has it. If it is lost, run "
-                      "'holdfastctl token reset --out new.token' where client-ca.key is.",
+                      "'holdfastctl token reset --out new.token' where client-ca.key is. Then "
+                      "copy new.token over operator.token on every machine.",
                       "This machine's operator token is stale: the ledger refuses %s.",
                       c->conf.token_file);
     c->error[0] = c->code[0] = '\0';
