@@ -104,8 +104,8 @@ static void advise(const struct refused_edge *edge, char *out, size_t size)
     else
         (void)snprintf(out, size,
                        "Copy /etc/holdfast/cluster.conf from a node of this cluster to the edge, "
-                       "and run 'systemctl restart holdfast-edge' there. If it belongs to a test "
-                       "copy, stop it.");
+                       "and run 'systemctl restart holdfast-edge' there. If it belongs to an old "
+                       "machine or a test copy, stop it instead.");
 }
 
 void refused_edges_lines(struct attention_list *lines, const struct refused_edges *list)

@@ -34,15 +34,24 @@ struct refused_edges survey_refused_edges(const struct survey_node *nodes, unsig
     return all;
 }
 
+static const char *node_advice(const struct survey_node *node, const struct survey_health *health)
+{
+    if (strcmp(health->word, "unreachable") != 0)
+        return "The manual's page Troubleshooting has the steps for this state.";
+    if (strstr(node->detail, "another cluster"))
+        return "Another cluster answers at its address. After a restore or 'setup --survivor', "
+               "turn the old machines off, and give added edges the new cluster.conf. Otherwise "
+               "check the UUID and the addresses in cluster.conf.";
+    return "Start the node, or check the network to it. If its machine is lost, replace it as the "
+           "manual's page Three machines says.";
+}
+
 static void add_node(struct attention_list *list, const struct survey_node *node,
                      const struct survey_health *health)
 {
     char id[16];
-    const char *advice = "The manual's page Troubleshooting has the steps for this state.";
+    const char *advice = node_advice(node, health);
     (void)snprintf(id, sizeof id, "%u", (unsigned)node->id);
-    if (strcmp(health->word, "unreachable") == 0)
-        advice = "Start the node, or check the network to it. If its machine is lost, replace it "
-                 "as the manual's page Three machines says.";
     if (!survey_is_well(health))
         attention_say(list, ATTENTION_node, id, 0, advice, "Node %s is %s: %s.", id, health->word,
                       health->text);
