@@ -86,7 +86,9 @@ test('F86_a_grown_cluster_shares_its_CAs_and_moves', async (t) => {
         await Promise.all(three.map(cutPower));
         await first.shell('mv machine-2 old-folder && rm -r machine-3');
         for (const machine of three) {
-            await type(three, beforeRestart(GUIDE, 'Move all machines'), machine);
+            const said = await type(three, beforeRestart(GUIDE, 'Move all machines'), machine);
+            assert.match(said, /Repeat this command/);
+            assert.doesNotMatch(said, /--join/);
         }
         await serveAfterARestart();
         assert.ok(certificateIn(third.dir, 'edge-3-web.crt').checkHost('llm.example.test'));

@@ -390,6 +390,8 @@ static void report_steps(struct grow *g)
 {
     struct ctl *c = g->c;
     const bool has_grown = g->before.n_nodes > 1, shares = args_given(g->a, "share-ca");
+    const bool only_moves = all_nodes_move(g) && g->plan.nodes <= g->before.n_nodes;
+    const bool joins = !only_moves, may_replace = has_grown && joins;
     const struct disk_path reminder =
         disk_format("Copy %s/certs/*-ca.key to a safe place, or repeat this with --share-ca. "
                     "Without these keys, no other machine can replace a lost one",
@@ -398,14 +400,16 @@ static void report_steps(struct grow *g)
         bool applies;
         const char *text;
     } steps[] = {
-        {true, "Copy each folder to its machine. It has secrets"},
-        {yyjson_mut_arr_size(g->not_copied) > 0, "Also bring the files under not_copied"},
-        {true, "There, one machine at a time: sudo holdfastctl setup --join FOLDER"},
+        {only_moves, "Repeat this command and the restart on each machine. None needs a folder"},
+        {joins, "Copy each folder to its machine. It has secrets"},
+        {joins && yyjson_mut_arr_size(g->not_copied) > 0, "Also bring the files under not_copied"},
+        {joins, "There, one machine at a time: sudo holdfastctl setup --join FOLDER"},
         {g->edge.proxied, "This edge stays behind its proxy, which does not know the new edges. To "
                           "give each a proxy, repeat 'holdfastctl expose' there"},
-        {has_grown, "Add --seed where a machine replaces a lost one"},
-        {has_grown && shares, "A machine that has joined needs its folder only to get the CA keys"},
-        {has_grown && !shares, "A machine that has joined needs no folder"},
+        {may_replace, "Add --seed where a machine replaces a lost one"},
+        {may_replace && shares,
+         "A machine that has joined needs its folder only to get the CA keys"},
+        {may_replace && !shares, "A machine that has joined needs no folder"},
         {true, "Delete all copies of the folders"},
         {!shares, reminder.text},
     };

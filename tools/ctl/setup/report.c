@@ -158,6 +158,13 @@ static void add_clients(struct setup *s, const struct setup_stands *t)
     add_agents(s, t, key, ca.text);
 }
 
+static void add_uuid_notice(struct setup *s, yyjson_mut_val *notices)
+{
+    add_line(s->c, notices,
+             "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart it.",
+             s->place.dir);
+}
+
 static void add_survivor_notices(struct setup *s, yyjson_mut_val *notices)
 {
     struct ctl *c = s->c;
@@ -169,9 +176,7 @@ static void add_survivor_notices(struct setup *s, yyjson_mut_val *notices)
              "What only the other nodes had stored is lost: later calls are not charged, and keys "
              "that were revoked later work again.");
     add_line(c, notices, "The old data stay in %s.", setup_text(facts, "old_data"));
-    add_line(c, notices,
-             "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart it.",
-             s->place.dir);
+    add_uuid_notice(s, notices);
     if (yyjson_mut_get_bool(yyjson_mut_obj_get(facts, "needs_new_archive")))
         add_line(c, notices,
                  "Name a new archive in node.conf, and restart the node. Keep the old one.");
@@ -195,6 +200,7 @@ static void add_restore_notices(struct setup *s, yyjson_mut_val *notices)
                  "This machine lacks the old one's address, so Holdfast listens on 127.0.0.1. To "
                  "serve other machines, run 'holdfastctl grow' with --open-edge, or: %s",
                  place_command(&s->place, "expose --host NAME").text);
+    add_uuid_notice(s, notices);
     add_line(
         c, notices,
         "Keys, tokens and members that were revoked after the backup work: revoke them again.");
