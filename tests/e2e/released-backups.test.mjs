@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// F87: holdfast-replay reads the backup of every release (tests/released), and begins at it.
+// F87: holdfast-replay reads the backup of every release (tests/released), and begins at it. `setup` restores it.
 import assert from 'node:assert/strict';
 import { chmodSync, copyFileSync, existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,11 +7,13 @@ import test from 'node:test';
 import { program, root } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { differences, oldPrograms, openFixture } from './lib/released.mjs';
+import { FREE_PORTS, Machine } from './lib/set-up.mjs';
 
 const RELEASES = readFileSync(join(root, 'tests/released/releases.txt'), 'utf8').trim().split('\n');
 const [FIRST, ...LATER] = RELEASES;
 /** Auditors keep digests, so this one must never change. */
 const PINNED = { release: '671ea86', digest: '1644:8e30e9bb39a333d6b80f5a99ee281a44acc56bcff1f56065037d1492d7632e81' };
+const SECRETS = ['operator.token', 'vault.key', 'providers.key', 'edit.token'];
 const AS_STRANGER = process.getuid() === 0 && mapsOtherUsers() ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : [];
 
 function mapsOtherUsers() {
@@ -44,6 +46,20 @@ for (const release of RELEASES) {
         assert.ok(report.records > 100);
         assert.equal(report.reports.result, existsSync(join(backup, 'usage')) ? 'equal' : 'not_checked');
         assert.deepEqual(changeTimes(backup), before);
+    });
+
+    test(`F93_setup_restores_the_backup_of_${release}`, async (t) => {
+        const { cluster, stored } = await openFixture(t, release);
+        const machine = new Machine(t, cluster.providerUrl);
+        oldPrograms(FIRST); // `migrate` finds them by itself.
+        await machine.setup(...FREE_PORTS);
+        await machine.shell('rm -r holdfast/data/node');
+        for (const name of SECRETS.filter((one) => existsSync(join(cluster.dir, one)))) {
+            copyFileSync(join(cluster.dir, name), machine.file(name));
+        }
+        await machine.start('setup', '--run', '--restore', join(cluster.dir, 'backup')).waitLine(/runs until/);
+        const listed = (await machine.ctl('org', 'list')).orgs.map((one) => one.org);
+        assert.deepEqual(Object.values(stored.orgs).filter((org) => !listed.includes(org)), []);
     });
 }
 
