@@ -17,9 +17,12 @@ struct peer {
     struct gossip_link link;
     char learned[PUMP_ADDRESS_MAX]; /* its address in the log; "": it is in our configuration */
     uint64_t named;                 /* peers.turn when the log named it last */
+    int64_t asked_us;               /* when our last gossip was sent, or earlier */
+    bool is_foreign;                /* The open connection has answered, but not with gossip. */
     /* Of the last answer to our gossip. They outlast the connection. */
     struct roster_claim claim;
     uint64_t process, answered_ms;
+    int64_t alive_us;
 };
 
 struct peers {
@@ -66,6 +69,8 @@ void peers_redial(struct peers *p, uint64_t id)
 static void on_open(void *ctx, struct net_conn *c)
 {
     struct peer *q = ctx;
+    q->asked_us = base_wall_us();
+    q->is_foreign = false;
     gossip_link_open(&q->link, q->peers->config.gossip, q->peers->config.client_ring, c);
     base_log(BASE_LOG_INFO, "peer connected", BASE_I("node", q->id), NULL);
 }
@@ -90,6 +95,14 @@ uint64_t peers_answered_ms(struct peers *p, uint64_t id)
     return q->answered_ms;
 }
 
+int64_t peers_alive_us(struct peers *p, uint64_t id)
+{
+    const struct peer *q = find(p, id);
+    if (!q || q->process == 0)
+        return 0;
+    return q->alive_us;
+}
+
 bool peers_has_process(const struct peers *p, uint64_t process)
 {
     for (unsigned i = 0; process != 0 && i < p->n; i++)
@@ -103,7 +116,10 @@ static bool take_answer(struct peer *q, struct net_conn *c, const struct net_fra
 {
     const struct peers_config *config = &q->peers->config;
     struct gossip_message answer;
-    if (c != q->link.conn || !gossip_decode(f->bytes, f->len, &answer))
+    if (c != q->link.conn)
+        return true;
+    q->is_foreign = !gossip_decode(f->bytes, f->len, &answer);
+    if (q->is_foreign)
         return true;
     if (!config->believes(config->ctx, &answer))
         return false;
@@ -113,6 +129,7 @@ static bool take_answer(struct peer *q, struct net_conn *c, const struct net_fra
     q->claim = answer.sender;
     q->process = answer.process;
     q->answered_ms = base_mono_ms();
+    q->alive_us = q->asked_us;
     return true;
 }
 
@@ -236,6 +253,14 @@ void peers_learn(struct peers *p, uint64_t id, const char *address)
                  BASE_S("address", address), NULL);
 }
 
+/* Another cluster may answer at the address that a node has left, as when a restore is rehearsed on
+ * its old machine. While that connection is open, the node's new address is not dialled. */
+static bool is_misled(const struct peer *q, const char *announced)
+{
+    return q->is_foreign && q->link.conn && announced[0] &&
+           strcmp(announced, net_dialer_address(q->dialer)) != 0;
+}
+
 void peers_gossip(struct peers *p, const struct roster *roster, uint64_t self)
 {
     for (const struct roster_row *row = roster->row; row < roster->row + roster->n; row++)
@@ -246,10 +271,10 @@ void peers_gossip(struct peers *p, const struct roster *roster, uint64_t self)
         net_dialer_announce(q->dialer, claim->peer);
         if (roster_outranks(roster, &q->claim))
             q->process = 0;
-        if (gossip_link_is_outdated(&q->link))
+        if (gossip_link_is_outdated(&q->link) || is_misled(q, claim->peer))
             net_dialer_redial(q->dialer);
-        else
-            (void)gossip_link_ask(&q->link);
+        else if (gossip_link_ask(&q->link))
+            q->asked_us = base_wall_us();
     }
 }
 

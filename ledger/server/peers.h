@@ -78,6 +78,9 @@ void peers_gossip(struct peers *p, const struct roster *roster, uint64_t self);
 bool peers_has_process(const struct peers *p, uint64_t process);
 /* Returns when the peer has last answered our gossip, in base_mono_ms; or 0. */
 uint64_t peers_answered_ms(struct peers *p, uint64_t id);
+/* Returns when the last gossip was sent that the peer has answered, in base_wall_us; or 0. The time
+ * of the answer would be too late, if this machine was suspended in between. */
+int64_t peers_alive_us(struct peers *p, uint64_t id);
 /* Two machines that claim to be this node, as a peer reports them; or "". */
 const char *peers_rivals(const struct peers *p);
 /* Closes a connection that may be dead, and dials again. After a network partition TCP alone could

@@ -119,6 +119,14 @@ static bool is_machine_of_member(const struct server *s, uint64_t id, const char
            proto_str_eq(notice->peer, proto_str_of(address));
 }
 
+/* A node that still ran after the successor was made has not been replaced by it. Only a UUID of
+ * version 7 tells that time. */
+static bool has_outlived(const struct server *s, uint64_t id, const struct proto_uuid *successor)
+{
+    const bool has_time = successor->b[6] >> 4 == 7;
+    return has_time && peers_alive_us(s->peers, id) / 1000 > proto_uuid_time_ms(successor);
+}
+
 void retirement_on_answer(void *ctx, uint64_t id, const char *address, const struct net_frame *f)
 {
     struct server *s = ctx;
@@ -128,7 +136,7 @@ void retirement_on_answer(void *ctx, uint64_t id, const char *address, const str
     if (s->node.failed || s->ended || !decode(f, &notice) ||
         !proto_uuid_eq(&notice.former, &s->node.config->cluster.uuid))
         return;
-    if (!is_machine_of_member(s, id, address, &notice)) {
+    if (!is_machine_of_member(s, id, address, &notice) || has_outlived(s, id, &notice.successor)) {
         base_log_seldom(BASE_LOG_WARN, "retirement_ignored", address, BASE_I("node", id), NULL);
         return;
     }

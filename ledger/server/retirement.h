@@ -9,7 +9,8 @@
  * A notice is only ever an answer, and nobody passes it on. So it comes from an address that the
  * old node has dialled, with the certificate of the node that it expects there. That node must be a
  * member, and must not have moved since. A rehearsal on a spare, removed or replaced machine
- * therefore retires nobody. To forge a notice takes a member's key, which can also forge votes.
+ * therefore retires nobody. Nor does one that takes the address of a member which the old node has
+ * heard since that restore. To forge a notice takes a member's key, which can also forge votes.
  */
 #ifndef HOLDFAST_LEDGER_SERVER_RETIREMENT_H
 #define HOLDFAST_LEDGER_SERVER_RETIREMENT_H

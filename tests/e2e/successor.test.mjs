@@ -22,7 +22,7 @@ test('F93_a_restore_is_one_machine_and_then_grow', async (t) => {
     const mock = await startMock(t);
     const machines = [new Machine(t, mock), ...Array.from({ length: 7 }, () => new Machine(t, mock, {}))];
     const [first, second, replaced, replacement, restored, newFirst, newThird] = machines;
-    const backup = join(second.home, 'backup/2026-11-22'), production = [first, second, replacement];
+    const backup = join(second.home, 'backup/2026-11-22');
     await first.setup(...FREE_PORTS);
     await first.run();
     await follow(GUIDE, 'Grow from one to three', machines);
@@ -68,7 +68,19 @@ test('F93_a_restore_is_one_machine_and_then_grow', async (t) => {
         first.start('run');
         replacement.start('run');
         assert.equal((await first.ctl('status', '--strict', '--wait', '60')).cluster, oldUuid);
-        await Promise.all([replaced, ...production].map(cutPower));
+        await first.ctl('cluster', 'transfer', '--to', '3'); // Node 2 must leave the rehearsal to hear its leader.
+        await first.ctl('status', '--strict', '--wait', '60');
+    });
+
+    await t.test('nor when it takes the address of a member that has run since', async () => {
+        await Promise.all([replaced, replacement].map(cutPower));
+        await replaced.shell('sed -i s/127.0.0.3/127.0.0.4/ holdfast/*.conf');
+        replaced.start('run');
+        for (const machine of [first, second]) {
+            assert.match((await machine.started.at(-1).waitLine(/retirement_ignored.*127.0.0.4|this node is retired/))[0], /ignored/);
+        }
+        assert.equal(await callAt(first, 2), 200);
+        await Promise.all([replaced, first, second].map(cutPower));
     });
 
     await t.test('a machine without the old address serves on loopback, and grows', async () => {
