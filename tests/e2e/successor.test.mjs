@@ -69,7 +69,9 @@ test('F93_a_restore_is_one_machine_and_then_grow', async (t) => {
         replacement.start('run');
         assert.equal((await first.ctl('status', '--strict', '--wait', '60')).cluster, oldUuid);
         await first.ctl('cluster', 'transfer', '--to', '3'); // Node 2 must leave the rehearsal to hear its leader.
-        await first.ctl('status', '--strict', '--wait', '60');
+        for (const machine of [first, second]) {
+            await machine.started.at(-1).waitLine(/"event":"role".*"leader":3/);
+        }
     });
 
     await t.test('nor when it takes the address of a member that has run since', async () => {
@@ -79,7 +81,7 @@ test('F93_a_restore_is_one_machine_and_then_grow', async (t) => {
         for (const machine of [first, second]) {
             assert.match((await machine.started.at(-1).waitLine(/retirement_ignored.*127.0.0.4|this node is retired/))[0], /ignored/);
         }
-        assert.equal(await callAt(first, 2), 200);
+        assert.equal((await first.ctl('status', '--wait', '60')).cluster, oldUuid); // The two elect a leader.
         await Promise.all([replaced, first, second].map(cutPower));
     });
 
