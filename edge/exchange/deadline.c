@@ -76,16 +76,15 @@ static enum exchange_state stop_at_deadline(struct edge_exchange *x)
 /* Nobody waits for this call, and its provider seems dead. So it must not hold money for an hour. */
 static bool is_abandoned(const struct edge_exchange *x)
 {
-    return x->reply.lingers &&
+    return exchange_lingers(x) &&
            fetch_silent_ms(x->reply.fetch) >= server_of(x)->request_timeout_ms + FETCH_LATE_MS;
 }
 
 static enum exchange_state abandon(struct edge_exchange *x)
 {
     x->reply.fetch->timed_out = true;
-    const enum exchange_state next = exchange_stop(x);
-    x->reply.left = false; /* The provider has failed, and is charged as if it had broken off. */
-    return next;
+    exchange_note_close(x, EDGE_PROVIDER_ABANDONED);
+    return exchange_stop(x);
 }
 
 enum exchange_state exchange_keep_deadline(struct edge_exchange *x)

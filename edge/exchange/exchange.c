@@ -246,6 +246,8 @@ static void end_call(struct edge_exchange *x, bool charged)
     x->reply.head_due_ms = 0;
     edge_metrics_call(x->ctx->metrics, x->request.route->provider, call_end(x),
                       exchange_now_us() - x->asked_us);
+    if (exchange_lingers(x))
+        x->ctx->n_lingering--;
     fetch_free(x->reply.fetch);
     x->reply.fetch = NULL;
     x->reply.ended_ms = uv_now(x->ctx->loop);
@@ -253,9 +255,6 @@ static void end_call(struct edge_exchange *x, bool charged)
     exchange_end_translation(x);
     exchange_forget_renewal(x);
     exchange_forget_extend(x);
-    if (x->reply.lingers)
-        x->ctx->n_lingering--;
-    x->reply.lingers = false;
 }
 
 static void move(struct edge_exchange *x, enum exchange_state next)

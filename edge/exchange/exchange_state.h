@@ -56,9 +56,9 @@ struct edge_exchange {
     struct edge_pieces
         pieces; /* if there are any, they are that body, and point into `forwarded` */
     struct proto_hash body_hash; /* of what is forwarded, if the provider's signature needs it */
-    struct base_buf tools;     /* of a request that has become a chat */
-    struct edge_losses losses; /* The translation has left these out of `forwarded`. */
-    bool wants_base64;         /* The vectors of a translated embedding are to be encoded so. */
+    struct base_buf tools;       /* of a request that has become a chat */
+    struct edge_losses losses;   /* The translation has left these out of `forwarded`. */
+    bool wants_base64;           /* The vectors of a translated embedding are to be encoded so. */
     struct edge_betas betas;
     struct edge_bound bound;
     struct edge_constraints constraints;
@@ -124,20 +124,28 @@ static inline struct edge_answer exchange_shown(const struct edge_exchange *x)
         .status = r->status,
         .reported_bytes = r->reported_bytes,
         .until_ms = r->ended_ms != 0 ? r->ended_ms : uv_now(x->ctx->loop),
+        .end = r->end,
         .running = r->fetch != NULL,
         .is_stream = r->mode == RELAY_STREAM,
         .is_error = r->mode == RELAY_ERROR,
         .passed = r->passed,
         .whole = r->whole,
         .stalled = r->client_is_slow || r->lacked_memory,
-        .deserted = r->deserted,
-        .dismissed = r->dismissed,
-        .left = r->left,
-        .cancelled = r->cancelled,
-        .given_up = r->given_up,
-        .past_hold = r->past_bound,
         .shut_down = x->plan.shut_down,
     };
+}
+
+/* Returns whether the call goes on without its client. */
+static inline bool exchange_lingers(const struct edge_exchange *x)
+{
+    return x->reply.fetch != NULL && x->reply.end.client != EDGE_CLIENT_WAITS;
+}
+
+/* Notes why the edge closes the call to the provider, unless that call has ended by itself. */
+static inline void exchange_note_close(struct edge_exchange *x, enum edge_provider_end how)
+{
+    if (x->reply.fetch->end == FETCH_RUNNING)
+        edge_end_note(&x->reply.end, (struct edge_end){.provider = how});
 }
 
 /* Of the request as it is read. A form's file is not in the call's body. */

@@ -27,13 +27,13 @@ static bool plan_reading(struct edge_exchange *x)
 void exchange_review_reading(struct edge_exchange *x)
 {
     const struct edge_try t = exchange_try(x);
-    if (x->reply.lingers && x->reply.reading.until_ms != 0 && edge_try_counted(&t) > 0)
+    if (exchange_lingers(x) && x->reply.reading.until_ms != 0 && edge_try_counted(&t) > 0)
         (void)plan_reading(x);
 }
 
 static bool has_read_enough(const struct edge_exchange *x)
 {
-    if (!x->reply.lingers)
+    if (!exchange_lingers(x))
         return false;
     const struct edge_answer a = exchange_shown(x);
     return edge_reading_is_over(&x->reply.reading, &x->bound, &a);
@@ -48,25 +48,23 @@ static bool has_place(const struct edge_exchange *x)
         return true;
     TAILQ_FOREACH(other, &x->ctx->exchanges, entry)
     {
-        n += other->reply.lingers && exchange_caller(other) == exchange_caller(x);
+        n += exchange_lingers(other) && exchange_caller(other) == exchange_caller(x);
     }
     return n < LINGERING_MAX;
 }
 
-/* False: too many do already. */
-static bool linger(struct edge_exchange *x)
+/* The call has no client from now on. It takes a place until it ends. */
+static void linger(struct edge_exchange *x, enum edge_client_end how)
 {
-    if (!has_place(x))
-        return false;
     x->ctx->n_lingering++;
-    x->reply.lingers = true;
-    return true;
+    edge_end_note(&x->reply.end, (struct edge_end){.client = how});
 }
 
 /* Completes the client's request now, which also frees its body: that was sent. */
 static void part(struct edge_exchange *x)
 {
-    if (x->request.call.stream || !x->reply.deserted) /* Otherwise a report is likely to come. */
+    const bool expects_report = !x->request.call.stream && edge_end_is_deserted(x->reply.end);
+    if (!expects_report)
         (void)exchange_count_late(x);
     x->finish = x->reply.began ? FINISH_BROKEN : FINISH_ERROR;
     x->hold.pending = x->plan.may_be_billed = true;
@@ -92,12 +90,13 @@ static bool can_cancel(const struct edge_exchange *x)
 
 enum exchange_state exchange_left(struct edge_exchange *x)
 {
-    if (x->reply.lingers || x->reply.meter.done)
+    if (exchange_lingers(x) || x->reply.meter.done)
         return x->state;
-    x->reply.deserted = true;
-    x->reply.cancelled = can_cancel(x);
-    if (x->reply.cancelled || !fetch_was_sent(x->reply.fetch) ||
-        (x->request.call.stream && !plan_reading(x)) || !linger(x))
+    const bool may_linger = fetch_was_sent(x->reply.fetch) && !can_cancel(x) && has_place(x);
+    linger(x, EDGE_CLIENT_LEFT);
+    if (can_cancel(x))
+        exchange_note_close(x, EDGE_PROVIDER_CANCELLED);
+    if (!may_linger || (x->request.call.stream && !plan_reading(x)))
         return exchange_stop(x);
     exchange_blame_client(x);
     if (fetch_body_sent(x->reply.fetch))
@@ -108,7 +107,8 @@ enum exchange_state exchange_left(struct edge_exchange *x)
 enum exchange_state exchange_shut_down(struct edge_exchange *x)
 {
     exchange_blame_shutdown(x);
-    x->reply.cancelled = can_cancel(x);
+    if (can_cancel(x))
+        exchange_note_close(x, EDGE_PROVIDER_CANCELLED);
     /* What waits for a moderator is lost. But a complete stream must not end well without it. */
     if (!x->reply.meter.done || x->client_gone)
         x->reply.review.due = false;
@@ -119,9 +119,9 @@ enum exchange_state exchange_shut_down(struct edge_exchange *x)
 static enum exchange_state dismiss(struct edge_exchange *x)
 {
     bool fails = x->state == EX_RELAY && x->reply.mode == RELAY_ERROR;
-    if (fails || x->reply.meter.done || !fetch_body_sent(x->reply.fetch) || !linger(x))
+    if (fails || x->reply.meter.done || !fetch_body_sent(x->reply.fetch) || !has_place(x))
         return exchange_stop(x);
-    x->reply.dismissed = true;
+    linger(x, EDGE_CLIENT_DISMISSED);
     part(x);
     return x->state;
 }
@@ -159,16 +159,17 @@ enum exchange_state exchange_watch(struct edge_exchange *x)
         exchange_drop_body(x); /* another try writes its own */
         x->reply.body_dropped = true;
     }
-    if (!x->reply.lingers && x->permit.barred != PROTO_OK && !x->reply.meter.done)
+    if (!exchange_lingers(x) && x->permit.barred != PROTO_OK && !x->reply.meter.done)
         return bar(x);
     exchange_watch_headers(x);
-    if (!x->reply.lingers && x->reply.fetch->timed_out)
+    if (!exchange_lingers(x) && x->reply.fetch->timed_out)
         return late(x);
-    if (x->reply.deserted && x->bound.host_cancels && x->reply.reading.until_ms == 0)
+    if (edge_end_is_deserted(x->reply.end) && x->bound.host_cancels &&
+        x->reply.reading.until_ms == 0)
         (void)plan_reading(x); /* The stream has named its host after the client has left. */
     if (has_read_enough(x))
         return exchange_stop(x);
-    if (!x->reply.lingers)
+    if (!exchange_lingers(x))
         exchange_ask_permit(x);
     const enum exchange_state next = exchange_keep_deadline(x);
     return next != x->state ? next : exchange_grow(x);

@@ -205,7 +205,7 @@ enum exchange_state exchange_stop(struct edge_exchange *x)
 {
     bool sent = x->reply.fetch->end == FETCH_COMPLETE || fetch_was_sent(x->reply.fetch);
     bool relays = x->state == EX_RELAY;
-    x->reply.left = x->reply.fetch->end == FETCH_RUNNING;
+    exchange_note_close(x, EDGE_PROVIDER_CLOSED);
     x->finish = x->reply.began ? FINISH_BROKEN : FINISH_ERROR;
     if (x->reply.meter.done)
         x->finish = FINISH_STREAM; /* only the end of the provider's answer was missing */
@@ -360,10 +360,11 @@ static enum exchange_state end_error(struct edge_exchange *x, bool complete)
 {
     bool costs = complete && error_costs(x);
     costs |= meter_error(x, edge_buf_str(&x->reply.answer));
-    x->reply.given_up = !costs && is_given_up(x);
-    costs |= x->reply.given_up;
-    x->reply.whole =
-        complete && !x->reply.given_up && !(shows_nothing(x) && x->reply.meter.generated);
+    const bool given_up = !costs && is_given_up(x);
+    if (given_up)
+        edge_end_note(&x->reply.end, (struct edge_end){.provider = EDGE_PROVIDER_GIVEN_UP});
+    costs |= given_up;
+    x->reply.whole = complete && !given_up && !(shows_nothing(x) && x->reply.meter.generated);
     x->finish = FINISH_ERROR;
     (void)exchange_translate_answer(x);         /* a proxy's error page passes as it is */
     if (complete && exchange_blames_gateway(x)) /* the client cannot mend it */
@@ -523,7 +524,7 @@ static bool on_event(void *arg, const char *data, size_t n)
 
 static enum exchange_state cut_at_hold(struct edge_exchange *x)
 {
-    x->reply.past_bound = true;
+    exchange_note_close(x, EDGE_PROVIDER_PAST_BOUND);
     edge_error_set(&x->error, 502, "provider_error", "output_above_bound",
                    "The provider does not keep to the output bound, so the answer ends here.");
     return exchange_cut(x);

@@ -24,24 +24,18 @@ struct exchange_reply {
     struct edge_translator *translator;   /* Makes a chat of the provider's stream; may be NULL. */
     struct edge_chat_reader *chat_reader; /* Makes the client's stream of a chat; may be NULL. */
     enum relay_mode mode;
+    struct edge_end end;
     int status;
     int error_status;    /* The client gets this status for an error that came with 200; 0: none. */
     bool began;          /* the client gets this stream, so no other try can follow */
-    bool left;           /* we have ended the call; the provider may go on */
-    bool deserted;       /* the client has left while the call ran */
-    bool dismissed;      /* The client has had an error, and the answer is read on. */
-    bool cancelled;      /* closing the non-streaming call has stopped the provider */
     bool whole;          /* the provider's answer is complete, and so is its report of usage */
-    bool given_up;       /* a proxy has ended the call; the provider may go on */
     bool host_known;     /* no further event is searched for the name of OpenRouter's host */
     bool at_bound;       /* the answer has reached an output bound that lack of money has set */
     bool end_hidden;     /* ... and the client has not got the provider's own end */
     bool body_dropped;   /* the forwarded body was sent and freed */
-    bool past_bound;     /* the stream was ended at its hold */
     bool gives_way;      /* The client gets an earlier target's error in place of this one. */
     bool client_is_slow; /* the provider is paused until edge_exchange_writable */
     bool lacked_memory;  /* the provider has been paused until there was memory */
-    bool lingers;        /* the call goes on without its client */
     uint64_t delay_ms;   /* The error's body asks the edge to wait so long; 0: it does not. */
     struct edge_reading reading; /* of a stream without a client */
     int64_t reported_bytes;      /* of a stream's text, when its last report came */

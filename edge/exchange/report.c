@@ -22,7 +22,7 @@ static uint16_t status_of(const struct edge_exchange *x)
     if (x->reply.status >= 400 ||
         (x->reply.status > 0 && (x->finish == FINISH_ANSWER || x->finish == FINISH_STREAM)))
         return (uint16_t)x->reply.status;
-    if (x->reply.deserted && x->reply.left)
+    if (edge_end_is_deserted(x->reply.end) && edge_end_is_closed(x->reply.end))
         return CLIENT_LEFT;
     return x->error.status >= 400 ? (uint16_t)x->error.status : 502;
 }

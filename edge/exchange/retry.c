@@ -56,7 +56,7 @@ static bool left_in_silence(const struct edge_exchange *x)
     const struct fetch_server *server = &x->request.route->provider->server;
     const int64_t long_ms =
         x->reply.status == 0 ? server->first_byte_timeout_ms : server->idle_timeout_ms;
-    return x->request.call.stream && x->reply.deserted &&
+    return x->request.call.stream && edge_end_is_deserted(x->reply.end) &&
            fetch_silent_ms(x->reply.fetch) >= long_ms;
 }
 
@@ -464,7 +464,7 @@ enum exchange_state exchange_hold_ended(const struct edge_exchange *x)
 
 void exchange_reset_reply(struct exchange_reply *reply)
 {
-    CHECK(reply->fetch == NULL && reply->translator == NULL && !reply->lingers);
+    CHECK(reply->fetch == NULL && reply->translator == NULL);
     edge_sse_close(&reply->sse);
     base_buf_close(&reply->frames.held);
     base_buf_close(&reply->out);

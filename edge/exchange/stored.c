@@ -397,7 +397,7 @@ static const char *named_tail(const struct edge_exchange *x, struct proto_str id
     if (strlen(call->previous) == id.n + EDGE_STORED_TAIL &&
         memcmp(call->previous, id.p, id.n) == 0)
         return call->previous + id.n;
-    if (call->kept_item[0] == '\0' || x->reply.mode == RELAY_STREAM || x->reply.lingers)
+    if (call->kept_item[0] == '\0' || x->reply.mode == RELAY_STREAM || exchange_lingers(x))
         return NULL;
     return tail_in((struct proto_str){call->body, (uint32_t)call->body_len}, id);
 }

@@ -5,6 +5,7 @@
 #define HOLDFAST_EDGE_MONEY_ANSWER_H
 
 #include "edge/cost/output.h"
+#include "edge/money/end.h"
 #include "edge/money/try.h"
 
 struct edge_answer {
@@ -13,18 +14,13 @@ struct edge_answer {
     int status;             /* 0: no head has come. */
     int64_t reported_bytes; /* A stream had so much text when its last report came. */
     uint64_t until_ms;      /* The end of the call to the provider, or the present while it runs. */
+    struct edge_end end;
     bool running;
     bool is_stream; /* The answer consists of events, whatever the client has asked for. */
     bool is_error;  /* It has an error's status. */
     bool passed;    /* An event has gone on towards the client. */
     bool whole;     /* It is complete, and so is its report. */
     bool stalled;   /* The edge does not read it, because of a slow client or for lack of memory. */
-    bool deserted;  /* The client has left while the call ran. */
-    bool dismissed; /* The client has had an error, and the edge has read on. */
-    bool left;      /* The edge has closed the call. The provider may go on. */
-    bool cancelled; /* That has stopped the provider, although the call is no stream. */
-    bool given_up;  /* A proxy has closed it (edge_may_be_given_up). The provider may go on. */
-    bool past_hold; /* The edge has closed it because its provider ignores the output bound. */
     bool shut_down; /* The end of the edge has cut the call. */
 };
 

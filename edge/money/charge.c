@@ -25,7 +25,7 @@ static int64_t usual_input(const struct edge_try *t, const struct edge_answer *a
 /* No client can make the edge end, so such a call may get a guess. */
 static bool is_cut_by_shutdown(const struct edge_answer *a)
 {
-    return a->shut_down && !a->deserted;
+    return a->shut_down && !edge_end_is_deserted(a->end);
 }
 
 static bool broke_off(const struct edge_answer *a)
@@ -38,9 +38,9 @@ static bool broke_off(const struct edge_answer *a)
 static bool may_be_provoked(const struct edge_answer *a)
 {
     const bool was_slow = a->output->behind || a->output->behind_ms > 0;
-    const bool left = a->left && !is_cut_by_shutdown(a);
-    return a->running || left || a->given_up || was_slow || a->meter->billed_error ||
-           (!broke_off(a) && !a->meter->usage.seen);
+    const bool left = edge_end_is_closed(a->end) && !is_cut_by_shutdown(a);
+    return a->running || left || edge_end_is_given_up(a->end) || was_slow ||
+           a->meter->billed_error || (!broke_off(a) && !a->meter->usage.seen);
 }
 
 bool edge_charge_is_dropped(const struct edge_try *t, const struct edge_answer *a)
@@ -77,23 +77,25 @@ static int64_t unreported_rounds(const struct edge_try *t, const struct edge_ans
 
 static bool goes_on_unread(const struct edge_answer *a)
 {
-    return a->left && !a->cancelled;
+    return a->end.provider == EDGE_PROVIDER_CLOSED;
 }
 
 /* Returns whether the provider may bill all the output that the edge has not read. For a stream that
  * is only assumed if its client can have made the edge give up. */
 static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
 {
-    if (a->past_hold)
+    if (a->end.provider == EDGE_PROVIDER_PAST_BOUND)
         return true;
     if (a->whole)
         return false;
     if (t->route->provider->bills_all)
         return true;
+    if (edge_end_is_given_up(a->end))
+        return !t->call->stream || edge_try_is_unstoppable(t);
     if (edge_try_is_unstoppable(t))
-        return a->given_up || (a->left && (a->deserted || a->stalled));
-    const bool may_be_usual = is_cut_by_shutdown(a) && !a->dismissed;
-    return !t->call->stream && (a->given_up || (goes_on_unread(a) && !may_be_usual));
+        return edge_end_is_closed(a->end) && (edge_end_is_deserted(a->end) || a->stalled);
+    const bool may_be_usual = is_cut_by_shutdown(a) && a->end.client != EDGE_CLIENT_DISMISSED;
+    return !t->call->stream && goes_on_unread(a) && !may_be_usual;
 }
 
 /* Returns the most tokens that the text and the time allow. */

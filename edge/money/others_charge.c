@@ -66,7 +66,7 @@ static void take_away(struct proto_units *from, const struct proto_units *part)
 static bool is_unknown(const struct bill *b)
 {
     const struct edge_answer *a = b->answer;
-    return (!b->t->call->stream || !a->passed) && (!a->is_error || a->given_up) &&
+    return (!b->t->call->stream || !a->passed) && (!a->is_error || edge_end_is_given_up(a->end)) &&
            !b->usage->seen && (!a->whole || a->meter->text_bytes == 0);
 }
 

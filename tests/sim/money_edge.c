@@ -271,7 +271,7 @@ static void take_end(struct call *c)
     if (c->meter.usage.completion >= c->bound.max_output &&
         edge_remedy_has_lowered(&c->constraints, &c->bound))
         ending = ENDED_CUT;
-    settle(c, c->answer.deserted ? ENDED_LEFT : ending);
+    settle(c, edge_end_is_deserted(c->answer.end) ? ENDED_LEFT : ending);
 }
 
 static void take_fault(struct call *c)
@@ -279,8 +279,8 @@ static void take_fault(struct call *c)
     if (c->work.fault == FAULT_PROXY) {
         c->answer.status = 504;
         c->answer.is_error = true;
-        c->answer.given_up = edge_may_be_given_up(c->answer.status, world.now_ms - c->work.sent_ms);
-        CHECK(c->answer.given_up);
+        CHECK(edge_may_be_given_up(c->answer.status, world.now_ms - c->work.sent_ms));
+        edge_end_note(&c->answer.end, (struct edge_end){.provider = EDGE_PROVIDER_GIVEN_UP});
         edge_output_head(&c->output, c->answer.status, world.now_ms);
     }
     settle(c, ENDED_FAILED);
@@ -288,8 +288,8 @@ static void take_fault(struct call *c)
 
 static void close_call(struct call *c, enum ending ending)
 {
-    c->answer.left = true;
-    settle(c, c->answer.deserted ? ENDED_LEFT : ending);
+    edge_end_note(&c->answer.end, (struct edge_end){.provider = EDGE_PROVIDER_CLOSED});
+    settle(c, edge_end_is_deserted(c->answer.end) ? ENDED_LEFT : ending);
 }
 
 /* Returns whether a stream without a client is read on. */
@@ -342,13 +342,14 @@ static void run(struct call *c)
         return;
     }
     bool reads_on = true;
-    if (ms >= c->leaves_ms && !c->answer.deserted) {
-        c->answer.deserted = true;
+    if (ms >= c->leaves_ms && !edge_end_is_deserted(c->answer.end)) {
+        edge_end_note(&c->answer.end, (struct edge_end){.client = EDGE_CLIENT_LEFT});
         if (c->request.stream) {
             count_late(c);
             reads_on = plan_reading(c);
         }
-    } else if (c->answer.deserted && c->bound.host_cancels && c->reading.until_ms == 0) {
+    } else if (edge_end_is_deserted(c->answer.end) && c->bound.host_cancels &&
+               c->reading.until_ms == 0) {
         (void)plan_reading(c);
     }
     if (!reads_on || edge_reading_is_over(&c->reading, &c->bound, &c->answer))
