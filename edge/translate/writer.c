@@ -25,11 +25,16 @@ static void put_value(struct edge_writer *w, const yyjson_val *value)
     free(text);
 }
 
+static void put_escaped(struct edge_writer *w, struct proto_str s)
+{
+    if (!w->failed && s.n > 0)
+        w->failed = !edge_is_utf8(s.p, s.n) || edge_json_escape(w->out, s) < 0;
+}
+
 static void put_string(struct edge_writer *w, struct proto_str s)
 {
     put(w, "\"", 1);
-    if (!w->failed && s.n > 0)
-        w->failed = !edge_is_utf8(s.p, s.n) || edge_json_escape(w->out, s) < 0;
+    put_escaped(w, s);
     put(w, "\"", 1);
 }
 
@@ -40,6 +45,8 @@ static void put_argument(struct edge_writer *w, char kind, va_list *args)
         put_value(w, va_arg(*args, yyjson_val *));
     } else if (kind == 's') {
         put_string(w, va_arg(*args, struct proto_str));
+    } else if (kind == 'e') {
+        put_escaped(w, va_arg(*args, struct proto_str));
     } else if (kind == 'd') {
         put(w, digits,
             (size_t)snprintf(digits, sizeof digits, "%lld", (long long)va_arg(*args, int64_t)));

@@ -15,6 +15,7 @@ struct edge_writer {
  * it in the object or array.
  *   %v  a yyjson_val *; NULL is null      %s  a struct proto_str, as a string
  *   %d  an int64_t                        %r  a struct proto_str, as it is
+ *   %e  a struct proto_str, as a part of a string
  */
 void edge_write(struct edge_writer *w, const char *pattern, ...);
 /* Appends a member, unless the value is absent or null. */
