@@ -73,9 +73,7 @@ static void keep_cheaper(struct edge_exchange *x)
     unsigned n = 0;
     for (unsigned i = 0; i < x->estimate.n_options; i++) {
         struct exchange_option *o = &x->estimate.options[i];
-        /* The flag is that of the reserve. */
-        if ((x->bound.flags & PROTO_RESERVE_GROWS) == 0 && !o->bound.for_count)
-            edge_hold_whole(&o->bound);
+        edge_hold_offer(&x->bound, &o->bound);
         o->price_nanos = price_of(x, o->route, &o->call);
         const bool cheaper = o->price_nanos < most_nanos;
         /* If a model is offered and needed, and does not run, the ledger has refused it. */
@@ -96,10 +94,7 @@ static enum exchange_state bounded(struct edge_exchange *x, bool ok)
         return exchange_estimate(x); /* new prices came while a long body was read */
     }
     const struct edge_try t = exchange_try(x);
-    x->constraints.unraised = ok && x->estimate.raised &&
-                              (x->bound.flags & PROTO_RESERVE_GROWS) == 0 &&
-                              !edge_hold_has_raised_bound(&t);
-    if (x->constraints.unraised)
+    if (edge_hold_must_unraise(&t, &x->constraints, ok && x->estimate.raised))
         return exchange_estimate(x);
     if (!ok)
         return exchange_leave_target(x) ? EX_PLAN : EX_DONE;
@@ -241,8 +236,6 @@ bool exchange_take_model(struct edge_exchange *x, unsigned chosen)
     memcpy(x->hold.downgraded_from, call->model, sizeof x->hold.downgraded_from);
     x->request.route = o->route;
     *call = o->call;
-    const uint32_t grows = x->bound.flags & PROTO_RESERVE_GROWS;
-    x->bound = o->bound;
-    x->bound.flags |= grows;
+    edge_hold_take(&x->bound, &o->bound);
     return true;
 }

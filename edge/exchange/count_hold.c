@@ -27,7 +27,7 @@ enum exchange_state exchange_count_hold_ended(struct edge_exchange *x)
     }
     if (x->plan.tries == 0)
         x->org = (struct proto_uuid){{0}};
-    x->constraints.repriced = false;
+    edge_remedy_renew(&x->constraints);
     x->reserve.stale_until_ms = 0;
     x->plan.again = true;
     return EX_PLAN;

@@ -11,14 +11,14 @@
 #include "edge/exchange/price.h"
 #include "edge/exchange/stored.h"
 #include "edge/exchange/translate.h"
-#include "edge/money/hold.h"
-#include "edge/translate/new_turns.h"
+#include "edge/money/body.h"
 #include "proto/each.h"
 
 static struct edge_sizing sizing_of(struct edge_exchange *x)
 {
     return (struct edge_sizing){.call = &x->request.call,
                                 .bound = &x->bound,
+                                .constraints = &x->constraints,
                                 .body_bytes = exchange_body_bytes(x),
                                 .beta_window = x->betas.window,
                                 .has_hold = x->hold.open};
@@ -28,8 +28,7 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
 {
     const struct edge_try t = exchange_try(x);
     const struct edge_sizing sizing = sizing_of(x);
-    x->bound.reason = edge_hold(&t, &sizing, price);
-    if (x->bound.reason != EDGE_HOLDS_too_much)
+    if (edge_hold(&t, &sizing, price) != EDGE_HOLDS_too_much)
         return true;
     edge_error_of_code(&x->error, PROTO_AMOUNT_OVERFLOW);
     return false;
@@ -100,66 +99,30 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
     const struct edge_sizing sizing = sizing_of(x);
     edge_hold_begin(&t, &sizing, *found);
     call->amends = exchange_amends(x);
-    if (call->parts.searches_tools && exchange_knows_need_of_bounds(x))
-        x->constraints.bounds_search = true;
-    call->bounds_tool_search = x->constraints.bounds_search;
-    if (edge_hold_may_raise(&t) && exchange_knows_strict_limit(x))
-        x->constraints.strict = true;
-    edge_hold_output(&t, &sizing, *found);
+    const struct edge_recalled recalled = {
+        .strict_limit = edge_hold_may_raise(&t) && exchange_knows_strict_limit(x),
+        .needs_bounds = exchange_knows_need_of_bounds(x)};
+    edge_hold_output(&t, &sizing, *found, recalled);
     x->estimate.raised |= x->bound.default_output > 0;
     return true;
 }
 
-static bool may_lose_thinking(const struct edge_exchange *x)
-{
-    for (unsigned i = 0; i < x->betas.terms.n_removed; i++)
-        if (strcmp(x->betas.terms.removed[i], "context_management") == 0)
-            return true;
-    return x->upstream != x->request.call.dialect || edge_losses_any(&x->losses);
-}
-
-/* The provider gets the new messages in translation, so they hold what that adds to them. */
-static void hold_translated_turns(struct edge_exchange *x)
-{
-    struct edge_billed_call *billed = &x->bound.billed;
-    int64_t tokens;
-    if (x->upstream == x->request.call.dialect || billed->rest == 0)
-        return;
-    if (!edge_new_turns_bound(&x->request.call, x->request.route, billed->known_messages, &tokens))
-        billed->bound = billed->known = 0;
-    else if (tokens > billed->rest)
-        billed->bound += tokens - billed->rest;
-}
-
 static bool measure_body(struct edge_exchange *x)
 {
-    const bool priced = (x->bound.flags & PROTO_RESERVE_UNPRICED) == 0;
-    const char *priced_as = priced ? x->bound.price_model : NULL;
-    struct edge_request *r = &x->request;
+    const struct edge_request *r = &x->request;
     const bool names_stored = r->call.previous[0] != '\0' || r->call.kept_item[0] != '\0';
-    x->bound.stored_tokens = names_stored ? exchange_stored_tokens(x) : 0;
-    x->bound.truncates =
-        r->call.stores && yyjson_equals_str(yyjson_obj_get(r->call.root, "truncation"), "auto");
-    edge_call_fit(&r->call, r->route, priced_as, x->bound.window,
-                  x->bound.max_output);
+    struct edge_sizing sizing = sizing_of(x);
+    edge_body_prepare(&sizing, r->route, names_stored ? exchange_stored_tokens(x) : 0);
     if (!exchange_write_body(x))
         return false;
-    const bool widened = x->bound.window > 0 && x->betas.window > x->bound.window;
-    if (widened)
-        x->bound.window = x->betas.window;
-    if (widened || r->call.own.kept) /* own.kept: a translation or repair dropped something */
-        edge_call_fit(&r->call, r->route, priced_as, x->bound.window,
-                      x->bound.max_output);
-    if (r->call.parts.windows == 0) /* The window includes the stored context. */
-        r->call.input_tokens += x->bound.stored_tokens;
-    if (x->losses.told) { /* earlier bills go by the client's bytes */
-        x->bound.billed = (struct edge_billed_call){.obstacle = "translation"};
-    } else if (!edge_bound_is_free(&x->bound)) {
-        const struct edge_billed_target target = {r->route->serial, &x->betas.terms,
-                                                  may_lose_thinking(x)};
-        (void)edge_billed_bound(x->ctx->billed, &r->call, &r->cred, &target, &x->bound.billed);
-        hold_translated_turns(x);
-    }
+    const struct edge_written written = {.route = r->route,
+                                         .terms = &x->betas.terms,
+                                         .cred = &r->cred,
+                                         .is_translated = x->upstream != r->call.dialect,
+                                         .has_losses = edge_losses_any(&x->losses),
+                                         .has_notes = x->losses.told};
+    sizing = sizing_of(x);
+    edge_body_measure(&sizing, &written, x->ctx->billed);
     return true;
 }
 
@@ -252,12 +215,8 @@ enum exchange_state exchange_cleared(struct edge_exchange *x)
 {
     if (x->bound.for_count)
         return EX_COUNT;
-    if (x->hold.grant.most_nanos == 0)
-        return EX_FORWARD;
     const struct edge_try t = exchange_try(x);
-    const struct edge_remedy m = edge_remedy_granted(&t, &x->hold.grant);
-    if (m.kind != EDGE_REMEDY_lower_bound)
+    if (!edge_hold_must_lower(&t, &x->hold.grant, &x->constraints))
         return EX_FORWARD;
-    edge_remedy_take(&x->constraints, m);
     return exchange_reopen(x, reopened);
 }

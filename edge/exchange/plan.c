@@ -18,6 +18,7 @@
 #include "edge/dialect/fallback.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/stored.h"
+#include "edge/money/hold.h"
 #include "edge/target/request.h"
 #include "proto/base/bytes.h"
 #include "proto/hash.h"
@@ -297,7 +298,7 @@ enum exchange_state exchange_plan(struct edge_exchange *x)
     r->route = c.route;
     x->plan.tries_before = x->plan.tries;
     memcpy(r->call.model, c.model, sizeof r->call.model);
-    x->bound.cover = (struct edge_cover){0};
+    edge_hold_forget(&x->bound);
     x->error = (struct edge_error){0};
     return EX_GUARD;
 }

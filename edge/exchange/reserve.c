@@ -34,7 +34,8 @@ static enum exchange_state wait_for_rules(struct edge_exchange *x, const struct 
 {
     if (!edge_reserve_may_repeat(&x->reserve, r, x->rules_version, uv_now(x->ctx->loop)))
         return EX_RESERVE;
-    x->constraints.no_provisional |= r->body.versions.not_provisional;
+    if (r->body.versions.not_provisional)
+        edge_remedy_take(&x->constraints, (struct edge_remedy){.kind = EDGE_REMEDY_unpriced});
     x->refusal.stale = r->body.versions;
     return EX_REPRICE;
 }
@@ -192,13 +193,6 @@ static enum exchange_state prepared(struct edge_exchange *x, bool ok)
     return x->guard != NULL ? EX_MODERATE : exchange_cleared(x);
 }
 
-/* If the money does not buy the whole output bound, the hold may serve for a count instead. */
-static bool counts_first(const struct edge_exchange *x)
-{
-    const struct edge_try t = exchange_try(x);
-    return edge_remedy_granted(&t, &x->hold.grant).kind == EDGE_REMEDY_count;
-}
-
 enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledger_answer *a)
 {
     metrics_histogram_add(&x->ctx->metrics->reserve, exchange_now_us() - x->asked_us);
@@ -233,8 +227,8 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     const bool taken = exchange_take_model(x, r->candidate);
     x->hold.first_nanos = x->bound.amount_nanos;
     x->hold.grant = (struct edge_grant){r->amount, r->most};
-    if (r->most != 0 && counts_first(x))
-        x->bound.for_count = true;
+    const struct edge_try t = exchange_try(x);
+    edge_hold_granted(&t, &x->hold.grant, &x->bound);
     if (!x->bound.for_count)
         exchange_new_try(x);
     exchange_count_held(x, x->bound.amount_nanos);

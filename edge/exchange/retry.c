@@ -446,7 +446,7 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
     x->count.hold = (struct proto_uuid){{0}};
     if (again && charged) /* The settled try has the Idempotency-Key, and keeps repeats away. */
         x->request.idempotency = (struct proto_hash){0};
-    x->constraints.repriced = false; /* the next reserve may wait for newer prices and rules, too */
+    edge_remedy_renew(&x->constraints);
     x->reserve.stale_until_ms = 0;
 }
 

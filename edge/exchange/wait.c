@@ -183,9 +183,8 @@ void exchange_alert_queues(const struct edge_exchange *x)
 static void forget_refusal(struct edge_exchange *x)
 {
     exchange_withdraw_refusal(x);
-    x->constraints.in_a_row = 0;
+    edge_remedy_waited(&x->constraints);
     x->permit.barred = PROTO_OK;
-    x->constraints.repriced = false;
     x->reserve.stale_until_ms = 0;
 }
 

@@ -89,10 +89,21 @@ static int64_t within_constraints(const struct edge_try *t, int64_t tokens)
     return tokens;
 }
 
+static void recall(const struct edge_try *t, const struct edge_sizing *s,
+                   struct edge_recalled recalled)
+{
+    if (recalled.needs_bounds && t->call->parts.searches_tools)
+        s->constraints->bounds_search = true;
+    s->call->bounds_tool_search = s->constraints->bounds_search;
+    if (recalled.strict_limit && edge_hold_may_raise(t))
+        s->constraints->strict = true;
+}
+
 void edge_hold_output(const struct edge_try *t, const struct edge_sizing *s,
-                      const struct edge_price *price)
+                      const struct edge_price *price, struct edge_recalled recalled)
 {
     struct edge_bound *b = s->bound;
+    recall(t, s, recalled);
     const bool raises = s->has_hold ? b->default_output > 0 : edge_hold_may_raise(t);
     const uint32_t model_max = price != NULL ? price->max_output : 0;
     b->max_output = within_constraints(
@@ -310,20 +321,62 @@ enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizi
     struct edge_cover *c = &b->cover;
     const struct edge_cover held = *c;
     const int64_t held_nanos = b->amount_nanos;
-    const enum edge_hold_reason reason = size(t, s, price);
+    b->reason = size(t, s, price);
     if (s->has_hold) {
         b->flags = b->held_flags;
         b->amount_nanos = held_nanos;
         c->first = held.first;
         c->tokens = edge_cover_is_whole(&held) ? c->most : MIN(held.tokens, c->most);
     }
-    return reason;
+    return b->reason;
 }
 
-void edge_hold_whole(struct edge_bound *b)
+bool edge_hold_must_unraise(const struct edge_try *t, struct edge_constraints *k, bool raised)
 {
-    b->cover.tokens = b->cover.most;
-    b->amount_nanos = b->cover.most_nanos;
-    b->flags = 0;
-    b->reason = EDGE_HOLDS_whole_bound;
+    const bool grows = (t->bound->flags & PROTO_RESERVE_GROWS) != 0;
+    k->unraised = raised && !grows && !edge_hold_has_raised_bound(t);
+    return k->unraised;
+}
+
+/* ---- after the reserve ---- */
+
+void edge_hold_granted(const struct edge_try *t, const struct edge_grant *grant,
+                       struct edge_bound *b)
+{
+    if (edge_remedy_granted(t, grant).kind == EDGE_REMEDY_count)
+        b->for_count = true;
+}
+
+bool edge_hold_must_lower(const struct edge_try *t, const struct edge_grant *grant,
+                          struct edge_constraints *k)
+{
+    const struct edge_remedy remedy = edge_remedy_granted(t, grant);
+    if (remedy.kind != EDGE_REMEDY_lower_bound)
+        return false;
+    edge_remedy_take(k, remedy);
+    return true;
+}
+
+/* ---- other models and targets ---- */
+
+void edge_hold_offer(const struct edge_bound *asked, struct edge_bound *cheaper)
+{
+    if ((asked->flags & PROTO_RESERVE_GROWS) != 0 || cheaper->for_count)
+        return;
+    cheaper->cover.tokens = cheaper->cover.most;
+    cheaper->amount_nanos = cheaper->cover.most_nanos;
+    cheaper->flags = 0;
+    cheaper->reason = EDGE_HOLDS_whole_bound;
+}
+
+void edge_hold_take(struct edge_bound *asked, const struct edge_bound *cheaper)
+{
+    const uint32_t grows = asked->flags & PROTO_RESERVE_GROWS;
+    *asked = *cheaper;
+    asked->flags |= grows;
+}
+
+void edge_hold_forget(struct edge_bound *b)
+{
+    b->cover = (struct edge_cover){0};
 }

@@ -6,7 +6,10 @@
  * this order, and its caller does the steps in brackets:
  *
  *   edge_price_find -> edge_hold_begin -> (choose the amends) -> edge_hold_output
- *                   -> (edge_call_fit, write the body, edge_billed_bound) -> edge_hold
+ *                   -> edge_body_prepare -> (write the body) -> edge_body_measure -> edge_hold
+ *                   -> (reserve) -> edge_hold_granted
+ *
+ * Only functions of edge/money change a bound or its constraints.
  *
  * A stream for which nobody has named an output bound gets the model's longest answer (F83). Its
  * first hold is still that of the default bound. A strict limit on tokens counts a bound at once, so
@@ -15,15 +18,22 @@
 #ifndef HOLDFAST_EDGE_MONEY_HOLD_H
 #define HOLDFAST_EDGE_MONEY_HOLD_H
 
-#include "edge/money/try.h"
+#include "edge/money/remedy.h"
 
 /* What these functions write, and what they must know of the body. */
 struct edge_sizing {
-    struct edge_call *call;   /* The same as the try's. */
-    struct edge_bound *bound; /* The same as the try's. */
-    size_t body_bytes;        /* The provider gets so many. */
-    uint32_t beta_window;     /* The context window that a beta gives; 0: none does. */
+    struct edge_call *call;               /* The same as the try's. */
+    struct edge_bound *bound;             /* The same as the try's. */
+    struct edge_constraints *constraints; /* The same as the try's. */
+    size_t body_bytes;                    /* The provider gets so many. */
+    uint32_t beta_window;                 /* The context window that a beta gives; 0: none does. */
     bool has_hold; /* The call is sized anew after its reserve. It keeps its amount and flags. */
+};
+
+/* What the worker remembers of the ledger's refusals for this key. It saves the call a refusal. */
+struct edge_recalled {
+    bool strict_limit; /* A strict limit on tokens counts its calls. */
+    bool needs_bounds; /* Its org allows no unbounded calls. */
 };
 
 /* Takes the model's limits from `price`, which is NULL for a model without a price. */
@@ -33,13 +43,29 @@ void edge_hold_begin(const struct edge_try *t, const struct edge_sizing *s,
 bool edge_hold_may_raise(const struct edge_try *t);
 /* Chooses the output bound that the provider gets. */
 void edge_hold_output(const struct edge_try *t, const struct edge_sizing *s,
-                      const struct edge_price *price);
-/* Sets the tokens, the cover, the amount and the flags of the bound. */
+                      const struct edge_price *price, struct edge_recalled recalled);
+/* Sets the tokens, the cover, the amount, the flags and the reason of the bound. */
 enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizing *s,
                                 const struct edge_price *price);
 
-/* Gives a bound all of its output, because its reserve does not grow. */
-void edge_hold_whole(struct edge_bound *b);
+/* A bound is raised only if its hold grows. `raised` tells whether the bound of any of the call's
+ * models is raised. Returns true if the call must be sized again without that. */
+bool edge_hold_must_unraise(const struct edge_try *t, struct edge_constraints *k, bool raised);
+/* The ledger has granted the hold. If the money does not buy the whole output bound, the hold may
+ * serve for a count instead: b->for_count says so. */
+void edge_hold_granted(const struct edge_try *t, const struct edge_grant *grant,
+                       struct edge_bound *b);
+/* The call is about to be sent. Returns true if it must first be sized again under its hold, with
+ * the lower output bound that the money buys. */
+bool edge_hold_must_lower(const struct edge_try *t, const struct edge_grant *grant,
+                          struct edge_constraints *k);
+
+/* One reserve offers cheaper models beside the one that was asked for, and has one flag for growth.
+ * These fit a cheaper model's bound to that reserve, and take it if the ledger has chosen it. */
+void edge_hold_offer(const struct edge_bound *asked, struct edge_bound *cheaper);
+void edge_hold_take(struct edge_bound *asked, const struct edge_bound *cheaper);
+/* The call has a new target, for which nothing is covered yet. */
+void edge_hold_forget(struct edge_bound *b);
 
 /* Returns whether the target's counter can be asked about the input. */
 bool edge_hold_may_count(const struct edge_try *t);

@@ -382,6 +382,17 @@ uint64_t edge_remedy_patience_ms(const struct edge_try *t)
     return MAX(configured_ms, EDGE_HOST_WAIT_MS);
 }
 
+void edge_remedy_renew(struct edge_constraints *k)
+{
+    k->repriced = false;
+}
+
+void edge_remedy_waited(struct edge_constraints *k)
+{
+    edge_remedy_renew(k);
+    k->in_a_row = 0;
+}
+
 void edge_remedy_leave_target(struct edge_constraints *k)
 {
     if (k->wanted_nanos == 0)

@@ -92,6 +92,10 @@ void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy);
 struct edge_repeats edge_remedy_announce(const struct edge_try *t, bool may_wait);
 /* Returns for how long a call may wait for open holds, in all. */
 uint64_t edge_remedy_patience_ms(const struct edge_try *t);
+/* The call's hold has ended, and a new reserve follows. It may wait for newer prices again. */
+void edge_remedy_renew(struct edge_constraints *k);
+/* The same after a wait for open holds. Its output may also be lowered again. */
+void edge_remedy_waited(struct edge_constraints *k);
 /* The call goes on to another target, where its money buys another bound. */
 void edge_remedy_leave_target(struct edge_constraints *k);
 

@@ -5,8 +5,8 @@
 #include "tests/sim/money_sim.h"
 
 #include "edge/dialect/counter.h"
+#include "edge/money/body.h"
 #include "edge/money/charge.h"
-#include "edge/money/hold.h"
 #include "edge/money/learn.h"
 #include "edge/money/price.h"
 #include "proto/base/check.h"
@@ -110,18 +110,21 @@ static void size(struct call *c, bool has_hold)
 {
     static const struct edge_cloud_terms no_terms;
     const struct edge_try t = try_of(c);
-    struct edge_sizing s = {.call = &c->request, .bound = &c->bound, .has_hold = has_hold};
-    const struct edge_billed_target target = {.terms = &no_terms};
+    struct edge_sizing s = {.call = &c->request,
+                            .bound = &c->bound,
+                            .constraints = &c->constraints,
+                            .has_hold = has_hold};
     const struct proto_hash cred = {{(uint8_t)t.caller}};
+    const struct edge_written written = {.route = t.route, .terms = &no_terms, .cred = &cred};
     const struct edge_price *price;
     CHECK(edge_price_find(&t, s.call, s.bound, &price) == EDGE_PRICE_FOUND);
     edge_hold_begin(&t, &s, price);
-    edge_hold_output(&t, &s, price);
+    edge_hold_output(&t, &s, price, (struct edge_recalled){0});
+    edge_body_prepare(&s, t.route, 0);
     s.body_bytes = c->request.body_len + (size_t)snprintf(NULL, 0, "\"max_tokens\":%lld,",
                                                           (long long)c->bound.max_output);
-    edge_call_fit(s.call, t.route, price->model, c->bound.window, c->bound.max_output);
-    (void)edge_billed_bound(edge.billed, s.call, &cred, &target, &c->bound.billed);
-    c->bound.reason = edge_hold(&t, &s, price);
+    edge_body_measure(&s, &written, edge.billed);
+    (void)edge_hold(&t, &s, price);
 }
 
 static void count(struct call *c)
@@ -411,7 +414,8 @@ static bool remedy(struct call *c, const struct proto_result *r, const struct ed
     if (m.kind == EDGE_REMEDY_wait) {
         c->state = CALL_WAITS;
         c->ask_ms = world.now_ms + ASK_MS;
-        c->constraints.in_a_row = c->reserves = 0;
+        edge_remedy_waited(&c->constraints);
+        c->reserves = 0;
         world.figures[FIGURE_waited]++;
     } else if (m.kind == EDGE_REMEDY_none) {
         end(c, ENDED_REFUSED, 0);
@@ -424,14 +428,14 @@ static bool take_hold(struct call *c, const struct proto_reserved *r)
 {
     const struct edge_try t = try_of(c);
     c->grant = (struct edge_grant){r->amount, r->most};
-    const struct edge_remedy m = edge_remedy_granted(&t, &c->grant);
-    if (c->bound.for_count || m.kind == EDGE_REMEDY_count) {
+    edge_hold_granted(&t, &c->grant, &c->bound);
+    if (c->bound.for_count) {
         count(c);
         release(c);
+        edge_remedy_renew(&c->constraints);
         return true;
     }
-    if (m.kind == EDGE_REMEDY_lower_bound) {
-        edge_remedy_take(&c->constraints, m);
+    if (edge_hold_must_lower(&t, &c->grant, &c->constraints)) {
         size(c, true);
         world.figures[FIGURE_lowered]++;
         trace(c, "lower", "the bound", c->bound.cover.most_nanos);

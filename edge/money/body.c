@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/money/body.h"
+
+#include "edge/translate/new_turns.h"
+
+#include <string.h>
+
+static void fit(const struct edge_sizing *s, const struct edge_route *route)
+{
+    const struct edge_bound *b = s->bound;
+    const bool priced = (b->flags & PROTO_RESERVE_UNPRICED) == 0;
+    edge_call_fit(s->call, route, priced ? b->price_model : NULL, b->window, b->max_output);
+}
+
+void edge_body_prepare(const struct edge_sizing *s, const struct edge_route *route,
+                       int64_t stored_tokens)
+{
+    const struct edge_call *call = s->call;
+    s->bound->stored_tokens = stored_tokens;
+    s->bound->truncates =
+        call->stores && yyjson_equals_str(yyjson_obj_get(call->root, "truncation"), "auto");
+    fit(s, route);
+}
+
+static bool may_lose_thinking(const struct edge_written *w)
+{
+    for (unsigned i = 0; i < w->terms->n_removed; i++)
+        if (strcmp(w->terms->removed[i], "context_management") == 0)
+            return true;
+    return w->is_translated || w->has_losses;
+}
+
+/* The provider gets the new messages in translation, so they hold what that adds to them. */
+static void hold_translated_turns(const struct edge_sizing *s, const struct edge_route *route)
+{
+    struct edge_billed_call *billed = &s->bound->billed;
+    int64_t tokens;
+    if (!edge_new_turns_bound(s->call, route, billed->known_messages, &tokens))
+        billed->bound = billed->known = 0;
+    else if (tokens > billed->rest)
+        billed->bound += tokens - billed->rest;
+}
+
+void edge_body_measure(const struct edge_sizing *s, const struct edge_written *w,
+                       struct edge_billed *billed)
+{
+    struct edge_call *call = s->call;
+    struct edge_bound *b = s->bound;
+    const bool widened = b->window > 0 && s->beta_window > b->window;
+    if (widened)
+        b->window = s->beta_window;
+    if (widened || call->own.kept) /* A translation or a repair has dropped something. */
+        fit(s, w->route);
+    if (call->parts.windows == 0) /* The window includes the stored context. */
+        call->input_tokens += b->stored_tokens;
+    if (w->has_notes) { /* Earlier bills go by the client's bytes. */
+        b->billed = (struct edge_billed_call){.obstacle = "translation"};
+    } else if (!edge_bound_is_free(b)) {
+        const struct edge_billed_target target = {w->route->serial, w->terms, may_lose_thinking(w)};
+        (void)edge_billed_bound(billed, call, w->cred, &target, &b->billed);
+        if (w->is_translated && b->billed.rest != 0)
+            hold_translated_turns(s, w->route);
+    }
+}

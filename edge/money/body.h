@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What the body that the provider gets tells about a call's bound. These two steps stand before and
+ * after the writing of that body (hold.h). The call must be open. They may run on any thread.
+ */
+#ifndef HOLDFAST_EDGE_MONEY_BODY_H
+#define HOLDFAST_EDGE_MONEY_BODY_H
+
+#include "edge/money/hold.h"
+
+/* How the body was written. */
+struct edge_written {
+    const struct edge_route *route;
+    const struct edge_cloud_terms *terms;
+    const struct proto_hash *cred; /* The hash of the caller's key. */
+    bool is_translated;
+    bool has_losses; /* Something of the client's request was left out. */
+    bool has_notes;  /* Some content has become a description, which may be longer. */
+};
+
+/* Fits the call to the model's limits. `stored_tokens` is the context that the request names by ids. */
+void edge_body_prepare(const struct edge_sizing *s, const struct edge_route *route,
+                       int64_t stored_tokens);
+/* Takes what the writing has changed, and what `billed` knows of the request's beginning. */
+void edge_body_measure(const struct edge_sizing *s, const struct edge_written *w,
+                       struct edge_billed *billed);
+
+#endif
