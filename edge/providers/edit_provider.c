@@ -148,7 +148,7 @@ void provider_add(struct provider_job *j)
         provider_usual_models_append(j, name, preset);
     j->checked = j->added = name;
     const struct section *s = sections_find(&j->edited, &schema_provider, name);
-    provider_trust_cost_add(j, kind_of(s, section_get(s, "base_url")), commit_added);
+    provider_new_default_add(j, kind_of(s, section_get(s, "base_url")), commit_added);
 }
 
 /* ---- set and remove ---- */

@@ -29,6 +29,7 @@ struct provider_job {
     struct edge_context *ctx;
     struct edge_generation *generation; /* It keeps the targets of the edge's file alive. */
     provider_step *then;
+    const struct new_default *new_default; /* It waits for the list of edges: new_defaults.c. */
     struct edge_prices_waiter prices;
 
     /* The ledger's newest version. If this edge cannot read it, `before` is NULL. */
@@ -157,10 +158,10 @@ void provider_usual_models_append(struct provider_job *j, const char *name,
 /* Adds usual_unpriced to the answer, and warns if it names a model of the provider j->added. */
 void provider_usual_prices_write(struct provider_job *j);
 
-/* ---- trust_cost.c ---- */
-/* Gives the section of j->added that setting if it suits it, and calls `then`. `kind` may be NULL. */
-void provider_trust_cost_add(struct provider_job *j, const struct edge_provider_kind *kind,
-                             provider_step *then);
+/* ---- new_defaults.c ---- */
+/* Gives the section of j->added the value that suits it, and calls `then`. `kind` may be NULL. */
+void provider_new_default_add(struct provider_job *j, const struct edge_provider_kind *kind,
+                              provider_step *then);
 
 /* ---- callable.c: a route without a job, for everybody who is signed in ---- */
 void provider_models_serve(struct admin_call *c);

@@ -50,6 +50,7 @@ struct edge_provider {
     enum { EDGE_TRANSLATE_IF_NEEDED, EDGE_TRANSLATE_ALWAYS, EDGE_TRANSLATE_NEVER } translate;
     bool translate_strict; /* A translation refuses a call from which it would drop something. */
     bool cache_marks;      /* A translation to chat completions passes cache_control on. */
+    bool adds_cache_marks; /* cache_marks = add: a chat for Claude gets a response's marks. */
     unsigned counters;     /* The edge may ask these EDGE_COUNTS_ counters. */
     bool counts_text;      /* count_input = all */
     uint32_t factor_ppm; /* price_factor, as in proto/price.h; 0: none */

@@ -35,6 +35,7 @@ static const char *const output_fields[] = {[SCHEMA_MAX_TOKENS] = "max_tokens",
                                                 "max_completion_tokens",
                                             NULL};
 static const char *const trusts[] = {"false", "true", "auto", NULL};
+static const char *const marks[] = {"false", "true", "add", NULL};
 static const char *const orders[] = {[SCHEMA_BY_COST] = "cost", [SCHEMA_BY_ORDER] = "order", NULL};
 
 /* The timeouts are long, because providers work for up to an hour, and their SDKs wait ten minutes
@@ -61,8 +62,9 @@ static const struct schema_key provider_keys[] = {
          "`true`: it always takes [translated calls](../providers/translation.md); `false`: never"},
     {PROVIDER(translate_strict), BOOL, .flags = SCHEMA_SHARED,
      .help = "refuse a call from which translation would drop something"},
-    {PROVIDER(cache_marks), BOOL, .flags = SCHEMA_SHARED, .usual = "by kind",
-     .help = "translated messages keep `cache_control`"},
+    {PROVIDER(cache_marks), BOOL, .choices = marks, .flags = SCHEMA_SHARED, .usual = "by kind",
+     .help = "`true`: translated messages keep `cache_control`; `add`: that is by kind, and a chat "
+             "that is translated for Claude gets cache marks"},
     {PROVIDER(retry_unknown), BOOL, .flags = SCHEMA_SHARED,
      .help = "try the next target even if the failed try may be billed. Both are charged"},
     {"allow_plain_http", BOOL, .flags = SCHEMA_SHARED,

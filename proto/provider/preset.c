@@ -2,6 +2,7 @@
 #include "proto/provider/preset.h"
 
 #include <fnmatch.h>
+#include <string.h>
 #include <strings.h>
 
 /* Nothing is translated between these APIs. Providers add them often, so their calls are always
@@ -92,6 +93,15 @@ bool provider_preset_has_counter(const char *kind, const char *base_url)
     if (preset == NULL)
         return strcasecmp(kind, "vertex") == 0;
     return preset->has_counter;
+}
+
+bool provider_preset_serves_claude(const char *kind, const char *base_url, const char *dialects)
+{
+    if (kind == NULL || fnmatch("@(anthropic|azure|bedrock|vertex)", kind, FNM_EXTMATCH) != 0)
+        return false;
+    if (dialects != NULL)
+        return strstr(dialects, "messages") != NULL;
+    return strcmp(kind, "anthropic") == 0 || strstr(base_url, "/anthropic/") != NULL;
 }
 
 void provider_preset_put_names(struct proto_text *t)

@@ -60,6 +60,9 @@ const struct provider_preset *provider_preset_named(const char *name);
 /* Returns whether such a provider has a free counter of tokens, so that a new one gets
  * `count_input = all`. If its section names no kind, `kind` is NULL. */
 bool provider_preset_has_counter(const char *kind, const char *base_url);
+/* Returns whether such a provider serves Claude in Anthropic's API, so that a new one gets
+ * `cache_marks = add`. `kind` and `dialects` are those of its section, or NULL. */
+bool provider_preset_serves_claude(const char *kind, const char *base_url, const char *dialects);
 /* Writes "openai, anthropic, ...". */
 void provider_preset_put_names(struct proto_text *t);
 

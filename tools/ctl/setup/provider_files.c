@@ -42,6 +42,8 @@ static struct section *add_provider(struct sections *all, const char *name, cons
     section_set(s, "kind", kind);
     if (provider_preset_has_counter(kind, one->url))
         section_set(s, "count_input", "all");
+    if (provider_preset_serves_claude(kind, one->url, NULL))
+        section_set(s, "cache_marks", "add");
     if (!shares) {
         if (one->key[0])
             section_setf(s, "api_key_file", "keys/%s", name);
