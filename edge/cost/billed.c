@@ -18,8 +18,6 @@ enum {
     STEPS = 32,           /* So many prefixes are looked up together. */
 };
 
-#define FROM_CACHE UINT32_C(0x80000000) /* in entry.tokens: as edge_billed_call.from_cache */
-
 struct entry {
     _Atomic uint64_t tag;
     _Atomic uint32_t tokens; /* of the prefix with all its thinking; 0: the entry is free */
@@ -32,10 +30,6 @@ struct caller {
     uint64_t caller;
     size_t route;
     struct edge_margin margin;
-};
-
-struct miss {
-    uint64_t tag, until_ms;
 };
 
 struct density {
@@ -51,7 +45,7 @@ struct edge_billed {
     _Atomic uint64_t version; /* odd while entries change. So a reader seldom needs the lock */
     struct caller callers[CALLERS];
     struct density densities[EDGE_BILLED_DENSITIES];
-    struct miss misses[EDGE_BILLED_MISSES];
+    struct edge_cached cached;
     struct edge_surcharges surcharges;
     struct entry entries[];
 };
@@ -67,6 +61,7 @@ struct edge_billed *edge_billed_new(unsigned workers)
     base_random(&t->secret, sizeof t->secret);
     t->n_sets = entries / WAYS;
     pthread_mutex_init(&t->lock, NULL);
+    pthread_mutex_init(&t->cached.lock, NULL);
     pthread_mutex_init(&t->surcharges.lock, NULL);
     return t;
 }
@@ -76,6 +71,7 @@ void edge_billed_free(struct edge_billed *t)
     if (t == NULL)
         return;
     pthread_mutex_destroy(&t->lock);
+    pthread_mutex_destroy(&t->cached.lock);
     pthread_mutex_destroy(&t->surcharges.lock);
     free(t);
 }
@@ -83,6 +79,11 @@ void edge_billed_free(struct edge_billed *t)
 struct edge_surcharges *edge_billed_surcharges(struct edge_billed *t)
 {
     return &t->surcharges;
+}
+
+struct edge_cached *edge_billed_cached(struct edge_billed *t)
+{
+    return &t->cached;
 }
 
 static struct entry *set_of(struct edge_billed *t, uint64_t tag)
@@ -231,11 +232,12 @@ static bool bounds_images(const struct edge_call *call, int64_t images)
     return call->parts.images == images && call->parts.windows == 0 && call->image_tokens > 0;
 }
 
-/* A prefix that is read, but not yet looked up. `images` and `opaque` describe its last message. */
+/* A prefix that is read, but not yet looked up. `images`, `opaque` and `rewrites` describe its last
+ * message. */
 struct step {
     uint64_t tag;
     int64_t size, images;
-    bool opaque;
+    bool opaque, rewrites;
 };
 
 struct steps {
@@ -250,8 +252,8 @@ static bool read_steps(struct edge_billed *t, struct edge_prefix *p, bool lossy,
 {
     bool more = true;
     for (steps->n = 0; more && steps->n < STEPS; steps->n++) {
-        steps->e[steps->n] =
-            (struct step){p->tag, p->size + p->unsteady, p->last.images, p->last.opaque};
+        steps->e[steps->n] = (struct step){p->tag, p->size + p->unsteady, p->last.images,
+                                           p->last.opaque, p->rewrites};
         keep(out, p, lossy);
         more = edge_prefix_next(p);
     }
@@ -278,10 +280,12 @@ static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
             if (s->opaque || s->images > 0)
                 best.tokens = 0;
             images += s->images;
-            const int64_t stored = find(t, s->tag), tokens = stored & ~FROM_CACHE;
+            const int64_t tokens = find(t, s->tag);
             const struct known found = {tokens, tokens - s->size, messages++, 0};
             if (tokens > 0)
-                out->from_cache = stored != tokens;
+                out->cache.earlier = s->tag;
+            else if (s->rewrites)
+                out->cache.earlier = 0;
             take_if_better(&best, found);
             take_if_better(&before_images, found);
             if (best.tokens > 0)
@@ -297,7 +301,11 @@ static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
         out->text_bound = before_files.offset + p->size + p->unsteady;
     if (p->last.outside) {
         out->n = 0;
-    } else if (best.tokens > 0) {
+        out->cache.earlier = 0;
+        return;
+    }
+    out->cache = (struct edge_cache_use){p->tag, out->cache.earlier, p->steering, p->marked};
+    if (best.tokens > 0) {
         out->known = best.tokens;
         out->known_messages = best.messages;
         out->rest = edge_prefix_rest(call, best.messages);
@@ -325,22 +333,20 @@ int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
 /* ---- the bill ---- */
 
 /* A prefix keeps its lowest bill, unless a higher one has just proved that wrong. */
-static void put(struct edge_billed *t, uint64_t tag, uint32_t tokens, bool corrects,
-                bool from_cache)
+static void put(struct edge_billed *t, uint64_t tag, uint32_t tokens, bool corrects)
 {
     struct entry *set = set_of(t, tag), *e = set;
     for (unsigned i = 0; i < WAYS && e->tag != tag; i++)
         if (set[i].tag == tag || t->clock - set[i].used > t->clock - e->used)
             e = &set[i];
-    if (e->tag == tag && !corrects && (e->tokens & ~FROM_CACHE) < tokens)
-        tokens = e->tokens & ~FROM_CACHE;
-    e->tokens = from_cache ? tokens | FROM_CACHE : tokens;
+    if (e->tag == tag && !corrects && e->tokens < tokens)
+        tokens = e->tokens;
+    e->tokens = tokens;
     e->tag = tag;
     e->used = t->clock;
 }
 
-static void learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens,
-                  bool from_cache)
+static void learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens)
 {
     learn_density(t, c, tokens);
     if (c->n == 0 || tokens <= 0)
@@ -351,19 +357,16 @@ static void learn(struct edge_billed *t, const struct edge_billed_call *c, int64
     t->version++;
     for (const struct edge_billed_prefix *p = c->prefixes; p < c->prefixes + c->n; p++) {
         const int64_t unbilled = p->unsteady - p->shown;
-        /* Other conversations share the first prefixes, so only a call's end shows its cache. */
-        const bool is_end = p == c->prefixes + c->n - 1 || p >= c->prefixes + EDGE_BILLED_FIRST;
-        if (tokens < FROM_CACHE - unbilled)
-            put(t, p->tag, (uint32_t)(tokens + unbilled), corrects, from_cache && is_end);
+        if (tokens <= INT32_MAX - unbilled)
+            put(t, p->tag, (uint32_t)(tokens + unbilled), corrects);
     }
     t->version++;
 }
 
-void edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens,
-                       int64_t cached)
+void edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *c, int64_t tokens)
 {
     pthread_mutex_lock(&t->lock);
-    learn(t, c, tokens, 2 * cached >= tokens);
+    learn(t, c, tokens);
     pthread_mutex_unlock(&t->lock);
 }
 
@@ -394,27 +397,4 @@ int64_t edge_billed_margin(struct edge_billed *t, uint64_t caller, size_t route,
         nanos = edge_margin_nanos(&c->margin, now_ms);
     pthread_mutex_unlock(&t->lock);
     return nanos;
-}
-
-/* ---- dropped requests. The last prefix is the whole request. ---- */
-
-void edge_billed_note_miss(struct edge_billed *t, const struct edge_billed_call *c, uint64_t now_ms)
-{
-    if (c->n == 0)
-        return;
-    const uint64_t tag = c->prefixes[c->n - 1].tag;
-    pthread_mutex_lock(&t->lock);
-    t->misses[tag % EDGE_BILLED_MISSES] = (struct miss){tag, now_ms + EDGE_BILLED_MISS_MS};
-    pthread_mutex_unlock(&t->lock);
-}
-
-bool edge_billed_paid_miss(struct edge_billed *t, const struct edge_billed_call *c, uint64_t now_ms)
-{
-    if (c->n == 0)
-        return false;
-    const uint64_t tag = c->prefixes[c->n - 1].tag;
-    pthread_mutex_lock(&t->lock);
-    const struct miss miss = t->misses[tag % EDGE_BILLED_MISSES];
-    pthread_mutex_unlock(&t->lock);
-    return miss.tag == tag && now_ms < miss.until_ms;
 }

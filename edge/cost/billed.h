@@ -3,7 +3,7 @@
  * new call with a known prefix costs at most the least of that, and a token a byte of what is new.
  * So a conversation, which comes back whole in each turn, is held at little more than its cost.
  * The table also knows how dense a caller's texts are (density.h). That is no bound, only an estimate.
- * It also keeps each caller's margin (margin.h), and which dropped requests have paid a cache miss.
+ * It also keeps each caller's margin (margin.h), and what providers have cached (cached.h).
  *
  * All workers of an edge share one table, because a conversation's next turn may reach any of them.
  * Any thread may use it. The oldest entries make room for new ones. The tags
@@ -13,6 +13,7 @@
 #ifndef HOLDFAST_EDGE_COST_BILLED_H
 #define HOLDFAST_EDGE_COST_BILLED_H
 
+#include "edge/cost/cached.h"
 #include "edge/cost/density.h"
 #include "edge/dialect/cloud.h"
 
@@ -22,8 +23,6 @@ enum {
     EDGE_BILLED_FIRST = 4,         /* prefixes of a call that are learnt: so many of the first, */
     EDGE_BILLED_LAST = 2,          /* ... and of the last */
     EDGE_BILLED_NAME_MAX = 48,     /* bytes of a client's name in `obstacle` */
-    EDGE_BILLED_MISSES = 4096,     /* dropped requests that have paid a cache miss, */
-    EDGE_BILLED_MISS_MS = 300000,  /* ... for as long as a provider usually keeps its cache */
 };
 
 /* Where and how a call is forwarded. */
@@ -47,7 +46,7 @@ struct edge_billed_call {
     int64_t known; /* part of it: tokens of an earlier call, which the provider may have cached */
     size_t known_messages; /* `known` covers so many messages. */
     int64_t rest;          /* The part of `bound` for the others, as the client wrote them. */
-    bool from_cache; /* The provider has read most of the last known turn from its cache. */
+    struct edge_cache_use cache;
     int64_t text_bound; /* the bound without the new messages that have files; 0: not known */
     uint64_t density_tag;
     int64_t text_bytes; /* of the body; 0: it is too short for a mix, or is not only text */
@@ -60,6 +59,7 @@ struct edge_billed *edge_billed_new(unsigned workers);
 void edge_billed_free(struct edge_billed *t);
 /* Returns the models that have cost more than their price (surcharge.h). */
 struct edge_surcharges *edge_billed_surcharges(struct edge_billed *t);
+struct edge_cached *edge_billed_cached(struct edge_billed *t);
 
 /* The most input tokens that the call can cost by what is known; INT64_MAX: nothing is. The call
  * must be open. cred: the hash of the caller's key. */
@@ -69,20 +69,12 @@ int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
 /* The input tokens that the call's body probably has, rather too many, by the bills for this
  * credential's texts. INT64_MAX: nothing is known. */
 int64_t edge_billed_estimate(struct edge_billed *t, const struct edge_billed_call *call);
-/* A whole answer has reported so many tokens of input, and `cached` of them came from the cache. */
-void edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *call, int64_t tokens,
-                       int64_t cached);
+/* A whole answer has reported so many tokens of input. */
+void edge_billed_learn(struct edge_billed *t, const struct edge_billed_call *call, int64_t tokens);
 
 /* `caller` is edge_request.caller, so a key has one margin together with its children. */
 void edge_billed_note_excess(struct edge_billed *t, uint64_t caller, size_t route, int64_t nanos,
                              uint64_t now_ms);
 int64_t edge_billed_margin(struct edge_billed *t, uint64_t caller, size_t route, uint64_t now_ms);
-
-/* The call was dropped, and its estimate has paid a cache miss. */
-void edge_billed_note_miss(struct edge_billed *t, const struct edge_billed_call *call,
-                           uint64_t now_ms);
-/* Returns whether the same request has lately done that. */
-bool edge_billed_paid_miss(struct edge_billed *t, const struct edge_billed_call *call,
-                           uint64_t now_ms);
 
 #endif

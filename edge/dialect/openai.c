@@ -191,8 +191,10 @@ static void meter_error(struct edge_meter *meter, yyjson_val *root)
 {
     yyjson_val *error = yyjson_obj_get(root, "error");
     bool told = yyjson_is_obj(error) || (yyjson_is_str(error) && yyjson_get_len(error) > 0);
-    if (told && yyjson_arr_size(yyjson_obj_get(root, "data")) == 0)
+    if (told && yyjson_arr_size(yyjson_obj_get(root, "data")) == 0) {
         meter->failed = true;
+        edge_meter_blame(meter, error);
+    }
     yyjson_val *text = yyjson_obj_get(error, "failed_generation");
     meter->generated = meter->generated || edge_json_given(text);
     edge_meter_strings(meter, text);

@@ -76,6 +76,12 @@ static const char *const fixed_members[] = {"tools",
                                             "personality",
                                             NULL};
 
+/* Of the free ones: those by which a provider may choose a cache, or use none. */
+static const char *const steering_members[] = {
+    "cache_control", "prompt_cache_key", "prompt_cache_options", "prompt_cache_retention",
+    "user",          "metadata",         "safety_identifier",    "storage_routing",
+    "service_tier",  "serviceTier",      NULL};
+
 /* ---- the tag ---- */
 
 /* The text is a polynomial modulo 2^61 - 1, 7 bytes a coefficient, and its tag is the value at a
@@ -152,6 +158,11 @@ static bool is_cache_mark(yyjson_val *name, yyjson_val *value)
     return true;
 }
 
+static void note_mark(struct edge_prefix *p)
+{
+    p->marked = p->messages.idx + 1;
+}
+
 /* In Anthropic's API, a string is short for one text block. Claude Code writes the block only while
  * it carries the cache mark. Returns the text of such a block, or else `content`. */
 static yyjson_val *shortest_form(yyjson_val *content)
@@ -174,10 +185,15 @@ static void add_value(struct edge_prefix *p, yyjson_val *value, bool marks)
     if (yyjson_is_obj(value)) {
         add_word(p, '{');
         JSON_EACH_FIELD (name, item, value) {
-            if (marks && is_cache_mark(name, item))
+            if (marks && is_cache_mark(name, item)) {
+                note_mark(p);
                 continue;
+            }
             add_text(p, 'k', yyjson_get_str(name), yyjson_get_len(name));
             const bool is_content = marks && yyjson_equals_str(name, "content");
+            yyjson_val *first = yyjson_arr_get_first(item);
+            if (is_content && yyjson_is_obj(yyjson_obj_get(first, "cache_control")))
+                note_mark(p); /* The shortest form has no mark. */
             if (is_content && p->schema == EDGE_SCHEMA_MESSAGES)
                 add_value(p, shortest_form(item), true);
             else
@@ -239,7 +255,9 @@ bool edge_prefix_next(struct edge_prefix *p)
         p->size = before;
     else
         p->size -= p->last.image_bytes;
+    const int64_t shown = p->shown;
     follow_thinking(p, steady || p->last.unsteady ? 0 : bytes);
+    p->rewrites = p->last.replaces || p->shown < shown;
     return true;
 }
 
@@ -311,6 +329,17 @@ bool edge_prefix_ignores(yyjson_val *name)
     return edge_json_among(name, free_members);
 }
 
+static uint64_t steering_of(struct edge_prefix start, yyjson_val *root)
+{
+    JSON_EACH_FIELD (name, value, root) {
+        if (!edge_json_among(name, steering_members))
+            continue;
+        add_text(&start, 'k', yyjson_get_str(name), yyjson_get_len(name));
+        add_value(&start, value, false);
+    }
+    return start.tag;
+}
+
 bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
                        const struct proto_hash *key)
 {
@@ -325,6 +354,7 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
     memcpy(&point, key->b + sizeof p->tag, sizeof point);
     p->tag >>= 4;
     set_point(p, point >> 4);
+    p->steering = steering_of(*p, call->root);
     JSON_EACH_FIELD (name, value, call->root) {
         if (value == messages || edge_prefix_ignores(name))
             continue;

@@ -23,6 +23,10 @@ struct edge_prefix {
     int64_t shown; /* The part of `unsteady` that is billed if the request ends with this prefix. */
     struct edge_turn last; /* Its last message. If that is `outside`, the request has no prefixes. */
     struct edge_obstacle obstacle; /* The last one so far. */
+    /* Its last message changes how the model reads earlier ones, so the provider's cache misses. */
+    bool rewrites;
+    uint64_t steering; /* The tag of the request's fields that can choose a cache, or turn it off. */
+    size_t marked;     /* The place of its last cache mark: 1 is before the messages; 0: it has none. */
     /* private */
     enum edge_schema schema;
     bool keeps_thinking;

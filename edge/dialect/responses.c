@@ -406,10 +406,20 @@ static bool is_billed_search(yyjson_val *item)
            !edge_json_is(action, "find_in_page");
 }
 
+/* Returns whether the provider runs this item as a tool, after which the model reads all again. */
+static bool is_hosted_call(yyjson_val *item)
+{
+    static const char *const calls[] = {"web_search_call", "image_generation_call",
+                                        "tool_search_call", "clock_call", NULL};
+    return edge_json_among(yyjson_obj_get(item, "type"), calls) && !runs_in_client(item);
+}
+
 /* An image counts from its first event: the one that ends it may be too long to be read. */
 static void meter_item(struct edge_meter *meter, yyjson_val *item, bool done)
 {
     struct edge_usage *u = &meter->usage;
+    u->begun_tools += !done && is_hosted_call(item);
+    u->begun_searches += !done && is_billed_search(item);
     u->searches += done && is_billed_search(item);
     u->fetches += done && edge_json_is(item, "web_search_call");
     if (!edge_json_is(item, "image_generation_call"))
@@ -463,6 +473,15 @@ static yyjson_doc *parse(const struct edge_call *call, struct edge_meter *meter,
     return doc;
 }
 
+/* An event has its error in its response, in a field of its own, or at its top. */
+static yyjson_val *error_of(yyjson_val *event)
+{
+    yyjson_val *error = yyjson_obj_get(yyjson_obj_get(event, "response"), "error");
+    if (!yyjson_is_obj(error))
+        error = yyjson_obj_get(event, "error");
+    return yyjson_is_obj(error) ? error : event;
+}
+
 /* The text of an answer comes in events whose `delta` is a string, and once more at its end. */
 static bool event_responses(const struct edge_call *call, struct edge_meter *meter,
                             const char *data, size_t n)
@@ -494,6 +513,8 @@ static bool event_responses(const struct edge_call *call, struct edge_meter *met
         meter_response(meter, yyjson_obj_get(root, "response"));
         edge_meter_hour_cache(call, &meter->usage);
     }
+    if (meter->failed)
+        edge_meter_blame(meter, error_of(root));
     yyjson_doc_free(doc);
     return false;
 }

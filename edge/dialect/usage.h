@@ -112,6 +112,7 @@ struct edge_meter {
     bool failed;         /* the body says that the provider failed, whatever the status is */
     bool generated;      /* ... but that the model had written something, which may not be shown */
     bool billed_error;   /* ... or the provider bills such an error; `generated` is then set, too */
+    bool own_fault;      /* A stream's error says that the provider is at fault, not the request. */
     bool by_program;     /* the model's program has called a tool, so the model may not have run */
     bool stored;         /* the last event, or the answer, is a JSON object of a stored response */
     struct edge_outline *outline; /* set while a long answer is read: outline.h */
@@ -137,6 +138,8 @@ bool edge_usage_cost(struct proto_str text, int64_t *cost_nanos);
     "The model's answer does not match its schema (" EDGE_OFF_SCHEMA_REASON ")."
 
 /* stream_end.c */
+/* Sets meter->own_fault by the object that has the code or type of a stream's error. */
+void edge_meter_blame(struct edge_meter *meter, yyjson_val *error);
 /* Notes an event of the choice with this index. ends: the event says why the choice has ended. */
 void edge_meter_choice(struct edge_meter *meter, uint64_t index, bool ends);
 /* Returns whether the events so far tell the client how its answer has ended, well or badly. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/money/charge.h"
 
+#include "edge/dialect/counter.h"
+#include "edge/money/broken.h"
 #include "edge/money/others.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
@@ -22,30 +24,26 @@ static int64_t usual_input(const struct edge_try *t, const struct edge_answer *a
     return text + t->call->input_tokens + t->route->input_overhead_tokens;
 }
 
-/* No client can make the edge end, so such a call may get a guess. */
-static bool is_cut_by_shutdown(const struct edge_answer *a)
+/* A stream reports the input of its first round at once or never, and that of later rounds only at its
+ * end. Returns the input of the first round and of so many more. */
+static int64_t with_rounds(const struct edge_try *t, const struct edge_answer *a, int64_t first,
+                           int64_t rounds)
 {
-    return a->shut_down && !edge_end_is_deserted(a->end);
+    struct edge_call begun = *t->call;
+    begun.parts.hosted = MIN(rounds, begun.parts.hosted);
+    const int64_t written = MIN(edge_estimate_output(t, a), t->bound->max_output);
+    return edge_call_hosted_input(&begun, first, written, t->bound->window);
 }
 
-static bool broke_off(const struct edge_answer *a)
+/* The provider explains its search to the model. Only a bill or a count includes those tokens. */
+static int64_t shown_input(const struct edge_try *t, const struct edge_answer *a, int64_t first)
 {
-    return !a->whole || (a->is_stream && (a->meter->failed || !a->meter->done));
-}
-
-/* Returns whether a client may have caused the lack of a report: it has left, was slow or was
- * refused, or has chosen a provider that answers without reports. */
-static bool may_be_provoked(const struct edge_answer *a)
-{
-    const bool was_slow = a->output->behind || a->output->behind_ms > 0;
-    const bool left = edge_end_is_closed(a->end) && !is_cut_by_shutdown(a);
-    return a->running || left || edge_end_is_given_up(a->end) || was_slow ||
-           a->meter->billed_error || (!broke_off(a) && !a->meter->usage.seen);
-}
-
-bool edge_charge_is_dropped(const struct edge_try *t, const struct edge_answer *a)
-{
-    return t->bound->billed.from_cache && broke_off(a) && !may_be_provoked(a) && !a->shut_down;
+    const struct edge_usage *u = &a->meter->usage;
+    const struct edge_parts *parts = &t->call->parts;
+    if (parts->searches > 0 && t->bound->billed.bound == 0 && !t->bound->counted)
+        first += EDGE_COUNT_SEARCH_TOKENS;
+    const int64_t begun = MAX(u->begun_tools, u->fetches + u->images);
+    return with_rounds(t, a, first, begun + parts->summaries);
 }
 
 /* A client could make its text look cheaper than it is. So it never gets a guess that it can provoke. */
@@ -53,24 +51,28 @@ int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *
 {
     int64_t tokens = edge_try_counted(t);
     if (tokens == 0)
-        tokens = may_be_provoked(a) ? INT64_MAX : usual_input(t, a);
+        tokens = edge_may_be_provoked(a) ? INT64_MAX : usual_input(t, a);
+    if (edge_broken_shows_tools(t, a))
+        tokens = shown_input(t, a, MIN(tokens, t->bound->round_input));
     return MIN(tokens, t->bound->input_tokens);
 }
 
-/* A stream reports the input of its first round at once, and that of later rounds only at its end. Each
- * hosted tool that has begun causes one such round. */
+/* Returns the part of the estimated input that is charged as a cache read. Later rounds have none. */
+static int64_t cached_input(const struct edge_try *t, const struct edge_answer *a, int64_t input)
+{
+    const int64_t cached = edge_broken_cached(t, a);
+    return MIN(cached, MIN(input, t->bound->round_input));
+}
+
+/* Each hosted tool that has begun causes one more round. */
 static int64_t unreported_rounds(const struct edge_try *t, const struct edge_answer *a,
                                  const struct proto_units *units)
 {
     const struct edge_usage *usage = &a->meter->usage;
     if (a->whole || usage->begun_tools == 0 || usage->searches + usage->fetches > 0)
         return 0;
-    struct edge_call begun = *t->call;
     const int64_t first = edge_units_input(units);
-    begun.parts.hosted = MIN(usage->begun_tools, begun.parts.hosted);
-    const int64_t written = MIN(edge_estimate_output(t, a), t->bound->max_output);
-    return MIN(edge_call_hosted_input(&begun, first, written, t->bound->window) - first,
-               EDGE_TOKENS_MAX);
+    return MIN(with_rounds(t, a, first, usage->begun_tools) - first, EDGE_TOKENS_MAX);
 }
 
 /* ---- the output ---- */
@@ -94,7 +96,7 @@ static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
         return !t->call->stream || edge_try_is_unstoppable(t);
     if (edge_try_is_unstoppable(t))
         return edge_end_is_closed(a->end) && (edge_end_is_deserted(a->end) || a->stalled);
-    const bool may_be_usual = is_cut_by_shutdown(a) && a->end.client != EDGE_CLIENT_DISMISSED;
+    const bool may_be_usual = edge_is_cut_by_shutdown(a) && a->end.client != EDGE_CLIENT_DISMISSED;
     return !t->call->stream && goes_on_unread(a) && !may_be_usual;
 }
 
@@ -212,7 +214,7 @@ static enum edge_charge_reason charge_tokens(const struct edge_try *t, const str
 {
     struct proto_settle *s = out->settle;
     const struct edge_usage *usage = &a->meter->usage;
-    struct edge_dearest dearest = t->bound->dearest;
+    const struct edge_dearest dearest = t->bound->dearest;
     struct proto_units units;
     edge_usage_units(usage, &units);
     const bool lacks_input = edge_answer_lacks_input(t, a, &units);
@@ -222,24 +224,22 @@ static enum edge_charge_reason charge_tokens(const struct edge_try *t, const str
         is_guess ? edge_price_estimated(t, usage, s) : edge_price_billed(t, usage, s);
     const int64_t input = lacks_input ? edge_estimate_input(t, a) : unreported_rounds(t, a, &units);
     const int64_t output = lacks_output ? unreported_output(t, a, &units) : 0;
-    const bool is_repeat = lacks_input && edge_charge_is_dropped(t, a) &&
-                           edge_billed_paid_miss(t->billed, &t->bound->billed, t->now_ms);
-    if (is_repeat)
-        dearest.input = PROTO_UNIT_cache_read;
-    units.n[dearest.input] += input;
+    const int64_t cached = lacks_input ? cached_input(t, a, input) : 0;
+    units.n[PROTO_UNIT_cache_read] += cached;
+    units.n[dearest.input] += input - cached;
     units.n[dearest.output] += output;
-    if (!a->whole)
+    if (!a->whole || lacks_input)
         units.n[PROTO_UNIT_web_search] = MAX(units.n[PROTO_UNIT_web_search], usage->begun_searches);
     s->class = class_of(t, a, price, &units);
     if (price != NULL && input + output > 0) {
         fit_hold(t, price, s->class, dearest.output, output, &units);
-        fit_hold(t, price, s->class, dearest.input, input, &units);
+        fit_hold(t, price, s->class, dearest.input, input - cached, &units);
     }
     if (price != NULL && a->meter->billed_error)
         add_error_fee(t, price, s->class, &units);
     const bool guessed = edge_others_charge(t, a, price, &units, out);
     edge_usage_list(&units, s);
-    if (is_repeat)
+    if (cached > 0)
         return EDGE_CHARGED_repeat;
     if (lacks_output && runs_to_end(t, a))
         return EDGE_CHARGED_whole_bound;

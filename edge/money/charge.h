@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What is a try charged? The provider's report, and an estimate for each side of it, input or output,
  * that is missing or cannot be true. An estimate is rather too high than too low (F61). But it is
- * never above the hold or the output bound.
+ * never above the hold or the output bound. broken.h has the rules for a provider that breaks off.
  */
 #ifndef HOLDFAST_EDGE_MONEY_CHARGE_H
 #define HOLDFAST_EDGE_MONEY_CHARGE_H
@@ -14,8 +14,8 @@
     X(provider_cost) /* The cost that the provider has named. */                                   \
     X(guessed_part)  /* The report, and an estimate for another model or a tool. */                \
     X(estimate)      /* What the text and the time have shown. */                                  \
-    X(repeat) /* The same, but an earlier try of this dropped request has paid its cache miss. */  \
-    X(whole_bound) /* The provider may have gone on to the output bound. */
+    X(repeat)        /* The same, but input that repeats a cached prefix is a cache read. */       \
+    X(whole_bound)   /* The provider may have gone on to the output bound. */
 
 enum edge_charge_reason {
 #define X(name) EDGE_CHARGED_##name,
@@ -33,9 +33,6 @@ struct edge_charge {
 enum edge_charge_reason edge_charge(const struct edge_try *t, const struct edge_answer *a,
                                     const struct edge_charge *out);
 
-/* Returns whether the provider has broken off a request whose last turn came from its cache. Unless
- * it reports the input, such a request pays one cache miss in EDGE_BILLED_MISS_MS. */
-bool edge_charge_is_dropped(const struct edge_try *t, const struct edge_answer *a);
 /* Returns the tokens of input that an estimate would have. */
 int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *a);
 /* Returns the tokens of output that an estimate would have if the hold were whole. */

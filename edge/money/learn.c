@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/money/learn.h"
 
-#include "edge/money/charge.h"
+#include "edge/money/broken.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
 
@@ -36,7 +36,7 @@ static int64_t learn_report(const struct edge_try *t, const struct edge_answer *
     const bool hosted = u->searches + u->fetches + u->images + u->maps > 0;
     const struct edge_billed_call *billed = &t->bound->billed;
     if (!hosted)
-        edge_billed_learn(t->billed, billed, input, units->n[PROTO_UNIT_cache_read]);
+        edge_billed_learn(t->billed, billed, input);
     /* No report counts tool searches, and billed->bound is only that of the first round. */
     if (!hosted && !t->call->parts.searches_tools && billed->bound > 0 && input > billed->bound)
         found->above_billed = (struct edge_excess_tokens){input, billed->bound};
@@ -126,16 +126,6 @@ static void learn_margin(const struct edge_try *t, const struct edge_usage *usag
         edge_billed_note_excess(t->billed, t->caller, t->route->serial, excess, t->now_ms);
 }
 
-/* A repeat does not prolong the time for which the first try has paid. */
-static void learn_drop(const struct edge_try *t, const struct edge_answer *a,
-                       const struct proto_units *reported)
-{
-    const struct edge_billed_call *billed = &t->bound->billed;
-    if (edge_charge_is_dropped(t, a) && edge_answer_lacks_input(t, a, reported) &&
-        !edge_billed_paid_miss(t->billed, billed, t->now_ms))
-        edge_billed_note_miss(t->billed, billed, t->now_ms);
-}
-
 /* All organisations share the profiles, so a call without a bound teaches them nothing. */
 struct edge_findings edge_learn(const struct edge_try *t, const struct edge_answer *a,
                                 const struct proto_settle *s)
@@ -155,8 +145,7 @@ struct edge_findings edge_learn(const struct edge_try *t, const struct edge_answ
     if (bounded)
         learn_margin(t, &a->meter->usage, &units, s, &found);
     edge_reported_learn(t, a);
-    if (s->source == PROTO_COST_ESTIMATE)
-        learn_drop(t, a, &units);
+    edge_broken_learn(t, a, &units);
     return found;
 }
 

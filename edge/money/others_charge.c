@@ -7,6 +7,7 @@
 #include "edge/dialect/cache_mark.h"
 #include "edge/dialect/hosts.h"
 #include "edge/dialect/others.h"
+#include "edge/money/broken.h"
 #include "edge/money/reported.h"
 
 #include <sys/param.h>
@@ -258,7 +259,8 @@ static void add_images(struct bill *b)
     const struct edge_parts *parts = &b->t->call->parts;
     const struct edge_usage *u = b->usage;
     const bool reported = edge_units_output(&u->image_tool) > 0;
-    const int64_t shown = u->images == 0 && is_unknown(b) ? parts->image_calls : u->images;
+    const bool is_unseen = is_unknown(b) && !edge_broken_shows_tools(b->t, b->answer);
+    const int64_t shown = u->images == 0 && is_unseen ? parts->image_calls : u->images;
     const int64_t guessed = reported ? 0 : MIN(shown, EDGE_HOSTED_MAX);
     if (!reported && guessed == 0 && edge_units_input(&u->image_tool) == 0)
         return;

@@ -80,7 +80,7 @@ add_executable(money-sim campaign.c command.c events.c money_check.c money_edge.
                          money_mutants.c money_provider.c money_sim.c secrets.c)
 target_link_libraries(money-sim PRIVATE holdfast_edge holdfast_core)
 foreach(name edge_prices_find edge_prices_row base_random edge_remedy_granted edge_billed_margin
-             edge_billed_paid_miss edge_remedy_patience_ms edge_grow edge_answer_expect)
+             edge_cached_tokens edge_remedy_patience_ms edge_grow edge_answer_expect)
     target_link_options(money-sim PRIVATE -Wl,--wrap=${name})
 endforeach()
 math(EXPR money_seeds "${sim_seeds} * 3")

@@ -94,7 +94,7 @@ static int64_t excuses(const struct call *c)
     int64_t most = 0;
     if (w->hidden > 0)
         most += excuse(FIGURE_above_bound, w->hidden * world.input_price);
-    if (is_repeat(c))
+    if (provider_breaks_off(w) && c->ending == ENDED_FAILED)
         most += excuse(FIGURE_repeated_miss,
                        (w->input - w->cached) * (world.input_price - world.cached_price));
     if (is_held && !c->estimated)

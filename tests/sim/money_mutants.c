@@ -35,10 +35,10 @@ WRAP(int64_t, edge_billed_margin, struct edge_billed *t, uint64_t caller, size_t
     return chosen == NO_MARGIN ? 0 : __real_edge_billed_margin(t, caller, route, ms);
 }
 
-WRAP(bool, edge_billed_paid_miss, struct edge_billed *t, const struct edge_billed_call *c,
+WRAP(int64_t, edge_cached_tokens, struct edge_cached *c, const struct edge_cache_use *use,
      uint64_t ms)
 {
-    return chosen != EACH_MISS && __real_edge_billed_paid_miss(t, c, ms);
+    return chosen == EACH_MISS ? 0 : __real_edge_cached_tokens(c, use, ms);
 }
 
 WRAP(uint64_t, edge_remedy_patience_ms, const struct edge_try *t)

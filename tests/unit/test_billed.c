@@ -64,7 +64,7 @@ static void bill(const char *body, int64_t tokens)
 {
     struct edge_billed_call call;
     (void)bound_of(body, &alice, 0, &call);
-    edge_billed_learn(t, &call, tokens, 0);
+    edge_billed_learn(t, &call, tokens);
 }
 
 static void F53_a_conversation_costs_what_it_did_and_what_is_new(void **state)
@@ -184,7 +184,7 @@ static void F1_what_may_count_otherwise_the_next_time_is_not_known(void **state)
     const struct edge_billed_target target = {.terms = &no_terms};
     (void)edge_billed_bound(t, &call, &alice, &target, &other);
     edge_call_close(&call);
-    edge_billed_learn(t, &other, 1, 0);
+    edge_billed_learn(t, &other, 1);
     assert_int_equal(bound(FIRST), NOTHING);
     /* Thinking may be left out of a later turn's input, and come back in the one after it. */
     static const char thinking[] =
@@ -287,9 +287,9 @@ static void F1_a_bill_above_the_bound_corrects_what_its_credential_knows(void **
     bill(FIRST, 100);
     bill(FIRST, 0); /* no report */
     (void)bound_of(FIRST, &bob, 0, &call);
-    edge_billed_learn(t, &call, 100, 0);
+    edge_billed_learn(t, &call, 100);
     assert_in_range(bound_of(FIRST, &bob, 0, &call), 100, 200);
-    edge_billed_learn(t, &call, 700, 0);
+    edge_billed_learn(t, &call, 700);
     assert_in_range(bound_of(FIRST, &bob, 0, &call), 700, 800);
     assert_in_range(bound(FIRST), 100, 200);
 }

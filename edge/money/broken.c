@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/money/broken.h"
+
+bool edge_is_cut_by_shutdown(const struct edge_answer *a)
+{
+    return a->shut_down && !edge_end_is_deserted(a->end);
+}
+
+static bool broke_off(const struct edge_answer *a)
+{
+    return !a->whole || (a->is_stream && (a->meter->failed || !a->meter->done));
+}
+
+bool edge_may_be_provoked(const struct edge_answer *a)
+{
+    const bool was_slow = a->output->behind || a->output->behind_ms > 0;
+    const bool left = edge_end_is_closed(a->end) && !edge_is_cut_by_shutdown(a);
+    return a->running || left || edge_end_is_given_up(a->end) || was_slow ||
+           a->meter->billed_error || (!broke_off(a) && !a->meter->usage.seen);
+}
+
+/* ---- hosted tools ---- */
+
+/* A relay may keep back the head until the answer is complete. */
+bool edge_broken_shows_tools(const struct edge_try *t, const struct edge_answer *a)
+{
+    const enum edge_schema schema = t->upstream->schema;
+    if (schema != EDGE_SCHEMA_MESSAGES && schema != EDGE_SCHEMA_RESPONSES)
+        return false;
+    if (!t->call->stream || edge_try_is_unstoppable(t) || edge_may_be_provoked(a))
+        return false;
+    if (a->status == 0)
+        return a->until_ms - a->output->sent_ms < EDGE_GIVEN_UP_MS;
+    return a->is_stream && (!a->whole || a->meter->failed);
+}
+
+/* ---- the cache ---- */
+
+/* A client can make the last event too long to be read. Such an answer is whole, and no break. */
+static bool is_providers_break(const struct edge_answer *a)
+{
+    if (edge_may_be_provoked(a) || a->shut_down)
+        return false;
+    if (a->meter->failed)
+        return a->meter->own_fault;
+    return !a->whole;
+}
+
+int64_t edge_broken_cached(const struct edge_try *t, const struct edge_answer *a)
+{
+    if (!is_providers_break(a))
+        return 0;
+    return edge_cached_tokens(edge_billed_cached(t->billed), &t->bound->billed.cache,
+                              a->output->sent_ms);
+}
+
+/* A report adds up all rounds and attempts, so it shows the cache only if there was one. */
+static bool had_one_round(const struct edge_try *t, const struct edge_answer *a)
+{
+    const struct edge_usage *u = &a->meter->usage;
+    if (u->fallback.ran || u->beside.completion > 0 || t->call->unbounded != NULL)
+        return false;
+    return t->call->parts.hosted == 0 || (a->is_stream && u->begun_tools == 0);
+}
+
+void edge_broken_learn(const struct edge_try *t, const struct edge_answer *a,
+                       const struct proto_units *units)
+{
+    struct edge_cached *cached = edge_billed_cached(t->billed);
+    const struct edge_cache_use *use = &t->bound->billed.cache;
+    const int64_t tokens = units->n[PROTO_UNIT_cache_read] + units->n[PROTO_UNIT_cache_write] +
+                           units->n[PROTO_UNIT_cache_write_1h];
+    if (edge_answer_lacks_input(t, a, units)) {
+        if (is_providers_break(a))
+            edge_cached_note_break(cached, use, a->output->sent_ms, a->until_ms);
+    } else if (!a->is_error && had_one_round(t, a)) {
+        edge_cached_note_report(cached, use, tokens, a->output->sent_ms);
+    }
+}
