@@ -214,8 +214,6 @@ static void on_counted(void *arg, struct fetch_call *call)
         run(x, EX_RELEASE);
     else if (x->state == EX_SETTLE)
         run(x, settle(x));
-    else if (!x->aside.busy)
-        exchange_review_reading(x);
 }
 
 /* ---- the driver ---- */

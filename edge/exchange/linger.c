@@ -16,27 +16,14 @@ enum {
     SCARCE = 500,         /* from here on a key with many such calls gets no more */
 };
 
-/* Sets how far a stream is read. False: not at all. */
-static bool plan_reading(struct edge_exchange *x)
+/* Returns whether the client has left a stream that is not worth reading any further. */
+static bool has_read_enough(struct edge_exchange *x)
 {
-    const struct edge_try t = exchange_try(x);
-    const struct edge_answer a = exchange_shown(x);
-    return edge_reading_plan(&t, &a, &x->reply.reading);
-}
-
-void exchange_review_reading(struct edge_exchange *x)
-{
-    const struct edge_try t = exchange_try(x);
-    if (exchange_lingers(x) && x->reply.reading.until_ms != 0 && edge_try_counted(&t) > 0)
-        (void)plan_reading(x);
-}
-
-static bool has_read_enough(const struct edge_exchange *x)
-{
-    if (!exchange_lingers(x))
+    if (!x->request.call.stream || !edge_end_is_deserted(x->reply.end))
         return false;
+    const struct edge_try t = exchange_try(x);
     const struct edge_answer a = exchange_shown(x);
-    return edge_reading_is_over(&x->reply.reading, &x->bound, &a);
+    return !edge_reads_on(&t, &a, &x->reply.reading);
 }
 
 /* One key cannot take all places: it leaves as many free as it has. */
@@ -96,7 +83,7 @@ enum exchange_state exchange_left(struct edge_exchange *x)
     linger(x, EDGE_CLIENT_LEFT);
     if (can_cancel(x))
         exchange_note_close(x, EDGE_PROVIDER_CANCELLED);
-    if (!may_linger || (x->request.call.stream && !plan_reading(x)))
+    if (!may_linger || has_read_enough(x))
         return exchange_stop(x);
     exchange_blame_client(x);
     if (fetch_body_sent(x->reply.fetch))
@@ -164,9 +151,6 @@ enum exchange_state exchange_watch(struct edge_exchange *x)
     exchange_watch_headers(x);
     if (!exchange_lingers(x) && x->reply.fetch->timed_out)
         return late(x);
-    if (edge_end_is_deserted(x->reply.end) && x->bound.host_cancels &&
-        x->reply.reading.until_ms == 0)
-        (void)plan_reading(x); /* The stream has named its host after the client has left. */
     if (has_read_enough(x))
         return exchange_stop(x);
     if (!exchange_lingers(x))

@@ -14,8 +14,6 @@ enum exchange_state exchange_left(struct edge_exchange *x);
 void exchange_blame_shutdown(struct edge_exchange *x);
 /* The same for a call at its provider, which is stopped. */
 enum exchange_state exchange_shut_down(struct edge_exchange *x);
-/* A count has ended beside the call. A stream without a client may now be read less far. */
-void exchange_review_reading(struct edge_exchange *x);
 /* Looks after a running call: its deadlines, and its hold. Called on every sweep. */
 enum exchange_state exchange_watch(struct edge_exchange *x);
 

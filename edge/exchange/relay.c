@@ -341,6 +341,17 @@ static bool explain_missing_api(struct edge_exchange *x)
     return true;
 }
 
+/* Proxies also send JSON, with only a `message`, or with a string as `error`. */
+static bool is_providers_error(yyjson_val *root)
+{
+    if (yyjson_is_arr(root)) /* Google may send its error in a list. */
+        root = yyjson_arr_get_first(root);
+    yyjson_val *error = yyjson_obj_get(root, "error");
+    const bool of_xai = yyjson_is_str(error) && yyjson_is_str(yyjson_obj_get(root, "code"));
+    const bool of_mistral_or_vllm = yyjson_equals_str(yyjson_obj_get(root, "object"), "error");
+    return yyjson_is_obj(error) || of_xai || of_mistral_or_vllm;
+}
+
 static bool is_given_up(struct edge_exchange *x)
 {
     const uint64_t ms = uv_now(x->ctx->loop) - x->reply.output.sent_ms;
@@ -348,10 +359,7 @@ static bool is_given_up(struct edge_exchange *x)
         return false;
     const char *text = exchange_error_text(x);
     yyjson_doc *doc = edge_json_read_answer(text, strlen(text));
-    yyjson_val *root = yyjson_doc_get_root(doc);
-    if (yyjson_is_arr(root)) /* Google may send its error in a list. */
-        root = yyjson_arr_get_first(root);
-    const bool of_provider = yyjson_is_obj(yyjson_obj_get(root, "error"));
+    const bool of_provider = is_providers_error(yyjson_doc_get_root(doc));
     yyjson_doc_free(doc);
     return !of_provider;
 }

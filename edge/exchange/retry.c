@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The end of a try: whether the target has failed, and whether the next one gets the call (F29). It
- * does only if the client has seen nothing, and nothing can have been billed (but see retry_unknown).
+ * does only if the client has seen nothing, and nothing can have been billed. The exceptions are
+ * retry_unknown, and the late error of a proxy (edge_may_be_given_up).
  *
  * A target that refuses what the edge has added to the request, or a beta, gets the call again, amended.
  * So does one that refuses another target's reasoning, or a hint (repair.h).
@@ -183,8 +184,8 @@ static bool may_pay_twice(const struct edge_exchange *x)
     return x->request.route->provider->retry_unknown && proto_hash_none(&x->request.idempotency);
 }
 
-/* A proxy in front of the provider has given up on an answer that may still be made. */
-static bool is_given_up(const struct edge_exchange *x)
+/* A proxy in front of the provider has waited in vain for an answer that may still be made. */
+static bool is_timeout(const struct edge_exchange *x)
 {
     return x->reply.status == 504 || x->reply.status == 524;
 }
@@ -196,7 +197,7 @@ static bool wants_retry(const struct edge_exchange *x, enum verdict verdict, boo
     if (charged)
         return (verdict == VERDICT_UNKNOWN || x->reply.status == 408) && may_pay_twice(x);
     const uint64_t waited_ms = x->wait.waited_ms + x->count.waited_ms;
-    return !is_given_up(x) || uv_now(x->ctx->loop) - x->started_ms - waited_ms < RETRY_MS;
+    return !is_timeout(x) || uv_now(x->ctx->loop) - x->started_ms - waited_ms < RETRY_MS;
 }
 
 void exchange_try_begins(struct edge_exchange *x)
@@ -397,7 +398,7 @@ static bool plan_repeat(struct edge_exchange *x, enum verdict verdict, bool char
     const bool may_pass = verdict == VERDICT_FAILED &&
                           x->reply.failure != PROTO_FAILURE_no_credit &&
                           x->reply.failure != PROTO_FAILURE_key_refused;
-    if (!is_hidden || !may_pass || charged || is_given_up(x) || x->plan.ended ||
+    if (!is_hidden || !may_pass || charged || is_timeout(x) || x->plan.ended ||
         x->plan.repeat_at_ms != 0)
         return false;
     const uint64_t pause_ms = MAX(asked_wait_ms(x), REPEAT_PAUSE_MS);
@@ -414,14 +415,16 @@ static bool gives_way(const struct edge_exchange *x, enum verdict verdict, bool 
     return is_refused(x) && !charged && !may_pass && exchange_follows_outage(x);
 }
 
-void exchange_try_ends(struct edge_exchange *x, bool charged)
+void exchange_try_ends(struct edge_exchange *x, bool settles)
 {
+    /* A proxy's late error is settled, but only its timeout keeps the call from another try. */
+    const bool charged = settles && (!edge_end_is_given_up(x->reply.end) || is_timeout(x));
     enum verdict verdict = verdict_of(x);
     if (verdict != VERDICT_GOOD)
         x->reply.failure = exchange_failure_of(x);
     const bool again = is_refused(x) && weigh_refusal(x, charged, &verdict);
     tell_breaker(x, verdict);
-    if ((charged || is_given_up(x)) && !edge_bound_is_free(&x->bound))
+    if ((settles || is_timeout(x)) && !edge_bound_is_free(&x->bound))
         x->plan.may_be_billed = true;
     const bool failed = is_failure(verdict);
     x->plan.failed |= failed;
@@ -444,7 +447,7 @@ void exchange_try_ends(struct edge_exchange *x, bool charged)
         exchange_keep_outage(x);
     x->finish = FINISH_ERROR;
     x->count.hold = (struct proto_uuid){{0}};
-    if (again && charged) /* The settled try has the Idempotency-Key, and keeps repeats away. */
+    if (settles) /* The settled try has the Idempotency-Key, and keeps repeats away. */
         x->request.idempotency = (struct proto_hash){0};
     edge_remedy_renew(&x->constraints);
     x->reserve.stale_until_ms = 0;

@@ -27,10 +27,12 @@ struct edge_answer {
 enum { EDGE_GIVEN_UP_MS = 30000 };
 
 /* Returns whether a proxy has given up on an answer that the provider may still make and bill,
- * unless the body is the provider's own JSON error. `ms` is the time since the call was sent. */
+ * unless the body is the provider's own JSON error. `ms` is the time since the call was sent.
+ * Such a try costs an estimate, whatever its status. After a 504 or 524 the call ends. After any
+ * other status it fails over or is repeated as after a free error, and each try has its own hold. */
 static inline bool edge_may_be_given_up(int status, uint64_t ms)
 {
-    return (status == 504 || status == 524) && ms >= EDGE_GIVEN_UP_MS;
+    return (status == 408 || status >= 500) && ms >= EDGE_GIVEN_UP_MS;
 }
 
 /* The try is sent now. Starts the count of its output. */

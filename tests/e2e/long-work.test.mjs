@@ -188,6 +188,20 @@ test('F29_a_call_on_which_a_proxy_has_given_up_goes_to_no_other_target', async (
     assert.match((await call.ended()).text, /\ndata: {"error":{"message":"The provider answered with status 504/);
 });
 
+test('F95_another_late_error_of_a_proxy_is_charged_and_still_fails_over_or_is_repeated', async () => {
+    for (const [model, headers, path] of [['twice', {}, /^\/translated/], ['twice', { 'idempotency-key': 'late' }, /^\/translated/], ['plain', {}, /^\/v1/]]) {
+        const call = await start(streamed(model, { max_tokens: 4000 }), { headers });
+        await clock.pass(MINUTE_MS, COARSE);
+        call.response.writeHead(502, { 'content-type': 'text/html' }).end('<h1>Bad Gateway</h1>');
+        const next = await nextTry();
+        assert.match(next.path, path);
+        next.stream().end(CHAT_END);
+        const { text } = await call.ended();
+        assert.match(text, /At last/);
+        assert.ok(nanos(closingComment(text).cost) > nanos('0.016'), text);
+    }
+});
+
 test('F29_retry_unknown_waits_two_minutes_only_for_the_headers_of_a_stream_that_has_another_target', async () => {
     const patient = [await start(streamed('alone')), await start(streamed('twice')),
         await start(streamed('eager'), { headers: { 'idempotency-key': 'once' } }), await start(streamed('eager'))];

@@ -295,11 +295,11 @@ static void close_call(struct call *c, enum ending ending)
     settle(c, edge_end_is_deserted(c->answer.end) ? ENDED_LEFT : ending);
 }
 
-/* Returns whether a stream without a client is read on. */
-static bool plan_reading(struct call *c)
+static bool has_read_enough(struct call *c)
 {
     const struct edge_try t = try_of(c);
-    return edge_reading_plan(&t, &c->answer, &c->reading);
+    return c->request.stream && edge_end_is_deserted(c->answer.end) &&
+           !edge_reads_on(&t, &c->answer, &c->reading);
 }
 
 static void shrink(struct call *c, const struct edge_try *t)
@@ -344,18 +344,12 @@ static void run(struct call *c)
         take_end(c);
         return;
     }
-    bool reads_on = true;
     if (ms >= c->leaves_ms && !edge_end_is_deserted(c->answer.end)) {
         edge_end_note(&c->answer.end, (struct edge_end){.client = EDGE_CLIENT_LEFT});
-        if (c->request.stream) {
+        if (c->request.stream)
             count_late(c);
-            reads_on = plan_reading(c);
-        }
-    } else if (edge_end_is_deserted(c->answer.end) && c->bound.host_cancels &&
-               c->reading.until_ms == 0) {
-        (void)plan_reading(c);
     }
-    if (!reads_on || edge_reading_is_over(&c->reading, &c->bound, &c->answer))
+    if (has_read_enough(c))
         close_call(c, ENDED_LEFT);
     else if (edge_grow_applies(&c->bound) && !c->client->is_neighbour)
         grow(c);
