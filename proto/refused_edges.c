@@ -111,7 +111,8 @@ static void advise(const struct refused_edge *edge, char *out, size_t size)
 void refused_edges_lines(struct attention_list *lines, const struct refused_edges *list)
 {
     char advice[PROTO_ATTENTION_TEXT_MAX];
-    for (const struct refused_edge *edge = list->of; edge < list->of + list->n; edge++) {
+    for (unsigned i = 0; i < list->n; i++) {
+        const struct refused_edge *edge = &list->of[i];
         advise(edge, advice, sizeof advice);
         attention_say(lines, ATTENTION_refused_edge, edge->name, edge->since_us, advice,
                       "The ledger refuses the edge %s at %s: %s.", edge->name, edge->address,
