@@ -25,7 +25,10 @@ const char *const edge_hint_names[EDGE_HINTS] = {"reasoning_effort",
                                                  "cache_control",
                                                  "prompt_cache_breakpoint",
                                                  "prompt_cache_options",
-                                                 "prompt_cache_retention"};
+                                                 "prompt_cache_retention",
+                                                 "prompt_cache_key",
+                                                 "reasoning.summary",
+                                                 "defer_loading"};
 
 static bool names_customer(const struct edge_call *call)
 {
@@ -218,23 +221,33 @@ static const char *leave_out_hints(const struct edge_call *call, const char *wor
     return "no stream_options";
 }
 
-/* The same for a call that was translated to a response. Its hints have other names there. */
-static const char *leave_out_of_response(const char *words, struct edge_amends *amends)
+/* The same for a call that was translated to another API. Its hints have other names there. */
+static const char *leave_out_of(enum edge_schema upstream, const char *words,
+                                struct edge_amends *amends)
 {
     static const struct {
         const char *name;
+        enum edge_schema upstream;
         enum edge_hint hint;
     } hints[] = {
-        {"reasoning.effort", EDGE_HINT_EFFORT},
-        {"verbosity", EDGE_HINT_VERBOSITY},
-        {"reasoning.encrypted_content", EDGE_HINT_REASONING},
-        {"Encrypted content is not supported", EDGE_HINT_REASONING},
-        {"prompt_cache_options", EDGE_HINT_CACHE_OPTIONS},
-        {"prompt_cache_retention", EDGE_HINT_CACHE_RETENTION},
+        {"reasoning.effort", EDGE_SCHEMA_RESPONSES, EDGE_HINT_EFFORT},
+        {"verbosity", EDGE_SCHEMA_RESPONSES, EDGE_HINT_VERBOSITY},
+        {"reasoning.encrypted_content", EDGE_SCHEMA_RESPONSES, EDGE_HINT_REASONING},
+        {"Encrypted content is not supported", EDGE_SCHEMA_RESPONSES, EDGE_HINT_REASONING},
+        {"prompt_cache_options", EDGE_SCHEMA_RESPONSES, EDGE_HINT_CACHE_OPTIONS},
+        {"prompt_cache_retention", EDGE_SCHEMA_RESPONSES, EDGE_HINT_CACHE_RETENTION},
+        {"prompt_cache_key", EDGE_SCHEMA_RESPONSES, EDGE_HINT_CACHE_KEY},
+        {"reasoning.summary", EDGE_SCHEMA_RESPONSES, EDGE_HINT_SUMMARY},
+        {"reasoning summaries", EDGE_SCHEMA_RESPONSES, EDGE_HINT_SUMMARY},
+        {"additional_tools", EDGE_SCHEMA_RESPONSES, EDGE_HINT_DEFERRAL},
+        {"adaptive.display", EDGE_SCHEMA_MESSAGES, EDGE_HINT_SUMMARY},
+        {"thinking.display", EDGE_SCHEMA_MESSAGES, EDGE_HINT_SUMMARY},
+        {"defer_loading", EDGE_SCHEMA_MESSAGES, EDGE_HINT_DEFERRAL},
+        {"tool_reference", EDGE_SCHEMA_MESSAGES, EDGE_HINT_DEFERRAL},
     };
     const unsigned before = amends->no_hints;
     for (size_t i = 0; i < sizeof hints / sizeof *hints; i++)
-        if (strstr(words, hints[i].name) != NULL)
+        if (hints[i].upstream == upstream && strstr(words, hints[i].name) != NULL)
             amends->no_hints |= 1U << hints[i].hint;
     if (amends->no_hints == before)
         return NULL;
@@ -246,10 +259,10 @@ static const char *leave_out(const struct edge_call *call, const struct edge_rou
 {
     const struct edge_dialect *dialect = call->dialect;
     const struct edge_dialect *upstream = edge_call_upstream(call, route);
-    if (upstream != dialect && upstream->schema == EDGE_SCHEMA_RESPONSES)
-        return leave_out_of_response(words, amends);
+    if (upstream != dialect && upstream->schema == EDGE_SCHEMA_CHAT)
+        return leave_out_hints(call, words, amends);
     if (upstream != dialect)
-        return upstream->schema == EDGE_SCHEMA_CHAT ? leave_out_hints(call, words, amends) : NULL;
+        return leave_out_of(upstream->schema, words, amends);
     if (refuses(words, "metadata") && names_customer(call) &&
         !edge_call_hides_customer(call, route)) {
         *(is_stored(call) ? &amends->no_customer : &amends->refuses_metadata) = true;

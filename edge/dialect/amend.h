@@ -13,7 +13,7 @@
 enum { EDGE_AMENDS_MAX = 4 }; /* A call is amended and sent again at most this many times. */
 
 /* A hint is an optional request field that the edge can leave out when it translates a request to
- * the Chat Completions API. Coding agents always send these fields, but many providers refuse them.
+ * another API. Coding agents always send these fields, but many providers refuse them.
  * If a provider refuses a hint, the edge retries without it. */
 enum edge_hint {
     EDGE_HINT_EFFORT,
@@ -25,6 +25,9 @@ enum edge_hint {
     EDGE_HINT_CACHE_BREAKPOINT,
     EDGE_HINT_CACHE_OPTIONS,
     EDGE_HINT_CACHE_RETENTION,
+    EDGE_HINT_CACHE_KEY,
+    EDGE_HINT_SUMMARY,
+    EDGE_HINT_DEFERRAL,
     EDGE_HINTS,
 };
 extern const char *const edge_hint_names[EDGE_HINTS];

@@ -120,7 +120,8 @@ static bool measure_body(struct edge_exchange *x)
                                          .cred = &r->cred,
                                          .is_translated = x->upstream != r->call.dialect,
                                          .has_losses = edge_losses_any(&x->losses),
-                                         .has_notes = x->losses.told};
+                                         .has_notes = x->losses.told,
+                                         .stand_in_bytes = x->losses.stand_in_bytes};
     sizing = sizing_of(x);
     edge_body_measure(&sizing, &written, x->ctx->billed);
     return true;

@@ -55,6 +55,19 @@ static bool read_translation(struct edge_exchange *x)
     return ok;
 }
 
+/* OpenAI's cache hits steadily only with a prompt_cache_key. A client of messages cannot send one, so
+ * it needs no session: a system prompt or tools show that its calls have something to cache. */
+static uint64_t conversation_to_name(const struct edge_request *r)
+{
+    const bool repeats = r->call.dialect->schema == EDGE_SCHEMA_MESSAGES &&
+                         (yyjson_get_len(yyjson_obj_get(r->call.root, "system")) > 0 ||
+                          yyjson_get_len(yyjson_obj_get(r->call.root, "tools")) > 0);
+    if (!r->route->provider->kind->exact_chat || r->call.dialect->free ||
+        (r->session[0] == '\0' && !repeats))
+        return 0;
+    return edge_conversation_of(r);
+}
+
 static bool write_translation(struct edge_exchange *x)
 {
     const struct edge_request *r = &x->request;
@@ -66,7 +79,8 @@ static bool write_translation(struct edge_exchange *x)
                                                  .route = r->route,
                                                  .max_output = x->bound.max_output,
                                                  .tools = &x->tools,
-                                                 .losses = &x->losses};
+                                                 .losses = &x->losses,
+                                                 .conversation = conversation_to_name(r)};
     const bool ok = edge_translate_request(&translation, &x->forwarded, &x->error);
     const bool differs = edge_losses_any(&x->losses) ||
                          edge_dialect_is_composed(r->call.dialect, x->upstream) ||
@@ -123,6 +137,7 @@ static bool write_in_upstream(struct edge_exchange *x)
     const struct edge_request *r = &x->request;
     x->losses.names[0] = '\0';
     x->losses.full = x->losses.told = false;
+    x->losses.stand_in_bytes = 0;
     if (edge_embedding_needs_gemini(&r->call, r->route))
         return write_embedding(x);
     if (translates(x) && !write_translation(x))

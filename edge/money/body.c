@@ -60,5 +60,9 @@ void edge_body_measure(const struct edge_sizing *s, const struct edge_written *w
         (void)edge_billed_bound(billed, call, w->cred, &target, &b->billed);
         if (w->is_translated && b->billed.rest != 0)
             hold_translated_turns(s, w->route);
+        if (b->billed.bound > 0)
+            b->billed.bound += w->stand_in_bytes;
+        if (b->billed.text_bound > 0)
+            b->billed.text_bound += w->stand_in_bytes;
     }
 }

@@ -15,6 +15,7 @@ struct edge_written {
     bool is_translated;
     bool has_losses; /* Something of the client's request was left out. */
     bool has_notes;  /* Some content has become a description, which may be longer. */
+    int64_t stand_in_bytes; /* A translation has added these, and an earlier bill may lack them. */
 };
 
 /* Fits the call to the model's limits. `stored_tokens` is the context that the request names by ids. */

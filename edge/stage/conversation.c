@@ -38,20 +38,26 @@ static bool add_opening(struct proto_sha256 *h, const struct edge_call *call)
     return add(h, edge_json_str(turns));
 }
 
-bool edge_conversation_read(struct edge_request *r, struct edge_error *error)
+uint64_t edge_conversation_of(const struct edge_request *r)
 {
     struct proto_sha256 h;
     struct proto_hash hash;
+    proto_sha256_init(&h);
+    proto_sha256_add(&h, r->cred.b, sizeof r->cred.b);
+    if (!add(&h, edge_json_str(yyjson_obj_get(r->call.root, "prompt_cache_key"))) &&
+        !add(&h, proto_str_of(r->session)) && !add_opening(&h, &r->call))
+        return 0;
+    proto_sha256_out(&h, &hash);
+    return base_get_le(hash.b, sizeof(uint64_t));
+}
+
+bool edge_conversation_read(struct edge_request *r, struct edge_error *error)
+{
     (void)error;
     if (!r->targets->weighs)
         return true;
-    proto_sha256_init(&h);
-    proto_sha256_add(&h, r->cred.b, sizeof r->cred.b);
-    if (add(&h, edge_json_str(yyjson_obj_get(r->call.root, "prompt_cache_key"))) ||
-        add(&h, proto_str_of(r->session)) || add_opening(&h, &r->call))
-        proto_sha256_out(&h, &hash);
-    else
-        base_random(hash.b, sizeof r->conversation);
-    r->conversation = base_get_le(hash.b, sizeof r->conversation);
+    r->conversation = edge_conversation_of(r);
+    if (r->conversation == 0)
+        base_random(&r->conversation, sizeof r->conversation);
     return true;
 }

@@ -84,4 +84,7 @@ bool edge_model_find(struct edge_request *r, struct edge_error *error);
 bool edge_models_are_known(struct edge_request *r, struct edge_error *error);
 bool edge_conversation_read(struct edge_request *r, struct edge_error *error);
 
+/* Returns a number that is the same in all turns of an open call's conversation, or 0. */
+uint64_t edge_conversation_of(const struct edge_request *r);
+
 #endif

@@ -3,8 +3,6 @@
  */
 #include "edge/translate/call_ids.h"
 
-#include "proto/each.h"
-
 #include <stdlib.h>
 
 #define MADE "hf_"
@@ -14,10 +12,9 @@ enum { ID_MAX = 64 };
 
 /* A call or a result. */
 struct use {
-    struct proto_str id;
-    uint32_t place; /* among all uses */
-    uint32_t turn;  /* counts the messages before it that are not the assistant's */
-    bool is_call;
+    struct block *block;
+    uint32_t place; /* Among all uses. */
+    uint32_t turn;  /* So many turns have begun. */
 };
 
 static bool may_stay(struct proto_str id)
@@ -29,29 +26,20 @@ static bool may_stay(struct proto_str id)
     return strncmp(id.p, MADE, made) != 0 || made + strspn(id.p + made, DIGITS) != id.n;
 }
 
-static void add_use(struct use *uses, uint32_t *n, yyjson_val *id, uint32_t turn, bool is_call)
-{
-    if (uses != NULL)
-        uses[*n] = (struct use){edge_json_str(id), *n, turn, is_call};
-    ++*n;
-}
-
-/* Returns their number. uses may be NULL. */
-static uint32_t find_uses(yyjson_val *messages, struct use *uses)
+/* Returns their number. `uses` may be NULL. */
+static uint32_t find_uses(struct prompt *p, struct use *uses)
 {
     uint32_t n = 0, turn = 0;
-    JSON_EACH_ITEM (message, messages) {
-        yyjson_val *role = yyjson_obj_get(message, "role");
-        yyjson_val *list = NULL;
-        if (yyjson_equals_str(role, "assistant"))
-            list = yyjson_obj_get(message, "tool_calls");
-        else
+    enum prompt_role role = PROMPT_SYSTEM;
+    for (struct block *b = prompt_first(p), *end = prompt_end(p); b < end; b++) {
+        if (b->role == PROMPT_ASSISTANT && role != PROMPT_ASSISTANT)
             turn++;
-        JSON_EACH_ITEM (call, list) {
-            add_use(uses, &n, yyjson_obj_get(call, "id"), turn, true);
-        }
-        if (yyjson_equals_str(role, "tool"))
-            add_use(uses, &n, yyjson_obj_get(message, "tool_call_id"), turn, false);
+        role = b->role;
+        if (b->kind != BLOCK_CALL && b->kind != BLOCK_RESULT)
+            continue;
+        if (uses != NULL)
+            uses[n] = (struct use){b, n, turn};
+        n++;
     }
     return n;
 }
@@ -66,50 +54,57 @@ static int compare_ids(struct proto_str a, struct proto_str b)
 static int compare_uses(const void *left, const void *right)
 {
     const struct use *a = left, *b = right;
-    const int by_id = compare_ids(a->id, b->id);
+    const int by_id = compare_ids(a->block->call.id, b->block->call.id);
     return by_id != 0 ? by_id : (a->place > b->place) - (a->place < b->place);
 }
 
 /* The uses of one id. Results belong to the last turn before them that has calls with this id: the
- * first result to the first call, and so on. A result without a call is the provider's to refuse. */
-static void number_uses(const struct use *uses, uint32_t n, uint32_t *numbers)
+ * first result to the first call, and so on. They are paired if no other turn stands between them. */
+static void pair_uses(const struct use *uses, uint32_t n)
 {
-    uint32_t waiting = 0, end = 0; /* uses[waiting, end) are calls without a result */
+    uint32_t waiting = 0, end = 0; /* uses[waiting, end) are calls without a result. */
     for (uint32_t i = 0; i < n; i++) {
-        const struct use *u = &uses[i];
-        numbers[u->place] = i == 0 && may_stay(u->id) ? 0 : u->place + 1;
-        if (u->is_call) {
-            if (i > 0 && (!uses[i - 1].is_call || uses[i - 1].turn != u->turn))
+        struct block *b = uses[i].block;
+        b->call.number = i == 0 && may_stay(b->call.id) ? 0 : uses[i].place + 1;
+        if (b->kind == BLOCK_CALL) {
+            if (end == 0 || uses[end - 1].turn != uses[i].turn)
                 waiting = i;
             end = i + 1;
         } else if (end > 0) {
-            numbers[u->place] = numbers[uses[waiting < end ? waiting++ : end - 1].place];
+            const bool is_awaited = waiting < end;
+            const struct use *call = &uses[is_awaited ? waiting++ : end - 1];
+            b->call.number = call->block->call.number;
+            b->call.is_custom = call->block->call.is_custom;
+            if (is_awaited && call->turn == uses[i].turn)
+                b->call.is_paired = call->block->call.is_paired = true;
         }
     }
 }
 
-uint32_t *call_ids_number(yyjson_val *messages)
+void call_ids_pair(struct prompt *p)
 {
-    const uint32_t n = find_uses(messages, NULL);
-    struct use *uses = calloc(n + 1, sizeof *uses);
-    uint32_t *numbers = uses != NULL ? calloc(n + 1, sizeof *numbers) : NULL;
-    if (numbers != NULL) {
-        find_uses(messages, uses);
-        qsort(uses, n, sizeof *uses, compare_uses);
-        for (uint32_t first = 0, end = 0; first < n; first = end) {
-            while (end < n && compare_ids(uses[first].id, uses[end].id) == 0)
-                end++;
-            number_uses(uses + first, end - first, numbers);
-        }
+    const uint32_t n = find_uses(p, NULL);
+    if (n == 0)
+        return;
+    struct use *uses = calloc(n, sizeof *uses);
+    if (uses == NULL) {
+        p->d.w.failed = true;
+        return;
+    }
+    find_uses(p, uses);
+    qsort(uses, n, sizeof *uses, compare_uses);
+    for (uint32_t first = 0, end = 0; first < n; first = end) {
+        while (end < n && compare_ids(uses[first].block->call.id, uses[end].block->call.id) == 0)
+            end++;
+        pair_uses(uses + first, end - first);
     }
     free(uses);
-    return numbers;
 }
 
-void call_ids_write(struct edge_writer *w, yyjson_val *id, uint32_t number)
+void call_ids_write(struct edge_writer *w, const char *name, const struct block *b)
 {
-    if (number == 0)
-        edge_write(w, "%v", id);
+    if (b->call.number == 0)
+        edge_write(w, ",'%r':%s", proto_str_of(name), b->call.id);
     else
-        edge_write(w, "'" MADE "%d'", (int64_t)number);
+        edge_write(w, ",'%r':'" MADE "%d'", proto_str_of(name), (int64_t)b->call.number);
 }

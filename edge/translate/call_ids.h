@@ -17,13 +17,12 @@
 #ifndef HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H
 #define HOLDFAST_EDGE_TRANSLATE_CALL_IDS_H
 
-#include "edge/translate/writer.h"
+#include "edge/translate/prompt.h"
 
-/* Returns an array with one entry for each tool call and each `tool` message, in order. An entry is
- * the N of the new id "hf_N", or 0 if the id stays. The caller frees the array. Returns NULL if
- * memory ran out. */
-uint32_t *call_ids_number(yyjson_val *messages);
-/* Writes the client's `id` if `number` is 0, or else "hf_" followed by the number. */
-void call_ids_write(struct edge_writer *w, yyjson_val *id, uint32_t number);
+/* Finds the result of each call. Each of them gets the N of its new id "hf_N" as its `number`, or 0
+ * if its id stays. */
+void call_ids_pair(struct prompt *p);
+/* Writes the id of a call or a result as the field `name`. */
+void call_ids_write(struct edge_writer *w, const char *name, const struct block *b);
 
 #endif

@@ -1,84 +1,99 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Takes a request through one step of translation, or through both (translate.h).
+ * Takes a request from the reader of the client's API to the writer of the provider's (prompt.h).
  */
-#include "edge/translate/draft.h"
-#include "edge/translate/to_chat.h"
-#include "proto/each.h"
+#include "edge/dialect/body.h"
+#include "edge/translate/prompt.h"
 
-/* Such a chat comes back in a later call. A single question would only pay for writing the cache. */
-static bool is_worth_caching(yyjson_val *chat)
+#include <inttypes.h>
+#include <stdio.h>
+
+/* Returns the field of the client's cache marks, if the provider takes them. */
+static const char *mark_of(const struct prompt *p, const struct edge_provider *provider)
 {
-    if (yyjson_arr_size(yyjson_obj_get(chat, "tools")) > 0)
-        return true;
-    JSON_EACH_ITEM (message, yyjson_obj_get(chat, "messages"))
-        if (yyjson_equals_str(yyjson_obj_get(message, "role"), "assistant"))
-            return true;
-    return false;
+    const struct edge_call *call = p->call;
+    const enum edge_schema client = call->dialect->schema, upstream = p->d.upstream->schema;
+    enum edge_hint hint = EDGE_HINT_CACHE_BREAKPOINT;
+    if (client == EDGE_SCHEMA_MESSAGES || upstream == EDGE_SCHEMA_MESSAGES)
+        hint = EDGE_HINT_CACHE_CONTROL;
+    const char *name = edge_hint_names[hint];
+    if (client == EDGE_SCHEMA_CHAT) /* A chat may have the marks of both other APIs. */
+        return name;
+    const bool taken = client == EDGE_SCHEMA_MESSAGES ? provider->cache_marks : p->is_openai;
+    if (!taken || upstream != EDGE_SCHEMA_CHAT ||
+        memmem(call->body, call->body_len, name, strlen(name)) == NULL)
+        return NULL;
+    return prompt_takes_hint(p, hint) ? name : NULL;
 }
 
-static bool input_adds_tools(const struct edge_call *call)
+static void put_bound(struct prompt *p, const struct edge_translation *t)
 {
-    JSON_EACH_ITEM (item, yyjson_obj_get(call->root, "input"))
-        if (yyjson_obj_get(item, "tools") != NULL)
-            return true;
-    return false;
+    const struct edge_dialect *upstream = p->d.upstream;
+    const char *name = upstream->bound_field;
+    if (upstream->schema == EDGE_SCHEMA_CHAT) {
+        if (t->max_output == 0)
+            return;
+        name = "max_tokens";
+        if (edge_body_bound_member(t->call, t->route) == EDGE_BOUND_MAX_COMPLETION_TOKENS)
+            name = "max_completion_tokens";
+    }
+    if (upstream->needs_bound || !t->call->amends.no_bound)
+        edge_write(&p->d.w, ",'%r':%d", proto_str_of(name), t->max_output);
 }
 
-static bool from_chat(const struct edge_translation *t, yyjson_val *chat, struct base_buf *out,
+static bool translate(const struct edge_translation *t, bool is_excerpt, struct base_buf *out,
                       struct edge_error *error)
 {
     const struct edge_call *call = t->call;
+    const struct edge_provider *provider = t->route->provider;
+    const struct edge_dialect *upstream = call->dialect->free ? &edge_dialect_chat : t->upstream;
     const char *model = edge_route_model(t->route, call->model);
-    struct draft d = {.w = {.out = out},
-                      .error = error,
-                      .upstream = t->upstream,
-                      .strict = t->route->provider->translate_strict,
-                      .guarded = call->guarded,
-                      .for_claude = strstr(model, "claude") != NULL,
-                      .losses = t->losses,
-                      .root = chat};
-    edge_write(&d.w, "{'model':%s", proto_str_of(model));
-    if (t->upstream->needs_bound || !call->amends.no_bound)
-        edge_write(&d.w, ",'%r':%d", proto_str_of(t->upstream->bound_field), t->max_output);
-    if (t->upstream->schema == EDGE_SCHEMA_RESPONSES) {
-        draft_as_response(&d, call);
-    } else {
-        /* OpenAI caches by itself, so the clients of responses set no marks. */
-        d.adds_marks = call->dialect->schema == EDGE_SCHEMA_RESPONSES && is_worth_caching(chat);
-        draft_as_message(&d);
+    char cache_key[sizeof "holdfast-0123456789abcdef"];
+    struct prompt p = {
+        .d = {.w = {.out = out},
+              .error = error,
+              .upstream = upstream,
+              .strict = provider->translate_strict,
+              .guarded = call->guarded,
+              .for_claude = strstr(model, "claude") != NULL,
+              .losses = t->losses,
+              .root = call->root},
+        .call = call,
+        .is_openai = upstream->schema != EDGE_SCHEMA_MESSAGES && provider->kind->exact_chat,
+        .keeps_custom = call->dialect->schema == EDGE_SCHEMA_CHAT,
+        .is_excerpt = is_excerpt,
+        .names = t->tools,
+    };
+    p.mark = mark_of(&p, provider);
+    p.defers = (upstream->schema == EDGE_SCHEMA_MESSAGES && p.d.for_claude) ||
+               (upstream->schema == EDGE_SCHEMA_RESPONSES && p.is_openai);
+    if (t->tools != NULL)
+        base_buf_clear(t->tools);
+    prompt_read(&p);
+    if (t->conversation != 0 && !edge_json_given(p.settings.cache_key) &&
+        !edge_hint_is_refused(call, EDGE_HINT_CACHE_KEY)) {
+        (void)snprintf(cache_key, sizeof cache_key, "holdfast-%016" PRIx64, t->conversation);
+        p.settings.cache_key = prompt_word(&p, cache_key);
     }
-    /* A merged schema can be far longer than the client's. No earlier bill includes a new tool. */
-    t->losses->told |= d.merge_steps > 0 && input_adds_tools(call);
-    edge_write(&d.w, "}");
-    return draft_close(&d);
-}
-
-static bool through_chat(const struct edge_translation *t, struct base_buf *out,
-                         struct edge_error *error)
-{
-    struct base_buf text = {0};
-    yyjson_doc *chat = NULL;
-    bool ok = base_buf_reserve(&text, t->call->body_len) == 0 || edge_error_no_memory(error);
-    ok = ok && edge_to_chat_request(t, &text, error);
-    if (ok) {
-        chat = edge_json_parse(base_buf_at(&text), base_buf_len(&text));
-        ok = chat != NULL || edge_error_no_memory(error);
-    }
-    ok = ok && from_chat(t, yyjson_doc_get_root(chat), out, error);
-    yyjson_doc_free(chat);
-    base_buf_close(&text);
-    return ok;
+    edge_write(&p.d.w, "{'model':%s", proto_str_of(model));
+    put_bound(&p, t);
+    if (upstream->schema == EDGE_SCHEMA_CHAT)
+        prompt_to_chat(&p, t->route);
+    else if (upstream->schema == EDGE_SCHEMA_MESSAGES)
+        prompt_to_messages(&p, t->route);
+    else
+        prompt_to_responses(&p);
+    edge_write(&p.d.w, "}");
+    return prompt_close(&p);
 }
 
 bool edge_translate_request(const struct edge_translation *t, struct base_buf *out,
                             struct edge_error *error)
 {
-    const struct edge_dialect *dialect = t->call->dialect;
-    if (dialect->schema == EDGE_SCHEMA_CHAT)
-        return from_chat(t, t->call->root, out, error);
-    if (t->upstream->schema != EDGE_SCHEMA_CHAT && !dialect->free)
-        return through_chat(t, out, error);
-    struct edge_translation to_chat = *t;
-    to_chat.upstream = &edge_dialect_chat;
-    return edge_to_chat_request(&to_chat, out, error);
+    return translate(t, false, out, error);
+}
+
+bool prompt_translate_excerpt(const struct edge_translation *t, struct base_buf *out,
+                              struct edge_error *error)
+{
+    return translate(t, true, out, error);
 }

@@ -30,7 +30,6 @@ struct draft {
     bool strict;     /* The provider has translate_strict. */
     bool guarded;    /* Guardrails check the request. */
     bool lacks_tool; /* A hosted tool was dropped. */
-    bool wants_json; /* The system prompt must ask for a JSON object. */
     bool adds_marks; /* The edge chooses what Claude caches. */
     bool for_claude; /* The model's name says that it is Claude. */
     size_t merge_steps; /* The work that schema_merge.c has done for this request. */
@@ -95,12 +94,5 @@ void draft_schema(struct draft *d, const struct draft_schema *s);
 /* schema_merge.c: returns an equivalent schema in which one place lists all the fields of an object,
  * so that it can be closed. The caller frees it. NULL: the schema stays as it is. */
 yyjson_doc *draft_merge_schema(struct draft *d, const struct draft_schema *s);
-
-/* These write the fields of the chat d->root, except the model and its bound. */
-void draft_as_message(struct draft *d);                                /* request.c */
-void draft_as_response(struct draft *d, const struct edge_call *call); /* to_responses.c */
-
-/* turns.c: writes `system` and `messages`. */
-void draft_turns(struct draft *d, yyjson_val *messages);
 
 #endif

@@ -56,6 +56,8 @@ static const struct {
     {"/generationConfig/thinkingConfig",
      {"thinking level", "thinking_level", "thinking budget", "thinking_budget", "thinking mode",
       "thinking is not supported"}},
+    /* For Claude, a summary turns thinking on. */
+    {"/reasoning/summary", {"adaptive thinking", "support thinking", "thinking.type"}},
 };
 enum { HINTS = sizeof hints / sizeof *hints };
 _Static_assert(HINTS <= 32, "each hint has a bit");

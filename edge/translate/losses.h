@@ -30,6 +30,9 @@ struct edge_losses {
     /* Some content was replaced by a plain-text description, which can be longer than the
      * original. */
     bool told;
+    /* The stand-ins of an interrupted history add at most so many bytes. An earlier bill may lack
+     * them, even if it covers their calls. */
+    int64_t stand_in_bytes;
     /* A bit for each enum edge_hint that was left out because the provider refuses it. These are not
      * in `names`, because they say nothing about other targets with the same translation. */
     unsigned hints;

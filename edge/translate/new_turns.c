@@ -2,8 +2,7 @@
 #include "edge/translate/new_turns.h"
 
 #include "edge/dialect/body.h"
-#include "edge/translate/translate.h"
-#include "edge/translate/writer.h"
+#include "edge/translate/prompt.h"
 #include "proto/each.h"
 
 /* Writes a request that has only the new messages. */
@@ -41,7 +40,7 @@ static bool translate(const struct edge_call *whole, const struct edge_route *ro
                                        .max_output = 1,
                                        .tools = &tools,
                                        .losses = &losses};
-    const bool ok = edge_call_reopen(&call, &error) && edge_translate_request(&t, out, &error);
+    const bool ok = edge_call_reopen(&call, &error) && prompt_translate_excerpt(&t, out, &error);
     edge_call_close(&call);
     base_buf_close(&tools);
     return ok;

@@ -10,8 +10,8 @@
 #include "edge/dialect/dialect.h"
 
 /* Sets *tokens to the bound of the messages that follow the first `known` ones, without their
- * images. The call must be open. False: these messages have no bound by themselves, or memory ran
- * out. */
+ * images and stand-ins (losses.h). The call must be open. False: these messages have no bound by
+ * themselves, or memory ran out. */
 bool edge_new_turns_bound(const struct edge_call *call, const struct edge_route *route,
                           size_t known, int64_t *tokens);
 

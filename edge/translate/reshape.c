@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/translate/reshape.h"
 
-#include "edge/translate/chat_draft.h"
+#include "edge/translate/prompt.h"
 #include "proto/each.h"
 
 static bool is_response(yyjson_val *root)
@@ -34,6 +34,19 @@ bool edge_needs_reshaping(const struct edge_call *call, bool valid)
 
 /* ---- flat tools ---- */
 
+static void put_custom_tool(struct edge_writer *w, yyjson_val *flat)
+{
+    yyjson_val *format = yyjson_obj_get(flat, "format");
+    edge_write(w, ",{'type':'custom','custom':{'name':%s", edge_json_text(flat, "name"));
+    edge_write_copy(w, flat, "description");
+    if (yyjson_obj_get(format, "definition") != NULL)
+        edge_write(w, ",'format':{'type':'grammar','grammar':{'syntax':%v,'definition':%v}}",
+                   yyjson_obj_get(format, "syntax"), yyjson_obj_get(format, "definition"));
+    else
+        edge_write_member(w, "format", format);
+    edge_write(w, "}}");
+}
+
 static void put_tool(struct edge_writer *w, yyjson_val *tool)
 {
     yyjson_val *schema = yyjson_obj_get(tool, "input_schema");
@@ -42,7 +55,7 @@ static void put_tool(struct edge_writer *w, yyjson_val *tool)
         return;
     }
     if (schema == NULL && edge_json_is(tool, "custom")) {
-        chat_put_custom_tool(w, edge_json_text(tool, "name"), tool);
+        put_custom_tool(w, tool);
         return;
     }
     if (schema == NULL)
@@ -206,16 +219,17 @@ static bool write_chat(const struct edge_call *response, struct base_buf *out,
                        struct edge_losses *losses, struct edge_error *error)
 {
     struct base_buf tools = {0};
-    struct chat_draft c = {.d = {.w = {.out = out},
-                                 .error = error,
-                                 .upstream = &edge_dialect_chat,
-                                 .guarded = true,
-                                 .losses = losses,
-                                 .root = response->root},
-                           .call = response,
-                           .tools = &tools,
-                           .keeps_custom = true};
-    struct edge_writer *w = &c.d.w;
+    struct prompt p = {.d = {.w = {.out = out},
+                             .error = error,
+                             .upstream = &edge_dialect_chat,
+                             .guarded = true,
+                             .losses = losses,
+                             .root = response->root},
+                       .call = response,
+                       .names = &tools,
+                       .keeps_custom = true};
+    struct edge_writer *w = &p.d.w;
+    prompt_read(&p);
     edge_write(w, "{'model':%s", proto_str_of(response->model));
     if (response->max_output > 0)
         edge_write(w, ",'max_tokens':%d", response->max_output);
@@ -225,10 +239,10 @@ static bool write_chat(const struct edge_call *response, struct base_buf *out,
     yyjson_val *customer = yyjson_ptr_get(response->root, "/metadata/customer_id");
     if (customer != NULL)
         edge_write(w, ",'metadata':{'customer_id':%v}", customer);
-    chat_from_responses(&c);
+    prompt_to_chat(&p, NULL);
     edge_write(w, "}");
     base_buf_close(&tools);
-    return chat_close(&c);
+    return prompt_close(&p);
 }
 
 bool edge_reshape(const struct edge_call *call, struct base_buf *out, struct edge_losses *losses,

@@ -25,10 +25,6 @@ enum {
     EDGE_TRANSLATED_STREAM_MAX = 2 << 20
 };
 
-/* The step of edge_translate_request that writes a chat. It suits the next step, if t->upstream is
- * another API. */
-bool edge_to_chat_request(const struct edge_translation *t, struct base_buf *out,
-                          struct edge_error *error);
 /* Writes the response to a request that only counts tokens. The count is estimated from `body`, the
  * translated request. Returns false if memory ran out. */
 bool edge_to_chat_count(const struct edge_call *call, struct proto_str body, struct base_buf *out);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Keeps the list of tools for a request that is translated to the Chat Completions ("chat") API. In
- * the chat API, every tool is a function. A function has no namespace, and its name has at most 64
- * bytes. So this code gives each of the client's tools a valid function name, which is the same in
- * each turn. When the model calls a function, this code finds the original tool.
+ * Keeps the names of the tools of a request of messages or responses. The provider gets every tool
+ * as a function, which has no namespace, and whose name has at most 64 bytes. So this code gives each
+ * of the client's tools a valid function name, which is the same in each turn. When the model calls
+ * a function, this code finds the original tool.
  *
  * The list is an array of struct tool in a base_buf. Only this folder uses this header.
  */
@@ -23,22 +23,16 @@ enum tool_kind {
 
 struct tool {
     uint64_t hash;                        /* This is tools_hash of `function`. */
-    char function[TOOL_FUNCTION_MAX + 1]; /* This is the tool's name in the chat request. */
+    char function[TOOL_FUNCTION_MAX + 1]; /* This is the tool's name in the provider's request. */
     char space[EDGE_TRANSLATED_NAME_MAX + 1], name[EDGE_TRANSLATED_NAME_MAX + 1];
     enum tool_kind kind;
-    /* The tool is included in the chat request. This flag is false if the client has removed the
-     * tool, or has deferred it until a tool search finds it. */
-    bool offered;
-    bool removed;
-    /* These point into the parsed request, so they are valid only while it is translated. */
-    yyjson_val *definition, *space_description;
 };
 
 /* Zeroes *t, and sets its names from the namespace `space` and `name`. Returns false if either is
  * too long or contains a NUL, or if `name` is empty. */
 bool tool_name(struct tool *t, struct proto_str space, struct proto_str name);
 uint64_t tools_hash(struct proto_str s);
-/* Returns the tool whose name in the chat request is `function`, or NULL. The pointer is valid
+/* Returns the tool whose name in the provider's request is `function`, or NULL. The pointer is valid
  * until the list grows. */
 struct tool *tools_find(struct base_buf *tools, struct proto_str function);
 

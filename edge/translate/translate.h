@@ -28,6 +28,7 @@ struct edge_translation {
     int64_t max_output;
     struct base_buf *tools; /* It gets the tools for the answer's translation. A chat needs none. */
     struct edge_losses *losses; /* It is empty before, and gets what was dropped. */
+    uint64_t conversation;      /* Unless it is 0, it stands in for a missing prompt_cache_key. */
 };
 
 /* As edge_call_edit, but `out` always gets a body. A call that only counts tokens becomes a chat,

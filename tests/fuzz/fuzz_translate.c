@@ -40,14 +40,15 @@ static bool has_losses(const struct edge_losses *losses)
 
 static void request(const char *p, size_t n)
 {
-    static const struct edge_provider provider;
+    static struct edge_provider provider = {.adds_cache_marks = true};
     static const struct edge_route route = {.provider = &provider};
+    provider.kind = edge_kind_named("anthropic");
     struct edge_losses losses = {0};
     struct edge_call chat = {.dialect = &edge_dialect_chat},
                      sent = {.dialect = &edge_dialect_messages};
     struct edge_error error = {0};
     struct base_buf out;
-    const struct edge_translation t = {&chat, sent.dialect, &route, OUTPUT, NULL, &losses};
+    const struct edge_translation t = {&chat, sent.dialect, &route, OUTPUT, NULL, &losses, 0};
     base_buf_init(&out, 0);
     if (!edge_call_read(&chat, p, n, &error) || !edge_translate_request(&t, &out, &error)) {
         FUZZ_HOLDS(error.status == 400);
@@ -176,7 +177,7 @@ static void request_to_chat(const struct edge_dialect *dialect, const char *p, s
     struct edge_error error = {0};
     struct base_buf out = {0};
     struct edge_losses losses = {0};
-    const struct edge_translation t = {&asked, &edge_dialect_chat, chat_route(), OUTPUT, tools, &losses};
+    const struct edge_translation t = {&asked, &edge_dialect_chat, chat_route(), OUTPUT, tools, &losses, 0};
     const bool valid = edge_call_read(&asked, p, n, &error);
     if (valid)
         check_edited(&asked);
@@ -313,7 +314,7 @@ static void request_onward(const struct edge_dialect *dialect, const struct edge
     struct edge_error error = {0};
     struct base_buf out = {0}, tools = {0};
     struct edge_losses losses = {0};
-    const struct edge_translation t = {&asked, upstream, chat_route(), OUTPUT, &tools, &losses};
+    const struct edge_translation t = {&asked, upstream, chat_route(), OUTPUT, &tools, &losses, 0};
     if (!edge_call_read(&asked, p, n, &error) || !edge_translate_request(&t, &out, &error)) {
         FUZZ_HOLDS(error.status == 400);
     } else if (edge_call_read(&sent, base_buf_at(&out), base_buf_len(&out), &error)) {
