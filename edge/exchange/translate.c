@@ -82,7 +82,7 @@ static bool write_translation(struct edge_exchange *x)
                                                  .losses = &x->losses,
                                                  .conversation = conversation_to_name(r)};
     const bool ok = edge_translate_request(&translation, &x->forwarded, &x->error);
-    const bool differs = edge_losses_any(&x->losses) ||
+    const bool differs = edge_losses_any(&x->losses) || r->call.parts.windows > 0 ||
                          edge_dialect_is_composed(r->call.dialect, x->upstream) ||
                          x->upstream->schema == EDGE_SCHEMA_RESPONSES;
     x->plan.lossy |= !ok || edge_losses_any(&x->losses);

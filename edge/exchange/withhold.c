@@ -61,6 +61,10 @@ static const char *const lacking_model[] = {
 bool exchange_lacks_model(struct edge_exchange *x)
 {
     const struct exchange_reply *r = &x->reply;
+    /* OpenAI refuses summaries in such words. A translation can do without them. */
+    if (r->mode == RELAY_ERROR && x->upstream != x->request.call.dialect &&
+        strstr(exchange_error_text(x), "reasoning summaries") != NULL)
+        return false;
     return (r->mode == RELAY_ERROR ? r->status == 400 : r->meter.failed && !r->began) &&
            edge_text_mentions(exchange_error_text(x), lacking_model);
 }

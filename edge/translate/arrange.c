@@ -122,6 +122,13 @@ static void put_rest(struct order *o, struct block *first, const struct block *e
     }
 }
 
+/* A chat may end with a message for Claude to continue. Nothing has interrupted that turn. */
+static bool continues_last_turn(const struct prompt *p)
+{
+    return p->call->dialect->schema == EDGE_SCHEMA_CHAT &&
+           p->d.upstream->schema == EDGE_SCHEMA_MESSAGES;
+}
+
 /* Adds a turn, which may be empty, and all up to the next one. Returns the start of that. */
 static struct block *put_turn(struct order *o, struct block *turn)
 {
@@ -134,7 +141,8 @@ static struct block *put_turn(struct order *o, struct block *turn)
         if (is_answer(head))
             put(o, head, end);
     }
-    for (const struct block *b = turn; b < rest && o->repairs; b++)
+    const bool is_open = rest == prompt_end(o->p) && continues_last_turn(o->p);
+    for (const struct block *b = turn; b < rest && o->repairs && !is_open; b++)
         if (b->kind == BLOCK_CALL && !b->call.is_paired)
             put_missing_result(o, b);
     put_rest(o, rest, end);
