@@ -59,6 +59,7 @@ struct edge_exchange {
     struct base_buf tools;       /* of a request that has become a chat */
     struct edge_losses losses;   /* The translation has left these out of `forwarded`. */
     bool wants_base64;           /* The vectors of a translated embedding are to be encoded so. */
+    bool wants_format;         /* The translated call has an output format. */
     struct edge_betas betas;
     struct edge_bound bound;
     struct edge_constraints constraints;

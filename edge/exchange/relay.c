@@ -140,7 +140,7 @@ enum exchange_state exchange_pass_reviewed(struct edge_exchange *x)
 /* The translation of a chat does not end at a [DONE] that follows half an answer. */
 static bool is_half_translated(const struct exchange_reply *r)
 {
-    return r->chat_reader != NULL && !edge_chat_reader_ended(r->chat_reader);
+    return r->translator != NULL && !edge_translator_ended(r->translator);
 }
 
 /* The provider has billed such a stream, and would send the same form again. */
@@ -194,8 +194,8 @@ static void count_rest(struct edge_exchange *x)
     edge_meter_broken(&r->meter, rest.p, rest.n);
     if (r->mode != RELAY_STREAM)
         return;
-    if (r->chat_reader != NULL)
-        edge_chat_reader_count_rest(r->chat_reader, &r->meter);
+    if (r->translator != NULL)
+        edge_translator_count_rest(r->translator);
     else
         r->meter.text_bytes += (int64_t)r->sse.unjudged;
     read_cost_field(x);
@@ -251,7 +251,7 @@ static bool withhold(struct edge_exchange *x, struct base_buf *bytes)
 static bool has_end(const struct exchange_reply *r)
 {
     const bool ends_unread = r->sse.unjudged > r->unjudged_before && !r->sse.passing;
-    return r->chat_reader != NULL || ends_unread || edge_meter_has_end(&r->meter);
+    return r->translator != NULL || ends_unread || edge_meter_has_end(&r->meter);
 }
 
 /* Passes on an event that lacks its blank line. False: it is lost or withheld. */
@@ -476,15 +476,14 @@ static void read_host(struct edge_exchange *x, const char *data, size_t n)
     edge_learn_host(&t, &x->bound, host == EDGE_HOST_CANCELS);
 }
 
-/* An event of the provider; or its translation, if that meters by itself. */
+/* This gets each event as the provider has sent it. */
 static bool meter_event(void *arg, const char *data, size_t n)
 {
     struct edge_exchange *x = arg;
     bool was_done = x->reply.meter.done;
     const unsigned reports = x->reply.meter.usage.reports;
     const struct edge_call *call = &x->request.call;
-    bool hidden = (x->reply.translator != NULL ? edge_translated_event : x->upstream->event)(
-        call, &x->reply.meter, data, n);
+    bool hidden = x->upstream->event(call, &x->reply.meter, data, n);
     (void)meter_error(x, (struct proto_str){data, (uint32_t)n});
     if (x->request.route->provider->may_bill_all && !x->reply.host_known && call->stream)
         read_host(x, data, n);
@@ -520,7 +519,7 @@ static bool on_event(void *arg, const char *data, size_t n)
 {
     struct edge_exchange *x = arg;
     const bool had_failed = x->reply.meter.failed;
-    const bool hidden = x->reply.chat_reader == NULL && meter_event(arg, data, n);
+    const bool hidden = x->reply.translator == NULL && meter_event(arg, data, n);
     if (x->reply.meter.failed && !had_failed &&
         restate_error(x, (struct proto_str){data, (uint32_t)n}))
         return true;

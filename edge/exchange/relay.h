@@ -8,8 +8,7 @@
 #include "edge/dialect/sse.h"
 #include "edge/exchange/step.h"
 #include "edge/money/read_on.h"
-#include "edge/translate/to_chat.h"
-#include "edge/translate/translate.h"
+#include "edge/translate/answers.h"
 
 enum relay_mode {
     RELAY_ANSWER, /* a whole answer: buffered, sent to the client when the hold is settled */
@@ -20,9 +19,8 @@ enum relay_mode {
 
 /* The provider's answer to one try. */
 struct exchange_reply {
-    struct fetch_call *fetch;             /* NULL: no call is under way */
-    struct edge_translator *translator;   /* Makes a chat of the provider's stream; may be NULL. */
-    struct edge_chat_reader *chat_reader; /* Makes the client's stream of a chat; may be NULL. */
+    struct fetch_call *fetch;           /* NULL: no call is under way */
+    struct edge_translator *translator; /* It makes the client's stream, or is NULL. */
     enum relay_mode mode;
     struct edge_end end;
     int status;

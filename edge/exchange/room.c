@@ -70,7 +70,7 @@ static size_t kept(const struct edge_exchange *x)
         bytes += exchange_count_memory(x);
     if (r->fetch != NULL)
         bytes += r->fetch->in.cap;
-    if (r->translator != NULL || r->chat_reader != NULL)
+    if (r->translator != NULL)
         bytes += CHANGED_TIMES * MIN((size_t)r->meter.text_bytes, EDGE_TRANSLATED_STREAM_MAX);
     if (x->guard != NULL)
         bytes += x->guard->body.end + x->guard->is.placeholders.memory +

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Calls whose provider speaks another API than their client (edge/translate). An answer becomes a
- * chat's unless it is one, and then the client's unless that is a chat. For all other calls these
- * functions translate nothing.
+ * Calls whose provider speaks another API than their client (edge/translate). For all other calls
+ * these functions translate nothing.
  */
 #include "edge/exchange/translate.h"
 
@@ -10,6 +9,7 @@
 #include "edge/exchange/exchange_state.h"
 #include "edge/target/request.h"
 #include "edge/translate/embedding.h"
+#include "edge/translate/to_chat.h"
 #include "proto/base/clock.h"
 #include "proto/hash.h"
 #include "proto/http/request.h"
@@ -27,14 +27,15 @@ bool exchange_becomes_chat(const struct edge_exchange *x)
     return edge_dialect_becomes_chat(x->request.call.dialect, x->upstream);
 }
 
-static struct edge_chat_source source_of(struct edge_exchange *x)
+static struct edge_answer_source source_of(struct edge_exchange *x)
 {
-    return (struct edge_chat_source){.call = &x->request.call,
-                                     .tools = &x->tools,
-                                     .sealed = !exchange_becomes_chat(x),
-                                     .usage = &x->reply.meter.usage,
-                                     .id = x->reserve.id,
-                                     .created_s = base_wall_us() / 1000000};
+    return (struct edge_answer_source){.call = &x->request.call,
+                                       .upstream = x->upstream,
+                                       .tools = &x->tools,
+                                       .meter = &x->reply.meter,
+                                       .id = x->reserve.id,
+                                       .created_s = base_wall_us() / 1000000,
+                                       .has_format = x->wants_format};
 }
 
 /* The provider bills what it gets. So a body whose parts may differ is read again. */
@@ -72,6 +73,7 @@ static bool write_translation(struct edge_exchange *x)
 {
     const struct edge_request *r = &x->request;
     x->request.call.guarded = x->guard != NULL;
+    x->wants_format = edge_answer_has_format(&r->call);
     if (base_buf_reserve(&x->forwarded, r->call.body_len) < 0) /* so it seldom has to move */
         return edge_error_no_memory(&x->error);
     const struct edge_translation translation = {.call = &r->call,
@@ -216,48 +218,20 @@ bool exchange_count_here(struct edge_exchange *x)
     return true;
 }
 
-static bool events_to_chat(struct edge_exchange *x, bool last)
-{
-    struct exchange_reply *reply = &x->reply;
-    if (x->upstream->schema == EDGE_SCHEMA_CHAT)
-        return true;
-    if (reply->translator == NULL)
-        reply->translator = edge_translator_new(&x->request.call, x->upstream, &reply->meter,
-                                                base_wall_us() / 1000000);
-    return reply->translator != NULL &&
-           edge_translator_feed(reply->translator, &reply->fetch->in, last);
-}
-
-static bool events_from_chat(struct edge_exchange *x, edge_sse_judge *meter, bool last)
-{
-    struct exchange_reply *reply = &x->reply;
-    if (x->request.call.dialect->schema == EDGE_SCHEMA_CHAT)
-        return true;
-    if (reply->chat_reader == NULL) {
-        const struct edge_chat_source source = source_of(x);
-        reply->chat_reader = edge_chat_reader_new(&source, meter, x);
-    }
-    return reply->chat_reader != NULL &&
-           edge_chat_reader_feed(reply->chat_reader, &reply->fetch->in, last);
-}
-
 bool exchange_translate_events(struct edge_exchange *x, edge_sse_judge *meter)
 {
     struct exchange_reply *reply = &x->reply;
     const bool last = reply->fetch->end == FETCH_COMPLETE;
     if (reply->framed)
         edge_frames_feed(&reply->frames, &reply->fetch->in, last);
-    return !translates(x) || (events_to_chat(x, last) && events_from_chat(x, meter, last));
-}
-
-static bool answer_to_chat(struct edge_exchange *x)
-{
-    struct exchange_reply *reply = &x->reply;
-    if (x->upstream->schema == EDGE_SCHEMA_CHAT)
+    if (!translates(x))
         return true;
-    return !reply->meter.off_schema &&
-           edge_translate_answer(&x->request.call, x->upstream, &reply->answer, &reply->meter.usage,
-                                 base_wall_us() / 1000000);
+    if (reply->translator == NULL) {
+        const struct edge_answer_source source = source_of(x);
+        reply->translator = edge_translator_new(&source, meter, x);
+    }
+    return reply->translator != NULL &&
+           edge_translator_feed(reply->translator, &reply->fetch->in, last);
 }
 
 bool exchange_translate_answer(struct edge_exchange *x)
@@ -266,19 +240,12 @@ bool exchange_translate_answer(struct edge_exchange *x)
         return true;
     if (x->upstream->action != NULL)
         return translate_embedding(x);
-    const bool is_chat = answer_to_chat(x);
-    if (x->request.call.dialect->schema == EDGE_SCHEMA_CHAT)
-        return is_chat;
-    if (!is_chat && x->reply.mode != RELAY_ERROR) /* The next step reads errors of any shape. */
-        return false;
-    const struct edge_chat_source source = source_of(x);
-    return edge_chat_answer(&source, x->reply.status, &x->reply.answer);
+    const struct edge_answer_source source = source_of(x);
+    return edge_translate_answer(&source, x->reply.status, &x->reply.answer);
 }
 
 void exchange_end_translation(struct edge_exchange *x)
 {
     edge_translator_free(x->reply.translator);
-    edge_chat_reader_free(x->reply.chat_reader);
     x->reply.translator = NULL;
-    x->reply.chat_reader = NULL;
 }

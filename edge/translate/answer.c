@@ -1,218 +1,151 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Anthropic's answers, errors and streams as those of chat completions. Thinking comes twice: as text
- * in `reasoning_content`, and with its signatures in `thinking_blocks`, which the client sends back in
- * its next turn. A stream has all of these blocks in the chunk with its finish_reason.
+ * Reads Anthropic's messages, their errors and streams (reader.h). Texts that follow each other are
+ * one item, because Claude cuts its sentences at each citation.
  */
-#include "edge/translate/chunks.h"
+#include "edge/translate/reader.h"
 #include "proto/each.h"
 
-#include <stdlib.h>
-
-/* ---- parts of both answers and streams ---- */
+/* A relay may send an error without Anthropic's `type`. */
+static bool read_failure(struct failure *f, yyjson_val *root, int status, struct proto_str json)
+{
+    static const char *const too_long[] = {"prompt is too long", NULL};
+    yyjson_val *error = yyjson_obj_get(root, "error");
+    if (failure_read_untyped(f, root, status))
+        return true;
+    if (!edge_json_is(root, "error") &&
+        (!yyjson_is_obj(error) || yyjson_is_arr(yyjson_obj_get(root, "content"))))
+        return false;
+    *f = (struct failure){
+        .message = edge_json_text(error, "message"),
+        .type = edge_json_text(error, "type"),
+        .given_code = yyjson_obj_get(yyjson_obj_get(error, "details"), "error_code"),
+        .too_long = edge_json_begins(yyjson_obj_get(error, "message"), too_long),
+    };
+    failure_complete(f, status, json);
+    return true;
+}
 
 /* Only a known success becomes one. After any other reason, the answer may be incomplete. Some
  * compatible servers use the reasons of a chat. */
-static struct proto_str finish_of(yyjson_val *object)
+static enum stop stop_of(yyjson_val *object)
 {
     static const char *const stops[] = {"end_turn", "stop_sequence", "stop", NULL};
     static const char *const calls[] = {"tool_use", "tool_calls", NULL};
     yyjson_val *reason = yyjson_obj_get(object, "stop_reason");
     if (edge_json_str(reason).n == 0 || edge_json_among(reason, stops))
-        return proto_str_of("stop");
+        return STOP_DONE;
     if (edge_json_among(reason, calls))
-        return proto_str_of("tool_calls");
-    return proto_str_of(yyjson_equals_str(reason, "refusal") ? "content_filter" : "length");
+        return STOP_CALLS;
+    return yyjson_equals_str(reason, "refusal") ? STOP_FILTER : STOP_LENGTH;
 }
 
-/* The client of a composed call knows a full window only by OpenAI's code. */
-static void put_error(struct edge_writer *w, yyjson_val *root, bool composed)
+/* ---- blocks ---- */
+
+/* The open block must be a call. */
+static struct item *open_call(struct edge_translator *t)
 {
-    static const char *const too_long[] = {"prompt is too long", NULL};
-    yyjson_val *error = yyjson_obj_get(root, "error");
-    edge_write(w, "{'error':{'message':%s,'type':%s,'param':null,'code':",
-               edge_json_text(error, "message"), edge_json_text(error, "type"));
-    if (composed && edge_json_begins(yyjson_obj_get(error, "message"), too_long))
-        edge_write(w, "'context_length_exceeded'}}");
-    else
-        edge_write(w, "%v}}", yyjson_obj_get(yyjson_obj_get(error, "details"), "error_code"));
+    return &t->items[t->n_items - 1];
 }
 
-static void put_call(struct edge_writer *w, yyjson_val *block, struct proto_str arguments)
-{
-    edge_write(w, ",'id':%s,'type':'function','function':{'name':%s,'arguments':%s}",
-               edge_json_text(block, "id"), edge_json_text(block, "name"), arguments);
-}
-
-/* ---- whole answers ---- */
-
-static void pick_text(struct edge_writer *w, yyjson_val *block)
-{
-    edge_write(w, "%r", edge_json_text(block, "text"));
-}
-
-static void pick_reasoning(struct edge_writer *w, yyjson_val *block)
-{
-    edge_write(w, "%r", edge_json_text(block, "thinking"));
-}
-
-static void pick_thinking(struct edge_writer *w, yyjson_val *block)
-{
-    if (edge_json_is(block, "thinking") || edge_json_is(block, "redacted_thinking"))
-        edge_write(w, ",%v", block);
-}
-
-static void pick_call(struct edge_writer *w, yyjson_val *block)
-{
-    size_t n = 0;
-    if (!edge_json_is(block, "tool_use"))
-        return;
-    char *arguments = yyjson_val_write(yyjson_obj_get(block, "input"), 0, &n);
-    w->failed = w->failed || arguments == NULL;
-    edge_write(w, ",{");
-    put_call(w, block, (struct proto_str){arguments, (uint32_t)n});
-    edge_write(w, "}");
-    free(arguments);
-}
-
-static void put_answer(struct edge_writer *w, yyjson_val *root, const struct edge_usage *usage,
-                       int64_t created_s)
-{
-    yyjson_val *content = yyjson_obj_get(root, "content");
-    chunk_put_head(w, root, "chat.completion", created_s);
-    edge_write(w, "{'index':0,'message':{'role':'assistant'");
-    if (!chunk_put_picked(w, ",'content':%s", content, pick_text))
-        edge_write(w, ",'content':null");
-    chunk_put_picked(w, ",'reasoning_content':%s", content, pick_reasoning);
-    chunk_put_picked(w, ",'thinking_blocks':[%r]", content, pick_thinking);
-    chunk_put_picked(w, ",'tool_calls':[%r]", content, pick_call);
-    edge_write(w, ",'refusal':null},'logprobs':null,'finish_reason':'%r'}]", finish_of(root));
-    if (usage->seen)
-        chunk_put_usage(w, usage);
-    edge_write(w, "}");
-}
-
-void message_to_chat(struct edge_writer *w, const struct whole_answer *a)
-{
-    const bool has_content = yyjson_is_arr(yyjson_obj_get(a->root, "content"));
-    /* A relay may send an error without Anthropic's `type`. */
-    const bool has_error = yyjson_is_obj(yyjson_obj_get(a->root, "error"));
-    if (edge_json_is(a->root, "error") || (has_error && !has_content))
-        put_error(w, a->root, a->composed);
-    else if (has_content)
-        put_answer(w, a->root, a->usage, a->created_s);
-    else
-        w->failed = true;
-}
-
-/* ---- streams ---- */
-
-static void send_arguments(struct edge_translator *t, struct proto_str text)
-{
-    if (text.n == 0)
-        return;
-    t->block = BLOCK_CALL;
-    chunk_begin(t);
-    edge_write(&t->w, "'tool_calls':[{'index':%d,'function':{'arguments':%s}}]", t->calls, text);
-    chunk_end(t);
-}
-
-static void keep(struct edge_translator *t, struct base_buf *b, struct proto_str text)
-{
-    t->w.failed |= text.n > 0 && base_buf_add(b, text.p, text.n) < 0;
-}
-
-/* What a delta adds to the open block, or what a block has at its start. */
+/* Reads what a delta adds to the open block, or what a block has at its start. */
 static void add_to_block(struct edge_translator *t, yyjson_val *more)
 {
     if (t->block == BLOCK_THINKING) {
-        keep(t, &t->thinking, edge_json_text(more, "thinking"));
-        keep(t, &t->signature, edge_json_text(more, "signature"));
-        chunk_send_text(t, "reasoning_content", edge_json_text(more, "thinking"));
-    } else if (t->block == BLOCK_OTHER) {
-        chunk_send_text(t, "content", edge_json_text(more, "text"));
+        items_keep(t, &t->signature, edge_json_text(more, "signature"));
+        items_write_last(t, ITEM_REASONING, edge_json_text(more, "thinking"));
+    } else if (t->block == BLOCK_CALL) {
+        items_write(t, open_call(t), edge_json_text(more, "partial_json"));
     } else {
-        send_arguments(t, edge_json_text(more, "partial_json"));
+        items_write_last(t, ITEM_TEXT, edge_json_text(more, "text"));
     }
-}
-
-static void begin_block(struct edge_translator *t, yyjson_val *block)
-{
-    struct edge_writer thoughts = {.out = &t->thoughts};
-    t->block = edge_json_is(block, "thinking")   ? BLOCK_THINKING
-               : edge_json_is(block, "tool_use") ? BLOCK_CALL_BEGUN
-                                                 : BLOCK_OTHER;
-    if (edge_json_is(block, "redacted_thinking"))
-        edge_write(&thoughts, ",%v", block);
-    t->w.failed |= thoughts.failed;
-    if (t->block == BLOCK_CALL_BEGUN) {
-        chunk_begin(t);
-        edge_write(&t->w, "'tool_calls':[{'index':%d", t->calls);
-        put_call(&t->w, block, proto_str_of(""));
-        edge_write(&t->w, "}]");
-        chunk_end(t);
-    }
-    add_to_block(t, block);
 }
 
 static void end_block(struct edge_translator *t)
 {
-    struct edge_writer thoughts = {.out = &t->thoughts};
-    if (t->block == BLOCK_CALL_BEGUN)
-        send_arguments(t, proto_str_of("{}"));
-    if (t->block == BLOCK_CALL)
-        t->calls++;
-    if (t->block == BLOCK_THINKING)
-        edge_write(&thoughts, ",{'type':'thinking','thinking':%s,'signature':%s}",
-                   edge_buf_str(&t->thinking), edge_buf_str(&t->signature));
-    t->w.failed |= thoughts.failed;
-    chunk_end_thought(t);
-    base_buf_clear(&t->thinking);
+    if (t->block == BLOCK_CALL && open_call(t)->bytes == 0)
+        items_write(t, open_call(t), proto_str_of("{}"));
+    if (t->block == BLOCK_THINKING) {
+        const struct carried_seal seal = {CARRIED_THINKING, .text = edge_buf_str(&t->signature)};
+        items_seal(t, items_continue(t, ITEM_REASONING), &seal);
+    }
     base_buf_clear(&t->signature);
     t->block = BLOCK_OTHER;
 }
 
-static void finish_message(struct edge_translator *t, yyjson_val *delta)
+static void begin_block(struct edge_translator *t, yyjson_val *block)
+{
+    end_block(t);
+    if (edge_json_is(block, "thinking")) {
+        t->block = BLOCK_THINKING;
+    } else if (edge_json_is(block, "redacted_thinking")) {
+        const struct carried_seal seal = carried_seal_of_thought(block);
+        items_seal(t, items_add(t, ITEM_REASONING), &seal);
+    } else if (edge_json_is(block, "tool_use")) {
+        const struct proto_str id = edge_json_text(block, "id");
+        if (items_add_call(t, id, edge_json_text(block, "name"), TOOL_FUNCTION) != NULL)
+            t->block = BLOCK_CALL;
+    }
+    add_to_block(t, block);
+}
+
+/* ---- messages ---- */
+
+static void read_answer(struct edge_translator *t, yyjson_val *root)
+{
+    yyjson_val *content = yyjson_obj_get(root, "content");
+    if (!yyjson_is_arr(content) || t->source.meter->off_schema)
+        return;
+    items_begin(t, root);
+    JSON_EACH_ITEM (block, content) {
+        yyjson_val *input = yyjson_obj_get(block, "input");
+        begin_block(t, block);
+        if (t->block == BLOCK_CALL && input != NULL)
+            items_write_value(t, open_call(t), input);
+    }
+    end_block(t);
+    items_stop(t, stop_of(root));
+}
+
+static void read_stop(struct edge_translator *t, yyjson_val *delta)
 {
     if (!edge_json_given(yyjson_obj_get(delta, "stop_reason")))
         return;
-    if (t->meter->off_schema) { /* Agents run a tool call whatever the finish_reason is. */
-        edge_write(&t->w,
-                   "data: {'error':{'message':%s,'type':'provider_error','param':null,"
-                   "'code':'provider_stream_broken'}}\n\n",
-                   proto_str_of(EDGE_OFF_SCHEMA_MESSAGE));
-        t->ended = true;
+    if (!t->source.meter->off_schema) {
+        items_stop(t, stop_of(delta));
         return;
     }
-    chunk_finish(t, finish_of(delta));
+    /* Agents run a tool call whatever the reason is, so they get an error. */
+    const struct failure failure = {.status = 502,
+                                    .message = proto_str_of(EDGE_OFF_SCHEMA_MESSAGE),
+                                    .type = proto_str_of("provider_error"),
+                                    .code = proto_str_of("provider_stream_broken"),
+                                    .by_edge = true};
+    items_fail(t, &failure);
 }
 
-/* event: `message_stop` or `error`. */
-static void end_stream(struct edge_translator *t, yyjson_val *event)
-{
-    const bool failed = edge_json_is(event, "error");
-    if (failed) {
-        edge_write(&t->w, "data: ");
-        put_error(&t->w, event, chunk_is_composed(t));
-        edge_write(&t->w, "\n\n");
-    }
-    chunk_end_stream(t, failed);
-}
-
-void message_event_to_chat(struct edge_translator *t, yyjson_val *event)
+static void read_event(struct edge_translator *t, yyjson_val *event)
 {
     static const char *const of_message[] = {"message_", "content_block_", NULL};
-    if (base_buf_len(&t->head) == 0 && edge_json_begins(yyjson_obj_get(event, "type"), of_message))
-        chunk_begin_answer(t, yyjson_obj_get(event, "message"));
-    if (edge_json_is(event, "content_block_delta"))
+    yyjson_val *type = yyjson_obj_get(event, "type");
+    if (!t->begun && edge_json_begins(type, of_message))
+        items_begin(t, yyjson_obj_get(event, "message"));
+    if (yyjson_equals_str(type, "content_block_delta"))
         add_to_block(t, yyjson_obj_get(event, "delta"));
-    else if (edge_json_is(event, "content_block_start"))
+    else if (yyjson_equals_str(type, "content_block_start"))
         begin_block(t, yyjson_obj_get(event, "content_block"));
-    else if (edge_json_is(event, "content_block_stop"))
+    else if (yyjson_equals_str(type, "content_block_stop"))
         end_block(t);
-    else if (edge_json_is(event, "message_delta"))
-        finish_message(t, yyjson_obj_get(event, "delta"));
-    else if (edge_json_is(event, "message_stop") || edge_json_is(event, "error"))
-        end_stream(t, event);
-    else if (edge_json_is(event, "ping"))
-        edge_write(&t->w, ": ping\n\n");
+    else if (yyjson_equals_str(type, "message_delta"))
+        read_stop(t, yyjson_obj_get(event, "delta"));
+    else if (yyjson_equals_str(type, "message_stop"))
+        items_end(t);
+    else if (yyjson_equals_str(type, "ping") && t->shape->eager)
+        edge_write(&t->events, ": ping\n\n");
 }
+
+const struct reader reader_messages = {
+    .parse = edge_json_parse,
+    .failure = read_failure,
+    .answer = read_answer,
+    .event = read_event,
+};

@@ -1,32 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A chat's answer as one of Anthropic's messages. A chat reports its tokens at the end, so all of them
- * stand in `message_delta`.
+ * Writes an answer as one of Anthropic's messages. The other APIs report their tokens at the end, so
+ * all of them stand in `message_delta`.
  */
 #include "edge/translate/reader.h"
 
 #define EVENT(type) "event: " type "\ndata: {'type':'" type "'"
 
-static void put_head(struct edge_chat_reader *r, struct edge_writer *w)
+static void put_head(struct edge_translator *r, struct edge_writer *w)
 {
     edge_write(w, "{'id':'msg_%r','type':'message','role':'assistant','model':%s,'content':[",
                proto_str_of(r->id), edge_buf_str(&r->model));
 }
 
-static bool has_item(const struct edge_chat_reader *r, enum item_kind kind)
-{
-    for (size_t i = 0; i < r->n_items; i++)
-        if (r->items[i].kind == kind)
-            return true;
-    return false;
-}
-
 /* Some providers say "stop" after calls of tools. */
-static void put_stop(struct edge_chat_reader *r, struct edge_writer *w)
+static void put_stop(struct edge_translator *r, struct edge_writer *w)
 {
-    const char *reason = r->stop == STOP_LENGTH                                ? "max_tokens"
-                         : r->stop == STOP_FILTER || has_item(r, ITEM_REFUSAL) ? "refusal"
-                         : has_item(r, ITEM_CALL)                              ? "tool_use"
-                                                                               : NULL;
+    const char *reason = NULL;
+    if (r->stop == STOP_LENGTH)
+        reason = "max_tokens";
+    else if (r->stop == STOP_FILTER || reader_has_item(r, ITEM_REFUSAL))
+        reason = "refusal";
+    else if (reader_has_item(r, ITEM_CALL))
+        reason = "tool_use";
     if (reason == NULL && base_buf_len(&r->stop_sequence) > 0)
         edge_write(w, ",'stop_reason':'stop_sequence','stop_sequence':%s",
                    edge_buf_str(&r->stop_sequence));
@@ -35,7 +30,7 @@ static void put_stop(struct edge_chat_reader *r, struct edge_writer *w)
                    proto_str_of(reason != NULL ? reason : "end_turn"));
 }
 
-static void put_usage(struct edge_chat_reader *r, struct edge_writer *w)
+static void put_usage(struct edge_translator *r, struct edge_writer *w)
 {
     const struct tokens t = reader_tokens(r);
     edge_write(w,
@@ -49,12 +44,14 @@ static void put_block(struct edge_writer *w, struct item *item, bool whole)
 {
     const struct proto_str text = whole ? edge_buf_str(&item->text) : proto_str_of("");
     if (item->kind == ITEM_REASONING) {
-        edge_write(w, "{'type':'thinking','thinking':%s,'signature':%s}", text,
-                   whole ? reader_seal(item) : proto_str_of(""));
+        edge_write(w, "{'type':'thinking','thinking':%s", text);
+        if (whole)
+            reader_put_seal(w, "signature", item);
+        edge_write(w, whole ? "}" : ",'signature':''}");
     } else if (item->kind != ITEM_CALL) {
         edge_write(w, "{'type':'text','text':%s}", text);
     } else {
-        edge_write(w, "{'type':'tool_use','id':%s,'name':%s,'input':", proto_str_of(item->id),
+        edge_write(w, "{'type':'tool_use','id':%s,'name':%s,'input':", edge_buf_str(&item->id),
                    proto_str_of(item->tool.name));
         if (whole)
             reader_put_arguments(w, item);
@@ -62,7 +59,7 @@ static void put_block(struct edge_writer *w, struct item *item, bool whole)
     }
 }
 
-static void write_answer(struct edge_chat_reader *r, struct edge_writer *w)
+static void write_answer(struct edge_translator *r, struct edge_writer *w)
 {
     put_head(r, w);
     for (size_t i = 0; i < r->n_items; i++) {
@@ -75,24 +72,25 @@ static void write_answer(struct edge_chat_reader *r, struct edge_writer *w)
     edge_write(w, "}");
 }
 
-/* Claude Code shortens its conversation when it reads Anthropic's words for a full window. */
+/* Claude Code shortens its conversation when it reads Anthropic's words for a full window. Anthropic's
+ * errors have no `param`, and the edge needs it to find a refused hint. So the message names it. */
 static void write_error(struct edge_writer *w, const struct failure *f)
 {
-    struct base_buf message = {0};
-    struct edge_writer words = {.out = &message};
-    edge_write(&words, f->too_long ? "prompt is too long: %r" : "%r", f->message);
-    edge_write(w, "{'type':'error','error':{'type':'%r','message':%s",
-               proto_str_of(edge_status_names(f->status).anthropic), edge_buf_str(&message));
+    const struct proto_str param = edge_json_str(f->param);
+    edge_write(w, "{'type':'error','error':{'type':'%r','message':'",
+               proto_str_of(edge_status_names(f->status).anthropic));
+    edge_write(w, f->too_long ? "prompt is too long: %e" : "%e", f->message);
+    if (param.n > 0 && memmem(f->message.p, f->message.n, param.p, param.n) == NULL)
+        edge_write(w, " (%e)", param);
+    edge_write(w, "'");
     if (f->code.n > 0 || f->type.n > 0)
         edge_write(w, ",'details':{'error_code':%s}", f->code.n > 0 ? f->code : f->type);
     edge_write(w, "}}");
-    w->failed |= words.failed;
-    base_buf_close(&message);
 }
 
 /* ---- events ---- */
 
-static void begin(struct edge_chat_reader *r)
+static void begin(struct edge_translator *r)
 {
     edge_write(&r->events, EVENT("message_start") ",'message':");
     put_head(r, &r->events);
@@ -100,7 +98,7 @@ static void begin(struct edge_chat_reader *r)
                            "'usage':{'input_tokens':0,'output_tokens':0}}}\n\n");
 }
 
-static void open_block(struct edge_chat_reader *r, struct item *item)
+static void open_block(struct edge_translator *r, struct item *item)
 {
     edge_write(&r->events,
                EVENT("content_block_start") ",'index':%d,'content_block':", (int64_t)r->at);
@@ -108,7 +106,7 @@ static void open_block(struct edge_chat_reader *r, struct item *item)
     edge_write(&r->events, "}\n\n");
 }
 
-static void put_delta(struct edge_chat_reader *r, const char *type, const char *name,
+static void put_delta(struct edge_translator *r, const char *type, const char *name,
                       struct proto_str text)
 {
     edge_write(&r->events,
@@ -116,7 +114,7 @@ static void put_delta(struct edge_chat_reader *r, const char *type, const char *
                (int64_t)r->at, proto_str_of(type), proto_str_of(name), text);
 }
 
-static void add_to_block(struct edge_chat_reader *r, struct item *item, struct proto_str text)
+static void add_to_block(struct edge_translator *r, struct item *item, struct proto_str text)
 {
     if (item->kind == ITEM_REASONING)
         put_delta(r, "thinking", "thinking", text);
@@ -126,14 +124,19 @@ static void add_to_block(struct edge_chat_reader *r, struct item *item, struct p
         put_delta(r, "text", "text", text);
 }
 
-static void close_block(struct edge_chat_reader *r, struct item *item)
+static void close_block(struct edge_translator *r, struct item *item)
 {
-    if (item->kind == ITEM_REASONING)
-        put_delta(r, "signature", "signature", reader_seal(item));
+    if (item->kind == ITEM_REASONING) {
+        edge_write(&r->events,
+                   EVENT("content_block_delta") ",'index':%d,'delta':{'type':'signature_delta'",
+                   (int64_t)r->at);
+        reader_put_seal(&r->events, "signature", item);
+        edge_write(&r->events, "}}\n\n");
+    }
     edge_write(&r->events, EVENT("content_block_stop") ",'index':%d}\n\n", (int64_t)r->at);
 }
 
-static void end(struct edge_chat_reader *r)
+static void end(struct edge_translator *r)
 {
     edge_write(&r->events, EVENT("message_delta") ",'delta':{");
     put_stop(r, &r->events);
@@ -142,7 +145,7 @@ static void end(struct edge_chat_reader *r)
     edge_write(&r->events, "}\n\n" EVENT("message_stop") "}\n\n");
 }
 
-static void fail(struct edge_chat_reader *r, const struct failure *f)
+static void fail(struct edge_translator *r, const struct failure *f)
 {
     edge_write(&r->events, "event: error\ndata: ");
     write_error(&r->events, f);

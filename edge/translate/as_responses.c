@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A chat's answer as one of OpenAI's responses. Reasoning is an item's summary: clients show that, and
+ * Writes an answer as one of OpenAI's responses. Reasoning is an item's summary: clients show that, and
  * send it back. The response is not stored, and does not repeat the request's settings.
  */
 #include "edge/translate/reader.h"
@@ -38,7 +38,7 @@ static bool is_custom(const struct item *item)
     return item->kind == ITEM_CALL && item->tool.kind == TOOL_CUSTOM;
 }
 
-static bool is_cut(const struct edge_chat_reader *r)
+static bool is_cut(const struct edge_translator *r)
 {
     return r->stop == STOP_LENGTH || r->stop == STOP_FILTER;
 }
@@ -75,7 +75,7 @@ static void put_part(struct edge_writer *w, struct item *item, bool whole)
 
 static void put_call(struct edge_writer *w, struct item *call, bool whole)
 {
-    edge_write(w, ",'call_id':%s", proto_str_of(call->id));
+    edge_write(w, ",'call_id':%s", edge_buf_str(&call->id));
     if (call->tool.kind == TOOL_SEARCH) {
         edge_write(w, whole ? ",'execution':'client','arguments':"
                             : ",'execution':'client','arguments':{}");
@@ -89,13 +89,13 @@ static void put_call(struct edge_writer *w, struct item *call, bool whole)
     put_text(w, words_of(call)->member, call, whole);
 }
 
-static void put_id(struct edge_chat_reader *r, struct edge_writer *w, size_t i)
+static void put_id(struct edge_translator *r, struct edge_writer *w, size_t i)
 {
     edge_write(w, "'%r_%r%d'", proto_str_of(words_of(&r->items[i])->id), proto_str_of(r->id),
                (int64_t)i);
 }
 
-static void put_item(struct edge_chat_reader *r, struct edge_writer *w, size_t i, bool whole)
+static void put_item(struct edge_translator *r, struct edge_writer *w, size_t i, bool whole)
 {
     struct item *item = &r->items[i];
     const struct words *words = words_of(item);
@@ -104,7 +104,7 @@ static void put_item(struct edge_chat_reader *r, struct edge_writer *w, size_t i
     put_id(r, w, i);
     edge_write(w, ",'type':'%r'", proto_str_of(words->type));
     if (item->kind == ITEM_REASONING)
-        edge_write(w, ",'encrypted_content':%s", reader_seal(item));
+        reader_put_seal(w, "encrypted_content", item);
     else
         edge_write(w, ",'status':'%r'",
                    proto_str_of(!whole ? "in_progress"
@@ -125,7 +125,7 @@ static void put_item(struct edge_chat_reader *r, struct edge_writer *w, size_t i
 /* ---- the response ---- */
 
 /* With the items that are closed. The object stays open. */
-static void put_response(struct edge_chat_reader *r, struct edge_writer *w, const char *status)
+static void put_response(struct edge_translator *r, struct edge_writer *w, const char *status)
 {
     edge_write(
         w,
@@ -139,7 +139,7 @@ static void put_response(struct edge_chat_reader *r, struct edge_writer *w, cons
     edge_write(w, "]");
 }
 
-static void write_answer(struct edge_chat_reader *r, struct edge_writer *w)
+static void write_answer(struct edge_translator *r, struct edge_writer *w)
 {
     const struct tokens t = reader_tokens(r);
     const int64_t input = t.fresh + t.cached + t.written;
@@ -148,7 +148,7 @@ static void write_answer(struct edge_chat_reader *r, struct edge_writer *w)
     edge_write(w, r->stop == STOP_LENGTH   ? "{'reason':'max_output_tokens'}"
                   : r->stop == STOP_FILTER ? "{'reason':'content_filter'}"
                                            : "null");
-    if (!r->source.usage->seen) {
+    if (!r->source.meter->usage.seen) {
         edge_write(w, ",'usage':null}");
         return;
     }
@@ -189,7 +189,7 @@ static void write_error(struct edge_writer *w, const struct failure *f)
 /* ---- events ---- */
 
 /* Of the type "response.WHAT" and `step`. */
-static void begin_event(struct edge_chat_reader *r, const char *what, const char *step)
+static void begin_event(struct edge_translator *r, const char *what, const char *step)
 {
     char type[64];
     (void)snprintf(type, sizeof type, "response.%s%s", what, step);
@@ -197,7 +197,7 @@ static void begin_event(struct edge_chat_reader *r, const char *what, const char
                proto_str_of(type), r->sequence++);
 }
 
-static void begin_inner_event(struct edge_chat_reader *r, const char *what, const char *step)
+static void begin_inner_event(struct edge_translator *r, const char *what, const char *step)
 {
     const char *index = words_of(&r->items[r->at])->part_index;
     begin_event(r, what, step);
@@ -208,12 +208,12 @@ static void begin_inner_event(struct edge_chat_reader *r, const char *what, cons
         edge_write(&r->events, ",'%r':0", proto_str_of(index));
 }
 
-static void end_event(struct edge_chat_reader *r)
+static void end_event(struct edge_translator *r)
 {
     edge_write(&r->events, "}\n\n");
 }
 
-static void send_item(struct edge_chat_reader *r, bool whole)
+static void send_item(struct edge_translator *r, bool whole)
 {
     begin_event(r, "output_item", whole ? ".done" : ".added");
     edge_write(&r->events, ",'output_index':%d,'item':", (int64_t)r->at);
@@ -221,7 +221,7 @@ static void send_item(struct edge_chat_reader *r, bool whole)
     end_event(r);
 }
 
-static void send_part(struct edge_chat_reader *r, struct item *item, bool whole)
+static void send_part(struct edge_translator *r, struct item *item, bool whole)
 {
     if (item->kind == ITEM_CALL)
         return;
@@ -231,7 +231,7 @@ static void send_part(struct edge_chat_reader *r, struct item *item, bool whole)
     end_event(r);
 }
 
-static void send_text(struct edge_chat_reader *r, struct item *item, const char *step,
+static void send_text(struct edge_translator *r, struct item *item, const char *step,
                       const char *name)
 {
     begin_inner_event(r, words_of(item)->event, step);
@@ -239,7 +239,7 @@ static void send_text(struct edge_chat_reader *r, struct item *item, const char 
     edge_write(&r->events, item->kind == ITEM_TEXT ? ",'logprobs':[]}\n\n" : "}\n\n");
 }
 
-static void begin(struct edge_chat_reader *r)
+static void begin(struct edge_translator *r)
 {
     static const char *const events[] = {"created", "in_progress"};
     for (size_t i = 0; i < sizeof events / sizeof *events; i++) {
@@ -250,14 +250,14 @@ static void begin(struct edge_chat_reader *r)
     }
 }
 
-static void open_item(struct edge_chat_reader *r, struct item *item)
+static void open_item(struct edge_translator *r, struct item *item)
 {
     send_item(r, false);
     send_part(r, item, false);
 }
 
 /* A custom tool's text is known at its end. Until then, empty deltas show that the model works. */
-static void add_to_item(struct edge_chat_reader *r, struct item *item, struct proto_str text)
+static void add_to_item(struct edge_translator *r, struct item *item, struct proto_str text)
 {
     if (words_of(item)->event == NULL)
         return;
@@ -266,7 +266,7 @@ static void add_to_item(struct edge_chat_reader *r, struct item *item, struct pr
     edge_write(&r->events, item->kind == ITEM_TEXT ? ",'logprobs':[]}\n\n" : "}\n\n");
 }
 
-static void close_item(struct edge_chat_reader *r, struct item *item)
+static void close_item(struct edge_translator *r, struct item *item)
 {
     if (is_custom(item))
         send_text(r, item, ".delta", "delta");
@@ -276,7 +276,7 @@ static void close_item(struct edge_chat_reader *r, struct item *item)
     send_item(r, true);
 }
 
-static void end(struct edge_chat_reader *r)
+static void end(struct edge_translator *r)
 {
     begin_event(r, is_cut(r) ? "incomplete" : "completed", "");
     edge_write(&r->events, ",'response':");
@@ -285,7 +285,7 @@ static void end(struct edge_chat_reader *r)
 }
 
 /* Both events, for the reasons given at cut_responses in edge/dialect/responses.c. */
-static void fail(struct edge_chat_reader *r, const struct failure *f)
+static void fail(struct edge_translator *r, const struct failure *f)
 {
     edge_write(&r->events, "event: error\ndata: {'type':'error','sequence_number':%d",
                r->sequence++);

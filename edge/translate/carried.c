@@ -80,7 +80,7 @@ void carried_put_seal(struct edge_writer *w, const struct carried_seal *seal)
         [CARRIED_THINKING] = EDGE_TAG_THINKING,
         [CARRIED_REDACTED] = EDGE_TAG_REDACTED,
         [CARRIED_REASONING] = EDGE_TAG_REASONING,
-        [CARRIED_REMARKED] = CARRIED_REMARK,
+        [CARRIED_REMARKED] = (CARRIED_REMARK),
     };
     edge_write(w, "'%r", proto_str_of(tags[seal->kind]));
     if (seal->kind == CARRIED_REASONING)

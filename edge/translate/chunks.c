@@ -1,18 +1,27 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-#include "edge/translate/chunks.h"
+/* SPDX-License-Identifier: Apache-2.0
+ * Writes an answer as a chat's, whole or in chunks (reader.h). Reasoning comes twice: as text in
+ * `reasoning_content`, and with its seals and the turn's order in `thinking_blocks` (carried.h). A
+ * stream has all of these blocks in the chunk with its finish_reason, because the SDKs keep only the
+ * last value of a field that they do not know.
+ */
+#include "edge/translate/reader.h"
 
-#include "proto/each.h"
+enum { HEAD_MAX = 1024 }; /* The bytes that begin each chunk, with the answer's id and model. */
 
-void chunk_put_head(struct edge_writer *w, yyjson_val *message, const char *object,
-                    int64_t created_s)
+static const char *const text_fields[] = {
+    [ITEM_REASONING] = "reasoning_content", [ITEM_TEXT] = "content", [ITEM_REFUSAL] = "refusal"};
+
+/* ---- parts of both answers and streams ---- */
+
+static void put_head(struct edge_translator *t, struct edge_writer *w, const char *object)
 {
     edge_write(w, "{'id':%s,'object':'%r','created':%d,'model':%s,'choices':[",
-               edge_json_text(message, "id"), proto_str_of(object), created_s,
-               edge_json_text(message, "model"));
+               edge_buf_str(&t->given_id), proto_str_of(object), t->source.created_s,
+               edge_buf_str(&t->model));
 }
 
 /* Here cached and written tokens are part of the prompt. */
-void chunk_put_usage(struct edge_writer *w, const struct edge_usage *u)
+static void put_usage(struct edge_writer *w, const struct edge_usage *u)
 {
     const int64_t prompt = u->prompt + (u->cache_apart ? u->cached + u->cache_write : 0);
     edge_write(w,
@@ -23,83 +32,216 @@ void chunk_put_usage(struct edge_writer *w, const struct edge_usage *u)
                u->reasoning);
 }
 
-bool chunk_put_picked(struct edge_writer *w, const char *pattern, yyjson_val *content,
-                      void (*pick)(struct edge_writer *w, yyjson_val *block))
+static struct proto_str reason_of(enum stop stop)
 {
-    struct base_buf picked;
-    struct edge_writer picker = {.out = &picked};
-    base_buf_init(&picked, 0);
-    JSON_EACH_ITEM (block, content)
-        pick(&picker, block);
-    const bool any = base_buf_len(&picked) > 0;
-    w->failed = w->failed || picker.failed;
+    static const char *const reasons[] = {
+        [STOP_UNKNOWN] = "stop",          [STOP_DONE] = "stop",
+        [STOP_CALLS] = "tool_calls",      [STOP_LENGTH] = "length",
+        [STOP_FILTER] = "content_filter",
+    };
+    return proto_str_of(reasons[stop]);
+}
+
+static void put_call(struct edge_writer *w, struct item *call, struct proto_str arguments)
+{
+    const char *pattern = ",'id':%s,'type':'function','function':{'name':%s,'arguments':%s}";
+    if (call->tool.kind == TOOL_CUSTOM)
+        pattern = ",'id':%s,'type':'custom','custom':{'name':%s,'input':%s}";
+    edge_write(w, pattern, edge_buf_str(&call->id), proto_str_of(call->tool.name), arguments);
+}
+
+/* Writes the list of thinking blocks without its brackets. */
+static void list_thoughts(struct edge_translator *t, struct edge_writer *w)
+{
+    struct base_buf order = {0};
+    struct edge_writer letters = {.out = &order};
+    bool has_text = false;
+    for (size_t i = t->at; i < t->n_items; i++) {
+        struct item *item = &t->items[i];
+        const struct carried_seal seal = reader_seal(item);
+        if (item->kind == ITEM_CALL) {
+            carried_order_add(&letters, &(struct carried_step){.kind = CARRIED_CALL});
+        } else if (item->kind == ITEM_TEXT) {
+            const struct carried_step step = {CARRIED_TEXT, .text.n = (uint32_t)item->bytes,
+                                              .phase = item->phase, .after_gap = has_text};
+            carried_order_add(&letters, &step);
+            has_text = true;
+        } else if (seal.kind != CARRIED_UNSIGNED) {
+            carried_order_add(&letters, &(struct carried_step){.kind = CARRIED_THOUGHT});
+            carried_put_thought(w, edge_buf_str(&item->text), &seal);
+        }
+    }
+    carried_put_order(w, edge_buf_str(&order));
+    w->failed |= letters.failed;
+    base_buf_close(&order);
+}
+
+static void put_thoughts(struct edge_translator *t, struct edge_writer *w)
+{
+    struct base_buf list = {0};
+    struct edge_writer inner = {.out = &list, .failed = w->failed};
+    list_thoughts(t, &inner);
+    w->failed = inner.failed;
+    if (base_buf_len(&list) > 0)
+        edge_write(w, ",'thinking_blocks':[%r]", edge_buf_str(&list));
+    base_buf_close(&list);
+}
+
+static void write_error(struct edge_writer *w, const struct failure *f)
+{
+    edge_write(w, "{'error':{'message':%s,'type':%s,'param':%v,'code':", f->message, f->type,
+               f->param);
+    if (f->given_code == NULL && f->code.n > 0)
+        edge_write(w, "%s}}", f->code);
+    else
+        edge_write(w, "%v}}", f->given_code);
+}
+
+/* ---- whole answers ---- */
+
+/* Appends the field with all texts of a kind. Returns false if there are none. */
+static bool put_texts(struct edge_translator *t, struct edge_writer *w, enum item_kind kind)
+{
+    bool any = false;
+    for (size_t i = 0; i < t->n_items; i++) {
+        if (t->items[i].kind != kind || t->items[i].bytes == 0)
+            continue;
+        if (!any)
+            edge_write(w, ",'%r':'", proto_str_of(text_fields[kind]));
+        else if (kind == ITEM_TEXT)
+            edge_write(w, "%e", proto_str_of(CARRIED_GAP));
+        edge_write(w, "%e", edge_buf_str(&t->items[i].text));
+        any = true;
+    }
     if (any)
-        edge_write(w, pattern, edge_buf_str(&picked));
-    base_buf_close(&picked);
+        edge_write(w, "'");
     return any;
+}
+
+static void put_calls(struct edge_translator *t, struct edge_writer *w)
+{
+    edge_write(w, ",'tool_calls':[");
+    for (size_t i = 0; i < t->n_items; i++) {
+        if (t->items[i].kind != ITEM_CALL)
+            continue;
+        edge_write(w, ",{");
+        put_call(w, &t->items[i], edge_buf_str(&t->items[i].text));
+        edge_write(w, "}");
+    }
+    edge_write(w, "]");
+}
+
+static void write_answer(struct edge_translator *t, struct edge_writer *w)
+{
+    put_head(t, w, "chat.completion");
+    edge_write(w, "{'index':0,'message':{'role':'assistant'");
+    if (!put_texts(t, w, ITEM_TEXT))
+        edge_write(w, ",'content':null");
+    (void)put_texts(t, w, ITEM_REASONING);
+    put_thoughts(t, w);
+    if (reader_has_item(t, ITEM_CALL))
+        put_calls(t, w);
+    if (!put_texts(t, w, ITEM_REFUSAL))
+        edge_write(w, ",'refusal':null");
+    edge_write(w, "},'logprobs':null,'finish_reason':'%r'}]", reason_of(t->stop));
+    edge_write_member(w, "service_tier", t->tier);
+    if (t->source.meter->usage.seen)
+        put_usage(w, &t->source.meter->usage);
+    edge_write(w, "}");
 }
 
 /* ---- streams ---- */
 
-void chunk_begin(struct edge_translator *t)
+/* The fields of a delta are written between these two. */
+static void begin_chunk(struct edge_translator *t)
 {
-    edge_write(&t->w, "data: %r{'index':0,'delta':{", edge_buf_str(&t->head));
+    edge_write(&t->events, "data: %r{'index':0,'delta':{", edge_buf_str(&t->head));
 }
 
-void chunk_end(struct edge_translator *t)
+static void end_chunk(struct edge_translator *t)
 {
-    edge_write(&t->w, "},'finish_reason':null}]}\n\n");
+    edge_write(&t->events, "},'finish_reason':null}]}\n\n");
 }
 
-void chunk_begin_answer(struct edge_translator *t, yyjson_val *message)
+static void begin(struct edge_translator *t)
 {
-    struct edge_writer head = {.out = &t->head};
-    chunk_put_head(&head, message, "chat.completion.chunk", t->created_s);
-    t->w.failed |= head.failed;
-    chunk_begin(t);
-    edge_write(&t->w, "'role':'assistant','content':''");
-    chunk_end(t);
+    struct edge_writer head = {.out = &t->head, .failed = t->events.failed};
+    t->head.limit = HEAD_MAX;
+    put_head(t, &head, "chat.completion.chunk");
+    t->events.failed = head.failed;
+    begin_chunk(t);
+    edge_write(&t->events, "'role':'assistant','content':''");
+    end_chunk(t);
 }
 
-void chunk_send_text(struct edge_translator *t, const char *name, struct proto_str text)
+static void add_to_item(struct edge_translator *t, struct item *item, struct proto_str text)
 {
-    if (text.n == 0)
-        return;
-    chunk_begin(t);
-    edge_write(&t->w, "'%r':%s", proto_str_of(name), text);
-    chunk_end(t);
+    struct edge_writer *w = &t->events;
+    begin_chunk(t);
+    if (item->kind != ITEM_CALL)
+        edge_write(w, "'%r':%s", proto_str_of(text_fields[item->kind]), text);
+    else if (item->tool.kind == TOOL_CUSTOM)
+        edge_write(w, "'tool_calls':[{'index':%d,'custom':{'input':%s}}]", item->index, text);
+    else
+        edge_write(w, "'tool_calls':[{'index':%d,'function':{'arguments':%s}}]", item->index, text);
+    end_chunk(t);
 }
 
-static void put_thoughts(struct edge_translator *t)
+static void open_item(struct edge_translator *t, struct item *item)
 {
-    if (base_buf_len(&t->thoughts) > 0)
-        edge_write(&t->w, "'thinking_blocks':[%r]", edge_buf_str(&t->thoughts));
-    base_buf_clear(&t->thoughts);
-}
-
-void chunk_end_thought(struct edge_translator *t)
-{
-    if (!chunk_is_composed(t) || base_buf_len(&t->thoughts) == 0)
-        return;
-    chunk_begin(t);
-    put_thoughts(t);
-    chunk_end(t);
-}
-
-void chunk_finish(struct edge_translator *t, struct proto_str reason)
-{
-    chunk_begin(t);
-    put_thoughts(t);
-    edge_write(&t->w, "},'finish_reason':'%r'}]}\n\n", reason);
-}
-
-void chunk_end_stream(struct edge_translator *t, bool failed)
-{
-    if (!failed && t->call->wants_usage && t->meter->usage.seen) {
-        edge_write(&t->w, "data: %r]", edge_buf_str(&t->head));
-        chunk_put_usage(&t->w, &t->meter->usage);
-        edge_write(&t->w, "}\n\n");
+    if (item->kind == ITEM_TEXT) {
+        if (t->has_text)
+            add_to_item(t, item, proto_str_of(CARRIED_GAP));
+        t->has_text = true;
+    } else if (item->kind == ITEM_CALL) {
+        item->index = t->sequence++;
+        begin_chunk(t);
+        edge_write(&t->events, "'tool_calls':[{'index':%d", item->index);
+        put_call(&t->events, item, proto_str_of(""));
+        edge_write(&t->events, "}]");
+        end_chunk(t);
     }
-    edge_write(&t->w, "data: [DONE]\n\n");
-    t->ended = true;
 }
+
+/* A provider may repeat its reason, but each thinking block is sent once. */
+static void stop(struct edge_translator *t)
+{
+    if (!t->streams)
+        return;
+    begin_chunk(t);
+    put_thoughts(t, &t->events);
+    t->at = t->n_items;
+    edge_write(&t->events, "},'finish_reason':'%r'}]}\n\n", reason_of(t->stop));
+}
+
+static void end(struct edge_translator *t)
+{
+    const struct edge_usage *usage = &t->source.meter->usage;
+    if (t->source.call->wants_usage && usage->seen) {
+        edge_write(&t->events, "data: %r]", edge_buf_str(&t->head));
+        put_usage(&t->events, usage);
+        edge_write(&t->events, "}\n\n");
+    }
+    edge_write(&t->events, "data: [DONE]\n\n");
+}
+
+static void fail(struct edge_translator *t, const struct failure *f)
+{
+    edge_write(&t->events, "data: ");
+    write_error(&t->events, f);
+    edge_write(&t->events, "\n\n");
+    if (!f->by_edge)
+        edge_write(&t->events, "data: [DONE]\n\n");
+}
+
+const struct shape shape_chat = {
+    .eager = true,
+    .begin = begin,
+    .open = open_item,
+    .more = add_to_item,
+    .stop = stop,
+    .end = end,
+    .fail = fail,
+    .answer = write_answer,
+    .error = write_error,
+};

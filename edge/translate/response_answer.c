@@ -1,335 +1,256 @@
 /* SPDX-License-Identifier: Apache-2.0
- * OpenAI's responses, their errors and streams as those of chat completions. Encrypted reasoning
- * becomes a block in `thinking_blocks`, whose signature has the item's id and ciphertext.
+ * Reads OpenAI's responses, their errors and streams (reader.h). An "output" is one element of the
+ * provider's list. Each message stays an item of its own, with its phase.
  *
- * Some servers send an item's text only when the item is done, or only in the last event. So the
- * reader notes what it has sent of each item, and sends the rest when the whole item comes.
+ * Some servers send an output's text only when it is done, or only in the last event. So the reader
+ * notes what it has read of each output, and reads the rest when all of it comes.
  */
-#include "edge/dialect/unsigned.h"
-#include "edge/translate/chunks.h"
-#include "edge/translate/to_chat.h"
+#include "edge/translate/reader.h"
 #include "proto/each.h"
 
-/* ---- parts of both answers and streams ---- */
-
-static bool is_custom(yyjson_val *item)
+static bool read_failure(struct failure *f, yyjson_val *root, int status, struct proto_str json)
 {
-    return edge_json_is(item, "custom_tool_call");
+    yyjson_val *response = yyjson_obj_get(root, "response");
+    yyjson_val *error = yyjson_obj_get(response != NULL ? response : root, "error");
+    if (failure_read_untyped(f, root, status))
+        return true;
+    if (!edge_json_given(error) && edge_json_is(root, "error"))
+        error = root;
+    /* Events of hosted tools have a status, too. */
+    const bool has_failed = yyjson_equals_str(yyjson_obj_get(root, "status"), "failed") &&
+                            yyjson_obj_get(root, "output_index") == NULL;
+    if (!edge_json_given(error) && !has_failed && !edge_json_is(root, "response.failed"))
+        return false;
+    *f = (struct failure){.message = edge_json_text(error, "message"),
+                          .type = edge_json_text(error, "type"),
+                          .param = yyjson_obj_get(error, "param"),
+                          .given_code = yyjson_obj_get(error, "code")};
+    if (f->message.n == 0)
+        f->message = edge_json_str(error);
+    if (f->message.n == 0)
+        f->message = proto_str_of("The response has failed.");
+    if (yyjson_equals_str(f->given_code, "invalid_prompt"))
+        f->type = proto_str_of("invalid_request_error");
+    else if (f->type.n == 0 || edge_json_is(error, "error"))
+        f->type = proto_str_of("provider_error");
+    failure_complete(f, status, json);
+    return true;
 }
 
-static bool is_call(yyjson_val *item)
+/* Only a known success becomes one. */
+static enum stop stop_of(const struct edge_translator *t, yyjson_val *response, bool incomplete)
 {
-    return edge_json_is(item, "function_call") || is_custom(item);
+    yyjson_val *status = yyjson_obj_get(response, "status");
+    yyjson_val *reason = yyjson_obj_get(yyjson_obj_get(response, "incomplete_details"), "reason");
+    if (yyjson_equals_str(reason, "content_filter"))
+        return STOP_FILTER;
+    if (incomplete || (edge_json_given(status) && !yyjson_equals_str(status, "completed")))
+        return STOP_LENGTH;
+    return reader_has_item(t, ITEM_CALL) ? STOP_CALLS : STOP_DONE;
+}
+
+/* ---- outputs ---- */
+
+struct output {
+    size_t item; /* The index of its latest item, if `has_item` is set. */
+    enum carried_phase phase;
+    bool has_item, is_call, has_text, done;
+};
+
+/* Returns the entry of t->output, which is valid until the next call, or NULL after a failure. */
+static struct output *current_output(struct edge_translator *t)
+{
+    static const struct output nothing;
+    t->failed |= t->output >= EDGE_TRANSLATED_ITEMS_MAX;
+    while (!t->failed && base_buf_len(&t->outputs) <= t->output * sizeof nothing)
+        t->failed = base_buf_add(&t->outputs, &nothing, sizeof nothing) < 0;
+    if (t->failed)
+        return NULL;
+    void *first = base_buf_at(&t->outputs);
+    return (struct output *)first + t->output;
+}
+
+/* Returns the output's item of this kind, unless the client has got its end. Otherwise adds one. */
+static struct item *item_of(struct edge_translator *t, struct output *o, enum item_kind kind)
+{
+    if (o->has_item && o->item >= t->at && t->items[o->item].kind == kind) {
+        const bool is_last = o->item + 1 == t->n_items;
+        if (is_last || kind == ITEM_REASONING) /* A chat has its texts in the order of arrival. */
+            return &t->items[o->item];
+    }
+    struct item *item = items_add(t, kind);
+    if (item != NULL) {
+        item->phase = o->phase;
+        o->item = t->n_items - 1;
+        o->has_item = true;
+    }
+    return item;
+}
+
+static void read_text(struct edge_translator *t, struct output *o, enum item_kind kind,
+                      struct proto_str text)
+{
+    static const struct carried_seal remark = {.kind = CARRIED_REMARKED};
+    if (text.n == 0 || o->is_call)
+        return;
+    const bool is_aside =
+        kind == ITEM_TEXT && o->phase == CARRIED_COMMENTARY && t->source.has_format;
+    struct item *item = item_of(t, o, is_aside ? ITEM_REASONING : kind);
+    if (is_aside)
+        items_seal(t, item, &remark);
+    o->has_text = true;
+    items_write(t, item, text);
+}
+
+static void read_parts(struct edge_translator *t, struct output *o, enum item_kind kind,
+                       yyjson_val *parts)
+{
+    JSON_EACH_ITEM (part, parts) {
+        read_text(t, o, kind, edge_json_text(part, "text"));
+        read_text(t, o, ITEM_REFUSAL, edge_json_text(part, "refusal"));
+    }
+}
+
+/* Arguments whose call has not begun are read when the output is done. */
+static void read_arguments(struct edge_translator *t, struct output *o, struct proto_str text)
+{
+    if (!o->is_call || text.n == 0)
+        return;
+    o->has_text = true;
+    items_write(t, &t->items[o->item], text);
 }
 
 static struct proto_str arguments_of(yyjson_val *call)
 {
-    if (is_custom(call))
+    if (edge_json_is(call, "custom_tool_call"))
         return edge_json_text(call, "input");
     const struct proto_str arguments = edge_json_text(call, "arguments");
     return arguments.n > 0 ? arguments : proto_str_of("{}");
 }
 
-static void put_call(struct edge_writer *w, yyjson_val *call, struct proto_str arguments)
+static void read_seal(struct edge_translator *t, struct output *o, yyjson_val *reasoning)
 {
-    edge_write(w, ",'id':%s", edge_json_text(call, "call_id"));
-    if (is_custom(call))
-        edge_write(w, ",'type':'custom','custom':{'name':%s,'input':%s}",
-                   edge_json_text(call, "name"), arguments);
-    else
-        edge_write(w, ",'type':'function','function':{'name':%s,'arguments':%s}",
-                   edge_json_text(call, "name"), arguments);
-}
-
-/* Only a known success becomes one. */
-static struct proto_str finish_of(yyjson_val *response, bool incomplete, bool has_calls)
-{
-    yyjson_val *status = yyjson_obj_get(response, "status");
-    yyjson_val *reason = yyjson_obj_get(yyjson_obj_get(response, "incomplete_details"), "reason");
-    if (yyjson_equals_str(reason, "content_filter"))
-        return proto_str_of("content_filter");
-    if (incomplete || (edge_json_given(status) && !yyjson_equals_str(status, "completed")))
-        return proto_str_of("length");
-    return proto_str_of(has_calls ? "tool_calls" : "stop");
-}
-
-/* Anthropic's errors have no `param`, and the edge needs it to find a refused hint. So for a composed
- * call, the message names it. */
-static void put_error(struct edge_writer *w, yyjson_val *error, bool composed)
-{
-    struct proto_str message = edge_json_text(error, "message");
-    struct proto_str type = edge_json_text(error, "type");
-    const struct proto_str param = edge_json_text(error, "param");
-    if (message.n == 0)
-        message = edge_json_str(error);
-    if (message.n == 0)
-        message = proto_str_of("The response has failed.");
-    if (yyjson_equals_str(yyjson_obj_get(error, "code"), "invalid_prompt"))
-        type = proto_str_of("invalid_request_error");
-    else if (type.n == 0 || edge_json_is(error, "error"))
-        type = proto_str_of("provider_error");
-    struct base_buf text = {0};
-    struct edge_writer words = {.out = &text};
-    edge_write(&words, "%r", message);
-    if (composed && param.n > 0 && strstr(message.p, param.p) == NULL)
-        edge_write(&words, " (%r)", param);
-    edge_write(w, "{'error':{'message':%s,'type':%s,'param':%v,'code':%v}}", edge_buf_str(&text),
-               type, yyjson_obj_get(error, "param"), yyjson_obj_get(error, "code"));
-    w->failed |= words.failed;
-    base_buf_close(&text);
-}
-
-static void pick_field(struct edge_writer *w, yyjson_val *parts, const char *name)
-{
-    JSON_EACH_ITEM (part, parts)
-        edge_write(w, "%r", edge_json_text(part, name));
-}
-
-static void pick_text(struct edge_writer *w, yyjson_val *item)
-{
-    if (edge_json_is(item, "message"))
-        pick_field(w, yyjson_obj_get(item, "content"), "text");
-}
-
-static void pick_refusal(struct edge_writer *w, yyjson_val *item)
-{
-    if (edge_json_is(item, "message"))
-        pick_field(w, yyjson_obj_get(item, "content"), "refusal");
-}
-
-static void pick_reasoning(struct edge_writer *w, yyjson_val *item)
-{
-    if (!edge_json_is(item, "reasoning"))
+    struct carried_seal seal = {CARRIED_REASONING, edge_json_text(reasoning, "id"),
+                                edge_json_text(reasoning, "encrypted_content")};
+    if (seal.text.n == 0 || o->is_call)
         return;
-    pick_field(w, yyjson_obj_get(item, "summary"), "text");
-    pick_field(w, yyjson_obj_get(item, "content"), "text");
+    if (seal.id.n > 0 && memchr(seal.id.p, ':', seal.id.n) != NULL)
+        seal.id.n = 0;
+    items_seal(t, item_of(t, o, ITEM_REASONING), &seal);
 }
 
-static void pick_thought(struct edge_writer *w, yyjson_val *item)
+static void begin_output(struct edge_translator *t, struct output *o, yyjson_val *given)
 {
-    const struct proto_str ciphertext = edge_json_text(item, "encrypted_content");
-    struct proto_str id = edge_json_text(item, "id");
-    if (!edge_json_is(item, "reasoning") || ciphertext.n == 0)
+    const struct proto_str name = edge_json_text(given, "name");
+    const bool is_custom = edge_json_is(given, "custom_tool_call");
+    if (carried_phase_of(given) != CARRIED_NO_PHASE)
+        o->phase = carried_phase_of(given);
+    if (o->has_item && !o->is_call)
+        t->items[o->item].phase = o->phase;
+    if (o->is_call || name.n == 0 || !(is_custom || edge_json_is(given, "function_call")))
         return;
-    if (id.n == 0 || memchr(id.p, ':', id.n) != NULL)
-        id = proto_str_of("");
-    struct base_buf text = {0};
-    struct edge_writer part = {.out = &text};
-    pick_reasoning(&part, item);
-    edge_write(w, ",{'type':'thinking','thinking':%s", edge_buf_str(&text));
-    base_buf_clear(&text);
-    edge_write(&part, EDGE_TAG_REASONING "%r:%r", id, ciphertext);
-    edge_write(w, ",'signature':%s}", edge_buf_str(&text));
-    w->failed |= part.failed;
-    base_buf_close(&text);
+    const enum tool_kind kind = is_custom ? TOOL_CUSTOM : TOOL_FUNCTION;
+    if (items_add_call(t, edge_json_text(given, "call_id"), name, kind) != NULL)
+        *o = (struct output){.item = t->n_items - 1, .has_item = true, .is_call = true};
 }
 
-/* ---- whole answers ---- */
-
-static void pick_call(struct edge_writer *w, yyjson_val *item)
+static void end_output(struct edge_translator *t, struct output *o, yyjson_val *given)
 {
-    if (!is_call(item))
+    const bool reasons = edge_json_is(given, "reasoning");
+    begin_output(t, o, given);
+    if (o->done)
         return;
-    edge_write(w, ",{");
-    put_call(w, item, arguments_of(item));
-    edge_write(w, "}");
-}
-
-static void put_answer(struct edge_writer *w, const struct whole_answer *a)
-{
-    yyjson_val *output = yyjson_obj_get(a->root, "output");
-    chunk_put_head(w, a->root, "chat.completion", a->created_s);
-    edge_write(w, "{'index':0,'message':{'role':'assistant'");
-    if (!chunk_put_picked(w, ",'content':%s", output, pick_text))
-        edge_write(w, ",'content':null");
-    chunk_put_picked(w, ",'reasoning_content':%s", output, pick_reasoning);
-    chunk_put_picked(w, ",'thinking_blocks':[%r]", output, pick_thought);
-    const bool has_calls = chunk_put_picked(w, ",'tool_calls':[%r]", output, pick_call);
-    if (!chunk_put_picked(w, ",'refusal':%s", output, pick_refusal))
-        edge_write(w, ",'refusal':null");
-    edge_write(w, "},'logprobs':null,'finish_reason':'%r'}]", finish_of(a->root, false, has_calls));
-    edge_write_copy(w, a->root, "service_tier");
-    if (a->usage->seen)
-        chunk_put_usage(w, a->usage);
-    edge_write(w, "}");
-}
-
-void response_to_chat(struct edge_writer *w, const struct whole_answer *a)
-{
-    yyjson_val *error = yyjson_obj_get(a->root, "error");
-    if (edge_json_given(error) || yyjson_equals_str(yyjson_obj_get(a->root, "status"), "failed"))
-        put_error(w, error, a->composed);
-    else if (yyjson_is_arr(yyjson_obj_get(a->root, "output")))
-        put_answer(w, a);
-    else
-        w->failed = true;
-}
-
-/* ---- streams ---- */
-
-/* What was sent of one item of the output. */
-struct sent {
-    int64_t call; /* Its index among the chat's tool calls, if `is_call` is set. */
-    bool is_call, is_custom, has_text, done;
-};
-
-/* Returns the entry of t->item, which is valid until the next call. NULL: the stream has failed. */
-static struct sent *sent_of(struct edge_translator *t)
-{
-    static const struct sent nothing;
-    t->w.failed |= t->item >= EDGE_TRANSLATED_ITEMS_MAX;
-    while (!t->w.failed && base_buf_len(&t->items) <= t->item * sizeof nothing)
-        t->w.failed = base_buf_add(&t->items, &nothing, sizeof nothing) < 0;
-    if (t->w.failed)
-        return NULL;
-    void *first = base_buf_at(&t->items);
-    return (struct sent *)first + t->item;
-}
-
-static void send_text(struct edge_translator *t, const char *name, struct proto_str text)
-{
-    struct sent *sent = sent_of(t);
-    if (sent == NULL || text.n == 0)
-        return;
-    sent->has_text = true;
-    chunk_send_text(t, name, text);
-}
-
-/* Arguments whose call has not begun are sent when the item is done. */
-static void send_arguments(struct edge_translator *t, struct proto_str text)
-{
-    struct sent *sent = sent_of(t);
-    if (sent == NULL || !sent->is_call || text.n == 0)
-        return;
-    sent->has_text = true;
-    chunk_begin(t);
-    edge_write(&t->w, "'tool_calls':[{'index':%d", sent->call);
-    edge_write(&t->w,
-               sent->is_custom ? ",'custom':{'input':%s}}]" : ",'function':{'arguments':%s}}]",
-               text);
-    chunk_end(t);
-}
-
-static void begin_item(struct edge_translator *t, yyjson_val *item)
-{
-    struct sent *sent = sent_of(t);
-    if (sent == NULL || sent->is_call || !is_call(item) || edge_json_text(item, "name").n == 0)
-        return;
-    *sent = (struct sent){.call = t->calls++, .is_call = true, .is_custom = is_custom(item)};
-    chunk_begin(t);
-    edge_write(&t->w, "'tool_calls':[{'index':%d", sent->call);
-    put_call(&t->w, item, proto_str_of(""));
-    edge_write(&t->w, "}]");
-    chunk_end(t);
-}
-
-static void send_picked(struct edge_translator *t, const char *name, yyjson_val *item,
-                        void (*pick)(struct edge_writer *w, yyjson_val *item))
-{
-    struct base_buf text = {0};
-    struct edge_writer w = {.out = &text};
-    pick(&w, item);
-    t->w.failed |= w.failed;
-    chunk_send_text(t, name, edge_buf_str(&text));
-    base_buf_close(&text);
-}
-
-static void end_item(struct edge_translator *t, yyjson_val *item)
-{
-    struct edge_writer thoughts = {.out = &t->thoughts};
-    begin_item(t, item);
-    struct sent *sent = sent_of(t);
-    if (sent == NULL || sent->done)
-        return;
-    sent->done = true;
-    if (!sent->has_text) {
-        send_picked(t, "reasoning_content", item, pick_reasoning);
-        send_picked(t, "content", item, pick_text);
-        send_picked(t, "refusal", item, pick_refusal);
-        send_arguments(t, arguments_of(item));
+    o->done = true;
+    if (!o->has_text && reasons) {
+        read_parts(t, o, ITEM_REASONING, yyjson_obj_get(given, "summary"));
+        read_parts(t, o, ITEM_REASONING, yyjson_obj_get(given, "content"));
+    } else if (!o->has_text && edge_json_is(given, "message")) {
+        read_parts(t, o, ITEM_TEXT, yyjson_obj_get(given, "content"));
+    } else if (!o->has_text) {
+        read_arguments(t, o, arguments_of(given));
     }
-    pick_thought(&thoughts, item);
-    t->w.failed |= thoughts.failed;
-    chunk_end_thought(t);
+    if (reasons)
+        read_seal(t, o, given);
 }
 
-static void fail(struct edge_translator *t, yyjson_val *error)
+static void read_outputs(struct edge_translator *t, yyjson_val *response)
 {
-    edge_write(&t->w, "data: ");
-    put_error(&t->w, error, chunk_is_composed(t));
-    edge_write(&t->w, "\n\n");
-    chunk_end_stream(t, true);
+    JSON_EACH_ITEM (given, yyjson_obj_get(response, "output"))
+        end_output(t, &(struct output){0}, given);
 }
 
-static void finish(struct edge_translator *t, yyjson_val *response, bool incomplete)
+/* ---- responses ---- */
+
+static void read_answer(struct edge_translator *t, yyjson_val *root)
 {
-    /* The last event may number its items in another way than the earlier ones. */
-    if (base_buf_len(&t->items) == 0) {
-        t->item = 0;
-        JSON_EACH_ITEM (item, yyjson_obj_get(response, "output")) {
-            end_item(t, item);
-            t->item++;
-        }
-    }
-    chunk_finish(t, finish_of(response, incomplete, t->calls > 0));
-    chunk_end_stream(t, false);
+    if (!yyjson_is_arr(yyjson_obj_get(root, "output")))
+        return;
+    items_begin(t, root);
+    t->tier = yyjson_obj_get(root, "service_tier");
+    read_outputs(t, root);
+    items_stop(t, stop_of(t, root, false));
 }
 
-/* An event without an index belongs to the item of the one before it, unless that item is done. */
-static void find_item(struct edge_translator *t, yyjson_val *event)
+/* An event without an index belongs to the output of the one before it, unless that one is done. */
+static struct output *find_output(struct edge_translator *t, yyjson_val *event)
 {
     int64_t index;
     if (edge_json_count(yyjson_obj_get(event, "output_index"), &index)) {
-        t->item = (size_t)index;
-        return;
+        t->output = (size_t)index;
+    } else {
+        const struct output *last = current_output(t);
+        if (last != NULL && last->done)
+            t->output++;
     }
-    const struct sent *sent = sent_of(t);
-    if (sent != NULL && sent->done)
-        t->item++;
+    return current_output(t);
 }
 
-static void translate_item_event(struct edge_translator *t, yyjson_val *event)
+static void read_output_event(struct edge_translator *t, yyjson_val *event, yyjson_val *type)
 {
     const struct proto_str delta = edge_json_text(event, "delta");
-    find_item(t, event);
-    if (edge_json_is(event, "response.output_text.delta"))
-        send_text(t, "content", delta);
-    else if (edge_json_is(event, "response.function_call_arguments.delta") ||
-             edge_json_is(event, "response.custom_tool_call_input.delta"))
-        send_arguments(t, delta);
-    else if (edge_json_is(event, "response.reasoning_summary_text.delta") ||
-             edge_json_is(event, "response.reasoning_text.delta"))
-        send_text(t, "reasoning_content", delta);
-    else if (edge_json_is(event, "response.refusal.delta"))
-        send_text(t, "refusal", delta);
-    else if (edge_json_is(event, "response.output_item.added"))
-        begin_item(t, yyjson_obj_get(event, "item"));
-    else if (edge_json_is(event, "response.output_item.done"))
-        end_item(t, yyjson_obj_get(event, "item"));
+    struct output *o = find_output(t, event);
+    if (o == NULL)
+        return;
+    if (yyjson_equals_str(type, "response.output_text.delta"))
+        read_text(t, o, ITEM_TEXT, delta);
+    else if (yyjson_equals_str(type, "response.function_call_arguments.delta") ||
+             yyjson_equals_str(type, "response.custom_tool_call_input.delta"))
+        read_arguments(t, o, delta);
+    else if (yyjson_equals_str(type, "response.reasoning_summary_text.delta") ||
+             yyjson_equals_str(type, "response.reasoning_text.delta"))
+        read_text(t, o, ITEM_REASONING, delta);
+    else if (yyjson_equals_str(type, "response.refusal.delta"))
+        read_text(t, o, ITEM_REFUSAL, delta);
+    else if (yyjson_equals_str(type, "response.output_item.added"))
+        begin_output(t, o, yyjson_obj_get(event, "item"));
+    else if (yyjson_equals_str(type, "response.output_item.done"))
+        end_output(t, o, yyjson_obj_get(event, "item"));
 }
 
-void response_event_to_chat(struct edge_translator *t, yyjson_val *event)
+static void read_event(struct edge_translator *t, yyjson_val *event)
 {
     static const char *const of_response[] = {"response.", NULL};
     static const char *const ends[] = {"response.completed", "response.incomplete", "response.done",
                                        NULL};
     yyjson_val *type = yyjson_obj_get(event, "type");
     yyjson_val *response = yyjson_obj_get(event, "response");
-    yyjson_val *error = yyjson_obj_get(response != NULL ? response : event, "error");
-    if (edge_json_given(error) || yyjson_equals_str(type, "response.failed")) {
-        fail(t, error);
-        return;
-    }
-    if (yyjson_equals_str(type, "error")) {
-        fail(t, event);
-        return;
-    }
     if (!edge_json_begins(type, of_response))
         return;
-    if (base_buf_len(&t->head) == 0)
-        chunk_begin_answer(t, response);
-    if (edge_json_among(type, ends))
-        finish(t, response, yyjson_equals_str(type, "response.incomplete"));
-    else if (response == NULL)
-        translate_item_event(t, event);
+    items_begin(t, response);
+    if (edge_json_among(type, ends)) {
+        /* The last event may number its outputs in another way than the earlier ones. */
+        if (base_buf_len(&t->outputs) == 0)
+            read_outputs(t, response);
+        items_stop(t, stop_of(t, response, yyjson_equals_str(type, "response.incomplete")));
+        items_end(t);
+    } else if (response == NULL) {
+        read_output_event(t, event, type);
+    }
 }
+
+const struct reader reader_responses = {
+    .parse = edge_json_parse,
+    .failure = read_failure,
+    .answer = read_answer,
+    .event = read_event,
+};

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What both shapes of a chat's answer need: its tokens, and the arguments of its calls.
+ * What the shapes of an answer share: its tokens, its seals, and the arguments of its calls.
  */
-#include "edge/dialect/unsigned.h"
 #include "edge/translate/reader.h"
 
-struct tokens reader_tokens(const struct edge_chat_reader *r)
+struct tokens reader_tokens(const struct edge_translator *r)
 {
     struct proto_units units;
-    edge_usage_units(r->source.usage, &units);
+    edge_usage_units(&r->source.meter->usage, &units);
     struct tokens t = {
         .cached = units.n[PROTO_UNIT_cache_read],
         .written = units.n[PROTO_UNIT_cache_write] + units.n[PROTO_UNIT_cache_write_1h],
@@ -18,11 +17,25 @@ struct tokens reader_tokens(const struct edge_chat_reader *r)
     return t;
 }
 
-struct proto_str reader_seal(struct item *reasoning)
+bool reader_has_item(const struct edge_translator *r, enum item_kind kind)
 {
-    if (base_buf_len(&reasoning->seal) == 0)
-        return proto_str_of(EDGE_UNSIGNED);
-    return edge_buf_str(&reasoning->seal);
+    for (size_t i = 0; i < r->n_items; i++)
+        if (r->items[i].kind == kind)
+            return true;
+    return false;
+}
+
+struct carried_seal reader_seal(struct item *reasoning)
+{
+    return (struct carried_seal){reasoning->seal_kind, edge_buf_str(&reasoning->id),
+                                 edge_buf_str(&reasoning->seal)};
+}
+
+void reader_put_seal(struct edge_writer *w, const char *name, struct item *reasoning)
+{
+    const struct carried_seal seal = reader_seal(reasoning);
+    edge_write(w, ",'%r':", proto_str_of(name));
+    carried_put_seal(w, &seal);
 }
 
 yyjson_doc *reader_arguments(struct item *call)

@@ -19,8 +19,6 @@
 #include "edge/dialect/dialect.h"
 #include "edge/translate/losses.h"
 
-enum { EDGE_THINKING_MAX = 2 << 20 }; /* bytes of thinking in a stream; with more it fails */
-
 struct edge_translation {
     const struct edge_call *call;
     const struct edge_dialect *upstream;
@@ -35,28 +33,5 @@ struct edge_translation {
  * whatever `upstream` is. False: error is set. */
 bool edge_translate_request(const struct edge_translation *t, struct base_buf *out,
                             struct edge_error *error);
-
-/* Replaces a whole answer of `upstream`, or an error, by a chat's. usage: what it has reported.
- * False: it is neither of them, or memory ran out; it then stays as it is. */
-bool edge_translate_answer(const struct edge_call *call, const struct edge_dialect *upstream,
-                           struct base_buf *answer, const struct edge_usage *usage,
-                           int64_t created_s);
-
-/* ---- streams ---- */
-
-struct edge_translator;
-
-/* The provider's events are metered in *meter, but for `done` and `failed`. Call and meter must
- * outlive the translator. NULL: no memory. */
-struct edge_translator *edge_translator_new(const struct edge_call *call,
-                                            const struct edge_dialect *upstream,
-                                            struct edge_meter *meter, int64_t created_s);
-void edge_translator_free(struct edge_translator *t);
-/* Replaces the provider's next bytes, which may be cut anywhere, by whole events of a chat.
- * last: no more will come. False: the stream cannot go on; the bytes are gone. */
-bool edge_translator_feed(struct edge_translator *t, struct base_buf *bytes, bool last);
-/* Takes the place of the dialect's `event` for those events: it sets `done` and `failed`. */
-bool edge_translated_event(const struct edge_call *call, struct edge_meter *meter, const char *data,
-                           size_t n);
 
 #endif

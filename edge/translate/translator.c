@@ -1,42 +1,81 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Hands a provider's answer, or each event of its stream, to the reader of its API (chunks.h).
+ * Hands a provider's answer, or each event of its stream, to the reader of its API (reader.h).
  */
-#include "edge/dialect/odd_error.h"
-#include "edge/translate/chunks.h"
+#include "edge/translate/reader.h"
+#include "proto/text.h"
 
 #include <stdlib.h>
 
-enum { HEAD_MAX = 1024 }; /* bytes that begin each chunk: the answer's id and model */
-
-/* Each event and error of the two APIs has a type. */
-static bool read_odd_error(yyjson_val *root, struct edge_odd_error *odd)
+bool edge_answer_has_format(const struct edge_call *call)
 {
-    return yyjson_obj_get(root, "type") == NULL && edge_odd_error_read(root, odd);
+    static const char *const places[] = {"/response_format", "/output_config/format",
+                                         "/output_format"};
+    for (size_t i = 0; i < sizeof places / sizeof *places; i++) {
+        yyjson_val *format = yyjson_ptr_get(call->root, places[i]);
+        if (yyjson_obj_size(format) > 0 && !edge_json_is(format, "text"))
+            return true;
+    }
+    return false;
 }
 
-static void put_odd_error(struct edge_writer *w, const struct edge_odd_error *odd)
+static void init(struct edge_translator *t, const struct edge_answer_source *source, size_t room)
 {
-    edge_write(w, "{'error':{'message':%s,'type':%s,'param':null,'code':%s}}", odd->message,
-               proto_str_of(odd->type), odd->code);
+    static const struct {
+        const struct reader *reader;
+        const struct shape *shape;
+    } apis[EDGE_SCHEMAS] = {
+        [EDGE_SCHEMA_CHAT] = {&reader_chat, &shape_chat},
+        [EDGE_SCHEMA_MESSAGES] = {&reader_messages, &shape_messages},
+        [EDGE_SCHEMA_RESPONSES] = {&reader_responses, &shape_responses},
+    };
+    *t = (struct edge_translator){.source = *source,
+                                  .reader = apis[source->upstream->schema].reader,
+                                  .shape = apis[source->call->dialect->schema].shape,
+                                  .room = room};
+    struct proto_text id = proto_text_over(t->id, sizeof t->id);
+    proto_text_hex(&id, source->id.b, sizeof source->id.b);
 }
 
-bool edge_translate_answer(const struct edge_call *call, const struct edge_dialect *upstream,
-                           struct base_buf *answer, const struct edge_usage *usage,
-                           int64_t created_s)
+static void close_translator(struct edge_translator *t)
 {
+    items_free(t);
+    base_buf_close(&t->given_id);
+    base_buf_close(&t->model);
+    base_buf_close(&t->stop_sequence);
+    base_buf_close(&t->head);
+    base_buf_close(&t->signature);
+    base_buf_close(&t->outputs);
+}
+
+/* A client of chats gets an error of an unknown shape as it is, and reads it as well as the edge. */
+static bool read_failure(const struct edge_translator *t, struct failure *f, yyjson_val *root,
+                         int status, struct proto_str json)
+{
+    if (t->reader->failure(f, root, status, json))
+        return true;
+    return status >= 300 && t->shape != &shape_chat && failure_read(f, root, status, json);
+}
+
+bool edge_translate_answer(const struct edge_answer_source *source, int status,
+                           struct base_buf *answer)
+{
+    struct edge_translator t;
+    struct failure failure;
     struct base_buf out = {.limit = answer->limit};
     struct edge_writer w = {.out = &out};
-    yyjson_doc *doc = edge_json_parse(base_buf_at(answer), base_buf_len(answer));
-    const struct whole_answer whole = {yyjson_doc_get_root(doc), usage, created_s,
-                                       edge_dialect_is_composed(call->dialect, upstream)};
-    struct edge_odd_error odd;
-    if (read_odd_error(whole.root, &odd))
-        put_odd_error(&w, &odd);
-    else if (upstream->schema == EDGE_SCHEMA_RESPONSES)
-        response_to_chat(&w, &whole);
-    else
-        message_to_chat(&w, &whole);
+    init(&t, source, SIZE_MAX);
+    t.events = (struct edge_writer){.out = &out, .failed = true}; /* So it writes nothing. */
+    yyjson_doc *doc = t.reader->parse(base_buf_at(answer), base_buf_len(answer));
+    if (read_failure(&t, &failure, yyjson_doc_get_root(doc), status, edge_buf_str(answer))) {
+        t.shape->error(&w, &failure);
+    } else {
+        t.reader->answer(&t, yyjson_doc_get_root(doc));
+        items_pass(&t, true);
+        w.failed = t.failed || !t.begun;
+        t.shape->answer(&t, &w);
+    }
     yyjson_doc_free(doc);
+    close_translator(&t);
     base_buf_close(w.failed ? &out : answer);
     if (!w.failed)
         *answer = out;
@@ -45,90 +84,79 @@ bool edge_translate_answer(const struct edge_call *call, const struct edge_diale
 
 /* ---- streams ---- */
 
-/* `done` and `failed` wait until edge_translated_event sees that end. */
-static void meter_event(struct edge_translator *t, const char *data, size_t n)
+static void read_event(struct edge_translator *t, struct proto_str text)
 {
-    const bool done = t->meter->done, failed = t->meter->failed;
-    t->upstream->event(t->call, t->meter, data, n);
-    t->meter->done = done;
-    t->meter->failed = failed;
+    struct failure failure;
+    yyjson_doc *doc = t->reader->parse(text.p, text.n);
+    t->failed = doc == NULL;
+    if (t->reader->failure(&failure, yyjson_doc_get_root(doc), 200, text))
+        items_fail(t, &failure);
+    else
+        t->reader->event(t, yyjson_doc_get_root(doc));
+    yyjson_doc_free(doc);
 }
 
-static void end_with_odd_error(struct edge_translator *t, const struct edge_odd_error *odd)
-{
-    edge_write(&t->w, "data: ");
-    put_odd_error(&t->w, odd);
-    edge_write(&t->w, "\n\n");
-    chunk_end_stream(t, true);
-}
-
+/* A chat's usage follows its finish_reason, and even its error. So only [DONE] ends a chat. */
 static bool on_event(void *arg, const char *data, size_t n)
 {
     struct edge_translator *t = arg;
-    const bool of_response = t->upstream->schema == EDGE_SCHEMA_RESPONSES;
-    if (n == 0 || (of_response && edge_is_done_mark(data, n)))
+    const bool of_chat = t->reader == &reader_chat;
+    (void)t->meter(t->arg, data, n);
+    if (t->ended || t->failed || n == 0)
         return true;
-    if (!t->ended || of_response) /* The usage of a failed response follows its error. */
-        meter_event(t, data, n);
-    if (t->ended)
-        return true;
-    yyjson_doc *doc = edge_json_parse(data, n);
-    t->w.failed |= doc == NULL;
-    struct edge_odd_error odd;
-    if (read_odd_error(yyjson_doc_get_root(doc), &odd))
-        end_with_odd_error(t, &odd);
-    else if (of_response)
-        response_event_to_chat(t, yyjson_doc_get_root(doc));
-    else
-        message_event_to_chat(t, yyjson_doc_get_root(doc));
-    yyjson_doc_free(doc);
+    if (!edge_is_done_mark(data, n))
+        read_event(t, (struct proto_str){data, (uint32_t)n});
+    else if (of_chat)
+        items_end(t);
+    if (!t->ended)
+        items_pass(t, false);
+    else if (!of_chat)
+        t->source.meter->done = true;
     return true;
-}
-
-bool edge_translated_event(const struct edge_call *call, struct edge_meter *meter, const char *data,
-                           size_t n)
-{
-    static const char error[] = "{\"error\"";
-    (void)call;
-    meter->failed |= n >= sizeof error && memcmp(data, error, sizeof error - 1) == 0;
-    meter->done |= edge_is_done_mark(data, n);
-    return false;
 }
 
 bool edge_translator_feed(struct edge_translator *t, struct base_buf *bytes, bool last)
 {
-    const size_t n = base_buf_len(bytes);
-    t->w.failed |= n > 0 && base_buf_add(&t->in, base_buf_at(bytes), n) < 0;
+    items_keep(t, &t->in, edge_buf_str(bytes));
     base_buf_clear(bytes);
-    t->w.out = bytes;
+    t->events.out = bytes;
     if (edge_sse_feed(&t->sse, base_buf_at(&t->in), base_buf_len(&t->in), &t->comments) < 0 ||
         (last && edge_sse_finish(&t->sse, &t->comments) < 0) || t->sse.unjudged > 0)
-        t->w.failed = true;
+        t->failed = true;
+    if (last && !t->ended && !t->failed && t->stop != STOP_UNKNOWN)
+        items_end(t);
     base_buf_clear(&t->in);
     base_buf_clear(&t->comments);
-    if (t->w.failed) {
-        t->meter->text_bytes += (int64_t)edge_sse_unjudged(&t->sse);
+    t->failed |= t->events.failed;
+    if (t->failed)
         base_buf_clear(bytes);
-    }
-    return !t->w.failed;
+    return !t->failed;
 }
 
-struct edge_translator *edge_translator_new(const struct edge_call *call,
-                                            const struct edge_dialect *upstream,
-                                            struct edge_meter *meter, int64_t created_s)
+bool edge_translator_ended(const struct edge_translator *t)
+{
+    return t->ended && !t->failed;
+}
+
+void edge_translator_count_rest(struct edge_translator *t)
+{
+    const struct proto_str rest = edge_sse_unfinished(&t->sse);
+    edge_meter_broken(t->source.meter, rest.p, rest.n);
+    t->source.meter->text_bytes += (int64_t)t->sse.unjudged;
+}
+
+struct edge_translator *edge_translator_new(const struct edge_answer_source *source,
+                                            edge_sse_judge *meter, void *arg)
 {
     struct edge_translator *t = malloc(sizeof *t);
     if (t == NULL)
         return NULL;
-    *t = (struct edge_translator){
-        .call = call, .upstream = upstream, .meter = meter, .created_s = created_s};
+    init(t, source, EDGE_TRANSLATED_STREAM_MAX);
+    t->streams = true;
+    t->signature.limit = EDGE_TRANSLATED_STREAM_MAX;
     edge_sse_init(&t->sse, on_event, t);
-    base_buf_init(&t->in, 0); /* both are emptied after each piece */
-    base_buf_init(&t->comments, 0);
-    base_buf_init(&t->head, HEAD_MAX);
-    base_buf_init(&t->thinking, EDGE_THINKING_MAX);
-    base_buf_init(&t->signature, EDGE_THINKING_MAX);
-    base_buf_init(&t->thoughts, EDGE_THINKING_MAX);
+    t->meter = meter;
+    t->arg = arg;
     return t;
 }
 
@@ -136,13 +164,9 @@ void edge_translator_free(struct edge_translator *t)
 {
     if (t == NULL)
         return;
+    close_translator(t);
     edge_sse_close(&t->sse);
     base_buf_close(&t->in);
     base_buf_close(&t->comments);
-    base_buf_close(&t->head);
-    base_buf_close(&t->thinking);
-    base_buf_close(&t->signature);
-    base_buf_close(&t->thoughts);
-    base_buf_close(&t->items);
     free(t);
 }

@@ -4,10 +4,11 @@
  *
  *   a request   is refused, or becomes one that asks for no more than was held
  *   an answer   becomes JSON, or stays as it is
- *   a stream    becomes events of JSON: the same ones, wherever it is cut. Of a chat, they open and
- *               close one item after the other
+ *   a stream    becomes events of JSON: the same ones, wherever it is cut. Except in a chat, they
+ *               open and close one item after the other
  */
 #include "edge/dialect/body.h"
+#include "edge/translate/answers.h"
 #include "edge/translate/reshape.h"
 #include "edge/translate/to_chat.h"
 #include "edge/translate/translate.h"
@@ -70,65 +71,6 @@ static void request(const char *p, size_t n)
     base_buf_close(&out);
 }
 
-static void answer(const struct edge_dialect *upstream, const char *p, size_t n)
-{
-    const struct edge_call call = {.dialect = &edge_dialect_chat};
-    struct edge_meter meter = {0};
-    struct base_buf b;
-    base_buf_init(&b, 0);
-    FUZZ_HOLDS(base_buf_add(&b, p, n) == 0);
-    upstream->answer(&call, &meter, p, n);
-    FUZZ_HOLDS(edge_translate_answer(&call, upstream, &b, &meter.usage, 1)
-                   ? is_json(base_buf_at(&b), base_buf_len(&b))
-                   : has_bytes(&b, p, n));
-    base_buf_close(&b);
-}
-
-static bool on_event(void *arg, const char *data, size_t n)
-{
-    struct edge_meter *meter = arg;
-    FUZZ_HOLDS(!meter->done);
-    edge_translated_event(NULL, meter, data, n);
-    FUZZ_HOLDS(meter->done || is_json(data, n));
-    return false;
-}
-
-static bool stream(const struct edge_dialect *upstream, const char *p, size_t n, size_t piece, struct base_buf *out)
-{
-    const struct edge_call call = {.dialect = &edge_dialect_chat, .wants_usage = true};
-    struct edge_meter meter = {0};
-    struct edge_translator *t = edge_translator_new(&call, upstream, &meter, 1);
-    struct edge_sse client;
-    struct base_buf b;
-    bool ok = true;
-    edge_sse_init(&client, on_event, &meter);
-    base_buf_init(&b, 0);
-    base_buf_init(out, 0);
-    for (size_t at = 0; ok && at < n; at += piece) {
-        const bool last = at + piece >= n;
-        FUZZ_HOLDS(base_buf_add(&b, p + at, last ? n - at : piece) == 0);
-        ok = edge_translator_feed(t, &b, last);
-        FUZZ_HOLDS(edge_sse_feed(&client, base_buf_at(&b), base_buf_len(&b), out) == 0);
-        FUZZ_HOLDS(edge_sse_unjudged(&client) == 0);
-        base_buf_clear(&b);
-    }
-    base_buf_close(&b);
-    edge_sse_close(&client);
-    edge_translator_free(t);
-    return ok;
-}
-
-static void from_chat(const struct edge_dialect *upstream, const char *p, size_t n)
-{
-    struct base_buf whole, cut;
-    answer(upstream, p, n);
-    const bool ok = stream(upstream, p, n, n, &whole);
-    FUZZ_HOLDS(stream(upstream, p, n, 1 + n % 23, &cut) == ok);
-    FUZZ_HOLDS(!ok || has_bytes(&cut, base_buf_at(&whole), base_buf_len(&whole)));
-    base_buf_close(&whole);
-    base_buf_close(&cut);
-}
-
 /* ---- to chat completions ---- */
 
 static const struct edge_route *chat_route(void)
@@ -189,27 +131,39 @@ static void request_to_chat(const struct edge_dialect *dialect, const char *p, s
     base_buf_close(&out);
 }
 
-static void answer_of_chat(const struct edge_chat_source *source, int status, const char *p,
-                           size_t n)
+/* ---- answers and streams ---- */
+
+static void answer(struct edge_answer_source source, int status, const char *p, size_t n)
 {
+    struct edge_meter meter = {0};
     struct base_buf b = {0};
+    source.meter = &meter;
     FUZZ_HOLDS(base_buf_add(&b, p, n) == 0);
-    FUZZ_HOLDS(edge_chat_answer(source, status, &b) ? is_json(base_buf_at(&b), base_buf_len(&b))
-                                                    : has_bytes(&b, p, n));
+    source.upstream->answer(source.call, &meter, p, n);
+    FUZZ_HOLDS(edge_translate_answer(&source, status, &b)
+                   ? is_json(base_buf_at(&b), base_buf_len(&b))
+                   : has_bytes(&b, p, n));
     base_buf_close(&b);
 }
 
 struct client {
-    struct edge_call call;
-    struct edge_meter provider; /* of the chat */
-    int64_t closed;             /* items */
+    int64_t closed; /* items */
     bool open, ended;
 };
 
-static bool meter_chunk(void *arg, const char *data, size_t n)
+static bool meter_event(void *arg, const char *data, size_t n)
+{
+    const struct edge_answer_source *source = arg;
+    return source->upstream->event(source->call, source->meter, data, n);
+}
+
+static bool check_chunk(void *arg, const char *data, size_t n)
 {
     struct client *c = arg;
-    return edge_dialect_chat.event(&c->call, &c->provider, data, n);
+    FUZZ_HOLDS(!c->ended);
+    c->ended = edge_is_done_mark(data, n);
+    FUZZ_HOLDS(c->ended || is_json(data, n));
+    return false;
 }
 
 static bool check_event(void *arg, const char *data, size_t n)
@@ -237,70 +191,66 @@ static bool check_event(void *arg, const char *data, size_t n)
     return false;
 }
 
-/* The provider's stream is in the API `upstream`. */
-static bool stream_of_chat(struct edge_chat_source source, const struct edge_dialect *upstream,
-                           const char *p, size_t n, size_t piece, struct base_buf *out)
+static bool stream(struct edge_answer_source source, const char *p, size_t n, size_t piece,
+                   struct base_buf *out)
 {
-    struct client c = {.call.dialect = source.call->dialect};
+    struct client c = {0};
+    struct edge_meter meter = {0};
     struct edge_sse sse;
     struct base_buf b = {0};
     bool ok = true;
-    source.usage = &c.provider.usage;
-    source.sealed = upstream != &edge_dialect_chat;
-    struct edge_translator *t = edge_translator_new(source.call, upstream, &c.provider, 1);
-    struct edge_chat_reader *r = edge_chat_reader_new(&source, meter_chunk, &c);
-    edge_sse_init(&sse, check_event, &c);
+    source.meter = &meter;
+    struct edge_translator *t = edge_translator_new(&source, meter_event, &source);
+    edge_sse_init(&sse, source.call->dialect == &edge_dialect_chat ? check_chunk : check_event, &c);
     for (size_t at = 0; ok && at < n; at += piece) {
         const bool last = at + piece >= n;
         FUZZ_HOLDS(base_buf_add(&b, p + at, last ? n - at : piece) == 0);
-        ok = (!source.sealed || edge_translator_feed(t, &b, last)) &&
-             edge_chat_reader_feed(r, &b, last);
-        if (!ok)
-            break;
+        ok = edge_translator_feed(t, &b, last);
         FUZZ_HOLDS(edge_sse_feed(&sse, base_buf_at(&b), base_buf_len(&b), out) == 0);
         FUZZ_HOLDS(edge_sse_unjudged(&sse) == 0);
         base_buf_clear(&b);
     }
-    FUZZ_HOLDS(!ok || !c.ended || edge_chat_reader_ended(r));
+    FUZZ_HOLDS(!ok || !c.ended || edge_translator_ended(t));
     base_buf_close(&b);
     edge_sse_close(&sse);
-    edge_chat_reader_free(r);
     edge_translator_free(t);
     return ok;
 }
 
-static void compare_cuts(const struct edge_chat_source *source, const struct edge_dialect *upstream,
-                         const char *p, size_t n)
+static void compare_cuts(const struct edge_answer_source *source, const char *p, size_t n)
 {
     struct base_buf whole = {0}, cut = {0};
-    const bool ok = stream_of_chat(*source, upstream, p, n, n, &whole);
-    FUZZ_HOLDS(stream_of_chat(*source, upstream, p, n, 1 + n % 23, &cut) == ok);
+    const bool ok = stream(*source, p, n, n, &whole);
+    FUZZ_HOLDS(stream(*source, p, n, 1 + n % 23, &cut) == ok);
     FUZZ_HOLDS(!ok || has_bytes(&cut, base_buf_at(&whole), base_buf_len(&whole)));
     base_buf_close(&whole);
     base_buf_close(&cut);
 }
 
-/* `other` is the API that is neither the client's nor chat. */
-static void to_chat(const struct edge_dialect *dialect, const struct edge_dialect *other, const char *p, size_t n)
+/* The input is taken as an answer and as a stream of each other API. */
+static void answers_for(const struct edge_dialect *dialect, const char *p, size_t n)
 {
     static const char asked[] =
         "{\"model\":\"m\",\"input\":\"a\",\"tools\":[{\"type\":\"custom\",\"name\":\"c\"},"
         "{\"type\":\"tool_search\",\"execution\":\"client\"},{\"type\":\"namespace\","
         "\"name\":\"n\",\"tools\":[{\"type\":\"function\",\"name\":\"f\"}]}]}";
-    static const struct edge_usage usage;
-    const struct edge_call call = {.dialect = dialect};
+    static const struct edge_dialect *const apis[] = {&edge_dialect_chat, &edge_dialect_messages,
+                                                      &edge_dialect_responses};
+    const struct edge_call call = {.dialect = dialect, .wants_usage = true};
     struct base_buf tools = {0};
-    const struct edge_chat_source source = {.call = &call, .tools = &tools, .usage = &usage};
-    request_to_chat(dialect, p, n, &tools);
+    if (dialect != &edge_dialect_chat)
+        request_to_chat(dialect, p, n, &tools);
     if (dialect == &edge_dialect_responses) /* the answers may call these tools */
         request_to_chat(dialect, asked, sizeof asked - 1, &tools);
-    answer_of_chat(&source, 200, p, n);
-    answer_of_chat(&source, 400, p, n);
-    struct edge_chat_source sealed = source;
-    sealed.sealed = true;
-    answer_of_chat(&sealed, 200, p, n);
-    compare_cuts(&source, &edge_dialect_chat, p, n);
-    compare_cuts(&source, other, p, n);
+    for (size_t i = 0; i < sizeof apis / sizeof apis[0]; i++) {
+        const struct edge_answer_source source = {
+            .call = &call, .upstream = apis[i], .tools = &tools, .has_format = n % 2 == 0};
+        if (apis[i] == dialect)
+            continue;
+        answer(source, 200, p, n);
+        answer(source, 400, p, n);
+        compare_cuts(&source, p, n);
+    }
     base_buf_close(&tools);
 }
 
@@ -356,10 +306,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     request_onward(&edge_dialect_messages, &edge_dialect_responses, exact, n);
     request_onward(&edge_dialect_responses, &edge_dialect_messages, exact, n);
     reshape(exact, n);
-    from_chat(&edge_dialect_messages, exact, n);
-    from_chat(&edge_dialect_responses, exact, n);
-    to_chat(&edge_dialect_messages, &edge_dialect_responses, exact, n);
-    to_chat(&edge_dialect_responses, &edge_dialect_messages, exact, n);
+    answers_for(&edge_dialect_chat, exact, n);
+    answers_for(&edge_dialect_messages, exact, n);
+    answers_for(&edge_dialect_responses, exact, n);
     free(exact);
     return 0;
 }
