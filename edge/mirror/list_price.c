@@ -74,12 +74,32 @@ bool edge_route_resells(const struct edge_route *route)
     return strstr(preset->price_prefix, FOUNDRY) != NULL;
 }
 
+static unsigned classes_of(const struct edge_price *row)
+{
+    unsigned classes = 0;
+    for (uint32_t i = 0; i < row->n_points; i++)
+        classes |= 1U << row->points[i].class;
+    return classes;
+}
+
+static bool lacks(const struct edge_price *resold, const struct edge_price *row, unsigned unit)
+{
+    return standard_price(resold, unit) < 0 && standard_price(row, unit) >= 0;
+}
+
+/* A search without a price is refused, and a class without one pays the standard price. The answer
+ * must not depend on the call, or a caller could choose the cheaper row. */
+static bool serves_as_much(const struct edge_price *resold, const struct edge_price *row)
+{
+    if (lacks(resold, row, PROTO_UNIT_output) || lacks(resold, row, PROTO_UNIT_web_search))
+        return false;
+    return (classes_of(row) & ~classes_of(resold)) == 0;
+}
+
 bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_price *resold,
                             const struct edge_price *row)
 {
-    if (resold == NULL || edge_price_blended(resold) <= 0)
-        return false;
-    if (standard_price(resold, PROTO_UNIT_output) < 0 && standard_price(row, PROTO_UNIT_output) > 0)
+    if (resold == NULL || edge_price_blended(resold) <= 0 || !serves_as_much(resold, row))
         return false;
     /* At the same price, the vendor's row is better: it has more classes, tiers and options. */
     return !costs_the_same(resold, row) && is_list_price(prices, row);

@@ -12,7 +12,8 @@ const struct proto_price *edge_built_in_row(const char *model);
 /* Returns whether the target's provider sells other vendors' models at prices of its own. */
 bool edge_route_resells(const struct edge_route *route);
 /* Returns whether such a provider's row comes before `row`, which is the bare row of its model. It
- * does if it has another price, and `row` is only the vendor's list price. `resold` may be NULL. */
+ * does if it has another price, and `row` is only the vendor's list price. It must also price the
+ * output, the searches and the classes that `row` prices. `resold` may be NULL. */
 bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_price *resold,
                             const struct edge_price *row);
 
