@@ -119,7 +119,7 @@ export class Installation {
             bills.push({ api: asked.api, model: asked.model, usage });
             provider.served.fill(null); // The bodies would fill the memory.
             const deliver = (response, parts) => setTimeout(() => response.end(parts.join('')), answerMs);
-            return { ...reply, prompt: usage, tokens: usage.output, deliver };
+            return { deliver, ...reply, prompt: usage, tokens: usage.output };
         }, billing.count);
         const key = settings.key ?? await this.#keyWith(name, budget);
         const started = await Promise.all(Array.from({ length: edges }, (_, n) => this.#startEdge(`${name}-${n}`, provider.url, settings)));
