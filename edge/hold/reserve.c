@@ -2,6 +2,7 @@
 #include "edge/hold/reserve.h"
 
 #include "edge/hold/refusal.h"
+#include "edge/mirror/alias.h"
 #include "proto/base/log.h"
 
 enum {
@@ -16,13 +17,21 @@ static struct proto_str held_row(const struct edge_bound *b, const char *name)
     return (struct proto_str){name, (uint32_t)strcspn(name, b->plain_bytes > 0 ? "@" : "")};
 }
 
+/* A candidate has room for one further name. The client's own comes first. */
+static const char *second_name(const struct edge_bound *b, const char *model)
+{
+    if (strcmp(b->known_as, model) != 0)
+        return model;
+    return edge_vendor_alias(model);
+}
+
 static struct proto_candidate candidate(const struct edge_bound *b, const char *model)
 {
     const struct proto_str row = held_row(b, b->lacking[0] != '\0' ? b->lacking : b->price_model);
     return (struct proto_candidate){
         .model = proto_str_of(b->known_as),
         .amount = b->amount_nanos,
-        .alias = proto_str_of(strcmp(b->known_as, model) != 0 ? model : ""),
+        .alias = proto_str_of(second_name(b, model)),
         .price = proto_str_eq(row, proto_str_of(b->known_as)) ? proto_str_of("") : row};
 }
 
