@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What does the input cost if the provider breaks off before it has reported it? A hold assumes a
  * cache miss, and that every hosted tool runs. Two rules make the charge more realistic. Neither
- * applies if the client has left, has read slowly, or has made the edge or a proxy give up.
+ * applies if the client has read slowly, if a proxy has given up, or if the edge has closed a live
+ * call, as after the client has left. Only rule 1 applies to a call that a stopping edge has cut.
  *
  * 1. Hosted tools. A stream of Messages or Responses announces each hosted tool that begins. Those
  *    that have not begun cost nothing. Each one that has begun adds the input again, with the most
