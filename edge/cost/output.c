@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/cost/output.h"
 
+#include "edge/dialect/usage.h"
+
 #include <sys/param.h>
 
 enum { PACE_MAX = 1000000000 }; /* so that no product overflows */
@@ -25,7 +27,7 @@ static uint64_t pause_ms(const struct edge_output *o, uint64_t now_ms)
     if (o->first_text_ms == 0)
         return o->awaits_head ? 0 : now_ms - MAX(o->sent_ms, o->head_ms);
     uint64_t ms = now_ms - o->text_ms;
-    return o->behind || ms > OUTPUT_SILENT_MS ? ms : 0;
+    return o->behind || o->thinks || ms > OUTPUT_SILENT_MS ? ms : 0;
 }
 
 /* Text before this time says nothing about the pace. */
@@ -35,6 +37,7 @@ static void begin_window(struct edge_output *o, uint64_t now_ms)
     o->window_bytes = o->text_bytes;
     o->window_plain = o->plain_bytes;
     o->window_words = o->words;
+    o->window_thought = o->thought_bytes;
 }
 
 /* Tokens of the text since then. */
@@ -54,7 +57,10 @@ static void measure(struct edge_output *o, uint64_t now_ms)
         return;
     int64_t tokens = tokens_since(o, o->window_bytes, o->window_plain, o->window_words);
     int64_t pace = tokens * 1000 / (int64_t)ms + 1;
-    o->pace = pace > o->pace ? pace : o->pace;
+    if (o->thought_bytes > o->window_thought)
+        o->thought_pace = MAX(o->thought_pace, pace);
+    else
+        o->pace = MAX(o->pace, pace);
     begin_window(o, now_ms);
 }
 
@@ -76,6 +82,20 @@ void edge_output_text(struct edge_output *o, int64_t text_bytes, int64_t plain_b
     measure(o, now_ms);
 }
 
+void edge_output_meter(struct edge_output *o, const struct edge_meter *meter, uint64_t now_ms)
+{
+    const int64_t thought = meter->thought_bytes - o->thought_bytes;
+    const bool answers = meter->text_bytes - o->text_bytes > thought;
+    o->words = meter->words;
+    o->odd_bytes = meter->odd_bytes;
+    o->thought_bytes = meter->thought_bytes;
+    if (thought > 0)
+        o->thinks = true;
+    edge_output_text(o, meter->text_bytes, meter->plain_bytes, now_ms);
+    if (answers && o->others == 0) /* Of several answers, another one may still think. */
+        o->thinks = false;
+}
+
 /* The highest pace of the route, which has learnt it from calls for one answer. */
 static int64_t highest_pace(const struct edge_output *o)
 {
@@ -91,7 +111,7 @@ static int64_t at_pace(int64_t pace, uint64_t ms)
 
 /* Silence counts by the pace of the answer's text, as soon as that shows one. What a slow client
  * keeps us from reading counts by the route's: the client decides at which pace its text comes. */
-static int64_t unseen(const struct edge_output *o, uint64_t now_ms)
+static int64_t by_time(const struct edge_output *o, uint64_t now_ms)
 {
     uint64_t silent_ms = o->silent_ms, behind_ms = o->behind_ms;
     int64_t pace = highest_pace(o);
@@ -100,6 +120,26 @@ static int64_t unseen(const struct edge_output *o, uint64_t now_ms)
     /* Of several answers, some may think while others write. */
     int64_t likely = o->others > 0 ? 0 : edge_profile_unseen(o->profile, silent_ms, o->pace);
     return at_pace(pace, behind_ms) + (likely > 0 && likely < most ? likely : most);
+}
+
+/* Returns what the time adds to a text of so many tokens. Its reasoning was made in that time. */
+static int64_t unseen(const struct edge_output *o, int64_t text, uint64_t now_ms)
+{
+    int64_t thought = 0;
+    if (o->thought_bytes > 0)
+        thought = (int64_t)((__int128)text * o->thought_bytes / o->text_bytes);
+    return MAX(by_time(o, now_ms) - thought, 0);
+}
+
+int64_t edge_output_before_head(const struct edge_output *o, uint64_t now_ms)
+{
+    const uint64_t until_ms = o->awaits_head ? now_ms : MAX(o->head_ms, o->sent_ms);
+    return at_pace(highest_pace(o), until_ms - o->sent_ms);
+}
+
+static int64_t with_time(const struct edge_output *o, int64_t text, uint64_t now_ms)
+{
+    return text + unseen(o, text, now_ms) + edge_output_before_head(o, now_ms);
 }
 
 /* A client can ask for a language or a jumble of letters that its route has never seen. Most unusual
@@ -119,20 +159,22 @@ static int64_t text_tokens(const struct edge_output *o)
 
 int64_t edge_output_tokens(const struct edge_output *o, uint64_t now_ms)
 {
-    return text_tokens(o) + unseen(o, now_ms);
+    return with_time(o, text_tokens(o), now_ms);
 }
 
 int64_t edge_output_likely(const struct edge_output *o, uint64_t now_ms)
 {
     enum { TOKEN_BYTES = 4, SIGN_BYTES = 2 }; /* of plain text, and of other text */
-    const int64_t text =
+    const int64_t by_bytes =
         o->plain_bytes / TOKEN_BYTES + (o->text_bytes - o->plain_bytes) / SIGN_BYTES;
-    return MAX(text, o->words) + unseen(o, now_ms);
+    return with_time(o, MAX(by_bytes, o->words), now_ms);
 }
 
 int64_t edge_output_pace(const struct edge_output *o, uint64_t now_ms)
 {
     int64_t most = highest_pace(o);
+    if (o->thinks || (o->thought_bytes > 0 && o->pace == 0))
+        return MAX(most, o->thought_pace);
     if (o->first_text_ms == 0 || pause_ms(o, now_ms) > 0)
         return most;
     if (o->pace > 0)
@@ -153,16 +195,17 @@ int64_t edge_output_at_most(const struct edge_output *o, uint64_t now_ms)
     if (!edge_profile_knows_text(o->profile))
         text = MAX(MAX(text + (o->odd_bytes + 1) / 2, o->texts),
                    o->text_bytes < SHORT_BYTES ? o->text_bytes : SHORT_BYTES);
-    return text + unseen(o, now_ms) + OUTPUT_NOTICE_S * edge_output_pace(o, now_ms);
+    return with_time(o, text, now_ms) + OUTPUT_NOTICE_S * edge_output_pace(o, now_ms);
 }
 
 int64_t edge_output_beside_text(const struct edge_output *o, uint64_t now_ms)
 {
-    return o->profile->hides ? unseen(o, now_ms) : 0;
+    return o->profile->hides ? unseen(o, text_tokens(o), now_ms) : 0;
 }
 
 bool edge_output_is_hidden(const struct edge_output *o, uint64_t now_ms)
 {
+    const int64_t text = text_tokens(o);
     return o->silent_ms + o->behind_ms + pause_ms(o, now_ms) > OUTPUT_SILENT_MS &&
-           unseen(o, now_ms) > text_tokens(o);
+           unseen(o, text, now_ms) > text;
 }

@@ -1,15 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0
- * How many tokens a running call has made so far, as far as its edge can tell: text that came is
- * counted by its bytes, and time without text by the route's highest pace, because the model may
- * think unseen. Times are of the loop's clock. Pure.
+ * How many tokens a running call has made so far, as far as its edge can tell. Times are of the
+ * loop's clock. Pure.
+ *
+ * The text of the answer counts by its bytes. Time counts at the route's highest pace, from the moment
+ * the request was sent, for as long as the model may be thinking: before the first text, before and
+ * after each piece of streamed reasoning, and in any long pause. Streamed reasoning may be only a
+ * summary, so it counts by that time or by its bytes, whichever is more.
+ *
+ * The time before a stream's head is always held, because a relay may keep the head back while the
+ * model thinks. edge/money/answer.h says when it is charged.
  */
 #ifndef HOLDFAST_EDGE_COST_OUTPUT_H
 #define HOLDFAST_EDGE_COST_OUTPUT_H
 
 #include "edge/cost/profile.h"
 
+struct edge_meter;
+
 enum {
-    OUTPUT_SILENT_MS = 2000, /* a shorter pause between two texts is no unseen work */
+    OUTPUT_SILENT_MS = 2000, /* a shorter pause within the answer is no unseen work */
     OUTPUT_WINDOW_MS = 1000, /* the pace is taken over this time */
     OUTPUT_GLANCE_MS = 250,  /* ... or at first over as much as there is, if it is so long */
     OUTPUT_NOTICE_S = 2,     /* a provider goes on so long after its caller has left */
@@ -18,7 +27,7 @@ enum {
 struct edge_output {
     const struct edge_profile *profile;
     int64_t route_pace;              /* edge_profile_pace when the request was sent */
-    /* The provider sends its head before it generates, so the time until then is no output. */
+    /* The provider sends its head before it generates, unless a relay keeps it back. */
     bool awaits_head;
     uint64_t head_ms; /* That head came then. 0: the provider may have worked since sent_ms. */
     int64_t others;                  /* answers that are made beside the first one */
@@ -30,19 +39,22 @@ struct edge_output {
     bool behind;
     uint64_t behind_ms; /* pauses of that kind that are over */
     int64_t text_bytes, plain_bytes;
-    int64_t words;      /* relay.c sets this: blanks that begin a token */
-    int64_t odd_bytes;  /* and this, as struct edge_meter has it */
+    int64_t words, odd_bytes, thought_bytes; /* These are as in struct edge_meter. */
+    bool thinks;        /* The latest text was reasoning. */
     int64_t texts;      /* events with text */
     uint64_t window_ms; /* start of the window, and the text before it */
-    int64_t window_bytes, window_plain, window_words;
-    int64_t pace; /* highest of all windows; 0: no window is full */
+    int64_t window_bytes, window_plain, window_words, window_thought;
+    int64_t pace;         /* The highest of all windows without reasoning. 0: none is full. */
+    int64_t thought_pace; /* The same of the windows with reasoning. */
 };
 
 void edge_output_begin(struct edge_output *o, const struct edge_profile *profile,
                        struct edge_whose whose, uint64_t now_ms);
 /* A head has come. An error's head may be that of a proxy, so it tells nothing of the provider. */
 void edge_output_head(struct edge_output *o, int status, uint64_t now_ms);
-/* All text that came so far, as profile.h counts it. */
+/* Takes all text that has come so far. Call it after each event of a stream. */
+void edge_output_meter(struct edge_output *o, const struct edge_meter *meter, uint64_t now_ms);
+/* The part of that which counts the bytes, as profile.h does. */
 void edge_output_text(struct edge_output *o, int64_t text_bytes, int64_t plain_bytes,
                       uint64_t now_ms);
 
@@ -52,6 +64,8 @@ static inline int64_t edge_output_least(int64_t text_bytes, int64_t plain_bytes,
     return text_bytes - plain_bytes + words;
 }
 
+/* Returns the tokens that the time before an awaited head allows. The next three include them. */
+int64_t edge_output_before_head(const struct edge_output *o, uint64_t now_ms);
 /* Tokens made by now. */
 int64_t edge_output_tokens(const struct edge_output *o, uint64_t now_ms);
 /* The same without a margin: what the provider is likely to bill. */

@@ -39,7 +39,8 @@ static bool meter_usage(const struct edge_call *call, struct edge_meter *meter, 
  * of tools are not billed as output. */
 static void meter_block(struct edge_meter *meter, yyjson_val *block)
 {
-    static const char *const written[] = {"text", "thinking", "partial_json", "input"};
+    static const char *const written[] = {"text", "partial_json", "input"};
+    edge_meter_thought(meter, yyjson_obj_get(block, "thinking"));
     for (size_t i = 0; i < sizeof written / sizeof *written; i++)
         edge_meter_strings(meter, yyjson_obj_get(block, written[i]));
     edge_meter_caller(meter, block);

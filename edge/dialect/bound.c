@@ -146,9 +146,7 @@ void edge_call_fit(struct edge_call *call, const struct edge_route *route, const
         call->unbounded = parts->found == EDGE_FOUND_ANY ? "web_fetch" : parts->windowed;
     if (call->unbounded == NULL && parts->loadable > 0)
         call->unbounded = "a tool that the provider runs itself: tool_search_tool";
-    /* Messages and responses do not take each other's cache marks. */
-    call->hour_cache = edge_asks_hour_cache(call) &&
-                       !edge_dialect_is_composed(call->dialect, edge_call_upstream(call, route));
+    call->hour_cache = edge_asks_hour_cache(call);
     call->hour_cache_of_gpt = call->hour_cache && name != NULL && strcasestr(name, "gpt-") != NULL;
     call->priority = call->tier.class == PROTO_CLASS_priority || call->tier.unknown[0] != '\0' ||
                      route->provider->priority_tier;

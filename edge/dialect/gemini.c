@@ -225,7 +225,7 @@ static void edit_generate(const struct edge_call *call, const struct edge_route 
     yyjson_val *config = edge_gemini_get(call->root, "generationConfig");
     const int member = edge_gemini_member_of(call->root, "generationConfig");
     edit_model(call, route, call->root, 0, edits);
-    if (call->max_output > 0 || call->amends.no_bound)
+    if (call->max_output == max_output || call->amends.no_bound)
         return;
     if (!yyjson_is_obj(config)) {
         (void)snprintf(value, sizeof value, "{\"maxOutputTokens\":%lld}", (long long)max_output);

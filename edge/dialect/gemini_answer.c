@@ -148,7 +148,10 @@ static void add_queries(const struct edge_call *call, yyjson_val *answer, yyjson
 static void meter_parts(struct edge_meter *meter, yyjson_val *parts)
 {
     JSON_EACH_ITEM (part, parts) {
-        edge_meter_strings(meter, yyjson_obj_get(part, "text"));
+        if (yyjson_is_true(yyjson_obj_get(part, "thought")))
+            edge_meter_thought(meter, yyjson_obj_get(part, "text"));
+        else
+            edge_meter_strings(meter, yyjson_obj_get(part, "text"));
         edge_meter_strings(meter, edge_gemini_get(part, "functionCall"));
         edge_meter_strings(meter, edge_gemini_get(part, "executableCode"));
         meter->generated |= edge_gemini_get(part, "inlineData") != NULL;

@@ -26,15 +26,16 @@ void edge_meter_text(struct edge_meter *meter, const char *text, size_t n)
     meter->plain_bytes += plain;
 }
 
+static const char *const reasoning_names[] = {"reasoning_content", "reasoning", "reasoning_details",
+                                              NULL};
+
 /* Some providers send the same reasoning under two names. */
 static bool repeats_reasoning(yyjson_val *object, yyjson_val *key)
 {
-    static const char *const names[] = {"reasoning_content", "reasoning", "reasoning_details",
-                                        NULL};
-    if (!edge_json_among(key, names))
+    if (!edge_json_among(key, reasoning_names))
         return false;
-    for (size_t i = 0; names[i] != NULL && !yyjson_equals_str(key, names[i]); i++)
-        if (edge_json_str(yyjson_obj_get(object, names[i])).n > 0)
+    for (const char *const *name = reasoning_names; !yyjson_equals_str(key, *name); name++)
+        if (edge_json_str(yyjson_obj_get(object, *name)).n > 0)
             return true;
     return false;
 }
@@ -73,9 +74,14 @@ static void add_strings(struct edge_meter *meter, yyjson_val *value, unsigned de
     } else if (yyjson_is_obj(value) &&
                !yyjson_equals_str(yyjson_obj_get(value, "type"), "reasoning.encrypted")) {
         JSON_EACH_FIELD (key, item, value) {
-            if (yyjson_equals_str(key, "content") ||
-                (!edge_json_among(key, labels) && !repeats_reasoning(value, key)))
+            if (yyjson_equals_str(key, "content")) {
                 add_strings(meter, item, depth + 1);
+            } else if (!edge_json_among(key, labels) && !repeats_reasoning(value, key)) {
+                const int64_t answer_bytes = meter->text_bytes - meter->thought_bytes;
+                add_strings(meter, item, depth + 1);
+                if (depth == 0 && edge_json_among(key, reasoning_names))
+                    meter->thought_bytes = meter->text_bytes - answer_bytes;
+            }
         }
     }
 }
@@ -83,6 +89,13 @@ static void add_strings(struct edge_meter *meter, yyjson_val *value, unsigned de
 void edge_meter_strings(struct edge_meter *meter, yyjson_val *value)
 {
     add_strings(meter, value, 0);
+}
+
+void edge_meter_thought(struct edge_meter *meter, yyjson_val *value)
+{
+    const int64_t answer_bytes = meter->text_bytes - meter->thought_bytes;
+    add_strings(meter, value, 0);
+    meter->thought_bytes = meter->text_bytes - answer_bytes;
 }
 
 void edge_meter_caller(struct edge_meter *meter, yyjson_val *item)

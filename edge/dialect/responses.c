@@ -495,7 +495,10 @@ static bool event_responses(const struct edge_call *call, struct edge_meter *met
     yyjson_doc *doc = parse(call, meter, data, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *type = yyjson_obj_get(root, "type");
-    edge_meter_strings(meter, yyjson_obj_get(root, "delta"));
+    if (yyjson_equals_str(type, "response.reasoning_summary_text.delta"))
+        edge_meter_thought(meter, yyjson_obj_get(root, "delta"));
+    else
+        edge_meter_strings(meter, yyjson_obj_get(root, "delta"));
     if (yyjson_equals_str(type, "response.output_item.added"))
         meter_item(meter, yyjson_obj_get(root, "item"), false);
     else if (yyjson_equals_str(type, "response.output_item.done"))

@@ -9,6 +9,22 @@ enum {
     THINKING_LEAST = 1024, /* Claude accepts no smaller budget. */
 };
 
+static const struct {
+    const char *field, *name;
+} budgets[] = {{"thinking", "budget_tokens"}, {"reasoning", "max_tokens"}};
+
+int64_t edge_thinking_budget(const struct edge_call *call)
+{
+    int64_t most = 0;
+    for (size_t i = 0; i < sizeof budgets / sizeof *budgets; i++) {
+        yyjson_val *settings = yyjson_obj_get(call->root, budgets[i].field);
+        int64_t budget;
+        if (edge_json_count(yyjson_obj_get(settings, budgets[i].name), &budget))
+            most = MAX(most, budget);
+    }
+    return most;
+}
+
 static void lower(const struct edge_call *call, const char *field, const char *name,
                   int64_t max_output, const struct edge_members *fields, struct edge_edits *edits)
 {
@@ -31,6 +47,6 @@ void edge_thinking_fit(const struct edge_call *call, int64_t max_output,
 {
     if (max_output == call->max_output || call->amends.no_bound)
         return;
-    lower(call, "thinking", "budget_tokens", max_output, fields, edits);
-    lower(call, "reasoning", "max_tokens", max_output, fields, edits);
+    for (size_t i = 0; i < sizeof budgets / sizeof *budgets; i++)
+        lower(call, budgets[i].field, budgets[i].name, max_output, fields, edits);
 }

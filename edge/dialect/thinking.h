@@ -7,6 +7,8 @@
 
 #include "edge/dialect/body.h"
 
+/* Returns the thinking budget that edge_thinking_fit would lower, or 0. The call must be open. */
+int64_t edge_thinking_budget(const struct edge_call *call);
 /* Lowers a thinking budget that does not fit max_output, unless the client has chosen that bound.
  * The call must be open. */
 void edge_thinking_fit(const struct edge_call *call, int64_t max_output,

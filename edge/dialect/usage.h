@@ -103,6 +103,7 @@ struct edge_meter {
     int64_t plain_bytes; /* part of it: ASCII letters and blanks, of which a token has several */
     int64_t odd_bytes;   /* part of plain_bytes: letters that seldom follow the one before */
     int64_t words;       /* blanks in it that do not follow a blank: each begins a token */
+    int64_t thought_bytes; /* The part of text_bytes that is reasoning, or a summary of it. */
     int64_t pieces;      /* images in the answer; 0: it does not list them */
     uint64_t begun;      /* a bit for each choice of a stream */
     uint64_t ended;      /* ... and for each one that is complete */
@@ -165,6 +166,8 @@ yyjson_doc *edge_meter_parse(struct edge_meter *meter, yyjson_doc *(*parse)(cons
 void edge_meter_text(struct edge_meter *meter, const char *text, size_t n);
 /* Counts the strings inside a value, without labels, signatures and repeated reasoning. */
 void edge_meter_strings(struct edge_meter *meter, yyjson_val *value);
+/* The same for a value that is reasoning, or a summary of it. */
+void edge_meter_thought(struct edge_meter *meter, yyjson_val *value);
 /* Reads who has made a block or an item of the output: sets by_program. */
 void edge_meter_caller(struct edge_meter *meter, yyjson_val *item);
 /* Counts the generated text in JSON that broke off or is not valid. Other bytes, such as a page of

@@ -211,7 +211,7 @@ void exchange_explain_extend(struct edge_exchange *x, const struct proto_result 
         return;
     edge_error_word_outgrown(e, (int64_t)own);
     const struct edge_call *call = &x->request.call;
-    if (x->state == EX_RELAY && !edge_bound_is_own(&x->bound, call) && call->max_output > 0)
+    if (x->state == EX_RELAY && call->max_output > 0)
         edge_error_add(e, " A lower %s may help: no estimate cuts a stream whose whole bound fits.",
                        call->dialect->bound_field);
 }

@@ -119,6 +119,7 @@ static bool measure_body(struct edge_exchange *x)
                                          .terms = &x->betas.terms,
                                          .cred = &r->cred,
                                          .is_translated = x->upstream != r->call.dialect,
+                                         .translation = edge_buf_str(&x->forwarded),
                                          .has_losses = edge_losses_any(&x->losses),
                                          .has_notes = x->losses.told,
                                          .stand_in_bytes = x->losses.stand_in_bytes};

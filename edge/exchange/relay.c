@@ -493,10 +493,7 @@ static bool meter_event(void *arg, const char *data, size_t n)
     uint64_t now_ms = uv_now(x->ctx->loop);
     if (x->reply.meter.usage.reports != reports)
         x->reply.reported_bytes = x->reply.meter.text_bytes;
-    x->reply.output.words = x->reply.meter.words;
-    x->reply.output.odd_bytes = x->reply.meter.odd_bytes;
-    edge_output_text(&x->reply.output, x->reply.meter.text_bytes, x->reply.meter.plain_bytes,
-                     now_ms);
+    edge_output_meter(&x->reply.output, &x->reply.meter, now_ms);
     if (x->reply.meter.done && !was_done)
         x->until_ms = now_ms + DONE_GRACE_MS;
     return hidden;

@@ -16,13 +16,19 @@ int64_t edge_refusal_needed(const struct edge_error *e)
     return e->has_credit ? e->needed_nanos : e->budget.needed;
 }
 
+int64_t edge_afford_nanos(const struct edge_bound *b, int64_t needed_nanos, int64_t nanos)
+{
+    if (nanos <= 0 || needed_nanos <= 0)
+        return 0;
+    return (int64_t)((__int128)nanos * b->amount_nanos / needed_nanos);
+}
+
 int64_t edge_afford_cover(const struct edge_bound *b, int64_t needed_nanos, int64_t nanos)
 {
     if (nanos <= 0 || needed_nanos <= 0 || b->cover.most == 0 ||
         (b->flags & PROTO_RESERVE_UNPRICED) != 0)
         return 0;
-    const __int128 without_fee = (__int128)nanos * b->amount_nanos / needed_nanos;
-    return edge_cover_tokens(&b->cover, (int64_t)without_fee);
+    return edge_cover_tokens(&b->cover, edge_afford_nanos(b, needed_nanos, nanos));
 }
 
 int64_t edge_bound_beyond(const struct edge_bound *b, const struct edge_call *call)

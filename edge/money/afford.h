@@ -12,6 +12,8 @@
 int64_t edge_refusal_left(const struct edge_error *e, const struct proto_result *r);
 int64_t edge_refusal_needed(const struct edge_error *e);
 
+/* Returns `nanos` without the fee. */
+int64_t edge_afford_nanos(const struct edge_bound *b, int64_t needed_nanos, int64_t nanos);
 /* Returns the tokens of b->cover that `nanos` pay for. They count all choices and rounds. */
 int64_t edge_afford_cover(const struct edge_bound *b, int64_t needed_nanos, int64_t nanos);
 /* Returns the output bound for so many tokens of b->cover. */

@@ -38,6 +38,11 @@ static inline bool edge_may_be_given_up(int status, uint64_t ms)
 /* The try is sent now. Starts the count of its output. */
 void edge_answer_expect(const struct edge_try *t, struct edge_output *o);
 
+/* Returns the most tokens that a stream has made when its provider stops. The time before an awaited
+ * head counts if the edge has closed the stream because its client has left, or has cut it. That time
+ * costs nothing if the provider breaks off or misses a deadline, or if the edge stops. */
+int64_t edge_answer_at_most(const struct edge_answer *a);
+
 /* Return whether a charge has to estimate that side. `units` are those of the report. */
 bool edge_answer_lacks_input(const struct edge_try *t, const struct edge_answer *a,
                              const struct proto_units *units);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/money/body.h"
 
+#include "edge/dialect/cache_mark.h"
+#include "edge/dialect/thinking.h"
 #include "edge/translate/new_turns.h"
 
 #include <string.h>
@@ -17,6 +19,7 @@ void edge_body_prepare(const struct edge_sizing *s, const struct edge_route *rou
 {
     const struct edge_call *call = s->call;
     s->bound->stored_tokens = stored_tokens;
+    s->bound->thinking_budget = edge_thinking_budget(call);
     s->bound->truncates =
         call->stores && yyjson_equals_str(yyjson_obj_get(call->root, "truncation"), "auto");
     fit(s, route);
@@ -51,6 +54,8 @@ void edge_body_measure(const struct edge_sizing *s, const struct edge_written *w
         b->window = s->beta_window;
     if (widened || call->own.kept) /* A translation or a repair has dropped something. */
         fit(s, w->route);
+    if (w->is_translated)
+        edge_recheck_hour_cache(call, w->translation);
     if (call->parts.windows == 0) /* The window includes the stored context. */
         call->input_tokens += b->stored_tokens;
     if (w->has_notes) { /* Earlier bills go by the client's bytes. */

@@ -13,15 +13,17 @@ struct edge_written {
     const struct edge_cloud_terms *terms;
     const struct proto_hash *cred; /* The hash of the caller's key. */
     bool is_translated;
-    bool has_losses; /* Something of the client's request was left out. */
-    bool has_notes;  /* Some content has become a description, which may be longer. */
+    struct proto_str translation; /* If so, this is the body. */
+    bool has_losses;              /* Something of the client's request was left out. */
+    bool has_notes;               /* Some content has become a description, which may be longer. */
     int64_t stand_in_bytes; /* A translation has added these, and an earlier bill may lack them. */
 };
 
 /* Fits the call to the model's limits. `stored_tokens` is the context that the request names by ids. */
 void edge_body_prepare(const struct edge_sizing *s, const struct edge_route *route,
                        int64_t stored_tokens);
-/* Takes what the writing has changed, and what `billed` knows of the request's beginning. */
+/* Takes what the writing has changed, and what `billed` knows of the request's beginning. Only
+ * a cache mark that reaches the provider raises the price. */
 void edge_body_measure(const struct edge_sizing *s, const struct edge_written *w,
                        struct edge_billed *billed);
 

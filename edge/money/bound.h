@@ -46,6 +46,11 @@ struct edge_bound {
     int64_t allowed_output;
     /* Money is held for this many output tokens of each answer. */
     int64_t most_output;
+    /* The request's thinking budget in tokens, or 0. A client's bound is not lowered that far. */
+    int64_t thinking_budget;
+    /* The input costs so much less than is held if the provider reads the billed prefix from its
+     * cache, and if it reads all of the input from there. */
+    int64_t prefix_saving_nanos, most_saving_nanos;
     int64_t input_tokens; /* The provider bills at most this many input tokens. */
     /* The input has at most this many tokens before the provider runs a tool of its own, such as
      * web search. Such tools add more input. */

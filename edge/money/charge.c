@@ -105,14 +105,13 @@ static int64_t shown_output(const struct edge_answer *a)
 {
     const struct edge_meter *meter = a->meter;
     if (a->is_stream && !a->whole) /* An event that did not end has text, too. */
-        return edge_output_at_most(a->output, a->until_ms) + meter->text_bytes -
-               a->output->text_bytes;
+        return edge_answer_at_most(a) + meter->text_bytes - a->output->text_bytes;
     const int64_t text =
         MAX(edge_profile_tokens_at_most(a->output->profile, meter->text_bytes, meter->plain_bytes),
             edge_output_least(meter->text_bytes, meter->plain_bytes, meter->words));
     if (a->whole)
         return text + edge_output_beside_text(a->output, a->until_ms);
-    return MAX(text, edge_output_at_most(a->output, a->until_ms));
+    return MAX(text, edge_answer_at_most(a));
 }
 
 int64_t edge_estimate_output(const struct edge_try *t, const struct edge_answer *a)

@@ -80,10 +80,11 @@ static int64_t longest_answer(const struct edge_price *price)
     return price->max_input > 0 ? MIN(price->max_input, ASSUMED_OUTPUT) : ASSUMED_OUTPUT;
 }
 
-/* A client's own bound is lowered only if nothing else can stop its stream. */
-static int64_t within_constraints(const struct edge_try *t, int64_t tokens)
+/* If the edge can stop a stream, the client's own bound is lowered only once the hold is granted. */
+static int64_t within_constraints(const struct edge_try *t, const struct edge_sizing *s,
+                                  int64_t tokens)
 {
-    const bool may_lower = t->call->max_output == 0 || edge_try_is_unstoppable(t);
+    const bool may_lower = t->call->max_output == 0 || edge_try_is_unstoppable(t) || s->has_hold;
     if (may_lower && t->constraints->output > 0)
         return MIN(tokens, t->constraints->output);
     return tokens;
@@ -107,12 +108,12 @@ void edge_hold_output(const struct edge_try *t, const struct edge_sizing *s,
     const bool raises = s->has_hold ? b->default_output > 0 : edge_hold_may_raise(t);
     const uint32_t model_max = price != NULL ? price->max_output : 0;
     b->max_output = within_constraints(
-        t, edge_call_max_output(t->call, t->route, t->config, model_max, b->window));
+        t, s, edge_call_max_output(t->call, t->route, t->config, model_max, b->window));
     b->default_output = b->late_input = 0;
     if (!raises || price == NULL)
         return;
     const int64_t raised = within_constraints(
-        t, edge_call_own_bound(t->call, t->route, longest_answer(price), b->window));
+        t, s, edge_call_own_bound(t->call, t->route, longest_answer(price), b->window));
     if (raised > b->max_output) {
         b->default_output = b->max_output;
         b->max_output = raised;
@@ -220,6 +221,22 @@ static void start_small(const struct edge_try *t, struct edge_bound *b)
     }
 }
 
+/* Text that the provider has not counted may have far fewer tokens than are held for it. So the
+ * cheapest input is a cache read of its fewest tokens. */
+static void find_savings(const struct edge_try *t, const struct edge_price *price,
+                         struct edge_bound *b)
+{
+    struct proto_units hit = {{0}};
+    hit.n[PROTO_UNIT_cache_read] = MIN(b->billed.known, b->round_input);
+    hit.n[b->dearest.input] += MAX(b->round_input - b->billed.known, 0);
+    const int64_t miss_nanos = edge_unit_cost(price, b->dearest.input, b->round_input);
+    const int64_t least_nanos =
+        edge_unit_cost(price, PROTO_UNIT_cache_read, edge_bound_least_input(b, t->call));
+    b->prefix_saving_nanos =
+        MAX(miss_nanos - edge_units_cost(price, PROTO_CLASS_standard, &hit), 0);
+    b->most_saving_nanos = MAX(miss_nanos - least_nanos, 0);
+}
+
 /* `bytes` are those of the request that can be tokens. Returns false on overflow. */
 static bool size_priced(const struct edge_try *t, const struct edge_sizing *s,
                         const struct edge_price *price, size_t bytes)
@@ -233,8 +250,10 @@ static bool size_priced(const struct edge_try *t, const struct edge_sizing *s,
     if (!edge_bound_cover(b, t->call, t->route, price, b->window, learnt) ||
         !edge_cover_scale(&b->cover, b->surcharge_ppm) || !add_others(t, s, price))
         return false;
-    if (edge_try_may_grow(t) && b->flags == 0)
+    if (edge_try_may_grow(t) && b->flags == 0) {
         start_small(t, b);
+        find_savings(t, price, b);
+    }
     if (b->for_count) {
         b->cover.tokens = MIN(b->cover.tokens, PROFILE_USUAL_ASSUMED);
         b->likely_input = edge_bound_least_input(b, t->call);

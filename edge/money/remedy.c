@@ -13,6 +13,8 @@ enum {
     MORE_TOKENS = 256,     /* A call whose bound is lowered has wanted at least so many more. */
     ROUNDING_NANOS = 1000, /* The fee of each extend is rounded up. */
     COUNT_GAIN_PART = 4,   /* A count is worth its time if it may add this part to the output. */
+    PROSE_TOKENS = 1000,   /* A sample of prose has so many tokens, */
+    PROSE_TOKEN_BYTES = 4, /* ... of so many bytes each. */
 };
 
 /* A refusal, with the lower figures that would fit. Each of those is 0 if there is none. */
@@ -32,17 +34,17 @@ static bool lacks_money(const struct edge_denial *d)
 
 /* ---- holding less output ---- */
 
-/* Returns whether lack of money may lower the output bound. A client's own bound stays, unless
- * nothing else can stop its stream. */
-static bool may_lower_bound(const struct edge_try *t)
+/* Returns whether the edge can change the output bound that the provider obeys. */
+static bool sets_bound(const struct edge_call *call)
 {
-    const struct edge_call *call = t->call;
-    if (call->lifted_output != 0)
-        return false;
-    const bool is_gemini = call->dialect->action != NULL; /* That API keeps a client's bound. */
-    if (edge_try_is_unstoppable(t) && !is_gemini)
-        return call->bounds_output && !call->amends.no_bound;
-    return edge_bound_is_own(t->bound, call);
+    return call->bounds_output && call->lifted_output == 0 && !call->amends.no_bound;
+}
+
+/* Returns whether the output bound must be one that the money buys even after a cache miss: the edge
+ * has chosen it, or nothing else can stop the stream. */
+static bool must_buy_bound(const struct edge_try *t)
+{
+    return sets_bound(t->call) && (t->call->max_output == 0 || edge_try_is_unstoppable(t));
 }
 
 static bool may_lower(const struct edge_try *t)
@@ -53,7 +55,7 @@ static bool may_lower(const struct edge_try *t)
 /* Returns the lowest output bound that the call may get, or 0 if its bound must stay. */
 static int64_t least_bound(const struct edge_try *t)
 {
-    if (!may_lower(t) || !may_lower_bound(t))
+    if (!may_lower(t) || !must_buy_bound(t))
         return 0;
     const bool is_later_turn = t->call->stream && t->bound->billed.known > 0;
     return is_later_turn ? EDGE_LOWERED_TURN_LEAST : EDGE_LOWERED_LEAST;
@@ -269,14 +271,42 @@ struct edge_remedy edge_remedy(const struct edge_try *t, const struct edge_denia
     }
 }
 
+/* ---- a granted hold ---- */
+
+/* Returns the tokens of the cover that the money buys, if the input costs so much less than is held. */
+static int64_t cover_bought(const struct edge_bound *b, const struct edge_grant *grant,
+                            int64_t saving_nanos)
+{
+    const int64_t nanos = edge_afford_nanos(b, grant->nanos, grant->most_nanos - ROUNDING_NANOS);
+    return edge_cover_tokens(&b->cover, edge_sum(nanos, saving_nanos));
+}
+
+/* Only a stream of Messages reports a cache read before its end. It can then use the saving for its
+ * output (grow.h). */
+static int64_t expected_saving(const struct edge_try *t)
+{
+    if (must_buy_bound(t) || t->upstream->schema != EDGE_SCHEMA_MESSAGES)
+        return 0;
+    return t->bound->prefix_saving_nanos;
+}
+
+/* Returns the tokens of prose after which the estimate would cut the stream, if its input were as
+ * cheap as it can be. */
+static int64_t room_by_estimate(const struct edge_try *t, const struct edge_grant *grant)
+{
+    const int64_t cover = cover_bought(t->bound, grant, t->bound->most_saving_nanos);
+    const int64_t bytes = (int64_t)PROSE_TOKENS * PROSE_TOKEN_BYTES;
+    const int64_t estimate = edge_profile_tokens_more(edge_try_profile(t), bytes, bytes);
+    if (cover >= t->bound->cover.most) /* No estimate cuts a stream whose whole bound is held. */
+        return cover;
+    return cover * PROSE_TOKENS / MAX(estimate, PROSE_TOKENS);
+}
+
 /* Text that no bill has shown is held at a token a byte, which is at least twice its cost. */
 static bool is_worth_a_count(const struct edge_try *t, int64_t cover)
 {
     const struct edge_bound *b = t->bound;
     if (!edge_try_counts_whole_input(t) || !edge_hold_may_count(t))
-        return false;
-    /* Such a stream reports its input at once, which is early enough if its bound stays. */
-    if (t->upstream->schema == EDGE_SCHEMA_MESSAGES && !may_lower_bound(t))
         return false;
     const int64_t unknown = MAX(b->round_input - b->billed.known, 0);
     const __int128 gain_nanos = (__int128)b->cover.input_nanos * unknown / b->round_input / 2;
@@ -285,20 +315,25 @@ static bool is_worth_a_count(const struct edge_try *t, int64_t cover)
 
 struct edge_remedy edge_remedy_granted(const struct edge_try *t, const struct edge_grant *grant)
 {
+    const struct edge_remedy none = {.kind = EDGE_REMEDY_none};
     const struct edge_bound *b = t->bound;
     if (grant->most_nanos == 0 || b->for_count)
-        return (struct edge_remedy){.kind = EDGE_REMEDY_none};
-    const int64_t cover = edge_afford_cover(b, grant->nanos, grant->most_nanos - ROUNDING_NANOS);
+        return none;
+    const int64_t cover = cover_bought(b, grant, expected_saving(t));
     if (cover >= b->cover.most)
-        return (struct edge_remedy){.kind = EDGE_REMEDY_none};
+        return none;
     if (is_worth_a_count(t, cover))
         return (struct edge_remedy){.kind = EDGE_REMEDY_count};
-    if (!may_lower_bound(t))
-        return (struct edge_remedy){.kind = EDGE_REMEDY_none};
+    if (!sets_bound(t->call))
+        return none;
+    const int64_t tokens = edge_afford_bound(b, t->call, cover);
+    if (!must_buy_bound(t))
+        return lower_bound(t, cover, tokens,
+                           MAX(room_by_estimate(t, grant), b->thinking_budget) + 1);
     /* Output beyond the bound, such as xAI's reasoning, may never come. So it takes at most half of
      * the money from the bound. If it needs more, the stream's estimate guards the ceiling. */
-    const int64_t tokens = MAX(edge_afford_bound(b, t->call, cover), cover / 2);
-    return lower_bound(t, cover, tokens, MIN(b->cover.tokens, EDGE_LOWERED_TURN_LEAST) - 1);
+    return lower_bound(t, cover, MAX(tokens, cover / 2),
+                       MIN(b->cover.tokens, EDGE_LOWERED_TURN_LEAST) - 1);
 }
 
 void edge_remedy_take(struct edge_constraints *k, struct edge_remedy remedy)

@@ -5,6 +5,14 @@
  * call in time, whatever its pace is. A hold that starts small can be granted although its whole
  * bound could not be. edge_remedy_granted therefore lowers such a bound before the call is sent.
  *
+ * It also lowers a stream's own bound to what the money buys. The provider then stops a lone call,
+ * and no estimate cuts it. In Messages, a billed prefix counts as a cache read for this. After a cache
+ * miss, the bound cannot be held in full, and the estimate cuts the stream (grow.h). Other APIs report
+ * their cache too late, so their input counts as it is held. A client's bound stays if the lower one
+ * would not be above its thinking budget, or if the estimate may leave more room: if it would let
+ * more prose pass, were all of the input read from the cache. A refusal lowers a client's bound only
+ * in a stream that cannot be stopped.
+ *
  * Remedies end. Each one either tightens the call's constraints, which never loosen at one target,
  * or uses up something that its caller counts: a target, or the time to wait. If the caller has
  * none left, it asks for the remedy after that one.

@@ -229,7 +229,7 @@ static void check_failure(const struct call *c)
         check_fail("harm: a dropped request pays $%.4f for a further cache miss",
                    dollars(c->input_cost_nanos));
     if (w->fault == FAULT_HANG && c->client->streams && has_early_head &&
-        output > 3 * MAX(c->output.route_pace, ASSUMED_PACE))
+        !edge_end_is_closed(c->answer.end) && output > 3 * MAX(c->output.route_pace, ASSUMED_PACE))
         check_fail("harm: a stream without a head pays for %lld tokens", (long long)output);
 }
 

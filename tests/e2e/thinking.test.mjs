@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+// Streams that think and write at a model's pace, near the end of their money. The provider keeps its
+// own bill. ../cases/last-money.case has the bounds that the provider gets.
+import assert from 'node:assert/strict';
+import { on, once } from 'node:events';
+import { appendFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import test, { after } from 'node:test';
+import { Cluster } from './lib/cluster.mjs';
+import { FastClock } from './lib/fast-clock.mjs';
+import { Tenant, dollars, edgesReady, importPrices, nanos, priced } from './lib/tenant.mjs';
+import { until, within } from './lib/wait.mjs';
+
+const [WRITE_NANOS, OUTPUT_NANOS] = [6250, 25_000];
+const event = (data) => `data: ${JSON.stringify(data)}\n\n`;
+const start = (usage) => event({ type: 'message_start', message: { usage: { input_tokens: 1, output_tokens: 1, ...usage } } });
+const delta = (fields) => event({ type: 'content_block_delta', index: 0, delta: fields });
+const end = (tokens) => event({ type: 'message_delta', delta: { stop_reason: 'end_turn' }, usage: { output_tokens: tokens } })
+    + event({ type: 'message_stop' });
+
+const provider = createServer({ keepAliveTimeout: 0 });
+await once(provider.listen(0, '127.0.0.1'), 'listening');
+after(() => provider.close().closeAllConnections());
+const arrivals = on(provider, 'request');
+const providerUrl = `http://127.0.0.1:${provider.address().port}`;
+
+const clock = new FastClock({ after });
+const cluster = Cluster.make({ after }, { nodes: 1, edges: 1, providerUrl: `${providerUrl}/v1`, env: clock.env });
+await cluster.init();
+appendFileSync(join(cluster.dir, 'edge-1.conf'), ['',
+    '[provider anthropic]', `base_url = ${providerUrl}/a`, 'kind = anthropic', '[route claude]', 'provider = anthropic',
+    '[provider google]', `base_url = ${providerUrl}/v1beta`, 'dialects = gemini', '[route gemini]', 'provider = google', ''].join('\n'));
+await cluster.startAll();
+const price = priced({ input_cost_per_token: '0.000005', cache_creation_input_token_cost: dollars(WRITE_NANOS),
+    cache_read_input_token_cost: '0.0000005', output_cost_per_token: dollars(OUTPUT_NANOS), max_output_tokens: 64_000 });
+await importPrices(cluster, { claude: price, gemini: price, plain: price });
+await edgesReady(cluster);
+
+let orgs = 0;
+
+async function orgWith(limit) {
+    const tenant = await Tenant.create(cluster, `org${++orgs}`, { deposit: '100' });
+    const { api_key: key } = await tenant.key('k');
+    await tenant.ctl('budget', 'put', '--scope', 'org', '--limit', limit);
+    return {
+        call: (path, body) => fetch(cluster.edgeUrl(1) + path, {
+            method: 'POST', headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' }, body: JSON.stringify(body),
+        }).then((answer) => answer.text()),
+        async spent() {
+            await until('the holds to end', async () => (await tenant.show()).held_nanos === 0);
+            return (await tenant.show()).usage_nanos;
+        },
+    };
+}
+
+async function nextTry() {
+    const { value: [request, response] } = await within('a call at the provider', arrivals.next());
+    response.setHeader('content-type', 'text/event-stream');
+    return { path: request.url, body: await json(request), response };
+}
+
+const messages = (content) => ({ model: 'claude', stream: true, max_tokens: 64_000, messages: [{ role: 'user', content }] });
+const SUMMARY = 'the sum of it is not yet known to me '.repeat(2);
+/** The path, the request, and what each second of thinking shows. */
+const THINKERS = {
+    a_summary_in_messages: ['/v1/messages', messages('Think.'), delta({ type: 'thinking_delta', thinking: SUMMARY })],
+    a_summary_in_responses: ['/v1/responses', { model: 'plain', stream: true, store: false, input: 'Think.' },
+        event({ type: 'response.reasoning_summary_text.delta', delta: SUMMARY })],
+    a_summary_in_a_chat: ['/v1/chat/completions', { ...messages('Think.'), model: 'plain' },
+        event({ choices: [{ index: 0, delta: { reasoning_content: SUMMARY } }] })],
+    a_summary_of_gemini: ['/v1beta/models/gemini:streamGenerateContent?alt=sse', { contents: [{ parts: [{ text: 'Think.' }] }] },
+        event({ candidates: [{ content: { parts: [{ text: SUMMARY, thought: true }] } }] })],
+    a_relay_that_keeps_the_headers_back: ['/v1/messages', messages('Think.'), null],
+};
+for (const [name, [path, body, shown]] of Object.entries(THINKERS)) {
+    test(`F95_four_streams_that_think_pass_no_budget_with_${name}`, async (t) => {
+        const [PACE, SECONDS] = [120, 60];
+        const org = await orgWith('0.4');
+        const answers = [], calls = [];
+        while (calls.length < 4) {
+            answers.push(org.call(path, body));
+            calls.push(await nextTry());
+        }
+        let billed = 0;
+        const running = () => calls.filter((call) => !call.response.destroyed);
+        const think = () => running().forEach((call) => {
+            billed += PACE * OUTPUT_NANOS;
+            if (shown !== null) {
+                call.response.write(shown);
+            }
+        });
+        for (let second = 0; second < SECONDS && running().length > 0; second++) {
+            await clock.pass(1000, { each: think });
+        }
+        running().forEach((call) => call.response.destroy());
+        await Promise.all(answers);
+        const charged = await org.spent();
+        t.diagnostic(`billed $${dollars(billed)}, charged $${dollars(charged)}`);
+        assert.ok(billed <= charged && charged <= nanos('0.4'));
+        assert.ok(billed > nanos('0.2'), 'the streams have used most of the money');
+    });
+}
+
+test('F95_an_answer_that_fits_is_not_cut_although_its_own_bound_does_not_fit', async (t) => {
+    const [INPUT, PACE, SECONDS] = [8000, 60, 80];
+    const org = await orgWith('0.3');
+    const answer = org.call('/v1/messages', messages('word'.repeat(INPUT)));
+    let call = await nextTry();
+    if (call.path.endsWith('/count_tokens')) {
+        call.response.end(JSON.stringify({ input_tokens: INPUT }));
+        call = await nextTry();
+    }
+    call.response.write(start({ input_tokens: 0, cache_creation_input_tokens: INPUT }));
+    let tokens = 0;
+    await clock.pass(SECONDS * 1000, { stepMs: 1000, each() {
+        if (!call.response.destroyed) {
+            tokens += PACE;
+            call.response.write(delta({ type: 'text_delta', text: 'x = f(1); // set\n'.repeat(PACE / 5) }));
+        }
+    } });
+    call.response.end(end(tokens));
+    const billed = INPUT * WRITE_NANOS + tokens * OUTPUT_NANOS, charged = await org.spent();
+    t.diagnostic(`billed $${dollars(billed)}, charged $${dollars(charged)}, bound ${call.body.max_tokens}`);
+    assert.doesNotMatch(await answer, /holdfast ended/);
+    assert.equal(charged, billed);
+});
