@@ -40,6 +40,7 @@ const STREAMS = {
         edge: 2,
         count: USAGE,
         body: { stream: true, max_output_tokens: 64_000, input: TEXT },
+        thinks: { reasoning: { max_tokens: 32_000 } }, // This keeps the bound from being lowered.
         start: '',
         words: (n) => events({ type: 'response.output_text.delta', delta: ' a'.repeat(n) }),
         end: events({ type: 'response.completed', response: { status: 'completed', usage: USAGE } }),
@@ -88,7 +89,7 @@ for (const [api, stream] of Object.entries(STREAMS)) {
             upstream = response.writeHead(200, { 'content-type': 'text/event-stream' });
             upstream.write(stream.start + stream.words(300));
         };
-        const answer = await call(api, stream.body, { edge: stream.edge });
+        const answer = await call(api, { ...stream.body, ...stream.thinks }, { edge: stream.edge });
         assert.equal(answer.status, 200);
         await until('the hold to cover more', async () => await progress() > before);
         return { org, answer, upstream };
