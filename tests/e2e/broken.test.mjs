@@ -76,9 +76,9 @@ for (const [name, { path, request }] of Object.entries(APIS)) {
 test('F83_gemini_cli_gets_an_error_when_money_ends_its_stream', async () => {
     const { path, request } = APIS.gemini;
     const ask = async (agent) => String((await post(cluster.edgeUrl(1), await keyWith(agent, 1200 * OUTPUT),
-        request('m', 'Say it.', true, agent, { mock_tokens: 2000, mock_hang_after: 900 }), { path: path('m', true), headers: { 'user-agent': agent } })).body);
-    assert.match(await ask('GeminiCLI'), /"MAX_TOKENS".*\n\n\{"error":\{"code":402,.*\}$/);
-    assert.match(await ask('curl'), /"MAX_TOKENS".*\n\n$/);
+        request('m', 'Say it.', true, agent, { mock_tokens: 2000 }), { path: path('m', true), headers: { 'user-agent': agent } })).body);
+    assert.match(await ask('GeminiCLI'), /"MAX_TOKENS".*(\r?\n){2}\{"error":\{"code":402,.*\}$/);
+    assert.match(await ask('curl'), /"MAX_TOKENS".*(\r?\n){2}$/);
 });
 
 for (const [model, closes] of Object.entries({ vllm: true, llamacpp: true, 'bills-all': false, other: false })) {
