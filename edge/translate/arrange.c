@@ -9,6 +9,7 @@
 #define LONE_RESULT "Result of an earlier tool call:"
 
 enum {
+    STAND_INS_MAX = 1024, /* Further calls and results of a request stay as they are. */
     STAND_IN_BYTES = 192, /* A stand-in adds at most so many bytes in any API, without its id. */
     ESCAPE_BYTES = 6,     /* JSON needs at most so many bytes for one. */
 };
@@ -16,8 +17,8 @@ enum {
 struct order {
     struct prompt *p;
     struct base_buf blocks;
-    bool repairs; /* Without this, the provider decides about an interrupted history. */
-    bool begun;   /* The first system messages have ended. */
+    unsigned stand_ins; /* So many may still be made. Then the provider decides about the rest. */
+    bool begun;         /* The first system messages have ended. */
 };
 
 static void put(struct order *o, const struct block *first, const struct block *end)
@@ -41,6 +42,7 @@ static void note_stand_in(struct order *o, const struct block *b, const char *na
     struct edge_losses *losses = o->p->d.losses;
     const bool of_responses = o->p->call->dialect->schema == EDGE_SCHEMA_RESPONSES;
     edge_losses_add(losses, of_responses ? "input:" : "messages:", proto_str_of(name));
+    o->stand_ins--;
     losses->stand_in_bytes += STAND_IN_BYTES + ESCAPE_BYTES * (int64_t)b->call.id.n;
 }
 
@@ -75,24 +77,29 @@ static void put_as_user(struct order *o, struct block *first, struct block *end)
     struct edge_writer words = {.out = &o->p->d.words};
     const struct block head = {.kind = BLOCK_MESSAGE, .role = PROMPT_USER, .item = first->item};
     yyjson_val *mark = NULL;
+    bool has_media = false;
     base_buf_clear(words.out);
     for (const struct block *b = first; b < end; b++) {
         if (b->kind == BLOCK_TEXT)
             edge_write(&words, base_buf_len(words.out) > 0 ? "\n\n%r" : "<system>\n%r", b->text);
         if (b->mark != NULL)
             mark = b->mark;
+        has_media |= block_is_media(b);
     }
-    if (base_buf_len(words.out) > 0) {
+    const bool has_text = base_buf_len(words.out) > 0;
+    if (has_text) {
         edge_write(&words, "\n</system>");
         put_words(o, head, prompt_keep(o->p, edge_buf_str(words.out)), mark);
-    } else {
+    } else if (has_media) {
+        put(o, &head, &head + 1);
+    } else { /* The empty head keeps two turns apart. */
         put(o, first, first + 1);
     }
     o->p->d.w.failed |= words.failed;
     for (struct block *b = first; b < end; b++) {
-        if (b->kind != BLOCK_LOAD)
+        if (b->kind != BLOCK_LOAD && !block_is_media(b))
             continue;
-        if (base_buf_len(words.out) > 0)
+        if (has_text || has_media)
             b->role = PROMPT_USER;
         put(o, b, b + 1);
     }
@@ -114,7 +121,7 @@ static void put_rest(struct order *o, struct block *first, const struct block *e
         if (b->role == PROMPT_SYSTEM && o->begun && !o->p->is_openai) {
             next = prompt_role_end(o->p, b, PROMPT_SYSTEM);
             put_as_user(o, b, next);
-        } else if (b->kind == BLOCK_RESULT && !is_answer(b) && o->repairs) {
+        } else if (b->kind == BLOCK_RESULT && !is_answer(b) && o->stand_ins > 0) {
             put_lone_result(o, b, next);
         } else if (!is_answer(b)) {
             put(o, b, next);
@@ -142,7 +149,7 @@ static struct block *put_turn(struct order *o, struct block *turn)
             put(o, head, end);
     }
     const bool is_open = rest == prompt_end(o->p) && continues_last_turn(o->p);
-    for (const struct block *b = turn; b < rest && o->repairs && !is_open; b++)
+    for (const struct block *b = turn; b < rest && o->stand_ins > 0 && !is_open; b++)
         if (b->kind == BLOCK_CALL && !b->call.is_paired)
             put_missing_result(o, b);
     put_rest(o, rest, end);
@@ -151,7 +158,9 @@ static struct block *put_turn(struct order *o, struct block *turn)
 
 void prompt_arrange(struct prompt *p)
 {
-    struct order o = {.p = p, .repairs = !p->d.strict && !p->is_excerpt, .begun = p->is_excerpt};
+    struct order o = {.p = p, .begun = p->is_excerpt};
+    if (!p->d.strict && !p->is_excerpt)
+        o.stand_ins = STAND_INS_MAX;
     p->d.w.failed |= base_buf_reserve(&o.blocks, base_buf_len(&p->blocks)) < 0;
     call_ids_pair(p);
     for (struct block *b = prompt_first(p); b < prompt_end(p);)

@@ -69,8 +69,7 @@ static void read_part(struct prompt *p, yyjson_val *part)
         prompt_mark(p, part);
         return;
     }
-    draft_allow(&p->d, part, "content.",
-                DRAFT_NAMES("type", "cache_control", "prompt_cache_breakpoint", name));
+    draft_allow(&p->d, part, "content.", DRAFT_NAMES("type", "cache_control", p->mark, name));
     prompt_mark(p, part);
 }
 
@@ -253,7 +252,8 @@ static void read_choice(struct prompt *p, yyjson_val *root)
 {
     struct prompt_settings *s = &p->settings;
     yyjson_val *choice = yyjson_obj_get(root, "tool_choice");
-    s->one_call = yyjson_is_false(yyjson_obj_get(root, "parallel_tool_calls"));
+    s->parallel = yyjson_obj_get(root, "parallel_tool_calls");
+    s->one_call = yyjson_is_false(s->parallel);
     s->chosen_is_custom = edge_json_is(choice, "custom") && !is_for_messages(p);
     if (draft_is_function(choice) || s->chosen_is_custom)
         s->chosen = edge_json_text(inner_of(choice), "name");
@@ -327,6 +327,7 @@ static void read_settings(struct prompt *p, yyjson_val *root)
         .cache_key = yyjson_obj_get(root, "prompt_cache_key"),
         .cache_options = yyjson_obj_get(root, "prompt_cache_options"),
         .cache_retention = yyjson_obj_get(root, "prompt_cache_retention"),
+        .stream = yyjson_obj_get(root, "stream"),
         .thinking = yyjson_obj_get(root, "thinking"),
     };
     read_format(p, yyjson_obj_get(root, "response_format"));

@@ -111,7 +111,10 @@ struct block *prompt_text_of(struct prompt *p, yyjson_val *object, const char *p
 
 struct block *prompt_media(struct prompt *p, enum block_kind kind, struct proto_str url)
 {
-    if (p->role != PROMPT_USER && p->role != PROMPT_TOOL)
+    /* Both APIs of OpenAI have the same parts in a system message as in a user's. */
+    const bool within_openai = p->call->dialect->schema == EDGE_SCHEMA_CHAT &&
+                               p->d.upstream->schema == EDGE_SCHEMA_RESPONSES;
+    if (p->role == PROMPT_ASSISTANT || (p->role == PROMPT_SYSTEM && !within_openai))
         draft_refuse(&p->d, "", "content");
     if (kind == BLOCK_FILE && p->call->dialect->free && p->d.strict) /* Its count is a guess. */
         draft_refuse(&p->d, "", "content");
@@ -179,6 +182,14 @@ yyjson_val *prompt_hint(const struct prompt *p, enum edge_hint hint, yyjson_val 
 void prompt_put_hint(struct prompt *p, enum edge_hint hint, yyjson_val *value)
 {
     edge_write_member(&p->d.w, edge_hint_names[hint], prompt_hint(p, hint, value));
+}
+
+void prompt_put_stream(struct prompt *p)
+{
+    if (p->call->stream)
+        edge_write(&p->d.w, ",'stream':true");
+    else
+        edge_write_member(&p->d.w, "stream", p->settings.stream);
 }
 
 void prompt_put_mark(struct prompt *p, yyjson_val *mark)

@@ -81,6 +81,7 @@ struct prompt_settings {
     const char *choice;      /* "auto", "none", "required" or NULL. */
     struct proto_str chosen; /* The model must call this tool. */
     bool chosen_is_custom, one_call;
+    yyjson_val *parallel, *stream; /* A chat's own values go on, because defaults differ. */
 };
 
 enum { PROMPT_WORDS = 8 };
@@ -176,7 +177,7 @@ yyjson_val *prompt_mark_of(struct prompt *p, yyjson_val *object);
 void prompt_mark(struct prompt *p, yyjson_val *object);
 /* Returns a copy that lasts as long as the prompt. */
 struct proto_str prompt_keep(struct prompt *p, struct proto_str text);
-/* Returns a static text as a value for the settings. A prompt has room for PROMPT_WORDS of them. */
+/* Returns a value for the settings, which points to `word`. There is room for PROMPT_WORDS. */
 yyjson_val *prompt_word(struct prompt *p, const char *word);
 
 /* ---- prompt_tools.c ---- */
@@ -227,6 +228,7 @@ bool prompt_takes_hint(const struct prompt *p, enum edge_hint hint);
 yyjson_val *prompt_hint(const struct prompt *p, enum edge_hint hint, yyjson_val *value);
 /* Writes such a value under the hint's name. */
 void prompt_put_hint(struct prompt *p, enum edge_hint hint, yyjson_val *value);
+void prompt_put_stream(struct prompt *p);
 void prompt_put_mark(struct prompt *p, yyjson_val *mark);
 /* Writes the fields that describe the schema of the output, as OpenAI names them. */
 void prompt_put_output(struct prompt *p);

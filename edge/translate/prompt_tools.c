@@ -29,15 +29,6 @@ struct prompt_tool prompt_tool_of(struct prompt *p, struct proto_str name, yyjso
     };
 }
 
-/* Returns the index of the tool with this name at the provider, or the number of tools. */
-static size_t index_of(struct prompt *p, struct proto_str name)
-{
-    size_t i = 0;
-    while (i < prompt_count_tools(p) && !proto_str_eq(prompt_tool_at(p, i)->name, name))
-        i++;
-    return i;
-}
-
 static void replace_tool(struct prompt *p, struct tool *before, const struct tool *names,
                          const struct prompt_tool *tool)
 {
@@ -77,9 +68,10 @@ void prompt_add_tool(struct prompt *p, const struct tool *names, const struct pr
  * most one BLOCK_LOAD. */
 void prompt_offer_tool(struct prompt *p, struct proto_str name, bool offered)
 {
-    const size_t i = index_of(p, name);
-    if (i == prompt_count_tools(p))
+    const struct tool *names = tools_find(p->names, name);
+    if (names == NULL || p->d.w.failed)
         return;
+    const size_t i = (size_t)(names - tools_at(p->names, 0));
     struct prompt_tool *tool = prompt_tool_at(p, i);
     if (offered && !tool->offered && !tool->late) {
         tool->late = true;
@@ -129,6 +121,14 @@ static void describe_spaces_once(struct prompt *p)
     }
 }
 
+static bool is_defined(struct prompt *p, struct proto_str name)
+{
+    for (size_t i = 0; i < prompt_count_tools(p); i++)
+        if (proto_str_eq(prompt_tool_at(p, i)->name, name))
+            return true;
+    return false;
+}
+
 void prompt_settle_tools(struct prompt *p)
 {
     const struct prompt_settings *s = &p->settings;
@@ -137,7 +137,7 @@ void prompt_settle_tools(struct prompt *p)
     settle_late_tools(p);
     describe_spaces_once(p);
     if ((forced && !prompt_has_tools(p)) ||
-        (named && p->d.lacks_tool && index_of(p, s->chosen) == prompt_count_tools(p)))
+        (named && p->d.lacks_tool && !is_defined(p, s->chosen)))
         draft_refuse(&p->d, "", "tool_choice");
 }
 

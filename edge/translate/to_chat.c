@@ -305,8 +305,7 @@ static void fit_to_route(struct chat *c, const struct edge_route *route)
     c->wants_signatures = (kind->wants_signatures && is_gemini) ||
                           (call->amends.repairs.history & EDGE_HISTORY_SIGN_CALLS) != 0;
     c->wants_reasoning = kind->wants_reasoning || call->amends.blank_reasoning;
-    if (call->stream)
-        edge_write(c->w, ",'stream':true");
+    prompt_put_stream(c->p);
     if (call->stream && !call->amends.no_report)
         edge_write(c->w, ",'stream_options':{'include_usage':true}");
     if (!kind->refuses_metadata)

@@ -240,8 +240,7 @@ static void put_settings(struct prompt *p)
     struct draft *d = &p->d;
     const struct prompt_settings *s = &p->settings;
     const struct proto_str safety = edge_json_str(s->safety_identifier);
-    if (p->call->stream)
-        edge_write(&d->w, ",'stream':true");
+    prompt_put_stream(p);
     if (edge_json_given(s->verbosity))
         draft_drop(d, "", proto_str_of("verbosity"));
     edge_write_member(&d->w, "top_k", s->top_k);

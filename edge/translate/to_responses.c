@@ -41,6 +41,8 @@ static void put_tools(struct prompt *p)
             put_tool(p, tool);
     }
     edge_write(w, s->one_call ? "],'parallel_tool_calls':false" : "]");
+    if (!s->one_call)
+        edge_write_member(w, "parallel_tool_calls", s->parallel);
     if (s->chosen.n > 0)
         edge_write(w, ",'tool_choice':{'type':'%r','name':%s}",
                    proto_str_of(s->chosen_is_custom ? "custom" : "function"), s->chosen);
@@ -254,8 +256,7 @@ void prompt_to_responses(struct prompt *p)
     edge_write(w, ",'store':false");
     if (!edge_hint_is_refused(p->call, EDGE_HINT_REASONING))
         edge_write(w, ",'include':['reasoning.encrypted_content']");
-    if (p->call->stream)
-        edge_write(w, ",'stream':true");
+    prompt_put_stream(p);
     edge_write_member(w, "temperature", s->temperature);
     edge_write_member(w, "top_p", s->top_p);
     edge_write_member(w, "service_tier", s->tier);
