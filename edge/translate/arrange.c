@@ -31,7 +31,8 @@ static void put(struct order *o, const struct block *first, const struct block *
 static void put_words(struct order *o, struct block head, struct proto_str text, yyjson_val *mark)
 {
     const struct block both[] = {
-        head, {.kind = BLOCK_TEXT, .role = head.role, .item = head.item, .text = text, .mark = mark}};
+        head,
+        {.kind = BLOCK_TEXT, .role = head.role, .item = head.item, .text = text, .mark = mark}};
     put(o, both, both + 2);
 }
 

@@ -289,11 +289,11 @@ static void read_format(struct prompt *p, yyjson_val *format)
 /* Drops or refuses the fields that the provider's API lacks. */
 static void check_fields(struct prompt *p, yyjson_val *root)
 {
-    const char *const *common = DRAFT_NAMES(
-        "model", "messages", "max_tokens", "max_completion_tokens", "stream", "stream_options",
-        "temperature", "top_p", "tools", "tool_choice", "parallel_tool_calls", "reasoning_effort",
-        "response_format", "service_tier", "user", "safety_identifier", "metadata",
-        "prompt_cache_key", "cache_control");
+    const char *const *common =
+        DRAFT_NAMES("model", "messages", "max_tokens", "max_completion_tokens", "stream",
+                    "stream_options", "temperature", "top_p", "tools", "tool_choice",
+                    "parallel_tool_calls", "reasoning_effort", "response_format", "service_tier",
+                    "user", "safety_identifier", "metadata", "prompt_cache_key", "cache_control");
     const char *const *of_messages =
         DRAFT_NAMES("stop", "top_k", "thinking", "speed", "inference_geo");
     const char *const *of_responses =

@@ -281,7 +281,8 @@ static void read_effort(struct prompt *p, yyjson_val *effort)
     if (by_thinking != NULL && (!edge_json_given(effort) || edge_json_is(thinking, "disabled")))
         effort = prompt_word(p, by_thinking);
     p->settings.effort = effort;
-    p->settings.wants_summary = yyjson_equals_str(yyjson_obj_get(thinking, "display"), "summarized");
+    p->settings.wants_summary =
+        yyjson_equals_str(yyjson_obj_get(thinking, "display"), "summarized");
 }
 
 static void read_format(struct prompt *p, yyjson_val *config)

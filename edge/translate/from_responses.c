@@ -146,8 +146,8 @@ static void read_message(struct prompt *p, yyjson_val *item)
     if (!edge_json_among(role, DRAFT_NAMES("user", "assistant", "system", "developer")))
         draft_refuse(&p->d, "", "role");
     prompt_begin(p, yyjson_equals_str(role, "user")        ? PROMPT_USER
-                  : yyjson_equals_str(role, "assistant") ? PROMPT_ASSISTANT
-                                                         : PROMPT_SYSTEM);
+                    : yyjson_equals_str(role, "assistant") ? PROMPT_ASSISTANT
+                                                           : PROMPT_SYSTEM);
     read_content(p, item, "content", "content.");
 }
 
@@ -218,8 +218,8 @@ static void read_found_tools(struct prompt *p, yyjson_val *item)
     draft_allow(&p->d, item, "", DRAFT_NAMES(LABELS, "call_id", "execution", "tools"));
     prompt_begin_result(p, yyjson_obj_get(item, "call_id"));
     prompt_text(p, proto_str_of(yyjson_arr_size(yyjson_obj_get(item, "tools")) > 0
-                                  ? "These tools can now be called:"
-                                  : "No tool was found."));
+                                    ? "These tools can now be called:"
+                                    : "No tool was found."));
     add_tools_of(p, item, true);
 }
 

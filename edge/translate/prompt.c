@@ -22,7 +22,7 @@ void prompt_read(struct prompt *p)
 bool prompt_close(struct prompt *p)
 {
     void *first = base_buf_at(&p->kept);
-    char **copies = first;
+    char **copies = (char **)first;
     for (size_t i = 0; i < base_buf_len(&p->kept) / sizeof *copies; i++)
         free(copies[i]);
     base_buf_close(&p->kept);

@@ -98,8 +98,9 @@ struct prompt {
     /* The reader sets these. */
     struct prompt_settings settings;
     struct base_buf blocks, tools;
-    struct base_buf *names; /* It has a struct tool for each of `tools`, unless the client has none. */
-    bool offers_deferred;   /* The provider's tool search is dropped, so no tool waits for it. */
+    struct base_buf
+        *names; /* It has a struct tool for each of `tools`, unless the client has none. */
+    bool offers_deferred; /* The provider's tool search is dropped, so no tool waits for it. */
     bool has_marks;
     enum prompt_role role; /* Of the last head. */
     /* These belong to prompt.c. */

@@ -100,8 +100,8 @@ static void settle_late_tools(struct prompt *p)
         any_early |= tool->offered && !tool->late;
         any_late |= tool->late;
     }
-    if (!any_late || (p->defers && any_early && !p->offers_deferred &&
-                      prompt_takes_hint(p, EDGE_HINT_DEFERRAL)))
+    if (!any_late ||
+        (p->defers && any_early && !p->offers_deferred && prompt_takes_hint(p, EDGE_HINT_DEFERRAL)))
         return;
     for (size_t i = 0; i < prompt_count_tools(p); i++)
         prompt_tool_at(p, i)->late = false;
@@ -136,8 +136,7 @@ void prompt_settle_tools(struct prompt *p)
     const bool forced = named || (s->choice != NULL && strcmp(s->choice, "required") == 0);
     settle_late_tools(p);
     describe_spaces_once(p);
-    if ((forced && !prompt_has_tools(p)) ||
-        (named && p->d.lacks_tool && !is_defined(p, s->chosen)))
+    if ((forced && !prompt_has_tools(p)) || (named && p->d.lacks_tool && !is_defined(p, s->chosen)))
         draft_refuse(&p->d, "", "tool_choice");
 }
 

@@ -1,12 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Translates calls of OpenAI's Responses API and Anthropic's Messages API for a provider that
- * supports only Chat Completions ("chat"). A request is translated just before it is sent, and a
- * response as soon as it arrives. So the rest of the edge sees only the client's API. The exception
- * is the call's cost, which is read from the untranslated response.
- *
- * If the translation would change a request's meaning, the request is refused, and the error names
- * the field that cannot be translated. Unknown fields are dropped and reported (losses.h).
- * docs/providers/translation.md lists what is refused and what is dropped. This code does no I/O.
+ * A chat has only functions with short names, and no path that counts tokens. These are the limits of
+ * tools that become such functions (tools.h), and the estimate of a count. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_TO_CHAT_H
 #define HOLDFAST_EDGE_TRANSLATE_TO_CHAT_H

@@ -22,7 +22,8 @@ static void put_tool(struct prompt *p, const struct prompt_tool *tool)
     else if (edge_json_given(tool->schema))
         edge_write(w, ",'parameters':%v", tool->schema);
     else
-        edge_write(w, ",'parameters':{'type':'object','properties':{},'additionalProperties':false}");
+        edge_write(w,
+                   ",'parameters':{'type':'object','properties':{},'additionalProperties':false}");
     if (!tool->is_custom)
         edge_write(w, tool->is_strict ? ",'strict':true" : ",'strict':false");
     edge_write(w, "}");

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Calls for a provider that speaks another API than the client. Chat completions are the hub:
+ * Translates a request for a provider that speaks another API than the client. Each API has one
+ * reader and one writer, and one ordered list of blocks stands between them:
  *
- *   messages  ─┐  to_chat.h             ┌─► messages    request.c; answers: answer.c
- *              ├────────────► chat ─────┤
- *   responses ─┘                        └─► responses   to_responses.c; answers: response_answer.c
+ *   from_chat.c      ─┐                 ┌─► to_chat.c
+ *   from_messages.c  ─┼─► prompt.h ─────┼─► to_messages.c, turns.c
+ *   from_responses.c ─┘   arrange.c     └─► to_responses.c
  *
- * A call takes the left step, the right one, or both. A request is translated last, and an answer
- * first. So the rest of the edge sees the client's API. Only the cost is read from the provider's own
- * bytes. In a chat, signed reasoning travels in the field `thinking_blocks`.
+ * A request is translated last, and its answer first (answers.h). So the rest of the edge sees the
+ * client's API. The edge keeps no state: the client carries what the next turn needs (carried.h).
  *
- * What the provider would refuse for its form alone is mended; docs/reference/api.md lists it. What the edge
- * does not know is dropped and named (losses.h). Any other request that would change its meaning is
- * refused, and the error names the member. Pure.
+ * What the provider would refuse for its form alone is fixed. What the edge does not know is dropped
+ * and named (losses.h). Any other request that would change its meaning is refused, and the error
+ * names the field. docs/providers/translation.md lists all three. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_TRANSLATE_H
 #define HOLDFAST_EDGE_TRANSLATE_TRANSLATE_H

@@ -264,7 +264,9 @@ static void request_onward(const struct edge_dialect *dialect, const struct edge
     struct edge_error error = {0};
     struct base_buf out = {0}, tools = {0};
     struct edge_losses losses = {0};
-    const struct edge_translation t = {&asked, upstream, chat_route(), OUTPUT, &tools, &losses, 0};
+    const struct edge_provider provider = {.kind = edge_kind_named("openai")};
+    const struct edge_route route = {.provider = &provider};
+    const struct edge_translation t = {&asked, upstream, &route, OUTPUT, &tools, &losses, 1};
     if (!edge_call_read(&asked, p, n, &error) || !edge_translate_request(&t, &out, &error)) {
         FUZZ_HOLDS(error.status == 400);
     } else if (edge_call_read(&sent, base_buf_at(&out), base_buf_len(&out), &error)) {
