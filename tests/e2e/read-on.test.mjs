@@ -108,3 +108,18 @@ test('F95_linger_cost_still_reads_a_cheap_rest_for_its_report', async (t) => {
     const { charge, bill } = await interrupt(t, shapes.claude_code, { tokens: 1800, leavesS: 3, bound: 2000 });
     assert.equal(charge.toFixed(6), bill.toFixed(6));
 });
+
+test('F95_a_client_that_leaves_pays_for_the_thinking_before_late_headers', async (t) => {
+    await interrupt(t, shapes.claude_code, { tokens: 100_000, headS: 30 });
+    await interrupt(t, shapes.claude_code, { tokens: 100_000, headS: 30, leavesS: 31 });
+});
+
+test('F95_a_client_that_leaves_pays_for_the_thinking_behind_a_summary', async (t) => {
+    const delta = { type: 'content_block_delta', index: 0, delta: { type: 'thinking_delta', thinking: ' then the next one' } };
+    await interrupt(t, shapes.claude_code, { tokens: 100_000, leavesS: 30, each: () => `event: ${delta.type}\ndata: ${JSON.stringify(delta)}\n\n` });
+});
+
+test('F95_reading_on_also_ends_if_the_headers_never_come', async (t) => {
+    const { charge, atMiss } = await interrupt(t, shapes.codex, { tokens: 100_000, headS: Infinity });
+    assert.ok(charge < 2.2 * atMiss);
+});
