@@ -190,7 +190,8 @@ static void keep(struct edge_billed_call *c, const struct edge_prefix *p, bool l
 static void add_edits(struct edge_prefix *p, const struct edge_amends *amends,
                       const struct edge_cloud_terms *terms)
 {
-    const unsigned changes[] = {amends->no_hints, amends->blank_reasoning, amends->as_response};
+    const unsigned changes[] = {amends->no_hints, amends->blank_reasoning, amends->as_response,
+                                amends->as_chat, amends->unenforced};
     edge_prefix_add_setting(p, changes, sizeof changes);
     edge_prefix_add_setting(p, terms->betas, strlen(terms->betas));
     for (unsigned i = 0; i < terms->n_removed; i++)

@@ -141,6 +141,8 @@ struct edge_amends {
     struct edge_repairs repairs;
     unsigned no_hints; /* that a translation leaves out: a bit for each enum edge_hint */
     bool as_response;  /* The model has refused a chat, and has asked for the Responses API. */
+    bool as_chat;      /* The provider lacks the client's API: edge/exchange/missing_api.h. */
+    bool unenforced;   /* The translation loses what edge/translate/enforcement.h describes. */
     /* Of this call alone. */
     bool switched;       /* bound_member was changed */
     bool no_customer;    /* metadata.customer_id is removed, although the answer is stored */
@@ -364,6 +366,8 @@ static inline const struct edge_dialect *edge_call_upstream(const struct edge_ca
 {
     if (call->amends.as_response)
         return &edge_dialect_responses;
+    if (call->amends.as_chat)
+        return &edge_dialect_chat;
     return edge_dialect_upstream(call->dialect, route);
 }
 /* Whether a call is translated twice: to a chat, and from there to the API `upstream`. */

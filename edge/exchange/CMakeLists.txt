@@ -5,4 +5,4 @@ target_sources(holdfast_edge PRIVATE advice.c answer.c aside.c bound_refusal.c c
     late_answer.c learn.c lease.c limits.c linger.c lowered.c moderate.c note.c notice.c others.c pace.c
     permit.c plan.c price.c priority.c provider_budget.c provisional.c question.c relay.c repair.c
     repair_memory.c repaired_body.c report.c reserve.c retry.c review.c room.c settle.c stored.c
-    outage.c strict_limit.c topup.c translate.c usage_cost.c wait.c withhold.c)
+    missing_api.c outage.c strict_limit.c topup.c translate.c usage_cost.c wait.c withhold.c)

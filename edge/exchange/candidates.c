@@ -205,7 +205,7 @@ static void add_model(const struct edge_try *t, const struct edge_route *route,
                       const struct edge_call *call, const struct edge_bound *bound,
                       struct edge_reserve_terms *terms)
 {
-    if (edge_others_are_listed(t) && edge_dialect_upstream(call->dialect, route) != call->dialect)
+    if (edge_others_are_listed(t) && edge_call_upstream(call, route) != call->dialect)
         terms->alone |= (uint8_t)(1u << terms->n_models); /* A translation leaves them out. */
     terms->models[terms->n_models++] =
         (struct edge_reserve_model){call->model, bound, route->provider};

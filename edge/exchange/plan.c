@@ -5,11 +5,12 @@
  *   1. of an alias: the model has room for the call
  *   2. the target's breaker neither pauses nor rests it, it lacks no token, and its provider's budget
  *      has not just refused the call
- *   3. the call need not become a response there, nor be translated twice
- *   4. the target loses nothing of the call in a translation
- *   5. of an alias: the cheaper model, or the earlier one
- *   6. the lower priority
- *   7. the higher lot for the conversation
+ *   3. the target has not been found to lack the call's API (missing_api.h)
+ *   4. the call need not become a response there, nor be translated twice
+ *   5. the target loses nothing of the call in a translation
+ *   6. of an alias: the cheaper model, or the earlier one
+ *   7. the lower priority
+ *   8. the higher lot for the conversation
  *
  * A loss shows when the call is first translated. The target is then chosen once more.
  */
@@ -79,12 +80,15 @@ static bool pauses(const struct edge_exchange *x, const struct edge_route *route
            edge_provider_lacks_token(route->provider, NULL);
 }
 
-enum loss { LOSES_NOTHING, LOSES_SOME, LOSES_ALL, LAST_RESORT };
+enum loss { LOSES_NOTHING, LOSES_SOME, LOSES_ALL, LAST_RESORT, LACKS_API };
 
 /* Targets that need the same translation lose the same. A strict one refuses. */
-static enum loss loss_at(const struct edge_exchange *x, const struct edge_route *route)
+static enum loss loss_at(const struct edge_exchange *x, const struct edge_route *route,
+                         const char *model)
 {
     const struct edge_dialect *dialect = x->request.call.dialect;
+    if (exchange_api_is_missing(x, route, model))
+        return LACKS_API;
     if (edge_dialect_is_last_resort(dialect, route))
         return LAST_RESORT;
     if (!x->plan.lossy || edge_dialect_upstream(dialect, route) == dialect)
@@ -92,13 +96,14 @@ static enum loss loss_at(const struct edge_exchange *x, const struct edge_route 
     return route->provider->translate_strict ? LOSES_ALL : LOSES_SOME;
 }
 
-static bool is_better_target(const struct edge_exchange *x, const struct edge_route *a,
-                             const struct edge_route *b)
+static bool is_better_target(const struct edge_exchange *x, const char *model,
+                             const struct edge_route *a, const struct edge_route *b)
 {
     if (pauses(x, a) != pauses(x, b))
         return pauses(x, b);
-    if (loss_at(x, a) != loss_at(x, b))
-        return loss_at(x, a) < loss_at(x, b);
+    const enum loss at_a = loss_at(x, a, model), at_b = loss_at(x, b, model);
+    if (at_a != at_b)
+        return at_a < at_b;
     if (a->priority != b->priority)
         return a->priority < b->priority;
     return edge_route_lot(a, x->request.conversation) > edge_route_lot(b, x->request.conversation);
@@ -131,7 +136,7 @@ static const struct edge_route *best_target(const struct edge_exchange *x, const
     for (; route != NULL; route = route->next)
         if (route != but && suits(x, route, model) &&
             (anywhere || stands_in(x, route->provider, instead_of)) &&
-            (best == NULL || is_better_target(x, route, best)))
+            (best == NULL || is_better_target(x, model, route, best)))
             best = route;
     return best;
 }
@@ -175,8 +180,9 @@ static bool is_better_model(const struct edge_exchange *x, const struct choice *
         return b->too_small;
     if (pauses(x, a->route) != pauses(x, b->route))
         return pauses(x, b->route);
-    if (loss_at(x, a->route) != loss_at(x, b->route))
-        return loss_at(x, a->route) < loss_at(x, b->route);
+    const enum loss at_a = loss_at(x, a->route, a->model), at_b = loss_at(x, b->route, b->model);
+    if (at_a != at_b)
+        return at_a < at_b;
     return a->price < b->price;
 }
 
@@ -241,10 +247,11 @@ bool exchange_seek_paused_target(struct edge_exchange *x)
 
 bool exchange_has_lossless_target(const struct edge_exchange *x)
 {
-    if (!edge_losses_any(&x->losses) || loss_at(x, x->request.route) == LOSES_NOTHING)
+    const struct edge_request *r = &x->request;
+    if (!edge_losses_any(&x->losses) || loss_at(x, r->route, r->call.model) == LOSES_NOTHING)
         return false;
-    const struct edge_route *best = choose(x, false).route;
-    return best != NULL && loss_at(x, best) == LOSES_NOTHING;
+    const struct choice best = choose(x, false);
+    return best.route != NULL && loss_at(x, best.route, best.model) == LOSES_NOTHING;
 }
 
 void exchange_skip_target(struct edge_exchange *x)

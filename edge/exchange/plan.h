@@ -4,6 +4,7 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_PLAN_H
 #define HOLDFAST_EDGE_EXCHANGE_PLAN_H
 
+#include "edge/exchange/missing_api.h"
 #include "edge/exchange/notice.h"
 #include "edge/exchange/outage.h"
 #include "edge/exchange/repair.h"
@@ -43,8 +44,9 @@ struct exchange_plan {
     struct edge_amends amends;
     unsigned n_repaired; /* Of n_amended, the tries that followed a repair or a refused beta. */
     struct exchange_lessons lessons;
+    struct exchange_missing_apis missing_apis;
     uint64_t repeat_at_ms; /* When the edge repeats a late error, once; 0: there was none. */
-    unsigned n_limited;    /* Unbilled tries that met a limit of capacity or a full window. */
+    unsigned n_limited;    /* Unbilled tries that met a limit, a full window or a missing API. */
     struct {
         char model[PROTO_NAME_MAX + 1]; /* It has refused the input as too long; "": none has. */
         uint32_t window;                /* Its context window; 0: unknown. */

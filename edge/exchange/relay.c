@@ -323,21 +323,15 @@ static bool explain_caps(struct edge_exchange *x)
 /* A server that lacks an API does not say so, and clients take its 404 for a missing model. */
 static bool explain_missing_api(struct edge_exchange *x)
 {
-    static const char *const things[] = {"model",    "Model",    "item", "Item",
-                                         "previous", "Previous", "file", NULL};
     const struct edge_provider *provider = x->request.route->provider;
-    /* Every server has chats, and one with an API may still lack the paths below it. */
-    const bool may_be_missing =
-        x->upstream->translatable && strchr(x->upstream->upstream_path + 1, '/') == NULL;
-    if (x->reply.status != 404 || provider->dialects != 0 || !may_be_missing ||
-        edge_text_mentions(exchange_error_text(x), things))
+    if (!exchange_error_shows_missing_api(x))
         return false;
     edge_error_set(&x->error, 404, "invalid_request_error", "dialect_not_served",
                    "The provider has answered 404 for %s, so it may lack this API. For the "
                    "operator: name all its APIs in the setting `dialects`, and the edge translates "
                    "such calls. If it has nothing but chats: holdfastctl provider set %s --set "
                    "dialects=chat --set translate=true",
-                   x->upstream->path, base_shell_word(provider->name).text);
+                   exchange_first_api(x)->path, base_shell_word(provider->name).text);
     return true;
 }
 

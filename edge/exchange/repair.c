@@ -3,9 +3,11 @@
  */
 #include "edge/exchange/repair.h"
 
+#include "edge/dialect/find.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/repair_memory.h"
 #include "edge/exchange/translate.h"
+#include "edge/translate/enforcement.h"
 #include "edge/translate/hints.h"
 #include "edge/translate/history.h"
 #include "edge/translate/seals.h"
@@ -23,6 +25,7 @@ enum topic {
     HINTS,         /* edge_repairs.hints, for these values of the call's hints */
     CHAT_HINTS,    /* edge_amends.no_hints, likewise */
     AS_RESPONSE,   /* edge_amends.as_response, likewise */
+    UNENFORCED,    /* edge_amends.unenforced, for these schemas; ALWAYS: there are such entries. */
 };
 
 enum { ALWAYS = 0 }; /* The subject of an entry that counts for all calls. */
@@ -51,7 +54,7 @@ static void remember(const struct edge_exchange *x, enum topic topic, uint64_t s
     edge_repair_memory_add(tag_of(x, topic, subject), 1, uv_now(x->ctx->loop));
 }
 
-/* Each refused try adds one lesson at most. */
+/* Each refused try adds one lesson at most, and a refused schema two. */
 static void add_lesson(struct edge_exchange *x, enum topic topic, uint64_t subject, unsigned bits)
 {
     struct exchange_lessons *lessons = &x->plan.lessons;
@@ -72,6 +75,15 @@ static bool open_call(struct edge_exchange *x)
 {
     struct edge_error error;
     return edge_call_reopen(&x->request.call, &error);
+}
+
+/* While amends are recalled, the call still has those of an earlier try. */
+static bool is_translated(const struct edge_exchange *x, const struct edge_amends *amends)
+{
+    const struct edge_dialect *api = x->request.call.dialect;
+    if (amends->as_response)
+        return api != &edge_dialect_responses;
+    return amends->as_chat || edge_dialect_upstream(api, x->request.route) != api;
 }
 
 /* ---- reasoning ---- */
@@ -171,8 +183,9 @@ const char *exchange_repair_reasoning(struct edge_exchange *x, const char *words
     /* Of these errors, only that about another account's items also concerns their seals. */
     if (asked != 0 && asked != EDGE_HISTORY_NO_ITEM_IDS)
         return change;
-    /* Claude says this of its own thinking, if the client has edited the turns before it. */
-    if (strstr(words, "different conversation") != NULL && !may_have_moved(x))
+    /* Claude says this of its own thinking, if the client has edited it or the turns before it. */
+    static const char *const edited[] = {"different conversation", "cannot be modified", NULL};
+    if (edge_text_mentions(words, edited) && !may_have_moved(x))
         return NULL;
     /* A call that becomes a chat has left its seals behind. */
     if (!exchange_becomes_chat(x) && edge_seals_are_refused(words) && open_call(x) &&
@@ -181,24 +194,45 @@ const char *exchange_repair_reasoning(struct edge_exchange *x, const char *words
     return change;
 }
 
+/* ---- schemas ---- */
+
+static bool may_drop_enforcement(const struct edge_exchange *x, const struct edge_amends *amends)
+{
+    return is_translated(x, amends) && !x->request.route->provider->translate_strict;
+}
+
+/* The lesson counts only for the same schemas, so the key's other calls keep their enforcement. */
+const char *exchange_repair_schemas(struct edge_exchange *x, const char *words,
+                                    struct edge_amends *amends)
+{
+    const struct edge_call *call = &x->request.call;
+    if (amends->unenforced || !may_drop_enforcement(x, amends) ||
+        !edge_enforcement_is_refused(words) || !open_call(x) || !edge_enforcement_exists(call))
+        return NULL;
+    amends->unenforced = true;
+    add_lesson(x, UNENFORCED, ALWAYS, 1);
+    add_lesson(x, UNENFORCED, edge_enforcement_subject(call), 1);
+    return "without the enforcement of its schemas";
+}
+
 /* ---- hints ---- */
 
 /* If the call goes unchanged to the target that the client expects, a refusal is the client's. */
-static bool may_drop_hints(const struct edge_exchange *x)
+static bool may_drop_hints(const struct edge_exchange *x, const struct edge_amends *amends)
 {
     const struct edge_request *r = &x->request;
     const char *first_model = edge_request_model(r, 0);
     if (r->route->provider->translate_strict || r->call.form != NULL)
         return false;
-    return x->plan.failed || edge_call_upstream(&r->call, r->route) != r->call.dialect ||
+    return x->plan.failed || is_translated(x, amends) ||
            strcmp(r->call.model, first_model) != 0 ||
            r->route != edge_targets_route(x->view->targets, first_model);
 }
 
 /* LiteLLM's clients mean `metadata` for the gateway, so even their usual target may refuse it. */
-static unsigned droppable_hints(const struct edge_exchange *x)
+static unsigned droppable_hints(const struct edge_exchange *x, const struct edge_amends *amends)
 {
-    if (may_drop_hints(x))
+    if (may_drop_hints(x, amends))
         return ~0U;
     return x->ctx->config->foreign_keys ? EDGE_HINTS_METADATA : 0;
 }
@@ -216,7 +250,7 @@ static void add_hint_lesson(struct edge_exchange *x, enum topic topic, const cha
 const char *exchange_repair_hint(struct edge_exchange *x, const char *words,
                                  struct edge_amends *amends)
 {
-    const unsigned named = edge_hints_named(words) & ~amends->repairs.hints & droppable_hints(x);
+    const unsigned named = edge_hints_named(words) & ~amends->repairs.hints & droppable_hints(x, amends);
     if (named == 0 || !open_call(x))
         return NULL;
     const unsigned present = named & edge_hints_of(&x->request.call);
@@ -261,6 +295,8 @@ const char *exchange_repair_api(struct edge_exchange *x, const char *words,
 
 bool exchange_knows_repairs(const struct edge_exchange *x)
 {
+    if (exchange_api_is_missing(x, x->request.route, x->request.call.model))
+        return true;
     return !edge_repair_memory_is_empty(uv_now(x->ctx->loop)) && recall(x, ANY_REPAIR, ALWAYS) != 0;
 }
 
@@ -271,11 +307,14 @@ void exchange_recall_repairs(const struct edge_exchange *x, struct edge_amends *
     if (call->dialect->by_id || !exchange_knows_repairs(x))
         return;
     const uint64_t values = edge_hints_values(call);
+    amends->as_chat = exchange_api_is_missing(x, x->request.route, call->model);
     edge_seals_find(call, recall_seal, &(struct search){.x = x, .repairs = repairs});
     repairs->history = recall(x, HISTORY, ALWAYS);
     amends->no_hints = recall(x, CHAT_HINTS, ALWAYS) | recall(x, CHAT_HINTS, values);
     amends->as_response = recall(x, AS_RESPONSE, values) != 0;
     repairs->hints = (recall(x, HINTS, ALWAYS) | recall(x, HINTS, values)) & edge_hints_of(call);
     if (!amends->as_response)
-        repairs->hints &= droppable_hints(x);
+        repairs->hints &= droppable_hints(x, amends);
+    amends->unenforced = may_drop_enforcement(x, amends) && recall(x, UNENFORCED, ALWAYS) != 0 &&
+                         recall(x, UNENFORCED, edge_enforcement_subject(call)) != 0;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A repair changes what the client has sent, because a target refuses it: another target's
- * reasoning (edge/translate/seals.h, history.h), or a hint (hints.h).
+ * reasoning (edge/translate/seals.h, history.h), a schema (enforcement.h), or a hint (hints.h).
  *
  * A client can provoke each of these refusals. So a repair is remembered only for that client's key
  * at that target, and never enters the habits that all orgs share. A try's repairs are fixed in
@@ -24,7 +24,7 @@ struct exchange_lessons {
     struct exchange_lesson {
         uint64_t tag;
         unsigned bits;
-    } e[EXCHANGE_REPAIRS_MAX + EDGE_AMENDS_MAX];
+    } e[EXCHANGE_REPAIRS_MAX + EDGE_AMENDS_MAX + 1];
 };
 
 /* repair.c */
@@ -32,6 +32,8 @@ struct exchange_lessons {
  * further repair can help. They may open the call. */
 const char *exchange_repair_reasoning(struct edge_exchange *x, const char *words,
                                       struct edge_amends *amends);
+const char *exchange_repair_schemas(struct edge_exchange *x, const char *words,
+                                    struct edge_amends *amends);
 const char *exchange_repair_hint(struct edge_exchange *x, const char *words,
                                  struct edge_amends *amends);
 const char *exchange_repair_api(struct edge_exchange *x, const char *words,

@@ -4,7 +4,7 @@
  * retry_unknown, and the late error of a proxy (edge_may_be_given_up).
  *
  * A target that refuses what the edge has added to the request, or a beta, gets the call again, amended.
- * So does one that refuses another target's reasoning, or a hint (repair.h).
+ * So does one that refuses another target's reasoning, a schema or a hint (repair.h).
  * If no repair helps at a fallback, the next target gets the call. If none is left, the client gets
  * the first target's error (outage.h).
  *
@@ -282,7 +282,9 @@ static const char *find_change(struct edge_exchange *x, const struct refusal *r,
     if (may_repair && r->status == 400 &&
         edge_betas_learn(&x->betas, exchange_error_text(x), &amends->refused))
         change = "without a beta or its field";
-    else if (may_repair)
+    else if (may_repair && (r->status == 400 || r->status == 422))
+        change = exchange_repair_schemas(x, r->words, amends); /* Its error may quote any name. */
+    if (change == NULL && may_repair)
         change = exchange_repair_reasoning(x, r->words, amends);
     if (change == NULL && may_repair)
         change = exchange_repair_api(x, r->words, amends);
@@ -337,6 +339,23 @@ static void explain_compaction(struct edge_exchange *x)
     x->finish = FINISH_ERROR;
 }
 
+/* The target lacks the call's API. It is not passed over, because it can still get a chat. */
+static void plan_translation(struct edge_exchange *x)
+{
+    struct exchange_plan *plan = &x->plan;
+    base_log_seldom(BASE_LOG_INFO, "request_amended", x->request.route->provider->name,
+                    BASE_S("model", x->request.call.model), BASE_I("status", x->reply.status),
+                    BASE_S("next_try", "as a chat, if no other target serves it"), NULL);
+    plan->again = true;
+    if (exchange_has_other_target(x)) {
+        edge_remedy_leave_target(&x->constraints);
+        plan->n_limited++;
+    } else {
+        plan->n_amended++;
+        plan->n_repaired++;
+    }
+}
+
 /* Corrects the verdict by the words of the provider's error. Returns whether the call is amended. */
 static bool weigh_refusal(struct edge_exchange *x, bool charged, enum verdict *verdict)
 {
@@ -354,6 +373,10 @@ static bool weigh_refusal(struct edge_exchange *x, bool charged, enum verdict *v
     const enum edge_cause cause = edge_cause_of(r.status, r.words);
     const bool sealed = (r.status == 400 || r.status == 404) && edge_seals_are_refused(r.words);
     const bool elsewhere = cause == EDGE_CAUSE_CAPACITY || cause == EDGE_CAUSE_RETIRED;
+    if (!sealed && exchange_note_missing_api(x)) {
+        plan_translation(x);
+        return true;
+    }
     if (sealed)
         *verdict = VERDICT_NONE;
     else if (*verdict == VERDICT_NONE && elsewhere && exchange_has_other_target(x))

@@ -101,7 +101,7 @@ static size_t to_prepare(const struct edge_exchange *x)
     if (edge_dialect_is_last_resort(r->call.dialect, r->route))
         copies += DRAFT_COPIES;
     if (edge_repairs_any(&x->plan.amends.repairs) || x->plan.amends.as_response ||
-        exchange_knows_repairs(x) || r->has_litellm_fields)
+        x->plan.amends.unenforced || exchange_knows_repairs(x) || r->has_litellm_fields)
         copies += DRAFT_COPIES;
     return kept(x) + parsed + (size_t)copies * parsed;
 }

@@ -9,6 +9,7 @@
 #include "edge/exchange/exchange_state.h"
 #include "edge/target/request.h"
 #include "edge/translate/embedding.h"
+#include "edge/translate/enforcement.h"
 #include "edge/translate/to_chat.h"
 #include "proto/base/clock.h"
 #include "proto/hash.h"
@@ -84,6 +85,9 @@ static bool write_translation(struct edge_exchange *x)
                                                  .losses = &x->losses,
                                                  .conversation = conversation_to_name(r)};
     const bool ok = edge_translate_request(&translation, &x->forwarded, &x->error);
+    if (ok && r->call.amends.unenforced &&
+        !edge_enforcement_remove(&r->call, x->upstream, &x->forwarded, &x->losses))
+        return edge_error_no_memory(&x->error);
     const bool differs = edge_losses_any(&x->losses) || r->call.parts.windows > 0 ||
                          edge_dialect_is_composed(r->call.dialect, x->upstream) ||
                          x->upstream->schema == EDGE_SCHEMA_RESPONSES;

@@ -99,6 +99,19 @@ static void set_cap_hosts(struct provider_job *j, struct section *s, const char 
                           s->name, s->name);
 }
 
+/* A relay at an unknown host may speak any API, and the edge finds out which ones it lacks. It does
+ * not find out a lack of chats, which only a path with /anthropic/ shows. */
+static void set_dialects(struct section *s, const struct edge_provider_kind *kind, const char *url)
+{
+    const struct provider_preset *preset = provider_preset_named(kind->name);
+    if (preset == NULL || section_get(s, "dialects") != NULL)
+        return;
+    if (edge_apis_are_default(kind, url))
+        section_set(s, "dialects", preset->new_dialects);
+    else if (strstr(url, "/anthropic/") != NULL && preset->anthropic_apart)
+        section_set(s, "dialects", edge_apis_of_kind(kind, url));
+}
+
 static bool add_section(struct provider_job *j, const char *name,
                         const struct provider_preset *preset)
 {
@@ -120,8 +133,7 @@ static bool add_section(struct provider_job *j, const char *name,
     if (kind == NULL)
         return true;
     set_cap_hosts(j, s, kind->name);
-    if (!edge_apis_are_default(kind, url) && section_get(s, "dialects") == NULL)
-        section_set(s, "dialects", edge_apis_of_kind(kind, url));
+    set_dialects(s, kind, url);
     if (kind->counters != 0 && section_get(s, "count_input") == NULL)
         section_set(s, "count_input", "all");
     return true;

@@ -194,6 +194,7 @@ bool edge_seals_are_refused(const char *words)
         {"signature", "thinking"},          {"invalid `data`", "redacted_thinking"},
         {"thought signature", ""},          {"thought_signature", "invalid value"},
         {"encrypted", "recognized prefix"}, {"created under a different", "resource"},
+        {"thinking", "cannot be modified"},
     };
     for (size_t i = 0; i < sizeof refusals / sizeof *refusals; i++)
         if (strcasestr(words, refusals[i][0]) != NULL && strcasestr(words, refusals[i][1]) != NULL)

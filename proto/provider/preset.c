@@ -44,8 +44,10 @@ const struct provider_preset provider_presets[PRESETS + 1] = {
                         .usual_models =
                             "mistral-medium-latest mistral-large-latest codestral-latest",
                         .price_prefix = "mistral", .key_variable = "MISTRAL_API_KEY"},
+    /* xAI has deprecated its messages. */
     [PRESET_xai] = {"xai", "xAI", "https://api.x.ai/v1",
-                    .dialects = "chat messages responses" UNTRANSLATED, .models = "grok-*",
+                    .dialects = "chat messages responses" UNTRANSLATED,
+                    .new_dialects = "chat responses" UNTRANSLATED, .models = "grok-*",
                     .example_model = "grok-4.7", .price_prefix = "xai",
                     .key_variable = "XAI_API_KEY", .trusts_cost = true},
     [PRESET_dashscope] = {"dashscope", "DashScope",

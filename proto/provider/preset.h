@@ -35,6 +35,8 @@ struct provider_preset {
     /* The default of the setting `dialects`. NULL: they depend on the server and its version. */
     const char *dialects;
     const char *dialects_urls; /* They hold for the URLs that match these patterns. NULL: all. */
+    /* A new provider at its own host gets these `dialects`. NULL: it keeps the default. */
+    const char *new_dialects;
     /* The routes that it gets. NULL: its models' names have no own prefix. */
     const char *models;
     const char *example_model; /* a current, cheap model for a first call, or NULL */

@@ -92,8 +92,8 @@ async function call(api, model) {
 }
 
 /** Adds a provider for the time of one test. */
-async function withProvider(t, preset, key) {
-    const added = await m.ctl(...adding(preset, key));
+async function withProvider(t, preset, key, ...more) {
+    const added = await m.ctl(...adding(preset, key), ...more);
     t.after(() => m.ctl('provider', 'remove', `my-${preset}`));
     return added;
 }
@@ -103,7 +103,7 @@ test('F89_the_table_of_this_test_has_every_preset', async () => {
     assert.deepEqual(/one of (.*?)\. For/s.exec(stderr)[1].split(/,\s+/), Object.keys(PROVIDERS));
 });
 
-for (const [preset, { apis, model, row, unpriced = false }] of Object.entries(PROVIDERS).filter(([name]) => name !== 'other')) {
+for (const [preset, { apis, model, row, unpriced = false }] of Object.entries(PROVIDERS)) {
     test(`F89_${preset}_serves_each_api_after_provider_add`, async (t) => {
         const { usual_unpriced, warnings } = await withProvider(t, preset);
         assert.deepEqual([usual_unpriced.includes(model), /price update/.test(warnings)], [unpriced, unpriced]);
@@ -123,6 +123,7 @@ for (const [preset, { apis, model, row, unpriced = false }] of Object.entries(PR
 
 test('F89_the_404_of_an_unknown_server_names_the_setting_that_helps', async (t) => {
     await withProvider(t, 'other');
+    await m.ctl('provider', 'set', 'my-other', '--set', 'translate=false');
     const { status, json } = await call('messages', 'own');
     assert.equal(status, 404);
     await m.ctl(...json.error.message.split('holdfastctl ')[1].split(' '));
@@ -158,8 +159,17 @@ test('F89_a_relay_that_is_configured_only_by_its_kind_gets_each_api_as_it_is', a
     }
 });
 
+test('F89_provider_add_names_the_apis_of_a_relay_only_if_its_path_shows_them', async () => {
+    const writesDialects = async (preset, url) => {
+        const { settings_changed: settings } = await m.ctl('provider', 'add', preset, '--base-url', url, '--key-file', join(m.home, 'right.key'), '--dry-run');
+        return settings.some(({ key }) => key === 'dialects');
+    };
+    assert.equal(await writesDialects('mistral', urlOf('xai')), false);
+    assert.equal(await writesDialects('deepseek', `${FRONT}/deepseek/anthropic/v1`), true);
+});
+
 test('F89_a_prompt_for_claude_is_not_translated_for_the_provider_of_all_other_models', async (t) => {
-    await withProvider(t, 'groq');
+    await withProvider(t, 'groq', 'right.key', '--set', 'dialects=chat responses');
     assert.match((await call('messages', 'claude-haiku-4-5')).json.error.message, /is not served at/);
 });
 

@@ -292,7 +292,7 @@ test('F83_a_response_never_loses_store_false', async () => {
 test('F83_a_refusal_without_a_repair_gives_the_error_of_the_first_target', async () => {
     const down = acts.status(503, { 'retry-after': '0' });
     for (const [api, stream, act] of [
-        ['chat', false, refuse('No.')], ['messages', true, refuse('No.', { status: 422 })], ['responses', false, refuse('No.', { status: 404 })],
+        ['chat', false, refuse('No.')], ['messages', true, refuse('No.', { status: 422 })], ['responses', false, refuse('No such model.', { status: 404 })],
         ['chat', true, acts.error('invalid_request_error')], ['chat', false, refuse('Pay.', { status: 402 })],
     ]) {
         const { story: path, said, headers } = await call(api, { model: unused.pop(), stream }, firstDoes(down, () => act));

@@ -18,7 +18,7 @@ const EVENTS = {
 export const acts = {
     answer: () => ({ forward }) => forward(Infinity),
     status: (status, headers) => ({ res, name }) => res.writeHead(status, { 'content-type': 'application/json', ...headers })
-        .end(JSON.stringify({ type: 'error', error: { type: 'api_error', message: `${name} says ${status}` } })),
+        .end(JSON.stringify({ type: 'error', error: { type: 'api_error', message: `${name} says ${status}${status === 404 ? ' of the model' : ''}` } })),
     /** Status 200, and an error before any text. */
     error: (code = 'overloaded_error') => (call) => (call.body.stream
         ? call.res.writeHead(200, { 'content-type': 'text/event-stream' }).end(EVENTS[call.api](code).map(event).join(''))

@@ -106,6 +106,8 @@ static void add_preset(struct sections *all, const struct providers *p)
     if (strcmp(name, "other") == 0)
         kind = NULL; /* The edge may know its host. */
     struct section *s = add_provider(all, name, kind, &p->of_preset, true);
+    if (p->preset->new_dialects && strcmp(p->of_preset.url, p->preset->base_url) == 0)
+        section_set(s, "dialects", p->preset->new_dialects);
     if (p->preset->caps_hosts)
         section_set(s, "cap_hosts", "true");
     if (p->preset->trusts_cost)
