@@ -8,6 +8,8 @@
 #include "proto/printed.h"
 #include "proto/provider/preset.h"
 
+#include <strings.h>
+
 static bool set_fields(struct provider_job *j, struct section *s)
 {
     static const char *const fields[] = {"base_url", "api_key"};
@@ -99,16 +101,32 @@ static void set_cap_hosts(struct provider_job *j, struct section *s, const char 
                           s->name, s->name);
 }
 
-/* A relay at an unknown host may speak any API, and the edge finds out which ones it lacks. It does
- * not find out a lack of chats, which only a path with /anthropic/ shows. */
-static void set_dialects(struct section *s, const struct edge_provider_kind *kind, const char *url)
+/* With `translate = true`, the edge must know a relay's APIs. It takes those of the relay's kind. */
+static void complete_translate(struct section *s)
+{
+    const char *translate = section_get(s, "translate"), *url = section_get(s, "base_url");
+    if (translate == NULL || strcasecmp(translate, "true") != 0 || url == NULL)
+        return;
+    const struct edge_provider_kind *kind = kind_of(s, url);
+    if (kind != NULL && !edge_apis_are_default(kind, url) && section_get(s, "dialects") == NULL)
+        section_set(s, "dialects", edge_apis_of_kind(kind, url));
+}
+
+/* The operator upgrades all edges before raising the feature level to that of their version. */
+enum { LEVEL_OF_0_20_0 = PROTO_LEVEL_MOVES };
+
+/* A relay at an unknown host may speak any API, and an edge from 0.20.0 finds out which ones it
+ * lacks. No edge finds out a lack of chats, which a path with /anthropic/ shows. */
+static void set_dialects(struct provider_job *j, struct section *s,
+                         const struct edge_provider_kind *kind, const char *url)
 {
     const struct provider_preset *preset = provider_preset_named(kind->name);
     if (preset == NULL || section_get(s, "dialects") != NULL)
         return;
+    const bool lacks_chats = preset->anthropic_apart && strstr(url, "/anthropic/") != NULL;
     if (edge_apis_are_default(kind, url))
         section_set(s, "dialects", preset->new_dialects);
-    else if (strstr(url, "/anthropic/") != NULL && preset->anthropic_apart)
+    else if (lacks_chats || ledger_client_level(j->ctx->ledger) < LEVEL_OF_0_20_0)
         section_set(s, "dialects", edge_apis_of_kind(kind, url));
 }
 
@@ -133,7 +151,8 @@ static bool add_section(struct provider_job *j, const char *name,
     if (kind == NULL)
         return true;
     set_cap_hosts(j, s, kind->name);
-    set_dialects(s, kind, url);
+    set_dialects(j, s, kind, url);
+    complete_translate(s);
     if (kind->counters != 0 && section_get(s, "count_input") == NULL)
         section_set(s, "count_input", "all");
     return true;
@@ -194,6 +213,7 @@ void provider_set(struct provider_job *j)
     if (!set_fields(j, s) || (models != NULL && !provider_targets_drop(j, name, models)))
         return;
     provider_secrets_keep(s, before);
+    complete_translate(s);
     append_models(j, name);
     name_changed_keys(&changed, s, before);
     if (models != NULL)

@@ -159,13 +159,17 @@ test('F89_a_relay_that_is_configured_only_by_its_kind_gets_each_api_as_it_is', a
     }
 });
 
-test('F89_provider_add_names_the_apis_of_a_relay_only_if_its_path_shows_them', async () => {
-    const writesDialects = async (preset, url) => {
-        const { settings_changed: settings } = await m.ctl('provider', 'add', preset, '--base-url', url, '--key-file', join(m.home, 'right.key'), '--dry-run');
+test('F89_provider_add_names_the_apis_of_a_relay_only_if_its_path_shows_them_or_translate_needs_them', async (t) => {
+    const writesDialects = async (preset, url, ...more) => {
+        const { settings_changed: settings } = await m.ctl('provider', 'add', preset, '--base-url', url, '--key-file', join(m.home, 'right.key'), '--dry-run', ...more);
         return settings.some(({ key }) => key === 'dialects');
     };
     assert.equal(await writesDialects('mistral', urlOf('xai')), false);
     assert.equal(await writesDialects('deepseek', `${FRONT}/deepseek/anthropic/v1`), true);
+    assert.equal(await writesDialects('mistral', urlOf('xai'), '--set', 'translate=true'), true);
+    await withProvider(t, 'mistral');
+    const { settings_changed: settings } = await m.ctl('provider', 'set', 'my-mistral', '--set', 'translate=true');
+    assert.deepEqual(settings.map(({ key }) => key).sort(), ['dialects', 'translate']);
 });
 
 test('F89_a_prompt_for_claude_is_not_translated_for_the_provider_of_all_other_models', async (t) => {
