@@ -82,7 +82,7 @@ static bool is_translated(const struct edge_exchange *x, const struct edge_amend
 {
     const struct edge_dialect *api = x->request.call.dialect;
     if (amends->as_response)
-        return api != &edge_dialect_responses;
+        return api->schema != EDGE_SCHEMA_RESPONSES;
     return amends->as_chat || edge_dialect_upstream(api, x->request.route) != api;
 }
 
@@ -224,8 +224,7 @@ static bool may_drop_hints(const struct edge_exchange *x, const struct edge_amen
     const char *first_model = edge_request_model(r, 0);
     if (r->route->provider->translate_strict || r->call.form != NULL)
         return false;
-    return x->plan.failed || is_translated(x, amends) ||
-           strcmp(r->call.model, first_model) != 0 ||
+    return x->plan.failed || is_translated(x, amends) || strcmp(r->call.model, first_model) != 0 ||
            r->route != edge_targets_route(x->view->targets, first_model);
 }
 
@@ -250,7 +249,8 @@ static void add_hint_lesson(struct edge_exchange *x, enum topic topic, const cha
 const char *exchange_repair_hint(struct edge_exchange *x, const char *words,
                                  struct edge_amends *amends)
 {
-    const unsigned named = edge_hints_named(words) & ~amends->repairs.hints & droppable_hints(x, amends);
+    const unsigned named =
+        edge_hints_named(words) & ~amends->repairs.hints & droppable_hints(x, amends);
     if (named == 0 || !open_call(x))
         return NULL;
     const unsigned present = named & edge_hints_of(&x->request.call);

@@ -15,12 +15,12 @@ struct new_default {
     const char *without, *purpose;
 };
 
-static const struct new_default trust_cost = {
-    "trust_cost", "auto", "0.19.0", .without = "pay at least the catalogue's price",
-    .purpose = "charge the reported cost"};
-static const struct new_default cache_marks = {
-    "cache_marks", "add", "0.20.0", .without = "get no cache marks if they are chats",
-    .purpose = "add them"};
+static const struct new_default trust_cost = {"trust_cost", "auto", "0.19.0",
+                                              .without = "pay at least the catalogue's price",
+                                              .purpose = "charge the reported cost"};
+static const struct new_default cache_marks = {"cache_marks", "add", "0.20.0",
+                                               .without = "get no cache marks if they are chats",
+                                               .purpose = "add them"};
 
 static struct section *added_section(struct provider_job *j)
 {

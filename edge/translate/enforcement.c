@@ -18,7 +18,7 @@ static const char *const formats[] = {"/response_format/json_schema", "/text/for
 
 bool edge_enforcement_is_refused(const char *words)
 {
-    static const char *const of_schema[] = {"schema",  "grammar",     "regex", "' type, ", NULL};
+    static const char *const of_schema[] = {"schema", "grammar", "regex", "' type, ", NULL};
     if (strstr(words, "tool_choice") != NULL)
         return false;
     return edge_text_mentions(words, of_schema) ||
@@ -45,9 +45,20 @@ static bool remove_field(const struct walk *w, yyjson_mut_val *object, const cha
  * constant may be called `pattern`, too. */
 static void remove_patterns(const struct walk *w, yyjson_mut_val *schema)
 {
-    static const char *const with_schemas[] = {
-        "items", "prefixItems", "additionalItems", "contains", "anyOf", "allOf", "oneOf", "not",
-        "if", "then", "else", "propertyNames", "additionalProperties", NULL};
+    static const char *const with_schemas[] = {"items",
+                                               "prefixItems",
+                                               "additionalItems",
+                                               "contains",
+                                               "anyOf",
+                                               "allOf",
+                                               "oneOf",
+                                               "not",
+                                               "if",
+                                               "then",
+                                               "else",
+                                               "propertyNames",
+                                               "additionalProperties",
+                                               NULL};
     static const char *const with_named_schemas[] = {"properties", "$defs", "definitions",
                                                      "dependentSchemas", NULL};
     yyjson_mut_arr_iter list = yyjson_mut_arr_iter_with(schema);
