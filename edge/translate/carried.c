@@ -3,7 +3,10 @@
 
 #include "proto/each.h"
 
-enum { GAP_BYTES = sizeof CARRIED_GAP - 1 };
+enum {
+    GAP_BYTES = sizeof CARRIED_GAP - 1,
+    SPARE_TEXTS = 8, /* An order may cut so many more texts than its message has other blocks. */
+};
 
 /* ---- phases ---- */
 
@@ -138,10 +141,12 @@ static bool read_order(yyjson_val *block, struct proto_str *order)
 }
 
 /* Returns whether the letters cut all of the text, and only between its characters. A model's texts
- * are apart. So each further block costs the client bytes, which the hold counts. */
-static bool order_fits(struct proto_str order, struct proto_str text)
+ * are apart. So each further block costs the client bytes, which the hold counts. `most_texts` ties
+ * the number of blocks to that of the request's JSON values, by which its memory is claimed. */
+static bool order_fits(struct proto_str order, struct proto_str text, size_t most_texts)
 {
     uint64_t at = 0;
+    size_t texts = 0;
     bool needs_gap = false;
     while (order.n > 0) {
         const struct letter letter = take_letter(&order);
@@ -152,22 +157,25 @@ static bool order_fits(struct proto_str order, struct proto_str text)
         if (letter.bytes > 0)
             needs_gap = letter.is_text;
         at += letter.bytes;
+        texts += letter.is_text;
     }
-    return at == text.n && at > 0;
+    return at == text.n && at > 0 && texts <= most_texts;
 }
 
 void carried_turn_open(struct carried_turn *turn, yyjson_val *message)
 {
     yyjson_val *thoughts = yyjson_obj_get(message, "thinking_blocks");
+    yyjson_val *calls = yyjson_obj_get(message, "tool_calls");
+    const size_t most_texts = yyjson_arr_size(thoughts) + yyjson_arr_size(calls) + SPARE_TEXTS;
     *turn = (struct carried_turn){
         .thoughts = yyjson_arr_iter_with(thoughts),
-        .calls = yyjson_arr_iter_with(yyjson_obj_get(message, "tool_calls")),
+        .calls = yyjson_arr_iter_with(calls),
         .content = yyjson_obj_get(message, "content"),
     };
     turn->text = edge_json_str(turn->content);
     JSON_EACH_ITEM (block, thoughts)
         (void)read_order(block, &turn->order);
-    turn->cuts = order_fits(turn->order, turn->text);
+    turn->cuts = order_fits(turn->order, turn->text, most_texts);
     turn->content_given = turn->cuts;
 }
 
@@ -244,9 +252,10 @@ static bool is_plain(struct proto_str order)
     return phase == CARRIED_NO_PHASE || (phase == CARRIED_COMMENTARY) == has_call;
 }
 
+/* The stream builder of many LiteLLM releases drops a thinking block whose text is empty. */
 void carried_put_order(struct edge_writer *w, struct proto_str letters)
 {
     if (!is_plain(letters))
-        edge_write(w, ",{'type':'thinking','thinking':'','signature':'" CARRIED_ORDER "%r'}",
+        edge_write(w, ",{'type':'thinking','thinking':' ','signature':'" CARRIED_ORDER "%r'}",
                    letters);
 }

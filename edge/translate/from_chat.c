@@ -155,6 +155,8 @@ static void read_assistant(struct prompt *p, yyjson_val *message)
             prompt_text(p, edge_json_text(message, "refusal"));
         }
     }
+    if (turn.cuts) /* An order has no letter for a refusal. */
+        prompt_text(p, edge_json_text(message, "refusal"));
 }
 
 /* ---- messages ---- */

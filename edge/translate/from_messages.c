@@ -148,8 +148,9 @@ static void read_block(struct prompt *p, yyjson_val *block, bool nested)
         read_document(p, block);
     } else if (edge_json_is(block, "tool_use") && by_model) {
         read_call(p, block);
-    } else if ((edge_json_is(block, "thinking") || edge_json_is(block, "redacted_thinking")) &&
-               by_model) {
+    } else if (edge_json_is(block, "redacted_thinking") && by_model) {
+        return; /* Only Claude can read it. Guardrails would not redact a text in it. */
+    } else if (edge_json_is(block, "thinking") && by_model) {
         prompt_reasoning(p, edge_json_text(block, "thinking"),
                          carried_seal_read(yyjson_obj_get(block, "signature")));
     } else if (edge_json_is(block, "tool_reference")) {

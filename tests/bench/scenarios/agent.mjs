@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The turns of coding agents: long sessions that grow, with tools and streamed answers. Each Holdfast serves them in
 // three ways: as they are, with values redacted, and translated from Anthropic's messages to a chat. This release also
-// translates them twice, to a response.
+// translates them to a response.
 import assert from 'node:assert/strict';
 import { post } from '../../e2e/lib/tenant.mjs';
 import { agentTurn, conversation, STREAMED } from '../lib/bodies.mjs';
@@ -40,7 +40,7 @@ async function composed(target, provider, args) {
         'api_key_env = HOLDFAST_E2E_PROVIDER_KEY', 'dialects = responses',
         `[route ${COMPOSED_MODEL}]`, 'provider = composed', `price_model = ${OTHER_MODEL}`, '[provider other]',
     ].join('\n'));
-    return variant(target, 'translated twice', { url: `${target.url}/v1/messages`, args,
+    return variant(target, 'translated to a response', { url: `${target.url}/v1/messages`, args,
         pids: () => ({ ...target.pids(), provider: provider.pid }) });
 }
 
@@ -77,7 +77,7 @@ export default {
         result.rows = await alternating(ctx, targets.map((target) => ({ ...target, measure: () => calls(ctx, target, target.args ?? chat) })));
         result.notes.push('Redacted: a guardrail redacts personal data and secrets, and flags prompt injection. Every tenth result has '
             + 'three email addresses and a key', "Translated: the agent sends Anthropic's messages, and the provider gets a chat",
-        'Translated twice: the provider gets the same messages as a response',
+        'Translated to a response: the provider gets the same messages in that API',
         ...targets.flatMap((target) => target.note ?? []));
         noteShares(result, HOLDFAST, [RELAY, ...GATEWAYS]);
         noteShares(result, `${HOLDFAST}, redacted`, [RELAY, 'nginx']);
