@@ -370,7 +370,7 @@ static inline const struct edge_dialect *edge_call_upstream(const struct edge_ca
         return &edge_dialect_chat;
     return edge_dialect_upstream(call->dialect, route);
 }
-/* Whether a call is translated twice: to a chat, and from there to the API `upstream`. */
+/* Whether a call is translated between messages and responses, in either direction. */
 static inline bool edge_dialect_is_composed(const struct edge_dialect *dialect,
                                             const struct edge_dialect *upstream)
 {
@@ -388,7 +388,7 @@ static inline bool edge_dialect_becomes_chat(const struct edge_dialect *dialect,
 bool edge_dialect_reaches(const struct edge_dialect *dialect, const struct edge_route *route);
 /* Whether it can go there translated, if it reaches no target at all. */
 bool edge_dialect_falls_back(const struct edge_dialect *dialect, const struct edge_route *route);
-/* Whether it would become a response there, or be translated twice. Other targets come first. */
+/* Whether it would become a response there, or a response a message. Other targets come first. */
 bool edge_dialect_is_last_resort(const struct edge_dialect *dialect,
                                  const struct edge_route *route);
 

@@ -6,7 +6,7 @@
  *   2. the target's breaker neither pauses nor rests it, it lacks no token, and its provider's budget
  *      has not just refused the call
  *   3. the target has not been found to lack the call's API (missing_api.h)
- *   4. the call need not become a response there, nor be translated twice
+ *   4. the call need not become a response there, nor a response a message
  *   5. the target loses nothing of the call in a translation
  *   6. of an alias: the cheaper model, or the earlier one
  *   7. the lower priority
