@@ -21,8 +21,10 @@ static struct edge_cached_entry *find(struct edge_cached *c, const struct edge_c
 {
     if (serves(place_of(c, use->whole), use->whole, use))
         return place_of(c, use->whole);
-    if (serves(place_of(c, use->earlier), use->earlier, use))
-        return place_of(c, use->earlier);
+    struct edge_cached_entry *earlier = place_of(c, use->earlier);
+    /* A request that broke off has no known size, so it tells nothing of a longer one. */
+    if (serves(earlier, use->earlier, use) && earlier->tokens < INT64_MAX)
+        return earlier;
     return NULL;
 }
 
