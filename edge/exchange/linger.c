@@ -117,7 +117,11 @@ static enum exchange_state dismiss(struct edge_exchange *x)
 static enum exchange_state late(struct edge_exchange *x)
 {
     exchange_blame_timeout(x);
-    return exchange_try_is_late(x) ? exchange_stop(x) : dismiss(x);
+    if (!exchange_try_is_late(x))
+        return dismiss(x);
+    if (x->reply.output.awaits_head) /* Such a provider has not begun, so its time is no output. */
+        exchange_note_close(x, EDGE_PROVIDER_ABANDONED);
+    return exchange_stop(x);
 }
 
 /* The key was revoked, or its organisation paused. A provider bills a whole answer anyway. */

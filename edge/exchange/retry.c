@@ -470,8 +470,9 @@ void exchange_try_ends(struct edge_exchange *x, bool settles)
         exchange_keep_outage(x);
     x->finish = FINISH_ERROR;
     x->count.hold = (struct proto_uuid){{0}};
-    if (settles) /* The settled try has the Idempotency-Key, and keeps repeats away. */
-        x->request.idempotency = (struct proto_hash){0};
+    /* The settled try has the Idempotency-Key, and keeps repeats away. The next one needs another. */
+    if (settles && !proto_hash_none(&x->request.idempotency))
+        x->request.idempotency.b[0]++;
     edge_remedy_renew(&x->constraints);
     x->reserve.stale_until_ms = 0;
 }

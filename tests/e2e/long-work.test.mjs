@@ -44,6 +44,7 @@ appendFileSync(join(cluster.dir, 'edge-1.conf'), ['', '[edge]', 'hold_wait_ms = 
     ...route('twice'), '[target twice translated]', 'priority = 2',
     ...route('mute'), '[target mute translated]', 'priority = 2',
     ...route('eager', 'retry_unknown = true'), '[target eager translated]', 'priority = 2',
+    ...route('prompt', 'kind = anthropic', 'count_input = no', 'retry_unknown = true'), '[target prompt translated]', 'priority = 2',
     ...route('alone', 'retry_unknown = true'), '',
 ].join('\n'));
 await cluster.startAll();
@@ -51,7 +52,7 @@ const price = priced({
     input_cost_per_token: '0.000001', output_cost_per_token: '0.000004', max_output_tokens: 128000,
     search_context_cost_per_query: { search_context_size_high: '0.01' },
 });
-await importPrices(cluster, Object.fromEntries(['plain', 'translated', 'gemini', 'hasty', 'twice', 'mute', 'eager', 'alone'].map((model) => [model, price])));
+await importPrices(cluster, Object.fromEntries(['plain', 'translated', 'gemini', 'hasty', 'twice', 'mute', 'eager', 'prompt', 'alone'].map((model) => [model, price])));
 const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
 const { api_key: apiKey } = await tenant.key('k');
 await edgesReady(cluster);
@@ -116,6 +117,14 @@ test('F83_a_call_may_take_an_hour_unless_the_operator_has_set_less', async () =>
     }
     whole.reply(200, { choices: [{ message: { content: TEXT } }], usage });
     assert.equal((await whole.ended()).headers['x-holdfast-request-cost'], COST);
+});
+
+test('F95_retry_unknown_charges_no_output_for_the_time_in_which_anthropic_has_sent_no_headers', async () => {
+    const hung = await start(streamed('prompt', { max_tokens: 64_000 }), { path: '/v1/messages' });
+    await clock.pass(125_000);
+    (await nextTry()).stream().end(CHAT_END);
+    const { text } = await hung.ended();
+    assert.ok(nanos(closingComment(text).cost) < nanos('0.005'), text);
 });
 
 test('F83_a_timeout_has_its_name_also_if_the_edge_notices_it_late', async () => {
@@ -200,6 +209,16 @@ test('F95_another_late_error_of_a_proxy_is_charged_and_still_fails_over_or_is_re
         assert.match(text, /At last/);
         assert.ok(nanos(closingComment(text).cost) > nanos('0.016'), text);
     }
+});
+
+test('F6_an_idempotency_key_still_binds_the_try_that_follows_a_late_error', async () => {
+    const headers = { 'idempotency-key': 'binds' };
+    const call = await start(chat('twice'), { headers });
+    await clock.pass(MINUTE_MS, COARSE);
+    call.response.writeHead(502, { 'content-type': 'text/html' }).end('<h1>Bad Gateway</h1>');
+    (await nextTry()).response.destroy();
+    assert.equal((await call.ended()).headers['x-should-retry'], 'false');
+    assert.equal((await post(url, apiKey, chat('twice'), { agent: false, headers })).status, 409);
 });
 
 test('F29_retry_unknown_waits_two_minutes_only_for_the_headers_of_a_stream_that_has_another_target', async () => {
