@@ -5,6 +5,7 @@
 #include "edge/certificate_names.h"
 #include "edge/cost/surcharge.h"
 #include "edge/expiry.h"
+#include "edge/mirror/list_price.h"
 #include "edge/mirror/own_price.h"
 #include "edge/mirror/unpriced.h"
 #include "edge/probe/quote.h"
@@ -156,6 +157,39 @@ static void add_low_prices(struct attention_list *list, const struct edge_contex
     }
 }
 
+static void add_missed_row(struct attention_list *list, const struct edge_context *ctx,
+                           const struct edge_route *route, const char *model)
+{
+    const struct edge_price *resold = edge_resold_row_missed(ctx->prices, route, model);
+    if (resold == NULL)
+        return;
+    attention_say(
+        list, ATTENTION_low_price, resold->model, 0,
+        "Give that model a route with that row as its price_model. Check with "
+        "'holdfastctl price show' that the row prices the searches and tiers that you use.",
+        "The provider %s is charged the vendor's price for %s, but the row %s is more "
+        "expensive. So the bill can pass a budget.",
+        route->provider->name, model, resold->model);
+}
+
+/* A pattern stands for all models of the catalogue that it serves. */
+static void add_resold_prices(struct attention_list *list, const struct edge_context *ctx,
+                              const struct edge_route *route)
+{
+    if (!edge_route_resells(route))
+        return;
+    if (!route->wild) {
+        add_missed_row(list, ctx, route, route->model);
+        return;
+    }
+    const struct edge_targets *targets = ctx->view->targets;
+    const struct edge_route *first = edge_targets_route(targets, route->model);
+    const struct edge_price *row;
+    for (uint32_t i = 0; (row = edge_prices_at(ctx->prices, i)) != NULL; i++)
+        if (edge_targets_route(targets, row->model) == first)
+            add_missed_row(list, ctx, route, row->model);
+}
+
 static void add_clock(struct attention_list *list, const struct edge_reporter *r,
                       const struct edge_context *ctx)
 {
@@ -178,6 +212,8 @@ static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
     for (unsigned i = 0; i < targets->n_routes; i++)
         add_own_price(&list, ctx, &targets->routes[i]);
     add_low_prices(&list, ctx);
+    for (unsigned i = 0; i < targets->n_routes; i++)
+        add_resold_prices(&list, ctx, &targets->routes[i]);
     add_clock(&list, r, ctx);
     attention_append(&list, &r->of_nodes);
     survey_expiry_line(&list, &expiry);

@@ -104,3 +104,17 @@ bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_
     /* At the same price, the vendor's row is better: it has more classes, tiers and options. */
     return !costs_the_same(resold, row) && is_list_price(prices, row);
 }
+
+const struct edge_price *edge_resold_row_missed(const struct edge_prices *prices,
+                                                const struct edge_route *route, const char *model)
+{
+    const struct edge_price *row = edge_prices_row(prices, route, model);
+    if (row == NULL || route->price_model[0] != '\0')
+        return NULL;
+    const struct edge_price *resold = find_under(prices, "azure", row->model);
+    if (resold == NULL)
+        resold = find_under(prices, FOUNDRY, row->model);
+    if (resold == NULL || edge_price_blended(resold) <= edge_price_blended(row))
+        return NULL;
+    return is_list_price(prices, row) ? resold : NULL;
+}

@@ -272,4 +272,11 @@ test('F92 after setup, hosts are capped, a call costs what xAI and OpenRouter re
         assert.equal(await costOf(model, { machine }), 0.00003, commands);
         assert.equal(await adviceOn(row), undefined);
     }
+
+    // Azure's row does not count, because it lacks the price of a search.
+    await machine.ctl('price', 'set', 'azure/gpt-5.6-luna', '--input', '50', '--output', '50');
+    await machine.ctl('provider', 'add', 'foundry', '--preset', 'azure', ...at, '--models', 'gpt-5.6*');
+    assert.match((await until('the notice', notice)).text, /foundry .* the row azure\/gpt-5.6-luna is more expensive/);
+    await machine.ctl('provider', 'route', 'gpt-5.6-luna', '--to', 'foundry', '--set', 'price_model=azure/gpt-5.6-luna');
+    await until('the end of the notice', async () => await notice() === undefined);
 });
