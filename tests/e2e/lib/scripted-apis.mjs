@@ -15,6 +15,7 @@ export const USAGE = { input: 1000, cached: 4000, output: 200 };
  * @property {ToolCall} [call]
  * @property {boolean} [searches] the provider searches the web once
  * @property {string} [signature] the model has reasoned, and this is the opaque record of it
+ * @property {object[]} [blocks] the whole content of an answer of messages
  * @property {string} [summary] the provider has compacted the conversation to this
  * @property {number} [tokens] of output, in the report
  * @property {{input: number, cached: number, written?: number}} [prompt] tokens in the report; written: to the cache
@@ -31,12 +32,12 @@ const unnamed = (events) => events.map((event) => `data: ${JSON.stringify(event)
 const wordsOf = (text) => text?.split(/(?= )/) ?? [];
 const OVERLOADED = { error: { status: 503, type: 'overloaded_error', message: 'Overloaded' } };
 
-function messages({ model, body }, { text, call, searches, signature, summary, tokens, prompt }, n) {
+function messages({ model, body }, { text, call, searches, signature, summary, blocks, tokens, prompt }, n) {
     const found = [
         { type: 'server_tool_use', id: `srvtoolu_${n}`, name: 'web_search', input: { query: QUERY } },
         { type: 'web_search_tool_result', tool_use_id: `srvtoolu_${n}`, content: [{ type: 'web_search_result', ...SOURCE, encrypted_content: 'e30=' }] },
     ];
-    const content = [
+    const content = blocks ?? [
         ...summary ? [{ type: 'compaction', content: summary }] : [],
         ...signature ? [{ type: 'thinking', thinking: 'Let me see.', signature }] : [],
         ...searches ? found : [],
@@ -46,11 +47,11 @@ function messages({ model, body }, { text, call, searches, signature, summary, t
         input_tokens: prompt.input, cache_read_input_tokens: prompt.cached, cache_creation_input_tokens: prompt.written ?? 0, output_tokens: tokens,
         ...searches && { server_tool_use: { web_search_requests: 1 } }, ...body.speed && { speed: body.speed },
     };
-    const whole = { id: `msg_${n}`, type: 'message', role: 'assistant', model, content, stop_reason: call ? 'tool_use' : 'end_turn', usage };
+    const whole = { id: `msg_${n}`, type: 'message', role: 'assistant', model, content, stop_reason: content.at(-1).type === 'tool_use' ? 'tool_use' : 'end_turn', usage };
     const eventsOf = (block, index) => [
         { type: 'content_block_start', index, content_block: { ...block, ...block.input && { input: {} }, ...block.text && { text: '' }, ...block.signature && { signature: '' } } },
         ...block.input ? [{ type: 'content_block_delta', index, delta: { type: 'input_json_delta', partial_json: JSON.stringify(block.input) } }] : [],
-        ...block.signature ? [{ type: 'content_block_delta', index, delta: { type: 'signature_delta', signature } }] : [],
+        ...block.signature ? [{ type: 'content_block_delta', index, delta: { type: 'signature_delta', signature: block.signature } }] : [],
         ...wordsOf(block.text).map((word) => ({ type: 'content_block_delta', index, delta: { type: 'text_delta', text: word } })),
         { type: 'content_block_stop', index },
     ];
