@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // F92: recorded calls of real providers pass through a new installation, and cost what they should.
 // lib/recorded/pairs.mjs says where they lie, and how HOLDFAST_PAIRS takes a sample.
+// F89: a tenth of the answers also go to clients of the other APIs. In a sample all do, so HOLDFAST_PAIRS=1/1 translates each pair.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { inspect, isDeepStrictEqual } from 'node:util';
+import { blocksOfAnswer, blocksOfRequest } from './lib/recorded/blocks.mjs';
+import { APIS, converse } from './lib/recorded/clients.mjs';
 import { ID_TAIL, Installation } from './lib/recorded/installation.mjs';
-import { isSample, readPairs, skipWithoutPairs } from './lib/recorded/pairs.mjs';
+import { isSample, readPairs, skipWithoutPairs, valuesOf } from './lib/recorded/pairs.mjs';
 import { SOURCE, nanos, settlements } from './lib/tenant.mjs';
 
 /** Why the edge may refuse a call that the provider has accepted. `most` may only fall. */
@@ -45,10 +49,13 @@ const CORRECTIONS = {
     1450: -132 * 300,
 };
 
+/** Groq ends a stream with an error if the model's tool call is wrong. */
+const breaksOff = ({ answer }) => answer.includes('"failed_generation"');
+
 /** These answers report no usage, or only zeros. So they are estimated. */
 const isUnreported = ({ id, path, answer }) => id === 1277
     || (path.endsWith(':batchEmbedContents') && !answer.includes('usageMetadata'))
-    || answer.includes('"failed_generation"');
+    || breaksOff({ answer });
 
 /** Its ciphertexts were replaced by short words after the recording, so the request is shorter than the bill says. */
 const SHORTENED = 2171;
@@ -58,8 +65,10 @@ const TEN_SEARCHES = 505;
 /** A provider's refusal of the gateway's key is no fault of the client, and becomes a 502. */
 const refusesKey = ({ status, answer }) => status === 401 || (status === 400 && /API_KEY_INVALID|Incorrect API key/.test(answer));
 
+const BRIEFLY = { maxStringLength: 60, breakLength: Infinity, compact: true };
+
 const modelOf = ({ provider, model }) => `${provider} ${model}`;
-const nameOf = (pair) => `${pair.id} (${modelOf(pair)})`;
+const nameOf = ({ pair, client }) => `${pair.id} (${modelOf(pair)})${client ? ` for a client of ${client}` : ''}`;
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
 /** The reported cost, or else the independent price; null: there is neither. OpenRouter reports 0 if the vendor bills directly. */
@@ -77,8 +86,8 @@ function factorsOf(pair) {
 
 /** Fails with a line for each call for which `faultOf` returns one. */
 function assertNoFault(calls, faultOf) {
-    const faults = calls.map((call) => [call.pair, faultOf(call)]).filter(([, fault]) => fault);
-    assert.deepEqual(faults.map(([pair, fault]) => `${nameOf(pair)}: ${fault}`), []);
+    const faults = calls.map((call) => [call, faultOf(call)]).filter(([, fault]) => fault);
+    assert.deepEqual(faults.map(([call, fault]) => `${nameOf(call)}: ${fault}`), []);
 }
 
 function changeOf({ pair, status, text }) {
@@ -123,19 +132,79 @@ function wrongReportOf({ headers, trailers, cost, writtenOff }) {
     return settlement !== 'pending' && (told === undefined || nanos(told) !== charge) && `its client was told $${told} for ${charge}`;
 }
 
+/** An SDK throws only if the provider has broken off, and then it has the provider's words. */
+function wrongEndOf({ pair, turns, error }) {
+    if (breaksOff(pair)) {
+        const { message } = valuesOf(pair).at(-1).error;
+        return !error?.message.includes(message) && `its SDK has not thrown "${message}", but ${error}`;
+    }
+    return error && `turn ${turns.length}: ${error.message}`;
+}
+
+/** Whether the provider has got a block back as it wrote it. A call without an id gets one, and a text before a call may become commentary. */
+function isKept({ pair, client }, was, is, callFollows) {
+    if (!was || !is) {
+        return false;
+    }
+    // Anthropic's SDK itself completes the arguments that a stream has cut.
+    const isCompleted = was.input?.INVALID_JSON && pair.isStream && client === 'messages';
+    return isDeepStrictEqual(is, {
+        ...was,
+        ...(was.id === '' && { id: is.id }),
+        ...(callFollows && is.phase && { phase: is.phase }),
+        ...(isCompleted && { input: is.input }),
+    });
+}
+
+function changedBlockOf(conversation) {
+    const { pair, turns } = conversation;
+    const written = blocksOfAnswer(pair);
+    const back = blocksOfRequest(pair.api, turns[1].received[0].body);
+    const lastCall = written.findLastIndex(({ type }) => type === 'call');
+    const at = Array.from({ length: Math.max(written.length, back.length) }).findIndex((_, i) => !isKept(conversation, written[i], back[i], i < lastCall));
+    const [was, is] = [written, back].map((blocks) => `[${blocks.map(({ type }) => type)}] ${inspect(blocks[at], BRIEFLY)}`);
+    return at >= 0 && `${was} came back as ${is}`;
+}
+
+/** Each tenth pair, and the first one with each order of blocks, because the rare orders are the hard ones. */
+function chosenToTranslate(pairs) {
+    const shapeOf = (pair) => [pair.isStream, ...blocksOfAnswer(pair).map(({ type, phase }) => phase ?? type)].join();
+    const firsts = [...Map.groupBy(pairs, shapeOf).values()].map(([first]) => first);
+    return pairs.filter((pair, i) => isSample || i % 10 === 0 || firsts.includes(pair));
+}
+
+/** Gives the answers of a provider to clients of the other APIs. Returns {pair, client, turns, error} for each conversation. */
+async function translate(installation, provider, answers) {
+    const hasOneChoice = ({ request }) => (JSON.parse(request).n ?? 1) === 1; // Only a chat can ask for more.
+    const served = answers.filter(({ pair, status }) => pair.api && status === 200).map(({ pair }) => pair).filter(hasOneChoice);
+    const conversations = [];
+    for (const [api, pairs] of Map.groupBy(served, (pair) => pair.api)) {
+        await installation.useProvider(provider, '--set', `dialects=${api}`, '--set', 'translate=true');
+        for (const pair of chosenToTranslate(pairs)) {
+            const toolNames = [...new Set(blocksOfAnswer(pair).flatMap(({ name }) => name ?? []))];
+            for (const client of APIS.filter((other) => other !== api)) {
+                conversations.push({ pair, client, ...await converse(installation, client, pair, toolNames) });
+            }
+        }
+    }
+    return conversations;
+}
+
 /** Sends all pairs, and returns what the client got for each, with what the ledger's log says about its money. */
 async function replayAll(installation) {
     const answers = [];
+    const conversations = [];
     for (const [provider, pairs] of Map.groupBy(readPairs(), (pair) => pair.provider)) {
         await installation.useProvider(provider);
         for (const pair of pairs) {
             answers.push({ pair, ...await installation.replay(pair) });
         }
+        conversations.push(...await translate(installation, provider, answers.slice(-pairs.length)));
     }
     const log = await installation.readLog();
     const settled = settlements(log);
     const reserves = new Map(log.commands.filter((line) => line.command.command === 'reserve').map((line) => [line.command.head.id, line]));
-    const calls = answers.map((answer) => {
+    const withMoney = (answer) => {
         const hold = answer.headers['x-holdfast-hold'];
         const settle = settled.get(hold);
         return {
@@ -145,13 +214,14 @@ async function replayAll(installation) {
             writtenOff: settle?.result.body.written_off ?? 0,
             isEstimate: settle?.command.body.source === SOURCE.estimate,
         };
-    });
-    return { calls, report: log.report };
+    };
+    const translated = conversations.map((conversation) => ({ ...conversation, turns: conversation.turns.map(withMoney) }));
+    return { calls: answers.map(withMoney), translated, report: log.report };
 }
 
 test('F92_recorded_calls_of_real_providers', { skip: skipWithoutPairs }, async (t) => {
     const installation = await Installation.start(t);
-    const { calls, report } = await replayAll(installation);
+    const { calls, translated, report } = await replayAll(installation);
     const sent = calls.filter((call) => call.received.length > 0);
     const refused = calls.filter((call) => call.received.length === 0);
 
@@ -183,13 +253,31 @@ test('F92_recorded_calls_of_real_providers', { skip: skipWithoutPairs }, async (
         }
     });
 
+    await t.test('F89_the_official_SDKs_read_each_translated_answer_and_can_go_on', () => {
+        assertNoFault(translated, wrongEndOf);
+        t.diagnostic(`${translated.length} conversations were translated, ${translated.filter(({ pair }) => pair.isStream).length} as streams`);
+    });
+
+    await t.test('F89_the_next_turn_gives_the_provider_its_blocks_in_their_order', () => {
+        assertNoFault(translated.filter(({ error }) => !error), changedBlockOf);
+    });
+
+    await t.test('F89_the_charge_equals_that_without_translation', () => {
+        const costs = new Map(sent.map(({ pair, cost }) => [pair, cost]));
+        assertNoFault(translated.filter(({ pair }) => !isUnreported(pair)), ({ pair, turns }) => {
+            const other = turns.find(({ cost }) => cost !== costs.get(pair));
+            return other && `${other.cost} instead of ${costs.get(pair)}`;
+        });
+    });
+
     await t.test('the_books_add_up', async () => {
         assertNoFault(sent, wrongReportOf);
-        const [cost, writtenOff] = ['cost', 'writtenOff'].map((field) => sum(sent.map((call) => call[field])));
+        const billed = [...sent, ...translated.flatMap(({ turns }) => turns)];
+        const [cost, writtenOff] = ['cost', 'writtenOff'].map((field) => sum(billed.map((call) => call[field])));
         const [books] = report.orgs;
         const org = await installation.machine.ctl('org', 'show');
         assert.deepEqual([report.result, report.drift_nanos, org.held_nanos], ['consistent', 0, 0]);
         assert.deepEqual([books.spend_nanos, org.usage_nanos], [cost - writtenOff, cost]);
-        t.diagnostic(`${sent.length} of ${calls.length} calls were sent, and cost $${cost / 1e9}`);
+        t.diagnostic(`${sent.length} of ${calls.length} calls were sent, and cost $${sum(sent.map((call) => call.cost)) / 1e9}`);
     });
 });

@@ -37,6 +37,9 @@ function pathAtEdge({ path, query }) {
     return query ? `${own}?${query}` : own;
 }
 
+/** The APIs that the edge translates. */
+const API_OF_PATH = { '/v1/chat/completions': 'chat', '/v1/messages': 'messages', '/v1/responses': 'responses' };
+
 const nanosOf = (dollars) => (typeof dollars === 'number' ? Math.round(dollars * 1e9) : null);
 
 function pairOf(line, price) {
@@ -45,6 +48,7 @@ function pairOf(line, price) {
         id, provider, beta, request, status, type, answer,
         conversation: `${line.source}:${line.file}`,
         path: pathAtEdge(line),
+        api: API_OF_PATH[pathAtEdge(line).split('?')[0]],
         model: /\/models\/([^:]*):/.exec(line.path)?.[1] ?? JSON.parse(request).model,
         isStream: type.startsWith('text/event-stream'),
         reportedNanos: nanosOf(price?.bill),
