@@ -77,6 +77,8 @@ void edge_output_text(struct edge_output *o, int64_t text_bytes, int64_t plain_b
         begin_window(o, now_ms);
     if (o->first_text_ms == 0)
         o->first_text_ms = now_ms;
+    if (now_ms - o->first_text_ms < OUTPUT_BURST_MS)
+        o->burst_bytes = text_bytes;
     o->text_ms = now_ms;
     o->behind = false;
     measure(o, now_ms);

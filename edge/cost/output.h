@@ -21,18 +21,20 @@ enum {
     OUTPUT_SILENT_MS = 2000, /* a shorter pause within the answer is no unseen work */
     OUTPUT_WINDOW_MS = 1000, /* the pace is taken over this time */
     OUTPUT_GLANCE_MS = 250,  /* ... or at first over as much as there is, if it is so long */
-    OUTPUT_NOTICE_S = 2,     /* a provider goes on so long after its caller has left */
+    OUTPUT_BURST_MS = 50, /* A relay may pass on at once what it has kept back, within this time. */
+    OUTPUT_NOTICE_S = 2,  /* a provider goes on so long after its caller has left */
 };
 
 struct edge_output {
     const struct edge_profile *profile;
-    int64_t route_pace;              /* edge_profile_pace when the request was sent */
+    int64_t route_pace; /* edge_profile_pace when the request was sent */
     /* The provider sends its head before it generates, unless a relay keeps it back. */
     bool awaits_head;
     uint64_t head_ms; /* That head came then. 0: the provider may have worked since sent_ms. */
-    int64_t others;                  /* answers that are made beside the first one */
-    uint64_t sent_ms;                /* the request */
+    int64_t others;   /* answers that are made beside the first one */
+    uint64_t sent_ms; /* the request */
     uint64_t first_text_ms, text_ms; /* 0: none came */
+    int64_t burst_bytes;             /* The text that came together with the first one. */
     uint64_t silent_ms;              /* pauses that are over */
     /* The answer is not read until its client has taken what there is. relay.c sets this; the next
      * text ends it. */
@@ -40,9 +42,9 @@ struct edge_output {
     uint64_t behind_ms; /* pauses of that kind that are over */
     int64_t text_bytes, plain_bytes;
     int64_t words, odd_bytes, thought_bytes; /* These are as in struct edge_meter. */
-    bool thinks;        /* The latest text was reasoning. */
-    int64_t texts;      /* events with text */
-    uint64_t window_ms; /* start of the window, and the text before it */
+    bool thinks;                             /* The latest text was reasoning. */
+    int64_t texts;                           /* events with text */
+    uint64_t window_ms;                      /* start of the window, and the text before it */
     int64_t window_bytes, window_plain, window_words, window_thought;
     int64_t pace;         /* The highest of all windows without reasoning. 0: none is full. */
     int64_t thought_pace; /* The same of the windows with reasoning. */

@@ -93,6 +93,14 @@ static int64_t shown_of(const struct edge_profile_answer *a)
     return a->tokens <= a->text_bytes / 2 ? a->tokens : MAX(a->tokens - a->hidden, 0);
 }
 
+/* A relay that keeps back a stream's head then passes on all thinking that was shown until then. */
+static int64_t after_burst(const struct edge_profile_answer *a, int64_t shown)
+{
+    if (a->burst_bytes == 0)
+        return shown;
+    return shown - (int64_t)((__int128)shown * a->burst_bytes / a->text_bytes);
+}
+
 static void learn_unseen(struct edge_profile_most *most, const struct edge_profile_answer *a,
                          int64_t shown)
 {
@@ -142,7 +150,7 @@ void edge_profile_learn(struct edge_profile *p, const struct edge_profile_answer
     if (a->ms >= PACE_LEAST_MS) { /* A quicker answer may have come from a cache. */
         int64_t pace = pace_of(a->tokens, a->ms);
         if (a->text_ms >= PACE_LEAST_MS)
-            pace = MAX(pace, pace_of(shown, a->text_ms));
+            pace = MAX(pace, pace_of(after_burst(a, shown), a->text_ms));
         learn_pace(most->paces[a->whose.priority], a->whose.org, pace);
         if (tells_ratio)
             most->timed++;

@@ -108,6 +108,25 @@ static void F61_unseen_output_is_as_fast_as_the_text_that_follows(void **state)
     assert_in_range(edge_output_tokens(&o, 41000), 300 + 100, 2 * (300 + 100) + 400);
 }
 
+/* A relay has kept back 30 seconds of thinking. Two seconds of text follow it. */
+static void F95_text_that_came_at_once_shows_no_pace(void **state)
+{
+    (void)state;
+    struct edge_profile p = {0};
+    struct edge_output o;
+    edge_output_begin(&o, &p, anybody, 1000);
+    edge_output_text(&o, 6000, 6000, 31000);
+    edge_output_text(&o, 12000, 12000, 31010);
+    edge_output_text(&o, 12800, 12800, 33000);
+    const struct edge_profile_answer answer = {.tokens = 3200,
+                                               .text_bytes = o.text_bytes,
+                                               .burst_bytes = o.burst_bytes,
+                                               .ms = 32000,
+                                               .text_ms = 2000};
+    learn(&p, PROFILE_REPORTS, answer);
+    assert_int_equal(edge_profile_pace(&p, anybody), 100);
+}
+
 static const struct edge_profile_answer usual = {
     .tokens = 1000, .text_bytes = 4000, .ms = 10000, .text_ms = 10000};
 
@@ -331,6 +350,7 @@ int main(void)
         cmocka_unit_test(F53_the_usual_length_covers_95_of_100),
         cmocka_unit_test(F61_unseen_output_counts_by_its_time),
         cmocka_unit_test(F61_unseen_output_is_as_fast_as_the_text_that_follows),
+        cmocka_unit_test(F95_text_that_came_at_once_shows_no_pace),
         cmocka_unit_test(F61_time_without_text_counts_on_a_route_that_never_hid_any),
         cmocka_unit_test(F61_short_answers_teach_no_ratio_and_no_pace),
         cmocka_unit_test(F61_only_letters_share_a_token),
