@@ -48,7 +48,7 @@ int64_t edge_answer_at_most(const struct edge_answer *a)
 {
     const int64_t tokens = edge_output_at_most(a->output, a->until_ms);
     const bool is_cut = a->end.client == EDGE_CLIENT_WAITS && !a->shut_down;
-    if (edge_end_is_closed(a->end) && (is_cut || edge_end_is_deserted(a->end)))
+    if (edge_end_is_deserted(a->end) || (is_cut && edge_end_is_closed(a->end)))
         return tokens;
     return tokens - edge_output_before_head(a->output, a->until_ms);
 }

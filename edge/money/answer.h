@@ -39,8 +39,8 @@ static inline bool edge_may_be_given_up(int status, uint64_t ms)
 void edge_answer_expect(const struct edge_try *t, struct edge_output *o);
 
 /* Returns the most tokens that a stream has made when its provider stops. The time before an awaited
- * head counts if the edge has closed the stream because its client has left, or has cut it. That time
- * costs nothing if the provider breaks off or misses a deadline, or if the edge stops. */
+ * head counts if the client has left, or if the edge has cut the stream. Otherwise that time
+ * costs nothing, as when the provider breaks off or misses a deadline, or the edge stops. */
 int64_t edge_answer_at_most(const struct edge_answer *a);
 
 /* Return whether a charge has to estimate that side. `units` are those of the report. */

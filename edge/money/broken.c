@@ -39,7 +39,7 @@ bool edge_broken_shows_tools(const struct edge_try *t, const struct edge_answer 
 /* A client can make the last event too long to be read. Such an answer is whole, and no break. */
 static bool is_providers_break(const struct edge_answer *a)
 {
-    if (edge_may_be_provoked(a) || a->shut_down)
+    if (edge_may_be_provoked(a) || edge_end_is_deserted(a->end) || a->shut_down)
         return false;
     if (a->meter->failed)
         return a->meter->own_fault;

@@ -12,6 +12,7 @@
  * 2. The cache. The tokens that this key's last call in the conversation has reported as read from
  *    or written to this target's cache are charged as cache reads. The rest pays a cache miss. If
  *    the same request breaks off again, all its input is charged as cache reads. All this must hold:
+ *    - The client has not left.
  *    - The connection has ended early, or an error event names a fault of the server. Any other
  *      error may be a refusal, which a client can choose.
  *    - That last call began at most five minutes before this one. Otherwise this call pays a miss,
