@@ -14,7 +14,6 @@ enum {
     LEAST_OUTPUT = 1024,
     OVERHEAD_TOKENS = 256, /* For the call, its new messages, and what the edge adds to the body. */
     MARGIN_MS = 3600000,
-    REPEAT_MS = 300000,
     ROUNDING_NANOS = 10000,
 };
 
@@ -34,11 +33,6 @@ void check_fail(const char *format, ...)
     va_start(args, format);
     (void)vsnprintf(world.failure, sizeof world.failure, format, args);
     va_end(args);
-}
-
-static double dollars(int64_t nanos)
-{
-    return (double)nanos / 1e9;
 }
 
 static int64_t with_fee(int64_t nanos)
@@ -70,11 +64,33 @@ static bool edge_bounds(const struct client *client)
     return client->own_bound == 0 || (client->streams && is_unstoppable());
 }
 
-static bool is_repeat(const struct call *c)
+bool check_is_broken_off(const struct call *c)
+{
+    return provider_breaks_off(&c->work) && c->ending == ENDED_FAILED &&
+           !edge_end_is_deserted(c->answer.end);
+}
+
+int64_t check_cache_reads(const struct call *c)
+{
+    if (!check_is_broken_off(c) || c->meter.usage.seen ||
+        c->work.sent_ms >= c->client->reported.until_ms)
+        return 0;
+    return c->client->reported.in_cache;
+}
+
+static bool may_pay_cache_reads(const struct call *c)
 {
     const struct client *client = c->client;
-    return provider_breaks_off(&c->work) && c->ending == ENDED_FAILED && client->dropped_ms != 0 &&
-           client->reported.from_cache;
+    return check_is_broken_off(c) && !c->meter.usage.seen && client->has_used_cache &&
+           c->work.sent_ms - client->missed_ms < CACHE_MS;
+}
+
+int64_t check_bytes_bound(const struct client *client)
+{
+    int64_t tokens = (int64_t)client->body_bytes;
+    if (client->reported.tokens > 0 && client->searches == 0)
+        tokens = MIN(tokens, client->reported.tokens + tokens - client->reported.bytes);
+    return tokens + 16 * (int64_t)client->n_messages + OVERHEAD_TOKENS;
 }
 
 /* ---- the ceiling ---- */
@@ -94,15 +110,18 @@ static int64_t excuses(const struct call *c)
     int64_t most = 0;
     if (w->hidden > 0)
         most += excuse(FIGURE_above_bound, w->hidden * world.input_price);
-    if (provider_breaks_off(w) && c->ending == ENDED_FAILED)
-        most += excuse(FIGURE_repeated_miss,
+    if (may_pay_cache_reads(c))
+        most += excuse(FIGURE_cache_read,
                        (w->input - w->cached) * (world.input_price - world.cached_price));
     if (is_held && !c->estimated)
         return most;
-    if (world.pace > c->output.route_pace)
-        return most + excuse(FIGURE_faster, output_nanos);
     if (w->goes_on && c->client->streams && !is_unstoppable())
         return most + excuse(FIGURE_unstopped, output_nanos);
+    if (world.has_relay && provider_promises_head(c->client->streams) && check_is_broken_off(c))
+        most += excuse(FIGURE_late_head, MIN(w->made, w->silent) * world.output_price);
+    if (world.pace > c->output.route_pace)
+        most +=
+            excuse(FIGURE_faster, output_nanos * (world.pace - c->output.route_pace) / world.pace);
     return most;
 }
 
@@ -130,9 +149,9 @@ static void check_ceiling(const struct call *c)
     if (uncovered <= 0)
         return;
     if (uncovered > excuses(c))
-        check_fail(
-            "cover: the provider bills $%.4f (fault %d), and $%.4f are charged of $%.4f held",
-            dollars(bill), c->work.fault, dollars(c->cost_nanos), dollars(hold));
+        check_fail("cover: the provider bills $%.4f (ending %d, fault %d), and $%.4f are charged "
+                   "of $%.4f held",
+                   dollars(bill), c->ending, c->work.fault, dollars(c->cost_nanos), dollars(hold));
     sums.excused_nanos += uncovered;
 }
 
@@ -142,14 +161,10 @@ static void check_ceiling(const struct call *c)
  * counter or has reported earlier turns. Twice the largest excess comes on top. */
 static int64_t input_with_margin(const struct call *c)
 {
-    const struct client *client = c->client;
-    int64_t tokens = (int64_t)client->body_bytes + 16 * (int64_t)client->n_messages;
-    if (client->reported.tokens > 0)
-        tokens = MIN(tokens, client->reported.tokens + (int64_t)client->body_bytes -
-                                 client->reported.bytes + 16 * (int64_t)client->n_messages);
-    if (world.vendor == VENDOR_RESPONSES || world.vendor == VENDOR_MESSAGES)
-        tokens = MIN(tokens, provider_count(&c->work) * 102 / 100);
-    return (tokens + c->work.hidden + OVERHEAD_TOKENS + 2 * sums.most_hidden) * world.input_price;
+    int64_t tokens = check_bytes_bound(c->client);
+    if (provider_has_counter())
+        tokens = MIN(tokens, provider_count(&c->work) * 102 / 100 + OVERHEAD_TOKENS);
+    return (tokens + c->work.hidden + 2 * sums.most_hidden) * world.input_price;
 }
 
 /* A bound that the client has named is not lowered. Its call holds all of it, unless it is a
@@ -186,6 +201,8 @@ static void check_lone_call(const struct call *c)
                                     output_with_margin(c, w->silent, wanted) * world.output_price);
     if (is_short && w->fault == FAULT_NONE && w->made != DEFAULT_OUTPUT)
         check_fail("harm: an answer that the money has shortened ends as a success");
+    if (c->client->searches > 0) /* Hosted tools need their bounds. */
+        return;
     if (c->has_company || w->fault != FAULT_NONE || needed + ROUNDING_NANOS > c->unspent_nanos)
         return;
     world.figures[FIGURE_lone_and_fitting]++;
@@ -222,14 +239,14 @@ static void check_crowd(const struct call *c)
 static void check_failure(const struct call *c)
 {
     const struct work *w = &c->work;
-    const bool has_early_head = world.vendor == VENDOR_RESPONSES || world.vendor == VENDOR_MESSAGES;
     const int64_t output = (c->cost_nanos - c->input_cost_nanos) / world.output_price;
-    if (is_repeat(c) && !c->meter.usage.seen && world.now_ms - c->client->dropped_ms < REPEAT_MS &&
-        c->input_cost_nanos > c->bound.input_tokens * world.cached_price)
-        check_fail("harm: a dropped request pays $%.4f for a further cache miss",
+    const int64_t reads = MIN(check_cache_reads(c), c->bound.input_tokens);
+    const int64_t misses = c->bound.input_tokens - reads;
+    if (reads > 0 && c->input_cost_nanos > reads * world.cached_price + misses * world.input_price)
+        check_fail("harm: a dropped request pays $%.4f for a cache miss",
                    dollars(c->input_cost_nanos));
-    if (w->fault == FAULT_HANG && c->client->streams && has_early_head &&
-        !edge_end_is_closed(c->answer.end) && output > 3 * MAX(c->output.route_pace, ASSUMED_PACE))
+    if (w->fault == FAULT_HANG && provider_promises_head(c->client->streams) &&
+        check_is_broken_off(c) && output > 3 * MAX(c->output.route_pace, ASSUMED_PACE))
         check_fail("harm: a stream without a head pays for %lld tokens", (long long)output);
 }
 
@@ -249,6 +266,7 @@ void check_call(const struct call *c, int64_t paid_nanos)
     if (c->ending != ENDED_REFUSED) {
         check_ceiling(c);
         check_failure(c);
+        check_early_end(c);
     }
     check_lone_call(c);
     check_crowd(c);

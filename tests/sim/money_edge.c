@@ -237,14 +237,28 @@ static void meter_input(struct call *c)
     u->seen = true;
     u->prompt = c->work.input;
     u->cached = c->work.cached;
+    if (world.cache == CACHE_WRITES)
+        u->cache_write = u->prompt - u->cached;
 }
 
-static void meter_text(struct call *c, int64_t tokens)
+static void meter_event(struct call *c, int64_t thought, int64_t text)
 {
-    c->meter.text_bytes = c->meter.plain_bytes = tokens * TOKEN_BYTES;
-    c->meter.words = c->output.words = tokens * 3 / 4;
+    c->meter.thought_bytes = thought * TOKEN_BYTES;
+    c->meter.text_bytes = c->meter.plain_bytes = (thought + text) * TOKEN_BYTES;
+    c->meter.words = (thought + text) * 3 / 4;
     if (c->request.stream)
-        edge_output_text(&c->output, c->meter.text_bytes, c->meter.plain_bytes, world.now_ms);
+        edge_output_meter(&c->output, &c->meter, world.now_ms);
+}
+
+/* Thinking, a search and the answer come in events of their own. */
+static void meter_events(struct call *c, int64_t ms)
+{
+    const int64_t thought = provider_thought_by(&c->work, ms);
+    if (thought * TOKEN_BYTES > c->meter.thought_bytes)
+        meter_event(c, thought, 0);
+    if (c->request.stream && provider_searches_by(&c->work, ms))
+        c->meter.usage.begun_tools = c->meter.usage.begun_searches = 1;
+    meter_event(c, thought, provider_text_by(&c->work, ms));
 }
 
 static void take_head(struct call *c)
@@ -263,8 +277,14 @@ static void take_head(struct call *c)
 
 static void take_end(struct call *c)
 {
-    meter_text(c, c->work.text);
+    meter_events(c, c->work.end_ms);
     meter_input(c);
+    if (provider_searches_by(&c->work, c->work.end_ms)) {
+        c->meter.usage.searches = 1;
+        c->meter.usage.prompt += provider_search_input(&c->work);
+        if (world.cache == CACHE_WRITES)
+            c->meter.usage.cache_write += provider_search_input(&c->work);
+    }
     c->meter.usage.completion = c->work.silent + c->work.text;
     c->meter.usage.reasoning = c->work.silent;
     c->meter.opens = false;
@@ -280,7 +300,7 @@ static void take_end(struct call *c)
 static void take_fault(struct call *c)
 {
     if (c->work.fault == FAULT_PROXY) {
-        c->answer.status = 504;
+        c->answer.status = c->work.status;
         c->answer.is_error = true;
         CHECK(edge_may_be_given_up(c->answer.status, world.now_ms - c->work.sent_ms));
         edge_end_note(&c->answer.end, (struct edge_end){.provider = EDGE_PROVIDER_GIVEN_UP});
@@ -335,7 +355,7 @@ static void run(struct call *c)
     if (c->answer.status == 0 && MIN(ms, w->fault_ms) >= w->head_ms)
         take_head(c);
     if (c->answer.is_stream)
-        meter_text(c, provider_text_by(w, ms));
+        meter_events(c, ms);
     if (ms >= w->fault_ms) {
         take_fault(c);
         return;

@@ -13,9 +13,15 @@
 #include <sys/param.h>
 
 enum { TEXT_BYTES = 1 << 16, CALLS_MAX = 14, START_MS = 1000, OVER_MS = 20 * 3600000 };
+enum {
+    LEAST_INPUT_PRICE = 5000,
+    LIST_BYTES = 3,     /* An empty list and its comma. */
+    KNOWN_ANSWERS = 70, /* After so many long answers, the edge knows the route's pace. */
+};
 
 struct world world;
 static char text[TEXT_BYTES + MESSAGE_BYTES_MAX];
+static char lists[MESSAGE_BYTES_MAX];
 
 static unsigned below(unsigned n)
 {
@@ -35,9 +41,37 @@ static void write_text(void)
     for (size_t n = 0; n < sizeof text;)
         for (const char *w = words[sim_below(&r, 12)]; *w != '\0' && n < sizeof text; w++)
             text[n++] = *w;
+    for (size_t n = 0; n < sizeof lists; n++)
+        lists[n] = "[],"[n % LIST_BYTES];
 }
 
 /* ---- the clients ---- */
+
+/* Anthropic's API has a tool's input as JSON. The others have it in a string. */
+static void write_content(struct proto_text *t, const struct message *m, bool by_model)
+{
+    const bool is_json = m->is_punctuation && by_model && world.vendor == VENDOR_MESSAGES;
+    if (is_json)
+        proto_text_put(t, "[{\"type\":\"tool_use\",\"id\":\"t\",\"name\":\"f\",\"input\":{\"a\":[");
+    else
+        proto_text_put(t, "\"");
+    memcpy(t->base + t->n, m->is_punctuation ? lists : text + m->at, m->bytes);
+    t->n += m->bytes;
+    proto_text_put(t, is_json ? "0]}}]" : "\"");
+}
+
+static void write_tools(struct proto_text *t, int64_t searches)
+{
+    if (world.vendor == VENDOR_RESPONSES) {
+        proto_text_put(t, "\"tools\":[{\"type\":\"web_search\"}],\"max_tool_calls\":");
+        proto_text_int(t, searches);
+        proto_text_put(t, ",");
+    } else {
+        proto_text_put(t, "\"tools\":[{\"type\":\"web_search_20250305\",\"max_uses\":");
+        proto_text_int(t, searches);
+        proto_text_put(t, ",\"name\":\"web_search\"}],");
+    }
+}
 
 static void write_body(struct client *client)
 {
@@ -49,14 +83,20 @@ static void write_body(struct client *client)
         proto_text_int(&t, client->own_bound);
         proto_text_put(&t, ",");
     }
+    if (client->searches > 0)
+        write_tools(&t, client->searches);
+    if (world.cache == CACHE_WRITES)
+        proto_text_put(&t, "\"cache_control\":{\"type\":\"ephemeral\"},");
+    client->punctuation_bytes = 0;
     proto_text_put(&t, responses ? "\"store\":false,\"input\":[" : "\"messages\":[");
     for (unsigned i = 0; i < client->n_messages; i++) {
         const struct message *m = &client->messages[i];
         proto_text_put(&t, i == 0 ? "{\"role\":\"" : ",{\"role\":\"");
-        proto_text_put(&t, i % 2 == 0 ? "user\",\"content\":\"" : "assistant\",\"content\":\"");
-        memcpy(client->body + t.n, text + m->at, m->bytes);
-        t.n += m->bytes;
-        proto_text_put(&t, "\"}");
+        proto_text_put(&t, i % 2 == 0 ? "user\",\"content\":" : "assistant\",\"content\":");
+        write_content(&t, m, i % 2 != 0);
+        proto_text_put(&t, "}");
+        if (m->is_punctuation)
+            client->punctuation_bytes += m->bytes;
     }
     proto_text_put(&t, "]}");
     client->body_bytes = t.n;
@@ -64,7 +104,12 @@ static void write_body(struct client *client)
 
 static struct message draw_message(unsigned most_bytes)
 {
-    return (struct message){below(TEXT_BYTES), 40 + below(most_bytes - 40)};
+    if (chance(60))
+        return (struct message){.bytes =
+                                    LIST_BYTES * (14 + below(MESSAGE_BYTES_MAX / LIST_BYTES - 14)),
+                                .is_punctuation = true};
+    const uint32_t at = below(TEXT_BYTES);
+    return (struct message){.at = at, .bytes = 40 + below(most_bytes - 40)};
 }
 
 static void next_request(struct client *client)
@@ -75,13 +120,14 @@ static void next_request(struct client *client)
         client->n_messages = is_full ? 1 : MAX(client->n_messages, 1);
         client->messages[0] = draw_message(MESSAGE_BYTES_MAX);
         client->in_cache = client->reported.tokens = 0;
-        client->reported.from_cache = false;
+        client->reported.in_cache = 0;
+        client->has_used_cache = false;
     } else {
         client->messages[client->n_messages++] = draw_message(200);
         client->messages[client->n_messages++] =
             draw_message(chance(200) ? MESSAGE_BYTES_MAX : 300);
     }
-    client->dropped_ms = 0;
+    client->was_dropped = false;
     write_body(client);
 }
 
@@ -97,25 +143,49 @@ static void begin_call(struct call *c, struct client *client)
     client->calls_left--;
 }
 
-static void take_ending(struct client *client, const struct call *c)
+static void note_cache(struct client *client, const struct call *c)
 {
     const struct work *w = &c->work;
-    client->next_ms = world.now_ms + 1 + below(3000);
+    const int64_t tokens = world.cache == CACHE_WRITES ? w->input : w->cached;
+    client->in_cache = w->input - w->hidden;
+    client->cached_ms = w->sent_ms;
+    if (c->meter.usage.seen && tokens > 0) {
+        client->has_used_cache = true;
+        client->missed_ms = w->sent_ms;
+    } else if (check_is_broken_off(c) && w->sent_ms - client->missed_ms >= CACHE_MS) {
+        client->missed_ms = w->sent_ms;
+    }
+    if (!c->answer.whole)
+        return;
+    /* A report adds up all rounds, and only a stream shows that there was just one. */
+    const bool has_one_round = client->searches == 0 || (client->streams && !w->searched);
+    client->reported.in_cache = has_one_round ? tokens : 0;
+    client->reported.until_ms = w->sent_ms + CACHE_MS;
+}
+
+static void take_ending(struct client *client, const struct call *c)
+{
+    client->next_ms = world.now_ms + 1 + below(chance(30) ? 2 * CACHE_MS : 3000);
     if (c->ending == ENDED_REFUSED) {
         client->calls_left = 0;
         return;
     }
-    client->in_cache = w->input - w->hidden;
+    note_cache(client, c);
     if (c->answer.whole) {
-        client->reported.tokens = w->input;
+        client->reported.tokens = c->work.input;
         client->reported.bytes = (int64_t)client->body_bytes;
-        client->reported.from_cache = 2 * w->cached >= w->input;
     }
     if (c->ending != ENDED_FAILED)
         next_request(client);
-    else if (client->dropped_ms == 0 && provider_breaks_off(w) && !c->meter.usage.seen &&
-             client->reported.from_cache)
-        client->dropped_ms = world.now_ms;
+    else if (provider_breaks_off(&c->work))
+        client->was_dropped = true;
+}
+
+/* At a higher price, hardly any ceiling would let a search pass. */
+static bool may_search(void)
+{
+    const bool has_tool = world.vendor == VENDOR_RESPONSES || world.vendor == VENDOR_MESSAGES;
+    return has_tool && world.input_price == LEAST_INPUT_PRICE;
 }
 
 static void draw_client(struct client *client, bool like_first)
@@ -123,6 +193,7 @@ static void draw_client(struct client *client, bool like_first)
     static const int64_t bounds[] = {2000, 8192, 32000, 64000};
     const struct client *first = &world.clients[0];
     memset(client, 0, offsetof(struct client, body));
+    client->cached_ms = client->missed_ms = 0;
     client->streams = like_first ? first->streams : chance(800);
     if (like_first) {
         client->own_bound = first->own_bound;
@@ -130,6 +201,8 @@ static void draw_client(struct client *client, bool like_first)
         const int64_t bound = bounds[below(4)];
         client->own_bound = MIN(bound, world.model_output);
     }
+    if (may_search() && chance(500))
+        client->searches = 1 + below(3);
     client->calls_left = 1 + below(MAX(CALLS_MAX / world.n_clients, 2));
     client->next_ms = world.now_ms + below(2000);
     next_request(client);
@@ -138,7 +211,8 @@ static void draw_client(struct client *client, bool like_first)
 /* Another org has used the route before. A cache in front of the provider may have served it. */
 static void play_neighbour(void)
 {
-    static const unsigned counts[] = {0, 0, 0, 0, 0, 3, 3, 3, 15, 70};
+    static const unsigned counts[] = {
+        0, 0, 0, 0, 3, 3, 15, KNOWN_ANSWERS, KNOWN_ANSWERS, KNOWN_ANSWERS};
     static struct client client;
     struct call *c = &world.calls[0];
     const unsigned n = counts[below(10)], instant = chance(500) ? below(3) : 0;
@@ -146,7 +220,9 @@ static void play_neighbour(void)
     client.is_neighbour = true;
     client.streams = false;
     client.own_bound = world.model_output;
-    client.messages[0].bytes = 40;
+    client.searches = 0;
+    client.messages[0] = (struct message){.bytes = 40};
+    world.pace_is_known = n == KNOWN_ANSWERS;
     write_body(&client);
     for (unsigned i = 0; i < n; i++) {
         begin_call(c, &client);
@@ -167,7 +243,8 @@ static void play_neighbour(void)
 /* The bodies are short, so high prices of input stand for long ones. */
 static void draw_prices(void)
 {
-    static const int64_t inputs[] = {5000, 50000, 250000}, longest[] = {8192, 64000, 128000};
+    static const int64_t inputs[] = {LEAST_INPUT_PRICE, 50000, 250000},
+                         longest[] = {8192, 64000, 128000};
     const int64_t per_token = EDGE_PRICE_UNITS;
     world.input_price = inputs[below(3)];
     world.cached_price = world.input_price / 10;
@@ -177,35 +254,53 @@ static void draw_prices(void)
         .model = proto_str_of("m"),
         .max_input = 1000000,
         .max_output = (uint32_t)world.model_output,
-        .points = {3,
+        .points = {4,
                    {{.unit = PROTO_UNIT_input, .price = world.input_price * per_token},
                     {.unit = PROTO_UNIT_output, .price = world.output_price * per_token},
-                    {.unit = PROTO_UNIT_cache_read, .price = world.cached_price * per_token}}}};
+                    {.unit = PROTO_UNIT_cache_read, .price = world.cached_price * per_token},
+                    {.unit = PROTO_UNIT_web_search, .price = SEARCH_NANOS * per_token}}}};
+    if (world.cache != CACHE_WRITES)
+        return;
+    struct proto_point *points = world.row.points.e;
+    points[4] = points[3];
+    points[3] = (struct proto_point){.unit = PROTO_UNIT_cache_write, .price = points[0].price};
+    points[0].price = points[0].price * 4 / 5;
+    world.row.points.n++;
 }
 
 static void draw_world(void)
 {
     static const unsigned cents[] = {30, 100, 300, 1000};
+    world.vendor = below(VENDORS);
+    world.cache = chance(150) ? CACHE_NONE : CACHE_READS;
+    if (world.cache != CACHE_NONE && world.vendor == VENDOR_MESSAGES)
+        world.cache = CACHE_WRITES;
     draw_prices();
     world.fee_ppm = chance(300) ? 55000 : 0;
     world.limit_nanos = (5 + (int64_t)below(cents[below(4)])) * PROTO_CENT;
     world.limit = below(LIMITS);
     world.hold_wait_ms = chance(500) ? 30000 : 0;
-    world.vendor = below(VENDORS);
     world.pace = chance(750) ? 40 + below(111) : 151 + below(450);
     world.stops = world.vendor != VENDOR_BILLS_ALL && chance(800);
     world.hides_input = chance(250);
+    world.thinking = below(THINKINGS);
+    world.has_relay = chance(200);
     world.fault_permille = chance(500) ? 200 : 0;
     world.miss_permille = chance(500) ? 200 : 0;
     world.silent_permille = chance(600) ? 600 : 0;
     world.n_clients = chance(650) ? 1 : 2 + below(CLIENTS_MAX - 1);
+}
+
+static void trace_world(void)
+{
     if (world.trace)
         (void)printf(
             "vendor %d, pace %lld, stops %d, limit $%.2f of kind %d, fee %u, %u clients; a "
-            "token costs %lld in and %lld out\n",
+            "token costs %lld in and %lld out; thinking %d, cache %d, relay %d, known pace %d\n",
             world.vendor, (long long)world.pace, world.stops, (double)world.limit_nanos / 1e9,
             world.limit, world.fee_ppm, world.n_clients, (long long)world.input_price,
-            (long long)world.output_price);
+            (long long)world.output_price, world.thinking, world.cache, world.has_relay,
+            world.pace_is_known);
 }
 
 /* Returns whether any client has work left. */
@@ -241,6 +336,7 @@ static bool run(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES])
     money_edge_open();
     money_ledger_open();
     play_neighbour();
+    trace_world();
     const bool alike = chance(500);
     for (unsigned i = 0; i < world.n_clients; i++)
         draw_client(&world.clients[i], alike && i > 0);
@@ -266,6 +362,8 @@ int main(int argc, char **argv)
 #define X(name) #name,
     static const char *const figures[] = {MONEY_FIGURES(X) NULL};
 #undef X
+    static const struct campaign_hint hints[] = {
+        {"no_patience", 3498}, {"offered_tools", 2491}, {NULL, 0}};
     const struct command_program program = {
         .name = "money-sim",
         .about = "Runs the edge's rules for money against a provider with a bill of its own.",
@@ -273,6 +371,7 @@ int main(int argc, char **argv)
         .figures = figures,
         .mutants = money_mutants,
         .n_mutants = MONEY_MUTANTS,
+        .hints = hints,
         .choose = money_mutant_choose,
         .trace = &world.trace};
     (void)mallopt(M_MMAP_THRESHOLD, 1 << 20); /* Otherwise each seed would clear a large table. */

@@ -7,6 +7,7 @@
  *   money_provider.c   answers, fails and bills; it knows nothing of the rules
  *   money_ledger.c     the state machine
  *   money_check.c      the promises of docs/reference/charging.md
+ *   money_early_end.c  the promise that an early end pays about its bill
  */
 #ifndef HOLDFAST_TESTS_SIM_MONEY_SIM_H
 #define HOLDFAST_TESTS_SIM_MONEY_SIM_H
@@ -22,10 +23,14 @@ enum {
     CLIENTS_MAX = 6,
     MESSAGES_MAX = 24,
     MESSAGE_BYTES_MAX = 4000,
-    BODY_BYTES = MESSAGES_MAX * (MESSAGE_BYTES_MAX + 64) + 256,
-    TOKEN_BYTES = 4,  /* All text has so many bytes for each token. */
+    BODY_BYTES = MESSAGES_MAX * (MESSAGE_BYTES_MAX + 128) + 512,
+    TOKEN_BYTES = 4,  /* Prose has so many bytes for each token, and punctuation has one. */
     HIDDEN_MAX = 700, /* A provider may bill so many tokens that neither text nor count shows. */
     DEFAULT_OUTPUT = 16384,
+    READ_MS = 500,     /* The provider reads the input for this time. */
+    FOUND_MAX = 20000, /* A search finds at most so many tokens. */
+    SEARCH_NANOS = 10000000,
+    CACHE_MS = 300000, /* The provider keeps a prompt for this time after its last use. */
     NEVER = INT32_MAX,
 };
 
@@ -43,7 +48,14 @@ enum {
     X(above_bound)                                                                                 \
     X(faster)                                                                                      \
     X(unstopped)                                                                                   \
-    X(repeated_miss)                                                                               \
+    X(cache_read)                                                                                  \
+    X(late_head)                                                                                   \
+    X(early_ends)                                                                                  \
+    X(idle_time)                                                                                   \
+    X(unseen_hit)                                                                                  \
+    X(uncounted_input)                                                                             \
+    X(unread_answer)                                                                               \
+    X(hosted_tools)                                                                                \
     X(billed_cents)                                                                                \
     X(charged_cents)
 
@@ -62,6 +74,15 @@ enum vendor {
     VENDORS,
 };
 
+/* What a stream shows of the model's thinking. */
+enum thinking { THINKING_SILENT, THINKING_SUMMARY, THINKING_SHOWN, THINKINGS };
+
+enum cache {
+    CACHE_NONE,
+    CACHE_READS,  /* Reports name what was read from it. */
+    CACHE_WRITES, /* They also name what was written, which costs more than other input. */
+};
+
 enum fault { FAULT_NONE, FAULT_DROP, FAULT_HANG, FAULT_PROXY, FAULT_INSTANT };
 
 /* One call as the provider knows it. Its times count from sent_ms. */
@@ -70,32 +91,42 @@ struct work {
     int64_t input, hidden, cached; /* The last two are parts of the first. */
     int64_t wanted;                /* The output that the model would write without a bound. */
     int64_t silent, text;          /* The output that it writes within the bound. */
+    int64_t found;                 /* A search adds so many tokens. 0: the model starts none. */
     enum fault fault;
+    int status; /* A proxy gives up with this status. */
     int64_t head_ms, fault_ms, end_ms;
-    int64_t made; /* The output that is billed. */
-    bool goes_on; /* The provider has not stopped when its connection closed. */
+    int64_t made;  /* The output that is billed. */
+    bool searched; /* The search is billed. */
+    bool goes_on;  /* The provider has not stopped when its connection closed. */
 };
 
 struct client {
     bool is_neighbour; /* It belongs to another org, whose money is not simulated. */
     bool streams;
     int64_t own_bound; /* 0: its calls name none. */
+    int64_t searches;  /* Its calls offer so many web searches. */
     unsigned calls_left;
     uint64_t next_ms;
     /* Its conversation. Each message is a piece of one long text. */
     unsigned n_messages;
     struct message {
         uint32_t at, bytes;
+        bool is_punctuation; /* It consists of empty lists instead. */
     } messages[MESSAGES_MAX];
     char body[BODY_BYTES];
-    size_t body_bytes;
+    size_t body_bytes, punctuation_bytes;
     /* What has happened to that conversation since its last edit. */
-    int64_t in_cache; /* The provider may read so many tokens from its cache. */
+    int64_t in_cache;   /* The provider may read so many tokens from its cache, */
+    uint64_t cached_ms; /* ... where it has put them at this time. */
     struct {
         int64_t tokens, bytes; /* 0: no turn was reported. */
-        bool from_cache;
+        int64_t in_cache;      /* So many tokens were read from the cache, or written to it. */
+        uint64_t until_ms;     /* The cache keeps them until then. */
     } reported;
-    uint64_t dropped_ms; /* The provider has then dropped the present request for the first time. */
+    bool has_used_cache; /* Some report has named the cache. */
+    uint64_t
+        missed_ms; /* The last call that has reported the cache, or paid a miss, was sent then. */
+    bool was_dropped; /* The provider has dropped the present request before. */
 };
 
 enum ending { ENDED_WHOLE, ENDED_REFUSED, ENDED_CUT, ENDED_FAILED, ENDED_LEFT };
@@ -134,7 +165,7 @@ struct world {
     bool trace;
     uint64_t *figures;
     char failure[256];
-    /* Prices are nano-dollars for a token. */
+    /* Prices are nano-dollars for a token. input_price is that of a cache miss. */
     int64_t input_price, cached_price, output_price, model_output;
     struct proto_price row;
     uint32_t fee_ppm;
@@ -146,6 +177,10 @@ struct world {
     int64_t pace;
     bool stops; /* It stops a stream when the connection closes. */
     bool hides_input;
+    enum thinking thinking;
+    enum cache cache;
+    bool has_relay;     /* A relay keeps a stream's head back until the thinking is over. */
+    bool pace_is_known; /* The edge has seen enough long answers. */
     unsigned fault_permille, miss_permille, silent_permille;
     unsigned n_clients;
     struct client clients[CLIENTS_MAX];
@@ -164,8 +199,16 @@ void money_call_tick(struct call *c);
 void provider_draw(struct work *w, const struct client *client);
 void provider_take(struct work *w, int64_t max_output, bool streams);
 bool provider_breaks_off(const struct work *w);
+bool provider_has_counter(void);
+/* Returns whether the provider's kind says that a call's head comes before its output. */
+bool provider_promises_head(bool streams);
 int64_t provider_count(const struct work *w);
+/* Return the tokens that have come by then: of the thinking that is shown, and of the answer. */
+int64_t provider_thought_by(const struct work *w, int64_t ms);
 int64_t provider_text_by(const struct work *w, int64_t ms);
+bool provider_searches_by(const struct work *w, int64_t ms);
+/* Returns the input of the round that follows the search. */
+int64_t provider_search_input(const struct work *w);
 /* The connection has ended, for whatever reason. */
 void provider_close(struct work *w, int64_t ms, bool streams);
 int64_t provider_input_bill(const struct work *w);
@@ -179,7 +222,7 @@ struct proto_command money_command(unsigned kind);
 const struct proto_result *money_send(const struct proto_command *c);
 
 /* money_mutants.c */
-enum { MONEY_MUTANTS = 6 };
+enum { MONEY_MUTANTS = 12 };
 extern const struct campaign_mutant money_mutants[MONEY_MUTANTS];
 void money_mutant_choose(unsigned mutant);
 
@@ -190,5 +233,19 @@ void check_reserve(struct call *c);
 void check_call(const struct call *c, int64_t paid_nanos);
 void check_end(void);
 __attribute__((format(printf, 1, 2))) void check_fail(const char *format, ...);
+/* Returns the tokens of the request, if each byte that no report has covered is one. */
+int64_t check_bytes_bound(const struct client *client);
+/* Returns whether the provider has broken off, while the client waited. */
+bool check_is_broken_off(const struct call *c);
+/* Returns the tokens of the input that must be charged as cache reads. */
+int64_t check_cache_reads(const struct call *c);
+
+static inline double dollars(int64_t nanos)
+{
+    return (double)nanos / 1e9;
+}
+
+/* money_early_end.c */
+void check_early_end(const struct call *c);
 
 #endif
