@@ -7,7 +7,7 @@
 
 enum {
     LINGER_MS = 60000, /* A stream whose rest costs at most linger_cost is read so long. */
-    BACKLOG_MS = 1000, /* So long is a stream read whose end may wait behind a slow client. */
+    BACKLOG_MS = 1000, /* So long is a stream read whose end may be on its way. */
     TOKEN_BYTES = 4,   /* Usual text has so many bytes for each token. */
     REST_FACTOR = 2,   /* A long answer is likely to add so many times its present length. */
 };
@@ -99,9 +99,10 @@ static struct edge_reading plan(const struct edge_try *t, const struct edge_answ
                                 const struct edge_price *price)
 {
     struct edge_reading r = {.basis = basis_of(t, a), .limit_nanos = estimate(t, a, price)};
+    const bool may_be_final = r.basis == EDGE_READING_BY_REPORT && !a->meter->opens;
     if (has_cheap_rest(t, a))
         r.until_ms = a->until_ms + LINGER_MS;
-    else if (a->stalled)
+    else if (a->stalled || may_be_final)
         r.until_ms = a->until_ms + BACKLOG_MS;
     if (r.basis == EDGE_READING_BY_REPORT &&
         likely_bill(t, a, price, likely_length(t, a)) > r.limit_nanos)

@@ -15,7 +15,8 @@
  *
  * The likely bill takes what an earlier call has sent for a cache read, and four bytes of new text
  * for a token, unless a count or a report tells better. When one comes, the edge decides anew.
- * Behind a slow client, the edge first reads for a second, because the report may already wait.
+ * Behind a slow client, the edge first reads for a second, because the report may already wait. It
+ * also does after a report that may be the final one, because the stream's end follows at once.
  * These guesses only choose the moment. A closed stream pays the full estimate of charge.h.
  */
 #ifndef HOLDFAST_EDGE_MONEY_READ_ON_H
