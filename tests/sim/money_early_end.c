@@ -11,7 +11,8 @@
 
 enum {
     BILLS_MAX = 3,
-    STOP_MS = 2000,      /* An estimate gives the provider this time to stop. */
+    STOP_MS = 2000, /* An estimate gives the provider this time to stop. */
+    COUNT_MARGIN_TOKENS = 64,
     HEADLESS_MS = 30000, /* After this time without a head, a relay may hide hosted tools. */
     SEARCH_PROMPT_TOKENS = 8192, /* A provider may tell its model so much about a search. */
 };
@@ -33,11 +34,13 @@ static int64_t unseen_hit(const struct call *c)
     return MAX(c->work.cached - check_cache_reads(c), 0) * (world.input_price - world.cached_price);
 }
 
-/* Text that no report or count has shown costs a token for each byte. */
+/* Text that no report has shown costs its count and a margin, or else a token for each byte. */
 static int64_t uncounted_input(const struct call *c)
 {
-    if (!lacks_input(c) || (provider_has_counter() && c->client->searches == 0))
+    if (!lacks_input(c))
         return 0;
+    if (provider_has_counter() && c->client->searches == 0)
+        return COUNT_MARGIN_TOKENS * world.input_price;
     return MAX(check_bytes_bound(c->client) - c->work.input, 0) * world.input_price;
 }
 
