@@ -290,11 +290,19 @@ static int64_t expected_saving(const struct edge_try *t)
     return t->bound->prefix_saving_nanos;
 }
 
+/* Chats and Responses report their input only at the end, when no cut is left to prevent. */
+static int64_t most_saving(const struct edge_try *t)
+{
+    if (t->upstream->schema == EDGE_SCHEMA_CHAT || t->upstream->schema == EDGE_SCHEMA_RESPONSES)
+        return 0;
+    return t->bound->most_saving_nanos;
+}
+
 /* Returns the tokens of prose after which the estimate would cut the stream, if its input were as
  * cheap as it can be. */
 static int64_t room_by_estimate(const struct edge_try *t, const struct edge_grant *grant)
 {
-    const int64_t cover = cover_bought(t->bound, grant, t->bound->most_saving_nanos);
+    const int64_t cover = cover_bought(t->bound, grant, most_saving(t));
     const int64_t bytes = (int64_t)PROSE_TOKENS * PROSE_TOKEN_BYTES;
     const int64_t estimate = edge_profile_tokens_more(edge_try_profile(t), bytes, bytes);
     if (cover >= t->bound->cover.most) /* No estimate cuts a stream whose whole bound is held. */
