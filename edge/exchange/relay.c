@@ -326,12 +326,18 @@ static bool explain_missing_api(struct edge_exchange *x)
     const struct edge_provider *provider = x->request.route->provider;
     if (!exchange_error_shows_missing_api(x))
         return false;
+    const char *only = "chats", *dialect = "chat";
+    if (x->request.call.amends.as_chat) { /* The chat has got a 404, too. */
+        const bool lacks_messages = x->request.call.dialect->schema == EDGE_SCHEMA_MESSAGES;
+        only = dialect = lacks_messages ? "responses" : "messages";
+    }
     edge_error_set(&x->error, 404, "invalid_request_error", "dialect_not_served",
                    "The provider has answered 404 for %s, so it may lack this API. For the "
                    "operator: name all its APIs in the setting `dialects`, and the edge translates "
-                   "such calls. If it has nothing but chats: holdfastctl provider set %s --set "
-                   "dialects=chat --set translate=true",
-                   exchange_first_api(x)->path, base_shell_word(provider->name).text);
+                   "such calls. If it has nothing but %s: holdfastctl provider set %s --set "
+                   "dialects=%s --set translate=true",
+                   exchange_first_api(x)->path, only, base_shell_word(provider->name).text,
+                   dialect);
     return true;
 }
 
