@@ -5,7 +5,7 @@ set(one_thread admin args backup billed captured_edge certs chat_body checkpoint
     cluster_conf conf corrections courier crowd data_dir dead_reader disk_space divergence drift edge_config
     edge_errors estimate family findings forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
-    outline prices profile progress pump redact refusal refusals scan sections sheet sse state_sweep stripe
+    outline prices profile progress pump read_on redact refusal refusals scan sections sheet sse state_sweep stripe
     health slices slow_disk targets typed usage usage_store usage_zones vote_store wire zone_data)
 
 # hf_unit_test(NOUN libs...): tests/unit/test_NOUN.c, run by ctest as unit.NOUN.
@@ -77,6 +77,8 @@ hf_unit_test(long_texts holdfast_edge)
 hf_unit_test(slices holdfast_edge hf::zlib)
 hf_unit_test(stripe holdfast_edge)
 hf_unit_test(profile holdfast_edge)
+hf_unit_test(read_on holdfast_edge)
+target_link_options(test_read_on PRIVATE -Wl,--wrap=edge_prices_find)
 hf_unit_test(refusals holdfast_edge)
 hf_unit_test(exchange_bad_provider hf_edge_rig)
 add_dependencies(test_exchange_bad_provider holdfast-mock)

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * When the edge closes a stream whose client has left (F95). Times are given, so nothing waits.
+ */
+#include "edge/money/read_on.h"
+#include "tests/sim/wrap.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+enum { TOKEN_NANOS = 10000, INPUT = 100, OUTPUT_MAX = 64000 };
+enum { SENT_MS = 1000, REPORT_MS = 2000, LAST_MS = 9000 };
+
+WRAP(const struct edge_price *, edge_prices_find, const struct edge_prices *p, const char *model)
+{
+    static const struct proto_point points[] = {
+        {.unit = PROTO_UNIT_input, .price = (int64_t)TOKEN_NANOS * EDGE_PRICE_UNITS},
+        {.unit = PROTO_UNIT_output, .price = (int64_t)TOKEN_NANOS * EDGE_PRICE_UNITS}};
+    static const struct edge_price price = {.model = "m", .n_points = 2, .points = points};
+    (void)p;
+    (void)model;
+    return &price;
+}
+
+/* The client has left, and a report has just come. Returns for how many milliseconds the edge reads
+ * on, if nothing follows. The rest of the output bound is too expensive to wait for. */
+static uint64_t reading_ms(const struct edge_dialect *dialect, const struct edge_meter *meter)
+{
+    static struct edge_profiles profiles;
+    static const struct edge_config config;
+    const struct edge_provider provider = {.kind = edge_kind_named("other")};
+    const struct edge_route route = {.provider = &provider};
+    const struct edge_call call = {
+        .dialect = dialect, .stream = true, .bounds_output = true, .choices = 1};
+    const int64_t most_nanos = (int64_t)(INPUT + OUTPUT_MAX) * TOKEN_NANOS;
+    const struct edge_bound bound = {
+        .max_output = OUTPUT_MAX,
+        .allowed_output = OUTPUT_MAX,
+        .input_tokens = INPUT,
+        .dearest = {.input = PROTO_UNIT_input, .output = PROTO_UNIT_output},
+        .cover = {.most_nanos = most_nanos, .most = OUTPUT_MAX, .tokens = OUTPUT_MAX},
+        .amount_nanos = most_nanos};
+    const struct edge_try t = {.call = &call,
+                               .route = &route,
+                               .upstream = dialect,
+                               .bound = &bound,
+                               .config = &config,
+                               .profiles = &profiles,
+                               .now_ms = SENT_MS};
+    struct edge_output output;
+    edge_answer_expect(&t, &output);
+    edge_output_meter(&output, meter, REPORT_MS);
+    struct edge_answer answer = {.meter = meter,
+                                 .output = &output,
+                                 .status = 200,
+                                 .until_ms = REPORT_MS,
+                                 .end = {.client = EDGE_CLIENT_LEFT},
+                                 .running = true,
+                                 .is_stream = true};
+    struct edge_reading reading = {0};
+    while (answer.until_ms < LAST_MS && edge_reads_on(&t, &answer, &reading))
+        answer.until_ms++;
+    return answer.until_ms - REPORT_MS;
+}
+
+static const struct edge_meter reported = {
+    .usage = {.seen = true, .prompt = INPUT, .completion = 10},
+    .text_bytes = 40,
+    .plain_bytes = 40};
+
+/* A tick can fall between a chat's report and [DONE]. A stream that is closed then pays an estimate. */
+static void F95_a_left_stream_waits_a_second_for_the_end_after_its_report(void **state)
+{
+    (void)state;
+    assert_int_equal(reading_ms(&edge_dialect_chat, &reported), 1000);
+}
+
+static void F95_a_left_stream_does_not_wait_after_the_report_that_opens_it(void **state)
+{
+    (void)state;
+    struct edge_meter meter = reported;
+    meter.opens = true;
+    assert_int_equal(reading_ms(&edge_dialect_messages, &meter), 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(F95_a_left_stream_waits_a_second_for_the_end_after_its_report),
+        cmocka_unit_test(F95_a_left_stream_does_not_wait_after_the_report_that_opens_it),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
