@@ -87,10 +87,18 @@ static int64_t pace_of(int64_t tokens, uint64_t ms)
 }
 
 /* Some providers show the model's thinking, others report it only. If all tokens could be in the
- * text, with two bytes or more each, they are taken to be. */
+ * text, with two bytes or more each, they are taken to be: a model may think in its answer's text.
+ * But marked thinking that is too short for its tokens is a summary, and counts like the answer. */
 static int64_t shown_of(const struct edge_profile_answer *a)
 {
-    return a->tokens <= a->text_bytes / 2 ? a->tokens : MAX(a->tokens - a->hidden, 0);
+    const int64_t answer = MAX(a->tokens - a->hidden, 0);
+    const int64_t answer_bytes = a->text_bytes - a->thought_bytes;
+    const bool is_summary = a->thought_bytes > 0 && a->hidden > a->thought_bytes / 2;
+    if (a->tokens > a->text_bytes / 2)
+        return answer;
+    if (is_summary && answer_bytes > 0)
+        return (int64_t)((__int128)answer * a->text_bytes / answer_bytes);
+    return a->tokens;
 }
 
 /* A relay that keeps back a stream's head then passes on all thinking that was shown until then. */

@@ -27,6 +27,7 @@ static int64_t learn_report(const struct edge_try *t, const struct edge_answer *
         .hidden = units->n[PROTO_UNIT_reasoning],
         .text_bytes = a->meter->text_bytes,
         .burst_bytes = MIN(o->burst_bytes, a->meter->text_bytes),
+        .thought_bytes = a->meter->thought_bytes,
         .ms = a->until_ms - o->sent_ms,
         .text_ms = o->text_ms - o->first_text_ms,
         .silent_ms = o->silent_ms,

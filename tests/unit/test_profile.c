@@ -61,6 +61,25 @@ static void F61_thinking_does_not_spoil_the_ratio(void **state)
     assert_in_range(edge_profile_tokens_at_most(&hidden, 4000, 4000), 1000, 1300);
 }
 
+/* Each answer has 500 tokens of thinking, and 500 more in 2,000 bytes. */
+static void F95_a_summary_does_not_pass_for_all_the_thinking(void **state)
+{
+    (void)state;
+    struct edge_profile summary = {0}, dense = {0}, unmarked = {0};
+    struct edge_profile_answer answer = {.tokens = 1000, .hidden = 500, .ms = 9000};
+    answer.thought_bytes = 400;
+    answer.text_bytes = 2400;
+    learn(&summary, PROFILE_REPORTS, answer);
+    assert_in_range(edge_profile_tokens_at_most(&summary, 2000, 2000), 500, 650);
+    answer.thought_bytes = 1000;
+    answer.text_bytes = 3000;
+    learn(&dense, PROFILE_REPORTS, answer);
+    assert_in_range(edge_profile_tokens_at_most(&dense, 3000, 3000), 1000, 1300);
+    answer.thought_bytes = 0;
+    learn(&unmarked, PROFILE_REPORTS, answer);
+    assert_in_range(edge_profile_tokens_at_most(&unmarked, 3000, 3000), 1000, 1300);
+}
+
 static void F53_the_usual_length_covers_95_of_100(void **state)
 {
     (void)state;
@@ -347,6 +366,7 @@ int main(void)
         cmocka_unit_test(F61_text_counts_a_token_a_byte_until_the_route_is_known),
         cmocka_unit_test(F61_a_short_answer_does_not_spoil_the_ratio),
         cmocka_unit_test(F61_thinking_does_not_spoil_the_ratio),
+        cmocka_unit_test(F95_a_summary_does_not_pass_for_all_the_thinking),
         cmocka_unit_test(F53_the_usual_length_covers_95_of_100),
         cmocka_unit_test(F61_unseen_output_counts_by_its_time),
         cmocka_unit_test(F61_unseen_output_is_as_fast_as_the_text_that_follows),
