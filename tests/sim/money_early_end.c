@@ -15,6 +15,8 @@ enum {
     COUNT_MARGIN_TOKENS = 64,
     HEADLESS_MS = 30000, /* After this time without a head, a relay may hide hosted tools. */
     SEARCH_PROMPT_TOKENS = 8192, /* A provider may tell its model so much about a search. */
+    RATIO_PERCENT = 125,         /* Text counts with this part of the learnt tokens a byte. */
+    LONG_TOKENS = 200,           /* A shorter answer teaches no tokens a byte. */
 };
 
 /* After its client has left, a call is read until that has cost what an estimate would overcharge.
@@ -84,6 +86,25 @@ static int64_t hosted_tools(const struct call *c)
     return tokens * world.input_price;
 }
 
+/* Silent thinking looks like thinking in the answer's text, if that has two bytes for each token.
+ * The route then learns too many tokens a byte. Three bills cover that for the text itself, but not
+ * for the time to stop, which counts at the pace of the text. */
+static int64_t unmarked_thinking(const struct call *c)
+{
+    if (c->output.text_bytes == 0)
+        return 0;
+    const int64_t tokens = STOP_MS * world.pace / 1000 * RATIO_PERCENT / 100;
+    return tokens * world.unmarked_percent / 100 * world.output_price;
+}
+
+static void note_unmarked_thinking(const struct call *c)
+{
+    const struct work *w = &c->work;
+    const bool fits_text = 2 * w->made <= w->text * TOKEN_BYTES;
+    if (c->answer.whole && world.thinking == THINKING_SILENT && w->made >= LONG_TOKENS && fits_text)
+        world.unmarked_percent = MAX(world.unmarked_percent, w->silent * 100 / w->text);
+}
+
 void check_early_end(const struct call *c)
 {
     static const struct {
@@ -95,7 +116,9 @@ void check_early_end(const struct call *c)
         {FIGURE_uncounted_input, uncounted_input},
         {FIGURE_unread_answer, unread_answer},
         {FIGURE_hosted_tools, hosted_tools},
+        {FIGURE_unmarked_thinking, unmarked_thinking},
     };
+    note_unmarked_thinking(c);
     if (!c->estimated || !world.pace_is_known)
         return;
     world.figures[FIGURE_early_ends]++;

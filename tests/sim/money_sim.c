@@ -284,6 +284,7 @@ static void draw_world(void)
     world.stops = world.vendor != VENDOR_BILLS_ALL && chance(800);
     world.hides_input = chance(250);
     world.thinking = below(THINKINGS);
+    world.unmarked_percent = 0;
     world.has_relay = chance(200);
     world.fault_permille = chance(500) ? 200 : 0;
     world.miss_permille = chance(500) ? 200 : 0;

@@ -56,6 +56,7 @@ enum {
     X(uncounted_input)                                                                             \
     X(unread_answer)                                                                               \
     X(hosted_tools)                                                                                \
+    X(unmarked_thinking)                                                                           \
     X(billed_cents)                                                                                \
     X(charged_cents)
 
@@ -181,6 +182,8 @@ struct world {
     enum cache cache;
     bool has_relay;     /* A relay keeps a stream's head back until the thinking is over. */
     bool pace_is_known; /* The edge has seen enough long answers. */
+    /* The most silent thinking that a report has let pass for text, in percent of that text. */
+    int64_t unmarked_percent;
     unsigned fault_permille, miss_permille, silent_permille;
     unsigned n_clients;
     struct client clients[CLIENTS_MAX];
