@@ -56,7 +56,8 @@ static int64_t idle_time(const struct call *c)
     return ms * c->output.route_pace / 1000 * world.output_price;
 }
 
-/* The provider may go on to the output bound, and nobody reads its answer. */
+/* The provider may go on to the output bound, and nobody reads its answer. In Messages, that bound
+ * applies to each round, and each search adds a round. */
 static int64_t unread_answer(const struct call *c)
 {
     const bool is_dropped = c->ending == ENDED_FAILED && provider_breaks_off(&c->work);
@@ -64,7 +65,10 @@ static int64_t unread_answer(const struct call *c)
         !c->client->streams || (world.vendor == VENDOR_ROUTER && !c->bound.host_cancels);
     if (world.vendor != VENDOR_BILLS_ALL && (is_dropped || !may_go_on))
         return 0;
-    return (c->bound.max_output - c->work.made) * world.output_price;
+    int64_t rounds = 1;
+    if (world.vendor == VENDOR_MESSAGES)
+        rounds += c->client->searches;
+    return (rounds * c->bound.max_output - c->work.made) * world.output_price;
 }
 
 /* A search counts with the most that it can find. Those that have not begun count only if they may
