@@ -155,6 +155,9 @@ static void note_cache(struct client *client, const struct call *c)
     } else if (check_is_broken_off(c) && w->sent_ms - client->missed_ms >= CACHE_MS) {
         client->missed_ms = w->sent_ms;
     }
+    /* A repeat goes by its own opening report, which may lack the last turn's hidden input. */
+    if (c->ending == ENDED_FAILED && c->meter.usage.seen && tokens > 0)
+        client->reported.in_cache = MIN(client->reported.in_cache, tokens);
     if (!c->answer.whole)
         return;
     /* A report adds up all rounds, and only a stream shows that there was just one. */
