@@ -298,11 +298,12 @@ static int64_t most_saving(const struct edge_try *t)
     return t->bound->most_saving_nanos;
 }
 
-/* Returns the tokens of prose after which the estimate would cut the stream, if its input were as
- * cheap as it can be. */
-static int64_t room_by_estimate(const struct edge_try *t, const struct edge_grant *grant)
+/* Returns the tokens of prose after which the estimate would cut the stream, if its input cost so
+ * much less than is held. */
+static int64_t room_by_estimate(const struct edge_try *t, const struct edge_grant *grant,
+                                int64_t saving_nanos)
 {
-    const int64_t cover = cover_bought(t->bound, grant, most_saving(t));
+    const int64_t cover = cover_bought(t->bound, grant, saving_nanos);
     const int64_t bytes = (int64_t)PROSE_TOKENS * PROSE_TOKEN_BYTES;
     const int64_t estimate = edge_profile_tokens_more(edge_try_profile(t), bytes, bytes);
     if (cover >= t->bound->cover.most) /* No estimate cuts a stream whose whole bound is held. */
@@ -310,15 +311,38 @@ static int64_t room_by_estimate(const struct edge_try *t, const struct edge_gran
     return cover * PROSE_TOKENS / MAX(estimate, PROSE_TOKENS);
 }
 
-/* Text that no bill has shown is held at a token a byte, which is at least twice its cost. */
-static bool is_worth_a_count(const struct edge_try *t, int64_t cover)
+/* Returns what is held for text that no bill has shown, or 0 if no count can tell its tokens. */
+static int64_t countable_nanos(const struct edge_try *t)
 {
     const struct edge_bound *b = t->bound;
     if (!edge_try_counts_whole_input(t) || !edge_hold_may_count(t))
-        return false;
+        return 0;
     const int64_t unknown = MAX(b->round_input - b->billed.known, 0);
-    const __int128 gain_nanos = (__int128)b->cover.input_nanos * unknown / b->round_input / 2;
-    return gain_nanos * COUNT_GAIN_PART > edge_cover_nanos(&b->cover, cover) - b->cover.input_nanos;
+    return (int64_t)((__int128)b->cover.input_nanos * unknown / b->round_input);
+}
+
+/* Such text is held at a token a byte, which is at least twice its cost. */
+static bool is_worth_a_count(const struct edge_try *t, int64_t cover)
+{
+    const struct edge_cover *c = &t->bound->cover;
+    const __int128 gain_nanos = countable_nanos(t) / 2;
+    return gain_nanos > 0 &&
+           gain_nanos * COUNT_GAIN_PART > edge_cover_nanos(c, cover) - c->input_nanos;
+}
+
+/* A stream that keeps its bound is counted while it runs, and uses the saving for its output. If that
+ * may leave more room than `tokens`, the count comes first, and the lower bound rests on it. */
+static struct edge_remedy lower_own_bound(const struct edge_try *t, const struct edge_grant *grant,
+                                          int64_t cover, int64_t tokens)
+{
+    const struct edge_bound *b = t->bound;
+    const int64_t room = room_by_estimate(t, grant, most_saving(t));
+    const struct edge_remedy lower =
+        lower_bound(t, cover, tokens, MAX(room, b->thinking_budget) + 1);
+    const int64_t count_saving_nanos = MIN(countable_nanos(t), b->most_saving_nanos);
+    if (lower.tokens > 0 && room_by_estimate(t, grant, count_saving_nanos) >= tokens)
+        return (struct edge_remedy){.kind = EDGE_REMEDY_count};
+    return lower;
 }
 
 struct edge_remedy edge_remedy_granted(const struct edge_try *t, const struct edge_grant *grant)
@@ -336,8 +360,7 @@ struct edge_remedy edge_remedy_granted(const struct edge_try *t, const struct ed
         return none;
     const int64_t tokens = edge_afford_bound(b, t->call, cover);
     if (!must_buy_bound(t))
-        return lower_bound(t, cover, tokens,
-                           MAX(room_by_estimate(t, grant), b->thinking_budget) + 1);
+        return lower_own_bound(t, grant, cover, tokens);
     /* Output beyond the bound, such as xAI's reasoning, may never come. So it takes at most half of
      * the money from the bound. If it needs more, the stream's estimate guards the ceiling. */
     return lower_bound(t, cover, MAX(tokens, cover / 2),
