@@ -40,7 +40,7 @@ struct daily_facts {
     enum daily_state state;
     int64_t backup_us, audited_us; /* 0: none yet */
     bool drift;
-    bool forked; /* The log does not continue one of the node's backups. */
+    bool forked;        /* The log does not continue one of the node's backups. */
     bool chosen_folder; /* The backups go to a folder that is not the default. */
     uint64_t machine;   /* as in proto/lone.h; 0: not known */
     char problem[PROTO_REASON_MAX + 1];

@@ -15,7 +15,8 @@ static size_t count_of(const struct replay_restores *r)
 
 static struct core_restore *restore_at(const struct replay_restores *r, size_t i)
 {
-    return (struct core_restore *)(void *)r->list.base + i;
+    void *first = r->list.base;
+    return (struct core_restore *)first + i;
 }
 
 bool replay_restores_carry(struct replay_restores *r, struct core_machine *m)
