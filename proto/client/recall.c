@@ -3,11 +3,13 @@
 
 #include "proto/base/file.h"
 #include "proto/base/log.h"
+#include "proto/base/random.h"
 #include "proto/client/gossip.h"
 #include "proto/net/revoked.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <libgen.h>
 #include <limits.h>
 #include <pthread.h>
@@ -205,12 +207,15 @@ static int sync_folder(const char *dir)
     return rv;
 }
 
-/* Several processes may share the folder, so each draft has its own name. */
+/* Several processes may share the folder, so each draft has its own name. ThreadSanitizer does not
+ * see mkostemp, and would take its descriptor for a socket that libuv has closed. */
 static int replace_file(const char *dir, const char *path, const struct net_frame *f)
 {
     char draft[FILE_PATH_MAX];
-    (void)snprintf(draft, sizeof draft, "%s/." RECALL_FILE "-XXXXXX", dir);
-    const int fd = mkostemp(draft, O_CLOEXEC);
+    uint64_t suffix;
+    base_random(&suffix, sizeof suffix);
+    (void)snprintf(draft, sizeof draft, "%s/." RECALL_FILE "-%016" PRIx64, dir, suffix);
+    const int fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0)
         return -errno;
     int rv = write_and_sync(fd, f);
