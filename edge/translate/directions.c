@@ -7,6 +7,22 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+void prompt_read(struct prompt *p)
+{
+    const enum edge_schema schema = p->call->dialect->schema;
+    if (schema == EDGE_SCHEMA_CHAT)
+        prompt_from_chat(p);
+    else if (schema == EDGE_SCHEMA_MESSAGES)
+        prompt_from_messages(p);
+    else
+        prompt_from_responses(p);
+    p->d.list = NULL;
+    if (p->d.w.failed) /* A block or a tool may be missing. */
+        base_buf_clear(&p->blocks);
+    prompt_arrange(p);
+    prompt_settle_tools(p);
+}
+
 /* Returns the field of the client's cache marks, if the provider takes them. */
 static const char *mark_of(const struct prompt *p, const struct edge_provider *provider)
 {

@@ -321,11 +321,3 @@ void items_end(struct edge_translator *t)
     t->shape->end(t);
     t->ended = true;
 }
-
-void items_fail(struct edge_translator *t, const struct failure *f)
-{
-    t->shape->fail(t, f);
-    if (t->reader != &reader_chat) /* The meters of the other APIs know fewer forms of errors. */
-        t->source.meter->failed = true;
-    t->ended = true;
-}

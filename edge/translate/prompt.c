@@ -3,22 +3,6 @@
 
 #include <stdlib.h>
 
-void prompt_read(struct prompt *p)
-{
-    const enum edge_schema schema = p->call->dialect->schema;
-    if (schema == EDGE_SCHEMA_CHAT)
-        prompt_from_chat(p);
-    else if (schema == EDGE_SCHEMA_MESSAGES)
-        prompt_from_messages(p);
-    else
-        prompt_from_responses(p);
-    p->d.list = NULL;
-    if (p->d.w.failed) /* A block or a tool may be missing. */
-        base_buf_clear(&p->blocks);
-    prompt_arrange(p);
-    prompt_settle_tools(p);
-}
-
 bool prompt_close(struct prompt *p)
 {
     void *first = base_buf_at(&p->kept);

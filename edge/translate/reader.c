@@ -110,3 +110,11 @@ const struct reader reader_chat = {
     .answer = read_choice,
     .event = read_choice,
 };
+
+void items_fail(struct edge_translator *t, const struct failure *f)
+{
+    t->shape->fail(t, f);
+    if (t->reader != &reader_chat) /* The meters of the other APIs know fewer forms of errors. */
+        t->source.meter->failed = true;
+    t->ended = true;
+}

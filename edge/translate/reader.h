@@ -124,10 +124,13 @@ void items_stop(struct edge_translator *t, enum stop stop);
 void items_pass(struct edge_translator *t, bool all);
 /* Ends a stream, unless it seems to have broken off. */
 void items_end(struct edge_translator *t);
-/* Ends a stream with an error. */
-void items_fail(struct edge_translator *t, const struct failure *f);
 void items_keep(struct edge_translator *t, struct base_buf *b, struct proto_str text);
 void items_free(struct edge_translator *t);
+
+/* ---- reader.c: for the readers of all APIs ---- */
+
+/* Ends a stream with an error. */
+void items_fail(struct edge_translator *t, const struct failure *f);
 
 /* ---- shape.c: for shapes ---- */
 
