@@ -111,18 +111,6 @@ bool edge_asks_hour_cache(const struct edge_call *call)
     return has_ttl(call->root) && has_hour_mark("", call->root) && mentions_hour(call);
 }
 
-void edge_recheck_hour_cache(struct edge_call *call, struct proto_str body)
-{
-    if (!call->hour_cache)
-        return;
-    struct edge_call sent = {.body = body.p, .body_len = body.n};
-    sent.doc = edge_json_parse(body.p, body.n); /* Without it, the bytes decide. */
-    sent.root = yyjson_doc_get_root(sent.doc);
-    if (!edge_asks_hour_cache(&sent))
-        call->hour_cache = call->hour_cache_of_gpt = false;
-    edge_call_close(&sent);
-}
-
 void edge_meter_hour_cache(const struct edge_call *call, struct edge_usage *u)
 {
     if (!call->hour_cache || u->cache_write <= u->cache_write_5m + u->cache_write_1h)

@@ -10,9 +10,6 @@
 /* Returns whether a cache mark has any `ttl` but "5m" or "30m", so an unknown one counts as long.
  * If the call is not open, such a `ttl` counts outside a mark, too. */
 bool edge_asks_hour_cache(const struct edge_call *call);
-/* The provider gets the call as `body`, a translation. Clears call->hour_cache if that has lost
- * every such mark. */
-void edge_recheck_hour_cache(struct edge_call *call, struct proto_str body);
 /* Some reports have only the sum of the cache writes. This counts the writes whose lifetime is not
  * reported as long ones, if the request asks for that. */
 void edge_meter_hour_cache(const struct edge_call *call, struct edge_usage *u);

@@ -2,6 +2,7 @@
 #include "edge/money/body.h"
 
 #include "edge/dialect/cache_mark.h"
+#include "edge/dialect/json.h"
 #include "edge/dialect/thinking.h"
 #include "edge/translate/new_turns.h"
 
@@ -44,6 +45,20 @@ static void hold_translated_turns(const struct edge_sizing *s, const struct edge
         billed->bound += tokens - billed->rest;
 }
 
+/* The provider gets the call as `body`, a translation. Clears call->hour_cache if that has lost
+ * every such mark. */
+static void recheck_hour_cache(struct edge_call *call, struct proto_str body)
+{
+    if (!call->hour_cache)
+        return;
+    struct edge_call sent = {.body = body.p, .body_len = body.n};
+    sent.doc = edge_json_parse(body.p, body.n); /* Without it, the bytes decide. */
+    sent.root = yyjson_doc_get_root(sent.doc);
+    if (!edge_asks_hour_cache(&sent))
+        call->hour_cache = call->hour_cache_of_gpt = false;
+    edge_call_close(&sent);
+}
+
 void edge_body_measure(const struct edge_sizing *s, const struct edge_written *w,
                        struct edge_billed *billed)
 {
@@ -55,7 +70,7 @@ void edge_body_measure(const struct edge_sizing *s, const struct edge_written *w
     if (widened || call->own.kept) /* A translation or a repair has dropped something. */
         fit(s, w->route);
     if (w->is_translated)
-        edge_recheck_hour_cache(call, w->translation);
+        recheck_hour_cache(call, w->translation);
     if (call->parts.windows == 0) /* The window includes the stored context. */
         call->input_tokens += b->stored_tokens;
     if (w->has_notes) { /* Earlier bills go by the client's bytes. */

@@ -357,25 +357,6 @@ bool edge_hold_must_unraise(const struct edge_try *t, struct edge_constraints *k
     return k->unraised;
 }
 
-/* ---- after the reserve ---- */
-
-void edge_hold_granted(const struct edge_try *t, const struct edge_grant *grant,
-                       struct edge_bound *b)
-{
-    if (edge_remedy_granted(t, grant).kind == EDGE_REMEDY_count)
-        b->for_count = true;
-}
-
-bool edge_hold_must_lower(const struct edge_try *t, const struct edge_grant *grant,
-                          struct edge_constraints *k)
-{
-    const struct edge_remedy remedy = edge_remedy_granted(t, grant);
-    if (remedy.kind != EDGE_REMEDY_lower_bound)
-        return false;
-    edge_remedy_take(k, remedy);
-    return true;
-}
-
 /* ---- other models and targets ---- */
 
 void edge_hold_offer(const struct edge_bound *asked, struct edge_bound *cheaper)
