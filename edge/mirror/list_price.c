@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/mirror/list_price.h"
 
+#include "edge/mirror/prices_int.h"
 #include "proto/prices/prices.h"
 #include "proto/provider/preset.h"
 
 #include <stdio.h>
 #include <string.h>
-
-/* Catalogues have the other vendors' models at Azure under this prefix. */
-#define FOUNDRY "azure_ai"
 
 /* All workers share this table. It stays empty if there is no memory for it. */
 static struct prices built_in;
@@ -50,7 +48,7 @@ static bool costs_the_same(const struct edge_price *a, const struct edge_price *
 
 /* A public catalogue repeats a bare row under its vendor's prefix, and `price set` changes only one
  * of the two. */
-static bool is_list_price(const struct edge_prices *prices, const struct edge_price *row)
+bool prices_is_list_price(const struct edge_prices *prices, const struct edge_price *row)
 {
     const struct proto_price *known = edge_built_in_row(row->model);
     if (known != NULL) {
@@ -71,7 +69,7 @@ bool edge_route_resells(const struct edge_route *route)
     const struct provider_preset *preset = provider_preset_named(route->provider->kind->name);
     if (preset == NULL || preset->price_prefix == NULL)
         return false;
-    return strstr(preset->price_prefix, FOUNDRY) != NULL;
+    return strstr(preset->price_prefix, PRICES_FOUNDRY) != NULL;
 }
 
 static unsigned classes_of(const struct edge_price *row)
@@ -102,19 +100,5 @@ bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_
     if (resold == NULL || edge_price_blended(resold) <= 0 || !serves_as_much(resold, row))
         return false;
     /* At the same price, the vendor's row is better: it has more classes, tiers and options. */
-    return !costs_the_same(resold, row) && is_list_price(prices, row);
-}
-
-const struct edge_price *edge_resold_row_missed(const struct edge_prices *prices,
-                                                const struct edge_route *route, const char *model)
-{
-    const struct edge_price *row = edge_prices_row(prices, route, model);
-    if (row == NULL || route->price_model[0] != '\0')
-        return NULL;
-    const struct edge_price *resold = find_under(prices, "azure", row->model);
-    if (resold == NULL)
-        resold = find_under(prices, FOUNDRY, row->model);
-    if (resold == NULL || edge_price_blended(resold) <= edge_price_blended(row))
-        return NULL;
-    return is_list_price(prices, row) ? resold : NULL;
+    return !costs_the_same(resold, row) && prices_is_list_price(prices, row);
 }

@@ -4,16 +4,13 @@
  */
 #include "edge/mirror/prices.h"
 
-#include "edge/mirror/list_price.h"
 #include "edge/mirror/price_table.h"
+#include "edge/mirror/prices_int.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
-#include "proto/base/str.h"
 #include "proto/row.h"
-#include "proto/provider/preset.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 enum step { STEP_IDLE, STEP_VERSION, STEP_PAGES, STEP_CONFIRM };
@@ -202,106 +199,9 @@ const struct edge_price *edge_prices_find(const struct edge_prices *p, const cha
     return p->active != NULL ? price_table_find(p->active, model) : NULL;
 }
 
-static const struct edge_price *find_prefixed(const struct edge_prices *p, const char *prefix,
-                                              const char *model)
-{
-    char both[2 * PROTO_NAME_MAX + 2];
-    const int n = snprintf(both, sizeof both, "%s/%s", prefix, model);
-    return n > 0 && n <= PROTO_NAME_MAX ? edge_prices_find(p, both) : NULL;
-}
-
-static const struct edge_price *find_at(const struct edge_prices *p, const struct edge_route *route,
-                                        const char *model)
-{
-    const struct edge_price *price = find_prefixed(p, route->provider->name, model);
-    return price != NULL ? price : edge_prices_find(p, model);
-}
-
-/* A provider may have any name, but public catalogues know it by the prefix of its kind. */
-static const struct edge_price *find_by_kind(const struct edge_prices *p,
-                                             const struct edge_route *route, const char *model)
-{
-    const struct provider_preset *preset = provider_preset_named(route->provider->kind->name);
-    const char *list = preset != NULL ? preset->price_prefix : NULL;
-    const struct edge_price *price = NULL;
-    char prefix[32];
-    for (int n = 0; price == NULL && list != NULL && sscanf(list, "%31s%n", prefix, &n) == 1;
-         list += n)
-        price = find_prefixed(p, prefix, model);
-    return price;
-}
-
-/* OpenRouter names a model VENDOR/MODEL, and writes Claude's versions with a dot. */
-static const struct edge_price *find_at_vendor(const struct edge_prices *p, const char *model)
-{
-    static const struct vendor {
-        const char *name, *prefix;
-        char dot;
-    } vendors[] = {{"openai/", "", '.'},       {"anthropic/", "", '-'},
-                   {"google/", "gemini/", '.'}, {"google/", "", '.'},
-                   {"x-ai/", "xai/", '.'},     {"mistralai/", "mistral/", '.'}};
-    char row[2 * PROTO_NAME_MAX];
-    for (const struct vendor *v = vendors; v < vendors + sizeof vendors / sizeof *vendors; v++) {
-        if (!base_starts_with(model, v->name) || strpbrk(model + strlen(v->name), "/@") != NULL)
-            continue;
-        (void)snprintf(row, sizeof row, "%s%s", v->prefix, model + strlen(v->name));
-        for (char *dot = row; (dot = strchr(dot, '.')) != NULL; dot++)
-            *dot = v->dot;
-        const struct edge_price *price = edge_prices_find(p, row);
-        /* A row of $0 is that of a free tier or an own server, and OpenRouter bills that model. */
-        if (price != NULL && edge_price_blended(price) > 0)
-            return price;
-    }
-    return NULL;
-}
-
-const struct edge_price *edge_prices_named(const struct edge_prices *p,
-                                           const struct edge_route *route, const char *model)
-{
-    return route->price_model[0] != '\0' ? edge_prices_find(p, route->price_model)
-                                         : find_at(p, route, model);
-}
-
-static bool goes_by_model(const struct edge_prices *p, const struct edge_route *route)
+bool prices_go_by_model(const struct edge_prices *p, const struct edge_route *route)
 {
     return route->price_model[0] == '\0' && ledger_client_level(p->link) >= PROTO_LEVEL_PRICING;
-}
-
-static const struct edge_price *find_own(const struct edge_prices *p,
-                                         const struct edge_route *route, const char *model)
-{
-    const bool by_model = goes_by_model(p, route);
-    const struct edge_price *price = NULL;
-    if (by_model && route->upstream_model[0] != '\0')
-        price = find_at(p, route, route->upstream_model);
-    if (price == NULL)
-        price = edge_prices_named(p, route, model);
-    if (price == NULL && by_model)
-        price = find_by_kind(p, route, edge_route_model(route, model));
-    /* The row of an upstream_model stays, because budgets and lists know that name only by it. */
-    if (price != NULL && by_model && edge_route_resells(route) &&
-        price == edge_prices_named(p, route, model)) {
-        const struct edge_price *resold = find_by_kind(p, route, price->model);
-        if (edge_resold_row_counts(p, resold, price))
-            price = resold;
-    }
-    return price;
-}
-
-const struct edge_price *edge_prices_row(const struct edge_prices *p,
-                                         const struct edge_route *route, const char *model)
-{
-    const struct edge_price *price = find_own(p, route, model);
-    if (price == NULL && route->provider->caps_hosts && goes_by_model(p, route))
-        price = find_at_vendor(p, edge_route_model(route, model));
-    return price;
-}
-
-bool edge_prices_need_caps(const struct edge_prices *p, const struct edge_route *route,
-                           const char *model)
-{
-    return route->provider->caps_hosts && find_own(p, route, model) == NULL &&
-           edge_prices_row(p, route, model) != NULL;
 }
 
 const struct edge_price *edge_prices_scaled(const struct edge_prices *p,
@@ -316,12 +216,6 @@ const struct edge_price *edge_prices_provisional(const struct edge_prices *p,
                                                  uint32_t factor_ppm)
 {
     return price != NULL ? price_table_scaled(p->active, price, factor_ppm, true) : NULL;
-}
-
-const struct edge_price *edge_prices_of(const struct edge_prices *p, const struct edge_route *route,
-                                        const char *model)
-{
-    return edge_prices_scaled(p, edge_prices_row(p, route, model), route->factor_ppm);
 }
 
 int64_t edge_price_blended(const struct edge_price *price)
