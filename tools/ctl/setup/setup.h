@@ -134,6 +134,8 @@ bool setup_edge_conf_is_noted(const struct setup *s);
 
 /* ---- recover.c: finds the node's data, or brings them back ---- */
 setup_step setup_check_recovery, setup_check_data;
+
+/* ---- run_ledger.c ---- */
 /* Runs `holdfast-ledger WORDS --config CONF`, and shows its progress and warnings on stderr. The
  * words end with NULL. */
 int setup_run_ledger(struct setup *s, const char *conf, const char *const *words);
