@@ -154,7 +154,7 @@ static inline bool block_is_media(const struct block *b)
     return b->kind == BLOCK_IMAGE || b->kind == BLOCK_FILE;
 }
 
-/* Returns the end of the content that follows `head`. */
+/* Returns the position just past the content blocks that follow `head`. */
 struct block *prompt_content_end(struct prompt *p, struct block *head);
 /* Returns the first block from `b` on that has another role. */
 struct block *prompt_role_end(struct prompt *p, struct block *b, enum prompt_role role);

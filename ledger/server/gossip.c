@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A node's part in gossip (proto/client/gossip.h). It announces its own addresses and the log's
- * members, answers on both ports, and follows the nodes that have moved. claims.h decides whom it
- * believes. If its own node has moved to another machine, it ends. Loop thread.
+ * members, answers on both ports, and follows the nodes that have moved. claims.h decides which
+ * announcements count. If another machine has replaced this node, the process exits. This code runs
+ * on the loop thread.
  */
 #include "ledger/server/server_state.h"
 

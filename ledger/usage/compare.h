@@ -52,7 +52,7 @@ struct usage_difference {
 
 struct usage_comparison {
     struct usage_store *audited, *added;
-    struct usage_store *start;    /* NULL: there is none. */
+    struct usage_store *start;    /* NULL: no earlier store */
     const struct proto_uuid *org; /* NULL: all are compared. */
     /* The caller excuses the days that touch these times. An empty span excuses none. */
     struct proto_span before_start, after_log;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The commands that help after the loss of a machine.
+ * The commands `token reset` and `cluster forget`, which an operator needs after losing a machine.
  */
 #ifndef HOLDFAST_TOOLS_CTL_LOST_MACHINE_H
 #define HOLDFAST_TOOLS_CTL_LOST_MACHINE_H
