@@ -10,6 +10,7 @@
 
 struct edge_people_config {
     bool enabled;
+    bool terminal_sign_in; /* The port for calls serves the device grant (RFC 8628). */
     bool sign_up;
     /* A user may sign up only with an email address in one of these domains. Spaces or commas
      * separate the domains. NULL allows any domain. */

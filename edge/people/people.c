@@ -16,6 +16,8 @@ static void serve_methods(struct admin_call *c)
     yyjson_mut_obj_add_bool(c->doc, c->out, "password", on);
     yyjson_mut_obj_add_bool(c->doc, c->out, "link", on && config->courier.smtp != NULL);
     yyjson_mut_obj_add_bool(c->doc, c->out, "sign_up", config->people.sign_up);
+    if (c->port->config->people.terminal_sign_in)
+        yyjson_mut_obj_add_bool(c->doc, c->out, "terminal", true);
     sso_list(c);
     yyjson_mut_obj_add_bool(c->doc, c->out, "mail_links_shown", config->web.show_links);
     admin_call_reply(c, 200);

@@ -47,6 +47,8 @@ static void print_edge(FILE *f, const struct setup *s)
                   "; Signs people in by password, and with a mail server by link.\n"
                   "[people]\n"
                   "token_file = people.token\n"
+                  "; members get a personal key by signing in from a terminal\n"
+                  "terminal_sign_in = true\n"
                   "; whoever invites sees the link. Remove this once mail works\n"
                   "show_links = true\n"
                   "\n"
