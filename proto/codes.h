@@ -132,13 +132,22 @@
     X(86, BATCH_TAKEN, 409, "batch_taken",                                                         \
       "the batch is not due, or the provider's id does not fit it")                                \
     X(87, KEY_BLOCKED, 401, "authentication_error", "the key is blocked")                          \
-    X(88, DEACTIVATED, 403, "deactivated", "the identity provider has deactivated this person")
+    X(88, DEACTIVATED, 403, "deactivated", "the identity provider has deactivated this person")    \
+    X(89, NOT_OWN_TEAM, 403, "permission_error",                                                   \
+      "a lead can raise only a budget that binds one member of the lead's team: ask an admin")     \
+    X(90, BUDGET_FIXED, 403, "permission_error",                                                   \
+      "only an admin can raise a budget that is for certain models, or whose window never ends")   \
+    X(91, TEAM_UNCAPPED, 403, "permission_error",                                                  \
+      "an admin must first give the team a hard budget on all models, with a window that is at "   \
+      "least as long as the member's")                                                             \
+    X(92, RAISED_BY_ADMIN, 403, "permission_error",                                                \
+      "an admin has raised this budget by more, and a lead cannot lower that raise")
 
 enum proto_code {
 #define X(number, name, http, type, text) PROTO_##name = number,
     PROTO_CODES(X)
 #undef X
-        PROTO_CODE_COUNT = 89
+        PROTO_CODE_COUNT = 93
 };
 
 /* Static text; "?" for an unknown number. */

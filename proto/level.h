@@ -67,7 +67,11 @@ enum {
     PROTO_LEVEL_RESTORES = 16,      /* the log records each restore and survivor */
     PROTO_LEVEL_NEW_TOKEN = 16,     /* the client CA's key can make a new operator token */
     PROTO_LEVEL_LONE_SETTINGS = 16, /* the cluster remembers what only one machine has */
-    PROTO_LEVEL_LATEST = 16,
+    PROTO_LEVEL_SIGHT = 17,         /* members may see only their own figures; finance */
+    PROTO_LEVEL_LEADS = 17,         /* a team's lead sees it, gets its mails, raises its members */
+    PROTO_LEVEL_BINDING = 17,       /* results and rows name the budget that binds a member */
+    PROTO_LEVEL_SIGN_OUT = 17,      /* the key from a terminal's sign-in can revoke itself */
+    PROTO_LEVEL_LATEST = 17,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 

@@ -10,6 +10,7 @@ PROTO_DEFINE_NAME(proto_sign_in_name, PROTO_SIGN_INS)
 PROTO_DEFINE_NAME(proto_invite_state_name, PROTO_INVITE_STATES)
 PROTO_DEFINE_NAME(proto_mail_state_name, PROTO_MAIL_STATES)
 PROTO_DEFINE_NAME(proto_key_stop_name, PROTO_KEY_STOPS)
+PROTO_DEFINE_NAME(proto_sight_name, PROTO_SIGHTS)
 
 const struct proto_stop_words *proto_key_stop_words(uint64_t stop)
 {

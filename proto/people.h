@@ -73,6 +73,8 @@ enum {
     X(1, viewer) X(2, team) X(3, no_rule) X(4, idle) X(5, sso_only) X(6, no_admin)                 \
     X(7, blocked) X(8, team_blocked)
 /* clang-format on */
+/* These say whose figures a user reads (ledger/core/sight.h). `team` includes the user's own. */
+#define PROTO_SIGHTS(X) X(1, all) X(2, team) X(3, own)
 
 #define X(number, name) PROTO_SIGN_IN_##name = (number),
 enum proto_sign_in { PROTO_SIGN_INS(X) };
@@ -86,6 +88,9 @@ enum proto_mail_state { PROTO_MAIL_STATES(X) };
 #define X(number, name) PROTO_KEY_STOP_##name = (number),
 enum proto_key_stop { PROTO_KEY_STOPS(X) };
 #undef X
+#define X(number, name) PROTO_SIGHT_##name = (number),
+enum proto_sight { PROTO_SIGHTS(X) };
+#undef X
 
 /* Each of these returns the name of an enum value as a static string, or "?" for an unknown
  * number. */
@@ -93,6 +98,7 @@ const char *proto_sign_in_name(unsigned method);
 const char *proto_invite_state_name(unsigned state);
 const char *proto_mail_state_name(unsigned state);
 const char *proto_key_stop_name(unsigned stop);
+const char *proto_sight_name(unsigned sight);
 
 /* Holds the error message for an API key or admin token that has stopped working. `cause` says why,
  * and way_out gives the remedy. Both are static strings that begin in lower case and have no full
@@ -154,7 +160,10 @@ PROTO_DECLARE(invite_accept)
  *               then get KEY_BLOCKED. Changing `blocked` needs the same rights as changing the
  *               role. Users who try to block or unblock themselves get FORBIDDEN.
  *   move_keys   moves the user's personal keys into the user's team, as key_set moves a shared key.
- *               It counts whatever `given` says. */
+ *               It counts whatever `given` says.
+ *   lead        makes the user a lead of the user's team. Without a team, the command gets
+ *               TEAM_UNKNOWN. A change of team ends the flag, unless the same command gives it.
+ *   finance     lets the user read all spend, with statements and CSV. Leaving ends both flags. */
 #define PROTO_FIELDS_member_set(F)                                                                 \
     F(U32, member, 0)                                                                              \
     F(U8, role, 0)                                                                                 \
@@ -167,7 +176,10 @@ PROTO_DECLARE(invite_accept)
     F(STR, models, PROTO_LIST_MAX)                                                                 \
     F(BOOL, blocked, 0)                                                                            \
     F(LEVEL, names, PROTO_LEVEL_NAMES)                                                             \
-    F(BOOL, move_keys, 0)
+    F(BOOL, move_keys, 0)                                                                          \
+    F(LEVEL, sight, PROTO_LEVEL_SIGHT)                                                             \
+    F(BOOL, lead, 0)                                                                               \
+    F(BOOL, finance, 0)
 PROTO_DECLARE(member_set)
 /* member_remove removes a user, revokes the user's personal keys and deletes the budgets that apply
  * to that user alone. If `erase` is set, the command also deletes the user's e-mail address and
@@ -218,7 +230,8 @@ PROTO_DECLARE(sessions_end)
  *                selects PROTO_KEY_DAYS.
  *   sso_only     forbids sign-in by password or by mailed link.
  *   models       is the org's own list of allowed models (access.h).
- *   budget_mails has members mailed about their own budgets (ledger/core/budget_mail.h). */
+ *   budget_mails has members mailed about their own budgets (ledger/core/budget_mail.h).
+ *   members_see  is PROTO_SIGHT_all or PROTO_SIGHT_own, for the role member. 0 selects `all`. */
 #define PROTO_FIELDS_people_set(F)                                                                 \
     F(STR, title, PROTO_NAME_MAX)                                                                  \
     F(U8, invite_days, 0)                                                                          \
@@ -228,7 +241,9 @@ PROTO_DECLARE(sessions_end)
     F(LEVEL, access, PROTO_LEVEL_ACCESS)                                                           \
     F(STR, models, PROTO_LIST_MAX)                                                                 \
     F(LEVEL, attention, PROTO_LEVEL_ATTENTION)                                                     \
-    F(BOOL, budget_mails, 0)
+    F(BOOL, budget_mails, 0)                                                                       \
+    F(LEVEL, sight, PROTO_LEVEL_SIGHT)                                                             \
+    F(U8, members_see, 0)
 PROTO_DECLARE(people_set)
 /* org_delete deletes the org. As a confirmation, `name` must repeat the org's name or title. */
 #define PROTO_FIELDS_org_delete(F)                                                                 \
@@ -342,7 +357,10 @@ PROTO_DECLARE(vault_replace)
     F(I64, stops_us, 0)                                                                            \
     F(U8, scim, 0)                                                                                 \
     F(STR, models, PROTO_LIST_MAX)                                                                 \
-    F(BOOL, blocked, 0)
+    F(BOOL, blocked, 0)                                                                            \
+    F(LEVEL, sight, PROTO_LEVEL_SIGHT)                                                             \
+    F(BOOL, lead, 0)                                                                               \
+    F(BOOL, finance, 0)
 PROTO_DECLARE(member_row)
 
 /* This row describes one invitation.
@@ -385,7 +403,9 @@ PROTO_DECLARE(invite_row)
     F(STR, models, PROTO_LIST_MAX)                                                                 \
     F(STR, operator_models, PROTO_LIST_MAX)                                                        \
     F(LEVEL, attention, PROTO_LEVEL_ATTENTION)                                                     \
-    F(BOOL, budget_mails, 0)
+    F(BOOL, budget_mails, 0)                                                                       \
+    F(LEVEL, sight, PROTO_LEVEL_SIGHT)                                                             \
+    F(U8, members_see, 0)
 PROTO_DECLARE(people_row)
 
 /* This row describes one session of a user. `method` says how the user signed in (enum

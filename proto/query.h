@@ -84,7 +84,7 @@ PROTO_DECLARE(query_head)
     X(32, payments_due, due_row, billing, none)                                                            \
     X(33, topup, topup_row, read, call)   /* one row, of head.org */                                       \
     X(34, plans, plan_row, read, none)    /* with head.org: only those that it may know */                 \
-    X(35, month, month_row, access, none) /* one row; of: as 202701, or 0: the present one */              \
+    X(35, month, month_row, access, books) /* one row; of: as 202701, or 0: the present one */             \
     X(36, batches, batch_row, read, call) /* of head.org; also for the right `batches` */                  \
     X(37, batches_due, batch_row, batches, none) /* of all orgs. See batches.h for both */                 \
     X(38, notes, note_row, read, call)           /* of head.org; see note.h */                             \
@@ -112,8 +112,9 @@ PROTO_DECLARE(query_head)
     X(60, duty, duty_row, deliver, none) /* one row */                                             \
     X(61, unconfirmed, unconfirmed_row, operate, none) /* of head.org, or of all */
 
-/* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org. */
-enum { PROTO_BUDGETS_BINDING = 1 };
+/* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org.
+ * With PROTO_BUDGETS_WIDER, a personal key also gets its team's and org's budgets on all models. */
+enum { PROTO_BUDGETS_BINDING = 1, PROTO_BUDGETS_WIDER = 2 };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
 enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 61 };
@@ -131,7 +132,8 @@ enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 61 };
  * lists: all lists of models that bind the credential (proto_lists_next); empty: at most the key's own.
  * With them, `models` has the first entries that all of them allow, or else PROTO_NO_MODEL.
  * maker_left: the user who made this secret is no longer an active admin or owner (batches.h).
- * child: the credential is this child of `key`. Its label and end are given, and no member. */
+ * child: the credential is this child of `key`. Its label and end are given, and no member.
+ * lead, finance: the flags of a session's user, while they count. sees: its enum proto_sight. */
 #define PROTO_FIELDS_identity(F)                                                                   \
     F(BOOL, operator, 0)                                                                           \
     F(UUID, org, 0)                                                                                \
@@ -164,7 +166,11 @@ enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 61 };
     F(BIN, lists, PROTO_LISTS_MAX)                                                                 \
     F(BOOL, maker_left, 0)                                                                         \
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
-    F(U64, child, 0)
+    F(U64, child, 0)                                                                               \
+    F(LEVEL, sight, PROTO_LEVEL_SIGHT)                                                             \
+    F(BOOL, lead, 0)                                                                               \
+    F(BOOL, finance, 0)                                                                            \
+    F(U8, sees, 0)
 PROTO_DECLARE(identity)
 
 /* number: its place in the list of orgs. settled, refused: numbers of calls. overrun_today: what
@@ -314,7 +320,9 @@ PROTO_DECLARE(customer_row)
  * state: see budget_state.h. The fields from refusing_count on sum up the subjects of a `*` budget.
  * refusing_more: the count may be too low. compared_all: no other subject can be the fullest.
  * written_off: the room that write-offs have used up. It is part of neither `spent` nor `left`.
- * team: as in budget_put. */
+ * team: as in budget_put.
+ * binding: in a member's row, another budget on all models that leaves this member less; 0: none.
+ * member_team: the team that `member` is in now. */
 #define PROTO_FIELDS_budget_row(F)                                                                 \
     F(U32, budget, 0)                                                                              \
     F(U32, generation, 0)                                                                          \
@@ -369,7 +377,16 @@ PROTO_DECLARE(customer_row)
     F(LEVEL, write_offs, PROTO_LEVEL_WRITE_OFFS)                                                   \
     F(I64, written_off, 0)                                                                         \
     F(U32, team, 0)                                                                                \
-    F(STR, team_name, PROTO_NAME_MAX)
+    F(STR, team_name, PROTO_NAME_MAX)                                                              \
+    F(LEVEL, bound, PROTO_LEVEL_BINDING)                                                           \
+    F(U32, binding, 0)                                                                             \
+    F(U8, binding_scope, 0)                                                                        \
+    F(STR, binding_name, PROTO_NAME_MAX)                                                           \
+    F(U8, binding_window, 0)                                                                       \
+    F(I64, binding_left, 0)                                                                        \
+    F(I64, binding_reset_us, 0)                                                                    \
+    F(BOOL, binding_refuses, 0)                                                                    \
+    F(U32, member_team, 0)
 PROTO_DECLARE(budget_row)
 
 /* bound: to how many of the org, its teams and its keys. */
@@ -511,7 +528,9 @@ PROTO_DECLARE(alert_row)
  * of the user who made it, if any.
  * owner: not 0: the alert goes by mail to this user, not to a channel. `sealed` is the user's address.
  * stop: not 0: the item tells the user `owner` of a stop at expires_us, for this cause (enum
- * proto_key_stop). The alert's fields are 0. keys, tokens: what stops then. */
+ * proto_key_stop). The alert's fields are 0. keys, tokens: what stops then.
+ * led_team: the name of the team as whose lead `owner` gets the alert, or empty.
+ * lead_may_raise: the member's team has a lead, who may raise this budget. */
 #define PROTO_FIELDS_item_row(F)                                                                   \
     F(U32, item, 0)                                                                                \
     F(UUID, org, 0)                                                                                \
@@ -544,7 +563,10 @@ PROTO_DECLARE(alert_row)
     F(BOOL, keys, 0)                                                                               \
     F(BOOL, tokens, 0)                                                                             \
     F(LEVEL, trouble, PROTO_LEVEL_TROUBLE)                                                         \
-    PROTO_TROUBLE_FIELDS(F)
+    PROTO_TROUBLE_FIELDS(F)                                                                        \
+    F(LEVEL, leads, PROTO_LEVEL_LEADS)                                                             \
+    F(STR, led_team, PROTO_NAME_MAX)                                                               \
+    F(BOOL, lead_may_raise, 0)
 PROTO_DECLARE(item_row)
 
 /* An administrative command. actor: the first 8 bytes of the credential's hash, as the log holds

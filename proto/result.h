@@ -55,7 +55,9 @@ PROTO_DECLARE(rate)
  * `budget` is PROTO_BUDGET_OF_CHILD.
  * leased: the call counts as a parallel one only while extends renew its lease (proto/lease.h).
  * most: a hold that grows could reach this amount, fee included, if all other running calls cost
- * nothing. The balance does not count while auto-topup is on. 0: nothing limits it, or it is not known. */
+ * nothing. The balance does not count while auto-topup is on. 0: nothing limits it, or it is not known.
+ * wider: for a personal key, the budget of its team or org on all models that has less left than
+ * `budget`; 0: there is none. window: of `wider`, or else of `budget`; 0 for a child key. */
 #define PROTO_BUDGET_OF_CHILD UINT32_MAX
 #define PROTO_KEY_ALONE UINT32_C(0x80000000)
 #define PROTO_FIELDS_reserved(F)                                                                   \
@@ -84,7 +86,13 @@ PROTO_DECLARE(rate)
     F(LEVEL, lost_edges, PROTO_LEVEL_LOST_EDGES)                                                   \
     F(BOOL, leased, 0)                                                                             \
     F(LEVEL, shrink, PROTO_LEVEL_SHRINK)                                                           \
-    F(I64, most, 0)
+    F(I64, most, 0)                                                                                \
+    F(LEVEL, bound, PROTO_LEVEL_BINDING)                                                           \
+    F(U8, window, 0)                                                                               \
+    F(U32, wider, 0)                                                                               \
+    F(I64, wider_limit, 0)                                                                         \
+    F(I64, wider_left, 0)                                                                          \
+    F(I64, wider_reset_us, 0)
 PROTO_DECLARE(reserved)
 /* LIMIT_..., REQUEST_EXCEEDS_LIMIT: the limit that refuses; of several, the one with the longest
  * wait. scope, subject: as in `refused`. instance: the team's name, the key's label, or the name that
@@ -113,7 +121,8 @@ PROTO_DECLARE(limited)
  * needed: the amount that did not fit. reset_us: end of the window; 0: it has none.
  * status: HTTP status that the budget sets, 402 or 429. narrowed: it counts only some models.
  * child: the budget is this child key's, and `budget` is 0. set_aside: the part of `held` that is
- * kept for other child keys. */
+ * kept for other child keys.
+ * ask_lead: a lead of the caller's team can raise it, and that would help. */
 #define PROTO_FIELDS_refused(F)                                                                    \
     F(UUID, org, 0)                                                                                \
     F(U32, budget, 0)                                                                              \
@@ -136,7 +145,9 @@ PROTO_DECLARE(limited)
     F(BOOL, of_others, 0) /* the budget counts only the reserve's `others` */                      \
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
     F(U64, child, 0)                                                                               \
-    F(I64, set_aside, 0)
+    F(I64, set_aside, 0)                                                                           \
+    F(LEVEL, bound, PROTO_LEVEL_BINDING)                                                           \
+    F(BOOL, ask_lead, 0)
 PROTO_DECLARE(refused)
 /* INSUFFICIENT_CREDIT, CREDIT_IN_FLIGHT, CREDIT_UNCONFIRMED: the amount needed, and the balances.
  * unconfirmed: the part of `held` whose holds' deadlines have passed.

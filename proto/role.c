@@ -70,6 +70,8 @@ bool proto_rights_read(uint32_t rights, unsigned kind)
 {
     if (kind == PROTO_QUERY_batches && (rights & PROTO_RIGHT_batches))
         return true;
+    if (kind == PROTO_QUERY_payments && (rights & PROTO_RIGHT_books))
+        return true;
     return kind <= PROTO_QUERY_LAST && (rights & to_read[kind]) != 0;
 }
 

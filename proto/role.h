@@ -48,7 +48,9 @@ enum proto_role { PROTO_ROLES(X) PROTO_ROLE_LAST = 8 };
     X(15, billing) /* work on the payments that the ledger has started */                          \
     X(16, batches) /* poll and settle batches */                                                   \
     X(17, provision) /* read and change users by SCIM */                                           \
-    X(18, providers) /* change the shared providers, and import prices */
+    X(18, providers) /* change the shared providers, and import prices */                          \
+    X(19, books)     /* read statements and payments; from a user's flag `finance` */              \
+    X(20, lead)      /* raise the budgets of one team's members; from a user's flag `lead` */
 
 #define X(bit, name) PROTO_RIGHT_##name = 1 << (bit),
 enum proto_right {

@@ -24,7 +24,7 @@ enum proto_dimension {
 };
 #define PROTO_BY(name) (1u << PROTO_BY_##name)
 
-enum proto_step { PROTO_STEP_MINUTE = 1, PROTO_STEP_HOUR, PROTO_STEP_DAY };
+enum proto_step { PROTO_STEP_MINUTE = 1, PROTO_STEP_HOUR, PROTO_STEP_DAY, PROTO_STEP_MONTH };
 
 /* What happens to a call. */
 enum proto_event {

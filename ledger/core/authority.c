@@ -6,6 +6,15 @@
 #include "ledger/core/models.h"
 #include "ledger/core/people/user.h"
 
+static void add_flags(struct core_machine *m, const struct core_user *u, struct core_authority *who)
+{
+    who->leads = core_user_leads(m, &who->org, u);
+    if (who->leads != 0)
+        who->rights |= PROTO_RIGHT_lead | PROTO_RIGHT_export;
+    if (u->finance && !u->blocked)
+        who->rights |= PROTO_RIGHT_books | PROTO_RIGHT_export;
+}
+
 static struct core_authority of_login(struct core_machine *m, struct core_login *login)
 {
     if (!login)
@@ -20,6 +29,8 @@ static struct core_authority of_login(struct core_machine *m, struct core_login 
             PROTO_RIGHT_session | (login->kind == CORE_LOGIN_INVITE ? PROTO_RIGHT_identify : 0);
     else
         who.rights = u ? proto_user_rights(who.role) : proto_role_rights(who.role);
+    if (u && login->kind == CORE_LOGIN_SESSION)
+        add_flags(m, u, &who);
     return who;
 }
 

@@ -13,6 +13,7 @@ struct core_authority {
     uint32_t rights;       /* enum proto_right */
     uint32_t key;
     uint32_t user;            /* whose session or link it is; 0: no user's */
+    uint32_t leads;           /* the team that this user leads now; 0: none */
     uint32_t stale;           /* as in struct core_cred */
     uint32_t maker;           /* the user who made this secret for another user; 0: none */
     struct core_login *login; /* NULL: it is none (login.h) */

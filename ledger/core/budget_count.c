@@ -132,6 +132,7 @@ void core_budget_change_team(struct core_machine *m, struct core_command *x, uin
     const struct core_budget_index *of_org = core_member_budgets(m, &x->org_id, 0);
     const struct core_budget_index *of_old = core_team_defaults(m, &x->org_id, u->team);
     const struct core_budget_index *of_new = core_team_defaults(m, &x->org_id, team);
+    core_user_set_lead(m, &x->org_id, u, false);
     u->team = team;
     core_touch(m, u);
     for (uint32_t i = 0; of_new && i < of_new->n; i++) {

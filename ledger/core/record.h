@@ -471,7 +471,8 @@ struct core_team {
     int64_t created_us;
     uint32_t keys; /* live */
     uint8_t deleted, name_n;
-    uint8_t pad[2];
+    uint8_t has_lead; /* core_user_leads names it for some user */
+    uint8_t pad[1];
     char name[PROTO_NAME_MAX];
 };
 
@@ -586,6 +587,7 @@ struct core_counter {
     uint8_t pad[3];
     int64_t covered; /* the part of `held` that was set aside (aside.h) */
     int64_t written_off; /* the part of `spent` that nobody was charged (write_off.h) */
+    int64_t raised_by_lead; /* the part of `raised` that a team's lead has added (lead_raise.h) */
 };
 
 /* Names a counter. Its bytes are also the end of the counter's key. */
@@ -827,7 +829,8 @@ struct core_people {
     uint16_t key_days;                      /* these four as in people_set */
     uint8_t invite_days, sso_only, title_n;
     uint8_t signed_up; /* org_found has made the org */
-    uint8_t pad[6];
+    uint8_t see_own;   /* from PROTO_LEVEL_SIGHT on: members_see is `own` */
+    uint8_t pad[5];
     char title[PROTO_NAME_MAX];
     /* From PROTO_LEVEL_LEAVERS on (standing.h). Both are on the clock. */
     int64_t sso_only_us; /* when sso_only began; 0: it is off, or began below that level */
@@ -884,6 +887,8 @@ struct core_user {
     uint8_t made_keys;    /* from PROTO_LEVEL_MAKERS on: has ever made a shared key */
     /* On the clock: when SCIM has last called the user active; until when that counts. 0: it does not. */
     int64_t scim_us, scim_until_us;
+    uint8_t lead, finance; /* from PROTO_LEVEL_SIGHT on; as in member_set */
+    uint8_t pad[6];
 };
 
 struct core_address {
@@ -1054,6 +1059,8 @@ struct core_audit {
  * nodes store equal bytes, and older programs can read them until the level is raised.
  * A record with a tail (key, hold, price, audit) cannot grow so: it gets a second table or tail. */
 #define CORE_GROWN(X)                                                                              \
+    X(counter, core_counter, PROTO_LEVEL_LEADS, 96)                                                \
+    X(user, core_user, PROTO_LEVEL_SIGHT, 784)                                                     \
     X(counter, core_counter, PROTO_LEVEL_WRITE_OFFS, 88)                                           \
     X(budget, core_budget, PROTO_LEVEL_TEAM_DEFAULTS, 976)                                         \
     X(cuts, core_cuts, PROTO_LEVEL_STOPPED, 120)                                                   \
@@ -1118,7 +1125,7 @@ _Static_assert(sizeof(struct core_guardrail) == 296, "guardrail record");
 _Static_assert(sizeof(struct core_binding) == 24, "binding record");
 _Static_assert(sizeof(struct core_budget_index) == 36, "budget index record");
 _Static_assert(sizeof(struct core_limit_index) == 56, "limit index record");
-_Static_assert(sizeof(struct core_counter) == 96, "counter record");
+_Static_assert(sizeof(struct core_counter) == 104, "counter record");
 _Static_assert(sizeof(struct core_counter_ref) == 32, "a hold's counter");
 _Static_assert(sizeof(struct core_streak) == 184, "streak record");
 _Static_assert(sizeof(struct core_name) == 144, "name record");
@@ -1140,7 +1147,7 @@ _Static_assert(sizeof(struct core_service) == 176, "service record");
 _Static_assert(sizeof(struct core_token) == 176, "token record");
 _Static_assert(sizeof(struct core_login) == 144, "login record");
 _Static_assert(sizeof(struct core_people) == 216, "people record");
-_Static_assert(sizeof(struct core_user) == 784, "user record");
+_Static_assert(sizeof(struct core_user) == 792, "user record");
 _Static_assert(sizeof(struct core_address) == 304, "address record");
 _Static_assert(sizeof(struct core_user_ref) == 24, "person and identity records");
 _Static_assert(sizeof(struct core_invite) == 232, "invite record");

@@ -32,6 +32,8 @@ static const struct admin_field row[] = {
     ADMIN(member_row, "scim", scim, NAMED, NULL, .name_of = proto_scim_state_name, .sparse = true),
     ADMIN_SPARSE(member_row, models, LIST),
     ADMIN_SPARSE(member_row, blocked, SWITCH),
+    ADMIN_SPARSE(member_row, lead, SWITCH),
+    ADMIN_SPARSE(member_row, finance, SWITCH),
     {0}};
 
 static const struct admin_field list[] = {
@@ -109,6 +111,10 @@ static const struct admin_field set[] = {
     ADMIN_MODEL_LIST(member_set, "the personal keys"),
     ADMIN(member_set, "blocked", blocked, SWITCH,
           "the member's keys and tokens are refused, and the member only looks"),
+    ADMIN(member_set, "lead", lead, SWITCH,
+          "the member sees the team, gets its alerts, and raises its members' budgets"),
+    ADMIN(member_set, "finance", finance, SWITCH,
+          "the member reads all spend and the statements, and saves CSV"),
     ADMIN_REASON(member_set),
     {0}};
 

@@ -232,6 +232,13 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
 
 const char *admin_too_early(const struct proto_command *c, uint32_t level)
 {
+    if (level < PROTO_LEVEL_SIGHT && c->head.kind == PROTO_CMD_member_set &&
+        (c->body.member_set.lead || c->body.member_set.finance))
+        return "leads and finance need feature level 17: run 'holdfastctl cluster upgrade'";
+    if (level < PROTO_LEVEL_SIGHT && c->head.kind == PROTO_CMD_people_set &&
+        c->body.people_set.members_see != 0)
+        return "choosing what members see needs feature level 17: run 'holdfastctl cluster "
+               "upgrade'";
     if (level < PROTO_LEVEL_TEAM_DEFAULTS && c->head.kind == PROTO_CMD_budget_put &&
         c->body.budget_put.team != 0)
         return "a default for a team needs feature level 15: run 'holdfastctl cluster upgrade'";
@@ -324,6 +331,9 @@ static const struct admin_field identity[] = {
     ADMIN(identity, "stops", stops_us, TIME, NULL, .sparse = true),
     ADMIN_SPARSE(identity, stops_soon, SWITCH),
     ADMIN(identity, "model_lists", lists, LISTS, NULL, .sparse = true),
+    ADMIN_SPARSE(identity, lead, SWITCH),
+    ADMIN_SPARSE(identity, finance, SWITCH),
+    ADMIN(identity, "sees", sees, NAMED, NULL, .sparse = true, .name_of = proto_sight_name),
     {0}};
 static const struct admin_operation whoami[] = {
     {.summary = "Shows whose credential this is, and its role.",

@@ -15,6 +15,9 @@ static const struct admin_field set[] = {
     ADMIN_MODEL_LIST(people_set, "all keys"),
     ADMIN(people_set, "budget_mails", budget_mails, SWITCH,
           "mail members at 80 % of their own budget, and when it refuses a call"),
+    ADMIN(people_set, "members_see", members_see, NAMED,
+          "whose keys, calls and budgets the role member reads, at first all",
+          .name_of = proto_sight_name, .words = "all|own"),
     {0}};
 
 static const struct admin_field row[] = {
@@ -23,7 +26,10 @@ static const struct admin_field row[] = {
     ADMIN_COLUMN(people_row, members, NUMBER),      ADMIN_COLUMN(people_row, owners, NUMBER),
     ADMIN_COLUMN(people_row, without_sso, NUMBER),  ADMIN_COLUMN(people_row, invites_left, NUMBER),
     ADMIN_SPARSE(people_row, models, LIST),         ADMIN_SPARSE(people_row, operator_models, LIST),
-    ADMIN_SPARSE(people_row, budget_mails, SWITCH), {0}};
+    ADMIN_SPARSE(people_row, budget_mails, SWITCH),
+    ADMIN(people_row, "members_see", members_see, NAMED, NULL, .name_of = proto_sight_name,
+          .sparse = true),
+    {0}};
 
 static const struct admin_operation operations[] = {
     {"show", "Shows the settings, and how many members there are.", .query = PROTO_QUERY_people,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What admins do to members: change role, team, list of models and block, remove; the operator: a link.
- * A member can leave.
+ * What admins do to members: change role, team, flags, list of models and block, remove; the
+ * operator: a link. A member can leave.
  */
 #include "ledger/core/people/member.h"
 
@@ -41,7 +41,8 @@ PROTO_DEFINE_MERGE(member_set)
 
 static struct proto_member_set wanted(const struct core_command *x, const struct core_user *u)
 {
-    struct proto_member_set now = {.role = u->role, .team = u->team, .blocked = u->blocked};
+    struct proto_member_set now = {
+        .role = u->role, .team = u->team, .blocked = u->blocked, .finance = u->finance};
     proto_member_set_merge(&now, &x->c->body.member_set);
     return now;
 }
@@ -91,6 +92,10 @@ static void set_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_TEAM_UNKNOWN);
         return;
     }
+    if (now.lead && core_team_if_live(m, &x->org_id, now.team) == 0) {
+        core_answer(x, PROTO_TEAM_UNKNOWN);
+        return;
+    }
     if (now.role != u->role && core_member_is_last_owner(m, x, u)) {
         core_answer(x, PROTO_LAST_OWNER);
         return;
@@ -98,6 +103,9 @@ static void set_run(struct core_machine *m, struct core_command *x)
     core_user_print(&x->before, v->member, u);
     core_budget_change_team(m, x, v->member, now.team);
     u->blocked = now.blocked;
+    u->finance = now.finance;
+    if (CORE_GIVES(v, member_set, lead))
+        core_user_set_lead(m, &x->org_id, u, now.lead);
     core_user_set_role(m, &x->org_id, u, now.role);
     if (now.detach_sso)
         core_user_detach(m, &x->org_id, v->member, u);

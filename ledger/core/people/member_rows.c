@@ -58,6 +58,8 @@ static bool member_row(struct page *p, uint32_t number)
                                        .models =
                                            core_list_get(p->m, org, PROTO_LIST_member, number),
                                        .blocked = u->blocked,
+                                       .lead = u->lead && team != 0,
+                                       .finance = u->finance,
                                        .joined_us = u->joined_us,
                                        .signed_in_us = u->signed_in_us,
                                        .spent = spent_by(p, u)};

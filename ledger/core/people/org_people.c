@@ -17,6 +17,11 @@
 /* ---- settings ---- */
 PROTO_DEFINE_MERGE(people_set)
 
+static uint8_t members_see(const struct core_people *people)
+{
+    return people->see_own ? PROTO_SIGHT_own : PROTO_SIGHT_all;
+}
+
 static struct proto_people_set wanted(const struct core_command *x,
                                       const struct core_people *people)
 {
@@ -24,7 +29,8 @@ static struct proto_people_set wanted(const struct core_command *x,
                                    .invite_days = people->invite_days,
                                    .key_days = people->key_days,
                                    .sso_only = people->sso_only,
-                                   .budget_mails = people->budget_mails};
+                                   .budget_mails = people->budget_mails,
+                                   .members_see = members_see(people)};
     proto_people_set_merge(&now, &x->c->body.people_set);
     return now;
 }
@@ -45,6 +51,7 @@ static struct proto_people_row settings(struct core_machine *m, const struct pro
         .key_days = people->key_days != 0 ? people->key_days : PROTO_KEY_DAYS,
         .sso_only = people->sso_only,
         .budget_mails = people->budget_mails,
+        .members_see = members_see(people),
         .members = people->live_users,
         .owners = people->owners,
         .without_sso = people->live_users - people->sso_users};
@@ -62,11 +69,14 @@ static void print_settings(struct core_machine *m, const struct core_command *x,
     proto_text_uint(t, v.key_days);
     proto_text_put(t, v.sso_only ? " sso_only" : "");
     proto_text_put(t, v.budget_mails ? " budget_mails" : "");
+    proto_text_put(t, v.members_see == PROTO_SIGHT_own ? " members_see=own" : "");
 }
 
 static enum proto_code set_check(const struct proto_command *c)
 {
     const struct proto_people_set *v = &c->body.people_set;
+    if (v->members_see == PROTO_SIGHT_team || v->members_see > PROTO_SIGHT_own)
+        return PROTO_MALFORMED;
     return core_valid_if(v->invite_days <= PROTO_INVITE_DAYS_MAX &&
                          v->key_days <= PROTO_KEY_DAYS_MAX && proto_list_valid(v->models));
 }
@@ -113,6 +123,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
     people->key_days = now.key_days;
     people->sso_only = now.sso_only;
     people->budget_mails = now.budget_mails;
+    people->see_own = now.members_see == PROTO_SIGHT_own;
     print_settings(m, x, &x->after);
     if (CORE_GIVES(&x->c->body.people_set, people_set, models))
         core_list_set(m, x, PROTO_LIST_org, 0, now.models);

@@ -135,6 +135,14 @@ struct proto_str core_machine_address(struct core_machine *m, const struct proto
 }
 
 /* ---- what a user may use ---- */
+uint32_t core_user_leads(struct core_machine *m, const struct proto_uuid *org,
+                         const struct core_user *u)
+{
+    if (!u->lead || u->blocked || u->role == PROTO_ROLE_viewer)
+        return 0;
+    return core_team_if_live(m, org, u->team);
+}
+
 bool core_user_needs_sso(struct core_machine *m, const struct proto_uuid *org,
                          const struct core_user *u)
 {
@@ -181,6 +189,24 @@ bool core_person_credit(struct core_machine *m, const struct proto_hash *person)
     return first;
 }
 
+void core_user_set_lead(struct core_machine *m, const struct proto_uuid *org, struct core_user *u,
+                        bool lead)
+{
+    if (!u->lead && !lead)
+        return;
+    u->lead = lead;
+    core_touch(m, u);
+    struct core_team *team = core_get_numbered(m, CORE_TABLE_team, org, u->team);
+    if (!team)
+        return;
+    team->has_lead = 0;
+    for (uint32_t i = core_people_get(m, org)->users; i > 0 && !team->has_lead; i--) {
+        const struct core_user *other = core_user_get(m, org, i);
+        team->has_lead = other && core_user_leads(m, org, other) == u->team;
+    }
+    core_touch(m, team);
+}
+
 void core_user_set_role(struct core_machine *m, const struct proto_uuid *org, struct core_user *u,
                         unsigned role)
 {
@@ -188,6 +214,9 @@ void core_user_set_role(struct core_machine *m, const struct proto_uuid *org, st
     people->live_users += (uint32_t)((role != 0) - (u->role != 0));
     people->owners += (uint32_t)((role == PROTO_ROLE_owner) - (u->role == PROTO_ROLE_owner));
     u->role = (uint8_t)role;
+    if (role == 0)
+        u->finance = 0;
+    core_user_set_lead(m, org, u, u->lead && role != 0);
     core_touch(m, u);
 }
 
@@ -254,4 +283,6 @@ void core_user_print(struct proto_text *t, uint32_t number, const struct core_us
     proto_text_uint(t, u->team);
     proto_text_put(t, u->sso ? " sso" : "");
     proto_text_put(t, u->blocked ? " blocked" : "");
+    proto_text_put(t, u->lead ? " lead" : "");
+    proto_text_put(t, u->finance ? " finance" : "");
 }

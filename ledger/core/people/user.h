@@ -70,6 +70,11 @@ struct proto_str core_user_address(struct core_machine *m, const struct proto_uu
 bool core_user_needs_sso(struct core_machine *m, const struct proto_uuid *org,
                          const struct core_user *u);
 
+/* Returns the team that the user leads now, or 0. The flag `lead` does not count while the user is
+ * blocked or a viewer, or after the team was deleted. */
+uint32_t core_user_leads(struct core_machine *m, const struct proto_uuid *org,
+                         const struct core_user *u);
+
 /* ---- changes ---- */
 bool core_user_has_room(struct core_machine *m, const struct proto_uuid *org);
 /* Adds the person to the org, and returns the user's number. The record of the person's e-mail
@@ -83,6 +88,9 @@ bool core_person_credit(struct core_machine *m, const struct proto_hash *person)
 /* Sets the user's role. The role 0 removes the user from the org. */
 void core_user_set_role(struct core_machine *m, const struct proto_uuid *org, struct core_user *u,
                         unsigned role);
+/* Sets the flag `lead` for the user's present team, and updates that team's has_lead. */
+void core_user_set_lead(struct core_machine *m, const struct proto_uuid *org, struct core_user *u,
+                        bool lead);
 /* Sets the user's SSO identity, or clears it if `identity` is NULL. */
 void core_user_set_identity(struct core_machine *m, const struct proto_uuid *org, uint32_t number,
                             struct core_user *u, const struct proto_hash *identity);
