@@ -114,7 +114,7 @@ PROTO_DECLARE(query_head)
 
 /* As `of` in a key's query `budgets`: only those that bind it now. That costs the same in every org.
  * With PROTO_BUDGETS_WIDER, a personal key also gets its team's and org's budgets on all models. */
-enum { PROTO_BUDGETS_BINDING = 1, PROTO_BUDGETS_WIDER = 2 };
+enum { PROTO_BUDGETS_BINDING = 1, PROTO_BUDGETS_WIDER = INT32_MAX };
 
 #define X(number, name, ...) PROTO_QUERY_##name = number,
 enum proto_query_kind { PROTO_QUERIES(X) PROTO_QUERY_LAST = 61 };

@@ -57,7 +57,7 @@ PROTO_DECLARE(rate)
  * most: a hold that grows could reach this amount, fee included, if all other running calls cost
  * nothing. The balance does not count while auto-topup is on. 0: nothing limits it, or it is not known.
  * wider: for a personal key, the budget of its team or org on all models that has less left than
- * `budget`; 0: there is none. window: of `wider`, or else of `budget`; 0 for a child key. */
+ * `budget`; 0: there is none. window: of `wider`, or else of `budget`; 0 for other keys. */
 #define PROTO_BUDGET_OF_CHILD UINT32_MAX
 #define PROTO_KEY_ALONE UINT32_C(0x80000000)
 #define PROTO_FIELDS_reserved(F)                                                                   \
