@@ -92,6 +92,17 @@ void apply_print(struct apply *a, FILE *to, const char *line);
 void apply_warn(struct apply *a, const struct org_record *r, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* ---- rights.c ---- */
+
+/* Returns whether an entry of `rights` has only defaults. */
+bool apply_rights_are_usual(yyjson_mut_val *values);
+/* Adds to `row` the rights in `from`: the row of `member`, or else the organisation's settings. */
+void apply_rights_load(struct apply *a, const struct org_record *member, yyjson_mut_val *from,
+                       yyjson_mut_val *row);
+/* Adds the fields of `member set` or `settings set` to `body`. NULL as `values` ends the rights. */
+void apply_rights_request(struct apply *a, const struct org_record *r, yyjson_mut_val *values,
+                          yyjson_mut_val *body);
+
 /* ---- request.c ---- */
 
 /* Asks for all rows of a kind. For model lists, *rows is an object: the organisation's settings. */

@@ -173,6 +173,22 @@ static bool check_subject(struct reader *in, const struct org_record *r)
     return true;
 }
 
+static bool check_rights(struct reader *in, const struct org_record *r)
+{
+    static const struct {
+        const char *field, *scope;
+    } rights[] = {{"members_see", "org"}, {"leads", "member"}, {"finance", "member"}};
+    if (org_is(r->values, "subject", "*"))
+        return refuse(in, org_line(r->entry, "subject"), "rights are for one member, not for \"*\"");
+    for (size_t i = 0; i < sizeof rights / sizeof *rights; i++) {
+        const char *field = rights[i].field;
+        if (yyjson_mut_obj_get(r->entry, field) && !org_is(r->values, "scope", rights[i].scope))
+            return refuse(in, org_line(r->entry, field), "%s is only for the scope %s", field,
+                          rights[i].scope);
+    }
+    return true;
+}
+
 static bool read_record(struct reader *in, enum org_kind kind, yyjson_mut_val *entry)
 {
     struct org_record *r = org_add(in->doc, in->out, kind);
@@ -188,7 +204,7 @@ static bool read_record(struct reader *in, enum org_kind kind, yyjson_mut_val *e
             return refuse(in, org_line(entry, f->name), "%s: %s", f->name, fault);
     }
     r->unique_name = org_text(r->values, "name");
-    return check_subject(in, r);
+    return check_subject(in, r) && (kind != ORG_RIGHTS || check_rights(in, r));
 }
 
 static bool read_section(struct reader *in, enum org_kind kind, yyjson_mut_val *root)

@@ -45,6 +45,8 @@ yyjson_mut_val *org_file_json(yyjson_mut_doc *doc, const struct org_records *rec
         size_t n = 0;
         ORG_EACH (r, records, kind)
             n++;
+        if (kind == ORG_RIGHTS && n == 0) /* Earlier versions do not know this section. */
+            continue;
         struct titled *sorted = tree_alloc(doc, n * sizeof *sorted), *end = sorted;
         ORG_EACH (r, records, kind)
             *end++ = (struct titled){org_title(doc, r), r};

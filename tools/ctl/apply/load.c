@@ -117,7 +117,7 @@ static void load_row(struct apply *a, enum org_kind kind, yyjson_mut_val *row)
     struct org_record *r = org_add(a->doc, &a->live, kind);
     r->row = row;
     r->subject = subject;
-    if (kind == ORG_KEY || kind == ORG_BUDGET)
+    if (kind == ORG_KEY || kind == ORG_MEMBER || kind == ORG_BUDGET)
         r->team = *numbered(a, ORG_TEAM, number_in(row, "team"));
     load_values(a, r);
     r->unique_name = org_text(r->values, "name");
@@ -132,17 +132,28 @@ static void load_row(struct apply *a, enum org_kind kind, yyjson_mut_val *row)
 }
 
 /* `owner` is a key or a member, or NULL for the organisation. */
-static void load_model_list(struct apply *a, const struct org_record *owner, yyjson_mut_val *of)
+static yyjson_mut_val *row_for(struct apply *a, const struct org_record *owner)
 {
-    yyjson_mut_val *models = yyjson_mut_obj_get(of, "models");
-    if (yyjson_mut_arr_size(models) == 0)
-        return;
     yyjson_mut_val *row = yyjson_mut_obj(a->doc);
-    tree_put(a->doc, row, "models", models);
     org_set_text(a->doc, row, "scope", owner ? org_sections[owner->kind].singular : "org");
     if (owner)
         yyjson_mut_obj_add_uint(a->doc, row, "subject", owner->number);
-    load_row(a, ORG_MODEL_LIST, row);
+    return row;
+}
+
+/* A list of models and rights are settings of their owner, whose row is `of`. */
+static void load_settings(struct apply *a, const struct org_record *owner, yyjson_mut_val *of)
+{
+    yyjson_mut_val *models = yyjson_mut_obj_get(of, "models");
+    if (yyjson_mut_arr_size(models) > 0) {
+        yyjson_mut_val *list = row_for(a, owner);
+        tree_put(a->doc, list, "models", models);
+        load_row(a, ORG_MODEL_LIST, list);
+    }
+    yyjson_mut_val *rights = row_for(a, owner);
+    apply_rights_load(a, owner, of, rights);
+    if (!apply_rights_are_usual(rights))
+        load_row(a, ORG_RIGHTS, rights);
 }
 
 /* ---- names ---- */
@@ -214,25 +225,26 @@ static void load_invitees(struct apply *a)
 
 int apply_load(struct apply *a)
 {
-    static const enum org_kind subjects_first[ORG_KINDS] = {
+    static const enum org_kind subjects_first[] = {
         ORG_TEAM,       ORG_KEY,       ORG_MEMBER,  ORG_BUDGET, ORG_RATE_LIMIT,
         ORG_MODEL_LIST, ORG_GUARDRAIL, ORG_BINDING, ORG_CHANNEL};
-    for (unsigned i = 0; i < ORG_KINDS; i++) {
+    for (size_t i = 0; i < sizeof subjects_first / sizeof *subjects_first; i++) {
         const enum org_kind kind = subjects_first[i];
         yyjson_mut_val *rows;
         const int rv = apply_list(a, kind, &rows);
         if (rv != CTL_OK)
             return rv;
         if (kind == ORG_MODEL_LIST)
-            load_model_list(a, NULL, rows);
+            load_settings(a, NULL, rows);
         JSON_EACH (row, rows)
             load_row(a, kind, row);
         index_names(a, kind);
         if (kind == ORG_KEY || kind == ORG_MEMBER)
             ORG_EACH (owner, &a->live, kind)
-                load_model_list(a, owner, owner->row);
+                load_settings(a, owner, owner->row);
         if (kind == ORG_MEMBER)
             load_invitees(a);
     }
+    index_names(a, ORG_RIGHTS);
     return CTL_OK;
 }

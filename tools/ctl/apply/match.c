@@ -106,6 +106,19 @@ static void trim_subject(struct apply *a, struct org_record *r)
         org_set_text(a->doc, r->values, "subject", admin_copy(a->doc, trimmed).p);
 }
 
+/* A file moves nobody between teams, and a member can lead only their own. */
+static int resolve_led_team(struct apply *a, struct org_record *r)
+{
+    struct org_record *team;
+    const int rv = resolve(a, r, "leads", ORG_TEAM, &team);
+    if (rv != CTL_OK || team == r->subject->team)
+        return rv;
+    apply_warn(a, r, "%s is not in %s, and so leads no team", org_whose(a->doc, r),
+               org_title(a->doc, team));
+    org_set_text(a->doc, r->values, "leads", "");
+    return CTL_OK;
+}
+
 static int resolve_names(struct apply *a, struct org_record *r)
 {
     const enum org_kind kind = apply_subject_kind(r->values);
@@ -121,6 +134,8 @@ static int resolve_names(struct apply *a, struct org_record *r)
         trim_subject(a, r);
     if (rv == CTL_OK && r->kind == ORG_BINDING)
         rv = resolve(a, r, "guardrail", ORG_GUARDRAIL, &guardrail);
+    if (rv == CTL_OK && r->subject && tree_text(r->values, "leads"))
+        rv = resolve_led_team(a, r);
     return rv;
 }
 
@@ -334,6 +349,8 @@ static bool differs(const struct org_record *wanted)
     if (wanted->peer)
         return wanted->peer->is_unfinished ||
                !yyjson_mut_equals(wanted->values, wanted->peer->values);
+    if (wanted->kind == ORG_RIGHTS)
+        return !apply_rights_are_usual(wanted->values);
     return wanted->kind != ORG_MODEL_LIST ||
            tree_says(yyjson_mut_obj_get(wanted->values, "models"));
 }

@@ -25,6 +25,7 @@ enum org_kind {
     ORG_GUARDRAIL,
     ORG_BINDING,
     ORG_CHANNEL,
+    ORG_RIGHTS,
     ORG_SECTIONS,
     /* Keys and members have no section. They are only the subjects of other records. */
     ORG_KEY = ORG_SECTIONS,
@@ -59,7 +60,7 @@ struct org_record {
     uint32_t number;       /* 0 until the ledger has the record. */
 
     struct org_record *subject; /* The team, key or member that the record is for, or NULL. */
-    struct org_record *team;    /* The team of a key, or of a default for members, or NULL. */
+    struct org_record *team;    /* The team of a key, member or default for members, or NULL. */
     struct org_record *peer;    /* The same record on the other side, or NULL. */
     struct org_record *sibling; /* The next budget of the same subject, on either side. */
     struct org_record

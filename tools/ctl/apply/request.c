@@ -123,14 +123,22 @@ static void complete_budget(struct apply *a, const struct org_record *r, yyjson_
     tree_put(a->doc, body, "override", yyjson_mut_true(a->doc));
 }
 
-/* A list of models is a setting of its owner. */
-static struct request list_request(struct apply *a, const struct org_record *r,
+/* A list of models and rights are settings of their owner. */
+static bool is_setting(const struct org_record *r)
+{
+    return r->kind == ORG_MODEL_LIST || r->kind == ORG_RIGHTS;
+}
+
+static struct request setting_request(struct apply *a, const struct org_record *r,
                                    yyjson_mut_val *values)
 {
     const struct org_section *owner = &org_sections[r->subject ? r->subject->kind : r->kind];
     const struct request q = {
         .noun = owner->noun, .verb = owner->put, .body = yyjson_mut_obj(a->doc)};
-    tree_put(a->doc, q.body, "models", org_models(a->doc, yyjson_mut_obj_get(values, "models")));
+    if (r->kind == ORG_RIGHTS)
+        apply_rights_request(a, r, values, q.body);
+    else
+        tree_put(a->doc, q.body, "models", org_models(a->doc, yyjson_mut_obj_get(values, "models")));
     if (r->subject)
         set_number(a, q.body, owner->number_field, r->subject->number);
     return q;
@@ -149,8 +157,8 @@ static struct request put_request(struct apply *a, const struct org_record *r,
                                   yyjson_mut_val *values, uint32_t number)
 {
     const struct org_section *s = &org_sections[r->kind];
-    if (r->kind == ORG_MODEL_LIST)
-        return list_request(a, r, values);
+    if (is_setting(r))
+        return setting_request(a, r, values);
     struct request q = {
         .noun = s->noun, .verb = s->put, .body = yyjson_mut_val_mut_copy(a->doc, values)};
     complete_subject(a, r, q.body);
@@ -176,8 +184,8 @@ static struct request put_request(struct apply *a, const struct org_record *r,
 static struct request delete_request(struct apply *a, const struct org_record *r)
 {
     const struct org_section *s = &org_sections[r->kind];
-    if (r->kind == ORG_MODEL_LIST)
-        return list_request(a, r, NULL);
+    if (is_setting(r))
+        return setting_request(a, r, NULL);
     const struct request q = {.noun = s->noun, .verb = s->remove, .body = yyjson_mut_obj(a->doc)};
     if (s->number_field) {
         set_number(a, q.body, s->number_field, r->number);

@@ -15,6 +15,9 @@ static const struct admin_field models = {.kind = ADMIN_MODELS};
 static const struct admin_field limit = {.kind = ADMIN_MONEY, .max = PROTO_NO_LIMIT};
 static const struct admin_field list_scope = {
     .kind = ADMIN_NAMED, .size = 1, .name_of = proto_scope_name, .words = "org|member|key"};
+static const struct admin_field rights_scope = {
+    .kind = ADMIN_NAMED, .size = 1, .name_of = proto_scope_name, .words = "org|member"};
+static const struct admin_field flag = {.kind = ADMIN_SWITCH, .size = sizeof(bool)};
 
 static const struct org_field team[] = {
     {"name", NULL, &name}, {"models", "*", &models}, {"blocked", "no", NULL}, {0}};
@@ -73,6 +76,12 @@ static const struct org_field guardrail[] = {
     {0},
 };
 
+static const struct org_field rights[] = {
+    {"scope", NULL, &rights_scope}, {"subject", "", &name},
+    {"members_see", "all", NULL},   {"leads", "", &name},
+    {"finance", "no", &flag},       {0},
+};
+
 static const struct org_field binding[] = {
     {"scope", NULL, NULL}, {"subject", "", &name}, {"guardrail", NULL, &name}, {0}};
 static const struct org_field channel[] = {{"name", NULL, &name}, {"kind", NULL, NULL}, {0}};
@@ -93,6 +102,8 @@ const struct org_section org_sections[ORG_KINDS] = {
                      "bind", "unbind", NULL, NULL, CORE_BINDINGS_MAX, binding},
     [ORG_CHANNEL] = {"channels", "channel", &admin_channel, "list", "put", "delete", "label",
                      "channel", CORE_CHANNELS_MAX, channel},
+    [ORG_RIGHTS] = {"rights", "rights entry", &admin_settings, "show", "set", "set", NULL, NULL, 0,
+                    rights},
     [ORG_KEY] = {"keys", "key", &admin_key, "list", "set", NULL, "label", "key", 0, subject},
     [ORG_MEMBER] = {"members", "member", &admin_members, "list", "set", NULL, "email", "member", 0,
                     subject},
