@@ -61,6 +61,9 @@ static void fill_row(struct page *p, struct core_budget_match *found, struct pro
     if (b->scope == PROTO_SCOPE_member)
         v->member = core_budget_subject(b, &found->ref);
     v->address = core_user_address(p->m, &p->q->org, v->member);
+    const struct core_user *member = core_user_get(p->m, &p->q->org, v->member);
+    if (member)
+        v->member_team = core_team_if_live(p->m, &p->q->org, member->team);
     v->team = b->team;
     if (b->team != 0)
         v->team_name = core_page_name(p, PROTO_SCOPE_team, b->team);

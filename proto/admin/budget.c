@@ -54,6 +54,8 @@ static const struct admin_field list[] = {
           "only the member budgets that bind this member (or: me), with that member's counters"),
     ADMIN_ASIDE("at_risk", FLAG, "only those that refuse calls, are used up, or will be at their pace"),
     {0}};
+static const struct admin_field members[] = {
+    ADMIN_ASK("team", team, TEAM, "only the members of this team"), {0}};
 
 static bool keeps(yyjson_mut_val *request, yyjson_mut_val *budget)
 {
@@ -139,14 +141,15 @@ static const struct admin_operation operations[] = {
               "--at-risk also lists single names under budgets with the subject *, but not in CSV "
               "and NDJSON. See docs/guides/reports.md."},
     {"members", "Lists what each member has spent and left of the budgets for members.",
-     .query = PROTO_QUERY_member_budgets, .row = row, .rows = "budgets"},
+     .query = PROTO_QUERY_member_budgets, .fields = members, .row = row, .rows = "budgets"},
     {"show", "Shows what is left of a budget, also for one name under a budget with subject *.",
      .query = PROTO_QUERY_budget, .fields = show, .complete = complete_show, .row = row,
      .example = "--budget 4 --name customer-17"},
     {"raise", "Lifts a limit until its window ends.", .command = PROTO_CMD_budget_raise,
      .fields = raise, .complete = complete_raise,
      .notes =
-         "The next window has the usual limit again. A budget of window absolute keeps the raise.",
+         "The next window has the usual limit again. A budget of window absolute keeps the raise. "
+         "A team's lead may raise its members within the team's budget.",
      .example = "--budget 3 --by 50 --reason release"},
     {"delete", "Deletes a budget.", .command = PROTO_CMD_budget_delete, .fields = delete,
      .example = "--budget 3"},

@@ -40,6 +40,7 @@ static const struct admin_field list[] = {
     ADMIN_ASIDE("search", TEXT, "only those with this text in their address or name"),
     ADMIN_ASIDE("role", TEXT, "only those with this role", .words = ADMIN_USER_ROLES),
     ADMIN_ASIDE("all", FLAG, "also those who were removed"),
+    ADMIN_ASK("team", team, TEAM, "only the members of this team"),
     {0}};
 
 /* "ann@exa" is an address, too, but more likely the start of one. */

@@ -213,6 +213,8 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
         return needs_children;
     if (kind == PROTO_QUERY_member_budgets && level < PROTO_LEVEL_REFUSING)
         return "this list needs feature level 12: run 'holdfastctl cluster upgrade'";
+    if (kind == PROTO_QUERY_member_budgets && u->team != 0 && level < PROTO_LEVEL_LEADS)
+        return "the filter by team needs feature level 17: run 'holdfastctl cluster upgrade'";
     if (kind == PROTO_QUERY_unconfirmed && level < PROTO_LEVEL_LOST_EDGES)
         return "ending all holds needs feature level 14: run 'holdfastctl cluster upgrade'";
     if (kind == PROTO_QUERY_attention && level < PROTO_LEVEL_ATTENTION)

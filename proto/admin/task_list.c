@@ -8,11 +8,24 @@
 #include "proto/admin/advice.h"
 #include "proto/period.h"
 
+/* The ledger gets the filter `team` only with a query about usage. */
+static bool is_of_other_team(const struct admin_task *t, const union admin_row *row)
+{
+    const uint32_t team = t->asked.usage.team;
+    if (team == 0)
+        return false;
+    if (t->op->query == PROTO_QUERY_members)
+        return row->members.team != team;
+    return t->op->query == PROTO_QUERY_member_budgets && row->member_budgets.member_team != team;
+}
+
 /* ---- rows as JSON ---- */
 
 static bool add_row(struct admin_task *t, const union admin_row *row)
 {
     const struct admin_reader *r = &t->reader;
+    if (is_of_other_team(t, row))
+        return true;
     yyjson_mut_val *to = t->op->rows ? yyjson_mut_obj(r->doc) : t->out;
     const char *notice = admin_write_row(r->doc, to, t->op, &t->asked, row, r->vault);
     if (notice && !yyjson_mut_obj_get(t->out, "notice"))
@@ -63,6 +76,8 @@ static bool add_line(struct admin_task *t, const union admin_row *row)
 {
     const struct admin_export e = admin_task_export(t);
     const size_t before = base_buf_len(&t->output);
+    if (is_of_other_team(t, row))
+        return true;
     if (!admin_export_row(&e, row, &t->output))
         return admin_task_fail(t, 503, "unavailable", "out of memory");
     const bool filtered_out = base_buf_len(&t->output) == before;

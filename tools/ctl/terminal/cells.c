@@ -85,6 +85,10 @@ void cells_of_alert(const struct screen *s, yyjson_mut_val *row)
 {
     cells_of_rule(s, row);
     put(s, row, "budget", first_of(s, row, "label budget"));
+    if (is(row, "scope", "member")) { /* An address rarely fits into a column here. */
+        remark_on(s, row, "for", "for");
+        put(s, row, "for", "");
+    }
     if (!value_is_set(row, "percent"))
         put(s, row, "percent", "");
     if (!value_is_set(row, "spent") && !value_is_set(row, "limit")) {

@@ -83,6 +83,17 @@ const char *list_hide_ended(const struct screen *s, yyjson_mut_val *rows)
     return "";
 }
 
+void list_put_refused_first(const struct screen *s, yyjson_mut_val *rows)
+{
+    yyjson_mut_val *others = yyjson_mut_arr(s->doc);
+    for (size_t left = yyjson_mut_arr_size(rows); left > 0; left--) {
+        yyjson_mut_val *row = yyjson_mut_arr_remove_first(rows);
+        yyjson_mut_arr_append(value_is_set(row, "refusing_since") ? rows : others, row);
+    }
+    while (yyjson_mut_arr_size(others) > 0)
+        yyjson_mut_arr_append(rows, yyjson_mut_arr_remove_first(others));
+}
+
 /* ---- columns ---- */
 
 static const struct view *view_of(const char *list, yyjson_mut_val *row)

@@ -12,6 +12,8 @@
 bool list_has_ended_rows(const struct admin_operation *op);
 /* Removes those rows. Returns a sentence that counts them, or "". */
 const char *list_hide_ended(const struct screen *s, yyjson_mut_val *rows);
+/* Moves the budgets that refuse calls to the front. Both groups keep their order. */
+void list_put_refused_first(const struct screen *s, yyjson_mut_val *rows);
 
 /* Adds the list's columns to the table, and their cells to the rows. `columns` are those that a pipe
  * gets, ended by NULL. They are used if the list has no choice of its own. */
