@@ -13,7 +13,8 @@ static uint16_t old_code(const struct proto_writer *w, uint16_t code)
     const uint32_t since = code < PROTO_TOPUP_OR_CREDIT ? PROTO_LEVEL_PEOPLE
                            : code < PROTO_BATCH_TAKEN   ? PROTO_LEVEL_BILLING
                            : code < PROTO_DEACTIVATED   ? PROTO_LEVEL_BATCHES
-                                                        : PROTO_LEVEL_SCIM;
+                           : code < PROTO_NOT_OWN_TEAM  ? PROTO_LEVEL_SCIM
+                                                        : PROTO_LEVEL_LEADS;
     if (code < PROTO_NOT_FRESH || w->level == 0 || w->level >= since)
         return code;
     return code == PROTO_KEY_STOPPED || code == PROTO_KEY_BLOCKED ? PROTO_KEY_REVOKED

@@ -27,8 +27,8 @@ bool gather_holds_back(const struct gather *g, const struct proto_item_row *r, u
         return false;
     for (unsigned i = 0; i < GATHER_TOLD_MAX; i++) {
         const struct gather_told *t = &g->told[i];
-        if (t->until_ms > now_ms && t->channel == r->channel && t->budget == r->budget &&
-            t->percent >= r->percent && proto_uuid_eq(&t->org, &r->org))
+        if (t->until_ms > now_ms && t->channel == r->channel && t->owner == r->owner &&
+            t->budget == r->budget && t->percent >= r->percent && proto_uuid_eq(&t->org, &r->org))
             return true;
     }
     return false;
@@ -46,7 +46,7 @@ void gather_note_sent(struct gather *g, const struct proto_item_row *first, uint
 {
     if (first->kind != PROTO_ALERT_budget)
         return;
-    g->told[g->next] = (struct gather_told){first->org, first->channel, first->budget,
-                                            first->percent, now_ms + QUIET_MS};
+    g->told[g->next] = (struct gather_told){
+        first->org, first->channel, first->owner, first->budget, first->percent, now_ms + QUIET_MS};
     g->next = (g->next + 1) % GATHER_TOLD_MAX;
 }

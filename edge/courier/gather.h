@@ -22,7 +22,7 @@ enum { GATHER_TOLD_MAX = 1024 };
 struct gather {
     struct gather_told {
         struct proto_uuid org;
-        uint32_t channel, budget, percent;
+        uint32_t channel, owner, budget, percent;
         uint64_t until_ms;
     } told[GATHER_TOLD_MAX];
     unsigned next;

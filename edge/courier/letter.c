@@ -138,6 +138,19 @@ static void which(const struct proto_item_row *r, char out[LETTER_NAME])
         snprintf(out, LETTER_NAME, "the %s budget", proto_window_name(r->window));
 }
 
+/* Says who can raise the budget. `condition` begins the sentence. */
+static void advise(struct letter_note *n, const struct proto_item_row *r, const char *condition)
+{
+    if (!r->lead_may_raise)
+        say(n, "%s, ask an administrator to raise the limit of budget %u.", condition,
+            (unsigned)r->budget);
+    else if (r->led_team.n > 0)
+        say(n, "%s, you can raise this budget until it renews. The team's budget still applies.",
+            condition);
+    else
+        say(n, "%s, ask your team's lead to raise this budget.", condition);
+}
+
 /* What follows for calls, and who can change it. */
 static void explain(struct letter_note *n, const struct proto_item_row *r, const char *limit,
                     const char *reset)
@@ -153,8 +166,7 @@ static void explain(struct letter_note *n, const struct proto_item_row *r, const
     else
         say(n, "Calls that this budget covers are %s%s%s.", what, reset[0] != '\0' ? " until " : "",
             reset);
-    say(n, "If more may be spent, ask an administrator to raise the limit of budget %u.",
-        (unsigned)r->budget);
+    advise(n, r, "If more may be spent");
 }
 
 static void write_budget(struct letter_note *n, const struct proto_item_row *r)
@@ -178,20 +190,38 @@ static void write_budget(struct letter_note *n, const struct proto_item_row *r)
         letter_fact(n, "Renews", "%s", reset);
 }
 
+static bool is_about_colleague(const struct proto_item_row *r)
+{
+    return r->kind == PROTO_ALERT_own_budget && r->owner != r->subject;
+}
+
+static void write_own_title(struct letter_note *n, const struct proto_item_row *r)
+{
+    char name[LETTER_NAME], who[LETTER_NAME];
+    const unsigned percent = r->percent;
+    which(r, name);
+    whose(r, who);
+    const char *own = name + strlen("the ");
+    if (is_about_colleague(r) && r->refused)
+        snprintf(n->title, sizeof n->title, "%s: %s has refused a call", who, name);
+    else if (is_about_colleague(r))
+        snprintf(n->title, sizeof n->title, "%s: %u%% of %s is spent", who, percent, name);
+    else if (r->refused)
+        snprintf(n->title, sizeof n->title, "Your %s has refused a call", own);
+    else
+        snprintf(n->title, sizeof n->title, "You have spent %u%% of your %s", percent, own);
+}
+
 static void write_own_budget(struct letter_note *n, const struct proto_item_row *r)
 {
-    char name[LETTER_NAME], when[LETTER_TIME], spent[MONEY_TEXT], limit[MONEY_TEXT];
-    which(r, name);
+    char when[LETTER_TIME], spent[MONEY_TEXT], limit[MONEY_TEXT];
     dollars(r->limit, limit);
-    const char *own = name + strlen("the ");
     n->percent = r->percent;
+    write_own_title(n, r);
     if (r->refused) {
-        snprintf(n->title, sizeof n->title, "Your %s has refused a call", own);
-        say(n, "The call could cost more than is left. If you need more, ask an administrator to "
-               "raise the limit of budget %u.", (unsigned)r->budget);
+        say(n, "The call could cost more than is left.");
+        advise(n, r, is_about_colleague(r) ? "If more may be spent" : "If you need more");
     } else {
-        snprintf(n->title, sizeof n->title, "You have spent %u%% of your %s", (unsigned)r->percent,
-                 own);
         explain(n, r, limit, "");
     }
     letter_fact(n, "Spent", "%s of %s", dollars(r->spent, spent), limit);
@@ -287,14 +317,43 @@ bool letter_is_about_payment(const struct proto_item_row *r)
     return r->kind >= PROTO_ALERT_payment_failed && r->kind <= PROTO_ALERT_topup_stuck;
 }
 
-void letter_link_billing(struct letter *l, const struct proto_item_row *rows, unsigned n,
-                         const char *web_url)
+/* ---- links ---- */
+
+static bool needs_budget_link(const struct proto_item_row *r)
+{
+    if (r->kind == PROTO_ALERT_own_budget)
+        return r->led_team.n > 0;
+    return r->kind == PROTO_ALERT_budget || r->kind == PROTO_ALERT_forecast;
+}
+
+/* The link grants nothing: the page asks for a sign-in. It names the org, because the operator reads
+ * the alerts of several. */
+static void link_budget(struct letter *l, const struct proto_item_row *r, const char *web_url)
+{
+    const bool may_raise = r->owner == 0 || r->lead_may_raise;
+    char org[PROTO_UUID_TEXT];
+    proto_uuid_print(&r->org, org);
+    if (l->n == 1 && r->scope == PROTO_SCOPE_member && may_raise) {
+        l->button = "Raise the budget";
+        snprintf(l->link, sizeof l->link, "%s/#/members?member=%u&raise=%u&org=%s", web_url,
+                 (unsigned)r->subject, (unsigned)r->budget, org);
+    } else {
+        l->button = "Open Budgets";
+        snprintf(l->link, sizeof l->link, "%s/#/budgets?org=%s", web_url, org);
+    }
+}
+
+void letter_link(struct letter *l, const struct proto_item_row *rows, unsigned n,
+                 const char *web_url)
 {
     for (unsigned i = 0; i < n && web_url[0] != '\0'; i++) {
-        if (!letter_is_about_payment(&rows[i]))
-            continue;
-        l->button = "Open Billing";
-        snprintf(l->link, sizeof l->link, "%s/#/billing", web_url);
+        if (letter_is_about_payment(&rows[i])) {
+            l->button = "Open Billing";
+            snprintf(l->link, sizeof l->link, "%s/#/billing", web_url);
+            return;
+        }
+        if (needs_budget_link(&rows[i]))
+            link_budget(l, &rows[i], web_url);
     }
 }
 
@@ -430,6 +489,8 @@ void letter_note_write(struct letter_note *n, const struct proto_item_row *r, co
         write_confirm(n, r, code != NULL ? code : "");
     else
         write_test(n, r);
+    if (is_about_colleague(r) && r->led_team.n > 0)
+        letter_fact(n, "Team", "%.*s", (int)r->led_team.n, r->led_team.p);
     if (r->kind != PROTO_ALERT_confirm)
         letter_fact(n, "Time", "%s", letter_time(r->time_us, when));
     if (r->last)
@@ -443,8 +504,10 @@ static const char *why_mailed(const struct proto_item_row *r)
         return "";
     if (r->kind == PROTO_ALERT_maker_left)
         return " You get it because you are an owner or admin.";
-    if (r->kind == PROTO_ALERT_own_budget)
+    if (r->kind == PROTO_ALERT_own_budget && !is_about_colleague(r))
         return " You get it because this budget is yours.";
+    if (r->budget != 0)
+        return " You get it because you are the team's lead.";
     return " You get it because you are an owner.";
 }
 

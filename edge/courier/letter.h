@@ -60,9 +60,9 @@ static inline struct proto_str letter_org(const struct proto_item_row *r)
 void letter_write(struct letter *l, const struct proto_item_row *rows, unsigned n,
                   const char *code);
 bool letter_is_about_payment(const struct proto_item_row *r);
-/* Gives a letter about payments its link to the page Billing. web_url "": it is not known. */
-void letter_link_billing(struct letter *l, const struct proto_item_row *rows, unsigned n,
-                         const char *web_url);
+/* Gives a letter about payments or budgets its link to the dashboard. web_url "": it is not known. */
+void letter_link(struct letter *l, const struct proto_item_row *rows, unsigned n,
+                 const char *web_url);
 /* One alert alone. */
 void letter_note_write(struct letter_note *n, const struct proto_item_row *r, const char *code);
 

@@ -270,7 +270,7 @@ static int send_letter(struct parcel *p)
         notice_write(l, p->rows, p->sender->config->url);
     else
         letter_write(l, p->rows, p->n, code);
-    letter_link_billing(l, p->rows, p->n, p->sender->config->url);
+    letter_link(l, p->rows, p->n, p->sender->config->url);
     if (p->is_mail) {
         rc = mail(p, l, id);
     } else {

@@ -74,20 +74,76 @@ static bool store(struct core_machine *m, const struct proto_uuid *org_id, struc
     return true;
 }
 
+static bool is_about_team(const struct core_alert *a)
+{
+    return a->scope == PROTO_SCOPE_team &&
+           (a->kind == PROTO_ALERT_budget || a->kind == PROTO_ALERT_forecast);
+}
+
+uint32_t core_alert_led_team(struct core_machine *m, const struct proto_uuid *org,
+                             const struct core_alert *a)
+{
+    uint32_t number = 0;
+    if (is_about_team(a)) {
+        number = a->subject;
+    } else if (a->kind == PROTO_ALERT_own_budget) {
+        const struct core_user *member = core_user_live(m, org, a->subject);
+        number = member ? member->team : 0;
+    }
+    if (number == 0)
+        return 0;
+    const struct core_team *team = core_get_numbered(m, CORE_TABLE_team, org, number);
+    return team && team->has_lead && !team->deleted ? number : 0;
+}
+
+bool core_alert_is_for_lead(struct core_machine *m, const struct proto_uuid *org,
+                            const struct core_alert *a, uint32_t user)
+{
+    const struct core_user *u = core_user_live(m, org, user);
+    const uint32_t team = u ? core_user_leads(m, org, u) : 0;
+    return team != 0 && team == core_alert_led_team(m, org, a);
+}
+
+bool core_alert_needs_lead(const struct core_alert *a, uint32_t user)
+{
+    return is_about_team(a) || (a->kind == PROTO_ALERT_own_budget && a->subject != user);
+}
+
+/* Mails the org's latest alert. `told` is a user who gets it already, or 0. */
+static void mail_leads(struct core_machine *m, const struct proto_uuid *org_id,
+                       struct core_org *org, const struct core_alert *a, uint32_t told)
+{
+    if (core_alert_led_team(m, org_id, a) == 0)
+        return;
+    const uint32_t users = core_people_get(m, org_id)->users;
+    uint32_t left = CORE_LEADS_TOLD;
+    for (uint32_t user = 1; user <= users && left > 0; user++) {
+        if (user == told || !core_alert_is_for_lead(m, org_id, a, user))
+            continue;
+        core_outbox_add_for_owner(m, org_id, org, org->alerts, user);
+        left--;
+    }
+}
+
 bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       const struct core_alert *a, uint32_t channel)
 {
     if (!store(m, org_id, org, a))
         return false;
     send(m, org_id, org, channel);
+    mail_leads(m, org_id, org, a, 0);
     return true;
 }
 
 void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a)
 {
-    if (store(m, org_id, org, a))
-        core_outbox_add_for_owner(m, org_id, org, org->alerts, a->subject);
+    if (!store(m, org_id, org, a))
+        return;
+    const uint32_t member = core_people_get(m, org_id)->budget_mails ? a->subject : 0;
+    if (member != 0)
+        core_outbox_add_for_owner(m, org_id, org, org->alerts, member);
+    mail_leads(m, org_id, org, a, member);
 }
 
 uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org)

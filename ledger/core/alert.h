@@ -10,6 +10,8 @@
 /* The cluster's troubles do not count towards CORE_ALERTS_MAX. So that a faulty courier cannot fill
  * the state, they wait once the org has had this many alerts of all kinds in a day. */
 enum { CORE_ALERTS_WITH_TROUBLES_MAX = 2000 };
+/* An alert is mailed to at most this many leads: those who joined first. */
+enum { CORE_LEADS_TOLD = 16 };
 
 /* NULL: there is none, or it is forgotten. */
 static inline const struct core_alert *core_alert_get(struct core_machine *m,
@@ -19,12 +21,22 @@ static inline const struct core_alert *core_alert_get(struct core_machine *m,
     return a && a->keep_until_us >= m->at.clock_us ? a : NULL;
 }
 /* Writes the alert. a: from reset_us on, but without `last`. channel: the only one that it goes to;
- * 0: all that are confirmed. False: the org has had all its alerts of this day. */
+ * 0: all that are confirmed. An alert about a team's budget is also mailed to its leads.
+ * False: the org has had all its alerts of this day. */
 bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       const struct core_alert *a, uint32_t channel);
-/* Writes the alert, and mails it only to the member who is its subject. */
+/* Writes an alert about a member, which no channel gets. It is mailed to the leads of the member's
+ * team, and to the member if the org has turned on budget_mails. */
 void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
+/* Returns the team whose leads get this alert, or 0 if no lead gets it. */
+uint32_t core_alert_led_team(struct core_machine *m, const struct proto_uuid *org,
+                             const struct core_alert *a);
+/* Returns whether the user is one of those leads. */
+bool core_alert_is_for_lead(struct core_machine *m, const struct proto_uuid *org,
+                            const struct core_alert *a, uint32_t user);
+/* Returns whether a mail of this alert to this user can only be for a lead. */
+bool core_alert_needs_lead(const struct core_alert *a, uint32_t user);
 uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org);
 /* Returns whether an alert on a trouble, or on its end, could be written at this time. */
 bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_uuid *org_id,

@@ -62,6 +62,12 @@ void core_budget_find_instance(struct core_machine *m, const struct proto_uuid *
 bool core_budget_is_shared(const struct core_counter_ref *ref);
 /* The name that a refusal gives; empty if several names share the counter, or there is none. */
 struct proto_str core_budget_instance(const struct core_budget_match *match);
+/* Returns whether the budget refuses calls to all models at some limit. */
+static inline bool core_budget_is_ceiling(const struct core_budget *b)
+{
+    return b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT && b->models_bytes == 0;
+}
+
 /* With what it was raised by for this window. */
 int64_t core_budget_limit(const struct core_budget_match *match);
 /* The counter of a match, which is made if it is not there, and is kept for the window. */

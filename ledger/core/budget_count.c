@@ -5,6 +5,7 @@
 #include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/forecast.h"
+#include "ledger/core/lead_raise.h"
 #include "ledger/core/name.h"
 #include "ledger/core/people/user.h"
 #include "ledger/core/threshold.h"
@@ -129,6 +130,7 @@ void core_budget_change_team(struct core_machine *m, struct core_command *x, uin
     struct core_user *u = core_user_get(m, &x->org_id, user);
     if (!u || u->team == team)
         return;
+    core_lead_raises_end(m, &x->org_id, user);
     const struct core_budget_index *of_org = core_member_budgets(m, &x->org_id, 0);
     const struct core_budget_index *of_old = core_team_defaults(m, &x->org_id, u->team);
     const struct core_budget_index *of_new = core_team_defaults(m, &x->org_id, team);

@@ -15,8 +15,9 @@ bool core_budget_mail_is_due(struct core_machine *m, const struct proto_uuid *or
                              const struct core_org *org, const struct core_counter *c,
                              const struct core_alert *a)
 {
-    return step_of(a) > c->mailed && core_people_get(m, org_id)->budget_mails &&
-           core_alerts_today(m, org) < CORE_MAIL_ALERTS_MAX;
+    if (step_of(a) <= c->mailed || core_alerts_today(m, org) >= CORE_MAIL_ALERTS_MAX)
+        return false;
+    return core_people_get(m, org_id)->budget_mails || core_alert_led_team(m, org_id, a) != 0;
 }
 
 void core_budget_mail(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,

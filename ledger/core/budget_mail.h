@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Mails members about their own budgets, which have the scope `member`, if the org has turned on
- * budget_mails. The budget's thresholds play no part, and no channel gets these alerts.
+ * budget_mails. The leads of the member's team get these mails in either case.
+ * The budget's thresholds play no part, and no channel gets these alerts.
  *
  * A counter goes through the steps of enum core_mailed, and each step is mailed at most once. It
  * starts again in a new window, and when a raise takes it well below CORE_MAIL_PERCENT.

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * budget_raise: a higher limit until the window ends, so that nobody has to lower it again (F13).
  * The raise stands in the window's counter. So calls that began under it may end under it.
+ * A team's lead may send it, too, within the rules of lead_raise.h.
  */
 #include "ledger/core/budget_check.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/handler.h"
+#include "ledger/core/lead_raise.h"
 #include "ledger/core/people/user.h"
 
 static enum proto_code raise_check(const struct proto_command *c)
@@ -33,6 +35,30 @@ static void print_raise(struct proto_text *t, const struct core_budget_match *ma
     }
 }
 
+static bool is_by_lead(const struct core_command *x)
+{
+    return !(x->who.rights & PROTO_RIGHT_manage);
+}
+
+static int64_t raised_by_admin(const struct core_counter *c)
+{
+    return c ? c->raised - c->raised_by_lead : 0;
+}
+
+static enum proto_code check_subject(struct core_machine *m, const struct core_command *x,
+                                     const struct core_budget *b)
+{
+    const struct proto_str name = x->c->body.budget_raise.name;
+    if ((b->wildcard != 0) != (name.n > 0))
+        return PROTO_MALFORMED;
+    const uint32_t user = b->wildcard ? core_member_named(name) : b->subject;
+    if (is_by_lead(x))
+        return core_lead_raise_check(m, &x->org_id, x->who.leads, b, user);
+    if (core_budget_is_default(b) && !core_user_live(m, &x->org_id, user))
+        return PROTO_MEMBER_UNKNOWN;
+    return PROTO_OK;
+}
+
 static void raise_run(struct core_machine *m, struct core_command *x)
 {
     const struct proto_budget_raise *c = &x->c->body.budget_raise;
@@ -43,12 +69,9 @@ static void raise_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_BUDGET_UNKNOWN);
         return;
     }
-    if ((b->wildcard != 0) != (c->name.n > 0)) {
-        core_answer(x, PROTO_MALFORMED);
-        return;
-    }
-    if (core_budget_is_default(b) && !core_user_live(m, &x->org_id, core_member_named(c->name))) {
-        core_answer(x, PROTO_MEMBER_UNKNOWN);
+    const enum proto_code code = check_subject(m, x, b);
+    if (code != PROTO_OK) {
+        core_answer(x, code);
         return;
     }
     core_budget_find(m, &x->org_id, x->org, b, c->name, &match);
@@ -56,9 +79,15 @@ static void raise_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_QUOTA_EXCEEDED);
         return;
     }
+    const int64_t by_lead = is_by_lead(x) ? c->amount - raised_by_admin(match.counter) : 0;
+    if (by_lead < 0) {
+        core_answer(x, PROTO_RAISED_BY_ADMIN);
+        return;
+    }
     print_raise(&x->before, &match);
     struct core_counter *counter = core_budget_use(m, &x->org_id, &match);
     counter->raised = c->amount;
+    counter->raised_by_lead = by_lead;
     counter->revision = 0; /* the next reserve finds what 100 % is now (threshold.h) */
     print_raise(&x->after, &match);
     core_answer(x, PROTO_OK);

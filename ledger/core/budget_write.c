@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/budget_write.h"
 
+#include "ledger/core/budget_check.h"
 #include "ledger/core/budget_count.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/calendar.h"
 #include "ledger/core/counter.h"
+#include "ledger/core/lead_raise.h"
 #include "ledger/core/people/invitee.h"
 #include "ledger/core/limit_index.h"
 #include "ledger/core/models.h"
@@ -75,11 +77,6 @@ static void index_remove(struct core_machine *m, struct core_command *x,
  * The org's budgets are the parents of all others, and a team's are parents of its keys' budgets. A
  * budget must not allow more than a parent whose window is at least as long. One for some models is no
  * parent. */
-static bool is_ceiling(const struct core_budget *b)
-{
-    return b->mode != PROTO_MODE_alert_only && b->limit != PROTO_NO_LIMIT && b->models_bytes == 0;
-}
-
 /* The lowest-numbered budget of a parent that allows less than b. */
 static const struct core_budget *lower_parent(struct core_machine *m, const struct core_command *x,
                                               const struct core_budget *b, enum proto_scope scope,
@@ -89,7 +86,7 @@ static const struct core_budget *lower_parent(struct core_machine *m, const stru
     const struct core_budget_index *index = index_get(m, &x->org_id, &parent);
     for (uint32_t i = 0; index && i < index->n; i++) {
         const struct core_budget *o = budget_get(m, &x->org_id, index->budget[i]);
-        if (o && o->number != b->number && o->limit < b->limit && is_ceiling(o) &&
+        if (o && o->number != b->number && o->limit < b->limit && core_budget_is_ceiling(o) &&
             proto_window_rank(o->window) >= proto_window_rank(b->window) &&
             (!found || o->number < found->number))
             found = o;
@@ -469,8 +466,9 @@ static enum proto_code decide(struct core_machine *m, struct core_command *x,
     }
     if (!core_rules_have_room(m, &x->org_id, downgrade_of(from), downgrade_of(to)))
         return PROTO_QUOTA_EXCEEDED;
-    bool narrowed = is_ceiling(b) && (!same || b->window != old->window || b->limit < old->limit ||
-                                      !is_ceiling(old));
+    bool narrowed =
+        core_budget_is_ceiling(b) &&
+        (!same || b->window != old->window || b->limit < old->limit || !core_budget_is_ceiling(old));
     const struct core_budget *conflict = find_conflict(m, x, b, narrowed);
     *overridden = conflict && x->c->body.budget_put.override;
     if (!conflict || *overridden)
@@ -528,6 +526,7 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
     core_key_org_number(&k, CORE_TABLE_budget, &x->org_id, b->number);
     if (!old)
         old = core_put(m, &k, sizeof *old);
+    const struct core_budget before = *old;
     *old = *b;
     old->revision = old->revision == UINT16_MAX ? 1 : old->revision + 1;
     core_touch(m, old);
@@ -535,6 +534,8 @@ static void store(struct core_machine *m, struct core_command *x, struct core_bu
         index_add(m, x, old);
     index_limit(m, x, old, counted != NULL);
     core_budget_carry(m, x, old, true);
+    if (before.number != 0)
+        core_lead_raises_review(m, &x->org_id, &before);
 }
 
 static void put_run(struct core_machine *m, struct core_command *x)
@@ -645,6 +646,7 @@ static void delete_budget(struct core_machine *m, struct core_command *x, struct
     b->deleted = 1;
     core_touch(m, b);
     index_limit(m, x, b, false);
+    core_lead_raises_review(m, &x->org_id, b);
 }
 
 /* Deletes the budgets that have the subject of `whose`. */

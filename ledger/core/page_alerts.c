@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
+#include "ledger/core/lead_raise.h"
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/job.h"
 #include "ledger/core/people/notice.h"
+#include "ledger/core/name.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/page.h"
 #include "ledger/core/people/user.h"
@@ -155,6 +157,19 @@ static bool courier_knows(uint32_t of, unsigned kind)
     return kind != PROTO_ALERT_topup_stuck || of >= 4;
 }
 
+/* Adds what a mail says about leads. Returns false for an older courier, which would tell a lead
+ * that the budget is the lead's own. */
+static bool add_lead(struct page *p, const struct core_alert *a, const struct core_budget *b,
+                     struct proto_item_row *v)
+{
+    if (core_alert_is_for_lead(p->m, &v->org, a, v->owner))
+        v->led_team = core_name_of(p->m, &v->org, PROTO_SCOPE_team,
+                                   core_alert_led_team(p->m, &v->org, a), core_str("", 0));
+    if (b && a->kind == PROTO_ALERT_own_budget)
+        v->lead_may_raise = core_lead_may_raise(p->m, &v->org, b, a->subject);
+    return p->q->kind != PROTO_QUERY_outbox || p->q->of >= 8 || !core_alert_needs_lead(a, v->owner);
+}
+
 static bool item_row(struct page *p, const struct core_outbox_ref *i)
 {
     const struct core_outbox_item *item =
@@ -186,6 +201,8 @@ static bool item_row(struct page *p, const struct core_outbox_ref *i)
     if (p->q->kind == PROTO_QUERY_outbox && !courier_knows(p->q->of, alert.kind))
         return true;
     if (!(item->kind == CORE_ITEM_OWNER ? to_owner : to_channel)(p, item, &v))
+        return true;
+    if (v.owner != 0 && !add_lead(p, a, b, &v))
         return true;
 #define X(type, name, bound) v.name = alert.name;
     PROTO_ALERT_FIELDS(X)

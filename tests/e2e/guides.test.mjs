@@ -27,7 +27,7 @@ async function setUp(t) {
 
 test('F49_F90_each_member_gets_a_budget', async (t) => {
     const { m, paste, accept } = await setUp(t);
-    const [team, members, teamDefault] = blocks('budgets');
+    const [team, members, teamDefault, lead] = blocks('budgets');
     const limitOf = async (email) => {
         m.key = field('api_key', await paste(`holdfastctl key create --member ${email}`));
         return (await m.call()).headers.get('x-holdfast-budget-limit');
@@ -42,11 +42,13 @@ test('F49_F90_each_member_gets_a_budget', async (t) => {
     assert.deepEqual(own.map((b) => [b.limit, b.spent_nanos > 0]).sort(), [['50.00', false], ['500.00', true]]);
     await paste(teamDefault);
     assert.equal(await limitOf('bob@example.com'), '250.00');
+    await paste(lead);
+    assert.equal((await m.ctl('member', 'show', '--member', 'ann@example.com')).lead, true);
 });
 
 test('F16_F18_an_example_for_each_mode_and_template', async (t) => {
     const { m, paste } = await setUp(t);
-    m.key = field('api_key', await paste(...blocks('budgets').filter((block) => !block.includes('--scope member'))));
+    m.key = field('api_key', await paste(...blocks('budgets').filter((block) => !/--scope member|--member/.test(block))));
     const { budgets } = await m.ctl('budget', 'list');
     assert.deepEqual(budgets.map((b) => [b.mode, b.scope, b.window, b.limit, b.soft_limit, b.raised]), [
         ['hard_block', 'org', 'monthly', '1000.00', '0.00', '0.00'],

@@ -8,6 +8,7 @@
 #include "ledger/core/apikey.h"
 #include "ledger/core/budget_count.h"
 #include "ledger/core/budget_write.h"
+#include "ledger/core/lead_raise.h"
 #include "ledger/core/limit.h"
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/people/invite.h"
@@ -137,6 +138,7 @@ void core_member_end_access(struct core_machine *m, struct core_command *x, uint
         core_apikey_revoke(m, x, u->keys[i - 1]);
     core_user_sign_out(m, u, 0);
     core_user_set_identity(m, &x->org_id, number, u, NULL);
+    core_lead_raises_end(m, &x->org_id, number);
     core_user_set_role(m, &x->org_id, u, 0);
     u->password = (struct proto_hash){{0}};
     if (was_member && u->made_keys)

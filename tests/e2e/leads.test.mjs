@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+// A team's lead hears of its members' refusals, and divides the team's money without adding to it.
+// HOLDFAST_SHOW=1 prints the mails and screens.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import test, { after } from 'node:test';
+import { join, linkIn, startWithPeople } from './lib/people.mjs';
+import { Tenant, chat, edgesReady, importPrices, post, priced } from './lib/tenant.mjs';
+import { onTerminal } from './lib/terminal.mjs';
+import { until } from './lib/wait.mjs';
+
+const { cluster, url, relay } = await startWithPeople({ after });
+await importPrices(cluster, { flat: priced({ input_cost_per_request: '1', input_cost_per_token: '0', output_cost_per_token: '0' }) });
+await edgesReady(cluster);
+
+const MONTHLY = ['--window', 'monthly'];
+
+function show(text) {
+    if (process.env.HOLDFAST_SHOW) {
+        console.log(text);
+    }
+    return text;
+}
+
+/** Each member has $5 a month. The team red has $7, a lead and a developer; `other` is in blue. */
+async function company(name) {
+    const org = await Tenant.create(cluster, name, { deposit: '1000' });
+    await org.ctl('team', 'create', '--name', 'red');
+    await org.ctl('team', 'create', '--name', 'blue');
+    const person = (who, team) => join(cluster, name, `${who}@${name}.example`, 'member', ['--team', team]);
+    const set = (who, ...args) => org.ctl('member', 'set', '--member', who.email, ...args);
+    const lead = await person('lead', 'red');
+    const dev = await person('dev', 'red');
+    const other = await person('other', 'blue');
+    await set(lead, '--lead', 'yes');
+    const each = await org.budget('member', '*', '5', ...MONTHLY);
+    const ofTeam = await org.budget('team', 'red', '7', ...MONTHLY);
+    const raise = (who, by, budget = each) => lead.send('budget/raise', { budget, name: String(who.member), by });
+    const raised = async (who) => Number((await org.ctl('budget', 'show', '--budget', `${each}`, '--member', who.email)).raised);
+    return { org, person, set, lead, dev, other, each, ofTeam, raise, raised };
+}
+
+async function spend(org, who, statuses) {
+    who.key ??= (await who.ok('key/create', { label: 'laptop' })).api_key;
+    for (const status of statuses) {
+        assert.equal((await post(cluster.edgeUrl(1), who.key, chat('flat'))).status, status);
+        await org.quiet();
+    }
+}
+
+async function mail(who, pattern) {
+    const found = await relay.mailTo(who.email, ({ text }) => pattern.test(text));
+    show(found.text);
+    return found;
+}
+
+async function screen(org, command) {
+    const env = { ...cluster.env, HOLDFAST_CTL_CONF: cluster.dir, HOLDFAST_ORG: org.org };
+    return show((await onTerminal('holdfastctl', command.split(' '), { env, columns: 80 })).shown);
+}
+
+function assertRefused({ status, json, text }, cause) {
+    assert.equal(status, 403, text);
+    assert.match(show(json.error.message), cause);
+}
+
+test('a lead is mailed a refusal, and raises the member until the team\'s budget binds', async () => {
+    const { org, set, lead, dev, other, each, raise } = await company('acme');
+    await set(other, '--lead', 'yes');
+    await spend(org, dev, [200, 200, 200, 200, 200, 402, 402, 402]);
+    await mail(lead, /Member dev@acme.example: 80% of the monthly budget is spent/);
+    const request = await mail(lead, /Member dev@acme.example: the monthly budget has refused a call/);
+    assert.equal(linkIn(request), `${url}/#/members?member=${dev.member}&raise=${each}&org=${org.org}`);
+    assert.match(await screen(org, 'budget members'), /dev@[^]*lead@[^]*other@/);
+    assert.match(await screen(org, 'alert list'), /for dev@acme.example/);
+
+    assert.equal((await raise(dev, '100')).status, 200);
+    await spend(org, dev, [200, 200, 402]);
+    const full = await mail(lead, /Team red: the monthly budget is used up[^]*ask an administrator[^]*you are the team's lead/);
+    assert.equal(linkIn(full), `${url}/#/budgets?org=${org.org}`);
+    assert.equal((await org.ctl('audit')).audit.find(({ action }) => action === 'budget_raise').who, lead.email);
+    await until('an empty outbox', async () => (await org.ctl('outbox', 'list')).items.length === 0);
+    assert.deepEqual(relay.mails.filter(({ to }) => !to.includes(lead.email)), []);
+});
+
+test('a member\'s own mail names the lead only if a lead can help', async () => {
+    const { org, lead, dev, other } = await company('mails');
+    await org.ctl('settings', 'set', '--budget-mails', 'yes');
+    await org.budget('member', '*', '1', '--window', 'daily');
+    for (const who of [dev, other, lead]) {
+        await spend(org, who, [200, 402]);
+    }
+    assert.doesNotMatch((await mail(dev, /has refused[^]*ask your team's lead/)).text, /http/);
+    await mail(other, /has refused[^]*ask an administrator/);
+    await mail(lead, /Your daily budget has refused[^]*you can raise[^]*raise=/);
+});
+
+test('each refusal of a lead\'s raise says its cause', async () => {
+    const { org, set, lead, dev, other, each, ofTeam, raise, raised } = await company('causes');
+    assert.equal((await raise(lead, '1')).status, 200);
+    assertRefused(await raise(other, '1'), /member of the lead's team/);
+    assertRefused(await raise({ member: 99 }, '1'), /member of the lead's team/);
+    assertRefused(await lead.send('budget/raise', { budget: ofTeam, by: '1' }), /member of the lead's team/);
+    assertRefused(await raise(dev, '1', await org.budget('customer', '*', '1', ...MONTHLY)), /member of the lead's team/);
+    assertRefused(await raise(dev, '1', await org.budget('member', '*', '1', ...MONTHLY, '--models', 'flat')), /certain models/);
+    assertRefused(await raise(dev, '1', await org.budget('member', '*', '1')), /never ends/);
+    assertRefused(await dev.send('budget/raise', { budget: each, name: String(dev.member), by: '1' }), /may not do that/);
+
+    await org.ctl('budget', 'raise', '--budget', `${each}`, '--member', dev.email, '--by', '2');
+    assertRefused(await raise(dev, '1'), /an admin has raised/i);
+    assert.equal(await raised(dev), 2);
+    const own = await org.budget('member', dev.email, '3', ...MONTHLY);
+    assertRefused(await raise(dev, '3'), /binds one member/);
+    await lead.ok('budget/raise', { budget: own, by: '1' });
+    await set(lead, '--blocked', 'yes');
+    assert.equal((await raise(lead, '2')).status, 403);
+});
+
+test('a lead\'s raise ends with its cover, and an admin\'s stays', async () => {
+    const { org, person, set, lead, dev, each, ofTeam, raise, raised } = await company('ends');
+    const put = (budget, ...args) => org.ctl('budget', 'put', '--budget', `${budget}`, ...args);
+    await org.ctl('budget', 'raise', '--budget', `${each}`, '--member', dev.email, '--by', '2');
+    async function raisedAfter(event) {
+        assert.equal((await raise(dev, '50')).status, 200);
+        await event();
+        return raised(dev);
+    }
+    assert.equal(await raisedAfter(() => put(ofTeam, '--limit', '9', '--window', 'absolute')), 50);
+    for (const [budget, option, uncovered, covered] of [
+        [ofTeam, '--mode', 'alert_only', 'hard_block'],
+        [ofTeam, '--window', 'weekly', 'monthly'],
+        [ofTeam, '--models', 'flat', '*'],
+        [each, '--models', 'flat', '*'],
+        [each, '--window', 'absolute', 'monthly'],
+    ]) {
+        assert.equal(await raisedAfter(() => put(budget, option, uncovered)), 2, option);
+        assertRefused(await raise(dev, '50'), budget === each ? /only an admin/i : /admin must first give the team/);
+        await put(budget, option, covered);
+    }
+    assert.equal(await raisedAfter(() => set(lead, '--lead', 'no')), 50);
+    await set(lead, '--lead', 'yes');
+    assert.equal(await raisedAfter(() => set(dev, '--team', 'blue')), 2);
+    await set(dev, '--team', 'red');
+    assert.equal(await raisedAfter(async () => {
+        await org.ctl('member', 'remove', '--member', dev.email);
+        await person('dev', 'red');
+    }), 2);
+    const second = await org.budget('team', 'red', '8', ...MONTHLY);
+    assert.equal(await raisedAfter(() => org.ctl('budget', 'delete', '--budget', `${ofTeam}`)), 50);
+    assert.equal(await raisedAfter(() => put(second, '--scope', 'team', '--subject', 'blue')), 2);
+    await org.budget('team', 'red', '8', ...MONTHLY);
+    assert.equal(await raisedAfter(() => org.ctl('team', 'delete', '--team', 'red')), 2);
+});
+
+test('members and their budgets are listed by team', async () => {
+    const { org, lead, dev, other } = await company('lists');
+    const emails = (rows) => rows.map(({ email }) => email);
+    for (const [noun, verb, rows] of [['member', 'list', 'members'], ['budget', 'members', 'budgets']]) {
+        assert.deepEqual(emails((await org.ctl(noun, verb, '--team', 'red'))[rows]), emails([lead, dev]));
+        assert.deepEqual(emails((await lead.ok(`${noun}/${verb}?team=blue`))[rows]), [other.email]);
+        assert.deepEqual((await lead.send(`${noun}/${verb}?team=red&format=csv`)).text.match(/\w+@/g), ['lead@', 'dev@']);
+        assert.equal((await lead.send(`${noun}/${verb}?team=green`)).status, 404);
+    }
+});
+
+test('the organisation\'s file has the rights, and an old file changes none', async () => {
+    const { org, set, lead, dev } = await company('file');
+    const exported = async () => (await org.ctl('export')).rights;
+    function write(sections) {
+        const file = `${cluster.dir}/org.yaml`;
+        writeFileSync(file, JSON.stringify({ version: 2, ...sections }));
+        return file;
+    }
+    const apply = (sections) => org.ctl('apply', write(sections), '--prune');
+    const rights = [
+        { scope: 'member', subject: dev.email, finance: true },
+        { scope: 'member', subject: lead.email, leads: 'red' },
+        { scope: 'org', members_see: 'own' },
+    ];
+    assert.deepEqual(await exported(), [rights[1]]);
+    await apply({ rights: [] });
+    assert.equal(await exported(), undefined);
+    assert.match(await screen(org, `apply ${write({ rights })}`), /3 to add/);
+    assert.deepEqual((await apply({ rights })).changes, []);
+    assert.deepEqual((await apply({ model_lists: [] })).changes, []);
+    assert.deepEqual(await exported(), rights);
+
+    await set(lead, '--team', 'blue');
+    const stale = await apply({ rights });
+    assert.deepEqual(stale.changes, []);
+    assert.match(JSON.stringify(stale.warnings), /leads no team/);
+    for (const [entry, cause] of [
+        [{ scope: 'org', finance: true }, /finance is only for the scope member/],
+        [{ scope: 'member', subject: '*', finance: true }, /for one member/],
+        [{ scope: 'member', subject: dev.email, leads: 'green' }, /no such team/],
+    ]) {
+        await assert.rejects(apply({ rights: [entry] }), cause);
+    }
+    await apply({ rights: [] });
+    assert.equal(await exported(), undefined);
+});
