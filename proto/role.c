@@ -72,8 +72,8 @@ bool proto_rights_read(uint32_t rights, unsigned kind)
 {
     if (kind == PROTO_QUERY_batches && (rights & PROTO_RIGHT_batches))
         return true;
-    if (kind == PROTO_QUERY_payments && (rights & PROTO_RIGHT_books))
-        return true;
+    if ((kind == PROTO_QUERY_payments || kind == PROTO_QUERY_audit) && (rights & PROTO_RIGHT_books))
+        return true; /* of the audit trail, only the payments (ledger/core/audit.c) */
     return kind <= PROTO_QUERY_LAST && (rights & to_read[kind]) != 0;
 }
 

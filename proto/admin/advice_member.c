@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * After `member set`: the keys and tokens that do not work with the new role or team.
+ * After `member set`: the keys and tokens that do not work with the new role or team, and a
+ * lead who cannot act.
  * After `member remove`: the shared keys that the member has made.
  */
 #include "proto/admin/advice_state.h"
@@ -34,6 +35,14 @@ static void tell(struct admin_advice *a, const char *what, const char *why)
     a->stopped = 0;
 }
 
+static bool check_lead(struct admin_advice *a, const union admin_row *row)
+{
+    if (row->members.role == PROTO_ROLE_viewer || row->members.blocked)
+        advice_say(a, a->out,
+                   "this person does not act as a lead while a viewer, or while blocked");
+    return true;
+}
+
 bool advice_stopped(struct admin_advice *a)
 {
     const struct proto_member_set *set = &a->command.body.member_set;
@@ -53,8 +62,14 @@ bool advice_stopped(struct admin_advice *a)
             advice_say(a, a->out, "to let the keys follow: 'member set %u --move-keys'",
                        (unsigned)set->member);
         return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_tokens}, count_token);
-    default:
+    case TOKENS:
         tell(a, "admin token", "a token works only while its maker is an owner or admin");
+        if (!set->lead)
+            return true;
+        return advice_ask(
+            a, &(struct proto_query){.head = {.kind = PROTO_QUERY_members, .of = set->member}},
+            check_lead);
+    default:
         return true;
     }
 }

@@ -164,7 +164,7 @@ static const struct admin_operation operations[] = {
      .example = "--search ann"},
     {"show", "Shows one member.", .query = PROTO_QUERY_members, .fields = show, .row = row,
      .example = "--member ann@example.com"},
-    {"set", "Changes a member's role, team or list of models, or blocks the member.",
+    {"set", "Changes a member's role, team, flags or list of models, or blocks the member.",
      ADMIN_CHANGE(member_set), .fields = set, .complete = complete_set,
      .notes = "The change acts at once. The personal keys of a viewer stop, and so do those of "
               "another team than the member's, unless you give --move-keys.",

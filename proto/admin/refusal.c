@@ -553,6 +553,9 @@ static bool look_closer(struct refusal *r, const struct proto_command *c,
     if (result->code == PROTO_MEMBER_UNKNOWN && c->head.kind == PROTO_CMD_key_create &&
         c->body.key_create.member == 0)
         return say_text(r, "@personal needs a member who has signed in; @member names another one");
+    if (result->code == PROTO_TEAM_UNKNOWN && c->head.kind == PROTO_CMD_member_set &&
+        c->body.member_set.lead && c->body.member_set.team == 0)
+        return say_text(r, "a lead needs a team: give @team, too");
     return result->code == PROTO_MALFORMED ? malformed(r, c) : beyond_own_limit(r, c, result->code);
 }
 
