@@ -143,6 +143,17 @@ void admin_operation_resume(void *context, struct http_request *req)
 
 /* ---- the request ---- */
 
+/* The ledger filters what this member reads. The shelf has the names that others have read. */
+static void note_narrow_sight(struct admin_call *c)
+{
+    const unsigned query = c->op->query;
+    c->task.shelf = NULL;
+    if (query == PROTO_QUERY_orgs || query == PROTO_QUERY_billing || query == PROTO_QUERY_live)
+        yyjson_mut_obj_add_str(c->doc, c->out, "notice",
+                               "members see only their own figures, so the organisation's amounts "
+                               "and counts are shown as 0");
+}
+
 /* The org is the credential's. If the request names another one, the ledger refuses it. */
 static void begin(struct admin_call *c, const struct proto_identity *who)
 {
@@ -166,6 +177,8 @@ static void begin(struct admin_call *c, const struct proto_identity *who)
                              .own_key = who->key,
                              .issuer = c->port->config->web.issuer,
                              .shelf = &c->port->shelf};
+    if (who->sees == PROTO_SIGHT_own || who->sees == PROTO_SIGHT_team)
+        note_narrow_sight(c);
     /* Many members call a key "laptop". Who changes only own keys means the own one. */
     if (c->op->command && !(c->cause.rights & PROTO_RIGHT_manage))
         t->key_owner = who->member;

@@ -172,7 +172,8 @@ const struct core_reader core_read_budget = {.rows = read_budget};
 
 static bool list_of_live_member(struct page *p, uint32_t user)
 {
-    return !core_user_live(p->m, &p->q->org, user) || list_of_member(p, user);
+    const struct core_user *u = core_user_live(p->m, &p->q->org, user);
+    return !u || !core_sight_covers(p->sight, user, u->team) || list_of_member(p, user);
 }
 
 static void read_member_budgets(struct page *p)

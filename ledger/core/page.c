@@ -2,6 +2,7 @@
 #include "ledger/core/page.h"
 
 #include "ledger/core/name.h"
+#include "ledger/core/sight_rows.h"
 
 #include <errno.h>
 
@@ -11,9 +12,16 @@ bool core_page_add(struct page *p, const struct proto_writer *row)
         core_fail(p->m, -EOVERFLOW, "a row of an answer does not fit its bound");
         return false;
     }
-    if (p->n == PROTO_ANSWER_ROWS || p->rows.n + row->n + 5 > p->rows.cap)
+    uint8_t bytes[CORE_ROW_MAX];
+    struct proto_writer spare = proto_writer_over(bytes, sizeof bytes);
+    struct proto_str seen = core_str((const char *)row->base, row->n);
+    if (core_sight_is_narrow(p->sight))
+        seen = core_sight_filter(p->m, p->q, p->sight, seen, &spare);
+    if (seen.n == 0)
+        return ++p->hidden < CORE_PAGE_HIDDEN_MAX;
+    if (p->n == PROTO_ANSWER_ROWS || p->rows.n + seen.n + 5 > p->rows.cap)
         return false;
-    proto_put_bin(&p->rows, row->base, row->n);
+    proto_put_bin(&p->rows, seen.p, seen.n);
     p->n++;
     return true;
 }

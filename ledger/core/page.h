@@ -1,23 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What answers a query. To add one: a row in PROTO_QUERIES (proto/query.h), and a
- * `const struct core_reader core_read_NAME` in the file of its noun. query.c calls it.
+ * `const struct core_reader core_read_NAME` in the file of its noun. query.c calls it. If members may
+ * ask it, it also needs a rule in sight_rows.c.
  */
 #ifndef HOLDFAST_LEDGER_CORE_PAGE_H
 #define HOLDFAST_LEDGER_CORE_PAGE_H
 
 #include "ledger/core/authority.h"
+#include "ledger/core/sight.h"
 
-enum { CORE_ROW_MAX = 4096 };
+enum {
+    CORE_ROW_MAX = 4096,
+    CORE_PAGE_HIDDEN_MAX = 8192, /* A page ends after so many hidden rows, even if it is empty. */
+};
 
 /* One answer: a page of rows. */
 struct page {
     struct core_machine *m;
     const struct proto_query_head *q;
     struct core_authority who;
+    struct core_sight sight;
     struct core_org *org; /* NULL: the query names none */
     struct proto_writer rows;
     uint32_t after; /* of the query */
     uint32_t n;     /* rows so far */
+    uint32_t hidden; /* rows that the sight has left out */
     uint64_t next;  /* the next page goes on after this number; 0: there is none */
     enum proto_code code;
 };
@@ -33,7 +40,7 @@ struct core_reader {
 PROTO_QUERIES(X)
 #undef X
 
-/* false: the page is full. */
+/* Adds what the asker's sight covers of the row. false: the page is full. */
 bool core_page_add(struct page *p, const struct proto_writer *row);
 /* Adds the row of a number, if it has one. false: the page is full. */
 typedef bool core_page_row(struct page *p, uint32_t number);

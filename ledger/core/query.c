@@ -7,6 +7,7 @@
 #include "ledger/core/login.h"
 #include "ledger/core/page.h"
 #include "ledger/core/refusals.h"
+#include "ledger/core/sight_rows.h"
 #include "proto/providers_audit.h"
 
 #include <errno.h>
@@ -39,7 +40,8 @@ static enum proto_code may_read(struct page *p, const struct core_reader *reader
     if (proto_asks_for_provider_changes(q) &&
         (p->who.rights & (PROTO_RIGHT_providers | PROTO_RIGHT_people)))
         return PROTO_OK;
-    if (!core_authority_may_read(&p->who, q->kind))
+    p->sight = core_sight_of(p->m, &p->who);
+    if (!core_authority_may_read(&p->who, q->kind) || !core_sight_may_ask(p->sight, q->kind))
         return PROTO_FORBIDDEN;
     if (q->kind == PROTO_QUERY_whoami)
         return PROTO_OK; /* whoami_row checks whether the key may still be used */

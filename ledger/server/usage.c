@@ -27,11 +27,15 @@ static struct usage_mark applied(const struct server *s)
 
 /* ---- answers ---- */
 
-/* A key's refusal does not tell it the balance, so its list of calls must not either. */
+/* A key's refusal does not tell it the balance, so its list of calls must not either. A
+ * narrow sight does not cover the balance. */
 static void hide_balance(struct core_machine *m, const struct proto_query_head *q,
                          struct proto_cause *c)
 {
-    if (c->kind == PROTO_CAUSE_credit && !core_machine_may_read(m, &q->cred, PROTO_QUERY_facts))
+    if (c->kind != PROTO_CAUSE_credit)
+        return;
+    if (!core_machine_may_read(m, &q->cred, PROTO_QUERY_facts) ||
+        core_sight_is_narrow(core_sight_of_cred(m, &q->cred)))
         *c = (struct proto_cause){.needed = c->needed, .tally = c->tally};
 }
 
@@ -97,12 +101,16 @@ static void on_page(void *ctx, void *request, const struct proto_query *q,
     client_port_answer(request, reply_frame_query(request, &head, n->answer, w.n));
 }
 
-static void answer_live(struct server *s, struct request *r, const struct proto_query *q)
+/* These counts exist only for the whole org. */
+static void answer_live(struct server *s, struct request *r, const struct proto_query *q,
+                        struct core_sight sight)
 {
     uint8_t bytes[USAGE_ROW_MAX];
     struct proto_writer w = proto_writer_over(bytes, sizeof bytes);
-    struct proto_live_row row = live_read(&s->live, &q->head.org, s->node.view.now.wall_us);
+    struct proto_live_row row = {0};
     struct usage_page page = {.n = 1};
+    if (!core_sight_is_narrow(sight))
+        row = live_read(&s->live, &q->head.org, s->node.view.now.wall_us);
     row.drift = s->node.drift.figure + core_machine_drift(s->node.machine);
     proto_live_row_put(&w, &row);
     if (!usage_add_row(&page.rows, &w))
@@ -133,13 +141,14 @@ static void read_zone(struct node *n, const struct proto_query_head *asked, stru
 
 /* False: no memory, or too many wait. */
 static bool ask_store(struct server *s, struct request *r, const struct proto_query *q,
-                      const struct usage_zone *zone)
+                      const struct usage_zone *zone, struct core_sight sight)
 {
     struct usage_members members = {0};
     const bool later_page = q->head.kind == PROTO_QUERY_usage && q->head.after != 0;
-    if (usage_asks_members(&q->usage) && !later_page &&
+    if (usage_needs_members(&q->usage, sight) && !later_page &&
         !key_members_copy(&s->key_members, s->node.machine, &q->head.org, &members))
         return false;
+    members.sight = sight;
     if (usage_keeper_ask(s->usage, r->query, zone, &members, r, s->node.view.now.mono_ms))
         return true;
     free(members.of_key);
@@ -150,14 +159,17 @@ void server_usage_query(void *ctx, struct request *r, const struct proto_query *
 {
     struct server *s = ctx;
     struct usage_zone zone = {0};
+    const struct core_sight sight = core_sight_of_cred(s->node.machine, &q->head.cred);
     server_usage_applied(s);
     if (q->head.kind == PROTO_QUERY_usage)
         read_zone(&s->node, &q->head, &zone);
     if (q->head.kind == PROTO_QUERY_live)
-        answer_live(s, r, q);
+        answer_live(s, r, q, sight);
+    else if (q->head.kind == PROTO_QUERY_provisional && core_sight_is_narrow(sight))
+        on_page(s, r, q, &(struct usage_page){0});
     else if (!s->usage)
         on_page(s, r, q, &(struct usage_page){.code = PROTO_USAGE_OFF});
-    else if (!ask_store(s, r, q, &zone))
+    else if (!ask_store(s, r, q, &zone, sight))
         on_page(s, r, q, &(struct usage_page){.code = PROTO_USAGE_BUSY});
 }
 

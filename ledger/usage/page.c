@@ -51,20 +51,32 @@ static struct usage_kept *place_for(struct usage_reports *all, const struct prot
 
 /* The name is random, so that another node does not take it for one of its own. With a place in the
  * rows it stays below 2^53, for JavaScript. */
-static struct usage_kept *new_report(struct usage_reports *all, const struct proto_uuid *org)
+static struct usage_kept *new_report(struct usage_reports *all, const struct proto_query *q,
+                                     struct core_sight sight)
 {
-    struct usage_kept *k = place_for(all, org);
+    struct usage_kept *k = place_for(all, &q->head.org);
     forget(k);
     base_random(&k->name, sizeof k->name);
     k->name = (k->name >> 11) / USAGE_REPORT_BYTES * USAGE_REPORT_BYTES;
-    k->org = *org;
+    k->org = q->head.org;
+    k->sight = sight;
+    k->key = q->usage.key;
     return k;
 }
 
-static struct usage_kept *find_report(struct usage_reports *all, const struct proto_query_head *q)
+/* A cursor opens no report that the asker could not make. An API key always filters by itself. */
+static bool may_continue(const struct usage_kept *k, const struct proto_query *q,
+                         struct core_sight sight)
+{
+    return proto_uuid_eq(&k->org, &q->head.org) && core_sight_eq(k->sight, sight) &&
+           (q->usage.key == 0 || q->usage.key == k->key);
+}
+
+static struct usage_kept *find_report(struct usage_reports *all, const struct proto_query *q,
+                                      struct core_sight sight)
 {
     for (struct usage_kept *k = all->kept; k < all->kept + USAGE_REPORTS_KEPT; k++)
-        if (proto_uuid_eq(&k->org, &q->org) && q->after - k->name < k->rows.end)
+        if (may_continue(k, q, sight) && q->head.after - k->name < k->rows.end)
             return k;
     return NULL;
 }
@@ -88,8 +100,8 @@ static size_t copy_rows(struct usage_page *p, const struct base_buf *rows, size_
 static void read_sums(struct usage_page *p, struct usage_store *s, struct usage_reports *all,
                       const struct proto_query *q, const struct usage_zone *zone)
 {
-    struct usage_kept *k =
-        q->head.after ? find_report(all, &q->head) : new_report(all, &q->head.org);
+    struct usage_kept *k = q->head.after ? find_report(all, q, p->members.sight)
+                                         : new_report(all, q, p->members.sight);
     if (!k) {
         p->code = PROTO_NOT_FOUND;
         return;
@@ -153,7 +165,7 @@ static bool on_fact(void *ctx, const struct usage_fact *f)
     usage_who_unpack(&who, usage_fact_who(f));
     if ((!l->q->event || f->event == l->q->event) && (!l->q->failed || f->status >= 400) &&
         usage_who_matches(&who, &l->wanted) &&
-        (!l->q->member || usage_member_of(&l->page->members, f->key) == l->q->member))
+        usage_members_pass(&l->page->members, l->q, f->key, f->team))
         add_call(l->page, f, &who);
     if (is_full(l->page) || ++l->seen == USAGE_PAGE_FACTS)
         l->page->next = f->id;

@@ -29,6 +29,8 @@ struct usage_page {
 struct usage_reports {
     struct usage_kept {
         struct proto_uuid org;
+        struct core_sight sight; /* of the asker */
+        uint32_t key;            /* the query's filter */
         uint64_t name, used; /* a page's `after` is the name + where it begins */
         struct base_buf rows;
     } kept[USAGE_REPORTS_KEPT];

@@ -55,15 +55,14 @@ static bool read_who(struct report *r, struct usage_who *who, struct proto_str p
                      struct proto_str sum)
 {
     usage_who_unpack(who, packed);
-    const uint32_t member = usage_member_of(r->members, who->key);
-    if (r->q->member != 0 && member != r->q->member)
+    if (!usage_members_pass(r->members, r->q, who->key, who->team))
         return false;
     if (!r->q->partial && hides(r, who) && !usage_sum_only_refusals(sum))
         r->code = PROTO_USAGE_INCOMPLETE;
     if (r->filters != 0 && !usage_who_matches(who, &r->wanted))
         return false;
     if (r->by_member)
-        who->key = member;
+        who->key = usage_member_of(r->members, who->key);
     return true;
 }
 
@@ -237,7 +236,8 @@ enum proto_code usage_report(struct usage_rollup *rollup, const struct proto_que
                              struct base_buf *rows)
 {
     const unsigned asked = proto_usage_columns(&q->usage);
-    const unsigned of_keys = usage_asks_members(&q->usage) ? PROTO_BY(team) | PROTO_BY(key) : 0;
+    const unsigned of_keys =
+        usage_needs_members(&q->usage, members->sight) ? PROTO_BY(team) | PROTO_BY(key) : 0;
     struct report r = {.q = &q->usage,
                        .members = members,
                        .by_member = (asked & PROTO_BY(member)) && !(asked & PROTO_BY(key)),

@@ -124,7 +124,7 @@ static void one_row(struct page *p, const struct core_batching *y)
 {
     if (y->b)
         (void)batch_row(p, y);
-    else
+    if (p->n == 0)
         p->code = PROTO_NOT_FOUND;
 }
 

@@ -94,7 +94,7 @@ static void read_child(struct page *p)
         c = core_child_below(p->m, &p->q->org, p->who.key, p->who.child, p->q->after);
     if (c)
         (void)child_row(p, c);
-    else
+    if (p->n == 0)
         p->code = PROTO_KEY_UNKNOWN;
 }
 

@@ -47,9 +47,7 @@ static void user_identity(struct page *p, const struct core_user *u, struct prot
     v->sso = u->sso;
     v->lead = p->who.leads != 0;
     v->finance = p->who.rights & PROTO_RIGHT_books;
-    v->sees = PROTO_SIGHT_all;
-    if (u->role == PROTO_ROLE_member && !v->finance && core_people_get(p->m, &p->who.org)->see_own)
-        v->sees = v->lead ? PROTO_SIGHT_team : PROTO_SIGHT_own;
+    v->sees = (uint8_t)core_sight_kind(p->sight);
     add_standing(p, core_user_standing(p->m, &p->who.org, u), v);
 }
 

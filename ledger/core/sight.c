@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/core/sight.h"
+
+#include "ledger/core/authority.h"
+#include "ledger/core/people/user.h"
+
+/* A blocked member acts as a viewer, who reads everything. So the role in the record decides. */
+struct core_sight core_sight_of(struct core_machine *m, const struct core_authority *who)
+{
+    if (who->role == PROTO_ROLE_none)
+        return (struct core_sight){.user = CORE_USER_NUMBER_MAX + 1};
+    const struct core_user *u = core_user_get(m, &who->org, who->user);
+    if (!u || u->role != PROTO_ROLE_member || (who->rights & PROTO_RIGHT_books) ||
+        !core_people_get(m, &who->org)->see_own)
+        return (struct core_sight){0};
+    return (struct core_sight){.user = who->user, .team = u->team, .leads = who->leads != 0};
+}
+
+struct core_sight core_sight_of_cred(struct core_machine *m, const struct proto_hash *cred)
+{
+    const struct core_authority who = core_authority_of(m, cred);
+    return core_sight_of(m, &who);
+}
+
+enum proto_sight core_sight_kind(struct core_sight sight)
+{
+    if (!core_sight_is_narrow(sight))
+        return PROTO_SIGHT_all;
+    return sight.leads ? PROTO_SIGHT_team : PROTO_SIGHT_own;
+}
+
+static bool has_key_for_env(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
+                            struct proto_str env)
+{
+    const struct core_user *u = core_user_get(m, org, user);
+    for (unsigned i = 0; u && env.n > 0 && i < u->keys_n; i++) {
+        const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, u->keys[i]);
+        if (key && proto_str_eq(core_str(key->env, key->env_n), env))
+            return true;
+    }
+    return false;
+}
+
+bool core_sight_covers_subject(struct core_machine *m, const struct proto_uuid *org,
+                               struct core_sight sight, unsigned scope, uint32_t subject,
+                               struct proto_str name)
+{
+    if (!core_sight_is_narrow(sight))
+        return true;
+    switch (scope) {
+    case PROTO_SCOPE_org:
+    case PROTO_SCOPE_model:
+    case PROTO_SCOPE_provider:
+        return true; /* These bind every member. */
+    case PROTO_SCOPE_team:
+        return subject == sight.team;
+    case PROTO_SCOPE_env:
+        return has_key_for_env(m, org, sight.user, name);
+    case PROTO_SCOPE_key: {
+        const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, subject);
+        return key && core_sight_covers(sight, key->user, key->team);
+    }
+    case PROTO_SCOPE_member: {
+        const struct core_user *u = core_user_get(m, org, subject);
+        return u && core_sight_covers(sight, subject, u->team);
+    }
+    default: /* The name of a customer, user, agent or session may stand for a colleague. */
+        return false;
+    }
+}
