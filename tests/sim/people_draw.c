@@ -217,6 +217,11 @@ static void member_set(const struct draw *x)
     v->sign_out = rare(x, 2);
     v->move_keys = shadow_level(x->s) >= 11 && rare(x, 3);
     v->given = rare(x, 2) ? 2 : below(x, 32);
+    if (shadow_level(x->s) >= 16 && rare(x, 2)) {
+        v->lead = !rare(x, 4);
+        v->finance = rare(x, 3);
+        v->given |= below(x, 4) << offsetof(struct proto_member_set_nth, lead);
+    }
 }
 
 static void member_remove(const struct draw *x)

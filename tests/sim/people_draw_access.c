@@ -79,6 +79,10 @@ void draw_org_list(const struct draw *x)
         x->c->body.people_set.budget_mails = x->s->index % 8 != 0;
         x->c->body.people_set.given |= BIT(people_set, budget_mails);
     }
+    if (shadow_level(x->s) >= 16 && rare(x, 2)) {
+        x->c->body.people_set.members_see = rare(x, 4) ? (uint8_t)below(x, 5) : PROTO_SIGHT_own;
+        x->c->body.people_set.given |= BIT(people_set, members_see);
+    }
 }
 
 void draw_operator_list(const struct draw *x)

@@ -234,6 +234,10 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if ((c->head.kind == PROTO_CMD_people_set && c->body.people_set.members_see) ||
+        (c->head.kind == PROTO_CMD_member_set &&
+         (c->body.member_set.lead || c->body.member_set.finance)))
+        return 17;
     if (c->head.kind == PROTO_CMD_operator_reset || c->head.kind == PROTO_CMD_setting_note)
         return 16;
     if ((c->head.kind == PROTO_CMD_adjust && c->body.adjust.free_budget) ||

@@ -143,6 +143,8 @@ void shadow_change_team(struct shadow *s, unsigned org, uint32_t user, uint32_t 
     struct shadow_org *o = &s->org[org];
     const uint32_t former = o->people.user[user].team;
     o->people.user[user].team = team;
+    if (team != former)
+        o->people.user[user].lead = false;
     for (uint32_t i = 1; team && team != former && i <= o->budgets; i++) {
         if (!is_default(&o->budget[i]) || o->budget[i].team != team)
             continue;

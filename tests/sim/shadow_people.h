@@ -29,6 +29,7 @@ struct shadow_user {
      * user has no SSO identity. `password` is all zero if the user has no password. */
     struct proto_hash person, identity, password;
     bool no_rule;
+    bool lead, finance;
     /* sso_us is when the user last signed in by SSO. mailed_us is when the last sign-in mail was
      * sent to the user. Both times are on the ledger's clock. */
     int64_t sso_us, mailed_us;
@@ -65,7 +66,7 @@ struct shadow_people {
     uint32_t users, invites;
     char title[PROTO_NAME_MAX + 1];
     unsigned invite_days, key_days; /* For both settings, 0 selects the default. */
-    bool budget_mails;
+    bool budget_mails, see_own;
     bool sso_only, signed_up;
     /* sso_only_us is when sso_only was turned on. The time is recorded only from feature level 8
      * on. */
@@ -237,6 +238,13 @@ void shadow_identity_used(struct shadow_site *site, const struct proto_hash *ide
  * cluster. */
 void shadow_sign_in(struct shadow *s, unsigned org, const struct shadow_sender *by,
                     const struct proto_command *c, struct proto_result *r);
+
+/* ---- shadow_sight.c ---- */
+/* Returns the team that the user leads now, or 0. */
+uint32_t shadow_leads(const struct shadow_org *o, uint32_t user);
+bool shadow_team_has_lead(const struct shadow_org *o, uint32_t team);
+/* Asks the machine what each session of the org reads. Returns NULL, or what differs. */
+const char *shadow_sight_differs(const struct shadow *s, unsigned org, struct core_machine *m);
 
 /* ---- shadow_logins.c: users' sessions and sign-in links ---- */
 void shadow_session_add(struct shadow *s, unsigned org, uint32_t user, unsigned method,

@@ -55,8 +55,9 @@ static bool same_user(const struct shadow_org *o, uint32_t number, const struct 
     return u->role == v->role && u->team == v->team && u->no_rule == v->no_rule &&
            shadow_hash_eq(&u->person, &v->person) && shadow_hash_eq(&u->identity, &v->identity) &&
            shadow_hash_eq(&u->password, &v->password) && u->sessions == v->sessions &&
-           u->detached == v->detached && u->told_us == v->told_us &&
-           shadow_personal_keys(o, number) == v->keys_n && budgets == v->budgets;
+           u->detached == v->detached && u->told_us == v->told_us && u->lead == v->lead &&
+           u->finance == v->finance && shadow_personal_keys(o, number) == v->keys_n &&
+           budgets == v->budgets;
 }
 
 static bool same_standing(const struct shadow *s, struct shadow_standing a, struct core_standing b)
@@ -92,7 +93,7 @@ static const char *compare(const struct shadow *s, unsigned org, struct core_mac
     for (uint32_t i = p->invites; i > 0 && i + INVITES_COMPARED > p->invites; i--)
         if (core_invite_state(m, &id, i) != shadow_invite_state(s, org, i))
             return "an invitation has another state than the shadow's";
-    return NULL;
+    return shadow_sight_differs(s, org, m);
 }
 
 const char *shadow_people_differ(struct shadow *s, struct core_machine *m)

@@ -212,10 +212,16 @@ static unsigned set(struct shadow *s, unsigned org, const struct proto_member_se
     const unsigned role = GIVES(member_set, v, role) ? v->role : u->role;
     if (team != u->team && !shadow_has_team(o, team))
         return PROTO_TEAM_UNKNOWN;
+    if (GIVES(member_set, v, lead) && v->lead && (team == 0 || !shadow_has_team(o, team)))
+        return PROTO_TEAM_UNKNOWN;
     if (role != PROTO_ROLE_owner && shadow_is_last_owner(o, v->member))
         return PROTO_LAST_OWNER;
     shadow_change_team(s, org, v->member, team);
     u->role = role;
+    if (GIVES(member_set, v, lead))
+        u->lead = v->lead;
+    if (GIVES(member_set, v, finance))
+        u->finance = v->finance;
     if (v->move_keys)
         move_keys(s, org, v->member, shadow_has_team(o, team) ? team : 0);
     if (GIVES(member_set, v, detach_sso) && v->detach_sso) {
@@ -243,6 +249,7 @@ void shadow_end_access(struct shadow *s, unsigned org, uint32_t user)
     shadow_sign_out(s, org, user, NULL);
     const bool was_member = u->role != 0;
     u->role = 0;
+    u->lead = u->finance = false;
     if (was_member)
         shadow_maker_leaves(s, org, user);
     u->identity = u->password = none;
@@ -339,6 +346,8 @@ static unsigned set_settings(const struct shadow *s, struct shadow_people *p,
     p->sso_only = GIVES(people_set, v, sso_only) ? v->sso_only : p->sso_only;
     if (v->given != 0 && GIVES(people_set, v, budget_mails))
         p->budget_mails = v->budget_mails;
+    if (v->given != 0 && GIVES(people_set, v, members_see))
+        p->see_own = v->members_see == PROTO_SIGHT_own;
     return PROTO_OK;
 }
 
@@ -398,7 +407,8 @@ bool shadow_people_malformed(const struct proto_command *c)
     case PROTO_CMD_member_set:
         return !member->given || (GIVES(member_set, member, role) && !shadow_rank(member->role));
     case PROTO_CMD_people_set:
-        return c->body.people_set.invite_days > 30 || c->body.people_set.key_days > 3650;
+        return c->body.people_set.invite_days > 30 || c->body.people_set.key_days > 3650 ||
+               c->body.people_set.members_see == 2 || c->body.people_set.members_see > 3;
     case PROTO_CMD_password_use:
         return proto_hash_none(&c->body.password_use.proof);
     case PROTO_CMD_scim_put:
