@@ -31,3 +31,11 @@ void core_budget_mail(struct core_machine *m, const struct proto_uuid *org_id, s
     }
     core_touch(m, c);
 }
+
+void core_budget_mail_rearm(struct core_counter *c)
+{
+    if (c->mailed == CORE_MAILED_REFUSAL)
+        c->mailed = CORE_MAILED_WARNING;
+    if (c->mailed == CORE_MAILED_LARGE_CALL)
+        c->mailed = CORE_MAILED_NOTHING;
+}

@@ -33,5 +33,7 @@ bool core_budget_mail_is_due(struct core_machine *m, const struct proto_uuid *or
 /* Notes the counter's step, and writes `a` as an alert to the member if a mail is due. */
 void core_budget_mail(struct core_machine *m, const struct proto_uuid *org_id, struct core_org *org,
                       struct core_counter *c, const struct core_alert *a);
+/* Has the next refusal mailed again. A lead's raise calls this, however small it is. */
+void core_budget_mail_rearm(struct core_counter *c);
 
 #endif

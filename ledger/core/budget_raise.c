@@ -4,6 +4,7 @@
  * A team's lead may send it, too, within the rules of lead_raise.h.
  */
 #include "ledger/core/budget_check.h"
+#include "ledger/core/budget_mail.h"
 #include "ledger/core/budget_member.h"
 #include "ledger/core/handler.h"
 #include "ledger/core/lead_raise.h"
@@ -86,6 +87,8 @@ static void raise_run(struct core_machine *m, struct core_command *x)
     }
     print_raise(&x->before, &match);
     struct core_counter *counter = core_budget_use(m, &x->org_id, &match);
+    if (is_by_lead(x) && c->amount > counter->raised)
+        core_budget_mail_rearm(counter);
     counter->raised = c->amount;
     counter->raised_by_lead = by_lead;
     counter->revision = 0; /* the next reserve finds what 100 % is now (threshold.h) */

@@ -74,8 +74,11 @@ test('a lead is mailed a refusal, and raises the member until the team\'s budget
     assert.match(await screen(org, 'budget members'), /dev@[^]*lead@[^]*other@/);
     assert.match(await screen(org, 'alert list'), /for dev@acme.example/);
 
+    assert.equal((await raise(dev, '1')).status, 200);
+    await spend(org, dev, [200, 402]);
+    await mail(lead, /has refused a call[^]*\$6.00 of \$6.00/);
     assert.equal((await raise(dev, '100')).status, 200);
-    await spend(org, dev, [200, 200, 402]);
+    await spend(org, dev, [200, 402]);
     const full = await mail(lead, /Team red: the monthly budget is used up[^]*ask an administrator[^]*you are the team's lead/);
     assert.equal(linkIn(full), `${url}/#/budgets?org=${org.org}`);
     assert.equal((await org.ctl('audit')).audit.find(({ action }) => action === 'budget_raise').who, lead.email);
