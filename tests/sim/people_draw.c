@@ -573,6 +573,7 @@ static const struct {
     {PROTO_CMD_member_set, 9, draw_member_bars},
     {PROTO_CMD_people_set, 2, draw_org_list},
     {PROTO_CMD_org_set, 2, draw_operator_list},
+    {PROTO_CMD_budget_raise, 24, draw_lead_step},
 };
 #undef SHARED
 #undef X

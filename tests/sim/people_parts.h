@@ -56,6 +56,10 @@ void draw_budget_put(const struct draw *x);
 void draw_budget_delete(const struct draw *x);
 void draw_budget_raise(const struct draw *x);
 
+/* ---- people_draw_leads.c ---- */
+/* Draws a budget_raise by a lead, or another kind of command that prepares or ends one. */
+void draw_lead_step(const struct draw *x);
+
 /* ---- people_draw_access.c ---- */
 void draw_team_set(const struct draw *x);
 void draw_member_bars(const struct draw *x);

@@ -400,7 +400,7 @@ static void run(struct shadow *s, unsigned org, const struct shadow_sender *by,
         shadow_budget_put(s, org, &c->body.budget_put, r);
         break;
     case PROTO_CMD_budget_raise:
-        shadow_budget_raise(s, org, &c->body.budget_raise, r);
+        shadow_budget_raise(s, org, by, &c->body.budget_raise, r);
         break;
     case PROTO_CMD_budget_delete:
         shadow_budget_delete(s, org, c->body.budget_delete.budget, r);

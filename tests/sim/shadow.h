@@ -119,6 +119,7 @@ struct shadow_item {
     unsigned org, attempts, fresh;   /* fresh: it is of that alert of this entry, counted from 1 */
     uint32_t number, alert, channel; /* number: 0: not known yet */
     uint32_t invite, owner, notice;  /* notice: its serial among those of the user `owner` */
+    uint32_t about_team, about_member; /* of a mail to a lead */
     int64_t due_us, keep_us;
 };
 
@@ -182,7 +183,7 @@ struct shadow_counter {
     int64_t spent, held, overrun;
     int64_t written_off;          /* part of `spent` */
     int64_t unconfirmed, growing; /* parts of `held` */
-    int64_t raised;
+    int64_t raised, raised_by_admin;
     unsigned times_set;             /* money spent ahead was looked for after this many */
     bool unused;                    /* its holds have ended and nothing was charged: it is gone */
     bool told[101];                 /* percentages that need no alert */
@@ -756,8 +757,8 @@ void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget
                        struct proto_result *r);
 /* The org has another billing day, UTC offset or zone. start_us: by window, as they were before. */
 void shadow_calendar(struct shadow *s, unsigned org, const int64_t *start_us);
-void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budget_raise *c,
-                         struct proto_result *r);
+void shadow_budget_raise(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                         const struct proto_budget_raise *c, struct proto_result *r);
 void shadow_budget_delete(struct shadow *s, unsigned org, uint32_t number, struct proto_result *r);
 /* From level 2 on, the budgets of the org's revoked keys count no more. */
 void shadow_free_revoked(struct shadow *s, unsigned org);

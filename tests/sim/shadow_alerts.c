@@ -2,6 +2,7 @@
  * The shadow's alerts: which percentages of a budget were told, one by one.
  */
 #include "shadow.h"
+#include "shadow_leads.h"
 
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
@@ -63,8 +64,13 @@ bool shadow_alert_write(struct shadow *s, const struct shadow_alert *a, uint32_t
     o->alerts++;
     s->alert[s->alerts++] = *a;
     s->first_changes |= s->ordinal == 0;
+    const struct shadow_item to_member = {
+        .org = a->org, .fresh = s->alerts, .owner = a->subject, .for_member = true};
     if (a->kind != PROTO_ALERT_own_budget)
         shadow_send(s, s->alerts - 1, only);
+    else if (o->people.budget_mails)
+        shadow_item_add(s, to_member);
+    shadow_mail_leads(s, a);
     return true;
 }
 
@@ -182,13 +188,11 @@ static void mail_member(struct shadow *s, struct shadow_counter *c, bool refused
     const unsigned step = (a.percent >= 80 ? 2U : 0U) + refused;
     if (!refused && c->mailed >= 2 && a.percent < 75)
         c->mailed = 0;
-    if (step <= c->mailed || !o->people.budget_mails ||
+    if (step <= c->mailed || (!o->people.budget_mails && !shadow_has_lead(o, a.subject)) ||
         (o->alerts_day == shadow_now(s) / DAY && o->alerts_today >= 500))
         return;
     c->mailed = step;
     (void)shadow_alert_write(s, &a, 0);
-    shadow_item_add(s, (struct shadow_item){
-                           .org = a.org, .fresh = s->alerts, .owner = a.subject, .for_member = true});
     shadow_seen.member_warned += !refused;
     shadow_seen.member_told_of_refusal += refused;
 }

@@ -142,6 +142,10 @@ struct shadow_heads {
     X(trouble_ended)                                                                               \
     X(sole_org_told)                                                                               \
     X(nobody_told)                                                                                 \
+    X(lead_raise_ends_with_team)                                                                   \
+    X(lead_raise_loses_cover)                                                                      \
+    X(lead_told_of_team)                                                                           \
+    X(lead_told_of_member)                                                                         \
     X(member_warned)                                                                               \
     X(member_told_of_refusal)                                                                      \
     X(maker_told)                                                                                  \

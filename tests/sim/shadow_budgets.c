@@ -2,6 +2,7 @@
  * The shadow's commands that write budgets. shadow_rules.c applies them to calls.
  */
 #include "shadow.h"
+#include "shadow_leads.h"
 
 #include <stdlib.h>
 
@@ -331,6 +332,7 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
     } else if (++o->budgets == SHADOW_BUDGETS) {
         abort();
     }
+    const struct shadow_budget was = o->budget[number];
     o->budget[number] = b;
     for (unsigned i = 0; i < s->counters; i++)
         s->counter[i].current &= s->counter[i].org != org || s->counter[i].budget != number;
@@ -339,6 +341,7 @@ static void put_for_subject(struct shadow *s, unsigned org, const struct proto_b
         remember(s, org, number);
     }
     shadow_carry(s, org, number, true);
+    shadow_lead_raises_review(s, org, &was, &b);
     count(s, org, number, c);
     o->rules_version += renamed;
     *r = (struct proto_result){.code = PROTO_OK, .shape = PROTO_SHAPE_created};
@@ -368,8 +371,8 @@ void shadow_budget_put(struct shadow *s, unsigned org, const struct proto_budget
         (void)shadow_join(o, person, 0, 0);
 }
 
-void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budget_raise *c,
-                         struct proto_result *r)
+void shadow_budget_raise(struct shadow *s, unsigned org, const struct shadow_sender *by,
+                         const struct proto_budget_raise *c, struct proto_result *r)
 {
     struct shadow_org *o = &s->org[org];
     if (c->budget == 0 || c->budget > o->budgets || !o->budget[c->budget].live) {
@@ -381,6 +384,13 @@ void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budg
     shadow_code(r, shadow_wild(l.budget) != (c->name.n > 0) ? PROTO_MALFORMED
                    : shared                                 ? PROTO_QUOTA_EXCEEDED
                                                             : PROTO_OK);
+    const bool by_lead = by->role == PROTO_ROLE_member;
+    if (by_lead && r->code != PROTO_MALFORMED) {
+        const uint32_t user = c->name.n > 0 ? shadow_member_named(c->name) : l.budget->subject;
+        shadow_code(r, shadow_lead_raise_code(o, shadow_leads(o, by->user), l.budget, user));
+    }
+    if (by_lead && r->code == PROTO_OK && l.counter && c->amount < l.counter->raised_by_admin)
+        shadow_code(r, PROTO_RAISED_BY_ADMIN);
     if (r->code == PROTO_OK && shadow_wild(l.budget) && l.budget->scope == PROTO_SCOPE_member &&
         !shadow_role(o, shadow_member_named(c->name)))
         shadow_code(r, PROTO_MEMBER_UNKNOWN);
@@ -388,7 +398,11 @@ void shadow_budget_raise(struct shadow *s, unsigned org, const struct proto_budg
         return;
     struct shadow_counter *counter = l.counter ? l.counter : shadow_counter_make(s, org, &l);
     counter->used_us = shadow_on_clock(s, l.end_us);
+    if (by_lead && c->amount > counter->raised)
+        counter->mailed &= ~1U; /* The lowest bit stands for a refusal. */
     counter->raised = c->amount;
+    if (!by_lead)
+        counter->raised_by_admin = c->amount;
     counter->current = false;
     shadow_name_use(s, counter, !l.counter);
 }
@@ -406,5 +420,6 @@ void shadow_budget_delete(struct shadow *s, unsigned org, uint32_t number, struc
     o->rules_version += renamed;
     shadow_carry(s, org, number, false);
     o->budget[number].live = false;
+    shadow_lead_raises_review(s, org, &o->budget[number], &o->budget[number]);
     shadow_code(r, PROTO_OK);
 }

@@ -3,6 +3,7 @@
  * Patterns are matched by the C library.
  */
 #include "shadow.h"
+#include "shadow_leads.h"
 
 #include <fnmatch.h>
 #include <stdio.h>
@@ -142,6 +143,8 @@ void shadow_change_team(struct shadow *s, unsigned org, uint32_t user, uint32_t 
 {
     struct shadow_org *o = &s->org[org];
     const uint32_t former = o->people.user[user].team;
+    if (team != former)
+        shadow_lead_raises_end(s, org, user);
     o->people.user[user].team = team;
     if (team != former)
         o->people.user[user].lead = false;

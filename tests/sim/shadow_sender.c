@@ -124,6 +124,8 @@ static bool role_may(const struct shadow *s, const struct shadow_sender *by,
     case PROTO_CMD_key_rotate:
     case PROTO_CMD_child_end:
         return rank >= 2;
+    case PROTO_CMD_budget_raise:
+        return rank >= 3 || (by->user && shadow_leads(&s->org[by->org], by->user));
     case PROTO_CMD_token_create:
         return rank >= 3 && (by->user || shadow_fresh(s, by) == PROTO_OK);
     case PROTO_CMD_org_set:

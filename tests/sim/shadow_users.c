@@ -3,6 +3,7 @@
  * about their org.
  */
 #include "shadow.h"
+#include "shadow_leads.h"
 #include "shadow_children.h"
 
 #include <stdlib.h>
@@ -248,6 +249,7 @@ void shadow_end_access(struct shadow *s, unsigned org, uint32_t user)
         l->orphan |= l->org == org && l->maker == user;
     shadow_sign_out(s, org, user, NULL);
     const bool was_member = u->role != 0;
+    shadow_lead_raises_end(s, org, user);
     u->role = 0;
     u->lead = u->finance = false;
     if (was_member)

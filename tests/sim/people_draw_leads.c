@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Random commands about a lead's raises. Such a raise needs a lead with a session and two suitable
+ * budgets, which rarely meet by chance. So each draw supplies what is still missing.
+ */
+#include "tests/sim/people_parts.h"
+#include "tests/sim/shadow_leads.h"
+
+#include <stdio.h>
+
+enum { LASTING_TEAMS = 4 }; /* Only teams that are never deleted get budgets. */
+
+static void appoint(const struct draw *x, uint32_t user, uint32_t team)
+{
+    x->c->head.kind = PROTO_CMD_member_set;
+    x->c->body.member_set =
+        (struct proto_member_set){.member = user,
+                                  .team = team,
+                                  .lead = true,
+                                  .move_keys = true,
+                                  .given = 1u << offsetof(struct proto_member_set_nth, team) |
+                                           1u << offsetof(struct proto_member_set_nth, lead)};
+}
+
+static void put_budget(const struct draw *x, uint32_t budget, uint8_t scope, uint32_t subject)
+{
+    static const uint8_t windows[] = {PROTO_WINDOW_daily, PROTO_WINDOW_monthly,
+                                      PROTO_WINDOW_monthly, PROTO_WINDOW_absolute};
+    struct proto_budget_put *v = &x->c->body.budget_put;
+    x->c->head.kind = PROTO_CMD_budget_put;
+    *v = (struct proto_budget_put){.budget = budget,
+                                   .scope = scope,
+                                   .subject = subject,
+                                   .selector = proto_str_of(subject ? "" : "*"),
+                                   .label = proto_str_of("cap"),
+                                   .alerts = proto_str_of("\x01\x64"),
+                                   .override = true};
+    v->window = windows[below(x, sizeof windows)];
+    v->limit = x->d->scale * (2 + below(x, 30));
+    v->mode = rare(x, 5) ? PROTO_MODE_alert_only : PROTO_MODE_hard_block;
+}
+
+/* Returns the latest budget of this team, or the latest that binds this member, or 0. */
+static uint32_t latest_budget(const struct draw *x, unsigned scope, uint32_t subject)
+{
+    for (uint32_t i = x->o->budgets; i > 0; i--) {
+        const struct shadow_budget *b = &x->o->budget[i];
+        if (!b->live || b->scope != scope || b->models.n > 0)
+            continue;
+        if (b->subject == subject || shadow_counts_member(x->o, b, subject))
+            return i;
+    }
+    return 0;
+}
+
+static void raise_budget(const struct draw *x, uint32_t budget, uint32_t user)
+{
+    static char name[16];
+    (void)snprintf(name, sizeof name, "%u", (unsigned)user);
+    x->c->body.budget_raise =
+        (struct proto_budget_raise){.budget = budget,
+                                    .name = proto_str_of(x->o->budget[budget].subject ? "" : name),
+                                    .amount = x->d->scale * below(x, 10)};
+}
+
+void draw_lead_step(const struct draw *x)
+{
+    const struct proto_command_head as_operator = x->c->head;
+    const struct shadow_login *l = draw_send_by(x, RANKS(2, 2));
+    const struct proto_command_head as_member = x->c->head;
+    if (shadow_level(x->s) < 17 || !l || !l->user) {
+        draw_budget_raise(x);
+        return;
+    }
+    x->c->head = as_operator;
+    const uint32_t team = shadow_leads(x->o, l->user);
+    if (team == 0 || team > LASTING_TEAMS || rare(x, 7)) {
+        appoint(x, l->user, team == 1 ? 2 : 1);
+        return;
+    }
+    const uint32_t user = rare(x, 5) ? draw_any_user(x) : l->user;
+    const uint32_t budget = latest_budget(x, PROTO_SCOPE_member, user);
+    const struct shadow_budget *b = &x->o->budget[budget];
+    const unsigned code = shadow_lead_raise_code(x->o, team, b, user);
+    if (!budget) {
+        put_budget(x, 0, PROTO_SCOPE_member, rare(x, 2) ? user : 0);
+    } else if (rare(x, code == PROTO_BUDGET_FIXED ? 2 : 7)) {
+        put_budget(x, budget, PROTO_SCOPE_member, b->subject);
+    } else if ((code == PROTO_TEAM_UNCAPPED) != rare(x, 6)) {
+        put_budget(x, latest_budget(x, PROTO_SCOPE_team, team), PROTO_SCOPE_team, team);
+    } else {
+        raise_budget(x, budget, user);
+        if (!rare(x, 4))
+            x->c->head = as_member;
+    }
+}

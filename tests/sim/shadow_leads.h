@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The shadow's rules for teams' leads: what they may raise, when that ends, and which mails they get.
+ */
+#ifndef HOLDFAST_TESTS_SIM_SHADOW_LEADS_H
+#define HOLDFAST_TESTS_SIM_SHADOW_LEADS_H
+
+#include "tests/sim/shadow.h"
+
+/* Returns the code that a lead of `team` gets for raising this user's budget. */
+unsigned shadow_lead_raise_code(const struct shadow_org *o, uint32_t team,
+                                const struct shadow_budget *b, uint32_t user);
+bool shadow_lead_may_raise(const struct shadow_org *o, const struct shadow_budget *b,
+                           uint32_t user);
+/* Call this before the user leaves the team. */
+void shadow_lead_raises_end(struct shadow *s, unsigned org, uint32_t user);
+/* Call this after a budget has changed from `was` to `is`. */
+void shadow_lead_raises_review(struct shadow *s, unsigned org, const struct shadow_budget *was,
+                               const struct shadow_budget *is);
+
+bool shadow_has_lead(const struct shadow_org *o, uint32_t member);
+/* Mails the latest alert to the leads whom it concerns. */
+void shadow_mail_leads(struct shadow *s, const struct shadow_alert *a);
+bool shadow_lead_gets(const struct shadow_org *o, const struct shadow_item *item);
+
+#endif
