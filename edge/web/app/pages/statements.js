@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The statement of a billing month, on the page Billing; and the page with invoices for the organisation's customers.
 import { ApiError, get, url } from '../api.js';
-import { count, exactDollars, money, plural, sum } from '../format.js';
+import { count, dollars, exactDollars, money, plural, sum } from '../format.js';
 import { choose, link, route } from '../route.js';
 import { hasCustomers } from '../selling.js';
 import { h } from '../ui/dom.js';
@@ -87,11 +87,16 @@ const markupBox = (markup) => h('label.percent', h('input', {
 /** @param {Statement} answer */
 const daysOf = ({ period }) => `${period.first_day} to ${period.last_day} (${period.time_zone})`;
 
+const CENT = 1e7;
+
+/** @param {number} nanos */
+const toCents = (nanos) => Math.round(nanos / CENT) * CENT;
+
 /** @param {Statement} statement */
 function balanceTable(statement) {
     let balance = 0;
     // Each row shows how the rounded balance changes, so the cents add up as on the printed page.
-    const rounded = () => -Math.round(-balance / 1e7) * 1e7;
+    const rounded = () => -toCents(-balance);
     const rows = Object.hasOwn(statement, 'closing_balance')
         ? ITEMS.map(([member, title, sign, rare]) => {
             balance = member === 'closing_balance' ? 0 : balance;
@@ -112,13 +117,31 @@ function balanceTable(statement) {
 const TOTALS = /** @type {const} */ ([['team', 'Team', 'No team'], ['member', 'Member', 'Shared keys'], ['model', 'Model', 'Unknown'], ['provider', 'Provider', 'No provider']]);
 const TOTALS_AT_FIRST = 10;
 
-/** Only an organisation without deposits has these. @param {NonNullable<Statement['totals']>} totals */
-const totalsCards = (totals) => h('div.columns.tables', TOTALS.map(([by, title, ifEmpty]) => totals[by].some(({ name }) => name)
+/** The sum from which the printed page rounds its totals, as in statement_owed_before(). @param {Statement} statement */
+function owedBefore(statement) {
+    if (statement.totals_only || !Object.hasOwn(statement, 'closing_balance')) {
+        return 0;
+    }
+    return statement.given_back_nanos - statement.closing_balance_nanos - statement.spend_nanos - statement.fee_nanos;
+}
+
+/** Each row gets what it adds to the rounded sum, as on the printed page (paper_round). @param {Total[]} rows @param {number} first */
+function withRounded(rows, first) {
+    let total = first;
+    return rows.map((row) => {
+        const before = toCents(total);
+        total += row.amount_nanos;
+        return { ...row, rounded: toCents(total) - before || 0 };
+    });
+}
+
+/** Only an organisation without deposits has these. @param {NonNullable<Statement['totals']>} totals @param {number} owed */
+const totalsCards = (totals, owed) => h('div.columns.tables', TOTALS.map(([by, title, ifEmpty]) => totals[by].some(({ name }) => name)
     && card({ title: `By ${by}` }, table([
         [title, (/** @type {Total} */ row) => named(row.name || ifEmpty)],
         ['Calls', (/** @type {Total} */ row) => count(row.calls), 'number'],
-        ['Amount', (/** @type {Total} */ row) => money(row.amount_nanos), 'number'],
-    ], totals[by], { atFirst: TOTALS_AT_FIRST }))));
+        ['Amount', (/** @type {Total & { rounded: number }} */ row) => money(row.amount_nanos, () => dollars(row.rounded)), 'number'],
+    ], withRounded(totals[by], owed), { atFirst: TOTALS_AT_FIRST }))));
 
 /** @param {Statement} statement */
 const summary = (statement) => (statement.totals_only && statement.totals
@@ -139,11 +162,11 @@ export async function statementsCard({ org, query, can }) {
     return [card({
         title: 'Statement',
         about: statement && `${daysOf(statement)}. ${statement.notice ?? ''}`,
-        action: h('div.actions', picker('Month', 'month', months, month), statement && ways({ month }, '')),
+        action: h('div.actions', picker('Month', 'month', months, month), statement && ways({ month, totals: statement.totals && 'yes' }, '')),
     },
     statement ? summary(statement) : empty('No statement', refused),
-    h('div.card-foot.wraps', muted(`The page to print also has ${printed}. The CSV has exact amounts.`), invoices)),
-    statement?.totals && totalsCards(statement.totals)];
+    h('div.card-foot.wraps', muted(`The page to print also has ${printed}. The CSV has exact amounts${statement?.totals ? ', and the totals below' : ''}.`), invoices)),
+    statement?.totals && totalsCards(statement.totals, owedBefore(statement))];
 }
 
 /**
