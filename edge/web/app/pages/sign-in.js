@@ -2,6 +2,7 @@
 // The ways in: SSO, a password, an admin token, or a link that works once.
 import { NO_ORG, post } from '../api.js';
 import { refresh } from '../route.js';
+import { keepDestination, takeDestination } from '../ui/destination.js';
 import { h } from '../ui/dom.js';
 import { form, textField } from '../ui/form.js';
 import { eitherOf, emailField, enter, goToSso, passwordField, sheet, sheetFoot, ssoButtons, takeSecret, toSignIn, turnTo, waysIn } from '../ui/ways.js';
@@ -44,6 +45,7 @@ function linkStep(ways, typed) {
         submit: 'Mail me a link',
         async send({ email }) {
             await post('sign-in/link', { email }, NO_ORG);
+            keepDestination();
             turnTo(ask, sheet('Check your mail', ['If ', h('strong', email), ' has an account, a link is on its way. It works once, for 20 minutes.'],
                 h('p.note', 'No mail? Look in the spam folder. You can ask again after 5 minutes.'), back(ways)));
         },
@@ -83,7 +85,7 @@ export async function joinPage(secret) {
     const advice = ways.link ? 'You can ask for a new one on the sign-in page.' : 'Whoever runs Holdfast can make a new one.';
     const join = form({
         submit: 'Open the dashboard',
-        send: () => startSession(token, `This link was used already, or is too old. ${advice}`).then(() => enter()),
+        send: () => startSession(token, `This link was used already, or is too old. ${advice}`).then(() => enter(takeDestination())),
     });
     // Scanners of mail and chat open links, so it takes a click. A link to loopback that was not mailed meets no scanner.
     if (LOOPBACK.includes(location.hostname) && !ways.link) {
