@@ -86,6 +86,18 @@ export function subjectsNote(budget) {
     ];
 }
 
+/** The line below a member's counter if another budget leaves less. @param {Budget} counter */
+export function bindingNote(counter) {
+    if (!counter.binding) {
+        return null;
+    }
+    const name = { team: 'The team’s budget', org: 'The organisation’s budget' }[counter.binding_scope ?? ''] ?? 'Another personal budget';
+    if (counter.binding_refuses) {
+        return h('div.note.binding.caution', `${name} refuses calls`);
+    }
+    return h('div.note.binding', `${name} has only `, money(counter.binding_left_nanos), ' left');
+}
+
 /** What can be said if no budget is at risk. @param {Budget[]} budgets */
 export function noRiskText(budgets) {
     if (budgets.some(({ state, outlook }) => state === 'unknown' || (state === 'low' && outlook !== 'on_track'))) {

@@ -7,6 +7,7 @@ import { isRunName, programOf } from '../runs.js';
 import { h } from '../ui/dom.js';
 import { askWhy } from '../ui/form.js';
 import { badge, bar, card, empty, muted, named, picker, rowActions, table } from '../ui/parts.js';
+import { ceilingOf, ceilingSentence } from './key-ceiling.js';
 
 /** @import { Row, View } from '../../answers.ts' */
 /** @typedef {Row<'child/list'> & {level: number}} Child */
@@ -70,17 +71,22 @@ const spending = (child) => [
 export const treeLink = (key) => key.has_children
     && h('a.tree-link', { href: linkHere({ tree: key.key }), onclick: () => scrollTo(0, 0), 'aria-label': `Child keys of ${keyName(key)}` }, 'Child keys');
 
-/** The tree of the key that the address names, if that is one of `keys`. @param {Row<'key/list'>[]} keys @param {View} view */
-export async function treeCard(keys, { query, me, can }) {
+/**
+ * The tree of the key that the address names, if that is one of `keys`.
+ * @param {Row<'key/list'>[]} keys @param {Row<'budget/list'>[]} budgets @param {View} view
+ */
+export async function treeCard(keys, budgets, { query, me, can }) {
     const key = keys.find((one) => String(one.key) === query.tree);
     if (!key) {
         return null;
     }
     const { rows, next } = await getPages('child/list', { key: `#${key.key}`, active: query.active && true }, ({ length }) => length >= CHILDREN_SHOWN);
     const mayRevoke = can('manage') || (can('keys') && key.member === me.member);
+    const ceiling = ceilingOf(key, budgets);
     return card({
         title: `Child keys of ${keyName(key)}`,
-        about: `A call counts in its child key and in all keys above it.${next ? ` These are the newest ${count(rows.length)}.` : ''}`,
+        about: ['A call counts in its child key and in all keys above it.', ceiling && [' ', ceilingSentence(ceiling)],
+            Boolean(next) && ` These are the newest ${count(rows.length)}.`],
         action: h('div.actions', picker('Show', 'active', SHOW, query.active), h('a.button', { href: linkHere({ tree: undefined, active: undefined }) }, 'Close')),
     }, table([
         ['Child key', title],

@@ -12,6 +12,7 @@ import { THIS, budgetOf, limitOf, meter } from './budgets.js';
 /**
  * @typedef {Row<'budget/list'>} Budget
  * @typedef {Row<'key/list'>} Key
+ * @typedef {Partial<Pick<Key, 'key' | 'member' | 'team' | 'env'>>} Caller a key, or all keys of a member or team
  */
 
 /**
@@ -24,7 +25,7 @@ export async function withMemberCounters(budgets) {
     return [...others, .../** @type {Budget[]} */ (counters || [])];
 }
 
-/** Budgets for the names that a call sends, such as a customer's, are not the key's. @param {Budget} budget @param {Key} key */
+/** Budgets for the names that a call sends, such as a customer's, are not the key's. @param {Budget} budget @param {Caller} key */
 function counts(budget, key) {
     switch (budget.scope) {
     case 'org': return true;
@@ -37,14 +38,17 @@ function counts(budget, key) {
 }
 
 /** @param {Budget} budget */
-const stopsCalls = (budget) => isRefusing(budget) || (budget.state === 'used_up' && budget.mode === 'hard_block');
+export const stopsCalls = (budget) => isRefusing(budget) || (budget.state === 'used_up' && budget.mode === 'hard_block');
 
-/** Those that stop calls come first, and then those with the least left. @param {Key} key @param {Budget[]} budgets */
+/** Those that stop calls come first, and then those with the least left. @param {Caller} key @param {Budget[]} budgets */
 const ceilingsOf = (key, budgets) => budgets.filter((budget) => counts(budget, key) && budget.mode !== 'alert_only' && budget.limit !== null)
     .sort((a, b) => Number(stopsCalls(b)) - Number(stopsCalls(a)) || a.left_nanos - b.left_nanos);
 
 /** @param {Budget} budget */
 const isForAllModels = ({ models }) => models.length === 0;
+
+/** @param {Caller} caller @param {Budget[]} budgets */
+export const ceilingOf = (caller, budgets) => ceilingsOf(caller, budgets).find(isForAllModels);
 
 /** @param {Budget} budget */
 const nameOf = (budget) => ({ member: 'Personal budget', key: 'Own budget' })[budget.scope ?? ''] ?? whose(budget);
@@ -67,10 +71,24 @@ const leftOf = (budget) => [
     h('div.note', money(budget.left_nanos), ` left ${THIS[/** @type {keyof THIS} */ (budget.window)]}`),
 ];
 
+/** @param {Budget} budget */
+export const ceilingName = ({ scope, name }) => ({
+    org: 'the organisation’s budget', team: `the budget of the team ${name}`, member: 'the personal budget', key: 'the key’s budget',
+})[scope ?? ''] ?? `the budget of the environment ${name}`;
+
+/** A sentence that says what can still be spent, and which budget decides that. @param {Budget} ceiling */
+export function ceilingSentence(ceiling) {
+    const left = [money(ceiling.left_nanos), ` left ${THIS[/** @type {keyof THIS} */ (ceiling.window)]}`];
+    if (stopsCalls(ceiling)) {
+        return h('span.caution', `Calls are refused by ${ceilingName(ceiling)}, which has `, left, '.');
+    }
+    return h('span', `The tightest limit is ${ceilingName(ceiling)}, with `, left, '.');
+}
+
 /** The ceiling, and below it the key's own budget if that is another one. @param {Key} key @param {Budget[]} budgets @param {boolean} hasEnded */
 export function ceilingCell(key, budgets, hasEnded) {
     const own = budgetOf(budgets, 'key', key.key);
-    const ceiling = !hasEnded && ceilingsOf(key, budgets).find(isForAllModels);
+    const ceiling = !hasEnded && ceilingOf(key, budgets);
     if (!ceiling && !own) {
         return muted('None');
     }

@@ -106,7 +106,7 @@ const revoke = (key) => askWhy('key/revoke', { key: key.key }, {
 });
 
 const isAhead = (time) => Date.parse(time) > Date.now();
-const hasEnded = (key) => key.revoked || (key.expires && !isAhead(key.expires));
+export const hasEnded = (key) => key.revoked || (key.expires && !isAhead(key.expires));
 
 /** A search also finds revoked and expired keys, unless a kind is chosen. */
 function isShown(key, { show, find }) {
@@ -183,7 +183,7 @@ export async function keysPage(view) {
     return [
         heading('API keys', 'Applications call models with these keys.', searchBox('Find a key'), picker('Show', 'show', SHOW, query.show),
             can('manage') && addButton('New key', () => create(me))),
-        await treeCard(keys, view),
+        await treeCard(keys, budgets, view),
         card({}, table([
             ['Key', (key) => [title(key), nameWarning(told.get(key.key))], 'key', keyName],
             ['Member and team', holder, '', (key) => `${key.team_name} ${key.email ?? ''}`],

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The budgets that bind a member's personal keys, each with what is left.
 import { get, getAll } from '../api.js';
+import { bindingNote } from '../budget-state.js';
 import { minute, money, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { h } from '../ui/dom.js';
 import { empty, muted, named, rowActions, table } from '../ui/parts.js';
 import { MODES, addBudget, amounts, editBudget, modelsNote, raiseBudget, removeBudget } from './budgets.js';
+import { ceilingOf, ceilingSentence } from './key-ceiling.js';
 
 /** @import { Me, Member, Row } from '../../answers.ts' */
 /**
@@ -24,6 +26,12 @@ export async function budgetsOf(person) {
     const counters = budgets.map((budget) => ({ ...budget, member: person.member, name: addressOf(person) }));
     const rank = (/** @type {Budget} */ { scope }) => OF_PERSON.indexOf(scope ?? '');
     return [...counters, ...all.filter(isShared)].sort((a, b) => rank(a) - rank(b) || a.models.length - b.models.length);
+}
+
+/** Names the budget that ends this person's calls first. @param {Person} person @param {Budget[]} budgets from budgetsOf */
+export function tightestSentence({ member, team }, budgets) {
+    const ceiling = ceilingOf({ member, team }, budgets);
+    return ceiling && ceilingSentence(ceiling);
 }
 
 /** @param {Person} person @param {Budget} [like] a default that the new budget replaces */
@@ -57,7 +65,7 @@ export function budgetsTable(budgets, changeable) {
     /** @type {[string, (budget: Budget) => unknown, string?][]} */
     const columns = [
         ['Budget', (budget) => named(titleOf(budget), [modelsNote(budget), kindOf(budget)]), 'who'],
-        ['Left', (budget) => (budget.limit === null ? muted('No limit') : h('strong', money(budget.left_nanos))), 'number'],
+        ['Left', (budget) => [budget.limit === null ? muted('No limit') : h('strong', money(budget.left_nanos)), bindingNote(budget)], 'number'],
         ['Spent', amounts, 'meter'],
         ['When it runs out', (budget) => MODES[/** @type {keyof MODES} */ (budget.mode)]],
         [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : 'Never'), 'when'],

@@ -2,11 +2,11 @@
 // What each member has left of each budget, for the page Budgets.
 import { activityOf, asUnknown, lastDay, lastDayText } from '../activity.js';
 import { getAll } from '../api.js';
-import { isAtRisk, isRefusing, stateBadge } from '../budget-state.js';
+import { bindingNote, isAtRisk, isRefusing, stateBadge } from '../budget-state.js';
 import { money } from '../format.js';
 import { addressOf, memberLink } from '../people.js';
 import { route } from '../route.js';
-import { card, empty, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
+import { badge, card, empty, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
 
 /** @import { Org, Row } from '../../answers.ts' */
 /** @typedef {Row<'budget/list'> & { member: number, email: string }} Counter */
@@ -38,9 +38,10 @@ export async function memberSpendingCard(org, raise) {
     const columns = [
         ['Member', (row) => named(memberLink(row), budgetText(row)), 'who', addressOf],
         ['Spent', (row) => money(row.spent_nanos), 'number', (row) => row.spent_nanos],
-        ['Left', (row) => (row.limit === null ? muted('No limit') : money(row.left_nanos)), 'number', (row) => (row.limit === null ? Infinity : row.left_nanos)],
+        ['Left', (row) => [row.limit === null ? muted('No limit') : money(row.left_nanos), bindingNote(row)], 'number',
+            (row) => (row.limit === null ? Infinity : row.left_nanos)],
         ['Forecast', (row) => (row.forecast_nanos ? money(row.forecast_nanos) : null), 'number', (row) => row.forecast_nanos ?? 0],
-        ['Status', stateBadge, 'wide'],
+        ['Status', (row) => (row.binding_refuses && !isRefusing(row) ? badge('Refused', 'bad') : stateBadge(row)), 'wide'],
         ['Last call', (row) => lastDayText(activity, lastDay(activity, row.member)), 'when', (row) => lastDay(activity, row.member)],
         ['Actions', (row) => raise && rowActions(`for ${addressOf(row)} ${budgetText(row)}`.trim(), { Raise: () => raise(row) }), 'buttons'],
     ];

@@ -9,7 +9,7 @@ import { onlyText } from '../ui/model-list.js';
 import { addButton, button, card, empty, figure, heading, setting } from '../ui/parts.js';
 import { treeCard } from './child-keys.js';
 import { personalKeysTable } from './keys.js';
-import { budgetsOf, budgetsTable, giveBudget } from './member-budgets.js';
+import { budgetsOf, budgetsTable, giveBudget, tightestSentence } from './member-budgets.js';
 import { detachSso, editMember, editModels, endSessions, eraseMember, removeMember, switchBlock } from './member-dialogs.js';
 
 /** @import { Me, Member, View } from '../../answers.ts' */
@@ -48,7 +48,7 @@ export async function memberPage(view) {
     return [
         heading(member.name || addressOf(member), [h('a', { href: link('members') }, 'All members'), Boolean(member.name) && ` · ${member.email}`],
             manages(me, member.role) && actions(me, member)),
-        await treeCard(keys, view),
+        await treeCard(keys, budgets, view),
         h('dl.figures',
             figure('Role', withoutRole(member) || ROLES[member.role ?? ''],
                 [member.joined && `Joined ${date(member.joined)}`, SCIM_NOTES[member.scim ?? '']].filter(Boolean).join(' · ')),
@@ -57,7 +57,9 @@ export async function memberPage(view) {
             figure('Last sign-in', member.signed_in ? date(member.signed_in) : 'Never', member.sso && 'Uses single sign-on')),
         !withoutRole(member) && [
             card({
-                title: 'Budgets', about: 'A budget for this member replaces the one for each member that counts the same models.',
+                title: 'Budgets',
+                about: [tightestSentence(member, budgets),
+                    can('manage') && h('div', 'A budget for this member replaces the one for each member that counts the same models.')],
                 action: can('manage') && addButton('New budget', () => giveBudget(member), ''),
             }, budgetsTable(budgets, can('manage') && member)),
             accessCard(me, member),

@@ -2,7 +2,7 @@
 // The roster. The edge searches, and the page holds only the rows that it shows.
 import { asUnknown } from '../activity.js';
 import { getAll, getPages } from '../api.js';
-import { isRefusing } from '../budget-state.js';
+import { bindingNote, isRefusing } from '../budget-state.js';
 import { count, date, money } from '../format.js';
 import { ROLES, SCIM_NOTES, STOPS, addressOf, manages, memberLink, withoutRole } from '../people.js';
 import { h } from '../ui/dom.js';
@@ -59,9 +59,9 @@ async function withSpend(members) {
 /** @param {Spender} member */
 function monthCell({ month, budget }) {
     if (budget && countsTheMonth(budget)) {
-        return amounts(budget);
+        return [amounts(budget), bindingNote(budget)];
     }
-    return [month === undefined ? muted('Unknown') : money(month), budget && [amounts(budget), h('div.note', modelsNote(budget))]];
+    return [month === undefined ? muted('Unknown') : money(month), budget && [amounts(budget), h('div.note', modelsNote(budget)), bindingNote(budget)]];
 }
 
 /** @param {Me} me @returns {import('../ui/sort.js').Column<Spender>[]} */

@@ -11,7 +11,7 @@ import { CA_LINES, caButton, caFingerprint, ownCa } from '../ui/own-ca.js';
 import { addButton, banner, button, card, empty, heading } from '../ui/parts.js';
 import { treeCard } from './child-keys.js';
 import { EXPIRY, personalKeysTable } from './keys.js';
-import { budgetsOf, budgetsTable } from './member-budgets.js';
+import { budgetsOf, budgetsTable, tightestSentence } from './member-budgets.js';
 import { tryLink } from './try.js';
 
 /** @import { Answer, Me, View } from '../../answers.ts' */
@@ -43,9 +43,9 @@ export async function myKeysPage(view) {
         stop && (keys.length > 0 || me.keys_stopped === 'blocked') && banner('warn', `Your keys are stopped. ${stop.why}. ${stop.advice}`),
         me.stops && me.stops_soon && keys.length > 0 && banner('warn',
             `Your keys stop on ${minute(me.stops)} ${zone()}. ${(me.sso ? STOPS.idle : STOPS.sso_only).advice}`),
-        await treeCard(keys, view),
+        await treeCard(keys, budgets, view),
         card({
-            title: 'Budgets', about: 'A call must fit each one that applies to it.',
+            title: 'Budgets', about: ['A call must fit each one that applies to it. ', tightestSentence(me, budgets)],
             action: h('a', { href: link('usage', { member: `#${me.member}` }) }, 'My usage'),
         }, budgetsTable(budgets, false)),
         card({

@@ -2,7 +2,7 @@
 // What the Overview shows of the present: what is left, the forecast, who is refused, and the budgets at risk.
 import { byUrgency, forecastNote, isAtRisk, isRefusing, noRiskText, onDay, stateOf } from '../budget-state.js';
 import { asideNote, balanceFigure, balanceNote, bindingBudget } from '../credit.js';
-import { day, money, whose } from '../format.js';
+import { SCOPES, capital, day, money, plural, whose } from '../format.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { bar, card, empty, figure, oneLine, rowActions } from '../ui/parts.js';
@@ -66,10 +66,25 @@ const titleOf = (budget) => budget.email || (budget.selector === '*' ? whose(bud
 /** @param {Budget} budget */
 const raiseButton = (budget) => rowActions(titleOf(budget), { Raise: () => (budget.member ? raiseFor(budget) : raiseBudget(budget)) });
 
-/** @param {string} title @param {Budget[]} budgets @param {boolean} [mayRaise] */
-function listCard(title, budgets, mayRaise) {
+/**
+ * Counts whom the budgets refuse: "1 team and 7 members". A member whom two budgets refuse counts once.
+ * @param {Budget[]} refusing @param {boolean} isPart whether the ledger has stopped counting
+ */
+function refusedText(refusing, isPart) {
+    const parts = Object.entries(SCOPES).flatMap(([scope, title]) => {
+        const { size } = new Set(refusing.filter((one) => one.scope === scope).map((one) => one.member || one.subject || one.name));
+        if (size === 0) {
+            return [];
+        }
+        return scope === 'org' ? 'the whole organisation' : plural(size, title.toLowerCase());
+    });
+    return capital(`${isPart ? 'at least ' : ''}${new Intl.ListFormat('en').format(parts)}`);
+}
+
+/** @param {{ title: string, about?: string }} head @param {Budget[]} budgets @param {boolean} [mayRaise] */
+function listCard(head, budgets, mayRaise) {
     const linkText = budgets.length > BUDGETS_SHOWN ? 'See the others' : 'All budgets';
-    return budgets.length > 0 && card({ title, action: h('a', { href: link('budgets') }, linkText) },
+    return budgets.length > 0 && card({ ...head, action: h('a', { href: link('budgets') }, linkText) },
         h('ul.list', budgets.slice(0, BUDGETS_SHOWN).map((budget) => h('li',
             h('div.spread', h('span.name', oneLine(titleOf(budget))), h('div', mayRaise && !budget.shared && raiseButton(budget))), briefMeter(budget)))));
 }
@@ -96,8 +111,9 @@ export function budgetCards(budgets, names, mayChange) {
     if (urgent.length === 0) {
         return { risks: calmCard(budgets, calm) };
     }
-    const refused = listCard('Who is refused', urgent.filter(isRefusing), mayChange);
-    const risks = listCard('Budgets at risk', urgent.filter((budget) => !isRefusing(budget)));
-    const others = listCard('Other budgets', calm);
+    const about = refusedText(urgent.filter(isRefusing), budgets.some((budget) => budget.refusing_more));
+    const refused = listCard({ title: 'Who is refused', about }, urgent.filter(isRefusing), mayChange);
+    const risks = listCard({ title: 'Budgets at risk' }, urgent.filter((budget) => !isRefusing(budget)));
+    const others = listCard({ title: 'Other budgets' }, calm);
     return risks ? { refused, risks, others } : { refused, risks: others };
 }

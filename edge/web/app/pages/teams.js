@@ -13,6 +13,8 @@ import { modelsField, onlyText, withModels } from '../ui/model-list.js';
 import { doneWithNotice, secondName } from '../ui/names.js';
 import { addButton, badge, card, heading, named, rowActions, table } from '../ui/parts.js';
 import { addBudget, budgetOf, editBudget, meter } from './budgets.js';
+import { ceilingCell, withMemberCounters } from './key-ceiling.js';
+import { hasEnded } from './keys.js';
 
 const KEYS_SHOWN = 5;
 const LINES_AT_FIRST = 100;
@@ -97,11 +99,12 @@ function tree(org, teams, rows) {
 export async function teamsPage({ org, can, mayChange }) {
     const period = periodOf(org);
     const [teams, keys, rows, activity, budgets, gaps] = await Promise.all([
-        getAll('team/list'), getAll('key/list'), usage(period, { by: 'key' }), activityOf(org, 'key'), list('budget'), gapBanner(period)]);
+        getAll('team/list'), getAll('key/list'), usage(period, { by: 'key' }), activityOf(org, 'key'), list('budget').then(withMemberCounters), gapBanner(period)]);
     const records = new Map(keys.map((key) => [key.key, key]));
     const lines = tree(org, teams, rows.map((row) => ({ ...row, record: records.get(row.key_number), last: lastDay(activity, row.key_number) })));
     const spent = totalOf(rows).spent_nanos;
     const budget = (line) => budgetOf(budgets, line.scope, line.subject);
+    const budgetCell = (line) => (line.record ? ceilingCell(line.record, budgets, hasEnded(line.record)) : meter(budget(line)));
     return [
         heading('Teams', `What each team spent, and with which keys${period.isPast ? `: ${period.span}` : ''}.`,
             period.picker, can('export') && csvButton('usage', period, { by: 'key' }), mayChange && addButton('New team', create)),
@@ -112,7 +115,7 @@ export async function teamsPage({ org, can, mayChange }) {
             COLUMNS.calls,
             COLUMNS.refused,
             ['Last use', (line) => line.scope === 'key' && lastDayText(activity, line.last), '', (line) => line.last],
-            ...period.isPast ? [] : [['Own budget', (line) => line.scope !== 'rest' && meter(budget(line)), 'meter']],
+            ...period.isPast ? [] : [['Budget', (line) => line.scope !== 'rest' && budgetCell(line), 'meter']],
             ['Actions', (line) => mayChange && !line.isFixed && rowActions(line.name, {
                 Delete: line.mayDelete && (() => remove(line)),
                 Edit: line.scope === 'team' && (() => edit(line)),
