@@ -27,6 +27,7 @@ import { usagePage } from './pages/usage.js';
 import { canOf } from './rights.js';
 import { link } from './route.js';
 import { hasCustomers, isBilled } from './selling.js';
+import { seesAll } from './sight.js';
 import { withNameFilters } from './ui/names.js';
 
 /** @import { Me, Org } from '../answers.ts' */
@@ -36,9 +37,12 @@ import { withNameFilters } from './ui/names.js';
  * @property {string} title
  * @property {Function} render
  * @property {string[]} [needs] the rights without which it does not open
- * @property {(org: Org) => boolean | Promise<boolean>} [when] If this is false, the page has a tab only while it is open.
+ * @property {(org: Org, me: Me) => boolean | Promise<boolean>} [when] If this is false, the page has a tab only while it is open.
  * @property {number} [developer] its place among the pages that a developer sees first
+ * @property {number} [lead] the same, if the developer is a lead
  * @property {boolean} [byMember] Its tab shows a developer's own calls.
+ * @property {boolean} [byTeam] Its tab shows a lead's own team.
+ * @property {boolean} [filtered] Its figures depend on what the person may see (sight.js).
  * @property {boolean} [installation] It is about the whole installation, and is for those who see the providers.
  * @property {boolean} [anywhere] It is for everybody, and needs no organisation.
  */
@@ -49,33 +53,33 @@ const never = () => false;
 /** An entry opens its first page. @type {Entry[]} */
 const MENU = [
     { title: 'Overview', icon: 'overview', pages: [
-        { name: 'overview', title: 'Overview', render: overviewPage },
+        { name: 'overview', title: 'Overview', render: overviewPage, filtered: true },
         { name: 'try', title: 'Try a call', render: tryPage, needs: ['keys'], when: never },
     ] },
     { title: 'Usage', icon: 'usage', pages: [
-        { name: 'usage', title: 'Usage', render: withNameFilters(usagePage), developer: 2, byMember: true },
-        { name: 'calls', title: 'Calls', render: withNameFilters(callsPage), byMember: true },
-        { name: 'customers', title: 'Customers', render: customersPage, when: hasCustomers },
-        { name: 'billing', title: 'Billing', render: billingPage, when: isBilled },
-        { name: 'statements', title: 'Statements', render: statementsPage, needs: ['access'], when: async (org) => !await isBilled(org) },
-        { name: 'invoice', title: 'Invoice', render: invoicePage, needs: ['access'], when: never },
+        { name: 'usage', title: 'Usage', render: withNameFilters(usagePage), developer: 2, byMember: true, byTeam: true, filtered: true },
+        { name: 'calls', title: 'Calls', render: withNameFilters(callsPage), byMember: true, byTeam: true, filtered: true },
+        { name: 'customers', title: 'Customers', render: customersPage, when: hasCustomers, filtered: true },
+        { name: 'billing', title: 'Billing', render: billingPage, when: (org, me) => seesAll(me) && isBilled(org) },
+        { name: 'statements', title: 'Statements', render: statementsPage, needs: ['books'], when: async (org) => !await isBilled(org) },
+        { name: 'invoice', title: 'Invoice', render: invoicePage, needs: ['books'], when: never },
     ] },
     { title: 'Budgets', icon: 'budgets', pages: [
-        { name: 'budgets', title: 'Budgets', render: budgetsPage },
+        { name: 'budgets', title: 'Budgets', render: budgetsPage, filtered: true },
         { name: 'limits', title: 'Rate limits', render: limitsPage },
-        { name: 'alerts', title: 'Alerts', render: alertsPage },
+        { name: 'alerts', title: 'Alerts', render: alertsPage, filtered: true },
     ] },
     { title: 'Keys', icon: 'keys', pages: [
-        { name: 'keys', title: 'API keys', render: keysPage },
+        { name: 'keys', title: 'API keys', render: keysPage, filtered: true },
         { name: 'my-keys', title: 'My keys', render: myKeysPage, needs: ['account'], developer: 1 },
         { name: 'access', title: 'Admin tokens', render: accessPage, needs: ['access'] },
     ] },
     { title: 'People', icon: 'members', pages: [
-        { name: 'members', title: 'Members', render: membersPage },
-        { name: 'teams', title: 'Teams', render: teamsPage },
+        { name: 'members', title: 'Members', render: membersPage, lead: 3, byTeam: true, filtered: true },
+        { name: 'teams', title: 'Teams', render: teamsPage, filtered: true },
     ] },
     { title: 'Models', icon: 'models', pages: [
-        { name: 'models', title: 'Models and prices', render: modelsPage, developer: 3 },
+        { name: 'models', title: 'Models and prices', render: modelsPage, developer: 4 },
         { name: 'providers', title: 'Providers', render: providersPage, installation: true },
         { name: 'guardrails', title: 'Guardrails', render: guardrailsPage },
     ] },
@@ -106,7 +110,11 @@ const isDeveloper = (me) => me.role === 'member';
 
 /** @param {Me} me @param {Page} page */
 export function linkTo(me, page) {
-    if (page.byMember && isDeveloper(me)) {
+    const narrows = isDeveloper(me) && seesAll(me) && !me.finance;
+    if (narrows && page.byTeam && me.lead) {
+        return link(page.name, { team: `#${me.team}` });
+    }
+    if (narrows && page.byMember) {
         return link(page.name, { member: `#${me.member}` });
     }
     return link(page.name);
@@ -121,14 +129,14 @@ const LAST = Number.MAX_SAFE_INTEGER;
  * @param {Org | null} [org] absent while the operator has chosen none
  */
 export function entriesFor(me, org) {
-    const place = (/** @type {Page} */ page) => (isDeveloper(me) && page.developer) || LAST;
+    const place = (/** @type {Page} */ page) => (isDeveloper(me) && (page.developer || (me.lead && page.lead))) || LAST;
     return MENU.flatMap((entry) => {
         const pages = entry.pages.filter((page) => mayOpen(me, page) && (org || !needsOrg(page))).sort((a, b) => place(a) - place(b));
         if (pages.length === 0) {
             return [];
         }
         const { title } = pages.length === 1 ? pages[0] : entry;
-        return [{ ...entry, title, pages, isFolded: isDeveloper(me) && !pages[0].developer }];
+        return [{ ...entry, title, pages, isFolded: isDeveloper(me) && place(pages[0]) === LAST }];
     }).sort((a, b) => place(a.pages[0]) - place(b.pages[0]));
 }
 
@@ -138,6 +146,6 @@ export function entriesFor(me, org) {
  */
 export async function tabsFor({ me, org, page: open }) {
     const pages = entriesFor(me, org).find((entry) => entry.pages.includes(open))?.pages ?? [];
-    const hasTab = await Promise.all(pages.map((page) => page === open || !page.when || page.when(org)));
+    const hasTab = await Promise.all(pages.map((page) => page === open || !page.when || page.when(org, me)));
     return pages.filter((_, i) => hasTab[i]);
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the pages about people share: roles, and why keys stop.
-import { get } from './api.js';
+import { get, getAll } from './api.js';
+import { canOf, mayRaise } from './rights.js';
 import { link } from './route.js';
 import { h } from './ui/dom.js';
 
-/** @import { Me, Member } from '../answers.ts' */
+/** @import { Me, Member, Row } from '../answers.ts' */
 
 /** From the lowest to the highest. @type {Record<string, string>} */
 export const ROLES = { viewer: 'Viewer', member: 'Member', admin: 'Admin', owner: 'Owner' };
@@ -25,6 +26,16 @@ export const withoutRole = ({ removed, scim }) => (removed && 'Removed') || (sci
 
 /** @type {Record<string, string>} */
 export const SCIM_NOTES = { managed: 'Managed by SCIM', provisioned: 'Joins by single sign-on', deactivated: 'By the identity provider' };
+
+/** What a person does beside the role. @param {Me | Member} person */
+export const dutiesOf = ({ lead, finance }) => [lead && 'Lead', finance && 'Finance'].filter(Boolean);
+
+/** mayRaise for the counters of many members, which do not tell their teams. @param {Me} me */
+export async function raisableBy(me) {
+    const team = canOf(me)('lead') ? await getAll('member/list', { team: `#${me.team}` }) : [];
+    const teammates = new Set(team.map(({ member }) => member));
+    return (/** @type {Row<'budget/list'>} */ counter) => mayRaise(me, counter, teammates.has(counter.member ?? 0));
+}
 
 /** @param {string | null} role */
 const rank = (role) => Object.keys(ROLES).indexOf(role ?? '');

@@ -4,7 +4,9 @@ import { NO_ORG, post } from './api.js';
 import { capital } from './format.js';
 import { ACCOUNT, MANUAL, entriesFor, linkTo, mayOpen } from './menu.js';
 import { pausedBanner } from './pages/overview.js';
+import { dutiesOf } from './people.js';
 import { canOf } from './rights.js';
+import { seesAll, sightText } from './sight.js';
 import { h } from './ui/dom.js';
 import { icon } from './ui/icons.js';
 import { button } from './ui/parts.js';
@@ -34,7 +36,7 @@ function menu(me, org, page) {
     const item = (entry) => h('a', { href: linkTo(me, entry.pages[0]), 'aria-current': isOpen(entry) && 'true' }, icon(entry.icon), entry.title);
     return h('nav.menu', { 'aria-label': 'Menu' },
         entries.filter(({ isFolded }) => !isFolded).map(item),
-        folded.length > 0 && h('details', { open: folded.some(isOpen) }, h('summary', 'Whole organisation'), folded.map(item)));
+        folded.length > 0 && h('details', { open: folded.some(isOpen) }, h('summary', seesAll(me) ? 'Whole organisation' : 'More'), folded.map(item)));
 }
 
 const pageLink = (me, page, open) => h('a', { href: linkTo(me, page), 'aria-current': page === open && 'page' }, page.title);
@@ -43,7 +45,7 @@ const tabBar = (me, tabs, open) => tabs.length > 1 && h('nav.tabs', { 'aria-labe
 
 const person = (me) => h('div',
     Boolean(me.member) && h('p.name', me.name || me.email),
-    h('p.note', [capital(me.role), me.label || me.team_name].filter(Boolean).join(' · ')));
+    h('p.note', [capital(me.role), me.label || me.team_name, ...dutiesOf(me)].filter(Boolean).join(' · ')));
 
 export const alone = (content) => h('main.alone', brand(), content);
 
@@ -59,5 +61,5 @@ export const shell = ({ me, org, page, tabs = [], notice, content }, problem) =>
             h('button.plain', { onclick: signOut }, 'Sign out')))),
     h('main',
         h('div.notices', problem, notice, org?.paused && pausedBanner(org, canOf(me)('manage'))),
-        h('div', tabBar(me, tabs, page)),
+        h('div', tabBar(me, tabs, page), page?.filtered && !seesAll(me) && h('p.note.sight', sightText(me))),
         h('div.page', content)));

@@ -5,6 +5,7 @@ import { hasBalance } from '../credit.js';
 import { dollars, minute, money, sentence, whose, zone } from '../format.js';
 import { link } from '../route.js';
 import { ask, askWhy, choiceField, moneyField, onlyIf, secretBox, sideBySide, tell, textField, toast } from '../ui/form.js';
+import { seesAll } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { adviceFor, mailServerFold, mailServerSteps } from '../ui/mail-server.js';
 import { doneWithNotice, secondName, sentences } from '../ui/names.js';
@@ -83,7 +84,7 @@ const switchMails = (on) => ask({
 });
 
 const mailsCard = ({ budget_mails: on }, maySwitch) => card({}, setting('Mails to members', on ? 'On' : 'Off',
-    'Each member gets a mail at 80% of their own budget, and one when it refuses a call.',
+    'Each member gets a mail at 80% of their own budget, and one when it refuses a call. So do the leads of their team.',
     maySwitch && button(on ? 'Switch off' : 'Switch on', () => switchMails(!on))));
 
 function budgetEvent({ refused, percent, forecast_nanos: forecast }) {
@@ -164,9 +165,9 @@ export async function alertsPage({ org, query, me, can, mayChange }) {
     return [
         heading('Alerts', `Sent when a budget fills up${low}.`,
             mayChange && [(hasBalance(org) || org.low_balance_nanos > 0) && button('Low balance alert', () => setLowBalance(org)), addButton('New channel', () => add(me))]),
-        Boolean(listed.notice) && banner(listed.channels.length > 0 ? 'bad' : 'warn', sentences(adviceFor(me, listed)).join(' ')),
+        seesAll(me) && Boolean(listed.notice) && banner(listed.channels.length > 0 ? 'bad' : 'warn', sentences(adviceFor(me, listed)).join(' ')),
         listed.courier === 'no_mail' && mayChange && card({ title: 'Set up a mail server' }, h('div.list', mailServerSteps())),
-        card({ title: 'Channels', about: aboutPayments && 'Owners also get alerts about payments by mail.' }, table([
+        seesAll(me) && card({ title: 'Channels', about: aboutPayments && 'Owners also get alerts about payments by mail.' }, table([
             ['Channel', (channel) => named(nameOf(channel), channel.label && channel.to)],
             ['Sent by', (channel) => KINDS[channel.kind]],
             ['Status', statusOf],

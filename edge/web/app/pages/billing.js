@@ -3,6 +3,7 @@
 import { get } from '../api.js';
 import { balanceFigure } from '../credit.js';
 import { money } from '../format.js';
+import { seesAll } from '../sight.js';
 import { stripeOffer } from '../stripe.js';
 import { h } from '../ui/dom.js';
 import { addButton, banner, figure, heading } from '../ui/parts.js';
@@ -19,7 +20,7 @@ import { statementsCard } from './statements.js';
  */
 async function paying({ org, query, me, can }) {
     const offer = await stripeOffer();
-    const [billing, { plans }, page] = await Promise.all([get('billing/show'), get('plan/list'), offer && can('audit') && readPayments(query)]);
+    const [billing, { plans }, page] = await Promise.all([get('billing/show'), get('plan/list'), offer && (can('audit') || can('books')) && readPayments(query)]);
     const owns = can('own') && !org.deleted;
     const mayPay = owns && Boolean(offer);
     return {
@@ -50,7 +51,10 @@ async function beforeUpgrade(error) {
 
 /** @param {View} context */
 export async function billingPage(context) {
-    const { org } = context;
+    const { org, me } = context;
+    if (!seesAll(me)) { // The ledger tells this person 0 for each amount.
+        return heading('Billing', 'You do not see the organisation’s balance. The page My keys shows what you can spend.');
+    }
     const [{ action, banners, cards, payments }, statements] = await Promise.all([paying(context).catch(beforeUpgrade), statementsCard(context)]);
     return [
         heading('Billing', 'What is left, and what was paid.', action),

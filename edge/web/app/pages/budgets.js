@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets, and the meter that other pages show of them.
 import { get, list, post } from '../api.js';
-import { forecastNote, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
+import { bindingNote, forecastNote, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { scopesInUse } from '../selling.js';
+import { seesAll } from '../sight.js';
 import { h } from '../ui/dom.js';
-import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberField, onlyIf, reasonField, sideBySide, textField } from '../ui/form.js';
+import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberField, onlyIf, reasonField, sideBySide, tell, textField } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
-import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
+import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName, sentences } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, teamChoices, withSubject } from '../ui/subject.js';
 import { raiseQuestion, twinQuestion } from './budget-questions.js';
@@ -213,12 +214,22 @@ async function sendRaise(budget, { email, ...values }, earlier) {
     return post('budget/raise', raise);
 }
 
+/** A raise that does not help yet must not go by in a toast. */
+function tellRaised(answer) {
+    if (answer.binding_refuses) {
+        tell('Raised, but calls are still refused', sentences(answer).join(' '));
+    } else {
+        doneWithNotice('Budget raised.')(answer);
+    }
+}
+
 export function raiseBudget(budget) {
     const earlier = raiseQuestion();
     ask({
         title: `Raise “${budgetName(budget)}” once`,
         about: budget.reset && `On ${minute(budget.reset)} ${zone()} the limit goes back to ${dollars(budget.limit_nanos)}.`,
         fields: [
+            Boolean(budget.member) && h('div', amounts(budget), bindingNote(budget)),
             isForEach(budget) && (isForMembers(budget) ? memberField('email', 'Member') : nameField('name', SCOPES[budget.scope], budget.scope, { required: true })),
             moneyField('by', 'Extra amount', { required: true, hint: 'It replaces an earlier raise. 0 takes that back.' }),
             reasonField(),
@@ -226,7 +237,7 @@ export function raiseBudget(budget) {
         ],
         submit: 'Raise',
         send: (values) => sendRaise(budget, values, earlier),
-        done: doneWithNotice('Budget raised.'),
+        done: tellRaised,
     });
 }
 
@@ -260,7 +271,7 @@ function status(budget) {
 const nameAtRisk = (counter) => h('div.note.warning', `${counter.name}: `,
     counter.runs_out ? ['on pace for ', money(counter.forecast_nanos), `, runs out ${onDay(counter.runs_out)}`] : stateOf(counter).text);
 
-export async function budgetsPage({ org, mayChange }) {
+export async function budgetsPage({ org, me, mayChange }) {
     const budgets = await list('budget');
     const names = await namesAtRisk(budgets.filter((budget) => !isForMembers(budget)));
     const namesOf = ({ budget }) => names.filter((counter) => counter.budget === budget);
@@ -279,8 +290,8 @@ export async function budgetsPage({ org, mayChange }) {
                 Raise: () => raiseBudget(budget), Edit: () => editBudget(budget), Delete: () => removeBudget(budget),
             }), 'buttons'],
         ], budgets.toSorted((a, b) => isRefusing(b) - isRefusing(a) || isAtRisk(b) - isAtRisk(a) || a.key_revoked - b.key_revoked), {
-            ifEmpty: empty('No budgets yet', 'Begin with a monthly budget for the whole organisation.'),
+            ifEmpty: seesAll(me) ? empty('No budgets yet', 'Begin with a monthly budget for the whole organisation.') : empty('No budget applies to you'),
         })),
-        budgets.some(isForMembers) && await memberSpendingCard(org, mayChange && raiseFor),
+        budgets.some(isForMembers) && await memberSpendingCard(org, me, raiseFor),
     ];
 }

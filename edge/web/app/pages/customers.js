@@ -66,7 +66,7 @@ export async function customersPage({ org, query, can, mayChange }) {
             COLUMNS.spent, COLUMNS.calls, COLUMNS.tokens, COLUMNS.refused,
             ...period.isPast ? [] : [['Budget', (row) => isNamed(row) && meter(tightest(row)), 'meter']],
             ['Actions', (row) => mayChange && isNamed(row) && rowActions(row.customer, {
-                Invoice: can('access') && (() => location.assign(link('invoice', { customer: row.customer }))),
+                Invoice: can('books') && (() => location.assign(link('invoice', { customer: row.customer }))),
                 'Set budget': () => (own(row) ? editBudget(own(row)) : addBudget({ scope: 'customer', subject: row.customer, name: row.customer })),
                 [isBlocked(row) ? 'Unblock' : 'Block']: () => (isBlocked(row) ? unblock : block)(row.customer),
             }), 'buttons'],

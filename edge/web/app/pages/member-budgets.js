@@ -4,9 +4,12 @@ import { get, getAll } from '../api.js';
 import { bindingNote } from '../budget-state.js';
 import { minute, money, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
+import { canOf, mayRaise } from '../rights.js';
+import { linkHere, route } from '../route.js';
 import { h } from '../ui/dom.js';
+import { toast } from '../ui/form.js';
 import { empty, muted, named, rowActions, table } from '../ui/parts.js';
-import { MODES, addBudget, amounts, editBudget, modelsNote, raiseBudget, removeBudget } from './budgets.js';
+import { MODES, addBudget, amounts, editBudget, modelsNote, raiseFor, removeBudget } from './budgets.js';
 import { ceilingOf, ceilingSentence } from './key-ceiling.js';
 
 /** @import { Me, Member, Row } from '../../answers.ts' */
@@ -23,7 +26,7 @@ export async function budgetsOf(person) {
     const [{ budgets }, all] = await Promise.all([get('budget/list', { member: person.member }), getAll('budget/list')]);
     const isShared = (/** @type {Budget} */ { scope, subject, deleted }) => !deleted
         && (['org', 'key', 'env'].includes(scope ?? '') || (scope === 'team' && subject === person.team));
-    const counters = budgets.map((budget) => ({ ...budget, member: person.member, name: addressOf(person) }));
+    const counters = budgets.map((budget) => ({ ...budget, member: person.member, email: person.email, name: addressOf(person) }));
     const rank = (/** @type {Budget} */ { scope }) => OF_PERSON.indexOf(scope ?? '');
     return [...counters, ...all.filter(isShared)].sort((a, b) => rank(a) - rank(b) || a.models.length - b.models.length);
 }
@@ -52,16 +55,39 @@ function kindOf({ scope, selector, team_name: team }) {
     return selector === '*' ? 'The same for each member' : 'Set for this member';
 }
 
-/** @param {Budget} budget @param {Person} person */
-const actions = (budget, person) => budget.scope === 'member' && rowActions([titleOf(budget), ...budget.models].join(' '), {
-    Raise: () => raiseBudget(budget),
-    Replace: budget.selector === '*' && (() => giveBudget(person, budget)),
-    Edit: budget.selector !== '*' && (() => editBudget(budget)),
-    Delete: budget.selector !== '*' && (() => removeBudget(budget)),
-});
+/** @param {Me} me @param {Person} person @param {Budget} budget */
+export function budgetActions(me, person, budget) {
+    if (budget.scope !== 'member' || !mayRaise(me, budget, person.team === me.team)) {
+        return false;
+    }
+    const changes = budget.selector === '*'
+        ? { Replace: () => giveBudget(person, budget) }
+        : { Edit: () => editBudget(budget), Delete: () => removeBudget(budget) };
+    return rowActions([titleOf(budget), ...budget.models].join(' '), { Raise: () => raiseFor(budget), ...(canOf(me)('manage') && changes) });
+}
 
-/** @param {Budget[]} budgets @param {Person | false} changeable whose budgets get buttons */
-export function budgetsTable(budgets, changeable) {
+/**
+ * The link in a lead's mail has raise=BUDGET. This opens that form once, and takes it out of the address.
+ * @param {Me} me @param {Person} person @param {Budget[]} budgets
+ */
+export function openLinkedRaise(me, person, budgets) {
+    const { member, raise } = route().query;
+    if (!raise || member !== String(person.member)) {
+        return;
+    }
+    history.replaceState(null, '', linkHere({ raise: undefined }));
+    const counter = budgets.find(({ scope, budget }) => scope === 'member' && String(budget) === raise);
+    if (!counter) {
+        toast('The budget of this link no longer applies to this member.');
+    } else if (mayRaise(me, counter, person.team === me.team)) {
+        raiseFor(counter);
+    } else {
+        toast('You may not raise this budget. An admin can.');
+    }
+}
+
+/** @param {Budget[]} budgets @param {(budget: Budget) => unknown} [actionsOf] */
+export function budgetsTable(budgets, actionsOf) {
     /** @type {[string, (budget: Budget) => unknown, string?][]} */
     const columns = [
         ['Budget', (budget) => named(titleOf(budget), [modelsNote(budget), kindOf(budget)]), 'who'],
@@ -69,7 +95,7 @@ export function budgetsTable(budgets, changeable) {
         ['Spent', amounts, 'meter'],
         ['When it runs out', (budget) => MODES[/** @type {keyof MODES} */ (budget.mode)]],
         [`Starts again (${zone()})`, (budget) => (budget.reset ? minute(budget.reset) : 'Never'), 'when'],
-        ['Actions', (budget) => changeable && actions(budget, changeable), 'buttons'],
+        ['Actions', (budget) => actionsOf?.(budget), 'buttons'],
     ];
     return table(columns, budgets.filter(({ scope }) => OF_PERSON.includes(scope ?? '')),
         { ifEmpty: empty('No budget applies', 'Neither this person, nor the team, nor the organisation has a budget.') });

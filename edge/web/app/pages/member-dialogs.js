@@ -10,7 +10,7 @@ import { doneWithNotice } from '../ui/names.js';
 import { teamChoices } from '../ui/subject.js';
 
 /** @import { Me, Member, Row } from '../../answers.ts' */
-/** @typedef {{ role: string, team?: string, move_keys?: boolean }} Place */
+/** @typedef {{ role: string, team?: string, move_keys?: boolean, lead?: boolean, finance?: boolean }} Place */
 
 const ROLE_HINT = 'Viewers only look. Members also have personal keys. Admins manage keys, budgets and people. Owners also appoint owners.';
 
@@ -30,6 +30,21 @@ const keysWarning = (text, keys) => h('div.consequence.warn', h('p.name', text),
 const isAdmin = (role) => role === 'admin' || role === 'owner';
 const TOKENS_STOP = 'The admin tokens and invitations that this person made stop working.';
 
+const LEAD = 'Lead: sees the team, gets its alerts, and raises its members within its budget';
+const FINANCE = 'Finance: reads all spend and the statements, and saves CSV';
+
+/**
+ * A change of team ends the flag `lead`, unless the same request gives it.
+ * @param {Member} member @param {Place} values @param {Partial<Place>} changes
+ */
+function saveMember(member, values, { role, team, lead, finance, ...rest }) {
+    if ((role ?? team ?? lead ?? finance) === undefined) {
+        return false;
+    }
+    const move = team !== undefined && { ...(team === '' ? { no_team: true } : { team }), lead: values.lead || undefined };
+    return post('member/set', { ...rest, member: member.member, role, lead, finance, move_keys: values.move_keys || undefined, ...move });
+}
+
 /** @param {Me} me @param {Member} member */
 export async function editMember(me, member) {
     const [place, keys] = await Promise.all([placeFields(me, member), keysOf(member.member)]);
@@ -40,6 +55,9 @@ export async function editMember(me, member) {
         about: `The change acts at once.${member.sso ? ' Rules of single sign-on may undo it at the next sign-in.' : ''}`,
         fields: [
             place,
+            onlyIf((/** @type {Place} */ now) => now.team && !moves(now), checkField('lead', LEAD, member.lead)),
+            onlyIf((/** @type {Place} */ now) => now.team && moves(now), checkField('lead', LEAD)),
+            checkField('finance', FINANCE, member.finance),
             working.length > 0 && [
                 onlyIf((/** @type {Place} */ now) => now.role === 'viewer', keysWarning('A viewer makes no calls. These keys will stop:', working)),
                 onlyIf((/** @type {Place} */ now) => now.role !== 'viewer' && moves(now),
@@ -50,8 +68,7 @@ export async function editMember(me, member) {
             reasonField(),
         ],
         submit: 'Save',
-        send: (/** @type {Place} */ { move_keys }, /** @type {Partial<Place>} */ { role, team, ...rest }) => (role ?? team) !== undefined
-            && post('member/set', { ...rest, member: member.member, role, move_keys: move_keys || undefined, ...(team === '' ? { no_team: true } : { team }) }),
+        send: (/** @type {Place} */ values, /** @type {Partial<Place>} */ changes) => saveMember(member, values, changes),
         done: 'Member saved.',
     });
 }

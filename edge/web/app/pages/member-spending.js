@@ -4,11 +4,11 @@ import { activityOf, asUnknown, lastDay, lastDayText } from '../activity.js';
 import { getAll } from '../api.js';
 import { bindingNote, isAtRisk, isRefusing, stateBadge } from '../budget-state.js';
 import { money } from '../format.js';
-import { addressOf, memberLink } from '../people.js';
+import { addressOf, memberLink, raisableBy } from '../people.js';
 import { route } from '../route.js';
 import { badge, card, empty, muted, named, rowActions, searchBox, table } from '../ui/parts.js';
 
-/** @import { Org, Row } from '../../answers.ts' */
+/** @import { Me, Org, Row } from '../../answers.ts' */
 /** @typedef {Row<'budget/list'> & { member: number, email: string }} Counter */
 
 const ROWS_AT_FIRST = 15;
@@ -28,9 +28,9 @@ async function foundCounters() {
     return /** @type {Counter[]} */ (counters).filter(({ member }) => !search || found.has(member));
 }
 
-/** @param {Org} org @param {false | ((counter: Counter) => void)} raise */
-export async function memberSpendingCard(org, raise) {
-    const [counters, activity] = await Promise.all([foundCounters().catch(asUnknown), activityOf(org, 'member')]);
+/** @param {Org} org @param {Me} me @param {(counter: Counter) => void} raise */
+export async function memberSpendingCard(org, me, raise) {
+    const [counters, activity, isRaisable] = await Promise.all([foundCounters().catch(asUnknown), activityOf(org, 'member'), raisableBy(me)]);
     if (!counters) { // A cluster that is not upgraded does not have the list.
         return card({ title: 'Members' }, empty('This list is not available', 'Each member’s own page shows what is left.'));
     }
@@ -43,7 +43,7 @@ export async function memberSpendingCard(org, raise) {
         ['Forecast', (row) => (row.forecast_nanos ? money(row.forecast_nanos) : null), 'number', (row) => row.forecast_nanos ?? 0],
         ['Status', (row) => (row.binding_refuses && !isRefusing(row) ? badge('Refused', 'bad') : stateBadge(row)), 'wide'],
         ['Last call', (row) => lastDayText(activity, lastDay(activity, row.member)), 'when', (row) => lastDay(activity, row.member)],
-        ['Actions', (row) => raise && rowActions(`for ${addressOf(row)} ${budgetText(row)}`.trim(), { Raise: () => raise(row) }), 'buttons'],
+        ['Actions', (row) => isRaisable(row) && rowActions(`for ${addressOf(row)} ${budgetText(row)}`.trim(), { Raise: () => raise(row) }), 'buttons'],
     ];
     return card({ title: 'Members', about: 'Those who are refused or at risk come first, then those who have spent most.', action: searchBox('Find a member') },
         table(columns, counters.sort((a, b) => urgency(b) - urgency(a) || b.spent_nanos - a.spent_nanos),

@@ -2,14 +2,14 @@
 // One member: role and team, budgets, personal keys.
 import { get } from '../api.js';
 import { date, money } from '../format.js';
-import { ROLES, SCIM_NOTES, addressOf, keysOf, manages, withoutRole } from '../people.js';
+import { ROLES, SCIM_NOTES, addressOf, dutiesOf, keysOf, manages, withoutRole } from '../people.js';
 import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { onlyText } from '../ui/model-list.js';
 import { addButton, button, card, empty, figure, heading, setting } from '../ui/parts.js';
 import { treeCard } from './child-keys.js';
 import { personalKeysTable } from './keys.js';
-import { budgetsOf, budgetsTable, giveBudget, tightestSentence } from './member-budgets.js';
+import { budgetActions, budgetsOf, budgetsTable, giveBudget, openLinkedRaise, tightestSentence } from './member-budgets.js';
 import { detachSso, editMember, editModels, endSessions, eraseMember, removeMember, switchBlock } from './member-dialogs.js';
 
 /** @import { Me, Member, View } from '../../answers.ts' */
@@ -45,13 +45,14 @@ export async function memberPage(view) {
     const { me, can, query } = view;
     const member = await get('member/show', { member: query.member });
     const [keys, budgets] = await Promise.all([keysOf(member.member), budgetsOf(member)]);
+    openLinkedRaise(me, member, budgets);
     return [
         heading(member.name || addressOf(member), [h('a', { href: link('members') }, 'All members'), Boolean(member.name) && ` · ${member.email}`],
             manages(me, member.role) && actions(me, member)),
         await treeCard(keys, budgets, view),
         h('dl.figures',
             figure('Role', withoutRole(member) || ROLES[member.role ?? ''],
-                [member.joined && `Joined ${date(member.joined)}`, SCIM_NOTES[member.scim ?? '']].filter(Boolean).join(' · ')),
+                [...dutiesOf(member), member.joined && `Joined ${date(member.joined)}`, SCIM_NOTES[member.scim ?? '']].filter(Boolean).join(' · ')),
             figure('Team', member.team_name || 'None', ''),
             figure('Spent in all', money(member.spent_nanos), h('a', { href: link('usage', { member: `#${member.member}` }) }, 'Usage')),
             figure('Last sign-in', member.signed_in ? date(member.signed_in) : 'Never', member.sso && 'Uses single sign-on')),
@@ -61,7 +62,7 @@ export async function memberPage(view) {
                 about: [tightestSentence(member, budgets),
                     can('manage') && h('div', 'A budget for this member replaces the one for each member that counts the same models.')],
                 action: can('manage') && addButton('New budget', () => giveBudget(member), ''),
-            }, budgetsTable(budgets, can('manage') && member)),
+            }, budgetsTable(budgets, (budget) => budgetActions(me, member, budget))),
             accessCard(me, member),
             card({ title: 'Personal keys' }, personalKeysTable(keys, budgets, view, empty('No personal keys', 'Members make them on the page My keys.'))),
         ],

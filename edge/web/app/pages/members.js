@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // The roster. The edge searches, and the page holds only the rows that it shows.
 import { asUnknown } from '../activity.js';
-import { getAll, getPages } from '../api.js';
+import { getAll, getPages, list } from '../api.js';
 import { bindingNote, isRefusing } from '../budget-state.js';
 import { count, date, money } from '../format.js';
-import { ROLES, SCIM_NOTES, STOPS, addressOf, manages, memberLink, withoutRole } from '../people.js';
+import { ROLES, SCIM_NOTES, STOPS, addressOf, dutiesOf, manages, memberLink, withoutRole } from '../people.js';
+import { mayRaise } from '../rights.js';
+import { bySight, seesAll } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { addButton, badge, button, card, empty, heading, muted, named, pager, picker, rowActions, searchBox, table } from '../ui/parts.js';
-import { amounts, fullest, modelsNote } from './budgets.js';
+import { teamChoices } from '../ui/subject.js';
+import { amounts, fullest, modelsNote, raiseFor } from './budgets.js';
 import { invitationsCard, invitationsPage, invite } from './invitations.js';
 import { editMember, removeMember } from './member-dialogs.js';
 import { importMembers } from './member-import.js';
 import { memberPage } from './member.js';
+import { membersSeeCard } from './members-see.js';
 
 /** @import { Me, Member, Row, View } from '../../answers.ts' */
 /** @typedef {Member & { month?: number, budget?: Row<'budget/members'> }} Spender `month` is this month's spend, if it is known */
@@ -20,9 +24,9 @@ const ROWS = 50;
 const SHOW = { '': 'Everybody', owner: 'Owners', admin: 'Admins', member: 'Members', viewer: 'Viewers', all: 'Removed ones, too' };
 
 /** An answer may be short or empty although more members match. @param {Record<string, string>} query */
-async function roster({ find, show, after }) {
+async function roster({ find, show, team, after }) {
     const { hash } = location;
-    const filter = { search: find?.trim(), ...(show === 'all' ? { all: 'yes' } : { role: show }) };
+    const filter = { search: find?.trim(), team, ...(show === 'all' ? { all: 'yes' } : { role: show }) };
     const { rows } = await getPages('member/list', { ...filter, after },
         ({ length }) => length > ROWS || location.hash !== hash); // another letter ends this search
     return { rows: await withSpend(rows.slice(0, ROWS)), next: rows.length > ROWS && rows[ROWS - 1].member };
@@ -64,21 +68,30 @@ function monthCell({ month, budget }) {
     return [month === undefined ? muted('Unknown') : money(month), budget && [amounts(budget), h('div.note', modelsNote(budget)), bindingNote(budget)]];
 }
 
+/** @param {Me} me @param {Spender} member */
+function actions(me, member) {
+    if (manages(me, member.role)) {
+        return rowActions(addressOf(member), {
+            Edit: !withoutRole(member) && (() => editMember(me, member)), Remove: member.member !== me.member && (() => removeMember(member)),
+        });
+    }
+    const { budget } = member;
+    return me.lead && budget && mayRaise(me, budget, member.team === me.team) && rowActions(addressOf(member), { Raise: () => raiseFor(budget) });
+}
+
 /** @param {Me} me @returns {import('../ui/sort.js').Column<Spender>[]} */
 const columns = (me) => [
     ['Member', (member) => named([memberLink(member, member.name || undefined), member.member === me.member && [' ', badge('You')]],
         Boolean(member.name) && member.email), '', (member) => member.name || addressOf(member)],
     ['Role', (member) => [ROLES[member.role ?? ''] ?? badge(withoutRole(member)), member.blocked && [' ', badge('Blocked', 'warn')],
-        member.scim && h('div.note', SCIM_NOTES[member.scim])], '', (member) => member.role ?? ''],
+        dutiesOf(member).map((duty) => [' ', badge(duty)]), member.scim && h('div.note', SCIM_NOTES[member.scim])], '', (member) => member.role ?? ''],
     ['Team', (member) => member.team_name || muted('No team'), '', (member) => member.team_name],
     ['Keys', (member) => [count(member.keys), member.keys > 0 && Object.hasOwn(STOPS, member.keys_stopped ?? '') && h('div.note.warning', 'Stopped')], 'number',
         (member) => member.keys],
     ['This month', monthCell, 'meter narrow', (member) => member.month ?? 0],
     ['Last sign-in', (member) => [member.signed_in ? date(member.signed_in) : muted('Never'), member.sso && h('div.note', 'Single sign-on')], 'when',
         (member) => Date.parse(member.signed_in ?? '') || 0],
-    ['Actions', (member) => !member.removed && manages(me, member.role) && rowActions(addressOf(member), {
-        Edit: !withoutRole(member) && (() => editMember(me, member)), Remove: member.member !== me.member && (() => removeMember(member)),
-    }), 'buttons'],
+    ['Actions', (member) => !member.removed && actions(me, member), 'buttons'],
 ];
 
 /** @param {View} view */
@@ -90,10 +103,13 @@ export async function membersPage(view) {
     if (query.invitations && can('access')) {
         return invitationsPage(view);
     }
-    const isPlain = !query.find && !query.show && !query.after;
-    const [{ rows, next }, invitations] = await Promise.all([roster(query), can('access') && isPlain && invitationsCard(me)]);
+    const isPlain = !query.find && !query.show && !query.team && !query.after;
+    const [{ rows, next }, teams, invitations, membersSee] = await Promise.all([roster(query), seesAll(me) ? list('team') : [],
+        can('access') && isPlain && invitationsCard(me), can('access') && isPlain && membersSeeCard()]);
+    const about = bySight(me, { all: 'The people of this organisation.', team: 'The people of your team.', own: 'Your own entry.' });
     return [
-        heading('Members', 'The people of this organisation.', searchBox('Find a member'), picker('Show', 'show', SHOW, query.show),
+        heading('Members', about, me.sees !== 'own' && [searchBox('Find a member'), picker('Show', 'show', SHOW, query.show)],
+            teams.length > 0 && picker('Team', 'team', [['', 'All teams'], ...teamChoices(teams)], query.team),
             can('access') && [button('Import CSV', () => importMembers(me)), addButton('Invite', () => invite(me))]),
         invitations,
         card({}, table(columns(me), rows, {
@@ -101,5 +117,6 @@ export async function membersPage(view) {
                 ? empty('No members yet', 'Members sign in with their own account, and have personal keys.')
                 : empty('No member matches', 'The search covers addresses and names.'),
         }), pager(next, 'Back to the first', 'Next')),
+        membersSee,
     ];
 }

@@ -47,7 +47,7 @@ export async function myKeysPage(view) {
         card({
             title: 'Budgets', about: ['A call must fit each one that applies to it. ', tightestSentence(me, budgets)],
             action: h('a', { href: link('usage', { member: `#${me.member}` }) }, 'My usage'),
-        }, budgetsTable(budgets, false)),
+        }, budgetsTable(budgets)),
         card({
             title: 'Keys',
             about: ['Base URL: ', h('code', `${me.api_url}/v1`),

@@ -7,12 +7,28 @@ import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { bar, card, empty, figure, oneLine, rowActions } from '../ui/parts.js';
 import { THIS, budgetName, fullest, limitOf, meter, raiseBudget, raiseFor } from './budgets.js';
+import { ceilingName, ceilingOf } from './key-ceiling.js';
+import { budgetsOf } from './member-budgets.js';
 
-/** @import { Answer, Org, Row } from '../../answers.ts' */
+/** @import { Answer, Me, Org, Row } from '../../answers.ts' */
 /** @typedef {Row<'budget/list'>} Budget */
 
 const BUDGETS_SHOWN = 3;
 const COUNTS_ALL = 0.99; // A budget and a report are not read at the same instant.
+
+/** @param {Budget} budget @param {unknown[]} notes */
+const leftOf = (budget, ...notes) => figure('Left to spend', money(budget.left_nanos), [
+    bar(1 - (budget.left_nanos / limitOf(budget) || 0), stateOf(budget).tone),
+    'Of ', money(limitOf(budget)), ` ${THIS[/** @type {keyof THIS} */ (budget.window)]}`,
+    notes, isRefusing(budget) && forecastNote(budget),
+]);
+
+/** For somebody who does not see all: what their own keys can spend, or a lead's team. @param {Me} me */
+export async function ownLeftFigure(me) {
+    const caller = me.sees === 'team' ? { team: me.team } : { team: me.team, member: me.member };
+    const budget = ceilingOf(caller, await budgetsOf(me));
+    return budget && leftOf(budget, `, in ${ceilingName(budget)}`);
+}
 
 /** Shows whichever ends first: a budget of the whole organisation, or its money. @param {Org} org @param {Budget[]} budgets */
 export function leftFigure(org, budgets) {
@@ -20,11 +36,7 @@ export function leftFigure(org, budgets) {
     if (!budget) {
         return balanceFigure(org);
     }
-    return figure('Left to spend', money(budget.left_nanos), [
-        bar(1 - (budget.left_nanos / limitOf(budget) || 0), stateOf(budget).tone),
-        'Of ', money(limitOf(budget)), ` ${THIS[/** @type {keyof THIS} */ (budget.window)]}`,
-        isRefusing(budget) && forecastNote(budget), balanceNote(org), asideNote(org),
-    ]);
+    return leftOf(budget, Boolean(budget.label) && `, in the budget “${budget.label}”`, balanceNote(org), asideNote(org));
 }
 
 /**
@@ -81,12 +93,12 @@ function refusedText(refusing, isPart) {
     return capital(`${isPart ? 'at least ' : ''}${new Intl.ListFormat('en').format(parts)}`);
 }
 
-/** @param {{ title: string, about?: string }} head @param {Budget[]} budgets @param {boolean} [mayRaise] */
+/** @param {{ title: string, about?: string }} head @param {Budget[]} budgets @param {(budget: Budget) => boolean} [mayRaise] */
 function listCard(head, budgets, mayRaise) {
     const linkText = budgets.length > BUDGETS_SHOWN ? 'See the others' : 'All budgets';
     return budgets.length > 0 && card({ ...head, action: h('a', { href: link('budgets') }, linkText) },
         h('ul.list', budgets.slice(0, BUDGETS_SHOWN).map((budget) => h('li',
-            h('div.spread', h('span.name', oneLine(titleOf(budget))), h('div', mayRaise && !budget.shared && raiseButton(budget))), briefMeter(budget)))));
+            h('div.spread', h('span.name', oneLine(titleOf(budget))), h('div', mayRaise?.(budget) && !budget.shared && raiseButton(budget))), briefMeter(budget)))));
 }
 
 /** Takes the place of the budgets at risk when there are none. @param {Budget[]} budgets all @param {Budget[]} calm those with one counter */
@@ -102,8 +114,11 @@ function calmCard(budgets, calm) {
 /** A budget that stops more people comes earlier. @param {Budget} budget */
 const reach = ({ scope }) => ['team', 'org'].indexOf(scope ?? '');
 
-/** @param {Budget[]} budgets @param {Budget[]} names the counters at risk under budgets for each name @param {boolean} mayChange */
-export function budgetCards(budgets, names, mayChange) {
+/**
+ * @param {Budget[]} budgets @param {Budget[]} names the counters at risk under budgets for each name
+ * @param {(budget: Budget) => boolean} mayRaise
+ */
+export function budgetCards(budgets, names, mayRaise) {
     /** @type {Budget[]} */
     const single = fullest(budgets.filter((budget) => !budget.key_revoked));
     const urgent = [...single.filter(isAtRisk), ...names].sort((a, b) => reach(b) - reach(a) || byUrgency(a, b));
@@ -112,7 +127,7 @@ export function budgetCards(budgets, names, mayChange) {
         return { risks: calmCard(budgets, calm) };
     }
     const about = refusedText(urgent.filter(isRefusing), budgets.some((budget) => budget.refusing_more));
-    const refused = listCard({ title: 'Who is refused', about }, urgent.filter(isRefusing), mayChange);
+    const refused = listCard({ title: 'Who is refused', about }, urgent.filter(isRefusing), mayRaise);
     const risks = listCard({ title: 'Budgets at risk' }, urgent.filter((budget) => !isRefusing(budget)));
     const others = listCard({ title: 'Other budgets' }, calm);
     return risks ? { refused, risks, others } : { refused, risks: others };

@@ -4,8 +4,10 @@ import { ApiError, get, list } from '../api.js';
 import { namesAtRisk } from '../budget-state.js';
 import { creditBanner } from '../credit.js';
 import { count, minute, money, plural } from '../format.js';
+import { raisableBy } from '../people.js';
 import { periodOf } from '../period.js';
 import { link } from '../route.js';
+import { bySight, seesAll } from '../sight.js';
 import { stripeOffer } from '../stripe.js';
 import { h } from '../ui/dom.js';
 import { askWhy, typeToConfirm } from '../ui/form.js';
@@ -13,7 +15,7 @@ import { icon } from '../ui/icons.js';
 import { badge, banner, button, card, figure, heading, table } from '../ui/parts.js';
 import { attentionCard } from './attention.js';
 import { topupBanner } from './auto-topup.js';
-import { budgetCards, forecastFigure, leftFigure } from './outlook.js';
+import { budgetCards, forecastFigure, leftFigure, ownLeftFigure } from './outlook.js';
 import { refusedKeysCard, spendReports } from './spenders.js';
 import { firstTryCard, tryLink } from './try.js';
 import { neverHadMoney, nextStepsCard } from './welcome.js';
@@ -77,7 +79,7 @@ const refusedFigure = ({ refused }) => figure('Refused', count(refused),
 const questions = (can) => card({}, h('ul.questions', [
     ['What changed since last week?', link('usage', { period: '7d', compare: 1 })],
     ['What did each team spend last month?', link('teams', { period: 'last-month' })],
-    can('access') && ['What is on the statement?', link('statements')],
+    can('books') && ['What is on the statement?', link('statements')],
 ].filter(Boolean).map(([text, href]) => h('li', h('a', { href }, text)))));
 
 /** The balance and the pause button must work while reports do not. */
@@ -89,30 +91,36 @@ function asProblem(error) {
 }
 
 /** What counts the present. A past period has none of it. */
-async function outlook(org, mayChange) {
+async function outlook(org, me) {
     const [budgets, month] = await Promise.all([list('budget'), get('usage', { month: 'this', partial: true }).catch(asProblem)]);
-    return { left: leftFigure(org, budgets), forecast: forecastFigure(month, budgets), ...budgetCards(budgets, await namesAtRisk(budgets), mayChange) };
+    const cards = budgetCards(budgets, await namesAtRisk(budgets), await raisableBy(me));
+    if (!seesAll(me)) { // The forecast of the organisation's budget is not this person's.
+        return { left: await ownLeftFigure(me), forecast: forecastFigure(month, []), ...cards };
+    }
+    return { left: leftFigure(org, budgets), forecast: forecastFigure(month, budgets), ...cards };
 }
 
 export async function overviewPage(view) {
     const { org, me, can, mayChange } = view;
     const period = periodOf(org);
-    const byCard = await stripeOffer().then(Boolean, () => false);
+    const isWhole = seesAll(me); // Otherwise the ledger tells 0 for the organisation's balance and counts.
+    const byCard = isWhole && await stripeOffer().then(Boolean, () => false);
     const [{ total, spenders, rankings, chart, problem }, live, { left, forecast, refused, risks, others }, billing, batches, attention, tryCard] = await Promise.all([
-        spendReports(period).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(org, mayChange), byCard && get('billing/show').catch(asProblem),
-        !period.isPast && org.open_holds > 0 && batchesCard(), attentionCard(me), firstTryCard(view)]);
+        spendReports(period, me).catch(asProblem), get('live').catch(asProblem), period.isPast ? {} : outlook(org, me), byCard && get('billing/show').catch(asProblem),
+        !period.isPast && (org.open_holds > 0 || !isWhole) && batchesCard(), attentionCard(me), isWhole && firstTryCard(view)]);
     const refusedKeys = !refused && total?.refused > 0 && await refusedKeysCard(period).catch((error) => asProblem(error).problem);
     const steps = !period.isPast && await nextStepsCard(view, byCard);
-    const aboutMoney = !(steps && neverHadMoney(org)) && creditBanner(org, byCard);
+    const aboutMoney = isWhole && !(steps && neverHadMoney(org)) && creditBanner(org, byCard);
+    const whoSpends = bySight(me, { all: `${org.title} spends`, team: 'your team spends', own: 'you spend' });
     return [
-        heading('Overview', `What ${org.title} spends on AI models.`, period.picker, !tryCard && tryLink(can),
+        heading('Overview', `What ${whoSpends} on AI models.`, period.picker, !tryCard && tryLink(can),
             mayChange && !org.paused && button([icon('pause'), 'Pause all calls'], () => pause(org), 'caution')),
         // The form below keeps its place, and so its focus, while these come and go.
         h('div.stack', problem, Boolean(live.drift_nanos) && banner('bad', 'The books do not balance. Whoever runs Holdfast must audit them.'),
             billing && topupBanner(billing, can('own') && !org.deleted), aboutMoney, tryCard && steps),
-        tryCard?.(),
+        tryCard && tryCard(),
         attention,
-        h('div.stack', !tryCard && steps, !steps && !aboutMoney && !problem && firstStep(org, can)),
+        h('div.stack', !tryCard && steps, isWhole && !steps && !aboutMoney && !problem && firstStep(org, can)),
         h('dl.figures',
             left,
             total && figure('Spent', money(total.spent_nanos), [h('div', period.isPast ? period.span : period.title), plural(total.calls, 'call')]),
@@ -123,6 +131,6 @@ export async function overviewPage(view) {
         chart,
         h('div.columns', rankings, others),
         org.settled > 0 && questions(can),
-        !live.problem && liveCard(live),
+        isWhole && !live.problem && liveCard(live),
     ];
 }

@@ -6,7 +6,7 @@ import { link } from '../route.js';
 import { h } from '../ui/dom.js';
 import { bar, card, oneLine } from '../ui/parts.js';
 
-/** @import { Row } from '../../answers.ts' */
+/** @import { Me, Row } from '../../answers.ts' */
 /**
  * @typedef {ReturnType<typeof import('../period.js').periodOf>} Period
  * @typedef {'team' | 'member' | 'key' | 'customer' | 'model'} Dimension
@@ -30,11 +30,14 @@ function topCard({ by, top }) {
             bar(row.spent_nanos / top[0].spent_nanos)))));
 }
 
-/** Members are the main spenders if they have spent at least half; otherwise keys are. @param {Period} period */
-export async function spendReports(period) {
+/** Members are the main spenders if they have spent at least half; otherwise keys are. @param {Period} period @param {Me} me */
+export async function spendReports(period, me) {
     // The requests go in two groups, because the edge refuses a person who has too many under way.
     const [teams, members, keys] = await Promise.all([ranking(period, 'team'), ranking(period, 'member'), ranking(period, 'key')]);
     const [customers, models, problem] = await Promise.all([ranking(period, 'customer'), ranking(period, 'model'), gapBanner(period)]);
+    if (me.sees === 'own') {
+        members.top = []; // One person is no ranking.
+    }
     const total = totalOf(models.all);
     const ofMembers = totalOf(members.all.filter((row) => row.member || row.other)).spent_nanos;
     const main = members.top.length > 0 && 2 * ofMembers >= total.spent_nanos ? members : keys;

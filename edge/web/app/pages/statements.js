@@ -151,7 +151,7 @@ const summary = (statement) => (statement.totals_only && statement.totals
 
 /** @param {View} view */
 export async function statementsCard({ org, query, can }) {
-    if (!can('access')) {
+    if (!can('books')) {
         return false;
     }
     const months = monthsOf(org);
@@ -186,7 +186,7 @@ function editDetails(request) {
             lines('note', 'Note under the total'),
         ],
         submit: 'Apply',
-        needs: 'access',
+        needs: 'books',
         async send(/** @type {Query} */ values) {
             const details = Object.fromEntries(Object.entries(values).map(([name, text]) => [name, text?.replaceAll('\n', '|')]));
             await get('statement', { ...request, ...details });

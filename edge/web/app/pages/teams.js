@@ -7,11 +7,12 @@ import { memberLink } from '../people.js';
 import { periodOf } from '../period.js';
 import { COLUMNS, csvButton, gapBanner, nameLink, totalOf, usage } from '../report.js';
 import { linkHere, route } from '../route.js';
+import { bySight, seesAll } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { ask, checkField, reasonField, textField } from '../ui/form.js';
 import { modelsField, onlyText, withModels } from '../ui/model-list.js';
 import { doneWithNotice, secondName } from '../ui/names.js';
-import { addButton, badge, card, heading, named, rowActions, table } from '../ui/parts.js';
+import { addButton, badge, card, empty, heading, named, rowActions, table } from '../ui/parts.js';
 import { addBudget, budgetOf, editBudget, meter } from './budgets.js';
 import { ceilingCell, withMemberCounters } from './key-ceiling.js';
 import { hasEnded } from './keys.js';
@@ -87,31 +88,32 @@ function foldKeys(team, keys) {
     return [...keys.slice(0, KEYS_SHOWN), { ...totalOf(rest), scope: 'rest', isFixed: true, title }];
 }
 
-function tree(org, teams, rows) {
+function tree(org, me, teams, rows) {
     const byTeam = Map.groupBy(rows, (row) => row.team_number);
     const lines = [...teams, { team: 0, name: '' }].map((team) => teamLine(team, byTeam.get(team.team) ?? []))
         .filter((line) => !line.isFixed || line.below.length > 0)
         .sort((a, b) => b.spent_nanos - a.spent_nanos);
     const top = { ...totalOf(rows), scope: 'org', name: org.title, title: named(org.title, 'Whole organisation') };
-    return (sort) => [top, ...sort(lines).flatMap((line) => [line, ...foldKeys(line, sort(line.below))])];
+    return (sort) => [...seesAll(me) ? [top] : [], ...sort(lines).flatMap((line) => [line, ...foldKeys(line, sort(line.below))])];
 }
 
-export async function teamsPage({ org, can, mayChange }) {
+export async function teamsPage({ org, me, can, mayChange }) {
     const period = periodOf(org);
     const [teams, keys, rows, activity, budgets, gaps] = await Promise.all([
         getAll('team/list'), getAll('key/list'), usage(period, { by: 'key' }), activityOf(org, 'key'), list('budget').then(withMemberCounters), gapBanner(period)]);
     const records = new Map(keys.map((key) => [key.key, key]));
-    const lines = tree(org, teams, rows.map((row) => ({ ...row, record: records.get(row.key_number), last: lastDay(activity, row.key_number) })));
+    const lines = tree(org, me, teams, rows.map((row) => ({ ...row, record: records.get(row.key_number), last: lastDay(activity, row.key_number) })));
     const spent = totalOf(rows).spent_nanos;
     const budget = (line) => budgetOf(budgets, line.scope, line.subject);
     const budgetCell = (line) => (line.record ? ceilingCell(line.record, budgets, hasEnded(line.record)) : meter(budget(line)));
+    const whoSpent = bySight(me, { all: 'each team spent', team: 'your team spent', own: 'you spent in your team' });
     return [
-        heading('Teams', `What each team spent, and with which keys${period.isPast ? `: ${period.span}` : ''}.`,
+        heading('Teams', `What ${whoSpent}, and with which keys${period.isPast ? `: ${period.span}` : ''}.`,
             period.picker, can('export') && csvButton('usage', period, { by: 'key' }), mayChange && addButton('New team', create)),
         gaps,
         card({}, table([
             ['Team and key', (line) => line.title, 'subject', (line) => line.name],
-            ['Spent', (line) => [money(line.spent_nanos), h('div.note', percent(line.spent_nanos / spent || 0))], 'number', (line) => line.spent_nanos],
+            [me.sees === 'own' ? 'You spent' : 'Spent', (line) => [money(line.spent_nanos), h('div.note', percent(line.spent_nanos / spent || 0))], 'number', (line) => line.spent_nanos],
             COLUMNS.calls,
             COLUMNS.refused,
             ['Last use', (line) => line.scope === 'key' && lastDayText(activity, line.last), '', (line) => line.last],
@@ -121,6 +123,6 @@ export async function teamsPage({ org, can, mayChange }) {
                 Edit: line.scope === 'team' && (() => edit(line)),
                 'Set budget': !period.isPast && (() => (budget(line) ? editBudget(budget(line)) : addBudget(line))),
             }), 'buttons'],
-        ], lines, { atFirst: LINES_AT_FIRST, rowStyle: ({ scope }) => ({ org: 'total', team: 'parent', key: 'child', rest: 'child' })[scope] })),
+        ], lines, { atFirst: LINES_AT_FIRST, ifEmpty: empty('You are in no team'), rowStyle: ({ scope }) => ({ org: 'total', team: 'parent', key: 'child', rest: 'child' })[scope] })),
     ];
 }

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Whose figures a person reads, in words. The ledger filters every answer; the pages only say so.
+
+/** @import { Me } from '../answers.ts' */
+
+/** Tokens, and ledgers below feature level 17, do not tell it. @param {Me} me */
+export const seesAll = ({ sees }) => !sees || sees === 'all';
+
+/**
+ * Chooses one of three texts.
+ * @param {Me} me @param {{ all: string, team: string, own: string }} texts
+ */
+export function bySight(me, texts) {
+    if (seesAll(me)) {
+        return texts.all;
+    }
+    return me.sees === 'team' ? texts.team : texts.own;
+}
+
+/** It stands above each page whose figures are filtered. @param {Me} me */
+export const sightText = (me) => bySight(me, {
+    all: '',
+    team: `You see the figures of the team ${me.team_name}, and your own.`,
+    own: 'You see only your own figures, and the budgets that apply to you.',
+});
