@@ -104,5 +104,9 @@ test('F49_the_first_week_as_written', async (t) => {
 
     await checkpointed(m);
     assert.match(await step(/safe/, (script) => script.replace('/mnt/backup', '$PWD/backup')), /main +206\.960/);
+
+    await step(/teams/);
+    assert.equal((await m.ctl('member', 'show', '--member', 'ann@example.com')).lead, true);
+    assert.equal((await m.ctl('settings', 'show')).members_see, 'own');
     assert.deepEqual(headings, [], 'every section is run');
 });

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+// F96: the dashboard of a company of teams, as its admin, a lead, a developer and the finance person see it.
+// HOLDFAST_PICTURES=FOLDER saves pictures at both widths.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import test, { after, afterEach } from 'node:test';
+import { DESKTOP, PHONE, assertAccessible, launchBrowser, pressButton, titled, upToDate, visit } from './lib/dashboard.mjs';
+import { startProvider } from './lib/oidc.mjs';
+import { join, linkIn, startWithPeople } from './lib/people.mjs';
+import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const PASSWORD = 'four plain words here';
+
+const [browser, provider] = await Promise.all([launchBrowser(), startProvider({ after })]);
+after(() => browser.close());
+const { cluster, url, relay } = await startWithPeople({ after }, { edit: (text) => text + provider.section(text, 'org = acme\nlabel = Acme ID') });
+await importPrices(cluster, { flat: priced({ input_cost_per_request: '1.004' }) });
+const acme = await Tenant.create(cluster, 'acme', { args: ['--credit-line', 'unlimited'] });
+await acme.budget('org', null, '100', '--window', 'monthly');
+await acme.budget('member', '*', '2', '--window', 'monthly');
+await acme.ctl('settings', 'set', '--budget-mails', 'yes');
+for (const [team, limit] of [['research', '3.5'], ['sales', '50']]) {
+    await acme.ctl('team', 'create', '--name', team);
+    await acme.budget('team', team, limit, '--window', 'monthly');
+}
+
+async function developer(name, team) {
+    const user = await join(cluster, 'acme', `${name}@example.com`, 'member', ['--team', team]);
+    return Object.assign(user, { key: (await acme.key(`${name}-laptop`, '--member', user.email)).api_key });
+}
+
+const [admin, books, lead, dev, peer, ...strangers] = await Promise.all([
+    join(cluster, 'acme', 'admin@example.com', 'admin'), join(cluster, 'acme', 'books@example.com', 'viewer'),
+    ...['lead', 'dev', 'peer'].map((name) => developer(name, 'research')), ...['other1', 'other2'].map((name) => developer(name, 'sales'))]);
+
+async function call({ key }) {
+    const { status } = await post(cluster.edgeUrl(1), key, chat('flat', { metadata: { mock_latency_ms: 0 } }));
+    await acme.quiet();
+    return status;
+}
+
+const context = await browser.newContext({ viewport: DESKTOP, ignoreHTTPSErrors: true });
+const page = await context.newPage();
+const [main, dialog] = [page.locator('main'), page.locator('dialog[open]')];
+const row = (text) => page.locator('.card > table tbody tr', { hasText: text });
+const card = (title) => page.locator('.card', { has: page.getByRole('heading', { name: title, exact: true }) });
+
+const complaints = [];
+context.on('weberror', (error) => complaints.push(error.error().stack));
+context.on('response', (response) => response.status() >= 400 && response.status() !== 401 && complaints.push(`${response.status()} ${response.url()}`));
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
+
+/** Loads the address with this user's session, or with none. */
+async function be(user, address) {
+    await page.goto('about:blank');
+    await context.clearCookies();
+    if (user) {
+        const [name, value] = user.headers.cookie.split('=');
+        await context.addCookies([{ name, value, url }]);
+    }
+    await page.goto(new URL(address, url).href);
+    await page.locator('h1').waitFor();
+}
+
+async function submit(name) {
+    await pressButton(dialog, name);
+    await dialog.waitFor({ state: 'detached' });
+    await upToDate(page);
+}
+
+async function picture(name) {
+    for (const size of process.env.HOLDFAST_PICTURES ? [PHONE, DESKTOP] : []) {
+        await page.setViewportSize(size);
+        await page.screenshot({ path: `${process.env.HOLDFAST_PICTURES}/${name}-${size.width}.png`, fullPage: true });
+    }
+}
+
+/** Opens each page that a member has, and returns their texts by name. */
+async function readAll(who) {
+    const texts = {};
+    for (const name of ['overview', 'try', 'usage', 'calls', 'customers', 'billing', 'budgets', 'limits', 'alerts', 'keys', 'members', 'teams',
+        'models', 'guardrails', 'account', 'my-keys']) {
+        const before = await page.title();
+        await page.goto(`${url}/#/${name}`);
+        await until(`the page ${name}`, async () => await page.title() !== before);
+        texts[name] = await main.innerText();
+        await picture(`${who}-${name}`);
+        assert.deepEqual(await page.locator('.banner:is(.warn, .bad)').allTextContents(), [], name);
+        assert.doesNotMatch(texts[name], /other\d|sales|NaN|undefined|No calls yet|only on this page/, name);
+    }
+    return texts;
+}
+
+test('F96_an_admin_names_a_lead_and_finance_and_limits_members_to_their_own_figures', async () => {
+    await be(admin, '#/members');
+    for (const [{ email }, duty] of [[lead, 'Lead'], [books, 'Finance']]) {
+        await pressButton(page, `Edit ${email}`);
+        await dialog.getByRole('checkbox', { name: `${duty}:` }).check();
+        await picture(`admin-${duty}`);
+        await submit('Save');
+        assert.equal(await row(email).locator('.badge').textContent(), duty);
+    }
+    await pressButton(page, 'Change');
+    await dialog.getByRole('combobox').selectOption('own');
+    await submit('Save');
+    assert.equal((await dev.ok('whoami')).sees, 'own');
+    await picture('admin-members');
+    await page.getByRole('combobox', { name: 'Team' }).selectOption('sales');
+    await row(dev.email).waitFor({ state: 'detached' });
+    assert.deepEqual((await row('@').locator('th').allTextContents()).sort(), strangers.map(({ email }) => email));
+});
+
+test('F96_the_pages_count_the_refused_members_and_show_what_binds_them', async (t) => {
+    for (const user of [dev, peer, ...strangers]) {
+        assert.deepEqual([await call(user), await call(user)], [200, 402]);
+    }
+    await until('all calls in the reports', async () => (await acme.ctl('usage')).usage[0]?.refused === 4);
+    await t.test('Overview', async () => {
+        await be(admin, '#/overview');
+        assert.match(await card('Who is refused').innerText(), /^Who is refused\s+4 members/);
+        await picture('admin-overview');
+    });
+    await t.test('Teams', async () => {
+        await visit(page, 'Teams');
+        assert.match(await row('dev-laptop').innerText(), /Personal budget\s+\$1\.00 left this month/);
+        await picture('admin-teams');
+    });
+    await t.test('Budgets on a phone, after the first day of refusals', async () => {
+        await visit(page, 'Budgets');
+        await page.setViewportSize(PHONE);
+        const overlap = await row('Each member').locator('.badge').evaluate((badge) => {
+            badge.textContent = 'Refusing since Dec 30, 20:00';
+            return badge.getBoundingClientRect().right - badge.parentElement.getBoundingClientRect().right;
+        });
+        await page.setViewportSize(DESKTOP);
+        assert.ok(overlap <= 0, `${overlap} pixels`);
+    });
+});
+
+const raiseLink = async ({ member }) => linkIn(await relay.mailTo(lead.email, ({ text }) => text.includes(`member=${member}&raise=`)));
+const raiseForm = (tab, { email }) => tab.getByRole('dialog', { name: `Raise “Member ${email}” once` });
+
+test('F96_the_link_in_the_mail_opens_the_form_after_each_way_to_sign_in', async () => {
+    const link = await raiseLink(dev);
+    await be(null, link);
+    await pressButton(page, 'No password? Mail me a link');
+    await page.getByLabel('E-mail address').fill(lead.email);
+    await pressButton(page, 'Mail me a link');
+    await titled(page, 'Check your mail');
+    const tab = await context.newPage();
+    await tab.goto(linkIn(await relay.mailTo(lead.email, ({ text }) => text.includes('/#/join/'))));
+    await pressButton(tab, 'Open the dashboard');
+    await raiseForm(tab, dev).waitFor();
+    await tab.close();
+
+    await lead.ok('account/password', { password: PASSWORD });
+    await be(null, link);
+    await page.getByLabel('E-mail address').fill(lead.email);
+    await page.getByLabel('Password').fill(PASSWORD);
+    await pressButton(page, 'Sign in');
+    await raiseForm(page, dev).waitFor();
+
+    provider.accounts.lead = { email: lead.email };
+    await page.goto(`${url}/#/account`);
+    await pressButton(page, 'Connect SSO');
+    await pressButton(page, 'Continue with Acme ID');
+    await page.getByRole('textbox', { name: 'Account' }).fill('lead');
+    await pressButton(page, 'Continue');
+    await page.getByText('Connected', { exact: true }).waitFor();
+    await be(null, link);
+    await pressButton(page, 'Continue with Acme ID');
+    await page.getByRole('textbox', { name: 'Account' }).fill('lead');
+    await pressButton(page, 'Continue');
+    await raiseForm(page, dev).waitFor();
+});
+
+test('F96_a_lead_raises_members_and_hears_when_the_team_has_nothing_left', async () => {
+    await be(lead, await raiseLink(dev));
+    await raiseForm(page, dev).getByLabel('Extra amount').fill('5');
+    await picture('lead-raise');
+    await submit('Raise');
+    assert.equal(await dialog.count(), 0, 'the link opens the form once');
+    assert.deepEqual([await call(dev), await call(dev)], [200, 402]);
+
+    await visit(page, 'Members');
+    await assertAccessible(page);
+    await pressButton(page, `Raise ${peer.email}`);
+    await dialog.getByLabel('Extra amount').fill('5');
+    await pressButton(dialog, 'Raise');
+    assert.match(await page.getByRole('dialog', { name: 'calls are still refused' }).innerText(), /team.*research/);
+    await picture('lead-still-refused');
+    await submit('Done');
+
+    const { overview, budgets, usage } = await readAll('lead');
+    assert.match(overview, /What your team spends.*Left to spend\s+\$0\.49\s+Of \$3\.50 this month, in the budget of the team research/s);
+    assert.match(budgets, /peer@example\.com.*The team’s budget refuses calls/s);
+    assert.match(usage, /figures of the team research.*Export CSV/s);
+});
+
+test('F96_a_developer_sees_own_figures_that_do_not_pass_for_those_of_the_organisation', async () => {
+    await be(dev, '#/');
+    const texts = await readAll('dev');
+    assert.doesNotMatch(Object.values(texts).join(), /peer|lead@|Raise|Export CSV/);
+    assert.match(texts['my-keys'], /Calls are refused by the budget of the team research, which has \$0\.49 left this month/);
+    assert.match(texts.overview, /only your own figures.*What you spend.*Left to spend\s+\$0\.49.*Spent\s+\$2\.01/s);
+    assert.doesNotMatch(texts.teams, /Whole organisation/);
+});
+
+test('F96_finance_reads_a_statement_that_rounds_like_its_printed_page_and_saves_its_totals', async () => {
+    await be(books, '#/');
+    await visit(page, 'Statements');
+    await picture('books-statements');
+    const ofMembers = async (tab) => (await tab.locator('tr', { hasText: '@example.com' }).allInnerTexts()).map((line) => line.trim().split(/\s+/));
+    const [printed] = await Promise.all([page.waitForEvent('popup'), page.getByRole('link', { name: 'Page to print' }).click()]);
+    await printed.waitForLoadState();
+    const shown = await ofMembers(page);
+    assert.deepEqual(shown, await ofMembers(printed));
+    assert.ok(shown.some(([, , amount]) => amount === '$1.01'), 'one row of $1.004 carries the cent');
+    await printed.close();
+    const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Export CSV' }).click()]);
+    assert.match(readFileSync(await download.path(), 'utf8'), /by_member.*other1@example\.com.*1\.004/);
+});
