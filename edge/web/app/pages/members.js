@@ -32,6 +32,17 @@ async function roster({ find, show, team, after }) {
     return { rows: await withSpend(rows.slice(0, ROWS)), next: rows.length > ROWS && rows[ROWS - 1].member };
 }
 
+/** A search that finds no address or name may name a team. @param {Record<string, string>} query @param {Row<'team/list'>[]} teams */
+async function search(query, teams) {
+    const found = await roster(query);
+    const wanted = query.find?.trim().toLowerCase();
+    const team = teams.find(({ name }) => name?.toLowerCase() === wanted);
+    if (found.rows.length > 0 || query.team || !team) {
+        return found;
+    }
+    return roster({ ...query, find: '', team: `#${team.team}` });
+}
+
 /** @param {Row<'budget/members'>} budget */
 const countsTheMonth = ({ window, models, limit }) => window === 'monthly' && models.length === 0 && limit !== null;
 
@@ -104,18 +115,19 @@ export async function membersPage(view) {
         return invitationsPage(view);
     }
     const isPlain = !query.find && !query.show && !query.team && !query.after;
-    const [{ rows, next }, teams, invitations, membersSee] = await Promise.all([roster(query), seesAll(me) ? list('team') : [],
+    const teams = await list('team');
+    const [{ rows, next }, invitations, membersSee] = await Promise.all([search(query, teams),
         can('access') && isPlain && invitationsCard(me), can('access') && isPlain && membersSeeCard()]);
     const about = bySight(me, { all: 'The people of this organisation.', team: 'The people of your team.', own: 'Your own entry.' });
     return [
         heading('Members', about, me.sees !== 'own' && [searchBox('Find a member'), picker('Show', 'show', SHOW, query.show)],
-            teams.length > 0 && picker('Team', 'team', [['', 'All teams'], ...teamChoices(teams)], query.team),
+            seesAll(me) && teams.length > 0 && picker('Team', 'team', [['', 'All teams'], ...teamChoices(teams)], query.team),
             can('access') && [button('Import CSV', () => importMembers(me)), addButton('Invite', () => invite(me))]),
         invitations,
         card({}, table(columns(me), rows, {
             ifEmpty: isPlain
                 ? empty('No members yet', 'Members sign in with their own account, and have personal keys.')
-                : empty('No member matches', 'The search covers addresses and names.'),
+                : empty('No member matches', 'The search covers addresses, names, and the whole name of a team.'),
         }), pager(next, 'Back to the first', 'Next')),
         membersSee,
     ];
