@@ -33,6 +33,9 @@ const TOKENS_STOP = 'The admin tokens and invitations that this person made stop
 const LEAD = 'Lead: sees the team, gets its alerts, and raises its members within its budget';
 const FINANCE = 'Finance: reads all spend and the statements, and saves CSV';
 
+/** @param {Place} place */
+const mayLead = ({ role, team }) => role !== 'viewer' && Boolean(team);
+
 /**
  * A change of team ends the flag `lead`, unless the same request gives it.
  * @param {Member} member @param {Place} values @param {Partial<Place>} changes
@@ -55,8 +58,8 @@ export async function editMember(me, member) {
         about: `The change acts at once.${member.sso ? ' Rules of single sign-on may undo it at the next sign-in.' : ''}`,
         fields: [
             place,
-            onlyIf((/** @type {Place} */ now) => now.team && !moves(now), checkField('lead', LEAD, member.lead)),
-            onlyIf((/** @type {Place} */ now) => now.team && moves(now), checkField('lead', LEAD)),
+            onlyIf((/** @type {Place} */ now) => mayLead(now) && !moves(now), checkField('lead', LEAD, member.lead)),
+            onlyIf((/** @type {Place} */ now) => mayLead(now) && moves(now), checkField('lead', LEAD)),
             checkField('finance', FINANCE, member.finance),
             working.length > 0 && [
                 onlyIf((/** @type {Place} */ now) => now.role === 'viewer', keysWarning('A viewer makes no calls. These keys will stop:', working)),
