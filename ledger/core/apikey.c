@@ -380,9 +380,24 @@ void core_apikey_revoke(struct core_machine *m, struct core_command *x, uint32_t
     }
 }
 
+/* A personal key that expires can sign out: it sends key_revoke with the number 0, which revokes
+ * the key itself. Its children and its former secrets cannot. A revoked key is refused here, so
+ * that it leaves no record for each further try. */
+static enum proto_code revoke_may(struct core_machine *m, const struct core_command *x)
+{
+    if (x->who.role != PROTO_ROLE_key)
+        return own_key_may(m, x);
+    if (x->c->body.key_revoke.key != 0 || x->who.child || x->who.stale != 0)
+        return PROTO_FORBIDDEN;
+    const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &x->org_id, x->who.key);
+    if (!key || key->user == 0 || key->expires_us == 0)
+        return PROTO_FORBIDDEN;
+    return key->revoked ? PROTO_KEY_REVOKED : PROTO_OK;
+}
+
 static void revoke_run(struct core_machine *m, struct core_command *x)
 {
-    uint32_t number = x->c->body.key_revoke.key;
+    const uint32_t number = x->who.role == PROTO_ROLE_key ? x->who.key : x->c->body.key_revoke.key;
     struct core_apikey *key = live_key(m, x, number);
     x->reason = x->c->body.key_revoke.reason;
     if (!key)
@@ -393,7 +408,7 @@ static void revoke_run(struct core_machine *m, struct core_command *x)
     core_answer(x, PROTO_OK);
 }
 
-const struct core_handler core_handle_key_revoke = {.may = own_key_may, .run = revoke_run};
+const struct core_handler core_handle_key_revoke = {.may = revoke_may, .run = revoke_run};
 
 static enum proto_code rotate_check(const struct proto_command *c)
 {

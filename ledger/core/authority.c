@@ -135,6 +135,8 @@ bool core_authority_may(const struct core_machine *m, const struct core_authorit
                         const struct proto_command *c)
 {
     const unsigned kind = c->head.kind;
+    if (kind == PROTO_CMD_key_revoke && who->role == PROTO_ROLE_key)
+        return m->group.level >= PROTO_LEVEL_SIGN_OUT; /* apikey.c: only a key that signs out */
     if (!proto_rights_send(who->rights, kind))
         return false;
     if (who->login)

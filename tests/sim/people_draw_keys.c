@@ -46,8 +46,27 @@ uint32_t people_key(struct people_dice *d, unsigned org)
     return found;
 }
 
+/* The sender is one of the org's secrets, mostly of a personal key that expires. */
+static void draw_sign_out(const struct draw *x)
+{
+    const bool any = rare(x, 3);
+    for (unsigned i = x->s->creds; i-- > 0;) {
+        const struct shadow_cred *cred = &x->s->cred[i];
+        const struct shadow_key *k = &x->s->org[cred->org].key[cred->key];
+        if (cred->org == x->org && (any || (k->user && k->expires_us)) && !rare(x, 3)) {
+            x->c->head.cred = secret_of(secret_number(&cred->hash));
+            x->c->body.key_revoke.key = rare(x, 8) ? cred->key : 0;
+            return;
+        }
+    }
+}
+
 void draw_key_revoke(const struct draw *x)
 {
+    if (rare(x, 4)) {
+        draw_sign_out(x);
+        return;
+    }
     draw_send_by(x, RANKS(2, 3));
     x->c->body.key_revoke.key = people_key(x->d, x->org);
 }

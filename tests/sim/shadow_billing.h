@@ -149,6 +149,7 @@ struct shadow_heads {
     X(member_warned)                                                                               \
     X(member_told_of_refusal)                                                                      \
     X(maker_told)                                                                                  \
+    X(signed_out)                                                                                  \
     X(run_ended)                                                                                   \
     X(scim_ends_duplicate)                                                                         \
     X(scim_frees_address)                                                                          \

@@ -187,6 +187,10 @@ static void key_change(struct shadow *s, unsigned org, const struct shadow_sende
     struct shadow_org *o = &s->org[org];
     bool rotate = c->head.kind == PROTO_CMD_key_rotate;
     uint32_t n = rotate ? c->body.key_rotate.key : c->body.key_revoke.key;
+    if (by->key) {
+        n = by->key->key;
+        shadow_seen.signed_out++;
+    }
     if (n == 0 || n > o->keys) {
         shadow_code(r, PROTO_KEY_UNKNOWN);
     } else if (o->key[n].revoked) {

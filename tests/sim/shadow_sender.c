@@ -199,6 +199,8 @@ static bool may_send(const struct shadow *s, const struct shadow_sender *by,
         return (by->service_rights & PROTO_SERVICE_BILLING) != 0;
     if (kind >= PROTO_CMD_batch_take && kind <= PROTO_CMD_batch_store)
         return (by->service_rights & PROTO_SERVICE_BATCHES) != 0;
+    if (kind == PROTO_CMD_key_revoke && by->key)
+        return shadow_level(s) >= 17;
     if (is_only_for_keys(kind) && by->key)
         return true;
     if (by->role == PROTO_ROLE_service)

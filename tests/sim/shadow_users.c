@@ -144,6 +144,15 @@ static bool is_own_key(const struct shadow_org *o, uint32_t user, const struct p
     return key == 0 || key > o->keys || o->key[key].user == user;
 }
 
+static unsigned may_sign_out(const struct shadow_org *o, const struct shadow_cred *cred,
+                             uint32_t named)
+{
+    const struct shadow_key *k = &o->key[cred->key];
+    if (named || cred->child || cred->stale || !k->user || !k->expires_us)
+        return PROTO_FORBIDDEN;
+    return k->revoked ? PROTO_KEY_REVOKED : PROTO_OK;
+}
+
 unsigned shadow_people_may(const struct shadow *s, unsigned org, const struct shadow_sender *by,
                            const struct proto_command *c)
 {
@@ -152,6 +161,8 @@ unsigned shadow_people_may(const struct shadow *s, unsigned org, const struct sh
     case PROTO_CMD_key_create:
     case PROTO_CMD_key_revoke:
     case PROTO_CMD_key_rotate:
+        if (by->key)
+            return may_sign_out(o, by->key, c->body.key_revoke.key);
         return by->role != PROTO_ROLE_member || is_own_key(o, by->user, c) ? PROTO_OK
                                                                            : PROTO_FORBIDDEN;
     case PROTO_CMD_invite_make:
