@@ -67,6 +67,16 @@ test('F88_the_shipped_haproxy_configuration', { skip: skipWithoutHaproxy }, asyn
         assert.doesNotMatch(haproxy.program.lines.join('\n'), /secret/);
     });
 
+    await t.test('a sign-in goes to an edge with [people], and to any edge while none is known', async () => {
+        const edgeOf = async (path) => text((await once(get(haproxy.url + path, { agent: haproxy.agent() }), 'response'))[0]);
+        assert.ok(ADDRESSES.includes(await edgeOf('/oauth/token')));
+        haproxy.people.add(ADDRESSES[0]);
+        await haproxy.program.waitLine(/sign_in\/edge\d.* is UP/);
+        for (const path of ['/.well-known/oauth-authorization-server', '/oauth/token', '/holdfast.sh']) {
+            assert.deepEqual(new Set(await times(8, () => edgeOf(path))), haproxy.people);
+        }
+    });
+
     await t.test('a busy key spreads over all edges, and returns', async () => {
         answer = () => {};
         const arrived = (count) => until(`${count} calls`, () => got.length === count);

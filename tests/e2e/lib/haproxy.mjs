@@ -40,12 +40,17 @@ function answerTo(query, addresses) {
 export class Haproxy {
     /** The addresses of edges.example.com. */
     dns = new Set();
+    /** The addresses of people.example.com. */
+    people = new Set();
 
     /** @param {{ca: string, port: number}} edges the CA of their certificates, and their port */
     static async start(t, edges) {
         const haproxy = new Haproxy(), names = createSocket('udp4');
         t.after(() => haproxy.program?.kill());
-        names.on('message', (query, from) => names.send(answerTo(query, [...haproxy.dns]), from.port, from.address));
+        names.on('message', (query, from) => {
+            const addresses = query.includes('people') ? haproxy.people : haproxy.dns;
+            names.send(answerTo(query, [...addresses]), from.port, from.address);
+        });
         await once(names.bind(0, '127.0.0.1'), 'listening');
         t.after(() => names.close());
 
