@@ -21,6 +21,7 @@
 #include "edge/exchange/exchange.h"
 #include "edge/litellm/litellm.h"
 #include "edge/mirror/spelling.h"
+#include "edge/people/oauth.h"
 #include "edge/people/people.h"
 #include "edge/people/sso.h"
 #include "edge/providers/routes.h"
@@ -145,7 +146,7 @@ void edge_worker_offer(struct edge_worker *w, struct edge_view *view)
 static void on_head(void *context, struct http_request *req)
 {
     struct edge_worker *w = context;
-    if (batch_desk_admit(&w->desk, req))
+    if (batch_desk_admit(&w->desk, req) || oauth_admit(&w->ctx, req))
         return;
     if (!w->config->litellm_routes || !litellm_admit(&w->litellm, req))
         edge_paths_admit(&w->ctx, req);
@@ -155,7 +156,7 @@ static void on_request(void *context, struct http_request *req)
 {
     struct edge_worker *w = context;
     take_offer(w);
-    if (batch_desk_serve(&w->desk, req))
+    if (batch_desk_serve(&w->desk, req) || oauth_serve(&w->ctx, req))
         return;
     if (!w->config->litellm_routes || !litellm_serve(&w->litellm, req))
         edge_paths_serve(&w->ctx, req);

@@ -18,7 +18,7 @@ static void begin_attempt(struct admin_call *c)
         {"/admin/v1/sign-in/password", "password"}, {"/admin/v1/sign-in/link", "link"},
         {"/admin/v1/sign-up/", "sign_up"},          {"/admin/v1/sso/", "sso"},
         {"/admin/v1/invite/show", "invitation"},    {"/admin/v1/invite/accept", "invitation"},
-        {"/admin/v1/session/start", "token"}};
+        {"/admin/v1/session/start", "token"},       {"/admin/v1/terminal/confirm", "terminal"}};
     c->attempt.ip_n = (uint8_t)c->command.head.ip.n;
     memcpy(c->attempt.ip, c->ip, sizeof c->attempt.ip);
     for (size_t i = 0; i < sizeof ways / sizeof *ways; i++)

@@ -116,6 +116,7 @@ static void answer_error(struct edge_exchange *x, struct head *h)
     const struct edge_error *e = &x->error;
     if (!proto_uuid_none(&id))
         proto_uuid_print(&id, request_id);
+    edge_key_advise(x->ctx->config, x->request.http, &x->error);
     add(h, "content-type", "application/json");
     add(h, x->request.call.dialect->request_id, request_id);
     add(h, "x-should-retry", forbids_retry(x) ? "false" : edge_error_should_retry(e));

@@ -3,6 +3,7 @@
 
 #include "edge/exchange/context.h"
 #include "edge/exchange/generation.h"
+#include "edge/people/grant_confirm.h"
 #include "edge/people/link.h"
 #include "edge/people/password.h"
 #include "edge/people/sign_up.h"
@@ -33,6 +34,8 @@ const struct admin_route people_routes[] = {
     {"/admin/v1/account/password", "POST", people_password_set},
     {"/admin/v1/sso/start", "POST", sso_start},
     {"/admin/v1/sso/finish", "POST", sso_finish},
+    {"/admin/v1/terminal/show", "POST", grant_show},
+    {"/admin/v1/terminal/confirm", "POST", grant_confirm},
     {0},
 };
 
@@ -45,6 +48,7 @@ static int open_people(void *own, struct edge_service *s)
     p->secrets = s->port->config->courier.secrets;
     people_prover_init(&p->prover, s->loop);
     people_throttle_init(&p->failures, PEOPLE_FAILURES_MAX);
+    people_throttle_init(&p->wrong_codes, GRANT_WRONG_CODES_MAX);
     people_links_init(p);
     return sso_open(p);
 }

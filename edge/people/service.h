@@ -25,6 +25,7 @@ struct people {
     struct edge_service *service;
     struct edge_generation *generation; /* This reference keeps port->reloaded alive. */
     struct sso *sso;
+    struct people_throttle wrong_codes; /* This belongs to grant_confirm.c. */
     /* The next two fields belong to password.c. */
     struct people_prover prover;
     struct people_throttle failures;

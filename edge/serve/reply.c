@@ -3,6 +3,7 @@
 
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/path.h"
+#include "edge/stage/stage.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 
@@ -38,17 +39,18 @@ void edge_reply_error(struct edge_context *ctx, struct http_request *req,
                       const struct edge_error *error, const char *allow)
 {
     char body[EDGE_ERROR_BODY], retry_after[16];
+    struct edge_error worded = *error;
+    edge_error_word_stop(&worded, edge_config_dashboard(ctx->config));
+    edge_key_advise(ctx->config, req, &worded);
     const struct http_header headers[] = {
         {"content-type", "application/json"},
         {"allow", allow},
-        {"x-should-retry", edge_error_should_retry(error)},
+        {"x-should-retry", edge_error_should_retry(&worded)},
         {"retry-after", error->retry_after_s > 0 ? retry_after : NULL},
         {"www-authenticate", error->status == 401 ? "Bearer" : NULL},
     };
     snprintf(retry_after, sizeof retry_after, "%u", error->retry_after_s);
     edge_metrics_answer(ctx->metrics, error->status, error->type, error->code);
-    struct edge_error worded = *error;
-    edge_error_word_stop(&worded, edge_config_dashboard(ctx->config));
     size_t n = edge_reply_dialect(req)->error(&worded, body, sizeof body);
     http_reply(req, error->status, headers, sizeof headers / sizeof *headers, body, n);
 }

@@ -118,3 +118,22 @@ void edge_key_tell_stop(const struct edge_config *config, struct http_request *r
 {
     http_request_note_field(req, config->fields.key_stops, proto_timestamp(stops_us).text);
 }
+
+void edge_key_advise(const struct edge_config *config, struct http_request *req,
+                     struct edge_error *error)
+{
+    if (error->status != 401 || !config->people.terminal_sign_in || error->code == NULL)
+        return;
+    const bool needs_new_key = strcmp(error->code, "invalid_api_key") == 0 ||
+                               strcmp(error->code, "key_expired") == 0 ||
+                               strcmp(error->code, "key_revoked") == 0;
+    struct edge_request r = {.config = config, .http = req};
+    struct edge_error ignored;
+    if (!needs_new_key || (edge_key_read(&r, &ignored) && r.is_child))
+        return;
+    error->no_retry = true;
+    edge_error_add(error,
+                   " To get a personal key, sign in with 'sh ~/holdfast.sh login'. That script is "
+                   "at %s/holdfast.sh",
+                   config->web.api_url);
+}

@@ -9,6 +9,7 @@
 #include "ledger/core/write_off.h"
 #include "proto/base/format.h"
 #include "proto/printed.h"
+#include "proto/sign_in_key.h"
 #include "proto/str.h"
 
 #include <sys/param.h>
@@ -197,7 +198,8 @@ static void add_key(struct scan *s, uint32_t number)
     if (key == NULL || key->revoked)
         return;
     const struct proto_str label = core_str(key->label, key->label_n);
-    if (!proto_str_starts_with(label, PROTO_RUN_LABEL))
+    if (!proto_str_starts_with(label, PROTO_RUN_LABEL) &&
+        !proto_is_sign_in_key(label, core_str(key->public, key->public_n)))
         add_ending(s, ATTENTION_key, number, label,
                    (struct proto_span){key->created_us, key->expires_us});
 }

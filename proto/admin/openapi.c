@@ -424,6 +424,10 @@ static const char frame[] =
     "'dry_run':{'type':'boolean'},"                                                                \
     "'version':{'type':'integer','description':'the change fails unless this version is active'}"
 
+#define ASKER TEXT("client") "," TEXT("device") "," TEXT("ip") "," SWITCH("same_ip")
+static const char terminal_grant[] =
+    OBJECT("'client','device','ip','same_ip','label','days'",
+           ASKER "," TEXT("label") "," COUNT("days") "," TEXT("replaces"));
 static const char price_changed[] =
     "{'type':'object','properties':{'version':{'type':'integer'},'to':{'type':'integer'},"
     " 'dry_run':{'type':'boolean'},'changed_models':{'type':'integer'},"
@@ -459,7 +463,7 @@ static const struct route routes[] = {
      OBJECT("'token'", TOKEN "," TEXT("name")), EMPTY, false},
     {"sign-in/methods", "Tells how people can sign in at this edge.", NULL,
      OBJECT("",
-            SWITCH("password") "," SWITCH("link") "," SWITCH("sign_up") "," SWITCH(
+            SWITCH("password") "," SWITCH("link") "," SWITCH("sign_up") "," SWITCH("terminal") "," SWITCH(
                 "mail_links_shown") ",'sso':{'type':'array','items':" OBJECT("",
                                                                              TEXT("name") "," TEXT(
                                                                                  "label")) "}"),
@@ -484,6 +488,12 @@ static const struct route routes[] = {
      OBJECT("'state'", TEXT("state") "," TEXT("code") "," TEXT("iss") "," TEXT("error") "," TEXT(
                            "error_description")),
      EMPTY, false},
+    {"terminal/show",
+     "Shows who asks for a key with the ticket in this link. It needs a member's session.",
+     OBJECT("'ticket'", TEXT("ticket")), terminal_grant, true},
+    {"terminal/confirm",
+     "Makes a personal key for the terminal that shows this code. Only the terminal gets the key.",
+     OBJECT("'ticket','code'", TEXT("ticket") "," TEXT("code")), terminal_grant, true},
     {"payment/offer", "Tells that this edge takes cards. Without Stripe the status is 404.", NULL,
      OBJECT("'test_mode'", SWITCH("test_mode")), true},
     {"payment/start",

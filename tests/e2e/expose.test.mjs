@@ -125,6 +125,10 @@ test('behind_nginx_under_a_path', { skip: skipWithoutNginx }, async (t) => {
     await serves(made.base_url);
     await growCopy('proxied');
 
+    const found = await (await fetch(`${made.api_url}/.well-known/oauth-authorization-server`)).json();
+    const grant = await (await fetch(found.device_authorization_endpoint, { method: 'POST' })).json();
+    assert.deepEqual([found.issuer, grant.verification_uri.split('?')[0]], [made.api_url, `${url}/#/terminal`]);
+
     const { batches } = new Anthropic({ baseURL: made.api_url, apiKey: machine.key, maxRetries: 0 }).messages;
     const params = { model: 'claude-haiku-4-5', max_tokens: 5, messages: [{ role: 'user', content: 'Hello' }] };
     const { id } = await batches.create({ requests: [{ custom_id: 'a', params }] });

@@ -150,6 +150,7 @@ const RIGHTS = [
 
     // Signing in, and the own account
     [USERS, ['account_set', 'sessions', 'sessions_end']],
+    [[...OWNERS, ...ADMINS, 'member'], ['terminal/show', 'terminal/confirm']],
     [USERS, ['member_leave'], FRESH],
     [USERS, ['password_set'], { ...FRESH, http: { namesNoOrg: true } }],
     [[...LINKS, ...TOKENS], ['session_start'], { http: { but: { UNAUTHENTICATED: CALLERS } } }],

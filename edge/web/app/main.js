@@ -11,6 +11,7 @@ import { proofPage } from './pages/proof.js';
 import { joinPage, signInPage } from './pages/sign-in.js';
 import { signUpPage } from './pages/sign-up.js';
 import { ssoPage } from './pages/sso.js';
+import { terminalPage } from './pages/terminal.js';
 import { forgetTrial } from './pages/try.js';
 import { aRole, canOf, rightsOf } from './rights.js';
 import { route } from './route.js';
@@ -25,7 +26,8 @@ import { setZone } from './zone.js';
 
 const REFRESH_MS = 1500;
 // These need no session, and are drawn once. Each gets the rest of the address.
-const ENTRANCES = new Map([['join', joinPage], ['invite', invitePage], ['sign-up', signUpPage], ['sso', ssoPage], ['proof', proofPage]]);
+const ENTRANCES = new Map([['join', joinPage], ['invite', invitePage], ['sign-up', signUpPage], ['sso', ssoPage], ['proof', proofPage],
+    ['terminal', terminalPage]]);
 const ORGS = { title: 'Organisations', render: orgsPage };
 const UNKNOWN = { title: 'Not found', render: () => heading('No such page', 'Choose one from the menu.') };
 const FORBIDDEN = { title: 'Not allowed', render: () => heading('Not for your role', 'An owner or an admin can give you another role.') };

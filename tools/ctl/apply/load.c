@@ -8,6 +8,7 @@
 #include "tools/ctl/apply/apply.h"
 
 #include "proto/admin/nouns.h"
+#include "proto/sign_in_key.h"
 
 #define TRIAL_KEY_MAX_US (INT64_C(65) * 60 * 1000000) /* This allows for clocks that differ. */
 
@@ -38,6 +39,12 @@ static bool is_run_key(yyjson_mut_val *row)
            tree_matches(label, PROTO_RUN_LABEL "+([0-9a-f])");
 }
 
+static bool is_sign_in_key(yyjson_mut_val *row)
+{
+    return proto_is_sign_in_key(proto_str_of(org_text(row, "label")),
+                                proto_str_of(org_text(row, "public")));
+}
+
 /* Returns why a key or member is left out, or NULL if it is not. */
 static const char *absence_of(enum org_kind kind, yyjson_mut_val *row)
 {
@@ -45,7 +52,7 @@ static const char *absence_of(enum org_kind kind, yyjson_mut_val *row)
         return "is not a member any more";
     if (kind == ORG_KEY && admin_is_true(row, "revoked"))
         return "is revoked";
-    if (kind == ORG_KEY && (is_run_key(row) || is_trial_key(row)))
+    if (kind == ORG_KEY && (is_run_key(row) || is_trial_key(row) || is_sign_in_key(row)))
         return "is temporary";
     return NULL;
 }
