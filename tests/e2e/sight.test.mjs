@@ -183,7 +183,7 @@ async function* askAdminApi(cred) {
 
 async function* askLitellm(cred) {
     for (const [, path, method] of LITELLM) {
-        for (const asked of [{}, ...['key', 'user_id', 'team_id', 'end_user_id'].map((field) => ({ [field]: eve.name }))]) {
+        for (const asked of [{}, { key: eve.secret }, ...['user_id', 'team_id', 'end_user_id'].map((field) => ({ [field]: eve.name }))]) {
             const request = method === 'GET' ? { method, path: `${path}?${new URLSearchParams(asked)}` } : { method, path, body: asked };
             yield [path, asked, (await sendRoute(cluster.made.web, cred, request, { cookie: `holdfast=${cred}` })).text];
         }
