@@ -140,7 +140,10 @@ extern const struct admin_field statement_all_fields[]; /* These are the fields 
 /* Appends the row of a titled amount to `rows`, unless that is NULL. Returns the row. */
 yyjson_mut_val *statement_item(const struct admin_document *d, yyjson_mut_val *rows,
                                const char *title, int64_t amount);
-/* Lays out such rows under a heading. `total` is a last row, or NULL. */
+/* Appends a row to this part of a statement's CSV. */
+void statement_add_row(const struct admin_document *d, yyjson_mut_val *table, const char *part,
+                       yyjson_mut_val *row);
+/* Lays out rows of titled amounts under a heading. `total` is a last row, or NULL. */
 void statement_lay_out_items(struct paper *p, const char *heading, yyjson_mut_val *rows,
                              yyjson_mut_val *total);
 #define STATEMENT_NOT_OVER "The month is not over. These are its figures so far."
@@ -164,6 +167,8 @@ unsigned statement_totals_next(struct admin_document *d);
 void statement_totals_take(struct admin_document *d, const struct proto_usage_row *row);
 /* Returns whether people see the totals in place of the balance. */
 bool statement_totals_replace_balance(const struct admin_document *d);
+/* Appends the totals, if there are any, to the rows for CSV. */
+void statement_totals_add_to_table(const struct admin_document *d, yyjson_mut_val *table);
 /* `owed` is as for statement_lay_out_lines(). */
 void statement_totals_lay_out(const struct admin_document *d, struct paper *p, int64_t owed);
 

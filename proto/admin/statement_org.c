@@ -142,36 +142,33 @@ static yyjson_mut_val *usage_rows(const struct admin_document *d)
 
 /* ---- CSV ---- */
 
-static void add_to_table(const struct admin_document *d, yyjson_mut_val *table, const char *part,
-                         yyjson_mut_val *row)
-{
-    yyjson_mut_obj_add_str(d->doc, row, "month", admin_text_at(d->out, "/month"));
-    yyjson_mut_obj_add_str(d->doc, row, "part", part);
-    yyjson_mut_arr_append(table, row);
-}
-
 yyjson_mut_val *statement_org_table(const struct admin_document *d,
                                     const struct admin_field **columns)
 {
-    static const struct admin_field fields[] = {
-        {.name = "month", .kind = ADMIN_TEXT}, {.name = "part"},     {.name = "item"},
-        {.name = "team", .kind = ADMIN_TEXT},  STATEMENT_USE_IN_CSV, {0}};
+    static const struct admin_field fields[] = {{.name = "month", .kind = ADMIN_TEXT},
+                                                {.name = "part"},
+                                                {.name = "item", .kind = ADMIN_TEXT},
+                                                {.name = "team", .kind = ADMIN_TEXT},
+                                                STATEMENT_USE_IN_CSV,
+                                                {0}};
     const struct proto_month_row *m = month_of(d);
     yyjson_mut_val *table = yyjson_mut_arr(d->doc), *usage = usage_rows(d);
     if (m->booked) {
         for (const struct item *item = items; item < items + ITEMS; item++)
-            add_to_table(d, table, "balance",
-                         statement_item(d, NULL, item->name, item->sign * amount_of(m, item)));
-        add_to_table(d, table, "closing", statement_item(d, NULL, "closing_balance", m->closing));
-        add_to_table(d, table, "closing", statement_item(d, NULL, "drawn", m->drawn));
+            statement_add_row(d, table, "balance",
+                              statement_item(d, NULL, item->name, item->sign * amount_of(m, item)));
+        statement_add_row(d, table, "closing",
+                          statement_item(d, NULL, "closing_balance", m->closing));
+        statement_add_row(d, table, "closing", statement_item(d, NULL, "drawn", m->drawn));
     }
     if (m->debt != 0)
-        add_to_table(d, table, "closing", statement_item(d, NULL, "debt", m->debt));
+        statement_add_row(d, table, "closing", statement_item(d, NULL, "debt", m->debt));
     for (yyjson_mut_val *row; (row = yyjson_mut_arr_remove_first(usage)) != NULL;) {
         if (admin_is_true(row, "rebate"))
             yyjson_mut_obj_add_str(d->doc, row, "item", "rebate");
-        add_to_table(d, table, "usage", row);
+        statement_add_row(d, table, "usage", row);
     }
+    statement_totals_add_to_table(d, table);
     *columns = fields;
     return table;
 }

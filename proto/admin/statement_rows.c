@@ -13,6 +13,14 @@ yyjson_mut_val *statement_item(const struct admin_document *d, yyjson_mut_val *r
     return row;
 }
 
+void statement_add_row(const struct admin_document *d, yyjson_mut_val *table, const char *part,
+                       yyjson_mut_val *row)
+{
+    yyjson_mut_obj_add_str(d->doc, row, "month", admin_text_at(d->out, "/month"));
+    yyjson_mut_obj_add_str(d->doc, row, "part", part);
+    yyjson_mut_arr_append(table, row);
+}
+
 void statement_lay_out_lines(const struct admin_document *d, struct paper *p,
                              const struct paper_column *columns, yyjson_mut_val *lines,
                              int64_t owed)

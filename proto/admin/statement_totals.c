@@ -11,11 +11,12 @@
 static const struct dimension {
     uint8_t by;
     const char *title, *if_empty;
+    const char *part; /* The name of its rows in CSV. */
 } dimensions[] = {
-    {PROTO_BY_team, "Team", "No team"},
-    {PROTO_BY_member, "Member", "Shared keys"},
-    {PROTO_BY_model, "Model", "Unknown"},
-    {PROTO_BY_provider, "Provider", "No provider"},
+    {PROTO_BY_team, "Team", "No team", "by_team"},
+    {PROTO_BY_member, "Member", "Shared keys", "by_member"},
+    {PROTO_BY_model, "Model", "Unknown", "by_model"},
+    {PROTO_BY_provider, "Provider", "No provider", "by_provider"},
 };
 enum { DIMENSIONS = sizeof dimensions / sizeof *dimensions };
 
@@ -80,6 +81,19 @@ void statement_totals_take(struct admin_document *d, const struct proto_usage_ro
         admin_put_text(d->doc, to, "name", admin_name_in_sum(row, by));
     yyjson_mut_obj_add_sint(d->doc, to, "calls", row->calls);
     admin_put_money(d->doc, to, "amount", row->spent);
+}
+
+/* The name is in `item`, so that a sum over the column `team` or `model` counts nothing twice. */
+void statement_totals_add_to_table(const struct admin_document *d, yyjson_mut_val *table)
+{
+    const struct statement *s = d->own;
+    for (const struct dimension *it = dimensions; it < dimensions + DIMENSIONS; it++) {
+        JSON_EACH (total, yyjson_mut_obj_get(s->totals, proto_dimension_name(it->by))) {
+            yyjson_mut_val *row = yyjson_mut_val_mut_copy(d->doc, total);
+            yyjson_mut_obj_rename_key(d->doc, row, "name", "item");
+            statement_add_row(d, table, it->part, row);
+        }
+    }
 }
 
 static bool has_a_name(yyjson_mut_val *rows)
