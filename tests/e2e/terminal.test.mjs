@@ -2,6 +2,7 @@
 // What holdfastctl shows on a pseudo-terminal of 80 columns, from the ledger and over --url.
 // The tests share the cluster, and run in order. HOLDFAST_SHOW=1 prints each screen.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import test, { after } from 'node:test';
 import { join, startWithPeople } from './lib/people.mjs';
 import { program, temporary } from './lib/place.mjs';
@@ -209,6 +210,29 @@ test('an_answer_that_ran_out_of_money_is_not_blamed_on_the_provider', async () =
     await post(cluster.edgeUrl(1), key, chat(MODEL, { max_tokens: undefined, metadata: { mock_tokens: '16000' } }));
     await until('the call to be listed', async () => (await beta.ctl('calls', '--failed', '--key', 'short')).calls.length === 1);
     assert.match(await screen('calls --failed --key short', beta.local), /402 .*\s+Holdfast cut the answer off when its money ran out$/m);
+});
+
+function importOf(...rows) {
+    const file = `${cluster.dir}/people.csv`;
+    writeFileSync(file, ['email,team', ...rows].join('\n'));
+    return `member import --file ${file}`;
+}
+
+test('what_is_shown_only_once_is_whole_at_any_width', async () => {
+    const link = /http\S+\/wb-hf-[\w-]{43}$/m;
+    for (const columns of [120, 20]) {
+        for (const [command, whole] of [
+            [`${importOf(`new${columns}@beta.example,`)} --send`, link],
+            ['member link --member ann@beta.example', link],
+            ['web', link],
+            ['key create', /sk-hf-\w{12}-[\w-]{43}$/m],
+            [`token create wide-${columns}`, /ad-hf-\w{12}-[\w-]{43}$/m],
+            [`channel put --kind webhook --to https://127.0.0.1:9/${columns}`, /whsec_\S{43}=$/m],
+        ]) {
+            assert.match((await onTerminal('holdfastctl', command.split(' '), { env: beta.local, columns })).shown, whole);
+        }
+    }
+    assert.match(await screen(`${importOf('last@beta.example,')} --send`, beta.local), /invited\n {4}http/);
 });
 
 test('before_setup_each_command_says_so', async (t) => {

@@ -13,6 +13,7 @@
 #include <utf8proc.h>
 
 enum { NON_JOINER = 0x200c, JOINER = 0x200d };
+enum { SECRET_MIN = 40 }; /* From its mark on, a secret is longer than this. Few names are. */
 
 static int window_width(void)
 {
@@ -146,10 +147,21 @@ const char *screen_skip(const char *text, int width)
     return text;
 }
 
+/* The marks are those of proto/key.h and of vault_secret(). */
+bool screen_has_secret(const char *text)
+{
+    static const char *const marks[] = {"-hf-", "whsec_"};
+    for (size_t i = 0; i < sizeof marks / sizeof *marks; i++)
+        for (const char *at = text; (at = strstr(at, marks[i])) != NULL; at++)
+            if (strcspn(at, " ") > SECRET_MIN)
+                return true;
+    return false;
+}
+
 const char *screen_shorten(const struct screen *s, const char *text, int width)
 {
     const int whole = paper_width(text);
-    if (whole <= width)
+    if (whole <= width || screen_has_secret(text))
         return text;
     const char *ellipsis = s->utf8 ? "…" : "...";
     const int room = width - paper_width(ellipsis);
@@ -181,7 +193,7 @@ static const char *first_word(const struct screen *s, const char *text, int room
 {
     const char *word = screen_format(s, "%.*s", (int)word_size(text), text);
     const char *end = screen_skip(word, room);
-    if (end == word || strpbrk(word, " /") != NULL || strstr(word, "-hf-") != NULL)
+    if (end == word || strpbrk(word, " /") != NULL || screen_has_secret(word))
         return word;
     return screen_format(s, "%.*s", (int)(end - word), word);
 }

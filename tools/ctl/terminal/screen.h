@@ -35,6 +35,9 @@ const char *screen_arrow(const struct screen *s, const char *from, const char *t
 const char *screen_escape(const struct screen *s, const char *text);
 /* Skips as much of the text as fits `width`. Combining marks stay with their letter. */
 const char *screen_skip(const char *text, int width);
+/* Returns whether the text has a key, a token, a signing secret or a one-time link. Those are shown
+ * only once, so they are never shortened, broken or left out, whichever field has them. */
+bool screen_has_secret(const char *text);
 /* Shortens an escaped text in the middle, because similar names often differ at their ends. */
 const char *screen_shorten(const struct screen *s, const char *text, int width);
 /* Prints `prefix` and the text, which it escapes and wraps. Further lines are indented like the

@@ -11,8 +11,8 @@ enum { GAP = 2, NAME_WIDTH_MIN = 12 };
 static const char sentences[] =
     "advice causes change checks detail error failure mail_failure note notice "
     "reason remark source text why";
-/* These sentences are clear without their column's title. */
-static const char untitled[] = "advice change detail notice remark text why";
+/* These texts are clear without their column's title. */
+static const char untitled[] = "advice change detail link notice remark text why";
 /* These switches get a column only if one row has them. */
 static const char rare_switches[] =
     "blocked deleted other paused removed retired revoked stopped stuck";
@@ -44,13 +44,15 @@ static struct screen with_own_memory(const struct screen *s)
 static void measure(struct table_column *c, const struct screen *s, yyjson_mut_val *row)
 {
     const enum value_kind kind = value_kind(row, c->field);
-    const int width = paper_width(screen_escape(s, value_cell(s, row, c->field)));
+    const char *text = screen_escape(s, value_cell(s, row, c->field));
+    const int width = paper_width(text);
     const bool is_number = kind == VALUE_NUMBER || kind == VALUE_MONEY;
     const bool zero_counts = !c->optional && !fields_have(rare_switches, c->field);
     if (width > c->widest)
         c->widest = width;
     c->has_value |= value_is_set(row, c->field) || (width > 0 && zero_counts);
     c->has_numbers |= is_number;
+    c->has_secrets |= screen_has_secret(text);
     c->has_times |= kind == VALUE_UTC_TIME || kind == VALUE_LOCAL_TIME;
     c->has_utc |= kind == VALUE_UTC_TIME;
 }
@@ -98,7 +100,7 @@ static void lay_out(struct table *t, int window)
         c->place = c->has_value || c == first ? TABLE_IN_ROW : TABLE_EMPTY;
     }
     for (struct table_column *c = last; c > first && total(t, present_width) > window; c--)
-        if (c->place == TABLE_IN_ROW && fields_have(sentences, c->field))
+        if (c->place == TABLE_IN_ROW && (c->has_secrets || fields_have(sentences, c->field)))
             c->place = TABLE_BELOW;
     for (struct table_column *c = last; c > first && total(t, present_width) > window; c--)
         if (c->place == TABLE_IN_ROW && c->optional)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Fits a table of JSON rows into the window. If the table is too wide, these steps are taken in order:
  *
- *   1. Columns of sentences move to a line below their row.
+ *   1. Columns of sentences or secrets move to a line below their row.
  *   2. Optional columns are left out, from the right.
  *   3. The longest names are shortened. Numbers, times and ids never are. Nor is the first column,
  *      which identifies the row: a cell that is too long for it gets a line of its own.
@@ -21,7 +21,7 @@ struct table_column {
     bool optional;
     /* What the measured rows have in this column. */
     int widest;
-    bool has_value, has_numbers, has_times, has_utc;
+    bool has_value, has_numbers, has_times, has_utc, has_secrets;
     /* The layout. */
     enum table_place place;
     int width;
