@@ -193,7 +193,7 @@ static bool check_team(struct admin_import *im)
     }
     const bool exact = hits[1] > 0;
     if (hits[exact] == 0)
-        return doubt_column(im, "team", "no such team: make it first, or leave the cell empty");
+        return doubt_column(im, "team", ADMIN_IMPORT_NO_TEAM);
     if (hits[exact] > 1)
         return judge(im, "refuse", "several teams have this name");
     set(im, "team", admin_text(yyjson_mut_arr_get_first(found[exact])));

@@ -8,6 +8,9 @@
 #include "proto/admin/document.h"
 #include "proto/admin/hold_end_all.h"
 #include "proto/admin/update.h"
+#include "proto/str.h"
+
+#include <stdio.h>
 
 /* ---- names ---- */
 
@@ -29,9 +32,22 @@ static bool compare_name(struct admin_task *t, const union admin_row *row)
     return true;
 }
 
+/* The subject * works for members and names, so people also try it for teams and keys. */
+static void explain_star(struct admin_task *t)
+{
+    const size_t n = strlen(t->why);
+    if (t->noun != NULL && t->reader.member != NULL && strcmp(t->reader.member, "subject") == 0 &&
+        proto_str_is(t->lookup.want, "*"))
+        (void)snprintf(t->why + n, sizeof t->why - n,
+                       ". * is not for %ss: each %s needs its own %s", t->lookup.what,
+                       t->lookup.what, t->noun->name);
+}
+
 static void end_lookup(struct admin_task *t)
 {
     t->error = admin_lookup_end(&t->lookup, t->why);
+    if (t->error && t->lookup.hits == 0)
+        explain_star(t);
     if (t->error)
         t->status = t->lookup.hits > 0 ? 409 : 404;
     else if (t->lookup.kind == ADMIN_UUID)

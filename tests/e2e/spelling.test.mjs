@@ -134,7 +134,7 @@ test('a_name_that_is_taken_gets_a_notice_and_on_a_terminal_a_question', async ()
     for (const route of org.routes) {
         const before = await teams();
         const refused = org.terminal('n\n', 'team', 'create', '--name', 'research', ...route);
-        assert.match(refused.stdout, /Another team is called 'research'/);
+        assert.match(refused.stdout, /Another team is called 'research'\. It is #1\./);
         assert.deepEqual([refused.status, await teams()], [1, before]);
         assert.deepEqual([org.terminal('y\n', 'team', 'create', '--name', 'research', ...route).status, await teams()], [0, before + 1]);
         assert.match(org.text('team', 'create', '--name', 'research ', ...route).stdout, new RegExp(`${before + 2} teams have this name`));

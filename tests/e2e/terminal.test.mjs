@@ -235,6 +235,23 @@ test('what_is_shown_only_once_is_whole_at_any_width', async () => {
     assert.match(await screen(`${importOf('last@beta.example,')} --send`, beta.local), /invited\n {4}http/);
 });
 
+test('an_import_names_each_missing_team_once', async () => {
+    const words = importOf('a@beta.example,sales', 'b@beta.example,legal', 'c@beta.example,sales', 'd@beta.example,research', 'e,').split(' ');
+    for (const env of [beta.local, beta.remote]) {
+        const { shown, status } = await onTerminal('holdfastctl', words, { env });
+        assert.match(shown, /^! These teams do not exist.*: sales, legal\.[^]*1 to invite, 0 skipped, 4 refused/m);
+        assert.deepEqual([shown.match(/^\d+/gm), status], [['5', '6'], 1]);
+    }
+    const { stdout } = await run(program('holdfastctl'), words, { env: beta.local, check: false });
+    assert.equal(stdout.match(/no such team/g).length, 3);
+});
+
+test('the_subject_star_is_explained_for_teams', async () => {
+    const refusal = async (subject) => (await beta.tryCtl('budget', 'put', '--scope', 'team', '--subject', subject, '--limit', '1')).stderr;
+    assert.match(await refusal('*'), /no such team.*each team needs its own budget/);
+    assert.match(await refusal('sales'), /no such team \('team list' shows all\)$/m);
+});
+
 test('before_setup_each_command_says_so', async (t) => {
     const cwd = temporary(t);
     const env = { HOLDFAST_CTL_CONF: 'ctl.conf', HOLDFAST_SESSION_FILE: `${cwd}/session`, HOLDFAST_API_KEY: '', HOLDFAST_URL: '' };

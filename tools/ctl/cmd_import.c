@@ -4,6 +4,9 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/admin/import.h"
+#include "proto/str.h"
+#include "tools/ctl/terminal/answer.h"
+#include "tools/ctl/terminal/screen.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -81,6 +84,35 @@ static void tell_people(struct ctl *c, bool sent)
                  "mend the refused rows and send the file again: nobody gets two mails");
 }
 
+/* Replaces the rows whose team does not exist by one warning that names those teams. */
+static void fold_missing_teams(struct ctl *c)
+{
+    const struct screen s = screen_open(c->doc);
+    yyjson_mut_val *rows = yyjson_mut_obj_remove_key(c->out, "rows");
+    yyjson_mut_val *others = yyjson_mut_arr(c->doc), *named = yyjson_mut_obj(c->doc);
+    const char *teams = "";
+    for (yyjson_mut_val *row; (row = yyjson_mut_arr_remove_first(rows)) != NULL;) {
+        const char *team = admin_text_of(row, "team").p;
+        if (!proto_str_starts_with(admin_text_of(row, "why"), ADMIN_IMPORT_NO_TEAM)) {
+            yyjson_mut_arr_append(others, row);
+        } else if (!admin_is_true(named, team)) {
+            yyjson_mut_obj_add_true(c->doc, named, team);
+            teams = screen_join(&s, teams, ", ", screen_escape(&s, team));
+        }
+    }
+    if (yyjson_mut_arr_size(others) > 0)
+        admin_put(c->doc, c->out, "rows", others);
+    if (teams[0] == '\0')
+        return;
+    const char *warning =
+        screen_format(&s,
+                      "These teams do not exist, so their rows are refused: %s. "
+                      "Make each with 'holdfastctl team create NAME', or give --team-column none.",
+                      teams);
+    const char *notice = screen_join(&s, warning, "\n", admin_text_of(c->out, "notice").p);
+    admin_put_text(c->doc, c->out, "notice", proto_str_of(notice));
+}
+
 static int import(void *ctx, const struct args *a)
 {
     static const char *const choices[ADMIN_SHEET_COLUMNS][2] = {{"email-column", "email_column"},
@@ -105,6 +137,8 @@ static int import(void *ctx, const struct args *a)
         return rv;
     if (!c->json)
         tell_people(c, args_given(a, "send"));
+    if (terminal_is_used(c))
+        fold_missing_teams(c);
     return count(c, "refuse") > 0 ? CTL_REFUSED : CTL_OK;
 }
 

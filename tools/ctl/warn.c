@@ -76,10 +76,12 @@ int ctl_ask_if_name_is_taken(struct ctl *c, const struct proto_command *command)
             continue;
         if (!yyjson_mut_obj_get(c->request, lookup.what))
             (void)fprintf(stderr, "To use the existing %s instead, give --update.\n", lookup.what);
-        (void)fprintf(stderr,
-                      "Another %s is called '%.*s'.\n"
-                      "Commands will need the %s to tell them apart. Go on? [y/N] ",
-                      lookup.what, (int)name.n, name.p, kind == ADMIN_UUID ? "UUID" : "number");
+        (void)fprintf(stderr, "Another %s is called '%.*s'.", lookup.what, (int)name.n, name.p);
+        if (kind != ADMIN_UUID)
+            (void)fprintf(stderr, " It is #%u.",
+                          (unsigned)yyjson_mut_get_uint(yyjson_mut_obj_get(row, lookup.what)));
+        (void)fprintf(stderr, "\nCommands will need the %s to tell them apart. Go on? [y/N] ",
+                      kind == ADMIN_UUID ? "UUID" : "number");
         return says_yes() ? CTL_OK : ctl_fail(c, CTL_REFUSED, "cancelled", "nothing was changed");
     }
     return CTL_OK;
