@@ -6,6 +6,7 @@ import test, { after } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { PRICE, metricsOf, startScripted } from './lib/scripted.mjs';
 import { Tenant, nanos } from './lib/tenant.mjs';
+import { screenOf } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 
 const provider = {}; // Each test sets `count` and `generate`.
@@ -133,6 +134,7 @@ test('F84_the_hold_for_a_count_is_listed_with_its_reason', async () => {
     const row = await until('the release to be listed', async () => (await org.ctl('calls', '--event', 'released')).calls[0]);
     assert.equal(row.reason, 'count_input');
     assert.match((await org.ctl('calls', '--call', row.hold)).calls[0].why, /count the input/);
+    assert.match(await screenOf(org, 'calls'), /:\d\d +- .*\s+only counted the input/);
 });
 
 test('F84_a_first_piece_shrinks_to_the_money_but_not_below_four_seconds_of_output', async () => {

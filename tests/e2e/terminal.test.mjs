@@ -252,6 +252,13 @@ test('the_subject_star_is_explained_for_teams', async () => {
     assert.match(await refusal('sales'), /no such team \('team list' shows all\)$/m);
 });
 
+test('the_spend_of_members_and_keys_says_that_it_covers_all_time', async () => {
+    for (const command of ['member list', 'key list']) {
+        assert.match(await screen(command), / SPENT EVER\b[^]*ann@acme.example .* \$0\.0+[1-9]/);
+        assert.doesNotMatch(await piped(command), /EVER/);
+    }
+});
+
 test('before_setup_each_command_says_so', async (t) => {
     const cwd = temporary(t);
     const env = { HOLDFAST_CTL_CONF: 'ctl.conf', HOLDFAST_SESSION_FILE: `${cwd}/session`, HOLDFAST_API_KEY: '', HOLDFAST_URL: '' };

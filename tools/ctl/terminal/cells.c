@@ -2,6 +2,7 @@
 #include "tools/ctl/terminal/cells.h"
 
 #include "proto/base/check.h"
+#include "proto/release_reason.h"
 #include "proto/str.h"
 
 #include <stdlib.h>
@@ -209,7 +210,12 @@ void cells_of_call(const struct screen *s, yyjson_mut_val *row)
         remark_on(s, row, "", "event");
     if (yyjson_mut_get_uint(yyjson_mut_obj_get(row, "refused")) > 1)
         remark(s, row, screen_format(s, "%s calls", value_text(s, row, "refused")));
-    remark_on(s, row, "", "reason");
+    if (!value_is_set(row, "status"))
+        put(s, row, "status", "");
+    if (is(row, "reason", PROTO_RELEASE_COUNT_NAME))
+        remark(s, row, "only counted the input; the call has its own row");
+    else
+        remark_on(s, row, "", "reason");
     remark_on(s, row, "written off:", "written_off");
     if (value_is_set(refusal, "budget"))
         remark(s, row, screen_format(s, "budget %s", first_of(s, refusal, "label budget")));

@@ -29,10 +29,12 @@ static const struct view {
     {"invites", NULL, "id=invite email role state mail",
      "expires team=team_name invited_by mail_failure", NULL},
     {"items", NULL, "id=item to state attempts next_attempt", "alert owner why", NULL},
-    {"keys", "public", "id=key name=label public owner spent state", "env models", cells_of_key},
+    {"keys", "public", "id=key name=label public owner spent_ever=spent state", "env models",
+     cells_of_key},
     {"limits", NULL, "for rpm tpm parallel", "calls tokens running strict skip_cache_reads",
      cells_of_limit},
-    {"members", "member", "id=member email role team=team_name spent blocked removed keys_stopped",
+    {"members", "member",
+     "id=member email role team=team_name spent_ever=spent blocked removed keys_stopped",
      "keys name signed_in sso scim models", NULL},
     {"nodes", NULL, "id address role state lag build",
      "drift usage_gaps usage_lag clock_offset_ms term applied_index note why", NULL},
@@ -111,8 +113,11 @@ static void add_columns(struct table *t, const struct screen *s, yyjson_mut_val 
         struct proto_str field = proto_str_of(column);
         const char *title = admin_copy(s->doc, proto_str_take(&field, '=')).p;
         if (field.n > 0) {
+            const char *nanos = screen_format(s, "%s_nanos", field.p);
+            const char *title_nanos = screen_format(s, "%s_nanos", title);
             JSON_EACH (row, rows) {
                 yyjson_mut_obj_remove_key(row, title);
+                yyjson_mut_obj_rename_key(s->doc, row, nanos, title_nanos);
                 yyjson_mut_obj_rename_key(s->doc, row, field.p, title);
             }
         }
