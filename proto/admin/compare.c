@@ -8,6 +8,7 @@
 #include "proto/admin/nouns.h"
 #include "proto/base/clock.h"
 #include "proto/period.h"
+#include "proto/vault.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -90,6 +91,23 @@ static bool choose_periods(struct admin_document *d, struct comparison *c)
 
 /* ---- rows ---- */
 
+/* Many people call their key "laptop". */
+static const char *name_of(const struct admin_document *d, const struct proto_usage_row *row,
+                           unsigned dimension)
+{
+    char owner[VAULT_TEXT_MAX + 1], text[PROTO_NAME_MAX + sizeof owner + sizeof " ()"];
+    const struct vault *vault = d->task->reader.vault;
+    const char *name = admin_copy(d->doc, admin_name_in_sum(row, dimension)).p;
+    if (dimension != PROTO_BY_key || !admin_is_true(d->request, "with_member") || vault == NULL ||
+        !vault_open(vault, row->address, owner))
+        return name;
+    if (name[0] == '\0')
+        (void)snprintf(text, sizeof text, "#%u (%s)", (unsigned)row->key, owner);
+    else
+        (void)snprintf(text, sizeof text, "%s (%s)", name, owner);
+    return admin_copy(d->doc, proto_str_of(text)).p;
+}
+
 static void take_row(struct admin_document *d, const union admin_row *any)
 {
     struct comparison *c = d->own;
@@ -101,7 +119,7 @@ static void take_row(struct admin_document *d, const union admin_row *any)
     }
     const unsigned dimension = dimension_of(d, round);
     struct change change = {.number = dimension == PROTO_BY_key ? row->key : row->team,
-                            .name = admin_copy(d->doc, admin_name_in_sum(row, dimension)).p};
+                            .name = name_of(d, row, dimension)};
     change.spent[period] = row->spent;
     change.calls[period] = row->calls;
     if (base_buf_add(&d->list, &change, sizeof change) != 0)

@@ -72,6 +72,8 @@ static const struct admin_field compare_fields[] = {
     ASK("top", top, NUMBER, "so many largest changes, and as many more that are new or gone",
         .min = 1, .max = 10000, .preset = "5"),
     FILTERS,
+    ADMIN_ASIDE("with_member", FLAG,
+                "add its owner to the name of a personal key, as a terminal does"),
     ADMIN_SMALL_AMOUNTS,
     {0}};
 

@@ -259,6 +259,25 @@ test('the_spend_of_members_and_keys_says_that_it_covers_all_time', async () => {
     }
 });
 
+test('a_comparison_names_the_owners_of_keys', async () => {
+    for (const env of [acme.local, acme.remote]) {
+        const shown = await screen('usage compare --by key', env);
+        assert.match(shown, /^laptop \(ann@acme.example\)/m);
+        assert.match(shown, /^laptop {2}/m);
+    }
+    assert.doesNotMatch(await piped('usage compare'), /ann@/);
+});
+
+test('the_same_day_twice_means_that_day_only_on_a_terminal', async () => {
+    const [yesterday, today, tomorrow] = [-1, 0, 1].map((days) => new Date(Date.now() + days * 864e5).toISOString().slice(0, 10));
+    for (const [day, meant] of [[today, `${today} --until ${tomorrow}`], ['yesterday', `${yesterday} --until ${today}`], ['today', today]]) {
+        assert.equal(await screen(`usage --since ${day} --until ${day}`, acme.remote), await screen(`usage --since ${meant}`));
+    }
+    const { json, stderr } = await acme.tryCtl('usage', '--since', today, '--until', today);
+    assert.equal(json.usage[0].calls, 0);
+    assert.match(stderr, /the period is empty/);
+});
+
 test('before_setup_each_command_says_so', async (t) => {
     const cwd = temporary(t);
     const env = { HOLDFAST_CTL_CONF: 'ctl.conf', HOLDFAST_SESSION_FILE: `${cwd}/session`, HOLDFAST_API_KEY: '', HOLDFAST_URL: '' };

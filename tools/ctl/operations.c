@@ -7,7 +7,9 @@
 #include "proto/admin/hold_end_all.h"
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
+#include "proto/str.h"
 #include "proto/vault.h"
+#include "proto/window.h"
 #include "tools/ctl/delivery.h"
 #include "tools/ctl/lost_machine.h"
 #include "tools/ctl/terminal/answer.h"
@@ -204,6 +206,30 @@ static int read_follow_calls(struct ctl *c, const struct args *a)
     return CTL_OK;
 }
 
+/* A person who gives the same day twice means that day. A script that reads from its last run up to
+ * today must still get nothing, or it would count that day twice. */
+static void read_single_day(struct ctl *c)
+{
+    const struct proto_str day = admin_text_of(c->request, "since");
+    int64_t start_us = 0;
+    const bool is_date = day.n == strlen("2026-12-31") && args_date_parse(day.p, &start_us);
+    if (!proto_str_eq(day, admin_text_of(c->request, "until")) ||
+        !(is_date || fields_have("today yesterday", day.p)))
+        return;
+    if (!terminal_is_used(c) || (c->format && c->format != ADMIN_PLAIN)) {
+        (void)fputs("holdfastctl: warning: the period is empty, because it ends before the day of "
+                    "--until. For one day, give the next day as --until\n",
+                    stderr);
+        return;
+    }
+    yyjson_mut_obj_remove_key(c->request, "until");
+    if (is_date)
+        admin_put_time(c->doc, c->request, "until",
+                       proto_window_utc(PROTO_WINDOW_daily, 1, start_us).end_us);
+    else if (proto_str_is(day, "yesterday"))
+        out_text(c, c->request, "until", "today");
+}
+
 static int read_page(struct ctl *c, uint64_t after, yyjson_mut_val **page, void *ctx)
 {
     const struct admin_task *list = ctx;
@@ -288,11 +314,21 @@ static int run_here(struct ctl *c, const struct verb *verb, struct proto_command
     return t.field ? refuse_field(c, t.field, t.why) : rv;
 }
 
+/* A terminal turns on those of these switches that a document has. */
+static const char *const for_terminal[] = {"small_amounts", "totals", "with_member", NULL};
+
+static void ask_for_terminal(struct ctl *c, const struct admin_operation *op)
+{
+    for (const struct admin_field *f = op->fields; f->name != NULL; f++)
+        for (const char *const *name = for_terminal; *name != NULL; name++)
+            if (strcmp(f->name, *name) == 0)
+                admin_put(c->doc, c->request, *name, yyjson_mut_true(c->doc));
+}
+
 /* An older edge refuses the parameters for a terminal, so it is asked again without them. */
 static int fetch_document(struct ctl *c, const char *path, const struct admin_operation *op,
                           const struct proto_query *q)
 {
-    static const char *const for_terminal[] = {"small_amounts", "totals", NULL};
     const int rv = ctl_remote(c, c->args, path, op, yyjson_mut_val_mut_copy(c->doc, c->request), q);
     for (const char *const *name = for_terminal; rv != CTL_OK && *name != NULL; name++) {
         if (strstr(c->error, *name) != NULL && yyjson_mut_obj_remove_key(c->request, *name)) {
@@ -362,11 +398,10 @@ static int run(void *ctx, const struct args *a)
         rv = ctl_ask_if_name_is_taken(c, &command);
     if (rv != CTL_OK)
         return rv;
-    if (op->author && c->format == ADMIN_PLAIN && terminal_is_used(c)) {
-        admin_put(c->doc, c->request, "small_amounts", yyjson_mut_true(c->doc));
-        if (op->query == PROTO_QUERY_month && op->verb == NULL)
-            admin_put(c->doc, c->request, "totals", yyjson_mut_true(c->doc));
-    }
+    if (proto_query_about_usage(op->query))
+        read_single_day(c);
+    if (op->author && c->format == ADMIN_PLAIN && terminal_is_used(c))
+        ask_for_terminal(c, op);
     const uint64_t mark = ctl_delivery_mark(c, &command.head);
     const struct proto_uuid org = command.head.org;
     yyjson_mut_val *before = terminal_is_used(c) ? change_read(c, &org) : NULL;
