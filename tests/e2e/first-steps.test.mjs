@@ -41,6 +41,7 @@ async function setUpAndRun(t, flags) {
 test('F67_setup_run_prints_the_welcome_before_the_log', async (t) => {
     const [welcome, log] = (await setUpAndRun(t, FREE_PORTS.join(' '))).split('Holdfast runs until');
     assert.doesNotMatch(welcome, /"level"|^ready /m);
+    assert.match(welcome, /Claude Code works with providers other than Anthropic/);
     assert.match(log, /^ready node=/m);
     assert.ok(existsSync(/asks for the edit token:\s+cat (\S+)/.exec(welcome)[1]));
     assert.doesNotMatch(welcome, RESELLING);
@@ -89,9 +90,11 @@ test('F67_the_table_of_replay_has_the_spend', async () => {
     const cost = (await first.call()).headers.get('x-holdfast-request-cost');
     await first.started.at(-1).end(); // The node writes a checkpoint when it stops.
     const { shown } = await onTerminal([program('holdfast-replay'), '--data', first.file('data/node')]);
+    const spend = await onTerminal([program('holdfast-replay'), '--data', first.file('data/node'), '--spend']);
     await first.run();
     assert.match(shown, new RegExp(`name +spend +sum +balance +drift +status\nmain +${cost} +0.00 +0.00 +0 +ok$`, 'm'));
-    assert.doesNotMatch(stripVTControlCharacters(shown), /.{81}/);
+    assert.doesNotMatch(stripVTControlCharacters(shown + spend.shown), /.{81}/);
+    assert.match(spend.shown, /name +spend +fee +given_back/);
 });
 
 test('F47_status_begins_with_whether_something_needs_attention', async () => {
@@ -105,6 +108,12 @@ test('F47_status_begins_with_whether_something_needs_attention', async () => {
     await first.ctl('org', 'resume');
     assert.equal((await first.call()).status, 200);
     await begins('Nothing needs attention.');
+
+    const edge = childrenOf(first.started.at(-1).pid)['holdfast-edge'];
+    assert.equal((await first.call(undefined, { metadata: { mock_status: '401' } })).status, 502);
+    process.kill(edge, 'SIGSTOP'); // Its next report would tell of the failure.
+    const shown = await screen('status').finally(() => process.kill(edge, 'SIGCONT'));
+    assert.match(shown, /^(One thing needs attention\.\s+attention +)?The provider openai refused the gateway's key/);
 
     await first.started.at(-1).end();
     assert.match(await screen('status'), /^The ledger needs attention: .*\n\nattention +\S/);

@@ -8,6 +8,7 @@
 #include "proto/budget.h"
 #include "proto/client/survey_last_copy.h"
 #include "proto/printed.h"
+#include "proto/tries.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -15,6 +16,8 @@
 enum { ASK_MS = 2000, LINE_BYTES = 1024 };
 /* `status` looks for refusing budgets and failing calls in so many orgs, and lists so many budgets. */
 enum { REFUSING_ORGS = 32, REFUSING_BUDGETS = 20 };
+/* The edges may not have reported a call that is younger than this. */
+enum { UNREPORTED_US = 3 * PROTO_EDGE_REPORT_S * 1000000 };
 
 /* ---- asking ---- */
 
@@ -321,6 +324,36 @@ static bool all_calls_fail(struct ctl *c)
     return known && served == 0 && failed > 0;
 }
 
+/* Says so if a provider has refused its key, or lacked credit, in the org's latest call. */
+static int tell_latest_call(struct ctl *c, const struct proto_uuid *org, struct proto_text *t)
+{
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_calls, org);
+    at.query.usage.since_us = base_wall_us() - UNREPORTED_US;
+    at.query.usage.partial = true;
+    if (next_row(&at)) {
+        const struct proto_call_row *call = &at.row.calls;
+        const unsigned failure = proto_failure_named(call->reason);
+        if (failure == PROTO_FAILURE_key_refused || failure == PROTO_FAILURE_no_credit)
+            proto_text_printf(t, "The provider %.*s %s, which needs attention.",
+                              (int)call->provider.n, call->provider.p,
+                              proto_failure_phrase(failure));
+    }
+    return ctl_done(&at);
+}
+
+/* The calls show such a failure before an edge reports it. Returns whether it has told of one. */
+static bool tell_unreported_failure(struct ctl *c, struct proto_text *t)
+{
+    ctl_try_token(c);
+    bool can_read = !proto_hash_none(&c->cred);
+    struct ctl_cursor orgs = ctl_cursor(c, PROTO_QUERY_orgs, NULL);
+    for (unsigned n = 0; can_read && t->n == 0 && n < REFUSING_ORGS && next_row(&orgs); n++)
+        can_read = tell_latest_call(c, &orgs.row.orgs.org, t) == CTL_OK;
+    (void)ctl_done(&orgs);
+    c->cred = (struct proto_hash){0};
+    return t->n > 0;
+}
+
 static unsigned count_faults(const struct attention_list *list)
 {
     unsigned n = 0;
@@ -343,6 +376,8 @@ void ctl_attention_sum_up(struct ctl *c, const struct survey_node *leader, bool 
         proto_text_printf(&t, "%u things need attention.", faults);
     else if (faults == 1 || !all_well)
         proto_text_put(&t, "One thing needs attention.");
+    else if (can_ask(c, leader) && tell_unreported_failure(c, &t))
+        proto_text_put(&t, "\n'holdfastctl calls --failed' lists the calls.");
     else if (can_ask(c, leader) && all_calls_fail(c))
         proto_text_put(&t, "Every call of the last minute was refused or failed, which may need "
                            "attention.\n'holdfastctl calls --failed' says why.");
