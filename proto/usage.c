@@ -19,7 +19,7 @@ const char *proto_dimension_name(unsigned dimension)
 
 const char *proto_step_name(unsigned step)
 {
-    static const char *const names[] = {"?", "minute", "hour", "day"};
+    static const char *const names[] = {"?", "minute", "hour", "day", "month"};
     return NAME_OF(names, step);
 }
 

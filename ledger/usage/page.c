@@ -240,7 +240,7 @@ static bool is_valid(const struct proto_query *q)
 {
     const struct proto_usage_query *u = &q->usage;
     return u->since_us >= 0 && u->since_us <= u->until_us && u->until_us <= USAGE_NEVER_US &&
-           is_dimension(u->by) && is_dimension(u->also_by) && u->step <= PROTO_STEP_DAY &&
+           is_dimension(u->by) && is_dimension(u->also_by) && u->step <= PROTO_STEP_MONTH &&
            q->head.after <= INT64_MAX;
 }
 

@@ -405,7 +405,7 @@ void usage_rollup_fit(struct usage_rollup *r, struct usage_reading *a)
     a->until_us = fit(&x, a->until_us, true);
 }
 
-/* The day, hour or minute of the report that has the middle of this row. */
+/* The month, day, hour or minute of the report that has the middle of this row. */
 static struct proto_span group_of(struct reader *x, struct proto_span row)
 {
     const int64_t time_us = row.start_us + (row.end_us - row.start_us) / 2;

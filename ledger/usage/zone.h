@@ -25,14 +25,16 @@ static inline void usage_zone_set(struct usage_zone *z, struct proto_str offsets
     memcpy(z->offsets, list.p, list.n);
 }
 
-/* Returns the day, hour or minute (chosen by `step`) that contains time_us. Days are the same as
- * for daily budgets. Hours are counted from the start of the day, so that no hour spans two
- * days. */
+/* Returns the calendar month, day, hour or minute (chosen by `step`) that contains time_us. Days
+ * are the same as for daily budgets. Hours are counted from the start of the day, so that no hour
+ * spans two days. */
 static inline struct proto_span usage_zone_span(const struct usage_zone *z, unsigned step,
                                                 int64_t time_us)
 {
     char room[PROTO_ZONE_ENTRY];
     const struct proto_str list = proto_zone_of((struct proto_str){z->offsets, z->n}, 0, room);
+    if (step == PROTO_STEP_MONTH)
+        return proto_zone_window(list, PROTO_WINDOW_monthly, 1, time_us);
     const struct proto_span day = proto_zone_window(list, PROTO_WINDOW_daily, 1, time_us);
     if (step == PROTO_STEP_DAY)
         return day;

@@ -209,6 +209,8 @@ const char *admin_query_too_early(const struct proto_query *q, uint32_t level)
         (u->member != 0 || u->by == PROTO_BY_member || u->also_by == PROTO_BY_member);
     if (level < PROTO_LEVEL_BILLING && kind == PROTO_QUERY_calls && proto_usage_searches(u))
         return "the search by id needs feature level 6: run 'holdfastctl cluster upgrade'";
+    if (kind == PROTO_QUERY_usage && u->step == PROTO_STEP_MONTH && level < PROTO_LEVEL_SIGHT)
+        return "sums by month need feature level 17: run 'holdfastctl cluster upgrade'";
     if (kind == PROTO_QUERY_children && level < PROTO_LEVEL_CHILDREN)
         return needs_children;
     if (kind == PROTO_QUERY_member_budgets && level < PROTO_LEVEL_REFUSING)

@@ -26,7 +26,7 @@
 static const struct admin_field usage_fields[] = {
     ASK("by", by, NAMED, "a row for each of these; also two, as key,model", DIMENSIONS, .second = "and"),
     ASK("and", also_by, NAMED, "and for each of these", DIMENSIONS),
-    ASK("step", step, NAMED, "and for each such span of time", .words = "minute|hour|day",
+    ASK("step", step, NAMED, "and for each such span of time", .words = "minute|hour|day|month",
         .name_of = proto_step_name),
     ASK("top", top, NUMBER, "so many that spent most; the rest is added up as 'other'", .min = 1,
         .max = 10000),

@@ -110,6 +110,7 @@ test('lists_show_small_costs_states_and_the_ids_that_commands_take', async () =>
     assert.match(budgets, /^2 +developers +each member +\$200\/month +- [^]*fullest: ann@acme.example, \$0\.0+[1-9]\d? of \$250/m);
     assert.match(budgets, /refusing since \w{3} \d\d \d\d:\d\d UTC/);
     assert.match(await screen('usage --by key'), /^laptop \(ann@acme.example\) /m);
+    assert.match(await screen('usage --step month', acme.remote), /^\w{3} 01 00:00 +\$0\.0+[1-9]\d? +2 /m);
     const failed = await screen('calls --failed');
     assert.match(failed, /402 +ann@acme.example .*\s+request_exceeds_budget; budget tiny/);
     assert.match(await screen(`calls --call ${/^\d+/m.exec(failed)[0]}`), /^why .*'tiny'/);

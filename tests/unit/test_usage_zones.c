@@ -162,6 +162,18 @@ static void has_days(struct proto_span asked, uint32_t days)
     }
 }
 
+/* Each month has one row, with the sum of a report about that month alone. */
+static void has_months(uint32_t months)
+{
+    for (uint32_t i = 0; i < months; i++) {
+        assert_int_equal(ask((struct proto_span){0}, PROTO_STEP_MONTH, 0), months);
+        const struct proto_usage_row sum = row[i];
+        const struct proto_span month = window_at(PROTO_WINDOW_monthly, sum.time_us);
+        assert_int_equal(sum.time_us, month.start_us);
+        assert_int_equal(sum.spent, cost_of(told(month)));
+    }
+}
+
 static int64_t format(void)
 {
     return usage_db_number(&store->db, USAGE_SQL(&store->db, "SELECT format FROM position", {0}));
@@ -217,6 +229,7 @@ static void after_a_change_of_zone_sums_are_exact_or_tell_their_period(void **st
     const struct proto_span october = told(window_at(PROTO_WINDOW_monthly, at("2024-10-15")));
     assert_true(september.start_us == at("2024-09-01") && september.end_us == at("2024-10-01"));
     assert_true(october.start_us == september.end_us && october.end_us == november.start_us);
+    has_months(5);
 
     set_zone("Asia/Kathmandu");
     make_calls(now_us, now_us + 8 * USAGE_HOUR_US, 7);
