@@ -179,7 +179,8 @@ static bool check_rights(struct reader *in, const struct org_record *r)
         const char *field, *scope;
     } rights[] = {{"members_see", "org"}, {"leads", "member"}, {"finance", "member"}};
     if (org_is(r->values, "subject", "*"))
-        return refuse(in, org_line(r->entry, "subject"), "rights are for one member, not for \"*\"");
+        return refuse(in, org_line(r->entry, "subject"),
+                      "rights are for one member, not for \"*\"");
     for (size_t i = 0; i < sizeof rights / sizeof *rights; i++) {
         const char *field = rights[i].field;
         if (yyjson_mut_obj_get(r->entry, field) && !org_is(r->values, "scope", rights[i].scope))

@@ -232,9 +232,9 @@ static void load_invitees(struct apply *a)
 
 int apply_load(struct apply *a)
 {
-    static const enum org_kind subjects_first[] = {
-        ORG_TEAM,       ORG_KEY,       ORG_MEMBER,  ORG_BUDGET, ORG_RATE_LIMIT,
-        ORG_MODEL_LIST, ORG_GUARDRAIL, ORG_BINDING, ORG_CHANNEL};
+    static const enum org_kind subjects_first[] = {ORG_TEAM,      ORG_KEY,        ORG_MEMBER,
+                                                   ORG_BUDGET,    ORG_RATE_LIMIT, ORG_MODEL_LIST,
+                                                   ORG_GUARDRAIL, ORG_BINDING,    ORG_CHANNEL};
     for (size_t i = 0; i < sizeof subjects_first / sizeof *subjects_first; i++) {
         const enum org_kind kind = subjects_first[i];
         yyjson_mut_val *rows;

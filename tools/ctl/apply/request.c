@@ -130,7 +130,7 @@ static bool is_setting(const struct org_record *r)
 }
 
 static struct request setting_request(struct apply *a, const struct org_record *r,
-                                   yyjson_mut_val *values)
+                                      yyjson_mut_val *values)
 {
     const struct org_section *owner = &org_sections[r->subject ? r->subject->kind : r->kind];
     const struct request q = {
@@ -138,7 +138,8 @@ static struct request setting_request(struct apply *a, const struct org_record *
     if (r->kind == ORG_RIGHTS)
         apply_rights_request(a, r, values, q.body);
     else
-        tree_put(a->doc, q.body, "models", org_models(a->doc, yyjson_mut_obj_get(values, "models")));
+        tree_put(a->doc, q.body, "models",
+                 org_models(a->doc, yyjson_mut_obj_get(values, "models")));
     if (r->subject)
         set_number(a, q.body, owner->number_field, r->subject->number);
     return q;

@@ -77,9 +77,8 @@ static const struct org_field guardrail[] = {
 };
 
 static const struct org_field rights[] = {
-    {"scope", NULL, &rights_scope}, {"subject", "", &name},
-    {"members_see", "all", NULL},   {"leads", "", &name},
-    {"finance", "no", &flag},       {0},
+    {"scope", NULL, &rights_scope}, {"subject", "", &name},   {"members_see", "all", NULL},
+    {"leads", "", &name},           {"finance", "no", &flag}, {0},
 };
 
 static const struct org_field binding[] = {
