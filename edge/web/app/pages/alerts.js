@@ -109,7 +109,7 @@ const withNote = (event, note) => h('div', event, note && h('div.note.failure', 
 const DESCRIBE = {
     budget: ofBudget,
     forecast: ofBudget,
-    own_budget: (alert) => ({ ...ofBudget(alert), event: withNote(budgetEvent(alert), 'Mailed only to the member.') }),
+    own_budget: (alert) => ({ ...ofBudget(alert), event: withNote(budgetEvent(alert), 'Mailed only to the member or the team’s lead.') }),
     provider_failing: (alert) => ({
         about: named(`Provider ${alert.name}`),
         event: withNote(badge('Failing', 'bad'), alert.label && sentence(alert.label)),
