@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/alert.h"
 
+#include "ledger/core/lead_alert.h"
 #include "ledger/core/outbox.h"
 #include "ledger/core/people/user.h"
 
@@ -72,41 +73,6 @@ static bool store(struct core_machine *m, const struct proto_uuid *org_id, struc
     stored->keep_until_us = m->at.clock_us + CORE_ALERT_KEEP_US;
     stored->last = is_counted && org->alerts_today == CORE_ALERTS_MAX;
     return true;
-}
-
-static bool is_about_team(const struct core_alert *a)
-{
-    return a->scope == PROTO_SCOPE_team &&
-           (a->kind == PROTO_ALERT_budget || a->kind == PROTO_ALERT_forecast);
-}
-
-uint32_t core_alert_led_team(struct core_machine *m, const struct proto_uuid *org,
-                             const struct core_alert *a)
-{
-    uint32_t number = 0;
-    if (is_about_team(a)) {
-        number = a->subject;
-    } else if (a->kind == PROTO_ALERT_own_budget) {
-        const struct core_user *member = core_user_live(m, org, a->subject);
-        number = member ? member->team : 0;
-    }
-    if (number == 0)
-        return 0;
-    const struct core_team *team = core_get_numbered(m, CORE_TABLE_team, org, number);
-    return team && team->has_lead && !team->deleted ? number : 0;
-}
-
-bool core_alert_is_for_lead(struct core_machine *m, const struct proto_uuid *org,
-                            const struct core_alert *a, uint32_t user)
-{
-    const struct core_user *u = core_user_live(m, org, user);
-    const uint32_t team = u ? core_user_leads(m, org, u) : 0;
-    return team != 0 && team == core_alert_led_team(m, org, a);
-}
-
-bool core_alert_needs_lead(const struct core_alert *a, uint32_t user)
-{
-    return is_about_team(a) || (a->kind == PROTO_ALERT_own_budget && a->subject != user);
 }
 
 /* Mails the org's latest alert. `told` is a user who gets it already, or 0. */

@@ -29,14 +29,6 @@ bool core_alert_write(struct core_machine *m, const struct proto_uuid *org_id, s
  * team, and to the member if the org has turned on budget_mails. */
 void core_alert_member(struct core_machine *m, const struct proto_uuid *org_id,
                        struct core_org *org, const struct core_alert *a);
-/* Returns the team whose leads get this alert, or 0 if no lead gets it. */
-uint32_t core_alert_led_team(struct core_machine *m, const struct proto_uuid *org,
-                             const struct core_alert *a);
-/* Returns whether the user is one of those leads. */
-bool core_alert_is_for_lead(struct core_machine *m, const struct proto_uuid *org,
-                            const struct core_alert *a, uint32_t user);
-/* Returns whether a mail of this alert to this user can only be for a lead. */
-bool core_alert_needs_lead(const struct core_alert *a, uint32_t user);
 uint32_t core_alerts_today(const struct core_machine *m, const struct core_org *org);
 /* Returns whether an alert on a trouble, or on its end, could be written at this time. */
 bool core_alert_has_room_for_trouble(struct core_machine *m, const struct proto_uuid *org_id,

@@ -2,6 +2,7 @@
 #include "ledger/core/budget_mail.h"
 
 #include "ledger/core/alert.h"
+#include "ledger/core/lead_alert.h"
 #include "ledger/core/people/user.h"
 
 static enum core_mailed step_of(const struct core_alert *a)

@@ -2,6 +2,7 @@
 #include "ledger/core/job.h"
 
 #include "ledger/core/alert.h"
+#include "ledger/core/lead_alert.h"
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/people/notice.h"
 #include "ledger/core/people/user.h"

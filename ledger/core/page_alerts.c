@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/core/account.h"
 #include "ledger/core/alert.h"
+#include "ledger/core/lead_alert.h"
 #include "ledger/core/lead_raise.h"
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/job.h"

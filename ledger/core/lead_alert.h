@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Decides which alerts a team's leads get: those of the team's budgets, and the mails about its
+ * members' budgets (budget_mail.h). It goes by who leads and is in the team now.
+ */
+#ifndef HOLDFAST_LEDGER_CORE_LEAD_ALERT_H
+#define HOLDFAST_LEDGER_CORE_LEAD_ALERT_H
+
+#include "ledger/core/state.h"
+
+/* Returns the team whose leads get this alert, or 0 if no lead gets it. */
+uint32_t core_alert_led_team(struct core_machine *m, const struct proto_uuid *org,
+                             const struct core_alert *a);
+/* Returns whether the user is one of those leads. */
+bool core_alert_is_for_lead(struct core_machine *m, const struct proto_uuid *org,
+                            const struct core_alert *a, uint32_t user);
+/* Returns whether a mail of this alert to this user can only be for a lead. */
+bool core_alert_needs_lead(const struct core_alert *a, uint32_t user);
+
+#endif
