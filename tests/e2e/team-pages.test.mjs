@@ -195,7 +195,7 @@ test('F96_a_lead_raises_members_and_hears_when_the_team_has_nothing_left', async
     await pressButton(page, `Raise ${peer.email}`);
     await dialog.getByLabel('Extra amount').fill('5');
     await pressButton(dialog, 'Raise');
-    assert.match(await page.getByRole('dialog', { name: 'calls are still refused' }).innerText(), /team.*research/);
+    assert.match(await page.getByRole('dialog', { name: 'calls are still refused' }).innerText(), /The team’s budget has only \$0\.49 left/);
     await picture('lead-still-refused');
     await submit('Done');
 
@@ -208,7 +208,7 @@ test('F96_a_lead_raises_members_and_hears_when_the_team_has_nothing_left', async
 test('F96_a_developer_sees_own_figures_that_do_not_pass_for_those_of_the_organisation', async () => {
     await be(dev, '#/');
     const texts = await readAll('dev');
-    assert.doesNotMatch(Object.values(texts).join(), /peer|lead@|Raise|Export CSV/);
+    assert.doesNotMatch(Object.values(texts).join(), /peer|lead@|Fullest|Raise|Export CSV/);
     assert.match(texts['my-keys'], /Calls are refused by the budget of the team research, which has \$0\.49 left this month/);
     assert.match(texts.overview, /only your own figures.*What you spend.*Left to spend\s+\$0\.49.*Spent\s+\$2\.01/s);
     assert.doesNotMatch(texts.teams, /Whole organisation/);

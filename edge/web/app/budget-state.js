@@ -86,12 +86,16 @@ export function subjectsNote(budget) {
     ];
 }
 
+/** The other budget that leaves a member less. @param {Pick<Budget, 'binding_scope'>} counter */
+export const bindingName = ({ binding_scope: scope }) =>
+    ({ team: 'The team’s budget', org: 'The organisation’s budget' })[scope ?? ''] ?? 'Another personal budget';
+
 /** The line below a member's counter if another budget leaves less. @param {Budget} counter */
 export function bindingNote(counter) {
     if (!counter.binding) {
         return null;
     }
-    const name = { team: 'The team’s budget', org: 'The organisation’s budget' }[counter.binding_scope ?? ''] ?? 'Another personal budget';
+    const name = bindingName(counter);
     if (counter.binding_refuses) {
         return h('div.note.binding.caution', `${name} refuses calls`);
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whose figures a person reads, in words. The ledger filters every answer; the pages only say so.
 
-/** @import { Me } from '../answers.ts' */
+/** @import { Me, Row } from '../answers.ts' */
 
 /** Tokens, and ledgers below feature level 17, do not tell it. @param {Me} me */
 export const seesAll = ({ sees }) => !sees || sees === 'all';
@@ -15,6 +15,14 @@ export function bySight(me, texts) {
         return texts.all;
     }
     return me.sees === 'team' ? texts.team : texts.own;
+}
+
+/** Somebody who sees no colleague would always read that they are the fullest member. @param {Me} me @param {Row<'budget/list'>[]} budgets */
+export function withoutRanking(me, budgets) {
+    if (me.sees !== 'own') {
+        return budgets;
+    }
+    return budgets.map((budget) => ({ ...budget, fullest_limit: undefined }));
 }
 
 /** It stands above each page whose figures are filtered. @param {Me} me */

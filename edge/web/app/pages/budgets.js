@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Budgets, and the meter that other pages show of them.
 import { get, list, post } from '../api.js';
-import { bindingNote, forecastNote, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
+import { bindingName, bindingNote, forecastNote, isAtRisk, isRefusing, namesAtRisk, onDay, stateBadge, stateOf, subjectsNote } from '../budget-state.js';
 import { SCOPES, dollars, minute, money, percent, whose, zone } from '../format.js';
 import { addressOf } from '../people.js';
 import { scopesInUse } from '../selling.js';
-import { seesAll } from '../sight.js';
+import { seesAll, withoutRanking } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, moreOptions, numberField, onlyIf, reasonField, sideBySide, tell, textField } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
-import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName, sentences } from '../ui/names.js';
+import { doneWithNotice, isNearMiss, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { addButton, badge, bar, card, empty, heading, muted, named, rowActions, table } from '../ui/parts.js';
 import { subjectFields, teamChoices, withSubject } from '../ui/subject.js';
 import { raiseQuestion, twinQuestion } from './budget-questions.js';
@@ -217,7 +217,7 @@ async function sendRaise(budget, { email, ...values }, earlier) {
 /** A raise that does not help yet must not go by in a toast. */
 function tellRaised(answer) {
     if (answer.binding_refuses) {
-        tell('Raised, but calls are still refused', sentences(answer).join(' '));
+        tell('Raised, but calls are still refused', `${bindingName(answer)} has only ${dollars(answer.binding_left_nanos)} left. An admin can raise it.`);
     } else {
         doneWithNotice('Budget raised.')(answer);
     }
@@ -272,7 +272,7 @@ const nameAtRisk = (counter) => h('div.note.warning', `${counter.name}: `,
     counter.runs_out ? ['on pace for ', money(counter.forecast_nanos), `, runs out ${onDay(counter.runs_out)}`] : stateOf(counter).text);
 
 export async function budgetsPage({ org, me, mayChange }) {
-    const budgets = await list('budget');
+    const budgets = withoutRanking(me, await list('budget'));
     const names = await namesAtRisk(budgets.filter((budget) => !isForMembers(budget)));
     const namesOf = ({ budget }) => names.filter((counter) => counter.budget === budget);
     const add = async () => addBudget(null, {}, await scopesInUse(org, Object.keys(SCOPES), budgets));

@@ -45,7 +45,8 @@ export async function memberSpendingCard(org, me, raise) {
         ['Last call', (row) => lastDayText(activity, lastDay(activity, row.member)), 'when', (row) => lastDay(activity, row.member)],
         ['Actions', (row) => isRaisable(row) && rowActions(`for ${addressOf(row)} ${budgetText(row)}`.trim(), { Raise: () => raise(row) }), 'buttons'],
     ];
-    return card({ title: 'Members', about: 'Those who are refused or at risk come first, then those who have spent most.', action: searchBox('Find a member') },
+    const head = { title: 'Members', about: 'Those who are refused or at risk come first, then those who have spent most.', action: searchBox('Find a member') };
+    return card(me.sees === 'own' ? { title: 'Your personal budgets' } : head,
         table(columns, counters.sort((a, b) => urgency(b) - urgency(a) || b.spent_nanos - a.spent_nanos),
             { atFirst: ROWS_AT_FIRST, ifEmpty: empty('No member found', 'The search covers addresses and names.') }));
 }

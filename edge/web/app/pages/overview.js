@@ -7,7 +7,7 @@ import { count, minute, money, plural } from '../format.js';
 import { raisableBy } from '../people.js';
 import { periodOf } from '../period.js';
 import { link } from '../route.js';
-import { bySight, seesAll } from '../sight.js';
+import { bySight, seesAll, withoutRanking } from '../sight.js';
 import { stripeOffer } from '../stripe.js';
 import { h } from '../ui/dom.js';
 import { askWhy, typeToConfirm } from '../ui/form.js';
@@ -93,7 +93,7 @@ function asProblem(error) {
 /** What counts the present. A past period has none of it. */
 async function outlook(org, me) {
     const [budgets, month] = await Promise.all([list('budget'), get('usage', { month: 'this', partial: true }).catch(asProblem)]);
-    const cards = budgetCards(budgets, await namesAtRisk(budgets), await raisableBy(me));
+    const cards = budgetCards(withoutRanking(me, budgets), await namesAtRisk(budgets), await raisableBy(me));
     if (!seesAll(me)) { // The forecast of the organisation's budget is not this person's.
         return { left: await ownLeftFigure(me), forecast: forecastFigure(month, []), ...cards };
     }
