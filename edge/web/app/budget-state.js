@@ -90,7 +90,7 @@ export function subjectsNote(budget) {
 export const bindingName = ({ binding_scope: scope }) =>
     ({ team: 'The team’s budget', org: 'The organisation’s budget' })[scope ?? ''] ?? 'Another personal budget';
 
-/** The line below a member's counter if another budget leaves less. @param {Budget} counter */
+/** The line below a member's counter if another budget leaves less. @param {Row<'budget/members'>} counter */
 export function bindingNote(counter) {
     if (!counter.binding) {
         return null;

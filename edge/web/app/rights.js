@@ -31,7 +31,7 @@ export const canOf = (me) => (...rights) => rights.every((right) => rightsOf(me)
 
 /**
  * Whether Raise is offered for a counter. The ledger also checks the team's budget, and says if it is missing.
- * @param {Me} me @param {Row<'budget/list'>} counter @param {boolean} isTeammate whether its member is in my team
+ * @param {Me} me @param {Row<'budget/members'>} counter @param {boolean} isTeammate whether its member is in my team
  */
 export function mayRaise(me, { scope, window, models }, isTeammate) {
     const can = canOf(me);

@@ -84,7 +84,7 @@ const switchMails = (on) => ask({
 });
 
 const mailsCard = ({ budget_mails: on }, maySwitch) => card({}, setting('Mails to members', on ? 'On' : 'Off',
-    'Each member gets a mail at 80% of their own budget, and one when it refuses a call. So do the leads of their team.',
+    'Each member gets a mail at 80% of their own budget, and one when it refuses a call. The team’s leads get them even if this is off.',
     maySwitch && button(on ? 'Switch off' : 'Switch on', () => switchMails(!on))));
 
 function budgetEvent({ refused, percent, forecast_nanos: forecast }) {
