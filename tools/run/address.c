@@ -67,7 +67,7 @@ static enum run_outcome probe(struct check *c)
     return c->response.outcome;
 }
 
-/* Tries the system's CAs, then the user's, then the installation's. */
+/* Tries the system's CAs, then the user's, then the stored ones or the installation's. */
 static bool probe_with_cas(struct check *c)
 {
     if (probe(c) != RUN_UNTRUSTED)
@@ -76,7 +76,9 @@ static bool probe_with_cas(struct check *c)
         return false;
     if (probe(c) != RUN_UNTRUSTED)
         return true;
-    const char *own = ask_installation(c, "/ca");
+    const char *own = c->run->stored_ca;
+    if (own == NULL)
+        own = ask_installation(c, "/ca");
     if (own[0] == '\0')
         return true;
     if (!run_ca_bundle_write(c->run, own))
@@ -138,7 +140,8 @@ bool run_address_check(struct run *r)
     struct check c = {.run = r};
     c.source = find_address(&c);
     bool ok = probe_with_cas(&c);
-    if (ok && !is_edge(&c.response)) {
+    r->edge_answers = is_edge(&c.response);
+    if (ok && !r->edge_answers) {
         print_cause(&c);
         run_ca_bundle_remove(r);
         ok = may_work_for_command(&c);

@@ -46,7 +46,7 @@ static yyjson_doc *take_body(const struct run *r, const struct run_response *res
     if (response->status == 200 && response->body != NULL)
         return response->body;
     if (response->status == 401)
-        warnx("$HOLDFAST_API_KEY: %s", response->why);
+        warnx("%s: %s", r->parent_source, response->why);
     else if (has_code(response, "unknown_url"))
         warnx("%s has no child keys: they need Holdfast 0.14.0 or later", r->url);
     else
@@ -83,8 +83,7 @@ static void write_label(const struct run *r, char label[PROTO_NAME_MAX + 1])
 {
     static const char plain[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._+-";
-    const char *slash = strrchr(r->program, '/');
-    const char *program = slash != NULL ? slash + 1 : r->program;
+    const char *program = run_command_name(r);
     const size_t n = strspn(program, plain);
     if (base_is_for_person(STDERR_FILENO) && n > 0 && program[n] == '\0')
         (void)snprintf(label, PROTO_NAME_MAX + 1, "%.*s %s", PROGRAM_SHOWN, program, r->name);

@@ -12,14 +12,6 @@
 const char *const run_ca_variables[] = {"SSL_CERT_FILE", "NODE_EXTRA_CA_CERTS", "CURL_CA_BUNDLE",
                                         "REQUESTS_CA_BUNDLE", NULL};
 
-const char *run_variable(const char *name)
-{
-    const char *value = getenv(name);
-    if (value == NULL || value[0] == '\0')
-        return NULL;
-    return value;
-}
-
 static void remove_variables_with(const char *secret)
 {
     char **kept = environ;
@@ -71,5 +63,10 @@ int run_set_environment(const void *run)
     for (size_t i = 0; i < sizeof variables / sizeof *variables; i++)
         if (setenv(variables[i].name, variables[i].value, 1) != 0)
             return errno;
-    return name_ca_bundle(r);
+    int error = run_claude_code_prepare(r);
+    if (error == 0)
+        error = run_codex_prepare();
+    if (error == 0)
+        error = name_ca_bundle(r);
+    return error;
 }

@@ -30,9 +30,12 @@ static const char *first_given(const struct args *a, const char *const *names)
 
 /* ---- the key ---- */
 
-static bool may_be_child(const struct run *r)
+/* This is asked only when no admin's key is made, so the stored key comes last. */
+static bool find_parent(struct run *r)
 {
-    return r->parent_key[0] != '\0' && first_given(r->args, admin_options) == NULL;
+    if (first_given(r->args, admin_options) != NULL)
+        return false;
+    return r->parent_key[0] != '\0' || run_stored_key_take(r);
 }
 
 static bool refuse_bypass(const struct run *r, const char *option)
@@ -87,7 +90,7 @@ static bool choose_kind_of_key(struct run *r)
         return check_inner_run(r);
     }
     if (for_child != NULL) {
-        r->as_child = may_be_child(r);
+        r->as_child = find_parent(r);
         if (!r->as_child)
             warnx("--%s needs your API key in $HOLDFAST_API_KEY", for_child);
         return r->as_child;
@@ -95,7 +98,7 @@ static bool choose_kind_of_key(struct run *r)
     const enum run_access access = run_ctl_access(r);
     if (access == RUN_ACCESS_LOCAL || access == RUN_ACCESS_REMOTE)
         return true;
-    r->as_child = may_be_child(r);
+    r->as_child = find_parent(r);
     if (!r->as_child)
         explain_no_access(r, access);
     return r->as_child;
@@ -111,16 +114,16 @@ static bool make_key(struct run *r)
     if (made == RUN_MADE && r->parent_key[0] != '\0')
         warnx("this run has an admin's key, so the budgets and guardrails of $HOLDFAST_API_KEY do "
               "not apply; with --child they do");
-    if (made == RUN_NOT_SIGNED_IN && may_be_child(r))
-        warnx("with --child, the run needs only $HOLDFAST_API_KEY");
+    if (made == RUN_NOT_SIGNED_IN && find_parent(r))
+        warnx("with --child, the run needs only %s", r->parent_source);
     if (made != RUN_NO_RIGHTS)
         return made == RUN_MADE;
-    if (!may_be_child(r)) {
+    if (!find_parent(r)) {
         if (!args_given(r->args, "member")) /* Otherwise that member may be the cause. */
             warnx("without an admin's rights, set $HOLDFAST_API_KEY, and give no --org");
         return false;
     }
-    warnx("the run gets a child of $HOLDFAST_API_KEY instead; --child asks for that at once");
+    warnx("the run gets a child of %s instead; --child asks for that at once", r->parent_source);
     r->as_child = true;
     return run_child_key_make(r);
 }
@@ -141,8 +144,10 @@ static int run_nothing(void)
     return JOB_NOT_STARTED;
 }
 
-static int run_command(struct run *r, char *const *command)
+static int run_command(struct run *r)
 {
+    if (!run_codex_check(r))
+        return run_nothing();
     if (!choose_kind_of_key(r) || !run_address_check(r) || job_is_interrupted() || !make_key(r))
         return run_nothing();
     if (job_is_interrupted()) {
@@ -150,10 +155,10 @@ static int run_command(struct run *r, char *const *command)
         return run_nothing();
     }
     (void)prctl(PR_SET_DUMPABLE, 0); /* The command must not read our environment in /proc. */
-    const int error = job_start(command, STDOUT_FILENO, run_set_environment, r);
+    const int error = job_start(r->command, STDOUT_FILENO, run_set_environment, r);
     if (error != 0) {
         end_key(r, false);
-        warnx("%s: %s", command[0], strerror(error));
+        warnx("%s: %s", r->command[0], strerror(error));
         return error == ENOENT ? JOB_NOT_FOUND : JOB_NOT_EXECUTABLE;
     }
     const int status = job_wait(UINT_MAX, NULL, NULL);
@@ -170,7 +175,7 @@ static void make_name(char name[RUN_NAME_MAX])
 
 static int run(void *command, const struct args *a)
 {
-    struct run r = {.args = a, .program = *(char *const *)command};
+    struct run r = {.args = a, .command = (char *const *)command};
     const char *url = run_variable("HOLDFAST_URL");
     if (args_given(a, "url"))
         url = args_text(a, "url");
@@ -189,10 +194,13 @@ static int run(void *command, const struct args *a)
         return run_nothing();
     }
     r.parent_key = parent_key;
+    r.parent_source = "$HOLDFAST_API_KEY";
     make_name(r.name);
-    const int status = run_command(&r, (char *const *)command);
+    const int status = run_command(&r);
     run_ca_bundle_remove(&r);
     base_typed_free(parent_key);
+    base_typed_free(r.stored_key);
+    base_typed_free(r.stored_ca);
     return status;
 }
 
@@ -227,7 +235,8 @@ static const struct args_program program = {
                 .options = options,
                 .operand = "-- COMMAND [ARG]...",
                 .notes = "It needs $HOLDFAST_URL and $HOLDFAST_API_KEY, or an admin's rights in "
-                         "holdfastctl. Any other exit status is the command's own. See "
+                         "holdfastctl. Without those, it uses the key of 'holdfast.sh login'. "
+                         "Any other exit status is the command's own. See "
                          "docs/guides/agents.md.",
                 .example = "holdfast-run --budget 5 -- claude -p 'fix the tests'"},
     .version = HOLDFAST_VERSION,

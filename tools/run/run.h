@@ -18,18 +18,22 @@
 
 /* This variable has the run's name, and tells an inner run that it is one. */
 #define RUN_MARK "HOLDFAST_RUN"
+#define RUN_STORED_KEY "~/.holdfast/key"
 
 enum { RUN_URL_MAX = 2048, RUN_NAME_MAX = 24, RUN_WHY_MAX = 1024 };
 
 struct run {
     const struct args *args;
     char name[RUN_NAME_MAX];  /* "run-7f3a91c2e05b" */
-    const char *program;      /* The first word of the command. */
+    char *const *command;     /* Its words. NULL ends the list. */
     char url[RUN_URL_MAX];    /* The API's address, without /v1. */
     char ca_bundle[PATH_MAX]; /* A temporary file; "": the system's CAs are enough. */
     bool has_own_ca;          /* That file includes the installation's CA. */
+    bool edge_answers;        /* An edge has answered at `url`. */
     bool as_child;
-    const char *parent_key; /* $HOLDFAST_API_KEY, or "". */
+    const char *parent_key;       /* $HOLDFAST_API_KEY, the stored key, or "". */
+    const char *parent_source;    /* What messages call that key. */
+    char *stored_key, *stored_ca; /* The texts of the files in ~/.holdfast, or NULL. */
     char key[PROTO_KEY_TEXT_LEN + 1];
     uint64_t child; /* The id of that key, if it is a child. */
 };
@@ -47,12 +51,28 @@ static inline uint64_t run_json_number(yyjson_doc *doc, const char *pointer)
     return yyjson_get_uint(yyjson_doc_ptr_get(doc, pointer));
 }
 
+/* ---- command.c; these print nothing ---- */
+
+/* Returns NULL if the variable is unset or empty. */
+const char *run_variable(const char *name);
+/* Returns the name of the command's program, without its folder. */
+const char *run_command_name(const struct run *r);
+/* Returns the value of a long option of the command, or NULL. */
+const char *run_command_option(const struct run *r, const char *option);
+/* Returns the text of a regular file, which the caller frees, or NULL. */
+char *run_settings_read(const char *path);
+
+/* ---- claude_code.c and codex.c. `prepare` is a part of run_set_environment. ---- */
+
+int run_claude_code_prepare(const struct run *r);
+int run_codex_prepare(void);
+/* Fails if the command is Codex, and is certain to bypass the budget. A doubt is a warning. */
+bool run_codex_check(const struct run *r);
+
 /* ---- environment.c ---- */
 
 /* The variables in which HTTP clients look for CAs. NULL ends the list. */
 extern const char *const run_ca_variables[];
-/* Returns NULL if the variable is unset or empty. */
-const char *run_variable(const char *name);
 /* Gives this process the environment for the command. `run` is the struct run. Returns 0 or an
  * errno, and prints nothing. */
 int run_set_environment(const void *run);
@@ -109,6 +129,12 @@ void run_ca_bundle_remove(struct run *r);
 bool run_address_set(struct run *r, const char *text);
 /* Finds the address if r->url is empty, and the CA if one is needed. Checks that an edge answers. */
 bool run_address_check(struct run *r);
+
+/* ---- stored_key.c ---- */
+
+/* Makes the key of `holdfast.sh login` the parent, and sets r->url, unless that names another API.
+ * Call it once at most. It prints nothing if no key is stored. */
+bool run_stored_key_take(struct run *r);
 
 /* ---- cost.c ---- */
 
