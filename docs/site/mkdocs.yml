@@ -52,6 +52,7 @@ nav:
       - guides/scim.md
   - More on clients:
       - clients/sdks.md
+      - clients/script.md
       - clients/claude-code.md
       - clients/codex.md
       - clients/gemini.md

@@ -11,6 +11,7 @@
 #include "edge/serve/models.h"
 #include "edge/serve/order.h"
 #include "edge/serve/reply.h"
+#include "edge/serve/script.h"
 #include "edge/serve/tool_holds.h"
 #include "proto/http/request.h"
 #include "proto/str.h"
@@ -40,6 +41,7 @@ static const struct {
     {"/v1/keys/", "GET, DELETE", edge_child_keys_one},
     {"/v1/holds", "POST", edge_tool_holds_open},
     {"/v1/holds/", "POST", edge_tool_holds_end},
+    {"/holdfast.sh", READ, edge_script_serve},
 };
 
 /* False: the request is answered with 405. */

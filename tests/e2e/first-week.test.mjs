@@ -10,8 +10,10 @@ import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { makeAuthority } from './lib/authority.mjs';
 import { ADMIN_KEY } from './lib/bill.mjs';
+import { confirmSignIn } from './lib/laptop.mjs';
 import { linesUnder } from './lib/manual.mjs';
 import { assertShows, checkpointed, type } from './lib/pages.mjs';
+import { secretOf, signedIn, stranger } from './lib/people.mjs';
 import { root, trust } from './lib/place.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
 import { chat } from './lib/tenant.mjs';
@@ -67,15 +69,15 @@ test('F49_the_first_week_as_written', async (t) => {
     const call = (model) => m.call(model, {}, `https://localhost:${new URL(m.stands.url).port}/v1`);
     await step(/budgets/);
 
-    // Ann accepts and makes her key by command, where the page has her use the dashboard.
-    const link = field('link', await step(/Invite/)), ann = `--url ${new URL(link).origin}`;
-    m.key = field('api_key', await m.shell(`holdfastctl login ${ann} --link '${link}'; holdfastctl key create ${ann} --label laptop`,
-        { HOLDFAST_SESSION_FILE: 'session', SSL_CERT_FILE: 'holdfast-ca.crt', NO_PROXY: '*' }));
-    assert.equal((await call()).headers.get('x-holdfast-budget-limit'), '200.00');
+    const link = field('link', await step(/Invite/)), web = new URL(link).origin;
+    const ann = signedIn(web, await stranger(web).send('invite/accept', { token: secretOf(link) }));
 
     writeFileSync(join(m.home, 'claude'), CLAUDE, { mode: 0o755 });
-    const onLaptop = (script) => `export HOME=$PWD PATH=$PWD:$PATH HOLDFAST_CTL_CONF=\n${script}`;
-    assert.match(await step(/developer/, onLaptop), /hold fast[^]*hold fast[^]*spent \$0\.0*[1-9]\d* of \$5\.00; calls: 1,/);
+    const onLaptop = (script) => `export HOME=$PWD PATH=$PWD:$PATH NO_PROXY='*'; unset CURL_CA_BUNDLE SSL_CERT_DIR\n{ ${script}; } 2>&1 | tee screen`;
+    const [screen] = await Promise.all([step(/developer/, onLaptop), confirmSignIn(ann, () => readFileSync(join(m.home, 'screen'), 'utf8'))]);
+    assert.match(screen, /hold fast[^]*hold fast[^]*spent \$0\.0*[1-9]\d* of \$5\.00; calls: 1,/);
+    m.key = (await m.shell('sh holdfast.sh key', { HOME: m.home })).trim();
+    assert.equal((await call()).headers.get('x-holdfast-budget-limit'), '200.00');
 
     writeFileSync(join(m.home, 'slack-url.txt'), slack.url);
     await step(/alerts/);

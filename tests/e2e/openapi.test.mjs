@@ -176,6 +176,7 @@ test('F27_answers_are_as_documented', async () => {
     await expect(200, undefined, '/v1/model/info', 'get', call('GET', '/v1/model/info'));
     await expect(204, undefined, chats, 'options', call('OPTIONS', chats, { apiKey: null,
         fields: ['Origin: https://a.example.org', 'Access-Control-Request-Method: POST', 'Access-Control-Request-Headers: authorization'] }));
+    await expect(200, undefined, '/holdfast.sh', 'get', call('GET', '/holdfast.sh', { apiKey: null }));
     await expect(200, undefined, '/healthz', 'get', call('GET', '/healthz', { apiKey: null }));
     await expect(200, undefined, '/readyz', 'get', call('GET', '/readyz', { apiKey: null }));
     await expect(200, undefined, '/readyz/calls', 'get', call('GET', '/readyz/calls', { apiKey: null }));

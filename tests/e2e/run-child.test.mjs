@@ -96,8 +96,8 @@ test('F76_a_ci_job_starts_whole_or_not_at_all', async () => {
 });
 
 test('F74_curl_alone_caps_a_run', async () => {
-    const { status, stdout } = await type(await newKey('curl'), recipe('With only curl'));
-    const { state, spent } = JSON.parse(stdout.split('\n').at(-1));
+    const { status } = await type(await newKey('curl'), recipe('With only curl'));
+    const [{ state, spent }] = await childrenOf('curl');
     assert.deepEqual([status, state, spent], [3, 'revoked', '5.00']);
 });
 

@@ -64,7 +64,7 @@ const BODIES = {
     '/v1beta/models/{model}:batchEmbedContents': { requests: [embedding] },
 };
 
-const WITHOUT_KEY = ['/healthz', '/readyz', '/readyz/calls', '/v1/holds/{id}/settle', '/v1/holds/{id}/release'];
+const WITHOUT_KEY = ['/healthz', '/holdfast.sh', '/readyz', '/readyz/calls', '/v1/holds/{id}/settle', '/v1/holds/{id}/release'];
 const { paths } = JSON.parse(readFileSync(join(root, 'docs/openapi.json'), 'utf8'));
 
 /** @type {{name: string, method: string, path: string, body?: object}[]} */
