@@ -9,6 +9,7 @@ import test, { after, afterEach } from 'node:test';
 import { Admin } from './lib/admin.mjs';
 import { DESKTOP, LOOKS, assertAccessible, launchBrowser, pressButton, upToDate } from './lib/dashboard.mjs';
 import { startKeyedProvider } from './lib/keyed-provider.mjs';
+import { linesUnder } from './lib/manual.mjs';
 import { join as joinOrg } from './lib/people.mjs';
 import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
@@ -218,7 +219,16 @@ test('after expose a developer needs only My keys for a capped run, which then s
     const [download] = await Promise.all([page.waitForEvent('download'), main.getByRole('link', { name: 'Download the CA' }).click()]);
     await download.saveAs(join(machine.home, download.suggestedFilename()));
     await main.getByText(new X509Certificate(readFileSync(machine.file('certs/web-ca.crt'))).fingerprint256).waitFor();
-    const trust = await main.locator('.snippet code').textContent();
+    const [start, trust] = await main.locator('.snippet code').allTextContents();
+    const { api_url } = await page.evaluate("fetch('admin/v1/whoami').then((answer) => answer.json())");
+    const manual = (heading, language) => linesUnder('clients/script.md', heading, language).join('\n').replace('$EDGE', api_url);
+    assert.equal(start, `${manual('With a private CA')}\n${manual('Sign in and start an agent')}`);
+    await look('agent-lines');
+    await pressButton(main, 'Lasting settings');
+    await look('lasting-settings');
+    assert.deepEqual((await dialog('Lasting settings').locator('.snippet code').allTextContents()).map((text) => text.replace(/^ +/gm, '')),
+        ['json', 'toml'].map((language) => manual('Lasting settings', language)));
+    await send('Lasting settings');
 
     await upToDate(page);
     await pressButton(main, 'New key');

@@ -4,11 +4,13 @@ import { post } from '../api.js';
 import { minute, zone } from '../format.js';
 import { STOPS, keysOf } from '../people.js';
 import { link } from '../route.js';
+import { agentCard } from '../ui/agent-lines.js';
 import { h } from '../ui/dom.js';
 import { ask, choiceField, sideBySide, textField } from '../ui/form.js';
 import { showClients, showKey, snippet } from '../ui/new-key.js';
 import { CA_LINES, caButton, caFingerprint, ownCa } from '../ui/own-ca.js';
 import { addButton, banner, button, card, empty, heading } from '../ui/parts.js';
+import { waysIn } from '../ui/ways.js';
 import { treeCard } from './child-keys.js';
 import { EXPIRY, personalKeysTable } from './keys.js';
 import { budgetsOf, budgetsTable, tightestSentence } from './member-budgets.js';
@@ -36,7 +38,7 @@ const caCard = (ca) => card({
 /** @param {View} view */
 export async function myKeysPage(view) {
     const { me, can } = view;
-    const [keys, budgets, ca] = await Promise.all([keysOf(me.member), budgetsOf(me), can('keys') && ownCa(me.api_url)]);
+    const [keys, budgets, ca, ways] = await Promise.all([keysOf(me.member), budgetsOf(me), can('keys') && ownCa(me.api_url), waysIn()]);
     const stop = STOPS[me.keys_stopped ?? ''];
     return [
         heading('My keys', 'Your personal keys, and what you have left to spend.', tryLink(can), can('keys') && addButton('New key', () => create(me))),
@@ -55,6 +57,7 @@ export async function myKeysPage(view) {
             action: can('keys') && keys.length > 0 && button('Connect a client', () => showClients(me.api_url)),
         }, personalKeysTable(keys, budgets, view, empty('No keys yet',
             can('keys') ? 'Create one. It comes with lines to paste into Claude Code, Codex, an SDK or curl.' : 'Viewers cannot make keys.'))),
+        can('keys') && ways.terminal && agentCard(me.api_url, Boolean(ca)),
         ca && caCard(ca),
     ];
 }

@@ -10,6 +10,7 @@ import { CA_LINES, caButton, caFingerprint, ownCa } from './own-ca.js';
 const EXAMPLE_MODEL = 'gpt-4o-mini';
 const WITH_RUN = 'A capped run with holdfast-run';
 const WITH_CURL = 'A capped run with only curl (Mac)';
+export const FETCH_SCRIPT = 'curl -fsS "$EDGE/holdfast.sh" -o ~/holdfast.sh';
 
 /** @type {Record<string, string>} */
 const LINES = {
@@ -20,7 +21,9 @@ const LINES = {
     'OpenAI SDK': 'export OPENAI_BASE_URL=$EDGE/v1\nexport OPENAI_API_KEY=$KEY',
     'Anthropic SDK': 'export ANTHROPIC_BASE_URL=$EDGE\nexport ANTHROPIC_API_KEY=$KEY',
     'Claude Code': 'export ANTHROPIC_BASE_URL=$EDGE\nexport ANTHROPIC_AUTH_TOKEN=$KEY\nunset ANTHROPIC_API_KEY',
-    Codex: 'codex login --with-api-key <<< "$KEY"\ncodex -c openai_base_url="$EDGE/v1"',
+    Codex: `export HOLDFAST_API_KEY=$KEY
+codex -c model_provider=holdfast \\
+    -c "model_providers.holdfast={name='Holdfast', base_url='$EDGE/v1', env_key='HOLDFAST_API_KEY'}"`,
     'Gemini CLI': 'export GOOGLE_GEMINI_BASE_URL=$EDGE\nexport GEMINI_API_KEY=$KEY\nunset GOOGLE_API_KEY',
     Cline: 'cline auth --provider openai-compatible --baseurl "$EDGE/v1" --apikey "$KEY" --modelid "$MODEL"',
     opencode: `cat > opencode.json <<END
@@ -39,28 +42,16 @@ export KEY=$KEY`,
     [WITH_RUN]: `export HOLDFAST_URL=$EDGE
 export HOLDFAST_API_KEY=$KEY
 holdfast-run --budget 5 -- claude`,
-    [WITH_CURL]: String.raw`export HOLDFAST_URL=$EDGE
+    [WITH_CURL]: `${FETCH_SCRIPT}
 export HOLDFAST_API_KEY=$KEY
-cat > capped.sh <<'END'
-api() { curl -sS --fail-with-body -H "Authorization: Bearer $HOLDFAST_API_KEY" "$@"; }
-run=run-$(od -An -N6 -tx1 /dev/urandom | tr -dc 0-9a-f)
-order=$(printf '{"budget": "5", "expires": "2h", "label": "%s %s", "session": "%s"}' "$(basename "$1")" "$run" "$run")
-child=$(api "$HOLDFAST_URL/v1/keys" -d "$order") || { echo "$child"; exit 1; }
-id=$(echo "$child" | sed 's/.*"id":\([0-9]*\).*/\1/')
-key=$(echo "$child" | sed 's/.*"api_key":"\([^"]*\)".*/\1/')
-trap 'api -X DELETE "$HOLDFAST_URL/v1/keys/$id"' EXIT
-trap 'exit 1' HUP INT TERM
-env -u ANTHROPIC_API_KEY -u OPENAI_API_KEY -u GEMINI_API_KEY -u GOOGLE_API_KEY HOLDFAST_API_KEY="$key" \
-    ANTHROPIC_BASE_URL="$HOLDFAST_URL" ANTHROPIC_AUTH_TOKEN="$key" "$@"
-END
-sh capped.sh claude`,
+sh ~/holdfast.sh --budget 5 claude`,
 };
 
 /** @type {Record<string, string>} */
 const NOTES = {
     'Gemini CLI': 'Choose “Use Gemini API Key” when it asks.',
     [WITH_RUN]: 'This run of Claude Code can spend at most $5. Other programs work, too. holdfast-run is in Holdfast’s package for Linux.',
-    [WITH_CURL]: 'This run of Claude Code can spend at most $5, within two hours. The script needs only curl, so it also suits a Mac.',
+    [WITH_CURL]: 'This run of Claude Code can spend at most $5. The script needs only curl, so it also suits a Mac.',
 };
 
 /** A text to copy. @param {string} what for screen readers @param {string} text */

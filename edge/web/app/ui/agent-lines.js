@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// How a developer connects a coding agent by signing in, without a pasted key. The texts are those of docs/clients/script.md.
+import { h } from './dom.js';
+import { tell } from './form.js';
+import { FETCH_SCRIPT, snippet } from './new-key.js';
+import { CA_FILE } from './own-ca.js';
+import { button, card } from './parts.js';
+
+const TRUST = `export SSL_CERT_FILE=~/${CA_FILE}`;
+const START = `${FETCH_SCRIPT}
+sh ~/holdfast.sh login
+sh ~/holdfast.sh claude`;
+
+const SETTINGS = [{
+    agent: 'Claude Code',
+    file: '~/.claude/settings.json',
+    text: `{
+  "apiKeyHelper": "sh ~/holdfast.sh key",
+  "env": { "ANTHROPIC_BASE_URL": "$EDGE" },
+  "statusLine": { "type": "command", "command": "sh ~/holdfast.sh budget" }
+}`,
+}, {
+    agent: 'Codex',
+    file: '~/.codex/config.toml',
+    text: `model_provider = "holdfast"
+
+[model_providers.holdfast]
+name = "Holdfast"
+base_url = "$EDGE/v1"
+auth = { command = "sh", args = ["-c", "sh ~/holdfast.sh key"] }`,
+}];
+
+/** @param {string} text @param {string} url */
+const withAddress = (text, url) => text.replace('$EDGE', () => url);
+
+/** @param {string} url @param {boolean} hasOwnCa */
+const showSettings = (url, hasOwnCa) => tell('Lasting settings',
+    'Sign in once, and add these settings. The agent then uses Holdfast however you start it. They contain no secret.',
+    SETTINGS.map(({ agent, file, text }) => h('div.field',
+        h('p.name', `${agent}: `, h('code', file)), snippet(`the settings for ${agent}`, withAddress(text, url)))),
+    hasOwnCa && h('p.note', 'The agent also needs the variables under Certificate.'));
+
+/** @param {string} url whoami's api_url @param {boolean} hasOwnCa */
+export function agentCard(url, hasOwnCa) {
+    const lines = hasOwnCa ? `${TRUST}\n${START}` : START;
+    return card({
+        title: 'Claude Code and Codex',
+        about: ['Run these lines on a Mac or on Linux. Signing in makes your key.', hasOwnCa && ' First save the CA below in your home folder.'],
+        action: button('Lasting settings', () => showSettings(url, hasOwnCa)),
+    }, h('div.list', snippet('the lines for an agent', withAddress(lines, url)),
+        h('p.note', 'For Codex, end with ', h('code', 'codex'), '. To cap one run at $5, put ', h('code', '--budget 5'), ' before the agent’s name.')));
+}
