@@ -472,6 +472,16 @@ enum proto_code core_budget_check(struct core_machine *m, const struct core_budg
     return tightest ? refuse(m, tightest, org, needed_of(tightest, amount), r) : PROTO_OK;
 }
 
+struct core_budget_left core_budget_left_of(const struct core_budget_match *match)
+{
+    const int64_t left = headroom(match), end_us = match->window.end_us;
+    return (struct core_budget_left){.budget = match->ref.budget,
+                                     .window = match->budget->window,
+                                     .limit = core_budget_limit(match),
+                                     .left = left > 0 ? left : 0,
+                                     .reset_us = end_us == INT64_MAX ? 0 : end_us};
+}
+
 struct core_budget_left core_budget_left(const struct core_budget_matches *matches)
 {
     const struct core_budget_match *tightest = NULL;
@@ -484,9 +494,7 @@ struct core_budget_left core_budget_left(const struct core_budget_matches *match
     }
     if (!tightest)
         return (struct core_budget_left){0};
-    const int64_t left = headroom(tightest), end_us = tightest->window.end_us;
-    return (struct core_budget_left){tightest->ref.budget, core_budget_limit(tightest),
-                                     left > 0 ? left : 0, end_us == INT64_MAX ? 0 : end_us};
+    return core_budget_left_of(tightest);
 }
 
 bool core_budget_above_soft(const struct core_budget_match *match, int64_t amount)

@@ -113,8 +113,11 @@ static inline enum proto_code core_budget_code(int64_t amount, int64_t limit, in
 /* The fields of that name in proto_reserved. */
 struct core_budget_left {
     uint32_t budget;
+    uint8_t window;
     int64_t limit, left, reset_us;
 };
+struct core_budget_left core_budget_left_of(const struct core_budget_match *match);
+/* Of the tightest budget of the key and its member. */
 struct core_budget_left core_budget_left(const struct core_budget_matches *matches);
 /* x is refused. If x->r names one of these budgets as the cause, people may be told (threshold.h). */
 void core_budget_tell_refusal(struct core_machine *m, struct core_command *x,

@@ -24,6 +24,54 @@ static bool binds_member(struct page *p, const struct core_budget *b, uint32_t u
     return b->wildcard ? !core_budget_is_replaced(p->m, &p->q->org, b, user) : b->subject == user;
 }
 
+/* Returns the budgets of the org, a team or a key, or NULL if there are none. */
+static const struct core_budget_index *budgets_of(struct page *p, uint8_t scope, uint32_t subject)
+{
+    struct core_key k;
+    core_key_budget_index(&k, &p->q->org, scope, false, subject, core_str("", 0));
+    return core_get(p->m, &k);
+}
+
+/* Names `b` in a member's row, if it leaves that member less than what the row names so far. */
+static void compare_binding(struct page *p, struct core_budget *b, struct proto_budget_row *v)
+{
+    struct core_budget_match match;
+    struct proto_budget_row other = {0};
+    if (!b || b->deleted || b->number == v->budget || !core_budget_is_ceiling(b))
+        return;
+    if (b->scope == PROTO_SCOPE_member && !binds_member(p, b, v->member))
+        return;
+    core_budget_find_member(p->m, &p->q->org, p->org, b, v->member, &match);
+    core_budget_state(p, &match, &other);
+    if (other.left >= (v->binding != 0 ? v->binding_left : v->left))
+        return;
+    v->binding = b->number;
+    v->binding_scope = b->scope;
+    v->binding_name = core_str("", 0);
+    if (b->scope == PROTO_SCOPE_team)
+        v->binding_name = core_page_name(p, PROTO_SCOPE_team, b->subject);
+    v->binding_window = b->window;
+    v->binding_left = other.left;
+    v->binding_reset_us = core_budget_left_of(&match).reset_us;
+    v->binding_refuses = other.refusing_since_us != 0 || other.left == 0;
+}
+
+static void add_binding(struct page *p, struct proto_budget_row *v)
+{
+    const struct proto_uuid *org = &p->q->org;
+    const struct core_user *u = core_user_live(p->m, org, v->member);
+    if (!u)
+        return;
+    const struct core_budget_index *const lists[] = {
+        core_member_budgets(p->m, org, v->member), core_team_defaults(p->m, org, u->team),
+        core_member_budgets(p->m, org, 0), budgets_of(p, PROTO_SCOPE_team, u->team),
+        budgets_of(p, PROTO_SCOPE_org, 0)};
+    for (size_t k = 0; k < sizeof lists / sizeof lists[0]; k++)
+        for (uint32_t i = 0; lists[k] && i < lists[k]->n; i++)
+            compare_binding(p, core_get_numbered(p->m, CORE_TABLE_budget, org, lists[k]->budget[i]),
+                            v);
+}
+
 /* If `counts` is set, the row describes the counter of `found`. Otherwise it sums up a `*` budget. */
 static void fill_row(struct page *p, struct core_budget_match *found, struct proto_str name,
                      bool counts, struct proto_budget_row *v)
@@ -75,6 +123,8 @@ static void fill_row(struct page *p, struct core_budget_match *found, struct pro
         v->written_off = found->counter->written_off;
         v->spent -= v->written_off;
     }
+    if (binds_member(p, b, v->member) && core_machine_level(p->m) >= PROTO_LEVEL_BINDING)
+        add_binding(p, v);
 }
 
 static bool add_row(struct page *p, struct core_budget_match *found, struct proto_str name,
@@ -139,11 +189,31 @@ static bool list_of_member(struct page *p, uint32_t user)
 
 static void list_of_key(struct page *p)
 {
-    struct core_key k;
-    core_key_budget_index(&k, &p->q->org, PROTO_SCOPE_key, false, p->who.key, core_str("", 0));
-    const struct core_budget_index *index = core_get(p->m, &k);
+    const struct core_budget_index *index = budgets_of(p, PROTO_SCOPE_key, p->who.key);
     for (uint32_t i = 0; index && i < index->n; i++)
         (void)budget_row(p, index->budget[i]);
+}
+
+static void list_caps(struct page *p, const struct core_budget_index *index)
+{
+    for (uint32_t i = 0; index && i < index->n; i++) {
+        struct core_budget_match found;
+        struct core_budget *b =
+            core_get_numbered(p->m, CORE_TABLE_budget, &p->q->org, index->budget[i]);
+        if (!b || b->deleted || !core_budget_is_ceiling(b))
+            continue;
+        core_budget_find(p->m, &p->q->org, p->org, b, core_str("", 0), &found);
+        (void)add_row(p, &found, core_str("", 0), true);
+    }
+}
+
+static void list_wider(struct page *p)
+{
+    const struct core_apikey *key = core_get_numbered(p->m, CORE_TABLE_key, &p->q->org, p->who.key);
+    if (!key || key->user == 0 || p->who.child || core_machine_level(p->m) < PROTO_LEVEL_BINDING)
+        return;
+    list_caps(p, budgets_of(p, PROTO_SCOPE_team, key->team));
+    list_caps(p, budgets_of(p, PROTO_SCOPE_org, 0));
 }
 
 static void read_budgets(struct page *p)
@@ -157,6 +227,8 @@ static void read_budgets(struct page *p)
     } else if (core_user_get(p->m, &p->q->org, user)) {
         (void)list_of_member(p, user);
     }
+    if (of_key && p->q->of == PROTO_BUDGETS_WIDER)
+        list_wider(p);
 }
 
 const struct core_reader core_read_budgets = {.rows = read_budgets};

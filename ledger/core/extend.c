@@ -9,6 +9,7 @@
  * is a command that *shrinks* the hold, which proto/command.h describes.
  */
 #include "ledger/core/account.h"
+#include "ledger/core/budget_binding.h"
 #include "ledger/core/budget_check.h"
 #include "ledger/core/child/child_hold.h"
 #include "ledger/core/billing/debt.h"
@@ -190,6 +191,7 @@ static void extend_run(struct core_machine *m, struct core_command *x)
         return;
     }
     core_answer_refusal(x, code);
+    core_budget_refer_to_lead(m, x, &budgets);
     core_budget_tell_refusal(m, x, &budgets);
     core_topup_refused(m, x);
     if (x->trial)

@@ -5,6 +5,7 @@
 #include "ledger/core/account.h"
 #include "ledger/core/batch/batch.h"
 #include "ledger/core/binding.h"
+#include "ledger/core/budget_binding.h"
 #include "ledger/core/budget_others.h"
 #include "ledger/core/call.h"
 #include "ledger/core/catalogue.h"
@@ -443,6 +444,16 @@ static void answer_left(const struct core_budget_left *left, struct proto_reserv
     r->reset_us = left->reset_us;
 }
 
+static void answer_binding(const struct core_budget_left *own, const struct core_budget_left *wider,
+                           struct proto_reserved *r)
+{
+    r->window = wider->budget != 0 ? wider->window : own->window;
+    r->wider = wider->budget;
+    r->wider_limit = wider->limit;
+    r->wider_left = wider->left;
+    r->wider_reset_us = wider->reset_us;
+}
+
 /* Returns reserved.most. Call it before the hold is counted. */
 static int64_t most_of(const struct core_command *x, const struct admission *a, int64_t amount)
 {
@@ -496,7 +507,11 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
     h->candidate = (uint8_t)a->chosen;
     h->state = CORE_HOLD_OPEN;
     h->grows = (c->flags & PROTO_RESERVE_GROWS) != 0;
-    struct core_budget_left left = core_budget_left(&a->budgets);
+    struct core_budget_left left = core_budget_left(&a->budgets), wider = {0};
+    const bool learns_binding =
+        a->key->user != 0 && !x->who.child && m->group.level >= PROTO_LEVEL_BINDING;
+    if (learns_binding)
+        wider = core_budget_wider(&a->budgets, &left);
     const bool above_soft = m->group.level >= PROTO_LEVEL_SKIPPED && misses_cheaper(a);
     const int64_t most =
         h->grows && m->group.level >= PROTO_LEVEL_SHRINK ? most_of(x, a, amount) : 0;
@@ -534,6 +549,8 @@ static void admit(struct core_machine *m, struct core_command *x, struct admissi
         x->r->body.reserved.stops_us = core_standing_date(m, a->standing);
     if (left.budget != 0 && m->group.level >= PROTO_LEVEL_PEOPLE)
         answer_left(&left, &x->r->body.reserved);
+    if (learns_binding)
+        answer_binding(&left, &wider, &x->r->body.reserved);
     if (a->rates.n > 0)
         core_rate_answer(&a->rates, &x->r->body.reserved);
     if (a->replaced) {
@@ -551,6 +568,7 @@ static void refuse(struct core_machine *m, struct core_command *x, const struct 
     const struct proto_uuid *id = &x->c->head.id;
     const struct proto_reserve *v = &x->c->body.reserve;
     core_answer_refusal(x, code);
+    core_budget_refer_to_lead(m, x, &a->budgets);
     const bool tentative = proto_is_tentative(x->r, v->waits, v->least_amount);
     const bool rerouted = v->reroutes && x->r->shape == PROTO_SHAPE_refused &&
                           x->r->body.refused.scope == PROTO_SCOPE_provider;

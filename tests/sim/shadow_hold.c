@@ -2,6 +2,7 @@
  * The shadow's holds: settle, release, extend, expiry.
  */
 #include "shadow.h"
+#include "shadow_binding.h"
 #include "shadow_children.h"
 #include "shadow_restores.h"
 
@@ -738,6 +739,8 @@ void shadow_extend(struct shadow *s, unsigned org, const struct shadow_cred *who
             shadow_code(r, code);
         if (h)
             shadow_lines_of(s, h, line);
+        if (h && !who->child)
+            shadow_whom_to_ask(s, org, line, h->lines, r);
         shadow_look_refused(s, line, h ? h->lines : 0, r);
         shadow_seen.goal_of_extend += shadow_topup_refused(s, org);
         s->refused++;

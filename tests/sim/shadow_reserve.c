@@ -2,6 +2,7 @@
  * The shadow's reserve: which model runs, and whether limits, budgets and balance allow it.
  */
 #include "shadow.h"
+#include "shadow_binding.h"
 #include "shadow_children.h"
 
 #include <stdio.h>
@@ -242,6 +243,8 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     struct shadow_hold *h = shadow_hold_new(s, org, &c->head.id);
     if (shadow_level(s) >= 5)
         shadow_left(ch->line, ch->n, &before);
+    if (shadow_level(s) >= 17 && o->key[key].user && !ch->child)
+        shadow_wider(ch->line, ch->n, &before);
     shadow_child_tell_left(s, ch->child, &before);
     shadow_child_add_hold(ch->child, h);
     before.above_soft =
@@ -308,6 +311,11 @@ static void admit(struct shadow *s, unsigned org, uint32_t key, const struct pro
     r->body.reserved.limit = before.limit;
     r->body.reserved.left = before.left;
     r->body.reserved.reset_us = before.reset_us;
+    r->body.reserved.window = before.window;
+    r->body.reserved.wider = before.wider;
+    r->body.reserved.wider_limit = before.wider_limit;
+    r->body.reserved.wider_left = before.wider_left;
+    r->body.reserved.wider_reset_us = before.wider_reset_us;
     r->body.reserved.most = before.most;
     r->body.reserved.above_soft = before.above_soft;
     r->body.reserved.member = shadow_level(s) >= 8 ? s->org[h->org].key[h->key].user : 0;
@@ -409,6 +417,8 @@ void shadow_reserve(struct shadow *s, unsigned org, const struct shadow_cred *wh
     }
     if (r->code != code)
         shadow_code(r, code);
+    if (!who->child)
+        shadow_whom_to_ask(s, org, ch.line, ch.n, r);
     count_refusal(s, org, &c->body.reserve, &ch, r);
     const bool asks = shadow_topup_refused(s, org);
     shadow_seen.goal_of_cheaper_model += asks && s->needed != r->body.short_of.needed;

@@ -444,6 +444,13 @@ static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_
         r.body.versions.not_provisional = false;
     if (rpc->version < PROTO_LEVEL_PEOPLE && r.shape == PROTO_SHAPE_refused)
         r.body.refused.narrowed = false;
+    if (rpc->version < PROTO_LEVEL_BINDING && r.shape == PROTO_SHAPE_refused)
+        r.body.refused.ask_lead = false;
+    if (rpc->version < PROTO_LEVEL_BINDING && r.shape == PROTO_SHAPE_reserved) {
+        struct proto_reserved *v = &r.body.reserved;
+        v->wider = v->window = 0;
+        v->wider_limit = v->wider_left = v->wider_reset_us = 0;
+    }
     if (rpc->version < PROTO_LEVEL_BATCHES && r.code == PROTO_KEY_BLOCKED)
         r.code = PROTO_KEY_REVOKED;
     if (rpc->version < PROTO_LEVEL_PEOPLE && r.code >= PROTO_NOT_FRESH)

@@ -72,7 +72,8 @@ void core_path_left(const struct core_path *path, struct core_budget_left *left)
     for (uint32_t i = path->n; i-- > 0;) {
         const int64_t room = MAX(headroom_in(path, i), 0);
         if (left->budget == 0 || room <= left->left)
-            *left = (struct core_budget_left){PROTO_BUDGET_OF_CHILD, path->e[i]->budget, room, 0};
+            *left = (struct core_budget_left){
+                .budget = PROTO_BUDGET_OF_CHILD, .limit = path->e[i]->budget, .left = room};
     }
 }
 
