@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The table of admin operations: a file for each noun, and what reads requests and writes answers.
-add_library(holdfast_admin STATIC alert.c audit.c batch.c billing.c budget.c channel.c guardrail.c hold.c key.c limit.c money.c org.c plan.c read.c service.c table.c team.c write.c
+add_library(holdfast_admin STATIC alert.c audit.c batch.c billing.c binding.c budget.c channel.c guardrail.c hold.c key.c limit.c money.c org.c plan.c read.c service.c table.c team.c write.c
     advice.c advice_budget.c advice_member.c advice_delivery.c advice_credit.c advice_names.c advice_risk.c advice_same.c advice_spent.c advice_state.c advice_subjects.c names.c
     budget_put.c budget_state.c customer.c export.c lookup.c openapi.c parameters.c price.c refusal.c token.c usage.c
     file_name.c health.c openapi_providers.c org_zone.c period.c tzif.c zone_data.c

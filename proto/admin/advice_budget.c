@@ -4,6 +4,8 @@
  */
 #include "proto/admin/advice_state.h"
 
+#include "proto/admin/binding.h"
+#include "proto/admin/budget_state.h"
 #include "proto/address.h"
 #include "proto/budget.h"
 #include "proto/printed.h"
@@ -226,6 +228,36 @@ bool advice_raise(struct admin_advice *a)
     }
     a->stage = BUDGETS;
     return advice_ask(a, &(struct proto_query){.head.kind = PROTO_QUERY_budgets}, tell_replacing);
+}
+
+/* ---- a raise under a tighter budget ---- */
+
+static bool tell_binding(struct admin_advice *a, const union admin_row *row)
+{
+    const struct proto_budget_row *b = &row->budget;
+    const char *owner = "member's";
+    if (b->binding == 0)
+        return false;
+    if (b->binding_scope == PROTO_SCOPE_team)
+        owner = "team's";
+    else if (b->binding_scope == PROTO_SCOPE_org)
+        owner = "organisation's";
+    admin_budget_state_write(a->doc, a->out, b, a->task->reader.vault);
+    advice_say(a, a->out, "the %s budget %u still %s: it has $%s left", owner, (unsigned)b->binding,
+               b->binding_refuses ? "refuses calls" : "binds",
+               admin_left_dollars(b->binding_left).text);
+    return false;
+}
+
+bool advice_binding(struct admin_advice *a)
+{
+    const struct proto_budget_raise *raise = &a->command.body.budget_raise;
+    if (a->op->command != PROTO_CMD_budget_raise || raise->amount == 0 ||
+        a->budget.scope != PROTO_SCOPE_member || a->level < PROTO_LEVEL_BINDING || a->stage++ > 0)
+        return true;
+    const struct proto_query counter = {
+        .head = {.kind = PROTO_QUERY_budget, .of = raise->budget, .name = raise->name}};
+    return advice_ask(a, &counter, tell_binding);
 }
 
 /* ---- the scope user ---- */

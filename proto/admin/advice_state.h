@@ -196,6 +196,8 @@ bool advice_patterns(struct admin_advice *a);
 bool advice_defaults(struct admin_advice *a);
 /* Warns if a default was raised for a member whom it does not bind. */
 bool advice_raise(struct admin_advice *a);
+/* Warns if another budget leaves a member less than the one that was raised. */
+bool advice_binding(struct admin_advice *a);
 /* Warns if a budget of the scope user names a member's address. */
 bool advice_user(struct admin_advice *a);
 bool advice_same_models(const struct proto_budget_row *a, const struct proto_budget_row *b);

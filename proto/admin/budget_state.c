@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/budget_state.h"
 
+#include "proto/budget.h"
 #include "proto/budget_state.h"
 
 #include <stdio.h>
@@ -16,6 +17,13 @@ const struct admin_field admin_budget_state_fields[] = {
     ADMIN_COLUMN(budget_row, fullest_spent, MONEY),
     ADMIN_COLUMN(budget_row, fullest_limit, MONEY),
     ADMIN_COLUMN(budget_row, fullest_left, MONEY),
+    ADMIN_COLUMN(budget_row, binding, NUMBER),
+    ADMIN(budget_row, "binding_scope", binding_scope, NAMED, NULL, .name_of = proto_scope_name),
+    ADMIN_COLUMN(budget_row, binding_name, TEXT),
+    ADMIN(budget_row, "binding_window", binding_window, NAMED, NULL, .name_of = proto_window_name),
+    ADMIN_COLUMN(budget_row, binding_left, MONEY),
+    ADMIN(budget_row, "binding_reset", binding_reset_us, TIME, NULL),
+    ADMIN_COLUMN(budget_row, binding_refuses, SWITCH),
     {0}};
 
 bool admin_has_budget_rows(unsigned query)
@@ -27,6 +35,8 @@ bool admin_has_budget_rows(unsigned query)
 bool admin_budget_state_applies(const struct admin_field *f, const struct proto_budget_row *row)
 {
     const void *value = (const char *)row + f->at;
+    if (value == &row->binding_left)
+        return row->binding != 0;
     if (f->kind == ADMIN_MONEY)
         return proto_budget_has_fullest(row);
     if (f->kind == ADMIN_TEXT || f->kind == ADMIN_SEALED)

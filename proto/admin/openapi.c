@@ -283,7 +283,7 @@ static void put_answer(yyjson_mut_doc *doc, yyjson_mut_val *schema, const struct
         put(doc, properties, "forecast", "{'type':'string','description':'only with month=this'}");
         put(doc, properties, "forecast_nanos", "{'type':'integer'}");
     }
-    if (admin_has_budget_rows(op->query))
+    if (admin_has_budget_rows(op->query) || op->command == PROTO_CMD_budget_raise)
         put_told(doc, properties, admin_budget_state_fields);
     if (op->query == PROTO_QUERY_calls)
         put_why(doc, properties);

@@ -152,12 +152,29 @@ static void show_fullest(const struct screen *s, yyjson_mut_val *row)
                              value_dollars(s, value_nanos(row, "fullest_limit"))));
 }
 
+/* Another budget leaves the member less than LEFT says. */
+static void show_binding(const struct screen *s, yyjson_mut_val *row)
+{
+    const char *owner = "the member";
+    if (is(row, "binding_scope", "team"))
+        owner = screen_format(s, "team %s", value_text(s, row, "binding_name"));
+    else if (is(row, "binding_scope", "org"))
+        owner = "the organisation";
+    remark(s, row,
+           screen_format(s, "%s budget %s of %s, which has %s left",
+                         admin_is_true(row, "binding_refuses") ? "refused by" : "bound by",
+                         value_text(s, row, "binding"), owner,
+                         value_dollars(s, value_nanos(row, "binding_left"))));
+}
+
 void cells_of_budget(const struct screen *s, yyjson_mut_val *row)
 {
     cells_of_rule(s, row);
     put(s, row, "state", state_of_budget(s, row));
     if (is(row, "notice", "no call has counted in this window")) /* SPENT says the same. */
         put(s, row, "notice", "");
+    if (value_is_set(row, "binding"))
+        show_binding(s, row);
     remark_on(s, row, "refusing since", "refusing_since");
     remark_on(s, row, "runs out", "runs_out");
     if (proto_str_starts_with(admin_text_of(row, "for"), "each "))
