@@ -87,6 +87,10 @@ void edge_error_word_order(struct edge_error *e, const char *verb);
  * "": no smaller call would fit; NULL: the words stay. cause: sentences that come before it, or "".
  * batches: they may be among the calls under way. */
 void edge_error_advise(struct edge_error *e, const char *cause, const char *smaller, bool batches);
+/* The same for a budget's refusal that a person reads. It first says until when to wait and whom to
+ * ask. `smaller` is not NULL. */
+void edge_error_advise_person(struct edge_error *e, const char *cause, const char *smaller,
+                              bool batches);
 /* Adds to a refusal for lack of credit how auto-topup stands, unless it is off or has nothing to do.
  * web_url: of the dashboard, or ""; it must outlive e. */
 void edge_error_add_topup(struct edge_error *e, const struct proto_topup_row *row,

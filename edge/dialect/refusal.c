@@ -4,6 +4,7 @@
  */
 #include "edge/dialect/error.h"
 
+#include "proto/base/str.h"
 #include "proto/budget.h"
 #include "proto/printed.h"
 #include "proto/tentative.h"
@@ -100,6 +101,31 @@ void edge_error_advise(struct edge_error *e, const char *cause, const char *smal
         edge_error_add(e, " A batch holds its money until it ends, which can take a day.");
 }
 
+/* The causes call the call "it". Behind a sentence about the limit, they must name it. */
+static void add_cause(struct edge_error *e, const char *cause)
+{
+    const char *its = base_after(cause, "Its "), *it = base_after(cause, "It ");
+    if (its != NULL)
+        edge_error_add(e, " This call's %s", its);
+    else if (it != NULL)
+        edge_error_add(e, " This call %s", it);
+    else if (*cause != '\0')
+        edge_error_add(e, " %s", cause);
+}
+
+void edge_error_advise_person(struct edge_error *e, const char *cause, const char *smaller,
+                              bool batches)
+{
+    const bool has_remedy = find_last(e, ". " LOWER) != NULL;
+    if (!has_remedy || *smaller == '\0' || edge_error_left(e) < EDGE_NOTHING_NANOS) {
+        edge_error_advise(e, cause, smaller, batches);
+        return;
+    }
+    edge_error_advise(e, "", "", batches);
+    add_cause(e, cause);
+    edge_error_add(e, " %s to use what is left.", smaller);
+}
+
 void edge_error_word_least(struct edge_error *e)
 {
     static const char most[] = "can cost up to", least[] = "needs at least";
@@ -186,7 +212,8 @@ static void put_remedies(struct proto_text *t, const struct proto_refused *r, bo
         put_minute(t, reset_us);
     }
     proto_text_put(t, smaller || reset_us != 0 ? ", or ask" : " Ask");
-    proto_text_put(t, " an administrator to raise the limit.");
+    proto_text_put(t, r->ask_lead ? " your team's lead" : " an administrator");
+    proto_text_put(t, " to raise the limit.");
 }
 
 static void put_other_models(struct proto_text *t, const struct proto_refused *r)

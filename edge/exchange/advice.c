@@ -4,6 +4,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/exchange/agent.h"
 #include "edge/exchange/price.h"
 #include "edge/exchange/stored.h"
 #include "edge/money/afford.h"
@@ -313,6 +314,15 @@ static void explain_unbounded(struct edge_exchange *x)
                    way_out);
 }
 
+/* A person can seldom change max_tokens. Programs can, and may know the order of the sentences. */
+static bool is_read_by_person(const struct edge_exchange *x)
+{
+    if (!x->error.has_budget || x->ctx->config->nm_budget_errors)
+        return false;
+    return x->error.budget.scope == PROTO_SCOPE_member ||
+           exchange_agent_of(x->request.http) != AGENT_OTHER;
+}
+
 void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
 {
     char text[CAUSE_BYTES] = "", lower[CAUSE_BYTES] = "";
@@ -338,7 +348,10 @@ void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
             remedy = explain_money(x, r, lower, &cause);
         else if (edge_refusal_left(e, r) >= smallest_hold(x))
             remedy = spend_less(x, edge_refusal_left(e, r), lower, &cause);
-        edge_error_advise(e, text, remedy, x->ctx->config->batches.enabled);
+        if (is_read_by_person(x))
+            edge_error_advise_person(e, text, remedy, x->ctx->config->batches.enabled);
+        else
+            edge_error_advise(e, text, remedy, x->ctx->config->batches.enabled);
         name_allowance(x);
     }
     e->ledger_index = index; /* A new message has reset it. */

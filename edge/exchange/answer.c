@@ -16,7 +16,7 @@
 
 #include <stdio.h>
 
-enum { RECEIPT_BYTES = 128, FIELDS_MAX = 38, CUT_DELAY_MS = 500 };
+enum { RECEIPT_BYTES = 128, FIELDS_MAX = 29 + EXCHANGE_LIMIT_FIELDS, CUT_DELAY_MS = 500 };
 
 /* The header fields of an answer, and the texts that they point to. */
 struct head {
@@ -96,9 +96,9 @@ static void add_charge(const struct edge_exchange *x, struct head *h)
         add(h, h->notices.e[i].name, h->notices.e[i].value);
 }
 
-static void add_limits(const struct edge_exchange *x, struct head *h)
+static void add_limits(const struct edge_exchange *x, int status, struct head *h)
 {
-    exchange_limit_fields(x, &h->limits);
+    exchange_limit_fields(x, status, &h->limits);
     for (uint32_t i = 0; i < h->limits.n; i++)
         add(h, h->limits.e[i].name, h->limits.e[i].value);
 }
@@ -125,7 +125,7 @@ static void answer_error(struct edge_exchange *x, struct head *h)
     add(h, "retry-after", h->retry_after);
     add(h, "www-authenticate", e->status == 401 ? "Bearer" : NULL);
     add_charge(x, h);
-    add_limits(x, h);
+    add_limits(x, e->status, h);
     edge_error_word_stop(&x->error, edge_config_dashboard(x->ctx->config));
     size_t n = x->request.call.dialect->error(e, body, sizeof body);
     http_reply(x->request.http, e->status, h->field, h->n, body, n);
@@ -147,7 +147,7 @@ static void answer_whole(struct edge_exchange *x, struct head *h, bool has_event
     else
         add(h, x->ctx->config->fields.max_output, exchange_own_bound(x, h->max_output));
     add_charge(x, h);
-    add_limits(x, h);
+    add_limits(x, x->reply.status, h);
     http_reply_buf(x->request.http, x->reply.status, h->field, h->n, &x->reply.answer);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/client_retry.h"
 
+#include "edge/exchange/agent.h"
 #include "edge/exchange/exchange_state.h"
 #include "proto/http/request.h"
 
@@ -50,7 +51,7 @@ static bool needs_bare_error(const struct edge_exchange *x)
 static bool retries_only_after_abort(const struct edge_exchange *x)
 {
     return header_begins(x, "user-agent", "opencode/") ||
-           header_begins(x, "user-agent", "claude-cli/");
+           exchange_agent_of(x->request.http) == AGENT_CLAUDE_CODE;
 }
 
 /* The API promises an error event. A client gets the broken connection that it would get from the

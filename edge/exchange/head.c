@@ -12,6 +12,7 @@
  */
 #include "edge/exchange/head.h"
 
+#include "edge/exchange/agent.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/form.h"
 #include "edge/exchange/price.h"
@@ -65,7 +66,7 @@ static void send_head(struct edge_exchange *x, int status)
             (struct http_header){x->request.call.dialect->request_id, x->reply.request_id};
     char max_output[EXCHANGE_NUMBER_TEXT];
     headers[n++] = (struct http_header){names->max_output, exchange_own_bound(x, max_output)};
-    exchange_limit_fields(x, &limits);
+    exchange_limit_fields(x, status, &limits);
     for (uint32_t i = 0; i < limits.n; i++)
         headers[n++] = (struct http_header){limits.e[i].name, limits.e[i].value};
     x->head.sent = true;
@@ -91,11 +92,9 @@ void exchange_open_stream(struct edge_exchange *x)
  * OpenAI sends. Other clients may refuse that one before response.created. */
 static const char *keep_alive_of(const struct edge_exchange *x)
 {
-    static const char codex[] = "codex";
     const struct edge_dialect *dialect = x->request.call.dialect;
-    const char *agent = http_request_header(x->request.http, "user-agent");
-    if (dialect->schema == EDGE_SCHEMA_RESPONSES && agent != NULL &&
-        strncasecmp(agent, codex, sizeof codex - 1) == 0)
+    if (dialect->schema == EDGE_SCHEMA_RESPONSES &&
+        exchange_agent_of(x->request.http) == AGENT_CODEX)
         return "event: keepalive\ndata: {\"type\":\"keepalive\"}\n\n";
     if (dialect->no_comments)
         return "\n\n";

@@ -12,6 +12,9 @@
 enum {
     WHOLE_S = 61,              /* after its last call a limit is whole again */
     USUAL_TOKEN_BYTES = 4,     /* of a request */
+    /* Claude Code warns when it is told that one of these shares is used. */
+    FIRST_WARNING_PERCENT = 75,
+    LAST_WARNING_PERCENT = 95,
 };
 
 /* Of each of the call's answers so many. */
@@ -193,12 +196,92 @@ static void add_budget(const struct edge_exchange *x, struct exchange_limit_fiel
     proto_text_time(&t, b.reset_us);
 }
 
-void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_fields *f)
+/* ---- the budget that binds, as coding agents read it ---- */
+
+#define UNIFIED "anthropic-ratelimit-unified-"
+
+static void add_word(struct exchange_limit_fields *f, const char *name, const char *word)
+{
+    struct proto_text t = add(f, name);
+    proto_text_put(&t, word);
+}
+
+static void add_number(struct exchange_limit_fields *f, const char *name, int64_t number)
+{
+    struct proto_text t = add(f, name);
+    proto_text_int(&t, number);
+}
+
+/* `percent` is below 100. */
+static void add_fraction(struct exchange_limit_fields *f, const char *name, int percent)
+{
+    struct proto_text t = add(f, name);
+    proto_text_put(&t, percent < 10 ? "0.0" : "0.");
+    proto_text_int(&t, percent);
+}
+
+static void add_for_claude_code(struct exchange_limit_fields *f, int percent, int64_t reset_s)
+{
+    const char *status = percent >= FIRST_WARNING_PERCENT ? "allowed_warning" : "allowed";
+    add_word(f, UNIFIED "status", status);
+    add_word(f, UNIFIED "representative-claim", "overage");
+    add_word(f, UNIFIED "overage-status", status);
+    add_fraction(f, UNIFIED "overage-utilization", percent);
+    if (percent >= LAST_WARNING_PERCENT)
+        add_fraction(f, UNIFIED "overage-surpassed-threshold", LAST_WARNING_PERCENT);
+    else if (percent >= FIRST_WARNING_PERCENT)
+        add_fraction(f, UNIFIED "overage-surpassed-threshold", FIRST_WARNING_PERCENT);
+    if (reset_s == 0)
+        return;
+    add_number(f, UNIFIED "reset", reset_s);
+    add_number(f, UNIFIED "overage-reset", reset_s);
+}
+
+/* Codex names the limit after its minutes, and knows a month as 30 days. */
+static void add_for_codex(struct exchange_limit_fields *f, int percent, int64_t reset_s,
+                          unsigned window)
+{
+    static const int minutes[PROTO_WINDOW_LAST + 1] = {[PROTO_WINDOW_hourly] = 60,
+                                                       [PROTO_WINDOW_daily] = 24 * 60,
+                                                       [PROTO_WINDOW_weekly] = 7 * 24 * 60,
+                                                       [PROTO_WINDOW_monthly] = 30 * 24 * 60};
+    add_number(f, "x-codex-primary-used-percent", percent);
+    if (window <= PROTO_WINDOW_LAST && minutes[window] != 0)
+        add_number(f, "x-codex-primary-window-minutes", minutes[window]);
+    if (reset_s != 0)
+        add_number(f, "x-codex-primary-reset-at", reset_s);
+}
+
+/* The call was admitted, so the share stays below 100 %, which would mean "blocked". */
+static int used_percent(const struct edge_exchange *x)
+{
+    const struct exchange_budget *b = &x->limits.binding;
+    const __int128 used = (__int128)b->limit - b->left + x->hold.charged_nanos;
+    return used >= b->limit ? 99 : (int)(used * 100 / b->limit);
+}
+
+static void add_for_agents(const struct edge_exchange *x, struct exchange_limit_fields *f)
+{
+    const struct edge_dialect *dialect = x->request.call.dialect;
+    const int64_t reset_s = x->limits.binding.reset_us / 1000000;
+    if (dialect == &edge_dialect_messages)
+        add_for_claude_code(f, used_percent(x), reset_s);
+    else if (dialect == &edge_dialect_responses)
+        add_for_codex(f, used_percent(x), reset_s, x->limits.window);
+}
+
+/* ---- all of them ---- */
+
+void exchange_limit_fields(const struct edge_exchange *x, int status,
+                           struct exchange_limit_fields *f)
 {
     const struct proto_limited *l = &x->error.limit;
     f->n = 0;
     if (x->limits.budget.known || x->error.has_budget)
         add_budget(x, f);
+    /* With these headers, Claude Code takes a provider's 429 for the end of the budget. */
+    if (x->limits.binding.known && status == 200)
+        add_for_agents(x, f);
     if (!x->error.has_limit) {
         for (uint32_t i = 0; i < x->limits.n_rates; i++)
             add_rate(f, &x->limits.rates[i], WHOLE_S);

@@ -14,6 +14,8 @@ struct exchange_limits {
         bool known;
         int64_t limit, left, reset_us;
     } budget;
+    struct exchange_budget binding; /* the same, or for a personal key its team's or org's */
+    uint8_t window;                 /* of `binding`; 0: not known */
 };
 
 /* Input and output that the call is likely to need. */
@@ -27,7 +29,10 @@ bool exchange_refused_lately(struct edge_exchange *x, struct edge_refusal *refus
 /* The ledger has decided: other calls need not ask, or may ask again. */
 void exchange_note_limits(struct edge_exchange *x, const struct ledger_answer *a);
 /* Header fields that tell the client of its limits. */
-enum { EXCHANGE_LIMIT_FIELDS = 3 * PROTO_MAX_rate + 3 };
+enum {
+    EXCHANGE_AGENT_FIELDS = 7,
+    EXCHANGE_LIMIT_FIELDS = 3 * PROTO_MAX_rate + 3 + EXCHANGE_AGENT_FIELDS,
+};
 struct exchange_limit_fields {
     uint32_t n;
     struct exchange_limit_field {
@@ -35,7 +40,8 @@ struct exchange_limit_fields {
         char value[32];
     } e[EXCHANGE_LIMIT_FIELDS];
 };
-void exchange_limit_fields(const struct edge_exchange *x, struct exchange_limit_fields *f);
+void exchange_limit_fields(const struct edge_exchange *x, int status,
+                           struct exchange_limit_fields *f);
 /* The output bound that the edge has set, for a header field. NULL: it has set none. */
 enum { EXCHANGE_NUMBER_TEXT = 24 };
 const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT]);

@@ -223,6 +223,11 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     memcpy(x->limits.rates, r->rates.e, sizeof x->limits.rates);
     exchange_review_strict_limit(x);
     x->limits.budget = (struct exchange_budget){r->budget != 0, r->limit, r->left, r->reset_us};
+    x->limits.binding = x->limits.budget;
+    if (r->wider != 0)
+        x->limits.binding =
+            (struct exchange_budget){true, r->wider_limit, r->wider_left, r->wider_reset_us};
+    x->limits.window = r->window;
     x->hold.index = a->index;
     const bool taken = exchange_take_model(x, r->candidate);
     x->hold.first_nanos = x->bound.amount_nanos;

@@ -3,8 +3,29 @@
  */
 #include "edge/litellm/job.h"
 
+#include "proto/admin/binding.h"
 #include "proto/admin/json.h"
 #include "proto/money.h"
+
+static void on_budgets(struct admin_call *c, const struct ledger_answer *a)
+{
+    struct proto_budget_row binding;
+    if (admin_binding_find(*a->answer, &binding) && binding.scope != PROTO_SCOPE_key)
+        admin_binding_write(c->doc, c->out, &binding);
+    litellm_next(c->own);
+}
+
+/* `max_budget` is the key's own. A personal key that asks about itself may have less left. */
+static void read_binding(struct litellm_job *j)
+{
+    if (j->own_key == 0) {
+        litellm_next(j);
+        return;
+    }
+    j->call->query =
+        (struct proto_query){.head = {.kind = PROTO_QUERY_budgets, .of = PROTO_BUDGETS_WIDER}};
+    admin_call_ask(j->call, on_budgets);
+}
 
 static void answer_info(struct litellm_job *j)
 {
@@ -116,11 +137,13 @@ static void answer_user(struct litellm_job *j)
 }
 
 const struct litellm_route litellm_key_list_routes[] = {
-    {"/key/info", "GET", 0, LITELLM_HAS(key), LITELLM_STEPS(litellm_need_key, answer_info)},
+    {"/key/info", "GET", 0, LITELLM_HAS(key),
+     LITELLM_STEPS(litellm_need_key, read_binding, answer_info)},
     {"/key/list", "GET", 0,
      LITELLM_HAS(page) | LITELLM_HAS(size) | LITELLM_HAS(sort_order) | LITELLM_HAS(user_id) |
          LITELLM_HAS(team_id) | LITELLM_HAS(key_hash) | LITELLM_HAS(key_alias) |
          LITELLM_HAS(return_full_object),
      LITELLM_STEPS(find_wanted, read_page, answer_page)},
-    {"/user/info", "GET", 0, LITELLM_HAS(user_id), LITELLM_STEPS(list_of_user, answer_user)},
+    {"/user/info", "GET", 0, LITELLM_HAS(user_id),
+     LITELLM_STEPS(list_of_user, read_binding, answer_user)},
     {0}};

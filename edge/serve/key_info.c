@@ -5,10 +5,11 @@
 #include "edge/serve/key_info.h"
 
 #include "edge/dialect/identity.h"
+#include "edge/serve/claude_usage.h"
 #include "edge/serve/models.h"
 #include "edge/serve/reply.h"
 #include "edge/stage/stage.h"
-#include "proto/admin/admin.h"
+#include "proto/admin/binding.h"
 #include "proto/budget.h"
 #include "proto/http/response.h"
 
@@ -25,6 +26,7 @@ struct info {
     yyjson_mut_val *out, *budgets;
     yyjson_mut_val *models; /* that all lists allow; NULL: at most the key's own applies */
     const struct proto_identity *who; /* only while `models` is made */
+    bool for_claude_code;             /* The response has only the budget that binds. */
 };
 
 static const struct admin_field of_key[] = {ADMIN_COLUMN(key_row, key, NUMBER),
@@ -39,22 +41,6 @@ static const struct admin_field of_key[] = {ADMIN_COLUMN(key_row, key, NUMBER),
 static const struct admin_field of_org[] = {
     ADMIN_COLUMN(identity, org, UUID), ADMIN_COLUMN(identity, org_name, TEXT), {0}};
 static const struct admin_field of_lists = ADMIN(identity, "model_lists", lists, LISTS, NULL);
-static const struct admin_field of_budget[] = {
-    ADMIN_COLUMN(budget_row, budget, NUMBER),
-    ADMIN(budget_row, "scope", scope, NAMED, NULL, .name_of = proto_scope_name),
-    ADMIN_COLUMN(budget_row, label, TEXT),
-    ADMIN_COLUMN(budget_row, models, MODELS),
-    ADMIN(budget_row, "mode", mode, NAMED, NULL, .name_of = proto_mode_name),
-    ADMIN(budget_row, "window", window, NAMED, NULL, .name_of = proto_window_name),
-    ADMIN_COLUMN(budget_row, limit, MONEY),
-    ADMIN_COLUMN(budget_row, raised, MONEY),
-    ADMIN_COLUMN(budget_row, spent, MONEY),
-    ADMIN_COLUMN(budget_row, held, MONEY),
-    ADMIN_COLUMN(budget_row, set_aside, MONEY),
-    ADMIN_COLUMN(budget_row, written_off, MONEY),
-    ADMIN_COLUMN(budget_row, left, MONEY),
-    ADMIN(budget_row, "reset", reset_us, TIME, NULL),
-    {0}};
 
 /* error NULL: it succeeds. */
 static void finish(struct info *i, const struct edge_error *error)
@@ -102,16 +88,35 @@ static bool next_row(const struct info *i, const struct ledger_answer *a, union 
     return proto_answer_row(a->answer, &bytes) && admin_row_get(i->query.head.kind, bytes, row);
 }
 
+static void put_budget(struct info *i, const struct proto_budget_row *budget)
+{
+    admin_write_fields(i->doc, yyjson_mut_arr_add_obj(i->doc, i->budgets), admin_budget_of_key,
+                       budget, NULL);
+}
+
+/* binding NULL: no budget limits the key. */
+static void put_binding(struct info *i, const struct proto_budget_row *binding)
+{
+    if (i->for_claude_code)
+        i->out = edge_claude_usage(i->doc, binding);
+    else if (binding != NULL)
+        admin_binding_write(i->doc, i->out, binding);
+}
+
 static void on_budgets(void *arg, const struct ledger_answer *a)
 {
     struct info *i = arg;
     union admin_row row;
+    struct proto_budget_row binding;
     if (!has_rows(i, a))
         return;
-    for (uint32_t k = 0; k < a->answer->n && next_row(i, a, &row); k++)
-        if (!row.budgets.deleted)
-            admin_write_fields(i->doc, yyjson_mut_arr_add_obj(i->doc, i->budgets), of_budget, &row,
-                               NULL);
+    const bool is_bound = admin_binding_find(*a->answer, &binding);
+    for (uint32_t k = 0; k < a->answer->n && next_row(i, a, &row); k++) {
+        const unsigned scope = row.budgets.scope;
+        if (!row.budgets.deleted && (scope == PROTO_SCOPE_key || scope == PROTO_SCOPE_member))
+            put_budget(i, &row.budgets);
+    }
+    put_binding(i, is_bound ? &binding : NULL);
     finish(i, NULL);
 }
 
@@ -131,7 +136,7 @@ static void on_key(void *arg, const struct ledger_answer *a)
     if (!has_rows(i, a))
         return;
     put_key(i, next_row(i, a, &row) ? &row.keys : NULL);
-    i->query.head.of = PROTO_BUDGETS_BINDING;
+    i->query.head.of = PROTO_BUDGETS_WIDER;
     ask(i, PROTO_QUERY_budgets, on_budgets);
 }
 
@@ -155,8 +160,8 @@ static void put_child(struct info *i, const struct proto_child_row *child)
     memcpy(key.models.e, child->models.e, child->models.n * sizeof *key.models.e);
     yyjson_mut_obj_add_uint(i->doc, i->out, "child", child->child);
     put_key(i, &key);
-    admin_write_fields(i->doc, yyjson_mut_arr_add_obj(i->doc, i->budgets), of_budget, &budget,
-                       NULL);
+    put_budget(i, &budget);
+    put_binding(i, &budget);
 }
 
 static void on_child(void *arg, const struct ledger_answer *a)
@@ -223,11 +228,10 @@ static void on_identity(void *arg, const struct ledger_answer *a)
     }
 }
 
-void edge_key_info(struct edge_context *ctx, struct http_request *req, const char *rest)
+static void serve(struct edge_context *ctx, struct http_request *req, bool for_claude_code)
 {
     struct edge_error error;
     struct edge_request request = {.config = ctx->config, .http = req};
-    (void)rest;
     if (!edge_key_read(&request, &error)) {
         edge_reply_error(ctx, req, &error, NULL);
         return;
@@ -240,5 +244,18 @@ void edge_key_info(struct edge_context *ctx, struct http_request *req, const cha
     *i = (struct info){
         .ctx = ctx, .req = req, .query.head.cred = request.cred, .doc = yyjson_mut_doc_new(NULL)};
     i->out = yyjson_mut_obj(i->doc);
+    i->for_claude_code = for_claude_code;
     ask(i, PROTO_QUERY_whoami, on_identity);
+}
+
+void edge_key_info(struct edge_context *ctx, struct http_request *req, const char *rest)
+{
+    (void)rest;
+    serve(ctx, req, false);
+}
+
+void edge_key_usage(struct edge_context *ctx, struct http_request *req, const char *rest)
+{
+    (void)rest;
+    serve(ctx, req, true);
 }

@@ -11,5 +11,7 @@
 struct http_request;
 
 void edge_key_info(struct edge_context *ctx, struct http_request *req, const char *rest);
+/* Serves GET /api/oauth/usage, where Claude Code reads the budget that binds the key. */
+void edge_key_usage(struct edge_context *ctx, struct http_request *req, const char *rest);
 
 #endif

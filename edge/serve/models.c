@@ -6,6 +6,7 @@
 #include "edge/dialect/identity.h"
 #include "edge/exchange/exchange.h"
 #include "edge/serve/model_facts.h"
+#include "edge/serve/model_order.h"
 #include "edge/serve/reply.h"
 #include "edge/stage/stage.h"
 #include "edge/translate/writer.h"
@@ -174,20 +175,30 @@ static const char *prefixed_model(const struct listing *l, const struct edge_pri
     return first == row ? slash + 1 : NULL;
 }
 
-static void add_prefixed(struct edge_writer *list, const struct listing *l,
-                         const struct proto_identity *who)
+/* The names that a list may have. */
+struct names {
+    struct base_buf pointers;
+    bool failed;
+};
+
+static void add_name(struct names *names, const char *name)
+{
+    if (base_buf_add(&names->pointers, (const void *)&name, sizeof name) < 0)
+        names->failed = true;
+}
+
+static void add_prefixed(struct names *names, const struct listing *l)
 {
     const struct edge_price *row;
     for (uint32_t i = 0; (row = edge_prices_at(l->ctx->prices, i)) != NULL; i++) {
         const char *name = prefixed_model(l, row);
         if (name != NULL && !edge_models_is_option(name))
-            add_model(list, l, who, name);
+            add_name(names, name);
     }
 }
 
 /* False: the providers of `*` list no model that has a price. */
-static bool add_listed(struct edge_writer *list, const struct listing *l,
-                       const struct proto_identity *who)
+static bool add_listed(struct names *names, const struct listing *l)
 {
     const char *name;
     bool found = false;
@@ -196,12 +207,12 @@ static bool add_listed(struct edge_writer *list, const struct listing *l,
             continue;
         found = true;
         if (goes_to_any(l->view->targets, name))
-            add_model(list, l, who, name);
+            add_name(names, name);
     }
     return found;
 }
 
-static void add_models(struct edge_writer *list, const struct listing *l,
+static void find_names(struct names *names, const struct listing *l,
                        const struct proto_identity *who)
 {
     const struct edge_targets *targets = l->view->targets;
@@ -209,17 +220,32 @@ static void add_models(struct edge_writer *list, const struct listing *l,
     for (unsigned i = 0; i < targets->n_routes; i++) {
         const struct edge_route *route = &targets->routes[i];
         if (route->next == NULL && !route->wild) /* once for each model */
-            add_model(list, l, who, route->model);
+            add_name(names, route->model);
     }
     for (unsigned i = 0; i < targets->n_aliases; i++)
-        add_model(list, l, who, targets->aliases[i].name);
+        add_name(names, targets->aliases[i].name);
     if (targets->prefixes != NULL)
-        add_prefixed(list, l, who);
-    if (targets->any_route == NULL || (who->models.n == 0 && add_listed(list, l, who)))
+        add_prefixed(names, l);
+    if (targets->any_route == NULL || (who->models.n == 0 && add_listed(names, l)))
         return;
     for (uint32_t i = 0; (price = edge_prices_at(l->ctx->prices, i)) != NULL; i++)
         if (goes_to_any(targets, price->model) && !edge_models_is_option(price->model))
-            add_model(list, l, who, price->model);
+            add_name(names, price->model);
+}
+
+static void add_models(struct edge_writer *list, const struct listing *l,
+                       const struct proto_identity *who)
+{
+    struct names names = {0};
+    find_names(&names, l, who);
+    const char **name = (const char **)(void *)base_buf_at(&names.pointers);
+    const size_t n = base_buf_len(&names.pointers) / sizeof *name;
+    const bool is_anthropic = edge_reply_dialect(l->req) == &edge_dialect_messages;
+    if (names.failed || (is_anthropic && !edge_models_put_newest_first(name, n)))
+        list->failed = true;
+    for (size_t i = 0; i < n && !list->failed; i++)
+        add_model(list, l, who, name[i]);
+    base_buf_close(&names.pointers);
 }
 
 static void refuse_list(const struct listing *l)

@@ -37,6 +37,7 @@ static const struct {
     {"/readyz", READ, edge_health_ready},
     {"/readyz/calls", READ, edge_health_calls},
     {"/v1/key", READ, edge_key_info},
+    {"/api/oauth/usage", READ, edge_key_usage},
     {"/v1/keys", "POST", edge_child_keys_cut},
     {"/v1/keys/", "GET, DELETE", edge_child_keys_one},
     {"/v1/holds", "POST", edge_tool_holds_open},

@@ -256,6 +256,7 @@ test('F17_F52_refusals_of_the_ledger_are_as_documented', async (t) => {
     assert.equal((await held).status, 200);
     await refused(402, 'budget_exceeded', chat('flat'), { apiKey: one.api_key });
     await expect(200, undefined, '/v1/key', 'get', call('GET', '/v1/key', { apiKey: one.api_key }));
+    await expect(200, undefined, '/api/oauth/usage', 'get', call('GET', '/api/oauth/usage', { apiKey: one.api_key }));
     const polite = await tenant.key('polite');
     await tenant.budget('key', polite.key, '0.0005', '--status', '429');
     await refused(429, 'request_exceeds_budget', chat('flat'), { apiKey: polite.api_key });
