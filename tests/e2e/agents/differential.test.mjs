@@ -25,6 +25,8 @@ const agents = {
         signs: true,
     },
     codex: {
+        // Only with its built-in provider does Codex use all of OpenAI's API, such as compaction.
+        lines: 'codex login --with-api-key <<< "$KEY"\ncodex -c openai_base_url="$EDGE/v1"',
         start: ' exec --skip-git-repo-check "$PROMPT"',
         compacting: ' -c model_auto_compact_token_limit=5000 exec --skip-git-repo-check "$PROMPT"',
         reads: (file) => ({
@@ -45,7 +47,7 @@ const agents = {
 const fileOf = ({ image }) => (image ? 'screen.png' : 'note');
 
 function clientOf(t, name) {
-    const { start, compacting, reads, fails } = agents[name];
+    const { lines = blockOf(name), start, compacting, reads, fails } = agents[name];
     return {
         fails,
         opening: (scenario) => ({ signature: scenario.signature, call: { id: 'call_the_file', ...reads(fileOf(scenario)) } }),
@@ -57,7 +59,7 @@ function clientOf(t, name) {
             writeFileSync(join(home, fileOf(scenario)), scenario.image ?? NOTE);
             const { status, stdout, stderr } = await run('env', [
                 '-i', `PATH=${folders.join(':')}:${process.env.PATH}`, `HOME=${home}`, `CLAUDE_CODE_TMPDIR=${home}`, `EDGE=${url}`, `KEY=${key}`, `PROMPT=${prompt}`,
-                'bash', '-ec', `exec </dev/null\n${blockOf(name)}${scenario.compacts ? compacting : start}`,
+                'bash', '-ec', `exec </dev/null\n${lines}${scenario.compacts ? compacting : start}`,
             ], { cwd: home, check: false, deadlineMs: 150_000 });
             assert.equal(status, 0, stdout + stderr);
             return stdout.trimEnd().slice(-ANSWER.length); // The text of a broken try may come first.

@@ -9,6 +9,7 @@ import { program, temporary } from '../lib/place.mjs';
 import { run } from '../lib/process.mjs';
 import { startProvider } from '../lib/scripted-apis.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY } from '../lib/set-up.mjs';
+import { onTerminal } from '../lib/terminal.mjs';
 import { until } from '../lib/wait.mjs';
 import { DONE, folders, runAgent, skip } from './errand.mjs';
 
@@ -106,3 +107,12 @@ for (const [name, launcher] of Object.entries(LAUNCHERS)) {
             .some((row) => row.env === name && row.cost === spent));
     });
 }
+
+test('F97_the_lines_of_setup_give_codex_a_provider_that_a_run_can_cap', { skip }, async (t) => {
+    const { shown } = await onTerminal('holdfastctl', ['setup', '--dir', machine.dir], { env: machine.env });
+    const [lines] = /export HOLDFAST_API_KEY[^]*env_key=\w+/.exec(shown) ?? assert.fail(shown);
+    const capped = lines.replace('codex', `holdfast-run --url ${url} --budget 5 -- codex`);
+    const { stdout } = await new Laptop(t).type(`KEY=${key}\n${capped} exec --skip-git-repo-check hello`);
+    assert.match(stdout, /of \$5\.00; calls: 1,/);
+    assert.doesNotMatch(stdout, /websocket|bypass/i);
+});

@@ -110,6 +110,24 @@ static void add_curl(struct setup *s, const struct setup_stands *t, const char *
     out_text(s->c, s->c->out, "curl", line);
 }
 
+/* With a provider of its own, Codex tries no WebSocket, and stores no key that would bypass a run's
+ * budget. Programs still get the two lines with openai_base_url, which they may take apart. */
+static void add_codex_for_person(struct setup *s, const struct setup_stands *t, const char *key,
+                                 const char *ca, yyjson_mut_val *lines)
+{
+    struct ctl *c = s->c;
+    add_line(c, lines, "export HOLDFAST_API_KEY=%s", key);
+    if (t->own_ca)
+        add_line(c, lines, "SSL_CERT_FILE=%s \\", ca);
+    add_line(c, lines,
+             "codex -c model_provider=holdfast -c model_providers.holdfast.name=Holdfast \\");
+    if (!t->has[PROVIDER_OPENAI])
+        add_line(c, lines, "  -c web_search=disabled -m %s \\", place_quoted(local_model(s)).text);
+    add_line(c, lines, "  -c model_providers.holdfast.base_url=%s \\",
+             place_quoted(disk_path(t->url.text, "v1").text).text);
+    add_line(c, lines, "  -c model_providers.holdfast.env_key=HOLDFAST_API_KEY");
+}
+
 /* Claude Code speaks only Anthropic's API, and Codex only that of responses. Today's local servers
  * speak both. */
 static void add_agents(struct setup *s, const struct setup_stands *t, const char *key,
@@ -129,7 +147,11 @@ static void add_agents(struct setup *s, const struct setup_stands *t, const char
                      model.text, model.text);
         add_line(c, claude, "claude");
     }
-    if (t->has[PROVIDER_OPENAI] || t->has[PROVIDER_LOCAL]) {
+    if (!t->has[PROVIDER_OPENAI] && !t->has[PROVIDER_LOCAL])
+        return;
+    if (!c->json && base_is_for_person(STDOUT_FILENO)) {
+        add_codex_for_person(s, t, key, ca, codex);
+    } else {
         const bool local = !t->has[PROVIDER_OPENAI]; /* its searches have no price */
         add_line(c, codex, "echo %s | codex login --with-api-key", key);
         add_line(c, codex, "%s%s%scodex -c openai_base_url=%s%s%s",
