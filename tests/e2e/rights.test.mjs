@@ -339,7 +339,7 @@ async function state(cast) {
 async function miscounted(way, row, cast, refused) {
     const byEdge = ({ me, own }) => (row.kind === 'export' && ['member', 'viewer', 'invitation'].includes(me))
         || (way === HTTP && me === 'child key' && !['session_end', 'password_set'].includes(row.kind))
-        || (/^(provider\/|cluster$)/.test(row.kind) && KNOWN.includes(me))
+        || (/^(provider\/|terminal\/|cluster$)/.test(row.kind) && KNOWN.includes(me))
         || (row.kind === 'payment/portal' && own && READERS.includes(me));
     const forbidden = refused.filter((cell) => cell.wanted === 'FORBIDDEN' && !WITHOUT_ORG.includes(cell.me) && !byEdge(cell));
     const { rights, other_orgs: others } = (await port.query('refusals', cast.head)).rows[0];

@@ -102,7 +102,7 @@ test('F97_three_edges_make_one_key, which only the terminal learns', async () =>
 test('F97_a_key_signs_out, and does not come back', async () => {
     const cat = await member('cat');
     const grant = await signIn(cat);
-    const child = JSON.parse((await post(cluster.edgeUrl(1), grant.key, { budget: '1' }, { path: '/v1/keys' })).body).key;
+    const child = JSON.parse((await post(cluster.edgeUrl(1), grant.key, { budget: '1' }, { path: '/v1/keys' })).body).api_key;
     const lasting = (await cat.ok('key/create', { label: 'lasting' })).api_key;
     const shared = (await acme.ctl('key', 'create', '--label', 'shared', '--expires', '1d')).api_key;
     for (const other of [child, lasting, shared]) {

@@ -51,10 +51,11 @@ function codeForm(ticket) {
  */
 function question(ticket, grant, me) {
     const name = [grant.client, grant.device].filter(Boolean).join(' on ');
-    const whose = grant.same_ip ? h('div.note', 'This browser has the same address.') : h('div', h('strong', 'This browser has another address.'));
-    return sheet('Sign in a terminal',
+    // An equal address proves nothing, because a whole office may share it.
+    const elsewhere = !grant.same_ip && h('div', h('strong', 'This browser has another address.'));
+    return sheet('Sign in from a terminal',
         `A program asks for a personal key. With it, the program can call models in your name and spend your budget for ${plural(grant.days, 'day')}.`,
-        facts(['Account', [me.email, h('div.note', me.title || me.org_name)]], ['Calls itself', name], ['Asks from', [grant.ip, whose]],
+        facts(['Account', [me.email, h('div.note', me.title || me.org_name)]], ['Calls itself', name], ['Asks from', [grant.ip, elsewhere]],
             ['Revokes', grant.replaces && [grant.replaces, h('div.note', 'The key of your oldest sign-in makes room.')]]),
         banner('warn', 'Go on only if you have just started this yourself. If somebody sent you the link or the code, they would get your key.', null),
         codeForm(ticket), sheetFoot(toSignIn('Cancel'), otherAccount()));
