@@ -656,6 +656,8 @@ static unsigned urgent_kind(const struct draw *x)
         return rare(x, 2) ? PROTO_CMD_org_delete : PROTO_CMD_org_resume;
     if (may_ask_for_sso(x) && rare(x, 3))
         return PROTO_CMD_people_set;
+    if (shadow_level(x->s) >= 17 && x->o->key[x->o->keys].user && rare(x, 20))
+        return PROTO_CMD_key_revoke;
     return rare(x, 6) && has_two_fresh_owners(x) ? PROTO_CMD_member_leave : 0;
 }
 

@@ -23,6 +23,8 @@ void draw_key_create(const struct draw *x)
     v->personal = !rare(x, 4);
     v->team = rare(x, 5) ? draw_any_team(x) : 0;
     v->label = proto_str_of("cap");
+    if (!rare(x, 4)) /* It can sign out, and does not expire within a stream. */
+        v->expires_us = shadow_now(x->s) + MINUTE * 60 * 24 * 3650;
     if (rare(x, 8)) {
         v->window = PROTO_WINDOW_daily;
         v->budget = x->d->scale * below(x, 20);
@@ -53,7 +55,8 @@ static void draw_sign_out(const struct draw *x)
     for (unsigned i = x->s->creds; i-- > 0;) {
         const struct shadow_cred *cred = &x->s->cred[i];
         const struct shadow_key *k = &x->s->org[cred->org].key[cred->key];
-        if (cred->org == x->org && (any || (k->user && k->expires_us)) && !rare(x, 3)) {
+        const bool may = k->user && k->expires_us && !k->revoked;
+        if (cred->org == x->org && (any || may) && !rare(x, 3)) {
             x->c->head.cred = secret_of(secret_number(&cred->hash));
             x->c->body.key_revoke.key = rare(x, 8) ? cred->key : 0;
             return;
@@ -63,7 +66,7 @@ static void draw_sign_out(const struct draw *x)
 
 void draw_key_revoke(const struct draw *x)
 {
-    if (rare(x, 4)) {
+    if (shadow_level(x->s) >= 16 && !rare(x, 3)) {
         draw_sign_out(x);
         return;
     }
