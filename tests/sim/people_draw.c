@@ -556,7 +556,7 @@ static const struct {
     SHARED(key_rotate, 2),
     SHARED(budget_put, 12),
     SHARED(budget_delete, 4),
-    SHARED(budget_raise, 2),
+    {PROTO_CMD_budget_raise, 3, draw_lead_step},
     X(service_make, 1),
     X(service_revoke, 1),
     X(link_ask, 8),
@@ -573,7 +573,6 @@ static const struct {
     {PROTO_CMD_member_set, 9, draw_member_bars},
     {PROTO_CMD_people_set, 2, draw_org_list},
     {PROTO_CMD_org_set, 2, draw_operator_list},
-    {PROTO_CMD_budget_raise, 24, draw_lead_step},
 };
 #undef SHARED
 #undef X
@@ -658,6 +657,9 @@ static unsigned urgent_kind(const struct draw *x)
         return PROTO_CMD_people_set;
     if (shadow_level(x->s) >= 17 && x->o->key[x->o->keys].user && rare(x, 20))
         return PROTO_CMD_key_revoke;
+    const struct shadow_login *member = shadow_level(x->s) >= 17 ? any_of(x, RANKS(2, 2)) : NULL;
+    if (member && works(x, member) && rare(x, 3))
+        return PROTO_CMD_budget_raise; /* The member can be a lead. */
     return rare(x, 6) && has_two_fresh_owners(x) ? PROTO_CMD_member_leave : 0;
 }
 

@@ -35,8 +35,10 @@ static void put_budget(const struct draw *x, uint32_t budget, uint8_t scope, uin
                                    .alerts = proto_str_of("\x01\x64"),
                                    .override = true};
     v->window = windows[below(x, sizeof windows)];
+    if (budget) /* The shadow does not follow a new window across a change of the time. */
+        v->window = (uint8_t)x->o->budget[budget].window;
     v->limit = x->d->scale * (2 + below(x, 30));
-    v->mode = rare(x, 5) ? PROTO_MODE_alert_only : PROTO_MODE_hard_block;
+    v->mode = rare(x, budget ? 2 : 8) ? PROTO_MODE_alert_only : PROTO_MODE_hard_block;
 }
 
 /* Returns the latest budget of this team, or the latest that binds this member, or 0. */
@@ -83,10 +85,12 @@ void draw_lead_step(const struct draw *x)
     const unsigned code = shadow_lead_raise_code(x->o, team, b, user);
     if (!budget) {
         put_budget(x, 0, PROTO_SCOPE_member, rare(x, 2) ? user : 0);
-    } else if (rare(x, code == PROTO_BUDGET_FIXED ? 2 : 7)) {
-        put_budget(x, budget, PROTO_SCOPE_member, b->subject);
-    } else if ((code == PROTO_TEAM_UNCAPPED) != rare(x, 6)) {
-        put_budget(x, latest_budget(x, PROTO_SCOPE_team, team), PROTO_SCOPE_team, team);
+    } else if (rare(x, code == PROTO_BUDGET_FIXED ? 2 : 20)) {
+        x->c->head.kind = PROTO_CMD_budget_delete;
+        x->c->body.budget_delete.budget = budget;
+    } else if (rare(x, code == PROTO_TEAM_UNCAPPED ? 2 : 4)) {
+        const uint32_t cover = code == PROTO_OK ? latest_budget(x, PROTO_SCOPE_team, team) : 0;
+        put_budget(x, cover, PROTO_SCOPE_team, team);
     } else {
         raise_budget(x, budget, user);
         if (!rare(x, 4))
