@@ -74,7 +74,7 @@ private_cas() {
 
 # For most clients a CA file replaces the system's CAs, so the bundle includes those.
 write_bundle() {
-    case $hf_url in http:*) return ;; esac
+    case $hf_url in http:*) return 0 ;; esac
     [ -n "$(private_cas)" ] || return 0
     hf_bundle=$(mktemp "${TMPDIR:-/tmp}/holdfast-ca-XXXXXX") || fail 'cannot make a temporary file'
     {
@@ -130,7 +130,7 @@ may_pass() {
 ask() {
     for hf_pause in 0 1 1 1; do
         sleep "$hf_pause"
-        send "$@" header "Authorization: Bearer $hf_key" && return
+        send "$@" header "Authorization: Bearer $hf_key" && return 0
         may_pass || break
     done
     return 1
@@ -213,7 +213,7 @@ await_confirmation() {
     while [ "$(date +%s)" -lt "$hf_deadline" ]; do
         sleep "${hf_interval:=5}"
         send POST /oauth/token data-urlencode "device_code=$hf_device" data client_id=holdfast \
-            data grant_type=urn:ietf:params:oauth:grant-type:device_code && return
+            data grant_type=urn:ietf:params:oauth:grant-type:device_code && return 0
         case $(text_field error) in
         authorization_pending) ;;
         slow_down) hf_interval=$((hf_interval + 5)) ;;
@@ -315,13 +315,13 @@ print_cost() {
 end_child() {
     if ! ask DELETE "/v1/keys/$hf_child"; then
         say "the key $hf_run may work until it or its parent ends: $(cause)"
-        return
+        return 0
     fi
     for hf_wait in 0 1 1 2 3 3; do
         sleep "$hf_wait"
         if ! ask GET "/v1/keys/$hf_child"; then
             say "the cost of $hf_run is unknown: $(cause)"
-            return
+            return 0
         fi
         has_amount held_nanos || break
     done
