@@ -148,6 +148,7 @@ static void note_narrow_sight(struct admin_call *c)
 {
     const unsigned query = c->op->query;
     c->task.shelf = NULL;
+    c->task.sees_part = true;
     if (query == PROTO_QUERY_orgs || query == PROTO_QUERY_billing || query == PROTO_QUERY_live)
         yyjson_mut_obj_add_str(c->doc, c->out, "notice",
                                "members see only their own figures, so the organisation's amounts "

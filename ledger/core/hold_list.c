@@ -4,34 +4,6 @@
 #include "ledger/core/hold.h"
 #include "ledger/core/page.h"
 
-static bool sooner(const struct core_open_hold *a, const struct core_open_hold *b)
-{
-    if (a->deadline_us != b->deadline_us)
-        return a->deadline_us < b->deadline_us;
-    return a->index != b->index ? a->index < b->index : a->ordinal < b->ordinal;
-}
-
-uint32_t core_hold_list(struct core_machine *m, const struct proto_uuid *org, uint32_t key,
-                        const struct core_open_hold **list, uint32_t most)
-{
-    const struct core_expiry_queue *q = &m->expiry;
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < q->n && m->failed == 0; i++) {
-        const struct core_open_hold *o = &q->nodes[q->heap[i]];
-        if (!proto_uuid_eq(&o->org, org) || (n == most && !sooner(o, list[n - 1])))
-            continue;
-        const struct core_hold *h = core_hold_get(m, &o->org, &o->id);
-        if (!h || (key != 0 && h->key != key) || !core_hold_undecided(m, org, h) ||
-            (core_hold_is_batch(h) && h->state == CORE_HOLD_OPEN))
-            continue;
-        uint32_t at = n < most ? n++ : n - 1;
-        for (; at > 0 && sooner(o, list[at - 1]); at--)
-            list[at] = list[at - 1];
-        list[at] = o;
-    }
-    return n;
-}
-
 /* ---- walks ---- */
 
 bool core_hold_walk_has_ended(const struct core_machine *m, const struct core_hold_walk *walk)
@@ -59,6 +31,44 @@ const struct core_hold *core_hold_walk_next(struct core_machine *m, struct core_
 }
 
 /* ---- queries ---- */
+static bool sooner(const struct core_open_hold *a, const struct core_open_hold *b)
+{
+    if (a->deadline_us != b->deadline_us)
+        return a->deadline_us < b->deadline_us;
+    return a->index != b->index ? a->index < b->index : a->ordinal < b->ordinal;
+}
+
+/* The list has only one page, so holds that the asker does not see must take no place in it. */
+static bool is_listed(struct page *p, const struct core_hold *h)
+{
+    const struct proto_uuid *org = &p->q->org;
+    const uint32_t key = p->after;
+    if (!h || (key != 0 && h->key != key) || !core_hold_undecided(p->m, org, h) ||
+        (core_hold_is_batch(h) && h->state == CORE_HOLD_OPEN))
+        return false;
+    return core_sight_covers_subject(p->m, org, p->sight, PROTO_SCOPE_key, h->key, core_str("", 0));
+}
+
+/* Lists those whose time is up first, at most `most` (> 0), in that order. Returns how many. Looks
+ * at every hold that is open or unconfirmed. */
+static uint32_t find_soonest(struct page *p, const struct core_open_hold **list, uint32_t most)
+{
+    const struct core_expiry_queue *q = &p->m->expiry;
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < q->n && p->m->failed == 0; i++) {
+        const struct core_open_hold *o = &q->nodes[q->heap[i]];
+        if (!proto_uuid_eq(&o->org, &p->q->org) || (n == most && !sooner(o, list[n - 1])))
+            continue;
+        if (!is_listed(p, core_hold_get(p->m, &o->org, &o->id)))
+            continue;
+        uint32_t at = n < most ? n++ : n - 1;
+        for (; at > 0 && sooner(o, list[at - 1]); at--)
+            list[at] = list[at - 1];
+        list[at] = o;
+    }
+    return n;
+}
+
 static bool hold_row(struct page *p, const struct proto_uuid *id, const struct core_hold *h)
 {
     const int64_t end_us = h->state == CORE_HOLD_OPEN ? 0 : h->end_us;
@@ -74,7 +84,7 @@ static bool hold_row(struct page *p, const struct proto_uuid *id, const struct c
 static void list_holds(struct page *p)
 {
     const struct core_open_hold *list[PROTO_ANSWER_ROWS];
-    uint32_t n = core_hold_list(p->m, &p->q->org, p->after, list, PROTO_ANSWER_ROWS);
+    uint32_t n = find_soonest(p, list, PROTO_ANSWER_ROWS);
     for (uint32_t i = 0; i < n && p->m->failed == 0; i++) {
         const struct core_hold *h = core_hold_get(p->m, &p->q->org, &list[i]->id);
         if (!h || !hold_row(p, &list[i]->id, h))

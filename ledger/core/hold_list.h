@@ -7,11 +7,6 @@
 
 #include "ledger/core/hold.h"
 
-/* Lists those whose time is up first, at most `most` (> 0), in that order. Returns how many. key: of
- * this key only; 0: of all. Looks at every hold that is open or unconfirmed. */
-uint32_t core_hold_list(struct core_machine *m, const struct proto_uuid *org, uint32_t key,
-                        const struct core_open_hold **list, uint32_t most);
-
 enum { CORE_HOLD_WALK_RECORDS = 4096 };
 
 /* A walk visits the open and unconfirmed holds in steps of CORE_HOLD_WALK_RECORDS, in no order.

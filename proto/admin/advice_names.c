@@ -119,6 +119,7 @@ static void finish_reading(struct admin_advice *a)
     struct admin_names *set = a->reading;
     const bool costly = set->n > PROTO_ANSWER_ROWS || a->narrowed;
     set->partial |= a->code != PROTO_OK || a->gap || a->narrowed;
+    set->partial |= a->task->sees_part && set->of.dimension != CATALOGUE;
     admin_names_sort(set);
     if (a->task->shelf && costly)
         admin_shelf_put(a->task->shelf, set,
@@ -271,6 +272,11 @@ static void tell_unused(struct admin_advice *a, const struct advice_subject *s)
         advice_say(a, s->object,
                    "no call of the last %d days has had the %s '%.*s'; case and accents count",
                    ADMIN_USED_DAYS, scope, ADVICE_STR(s->name));
+    else if (a->task->sees_part)
+        advice_say(a, s->object,
+                   "the %s '%.*s' was not found in the calls that you may see; case and accents "
+                   "count",
+                   scope, ADVICE_STR(s->name));
     else
         advice_say(a, s->object,
                    "it is not known whether a call has had the %s '%.*s' (%s); case and accents "

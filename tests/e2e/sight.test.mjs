@@ -304,6 +304,27 @@ test('neither a cursor nor a spelling hint shows what an admin has read', async 
     assert.doesNotMatch((await ann.web.send('usage?agent=QEVE')).text, /qeve/);
 });
 
+test('a notice does not deny the calls that the reader cannot see', async () => {
+    await see('own');
+    const { web } = await user('newcomer', 'member', { team: 0 });
+    const matched = async (reader) => (await reader.ok('budget/list')).budgets.find(({ scope }) => scope === 'session').matched;
+    assert.deepEqual([await matched(ann.web), await matched(web)], [true, null]);
+    for (const agent of [eve.name, 'nobody']) {
+        assert.match((await web.ok(`usage?agent=${agent}`)).notice, /not found in the calls that you may see/);
+    }
+});
+
+test('the holds of colleagues do not push a member\'s own out of the list', async () => {
+    await see('own');
+    const cred = credential('sk');
+    const key = await make('key_create', { ...named(cred), member: eve.member });
+    await port.all(Array.from({ length: 256 }, () => ['reserve', { cred }, { token: randomBytes(32), ttl_us: 120e6, candidates: [{ amount: 1 }] }]));
+    await make('key_revoke', { key });
+    const labels = async (web) => (await web.ok('hold/list')).holds.map(({ label }) => label);
+    assert.equal((await labels(admin)).includes('qann old'), false);
+    assert.deepEqual(await labels(ann.web), ['qann old']);
+});
+
 test('after a move, each lead sees the calls that were made in their team', async () => {
     await see('own');
     await set(eve, { lead: true });
