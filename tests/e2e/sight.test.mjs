@@ -11,6 +11,7 @@ import { ABSOLUTE, DOLLAR, newChild } from './lib/cast.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { root } from './lib/place.mjs';
 import { Port, ROLE, credential, named, sha256, uuidText } from './lib/port.mjs';
+import { oldPrograms } from './lib/released.mjs';
 import { REQUESTS } from './lib/requests.mjs';
 import { sendRoute } from './lib/routes.mjs';
 import { until } from './lib/wait.mjs';
@@ -190,8 +191,17 @@ async function* askLitellm(cred) {
     }
 }
 
+async function* askGateway(cred) {
+    const table = readFileSync(join(root, 'edge/serve/paths.c'), 'utf8');
+    const reads = [...table.matchAll(/\{"(\/[^"]+)", (?:READ|"GET)/g)].map(([, path]) => path);
+    const headers = { authorization: `Bearer ${cred}` };
+    for (const path of reads.flatMap((one) => (one.endsWith('/') ? NUMBERS.map((number) => one + number) : one))) {
+        yield [path, {}, await (await fetch(cluster.edgeUrl(1) + path, { headers })).text()];
+    }
+}
+
 /** Returns, for each owner's name, where its marks have appeared. An answer may repeat what was asked. */
-async function sweep(cred, ways = [askLedger, askAdminApi, askLitellm]) {
+async function sweep(cred, ways = [askLedger, askAdminApi, askLitellm, askGateway]) {
     const owners = [...OWNERS, { name: 'org', marks: [String(DEPOSIT), 'qadmin', 'qfay'] }];
     const found = {};
     for (const way of ways) {
@@ -234,7 +244,9 @@ test('under own, a member finds all of their own, and nothing of a colleague', a
     const found = await sweep(ann.session);
     assertOnly(found, [ann]);
     assertIn(found.qann, [...OWN_PLACES, 'member/list', 'budget/members', 'attention']);
-    assertOnly(await sweep(ann.secret), [ann]);
+    const byKey = await sweep(ann.secret);
+    assertOnly(byKey, [ann]);
+    assertIn(byKey.qann, ['/v1/key', '/v1/keys/1']);
     assertOnly(await sweep(ann.child), [ann]);
     for (const query of ['', 'by=team', 'by=model', 'by=session&top=1', `team=${payments}`]) {
         assert.equal(await spent(ann.web, query), ann.cost, query);
@@ -362,4 +374,13 @@ test('a lead needs a team, and the flags end with it or with the membership', as
     assert.equal((await flags(sam)).lead, true);
     await signIn(research);
     assert.equal((await flags(sam)).lead, false);
+});
+
+test('the ledger also filters for an older edge', async () => {
+    await see('own');
+    await cluster.endEdge(1);
+    cluster.bin = oldPrograms('11b6b659');
+    await cluster.startEdge(1);
+    assertOnly(await sweep(ann.session, [askAdminApi]), [ann]);
+    assert.equal(await spent(ann.web), ann.cost);
 });
