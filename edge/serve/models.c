@@ -10,6 +10,7 @@
 #include "edge/serve/reply.h"
 #include "edge/stage/stage.h"
 #include "edge/translate/writer.h"
+#include "proto/base/str.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 #include "proto/query.h"
@@ -233,6 +234,14 @@ static void find_names(struct names *names, const struct listing *l,
             add_name(names, price->model);
 }
 
+/* Other programs may take a model by its place in the list, so their order must not change. */
+static bool is_for_claude_code(const struct listing *l)
+{
+    const char *agent = http_request_header(l->req, "user-agent");
+    return agent != NULL &&
+           (base_starts_with(agent, "claude-cli/") || base_starts_with(agent, "claude-code/"));
+}
+
 static void add_models(struct edge_writer *list, const struct listing *l,
                        const struct proto_identity *who)
 {
@@ -240,8 +249,7 @@ static void add_models(struct edge_writer *list, const struct listing *l,
     find_names(&names, l, who);
     const char **name = (const char **)(void *)base_buf_at(&names.pointers);
     const size_t n = base_buf_len(&names.pointers) / sizeof *name;
-    const bool is_anthropic = edge_reply_dialect(l->req) == &edge_dialect_messages;
-    if (names.failed || (is_anthropic && !edge_models_put_newest_first(name, n)))
+    if (names.failed || (is_for_claude_code(l) && !edge_models_put_newest_first(name, n)))
         list->failed = true;
     for (size_t i = 0; i < n && !list->failed; i++)
         add_model(list, l, who, name[i]);
