@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { program, root } from './lib/place.mjs';
+import { program, root, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY } from './lib/set-up.mjs';
 import { nanos } from './lib/tenant.mjs';
@@ -194,6 +194,21 @@ test('F75_whoever_lacks_an_admins_rights_gets_a_child', async () => {
         { HOLDFAST_API_KEY: machine.key, HOLDFAST_TOKEN: token, HOLDFAST_ADMIN_URL: new URL((await machine.ctl('web')).link).origin });
     assert.equal(status, 0, stderr);
     assert.match(stdout, /^sk-hf-\w+-child_/);
+});
+
+test('F97_whoever_lacks_an_admins_rights_gets_the_stored_key_with_its_address', async (t) => {
+    const { admin_token: token } = await machine.ctl('token', 'create', '--role', 'viewer', '--label', 'laptop');
+    const home = temporary(t), conf = machine.file('viewer.conf'), signedInAt = url.replace('127.0.0.1', 'localhost');
+    mkdirSync(`${home}/.holdfast`);
+    writeFileSync(`${home}/.holdfast/key`, `${signedInAt}\n${machine.key}\n`);
+    writeFileSync(`${home}/token`, token, { mode: 0o600 });
+    writeFileSync(conf, readFileSync(machine.file('ctl.conf'), 'utf8').replace(/^token_file.*/m, `token_file = ${home}/token`));
+    const viewer = { HOME: home, HOLDFAST_URL: '', HOLDFAST_CTL_CONF: conf };
+    const shown = await run(program('holdfastctl'), ['expose', '--show', '--json'], { env: { ...env, ...viewer } });
+    assert.equal(JSON.parse(shown.stdout).local_api_url, url, 'the run finds this address first');
+    const { stdout, stderr } = await capped(['--budget', '1', '--', 'printenv', 'HOLDFAST_URL'], viewer);
+    assert.equal(stdout, `${signedInAt}\n`, stderr);
+    assert.match(stderr, /gets a child of ~\/.holdfast\/key/);
 });
 
 test('F75_with_an_unknown_credential_the_error_names_the_other_way', async () => {

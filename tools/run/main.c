@@ -125,6 +125,8 @@ static bool make_key(struct run *r)
     }
     warnx("the run gets a child of %s instead; --child asks for that at once", r->parent_source);
     r->as_child = true;
+    if (r->stored_key != NULL && !run_address_check(r)) /* It brings its own address and CA. */
+        return false;
     return run_child_key_make(r);
 }
 
@@ -181,6 +183,7 @@ static int run(void *command, const struct args *a)
         url = args_text(a, "url");
     if (url != NULL && !run_address_set(&r, url))
         return args_refuse(a, "--url or $HOLDFAST_URL: expected http://HOST or https://HOST");
+    r.url_given = url != NULL;
     const char *for_admin = first_given(a, admin_options);
     const char *for_child = first_given(a, child_options);
     if (for_admin != NULL && for_child != NULL)

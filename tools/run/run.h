@@ -27,6 +27,7 @@ struct run {
     char name[RUN_NAME_MAX];  /* "run-7f3a91c2e05b" */
     char *const *command;     /* Its words. NULL ends the list. */
     char url[RUN_URL_MAX];    /* The API's address, without /v1. */
+    bool url_given;           /* It comes from --url or $HOLDFAST_URL. */
     char ca_bundle[PATH_MAX]; /* A temporary file; "": the system's CAs are enough. */
     bool has_own_ca;          /* That file includes the installation's CA. */
     bool edge_answers;        /* An edge has answered at `url`. */
@@ -132,7 +133,7 @@ bool run_address_check(struct run *r);
 
 /* ---- stored_key.c ---- */
 
-/* Makes the key of `holdfast.sh login` the parent, and sets r->url, unless that names another API.
+/* Makes the key of `holdfast.sh login` the parent, and sets r->url, unless another one is given.
  * Call it once at most. It prints nothing if no key is stored. */
 bool run_stored_key_take(struct run *r);
 

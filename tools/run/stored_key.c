@@ -30,7 +30,7 @@ static bool take_lines(struct run *r, char *text)
 {
     const char *url = strsep(&text, "\n");
     const char *key = strsep(&text, "\n");
-    if (r->url[0] != '\0' && strcmp(r->url, url) != 0) {
+    if (r->url_given && strcmp(r->url, url) != 0) {
         warnx(RUN_STORED_KEY " is not used, because it is for another address than %s", r->url);
         return false;
     }
