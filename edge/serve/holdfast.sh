@@ -13,7 +13,7 @@ hf_key_file=$hf_folder/key # It has the edge's address, your key, and then your 
 hf_ca_file=$hf_folder/ca.crt
 hf_codex_folder=${CODEX_HOME:-$HOME/.codex}
 hf_failure=1 # The exit status of fail.
-unset hf_key hf_run_key hf_body hf_device hf_bundle hf_child hf_fields hf_budget
+unset hf_key hf_keys hf_run_key hf_body hf_device hf_bundle hf_child hf_fields hf_budget
 
 usage() {
     cat <<'END'
@@ -153,6 +153,10 @@ cause() {
         hf_cause="$hf_cause For a private CA, name its file in \$SSL_CERT_FILE"
         ;;
     000:*) hf_cause="no answer from $hf_url: $(extract '(curl: .*)')" ;;
+    401:*'holdfast.sh login'*) ;; # Only an edge that signs people in gives this advice.
+    401:*'"key_expired"'* | 401:*'"key_revoked"'*)
+        [ -n "$HOLDFAST_API_KEY" ] || hf_cause="$hf_cause Run: sh $hf_script login"
+        ;;
     esac
     printf '%s' "${hf_cause:-$hf_url$hf_path has the status $hf_status}"
 }
@@ -242,16 +246,22 @@ sign_in() {
     [ -z "$HOLDFAST_API_KEY" ] || say "\$HOLDFAST_API_KEY comes before the stored key, so unset it"
 }
 
+# The edge refuses some keys for good, such as a rotated one. Those must not keep the others alive.
 sign_out() {
-    hf_url=$(stored_address)
+    hf_url=$(stored_address) hf_refused=''
     if [ -n "$hf_url" ]; then
         write_bundle
-        sed 1d "$hf_key_file" | while read -r hf_line; do
-            send POST /oauth/revoke data-urlencode "token=$hf_line" ||
+        hf_keys=$(sed 1d "$hf_key_file") || exit
+        for hf_key in $hf_keys; do
+            send POST /oauth/revoke data-urlencode "token=$hf_key" && continue
+            [ "$(text_field error)" = unsupported_token_type ] ||
                 fail "the key is not revoked, and stays in $hf_key_file: $(cause)"
-        done || exit
+            say "the key $(printf '%.18s' "$hf_key")... is not revoked: $(cause)"
+            hf_refused=yes
+        done
         rm -f "$hf_key_file" || exit
     fi
+    [ -z "$hf_refused" ] || fail "$hf_key_file is deleted all the same"
     echo 'You are signed out.'
 }
 

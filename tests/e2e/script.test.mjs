@@ -126,6 +126,16 @@ test('F97_an_earlier_key_works_until_logout', async (t) => {
     assert.match(stderr, /not signed in at .* Run: sh .*holdfast.sh login/);
 });
 
+test('F97_logout_goes_on_after_a_key_that_cannot_revoke_itself', async (t) => {
+    const laptop = await Laptop.signedIn(t);
+    const rotated = await ann.ok('key/create', { label: 'rotated', expires: '30d' });
+    await ann.ok('key/rotate', { key: rotated.key, overlap: '1h' });
+    laptop.write('.holdfast/key', `${url}\n${rotated.api_key}\n${laptop.key}\n`);
+    const { status, stderr } = await laptop.type(`${SCRIPT} logout`);
+    assert.deepEqual([status, await statusOf(laptop.key), existsSync(laptop.file('.holdfast/key'))], [1, 401, false]);
+    assert.ok(stderr.includes(`the key ${rotated.api_key.slice(0, 18)}... is not revoked`), stderr);
+});
+
 test('F97_curlrc_cannot_turn_off_the_check_of_certificates', async (t) => {
     const laptop = await Laptop.signedIn(t);
     laptop.write('.curlrc', 'insecure\n');
@@ -198,6 +208,17 @@ for (const [name, launcher] of Object.entries(LAUNCHERS)) {
         }
     });
 }
+
+test('F97_an_ended_key_leads_to_login_at_every_edge', async (t) => {
+    const laptop = await Laptop.signedIn(t), conf = join(cluster.dir, 'edge-1.conf');
+    const hints = async (variables = '') => (await laptop.type(`${variables} ${SCRIPT} claude`)).stderr.split('holdfast.sh login').length - 1;
+    await ann.ok('key/revoke', { key: t.name });
+    assert.equal(await hints(), 1);
+    await cluster.killEdge(1);
+    writeFileSync(conf, readFileSync(conf, 'utf8').replace('terminal_sign_in = true', ''));
+    await cluster.startEdge(1);
+    assert.deepEqual([await hints(), await hints(`HOLDFAST_API_KEY=${laptop.key}`)], [1, 0]);
+});
 
 test('F97_the_address_is_the_configured_one_and_is_quoted', async (t) => {
     const laptop = new Laptop(t), conf = join(cluster.dir, 'edge-1.conf'), host = "127.0.0.1'$(true)'";
