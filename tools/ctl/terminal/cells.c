@@ -205,6 +205,14 @@ void cells_of_key(const struct screen *s, yyjson_mut_val *row)
         remark(s, row, "its maker has left");
 }
 
+void cells_of_member(const struct screen *s, yyjson_mut_val *row)
+{
+    if (admin_is_true(row, "lead"))
+        remark(s, row, "lead");
+    if (admin_is_true(row, "finance"))
+        remark(s, row, "finance");
+}
+
 void cells_of_hold(const struct screen *s, yyjson_mut_val *row)
 {
     put(s, row, "key", first_of(s, row, "label key"));

@@ -13,7 +13,8 @@ const char *cells_limit(const struct screen *s, yyjson_mut_val *budget);
 
 typedef void cells_maker(const struct screen *s, yyjson_mut_val *row);
 cells_maker cells_of_alert, cells_of_audit, cells_of_budget, cells_of_call, cells_of_guardrail,
-    cells_of_hold, cells_of_key, cells_of_limit, cells_of_plan, cells_of_rule, cells_of_sum;
+    cells_of_hold, cells_of_key, cells_of_limit, cells_of_member, cells_of_plan, cells_of_rule,
+    cells_of_sum;
 
 /* Where different keys have the same name, adds each one's owner or public part to the name. */
 void cells_tell_keys_apart(const struct screen *s, yyjson_mut_val *rows);

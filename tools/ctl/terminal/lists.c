@@ -35,7 +35,7 @@ static const struct view {
      cells_of_limit},
     {"members", "member",
      "id=member email role team=team_name spent_ever=spent blocked removed keys_stopped",
-     "lead finance keys name signed_in sso scim models", NULL},
+     "keys name signed_in sso scim models", cells_of_member},
     {"nodes", NULL, "id address role state lag build",
      "drift usage_gaps usage_lag clock_offset_ms term applied_index note why", NULL},
     {"orgs", NULL, "name uuid=org balance usage paused deleted",
