@@ -8,6 +8,7 @@ import { DESKTOP, PHONE, assertAccessible, launchBrowser, pressButton, titled, u
 import { startProvider } from './lib/oidc.mjs';
 import { join, linkIn, startWithPeople } from './lib/people.mjs';
 import { Tenant, chat, importPrices, post, priced } from './lib/tenant.mjs';
+import { screenOf } from './lib/terminal.mjs';
 import { until } from './lib/wait.mjs';
 
 const PASSWORD = 'four plain words here';
@@ -118,6 +119,12 @@ test('F96_an_admin_names_a_lead_and_finance_and_limits_members_to_their_own_figu
     assert.deepEqual(await row('@').locator('[data-title=Team]').allTextContents(), Array(3).fill('research'));
 });
 
+test('F96_a_terminal_of_80_columns_shows_who_is_a_lead_and_who_has_finance', async () => {
+    const shown = await screenOf(acme, 'member list');
+    const duties = [...shown.matchAll(/(\S+@\S+) .*\n +(lead|finance)$/gm)].map(([, email, duty]) => [email, duty]);
+    assert.deepEqual(duties.sort(), [[books.email, 'finance'], [lead.email, 'lead']], shown);
+});
+
 test('F96_the_pages_count_the_refused_members_and_show_what_binds_them', async (t) => {
     for (const user of [dev, peer, ...strangers]) {
         assert.deepEqual([await call(user), await call(user)], [200, 402]);
@@ -203,6 +210,20 @@ test('F96_a_lead_raises_members_and_hears_when_the_team_has_nothing_left', async
     assert.match(overview, /What your team spends.*Left to spend\s+\$0\.49\s+Of \$3\.50 this month, in the budget of the team research/s);
     assert.match(budgets, /peer@example\.com.*The team’s budget refuses calls/s);
     assert.match(usage, /figures of the team research.*Export CSV/s);
+});
+
+test('F96_the_form_of_the_link_shows_what_the_team_has_left_and_the_earlier_raise', async () => {
+    await be(lead, await raiseLink(dev));
+    assert.match(await raiseForm(page, dev).innerText(), /The whole team has \$0\.49 left this month.*the earlier raise of \$5\.00/s);
+});
+
+test('F96_a_link_to_a_member_of_another_team_names_no_command', async () => {
+    await be(lead, '#/');
+    await page.goto(`${url}/#/members?member=${strangers[0].member}`);
+    const text = await page.getByText('No such member').innerText();
+    await page.goto('about:blank');
+    assert.match(complaints.splice(0)[0], /^404 /);
+    assert.equal(text, 'No such member.');
 });
 
 test('F96_a_developer_sees_own_figures_that_do_not_pass_for_those_of_the_organisation', async () => {

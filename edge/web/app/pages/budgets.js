@@ -223,15 +223,17 @@ function tellRaised(answer) {
     }
 }
 
-export function raiseBudget(budget) {
+/** note: a line to show below a member's amounts. */
+export function raiseBudget(budget, note) {
+    const replaced = budget.raised_nanos > 0 && !isForEach(budget) ? `the earlier raise of ${dollars(budget.raised_nanos)}` : 'an earlier raise';
     const earlier = raiseQuestion();
     ask({
         title: `Raise “${budgetName(budget)}” once`,
         about: budget.reset && `On ${minute(budget.reset)} ${zone()} the limit goes back to ${dollars(budget.limit_nanos)}.`,
         fields: [
-            Boolean(budget.member) && h('div', amounts(budget), bindingNote(budget)),
+            Boolean(budget.member) && h('div', amounts(budget), bindingNote(budget), note),
             isForEach(budget) && (isForMembers(budget) ? memberField('email', 'Member') : nameField('name', SCOPES[budget.scope], budget.scope, { required: true })),
-            moneyField('by', 'Extra amount', { required: true, hint: 'It replaces an earlier raise. 0 takes that back.' }),
+            moneyField('by', 'Extra amount', { required: true, hint: `It replaces ${replaced}. 0 takes that back.` }),
             reasonField(),
             earlier.field,
         ],
@@ -242,7 +244,8 @@ export function raiseBudget(budget) {
 }
 
 /** counter: a member's. The title names the member, also if the budget has a name. */
-export const raiseFor = (counter) => raiseBudget({ ...counter, name: addressOf(counter), label: counter.label && `${counter.label}: ${addressOf(counter)}` });
+export const raiseFor = (counter, note) =>
+    raiseBudget({ ...counter, name: addressOf(counter), label: counter.label && `${counter.label}: ${addressOf(counter)}` }, note);
 
 export const removeBudget = (budget) => askWhy('budget/delete', { budget: budget.budget }, {
     title: `Delete “${budgetName(budget)}”?`,

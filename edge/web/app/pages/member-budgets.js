@@ -9,7 +9,7 @@ import { linkHere, route } from '../route.js';
 import { h } from '../ui/dom.js';
 import { toast } from '../ui/form.js';
 import { empty, muted, named, rowActions, table } from '../ui/parts.js';
-import { MODES, addBudget, amounts, editBudget, modelsNote, raiseFor, removeBudget } from './budgets.js';
+import { MODES, THIS, addBudget, amounts, editBudget, modelsNote, raiseFor, removeBudget } from './budgets.js';
 import { ceilingOf, ceilingSentence } from './key-ceiling.js';
 
 /** @import { Me, Member, Row } from '../../answers.ts' */
@@ -66,6 +66,12 @@ export function budgetActions(me, person, budget) {
     return rowActions([titleOf(budget), ...budget.models].join(' '), { Raise: () => raiseFor(budget), ...(canOf(me)('manage') && changes) });
 }
 
+/** Says how much the lead has to divide. @param {Person} person @param {Budget[]} budgets */
+function teamNote({ team }, budgets) {
+    const ceiling = ceilingOf({ team }, budgets.filter(({ scope }) => scope === 'team'));
+    return ceiling && h('div.note', 'The whole team has ', money(ceiling.left_nanos), ` left ${THIS[/** @type {keyof THIS} */ (ceiling.window)]}`);
+}
+
 /**
  * The link in a lead's mail has raise=BUDGET. This opens that form once, and takes it out of the address.
  * @param {Me} me @param {Person} person @param {Budget[]} budgets
@@ -80,7 +86,7 @@ export function openLinkedRaise(me, person, budgets) {
     if (!counter) {
         toast('The budget of this link no longer applies to this member.');
     } else if (mayRaise(me, counter, person.team === me.team)) {
-        raiseFor(counter);
+        raiseFor(counter, teamNote(person, budgets));
     } else {
         toast('You may not raise this budget. An admin can.');
     }
