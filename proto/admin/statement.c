@@ -326,6 +326,7 @@ static const struct admin_field fields[] = {
     ADMIN_ASIDE("totals", FLAG,
                 "without deposits, add up by team, member, model and provider, as a terminal "
                 "does"),
+    ADMIN_ASIDE("total_rows", FLAG, "like totals, and also append those sums to a CSV"),
     ADMIN_SMALL_AMOUNTS,
     {0}};
 

@@ -167,7 +167,7 @@ unsigned statement_totals_next(struct admin_document *d);
 void statement_totals_take(struct admin_document *d, const struct proto_usage_row *row);
 /* Returns whether people see the totals in place of the balance. */
 bool statement_totals_replace_balance(const struct admin_document *d);
-/* Appends the totals, if there are any, to the rows for CSV. */
+/* Appends the totals to the rows for CSV, if the request has `total_rows`. */
 void statement_totals_add_to_table(const struct admin_document *d, yyjson_mut_val *table);
 /* `owed` is as for statement_lay_out_lines(). */
 void statement_totals_lay_out(const struct admin_document *d, struct paper *p, int64_t owed);

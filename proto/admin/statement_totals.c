@@ -42,6 +42,7 @@ unsigned statement_totals_next(struct admin_document *d)
 {
     struct statement *s = d->own;
     const bool is_wanted = admin_is_true(d->request, "totals") ||
+                           admin_is_true(d->request, "total_rows") ||
                            (d->task->format == ADMIN_HTML && !has_terms(d, &s->month));
     if (!is_wanted || has_deposits(d, &s->month))
         return 0;
@@ -87,6 +88,8 @@ void statement_totals_take(struct admin_document *d, const struct proto_usage_ro
 void statement_totals_add_to_table(const struct admin_document *d, yyjson_mut_val *table)
 {
     const struct statement *s = d->own;
+    if (!admin_is_true(d->request, "total_rows"))
+        return;
     for (const struct dimension *it = dimensions; it < dimensions + DIMENSIONS; it++) {
         JSON_EACH (total, yyjson_mut_obj_get(s->totals, proto_dimension_name(it->by))) {
             yyjson_mut_val *row = yyjson_mut_val_mut_copy(d->doc, total);

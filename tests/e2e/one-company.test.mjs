@@ -185,7 +185,8 @@ test('without deposits a statement begins with the spend, except for programs', 
     await look('statement');
     assert.match(await piped(), /^Closing balance +-\$/m);
     assert.equal((await machine.ctl('statement')).totals, undefined);
-    const withTotals = await piped('--csv', '--totals');
+    assert.equal(await piped('--csv', '--totals'), await piped('--csv'));
+    const withTotals = await piped('--csv', '--total-rows');
     assert.equal(withTotals.replace(/^[\d-]+,by_.*\n/gm, ''), await piped('--csv'));
     assert.match(withTotals, /,by_member,mia@example\.com,,,2,,,6\.00$/m);
 

@@ -360,7 +360,8 @@ test('F70_before_any_deposit_a_fee_or_a_limited_credit_line_keeps_the_balances',
         const { totals, totals_only: only } = await org.ctl('statement', '--totals');
         assert.deepEqual([totals.model[0].amount, only], [owed ?? '10.00', owed === null]);
         const csv = async (...more) => (await print(org, 'statement', '--csv', ...more)).stdout;
-        const appended = (await csv('--totals')).replace(await csv(), '').trimEnd().split('\n');
+        assert.equal(await csv('--totals'), await csv());
+        const appended = (await csv('--total-rows')).replace(await csv(), '').trimEnd().split('\n');
         assert.deepEqual(appended.map((row) => row.replace(/^[\d-]+,/, '')),
             Object.entries(totals).map(([by, [{ name }]]) => `by_${by},${name},,,1,,,${owed ?? '10.00'}`));
     }

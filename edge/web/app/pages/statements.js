@@ -162,7 +162,7 @@ export async function statementsCard({ org, query, can }) {
     return [card({
         title: 'Statement',
         about: statement && `${daysOf(statement)}. ${statement.notice ?? ''}`,
-        action: h('div.actions', picker('Month', 'month', months, month), statement && ways({ month, totals: statement.totals && 'yes' }, '')),
+        action: h('div.actions', picker('Month', 'month', months, month), statement && ways({ month, total_rows: statement.totals && 'yes' }, '')),
     },
     statement ? summary(statement) : empty('No statement', refused),
     h('div.card-foot.wraps', muted(`The page to print also has ${printed}. The CSV has exact amounts${statement?.totals ? ', and the totals below' : ''}.`), invoices)),
