@@ -319,7 +319,8 @@ static bool is_read_by_person(const struct edge_exchange *x)
 {
     if (!x->error.has_budget || x->ctx->config->nm_budget_errors)
         return false;
-    return x->error.budget.scope == PROTO_SCOPE_member ||
+    const unsigned scope = x->error.budget.scope;
+    return scope == PROTO_SCOPE_member || scope == PROTO_SCOPE_team ||
            exchange_agent_of(x->request.http) != AGENT_OTHER;
 }
 

@@ -102,14 +102,14 @@ test('a personal key is told the budget with the least left, and other keys only
 });
 
 test('a refusal tells a person whom to ask before it speaks of tokens', async () => {
-    const { org, admin, key, budget } = await company('asks');
+    const { org, admin, ann, key, budget } = await company('asks');
     const refusal = async (text, headers) => {
         const { status, json } = await send(text, '/v1/chat/completions', chat('long', { max_tokens: 24000 }), headers);
         assert.equal(status, 402, json.error?.message);
         return json.error.message;
     };
     const whom = async (text) => /sk (.+) to raise the limit\./.exec(await refusal(text))[1];
-    await budget('member', '*', '2.5');
+    const each = await budget('member', '*', '2.5');
     await asCodex(key);
     assert.match(await refusal(key), new RegExp('^Your personal monthly budget has \\$1\\.50 of \\$2\\.50 left\\. This call needs \\$2\\.40[^.]*\\. '
         + 'Wait until [^,]+, or ask an administrator to raise the limit\\. This call holds 24000 tokens .* Lower max_tokens to use what is left\\.$'));
@@ -124,6 +124,12 @@ test('a refusal tells a person whom to ask before it speaks of tokens', async ()
     const { api_key: shared } = await org.ctl('key', 'create', '--team', 'research');
     await asCodex(shared);
     assert.equal(await whom(key), 'an administrator', 'the team\'s budget would refuse next');
-    assert.match(await refusal(shared), /fits\. Lower max_tokens, wait until [^,]+, or ask an administrator to raise the limit\.$/);
-    assert.match(await refusal(shared, { 'user-agent': 'claude-cli/2.1' }), /^Team 'research' .* raise the limit\. This call holds /);
+    await admin.ok('budget/raise', { budget: each, member: ann.email, by: '10' });
+    assert.match(await refusal(key), /^Team 'research' .* Wait until .* raise the limit\. This call holds /);
+
+    await budget('org', undefined, '2.5');
+    await asCodex(key);
+    const { api_key: ofProgram } = await org.ctl('key', 'create');
+    assert.match(await refusal(ofProgram), /fits\. Lower max_tokens, wait until [^,]+, or ask an administrator to raise the limit\.$/);
+    assert.match(await refusal(ofProgram, { 'user-agent': 'claude-cli/2.1' }), /raise the limit\. This call holds /);
 });
