@@ -8,6 +8,7 @@
 #include "proto/budget.h"
 #include "proto/health.h"
 #include "proto/money.h"
+#include "proto/printed.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -343,9 +344,26 @@ static void link_budget(struct letter *l, const struct proto_item_row *r, const 
     }
 }
 
+/* Callers choose the names, so no name becomes part of a command that somebody may paste. */
+static void add_command(struct letter_note *n, const struct proto_item_row *r)
+{
+    const bool has_names = r->scope != PROTO_SCOPE_org && r->subject == 0;
+    if (r->kind != PROTO_ALERT_budget || r->owner != 0 || r->mode == PROTO_MODE_alert_only)
+        return;
+    letter_fact(n, "Command", "holdfastctl budget raise --org %s --budget %u --by AMOUNT",
+                proto_uuid_string(&r->org).text, (unsigned)r->budget);
+    if (r->scope == PROTO_SCOPE_member)
+        say(n, "If it is a budget for each member, add --member ADDRESS to the command.");
+    else if (has_names)
+        say(n, "If it is a budget for each %s, add --name NAME to the command.",
+            proto_scope_name(r->scope));
+}
+
 void letter_link(struct letter *l, const struct proto_item_row *rows, unsigned n,
                  const char *web_url)
 {
+    if (web_url[0] == '\0' && l->n == 1)
+        add_command(&l->note[0], &rows[n - 1]);
     for (unsigned i = 0; i < n && web_url[0] != '\0'; i++) {
         if (letter_is_about_payment(&rows[i])) {
             l->button = "Open Billing";

@@ -60,7 +60,8 @@ static inline struct proto_str letter_org(const struct proto_item_row *r)
 void letter_write(struct letter *l, const struct proto_item_row *rows, unsigned n,
                   const char *code);
 bool letter_is_about_payment(const struct proto_item_row *r);
-/* Gives a letter about payments or budgets its link to the dashboard. web_url "": it is not known. */
+/* Gives a letter about payments or budgets its link to the dashboard. If web_url is "", a single alert
+ * of a budget gets the command that raises it instead. */
 void letter_link(struct letter *l, const struct proto_item_row *rows, unsigned n,
                  const char *web_url);
 /* One alert alone. */

@@ -99,6 +99,15 @@ test('F20_a_mail_says_what_is_spent_until_when_and_what_to_do', async (t) => {
     assert.match(text, /^Calls still work. Once \$0.002 is spent, they are refused. /m);
     assert.match(text, new RegExp(`ask an administrator to raise the limit of budget ${budget}\\.`));
     assert.match(text, /^Spent: \$0.001 of \$0.002\r\nRenews: 1 \w{3} \d{4}, 00:00 UTC\r\n/m);
+
+    // There is no dashboard to link to.
+    const [, command] = /^Command: holdfastctl (.*) AMOUNT\r$/m.exec(text);
+    await cluster.ctl(...command.split(' '), '3');
+    assert.equal((await org.ctl('budget', 'show', '--budget', `${budget}`)).raised, '3.00');
+    await org.budget('env', '*', '0.002', '--alert-at', '50');
+    await post(cluster.edgeUrl(1), (await org.key('web', '--env', 'prod')).api_key, chat('flat'));
+    const ofEnv = await relay.mailTo('ann@example.com', (mail) => mail.text.startsWith('Env prod'));
+    assert.match(ofEnv.text, /add\s+--name\s+NAME/);
 });
 
 test('F20_the_recipe_brings_a_first_alert', async (t) => {
