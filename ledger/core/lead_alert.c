@@ -3,18 +3,20 @@
 
 #include "ledger/core/people/user.h"
 
-static bool is_about_team(const struct core_alert *a)
+static bool is_of_budget(const struct core_alert *a, enum proto_scope scope)
 {
-    return a->scope == PROTO_SCOPE_team &&
-           (a->kind == PROTO_ALERT_budget || a->kind == PROTO_ALERT_forecast);
+    return a->scope == scope && (a->kind == PROTO_ALERT_budget || a->kind == PROTO_ALERT_forecast);
 }
 
 uint32_t core_alert_led_team(struct core_machine *m, const struct proto_uuid *org,
                              const struct core_alert *a)
 {
     uint32_t number = 0;
-    if (is_about_team(a)) {
+    if (is_of_budget(a, PROTO_SCOPE_team)) {
         number = a->subject;
+    } else if (is_of_budget(a, PROTO_SCOPE_key)) {
+        const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, a->subject);
+        number = key && key->user == 0 ? key->team : 0;
     } else if (a->kind == PROTO_ALERT_own_budget) {
         const struct core_user *member = core_user_live(m, org, a->subject);
         number = member ? member->team : 0;
@@ -35,5 +37,7 @@ bool core_alert_is_for_lead(struct core_machine *m, const struct proto_uuid *org
 
 bool core_alert_needs_lead(const struct core_alert *a, uint32_t user)
 {
-    return is_about_team(a) || (a->kind == PROTO_ALERT_own_budget && a->subject != user);
+    if (a->kind == PROTO_ALERT_own_budget)
+        return a->subject != user;
+    return is_of_budget(a, PROTO_SCOPE_team) || is_of_budget(a, PROTO_SCOPE_key);
 }

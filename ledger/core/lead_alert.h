@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Decides which alerts a team's leads get: those of the team's budgets, and the mails about its
- * members' budgets (budget_mail.h). It goes by who leads and is in the team now.
+ * Decides which alerts a team's leads get: those of the budgets of the team and its shared keys,
+ * and the mails about its members' budgets (budget_mail.h).
+ * It goes by who leads and is in the team now.
  */
 #ifndef HOLDFAST_LEDGER_CORE_LEAD_ALERT_H
 #define HOLDFAST_LEDGER_CORE_LEAD_ALERT_H

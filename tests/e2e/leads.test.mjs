@@ -98,6 +98,18 @@ test('a member\'s own mail names the lead only if a lead can help', async () => 
     await mail(lead, /Your daily budget has refused[^]*you can raise[^]*raise=/);
 });
 
+test('a lead gets the alerts of the team\'s shared keys, and of no other key', async () => {
+    const { org, lead, dev } = await company('keys');
+    const keys = [await dev.ok('key/create', { label: 'laptop' }), await org.key('web', '--team', 'blue'), await org.key('ci', '--team', 'red')];
+    for (const { key, api_key: text } of keys) {
+        await org.budget('key', `#${key}`, '2', ...MONTHLY, '--alert-at', '50');
+        await spend(org, { key: text }, [200]);
+    }
+    await mail(lead, /Key ci: 50%[^]*ask an administrator[^]*you are the team's lead/);
+    await until('an empty outbox', async () => (await org.ctl('outbox', 'list')).items.length === 0);
+    assert.equal(relay.mails.filter(({ to }) => to.includes(lead.email)).length, 1);
+});
+
 test('each refusal of a lead\'s raise says its cause', async () => {
     const { org, set, lead, dev, other, each, ofTeam, raise, raised } = await company('causes');
     assert.equal((await raise(lead, '1')).status, 200);

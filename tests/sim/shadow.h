@@ -119,7 +119,7 @@ struct shadow_item {
     unsigned org, attempts, fresh;   /* fresh: it is of that alert of this entry, counted from 1 */
     uint32_t number, alert, channel; /* number: 0: not known yet */
     uint32_t invite, owner, notice;  /* notice: its serial among those of the user `owner` */
-    uint32_t about_team, about_member; /* of a mail to a lead */
+    uint32_t about_team, about_key, about_member; /* of a mail to a lead */
     int64_t due_us, keep_us;
 };
 

@@ -110,6 +110,9 @@ void shadow_lead_raises_review(struct shadow *s, unsigned org, const struct shad
 
 bool shadow_lead_gets(const struct shadow_org *o, const struct shadow_item *item)
 {
+    const struct shadow_key *key = &o->key[item->about_key];
+    if (item->about_key)
+        return !key->user && leads(o, item->owner, key->team);
     return leads(o, item->owner, item->about_team) ||
            leads(o, item->owner, team_of(o, item->about_member));
 }
@@ -122,6 +125,8 @@ void shadow_mail_leads(struct shadow *s, const struct shadow_alert *a)
         item.about_member = a->subject;
     else if (a->budget && a->scope == PROTO_SCOPE_team)
         item.about_team = a->subject;
+    else if (a->budget && a->scope == PROTO_SCOPE_key)
+        item.about_key = a->subject;
     unsigned told = 0;
     for (item.owner = 1; item.owner <= o->people.users && told < 16; item.owner++) {
         item.for_member = item.owner == item.about_member;
@@ -130,7 +135,7 @@ void shadow_mail_leads(struct shadow *s, const struct shadow_alert *a)
             told++;
         }
     }
-    if (item.about_team)
+    if (!item.about_member)
         shadow_seen.lead_told_of_team += told;
     else
         shadow_seen.lead_told_of_member += told;
