@@ -287,5 +287,5 @@ test('before_setup_each_command_says_so', async (t) => {
         assert.match(shown, /not set up here: run 'holdfastctl setup'/, command);
         assert.equal(status, 2);
     }
-    assert.match((await onTerminal('holdfast-run', ['--budget', '1', '--', 'true'], { cwd, env })).shown, /not set up here/);
+    assert.match((await onTerminal('holdfast-run', ['--budget', '1', '--', 'true'], { cwd, env })).shown, /not set up here[^]*holdfast\.sh login/);
 });

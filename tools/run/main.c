@@ -73,7 +73,8 @@ static void explain_no_access(const struct run *r, enum run_access access)
     else if (r->parent_key[0] == '\0' && run_variable("HOLDFAST_URL") == NULL &&
              base_is_for_person(STDERR_FILENO))
         warnx(BASE_NOT_SET_UP
-              "\nFor another installation, set $HOLDFAST_URL and $HOLDFAST_API_KEY.");
+              "\nFor another installation, set $HOLDFAST_URL and $HOLDFAST_API_KEY."
+              "\nIf you have its script, you can sign in instead: sh ~/holdfast.sh login");
     else if (option != NULL)
         warnx("--%s needs an admin's rights: set $HOLDFAST_ADMIN_URL and $HOLDFAST_TOKEN", option);
     else
