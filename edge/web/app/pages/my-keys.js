@@ -40,6 +40,9 @@ export async function myKeysPage(view) {
     const { me, can } = view;
     const [keys, budgets, ca, ways] = await Promise.all([keysOf(me.member), budgetsOf(me), can('keys') && ownCa(me.api_url), waysIn()]);
     const stop = STOPS[me.keys_stopped ?? ''];
+    const firstKey = ways.terminal
+        ? 'For Claude Code or Codex, sign in with the lines below. For an SDK or curl, press New key.'
+        : 'Create one. It comes with lines to paste into Claude Code, Codex, an SDK or curl.';
     return [
         heading('My keys', 'Your personal keys, and what you have left to spend.', tryLink(can), can('keys') && addButton('New key', () => create(me))),
         stop && (keys.length > 0 || me.keys_stopped === 'blocked') && banner('warn', `Your keys are stopped. ${stop.why}. ${stop.advice}`),
@@ -55,8 +58,7 @@ export async function myKeysPage(view) {
             about: ['Base URL: ', h('code', `${me.api_url}/v1`),
                 me.models.length > 0 && ['. They may use only ', h('a', { href: link('models') }, 'some models'), '.']],
             action: can('keys') && keys.length > 0 && button('Connect a client', () => showClients(me.api_url)),
-        }, personalKeysTable(keys, budgets, view, empty('No keys yet',
-            can('keys') ? 'Create one. It comes with lines to paste into Claude Code, Codex, an SDK or curl.' : 'Viewers cannot make keys.'))),
+        }, personalKeysTable(keys, budgets, view, empty('No keys yet', can('keys') ? firstKey : 'Viewers cannot make keys.'))),
         can('keys') && ways.terminal && agentCard(me.api_url, Boolean(ca)),
         ca && caCard(ca),
     ];
