@@ -228,7 +228,7 @@ test('after expose a developer needs only My keys for a capped run, which then s
     await pressButton(main, 'Lasting settings');
     await look('lasting-settings');
     assert.deepEqual((await dialog('Lasting settings').locator('.snippet code').allTextContents()).map((text) => text.replace(/^ +/gm, '')),
-        ['json', 'toml'].map((language) => manual('Lasting settings', language)));
+        ['json', 'toml', 'sh'].map((language) => manual('Lasting settings', language)));
     await send('Lasting settings');
 
     await upToDate(page);

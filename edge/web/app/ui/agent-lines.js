@@ -7,6 +7,9 @@ import { CA_FILE } from './own-ca.js';
 import { button, card } from './parts.js';
 
 const TRUST = `export SSL_CERT_FILE=~/${CA_FILE}`;
+// Unlike SSL_CERT_FILE, these take the public CAs from no other program, so they can stand in a profile.
+const LASTING_TRUST = `export NODE_EXTRA_CA_CERTS=~/.holdfast/ca.crt
+export CODEX_CA_CERTIFICATE=~/.holdfast/ca.crt`;
 const START = `${FETCH_SCRIPT}
 sh ~/holdfast.sh login
 sh ~/holdfast.sh claude`;
@@ -38,7 +41,9 @@ const showSettings = (url, hasOwnCa) => tell('Lasting settings',
     'Sign in once, and add these settings. The agent then uses Holdfast however you start it. They contain no secret.',
     SETTINGS.map(({ agent, file, text }) => h('div.field',
         h('p.name', `${agent}: `, h('code', file)), snippet(`the settings for ${agent}`, withAddress(text, url)))),
-    hasOwnCa && h('p.note', 'The agent also needs the variables under Certificate.'));
+    hasOwnCa && h('div.field',
+        h('p.name', 'Both: your shell’s profile, such as ', h('code', '~/.zshrc')), snippet('the lines for the profile', LASTING_TRUST),
+        h('p.note', 'If Codex has run without them, stop its server once: ', h('code', 'codex app-server daemon stop'))));
 
 /** @param {string} url whoami's api_url @param {boolean} hasOwnCa */
 export function agentCard(url, hasOwnCa) {
