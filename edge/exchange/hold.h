@@ -16,12 +16,13 @@ struct exchange_hold {
     int64_t first_nanos;                      /* what the reserve has asked for */
     struct edge_grant grant;                  /* ... and has got */
     int64_t held_nanos;                       /* what the ledger holds now */
-    uint64_t held_ms, amount_ms;     /* since when it holds anything, and since when so much */
-    int64_t held_area;               /* micro-dollars x ms, up to amount_ms */
-    struct exchange_extend *extend;  /* under way; NULL: none */
-    struct edge_extension extension; /* If it has failed, x->error tells why. */
-    struct edge_step unanswered;     /* of an extend that was under way when the call ended */
-    uint64_t noted_ms;               /* when its cost was noted; 0: it was not */
+    uint64_t held_ms;                         /* when the hold began */
+    uint64_t amount_ms;                       /* when its amount last changed */
+    int64_t held_area;                        /* micro-dollars x ms, up to amount_ms */
+    struct exchange_extend *extend;           /* under way; NULL: none */
+    struct edge_extension extension;          /* If it has failed, x->error tells why. */
+    struct edge_step unanswered; /* of an extend that was under way when the call ended */
+    uint64_t noted_ms;           /* when its cost was noted; 0: it was not */
     struct exchange_deadline deadline;
     /* its end */
     struct edge_settlement *settlement;

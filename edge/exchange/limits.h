@@ -28,7 +28,7 @@ struct proto_tokens exchange_tokens(const struct edge_exchange *x);
 bool exchange_refused_lately(struct edge_exchange *x, struct edge_refusal *refusal);
 /* The ledger has decided: other calls need not ask, or may ask again. */
 void exchange_note_limits(struct edge_exchange *x, const struct ledger_answer *a);
-/* Header fields that tell the client of its limits. */
+
 enum {
     EXCHANGE_AGENT_FIELDS = 7,
     EXCHANGE_LIMIT_FIELDS = 3 * PROTO_MAX_rate + 3 + EXCHANGE_AGENT_FIELDS,
@@ -40,10 +40,12 @@ struct exchange_limit_fields {
         char value[32];
     } e[EXCHANGE_LIMIT_FIELDS];
 };
+/* Writes the headers that tell the client of its limits. */
 void exchange_limit_fields(const struct edge_exchange *x, int status,
                            struct exchange_limit_fields *f);
-/* The output bound that the edge has set, for a header field. NULL: it has set none. */
+
 enum { EXCHANGE_NUMBER_TEXT = 24 };
+/* The output bound that the edge has set, for a header field. NULL: it has set none. */
 const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT]);
 
 /* strict_limit.c: a worker remembers the keys under a strict limit, which saves them a reserve. */

@@ -28,7 +28,8 @@ struct exchange_way_back {
 
 /* The call's way over its targets. */
 struct exchange_plan {
-    bool begun, ended;                    /* a target was chosen; no further one is */
+    bool begun;                           /* A target was chosen. */
+    bool ended;                           /* No further target will be tried. */
     bool shut_down;                       /* The end of the edge has cut this call. */
     uint64_t passed[EXCHANGE_PASSED_MAX]; /* those that failed, or could not take the call */
     unsigned n_passed;

@@ -6,7 +6,7 @@
 #include "proto/admin/update.h"
 
 /* Only equal labels count, so that all requests agree on the oldest. */
-static bool see_older(struct admin_task *t, const union admin_row *row)
+static bool find_older_duplicate(struct admin_task *t, const union admin_row *row)
 {
     const struct proto_budget_put *put = &t->command->body.budget_put;
     const struct proto_budget_row *b = &row->budgets;
@@ -46,7 +46,7 @@ static void after_making(struct admin_task *t, const struct proto_result *result
 {
     t->update->made = *result;
     t->takes_failures = true; /* The budget is made, even if the search fails. */
-    update_search(t, (struct proto_query_head){.kind = PROTO_QUERY_budgets}, see_older,
+    update_search(t, (struct proto_query_head){.kind = PROTO_QUERY_budgets}, find_older_duplicate,
                   after_search);
 }
 

@@ -17,7 +17,8 @@ bool apply_counts_now(const struct org_record *r, yyjson_mut_val *values)
                                                  org_same(values, r->values, "models")));
 }
 
-/* Returns `values` itself if they have a mark already, or no room for one. */
+/* Returns a copy of `values` with the marker among its models. If it has a marker already, or none
+ * fits, returns `values` itself. */
 static yyjson_mut_val *with_mark(struct apply *a, const struct org_record *budget,
                                  yyjson_mut_val *values)
 {

@@ -14,7 +14,8 @@
 
 static struct args_option options[ARGS_OPTIONS_MAX];
 
-/* Every command of holdfastctl has --json, and a proof is checked without an installation. */
+/* Returns whether holdfastctl offers this option of holdfast-replay. It has its own --json, and
+ * leaves out --check-proof, which needs no installation. */
 static bool is_passed_on(const struct args_option *o)
 {
     return strcmp(o->name, "json") != 0 && strcmp(o->name, "check-proof") != 0;

@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <sys/param.h>
 
-static const char *usual_price(yyjson_mut_val *row, const char *unit)
+static const char *price_or_none(yyjson_mut_val *row, const char *unit)
 {
     const struct proto_str price = admin_text_of(row, unit);
     return price.n > 0 ? price.p : "none";
@@ -20,8 +20,8 @@ static void print_change(yyjson_mut_val *change)
     yyjson_mut_val *before = yyjson_mut_obj_get(change, "before");
     yyjson_mut_val *after = yyjson_mut_obj_get(change, "after");
     (void)printf("%s: input %s -> %s, output %s -> %s\n", admin_text_of(change, "model").p,
-                 usual_price(before, "input"), usual_price(after, "input"),
-                 usual_price(before, "output"), usual_price(after, "output"));
+                 price_or_none(before, "input"), price_or_none(after, "input"),
+                 price_or_none(before, "output"), price_or_none(after, "output"));
 }
 
 int price_remote(struct ctl *c, const struct args *a, yyjson_mut_val *body)

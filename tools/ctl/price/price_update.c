@@ -110,7 +110,7 @@ static int make_update(struct ctl *c, struct price_change *change)
 
 /* ---- the rows that are not ---- */
 
-static void word_price(const struct prices_doubt *d, char text[REASON_MAX])
+static void describe_doubtful_price(const struct prices_doubt *d, char text[REASON_MAX])
 {
     char label[PRICE_LABEL_MAX], was[ADMIN_PRICE_TEXT_MAX], now[ADMIN_PRICE_TEXT_MAX];
     (void)snprintf(text, REASON_MAX, "%s would %s $%s to $%s", price_label(&d->at, label),
@@ -134,7 +134,7 @@ static void word_doubt(const struct left *left, char text[REASON_MAX])
                        d->kind == PRICES_INPUT_SHRINKS ? "max_input" : "max_output",
                        (long long)d->was, (long long)d->at.price);
     else
-        word_price(d, text);
+        describe_doubtful_price(d, text);
     const size_t n = strlen(text);
     if (left->stays && strcmp(left->stays, left->model) != 0)
         (void)snprintf(text + n, REASON_MAX - n, ", compared with %s", left->stays);

@@ -75,7 +75,8 @@ static const char *with_factor(const struct findings *r, int64_t price,
     return admin_price_print(price, text);
 }
 
-static void word_price(const struct findings *r, struct wording *w, const struct judge_finding *f)
+static void describe_wrong_price(const struct findings *r, struct wording *w,
+                                 const struct judge_finding *f)
 {
     const struct correction_days days = judge_days_of(r->v, f, 0);
     char billed[ADMIN_PRICE_TEXT_MAX], ours[ADMIN_PRICE_TEXT_MAX];
@@ -217,7 +218,7 @@ static bool word(const struct findings *r, struct wording *w, const struct judge
                           key.text);
         break;
     case DAILY_WRONG_PRICE:
-        word_price(r, w, f);
+        describe_wrong_price(r, w, f);
         break;
     case DAILY_PRICE_FACTOR:
         word_factor(r, w, f);

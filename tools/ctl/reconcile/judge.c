@@ -163,7 +163,7 @@ static void find_differences(struct judge *j, struct correction_days days, const
     note(j, d, DAILY_UNEXPLAINED, "", unexplained);
 }
 
-static bool is_open_price(const struct judge *j, const struct difference *d)
+static bool is_unaccepted_price_finding(const struct judge *j, const struct difference *d)
 {
     return d->is_price && d->last >= accepted_until(j, d->cause, d->subject);
 }
@@ -177,10 +177,10 @@ static void merge_prices(struct judge *j)
     if (merged_until == TALLY_FOR_EVER)
         merged_until = 0;
     TALLY_EACH (difference, d, j->differences)
-        if (is_open_price(j, d) && d->last >= merged_until)
+        if (is_unaccepted_price_finding(j, d) && d->last >= merged_until)
             tally_add(&votes, d->is_uniform ? llabs(d->amount) : -llabs(d->amount));
     TALLY_EACH (difference, d, j->differences) {
-        if (is_open_price(j, d) && (votes > 0 || d->last < merged_until)) {
+        if (is_unaccepted_price_finding(j, d) && (votes > 0 || d->last < merged_until)) {
             d->cause = DAILY_PRICE_FACTOR;
             d->subject[0] = '\0';
         }

@@ -47,7 +47,7 @@ static bool renew_and_check(const struct place *p, const char *ca, struct disk_p
     return valid;
 }
 
-static bool can_keep(const struct place *p, enum certs_kind kind, const char *name)
+static bool renew_if_valid(const struct place *p, enum certs_kind kind, const char *name)
 {
     if (kind == CERTS_KIND_WEB)
         return false;
@@ -72,7 +72,7 @@ int machine_certs_ensure(struct ctl *c, const struct place *p, const struct mach
                                           .n_hosts = cert->n_hosts,
                                           .days = CERTS_DAYS_DEFAULT,
                                           .force = true};
-    if (can_keep(p, cert->kind, name.text))
+    if (renew_if_valid(p, cert->kind, name.text))
         return CTL_OK;
     if (certs_layout_issue(&options, cert->kind, name.text, &files, &why) != 0)
         return ctl_fail(c, CTL_USAGE, "files", "%s", why.text);
