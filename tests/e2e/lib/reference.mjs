@@ -76,14 +76,21 @@ export async function commands(page) {
         'programs', head, rows(others.flat()));
 }
 
-/** The section of one program or command. Most commands have the same --org, which the page explains once. */
-function commandBlocks(one) {
-    const own = one.options.filter(([, help]) => help !== 'the organisation (default: $HOLDFAST_ORG)');
+/** An option that this many commands have with the same help is explained only once. */
+const COMMON_FROM = 7;
+
+const optionTable = (some) => table(['option', 'meaning'], some.map(([option, help]) => [quoted([option]), prose(help)]));
+
+/** The section of one program or command. It only names its common options. */
+function commandBlocks(one, common) {
+    const isCommon = (row) => common.some((other) => String(other) === String(row));
+    const named = one.options.filter(isCommon).map(([option]) => option.split(' ')[0]);
     return [
         `${one.name.includes(' ') ? '###' : '##'} ${one.name}`,
         prose(one.summary),
         one.usage && one.usage !== one.name && `Usage: ${quoted([one.usage])}`,
-        table(['option', 'meaning'], own.map(([option, help]) => [quoted([option]), prose(help)])),
+        optionTable(one.options.filter((row) => !isCommon(row))),
+        named.length > 0 && `[Common options](#common-options): ${quoted(named)}`,
         ...one.notes.map(prose),
         table(['exit status', 'meaning'], one.exits.map(([status, meaning]) => [status, prose(meaning)])),
         one.example && ['```sh', one.example, '```'].join('\n'),
@@ -92,7 +99,10 @@ function commandBlocks(one) {
 
 export async function options(page) {
     const described = (await Promise.all(['holdfastctl', ...PROGRAMS].map(manOf))).flat();
-    return withBlocks(page, 'options', described.filter(({ usage, notes }) => usage || notes.length > 0).flatMap(commandBlocks));
+    const repeats = [...Map.groupBy(described.flatMap((one) => one.options), String).values()];
+    const common = repeats.filter((same) => same.length >= COMMON_FROM).map(([row]) => row).sort();
+    const sections = described.filter(({ usage, notes }) => usage || notes.length > 0).flatMap((one) => commandBlocks(one, common));
+    return withBlocks(page, 'options', ['## Common options', optionTable(common), ...sections]);
 }
 
 // --- configuration ---
