@@ -3,12 +3,14 @@
  */
 #include "proto/http/server_tls.h"
 
+#include "proto/http/tls_curves.h"
 #include "proto/http/tls_session.h"
 #include "proto/net/keyring.h"
 #include "proto/net/tls.h"
 
 #include <errno.h>
 #include <pthread.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,6 +29,7 @@ struct shared_cache {
 
 struct http_tls {
     struct net_keyring *ring;
+    const br_ec_impl *curves;
     struct shared_cache cache;
 };
 
@@ -71,6 +74,7 @@ int http_tls_new(struct http_tls **out, const char *chain_file, const char *key_
         return -ENOMEM;
     }
     cache_init(&tls->cache);
+    tls->curves = br_ec_get_default();
     int rv = net_keyring_new(&tls->ring, chain_file, key_file, NULL, error, error_cap);
     if (rv) {
         http_tls_free(tls);
@@ -78,6 +82,17 @@ int http_tls_new(struct http_tls **out, const char *chain_file, const char *key_
     }
     *out = tls;
     return 0;
+}
+
+void http_tls_set_curves(struct http_tls *tls, const br_ec_impl *curves,
+                         struct net_signer (*signer_of)(const br_ec_private_key *key))
+{
+    tls->curves = curves;
+    struct net_keys *keys = net_keyring_take(tls->ring);
+    const br_ec_private_key *key = br_skey_decoder_get_ec(&keys->identity.key);
+    if (key)
+        keys->signer = signer_of(key);
+    net_keys_release(keys);
 }
 
 void http_tls_free(struct http_tls *tls)
@@ -105,6 +120,26 @@ struct net_dates http_tls_dates(struct http_tls *tls)
     return net_keyring_dates(tls->ring);
 }
 
+/* BearSSL gives the hook for signatures no context but the key, which lies within its set. */
+static const struct net_keys *keys_of(const br_ec_private_key *key)
+{
+    return (const void *)((const char *)key - offsetof(struct net_keys, identity.key.key.ec));
+}
+
+/* BearSSL signs if the key has no faster signer, or if that one fails. */
+static size_t sign(const br_ec_impl *curves, const br_hash_class *hash, const void *digest,
+                   const br_ec_private_key *key, void *signature)
+{
+    const struct net_signer *signer = &keys_of(key)->signer;
+    if (signer->key) {
+        const size_t digest_len = (hash->desc >> BR_HASHDESC_OUT_OFF) & BR_HASHDESC_OUT_MASK;
+        const size_t len = signer->sign(signer->key, digest, digest_len, signature);
+        if (len > 0)
+            return len;
+    }
+    return br_ecdsa_sign_asn1_get_default()(curves, hash, digest, key, signature);
+}
+
 static const char *const PROTOCOLS[] = {"http/1.1"};
 
 struct http_tls_session *http_tls_session_new(struct http_tls *tls)
@@ -116,13 +151,17 @@ struct http_tls_session *http_tls_session_new(struct http_tls *tls)
     s->keys = net_keyring_take(tls->ring);
     const struct net_identity *id = &s->keys->identity;
     /* The issuer's key type matters only to static ECDH, which is not offered. */
-    if (br_skey_decoder_key_type(&id->key) == BR_KEYTYPE_RSA)
+    if (br_skey_decoder_key_type(&id->key) == BR_KEYTYPE_RSA) {
         br_ssl_server_init_full_rsa(&s->server, id->chain, id->chain_len,
                                     br_skey_decoder_get_rsa(&id->key));
-    else
-        br_ssl_server_init_full_ec(&s->server, id->chain, id->chain_len, BR_KEYTYPE_EC,
-                                   br_skey_decoder_get_ec(&id->key));
+    } else {
+        const br_ec_private_key *key = br_skey_decoder_get_ec(&id->key);
+        br_ssl_server_init_full_ec(&s->server, id->chain, id->chain_len, BR_KEYTYPE_EC, key);
+        br_ssl_server_set_single_ec(&s->server, id->chain, id->chain_len, key, BR_KEYTYPE_SIGN,
+                                    BR_KEYTYPE_EC, tls->curves, sign);
+    }
     br_ssl_engine_context *engine = &s->server.eng;
+    br_ssl_engine_set_ec(engine, tls->curves);
     br_ssl_engine_set_versions(engine, BR_TLS12, BR_TLS12);
     br_ssl_engine_set_suites(engine, net_tls_suites, NET_TLS_SUITES);
     br_ssl_engine_set_protocol_names(engine, (const char **)(uintptr_t)PROTOCOLS, 1);

@@ -61,6 +61,8 @@ void net_keys_release(struct net_keys *keys)
 {
     if (--keys->references > 0)
         return;
+    if (keys->signer.key)
+        keys->signer.wipe(keys->signer.key);
     net_identity_close(&keys->identity);
     net_anchors_close(&keys->anchors);
     free(keys);

@@ -18,10 +18,19 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A set of keys is reference-counted, and never changes after it is loaded. */
+/* Another library's copy of a private EC key, which signs faster than BearSSL. */
+struct net_signer {
+    void *key; /* NULL: there is no copy */
+    /* Writes an ASN.1 signature, and returns its length or 0. Many threads call it at once. */
+    size_t (*sign)(void *key, const void *digest, size_t digest_len, void *signature);
+    void (*wipe)(void *key); /* also frees it */
+};
+
+/* A set of keys is reference-counted, and never changes after a session has taken it. */
 struct net_keys {
     atomic_uint references;
     struct net_identity identity;
+    struct net_signer signer;
     struct net_anchors anchors;
     struct net_dates dates; /* of the leaf certificate, which is slow to parse */
 };

@@ -2,9 +2,10 @@
 // SIGHUP: certificates, providers, keys and patterns are replaced while calls run. A bad file changes nothing.
 // HOLDFAST_RELOADS=1000 makes the test of leaks longer.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { chmodSync, chownSync, constants, mkdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { Agent } from 'node:https';
+import { Agent, get } from 'node:https';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { makeAuthority } from './lib/authority.mjs';
@@ -465,6 +466,38 @@ test('certbots_links_and_chain_with_rsa_4096_are_served_and_a_larger_key_is_name
     assert.equal((await handshake(cluster.edgeUrl(1))).bits, 4096);
     const { stdout } = await run('curl', ['-sS', '--noproxy', '*', '--cacert', at('certs/web-ca.crt'), '-o', '/dev/null', '-w', '%{http_code} %{num_certs}', `${cluster.edgeUrl(1)}/healthz`]);
     assert.equal(stdout, '200 2');
+});
+
+/** openssl and curl offer only these curves, and verify the edge's signature. */
+async function expectHandshakes(curves, signature) {
+    const [url, ca] = [cluster.edgeUrl(1), at('certs/web-ca.crt')];
+    const { stderr } = await run('sh', ['-c', 'exec openssl s_client "$@" </dev/null', 'sh', '-connect', new URL(url).host,
+        '-brief', '-CAfile', ca, '-verify_return_error', '-curves', curves, '-sigalgs', signature]);
+    assert.match(stderr, new RegExp(`Hash used: ${signature.split('+')[1]}\n`));
+    await run('curl', ['-sSf', '--noproxy', '*', '--cacert', ca, '--curves', curves, `${url}/healthz`]);
+}
+
+/** Node gets an answer over a new connection. Returns the curve that the edge has chosen. */
+async function chosenCurve(ecdhCurve) {
+    const [response] = await once(get(`${cluster.edgeUrl(1)}/healthz`, { agent: false, ca: read('certs/web-ca.crt'), ecdhCurve }), 'response');
+    assert.equal(response.resume().statusCode, 200);
+    return response.socket.getEphemeralKeyInfo().name;
+}
+
+test('each_kind_of_key_signs_after_a_reload_for_clients_with_and_without_x25519', async () => {
+    configure('kinds', { head: HEAD.replaceAll('certs/edge-1-web.', 'kind.') });
+    const ec = (curve) => ({ curve, kind: 'ECDSA', newKey: ['ec', '-pkeyopt', `ec_paramgen_curve:${curve}`] });
+    const rsa = { curve: 'secp521r1', kind: 'RSA', newKey: ['rsa:2048'] };
+    for (const { curve, kind, newKey } of [ec('secp384r1'), rsa, ec('prime256v1')]) {
+        await run('openssl', ['req', '-x509', '-newkey', ...newKey, '-nodes', '-subj', '/CN=kind', '-addext', 'subjectAltName=IP:127.0.0.1',
+            '-CA', at('certs/web-ca.crt'), '-CAkey', at('certs/web-ca.key'), '-keyout', at('kind.key'), '-out', at('kind.crt')]);
+        await reload(edge());
+        await expectHandshakes(`X25519:${curve}`, `${kind}+SHA256`);
+        await expectHandshakes(curve, `${kind}+SHA512`);
+        assert.equal(await chosenCurve(curve), curve);
+        const atOnce = await Promise.all(Array.from({ length: 8 }, () => chosenCurve(`X25519:${curve}`))); // for both workers
+        assert.deepEqual(new Set(atOnce), new Set(['X25519']));
+    }
 });
 
 test('a_slow_reload_delays_no_call_and_a_signal_meanwhile_is_not_lost', async () => {
