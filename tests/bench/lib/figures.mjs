@@ -32,7 +32,7 @@ function readerOf(results) {
     return {
         result,
         at,
-        atRate: (name, rate, key) => (at(name, `${HOLDFAST}, ${rate}`, 'per_second') >= REACHED * rate ? at(name, `${HOLDFAST}, ${rate}`, key) : NaN),
+        atRate: (name, rate, key, id = HOLDFAST) => (at(name, `${id}, ${rate}`, 'per_second') >= REACHED * rate ? at(name, `${id}, ${rate}`, key) : NaN),
         calm: (name, id, key) => median(series(result(name), id, key).filter((_, i) => !series(result(name), id, 'stalled')[i])),
         most: (name, ids, key) => Math.max(...ids.flatMap((id) => series(result(name), id, key))),
         ratio: (name, id, otherId, key) => median(ratios(result(name), id, otherId, key)),
@@ -118,11 +118,21 @@ function sizing({ at, atRate, most }) {
     ]);
 }
 
-const disk = ({ atRate }) => table(['calls a second', 'written for each call', 'a day', 'a year', 'writes a second (IOPS)', 'flushes a second'],
-    [['quiet', 1], ['quiet', 20], ['writes', 200], ['writes', 400], ['writes', 1000]].map(([name, rate]) => {
-        const [kb, gb, requests, flushes] = ['kb', 'gb_a_day', 'requests', 'flushes'].map((key) => atRate(name, rate, key));
-        return [figure(rate), `${about(kb)} KB`, `${about(gb)} GB`, `${about(gb * 365 / 1000)} TB`, about(requests), about(flushes)];
-    }));
+const DISK_HEADS = ['calls a second', 'written for each call', 'a day', 'a year', 'writes a second (IOPS)', 'flushes a second'];
+
+function diskCells({ atRate }, name, rate, id) {
+    const [kb, gb, requests, flushes] = ['kb', 'gb_a_day', 'requests', 'flushes'].map((key) => atRate(name, rate, key, id));
+    return [figure(rate), `${about(kb)} KB`, `${about(gb)} GB`, `${about(gb * 365 / 1000)} TB`, about(requests), about(flushes)];
+}
+
+const disk = (reader) => table(DISK_HEADS,
+    [['quiet', 1], ['quiet', 20], ['writes', 200], ['writes', 400], ['writes', 1000]].map(([name, rate]) => diskCells(reader, name, rate)));
+
+/** The same for an old log. */
+const writes = (reader) => table(['an old log with', ...DISK_HEADS], [
+    ...[20, 200, 1000].map((rate) => ['the defaults', ...diskCells(reader, 'writes', rate, 'old log')]),
+    ...[200, 1000].map((rate) => ['`gather_ms = 10`', ...diskCells(reader, 'writes', rate, 'gathered')]),
+]);
 
 const overhead = ({ result, at }) => measuredOnly(["With the file system's own writes, the disk got "
     + `${about(result('writes').settings.disk_share ?? NaN)} times these bytes.`,
@@ -153,5 +163,5 @@ function edges({ result, at }) {
 /** The blocks of the page, by their names. A block with the name of a scenario reads no other one. */
 export function buyersFigures(results) {
     const reader = readerOf(results);
-    return Object.fromEntries([headlines, comparison, quiet, costs, sizing, disk, overhead, ceiling, far, edges].map((block) => [block.name, block(reader)]));
+    return Object.fromEntries([headlines, comparison, quiet, costs, sizing, disk, writes, overhead, ceiling, far, edges].map((block) => [block.name, block(reader)]));
 }

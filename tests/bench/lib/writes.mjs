@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts what programs write to their disk, with ../writes.c.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { preloading, temporary } from '../../e2e/lib/place.mjs';
-import { Ledger } from './ledger.mjs';
+import { Ledger, NODES } from './ledger.mjs';
 
 const COUNTS = 3; // in struct counts
 const DAY_SECONDS = 86_400;
@@ -34,7 +34,7 @@ export class WriteCounter {
 }
 
 /**
- * Makes a ledger whose writes are counted, and leaves it stopped. Returns {start, measure}.
+ * Makes a ledger whose writes are counted, and leaves it stopped. Returns {start, measure, fill, configure}.
  *
  * A run begins after a clean start and ends with a clean stop. So it includes the checkpoint of all its calls, however
  * rarely a release takes one. That last checkpoint comes early, which counts against a release that would wait longer.
@@ -46,6 +46,17 @@ export async function countedLedger(ctx, { bin, nodes, orgs }) {
     await ledger.stop();
     return {
         start: () => ledger.cluster.startAll(),
+        /** Starts the ledger, adds at least so many calls to its log, and stops it. */
+        async fill(calls, load) {
+            await ledger.cluster.startAll();
+            for (let made = 0; made < calls;) {
+                const { bench } = await ledger.cycles(population, { ...load, warmup: 0, timer: false });
+                made += bench.counts['settle OK'];
+            }
+            await ledger.stop();
+        },
+        /** Adds settings for the next start. */
+        configure: (text) => NODES.slice(0, nodes).forEach((n) => appendFileSync(join(ledger.cluster.dir, `node-${n}.conf`), text)),
         async measure(load) {
             const end = counter.start(nodes);
             const { per_second, failed, stalls, stalled, bench } = await ledger.cycles(population, { ...load, warmup: 0 }).finally(() => ledger.stop());

@@ -13,6 +13,8 @@ const RATE = 1000; // calls a second
 const LOWER_RATES = [200, 400]; // only for sizing: these calls rarely overlap, so they share few commits
 const KB_MOST = 19;
 const LONGER = 8; // 12 s by default. In a shorter run, the last checkpoint would weigh too much
+const OLD_CALLS = 500_000; // A commit writes a page for each level of the log's tree, and an old log has more levels.
+const CALLS_LEAST = 2400; // in a run, so that the last checkpoint weighs no more at a low rate
 const SECTOR = 512;
 
 /** The bytes that all processes have written to the disk of the nodes. NaN: their files are on no block device. */
@@ -27,7 +29,7 @@ function diskBytes() {
 }
 
 function caseOf(ctx, { id, name, ledger }, rate) {
-    const seconds = ctx.quick ? ctx.seconds : ctx.seconds * LONGER;
+    const seconds = ctx.quick ? ctx.seconds : Math.max(ctx.seconds * LONGER, CALLS_LEAST / rate);
     const measure = async () => {
         await ledger.start();
         await quiet();
@@ -37,6 +39,19 @@ function caseOf(ctx, { id, name, ledger }, rate) {
         return { ...run, disk_share: (diskBytes() - before) / (run.bytes * NODES.length) };
     };
     return { id: `${id}, ${rate}`, name: `${name}, ${figure(rate)}/s`, measure };
+}
+
+/** Makes the log old, and measures it with the default settings and then with `gather_ms = 10`. */
+async function oldLogRows(ctx, ledger) {
+    const rows = (id, name, rates) => alternating({ ...ctx, runs: 1 }, rates.map((rate) => caseOf(ctx, { id, name, ledger }, rate)));
+    if (ctx.quick) {
+        await ledger.fill(1, { rate: 200 });
+    } else {
+        await ledger.fill(OLD_CALLS, { clients: 1024, seconds: ctx.seconds * LONGER, drain: true });
+    }
+    const usual = await rows('old log', 'old log', ctx.quick ? [] : [20, 200, RATE]);
+    ledger.configure('\n[raft]\ngather_ms = 10\n');
+    return [...usual, ...await rows('gathered', 'old log, `gather_ms = 10`', ctx.quick ? [200] : [200, RATE])];
 }
 
 export default {
@@ -49,8 +64,9 @@ export default {
             ({ ...release, ledger: await countedLedger(ctx, { bin: release.bin, nodes: NODES.length, orgs: quick ? 20 : 1000 }) })));
         const pairs = await alternating(ctx, all.map((release) => caseOf(ctx, release, RATE)));
         const lower = quick ? [] : LOWER_RATES.map((rate) => ({ ...caseOf(ctx, all[0], rate), runs: 1 }));
-        result.rows = [...await alternating(ctx, lower), ...pairs];
-        result.about = '1,000 orgs. Each run ends with a clean stop, so it includes the last checkpoint.';
+        result.rows = [...await alternating(ctx, lower), ...pairs, ...await oldLogRows(ctx, all[0].ledger)];
+        result.about = '1,000 orgs. Each run ends with a clean stop, so it includes the last checkpoint. '
+            + `An old log has at least ${figure(OLD_CALLS)} calls.`;
         result.columns = [
             { key: 'kb', head: 'KB a call', digits: 1 },
             { key: 'gb_a_day', head: 'GB a day', single: true },
