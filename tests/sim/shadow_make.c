@@ -336,6 +336,10 @@ static void make_settle(unsigned org)
     v->others_known = later_field(10);
     if (v->others_known)
         v->others = other_models(rnd(4));
+    if (is_open_in_a_pool(h) && !one_in(4)) { /* Pools are rare, and only one model can leave one. */
+        v->others_known = true;
+        v->others = other_models(1);
+    }
     send(&c);
 }
 
