@@ -459,6 +459,8 @@ static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_
         r.code = PROTO_FORBIDDEN;
     if (rpc->version < PROTO_LEVEL_SCIM && r.code == PROTO_DEACTIVATED)
         r.code = PROTO_FORBIDDEN;
+    if (rpc->version < PROTO_LEVEL_LEADS && r.code >= PROTO_NOT_OWN_TEAM)
+        r.code = PROTO_FORBIDDEN;
     CHECK(proto_result_put(&wanted, &r));
     return told.n == wanted.n && memcmp(told.p, bytes, wanted.n) == 0;
 }
