@@ -88,9 +88,10 @@ static size_t token_length(const char *name)
 {
     size_t n = 0;
     for (; name[n]; n++) {
-        unsigned char ch = (unsigned char)name[n], lower = ch | 0x20;
-        if (!((lower >= 'a' && lower <= 'z') || (ch >= '0' && ch <= '9') ||
-              strchr("-!#$%&'*+.^_`|~", ch)))
+        const unsigned char ch = (unsigned char)name[n];
+        if ((ch >= 'a' && ch <= 'z') || ch == '-') /* Most names have nothing else. */
+            continue;
+        if (!((ch >= 'A' && ch <= 'Z') || (ch >= '0' && ch <= '9') || strchr("!#$%&'*+.^_`|~", ch)))
             return 0;
     }
     return n;
@@ -101,6 +102,8 @@ static size_t token_length(const char *name)
 static bool is_field_value(const char *value, size_t *len)
 {
     size_t n = 0;
+    while (value[n] >= ' ' && value[n] <= '~') /* Most values have nothing else. */
+        n++;
     for (; value[n]; n++) {
         unsigned char ch = (unsigned char)value[n];
         if ((ch < 0x20 && ch != '\t') || ch == 0x7f)
