@@ -264,9 +264,9 @@ static void add_for_agents(const struct edge_exchange *x, struct exchange_limit_
 {
     const struct edge_dialect *dialect = x->request.call.dialect;
     const int64_t reset_s = x->limits.binding.reset_us / 1000000;
-    if (dialect == &edge_dialect_messages)
+    if (dialect->schema == EDGE_SCHEMA_MESSAGES)
         add_for_claude_code(f, used_percent(x), reset_s);
-    else if (dialect == &edge_dialect_responses)
+    else if (dialect->schema == EDGE_SCHEMA_RESPONSES)
         add_for_codex(f, used_percent(x), reset_s, x->limits.window);
 }
 
