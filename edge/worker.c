@@ -19,6 +19,7 @@
 #include "edge/batch/poller/poller.h"
 #include "edge/billing/billing.h"
 #include "edge/exchange/exchange.h"
+#include "edge/exchange/gather.h"
 #include "edge/litellm/litellm.h"
 #include "edge/mirror/spelling.h"
 #include "edge/people/oauth.h"
@@ -227,6 +228,7 @@ static void close_all(struct edge_worker *w)
     CHECK(TAILQ_EMPTY(&w->ctx.exchanges) && LIST_EMPTY(&w->desk.jobs));
     free_all_views(w);
     trace_exporter_free(w->ctx.exporter);
+    edge_gather_close(w->ctx.gather);
     fetch_close(w->ctx.fetcher, NULL, NULL);
     edge_prices_close(w->ctx.prices);
     uv_close((uv_handle_t *)&w->stop, NULL);
@@ -443,6 +445,8 @@ static int open_context(struct edge_worker *w, struct edge_generation *g, char *
     if (rc < 0)
         return rc;
     rc = fetch_new(&ctx->fetcher, &w->loop, w->config->connections);
+    if (rc == 0 && (ctx->gather = edge_gather_new(&w->loop, edge_exchange_sweep_one)) == NULL)
+        rc = -ENOMEM;
     if (rc == 0 && (ctx->view = edge_worker_view(w, g)) == NULL)
         rc = -ENOMEM;
     if (rc == 0)

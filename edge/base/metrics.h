@@ -72,7 +72,7 @@ struct edge_provider_metrics {
 /* The worker sets these on every tick. */
 struct edge_gauges {
     _Atomic int64_t exchanges, lingering, checks, settlements, ledger_queue, connections,
-        body_bytes, price_version, ledger_answers, draining, queued;
+        body_bytes, price_version, ledger_answers, draining, queued, gathering;
     _Atomic int64_t fault; /* enum edge_fault (edge/serve/health.h) */
     /* How far this machine's clock is ahead of the ledger's time, if the ledger refuses it; else 0.
      * Only the worker that reports sets it. */

@@ -361,6 +361,8 @@ static void put_gauges(const struct page *p)
     metrics_one(t, "holdfast_edge_http_refused_total", METRICS_COUNTER,
                 "Requests that the HTTP layer answered itself: malformed, too large, too late.",
                 SUM(p, gauges.http_refused));
+    metrics_one(t, "holdfast_edge_streams_gathering", METRICS_GAUGE,
+                "Streams that a busy worker reads only every 50 ms.", SUM(p, gauges.gathering));
     metrics_one(t, "holdfast_edge_clients_gone_total", METRICS_COUNTER,
                 "Clients that left before their answer was complete.", SUM(p, gauges.clients_gone));
 }

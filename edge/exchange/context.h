@@ -39,6 +39,7 @@ struct edge_context {
     uv_loop_t *loop;
     struct ledger_client *ledger;
     struct fetcher *fetcher;
+    struct edge_gather *gather;
     struct edge_prices *prices;
     struct edge_keys *keys;
     struct edge_refusals *refusals;

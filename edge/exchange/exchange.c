@@ -41,6 +41,7 @@
 
 #include "edge/exchange/answer.h"
 #include "edge/exchange/forward.h"
+#include "edge/exchange/gather.h"
 #include "edge/exchange/linger.h"
 #include "edge/exchange/moderate.h"
 #include "edge/exchange/note.h"
@@ -238,6 +239,7 @@ static void end_call(struct edge_exchange *x, bool charged)
 {
     if (x->reply.fetch == NULL)
         return;
+    exchange_gather_end(x);
     exchange_try_ends(x, charged);
     if (x->finish != FINISH_ERROR)
         exchange_open_stream(x);
@@ -443,6 +445,8 @@ unsigned edge_exchange_count_trials(const struct edge_context *ctx, const struct
 void edge_exchange_client_gone(struct edge_exchange *x)
 {
     x->client_gone = true;
+    if (!exchange_gather_flush(x))
+        return;
     if (x->aside.busy) {
         if (exchange_aside_left(x))
             on_aside(x);
@@ -507,27 +511,33 @@ static void sweep_queues(struct edge_context *ctx)
                 break;
 }
 
+void edge_exchange_sweep_one(struct edge_exchange *x)
+{
+    exchange_keep_lease(x);
+    if (x->aside.busy)
+        return;
+    exchange_note_time(x);
+    if ((x->until_ms != 0 && uv_now(x->ctx->loop) >= x->until_ms) ||
+        (x->state == EX_WAIT && edge_context_hurries(x->ctx)))
+        run(x, time_is_up(x));
+    else if (x->room.since_ms != 0)
+        look_for_room(x);
+    else if (x->state == EX_FORWARD || x->state == EX_RELAY)
+        run(x, exchange_watch(x));
+    else if (x->state == EX_WAIT || x->state == EX_MODERATE || x->plan.tries > 0)
+        exchange_keep_stream(x);
+}
+
 void edge_exchange_sweep(struct edge_context *ctx)
 {
     struct edge_exchange *x, *next;
-    uint64_t now_ms = uv_now(ctx->loop);
     for (x = TAILQ_FIRST(&ctx->exchanges); x != NULL; x = next) {
         next = TAILQ_NEXT(x, entry);
-        exchange_keep_lease(x);
-        if (x->aside.busy)
-            continue;
-        exchange_note_time(x);
-        if ((x->until_ms != 0 && now_ms >= x->until_ms) ||
-            (x->state == EX_WAIT && edge_context_hurries(ctx)))
-            run(x, time_is_up(x));
-        else if (x->room.since_ms != 0)
-            look_for_room(x);
-        else if (x->state == EX_FORWARD || x->state == EX_RELAY)
-            run(x, exchange_watch(x));
-        else if (x->state == EX_WAIT || x->state == EX_MODERATE || x->plan.tries > 0)
-            exchange_keep_stream(x);
+        if (x->reply.gather.since_ms == 0) /* Otherwise it is swept when it is read. */
+            edge_exchange_sweep_one(x);
     }
     sweep_queues(ctx);
+    edge_gather_choose(ctx);
 }
 
 /* Returns the state that brings the call nearer to its end, or the same one to wait. */
@@ -566,6 +576,7 @@ void edge_exchange_cut_all(struct edge_context *ctx)
 {
     struct edge_exchange *x, *next;
     ctx->cuts = true;
+    edge_gather_flush(ctx->gather);
     for (x = TAILQ_FIRST(&ctx->exchanges); x != NULL; x = next) {
         next = TAILQ_NEXT(x, entry);
         x->plan.ended = true;

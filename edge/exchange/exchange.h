@@ -30,6 +30,8 @@ void edge_refuse_memory(struct edge_context *ctx, struct edge_error *error);
 
 /* Ends the waits whose time is over. */
 void edge_exchange_sweep(struct edge_context *ctx);
+/* The same for one exchange, which may be gone afterwards. */
+void edge_exchange_sweep_one(struct edge_exchange *x);
 /* The edge ends: stops the calls to providers, and settles them by what is known. A client that is
  * still there gets an error that invites a retry. Call it again on each tick, because some calls
  * cannot be cut at once. */

@@ -56,6 +56,11 @@ struct exchange_reply {
         struct base_buf events; /* of a stream, as the provider sent them */
         unsigned asked;         /* guardrails whose moderators have had their turn */
     } review;
+    struct {
+        uint64_t since_ms; /* The stream's events gather (gather.h). 0: they do not. */
+        bool is_heavy;     /* It has had too much data for that. */
+        LIST_ENTRY(edge_exchange) entry; /* in its slice */
+    } gather;
     uint64_t ended_ms, ended_us;     /* of the call to the provider; 0: it has not ended */
     uint64_t sent_us, first_byte_us; /* for reports. sent_us 0: no provider was called */
     enum proto_failure failure;      /* for reports, too */

@@ -248,6 +248,8 @@ void fetch_call_expire(struct fetch_call *call, uint64_t now_ms)
     const char *why = call->end == FETCH_RUNNING && !call->timed_out ? missed(call, now_ms) : NULL;
     if (why == NULL)
         return;
+    if (fetch_sockets_unread(&call->lane->sockets, call->link) != CURL_SOCKET_BAD)
+        return; /* Those bytes may have come in time. fetch_gather_read checks again. */
     call->timed_out = true;
     snprintf(call->why, sizeof call->why, "%s", why);
     if (!fetch_was_sent(call))

@@ -24,6 +24,15 @@ void fetch_lane_run(struct fetch_lane *lane)
     act(lane, CURL_SOCKET_TIMEOUT, 0);
 }
 
+bool fetch_lane_read(struct fetch_lane *lane, uint64_t link)
+{
+    const curl_socket_t fd = fetch_sockets_unread(&lane->sockets, link);
+    if (fd == CURL_SOCKET_BAD)
+        return false;
+    act(lane, fd, CURL_CSELECT_IN);
+    return true;
+}
+
 static void on_event(void *arg, curl_socket_t fd, int flags)
 {
     struct fetch_lane *lane = arg;

@@ -14,6 +14,7 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -25,6 +26,8 @@ struct fetch_watch {
     struct fetch_sockets *sockets;
     curl_socket_t fd;
     int polled;    /* events that the poller looks for */
+    int awaited;   /* events that libcurl has last asked for */
+    bool gathers;  /* the poller does not look for input alone */
     bool corked;   /* the kernel sends only full packets */
     bool wanted;   /* by libcurl */
     bool complete; /* it has a link */
@@ -138,10 +141,21 @@ static void cork(struct fetch_watch *w, bool corked)
 
 static int poll_for(struct fetch_watch *w, int events)
 {
+    w->awaited = events;
+    if (w->gathers && events == UV_READABLE)
+        events = 0; /* This stops the poller. */
     if (events == w->polled)
         return 0;
     w->polled = events;
     return uv_poll_start(&w->poll, events, on_poll) < 0 ? -1 : 0;
+}
+
+static void gather(struct fetch_watch *w, bool gathers)
+{
+    if (w->gathers == gathers)
+        return;
+    w->gathers = gathers;
+    (void)poll_for(w, w->awaited); /* If this fails, the call's timeout ends it. */
 }
 
 /* libcurl says which events it waits for. */
@@ -154,6 +168,7 @@ static int watch_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void 
         if (one != NULL && one->link != 0) {
             one->watch->wanted = false;
             cork(one->watch, false);
+            gather(one->watch, false);
         } else {
             end_watch(s, fd);
         }
@@ -256,6 +271,31 @@ void fetch_sockets_cork(struct fetch_sockets *s, uint64_t link)
         if (s->upload == NULL)
             s->upload = s->all[i].watch;
     }
+}
+
+/* NULL: libcurl does not watch this connection. */
+static struct fetch_watch *wanted_watch(const struct fetch_sockets *s, uint64_t link)
+{
+    for (unsigned i = 0; i < s->n; i++)
+        if (s->all[i].link == link && s->all[i].watch->wanted)
+            return s->all[i].watch;
+    return NULL;
+}
+
+void fetch_sockets_gather(struct fetch_sockets *s, uint64_t link, bool gathers)
+{
+    struct fetch_watch *w = wanted_watch(s, link);
+    if (w != NULL)
+        gather(w, gathers);
+}
+
+curl_socket_t fetch_sockets_unread(const struct fetch_sockets *s, uint64_t link)
+{
+    const struct fetch_watch *w = wanted_watch(s, link);
+    if (w == NULL || !w->gathers)
+        return CURL_SOCKET_BAD;
+    struct pollfd input = {.fd = w->fd, .events = POLLIN};
+    return poll(&input, 1, 0) != 0 ? w->fd : CURL_SOCKET_BAD;
 }
 
 void fetch_sockets_close(struct fetch_sockets *s)

@@ -48,6 +48,11 @@ void fetch_sockets_check(struct fetch_sockets *s, uint64_t link);
 /* A long body is about to be written, in TLS records of 16 KiB. They are joined into full packets,
  * until libcurl has nothing more to write. */
 void fetch_sockets_cork(struct fetch_sockets *s, uint64_t link);
+/* While a connection gathers, the loop does not wake for its input. That ends by itself when libcurl
+ * stops watching the connection. */
+void fetch_sockets_gather(struct fetch_sockets *s, uint64_t link, bool gathers);
+/* Returns the socket if it gathers, and has bytes, an end or an error. Else CURL_SOCKET_BAD. */
+curl_socket_t fetch_sockets_unread(const struct fetch_sockets *s, uint64_t link);
 /* After curl_multi_cleanup. */
 void fetch_sockets_close(struct fetch_sockets *s);
 

@@ -5,6 +5,7 @@
 #include "tests/sim/money_sim.h"
 
 #include "edge/dialect/counter.h"
+#include "edge/exchange/exchange.h"
 #include "edge/money/body.h"
 #include "edge/money/charge.h"
 #include "edge/money/learn.h"
@@ -347,6 +348,9 @@ static void grow(struct call *c)
         close_call(c, ENDED_CUT);
 }
 
+_Static_assert((int)TICK_MS >= (int)EDGE_SWEEP_MS, "events must gather as long as at a real edge");
+
+/* Like a busy worker (edge/exchange/gather.h), this reads a whole tick's events and then decides. */
 static void run(struct call *c)
 {
     const struct work *w = &c->work;

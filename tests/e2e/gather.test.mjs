@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+// A busy worker lets the events of fast streams gather. A gauge tells how many do, so nothing here measures a time.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createSecureServer } from 'node:http2';
+import { json } from 'node:stream/consumers';
+import test from 'node:test';
+import { makeAuthority } from './lib/authority.mjs';
+import { constant } from './lib/constants.mjs';
+import { metricsOf, PRICE, startScripted } from './lib/scripted.mjs';
+import { chat, post, Tenant } from './lib/tenant.mjs';
+import { until } from './lib/wait.mjs';
+
+const [BUSY, QUIET] = ['BUSY_STREAMS', 'QUIET_STREAMS'].map((name) => Number(constant('edge/exchange/gather.c', name)));
+const HEAD_START = 200; // With so many events, a stream stays fast on a slow machine. They are not yet much data.
+const USAGE = { prompt_tokens: 3, completion_tokens: 2000 };
+const COST = USAGE.prompt_tokens * PRICE.input + USAGE.completion_tokens * PRICE.output;
+
+const event = (value) => `data: ${JSON.stringify(value)}\n\n`;
+const END = `${event({ choices: [{ finish_reason: 'stop' }], usage: USAGE })}data: [DONE]\n\n`;
+
+/** The provider's side of a stream, which flows until it is ended. */
+class Flow {
+    sent = '';
+
+    word = 'b';
+
+    constructor(response) {
+        this.response = response.writeHead(200, { 'content-type': 'text/event-stream' });
+        this.write(event({ choices: [{ delta: { content: 'a' } }] }).repeat(HEAD_START));
+        this.timer = setInterval(() => this.write(event({ id: this.sent.length, choices: [{ delta: { content: this.word } }] })), 20).unref();
+        response.on('close', () => this.pause());
+    }
+
+    write(text) {
+        this.sent += text;
+        return new Promise((resolve) => this.response.write(text, resolve));
+    }
+
+    pause() {
+        clearInterval(this.timer);
+    }
+
+    async end() {
+        this.pause();
+        await this.write(END);
+        this.response.end();
+    }
+}
+
+/** Every other stream of open() uses HTTP/2. */
+async function start(t) {
+    const { ca, cert, key } = await makeAuthority(t);
+    const arrivals = [];
+    const provider = createSecureServer({ cert: readFileSync(cert), key: readFileSync(key), allowHTTP1: true, noDelay: true },
+        async (request, response) => arrivals[(await json(request)).messages[0].content](new Flow(response)));
+    const connections = [];
+    provider.on('connection', (socket) => connections.push(socket));
+    await once(provider.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => provider.close());
+    const section = (name) => `[provider ${name}]\nbase_url = https://127.0.0.1:${provider.address().port}/v1\nca = ${ca}\n`
+        + `http2 = ${name === 'h2'}\nkeep_alive_ms = 60000\n[route ${name}]\nprovider = ${name}\nprice_model = big\n`;
+    const cluster = await startScripted(t, () => ({}), ['drain_timeout_ms = 100'], [], '', section('h1') + section('h2'));
+    async function open(apiKey) {
+        const { promise, resolve } = Promise.withResolvers();
+        const n = arrivals.push(resolve) - 1;
+        const client = new AbortController();
+        const answer = post(cluster.edgeUrl(1), apiKey, chat(`h${1 + n % 2}`, { text: String(n), stream: true, max_tokens: 30_000 }),
+            { signal: client.signal }).then(({ body }) => String(body), String);
+        return { flow: await promise, answer, client };
+    }
+    return { cluster, connections, open: (n, { api_key: apiKey }) => Promise.all(Array.from({ length: n }, () => open(apiKey))) };
+}
+
+const finish = (streams) => Promise.all(streams.map(async ({ flow, answer }) => {
+    await flow.end();
+    assert.ok((await answer).startsWith(flow.sent), 'the client has every event, in order');
+}));
+
+test('a_busy_worker_gathers_events_and_loses_neither_text_nor_money', async (t) => {
+    const { cluster, connections, open } = await start(t);
+    const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
+    const [key, revoked] = [await tenant.key('kept'), await tenant.key('revoked')];
+    const gathering = (n, why) => until(`${n} streams to gather: ${why}`, async () => {
+        assert.equal(Number(/^holdfast_edge_streams_gathering (\d+)$/m.exec(await metricsOf(cluster, 1))[1]), n);
+        return true;
+    });
+
+    const streams = await open(BUSY, key);
+    await gathering(BUSY, 'the worker is busy');
+    const [heavy, silent, left] = [streams.splice(0, 2), streams.splice(0, 2), streams.splice(0, 4)];
+    await Promise.all(heavy.map(({ flow }) => flow.write(event({ choices: [{ delta: {} }], padding: 'x'.repeat(1 << 20) }))));
+    await gathering(BUSY - 2, 'two have much data');
+    silent.forEach(({ flow }) => flow.pause());
+    await gathering(BUSY - 4, 'two more are silent');
+    await finish([...heavy, ...silent]);
+    for (const { flow, client } of left) { // The report is unread when the client leaves.
+        await flow.end();
+        client.abort();
+    }
+    await finish(streams.splice(QUIET));
+    await gathering(QUIET, 'the worker is still busy');
+    await finish(streams.splice(QUIET - 1));
+    await gathering(0, 'the worker is quiet');
+    await finish(streams);
+    assert.equal(100e9 - (await tenant.quiet()).available_nanos, BUSY * COST);
+
+    const [cut, stopped] = [await open(2, revoked), await open(BUSY - 2, key)];
+    await gathering(BUSY, 'the worker is busy again');
+    assert.ok(connections.length < BUSY + QUIET, 'connections that have gathered are used again');
+    await tenant.ctl('key', 'revoke', '--key', String(revoked.key));
+    for (const { flow, answer } of cut) {
+        flow.word = '語'.repeat(40); // The hold must grow now, and cannot.
+        assert.match((await answer).slice(-1000), /revoked/);
+    }
+    await cluster.endEdge(1);
+    for (const { answer } of stopped) {
+        assert.match((await answer).slice(-1000), /shutting_down/);
+    }
+    await tenant.quiet();
+});
