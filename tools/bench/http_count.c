@@ -39,6 +39,8 @@ void http_chunk_came(struct http_figures *f, const struct http_load *l,
         unsigned stamps = stamp_scan_take(&c->stamps, p, n, now_ns,
                                           measured ? &f->common.latency[HTTP_DELAY] : NULL);
         f->common.done += measured ? stamps : 0;
+    } else if (l->o->stamps && measured) {
+        (void)stamp_scan_take(&c->stamps, p, n, now_ns, &f->common.latency[HTTP_DELAY]);
     }
     c->at_ns = now_ns;
 }

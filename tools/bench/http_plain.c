@@ -289,7 +289,7 @@ static void receive(struct connection *c)
             continue;
         if (n < 0 && errno == EAGAIN)
             return;
-        if (c->t->load->streams)
+        if (c->t->load->streams || c->t->load->o->stamps)
             c->t->now_ns = base_mono_ns(); /* stamps may be younger than the last reading */
         if (c->ssl)
             take_encrypted(c, n);

@@ -36,9 +36,9 @@ static int measure(struct http_load *l)
         .what = "http",
         .unit = l->streams ? "chunks" : "calls",
         .latencies = names,
-        .n_latencies = l->streams     ? HTTP_LATENCIES
-                       : l->o->stream ? HTTP_DELAY
-                                      : 1,
+        .n_latencies = l->streams || l->o->stamps ? HTTP_LATENCIES
+                       : l->o->stream             ? HTTP_DELAY
+                                                  : 1,
         .figures_size = sizeof(struct http_figures),
         .load = l,
         .start_ns = &l->start_ns,

@@ -99,6 +99,7 @@ const struct args_option bench_http_options[] = {
     {OPTION_CA},
     {OPTION_HEADER},
     {"stream", .help = "ask for a stream"},
+    {"stamps", .help = "also measure the delay of each event that the mock has stamped (mock_stamp)"},
     {"body", "FILE", .help = "the body of each request (default: a small chat)"},
     {"turns", "N",
      .help = "let each connection's chat grow: the last N messages of the body come one by one, "
@@ -151,6 +152,7 @@ static void read_http(struct bench_options *o, const struct args *a)
     o->body_file = args_text(a, "body");
     if (o->mode == BENCH_HTTP) {
         o->stream = args_given(a, "stream");
+        o->stamps = args_given(a, "stamps");
         o->turns = (unsigned)args_number(a, "turns");
         for (unsigned at = 0; (field = args_next(a, "expect", &at));)
             o->expected[o->n_expected++] = field;

@@ -47,6 +47,7 @@ struct bench_options {
     unsigned n_expected;
     unsigned turns; /* http: see conversation.h; 0: all bodies are the same */
     bool stream;
+    bool stamps;          /* http: the delay of the mock's stamps is measured */
     unsigned interval_ms; /* streams: between two chunks; the mock is asked to keep it */
 };
 

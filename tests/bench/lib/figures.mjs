@@ -40,13 +40,13 @@ function readerOf(results) {
 }
 
 function headlines({ result, at, atRate, calm, most, ratio }) {
-    const turns = (id) => about(at('agent', id, 'per_cpu_second'));
+    const served = (id) => about(at('agent', id, 'per_cpu_second'));
     const later = (key) => about(at('first-byte', HOLDFAST, key) - at('first-byte', 'direct', key));
     const p99 = measuredOnly([` The p99 is ${about(calm('offered', `${HOLDFAST}, 1000`, 'reserve_p99'))} ms.`]).join('');
     return list([
         `**Small calls:** ${about(at('small', HOLDFAST, 'per_second'))} a second, with answers of 16 words. The money for each is held and then charged, both on disk.`,
-        `**Coding agents:** one second of an edge's CPU serves ${turns(HOLDFAST)} turns of 200 KB. It serves ${turns(`${HOLDFAST}, redacted`)} `
-            + `with redaction, and ${turns(`${HOLDFAST}, translated`)} with translation to another API.`,
+        `**Coding agents:** one second of an edge's CPU serves ${served(HOLDFAST)} turns of 200 KB. It serves ${served(`${HOLDFAST}, redacted`)} `
+            + `with redaction, and ${served(`${HOLDFAST}, translated`)} with translation to another API.`,
         `**Streams:** one second of CPU relays ${about(at('streams', HOLDFAST, 'per_cpu_second'))} events.`,
         `**Delay:** without other load, a stream's first byte comes ${later('small')} ms later than without a gateway, or ${later('large')} ms for a turn of 200 KB.`,
         `**The ledger alone** holds and charges ${about(at('cycles', HOLDFAST, 'per_second'))} calls a second.`,
@@ -74,6 +74,15 @@ function comparison({ result, at }) {
         table(['gateway', 'holds money here', 'small calls', 'turns of 200 KB', 'stream events', 'first byte, small call', 'first byte, turn'], rows),
         `Holdfast's row counts the CPU of its edge. With that of all three ledger nodes, it is ${withLedger('small')} small calls or ${withLedger('agent')} turns.`,
     ]).join('\n\n');
+}
+
+function turns({ at, ratio }) {
+    const ms = (key) => `${about(at('turns', HOLDFAST, key))} ms`;
+    return list([
+        `**A whole turn** of 200 KB, with 500 events at 70 a second, costs a busy edge ${ms('cpu')} of CPU.`,
+        `**Beside nginx,** which passes each event on at once, that is ${about(ratio('turns', HOLDFAST, 'nginx', 'cpu'))} times the CPU.`,
+        `**An event** then takes a median of ${ms('delay_p50')} from the provider to the client. The p99 is ${ms('delay_p99')}.`,
+    ]);
 }
 
 function quiet({ at }) {
@@ -163,5 +172,5 @@ function edges({ result, at }) {
 /** The blocks of the page, by their names. A block with the name of a scenario reads no other one. */
 export function buyersFigures(results) {
     const reader = readerOf(results);
-    return Object.fromEntries([headlines, comparison, quiet, costs, sizing, disk, writes, overhead, ceiling, far, edges].map((block) => [block.name, block(reader)]));
+    return Object.fromEntries([headlines, comparison, turns, quiet, costs, sizing, disk, writes, overhead, ceiling, far, edges].map((block) => [block.name, block(reader)]));
 }
