@@ -10,7 +10,7 @@ import { makeAuthority } from './lib/authority.mjs';
 import { constant } from './lib/constants.mjs';
 import { metricsOf, PRICE, startScripted } from './lib/scripted.mjs';
 import { chat, post, Tenant } from './lib/tenant.mjs';
-import { until } from './lib/wait.mjs';
+import { until, within } from './lib/wait.mjs';
 
 const [BUSY, QUIET] = ['BUSY_STREAMS', 'QUIET_STREAMS'].map((name) => Number(constant('edge/exchange/gather.c', name)));
 const HEAD_START = 200; // With so many events, a stream stays fast on a slow machine. They are not yet much data.
@@ -75,7 +75,7 @@ async function start(t) {
 
 const finish = (streams) => Promise.all(streams.map(async ({ flow, answer }) => {
     await flow.end();
-    assert.ok((await answer).startsWith(flow.sent), 'the client has every event, in order');
+    assert.ok((await within('the end of a stream', answer)).startsWith(flow.sent), 'the client has every event, in order');
 }));
 
 test('a_busy_worker_gathers_events_and_loses_neither_text_nor_money', async (t) => {
@@ -112,11 +112,11 @@ test('a_busy_worker_gathers_events_and_loses_neither_text_nor_money', async (t) 
     await tenant.ctl('key', 'revoke', '--key', String(revoked.key));
     for (const { flow, answer } of cut) {
         flow.word = '語'.repeat(40); // The hold must grow now, and cannot.
-        assert.match((await answer).slice(-1000), /revoked/);
+        assert.match((await within('the end of a stream', answer)).slice(-1000), /revoked/);
     }
     await cluster.endEdge(1);
     for (const { answer } of stopped) {
-        assert.match((await answer).slice(-1000), /shutting_down/);
+        assert.match((await within('the end of a stream', answer)).slice(-1000), /shutting_down/);
     }
     await tenant.quiet();
 });
