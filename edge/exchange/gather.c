@@ -58,16 +58,23 @@ static bool may_gather(const struct edge_exchange *x)
     const uint64_t now_ms = uv_now(x->ctx->loop);
     if (!x->ctx->gather->busy || !is_fast(x, now_ms) || now_ms - r->output.text_ms >= PAUSE_MS)
         return false;
-    const bool is_paused = r->client_is_slow || x->room.since_ms != 0;
+    /* While memory is scarce, libcurl pauses early, so a flush could leave a report unread. */
+    const bool may_pause = r->client_is_slow || x->room.since_ms != 0 || x->ctx->memory->scarce;
     const bool is_ending = r->meter.done || x->client_gone || nears_bound(x);
-    return r->passed && !r->gather.is_heavy && !is_paused && !is_ending;
+    return r->passed && !r->gather.is_heavy && !may_pause && !is_ending;
 }
 
 /* ---- one stream ---- */
 
+/* The open window of the pace will end at a late event. So its start moves by the same delay, or
+ * the pace would seem lower. A window that is too young for that waits for the next sweep. */
 static void begin(struct edge_gather *g, struct edge_exchange *x)
 {
-    x->reply.gather.since_ms = uv_now(x->ctx->loop);
+    const uint64_t now_ms = uv_now(x->ctx->loop);
+    if (now_ms - x->reply.output.window_ms < EDGE_SWEEP_MS)
+        return;
+    x->reply.output.window_ms += EDGE_SWEEP_MS;
+    x->reply.gather.since_ms = now_ms;
     LIST_INSERT_HEAD(&g->slices[g->next_slice], x, reply.gather.entry);
     g->next_slice = (g->next_slice + 1) % SLICES;
     g->n_streams++;
@@ -80,9 +87,7 @@ void exchange_gather_end(struct edge_exchange *x)
     struct exchange_reply *r = &x->reply;
     if (r->gather.since_ms == 0)
         return;
-    /* The pace's window began at a late event and will end at a prompt one, so it would be short. */
-    if (r->output.window_ms > r->gather.since_ms)
-        r->output.window_ms -= EDGE_SWEEP_MS;
+    r->output.window_ms -= EDGE_SWEEP_MS; /* The pace's window now ends at a prompt event. */
     r->gather.since_ms = 0;
     LIST_REMOVE(x, reply.gather.entry);
     g->n_streams--;

@@ -10,8 +10,8 @@
 enum {
     /* A call that has gathered so much could fill its TCP window, which would slow the server. */
     FETCH_GATHER_BYTES = 16 * 1024,
-    FETCH_GATHER_READS =
-        256, /* in one fetch_gather_read. libcurl may take one TLS record in each. */
+    /* The most reads in one fetch_gather_read. libcurl may take one TLS record in each. */
+    FETCH_GATHER_READS = 256,
 };
 
 /* Begins or ends the gathering. It also ends when libcurl pauses or ends the call. */

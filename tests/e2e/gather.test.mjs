@@ -26,10 +26,12 @@ class Flow {
 
     word = 'b';
 
+    padding;
+
     constructor(response) {
         this.response = response.writeHead(200, { 'content-type': 'text/event-stream' });
         this.write(event({ choices: [{ delta: { content: 'a' } }] }).repeat(HEAD_START));
-        this.timer = setInterval(() => this.write(event({ id: this.sent.length, choices: [{ delta: { content: this.word } }] })), 20).unref();
+        this.timer = setInterval(() => this.write(event({ id: this.sent.length, choices: [{ delta: { content: this.word } }], padding: this.padding })), 20).unref();
         response.on('close', () => this.pause());
     }
 
@@ -90,7 +92,9 @@ test('a_busy_worker_gathers_events_and_loses_neither_text_nor_money', async (t) 
     const streams = await open(BUSY, key);
     await gathering(BUSY, 'the worker is busy');
     const [heavy, silent, left] = [streams.splice(0, 2), streams.splice(0, 2), streams.splice(0, 4)];
-    await Promise.all(heavy.map(({ flow }) => flow.write(event({ choices: [{ delta: {} }], padding: 'x'.repeat(1 << 20) }))));
+    for (const { flow } of heavy) {
+        flow.padding = 'x'.repeat(1 << 16);
+    }
     await gathering(BUSY - 2, 'two have much data');
     silent.forEach(({ flow }) => flow.pause());
     await gathering(BUSY - 4, 'two more are silent');
