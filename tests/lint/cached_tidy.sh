@@ -11,11 +11,8 @@ passes=${XDG_CACHE_HOME:-~/.cache}/holdfast/tidy
 forget_after_days=30
 
 # Paths in the work tree count from its root, so that other work trees share the passes.
-without_root() {
-    local text
-    text=$(cat)
-    printf '%s\n' "${text//"$PWD"/.}"
-}
+# Bash's own substitution needs many seconds for a whole compile_commands.json.
+without_root() { ROOT=$PWD perl -pe 's/\Q$ENV{ROOT}\E/./g'; }
 
 # clang-tidy borrows the flags of another file for one that the database lacks, such as a header.
 flags() {
