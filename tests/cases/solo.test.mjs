@@ -36,7 +36,7 @@ const rig = {
     },
 };
 
-test('the cases in one process', (t) => runFiles(t, rig, provider));
+test('the cases in one process', (t) => runFiles(t, () => rig, provider));
 
 test('the example of README.md passes, and fails with any wrong expectation', { skip: 'HOLDFAST_CASES' in process.env }, async (t) => {
     const example = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8').split('```')[1];

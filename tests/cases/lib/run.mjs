@@ -171,13 +171,14 @@ export class Run {
     }
 }
 
-/** Runs the files as subtests of t: all, or those that HOLDFAST_CASES names. rows: the most of each table. */
-export async function runFiles(t, rig, provider, rows) {
+/** Runs the files as subtests of t: all, or those that HOLDFAST_CASES names. rows: the most of each table.
+ * rigOf(subtest) returns the rig for one file. */
+export async function runFiles(t, rigOf, provider, rows) {
     const files = process.env.HOLDFAST_CASES?.split(',') ?? readdirSync(FOLDER).filter((name) => name.endsWith('.case'));
     for (const file of files.map((name) => `${basename(name, '.case')}.case`)) {
         await t.test(file, async (ofFile) => {
             const { head, cases } = read(join(FOLDER, file), rows);
-            const run = new Run(rig, provider, head);
+            const run = new Run(await rigOf(ofFile), provider, head);
             await run.open(ofFile);
             for (const one of cases) {
                 await ofFile.test(one.name, () => run.case(one));
