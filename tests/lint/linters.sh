@@ -46,7 +46,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 root=${here%/tests/lint}
 PATH=$root/build/tools/node/bin:$root/build/tools/ruff/bin:$PATH
 clang=19 # Debian 12 and 13 both have it. Other versions format and warn differently.
-last_release=${HOLDFAST_LINT_RELEASE:-$(tail -n 1 "$here/../released/releases.txt")}
+last_release=${HOLDFAST_LINT_RELEASE:-ffcb564c} # 0.20.0, the last version that clang-tidy has passed
 
 build='' format=no tidy_all=${HOLDFAST_TIDY_ALL:-0} paths=()
 while [ $# -gt 0 ]; do
