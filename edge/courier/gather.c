@@ -46,7 +46,7 @@ void gather_note_sent(struct gather *g, const struct proto_item_row *first, uint
 {
     if (first->kind != PROTO_ALERT_budget)
         return;
-    g->told[g->next] = (struct gather_told){
-        first->org, first->channel, first->owner, first->budget, first->percent, now_ms + QUIET_MS};
+    g->told[g->next] = (struct gather_told){first->org,    first->channel, first->owner,
+                                            first->budget, first->percent, now_ms + QUIET_MS};
     g->next = (g->next + 1) % GATHER_TOLD_MAX;
 }

@@ -4,9 +4,9 @@
  */
 #include "proto/admin/advice_state.h"
 
+#include "proto/address.h"
 #include "proto/admin/binding.h"
 #include "proto/admin/budget_state.h"
-#include "proto/address.h"
 #include "proto/budget.h"
 #include "proto/printed.h"
 #include "proto/str.h"

@@ -20,16 +20,20 @@ static const struct admin_field set[] = {
           .name_of = proto_sight_name, .words = "all|own"),
     {0}};
 
-static const struct admin_field row[] = {
-    ADMIN_COLUMN(people_row, title, TEXT),          ADMIN_COLUMN(people_row, invite_days, NUMBER),
-    ADMIN_COLUMN(people_row, key_days, NUMBER),     ADMIN_COLUMN(people_row, sso_only, SWITCH),
-    ADMIN_COLUMN(people_row, members, NUMBER),      ADMIN_COLUMN(people_row, owners, NUMBER),
-    ADMIN_COLUMN(people_row, without_sso, NUMBER),  ADMIN_COLUMN(people_row, invites_left, NUMBER),
-    ADMIN_SPARSE(people_row, models, LIST),         ADMIN_SPARSE(people_row, operator_models, LIST),
-    ADMIN_SPARSE(people_row, budget_mails, SWITCH),
-    ADMIN(people_row, "members_see", members_see, NAMED, NULL, .name_of = proto_sight_name,
-          .sparse = true),
-    {0}};
+static const struct admin_field row[] = {ADMIN_COLUMN(people_row, title, TEXT),
+                                         ADMIN_COLUMN(people_row, invite_days, NUMBER),
+                                         ADMIN_COLUMN(people_row, key_days, NUMBER),
+                                         ADMIN_COLUMN(people_row, sso_only, SWITCH),
+                                         ADMIN_COLUMN(people_row, members, NUMBER),
+                                         ADMIN_COLUMN(people_row, owners, NUMBER),
+                                         ADMIN_COLUMN(people_row, without_sso, NUMBER),
+                                         ADMIN_COLUMN(people_row, invites_left, NUMBER),
+                                         ADMIN_SPARSE(people_row, models, LIST),
+                                         ADMIN_SPARSE(people_row, operator_models, LIST),
+                                         ADMIN_SPARSE(people_row, budget_mails, SWITCH),
+                                         ADMIN(people_row, "members_see", members_see, NAMED, NULL,
+                                               .name_of = proto_sight_name, .sparse = true),
+                                         {0}};
 
 static const struct admin_operation operations[] = {
     {"show", "Shows the settings, and how many members there are.", .query = PROTO_QUERY_people,

@@ -81,7 +81,7 @@ struct admin_task {
     /* `shelf` caches the names (such as customers) that calls have used, which the task needs for
      * its notices. It may be NULL. */
     struct admin_shelf *shelf;
-    bool sees_part; /* The ledger shows the sender only a part of the org's calls. */
+    bool sees_part;     /* The ledger shows the sender only a part of the org's calls. */
     const char *issuer; /* This is the operator's name and address for statements, or "". */
 
     /* ---- The caller reads these fields. ---- */

@@ -3,8 +3,8 @@
  * about their org.
  */
 #include "shadow.h"
-#include "shadow_leads.h"
 #include "shadow_children.h"
+#include "shadow_leads.h"
 
 #include <stdlib.h>
 
