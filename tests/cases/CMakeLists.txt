@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The cases in one process. tests/e2e/cases.test.mjs runs them against a cluster.
+# The cases in one process. tests/e2e/lib/cases.mjs runs them against a cluster.
 find_program(NODE_PROGRAM node)
 if(NODE_PROGRAM)
     add_test(NAME cases.solo COMMAND ${NODE_PROGRAM} --test ${CMAKE_CURRENT_SOURCE_DIR}/solo.test.mjs)

@@ -171,10 +171,11 @@ export class Run {
     }
 }
 
-/** Runs the files as subtests of t: all, or those that HOLDFAST_CASES names. rows: the most of each table.
- * rigOf(subtest) returns the rig for one file. */
-export async function runFiles(t, rigOf, provider, rows) {
-    const files = process.env.HOLDFAST_CASES?.split(',') ?? readdirSync(FOLDER).filter((name) => name.endsWith('.case'));
+/** All files, or those that HOLDFAST_CASES names. */
+export const FILES = process.env.HOLDFAST_CASES?.split(',') ?? readdirSync(FOLDER).filter((name) => name.endsWith('.case'));
+
+/** Runs the files as subtests of t. rows: the most of each table. rigOf(subtest) returns the rig for one file. */
+export async function runFiles(t, rigOf, provider, rows, files = FILES) {
     for (const file of files.map((name) => `${basename(name, '.case')}.case`)) {
         await t.test(file, async (ofFile) => {
             const { head, cases } = read(join(FOLDER, file), rows);
