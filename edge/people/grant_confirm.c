@@ -117,10 +117,11 @@ static void describe(struct admin_call *c)
     char browser_ip[sizeof f->grant.ip];
     struct proto_text t = proto_text_over(browser_ip, sizeof browser_ip);
     proto_text_ip(&t, c->command.head.ip);
+    const bool same_ip = strcmp(browser_ip, f->grant.ip) == 0;
     yyjson_mut_obj_add_str(c->doc, c->out, "client", f->grant.client);
     yyjson_mut_obj_add_str(c->doc, c->out, "device", f->grant.device);
     yyjson_mut_obj_add_str(c->doc, c->out, "ip", f->grant.ip);
-    yyjson_mut_obj_add_bool(c->doc, c->out, "same_ip", strcmp(browser_ip, f->grant.ip) == 0);
+    yyjson_mut_obj_add_bool(c->doc, c->out, "same_ip", same_ip);
     yyjson_mut_obj_add_str(c->doc, c->out, "label", f->label);
     yyjson_mut_obj_add_uint(c->doc, c->out, "days", f->days);
 }

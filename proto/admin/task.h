@@ -74,6 +74,7 @@ struct admin_task {
     /* Set `names_file` if the output is a download. The task then fills in `names`, from which the
      * file name is built. */
     bool names_file;
+    bool sees_part;   /* The ledger shows the sender only a part of the org's calls. */
     uint32_t own_key; /* If an API key sent the request, this is that key's id. */
     /* If `key_owner` is not 0, it is a member's id. An API key's label in the request is then
      * looked up only among that member's API keys. */
@@ -81,7 +82,6 @@ struct admin_task {
     /* `shelf` caches the names (such as customers) that calls have used, which the task needs for
      * its notices. It may be NULL. */
     struct admin_shelf *shelf;
-    bool sees_part;     /* The ledger shows the sender only a part of the org's calls. */
     const char *issuer; /* This is the operator's name and address for statements, or "". */
 
     /* ---- The caller reads these fields. ---- */
