@@ -86,6 +86,13 @@ static void list_exposed(struct edge_field_names *f)
                        "www-authenticate, x-ratelimit-limit-requests, x-ratelimit-limit-tokens, "
                        "x-ratelimit-remaining-requests, x-ratelimit-remaining-tokens, "
                        "x-ratelimit-reset-requests, x-ratelimit-reset-tokens");
+    proto_text_put(&t, ", anthropic-ratelimit-unified-status, anthropic-ratelimit-unified-reset, "
+                       "anthropic-ratelimit-unified-representative-claim, "
+                       "anthropic-ratelimit-unified-overage-status, "
+                       "anthropic-ratelimit-unified-overage-utilization, "
+                       "anthropic-ratelimit-unified-overage-surpassed-threshold, "
+                       "anthropic-ratelimit-unified-overage-reset, x-codex-primary-used-percent, "
+                       "x-codex-primary-window-minutes, x-codex-primary-reset-at");
 }
 
 /* The header fields that name a session, separated by blanks. */
