@@ -82,7 +82,8 @@ test('F49_the_guides_on_limits_people_statements_and_selling', async (t) => {
     await accept(await paste('holdfastctl member invite --email bob@example.com'));
     await paste(restrict);
     assert.equal((await m.call('gpt-4o')).status, 403);
-    assert.match(await paste(...blocks('sign-in'), ...blocks('scim')), /^link +http[^]*\/scim\/v2/m);
+    const [link] = blocks('sign-in'); // The other block is for a laptop, and script.test.mjs covers its commands.
+    assert.match(await paste(link, ...blocks('scim')), /^link +http[^]*\/scim\/v2/m);
 
     // The organisation is new, so its calls are in this month.
     assert.match(await paste(...blocks('statements')), /Closing balance/);
