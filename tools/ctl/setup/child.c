@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/child.h"
 
-#include "tools/ctl/setup/providers.h"
+#include "proto/provider/preset.h"
 #include "tools/ctl/setup/sandbox.h"
 
 #include <errno.h>
@@ -52,9 +52,10 @@ static void become(const struct child *child, const struct groups *groups, pid_t
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent)
         return;
     (void)unsetenv("HOLDFAST_TOKEN");
-    for (enum provider_id id = 0; !child->keys && id < PROVIDERS; id++)
-        if (provider_facts[id].preset->key_variable)
-            (void)unsetenv(provider_facts[id].preset->key_variable);
+    if (!child->keys) {
+        (void)unsetenv(provider_presets[PRESET_openai].key_variable);
+        (void)unsetenv(provider_presets[PRESET_anthropic].key_variable);
+    }
     if (child->sandbox && !sandbox_enter(child->sandbox))
         return;
     (void)sigprocmask(SIG_SETMASK, &blocked, NULL);

@@ -168,7 +168,7 @@ static int plan_folder(struct add_edge *e)
 {
     struct edge_folder *f = &e->folder;
     const char *out = args_text(e->a, "out");
-    e->number = handover_next_edge(&e->place);
+    e->number = place_next_edge(&e->place);
     f->from = e->place.dir;
     f->name = disk_format("edge-%u", e->number);
     f->dir = disk_path(out, f->name.text);
@@ -275,7 +275,7 @@ static void report_steps(struct add_edge *e)
     yyjson_mut_val *next = out_list(c, "next");
     if (e->node_moves)
         handover_step_restart(c, next, &e->place);
-    if (e->node_moves && e->number > HANDOVER_FIRST_EDGE)
+    if (e->node_moves && e->number > PLACE_FIRST_ADDED_EDGE)
         handover_step_update_edges(c, next, &e->place);
     if (yyjson_mut_arr_size(f->not_copied) > 0)
         handover_step(c, next, "Make sure that the new edge can read the files under not_copied");

@@ -6,7 +6,7 @@
  * address from the log only if it knows no other.
  */
 #include "proto/client/recall.h"
-#include "tools/ctl/setup/expose.h"
+#include "tools/ctl/own_edge.h"
 #include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/host_order.h"
 #include "tools/ctl/setup/ini.h"
@@ -252,8 +252,8 @@ static int open_edge(struct grow *g, const char *dir, unsigned n)
     struct disk_path url = reach_address("https://", host, g->plan.web_port);
     if (g->edge.exposed)
         url = disk_format("%s", g->edge.web.url);
-    if (g->edge.exposed && strstr(g->edge.web.cert, "certs/" EXPOSE_PUBLIC_FILE))
-        cert = key = disk_path("certs", EXPOSE_PUBLIC_FILE);
+    if (g->edge.exposed && strstr(g->edge.web.cert, "certs/" PLACE_PUBLIC_CERT))
+        cert = key = disk_path("certs", PLACE_PUBLIC_CERT);
     const int rv = INI_SET(g->c, dir, "ctl.conf", {"web", "url", url.text});
     if (rv != CTL_OK)
         return rv;
@@ -416,7 +416,7 @@ static void report_steps(struct grow *g)
     yyjson_mut_val *next = out_list(c, "next");
     if (!has_grown || own_node_moves(g) || opens_own_edge(g))
         handover_step_restart(c, next, &g->place);
-    if (all_nodes_move(g) && handover_next_edge(&g->place) > HANDOVER_FIRST_EDGE)
+    if (all_nodes_move(g) && place_next_edge(&g->place) > PLACE_FIRST_ADDED_EDGE)
         handover_step_update_edges(c, next, &g->place);
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++)
         if (steps[i].applies)

@@ -10,8 +10,6 @@
 #include "tools/ctl/setup/setup.h"
 
 #define EXPOSE_NGINX_FILE "nginx.conf"
-/* The edge serves the operator's certificate from this copy in certs/. */
-#define EXPOSE_PUBLIC_FILE "public.pem"
 
 enum expose_mode { EXPOSE_OFF, EXPOSE_TLS, EXPOSE_PROXY };
 

@@ -61,8 +61,8 @@ static int copy(struct expose *e)
     disk_print(f, "%s\n", e->cert_pem);
     if (strcmp(e->cert_pem, e->key_pem) != 0)
         disk_print(f, "%s\n", e->key_pem);
-    e->cert = e->key = disk_path("certs", EXPOSE_PUBLIC_FILE);
-    const int rv = disk_write(e->c, disk_path(e->place.dir, "certs").text, EXPOSE_PUBLIC_FILE,
+    e->cert = e->key = disk_path("certs", PLACE_PUBLIC_CERT);
+    const int rv = disk_write(e->c, disk_path(e->place.dir, "certs").text, PLACE_PUBLIC_CERT,
                               disk_text_close(&text), 0600);
     base_typed_free(text.p);
     return rv == CTL_OK ? give(e, &e->key) : rv;

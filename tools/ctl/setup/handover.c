@@ -190,11 +190,3 @@ void handover_out_not_copied(struct ctl *c, yyjson_mut_val *files)
     if (c->json || yyjson_mut_arr_size(files) > 0)
         yyjson_mut_obj_add_val(c->doc, c->out, "not_copied", files);
 }
-
-unsigned handover_next_edge(const struct place *p)
-{
-    unsigned number = HANDOVER_FIRST_EDGE;
-    while (disk_has(p->dir, disk_format("certs/edge-%u.pem", number).text))
-        number++;
-    return number;
-}

@@ -7,9 +7,6 @@
 
 #include "tools/ctl/setup/place.h"
 
-/* `add-edge` numbers its edges from here. A lower number belongs to the edge beside that node. */
-enum { HANDOVER_FIRST_EDGE = LEDGER_NODES_MAX + 1 };
-
 /* Finds the installation that --dir names, reads its record (setup.h), and locks it until the
  * program ends. Fails unless it has a node and the keys of the CAs. Root then has the rights of
  * the installation's user (rights.h), until the caller restores its own. */
@@ -37,7 +34,5 @@ void handover_step_restart(struct ctl *c, yyjson_mut_val *next, const struct pla
 void handover_step_update_edges(struct ctl *c, yyjson_mut_val *next, const struct place *p);
 /* Adds the list of named_files.h to the output. People see it only if it has a file. */
 void handover_out_not_copied(struct ctl *c, yyjson_mut_val *files);
-/* Returns the number for the next edge of `add-edge`: the first one without a certificate. */
-unsigned handover_next_edge(const struct place *p);
 
 #endif

@@ -70,6 +70,14 @@ int place_find(struct ctl *c, const char *dir, struct place *p)
     return make_absolute(c, dirname(self), p->bin);
 }
 
+unsigned place_next_edge(const struct place *p)
+{
+    unsigned number = PLACE_FIRST_ADDED_EDGE;
+    while (disk_has(p->dir, disk_format("certs/edge-%u.pem", number).text))
+        number++;
+    return number;
+}
+
 const char *place_backups_setting(const struct place *p)
 {
     return p->system ? PLACE_SYSTEM_DATA "/" PLACE_BACKUPS : "data/" PLACE_BACKUPS;

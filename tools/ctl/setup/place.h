@@ -29,11 +29,16 @@
  * folder to PLACE_WRITTEN. Then it moves the files to their final paths. */
 #define PLACE_DRAFT ".setup-draft"
 #define PLACE_WRITTEN ".setup-written"
+/* The edge serves the operator's certificate from this copy in certs/. */
+#define PLACE_PUBLIC_CERT "public.pem"
 
 #define PLACE_DIR_OPTION                                                                           \
     "dir", "DIR",                                                                                  \
         .help = "the one folder that has everything (default: /etc/holdfast and "                  \
                 "/var/lib/holdfast for root, else ~/.local/state/holdfast)"
+
+/* `add-edge` numbers its edges from here. A lower number belongs to the edge beside that node. */
+enum { PLACE_FIRST_ADDED_EDGE = LEDGER_NODES_MAX + 1 };
 
 struct place {
     char dir[DISK_DIR_MAX]; /* This is the absolute path of the configuration folder. */
@@ -65,6 +70,8 @@ int place_lock(struct ctl *c, const struct place *p, int *fd);
 
 /* Returns the default folder for backups, as node.conf names it. */
 const char *place_backups_setting(const struct place *p);
+/* Returns the number for the next edge of `add-edge`: the first one without a certificate. */
+unsigned place_next_edge(const struct place *p);
 
 /* If the current user has no access to /etc/holdfast, this returns a hint to use sudo, which the
  * caller appends to an error message. Otherwise it returns "". */

@@ -3,7 +3,6 @@
  */
 #include "proto/base/typed.h"
 #include "tools/ctl/setup/document.h"
-#include "tools/ctl/setup/handover.h"
 #include "tools/ctl/setup/setup.h"
 
 /* The dashboard's URL has the name by which other machines know this one. */
@@ -85,7 +84,7 @@ void setup_add_shared_stands(struct setup *s, struct setup_stands *out)
 bool setup_has_other_edges(const struct setup *s)
 {
     return setup_joins(s) || setup_is_edge_only(s) || disk_has(s->place.dir, "certs/edge-2.pem") ||
-           handover_next_edge(&s->place) > HANDOVER_FIRST_EDGE;
+           place_next_edge(&s->place) > PLACE_FIRST_ADDED_EDGE;
 }
 
 int setup_read_stands(struct setup *s, struct setup_stands *out)
