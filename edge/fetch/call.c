@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/fetch/ahead.h"
 #include "edge/fetch/fetch_state.h"
 #include "proto/http/throttle.h"
 
@@ -93,13 +94,20 @@ static bool is_full(const struct fetch_call *call)
            (n >= FETCH_IN_HIGH || (call->scarce != NULL && *call->scarce));
 }
 
+/* A pause waits for the records that were read ahead, because nothing would announce them later. */
+static bool may_pause(const struct fetch_call *call)
+{
+    const struct fetch_ahead *ahead = &call->lane->sockets.ahead;
+    return ahead->link != call->link || !fetch_ahead_stop(ahead->tls);
+}
+
 static size_t on_body(char *bytes, size_t size, size_t count, void *arg)
 {
     struct fetch_call *call = arg;
     size_t n = size * count;
     if (call->status == 0)
         return 0; /* bytes without a final head: the server switched protocols unasked */
-    if (call->pause_asked || is_full(call)) {
+    if ((call->pause_asked || is_full(call)) && may_pause(call)) {
         call->paused = true;
         mark(call);
         return CURL_WRITEFUNC_PAUSE;
@@ -248,7 +256,7 @@ void fetch_call_expire(struct fetch_call *call, uint64_t now_ms)
     const char *why = call->end == FETCH_RUNNING && !call->timed_out ? missed(call, now_ms) : NULL;
     if (why == NULL)
         return;
-    if (fetch_sockets_unread(&call->lane->sockets, call->link) != CURL_SOCKET_BAD)
+    if (fetch_sockets_has_unread(&call->lane->sockets, call->link))
         return; /* Those bytes may have come in time. fetch_gather_read checks again. */
     call->timed_out = true;
     snprintf(call->why, sizeof call->why, "%s", why);

@@ -13,7 +13,7 @@ bool fetch_gather_read(struct fetch_call *call)
 {
     struct fetch_lanes *lanes = call->lane->lanes;
     unsigned reads = 0;
-    while (reads < FETCH_GATHER_READS && call->added && fetch_lane_read(call->lane, call->link))
+    while (reads < FETCH_GATHER_READS && fetch_lane_read(call))
         reads++;
     const bool is_light =
         reads < FETCH_GATHER_READS && !call->paused && base_buf_len(&call->in) < FETCH_GATHER_BYTES;

@@ -10,7 +10,7 @@
 enum {
     /* A call that has gathered so much could fill its TCP window, which would slow the server. */
     FETCH_GATHER_BYTES = 16 * 1024,
-    /* The most reads in one fetch_gather_read. libcurl may take one TLS record in each. */
+    /* The most reads in one fetch_gather_read. */
     FETCH_GATHER_READS = 256,
 };
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/fetch/lane.h"
 
+#include "edge/fetch/ahead.h"
+
 #include <errno.h>
 #include <stdlib.h>
 
@@ -22,15 +24,6 @@ static void act(struct fetch_lane *lane, curl_socket_t fd, int flags)
 void fetch_lane_run(struct fetch_lane *lane)
 {
     act(lane, CURL_SOCKET_TIMEOUT, 0);
-}
-
-bool fetch_lane_read(struct fetch_lane *lane, uint64_t link)
-{
-    const curl_socket_t fd = fetch_sockets_unread(&lane->sockets, link);
-    if (fd == CURL_SOCKET_BAD)
-        return false;
-    act(lane, fd, CURL_CSELECT_IN);
-    return true;
 }
 
 static void on_event(void *arg, curl_socket_t fd, int flags)
@@ -77,6 +70,27 @@ static bool is_in_use(void *arg, uint64_t link)
     if (call->added && call->link == link)
         return true;
     return false;
+}
+
+bool fetch_lane_read(const struct fetch_call *call)
+{
+    struct fetch_lane *lane = call->lane;
+    struct fetch_sockets *s = &lane->sockets;
+    const curl_socket_t fd = fetch_sockets_gathering(s, call->link);
+    if (!call->added || fd == CURL_SOCKET_BAD)
+        return false;
+    s->ahead = (struct fetch_ahead){.link = call->link, .tls = fetch_ahead_begin(call->easy)};
+    for (unsigned i = 0; i < FETCH_AHEAD_RECORDS; i++) {
+        act(lane, fd, CURL_CSELECT_IN);
+        if (!fetch_ahead_stop(s->ahead.tls))
+            break;
+        if (!call->added && !is_in_use(lane, s->ahead.link)) {
+            fetch_sockets_retire(s, fd); /* The server's goodbye has followed its answer. */
+            break;
+        }
+    }
+    s->ahead = (struct fetch_ahead){0};
+    return call->added && fetch_sockets_has_unread(s, call->link);
 }
 
 /* ---- life ---- */

@@ -64,9 +64,9 @@ __attribute__((warn_unused_result)) int fetch_lane_enter(struct fetch_lanes *lan
 void fetch_lane_leave(struct fetch_call *call);
 /* Lets libcurl do its pending work now, such as starting a call. on_worked is not called. */
 void fetch_lane_run(struct fetch_lane *lane);
-/* Lets libcurl read once from a connection that gathers. Returns false if there was nothing to read.
+/* Lets libcurl read once for a call that gathers. Returns whether there is more to read.
  * on_worked is not called. */
-bool fetch_lane_read(struct fetch_lane *lane, uint64_t link);
+bool fetch_lane_read(const struct fetch_call *call);
 /* Closes at most one lane that has been empty for FETCH_LANE_IDLE_MS. */
 void fetch_lanes_sweep(struct fetch_lanes *lanes);
 void fetch_lanes_close(struct fetch_lanes *lanes); /* Closes all lanes. They must have no calls. */

@@ -54,6 +54,8 @@ static void end_watch(struct fetch_sockets *s, curl_socket_t fd)
         return;
     if (s->upload == one->watch)
         s->upload = NULL;
+    if (s->ahead.link == one->link)
+        s->ahead = (struct fetch_ahead){0};
     uv_poll_stop(&one->watch->poll);
     uv_close((uv_handle_t *)&one->watch->poll, free_watch);
     *one = s->all[--s->n];
@@ -289,13 +291,21 @@ void fetch_sockets_gather(struct fetch_sockets *s, uint64_t link, bool gathers)
         gather(w, gathers);
 }
 
-curl_socket_t fetch_sockets_unread(const struct fetch_sockets *s, uint64_t link)
+curl_socket_t fetch_sockets_gathering(const struct fetch_sockets *s, uint64_t link)
 {
     const struct fetch_watch *w = wanted_watch(s, link);
-    if (w == NULL || !w->gathers)
-        return CURL_SOCKET_BAD;
-    struct pollfd input = {.fd = w->fd, .events = POLLIN};
-    return poll(&input, 1, 0) != 0 ? w->fd : CURL_SOCKET_BAD;
+    return w != NULL && w->gathers ? w->fd : CURL_SOCKET_BAD;
+}
+
+bool fetch_sockets_has_unread(const struct fetch_sockets *s, uint64_t link)
+{
+    struct pollfd input = {.fd = fetch_sockets_gathering(s, link), .events = POLLIN};
+    return input.fd != CURL_SOCKET_BAD && poll(&input, 1, 0) != 0;
+}
+
+void fetch_sockets_retire(struct fetch_sockets *s, curl_socket_t fd)
+{
+    shut_down(find(s, fd)->watch);
 }
 
 void fetch_sockets_close(struct fetch_sockets *s)

@@ -8,6 +8,7 @@
 #define HOLDFAST_EDGE_FETCH_SOCKETS_H
 
 #include <curl/curl.h>
+#include <openssl/types.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
@@ -31,6 +32,11 @@ struct fetch_sockets {
     /* These two are set only inside fetch_sockets_act. */
     struct fetch_watch *upload; /* It has begun a long body, and the poller is not told yet. */
     int upload_events;          /* libcurl waits for these events on it. */
+    /* Inside fetch_lane_read, this connection has read ahead (ahead.h). Closing it clears this. */
+    struct fetch_ahead {
+        uint64_t link;
+        SSL *tls;
+    } ahead;
 };
 
 /* loop, the callbacks and arg are set. Has multi tell s which events it waits for. */
@@ -51,8 +57,12 @@ void fetch_sockets_cork(struct fetch_sockets *s, uint64_t link);
 /* While a connection gathers, the loop does not wake for its input. That ends by itself when libcurl
  * stops watching the connection. */
 void fetch_sockets_gather(struct fetch_sockets *s, uint64_t link, bool gathers);
-/* Returns the socket if it gathers, and has bytes, an end or an error. Else CURL_SOCKET_BAD. */
-curl_socket_t fetch_sockets_unread(const struct fetch_sockets *s, uint64_t link);
+/* Returns the socket if it gathers, or else CURL_SOCKET_BAD. */
+curl_socket_t fetch_sockets_gathering(const struct fetch_sockets *s, uint64_t link);
+/* Whether the connection gathers, and has bytes, an end or an error. */
+bool fetch_sockets_has_unread(const struct fetch_sockets *s, uint64_t link);
+/* Shuts down an idle connection whose server has written to it, though the socket does not show it. */
+void fetch_sockets_retire(struct fetch_sockets *s, curl_socket_t fd);
 /* After curl_multi_cleanup. */
 void fetch_sockets_close(struct fetch_sockets *s);
 

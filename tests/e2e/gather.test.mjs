@@ -13,6 +13,7 @@ import { chat, post, Tenant } from './lib/tenant.mjs';
 import { until, within } from './lib/wait.mjs';
 
 const [BUSY, QUIET] = ['BUSY_STREAMS', 'QUIET_STREAMS'].map((name) => Number(constant('edge/exchange/gather.c', name)));
+const PAUSE_BYTES = Number(constant('edge/fetch/fetch.h', 'FETCH_IN_HIGH'));
 const HEAD_START = 200; // With so many events, a stream stays fast on a slow machine. They are not yet much data.
 const USAGE = { prompt_tokens: 3, completion_tokens: 2000 };
 const COST = USAGE.prompt_tokens * PRICE.input + USAGE.completion_tokens * PRICE.output;
@@ -40,6 +41,15 @@ class Flow {
         return new Promise((resolve) => this.response.write(text, resolve));
     }
 
+    /** Ends the flow with events that each have a TLS record of their own. */
+    async burst() {
+        this.pause();
+        for (let i = 0; i < 100; i++) {
+            await this.write(event({ choices: [{ delta: { content: this.word } }] }));
+        }
+        await this.end();
+    }
+
     pause() {
         clearInterval(this.timer);
     }
@@ -47,7 +57,7 @@ class Flow {
     async end() {
         this.pause();
         await this.write(END);
-        this.response.end();
+        await new Promise((resolve) => this.response.end(resolve));
     }
 }
 
@@ -75,9 +85,13 @@ async function start(t) {
     return { cluster, connections, open: (n, { api_key: apiKey }) => Promise.all(Array.from({ length: n }, () => open(apiKey))) };
 }
 
-const finish = (streams) => Promise.all(streams.map(async ({ flow, answer }) => {
-    await flow.end();
+async function arrived({ flow, answer }) {
     assert.ok((await within('the end of a stream', answer)).startsWith(flow.sent), 'the client has every event, in order');
+}
+
+const finish = (streams) => Promise.all(streams.map(async (stream) => {
+    await stream.flow.end();
+    await arrived(stream);
 }));
 
 test('a_busy_worker_gathers_events_and_loses_neither_text_nor_money', async (t) => {
@@ -110,9 +124,21 @@ test('a_busy_worker_gathers_events_and_loses_neither_text_nor_money', async (t) 
     await finish(streams);
     assert.equal(100e9 - (await tenant.quiet()).available_nanos, BUSY * COST);
 
-    const [cut, stopped] = [await open(2, revoked), await open(BUSY - 2, key)];
+    const [cut, [full, plain, goodbye], stopped] = [await open(2, revoked), await open(3, key), await open(BUSY - 5, key)];
     await gathering(BUSY, 'the worker is busy again');
     assert.ok(connections.length < BUSY + QUIET, 'connections that have gathered are used again');
+
+    // One read takes many records. None may stay behind, whether libcurl would pause or the answer has ended.
+    const { socket } = goodbye.flow.response;
+    const closed = once(socket, 'close');
+    cluster.edges.get(1).signal('SIGSTOP');
+    await full.flow.write(event({ choices: [], padding: 'x'.repeat(PAUSE_BYTES - 2000) }));
+    await Promise.all([full, plain, goodbye].map(({ flow }) => flow.burst()));
+    await new Promise((resolve) => socket.write('HTTP/1.1 408 Request Timeout\r\n\r\n', resolve));
+    cluster.edges.get(1).signal('SIGCONT');
+    await Promise.all([full, plain, goodbye].map(arrived));
+    await within('the edge to close the connection', closed);
+
     await tenant.ctl('key', 'revoke', '--key', String(revoked.key));
     for (const { flow, answer } of cut) {
         flow.word = '語'.repeat(40); // The hold must grow now, and cannot.
