@@ -23,6 +23,7 @@ struct mock_call {
     uint32_t sent;         /* generated tokens, with those that are hidden */
     struct base_buf bytes; /* to be sent: an event, or a recording */
     uint32_t random;
+    uint64_t due_ms; /* of the next event with a stamp; 0 before the first */
 };
 
 static void on_call_closed(uv_handle_t *handle)
@@ -186,6 +187,18 @@ static uint64_t tokens_due_ms(const struct mock_call *call)
     return call->sent < call->ask.tokens && due > now ? due - now : 0;
 }
 
+/* Events with stamps are for benchmarks, so a late timer must not lower their rate. */
+static uint64_t event_due_ms(struct mock_call *call)
+{
+    if (!call->ask.stamp)
+        return call->ask.interval_ms;
+    const uint64_t now = uv_now(&call->worker->loop);
+    call->due_ms = (call->due_ms != 0 ? call->due_ms : now) + call->ask.interval_ms;
+    if (call->due_ms < now) /* No burst makes up for a stall. */
+        call->due_ms = now;
+    return call->due_ms - now;
+}
+
 static void stream_run(struct mock_call *call)
 {
     bool paced = call->ask.interval_ms || call->ask.piece;
@@ -195,7 +208,7 @@ static void stream_run(struct mock_call *call)
             return;
         }
         if (paced) { /* even after 0 ms, so that each piece is a write of its own */
-            uv_timer_start(&call->timer, on_timer, call->ask.interval_ms, 0);
+            uv_timer_start(&call->timer, on_timer, event_due_ms(call), 0);
             return;
         }
     }
