@@ -46,7 +46,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 root=${here%/tests/lint}
 PATH=$root/build/tools/node/bin:$root/build/tools/ruff/bin:$PATH
 clang=19 # Debian 12 and 13 both have it. Other versions format and warn differently.
-last_release=${HOLDFAST_LINT_RELEASE:-ffcb564c} # 0.20.0, the last version that clang-tidy has passed
+last_release=${HOLDFAST_LINT_RELEASE:-90685687} # 0.21.0, the last version that clang-tidy has passed
 
 build='' format=no tidy_all=${HOLDFAST_TIDY_ALL:-0} paths=()
 while [ $# -gt 0 ]; do
@@ -116,9 +116,11 @@ while IFS= read -r file; do
     esac
 done <<<"$new"
 
-# Copies C from stdin to stdout, without its layout and without the comments that have no NOLINT.
+# Copies C from stdin to stdout, without its layout, the comments that have no NOLINT, and the lines
+# that change when files move: quoted includes and header guards.
 code_of() {
-    perl -0777 -pe 's{ ( (["\x27]) (?: \\. | (?!\2). )* \2 ) | /\* .*? \*/ | // \N* }
+    perl -0777 -pe 's{ ^\#include\ "\S+"$ | ^\#(?:ifndef|define)\ HOLDFAST_\w+_H$ }{}gmx;
+                    s{ ( (["\x27]) (?: \\. | (?!\2). )* \2 ) | /\* .*? \*/ | // \N* }
                      { $1 // (index($&, "NOLINT") < 0 ? " " : $&) }gsex;
                     s{ (?: \s | \\\n )+ }{ }gx;
                     s{ ^\s | \s$ }{}gx'
@@ -126,10 +128,14 @@ code_of() {
 
 # Prints those of the given C files whose code the last release did not have.
 changed_since_release() {
-    local file
+    local file from
+    local -A was=()
+    while IFS=$'\t' read -r _ from file; do
+        was[$file]=$from
+    done < <(git diff --find-renames --diff-filter=R --name-status "$last_release" -- 2>/dev/null)
     for file; do
-        cmp -s <(git show "$last_release:$file" 2>/dev/null | code_of) <(code_of <"$file") ||
-            echo "$file"
+        cmp -s <(git show "$last_release:${was[$file]:-$file}" 2>/dev/null | code_of) \
+            <(code_of <"$file") || echo "$file"
     done
 }
 

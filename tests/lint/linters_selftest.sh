@@ -68,6 +68,11 @@ argument=--tidy-all expect 1 'first.c:2:.*macro-parentheses'
 argument=lib/first.c expect 1 'first.c:2:.*macro-parentheses'
 HOLDFAST_TIDY_ALL=1 expect 1 'first.c:2:.*macro-parentheses'
 
+# A move is no change.
+git mv lib/first.c lib/moved.c
+expect 0 'no finding'
+git mv lib/moved.c lib/first.c
+
 # A changed header brings in one file that includes it, unless such a file is checked anyway.
 plant lib/one.h '#define THIRD(x) x / 3'
 expect 1 'one.h:1:.*macro-parentheses' 'first.c:2:.*macro-parentheses'
