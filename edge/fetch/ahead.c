@@ -25,3 +25,10 @@ bool fetch_ahead_stop(SSL *tls)
     /* If OpenSSL wants to read, it has only a part of a record. The socket will announce the rest. */
     return SSL_has_pending(tls) && !SSL_want_read(tls);
 }
+
+/* From 3.2 on, OpenSSL moves the records that follow a KeyUpdate where SSL_has_pending does not look.
+ * Only a read that has found nothing shows that none is left. */
+bool fetch_ahead_may_hide(const SSL *tls)
+{
+    return tls != NULL && OpenSSL_version_num() >= 0x30200000 && !SSL_want_read(tls);
+}

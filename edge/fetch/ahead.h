@@ -20,5 +20,7 @@ enum { FETCH_AHEAD_RECORDS = 1024 };
 SSL *fetch_ahead_begin(CURL *easy);
 /* Stops reading ahead, and returns whether a whole record may still wait. `tls` may be NULL. */
 bool fetch_ahead_stop(SSL *tls);
+/* Whether records may wait that fetch_ahead_stop cannot see. `tls` may be NULL. */
+bool fetch_ahead_may_hide(const SSL *tls);
 
 #endif

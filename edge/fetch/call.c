@@ -94,7 +94,8 @@ static bool is_full(const struct fetch_call *call)
            (n >= FETCH_IN_HIGH || (call->scarce != NULL && *call->scarce));
 }
 
-/* A pause waits for the records that were read ahead, because nothing would announce them later. */
+/* A pause waits for the records that were read ahead, because nothing would announce them later.
+ * This also stops reading ahead, so the wait has an end. */
 static bool may_pause(const struct fetch_call *call)
 {
     const struct fetch_ahead *ahead = &call->lane->sockets.ahead;

@@ -79,18 +79,20 @@ bool fetch_lane_read(const struct fetch_call *call)
     const curl_socket_t fd = fetch_sockets_gathering(s, call->link);
     if (!call->added || fd == CURL_SOCKET_BAD)
         return false;
-    s->ahead = (struct fetch_ahead){.link = call->link, .tls = fetch_ahead_begin(call->easy)};
+    if (base_buf_len(&call->in) < FETCH_IN_HIGH) /* Reading ahead delays a pause. */
+        s->ahead = (struct fetch_ahead){.link = call->link, .tls = fetch_ahead_begin(call->easy)};
     for (unsigned i = 0; i < FETCH_AHEAD_RECORDS; i++) {
         act(lane, fd, CURL_CSELECT_IN);
-        if (!fetch_ahead_stop(s->ahead.tls))
+        if (!fetch_ahead_stop(s->ahead.tls) || call->paused)
             break;
         if (!call->added && !is_in_use(lane, s->ahead.link)) {
             fetch_sockets_retire(s, fd); /* The server's goodbye has followed its answer. */
             break;
         }
     }
+    const bool may_have_more = !call->paused && fetch_ahead_may_hide(s->ahead.tls);
     s->ahead = (struct fetch_ahead){0};
-    return call->added && fetch_sockets_has_unread(s, call->link);
+    return call->added && (may_have_more || fetch_sockets_has_unread(s, call->link));
 }
 
 /* ---- life ---- */
