@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/store/files.h"
 
+#include "proto/base/atomic_file.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
@@ -100,28 +102,23 @@ int files_lock(const char *dir, const char *name, int flags)
 }
 
 /* ---- text files ---- */
-static int write_new(const char *path, const char *text, struct store_why *why)
-{
-    int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    if (fd < 0)
-        return fail(why, "create", path);
-    size_t n = strlen(text);
-    int rv = 0;
-    if (write(fd, text, n) != (ssize_t)n || fsync(fd) != 0)
-        rv = fail(why, "write", path);
-    (void)close(fd);
-    return rv;
-}
-
 int files_write_text(const char *dir, const char *name, const char *text, struct store_why *why)
 {
+    static const char *const verbs[] = {
+        [BASE_ATOMIC_CREATE] = "create",    [BASE_ATOMIC_CHOWN] = "chown",
+        [BASE_ATOMIC_WRITE] = "write",      [BASE_ATOMIC_RENAME] = "rename",
+        [BASE_ATOMIC_OPEN_FOLDER] = "open", [BASE_ATOMIC_SYNC_FOLDER] = "sync",
+    };
     char fresh[PATH_MAX], path[PATH_MAX];
     files_path(dir, name, path);
     (void)snprintf(fresh, sizeof fresh, "%s/%s.new", dir, name);
-    int rv = write_new(fresh, text, why);
-    if (rv == 0 && rename(fresh, path) != 0)
-        rv = fail(why, "rename", fresh);
-    return rv == 0 ? files_sync_dir(dir, why) : rv;
+    const struct base_atomic_file file = {.path = path, .draft = fresh, .reuses_draft = true};
+    enum base_atomic_step step;
+    const int rv = base_atomic_write(&file, text, strlen(text), &step);
+    if (rv == 0)
+        return 0;
+    errno = -rv;
+    return fail(why, verbs[step], step > BASE_ATOMIC_RENAME ? dir : fresh);
 }
 
 int files_read_line(const char *dir, const char *name, char *line, size_t size)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/recall.h"
 
+#include "proto/base/atomic_file.h"
 #include "proto/base/file.h"
 #include "proto/base/log.h"
 #include "proto/base/random.h"
@@ -8,7 +9,6 @@
 #include "proto/net/revoked.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <libgen.h>
 #include <limits.h>
@@ -187,45 +187,17 @@ void cluster_conf_recall_with(struct cluster_conf *conf, const char *cluster_fil
 
 /* ---- writing ---- */
 
-static int write_and_sync(int fd, const struct net_frame *f)
-{
-    const ssize_t written = write(fd, f->bytes, f->len);
-    if (written >= 0 && (size_t)written < f->len)
-        return -ENOSPC;
-    if (written < 0 || fchmod(fd, 0644) != 0 || fsync(fd) != 0)
-        return -errno;
-    return 0;
-}
-
-static int sync_folder(const char *dir)
-{
-    const int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0)
-        return -errno;
-    const int rv = fsync(fd) == 0 ? 0 : -errno;
-    (void)close(fd);
-    return rv;
-}
-
-/* Several processes may share the folder, so each draft has its own name. ThreadSanitizer does not
- * see mkostemp, and would take its descriptor for a socket that libuv has closed. */
+/* Several processes may share the folder, so each draft has its own name. */
 static int replace_file(const char *dir, const char *path, const struct net_frame *f)
 {
     char draft[FILE_PATH_MAX];
     uint64_t suffix;
     base_random(&suffix, sizeof suffix);
     (void)snprintf(draft, sizeof draft, "%s/." RECALL_FILE "-%016" PRIx64, dir, suffix);
-    const int fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    if (fd < 0)
-        return -errno;
-    int rv = write_and_sync(fd, f);
-    (void)close(fd);
-    if (rv == 0 && rename(draft, path) != 0)
-        rv = -errno;
-    if (rv == 0)
-        return sync_folder(dir);
-    (void)unlink(draft);
-    return rv;
+    const struct base_atomic_file file = {
+        .path = path, .draft = draft, .access = BASE_ATOMIC_MODE, .mode = 0644};
+    enum base_atomic_step step;
+    return base_atomic_write(&file, f->bytes, f->len, &step);
 }
 
 static int save(const struct recall *r)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # These programs, and those of ledger/core, link no function that starts a thread (see nm -u).
 # So the thread sanitizer leaves them out.
-set(one_thread admin args backup billed captured_edge certs chat_body checkpoint clock_guard
+set(one_thread admin args atomic_file backup billed captured_edge certs chat_body checkpoint clock_guard
     cluster_conf conf corrections courier crowd data_dir dead_reader disk_space divergence drift edge_config
     edge_errors estimate family findings forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
@@ -22,6 +22,8 @@ endfunction()
 
 hf_unit_test(admin holdfast_admin)
 hf_unit_test(args holdfast_args)
+hf_unit_test(atomic_file holdfast_base)
+target_link_options(test_atomic_file PRIVATE -Wl,--wrap=fsync,--wrap=write)
 hf_unit_test(refusal holdfast_admin)
 hf_unit_test(sheet holdfast_admin)
 hf_unit_test(certs holdfast_certs hf::bearssl)

@@ -1,13 +1,10 @@
-/* SPDX-License-Identifier: Apache-2.0
- * Writes a temporary file beside the target and then gives it the target's name: by link(2), which
- * fails if the name exists, or by rename(2), which replaces it.
- */
+/* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/certs/store.h"
 
+#include "proto/base/atomic_file.h"
 #include "proto/net/pem.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -64,57 +61,32 @@ void certs_store_remove(const char *dir, const char *name)
         (void)unlink(path);
 }
 
-/* Root renews a key, and a service reads it as another user: as its owner, or by its group. Who may
- * not give a file away keeps it. Returns the mode for the new file. */
-static mode_t keep_readers(int fd, const char *replaced, mode_t mode)
-{
-    struct stat old;
-    if (lstat(replaced, &old) != 0 || !S_ISREG(old.st_mode) ||
-        fchown(fd, old.st_uid, old.st_gid) != 0)
-        return mode;
-    return (old.st_mode & (S_IRGRP | S_IROTH)) == S_IRGRP ? mode | S_IRGRP : mode;
-}
-
-/* Writes and syncs the temporary file that will be `final`; 0 or a positive errno. */
-static int write_whole(const char *path, const char *final, const char *text, mode_t mode)
-{
-    int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode);
-    if (fd < 0)
-        return errno;
-    const bool written = dprintf(fd, "%s", text) >= 0 &&
-                         fchmod(fd, keep_readers(fd, final, mode)) == 0 && /* without the umask */
-                         fsync(fd) == 0;
-    int code = written ? 0 : errno;
-    if (close(fd) != 0 && code == 0)
-        code = errno;
-    return code;
-}
-
 int certs_store_write(const char *dir, const char *name, const char *text, mode_t mode, bool force,
                       struct certs_error *error)
 {
     char path[CERTS_PATH_MAX];
     char temporary[CERTS_PATH_MAX];
     char suffix[32];
-    int code;
+    enum base_atomic_step step;
     int rc;
 
     snprintf(suffix, sizeof suffix, ".new-%ld", (long)getpid());
     if ((rc = path_of(path, dir, name, "", error)) != 0 ||
         (rc = path_of(temporary, dir, name, suffix, error)) != 0)
         return rc;
-    code = write_whole(temporary, path, text, mode);
-    if (code != 0) {
-        if (code != EEXIST)
-            (void)unlink(temporary);
-        return fail_file(error, "cannot write", temporary, code);
-    }
-    code = (force ? rename : link)(temporary, path) == 0 ? 0 : errno;
-    if (!force || code != 0)
-        (void)unlink(temporary);
-    if (code == EEXIST)
+    const struct base_atomic_file file = {.path = path,
+                                          .draft = temporary,
+                                          .access = BASE_ATOMIC_KEEP_READERS,
+                                          .mode = mode,
+                                          .must_be_new = !force};
+    rc = base_atomic_write(&file, text, strlen(text), &step);
+    if (rc == 0 || step > BASE_ATOMIC_RENAME) /* A folder that cannot be synced is accepted. */
+        return 0;
+    if (step != BASE_ATOMIC_RENAME)
+        return fail_file(error, "cannot write", temporary, -rc);
+    if (rc == -EEXIST)
         return certs_fail(error, -EEXIST, "%s exists: --force replaces it", path);
-    return code == 0 ? 0 : fail_file(error, "cannot write", path, code);
+    return fail_file(error, "cannot write", path, -rc);
 }
 
 int certs_store_read(const char *dir, const char *name, char *text, size_t size,

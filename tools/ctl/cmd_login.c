@@ -87,21 +87,22 @@ static int read_address(struct ctl *c, const struct args *a, yyjson_mut_val *bod
 static int sign_in(struct ctl *c, const char *route, yyjson_mut_val *body)
 {
     char cookie[CTL_COOKIE_MAX] = "";
-    struct session_draft file = {0};
-    int rv = CTL_OK, error = session_file_begin(&file);
+    char path[PATH_MAX] = "";
+    int rv = CTL_OK, error = session_file_prepare(path);
     if (error == 0) {
         rv = ctl_remote_post(c, route, body, cookie);
         if (rv == CTL_OK && cookie[0] == '\0')
             rv = ctl_fail(c, CTL_UNAVAILABLE, "protocol", "%s: the answer has no session", c->url);
-        error = session_file_finish(&file, c->url, rv == CTL_OK ? cookie : NULL);
+        if (rv == CTL_OK)
+            error = session_file_write(path, c->url, cookie);
         explicit_bzero(cookie, sizeof cookie);
     }
     if (error != 0)
         return ctl_fail(c, CTL_USAGE, "files", "the session cannot be stored in %s: %s",
-                        file.path[0] ? file.path : "$HOME", strerror(-error));
+                        path[0] ? path : "$HOME", strerror(-error));
     if (rv == CTL_OK) {
         out_text(c, c->out, "url", c->url);
-        out_text(c, c->out, "session_file", file.path);
+        out_text(c, c->out, "session_file", path);
     }
     return rv;
 }

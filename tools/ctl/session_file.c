@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/session_file.h"
 
+#include "proto/base/atomic_file.h"
+#include "proto/base/random.h"
 #include "proto/base/url.h"
 
 #include <errno.h>
@@ -67,27 +69,39 @@ bool session_file_read(const char *url, char cookie[CTL_COOKIE_MAX])
     return load(stored, cookie) && proto_str_eq(origin_of(stored), origin_of(url));
 }
 
-int session_file_begin(struct session_draft *d)
+int session_file_prepare(char path[PATH_MAX])
 {
-    if (!session_file_path(d->path))
+    char probe[PATH_MAX + 8];
+    if (!session_file_path(path))
         return -ENOENT;
-    (void)snprintf(d->draft, sizeof d->draft, "%s.XXXXXX", d->path);
-    for (char *slash = d->draft; (slash = strchr(slash + 1, '/')) != NULL; *slash = '/') {
+    (void)snprintf(probe, sizeof probe, "%s.XXXXXX", path);
+    for (char *slash = probe; (slash = strchr(slash + 1, '/')) != NULL; *slash = '/') {
         *slash = '\0';
-        (void)mkdir(d->draft, 0700); /* mkstemp tells a failure */
+        (void)mkdir(probe, 0700); /* mkstemp tells a failure */
     }
-    d->fd = mkstemp(d->draft); /* with the mode 0600 */
-    return d->fd < 0 ? -errno : 0;
+    const int fd = mkstemp(probe);
+    if (fd < 0)
+        return -errno;
+    (void)close(fd);
+    (void)unlink(probe);
+    return 0;
 }
 
-int session_file_finish(struct session_draft *d, const char *url, const char *cookie)
+int session_file_write(const char *path, const char *url, const char *cookie)
 {
+    char draft[PATH_MAX + 8], *text;
+    unsigned suffix;
+    base_random(&suffix, sizeof suffix);
+    (void)snprintf(draft, sizeof draft, "%s.%06x", path, suffix & 0xffffff);
     const struct proto_str base = session_file_base(url);
-    const bool stored = cookie && dprintf(d->fd, "%.*s\n%s\n", (int)base.n, base.p, cookie) > 0 &&
-                        rename(d->draft, d->path) == 0;
-    const int rv = stored || !cookie ? 0 : -errno;
-    if (!stored)
-        (void)unlink(d->draft);
-    (void)close(d->fd);
-    return rv;
+    const int n = asprintf(&text, "%.*s\n%s\n", (int)base.n, base.p, cookie);
+    if (n < 0)
+        return -ENOMEM;
+
+    const struct base_atomic_file file = {.path = path, .draft = draft};
+    enum base_atomic_step step;
+    const int rv = base_atomic_write(&file, text, (size_t)n, &step);
+    explicit_bzero(text, (size_t)n);
+    free(text);
+    return step > BASE_ATOMIC_RENAME ? 0 : rv; /* A folder that cannot be synced is accepted. */
 }

@@ -21,17 +21,12 @@ bool session_file_url(char url[SESSION_URL_MAX]);
 /* Reads the stored cookie. Returns false if no session is stored, or if the session is for a URL
  * other than `url`. */
 bool session_file_read(const char *url, char cookie[CTL_COOKIE_MAX]);
-/* A draft is a temporary file that will replace the session file. */
-struct session_draft {
-    char path[PATH_MAX], draft[PATH_MAX + 8];
-    int fd;
-};
-/* Creates the draft, and returns 0 or a negative errno. Call it before signing in, so that an
- * unwritable folder does not waste a single-use sign-in link. */
-__attribute__((warn_unused_result)) int session_file_begin(struct session_draft *d);
-/* Writes the session to the draft, and replaces the session file with the draft. If `cookie` is
- * NULL, it only deletes the draft. Returns 0 or a negative errno. */
-int session_file_finish(struct session_draft *d, const char *url, const char *cookie);
+/* Writes the session file's path to `path`, makes its folder, and checks that a file can be created
+ * there. Returns 0 or a negative errno. Call it before signing in, so that an unwritable folder
+ * does not waste a single-use sign-in link. */
+__attribute__((warn_unused_result)) int session_file_prepare(char path[PATH_MAX]);
+/* Replaces the session file atomically. Returns 0 or a negative errno. */
+int session_file_write(const char *path, const char *url, const char *cookie);
 
 /* Returns the part of a pasted URL that leads to the edge: the origin, and a proxy's path prefix.
  * For "https://example.com/holdfast/#/keys", that is "https://example.com/holdfast". */

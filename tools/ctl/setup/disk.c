@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/setup/disk.h"
 
+#include "proto/base/atomic_file.h"
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
 
@@ -84,6 +85,7 @@ int disk_rename(struct ctl *c, const char *dir, const char *from, const char *to
  * meet its own temporary name. */
 static void remove_leftovers(const char *dir, const char *fresh)
 {
+    (void)unlink(disk_path(dir, fresh).text); /* Releases up to 0.18 also used this name. */
     DIR *d = opendir(dir);
     for (const struct dirent *e; d && (e = readdir(d)) != NULL;)
         if (strncmp(e->d_name, fresh, strlen(fresh)) == 0 &&
@@ -95,17 +97,26 @@ static void remove_leftovers(const char *dir, const char *fresh)
 
 int disk_write(struct ctl *c, const char *dir, const char *name, const char *text, mode_t mode)
 {
-    struct certs_error why;
-    struct stat old;
-    char fresh[CERTS_PATH_MAX];
-    const bool exists = stat(disk_path(dir, name).text, &old) == 0;
-    (void)snprintf(fresh, sizeof fresh, "%s.next", name);
-    remove_leftovers(dir, fresh);
-    if (certs_store_write(dir, fresh, text, exists ? old.st_mode & 0777 : mode, true, &why) != 0)
-        return ctl_fail(c, CTL_USAGE, "files", "%s", why.text);
-    if (exists && geteuid() == 0 && lchown(disk_path(dir, fresh).text, old.st_uid, old.st_gid) != 0)
-        return disk_fail(c, "keep the owner of", disk_path(dir, name).text);
-    return disk_rename(c, dir, fresh, name);
+    const struct disk_path path = disk_path(dir, name), fresh = disk_format("%s.next", name);
+    const struct disk_path draft =
+        disk_path(dir, disk_format("%s.new-%ld", fresh.text, (long)getpid()).text);
+    if (draft.text[0] == '\0')
+        return ctl_fail(c, CTL_USAGE, "files", "the path of %.80s in that folder is too long",
+                        fresh.text);
+    remove_leftovers(dir, fresh.text);
+
+    const struct base_atomic_file file = {
+        .path = path.text, .draft = draft.text, .access = BASE_ATOMIC_KEEP_ALL, .mode = mode};
+    enum base_atomic_step step;
+    const int rv = base_atomic_write(&file, text, strlen(text), &step);
+    if (rv == 0)
+        return CTL_OK;
+    errno = -rv;
+    if (step == BASE_ATOMIC_CHOWN)
+        return disk_fail(c, "keep the owner of", path.text);
+    if (step > BASE_ATOMIC_RENAME)
+        return disk_fail(c, "sync", dir);
+    return disk_fail(c, "write", step == BASE_ATOMIC_RENAME ? path.text : draft.text);
 }
 
 static int copy_file(struct ctl *c, const char *from, const char *to, const char *name)
