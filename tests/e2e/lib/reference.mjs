@@ -76,14 +76,21 @@ export async function commands(page) {
         'programs', head, rows(others.flat()));
 }
 
-/** An option that this many commands have with the same help is explained only once. */
+/** An option or field that this many commands or paths have with the same help is explained only once. */
 const COMMON_FROM = 7;
+
+function commonRows(rows) {
+    const repeats = [...Map.groupBy(rows, String).values()];
+    return repeats.filter((same) => same.length >= COMMON_FROM).map(([row]) => row).sort();
+}
+
+const isAmong = (rows, row) => rows.some((other) => String(other) === String(row));
 
 const optionTable = (some) => table(['option', 'meaning'], some.map(([option, help]) => [quoted([option]), prose(help)]));
 
 /** The section of one program or command. It only names its common options. */
 function commandBlocks(one, common) {
-    const isCommon = (row) => common.some((other) => String(other) === String(row));
+    const isCommon = (row) => isAmong(common, row);
     const named = one.options.filter(isCommon).map(([option]) => option.split(' ')[0]);
     return [
         `${one.name.includes(' ') ? '###' : '##'} ${one.name}`,
@@ -99,8 +106,7 @@ function commandBlocks(one, common) {
 
 export async function options(page) {
     const described = (await Promise.all(['holdfastctl', ...PROGRAMS].map(manOf))).flat();
-    const repeats = [...Map.groupBy(described.flatMap((one) => one.options), String).values()];
-    const common = repeats.filter((same) => same.length >= COMMON_FROM).map(([row]) => row).sort();
+    const common = commonRows(described.flatMap((one) => one.options));
     const sections = described.filter(({ usage, notes }) => usage || notes.length > 0).flatMap((one) => commandBlocks(one, common));
     return withBlocks(page, 'options', ['## Common options', optionTable(common), ...sections]);
 }
@@ -240,27 +246,40 @@ function typeOf(schema) {
     return [schema.type ?? 'object'].flat().join(' or ');
 }
 
-/** The section of one path. The page explains the parameters and fields that many paths share. */
-function pathBlocks(one) {
-    const schemaOf = (message) => message?.content?.['application/json']?.schema ?? {};
-    const body = schemaOf(one.requestBody), answer = schemaOf(one.responses[200]);
+const schemaOf = (message) => message?.content?.['application/json']?.schema ?? {};
+const fieldTable = (rows) => table(['field', 'type', 'meaning'], rows);
+
+function fieldRows(one) {
+    const body = schemaOf(one.requestBody);
     const fields = [
         ...(one.parameters ?? []).filter(({ name }) => name),
         ...Object.entries(body.properties ?? {}).map(([name, schema]) => ({ name, schema, required: body.required?.includes(name) })),
     ];
     const row = ({ name, schema, required }) => [quoted([name]) + (required ? ' (required)' : ''), typeOf(schema), prose(schema.description ?? '')];
+    return fields.map(row);
+}
+
+/** The section of one path. It only names its common fields. */
+function pathBlocks(one, common) {
+    const rows = fieldRows(one), answer = schemaOf(one.responses[200]);
+    const named = rows.filter((row) => isAmong(common, row)).map(([field]) => field);
     const names = ({ properties }) => quoted(Object.keys(properties).filter((name) => !name.endsWith('_nanos')));
     const lists = Object.entries(answer.properties ?? {}).filter(([, schema]) => schema.items?.properties);
     return [
         `## ${one.method} ${one.path.replace('/admin/v1/', '')}`,
         prose(one.summary),
-        table(['field', 'type', 'meaning'], fields.map(row)),
+        fieldTable(rows.filter((row) => !isAmong(common, row))),
+        named.length > 0 && `[Common fields](#common-fields): ${named.join(', ')}`,
         answer.properties && names(answer) && `Response: ${names(answer)}.`,
         ...lists.map(([name, { items }]) => `Each of \`${name}\`: ${names(items)}.`),
     ];
 }
 
-export const adminPaths = (page) => withBlocks(page, 'paths', operationsOf(document('admin-openapi.json')).flatMap(pathBlocks));
+export function adminPaths(page) {
+    const operations = operationsOf(document('admin-openapi.json'));
+    const common = commonRows(operations.flatMap(fieldRows));
+    return withBlocks(page, 'paths', ['## Common fields', fieldTable(common), ...operations.flatMap((one) => pathBlocks(one, common))]);
+}
 
 // --- log events and alert rules ---
 
