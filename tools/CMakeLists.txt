@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+add_subdirectory(request)
 add_subdirectory(certs)
 add_subdirectory(hold)
 add_subdirectory(mock)

@@ -6,7 +6,7 @@
 
 #include "proto/base/typed.h"
 #include "proto/base/url.h"
-#include "tools/ctl/libcurl.h"
+#include "tools/request/request.h"
 #include "tools/ctl/own_edge.h"
 #include "tools/ctl/session_file.h"
 #include "tools/ctl/terminal/answer.h"
@@ -20,15 +20,13 @@ enum { ANSWER_MAX = 8 << 20, TOKEN_FILE_MAX = 512, PARAMETER_MAX = 1024 };
 
 struct remote {
     struct ctl *c;
-    CURL *curl;
-    CURLU *url;
+    struct request request;
+    struct request_message message;
     const char *path;
     bool has_prefix; /* the path of c->url stands before `path` */
     struct own_edge own;
-    struct curl_slist connect_to;
-    struct base_buf text;    /* of the answer */
     bool exports;            /* the edge writes the lines, and they are printed as they come */
-    bool fits_document;      /* they are kept in `text` instead, and fitted to the terminal */
+    bool fits_document;      /* they are kept in `request` instead, and fitted to the terminal */
     yyjson_mut_val *filters; /* of --follow */
     char *cookie;            /* gets the answer's session; NULL: the request has a credential */
     bool by_session;         /* that credential is the stored session */
@@ -38,7 +36,7 @@ struct remote {
 
 /* ---- the request ---- */
 
-static void add_parameter(CURLU *url, const char *name, yyjson_mut_val *v)
+static void add_parameter(struct request *request, const char *name, yyjson_mut_val *v)
 {
     char text[PARAMETER_MAX];
     struct proto_text t = proto_text_over(text, sizeof text);
@@ -54,7 +52,7 @@ static void add_parameter(CURLU *url, const char *name, yyjson_mut_val *v)
         else
             proto_text_int(&t, yyjson_mut_get_sint(item));
     }
-    libcurl.url_set(url, CURLUPART_QUERY, text, CURLU_APPENDQUERY | CURLU_URLENCODE);
+    request_add_query(request, text);
 }
 
 /* false: there is none for this URL. */
@@ -63,7 +61,7 @@ static bool set_session(struct remote *r)
     char cookie[CTL_COOKIE_MAX];
     r->by_session = session_file_read(r->c->url, cookie);
     if (r->by_session)
-        libcurl.easy_setopt(r->curl, CURLOPT_COOKIE, cookie);
+        request_set_cookie(&r->request, cookie);
     explicit_bzero(cookie, sizeof cookie);
     return r->by_session;
 }
@@ -81,8 +79,7 @@ static int set_token(struct remote *r)
         return ctl_fail(r->c, CTL_USAGE, "config", "%s: %s", path ? path : "$HOLDFAST_TOKEN", why);
     const bool fits = strncmp(token, "ad-hf-", 6) == 0 || strncmp(token, "sk-hf-", 6) == 0 ||
                       (r->takes_edit_token && strncmp(token, "sv-hf-", 6) == 0);
-    libcurl.easy_setopt(r->curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
-    libcurl.easy_setopt(r->curl, CURLOPT_XOAUTH2_BEARER, token);
+    request_set_token(&r->request, token);
     base_typed_free(token);
     if (!fits && r->takes_edit_token)
         return ctl_fail(r->c, CTL_USAGE, "config",
@@ -108,17 +105,7 @@ static size_t on_header(char *p, size_t one, size_t n, void *arg)
 }
 
 /* An edge takes a cookie only with this field, which no page of another site can set. */
-static struct curl_slist same_origin = {.data = (char[]){"sec-fetch-site: same-origin"}};
-
-static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
-{
-    struct remote *r = arg;
-    long status = 0;
-    libcurl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
-    if (r->exports && !r->fits_document && status == 200)
-        return fwrite(p, one, n, stdout);
-    return base_buf_add(&r->text, p, n) == 0 ? n : 0;
-}
+static const char same_origin[] = "sec-fetch-site: same-origin";
 
 /* A proxy may serve the edge under the path of c->url. */
 static void set_path(struct remote *r, const char *path)
@@ -127,14 +114,14 @@ static void set_path(struct remote *r, const char *path)
     const char *prefix = base_url_path(r->c->url);
     const int n = (int)(session_file_base(r->c->url).n - (uint32_t)(prefix - r->c->url));
     (void)snprintf(whole, sizeof whole, "%.*s%s", n, prefix, path);
-    libcurl.url_set(r->url, CURLUPART_PATH, whole, 0);
+    request_set_path(&r->request, whole);
     r->path = path;
     r->has_prefix = n > 0;
 }
 
 static void drop_prefix(struct remote *r)
 {
-    libcurl.url_set(r->url, CURLUPART_PATH, r->path, 0);
+    request_set_path(&r->request, r->path);
     r->has_prefix = false;
 }
 
@@ -142,43 +129,37 @@ static void drop_prefix(struct remote *r)
 static void go_to_own_edge(struct remote *r)
 {
     struct own_port *web = &r->own.web;
-    libcurl.url_set(r->url, CURLUPART_URL, web->local_url, 0);
+    (void)request_set_url(&r->request, web->local_url);
     drop_prefix(r);
-    r->connect_to.data = web->connect_to;
-    libcurl.easy_setopt(r->curl, CURLOPT_CONNECT_TO, &r->connect_to);
-    libcurl.easy_setopt(r->curl, CURLOPT_PROXY, "");
+    r->request.connect_to = web->connect_to;
+    r->request.is_direct = true;
     if (web->ca[0])
-        libcurl_trust(r->curl, web->ca);
+        request_trust(&r->request, web->ca, REQUEST_CAS_USUAL);
     else if (web->cert[0])
-        libcurl_trust(r->curl, web->cert);
+        request_trust(&r->request, web->cert, REQUEST_CAS_USUAL);
 }
 
 static int prepare(struct remote *r, const char *path)
 {
     const char *authority = getenv("SSL_CERT_FILE");
-    if (!r->curl || !r->url || libcurl_set_url(r->url, r->c->url) == LIBCURL_UNSAFE)
+    if (!request_set_url(&r->request, r->c->url))
         return ctl_fail(r->c, CTL_USAGE, "usage",
                         "--url: expected https://HOST, or http:// on loopback");
     set_path(r, path);
-    libcurl.easy_setopt(r->curl, CURLOPT_CURLU, r->url);
-    libcurl.easy_setopt(r->curl, CURLOPT_WRITEFUNCTION, on_bytes);
-    libcurl.easy_setopt(r->curl, CURLOPT_WRITEDATA, r);
-    libcurl.easy_setopt(r->curl, CURLOPT_CONNECTTIMEOUT_MS, (long)r->c->timeout_ms);
-    libcurl.easy_setopt(r->curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
-    libcurl.easy_setopt(r->curl, CURLOPT_LOW_SPEED_TIME, (long)r->c->timeout_ms / 1000);
-    if (strncmp(r->c->url, "https://", 8) != 0) /* a proxy would see the token */
-        libcurl.easy_setopt(r->curl, CURLOPT_PROXY, "");
+    r->request.connect_ms = (long)r->c->timeout_ms;
+    r->request.idle_s = (long)r->c->timeout_ms / 1000;
+    r->request.is_direct = strncmp(r->c->url, "https://", 8) != 0;
     if (authority && authority[0])
-        libcurl_trust(r->curl, authority);
+        request_trust(&r->request, authority, REQUEST_CAS_USUAL);
     if (r->c->url == r->c->conf.web_url && own_edge_find(&r->own, r->c->conf.path))
         go_to_own_edge(r);
-    libcurl.easy_setopt(r->curl, CURLOPT_HTTPHEADER, &same_origin);
+    r->message.headers[0] = same_origin;
     if (r->is_public)
         return CTL_OK;
     if (!r->cookie)
         return set_token(r);
-    libcurl.easy_setopt(r->curl, CURLOPT_HEADERFUNCTION, on_header);
-    libcurl.easy_setopt(r->curl, CURLOPT_HEADERDATA, r);
+    r->request.on_header = on_header;
+    r->request.arg = r;
     return CTL_OK;
 }
 
@@ -189,18 +170,15 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
                    yyjson_mut_val **answer)
 {
     struct ctl *c = r->c;
-    long status = 0;
-    libcurl.url_set(r->url, CURLUPART_QUERY, NULL, 0);
+    request_clear_query(&r->request);
     JSON_KEYS (name, parameters)
-        add_parameter(r->url, yyjson_mut_get_str(name), JSON_VALUE(name));
-    base_buf_clear(&r->text);
-    const CURLcode rc = libcurl.easy_perform(r->curl);
-    if (rc != CURLE_OK)
-        return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s", c->url, libcurl.easy_strerror(rc));
-    libcurl.easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &status);
+        add_parameter(&r->request, yyjson_mut_get_str(name), JSON_VALUE(name));
+    if (request_send(&r->request, &r->message) != REQUEST_ANSWERED)
+        return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s", c->url, r->request.cause);
+    const long status = r->request.status;
     if (status == 200 && r->exports)
         return CTL_OK;
-    yyjson_doc *doc = yyjson_read(base_buf_at(&r->text), base_buf_len(&r->text), 0);
+    yyjson_doc *doc = yyjson_read(base_buf_at(&r->request.response), base_buf_len(&r->request.response), 0);
     yyjson_mut_val *v = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
     yyjson_doc_free(doc);
     if (status == 200 && yyjson_mut_is_obj(v)) {
@@ -232,14 +210,12 @@ static int change(struct remote *r, yyjson_mut_val *parameters, yyjson_mut_val *
     if (proto_uuid_none(&c->command_id))
         ledger_new_id(&c->command_id);
     proto_uuid_print(&c->command_id, field + strlen(field));
-    struct curl_slist type = {(char[]){"content-type: application/json"}, &same_origin},
-                      id = {field, &type};
     char *body = yyjson_mut_val_write(object, 0, NULL);
     if (!body)
         return ctl_fail(c, CTL_USAGE, "usage", "an option is not UTF-8");
-    libcurl.easy_setopt(r->curl, CURLOPT_HTTPHEADER, &id);
-    libcurl.easy_setopt(r->curl, CURLOPT_POSTFIELDS, body);
+    r->message = (struct request_message){.headers = {field, "content-type: application/json", same_origin}, .body = body};
     int rv = perform(r, parameters, "outcome_unknown", &c->out);
+    r->message = (struct request_message){.headers = {same_origin}};
     if (rv == CTL_UNAVAILABLE)
         out_uuid(c, c->out, "command_id", &c->command_id);
     explicit_bzero(body, strlen(body)); /* it may have a password */
@@ -295,23 +271,19 @@ static int follow(struct remote *r, const struct admin_operation *op, yyjson_mut
 /* End it with close_remote, also after a failure. */
 static int open_remote(struct remote *r, const char *path)
 {
-    const char *missing = libcurl_load();
+    const char *missing = request_open(&r->request);
     if (missing)
         return ctl_fail(r->c, CTL_USAGE, "config", "--url needs libcurl: %s", missing);
-    r->curl = libcurl.easy_init();
-    r->url = libcurl.url();
-    r->text.limit = r->fits_document ? UINT32_MAX : ANSWER_MAX;
+    if (r->exports && !r->fits_document)
+        r->request.output = stdout;
+    r->request.response.limit = r->fits_document ? UINT32_MAX : ANSWER_MAX;
     return prepare(r, path);
 }
 
 static void close_remote(struct remote *r)
 {
     yyjson_mut_doc_set_root(r->c->doc, r->c->out);
-    if (r->curl)
-        libcurl.easy_cleanup(r->curl);
-    if (r->url)
-        libcurl.url_cleanup(r->url);
-    base_buf_close(&r->text);
+    request_close(&r->request);
 }
 
 int ctl_remote_post(struct ctl *c, const char *path, yyjson_mut_val *body,
@@ -385,7 +357,7 @@ int ctl_remote(struct ctl *c, const struct args *a, const char *path,
     else if (rv == CTL_OK)
         rv = perform(&r, parameters, "unavailable", &c->out);
     if (rv == CTL_OK && r.fits_document)
-        terminal_print_document(c, &r.text);
+        terminal_print_document(c, &r.request.response);
     c->printed |= rv == CTL_OK && op->author;
     if (rv == CTL_OK && admin_is_report(op))
         ctl_report_for_people(c, op);

@@ -60,7 +60,7 @@ static enum source find_address(struct check *c)
 }
 
 /* A reverse proxy may pass on only the paths under /v1, so this does not ask for /healthz. */
-static enum run_outcome probe(struct check *c)
+static enum request_outcome probe(struct check *c)
 {
     yyjson_doc_free(c->response.body);
     c->response = run_send(c->run, &(struct run_request){.method = "GET", .path = "/v1/key"});
@@ -70,11 +70,11 @@ static enum run_outcome probe(struct check *c)
 /* Tries the system's CAs, then the user's, then the stored ones or the installation's. */
 static bool probe_with_cas(struct check *c)
 {
-    if (probe(c) != RUN_UNTRUSTED)
+    if (probe(c) != REQUEST_UNTRUSTED)
         return true;
     if (!run_ca_bundle_write(c->run, ""))
         return false;
-    if (probe(c) != RUN_UNTRUSTED)
+    if (probe(c) != REQUEST_UNTRUSTED)
         return true;
     const char *own = c->run->stored_ca;
     if (own == NULL)
@@ -103,19 +103,19 @@ static void print_cause(const struct check *c)
     const struct run_response *response = &c->response;
     const char *url = c->run->url;
     switch (response->outcome) {
-    case RUN_ANSWERED:
+    case REQUEST_ANSWERED:
         warnx("%s is not Holdfast's API: /v1/key has the status %ld. %s", url, response->status,
               advice[c->source]);
         break;
-    case RUN_NO_SERVER:
+    case REQUEST_NO_SERVER:
         warnx("cannot connect to %s. %s", url, advice[c->source]);
         break;
-    case RUN_UNTRUSTED:
+    case REQUEST_UNTRUSTED:
         warnx("the certificate of %s is not accepted (%s). For a private CA, name its file in "
               "$SSL_CERT_FILE",
               url, response->why);
         break;
-    case RUN_NO_ANSWER:
+    default:
         warnx("no answer from %s: %s", url, response->why);
         break;
     }
@@ -129,10 +129,10 @@ static bool may_work_for_command(const struct check *c)
     if (c->run->as_child || c->source == INSTALLATION)
         return false;
     if (c->source == DEFAULT)
-        return c->response.outcome == RUN_NO_SERVER;
-    if (c->response.outcome == RUN_ANSWERED)
+        return c->response.outcome == REQUEST_NO_SERVER;
+    if (c->response.outcome == REQUEST_ANSWERED)
         return c->response.status == 401 || c->response.status == 403;
-    return c->response.outcome != RUN_NO_SERVER;
+    return c->response.outcome != REQUEST_NO_SERVER;
 }
 
 bool run_address_check(struct run *r)

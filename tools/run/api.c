@@ -3,77 +3,37 @@
  */
 #include "tools/run/run.h"
 
-#include "proto/base/buf.h"
-#include "tools/ctl/libcurl.h"
+#include "tools/request/request.h"
 
 #include <stdio.h>
 
 enum { CONNECT_MS = 5000, REQUEST_MS = 20000, RESPONSE_MAX = 1 << 20, FIELD_MAX = 128 };
 
-static size_t on_bytes(char *bytes, size_t size, size_t n, void *text)
+static enum request_outcome perform(struct request *http, const struct run *r,
+                                    const struct run_request *request)
 {
-    if (base_buf_add(text, bytes, size * n) != 0)
-        return 0;
-    return size * n;
-}
-
-static void set_address(CURL *curl, const struct run *r, const char *path)
-{
-    char text[RUN_URL_MAX + FIELD_MAX];
-    (void)snprintf(text, sizeof text, "%s%s", r->url, path);
-    libcurl.easy_setopt(curl, CURLOPT_URL, text);
-    CURLU *url = libcurl.url();
-    if (libcurl_set_url(url, text) == LIBCURL_LOOPBACK)
-        libcurl.easy_setopt(curl, CURLOPT_PROXY, "");
-    libcurl.url_cleanup(url);
+    char url[RUN_URL_MAX + FIELD_MAX], idempotency[FIELD_MAX];
+    struct request_message message = {.method = request->method, .body = request->body};
+    (void)snprintf(url, sizeof url, "%s%s", r->url, request->path);
+    (void)request_set_url(http, url);
     if (r->ca_bundle[0] != '\0')
-        libcurl.easy_setopt(curl, CURLOPT_CAINFO, r->ca_bundle);
-}
-
-static CURLcode perform(CURL *curl, const struct run_request *request, struct base_buf *text)
-{
-    char type[] = "content-type: application/json", idempotency[FIELD_MAX];
-    struct curl_slist headers = {.data = type}, second = {.data = idempotency};
-    if (request->idempotency_key != NULL) {
+        request_trust(http, r->ca_bundle, REQUEST_CAS_VERBATIM);
+    if (request->key != NULL)
+        request_set_token(http, request->key);
+    if (request->body != NULL)
+        message.headers[0] = "content-type: application/json";
+    if (request->body != NULL && request->idempotency_key != NULL) {
         (void)snprintf(idempotency, sizeof idempotency, "idempotency-key: %s",
                        request->idempotency_key);
-        headers.next = &second;
+        message.headers[1] = idempotency;
     }
-    if (request->body != NULL) {
-        libcurl.easy_setopt(curl, CURLOPT_HTTPHEADER, &headers);
-        libcurl.easy_setopt(curl, CURLOPT_POSTFIELDS, request->body);
-    }
-    if (request->key != NULL) {
-        libcurl.easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
-        libcurl.easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, request->key);
-    }
-    libcurl.easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->method);
-    libcurl.easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS);
-    libcurl.easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)REQUEST_MS);
-    libcurl.easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_bytes);
-    libcurl.easy_setopt(curl, CURLOPT_WRITEDATA, text);
-    return libcurl.easy_perform(curl);
+    return request_send(http, &message);
 }
 
-static enum run_outcome outcome_of(CURLcode code)
+static void read_response(struct request *http, struct run_response *out)
 {
-    switch (code) {
-    case CURLE_OK:
-        return RUN_ANSWERED;
-    case CURLE_COULDNT_CONNECT:
-        return RUN_NO_SERVER;
-    case CURLE_PEER_FAILED_VERIFICATION:
-    case CURLE_SSL_CACERT_BADFILE:
-        return RUN_UNTRUSTED;
-    default:
-        return RUN_NO_ANSWER;
-    }
-}
-
-static void read_response(CURL *curl, struct base_buf *text, struct run_response *out)
-{
-    libcurl.easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &out->status);
-    out->body = yyjson_read(base_buf_at(text), base_buf_len(text), 0);
+    out->status = http->status;
+    out->body = yyjson_read(base_buf_at(&http->response), base_buf_len(&http->response), 0);
     const char *message = run_json_text(out->body, "/error/message");
     if (message[0] != '\0')
         (void)snprintf(out->why, sizeof out->why, "%s", message);
@@ -83,27 +43,18 @@ static void read_response(CURL *curl, struct base_buf *text, struct run_response
 
 struct run_response run_send(const struct run *r, const struct run_request *request)
 {
-    _Static_assert(RUN_WHY_MAX >= CURL_ERROR_SIZE, "libcurl writes its error there");
-    struct run_response out = {.outcome = RUN_NO_ANSWER, .why = "out of memory"};
-    const char *not_loaded = libcurl_load();
-    if (not_loaded != NULL) {
-        (void)snprintf(out.why, sizeof out.why, "%s", not_loaded);
-        return out;
-    }
-    CURL *curl = libcurl.easy_init();
-    if (curl == NULL)
-        return out;
-    struct base_buf text;
-    base_buf_init(&text, RESPONSE_MAX);
-    set_address(curl, r, request->path);
-    libcurl.easy_setopt(curl, CURLOPT_ERRORBUFFER, out.why);
-    const CURLcode code = perform(curl, request, &text);
-    out.outcome = outcome_of(code);
-    if (code == CURLE_OK)
-        read_response(curl, &text, &out);
-    else if (out.why[0] == '\0')
-        (void)snprintf(out.why, sizeof out.why, "%s", libcurl.easy_strerror(code));
-    libcurl.easy_cleanup(curl);
-    base_buf_close(&text);
+    struct request http = {
+        .connect_ms = CONNECT_MS, .total_ms = REQUEST_MS, .response.limit = RESPONSE_MAX};
+    struct run_response out = {.outcome = REQUEST_FAILED};
+    const char *not_loaded = request_open(&http);
+    if (not_loaded == NULL)
+        out.outcome = perform(&http, r, request);
+    if (out.outcome == REQUEST_BAD_CA_FILE) /* Other CAs are the remedy for both. */
+        out.outcome = REQUEST_UNTRUSTED;
+    if (out.outcome == REQUEST_ANSWERED)
+        read_response(&http, &out);
+    else
+        (void)snprintf(out.why, sizeof out.why, "%s", not_loaded ? not_loaded : http.why);
+    request_close(&http);
     return out;
 }

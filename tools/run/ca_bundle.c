@@ -7,7 +7,7 @@
 #include "proto/base/shipped.h"
 #include "proto/base/typed.h"
 #include "proto/net/pem.h"
-#include "tools/ctl/libcurl.h"
+#include "tools/request/request.h"
 
 #include <err.h>
 #include <stdio.h>
@@ -33,12 +33,10 @@ static void append_file(FILE *bundle, const char *path)
 static void append_system_cas(FILE *bundle)
 {
     const char *path = base_shipped_authorities();
-    CURL *curl = libcurl.easy_init();
-    if (path == NULL && curl != NULL)
-        libcurl.easy_getinfo(curl, CURLINFO_CAINFO, &path);
+    if (path == NULL)
+        path = request_system_cas();
     if (path != NULL && access(path, F_OK) == 0)
         append_file(bundle, path);
-    libcurl.easy_cleanup(curl);
 }
 
 /* In a nested run, all variables name the same file. */

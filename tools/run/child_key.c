@@ -20,7 +20,7 @@ enum { PROGRAM_SHOWN = 64 };     /* A label has this many bytes of the program's
 
 static bool may_pass(const struct run_response *response)
 {
-    return response->outcome != RUN_ANSWERED || response->status >= 500;
+    return response->outcome != REQUEST_ANSWERED || response->status >= 500;
 }
 
 static bool has_code(const struct run_response *response, const char *code)

@@ -12,6 +12,7 @@
 
 #include "proto/args/args.h"
 #include "proto/child_key.h"
+#include "tools/request/request.h"
 
 #include <limits.h>
 #include <yyjson.h>
@@ -85,15 +86,8 @@ struct run_request {
     const char *key, *body, *idempotency_key; /* Each may be NULL. */
 };
 
-enum run_outcome {
-    RUN_ANSWERED,
-    RUN_NO_SERVER,
-    RUN_UNTRUSTED, /* The server's certificate was not accepted. */
-    RUN_NO_ANSWER, /* Any other failure, such as an unknown host or a timeout. */
-};
-
 struct run_response {
-    enum run_outcome outcome;
+    enum request_outcome outcome;
     long status;
     yyjson_doc *body;      /* The caller frees it. NULL: it is not JSON. */
     char why[RUN_WHY_MAX]; /* What went wrong, unless the status is 200. */

@@ -3,10 +3,9 @@
 
 #include "proto/base/format.h"
 #include "proto/base/typed.h"
-#include "tools/ctl/libcurl.h"
+#include "tools/request/request.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -39,11 +38,7 @@ static const struct report {
 struct download {
     struct ctl *c;
     const struct account *account;
-    CURL *easy;
-    CURLU *url;
-    struct base_buf body;
-    bool is_too_large;
-    char why[CURL_ERROR_SIZE];
+    struct request request;
 };
 
 /* The pages of one path go to `bill`, or with `entries` there. */
@@ -75,7 +70,8 @@ __attribute__((format(printf, 3, 4))) static int fail(struct download *d, const 
 static int fail_with_message(struct download *d, const char *path, long status)
 {
     char message[MESSAGE_SHOWN];
-    yyjson_doc *doc = yyjson_read(base_buf_at(&d->body), base_buf_len(&d->body), 0);
+    yyjson_doc *doc =
+        yyjson_read(base_buf_at(&d->request.response), base_buf_len(&d->request.response), 0);
     const char *said = yyjson_get_str(yyjson_doc_ptr_get(doc, "/error/message"));
     if (!said || quotes_key(said, d->account->key))
         said = "";
@@ -98,71 +94,40 @@ static int check_status(struct download *d, const char *path, long status)
         return fail(d, "download", "%s redirects, and the reporting key is not sent on", path);
     if (status != HTTP_OK)
         return fail_with_message(d, path, status);
-    if (d->body.base && memmem(d->body.base, d->body.end, d->account->key, strlen(d->account->key)))
+    const struct base_buf *body = &d->request.response;
+    if (body->base && memmem(body->base, body->end, d->account->key, strlen(d->account->key)))
         return fail(d, "download", "the reply of %s quotes the reporting key", path);
     return CTL_OK;
 }
 
 /* ---- requests ---- */
 
-/* The bytes come unpacked, so the limit also holds for gzip. */
-static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
+static int download_open(struct download *d, struct ctl *c, const struct account *account)
 {
-    struct download *d = arg;
-    const int rv = base_buf_add(&d->body, p, one * n);
-    d->is_too_large = rv == -ENOBUFS;
-    return rv == 0 ? n : 0;
-}
-
-static int load_libcurl(struct ctl *c)
-{
-    const char *missing = libcurl_load();
+    *d = (struct download){.c = c,
+                           .account = account,
+                           .request = {.connect_ms = (long)c->timeout_ms,
+                                       .total_ms = DOWNLOAD_MS,
+                                       .is_download = true,
+                                       .response.limit = BILL_FILE_MAX}};
+    const char *missing = request_open(&d->request);
     return missing ? ctl_fail(c, CTL_USAGE, "config", "this needs libcurl: %s", missing) : CTL_OK;
 }
 
-static int download_open(struct download *d, struct ctl *c, const struct account *account)
-{
-    *d = (struct download){.c = c, .account = account, .body.limit = BILL_FILE_MAX};
-    if (load_libcurl(c) != CTL_OK)
-        return CTL_USAGE;
-    d->easy = libcurl.easy_init();
-    d->url = libcurl.url();
-    if (!d->easy || !d->url)
-        return fail(d, "memory", "no memory");
-    libcurl.easy_setopt(d->easy, CURLOPT_CURLU, d->url);
-    libcurl.easy_setopt(d->easy, CURLOPT_WRITEFUNCTION, on_bytes);
-    libcurl.easy_setopt(d->easy, CURLOPT_WRITEDATA, d);
-    libcurl.easy_setopt(d->easy, CURLOPT_ERRORBUFFER, d->why);
-    libcurl.easy_setopt(d->easy, CURLOPT_USERAGENT, "holdfastctl");
-    libcurl.easy_setopt(d->easy, CURLOPT_ACCEPT_ENCODING, "gzip");
-    libcurl.easy_setopt(d->easy, CURLOPT_CONNECTTIMEOUT_MS, (long)c->timeout_ms);
-    libcurl.easy_setopt(d->easy, CURLOPT_TIMEOUT_MS, (long)DOWNLOAD_MS);
-    return CTL_OK;
-}
-
-static void download_close(struct download *d)
-{
-    if (d->easy)
-        libcurl.easy_cleanup(d->easy);
-    if (d->url)
-        libcurl.url_cleanup(d->url);
-    base_buf_close(&d->body);
-}
-
-static CURLcode perform(struct download *d)
+static enum request_outcome send_with_key(struct download *d)
 {
     const bool is_openai = d->account->kind == DAILY_OPENAI;
     char secret[ACCOUNT_KEY_MAX + sizeof "authorization: Bearer "];
-    struct curl_slist beta = {(char[]){"anthropic-beta: analytics-usage-cost-2026-08-24"}, NULL};
-    struct curl_slist version = {(char[]){"anthropic-version: 2023-06-01"}, &beta};
-    struct curl_slist headers = {secret, is_openai ? NULL : &version};
+    struct request_message message = {.headers = {secret}};
+    if (!is_openai) {
+        message.headers[1] = "anthropic-version: 2023-06-01";
+        message.headers[2] = "anthropic-beta: analytics-usage-cost-2026-08-24";
+    }
     (void)snprintf(secret, sizeof secret, "%s%s",
                    is_openai ? "authorization: Bearer " : "x-api-key: ", d->account->key);
-    libcurl.easy_setopt(d->easy, CURLOPT_HTTPHEADER, &headers);
-    const CURLcode code = libcurl.easy_perform(d->easy);
-    libcurl.easy_setopt(d->easy, CURLOPT_HTTPHEADER, NULL);
+    const enum request_outcome outcome = request_send(&d->request, &message);
     explicit_bzero(secret, sizeof secret);
-    return code;
+    return outcome;
 }
 
 static void print_escaped(FILE *f, const char *text)
@@ -174,29 +139,23 @@ static void print_escaped(FILE *f, const char *text)
 static int get(struct download *d, const struct pages *p, const char *cursor)
 {
     struct disk_text address;
-    long status = 0;
     FILE *f = disk_text_open(&address);
     disk_print(f, "%s/v1/%s?%s", d->account->base_url, p->path, p->query);
     if (cursor[0]) {
         disk_print(f, "&%s=", p->cursor_name);
         print_escaped(f, cursor);
     }
-    const enum libcurl_way way = libcurl_set_url(d->url, disk_text_close(&address));
+    const bool safe = request_set_url(&d->request, disk_text_close(&address));
     free(address.p);
-    if (way == LIBCURL_UNSAFE)
+    if (!safe)
         return fail(d, "config", "its address is neither https:// nor on loopback");
-    /* A proxy would see the key in plain HTTP. NULL stands for that of the environment. */
-    libcurl.easy_setopt(d->easy, CURLOPT_PROXY, way == LIBCURL_HTTPS ? NULL : "");
-    base_buf_clear(&d->body);
-    const CURLcode code = perform(d);
-    if (d->is_too_large)
+    const enum request_outcome outcome = send_with_key(d);
+    if (outcome == REQUEST_TOO_LARGE)
         return fail(d, "download", "the reply of %s is larger than %d MiB", p->path,
                     BILL_FILE_MAX >> 20);
-    if (code != CURLE_OK)
-        return fail(d, "download", "%s: %s", p->path,
-                    d->why[0] ? d->why : libcurl.easy_strerror(code));
-    libcurl.easy_getinfo(d->easy, CURLINFO_RESPONSE_CODE, &status);
-    return check_status(d, p->path, status);
+    if (outcome != REQUEST_ANSWERED)
+        return fail(d, "download", "%s: %s", p->path, d->request.why);
+    return check_status(d, p->path, d->request.status);
 }
 
 static int get_pages(struct download *d, struct pages *p)
@@ -207,7 +166,8 @@ static int get_pages(struct download *d, struct pages *p)
         const int rv = get(d, p, cursor);
         if (rv != CTL_OK)
             return rv;
-        const struct proto_str reply = {base_buf_at(&d->body), (uint32_t)base_buf_len(&d->body)};
+        const struct proto_str reply = {base_buf_at(&d->request.response),
+                                        (uint32_t)base_buf_len(&d->request.response)};
         const bool ok = p->entries ? bill_read_list(&p->bill, p->path, reply, p->entries, cursor)
                                    : bill_read_page(&p->bill, p->path, reply, cursor);
         if (!ok)
@@ -293,7 +253,7 @@ int download_bill(struct ctl *c, const struct account *account, int first, int l
     for (size_t i = 0; rv == CTL_OK && i < sizeof reports / sizeof *reports; i++)
         if (reports[i].account == account->kind)
             rv = get_report(&d, &reports[i], first, last, out);
-    download_close(&d);
+    request_close(&d.request);
     return rv;
 }
 
@@ -333,21 +293,18 @@ int download_keys(struct ctl *c, const struct account *account, struct base_buf 
         rv = get_keys_of_projects(&d, keys);
     else if (rv == CTL_OK)
         rv = get_list(&d, "organizations/api_keys", keys);
-    download_close(&d);
+    request_close(&d.request);
     return rv;
 }
 
 /* ---- the address ---- */
 
-static bool is_safe(const char *url)
+static bool is_safe(struct request *request, const char *url)
 {
     for (const char *p = url; *p; p++)
         if (!isgraph((unsigned char)*p) || strchr("@?#", *p))
             return false;
-    CURLU *parsed = libcurl.url();
-    const bool safe = parsed && libcurl_set_url(parsed, url) != LIBCURL_UNSAFE;
-    libcurl.url_cleanup(parsed);
-    return safe;
+    return request_set_url(request, url);
 }
 
 /* The base URL of OpenAI's SDK ends with /v1, and that of Anthropic's does not. */
@@ -358,9 +315,13 @@ int download_set_url(struct ctl *c, struct account *account, const char *url)
     if (!url)
         url = usual[account->kind];
     size_t n = strlen(url);
-    if (load_libcurl(c) != CTL_OK)
-        return CTL_USAGE;
-    if (n > ACCOUNT_URL_MAX || !is_safe(url))
+    struct download d;
+    const int rv = download_open(&d, c, account);
+    const bool safe = rv == CTL_OK && is_safe(&d.request, url);
+    request_close(&d.request);
+    if (rv != CTL_OK)
+        return rv;
+    if (n > ACCOUNT_URL_MAX || !safe)
         return ctl_fail(c, CTL_USAGE, "usage",
                         "--base-url: expected https://HOST/PATH, or http:// on loopback, without "
                         "a user or a query");

@@ -4,7 +4,7 @@
 #include "proto/base/shipped.h"
 #include "proto/base/url.h"
 #include "tools/ctl/init.h"
-#include "tools/ctl/libcurl.h"
+#include "tools/request/request.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { CONNECT_S = 2 };
+enum { CONNECT_S = 2, GET_MS = 5000, RESPONSE_MAX = DISK_FILE_MAX + (16 << 10) };
 
 bool reach_is_loopback(const char *host)
 {
@@ -127,47 +127,39 @@ bool reach_host_of(const char *url, char host[REACH_HOST_MAX])
     return base_url_host(url, host, REACH_HOST_MAX);
 }
 
-static size_t on_bytes(char *p, size_t size, size_t n, void *f)
+static bool send_get(struct request *r, const struct reach_get *get, char why[REACH_WHY_MAX])
 {
-    return ftell(f) < DISK_FILE_MAX ? fwrite(p, size, n, f) : 0;
+    const char *authorities = get->authorities ? get->authorities : base_shipped_authorities();
+    (void)request_set_url(r, get->url);
+    if (authorities)
+        request_trust(r, authorities, REQUEST_CAS_USUAL);
+    if (get->key)
+        request_set_token(r, get->key);
+    const enum request_outcome outcome = request_send(r, &(struct request_message){0});
+    if (get->untrusted)
+        *get->untrusted = outcome == REQUEST_UNTRUSTED || outcome == REQUEST_BAD_CA_FILE;
+    if (outcome != REQUEST_ANSWERED)
+        (void)snprintf(why, REACH_WHY_MAX, "%s", r->cause);
+    else if (r->status != 200)
+        (void)snprintf(why, REACH_WHY_MAX, "status %ld", r->status);
+    return outcome == REQUEST_ANSWERED && r->status == 200;
 }
 
 char *reach_get(struct reach_get get, char why[REACH_WHY_MAX])
 {
-    struct disk_text body;
-    long status = 0;
-    const char *missing = libcurl_load();
-    CURL *handle = missing ? NULL : libcurl.easy_init();
-    if (!handle) {
-        (void)snprintf(why, REACH_WHY_MAX, "%s", missing ? missing : "no memory");
-        return NULL;
+    struct request r = {.total_ms = GET_MS,
+                        .is_direct = true,
+                        .is_unverified = get.own,
+                        .response.limit = RESPONSE_MAX};
+    char *text = NULL;
+    const char *error = request_open(&r);
+    if (!error && send_get(&r, &get, why)) {
+        text = strndup(r.response.base ? r.response.base : "", r.response.end);
+        if (!text)
+            error = "no memory";
     }
-    (void)libcurl.easy_setopt(handle, CURLOPT_URL, get.url);
-    (void)libcurl.easy_setopt(handle, CURLOPT_PROXY, "");
-    (void)libcurl.easy_setopt(handle, CURLOPT_TIMEOUT, 5L);
-    (void)libcurl.easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, get.own ? 0L : 1L);
-    (void)libcurl.easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, get.own ? 0L : 2L);
-    (void)libcurl.easy_setopt(handle, CURLOPT_WRITEFUNCTION, on_bytes);
-    (void)libcurl.easy_setopt(handle, CURLOPT_WRITEDATA, disk_text_open(&body));
-    const char *authorities = get.authorities ? get.authorities : base_shipped_authorities();
-    if (authorities)
-        libcurl_trust(handle, authorities);
-    if (get.key) {
-        (void)libcurl.easy_setopt(handle, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
-        (void)libcurl.easy_setopt(handle, CURLOPT_XOAUTH2_BEARER, get.key);
-    }
-    const CURLcode code = libcurl.easy_perform(handle);
-    (void)libcurl.easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &status);
-    libcurl.easy_cleanup(handle);
-    char *text = disk_text_close(&body);
-    if (get.untrusted)
-        *get.untrusted = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE;
-    if (code == CURLE_OK && status == 200)
-        return text;
-    free(text);
-    if (code == CURLE_OK)
-        (void)snprintf(why, REACH_WHY_MAX, "status %ld", status);
-    else
-        (void)snprintf(why, REACH_WHY_MAX, "%s", libcurl.easy_strerror(code));
-    return NULL;
+    if (error)
+        (void)snprintf(why, REACH_WHY_MAX, "%s", error);
+    request_close(&r);
+    return text;
 }

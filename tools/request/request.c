@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * libcurl is loaded at run time. If it were linked, every command of holdfastctl would wait for
+ * its many dependencies to load.
+ */
+#include "tools/request/request.h"
+
+#include "proto/base/clock.h"
+#include "proto/base/typed.h"
+#include "proto/net/pem.h"
+
+#include <curl/curl.h>
+#include <dlfcn.h>
+#include <errno.h>
+#include <string.h>
+#include <sys/param.h>
+
+_Static_assert(REQUEST_WHY_MAX >= CURL_ERROR_SIZE, "libcurl writes its error there");
+
+#define LIBCURL_FUNCTIONS(X)                                                                       \
+    X(easy_cleanup)                                                                                \
+    X(easy_getinfo)                                                                                \
+    X(easy_init)                                                                                   \
+    X(easy_perform)                                                                                \
+    X(easy_setopt) X(easy_strerror) X(free) X(url) X(url_cleanup) X(url_dup) X(url_get) X(url_set)
+
+static struct {
+#define X(name) __typeof__(curl_##name) *(name);
+    LIBCURL_FUNCTIONS(X)
+#undef X
+} libcurl;
+
+static bool load(void *library, const char *name, void *function)
+{
+    void *found = dlsym(library, name);
+    memcpy(function, (const void *)&found, sizeof found);
+    return found != NULL;
+}
+
+const char *request_open(struct request *r)
+{
+    void *library = dlopen("libcurl.so.4", RTLD_NOW);
+    if (!library)
+        library = dlopen("libcurl-gnutls.so.4", RTLD_NOW);
+#define X(name) || !load(library, "curl_" #name, (void *)&libcurl.name)
+    if (!library LIBCURL_FUNCTIONS(X))
+        return dlerror();
+#undef X
+    r->easy = libcurl.easy_init();
+    r->url = libcurl.url();
+    return r->easy && r->url ? NULL : "no memory";
+}
+
+void request_close(struct request *r)
+{
+    if (r->easy)
+        libcurl.easy_cleanup(r->easy);
+    if (r->url)
+        libcurl.url_cleanup(r->url);
+    base_buf_close(&r->response);
+}
+
+/* ---- the URL ---- */
+
+static bool has_part(const struct request *r, CURLUPart part, const char *expected)
+{
+    char *text = NULL;
+    const bool has =
+        libcurl.url_get(r->url, part, &text, 0) == CURLUE_OK && strcmp(text, expected) == 0;
+    libcurl.free(text);
+    return has;
+}
+
+bool request_set_url(struct request *r, const char *url)
+{
+    r->is_loopback = false;
+    if (libcurl.url_set(r->url, CURLUPART_URL, url, 0) != CURLUE_OK) {
+        /* If it is sent anyway, libcurl guesses its scheme or says what is wrong with it. */
+        libcurl.easy_setopt(r->easy, CURLOPT_CURLU, NULL);
+        libcurl.easy_setopt(r->easy, CURLOPT_URL, url);
+        return false;
+    }
+    libcurl.easy_setopt(r->easy, CURLOPT_CURLU, r->url);
+    if (has_part(r, CURLUPART_SCHEME, "http"))
+        r->is_loopback = has_part(r, CURLUPART_HOST, "127.0.0.1") ||
+                         has_part(r, CURLUPART_HOST, "[::1]") ||
+                         has_part(r, CURLUPART_HOST, "localhost");
+    return r->is_loopback || has_part(r, CURLUPART_SCHEME, "https");
+}
+
+void request_set_path(struct request *r, const char *path)
+{
+    libcurl.url_set(r->url, CURLUPART_PATH, path, 0);
+}
+
+void request_clear_query(struct request *r)
+{
+    libcurl.url_set(r->url, CURLUPART_QUERY, NULL, 0);
+}
+
+void request_add_query(struct request *r, const char *parameter)
+{
+    libcurl.url_set(r->url, CURLUPART_QUERY, parameter, CURLU_APPENDQUERY | CURLU_URLENCODE);
+}
+
+bool request_show_url(const struct request *r, char *out, size_t cap)
+{
+    CURLU *url = libcurl.url_dup(r->url); /* The calls below refuse NULL. */
+    char *text = NULL;
+    libcurl.url_set(url, CURLUPART_USER, NULL, 0);
+    libcurl.url_set(url, CURLUPART_PASSWORD, NULL, 0);
+    libcurl.url_set(url, CURLUPART_QUERY, NULL, 0);
+    const bool ok = libcurl.url_get(url, CURLUPART_URL, &text, CURLU_URLENCODE) == CURLUE_OK;
+    if (ok)
+        (void)snprintf(out, cap, "%s", text);
+    libcurl.free(text);
+    libcurl.url_cleanup(url);
+    return ok;
+}
+
+/* ---- secrets and CAs ---- */
+
+void request_set_token(struct request *r, const char *token)
+{
+    r->has_secret = true;
+    libcurl.easy_setopt(r->easy, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+    libcurl.easy_setopt(r->easy, CURLOPT_XOAUTH2_BEARER, token);
+}
+
+void request_set_cookie(struct request *r, const char *cookie)
+{
+    r->has_secret = true;
+    libcurl.easy_setopt(r->easy, CURLOPT_COOKIE, cookie);
+}
+
+/* libcurl reads the file itself if it takes no text, as with GnuTLS, and says if it cannot. */
+void request_trust(struct request *r, const char *file, enum request_cas how)
+{
+    char why[BASE_TYPED_WHY], *pem = NULL;
+    if (how != REQUEST_CAS_VERBATIM)
+        pem = pem_text_read(file, PEM_BUNDLE_BYTES_MAX, why);
+    struct curl_blob blob = {pem, pem ? strlen(pem) : 0, CURL_BLOB_COPY};
+    if (!pem || libcurl.easy_setopt(r->easy, CURLOPT_CAINFO_BLOB, &blob) != CURLE_OK)
+        libcurl.easy_setopt(r->easy, CURLOPT_CAINFO, file);
+    if (how == REQUEST_CAS_ONLY)
+        libcurl.easy_setopt(r->easy, CURLOPT_CAPATH, NULL);
+    base_typed_free(pem);
+}
+
+const char *request_system_cas(void)
+{
+    struct request r = {0};
+    const char *path = NULL; /* It is compiled into libcurl, so it outlives the handle. */
+    if (request_open(&r) == NULL)
+        libcurl.easy_getinfo(r.easy, CURLINFO_CAINFO, &path);
+    request_close(&r);
+    return path;
+}
+
+/* ---- sending ---- */
+
+static size_t on_bytes(char *p, size_t one, size_t n, void *arg)
+{
+    struct request *r = arg;
+    libcurl.easy_getinfo(r->easy, CURLINFO_RESPONSE_CODE, &r->status);
+    if (r->output && r->status == 200)
+        return fwrite(p, one, n, r->output);
+    const int rv = base_buf_add(&r->response, p, one * n);
+    r->is_too_large = rv == -ENOBUFS;
+    return rv == 0 ? n : 0;
+}
+
+static void set_options(struct request *r, const struct request_message *m)
+{
+    libcurl.easy_setopt(r->easy, CURLOPT_WRITEFUNCTION, on_bytes);
+    libcurl.easy_setopt(r->easy, CURLOPT_WRITEDATA, r);
+    libcurl.easy_setopt(r->easy, CURLOPT_ERRORBUFFER, r->why);
+    libcurl.easy_setopt(r->easy, CURLOPT_CONNECTTIMEOUT_MS, r->connect_ms);
+    libcurl.easy_setopt(r->easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    libcurl.easy_setopt(r->easy, CURLOPT_LOW_SPEED_TIME, r->idle_s);
+    /* NULL stands for the environment's proxy. */
+    libcurl.easy_setopt(r->easy, CURLOPT_PROXY, r->is_direct || r->is_loopback ? "" : NULL);
+    libcurl.easy_setopt(r->easy, CURLOPT_SSL_VERIFYPEER, r->is_unverified ? 0L : 1L);
+    libcurl.easy_setopt(r->easy, CURLOPT_SSL_VERIFYHOST, r->is_unverified ? 0L : 2L);
+    if (r->on_header) {
+        libcurl.easy_setopt(r->easy, CURLOPT_HEADERFUNCTION, r->on_header);
+        libcurl.easy_setopt(r->easy, CURLOPT_HEADERDATA, r->arg);
+    }
+    if (r->is_download) {
+        libcurl.easy_setopt(r->easy, CURLOPT_USERAGENT, "holdfastctl");
+        libcurl.easy_setopt(r->easy, CURLOPT_ACCEPT_ENCODING, "gzip");
+    }
+    libcurl.easy_setopt(r->easy, CURLOPT_CUSTOMREQUEST, m->method);
+    libcurl.easy_setopt(r->easy, CURLOPT_POSTFIELDS, m->body);
+    if (!m->body)
+        libcurl.easy_setopt(r->easy, CURLOPT_HTTPGET, 1L);
+}
+
+static enum request_outcome outcome_of(CURLcode code)
+{
+    switch (code) {
+    case CURLE_OK:
+        return REQUEST_ANSWERED;
+    case CURLE_COULDNT_CONNECT:
+        return REQUEST_NO_SERVER;
+    case CURLE_PEER_FAILED_VERIFICATION:
+        return REQUEST_UNTRUSTED;
+    case CURLE_SSL_CACERT_BADFILE:
+        return REQUEST_BAD_CA_FILE;
+    case CURLE_OPERATION_TIMEDOUT:
+        return REQUEST_TOO_SLOW;
+    case CURLE_PARTIAL_FILE:
+        return REQUEST_CUT_OFF;
+    default:
+        return REQUEST_FAILED;
+    }
+}
+
+static enum request_outcome transfer(struct request *r, const struct request_message *m,
+                                     long timeout_ms)
+{
+    struct curl_slist headers[REQUEST_HEADERS_MAX], *first = NULL, **link = &first;
+    struct curl_slist connect_to = {.data = r->connect_to};
+    for (size_t i = 0; i < REQUEST_HEADERS_MAX && m->headers[i]; i++) {
+        headers[i] = (struct curl_slist){.data = (char *)m->headers[i]};
+        *link = &headers[i];
+        link = &headers[i].next;
+    }
+    base_buf_clear(&r->response);
+    r->is_too_large = false;
+    set_options(r, m);
+    libcurl.easy_setopt(r->easy, CURLOPT_TIMEOUT_MS, timeout_ms);
+    libcurl.easy_setopt(r->easy, CURLOPT_HTTPHEADER, first);
+    libcurl.easy_setopt(r->easy, CURLOPT_CONNECT_TO, r->connect_to ? &connect_to : NULL);
+    const CURLcode code = libcurl.easy_perform(r->easy);
+    libcurl.easy_setopt(r->easy, CURLOPT_HTTPHEADER, NULL);
+    libcurl.easy_setopt(r->easy, CURLOPT_CONNECT_TO, NULL);
+    libcurl.easy_getinfo(r->easy, CURLINFO_RESPONSE_CODE, &r->status);
+    r->cause = libcurl.easy_strerror(code);
+    if (r->why[0] == '\0')
+        (void)snprintf(r->why, sizeof r->why, "%s", r->cause);
+    return r->is_too_large ? REQUEST_TOO_LARGE : outcome_of(code);
+}
+
+enum request_outcome request_send(struct request *r, const struct request_message *m)
+{
+    const bool follows = r->redirects_max > 0 && !r->has_secret && !m->headers[0] && !m->body;
+    const uint64_t began_ms = base_mono_ms();
+    long left_ms = r->total_ms;
+    for (unsigned redirects = 0; redirects <= r->redirects_max; redirects++) {
+        char *next = NULL;
+        const enum request_outcome outcome = transfer(r, m, left_ms);
+        if (outcome == REQUEST_ANSWERED && follows)
+            libcurl.easy_getinfo(r->easy, CURLINFO_REDIRECT_URL, &next);
+        if (!next)
+            return outcome;
+        const bool was_loopback = r->is_loopback;
+        if (!request_set_url(r, next) || (r->is_loopback && !was_loopback))
+            return REQUEST_UNSAFE_REDIRECT;
+        const long spent_ms = (long)(base_mono_ms() - began_ms);
+        if (r->total_ms > 0)
+            left_ms = MAX(r->total_ms - spent_ms, 1);
+    }
+    return REQUEST_TOO_MANY_REDIRECTS;
+}
