@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/cause.h"
 
+#include "proto/private_budget.h"
 #include "proto/result.h"
 
 PROTO_DEFINE(cause)
@@ -17,7 +18,7 @@ static struct proto_cause of_budget(const struct proto_refused *r)
         held -= r->set_aside;
     return (struct proto_cause){.kind = PROTO_CAUSE_budget,
                                 .scope = r->scope,
-                                .subject = r->subject,
+                                .subject = proto_refused_subject(r),
                                 .instance = r->instance,
                                 .budget = r->budget,
                                 .label = r->label,

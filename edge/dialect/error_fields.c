@@ -5,6 +5,7 @@
 
 #include "proto/budget.h"
 #include "proto/printed.h"
+#include "proto/private_budget.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -53,13 +54,15 @@ static void put_budget(struct proto_text *t, const struct edge_error *e)
     put_name(t, "shared");
     proto_text_put(t, r->shared ? "true" : "false");
     edge_error_put_text(t, "period", proto_window_name(r->window));
-    put_money(t, "spent", r->spent);
-    put_money(t, "held", r->held);
-    put_money(t, "unconfirmed", r->unconfirmed);
-    if (r->set_aside > 0)
-        put_money(t, "set_aside", r->set_aside);
-    put_money(t, "limit", r->limit);
-    put_money(t, "left", edge_error_left(e));
+    if (!proto_budget_is_private(r)) {
+        put_money(t, "spent", r->spent);
+        put_money(t, "held", r->held);
+        put_money(t, "unconfirmed", r->unconfirmed);
+        if (r->set_aside > 0)
+            put_money(t, "set_aside", r->set_aside);
+        put_money(t, "limit", r->limit);
+        put_money(t, "left", edge_error_left(e));
+    }
     put_money(t, "needed", r->needed);
     put_time(t, "reset_at", r->reset_us);
 }
@@ -74,8 +77,10 @@ static void put_nm(struct proto_text *t, const struct edge_error *e)
 {
     const struct proto_refused *r = &e->budget;
     edge_error_put_text(t, "agent", e->nm_agent);
-    put_number(t, "spent", r->spent);
-    put_number(t, "limit", r->limit);
+    if (!proto_budget_is_private(r)) {
+        put_number(t, "spent", r->spent);
+        put_number(t, "limit", r->limit);
+    }
     edge_error_put_text(t, "period", proto_window_name(r->window));
     put_time(t, "reset_at", r->reset_us);
 }

@@ -7,6 +7,7 @@
 #include "proto/base/str.h"
 #include "proto/budget.h"
 #include "proto/printed.h"
+#include "proto/private_budget.h"
 #include "proto/tentative.h"
 
 #include <ctype.h>
@@ -175,7 +176,7 @@ static void put_owner(struct proto_text *t, const struct edge_error *e)
         proto_text_printf(t, " '%s'", name);
     else if (r->child != 0)
         proto_text_printf(t, " %" PRIu64, r->child);
-    else if (r->subject != 0 && r->scope != PROTO_SCOPE_member)
+    else if (proto_refused_subject(r) != 0 && r->scope != PROTO_SCOPE_member)
         proto_text_printf(t, " %u", r->subject);
     if (r->window != PROTO_WINDOW_absolute)
         proto_text_printf(t, " %s", proto_window_name(r->window));
@@ -192,7 +193,8 @@ static void put_extent(struct proto_text *t, const struct proto_refused *r)
 static void name_budget(struct proto_text *t, const struct edge_error *e)
 {
     put_owner(t, e);
-    put_dollars(t, " of ", e->budget.limit);
+    if (!proto_budget_is_private(&e->budget))
+        put_dollars(t, " of ", e->budget.limit);
     put_extent(t, &e->budget);
 }
 
@@ -225,6 +227,10 @@ static void put_other_models(struct proto_text *t, const struct proto_refused *r
 /* ": $1.00 is spent, $2.00 is held, and $4.00 is set aside for child keys." */
 static void put_uses(struct proto_text *t, const struct proto_refused *r)
 {
+    if (proto_budget_is_private(r)) {
+        proto_text_put(t, ".");
+        return;
+    }
     put_about(t, ": ", r->spent);
     if (r->set_aside == 0) {
         put_about(t, " is spent and ", r->held);
@@ -258,14 +264,22 @@ static void refuse_budget(struct edge_error *e, unsigned code, const struct prot
         put_needed(&t, " This call can cost up to ", r->needed);
         proto_text_put(&t, e->retry ? "." WAIT : "." UNTIL_CHILDREN_END);
     } else if (code == PROTO_BUDGET_UNCONFIRMED) {
-        put_about(&t, " is taken up by calls whose cost is not confirmed: ", r->spent);
-        put_about(&t, " is spent and ", r->unconfirmed);
-        put_needed(&t, " is unconfirmed. This call can cost up to ", r->needed);
+        proto_text_put(&t, " is taken up by calls whose cost is not confirmed");
+        if (!proto_budget_is_private(r)) {
+            put_about(&t, ": ", r->spent);
+            put_about(&t, " is spent and ", r->unconfirmed);
+            proto_text_put(&t, " is unconfirmed");
+        }
+        put_needed(&t, ". This call can cost up to ", r->needed);
         proto_text_put(&t, ". Ask an administrator to end their holds");
         proto_text_put(&t, r->child != 0 ? "." : " or to raise the limit.");
     } else {
-        put_about(&t, " exceeded. ", left);
-        put_needed(&t, " of it is left, and this call can cost up to ", r->needed);
+        if (proto_budget_is_private(r)) {
+            put_needed(&t, " does not cover this call, which can cost up to ", r->needed);
+        } else {
+            put_about(&t, " exceeded. ", left);
+            put_needed(&t, " of it is left, and this call can cost up to ", r->needed);
+        }
         proto_text_put(&t, ".");
         put_remedies(&t, r, left >= EDGE_NOTHING_NANOS, r->reset_us);
     }
@@ -278,6 +292,8 @@ void edge_error_word_left(struct edge_error *e, unsigned code, const char *why)
 {
     const struct proto_refused *r = &e->budget;
     if (!e->has_budget || code != PROTO_BUDGET_EXCEEDED || r->limit - r->spent < EDGE_NOTHING_NANOS)
+        return;
+    if (proto_budget_is_private(r))
         return;
     const int64_t left = edge_error_left(e);
     struct proto_text t = proto_text_over(e->message, sizeof e->message);
@@ -341,7 +357,10 @@ void edge_error_word_outgrown(struct edge_error *e, int64_t held_nanos)
 {
     const struct proto_refused *r = &e->budget;
     struct proto_text t = proto_text_over(e->message, sizeof e->message);
-    if (e->has_budget) {
+    if (e->has_budget && proto_budget_is_private(r)) {
+        name_budget(&t, e);
+        proto_text_put(&t, " does not cover the rest of this call");
+    } else if (e->has_budget) {
         name_budget(&t, e);
         put_about(&t, " does not cover the rest of this call: ", edge_error_left(e));
         proto_text_put(&t, " is left");
@@ -369,7 +388,10 @@ void edge_error_word_order(struct edge_error *e, const char *verb)
     struct proto_text t = proto_text_over(e->message, sizeof e->message);
     put_needed(&t, "", e->has_budget ? e->budget.needed : e->needed_nanos);
     proto_text_printf(&t, " cannot be %s. ", verb);
-    if (e->has_budget) {
+    if (e->has_budget && proto_budget_is_private(&e->budget)) {
+        name_budget(&t, e);
+        proto_text_put(&t, " does not cover it.");
+    } else if (e->has_budget) {
         name_budget(&t, e);
         put_about(&t, " has ", edge_error_left(e));
         proto_text_put(&t, " left");

@@ -10,6 +10,7 @@
 #include "edge/money/afford.h"
 #include "proto/base/shell.h"
 #include "proto/printed.h"
+#include "proto/private_budget.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -162,7 +163,8 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
     const struct edge_call *call = &x->request.call;
     const int64_t room = edge_refusal_left(e, r);
     edge_error_word_left(e, r->code, why_needed(x));
-    if (r->code == PROTO_REQUEST_EXCEEDS_BUDGET && room < e->budget.limit)
+    const bool tells_room = e->has_budget && !proto_budget_is_private(&e->budget);
+    if (tells_room && r->code == PROTO_REQUEST_EXCEEDS_BUDGET && room < e->budget.limit)
         proto_text_printf(cause, "$%s of the budget is left.",
                           proto_dollars(room - room % EDGE_NOTHING_NANOS).text);
     if (x->bound.for_count) { /* The input is not known, so no bound is sure to fit. */
@@ -174,8 +176,8 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
     if (exchange_count_failed(x))
         edge_error_add(e, " The provider's count of the input failed. With a count, another try "
                           "may need less.");
-    /* The figure would show the balance. With hosted tools or fallbacks, it is not exact. */
-    const bool names_bound = e->has_budget && call->parts.hosted == 0 && call->parts.n_others == 0;
+    /* The figure would show the room. With hosted tools or fallbacks, it is not exact. */
+    const bool names_bound = tells_room && call->parts.hosted == 0 && call->parts.n_others == 0;
     const int64_t fits = names_bound ? affordable_output(x, room) : 0;
     const char *remedy = spend_less(x, room, lower, cause);
     if (remedy == lower && fits > 0) {

@@ -97,8 +97,7 @@ static int64_t compare(struct page *p, struct core_budget_match *match,
 {
     struct proto_budget_row one = {.name = match->instance,
                                    .member = core_budget_subject(match->budget, &match->ref)};
-    if (!core_sight_covers_subject(p->m, &p->q->org, p->sight, match->budget->scope, one.member,
-                                   one.name))
+    if (!core_sight_covers_subject(p->m, &p->q->org, p->sight, match->budget->scope, one.member))
         return 0;
     core_budget_state(p, match, &one);
     proto_budget_add_subject(each, &one);

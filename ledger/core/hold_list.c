@@ -46,7 +46,7 @@ static bool is_listed(struct page *p, const struct core_hold *h)
     if (!h || (key != 0 && h->key != key) || !core_hold_undecided(p->m, org, h) ||
         (core_hold_is_batch(h) && h->state == CORE_HOLD_OPEN))
         return false;
-    return core_sight_covers_subject(p->m, org, p->sight, PROTO_SCOPE_key, h->key, core_str("", 0));
+    return core_sight_covers_subject(p->m, org, p->sight, PROTO_SCOPE_key, h->key);
 }
 
 /* Lists those whose time is up first, at most `most` (> 0), in that order. Returns how many. Looks

@@ -29,21 +29,8 @@ enum proto_sight core_sight_kind(struct core_sight sight)
     return sight.leads ? PROTO_SIGHT_team : PROTO_SIGHT_own;
 }
 
-static bool has_key_for_env(struct core_machine *m, const struct proto_uuid *org, uint32_t user,
-                            struct proto_str env)
-{
-    const struct core_user *u = core_user_get(m, org, user);
-    for (unsigned i = 0; u && env.n > 0 && i < u->keys_n; i++) {
-        const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, u->keys[i]);
-        if (key && proto_str_eq(core_str(key->env, key->env_n), env))
-            return true;
-    }
-    return false;
-}
-
 bool core_sight_covers_subject(struct core_machine *m, const struct proto_uuid *org,
-                               struct core_sight sight, unsigned scope, uint32_t subject,
-                               struct proto_str name)
+                               struct core_sight sight, unsigned scope, uint32_t subject)
 {
     if (!core_sight_is_narrow(sight))
         return true;
@@ -54,8 +41,6 @@ bool core_sight_covers_subject(struct core_machine *m, const struct proto_uuid *
         return true; /* These bind every member. */
     case PROTO_SCOPE_team:
         return subject == sight.team;
-    case PROTO_SCOPE_env:
-        return has_key_for_env(m, org, sight.user, name);
     case PROTO_SCOPE_key: {
         const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, org, subject);
         return key && core_sight_covers(sight, key->user, key->team);
@@ -64,7 +49,7 @@ bool core_sight_covers_subject(struct core_machine *m, const struct proto_uuid *
         const struct core_user *u = core_user_get(m, org, subject);
         return u && core_sight_covers(sight, subject, u->team);
     }
-    default: /* The name of a customer, user, agent or session may stand for a colleague. */
+    default: /* A caller chooses the other scopes' names, and one may stand for a colleague. */
         return false;
     }
 }

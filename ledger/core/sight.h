@@ -7,6 +7,7 @@
  * leads. A member can make no token and no shared key, and an API key reads only about itself.
  *
  * sight_rows.h applies it to the machine's answers, and ledger/usage/members.h to the usage store.
+ * sight_refusal.h applies it to refusals.
  */
 #ifndef HOLDFAST_LEDGER_CORE_SIGHT_H
 #define HOLDFAST_LEDGER_CORE_SIGHT_H
@@ -46,9 +47,8 @@ static inline bool core_sight_covers(struct core_sight sight, uint32_t user, uin
 }
 
 /* The same for what a budget, limit or rule applies to. scope: enum proto_scope. `subject` is the
- * number of a team, key or member, and `name` is for the other scopes. */
+ * number of a team, key or member. */
 bool core_sight_covers_subject(struct core_machine *m, const struct proto_uuid *org,
-                               struct core_sight sight, unsigned scope, uint32_t subject,
-                               struct proto_str name);
+                               struct core_sight sight, unsigned scope, uint32_t subject);
 
 #endif

@@ -14,15 +14,9 @@ struct filter {
 /* Returns whether the asker gets the row. */
 typedef bool rule(struct filter *f);
 
-static bool covers_named(const struct filter *f, unsigned scope, uint32_t subject,
-                         struct proto_str name)
-{
-    return core_sight_covers_subject(f->m, f->org, f->sight, scope, subject, name);
-}
-
 static bool covers(const struct filter *f, unsigned scope, uint32_t subject)
 {
-    return covers_named(f, scope, subject, core_str("", 0));
+    return core_sight_covers_subject(f->m, f->org, f->sight, scope, subject);
 }
 
 static bool is_wildcard(struct proto_str selector)
@@ -50,16 +44,31 @@ static bool team_rule(struct filter *f)
     return proto_team_row_get(&f->row, &v) && covers(f, PROTO_SCOPE_team, v.team);
 }
 
+/* A total of all time may include calls in another team, and no record tells whether it does. So a
+ * lead gets only their own. The admin API shows PROTO_NO_LIMIT as null. */
+static int64_t total_of(const struct filter *f, uint32_t user, int64_t spent)
+{
+    return user == f->sight.user ? spent : PROTO_NO_LIMIT;
+}
+
 static bool member_rule(struct filter *f)
 {
     struct proto_member_row v;
-    return proto_member_row_get(&f->row, &v) && covers(f, PROTO_SCOPE_member, v.member);
+    if (!proto_member_row_get(&f->row, &v) || !covers(f, PROTO_SCOPE_member, v.member))
+        return false;
+    v.spent = total_of(f, v.member, v.spent);
+    proto_member_row_put(f->reduced, &v);
+    return true;
 }
 
 static bool key_rule(struct filter *f)
 {
     struct proto_key_row v;
-    return proto_key_row_get(&f->row, &v) && covers(f, PROTO_SCOPE_key, v.key);
+    if (!proto_key_row_get(&f->row, &v) || !covers(f, PROTO_SCOPE_key, v.key))
+        return false;
+    v.spent = total_of(f, v.member, v.spent);
+    proto_key_row_put(f->reduced, &v);
+    return true;
 }
 
 static bool child_rule(struct filter *f)
@@ -115,15 +124,14 @@ static bool budget_rule(struct filter *f)
     if (v.scope == PROTO_SCOPE_member)
         return v.member == 0 || covers(f, v.scope, v.member);
     if (!is_wildcard(v.selector)) /* `name` may only repeat what the query has asked for. */
-        return covers_named(f, v.scope, v.subject, v.selector);
-    return is_wildcard(v.name) || covers_named(f, v.scope, v.subject, v.name);
+        return covers(f, v.scope, v.subject);
+    return is_wildcard(v.name) || covers(f, v.scope, v.subject);
 }
 
 static bool alert_rule(struct filter *f)
 {
     struct proto_alert_row v;
-    return proto_alert_row_get(&f->row, &v) && v.budget != 0 &&
-           covers_named(f, v.scope, v.subject, v.name);
+    return proto_alert_row_get(&f->row, &v) && v.budget != 0 && covers(f, v.scope, v.subject);
 }
 
 /* ---- rows of the whole org. They keep its terms, and lose its money and its counts ---- */

@@ -41,7 +41,7 @@ void node_answer_commands(void *ctx, struct request *r, enum proto_reply_status 
     struct node *n = ctx;
     const struct proto_reply_head head = node_reply_head(n, status, "");
     n->io.reply(n->io.ctx, r,
-                status == PROTO_REPLY_done ? reply_frame_commands(r, &head)
+                status == PROTO_REPLY_done ? reply_frame_commands(n->machine, r, &head)
                                            : reply_frame(r, &head));
 }
 

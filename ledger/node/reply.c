@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/node/reply.h"
 
+#include "ledger/core/sight_refusal.h"
+#include "proto/base/check.h"
 #include "proto/base/log.h"
+#include "proto/private_budget.h"
 #include "proto/query.h"
 #include "proto/reshape.h"
 #include "proto/result.h"
@@ -71,17 +74,48 @@ static void put_older_answer(struct proto_writer *w, const struct request *r,
     free(older.base);
 }
 
-struct net_frame *reply_frame_commands(const struct request *r, const struct proto_reply_head *head)
+/* Reads only the code, so that a success is not decoded. */
+static bool is_refusal(struct proto_str result)
+{
+    struct proto_reader r = proto_reader_over(result.p, result.n);
+    uint32_t fields;
+    uint64_t code;
+    return proto_get_array(&r, &fields, UINT8_MAX) && proto_get_uint(&r, &code, UINT16_MAX) &&
+           code != PROTO_OK;
+}
+
+/* Returns `result`, or a copy in `spare` with the mark of proto/private_budget.h. */
+static struct proto_str mark_if_private(struct core_machine *m, const struct request_command *c,
+                                        struct proto_str result, uint8_t spare[PROTO_RESULT_MAX])
+{
+    struct proto_result v;
+    struct proto_command command;
+    if (!proto_result_get(result.p, result.n, &v, NULL) || v.shape != PROTO_SHAPE_refused)
+        return result;
+    if (!proto_command_get(c->p, c->n, &command, NULL) ||
+        !core_sight_hides_refusal(m, &command.head.cred, v.body.refused.scope))
+        return result;
+    struct proto_writer w = proto_writer_over(spare, PROTO_RESULT_MAX);
+    v.body.refused.subject = PROTO_SUBJECT_PRIVATE;
+    CHECK(proto_result_put(&w, &v));
+    return (struct proto_str){(const char *)spare, (uint32_t)w.n};
+}
+
+struct net_frame *reply_frame_commands(struct core_machine *m, const struct request *r,
+                                       const struct proto_reply_head *head)
 {
     struct proto_writer w = {0};
     struct net_frame *f = begin(r, head, r->n, r->results_n + (size_t)r->n * REPLY_ITEM_MAX, &w);
     for (unsigned i = 0; f && i < r->n; i++) {
         const struct request_command *c = &r->commands[i];
-        const struct proto_reply_item item = {
+        uint8_t marked[PROTO_RESULT_MAX];
+        struct proto_reply_item item = {
             .index = c->index,
             .ordinal = c->ordinal,
             .chain = c->chain,
             .result = {(const char *)r->results + c->result, c->result_n}};
+        if (r->version >= PROTO_LEVEL_SIGHT && c->result_n > 0 && is_refusal(item.result))
+            item.result = mark_if_private(m, c, item.result, marked);
         put_item(&w, item);
     }
     return end(f, &w);

@@ -7,10 +7,12 @@
 
 #include "ledger/node/request.h"
 
+struct core_machine;
+
 /* No items. r NULL: the request could not be read. */
 struct net_frame *reply_frame(const struct request *r, const struct proto_reply_head *head);
-/* One item for each command, in order. */
-struct net_frame *reply_frame_commands(const struct request *r,
+/* One item for each command, in order. It reads `m`, so only the machine's thread may call it. */
+struct net_frame *reply_frame_commands(struct core_machine *m, const struct request *r,
                                        const struct proto_reply_head *head);
 struct net_frame *reply_frame_query(const struct request *r, const struct proto_reply_head *head,
                                     const void *answer, size_t n);

@@ -6,6 +6,7 @@
 
 #include "ledger/copy/restore_usage.h"
 #include "ledger/core/migration.h"
+#include "ledger/core/sight_refusal.h"
 #include "ledger/node/answer.h"
 #include "ledger/node/reply.h"
 #include "ledger/store/files.h"
@@ -29,13 +30,17 @@ static struct usage_mark applied(const struct server *s)
 
 /* A key's refusal does not tell it the balance, so its list of calls must not either. A
  * narrow sight does not cover the balance. */
-static void hide_balance(struct core_machine *m, const struct proto_query_head *q,
+static bool hides_balance(struct core_machine *m, const struct proto_query_head *q)
+{
+    return !core_machine_may_read(m, &q->cred, PROTO_QUERY_facts) ||
+           core_sight_is_narrow(core_sight_of_cred(m, &q->cred));
+}
+
+static void hide_amounts(struct core_machine *m, const struct proto_query_head *q,
                          struct proto_cause *c)
 {
-    if (c->kind != PROTO_CAUSE_credit)
-        return;
-    if (!core_machine_may_read(m, &q->cred, PROTO_QUERY_facts) ||
-        core_sight_is_narrow(core_sight_of_cred(m, &q->cred)))
+    if ((c->kind == PROTO_CAUSE_credit && hides_balance(m, q)) ||
+        (c->kind == PROTO_CAUSE_budget && core_sight_hides_refusal(m, &q->cred, c->scope)))
         *c = (struct proto_cause){.needed = c->needed, .tally = c->tally};
 }
 
@@ -58,7 +63,7 @@ static bool put_labelled(struct core_machine *m, const struct proto_query_head *
         proto_usage_row_put(w, &sum);
     } else if (q->kind != PROTO_QUERY_usage && proto_call_row_get(&r, &call)) {
         if (call.cause.n > 0)
-            hide_balance(m, q, call.cause.e);
+            hide_amounts(m, q, call.cause.e);
         call.team_name = core_machine_name(m, &q->org, PROTO_SCOPE_team, call.team);
         call.key_label = core_machine_name(m, &q->org, PROTO_SCOPE_key, call.key);
         call.key_public = core_machine_key_public(m, &q->org, call.key);

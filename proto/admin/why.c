@@ -218,7 +218,7 @@ static void say_reason(const struct story *s)
     } else if (s->code != PROTO_OK) {
         say(s, "The ledger refused it: ");
         say(s, proto_code_text(s->code));
-        if (s->cause->needed > 0) /* the asker may not see the balance */
+        if (s->cause->needed > 0) /* the asker may not see the balance or budget */
             say_needed(s);
         else
             say(s, has_figures(s->code)

@@ -110,7 +110,7 @@ static void commands(struct solo *s, struct request *r, const struct proto_reply
         CHECK(request_command_answer(&r->commands[i], at.index, i, &at.chain,
                                      out.results + out.items[i].offset, out.items[i].length) == 0);
     }
-    client_port_answer(r, reply_frame_commands(r, head));
+    client_port_answer(r, reply_frame_commands(s->machine, r, head));
 }
 
 static void status(struct solo *s, struct request *r, const struct proto_reply_head *head)

@@ -14,10 +14,11 @@ import { Port, ROLE, credential, named, sha256, uuidText } from './lib/port.mjs'
 import { oldPrograms } from './lib/released.mjs';
 import { REQUESTS } from './lib/requests.mjs';
 import { sendRoute } from './lib/routes.mjs';
+import { chat, importPrices, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 import { QUERIES } from './lib/wire.mjs';
 
-const SCOPE = { org: 1, team: 2, customer: 6, user: 7, key: 8, session: 9, member: 10 };
+const SCOPE = { org: 1, team: 2, env: 3, agent: 5, customer: 6, user: 7, key: 8, session: 9, member: 10 };
 const NOTE = { key: 1, team: 2, customer: 3 };
 const DEPOSIT = 987654321000;
 
@@ -26,6 +27,7 @@ await cluster.init();
 await cluster.startNode(1);
 const conf = join(cluster.dir, 'edge-1.conf');
 writeFileSync(conf, readFileSync(conf, 'utf8').replace('[edge]\n', '[edge]\nlitellm_routes = true\n'));
+await importPrices(cluster, { long: priced({ input_cost_per_token: '1e-9', output_cost_per_token: '0.001' }) });
 await cluster.startEdge(1);
 const port = await Port.open({ after }, cluster);
 const org = uuidText(port.newId());
@@ -345,6 +347,53 @@ test('after a move, each lead sees the calls that were made in their team', asyn
     await until('the usage store', async () => await spent(bob.web) === bob.cost + 500);
     assert.equal(await spent(lea.web), sum([ann, bob, shared]));
     assert.equal(await spent(eve.web), eve.cost + 500);
+    const totals = async (web) => [
+        (await web.ok(`member/show?member=${bob.member}`)).spent,
+        (await web.ok('key/list')).keys.find(({ key }) => key === bob.key).spent,
+    ];
+    assert.deepEqual(await totals(eve.web), [null, null]);
+    assert.deepEqual(await totals(bob.web), ['2.246814079', '2.246814079']);
+});
+
+test('a refusal names the budget of a name, and tells a member none of its amounts', async () => {
+    const AMOUNTS = /(\$0\.|nanos":)(7654|4321|3333)|bound of \d/; // the limit, what is spent, what is left, and what that buys
+    const refusal = async (cred, path, body, headers) => {
+        const answer = await sendRoute(cluster.edgeUrl(1), cred, { method: 'POST', path, body }, headers);
+        assert.equal(answer.status, 402, answer.text);
+        return JSON.parse(answer.text).error;
+    };
+    const ask = (cred, max_tokens, scope) => {
+        const body = chat('long', { max_tokens, user: scope === 'customer' ? 'hers' : undefined });
+        return refusal(cred, '/v1/chat/completions', body, scope && { [`x-holdfast-${scope}`]: 'hers' });
+    };
+    const child = credential('sk');
+    await make('child_create', newChild(child), { cred: ann.secret });
+    await see('own');
+    for (const scope of ['env', 'agent', 'customer', 'user', 'session']) {
+        const number = await budget(scope, { selector: 'hers', limit: 765_400_000 });
+        await spend(eve.secret, 432_100_000, { [scope]: 'hers' });
+        for (const error of [await ask(ann.secret, 500, scope), await ask(child, 900, scope)]) {
+            assert.doesNotMatch(JSON.stringify(error), AMOUNTS);
+            assert.match(error.message, /^\w+ 'hers' budget (does not cover|is too small for) this call/);
+            assert.deepEqual([error.scope, error.budget], [scope, number]);
+        }
+        assert.equal((await ask(shared.secret, 500, scope)).left, '0.3333');
+    }
+    const tool = await refusal(ann.secret, '/v1/holds', { tool: 'search', amount: '0.5' }, { 'x-holdfast-session': 'hers' });
+    assert.equal(tool.message, "$0.50 cannot be held. Session 'hers' budget does not cover it.");
+    assert.equal((await ask(child, 1500)).limit_nanos, DOLLAR);
+    assert.equal((await refusal(ann.secret, '/v1/holds', { tool: 'search', amount: '7' })).spent_nanos, ann.cost);
+
+    const causes = async (web) => JSON.stringify((await web.ok(`calls?user=hers&key=${ann.key}`)).calls.map((row) => [row.why, row.refusal]));
+    await until('the usage store', async () => AMOUNTS.test(await causes(admin)));
+    for (const web of [ann.web, lea.web, client(ann.secret)]) {
+        assert.doesNotMatch(await causes(web), AMOUNTS);
+    }
+    await ann.web.ok('key/create', { label: 'any environment', env: 'hers' });
+    assert.doesNotMatch((await ann.web.send('budget/list')).text, /hers/);
+
+    await see('all');
+    assert.equal((await ask(ann.secret, 500, 'user')).left, '0.3333');
 });
 
 test('a lead needs a team, and the flags end with it or with the membership', async () => {

@@ -13,6 +13,7 @@
 #include "proto/batch.h"
 #include "proto/hash.h"
 #include "proto/level.h"
+#include "proto/private_budget.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -408,6 +409,13 @@ void truth_applied(struct sim_node *n, uint64_t index)
 
 /* ---- replies ---- */
 
+static bool is_marked_private(struct proto_str told)
+{
+    struct proto_result r;
+    return proto_result_get(told.p, told.n, &r, NULL) && r.shape == PROTO_SHAPE_refused &&
+           proto_budget_is_private(&r.body.refused);
+}
+
 /* Whether the caller is told the result of the log, without what its version does not know. */
 static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_t *logged, size_t n)
 {
@@ -415,6 +423,9 @@ static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_
     uint8_t bytes[PROTO_RESULT_MAX];
     struct proto_writer wanted = proto_writer_over(bytes, sizeof bytes);
     CHECK(proto_result_get(logged, n, &r, NULL));
+    if (rpc->version >= PROTO_LEVEL_SIGHT && r.shape == PROTO_SHAPE_refused &&
+        r.body.refused.subject == 0 && is_marked_private(told))
+        r.body.refused.subject = PROTO_SUBJECT_PRIVATE; /* Only replies have this mark. */
     if (rpc->version == 1 && r.shape == PROTO_SHAPE_settled)
         r.body.settled.by_option = false;
     if (rpc->version < PROTO_LEVEL_CHILDREN && r.shape == PROTO_SHAPE_settled)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whose figures a person reads, in words. The ledger filters every answer; the pages only say so.
 
+import { money } from './format.js';
+
 /** @import { Me, Row } from '../answers.ts' */
 
 /** Tokens, and ledgers below feature level 17, do not tell it. @param {Me} me */
@@ -24,6 +26,9 @@ export function withoutRanking(me, budgets) {
     }
     return budgets.map((budget) => ({ ...budget, fullest_limit: undefined }));
 }
+
+/** A lead is not told this total of a colleague or a shared key. @param {{ spent_nanos?: number }} row */
+export const spentInAll = ({ spent_nanos }) => (spent_nanos === undefined ? 'Hidden' : money(spent_nanos));
 
 /** It stands above each page whose figures are filtered. @param {Me} me */
 export const sightText = (me) => bySight(me, {

@@ -2,10 +2,11 @@
 // API keys: made with a budget, changed, rotated, revoked.
 import { activityOf, lastDay, lastDayText } from '../activity.js';
 import { list, numbered, post } from '../api.js';
-import { date, keyName, keyStart, minute, money, zone } from '../format.js';
+import { date, keyName, keyStart, minute, zone } from '../format.js';
 import { STOPS, memberLink } from '../people.js';
 import { link } from '../route.js';
 import { isRunName } from '../runs.js';
+import { spentInAll } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, onlyIf, sideBySide, textField, typeToConfirm } from '../ui/form.js';
 import { withModels } from '../ui/model-list.js';
@@ -159,7 +160,7 @@ function actions(key, { me, can }) {
 export const personalKeysTable = (keys, budgets, view, ifEmpty) => table([
     ['Key', title],
     ['Status', (key) => status(key, view.me, budgets)],
-    ['Spent in all', (key) => money(key.spent_nanos), 'number'],
+    ['Spent in all', spentInAll, 'number'],
     ['Created', (key) => date(key.created), 'when'],
     ['Actions', (key) => actions(key, view), 'buttons'],
 ], keys, { ifEmpty });
@@ -188,7 +189,7 @@ export async function keysPage(view) {
             ['Key', (key) => [title(key), nameWarning(told.get(key.key))], 'key', keyName],
             ['Member and team', holder, '', (key) => `${key.team_name} ${key.email ?? ''}`],
             ['Status', (key) => status(key, me, budgets)],
-            ['Spent in all', (key) => money(key.spent_nanos), 'number', (key) => key.spent_nanos],
+            ['Spent in all', spentInAll, 'number', (key) => key.spent_nanos ?? 0],
             ['Last use', (key) => lastDayText(activity, lastDay(activity, key.key)), 'when day', (key) => lastDay(activity, key.key)],
             ['Budget', (key) => ceilingCell(key, budgets, hasEnded(key)), 'meter narrow'],
             ['Actions', (key) => actions(key, view), 'buttons'],

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // One member: role and team, budgets, personal keys.
 import { get } from '../api.js';
-import { date, money } from '../format.js';
+import { date } from '../format.js';
 import { ROLES, SCIM_NOTES, addressOf, dutiesOf, keysOf, manages, withoutRole } from '../people.js';
 import { link } from '../route.js';
+import { spentInAll } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { onlyText } from '../ui/model-list.js';
 import { addButton, button, card, empty, figure, heading, setting } from '../ui/parts.js';
@@ -54,7 +55,7 @@ export async function memberPage(view) {
             figure('Role', withoutRole(member) || ROLES[member.role ?? ''],
                 [...dutiesOf(member), member.joined && `Joined ${date(member.joined)}`, SCIM_NOTES[member.scim ?? '']].filter(Boolean).join(' · ')),
             figure('Team', member.team_name || 'None', ''),
-            figure('Spent in all', money(member.spent_nanos), h('a', { href: link('usage', { member: `#${member.member}` }) }, 'Usage')),
+            figure('Spent in all', spentInAll(member), h('a', { href: link('usage', { member: `#${member.member}` }) }, 'Usage')),
             figure('Last sign-in', member.signed_in ? date(member.signed_in) : 'Never', member.sso && 'Uses single sign-on')),
         !withoutRole(member) && [
             card({

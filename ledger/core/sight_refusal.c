@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/core/sight_refusal.h"
+
+#include "ledger/core/authority.h"
+#include "ledger/core/state.h"
+
+static bool is_named_by_caller(unsigned scope)
+{
+    return scope == PROTO_SCOPE_env || scope == PROTO_SCOPE_agent ||
+           scope == PROTO_SCOPE_customer || scope == PROTO_SCOPE_user ||
+           scope == PROTO_SCOPE_session;
+}
+
+bool core_sight_hides_refusal(struct core_machine *m, const struct proto_hash *cred, unsigned scope)
+{
+    if (!is_named_by_caller(scope))
+        return false;
+    struct core_authority who = core_authority_of(m, cred);
+    if (who.role == PROTO_ROLE_key) {
+        const struct core_apikey *key = core_get_numbered(m, CORE_TABLE_key, &who.org, who.key);
+        who.user = key ? key->user : 0;
+    }
+    return core_sight_is_narrow(core_sight_of(m, &who));
+}
