@@ -12,7 +12,7 @@
 #include "edge/admin/port.h"
 #include "edge/base/sign_in_log.h"
 #include "proto/admin/refusal.h"
-#include "proto/admin/task.h"
+#include "proto/admin/task/task.h"
 #include "proto/http/memory.h"
 #include "proto/http/request.h"
 

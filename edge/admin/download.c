@@ -3,7 +3,7 @@
  */
 #include "edge/admin/call.h"
 
-#include "proto/admin/document.h"
+#include "proto/admin/statement/document.h"
 #include "proto/http/response.h"
 
 /* A document has the names that callers chose. It may use its own style, and nothing else. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Carries out an operation of the table in proto/admin. It asks the ledger whose request it is, and
- * then does the steps of the task (proto/admin/task.h).
+ * then does the steps of the task (proto/admin/task/task.h).
  */
 #include "edge/admin/call.h"
 

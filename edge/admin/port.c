@@ -8,7 +8,7 @@
 #include "edge/exchange/exchange.h"
 #include "edge/web/files.h"
 #include "proto/admin/head.h"
-#include "proto/admin/import.h"
+#include "proto/admin/import/import.h"
 #include "proto/http/server.h"
 #include "proto/printed.h"
 

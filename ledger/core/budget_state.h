@@ -18,7 +18,7 @@ enum {
 void core_budget_state(struct page *p, struct core_budget_match *match,
                        struct proto_budget_row *row);
 /* Fills in the state of a `*` budget as a whole. The ledger knows the counters of members, and of
- * refused names. It cannot list other names; proto/admin/advice_risk.c adds those. */
+ * refused names. It cannot list other names; proto/admin/advice/risk.c adds those. */
 void core_budget_state_of_each(struct page *p, struct core_budget *b, struct proto_budget_row *row);
 
 #endif

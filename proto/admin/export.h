@@ -11,7 +11,7 @@
 #ifndef HOLDFAST_PROTO_ADMIN_EXPORT_H
 #define HOLDFAST_PROTO_ADMIN_EXPORT_H
 
-#include "proto/admin/period.h"
+#include "proto/admin/time/period.h"
 #include "proto/base/buf.h"
 
 /* 0 is JSON. Only lists have NDJSON, and only documents have plain text and HTML. */

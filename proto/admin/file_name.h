@@ -22,8 +22,8 @@ struct admin_file_names {
 void admin_file_disposition(const struct admin_export *e, const struct admin_file_names *names,
                             char value[ADMIN_DISPOSITION_MAX]);
 /* Writes the Content-Disposition header for the CSV form of a statement, an invoice or a similar
- * document (document.h). `subject` describes the content, as in "invoice-2027-01". `whose` names an
- * invoice's recipient, or is NULL. */
+ * document (statement/document.h). `subject` describes the content, as in "invoice-2027-01".
+ * `whose` names an invoice's recipient, or is NULL. */
 void admin_file_of_document(const char *org, const char *subject, const char *whose,
                             char value[ADMIN_DISPOSITION_MAX]);
 

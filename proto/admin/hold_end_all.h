@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * `hold end --all` ends the unconfirmed holds of one org or of all orgs, except those of batches. It
- * runs as a task (task.h): it lists the holds, and then sends one command hold_end for each.
+ * runs as a task (task/task.h): it lists the holds, and then sends one command hold_end for each.
  *
  * Without `confirm` it sends nothing, and answers with a preview. The preview's `confirm` is the
  * latest deadline among its holds. Holds become unconfirmed in the order of their deadlines, so a
@@ -11,7 +11,7 @@
 #ifndef HOLDFAST_PROTO_ADMIN_HOLD_END_ALL_H
 #define HOLDFAST_PROTO_ADMIN_HOLD_END_ALL_H
 
-#include "proto/admin/task.h"
+#include "proto/admin/task/task.h"
 
 enum { ADMIN_END_ALL_HOLDS = 5000 }; /* One request ends at most so many holds. */
 

@@ -3,12 +3,12 @@
  * operation, and x-user-roles which members. Beside the table it has
  * the paths that an edge serves itself.
  */
-#include "proto/admin/advice.h"
+#include "proto/admin/advice/advice.h"
 #include "proto/admin/budget_state.h"
 #include "proto/admin/hold_end_all.h"
-#include "proto/admin/import.h"
+#include "proto/admin/import/import.h"
 #include "proto/admin/openapi_route.h"
-#include "proto/admin/period.h"
+#include "proto/admin/time/period.h"
 #include "proto/admin/tries.h"
 #include "proto/admin/why.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/nouns.h"
-#include "proto/admin/org_zone.h"
+#include "proto/admin/time/org_zone.h"
 
 /* `create` and `set` have the same message. */
 #define SETTINGS                                                                                   \

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/refusal.h"
 
-#include "proto/admin/paper.h"
+#include "proto/admin/statement/paper.h"
 #include "proto/base/clock.h"
 #include "proto/budget.h"
 #include "proto/money.h"

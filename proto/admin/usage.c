@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/call_id.h"
-#include "proto/admin/compare.h"
 #include "proto/admin/nouns.h"
-#include "proto/admin/period.h"
+#include "proto/admin/statement/compare.h"
+#include "proto/admin/time/period.h"
 
 #define ASK ADMIN_ASK
 #define ONLY(name) ASK(#name, name, TEXT, "only calls of this " #name, .min = 1),

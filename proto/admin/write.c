@@ -5,8 +5,8 @@
 
 #include "proto/address.h"
 #include "proto/admin/budget_state.h"
-#include "proto/admin/org_zone.h"
 #include "proto/admin/price.h"
+#include "proto/admin/time/org_zone.h"
 #include "proto/admin/tries.h"
 #include "proto/admin/why.h"
 #include "proto/admin/word_list.h"

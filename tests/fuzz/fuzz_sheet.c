@@ -2,7 +2,7 @@
  * Any text as a list of people. It is refused with a cause, or its cells are fit for a terminal and
  * for JSON.
  */
-#include "proto/admin/sheet.h"
+#include "proto/admin/import/sheet.h"
 #include "tests/fuzz/fuzz.h"
 
 static bool is_clean(yyjson_mut_val *row, const char *name)

@@ -2,7 +2,7 @@
  * Any text as a name in a table, and as a document, on a terminal. The first byte chooses the
  * window's width and the locale. A shortened name fits its column, and no control character is printed.
  */
-#include "proto/admin/paper.h"
+#include "proto/admin/statement/paper.h"
 #include "tests/fuzz/fuzz.h"
 #include "tools/ctl/terminal/document.h"
 #include "tools/ctl/terminal/table.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Lists of people as spreadsheets save them.
  */
-#include "proto/admin/sheet.h"
+#include "proto/admin/import/sheet.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -4,7 +4,7 @@
  */
 #include "ledger/usage/page.h"
 #include "ledger/usage/spool.h"
-#include "proto/admin/zone_data.h"
+#include "proto/admin/time/zone_data.h"
 #include "proto/args/args.h"
 #include "proto/base/file.h"
 #include "proto/period.h"

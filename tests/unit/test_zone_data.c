@@ -2,8 +2,8 @@
  * Windows in every zone of the system, against libc's own reading of the same files.
  * HOLDFAST_SEED=N takes other times, and HOLDFAST_ROUNDS=N more of them for each zone.
  */
-#include "proto/admin/tzif.h"
-#include "proto/admin/zone_data.h"
+#include "proto/admin/time/tzif.h"
+#include "proto/admin/time/zone_data.h"
 #include "proto/base/file.h"
 
 #include <errno.h>

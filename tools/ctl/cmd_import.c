@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * holdfastctl member import: invitations from a CSV file. proto/admin/import.h has the rules.
+ * holdfastctl member import: invitations from a CSV file. proto/admin/import/import.h has the
+ * rules.
  */
 #include "tools/ctl/ctl.h"
 
-#include "proto/admin/import.h"
+#include "proto/admin/import/import.h"
 #include "proto/str.h"
 #include "tools/ctl/terminal/answer.h"
 #include "tools/ctl/terminal/screen.h"

@@ -13,7 +13,7 @@
 #define HOLDFAST_TOOLS_CTL_CTL_H
 
 #include "proto/admin/person.h"
-#include "proto/admin/task.h"
+#include "proto/admin/task/task.h"
 #include "proto/args/args.h"
 #include "proto/client/ctl_conf.h"
 #include "proto/key.h"

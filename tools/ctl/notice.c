@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What people should know about a command beyond its result, such as what to do next. Notices that
- * the admin API has, too, come from proto/admin/advice.h.
+ * the admin API has, too, come from proto/admin/advice/advice.h.
  */
 #include "tools/ctl/notice.h"
 

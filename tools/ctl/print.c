@@ -4,7 +4,7 @@
  */
 #include "tools/ctl/ctl.h"
 
-#include "proto/admin/paper.h"
+#include "proto/admin/statement/paper.h"
 #include "tools/ctl/terminal/answer.h"
 
 #include <ctype.h>

@@ -7,7 +7,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_WARN_H
 #define HOLDFAST_TOOLS_CTL_WARN_H
 
-#include "proto/admin/advice.h"
+#include "proto/admin/advice/advice.h"
 #include "tools/ctl/ctl.h"
 
 /* Checks whether `command` would create a duplicate name, such as a second team called "sales". If

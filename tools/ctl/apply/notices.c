@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Gives a plan the notices of the commands that it stands for, and finds names that match no call.
  *
- * Most notices come from the advice (proto/admin/advice.h), which asks the ledger after a command.
- * Here it runs before, and this file answers its queries. Names and prices come from admin
+ * Most notices come from the advice (proto/admin/advice/advice.h), which asks the ledger after a
+ * command. Here it runs before, and this file answers its queries. Names and prices come from admin
  * operations, which also work by --url. The budgets are those that the plan ends with.
  */
 #include "tools/ctl/apply/apply.h"
 
-#include "proto/admin/advice.h"
+#include "proto/admin/advice/advice.h"
 #include "proto/admin/nouns.h"
 #include "proto/admin/word_list.h"
 #include "proto/budget.h"

@@ -2,7 +2,7 @@
  * holdfastctl import litellm (F58). All files are read and checked before anything is changed. Then
  * come the prices, the edge's files, and the ledger's records.
  */
-#include "proto/admin/csv.h"
+#include "proto/admin/import/csv.h"
 #include "proto/base/clock.h"
 #include "tools/ctl/litellm/accounts.h"
 #include "tools/ctl/litellm/edge_file.h"

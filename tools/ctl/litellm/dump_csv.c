@@ -6,7 +6,7 @@
  * - Blank rows, repeated head lines, sums and psql's "(3 rows)" are skipped.
  * - With another separator than the comma, the dollars tell their decimal mark.
  */
-#include "proto/admin/csv.h"
+#include "proto/admin/import/csv.h"
 #include "tools/ctl/litellm/dump.h"
 #include "tools/ctl/reconcile/cell.h"
 

@@ -8,7 +8,7 @@
  * - The first number that shows a decimal mark decides it for the whole file. So does the first
  *   date that shows the order of day and month.
  */
-#include "proto/admin/csv.h"
+#include "proto/admin/import/csv.h"
 #include "proto/billing.h"
 #include "proto/text.h"
 #include "tools/ctl/reconcile/bill.h"

@@ -3,7 +3,7 @@
  * is sent before all exports and all calls have been read and checked. Without files, the command
  * downloads the bill itself (fetch.h).
  */
-#include "proto/admin/csv.h"
+#include "proto/admin/import/csv.h"
 #include "proto/base/clock.h"
 #include "proto/printed.h"
 #include "tools/ctl/price/price.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/terminal/answer.h"
 
-#include "proto/admin/advice.h"
+#include "proto/admin/advice/advice.h"
 #include "proto/base/check.h"
 #include "proto/str.h"
 #include "tools/ctl/session_file.h"

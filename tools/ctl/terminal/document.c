@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/terminal/document.h"
 
-#include "proto/admin/paper.h"
+#include "proto/admin/statement/paper.h"
 #include "proto/str.h"
 #include "tools/ctl/terminal/table.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Fits a document, such as a statement, into the window. With --url an edge has laid it out already
- * (proto/admin/paper.h), so this works on the text: it wraps paragraphs, and lays wide tables out
- * again. It never changes an amount.
+ * (proto/admin/statement/paper.h), so this works on the text: it wraps paragraphs, and lays wide
+ * tables out again. It never changes an amount.
  */
 #ifndef HOLDFAST_TOOLS_CTL_TERMINAL_DOCUMENT_H
 #define HOLDFAST_TOOLS_CTL_TERMINAL_DOCUMENT_H

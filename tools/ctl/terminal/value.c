@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/terminal/value.h"
 
-#include "proto/admin/paper.h"
+#include "proto/admin/statement/paper.h"
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/money.h"

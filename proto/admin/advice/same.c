@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Tells if other records have the name of a new one, or another budget has its subject.
+ */
+#include "proto/admin/advice/state.h"
+
+#include "proto/printed.h"
+#include "proto/window.h"
+
+struct proto_str admin_given_name(const struct proto_command *c, enum admin_kind *kind)
+{
+#define NAMES(command, member, is)                                                                 \
+    case PROTO_CMD_##command:                                                                      \
+        *kind = ADMIN_##is;                                                                        \
+        return proto_name_trim(c->body.command.member)
+    switch (c->head.kind) {
+        NAMES(org_create, name, UUID);
+        NAMES(team_create, name, TEAM);
+        NAMES(team_set, name, TEAM);
+        NAMES(key_create, label, KEY);
+        NAMES(key_set, label, KEY);
+        NAMES(budget_put, label, BUDGET);
+        NAMES(channel_put, label, CHANNEL);
+        NAMES(token_create, label, TOKEN);
+    default:
+        return proto_str_of("");
+    }
+#undef NAMES
+}
+
+/* A budget that only alerts is no ceiling. With `override`, the sender expects lower limits. */
+static bool sets_ceiling(const struct admin_advice *a)
+{
+    const struct proto_budget_put *put = &a->command.body.budget_put;
+    if (a->budget.budget == 0 || a->op->command != PROTO_CMD_budget_put ||
+        a->budget.mode == PROTO_MODE_alert_only)
+        return false;
+    return put->budget == 0 ||
+           (!put->override &&
+            proto_is_given(put->given, offsetof(struct proto_budget_put_nth, limit)));
+}
+
+static void note_sibling(struct admin_advice *a, const struct proto_budget_row *b)
+{
+    if (a->sibling == 0 && a->command.body.budget_put.budget == 0)
+        a->sibling = b->budget;
+    const bool binds = b->limit < a->budget.limit &&
+                       proto_window_rank(b->window) >= proto_window_rank(a->budget.window);
+    if (binds && (a->binding.budget == 0 || b->limit < a->binding.limit)) {
+        a->binding.budget = b->budget;
+        a->binding.window = b->window;
+        a->binding.limit = b->limit;
+    }
+}
+
+static bool compare(struct admin_advice *a, const union admin_row *row)
+{
+    enum admin_kind kind = ADMIN_BUDGET;
+    const struct proto_str name = admin_given_name(&a->command, &kind);
+    const struct proto_budget_row *b = &row->budgets, *made = &a->budget;
+    a->same_name += name.n > 0 && proto_str_eq(proto_name_trim(admin_lookup_name(kind, row)), name);
+    if (kind == ADMIN_KEY && row->keys.key == a->number && row->keys.member != 0)
+        a->same_name = 0; /* the label of a personal key is for its member */
+    if (!sets_ceiling(a) || b->deleted || b->mode == PROTO_MODE_alert_only ||
+        b->budget == made->budget)
+        return true;
+    const bool same_subject = b->scope == made->scope && b->subject == made->subject &&
+                              b->team == made->team && proto_str_eq(b->selector, made->selector);
+    if (same_subject && advice_same_models(b, made))
+        note_sibling(a, b);
+    return true;
+}
+
+bool advice_same(struct admin_advice *a)
+{
+    enum admin_kind kind = ADMIN_BUDGET;
+    struct admin_lookup l;
+    const struct proto_str name = admin_given_name(&a->command, &kind);
+    if (name.n == 0 && !sets_ceiling(a))
+        return true;
+    (void)admin_lookup_begin(&l, kind, name);
+    if (a->stage++ == 0) {
+        const uint32_t after =
+            a->number > ADMIN_SAME_RECORDS ? a->number - ADMIN_SAME_RECORDS - 1 : 0;
+        return advice_ask(a, &(struct proto_query){.head = {.kind = l.query, .after = after}},
+                          compare);
+    }
+    /* Somebody who raises a limit may forget --budget, and wonder why calls are still refused. */
+    if (a->binding.budget != 0 && a->budget.limit != PROTO_NO_LIMIT)
+        advice_say(a, a->out,
+                   "$%s still binds (budget %u, %s): delete one of the two. With --update, 'budget "
+                   "put' changes a budget instead of adding one",
+                   proto_dollars(a->binding.limit).text, (unsigned)a->binding.budget,
+                   proto_window_name(a->binding.window));
+    if (a->sibling != 0)
+        advice_say(a, a->out,
+                   "budget %u limits the same, and calls must fit both; to change it: 'budget put "
+                   "--budget %u'",
+                   (unsigned)a->sibling, (unsigned)a->sibling);
+    if (a->same_name > 1)
+        advice_say(a, a->out, "%u %ss have this name now: use the %s instead", a->same_name, l.what,
+                   kind == ADMIN_UUID ? "UUID" : "number");
+    return true;
+}

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/admin/advice/state.h"
+
+#include "proto/base/format.h"
+#include "proto/budget.h"
+
+void advice_say(struct admin_advice *a, yyjson_mut_val *to, const char *format, ...)
+{
+    char line[ADMIN_NOTICES_MAX];
+    BASE_FORMAT(line, sizeof line, format);
+    admin_add_notice(a->doc, to, line);
+}
+
+const char *advice_cause(unsigned code)
+{
+    switch (code) {
+    case PROTO_USAGE_OFF:
+        return "the usage store is off, or damaged";
+    case PROTO_USAGE_BUSY:
+    case PROTO_NOT_FOUND: /* other reports have pushed this one out */
+        return "the usage store is busy";
+    case PROTO_USAGE_TOO_WIDE:
+        return "the usage store has too many names for one report";
+    case ADMIN_NO_ANSWER:
+        return "the ledger did not answer in time";
+    default:
+        return proto_code_text(code);
+    }
+}
+
+uint8_t advice_dimension(unsigned scope)
+{
+    static const uint8_t of_scope[PROTO_SCOPE_LAST + 1] = {
+        [PROTO_SCOPE_env] = PROTO_BY_env,          [PROTO_SCOPE_model] = PROTO_BY_model,
+        [PROTO_SCOPE_agent] = PROTO_BY_agent,      [PROTO_SCOPE_customer] = PROTO_BY_customer,
+        [PROTO_SCOPE_user] = PROTO_BY_user,        [PROTO_SCOPE_session] = PROTO_BY_session,
+        [PROTO_SCOPE_provider] = PROTO_BY_provider};
+    return scope <= PROTO_SCOPE_LAST ? of_scope[scope] : 0;
+}
+
+struct proto_str *advice_filter(struct proto_usage_query *q, unsigned dimension)
+{
+#define X(name) &q->name,
+    struct proto_str *const names[] = {PROTO_USAGE_NAMES(X)};
+#undef X
+    return names[dimension - PROTO_BY_customer];
+}
+
+/* Vertex AI puts the version of a model behind an @, too. That belongs to the name. */
+struct proto_str advice_plain_model(struct proto_str model)
+{
+    const char *at = model.n > 1 ? memrchr(model.p + 1, '@', model.n - 1) : NULL;
+    if (!at)
+        return model;
+    const struct proto_str plain = {model.p, (uint32_t)(at - model.p)};
+    const struct proto_str rest = {at + 1, model.n - plain.n - 1};
+    uint32_t digits = 0;
+    while (digits < rest.n && rest.p[digits] >= '0' && rest.p[digits] <= '9')
+        digits++;
+    const bool is_version = digits == rest.n || proto_str_eq(rest, proto_str_of("default")) ||
+                            proto_str_eq(rest, proto_str_of("latest"));
+    return is_version ? model : plain;
+}
+
+bool advice_ask(struct admin_advice *a, const struct proto_query *q, advice_on_row *on_row)
+{
+    a->question = *q;
+    if (a->op->org != ADMIN_ORG_NEW)
+        a->question.head.org = a->task->org;
+    a->on_row = on_row;
+    a->gap = false;
+    return false;
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The rows and tables that all monthly documents share.
+ */
+#include "proto/admin/statement/statement.h"
+
+yyjson_mut_val *statement_item(const struct admin_document *d, yyjson_mut_val *rows,
+                               const char *title, int64_t amount)
+{
+    yyjson_mut_val *row = yyjson_mut_obj(d->doc);
+    yyjson_mut_obj_add_str(d->doc, row, "item", title);
+    admin_put_money(d->doc, row, "amount", amount);
+    yyjson_mut_arr_append(rows, row);
+    return row;
+}
+
+void statement_add_row(const struct admin_document *d, yyjson_mut_val *table, const char *part,
+                       yyjson_mut_val *row)
+{
+    yyjson_mut_obj_add_str(d->doc, row, "month", admin_text_at(d->out, "/month"));
+    yyjson_mut_obj_add_str(d->doc, row, "part", part);
+    yyjson_mut_arr_append(table, row);
+}
+
+void statement_lay_out_lines(const struct admin_document *d, struct paper *p,
+                             const struct paper_column *columns, yyjson_mut_val *lines,
+                             int64_t owed)
+{
+    bool any_estimated = false;
+    uint64_t sum = 0;
+    yyjson_mut_val *const exact = lines;
+    lines = yyjson_mut_val_mut_copy(d->doc, lines);
+    JSON_EACH (line, lines) {
+        const bool rebate = admin_is_true(line, "rebate");
+        const char *model = admin_text_of(line, "model").p;
+        char text[PROTO_NAME_MAX + 16];
+        sum += (uint64_t)statement_number(line, "amount_nanos");
+        if (!rebate && !admin_is_true(line, "estimated"))
+            continue;
+        (void)snprintf(text, sizeof text, rebate ? "Rebate: %s" : "%s *",
+                       model[0] ? model : "Unknown");
+        admin_put_text(d->doc, line, "model", proto_str_of(text));
+        for (const struct paper_column *c = columns; rebate && c->title; c++)
+            if (c->cell == PAPER_COUNT)
+                yyjson_mut_obj_remove_key(line, c->member);
+        any_estimated |= !rebate;
+    }
+    yyjson_mut_val *total = paper_round(d->doc, columns, lines, owed);
+    paper_restore_small(p, columns, lines, exact);
+    paper_restore_small(p, columns, total, statement_item(d, NULL, "Total", (int64_t)sum));
+    paper_table(p, columns, lines, total);
+    if (any_estimated)
+        paper_note(p, "* Partly estimated: the exact usage of some calls was not known.");
+}
+
+void statement_lay_out_items(struct paper *p, const char *heading, yyjson_mut_val *rows,
+                             yyjson_mut_val *total)
+{
+    const struct paper_column columns[] = {
+        {heading, "item", PAPER_NAME, NULL}, {"Amount", "amount_nanos", PAPER_DOLLARS, NULL}, {0}};
+    paper_table(p, columns, rows, total);
+}

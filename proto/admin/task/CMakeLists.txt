@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+target_sources(holdfast_admin PRIVATE list.c read.c task.c update.c update_kinds.c update_twin.c)
