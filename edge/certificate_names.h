@@ -5,7 +5,7 @@
 #define HOLDFAST_EDGE_CERTIFICATE_NAMES_H
 
 #include "edge/base/config.h"
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 #include <openssl/types.h>
 

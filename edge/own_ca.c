@@ -2,7 +2,7 @@
 #include "edge/own_ca.h"
 
 #include "edge/certificate_names.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <limits.h>
 #include <openssl/err.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Sends this edge's report to the leader (proto/edges.h): every PROTO_EDGE_REPORT_S, and at once
- * when the edge's state or its version of the shared providers changes. It also surveys the nodes,
- * because the leader cannot see its followers' disks, stores and certificates. The survey also
- * shows whether the ledger accepts this machine's clock.
+ * Sends this edge's report to the leader (proto/message/edges.h): every PROTO_EDGE_REPORT_S, and at
+ * once when the edge's state or its version of the shared providers changes. It also surveys the
+ * nodes, because the leader cannot see its followers' disks, stores and certificates. The survey
+ * also shows whether the ledger accepts this machine's clock.
  *
  * It runs on one worker, with that worker's ledger client. Free that client before the reporter.
  */

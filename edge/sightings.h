@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Collects the sightings of lone settings (proto/lone.h) for an edge's report.
+ * Collects the sightings of lone settings (proto/message/lone.h) for an edge's report.
  */
 #ifndef HOLDFAST_EDGE_SIGHTINGS_H
 #define HOLDFAST_EDGE_SIGHTINGS_H
 
 #include "edge/base/config.h"
 #include "proto/client/survey.h"
-#include "proto/lone.h"
+#include "proto/message/lone.h"
 
 /* It begins all zero. */
 struct edge_sightings {

@@ -5,9 +5,9 @@ add_library(holdfast_base STATIC base/buf.c base/check.c base/conf.c base/descri
 target_link_libraries(holdfast_base PRIVATE hf::inih hf::utf8proc)
 
 # What both sides say and what the log holds: pure, no I/O, no clock.
-add_library(holdfast_proto STATIC access.c alert.c batch.c batches.c billing.c budget.c budget_state.c cause.c chain.c codes.c command.c envelope.c guardrail.c hash_many.c head.c key.c level.c money.c plain.c reshape.c
-                                  family.c forecast.c note.c people.c price.c providers.c query.c result.c role.c scim.c text.c usage.c window.c wire.c zone.c
-                                  attention.c child.c child_key.c daily.c daily_bill.c edges.c health.c lone.c refused_edges.c tries.c)
+add_library(holdfast_proto STATIC access.c alert.c batch.c budget.c chain.c child_key.c codes.c
+    command.c envelope.c family.c forecast.c guardrail.c hash_many.c health.c key.c level.c money.c
+    price.c query.c reshape.c result.c role.c text.c usage.c window.c wire.c zone.c)
 target_link_libraries(holdfast_proto PUBLIC holdfast_base hf::nettle hf::msgpack)
 
 # For programs that seal or open what the ledger may only keep. The ledger does not link it.
@@ -22,3 +22,5 @@ add_subdirectory(client)
 add_subdirectory(http)
 add_subdirectory(metrics)
 add_subdirectory(prices)
+add_subdirectory(message)
+add_subdirectory(text)

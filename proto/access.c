@@ -5,7 +5,7 @@
 
 #include "proto/budget.h"
 #include "proto/fields.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 PROTO_DEFINE_NAME(proto_list_owner_name, PROTO_LIST_OWNERS)
 

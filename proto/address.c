@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/address.h"
 
-#include "proto/plain.h"
 #include "proto/text.h"
+#include "proto/text/plain.h"
 
 #include <strings.h>
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Normalises users' e-mail addresses, and encrypts them before they are sent to the ledger
- * (people.h). The encryption uses the *vault key* (vault.h), a secret that the ledger does not
- * have.
+ * (message/people.h). The encryption uses the *vault key* (vault.h), a secret that the ledger does
+ * not have.
  */
 #ifndef HOLDFAST_PROTO_ADDRESS_H
 #define HOLDFAST_PROTO_ADDRESS_H
 
-#include "proto/people.h"
+#include "proto/message/people.h"
 #include "proto/vault.h"
 
 /* Normalises an address that a user has entered, and writes it to `out` in lower case and without
@@ -20,9 +20,9 @@ enum { ADDRESS_LOG_ID_TEXT = 17 };
  * nothing without the vault key. */
 void address_log_id(const struct vault *v, const char *address, char out[ADDRESS_LOG_ID_TEXT]);
 
-/* Holds an address in the form that ledger commands carry (PROTO_PERSON in people.h). `vault` is a
- * hash that proves which vault key was used. `person` is a keyed hash of the address, and serves as
- * its id. `bytes` holds the encrypted address, which is `n` bytes long. */
+/* Holds an address in the form that ledger commands carry (PROTO_PERSON in message/people.h).
+ * `vault` is a hash that proves which vault key was used. `person` is a keyed hash of the address,
+ * and serves as its id. `bytes` holds the encrypted address, which is `n` bytes long. */
 struct address_sealed {
     struct proto_hash vault, person;
     uint32_t n;

@@ -61,8 +61,8 @@ enum {
      * first. */
     CORE_OPENED_MAX = 16,
     CORE_BLOCKED_MAX = 100000, /* An org may block this many customers. */
-    /* A *note* stores data from another gateway, such as LiteLLM (note.h). An org may have this
-     * many notes on customers, and the same number of notes on budget templates. */
+    /* A *note* stores data from another gateway, such as LiteLLM (message/note.h). An org may have
+     * this many notes on customers, and the same number of notes on budget templates. */
     CORE_NOTES_MAX = 100000,
     CORE_GUARDRAILS_MAX = 64, /* An org may have this many guardrails. */
     /* An org may have this many bindings. A binding assigns a guardrail or a prompt to the org, a

@@ -13,20 +13,20 @@
 
 #include "proto/access.h"
 #include "proto/alert.h"
-#include "proto/batches.h"
-#include "proto/billing.h"
-#include "proto/cause.h"
-#include "proto/child.h"
-#include "proto/edges.h"
 #include "proto/fields.h"
 #include "proto/guardrail.h"
-#include "proto/head.h"
-#include "proto/note.h"
-#include "proto/people.h"
-#include "proto/providers.h"
+#include "proto/message/batches.h"
+#include "proto/message/billing.h"
+#include "proto/message/cause.h"
+#include "proto/message/child.h"
+#include "proto/message/edges.h"
+#include "proto/message/head.h"
+#include "proto/message/note.h"
+#include "proto/message/people.h"
+#include "proto/message/providers.h"
+#include "proto/message/scim.h"
+#include "proto/message/tries.h"
 #include "proto/role.h"
-#include "proto/scim.h"
-#include "proto/tries.h"
 #include "proto/units.h"
 #include "proto/zone.h"
 
@@ -688,7 +688,7 @@ enum { PROTO_SIGNATURE_BYTES = 64 };
     F(UUID, challenge, 0)                                                                          \
     F(BIN, signature, PROTO_SIGNATURE_BYTES)
 PROTO_DECLARE(operator_reset)
-/* Remembers where a setting exists (proto/lone.h). A `machine` of 0 forgets the setting. */
+/* Remembers where a setting exists (proto/message/lone.h). A `machine` of 0 forgets the setting. */
 #define PROTO_FIELDS_setting_note(F)                                                               \
     F(STR, name, PROTO_NAME_MAX)                                                                   \
     F(U64, machine, 0)                                                                             \

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Groups models into families, so that a new model can be priced like its predecessor
- * (provisional.h). Models are in one family if their names differ only in version and date. For
- * example, claude-opus-5-6 and claude-opus-4-5-20251101 are in one family, but gpt-7-pro and gpt-6
- * are not. The functions are pure.
+ * (message/provisional.h). Models are in one family if their names differ only in version and date.
+ * For example, claude-opus-5-6 and claude-opus-4-5-20251101 are in one family, but gpt-7-pro and
+ * gpt-6 are not. The functions are pure.
  *
  * A model's name is split into parts at the characters - _ @ : and /. The parts give three values:
  *   version  is the first sequence of one- or two-digit numbers, such as "5-6" or "6.3". The

@@ -2,7 +2,7 @@
 #include "proto/foreign.h"
 
 #include "proto/base/bytes.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <sodium.h>
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/health.h"
 
-#include "proto/printed.h"
-#include "proto/str.h"
-#include "proto/tries.h"
+#include "proto/message/tries.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 
 #include <sys/param.h>
 

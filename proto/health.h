@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The health of the providers over all edges: adds up the edges' reports (edges.h), and judges the
- * sums. It does no I/O, and reads no clock.
+ * The health of the providers over all edges: adds up the edges' reports (message/edges.h), and
+ * judges the sums. It does no I/O, and reads no clock.
  */
 #ifndef HOLDFAST_PROTO_HEALTH_H
 #define HOLDFAST_PROTO_HEALTH_H
 
-#include "proto/edges.h"
+#include "proto/message/edges.h"
 
 enum {
     PROTO_HEALTH_WINDOW_S = 300,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/money.h"
 
-#include "proto/plain.h"
-#include "proto/str.h"
+#include "proto/text/plain.h"
+#include "proto/text/str.h"
 
 #include <errno.h>
 

@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_PROTO_PROVIDERS_KEY_H
 #define HOLDFAST_PROTO_PROVIDERS_KEY_H
 
-#include "proto/providers.h"
+#include "proto/message/providers.h"
 #include "proto/vault.h"
 
 enum { PROVIDERS_ID_SECRET_TEXT = 65 }; /* 64 hex digits and a NUL. */

@@ -14,9 +14,9 @@
 #define HOLDFAST_PROTO_QUERY_H
 
 #include "proto/command.h"
-#include "proto/month.h"
+#include "proto/message/month.h"
+#include "proto/message/provisional.h"
 #include "proto/price.h"
-#include "proto/provisional.h"
 #include "proto/usage.h"
 
 enum {

@@ -120,7 +120,7 @@ bool proto_reshape_answer(struct proto_writer *w, unsigned query, struct proto_s
         return false;
     if (query == PROTO_QUERY_batches && a.code == PROTO_NOT_FOUND && a.next != 0 &&
         w->level < PROTO_LEVEL_OWN_BATCHES)
-        a.code = PROTO_FORBIDDEN; /* see batches.h */
+        a.code = PROTO_FORBIDDEN; /* see message/batches.h */
     bool ok = proto_answer_put(w, old_code(w, a.code), a.next, a.n, "", 0);
     for (uint32_t i = 0; ok && i < a.n; i++)
         ok = proto_answer_row(&a, &row) && put_bin_of_row(w, query, row);

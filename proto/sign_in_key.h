@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_PROTO_SIGN_IN_KEY_H
 #define HOLDFAST_PROTO_SIGN_IN_KEY_H
 
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #define PROTO_SIGN_IN_LABEL "sign-in-"
 

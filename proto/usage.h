@@ -5,9 +5,9 @@
 #ifndef HOLDFAST_PROTO_USAGE_H
 #define HOLDFAST_PROTO_USAGE_H
 
-#include "proto/cause.h"
-#include "proto/people.h"
-#include "proto/tries.h"
+#include "proto/message/cause.h"
+#include "proto/message/people.h"
+#include "proto/message/tries.h"
 
 /* What usage is told by, beside team and key. */
 #define PROTO_USAGE_NAMES(X) X(customer) X(user) X(agent) X(session) X(env) X(model) X(provider)

@@ -5,7 +5,7 @@
 #include "proto/admin/person.h"
 #include "proto/base/format.h"
 #include "proto/http/response.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>

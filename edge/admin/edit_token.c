@@ -2,9 +2,9 @@
 #include "edge/admin/edit_token.h"
 
 #include "proto/base/str.h"
-#include "proto/printed.h"
 #include "proto/providers_key.h"
-#include "proto/str.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 
 #include <strings.h>
 

@@ -10,7 +10,7 @@
 #include "proto/admin/head.h"
 #include "proto/admin/import/import.h"
 #include "proto/http/server.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

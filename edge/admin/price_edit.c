@@ -12,8 +12,8 @@
 #include "edge/admin/price_preview.h"
 #include "edge/exchange/context.h"
 #include "proto/bounds.h"
-#include "proto/plain.h"
 #include "proto/prices/change.h"
+#include "proto/text/plain.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #include "proto/base/shell.h"
 #include "proto/base/str.h"
 #include "proto/prices/change.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

@@ -8,7 +8,7 @@
 #include "edge/oidc/oidc.h"
 #include "edge/service/section.h"
 #include "edge/target/provider.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <errno.h>
 #include <sodium.h>

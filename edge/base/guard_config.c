@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/base/guard_config.h"
 
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -11,7 +11,7 @@
 #ifndef HOLDFAST_EDGE_BASE_NOVELTY_H
 #define HOLDFAST_EDGE_BASE_NOVELTY_H
 
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 #include "proto/metrics/prometheus.h"
 
 /* A label value is truncated to EDGE_NOVELTY_LABEL_MAX bytes. */

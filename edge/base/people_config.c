@@ -3,7 +3,7 @@
 
 #include "edge/oidc/sso_rules.h"
 #include "edge/service/section.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Holds the money for a batch, and creates it once. proto/batches.h has the protocol.
+ * Holds the money for a batch, and creates it once. proto/message/batches.h has the protocol.
  *
  *   is it a repeat? -> reserve and batch_open -> the provider -> batch_note -> the client
  *                                                    |-- certainly not created: release
@@ -20,7 +20,7 @@
 #include "edge/batch/poller/poller.h"
 #include "proto/base/clock.h"
 #include "proto/http/request.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

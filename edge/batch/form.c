@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/batch/form.h"
 
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 #include <sys/param.h>

@@ -4,8 +4,8 @@
  */
 #include "edge/batch/job.h"
 
-#include "proto/each.h"
 #include "proto/http/request.h"
+#include "proto/text/each.h"
 
 enum {
     METADATA_MAX = 14,      /* OpenAI takes 16 pairs, and two are ours */

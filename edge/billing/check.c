@@ -4,7 +4,7 @@
 #include "edge/billing/service.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "edge/oidc/oidc.h"
 #include "proto/base/check.h"
 #include "proto/base/format.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/billing/request.h"
 
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/billing/step.h"
 
-#include "proto/each.h"
-#include "proto/str.h"
+#include "proto/text/each.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * This state machine decides the steps of one attempt at a payment (proto/billing.h). It takes the
- * ledger's payment row and Stripe's responses, and returns the next step. try.c does the I/O.
+ * This state machine decides the steps of one attempt at a payment (proto/message/billing.h). It
+ * takes the ledger's payment row and Stripe's responses, and returns the next step. try.c does the
+ * I/O.
  *
  * A user pays on Stripe's Checkout page, which belongs to a Checkout Session ("session"). An
  * automatic payment charges a saved card. In both cases a PaymentIntent ("intent") tracks the
@@ -23,7 +24,7 @@
 #define HOLDFAST_EDGE_BILLING_STEP_H
 
 #include "edge/billing/message.h"
-#include "proto/billing.h"
+#include "proto/message/billing.h"
 
 enum {
     BILLING_LINK_MAX = 4096, /* A Checkout URL and its NUL must fit into this many bytes. */

@@ -6,12 +6,12 @@
 #include "edge/billing/request.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-/* A try ends with a finding of proto/billing.h, or with one of these. */
+/* A try ends with a finding of proto/message/billing.h, or with one of these. */
 enum { TRY_LOST = PROTO_FOUND_cancelled + 1, TRY_MISMATCH };
 struct edge_counter billing_tries = {"holdfast_edge_payment_tries_total",
                                      "Tries of payments, by their end.", "end",

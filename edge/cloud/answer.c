@@ -3,7 +3,7 @@
 
 #include "edge/cloud/keys.h"
 #include "proto/base/format.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <stdio.h>
 #include <sys/param.h>

@@ -5,7 +5,7 @@
 
 #include "edge/cloud/pass.h"
 #include "edge/fetch/encode.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <openssl/err.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/cloud/keys.h"
 
-#include "proto/plain.h"
-#include "proto/str.h"
+#include "proto/text/plain.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 #include <sys/stat.h>

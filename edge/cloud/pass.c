@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/cloud/pass.h"
 
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <malloc.h>
 #include <sodium.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * About once an hour, the ledger writes a head: a hash over everything that it has decided since
- * the previous head (feature F59, proto/head.h). A copy of the heads outside the ledger can reveal
- * later changes to the ledger's history. The herald posts each head to the webhook that the setting
- * `heads_url` names. It posts the heads in order, and retries each until it is delivered.
+ * the previous head (feature F59, proto/message/head.h). A copy of the heads outside the ledger can
+ * reveal later changes to the ledger's history. The herald posts each head to the webhook that the
+ * setting `heads_url` names. It posts the heads in order, and retries each until it is delivered.
  *
  * The herald runs on the thread of the courier, which delivers alerts and emails. Only one edge's
  * courier is active at a time: the one that holds a lease from the ledger. Each renewal of that

@@ -2,13 +2,13 @@
 #include "edge/courier/letter.h"
 
 #include "proto/alert.h"
-#include "proto/attention.h"
 #include "proto/base/format.h"
-#include "proto/billing.h"
 #include "proto/budget.h"
 #include "proto/health.h"
+#include "proto/message/attention.h"
+#include "proto/message/billing.h"
 #include "proto/money.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <ctype.h>
 #include <stdio.h>

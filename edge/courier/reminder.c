@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/courier/reminder.h"
 
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 

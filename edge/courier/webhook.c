@@ -2,9 +2,9 @@
 #include "edge/courier/format.h"
 
 #include "proto/alert.h"
-#include "proto/attention.h"
 #include "proto/budget.h"
-#include "proto/printed.h"
+#include "proto/message/attention.h"
+#include "proto/text/printed.h"
 #include "proto/vault.h"
 
 #include <nettle/base64.h>

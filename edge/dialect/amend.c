@@ -6,7 +6,7 @@
 
 #include "edge/dialect/body.h"
 #include "edge/dialect/find.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 
 #include "edge/dialect/odd_error.h"
 #include "edge/dialect/others.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 const char *const edge_anthropic_request_fields[] = {
     "accept", "anthropic-version", "anthropic-beta", "x-claude-code-session-id", NULL};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/body.h"
 
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
 
 #include "edge/dialect/block.h"
 #include "edge/dialect/json.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <strings.h>
 

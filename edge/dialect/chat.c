@@ -4,7 +4,7 @@
 #include "edge/dialect/audio.h"
 #include "edge/dialect/data.h"
 #include "edge/dialect/openai.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* Providers count at most 32 tokens a second. One for 16 characters of base64 is more than twice
  * that, if a second takes EDGE_AUDIO_SECOND bytes. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/counted_files.h"
 
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 static bool copy_text(yyjson_val *file, const char *name, struct base_buf *out)
 {

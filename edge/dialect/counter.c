@@ -5,7 +5,7 @@
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/prefix.h"
 #include "edge/target/path.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <sodium.h>
 #include <sys/param.h>

@@ -2,7 +2,7 @@
  * POST /v1/embeddings: it has no output, and is never a stream.
  */
 #include "edge/dialect/openai.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 static bool read_embeddings(struct edge_call *call, struct edge_error *error)
 {

@@ -7,9 +7,9 @@
 #define HOLDFAST_EDGE_DIALECT_ERROR_H
 
 #include "edge/base/ceiling.h"
-#include "proto/billing.h"
-#include "proto/cause.h"
 #include "proto/client/client.h"
+#include "proto/message/billing.h"
+#include "proto/message/cause.h"
 #include "proto/result.h"
 
 enum {

@@ -4,8 +4,8 @@
 #include "edge/dialect/error.h"
 
 #include "proto/budget.h"
-#include "proto/printed.h"
-#include "proto/private_budget.h"
+#include "proto/message/private_budget.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
 
 #include "edge/dialect/multipart.h"
 #include "proto/base/random.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #include "edge/dialect/gemini.h"
 
 #include "edge/target/gemini.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
  * No event marks a stream's end: it has come when each candidate has its finishReason.
  */
 #include "edge/dialect/gemini.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <sys/param.h>
 

@@ -5,7 +5,7 @@
 #include "edge/dialect/data.h"
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/image.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* ---- data and files ---- */
 

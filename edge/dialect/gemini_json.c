@@ -2,7 +2,7 @@
  * The spellings that Google's reader of JSON accepts (gemini.h).
  */
 #include "edge/dialect/gemini.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <ctype.h>
 

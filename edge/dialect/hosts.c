@@ -2,8 +2,8 @@
 #include "edge/dialect/hosts.h"
 
 #include "edge/dialect/body.h"
-#include "proto/each.h"
 #include "proto/money.h"
+#include "proto/text/each.h"
 
 #include <strings.h>
 #include <sys/param.h>

@@ -4,8 +4,8 @@
 #include "edge/dialect/block.h"
 #include "edge/dialect/lift.h"
 #include "edge/dialect/unescape.h"
-#include "proto/each.h"
 #include "proto/money.h"
+#include "proto/text/each.h"
 
 #include <ctype.h>
 #include <stdlib.h>

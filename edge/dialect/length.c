@@ -2,7 +2,7 @@
 #include "edge/dialect/length.h"
 
 #include "edge/dialect/json.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* Where an API names the reason: in a field of an object, which a list or another object holds. A
  * whole answer of Messages or Responses lacks the outer object. */

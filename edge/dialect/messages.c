@@ -6,7 +6,7 @@
 #include "edge/dialect/others.h"
 #include "edge/dialect/size.h"
 #include "edge/dialect/unsigned.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,7 @@
 #include "edge/dialect/letters.h"
 #include "edge/dialect/outline.h"
 #include "edge/dialect/usage.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 enum { TEXT_DEPTH_MAX = 8 };
 

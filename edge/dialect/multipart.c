@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/dialect/multipart.h"
 
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <sys/param.h>
 

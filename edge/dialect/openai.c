@@ -3,8 +3,8 @@
 
 #include "edge/dialect/cache_mark.h"
 #include "edge/dialect/odd_error.h"
-#include "proto/each.h"
-#include "proto/printed.h"
+#include "proto/text/each.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 

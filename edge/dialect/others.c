@@ -4,7 +4,7 @@
 #include "edge/dialect/others.h"
 
 #include "edge/dialect/openai.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <sys/param.h>
 

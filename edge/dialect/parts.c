@@ -4,7 +4,7 @@
 #include "edge/dialect/body.h"
 #include "edge/dialect/data.h"
 #include "edge/dialect/image.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 #include <strings.h>

@@ -3,7 +3,7 @@
 
 #include "edge/dialect/body.h"
 #include "edge/dialect/size.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 enum { VALUE_TOKENS = 2 }; /* quotes and commas, should the provider show them to the model */
 enum { BRACKET_TOKENS = 3 }; /* The brackets of an object or a list, and a comma. */

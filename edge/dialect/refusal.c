@@ -6,9 +6,9 @@
 
 #include "proto/base/str.h"
 #include "proto/budget.h"
-#include "proto/printed.h"
-#include "proto/private_budget.h"
-#include "proto/tentative.h"
+#include "proto/message/private_budget.h"
+#include "proto/message/tentative.h"
+#include "proto/text/printed.h"
 
 #include <ctype.h>
 #include <inttypes.h>

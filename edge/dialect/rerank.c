@@ -7,7 +7,7 @@
  */
 #include "edge/dialect/compat.h"
 #include "edge/dialect/openai.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <sys/param.h>
 

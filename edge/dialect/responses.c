@@ -8,8 +8,8 @@
 #include "edge/dialect/openai.h"
 #include "edge/dialect/others.h"
 #include "edge/dialect/unsigned.h"
-#include "proto/each.h"
-#include "proto/printed.h"
+#include "proto/text/each.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <sys/param.h>

@@ -5,7 +5,7 @@
  * charged at the model's price of a search, as an estimate.
  */
 #include "edge/dialect/openai.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <sys/param.h>
 

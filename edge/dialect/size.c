@@ -2,7 +2,7 @@
 #include "edge/dialect/size.h"
 
 #include "edge/dialect/unescape.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <sys/param.h>
 

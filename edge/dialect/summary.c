@@ -3,7 +3,7 @@
  */
 #include "edge/dialect/json.h"
 #include "edge/dialect/usage.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* Only a single word is kept, so that a provider's message or output cannot get into a trace. */
 static void keep_reason(char reason[EDGE_SUMMARY_REASON_MAX + 1], yyjson_val *value)

@@ -9,8 +9,8 @@
 
 #include "edge/dialect/form.h"
 #include "edge/dialect/openai.h"
-#include "proto/each.h"
 #include "proto/money.h"
+#include "proto/text/each.h"
 
 #include <ctype.h>
 #include <stdio.h>

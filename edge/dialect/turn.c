@@ -4,7 +4,7 @@
 #include "edge/dialect/data.h"
 #include "edge/dialect/find.h"
 #include "edge/dialect/unsigned.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* These fields of a message are billed alike in every later call. */
 static const char *const steady_fields[] = {"name",

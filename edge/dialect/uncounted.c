@@ -6,7 +6,7 @@
 #include "edge/base/novelty.h"
 #include "edge/dialect/json.h"
 #include "proto/base/log.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
 
 #include "edge/dialect/dialect.h"
 #include "edge/dialect/ids.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 static bool is_unsealed(yyjson_val *part)
 {

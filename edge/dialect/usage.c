@@ -2,8 +2,8 @@
 #include "edge/dialect/usage.h"
 
 #include "edge/dialect/json.h"
-#include "proto/each.h"
 #include "proto/money.h"
+#include "proto/text/each.h"
 
 #include <ctype.h>
 #include <stddef.h>

@@ -9,8 +9,8 @@
 #include "edge/exchange/stored.h"
 #include "edge/money/afford.h"
 #include "proto/base/shell.h"
-#include "proto/printed.h"
-#include "proto/private_budget.h"
+#include "proto/message/private_budget.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 #include <sys/param.h>

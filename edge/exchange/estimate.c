@@ -12,7 +12,7 @@
 #include "edge/exchange/stored.h"
 #include "edge/exchange/translate.h"
 #include "edge/money/body.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 static struct edge_sizing sizing_of(struct edge_exchange *x)
 {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Names the cause of a failed try (proto/tries.h), for the list of calls and the provider's health.
+ * Names the cause of a failed try (proto/message/tries.h), for the list of calls and the provider's
+ * health.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_FAILURE_H
 #define HOLDFAST_EDGE_EXCHANGE_FAILURE_H

@@ -2,7 +2,7 @@
 #include "edge/exchange/provider_budget.h"
 
 #include "edge/exchange/exchange_state.h"
-#include "proto/tentative.h"
+#include "proto/message/tentative.h"
 
 static bool may_go_back(const struct edge_exchange *x)
 {

@@ -13,7 +13,7 @@
 #include "edge/money/others.h"
 #include "proto/base/log.h"
 #include "proto/http/request.h"
-#include "proto/tentative.h"
+#include "proto/message/tentative.h"
 
 static bool is_tentative(const struct edge_exchange *x, const struct proto_result *r)
 {

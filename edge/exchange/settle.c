@@ -10,8 +10,8 @@
 #include "edge/exchange/report.h"
 #include "edge/exchange/retry.h"
 #include "proto/base/log.h"
+#include "proto/message/release_reason.h"
 #include "proto/money.h"
-#include "proto/release_reason.h"
 
 #include <sys/param.h>
 

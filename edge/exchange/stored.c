@@ -25,9 +25,9 @@
 #include "edge/dialect/ids.h"
 #include "edge/exchange/exchange_state.h"
 #include "proto/base/bytes.h"
-#include "proto/each.h"
 #include "proto/hash.h"
 #include "proto/http/request.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -8,8 +8,8 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_TOPUP_H
 #define HOLDFAST_EDGE_EXCHANGE_TOPUP_H
 
-#include "proto/billing.h"
 #include "proto/client/client.h"
+#include "proto/message/billing.h"
 
 /* EDGE_TOPUP_MS is both the lifetime of a cached state and the timeout of the ledger query that
  * reads the state. */

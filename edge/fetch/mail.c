@@ -6,7 +6,7 @@
 
 #include "edge/fetch/trust.h"
 #include "proto/base/clock.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <errno.h>
 #include <stdatomic.h>

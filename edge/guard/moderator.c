@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/guard/moderator.h"
 
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <strings.h>
 

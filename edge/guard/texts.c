@@ -7,7 +7,7 @@
 #include "edge/dialect/lift.h"
 #include "edge/dialect/unsigned.h"
 #include "edge/guard/encoded.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdlib.h>
 

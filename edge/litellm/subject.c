@@ -3,7 +3,7 @@
 
 #include "proto/budget.h"
 #include "proto/money.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

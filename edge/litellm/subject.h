@@ -4,7 +4,7 @@
  *
  * The input is a row from the ledger's query `notes`, which describes one subject. The row includes
  * the subject's note: a JSON object with the LiteLLM fields that have no other place in the ledger.
- * proto/note.h says where each field is stored. This code does no I/O.
+ * proto/message/note.h says where each field is stored. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_LITELLM_SUBJECT_H
 #define HOLDFAST_EDGE_LITELLM_SUBJECT_H

@@ -10,7 +10,7 @@
 #define HOLDFAST_EDGE_MIRROR_UNPRICED_H
 
 #include "edge/mirror/prices.h"
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 enum {
     EDGE_UNPRICED_MODELS = 64,

@@ -6,7 +6,7 @@
 #include "edge/mirror/like.h"
 #include "edge/mirror/list_price.h"
 #include "edge/money/region.h"
-#include "proto/provisional.h"
+#include "proto/message/provisional.h"
 
 #include <stdio.h>
 #include <sys/param.h>

@@ -3,8 +3,9 @@
  * MODEL@OPTION. Keys and budgets still go by MODEL. A service tier or a region that the answer names
  * has such a row, too. The hold covers it, and the settle chooses it.
  *
- * A model without a row may get a provisional price (F79, proto/provisional.h). An edge does not know
- * which orgs have those. So it offers one to the ledger, until a refusal says otherwise.
+ * A model without a row may get a provisional price (F79, proto/message/provisional.h). An edge
+ * does not know which orgs have those. So it offers one to the ledger, until a refusal says
+ * otherwise.
  *
  * The prices that these functions return are valid as long as those of edge_prices_find.
  */

@@ -5,7 +5,7 @@
 #include "edge/money/afford.h"
 #include "edge/money/hold.h"
 #include "proto/budget.h"
-#include "proto/tentative.h"
+#include "proto/message/tentative.h"
 
 #include <sys/param.h>
 

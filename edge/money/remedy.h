@@ -65,7 +65,8 @@ struct edge_remedy {
     int64_t wanted_nanos; /* For a lower bound, as in struct edge_constraints. */
 };
 
-/* After which refusals the call will ask again. The ledger does not count those (proto/tentative.h). */
+/* After which refusals the call will ask again. The ledger does not count those
+ * (proto/message/tentative.h). */
 struct edge_repeats {
     bool waits;           /* It asks again if only open holds keep it out. */
     int64_t least_amount; /* It asks for less if so much is unspent. 0: it does not. */

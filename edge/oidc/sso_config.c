@@ -4,8 +4,8 @@
 #include "edge/service/section.h"
 #include "edge/target/provider.h"
 #include "proto/base/typed.h"
-#include "proto/plain.h"
 #include "proto/role.h"
+#include "proto/text/plain.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -4,10 +4,10 @@
 #include "edge/oidc/oidc.h"
 #include "proto/address.h"
 #include "proto/base/typed.h"
-#include "proto/each.h"
-#include "proto/plain.h"
 #include "proto/role.h"
-#include "proto/str.h"
+#include "proto/text/each.h"
+#include "proto/text/plain.h"
+#include "proto/text/str.h"
 
 #include <inttypes.h>
 #include <stdio.h>

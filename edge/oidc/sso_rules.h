@@ -15,7 +15,7 @@
 #ifndef HOLDFAST_EDGE_OIDC_SSO_RULES_H
 #define HOLDFAST_EDGE_OIDC_SSO_RULES_H
 
-#include "proto/people.h"
+#include "proto/message/people.h"
 
 #include <yyjson.h>
 

@@ -4,8 +4,8 @@
 #include "edge/people/grant.h"
 
 #include "proto/base/bytes.h"
-#include "proto/str.h"
 #include "proto/text.h"
+#include "proto/text/str.h"
 
 #include <ctype.h>
 #include <sodium.h>

@@ -3,7 +3,7 @@
 
 #include "edge/people/ticket.h"
 #include "proto/base/clock.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 /* false: the call has failed. */
 static bool read_ticket(struct admin_call *c, struct people_ticket *out)

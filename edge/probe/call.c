@@ -7,7 +7,7 @@
 #include "edge/target/request.h"
 #include "edge/translate/betas.h"
 #include "edge/translate/translate.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "edge/providers/job.h"
 
 #include "edge/providers/secrets.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

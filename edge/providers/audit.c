@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The changes of providers in the cluster's audit trail (proto/providers_audit.h): who makes one,
- * and GET /admin/v1/provider/changes, which lists them.
+ * The changes of providers in the cluster's audit trail (proto/message/providers_audit.h): who
+ * makes one, and GET /admin/v1/provider/changes, which lists them.
  */
 #include "edge/providers/job.h"
 
 #include "edge/admin/edit_token.h"
-#include "proto/providers_audit.h"
+#include "proto/message/providers_audit.h"
 
 /* ---- the author ---- */
 

@@ -5,8 +5,8 @@
 
 #include "edge/providers/secrets.h"
 #include "edge/target/apis.h"
-#include "proto/printed.h"
 #include "proto/provider/preset.h"
+#include "proto/text/printed.h"
 
 #include <strings.h>
 

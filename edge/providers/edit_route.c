@@ -6,7 +6,7 @@
 #include "edge/providers/job.h"
 
 #include "proto/base/str.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 /* A target is written as [route MODEL] with the key `provider`, or as [target MODEL PROVIDER]. */
 static bool is_target(const struct section *s, const char *model, const char *provider)

@@ -14,7 +14,7 @@
 #include "edge/admin/call.h"
 #include "edge/exchange/context.h"
 #include "edge/shared/document.h"
-#include "proto/providers_audit.h"
+#include "proto/message/providers_audit.h"
 
 enum {
     PROVIDER_CHECK_MS = 10000, /* The time for all key checks of a request. */

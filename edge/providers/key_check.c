@@ -6,8 +6,8 @@
 #include "edge/probe/quote.h"
 #include "edge/target/request.h"
 #include "proto/base/clock.h"
-#include "proto/printed.h"
 #include "proto/provider/preset.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -4,8 +4,8 @@
  */
 #include "edge/providers/job.h"
 
-#include "proto/printed.h"
 #include "proto/provider/preset.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

@@ -5,8 +5,8 @@
 #include "edge/scim/change.h"
 
 #include "proto/base/format.h"
-#include "proto/each.h"
-#include "proto/plain.h"
+#include "proto/text/each.h"
+#include "proto/text/plain.h"
 
 #include <strings.h>
 

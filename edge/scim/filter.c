@@ -3,7 +3,7 @@
  */
 #include "edge/scim/filter.h"
 
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <strings.h>
 

@@ -4,9 +4,9 @@
 #include "edge/scim/user.h"
 
 #include "proto/address.h"
-#include "proto/plain.h"
-#include "proto/printed.h"
-#include "proto/str.h"
+#include "proto/text/plain.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -10,8 +10,8 @@
 #include "edge/scim/request.h"
 #include "proto/address.h"
 #include "proto/bounds.h"
-#include "proto/plain.h"
 #include "proto/row.h"
+#include "proto/text/plain.h"
 
 #include <stdio.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The routes of child keys (proto/child.h). The ledger decides what a key may cut, read and revoke.
- * They run on the worker's loop thread.
+ * The routes of child keys (proto/message/child.h). The ledger decides what a key may cut, read and
+ * revoke. They run on the worker's loop thread.
  */
 #ifndef HOLDFAST_EDGE_SERVE_CHILD_KEYS_H
 #define HOLDFAST_EDGE_SERVE_CHILD_KEYS_H

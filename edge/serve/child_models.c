@@ -4,7 +4,7 @@
 #include "edge/dialect/allowed.h"
 #include "edge/serve/models.h"
 #include "proto/budget.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 

@@ -2,8 +2,8 @@
 #include "edge/serve/claude_usage.h"
 
 #include "proto/budget.h"
-#include "proto/budget_state.h"
-#include "proto/printed.h"
+#include "proto/message/budget_state.h"
+#include "proto/text/printed.h"
 
 enum { CENT_NANOS = 10000000 };
 

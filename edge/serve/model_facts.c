@@ -2,7 +2,7 @@
 #include "edge/serve/model_facts.h"
 
 #include "edge/dialect/fallback.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

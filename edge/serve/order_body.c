@@ -3,7 +3,7 @@
 
 #include "proto/admin/nouns.h"
 #include "proto/base/clock.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 

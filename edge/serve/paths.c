@@ -14,7 +14,7 @@
 #include "edge/serve/script.h"
 #include "edge/serve/tool_holds.h"
 #include "proto/http/request.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include "edge/serve/order.h"
 #include "proto/admin/json.h"
 #include "proto/http/request.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <sodium.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/shared/document.h"
 
-#include "proto/providers.h"
+#include "proto/message/providers.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #include "proto/foreign.h"
 #include "proto/http/request.h"
 #include "proto/key.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <sodium.h>
 #include <strings.h>

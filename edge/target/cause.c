@@ -2,7 +2,7 @@
 #include "edge/target/cause.h"
 
 #include "edge/target/breaker.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <curl/curl.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/target/kind.h"
 
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
- * How the tries at one provider have ended, for the edge's report (proto/edges.h). All workers
- * count here, and one of them reads. While no try fails, a worker writes only its own counter.
+ * How the tries at one provider have ended, for the edge's report (proto/message/edges.h). All
+ * workers count here, and one of them reads. While no try fails, a worker writes only its own
+ * counter.
  */
 #ifndef HOLDFAST_EDGE_TARGET_OUTCOMES_H
 #define HOLDFAST_EDGE_TARGET_OUTCOMES_H
 
 #include "edge/target/provider.h"
 #include "proto/health.h"
-#include "proto/tries.h"
+#include "proto/message/tries.h"
 
 #include <stdatomic.h>
 

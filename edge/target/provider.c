@@ -7,7 +7,7 @@
 #include "edge/target/source.h"
 #include "proto/base/random.h"
 #include "proto/price.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <stdio.h>

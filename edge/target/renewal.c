@@ -5,7 +5,7 @@
 #include "edge/fetch/encode.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <sodium.h>
 #include <stdio.h>

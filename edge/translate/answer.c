@@ -3,7 +3,7 @@
  * one item, because Claude cuts its sentences at each citation.
  */
 #include "edge/translate/reader.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* A relay may send an error without Anthropic's `type`. */
 static bool read_failure(struct failure *f, yyjson_val *root, int status, struct proto_str json)

@@ -4,8 +4,8 @@
 #include "edge/translate/as_events.h"
 
 #include "edge/translate/writer.h"
-#include "proto/each.h"
-#include "proto/printed.h"
+#include "proto/text/each.h"
+#include "proto/text/printed.h"
 
 #define NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
 

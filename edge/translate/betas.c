@@ -4,7 +4,7 @@
 #include "edge/dialect/find.h"
 #include "edge/fetch/encode.h"
 #include "proto/base/str.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/translate/carried.h"
 
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 enum {
     GAP_BYTES = sizeof CARRIED_GAP - 1,

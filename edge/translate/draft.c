@@ -3,8 +3,8 @@
 
 #include "edge/dialect/body.h"
 #include "proto/base/format.h"
-#include "proto/each.h"
 #include "proto/text.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 

@@ -4,7 +4,7 @@
 #include "edge/dialect/gemini.h"
 #include "edge/target/gemini.h"
 #include "edge/translate/writer.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <endian.h>
 #include <sodium.h>

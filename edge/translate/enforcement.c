@@ -7,8 +7,8 @@
 #include "edge/dialect/body.h"
 #include "edge/dialect/find.h"
 #include "proto/base/bytes.h"
-#include "proto/each.h"
 #include "proto/hash.h"
+#include "proto/text/each.h"
 
 #include <stdlib.h>
 

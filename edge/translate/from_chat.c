@@ -2,7 +2,7 @@
  * Reads a request of chat completions into a prompt.
  */
 #include "edge/translate/prompt.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 static bool is_for_messages(const struct prompt *p)
 {

@@ -2,7 +2,7 @@
  * Reads a request of Anthropic's messages into a prompt.
  */
 #include "edge/translate/prompt.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* ---- tools ---- */
 

@@ -3,7 +3,7 @@
  */
 #include "edge/dialect/body.h"
 #include "edge/translate/prompt.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* Of any item: they tell the model nothing. */
 #define LABELS "type", "id", "status", DRAFT_CODEX_LABEL

@@ -2,7 +2,7 @@
 #include "edge/translate/litellm_fields.h"
 
 #include "edge/translate/hints.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* Returns whether the provider has a use for some entries of `metadata`. */
 static bool takes_metadata(const struct edge_call *call)

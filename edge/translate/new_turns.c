@@ -3,7 +3,7 @@
 
 #include "edge/dialect/body.h"
 #include "edge/translate/prompt.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* Writes a request that has only the new messages. */
 static bool write_new(const struct edge_call *call, size_t known, struct base_buf *out)

@@ -3,7 +3,7 @@
  */
 #include "edge/translate/reader.h"
 
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* Some providers give all calls the same index, or none. NULL: this piece begins a call. */
 static struct item *find_call(struct edge_translator *t, int64_t index, bool named, bool has_text)

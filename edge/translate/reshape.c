@@ -2,7 +2,7 @@
 #include "edge/translate/reshape.h"
 
 #include "edge/translate/prompt.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 static bool is_response(yyjson_val *root)
 {

@@ -6,7 +6,7 @@
  * notes what it has read of each output, and reads the rest when all of it comes.
  */
 #include "edge/translate/reader.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 static bool read_failure(struct failure *f, yyjson_val *root, int status, struct proto_str json)
 {

@@ -7,7 +7,7 @@
  * The recursion is bounded, because a body is nested at most EDGE_JSON_DEPTH_MAX deep.
  */
 #include "edge/translate/draft.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 enum treatment {
     KEEP,

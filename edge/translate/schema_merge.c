@@ -11,7 +11,7 @@
  */
 #include "edge/translate/draft.h"
 #include "proto/base/str.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* References can make a small schema expand without end. Beyond these limits it is not merged. */
 enum {

@@ -7,7 +7,7 @@
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/ids.h"
 #include "edge/dialect/unsigned.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <limits.h>
 #include <stdlib.h>

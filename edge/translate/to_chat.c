@@ -6,7 +6,7 @@
  */
 #include "edge/translate/history.h"
 #include "edge/translate/prompt.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 /* Google's models refuse a call of a tool without its signature. This value stands for none. */
 #define NO_SIGNATURE                                                                               \

@@ -2,10 +2,10 @@
  * Writes a prompt as a request of Anthropic's messages. The conversation is in turns.c.
  */
 #include "edge/translate/prompt.h"
-#include "proto/each.h"
 #include "proto/hash.h"
 #include "proto/money.h"
 #include "proto/text.h"
+#include "proto/text/each.h"
 
 /* ---- tools ---- */
 

@@ -10,7 +10,7 @@
  */
 #include "edge/guard/texts.h"
 #include "edge/translate/draft.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 
 #include "ledger/core/catalogue.h"
 #include "proto/health.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdlib.h>
 

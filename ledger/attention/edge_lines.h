@@ -7,7 +7,7 @@
 
 #include "ledger/attention/reports.h"
 #include "ledger/core/core.h"
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 /* `complete` says that every running edge has had the time to report to this leader. */
 void edge_lines_add(struct attention_list *list, const struct reports *reports,

@@ -2,7 +2,7 @@
 #include "ledger/attention/hold_lines.h"
 
 #include "ledger/core/hold_list.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <sys/param.h>
 

@@ -11,7 +11,7 @@
 #define HOLDFAST_LEDGER_ATTENTION_HOLD_LINES_H
 
 #include "ledger/core/state.h"
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 enum {
     /* A dead edge's holds reach their deadlines one by one, by default within this time. Their alert

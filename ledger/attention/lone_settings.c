@@ -2,7 +2,7 @@
 #include "ledger/attention/lone_settings.h"
 
 #include "ledger/core/setting.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 

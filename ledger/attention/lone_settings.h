@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Compares the sightings of lone settings (proto/lone.h) with what the ledger remembers.
+ * Compares the sightings of lone settings (proto/message/lone.h) with what the ledger remembers.
  *
  *   some machine has the setting                  the ledger remembers one such machine
  *   only the remembered machine is seen without   it was turned off, and is forgotten
@@ -12,8 +12,8 @@
 
 #include "ledger/attention/reports.h"
 #include "ledger/core/state.h"
-#include "proto/attention.h"
-#include "proto/lone.h"
+#include "proto/message/attention.h"
+#include "proto/message/lone.h"
 
 enum { LONE_LOST_S = 30 }; /* A setting is lost after this long, so a restart needs no attention. */
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/attention/lost_edges.h"
 
-#include "proto/attention.h"
-#include "proto/str.h"
+#include "proto/message/attention.h"
+#include "proto/text/str.h"
 
 enum { KEPT_MS = LOST_EDGE_KEPT_HOURS * 3600 * 1000 };
 

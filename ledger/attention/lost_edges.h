@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_LEDGER_ATTENTION_LOST_EDGES_H
 #define HOLDFAST_LEDGER_ATTENTION_LOST_EDGES_H
 
-#include "proto/edges.h"
+#include "proto/message/edges.h"
 
 enum { LOST_EDGES_MAX = 64, LOST_EDGE_KEPT_HOURS = 6 };
 

@@ -8,9 +8,9 @@
 #include "ledger/core/refusing.h"
 #include "ledger/core/write_off.h"
 #include "proto/base/format.h"
-#include "proto/printed.h"
 #include "proto/sign_in_key.h"
-#include "proto/str.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 
 #include <sys/param.h>
 

@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_ATTENTION_ORG_LINES_H
 
 #include "ledger/core/core.h"
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 enum {
     ORG_LINES_DAYS = 7,        /* A key or token is listed this long before it ends. */

@@ -5,7 +5,7 @@
 #include "proto/args/args.h"
 #include "proto/base/str.h"
 #include "proto/prices/change.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdlib.h>
 

@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_ATTENTION_PRICE_LINES_H
 
 #include "ledger/core/core.h"
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 /* The date of a version's prices, kept between calls. It begins all zero. */
 struct price_age {

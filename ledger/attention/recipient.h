@@ -6,7 +6,7 @@
 #define HOLDFAST_LEDGER_ATTENTION_RECIPIENT_H
 
 #include "ledger/core/state.h"
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 /* It begins all zero. */
 struct recipient {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The latest report of each edge (proto/edges.h), in the leader's memory.
+ * The latest report of each edge (proto/message/edges.h), in the leader's memory.
  *
  * Bound: PROTO_EDGES_MAX reports. Further edges are refused until one report is dropped.
  */
@@ -8,7 +8,7 @@
 
 #include "ledger/attention/lost_edges.h"
 #include "proto/codes.h"
-#include "proto/edges.h"
+#include "proto/message/edges.h"
 
 struct kept_report {
     uint64_t got_ms;

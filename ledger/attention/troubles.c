@@ -4,7 +4,7 @@
 #include "ledger/core/alert.h"
 #include "ledger/core/catalogue.h"
 #include "ledger/core/outage.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <sys/param.h>
 

@@ -11,7 +11,7 @@
 #define HOLDFAST_LEDGER_ATTENTION_TROUBLES_H
 
 #include "ledger/core/state.h"
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 enum {
     /* A trouble lasts once it has been listed this much longer than it has been absent. */

@@ -5,7 +5,7 @@
 #include "ledger/attention/org_lines.h"
 #include "ledger/core/page.h"
 #include "proto/admin/delivery.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Puts the list of what needs attention together (proto/attention.h), from the state and the edges'
- * reports, and answers the queries `edges` and `attention`. It runs on the leader's loop thread,
- * between entries. It changes no record, and writes nothing to disk.
+ * Puts the list of what needs attention together (proto/message/attention.h), from the state and
+ * the edges' reports, and answers the queries `edges` and `attention`. It runs on the leader's loop
+ * thread, between entries. It changes no record, and writes nothing to disk.
  *
  * The orgs are read in a *sweep*, about WATCH_RECORDS records at a time. A small cluster is swept in
  * one step, so each answer is current. A large one answers with the lines of its last sweep.

@@ -4,7 +4,7 @@
 #include "ledger/core/people/invitation.h"
 #include "ledger/core/page.h"
 #include "ledger/core/people/user.h"
-#include "proto/providers_audit.h"
+#include "proto/message/providers_audit.h"
 
 /* A text that did not fit may end inside a character, which would make its row unreadable. */
 static size_t whole_characters(const struct proto_text *t)

@@ -6,7 +6,7 @@
 #include "ledger/core/forecast.h"
 #include "ledger/core/people/user.h"
 #include "ledger/core/refusing.h"
-#include "proto/budget_state.h"
+#include "proto/message/budget_state.h"
 
 static void add_amounts(const struct core_budget_match *match, struct proto_budget_row *row)
 {

@@ -127,7 +127,7 @@ struct core_observer {
      * the chain that it names changes no result. Without this callback the machine fails. */
     void (*on_mismatch)(void *ctx, uint64_t index, const struct proto_hash *ours,
                         const struct proto_hash *theirs);
-    /* The leaf is added to this tree next (proto/head.h). ending NULL: it is the entry's own. */
+    /* The leaf is added to this tree next (proto/message/head.h). ending NULL: it is the entry's own. */
     void (*on_leaf)(void *ctx, const struct proto_tree *tree, const struct proto_hash *leaf,
                     const struct proto_ending *ending);
     void (*on_head)(void *ctx, const struct proto_head_row *head);

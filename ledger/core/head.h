@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Lets a customer prove that the ledger made a charge. The ledger collects its decisions in a
  * Merkle tree. About once an hour, it stores the tree's root hash in a record called a *head*
- * (proto/head.h). Heads exist from the feature level PROTO_LEVEL_BILLING on. They are derived from
- * the log, and affect neither the results of commands nor the log's hash chain.
+ * (proto/message/head.h). Heads exist from the feature level PROTO_LEVEL_BILLING on. They are
+ * derived from the log, and affect neither the results of commands nor the log's hash chain.
  *
  *  - Each log entry that contains commands adds a leaf to the current tree. A hold that times out
  *    during the entry adds another leaf, whether or not it is charged.

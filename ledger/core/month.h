@@ -49,7 +49,7 @@ static inline bool core_month_counts(enum core_account from, enum core_account t
  *   funding       stands for the outside world, from which money comes and to which it returns.
  *   writeoff      pays for the losses that the operator bears.
  *
- * A statement (proto/month.h) shows these totals:
+ * A statement (proto/message/month.h) shows these totals:
  *   payments      is money paid in: transfers from `funding` to `available` whose kind is not
  *                 chargeback.
  *   grants        is promotional credit given: transfers from `funding` to `promo`.

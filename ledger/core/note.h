@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Stores *notes* (proto/note.h), for compatibility with other gateways such as LiteLLM. A note
- * holds the metadata that such a gateway keeps about an API key, a team, a customer or a budget
- * template. The note's `kind` says which of these four it describes. Its *external id* is the id
- * that the other gateway uses.
+ * Stores *notes* (proto/message/note.h), for compatibility with other gateways such as LiteLLM. A
+ * note holds the metadata that such a gateway keeps about an API key, a team, a customer or a
+ * budget template. The note's `kind` says which of these four it describes. Its *external id* is
+ * the id that the other gateway uses.
  *
  * A note's *number* is its id in the ledger. The table `note` holds the notes by kind and number.
  * The note of an API key or team uses the id of that key or team as its number. The notes of

@@ -4,7 +4,7 @@
  */
 #include "ledger/core/audit.h"
 #include "ledger/core/outage.h"
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 static enum proto_code reset_check(const struct proto_command *c)
 {

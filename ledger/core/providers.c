@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Stores the sealed document of shared providers (proto/providers.h). The latest versions are long
- * texts of the site record. They form a ring, in which a new version replaces the oldest one.
+ * Stores the sealed document of shared providers (proto/message/providers.h). The latest versions
+ * are long texts of the site record. They form a ring, in which a new version replaces the oldest
+ * one.
  */
 #include "ledger/core/audit.h"
 #include "ledger/core/long_text.h"

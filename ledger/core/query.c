@@ -8,7 +8,7 @@
 #include "ledger/core/page.h"
 #include "ledger/core/refusals.h"
 #include "ledger/core/sight_rows.h"
-#include "proto/providers_audit.h"
+#include "proto/message/providers_audit.h"
 
 #include <errno.h>
 

@@ -860,7 +860,7 @@ struct core_user {
     uint32_t team;
     uint8_t role;    /* 0: removed */
     uint8_t sso;     /* has an identity */
-    uint8_t no_rule; /* as the stop of that name (proto/people.h) */
+    uint8_t no_rule; /* as the stop of that name (proto/message/people.h) */
     uint8_t budgets; /* own ones */
     int64_t sso_us;  /* on the clock: last sign-in by SSO */
     int64_t joined_us, signed_in_us;
@@ -1011,7 +1011,7 @@ struct core_operator_org {
     char name[PROTO_NAME_MAX]; /* or a UUID */
 };
 
-/* Where a setting was last seen (proto/lone.h). The key is the setting's name. */
+/* Where a setting was last seen (proto/message/lone.h). The key is the setting's name. */
 struct core_setting {
     uint64_t machine; /* 0: the setting is forgotten */
     uint8_t place_n;

@@ -8,9 +8,10 @@
 #define HOLDFAST_LEDGER_CORE_RECORD_BATCH_H
 
 #include "ledger/core/record_billing.h"
-#include "proto/batches.h"
+#include "proto/message/batches.h"
 
-/* This record stores one batch. Its fields are explained at batch_row in proto/batches.h. */
+/* This record stores one batch. Its fields are explained at batch_row in
+ * proto/message/batches.h. */
 struct core_batch {
     struct proto_uuid hold;
     /* The record expires at this time on the ledger's clock. The value is INT64_MAX until the batch

@@ -10,7 +10,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_RECORD_BILLING_H
 #define HOLDFAST_LEDGER_CORE_RECORD_BILLING_H
 
-#include "proto/billing.h"
+#include "proto/message/billing.h"
 
 struct core_text {
     uint8_t n;

@@ -18,7 +18,7 @@
 #include "ledger/core/rate.h"
 #include "ledger/core/refusing.h"
 #include "ledger/core/billing/topup.h"
-#include "proto/tentative.h"
+#include "proto/message/tentative.h"
 
 #include <errno.h>
 #include <sys/param.h>

@@ -12,7 +12,7 @@
 #ifndef HOLDFAST_LEDGER_CORE_SIGHT_H
 #define HOLDFAST_LEDGER_CORE_SIGHT_H
 
-#include "proto/people.h"
+#include "proto/message/people.h"
 
 struct core_authority;
 struct core_machine;

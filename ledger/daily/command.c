@@ -6,7 +6,7 @@
 #include "ledger/node/exit.h"
 #include "ledger/store/files.h"
 #include "proto/base/clock.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <fcntl.h>

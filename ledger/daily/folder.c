@@ -5,7 +5,7 @@
 
 #include "ledger/store/files.h"
 #include "proto/base/clock.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <dirent.h>
 #include <errno.h>

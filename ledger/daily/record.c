@@ -3,7 +3,7 @@
 
 #include "ledger/store/files.h"
 #include "proto/base/check.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -8,7 +8,7 @@
 
 #include "ledger/node/config.h"
 #include "ledger/store/why.h"
-#include "proto/daily.h"
+#include "proto/message/daily.h"
 
 enum { DAILY_PATH_MAX = 1024, DAILY_DIGEST_MAX = 96 };
 

@@ -15,9 +15,9 @@
 #include "ledger/node/faults.h"
 #include "ledger/node/request.h"
 #include "ledger/store/state_store.h"
-#include "proto/daily.h"
+#include "proto/message/daily.h"
+#include "proto/message/refused_edges.h"
 #include "proto/net/expiry.h"
-#include "proto/refused_edges.h"
 
 /* How far back the node's log reaches, for its status. */
 struct node_history {

@@ -4,7 +4,7 @@
 #include "ledger/core/sight_refusal.h"
 #include "proto/base/check.h"
 #include "proto/base/log.h"
-#include "proto/private_budget.h"
+#include "proto/message/private_budget.h"
 #include "proto/query.h"
 #include "proto/reshape.h"
 #include "proto/result.h"
@@ -84,7 +84,7 @@ static bool is_refusal(struct proto_str result)
            code != PROTO_OK;
 }
 
-/* Returns `result`, or a copy in `spare` with the mark of proto/private_budget.h. */
+/* Returns `result`, or a copy in `spare` with the mark of proto/message/private_budget.h. */
 static struct proto_str mark_if_private(struct core_machine *m, const struct request_command *c,
                                         struct proto_str result, uint8_t spare[PROTO_RESULT_MAX])
 {

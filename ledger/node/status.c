@@ -5,11 +5,11 @@
 #include "ledger/node/answer.h"
 #include "ledger/node/node_state.h"
 #include "ledger/node/reply.h"
-#include "proto/attention.h"
-#include "proto/daily_bill.h"
 #include "proto/level.h"
-#include "proto/lone.h"
-#include "proto/restores.h"
+#include "proto/message/attention.h"
+#include "proto/message/daily_bill.h"
+#include "proto/message/lone.h"
+#include "proto/message/restores.h"
 
 #include <inttypes.h>
 #include <stdio.h>

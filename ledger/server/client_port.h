@@ -9,8 +9,8 @@
 #define HOLDFAST_LEDGER_SERVER_CLIENT_PORT_H
 
 #include "ledger/node/request.h"
+#include "proto/message/refused_edges.h"
 #include "proto/net/service.h"
-#include "proto/refused_edges.h"
 
 enum {
     CLIENT_PORT_CONNS_MAX = 1024,

@@ -7,8 +7,8 @@
 #include "ledger/daily/schedule.h"
 #include "proto/base/clock.h"
 #include "proto/base/folder_id.h"
-#include "proto/daily_bill.h"
-#include "proto/printed.h"
+#include "proto/message/daily_bill.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -8,9 +8,9 @@
 #include "ledger/store/diverged.h"
 #include "proto/base/check.h"
 #include "proto/client/recall.h"
+#include "proto/message/token_reset.h"
 #include "proto/net/ca_signature.h"
 #include "proto/net/keyring.h"
-#include "proto/token_reset.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -4,10 +4,10 @@
 #include "ledger/copy/seed_client.h"
 #include "ledger/store/files.h"
 #include "ledger/store/origin.h"
-#include "proto/attention.h"
 #include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/batch.h"
+#include "proto/message/attention.h"
 
 #include <errno.h>
 #include <sys/param.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Notes the edges that the client port refuses (proto/refused_edges.h). Loop thread.
+ * Notes the edges that the client port refuses (proto/message/refused_edges.h). Loop thread.
  */
 #include "ledger/server/server_state.h"
 

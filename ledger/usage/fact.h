@@ -15,7 +15,7 @@
 #include "ledger/core/core.h"
 #include "ledger/usage/days.h"
 #include "proto/base/buf.h"
-#include "proto/provisional.h"
+#include "proto/message/provisional.h"
 
 enum {
     USAGE_FORMAT = 1,       /* of all files; another layout is another number */
@@ -76,7 +76,7 @@ struct proto_str usage_fact_reason(const struct usage_fact *f);
 bool usage_fact_cause(const struct usage_fact *f, struct proto_cause *cause);
 /* 1 + the ordinal of the command that has ended the call; 0: not known. */
 uint32_t usage_fact_place(const struct usage_fact *f);
-/* The encoded earlier tries of a call that has ended (proto/tries.h). */
+/* The encoded earlier tries of a call that has ended (proto/message/tries.h). */
 struct proto_str usage_fact_tries(const struct usage_fact *f);
 /* Reads the note of a call that is opened at a provisional price, or of an end that has a factor. The
  * first has `price` and `like`, the second what the settle says. False: there is none. Makes views. */

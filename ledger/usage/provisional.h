@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A call to a model that has no price yet can be charged at a deliberately high *provisional* price
- * (proto/provisional.h). Once the true price is known, a *rebate* refunds the overcharge.
+ * (proto/message/provisional.h). Once the true price is known, a *rebate* refunds the overcharge.
  *
  * This file tracks the calls that still await their rebate. Each has a row, with its token counts
  * and other units, in the table `provisional` of the usage store (the SQLite database behind usage

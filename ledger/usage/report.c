@@ -4,7 +4,7 @@
  */
 #include "ledger/usage/report.h"
 
-#include "proto/period.h"
+#include "proto/message/period.h"
 
 #include <stdlib.h>
 #include <time.h>

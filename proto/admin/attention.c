@@ -3,7 +3,7 @@
  */
 #include "proto/admin/nouns.h"
 
-#include "proto/attention.h"
+#include "proto/message/attention.h"
 
 static const struct admin_field row[] = {
     ADMIN(attention_row, "severity", severity, NAMED, NULL, .name_of = attention_severity_name),

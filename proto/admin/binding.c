@@ -2,7 +2,7 @@
 #include "proto/admin/binding.h"
 
 #include "proto/budget.h"
-#include "proto/budget_state.h"
+#include "proto/message/budget_state.h"
 
 enum { SUMMARY_BYTES = 192, CENT_NANOS = 10000000, MICRO_NANOS = 1000 };
 

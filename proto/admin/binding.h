@@ -6,7 +6,7 @@
 #define HOLDFAST_PROTO_ADMIN_BINDING_H
 
 #include "proto/admin/admin.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 /* The fields of a budget that a key is shown. */
 extern const struct admin_field admin_budget_of_key[];

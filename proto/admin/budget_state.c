@@ -2,7 +2,7 @@
 #include "proto/admin/budget_state.h"
 
 #include "proto/budget.h"
-#include "proto/budget_state.h"
+#include "proto/message/budget_state.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/call_id.h"
 
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <stdlib.h>
 

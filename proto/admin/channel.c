@@ -5,7 +5,7 @@
 #include "proto/admin/nouns.h"
 
 #include "proto/hash.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 #include "proto/vault.h"
 
 #include <stdio.h>

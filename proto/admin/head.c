@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/head.h"
 
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 bool admin_head_get(struct proto_str bytes, struct proto_head_row *head)
 {

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A *head* is a hash of the ledger's history, which is published so that charges can be proved
- * later (proto/head.h). These functions convert a head to JSON. GET /heads, holdfastctl and
+ * later (proto/message/head.h). These functions convert a head to JSON. GET /heads, holdfastctl and
  * webhooks all use the same JSON format.
  */
 #ifndef HOLDFAST_PROTO_ADMIN_HEAD_H
 #define HOLDFAST_PROTO_ADMIN_HEAD_H
 
-#include "proto/head.h"
+#include "proto/message/head.h"
 
 #include <yyjson.h>
 

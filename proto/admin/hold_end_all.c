@@ -4,7 +4,7 @@
 #include "proto/admin/nouns.h"
 #include "proto/admin/refusal.h"
 #include "proto/base/clock.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

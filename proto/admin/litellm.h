@@ -4,8 +4,9 @@
  * `holdfastctl import litellm` both use them. They do no I/O.
  *
  * The parameter `row` describes the API key, team or customer that the settings are for, as the
- * ledger stores it now (proto/note.h). If the ledger has no such row yet, set only row->kind and an
- * id. The id of an API key or a team goes in row->subject. The id of a customer goes in row->id.
+ * ledger stores it now (proto/message/note.h). If the ledger has no such row yet, set only
+ * row->kind and an id. The id of an API key or a team goes in row->subject. The id of a customer
+ * goes in row->id.
  *
  * The resulting commands point to the strings in the arguments, and do not copy them.
  */

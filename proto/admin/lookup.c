@@ -3,7 +3,7 @@
 
 #include "proto/admin/names.h"
 #include "proto/child_key.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <stdio.h>
 #include <strings.h>

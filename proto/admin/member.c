@@ -5,7 +5,7 @@
 
 #include "proto/address.h"
 #include "proto/admin/person.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <stdlib.h>
 #include <utf8proc.h>

@@ -4,7 +4,7 @@
 #include "proto/address.h"
 #include "proto/admin/nouns.h"
 #include "proto/base/random.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <stdio.h>
 

@@ -4,7 +4,7 @@
 #include "proto/admin/nouns.h"
 #include "proto/bounds.h"
 #include "proto/money.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 static const struct admin_field create[] = {
     ADMIN(plan_put, "name", name, TEXT, "a name that no other plan has", .must = true, .min = 1),

@@ -4,7 +4,7 @@
 #include "proto/admin/price.h"
 
 #include "proto/admin/nouns.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,7 @@
 #include "proto/base/clock.h"
 #include "proto/budget.h"
 #include "proto/money.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 /* ---- texts ---- */
 

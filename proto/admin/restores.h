@@ -5,7 +5,7 @@
 #define HOLDFAST_PROTO_ADMIN_RESTORES_H
 
 #include "proto/admin/admin.h"
-#include "proto/restores.h"
+#include "proto/message/restores.h"
 
 /* Adds `restores`, with the oldest first, and `restores_unlisted`. */
 void admin_restores_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct restore_facts *all);

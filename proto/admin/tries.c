@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/admin/tries.h"
 
-#include "proto/printed.h"
-#include "proto/str.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 
 enum { WHY_MAX = 2048 }; /* Sentences beyond so many bytes are left out. */
 

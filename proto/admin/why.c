@@ -2,7 +2,7 @@
 #include "proto/admin/why.h"
 
 #include "proto/budget.h"
-#include "proto/release_reason.h"
+#include "proto/message/release_reason.h"
 
 #include <strings.h>
 
@@ -114,7 +114,8 @@ static void say_whose(const struct story *s)
     }
 }
 
-/* Returns the money that was set aside for child keys, from where proto/cause.c has put it. */
+/* Returns the money that was set aside for child keys, from where proto/message/cause.c has put
+ * it. */
 static int64_t set_aside_of(const struct proto_cause *c)
 {
     if (c->kind == PROTO_CAUSE_credit)

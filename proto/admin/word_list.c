@@ -2,7 +2,7 @@
 #include "proto/admin/word_list.h"
 
 #include "proto/guardrail.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -18,7 +18,7 @@
 #ifndef HOLDFAST_PROTO_ARGS_ARGS_H
 #define HOLDFAST_PROTO_ARGS_ARGS_H
 
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 enum {
     ARGS_RUN = -1,  /* no exit status: the command is to be run */

@@ -5,7 +5,7 @@
 #include "proto/base/str.h"
 #include "proto/client/survey_daily.h"
 #include "proto/client/survey_restores.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,13 +5,13 @@
 #ifndef HOLDFAST_PROTO_CLIENT_SURVEY_H
 #define HOLDFAST_PROTO_CLIENT_SURVEY_H
 
-#include "proto/attention.h"
 #include "proto/client/client.h"
 #include "proto/client/survey_history.h"
-#include "proto/daily.h"
+#include "proto/message/attention.h"
+#include "proto/message/daily.h"
+#include "proto/message/refused_edges.h"
+#include "proto/message/restores.h"
 #include "proto/net/expiry.h"
-#include "proto/refused_edges.h"
-#include "proto/restores.h"
 
 struct survey {
     unsigned left; /* nodes that have yet to answer or time out */

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Judges what the nodes say about the providers' bills (proto/daily_bill.h). Several machines may
- * compare one account. A finding has the same id on each, so it is one line, and it is accepted
- * once any of them says so.
+ * Judges what the nodes say about the providers' bills (proto/message/daily_bill.h). Several
+ * machines may compare one account. A finding has the same id on each, so it is one line, and it is
+ * accepted once any of them says so.
  */
 #ifndef HOLDFAST_PROTO_CLIENT_SURVEY_BILL_H
 #define HOLDFAST_PROTO_CLIENT_SURVEY_BILL_H
 
 #include "proto/client/survey.h"
-#include "proto/daily_bill.h"
+#include "proto/message/daily_bill.h"
 
 /* Sums up all accounts. Only the worst `state` and the earliest `agrees_through` are set. */
 struct daily_bill survey_bill_of(const struct survey_node *nodes, unsigned n);

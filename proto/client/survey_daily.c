@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/survey_daily.h"
 
-#include "proto/daily_bill.h"
-#include "proto/lone.h"
-#include "proto/str.h"
+#include "proto/message/daily_bill.h"
+#include "proto/message/lone.h"
+#include "proto/text/str.h"
 
 #include <sys/param.h>
 

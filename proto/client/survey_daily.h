@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads and judges what the nodes say about their daily backups and audits (proto/daily.h).
+ * Reads and judges what the nodes say about their daily backups and audits (proto/message/daily.h).
  */
 #ifndef HOLDFAST_PROTO_CLIENT_SURVEY_DAILY_H
 #define HOLDFAST_PROTO_CLIENT_SURVEY_DAILY_H

@@ -5,8 +5,8 @@
 #ifndef HOLDFAST_PROTO_CLIENT_SURVEY_HISTORY_H
 #define HOLDFAST_PROTO_CLIENT_SURVEY_HISTORY_H
 
-#include "proto/attention.h"
 #include "proto/envelope.h"
+#include "proto/message/attention.h"
 
 struct survey_node;
 

@@ -2,7 +2,7 @@
 #include "proto/client/survey_last_copy.h"
 
 #include "proto/client/survey_members.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 

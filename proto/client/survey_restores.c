@@ -2,7 +2,7 @@
 #include "proto/client/survey_restores.h"
 
 #include "proto/base/str.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads what the nodes say about restores and survivors (proto/restores.h).
+ * Reads what the nodes say about restores and survivors (proto/message/restores.h).
  */
 #ifndef HOLDFAST_PROTO_CLIENT_SURVEY_RESTORES_H
 #define HOLDFAST_PROTO_CLIENT_SURVEY_RESTORES_H

@@ -3,9 +3,9 @@
 
 #include "proto/base/random.h"
 #include "proto/money.h"
-#include "proto/plain.h"
 #include "proto/prices/import.h"
 #include "proto/text.h"
+#include "proto/text/plain.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

@@ -6,8 +6,8 @@
  * without a provider goes to the model's maker (`model_match`) if a rule of the maker matches it,
  * whoever spells the name. Else it goes to any provider, if all that list it have the same price.
  */
-#include "proto/each.h"
 #include "proto/prices/import.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 

@@ -4,8 +4,8 @@
  * list of alternatives with constraints: from a date on, or between two times of day. The last
  * alternative that applies counts. The catalogue's prices/units.yml defines the keys.
  */
-#include "proto/each.h"
 #include "proto/prices/import.h"
+#include "proto/text/each.h"
 
 static const char bad_number[] = "a price that is negative, too large or no number";
 

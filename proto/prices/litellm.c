@@ -3,9 +3,9 @@
  * unit. litellm_keys.c reads most keys. Here are the others (lists of tiers, searches, images that
  * are priced by the pixel), and the check that the prices found are enough for a call.
  */
-#include "proto/each.h"
 #include "proto/prices/import.h"
-#include "proto/str.h"
+#include "proto/text/each.h"
+#include "proto/text/str.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -2,8 +2,8 @@
  * The rows MODEL@OPTION of the LiteLLM price map: prices that an option or a service tier chooses. A key
  * of the map that has such a name itself outranks them.
  */
-#include "proto/each.h"
 #include "proto/prices/import.h"
+#include "proto/text/each.h"
 
 #include <stdio.h>
 

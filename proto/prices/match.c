@@ -3,8 +3,8 @@
  * use ((?:…), \d, \w, \., anchors, classes) are translated to POSIX extended ones. Any other form
  * matches nothing.
  */
-#include "proto/each.h"
 #include "proto/prices/import.h"
+#include "proto/text/each.h"
 
 #include <regex.h>
 #include <strings.h>

@@ -2,8 +2,8 @@
  * Opens a catalogue: reads the file, detects the format, runs the importer.
  */
 #include "proto/base/typed.h"
-#include "proto/each.h"
 #include "proto/prices/import.h"
+#include "proto/text/each.h"
 
 #include <errno.h>
 #include <stdio.h>

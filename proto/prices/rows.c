@@ -3,8 +3,8 @@
  */
 #include "proto/prices/import.h"
 
-#include "proto/each.h"
 #include "proto/money.h"
+#include "proto/text/each.h"
 
 #include <errno.h>
 #include <fnmatch.h>

@@ -15,7 +15,7 @@
 #include "proto/base/format.h"
 #include "proto/base/typed.h"
 #include "proto/money.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <errno.h>
 #include <stdio.h>

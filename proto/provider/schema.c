@@ -4,7 +4,7 @@
 #include "proto/base/check.h"
 #include "proto/base/str.h"
 #include "proto/price.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <fnmatch.h>
 #include <strings.h>

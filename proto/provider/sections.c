@@ -6,7 +6,7 @@
 
 #include "proto/base/format.h"
 #include "proto/base/typed.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,8 +4,8 @@
 #include "fuzz.h"
 
 #include "ledger/attention/reports.h"
-#include "proto/attention.h"
 #include "proto/health.h"
+#include "proto/message/attention.h"
 
 static void check_lines(const struct attention_list *list)
 {

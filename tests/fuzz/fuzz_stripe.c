@@ -5,7 +5,7 @@
  */
 #include "edge/billing/request.h"
 #include "edge/billing/signature.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 #include "tests/fuzz/fuzz.h"
 
 static enum billing_step answer(struct billing_work *w, enum billing_step step,

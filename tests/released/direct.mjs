@@ -20,7 +20,7 @@ export class Direct {
             { input: execFileSync('git', ['-C', root, 'archive', release, 'proto', 'tests/e2e/lib'], { maxBuffer: 1 << 26 }) });
         const direct = Object.assign(new Direct(), { cluster, clock });
         direct.lib = await import(join(source, 'tests/e2e/lib/wire.mjs'));
-        direct.headers = globSync(join(source, 'proto/*.h')).map((path) => readFileSync(path, 'utf8')).join('');
+        direct.headers = globSync(join(source, 'proto/{,message/}*.h')).map((path) => readFileSync(path, 'utf8')).join('');
         direct.kinds = direct.numbers('PROTO_COMMANDS');
         direct.codes = direct.numbers('PROTO_CODES');
         return direct;

@@ -10,7 +10,7 @@
 #include "proto/alert.h"
 #include "proto/batch.h"
 #include "proto/envelope.h"
-#include "proto/lone.h"
+#include "proto/message/lone.h"
 #include "proto/query.h"
 #include "proto/result.h"
 #include "proto/role.h"

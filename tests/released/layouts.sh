@@ -15,7 +15,8 @@ case ${1-} in --print | --release) mode=$1 && shift ;; esac
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-messages=$(sed -n 's/^PROTO_DECLARE(\(.*\))$/X(\1)/p' proto/*.h ledger/copy/seed_messages.h | xargs)
+messages=$(sed -n 's/^PROTO_DECLARE(\(.*\))$/X(\1)/p' proto/*.h proto/message/*.h \
+    ledger/copy/seed_messages.h | xargs)
 records=$(sed -n 's/^struct .*\(core_[a-z_]*\) {.*/\1/p' ledger/core/record*.h |
     grep -vx 'core_key\|core_table_facts' | xargs)
 "${CC:-cc}" -std=gnu11 -I. "$@" -g -fno-eliminate-unused-debug-types "-DMESSAGES=$messages" \

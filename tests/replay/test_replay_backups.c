@@ -5,7 +5,7 @@
 #include "ledger/copy/manifest.h"
 #include "ledger/copy/state_copy.h"
 #include "ledger/store/files.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tests/replay/rig.h"
 
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * This part of the shadow (the ledger's reference model, see shadow.h) covers batches and notes,
- * which belong to feature levels 7 and 8 (proto/batches.h, proto/note.h).
+ * which belong to feature levels 7 and 8 (proto/message/batches.h, proto/message/note.h).
  *
  * A *batch* is a set of requests that a provider processes asynchronously. One *hold* sets money
  * aside for the whole batch. A *note* stores data from another gateway, such as a team's metadata.

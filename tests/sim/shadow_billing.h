@@ -5,8 +5,8 @@
  *
  * *Auto-topup* charges an org's saved card when the balance is low. A *plan* is a pricing tier,
  * which sets an org's fee and rate limits. A *head* is a periodic hash over the ledger's decisions
- * (proto/head.h). The *ledger's clock* is the time that log entries carry. Unlike the wall clock,
- * it never goes back.
+ * (proto/message/head.h). The *ledger's clock* is the time that log entries carry. Unlike the wall
+ * clock, it never goes back.
  */
 #ifndef HOLDFAST_TESTS_SIM_SHADOW_BILLING_H
 #define HOLDFAST_TESTS_SIM_SHADOW_BILLING_H

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The shadow's heads (proto/head.h, ledger/core/head.h). It keeps all leaves, and computes the root by
- * the recursive definition of RFC 9162, section 2.1.1.
+ * The shadow's heads (proto/message/head.h, ledger/core/head.h). It keeps all leaves, and computes
+ * the root by the recursive definition of RFC 9162, section 2.1.1.
  */
 #include "shadow.h"
 

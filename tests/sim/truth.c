@@ -13,7 +13,7 @@
 #include "proto/batch.h"
 #include "proto/hash.h"
 #include "proto/level.h"
-#include "proto/private_budget.h"
+#include "proto/message/private_budget.h"
 
 #include <errno.h>
 #include <inttypes.h>

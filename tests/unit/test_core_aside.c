@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Money that is set aside for child keys: who must leave it, and when it returns.
  */
-#include "proto/tentative.h"
+#include "proto/message/tentative.h"
 #include "tests/unit/child_rig.h"
 
 static void F76_others_leave_what_is_set_aside(void **state)

@@ -3,8 +3,8 @@
  * `test_family CATALOGUE` prints that figure for any catalogue, with each model that is not covered.
  */
 #include "proto/family.h"
+#include "proto/message/provisional.h"
 #include "proto/prices/edit.h"
-#include "proto/provisional.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

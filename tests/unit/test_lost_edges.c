@@ -4,7 +4,7 @@
 #include "core_rig.h"
 #include "ledger/attention/watch.h"
 #include "ledger/core/hold_list.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 static struct watch watch;
 static uint8_t answer[PROTO_ANSWER_MAX];

@@ -6,7 +6,7 @@
 #include "ledger/attention/recipient.h"
 #include "ledger/attention/troubles.h"
 #include "ledger/core/alert.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 static struct {
     struct troubles troubles;

@@ -7,7 +7,7 @@
 #include "proto/admin/time/zone_data.h"
 #include "proto/args/args.h"
 #include "proto/base/file.h"
-#include "proto/period.h"
+#include "proto/message/period.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

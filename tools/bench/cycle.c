@@ -2,7 +2,7 @@
 #include "tools/bench/cycle.h"
 
 #include "proto/base/clock.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <poll.h>

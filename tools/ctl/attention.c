@@ -7,8 +7,8 @@
 #include "proto/base/terminal.h"
 #include "proto/budget.h"
 #include "proto/client/survey_last_copy.h"
-#include "proto/printed.h"
-#include "proto/tries.h"
+#include "proto/message/tries.h"
+#include "proto/text/printed.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

@@ -3,7 +3,7 @@
  */
 #include "tools/ctl/child_tree.h"
 
-#include "proto/child.h"
+#include "proto/message/child.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -4,9 +4,9 @@
  */
 #include "tools/ctl/nodes.h"
 
-#include "proto/attention.h"
 #include "proto/base/clock.h"
 #include "proto/level.h"
+#include "proto/message/attention.h"
 #include "tools/ctl/lost_machine.h"
 
 #include <stdio.h>

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * holdfastctl cluster forget: gives up a setting that was lost with its machine (proto/lone.h).
+ * holdfastctl cluster forget: gives up a setting that was lost with its machine
+ * (proto/message/lone.h).
  */
 #include "tools/ctl/lost_machine.h"
 
-#include "proto/lone.h"
+#include "proto/message/lone.h"
 
 #define NAMES "mail_server, backup_folder, openai_reporting_key or anthropic_reporting_key"
 

@@ -5,7 +5,7 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/admin/import/import.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 #include "tools/ctl/terminal/answer.h"
 #include "tools/ctl/terminal/screen.h"
 

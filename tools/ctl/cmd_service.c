@@ -5,7 +5,7 @@
 #include "tools/ctl/ctl.h"
 
 #include "proto/base/typed.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 enum { TOKEN_LEAST = 32, TOKEN_FILE_MAX = 512 };
 

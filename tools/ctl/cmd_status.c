@@ -10,7 +10,7 @@
 #include "proto/client/survey_bill.h"
 #include "proto/client/survey_daily.h"
 #include "proto/client/survey_restores.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/ctl/attention.h"
 #include "tools/ctl/courier.h"
 #include "tools/ctl/setup/renewal.h"

@@ -4,8 +4,8 @@
  */
 #include "tools/ctl/lost_machine.h"
 
+#include "proto/message/token_reset.h"
 #include "proto/net/ca_signature.h"
-#include "proto/token_reset.h"
 #include "tools/ctl/setup/disk.h"
 
 #include <libgen.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfastctl uuid: a new UUIDv7, for --id and --uuid.
  */
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/ctl/ctl.h"
 
 #include <stdio.h>

@@ -3,7 +3,7 @@
 
 #include "proto/admin/delivery.h"
 #include "proto/base/clock.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 #include "tools/ctl/terminal/answer.h"
 
 #include <stdio.h>

@@ -2,8 +2,8 @@
  * The configuration files of a new cluster. All paths in them are relative to their folder.
  */
 #include "proto/base/check.h"
-#include "proto/printed.h"
 #include "proto/provider/sections.h"
+#include "proto/text/printed.h"
 #include "tools/ctl/init.h"
 
 #include <stdlib.h>

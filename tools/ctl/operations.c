@@ -7,7 +7,7 @@
 #include "proto/admin/hold_end_all.h"
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 #include "proto/vault.h"
 #include "proto/window.h"
 #include "tools/ctl/delivery.h"

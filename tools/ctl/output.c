@@ -2,7 +2,7 @@
  * Fills the answer of a command, a JSON object, or its error.
  */
 #include "proto/base/format.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/ctl/ctl.h"
 
 #include <stdio.h>

@@ -4,8 +4,8 @@
 #include "proto/args/near.h"
 #include "proto/base/shell.h"
 #include "proto/base/terminal.h"
-#include "proto/printed.h"
-#include "proto/str.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 #include "proto/wire.h"
 
 #include <ctype.h>

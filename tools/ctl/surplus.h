@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A call to a new model that is not in the price catalogue yet can be charged at a *provisional
- * price*, which is deliberately high (proto/provisional.h). The *true price* is the one that the
- * catalogue gets later. The *surplus* is what a call was charged above its true price. These
- * functions compute the surplus, so that it can be refunded.
+ * price*, which is deliberately high (proto/message/provisional.h). The *true price* is the one
+ * that the catalogue gets later. The *surplus* is what a call was charged above its true price.
+ * These functions compute the surplus, so that it can be refunded.
  *
  * Reading the calls needs the operator's token. Functions that return int return an enum ctl_exit.
  */

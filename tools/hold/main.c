@@ -14,7 +14,7 @@
 #include "proto/client/ctl_conf.h"
 #include "proto/key.h"
 #include "proto/money.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <err.h>
 #include <errno.h>

@@ -8,7 +8,7 @@
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/http/request.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <ctype.h>
 #include <inttypes.h>

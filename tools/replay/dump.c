@@ -2,7 +2,7 @@
 #include "tools/replay/dump.h"
 
 #include "proto/money.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <stdio.h>

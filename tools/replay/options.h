@@ -43,7 +43,7 @@ struct replay_options {
     bool has_prove;
     struct replay_receipt prove;
     const char *from_backup, *out, *check_proof; /* NULL: not given */
-    bool has_saved_head;                         /* --head: of proto/head.h */
+    bool has_saved_head;                         /* --head: of proto/message/head.h */
     struct proto_hash saved_head;
 };
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A *proof* shows that the charge for one call is recorded in the ledger (F59). About every hour,
  * the ledger publishes a *head*: a hash that covers, through a Merkle tree, everything that the
- * ledger has recorded since the previous head (proto/head.h). A proof has the data that is needed
- * to recompute a head from the charge.
+ * ledger has recorded since the previous head (proto/message/head.h). A proof has the data that is
+ * needed to recompute a head from the charge.
  *
  * These functions print, parse and check proofs, without any I/O. docs/guides/proofs.md has the format.
  * edge/web/app/proof.js is a second implementation of parsing and checking.

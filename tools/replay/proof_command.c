@@ -2,7 +2,7 @@
 #include "tools/replay/proof_command.h"
 
 #include "proto/base/typed.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/replay/prove.h"
 #include "tools/replay/report.h"
 

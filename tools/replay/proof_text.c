@@ -2,8 +2,8 @@
  * A proof as text. Its lines are so short that no mail program wraps them. Each value has one
  * spelling, and all go into a hash: only empty lines and blanks around lines can change unnoticed.
  */
-#include "proto/printed.h"
-#include "proto/str.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 #include "tools/replay/proof.h"
 
 #include <inttypes.h>

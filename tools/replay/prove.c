@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/prove.h"
 
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/replay/execute.h"
 #include "tools/replay/old_log.h"
 #include "tools/replay/run.h"

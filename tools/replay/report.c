@@ -2,7 +2,7 @@
 #include "tools/replay/report.h"
 
 #include "proto/base/terminal.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/replay/reports_print.h"
 #include "tools/replay/scope.h"
 

@@ -2,7 +2,7 @@
 #include "tools/replay/reports_print.h"
 
 #include "proto/base/shell.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/replay/backup.h"
 
 #include <inttypes.h>

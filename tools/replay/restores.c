@@ -2,8 +2,8 @@
 #include "tools/replay/restores.h"
 
 #include "ledger/core/restores.h"
-#include "proto/printed.h"
-#include "proto/restores.h"
+#include "proto/message/restores.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <stdio.h>

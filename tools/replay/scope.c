@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/replay/scope.h"
 
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <stdio.h>

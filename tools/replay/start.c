@@ -3,7 +3,7 @@
 
 #include "ledger/copy/format.h"
 #include "ledger/core/state.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/replay/backup.h"
 #include "tools/replay/compare.h"
 #include "tools/replay/execute.h"

@@ -4,7 +4,7 @@
  */
 #include "tools/run/run.h"
 
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <err.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include "tools/run/run.h"
 
 #include "proto/codes.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <err.h>
 #include <stdio.h>

@@ -6,7 +6,7 @@
 #include "proto/admin/admin.h"
 #include "proto/base/random.h"
 #include "proto/base/terminal.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <err.h>
 #include <inttypes.h>

@@ -5,7 +5,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/terminal.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <err.h>
 #include <inttypes.h>

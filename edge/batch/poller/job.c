@@ -6,7 +6,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/format.h"
 #include "proto/base/log.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -10,7 +10,7 @@
 
 #include "edge/target/targets.h"
 #include "proto/base/buf.h"
-#include "proto/batches.h"
+#include "proto/message/batches.h"
 
 #include <yyjson.h>
 

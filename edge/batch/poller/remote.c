@@ -3,7 +3,7 @@
 
 #include "edge/dialect/json.h"
 #include "proto/args/args.h"
-#include "proto/batches.h"
+#include "proto/message/batches.h"
 
 #include <ctype.h>
 

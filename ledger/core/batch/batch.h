@@ -2,7 +2,7 @@
  * A batch is a set of LLM requests that a provider processes asynchronously. The ledger holds money
  * for the batch, and the gateway polls the provider until the batch ends. This file looks up and
  * updates the ledger's records of batches. The command handlers decide which changes are allowed,
- * by the rules in proto/batches.h.
+ * by the rules in proto/message/batches.h.
  *
  * The queue m->batches orders the unfinished batches by the time of their next poll. Its entries
  * reuse struct core_open_hold, with the org's numeric id in `index` and the batch's numeric id in

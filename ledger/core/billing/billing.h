@@ -65,7 +65,7 @@ int64_t core_payment_share(struct core_machine *m, struct core_payment *p, enum 
 void core_payments_share(struct core_machine *m, const struct proto_uuid *org,
                          enum core_share change, int64_t amount);
 
-/* Returns whether the automatic payment is stuck (proto/billing.h). */
+/* Returns whether the automatic payment is stuck (proto/message/billing.h). */
 static inline bool core_payment_is_stuck(const struct core_machine *m, const struct core_payment *p)
 {
     return p->state == PROTO_PAYMENT_open && p->stuck_us != 0 && m->at.clock_us >= p->stuck_us;

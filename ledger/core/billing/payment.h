@@ -4,7 +4,7 @@
  * payment_start, or auto-topup (topup.h) starts one when the balance is low.
  *
  * An *edge* (a gateway process) processes the payment at Stripe, in attempts called *tries*. The
- * edge sends the ledger *reports* with an outcome, such as `paid` (see proto/billing.h).
+ * edge sends the ledger *reports* with an outcome, such as `paid` (see proto/message/billing.h).
  *
  * A payment begins in the state `open`. Reports change the state as follows:
  *  - The report `paid` with the right amount and currency changes any state to `paid`. The money is

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Finds child keys (proto/child.h), and says whether they may be used.
+ * Finds child keys (proto/message/child.h), and says whether they may be used.
  *
  * A child's *path* is the child and its ancestors below the root. Ending a child or a root changes
  * no descendant, so it takes constant time. Instead, each use of a child walks its path.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The queries `children` and `child` (proto/child.h).
+ * The queries `children` and `child` (proto/message/child.h).
  */
 #include "ledger/core/child/child.h"
 #include "ledger/core/models.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The query `scim_users` (proto/scim.h). It tells nothing that depends on another org.
+ * The query `scim_users` (proto/message/scim.h). It tells nothing that depends on another org.
  */
 #include "ledger/core/page.h"
 #include "ledger/core/people/scim_entry.h"

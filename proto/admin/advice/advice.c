@@ -4,7 +4,7 @@
 #include "proto/admin/advice/state.h"
 
 #include "proto/base/clock.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdlib.h>
 

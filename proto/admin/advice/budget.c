@@ -8,8 +8,8 @@
 #include "proto/admin/binding.h"
 #include "proto/admin/budget_state.h"
 #include "proto/budget.h"
-#include "proto/printed.h"
-#include "proto/str.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 
 #include <stdlib.h>
 

@@ -8,7 +8,7 @@
 #include "proto/admin/advice/state.h"
 
 #include "proto/admin/budget_state.h"
-#include "proto/budget_state.h"
+#include "proto/message/budget_state.h"
 
 #include <stdlib.h>
 

@@ -3,7 +3,7 @@
  */
 #include "proto/admin/advice/state.h"
 
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "proto/window.h"
 
 struct proto_str admin_given_name(const struct proto_command *c, enum admin_kind *kind)

@@ -11,7 +11,7 @@
 #include "proto/admin/advice/state.h"
 
 #include "proto/budget.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>

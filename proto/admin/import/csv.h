@@ -14,7 +14,7 @@
 #define HOLDFAST_PROTO_ADMIN_IMPORT_CSV_H
 
 #include "proto/base/typed.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 /* The header row must be within the first ADMIN_CSV_TOP_ROWS rows. */
 enum { ADMIN_CSV_TOP_ROWS = 50 };

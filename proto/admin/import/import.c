@@ -11,7 +11,7 @@
 #include "proto/admin/task/task.h"
 #include "proto/base/clock.h"
 #include "proto/base/format.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/money.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 #include "proto/window.h"
 
 enum { BEGUN, ORGS, MONTH, USAGE }; /* This was asked last. */

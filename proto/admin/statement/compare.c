@@ -7,7 +7,7 @@
 #include "proto/admin/nouns.h"
 #include "proto/admin/statement/compare_period.h"
 #include "proto/base/clock.h"
-#include "proto/period.h"
+#include "proto/message/period.h"
 #include "proto/vault.h"
 
 #include <ctype.h>

@@ -3,7 +3,7 @@
 
 #include "proto/admin/json.h"
 #include "proto/base/check.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <inttypes.h>
 #include <stdio.h>

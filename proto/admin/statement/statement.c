@@ -11,8 +11,8 @@
 
 #include "proto/admin/nouns.h"
 #include "proto/args/args.h"
+#include "proto/message/period.h"
 #include "proto/money.h"
-#include "proto/period.h"
 
 #include <stdlib.h>
 

@@ -6,7 +6,7 @@
  * A report needs its org's time zone. A download needs names for its file.
  */
 #include "proto/admin/advice/advice.h"
-#include "proto/period.h"
+#include "proto/message/period.h"
 
 /* The ledger gets the filter `team` only with a query about usage. */
 static bool is_of_other_team(const struct admin_task *t, const union admin_row *row)

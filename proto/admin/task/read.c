@@ -8,7 +8,7 @@
 #include "proto/admin/hold_end_all.h"
 #include "proto/admin/statement/document.h"
 #include "proto/admin/task/update.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #include <stdio.h>
 

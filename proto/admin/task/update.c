@@ -5,7 +5,7 @@
 
 #include "proto/base/format.h"
 #include "proto/hash.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <stdlib.h>
 

@@ -6,7 +6,7 @@
 
 #include "proto/admin/advice/state.h"
 #include "proto/base/clock.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 static void search(struct admin_task *t, uint8_t query, admin_on_row *on_row)
 {

@@ -5,7 +5,7 @@
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/forecast.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>

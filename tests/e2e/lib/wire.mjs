@@ -121,7 +121,9 @@ export function request(cluster, kind, items = [], version = 1) {
 
 // --- messages: their fields and kinds stand in the headers of proto/ ---
 
-const headers = readdirSync(join(root, 'proto')).filter((name) => name.endsWith('.h')).map((name) => readFileSync(join(root, 'proto', name), 'utf8')).join('');
+const headers = ['proto', 'proto/message']
+    .flatMap((folder) => readdirSync(join(root, folder)).map((name) => join(root, folder, name)))
+    .filter((path) => path.endsWith('.h')).map((path) => readFileSync(path, 'utf8')).join('');
 
 const macros = new Map();
 

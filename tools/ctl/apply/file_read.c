@@ -4,8 +4,8 @@
  */
 #include "tools/ctl/apply/org_file.h"
 
-#include "proto/plain.h"
-#include "proto/str.h"
+#include "proto/text/plain.h"
+#include "proto/text/str.h"
 
 struct reader {
     yyjson_mut_doc *doc;

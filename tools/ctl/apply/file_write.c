@@ -5,7 +5,7 @@
 #include "tools/ctl/apply/org_file.h"
 
 #include "proto/base/check.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 #include <ctype.h>
 #include <stdlib.h>

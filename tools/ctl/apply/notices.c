@@ -11,7 +11,7 @@
 #include "proto/admin/nouns.h"
 #include "proto/admin/word_list.h"
 #include "proto/budget.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 #include "tools/ctl/notice.h"
 
 enum { USED_NAMES_MAX = 10000 }; /* A report by --url takes no higher `top`. */

@@ -5,7 +5,7 @@
 
 #include "proto/budget.h"
 #include "proto/money.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 #include "proto/window.h"
 
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #include "tools/ctl/daily/own_node.h"
 
 #include "proto/base/check.h"
-#include "proto/daily.h"
+#include "proto/message/daily.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/rights.h"
 #include "tools/ctl/setup/units.h"

@@ -2,7 +2,7 @@
  * Reads the JSON of LiteLLM's list routes, and hands any other text to the reader of CSV.
  */
 #include "proto/base/typed.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 #include "tools/ctl/litellm/dump.h"
 
 static bool add_object(struct dump *d, yyjson_mut_val *row, const char *where)

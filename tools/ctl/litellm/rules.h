@@ -24,8 +24,8 @@ bool rules_limit_anything(const struct dump_limits *l);
 /* Checks `row` for restrictions that Holdfast cannot enforce, and reports each one in the plan.
  * Returns true if there are none, or if the user has waived all of them with --without. */
 bool rules_check(struct plan *p, const struct dump *d, const struct dump_row *row);
-/* Builds the row's *note* (proto/note.h): a JSON object in which the ledger keeps LiteLLM's own
- * fields, such as `metadata`. The note's field `spend` is not set here; subject.c adds it. */
+/* Builds the row's *note* (proto/message/note.h): a JSON object in which the ledger keeps LiteLLM's
+ * own fields, such as `metadata`. The note's field `spend` is not set here; subject.c adds it. */
 yyjson_mut_val *rules_note(struct plan *p, const struct dump *d, const struct dump_row *row);
 
 #endif

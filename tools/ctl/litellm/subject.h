@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Imports one *subject* from LiteLLM, another LLM gateway. A subject is an API key, a team or a
  * customer. These functions update the subject's budgets, rate limits and note in the ledger to
- * match the dump of LiteLLM's database. The *note* (proto/note.h) stores LiteLLM's own id and
- * fields for the subject. Each change is listed in the *plan* (plan.h), the import's report to the
- * user.
+ * match the dump of LiteLLM's database. The *note* (proto/message/note.h) stores LiteLLM's own id
+ * and fields for the subject. Each change is listed in the *plan* (plan.h), the import's report to
+ * the user.
  *
  * Each function first checks what the ledger already has, so an interrupted import can be run
  * again. An import never removes a restriction such as a budget, even one that is no longer in the

@@ -5,7 +5,7 @@
 #include "tools/ctl/price/price.h"
 
 #include "proto/admin/price.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 

@@ -7,7 +7,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/shell.h"
 #include "proto/family.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,8 +5,8 @@
  */
 #include "proto/base/str.h"
 #include "proto/base/typed.h"
+#include "proto/message/providers.h"
 #include "proto/provider/schema.h"
-#include "proto/providers.h"
 #include "tools/ctl/provider/provider.h"
 #include "tools/ctl/setup/ask.h"
 #include "tools/ctl/setup/setup.h"

@@ -3,8 +3,8 @@
  * is made from its JSON.
  */
 #include "proto/price.h"
-#include "proto/printed.h"
 #include "proto/provider/schema.h"
+#include "proto/text/printed.h"
 #include "tools/ctl/provider/provider.h"
 
 enum { CELL_BYTES = 128 };

@@ -4,7 +4,7 @@
 #include "proto/base/check.h"
 #include "proto/base/clock.h"
 #include "proto/base/typed.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 #include "tools/ctl/reconcile/judge.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/rights.h"

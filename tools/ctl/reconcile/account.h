@@ -3,14 +3,14 @@
  *
  *   NAME-reporting.key   in the installation's folder. It has the reporting key, the address that
  *                        gets that key, and the operator's choices. Only the operator can read it.
- *   BILL.NAME            in the node's data directory. It has the outcome (proto/daily_bill.h).
+ *   BILL.NAME            in the node's data directory. It has the outcome (proto/message/daily_bill.h).
  *
  * The functions are called with the process's own rights, and take those of the file's owner.
  */
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_ACCOUNT_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_ACCOUNT_H
 
-#include "proto/daily_bill.h"
+#include "proto/message/daily_bill.h"
 #include "tools/ctl/daily/own_node.h"
 #include "tools/ctl/reconcile/tally.h"
 

@@ -6,9 +6,9 @@
 
 #include "proto/base/format.h"
 #include "proto/hash.h"
-#include "proto/plain.h"
 #include "proto/price.h"
 #include "proto/text.h"
+#include "proto/text/plain.h"
 #include "proto/wire.h"
 
 #include <ctype.h>

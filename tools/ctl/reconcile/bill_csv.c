@@ -9,7 +9,7 @@
  *   date that shows the order of day and month.
  */
 #include "proto/admin/import/csv.h"
-#include "proto/billing.h"
+#include "proto/message/billing.h"
 #include "proto/text.h"
 #include "tools/ctl/reconcile/bill.h"
 #include "tools/ctl/reconcile/cell.h"

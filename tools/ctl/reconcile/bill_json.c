@@ -8,7 +8,7 @@
  */
 
 #include "proto/base/typed.h"
-#include "proto/each.h"
+#include "proto/text/each.h"
 #include "proto/wire.h"
 #include "tools/ctl/reconcile/bill.h"
 #include "tools/ctl/reconcile/cell.h"

@@ -4,7 +4,7 @@
  */
 #include "tools/ctl/reconcile/bill.h"
 
-#include "proto/each.h"
+#include "proto/text/each.h"
 
 #include <stdlib.h>
 

@@ -3,7 +3,7 @@
  */
 #include "tools/ctl/reconcile/books.h"
 
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/ctl/price/price.h"
 
 #include <inttypes.h>

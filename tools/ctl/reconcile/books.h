@@ -19,7 +19,8 @@
  *
  * *Billed* figures come from the provider. *Charged* amounts are what orgs have paid in the ledger,
  * without Holdfast's fee and without amounts that were written off. A *provisional price* is a
- * temporary price for a new model that is not in the price catalogue yet (proto/provisional.h).
+ * temporary price for a new model that is not in the price catalogue yet
+ * (proto/message/provisional.h).
  *
  * Functions that return int return an enum ctl_exit.
  */

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_CELL_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_CELL_H
 
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 
 /* Returns a number's decimal separator: '.' for "1,234.5", and ',' for "0,125". Returns 0 if the
  * text is ambiguous, as "12" and "1,234" are. Set `whole` if the number is known to be an integer.

@@ -5,7 +5,7 @@
  */
 #include "proto/admin/import/csv.h"
 #include "proto/base/clock.h"
-#include "proto/printed.h"
+#include "proto/text/printed.h"
 #include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/books.h"
 #include "tools/ctl/reconcile/connect.h"

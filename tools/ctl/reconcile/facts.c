@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/reconcile/facts.h"
 
-#include "proto/provisional.h"
-#include "proto/str.h"
+#include "proto/message/provisional.h"
+#include "proto/text/str.h"
 #include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/books.h"
 

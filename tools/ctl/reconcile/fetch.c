@@ -3,7 +3,7 @@
 
 #include "proto/admin/health.h"
 #include "proto/base/clock.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 #include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/charges.h"
 #include "tools/ctl/reconcile/download.h"

@@ -8,7 +8,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_RECONCILE_JUDGE_H
 #define HOLDFAST_TOOLS_CTL_RECONCILE_JUDGE_H
 
-#include "proto/daily_bill.h"
+#include "proto/message/daily_bill.h"
 #include "tools/ctl/reconcile/correction.h"
 
 #define JUDGE_NANOS PROTO_NANOS_PER_DOLLAR

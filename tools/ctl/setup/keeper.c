@@ -7,7 +7,7 @@
 #include "tools/ctl/setup/keeper.h"
 
 #include "proto/base/clock.h"
-#include "proto/daily.h"
+#include "proto/message/daily.h"
 #include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/renewal.h"
 #include "tools/ctl/setup/sandbox.h"

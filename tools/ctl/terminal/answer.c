@@ -3,7 +3,7 @@
 
 #include "proto/admin/advice/advice.h"
 #include "proto/base/check.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 #include "tools/ctl/session_file.h"
 #include "tools/ctl/terminal/cells.h"
 #include "tools/ctl/terminal/document.h"

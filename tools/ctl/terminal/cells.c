@@ -2,8 +2,8 @@
 #include "tools/ctl/terminal/cells.h"
 
 #include "proto/base/check.h"
-#include "proto/release_reason.h"
-#include "proto/str.h"
+#include "proto/message/release_reason.h"
+#include "proto/text/str.h"
 
 #include <stdlib.h>
 

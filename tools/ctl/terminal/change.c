@@ -2,7 +2,7 @@
 #include "tools/ctl/terminal/change.h"
 
 #include "proto/base/check.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 #include "tools/ctl/terminal/cells.h"
 #include "tools/ctl/terminal/wording.h"
 

@@ -2,7 +2,7 @@
 #include "tools/ctl/terminal/document.h"
 
 #include "proto/admin/statement/paper.h"
-#include "proto/str.h"
+#include "proto/text/str.h"
 #include "tools/ctl/terminal/table.h"
 
 #include <limits.h>

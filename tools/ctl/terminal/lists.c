@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/terminal/lists.h"
 
-#include "proto/str.h"
+#include "proto/text/str.h"
 #include "tools/ctl/terminal/cells.h"
 
 /* A column is the name of a field. "id=budget" shows the field `budget` under the title ID. */

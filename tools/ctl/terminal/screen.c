@@ -3,8 +3,8 @@
 
 #include "proto/admin/statement/paper.h"
 #include "proto/base/check.h"
-#include "proto/printed.h"
-#include "proto/str.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

@@ -5,8 +5,8 @@
 #include "proto/args/args.h"
 #include "proto/base/clock.h"
 #include "proto/money.h"
-#include "proto/printed.h"
-#include "proto/str.h"
+#include "proto/text/printed.h"
+#include "proto/text/str.h"
 
 #include <inttypes.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/terminal/wording.h"
 
-#include "proto/str.h"
+#include "proto/text/str.h"
 
 #define BALANCES "balance drawn debt"
 #define PRICES                                                                                     \

@@ -2,8 +2,8 @@
 #include "tools/ctl/yaml/tree.h"
 
 #include "proto/base/check.h"
-#include "proto/each.h"
 #include "proto/money.h"
+#include "proto/text/each.h"
 
 #include <malloc.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
  */
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
-#include "proto/plain.h"
+#include "proto/text/plain.h"
 #include "tools/ctl/yaml/tree.h"
 
 #include <stdio.h>

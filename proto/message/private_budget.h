@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A refusal is *private* if the caller may not read the budget that refused (ledger/core/sight.h).
+ * The edge still gets the amounts, because it needs them to wait or to hold less. It must not pass
+ * them on.
+ *
+ * Only the budget of a name can be private, and its `subject` is otherwise 0. A node sets the mark in
+ * its replies to clients of PROTO_LEVEL_SIGHT or later. The hash chain never covers the mark.
+ */
+#ifndef HOLDFAST_PROTO_MESSAGE_PRIVATE_BUDGET_H
+#define HOLDFAST_PROTO_MESSAGE_PRIVATE_BUDGET_H
+
+#include "proto/result.h"
+
+#define PROTO_SUBJECT_PRIVATE UINT32_MAX
+
+static inline bool proto_budget_is_private(const struct proto_refused *r)
+{
+    return r->subject == PROTO_SUBJECT_PRIVATE;
+}
+
+/* Returns the number of the team, key or member whose budget it is, or 0. */
+static inline uint32_t proto_refused_subject(const struct proto_refused *r)
+{
+    return proto_budget_is_private(r) ? 0 : r->subject;
+}
+
+#endif
