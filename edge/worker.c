@@ -19,7 +19,7 @@
 #include "edge/batch/poller/poller.h"
 #include "edge/billing/billing.h"
 #include "edge/exchange/exchange.h"
-#include "edge/exchange/gather.h"
+#include "edge/exchange/reply/gather.h"
 #include "edge/litellm/litellm.h"
 #include "edge/mirror/spelling.h"
 #include "edge/people/oauth.h"

@@ -116,7 +116,7 @@ struct edge_refused {
     unsigned added;
 };
 
-/* What is changed of the client's own request for one target (edge/exchange/repair.h). */
+/* What is changed of the client's own request for one target (edge/exchange/failover/repair.h). */
 enum { EDGE_SEALS_MAX = 1024 };
 struct edge_repairs {
     uint8_t seals[EDGE_SEALS_MAX / 8]; /* A bit for each seal that is removed. */
@@ -141,7 +141,7 @@ struct edge_amends {
     struct edge_repairs repairs;
     unsigned no_hints; /* that a translation leaves out: a bit for each enum edge_hint */
     bool as_response;  /* The model has refused a chat, and has asked for the Responses API. */
-    bool as_chat;      /* The provider lacks the client's API: edge/exchange/missing_api.h. */
+    bool as_chat;      /* The provider lacks the client's API: edge/exchange/failover/missing_api.h. */
     bool unenforced;   /* The translation loses what edge/translate/enforcement.h describes. */
     /* Of this call alone. */
     bool switched;       /* bound_member was changed */

@@ -4,10 +4,10 @@
 #include "edge/exchange/answer.h"
 
 #include "edge/dialect/transcription.h"
-#include "edge/exchange/client_retry.h"
 #include "edge/exchange/exchange_state.h"
-#include "edge/exchange/form.h"
-#include "edge/exchange/late_answer.h"
+#include "edge/exchange/failover/client_retry.h"
+#include "edge/exchange/reply/form.h"
+#include "edge/exchange/reply/late_answer.h"
 #include "edge/exchange/report.h"
 #include "edge/exchange/retry.h"
 #include "proto/base/clock.h"

@@ -5,8 +5,8 @@
  */
 #include "edge/exchange/exchange_state.h"
 
-#include "edge/exchange/others.h"
-#include "edge/exchange/provider_budget.h"
+#include "edge/exchange/failover/provider_budget.h"
+#include "edge/exchange/reserve/others.h"
 #include "edge/money/others.h"
 #include "edge/money/price.h"
 

@@ -12,7 +12,7 @@
 #include "edge/exchange/checker.h"
 #include "edge/exchange/generation.h"
 #include "edge/exchange/pace.h"
-#include "edge/exchange/topup.h"
+#include "edge/exchange/reserve/topup.h"
 #include "edge/fetch/fetch.h"
 #include "edge/guard/recall.h"
 #include "edge/hold/reserve.h"

@@ -4,11 +4,11 @@
 #include "edge/exchange/estimate.h"
 
 #include "edge/exchange/exchange_state.h"
-#include "edge/exchange/failure.h"
+#include "edge/exchange/failover/failure.h"
 #include "edge/exchange/learn.h"
 #include "edge/exchange/linger.h"
-#include "edge/exchange/others.h"
 #include "edge/exchange/price.h"
+#include "edge/exchange/reserve/others.h"
 #include "edge/exchange/stored.h"
 #include "edge/exchange/translate.h"
 #include "edge/money/body.h"

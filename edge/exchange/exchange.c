@@ -41,10 +41,10 @@
 
 #include "edge/exchange/answer.h"
 #include "edge/exchange/forward.h"
-#include "edge/exchange/gather.h"
 #include "edge/exchange/linger.h"
 #include "edge/exchange/moderate.h"
 #include "edge/exchange/note.h"
+#include "edge/exchange/reply/gather.h"
 #include "edge/exchange/report.h"
 #include "edge/exchange/retry.h"
 #include "edge/exchange/translate.h"

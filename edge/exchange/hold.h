@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_HOLD_H
 #define HOLDFAST_EDGE_EXCHANGE_HOLD_H
 
-#include "edge/exchange/deadline.h"
+#include "edge/exchange/reserve/deadline.h"
 #include "edge/money/charge.h"
 #include "edge/money/grow.h"
 #include "edge/money/remedy.h"
@@ -42,7 +42,7 @@ void exchange_count_held(struct edge_exchange *x, int64_t amount_nanos);
 /* The hold has ended, and x->hold.charged_nanos of it were charged. */
 void exchange_count_unspent(struct edge_exchange *x);
 
-/* extend_command.c */
+/* reserve/extend_command.c */
 /* Returns an extend of the call's hold that adds neither money nor time. */
 struct proto_command exchange_extend_command(const struct edge_exchange *x);
 /* Returns whether an extend that was refused with this code may be granted later. */

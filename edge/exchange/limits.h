@@ -48,7 +48,8 @@ enum { EXCHANGE_NUMBER_TEXT = 24 };
 /* The output bound that the edge has set, for a header field. NULL: it has set none. */
 const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT]);
 
-/* strict_limit.c: a worker remembers the keys under a strict limit, which saves them a reserve. */
+/* reserve/strict_limit.c: a worker remembers the keys under a strict limit, which saves them a
+ * reserve. */
 bool exchange_knows_strict_limit(const struct edge_exchange *x);
 /* x->error is such a limit's refusal. */
 void exchange_note_strict_limit(struct edge_exchange *x);

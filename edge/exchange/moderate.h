@@ -22,7 +22,7 @@ void exchange_forget_question(struct edge_exchange *x);
 enum exchange_state exchange_moderate(struct edge_exchange *x, fetch_progress *on_reply,
                                       void (*on_covered)(void *x));
 
-/* kept.c */
+/* reply/kept.c */
 /* A moderator may redact or block the answer, so its events wait. */
 bool exchange_holds_stream(const struct edge_exchange *x);
 /* True: x->reply.answer waits for moderators, and has not passed the guard. */
@@ -32,7 +32,7 @@ void exchange_keep_events(struct edge_exchange *x);
 /* Puts the events that have waited into x->reply.out. False: there are none to pass on. */
 bool exchange_free_events(struct edge_exchange *x);
 
-/* review.c */
+/* reply/review.c */
 enum exchange_state exchange_review(struct edge_exchange *x, fetch_progress *on_reply);
 /* After a question has ended, or the guard has refused. */
 enum exchange_state exchange_review_next(struct edge_exchange *x, fetch_progress *on_reply);

@@ -4,10 +4,10 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_PLAN_H
 #define HOLDFAST_EDGE_EXCHANGE_PLAN_H
 
-#include "edge/exchange/missing_api.h"
-#include "edge/exchange/notice.h"
-#include "edge/exchange/outage.h"
-#include "edge/exchange/repair.h"
+#include "edge/exchange/failover/missing_api.h"
+#include "edge/exchange/failover/notice.h"
+#include "edge/exchange/failover/outage.h"
+#include "edge/exchange/failover/repair.h"
 #include "edge/exchange/step.h"
 
 /* How a try has failed. The provider's own answer stays in the exchange. */
@@ -19,7 +19,7 @@ struct exchange_failure {
 
 enum { EXCHANGE_PASSED_MAX = 32 }; /* the target after so many is the last one */
 
-/* The best of the targets that their provider's budget has skipped (provider_budget.h). */
+/* The best of the targets that their provider's budget has skipped (failover/provider_budget.h). */
 struct exchange_way_back {
     bool exists;
     unsigned place;       /* This is its index in the plan's `passed`. */

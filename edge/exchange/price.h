@@ -10,7 +10,7 @@
  * x->bound. False: it has some, but not for what is asked; x->error is set. */
 bool exchange_find_price(struct edge_exchange *x, const struct edge_price **price);
 
-/* provisional.c */
+/* reserve/provisional.c */
 /* Tells the operator if the head of the provider's answer shows that it serves such a model. */
 void exchange_count_provisional(const struct edge_exchange *x);
 /* Gives x->error, a refusal as MODEL_UNPRICED, its message. */

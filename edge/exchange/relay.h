@@ -57,7 +57,7 @@ struct exchange_reply {
         unsigned asked;         /* guardrails whose moderators have had their turn */
     } review;
     struct {
-        uint64_t since_ms; /* The stream's events gather (gather.h). 0: they do not. */
+        uint64_t since_ms; /* The stream's events gather (reply/gather.h). 0: they do not. */
         bool is_heavy;     /* It has had too much data for that. */
         LIST_ENTRY(edge_exchange) entry; /* in its slice */
     } gather;

@@ -4,7 +4,7 @@
 #include "edge/exchange/report.h"
 
 #include "edge/exchange/exchange_state.h"
-#include "edge/exchange/failure.h"
+#include "edge/exchange/failover/failure.h"
 #include "edge/mirror/unpriced.h"
 
 enum { CLIENT_LEFT = 499 }; /* above it the fault is ours, mostly a ledger that is away */

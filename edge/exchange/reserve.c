@@ -4,9 +4,9 @@
 #include "edge/exchange/reserve.h"
 
 #include "edge/exchange/exchange_state.h"
+#include "edge/exchange/failover/provider_budget.h"
 #include "edge/exchange/linger.h"
-#include "edge/exchange/others.h"
-#include "edge/exchange/provider_budget.h"
+#include "edge/exchange/reserve/others.h"
 #include "edge/exchange/retry.h"
 #include "edge/exchange/stored.h"
 #include "edge/exchange/translate.h"

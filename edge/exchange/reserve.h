@@ -27,10 +27,12 @@ enum exchange_state exchange_topped_up(struct edge_exchange *x);
 enum exchange_state exchange_reprice(struct edge_exchange *x, void (*on_news)(void *arg, bool ok));
 enum exchange_state exchange_repriced(struct edge_exchange *x, bool ok);
 
-/* topup.c. Adds to x->error how auto-topup stands; on_told comes if EX_TOPUP has to wait for that. */
+/* reserve/topup.c. Adds to x->error how auto-topup stands; on_told comes if EX_TOPUP has to wait
+ * for that. */
 enum exchange_state exchange_topup(struct edge_exchange *x, void (*on_told)(void *x));
 
-/* advice.c. x->error tells this refusal of a reserve. Adds the cause, and keeps only what can help. */
+/* reserve/advice.c. x->error tells this refusal of a reserve. Adds the cause, and keeps only what
+ * can help. */
 void exchange_advise(struct edge_exchange *x, const struct proto_result *r);
 /* x->error tells this refusal of an extend. Words it anew if other calls are not to blame. */
 void exchange_explain_extend(struct edge_exchange *x, const struct proto_result *r);

@@ -19,9 +19,9 @@
 
 #include "edge/dialect/amend.h"
 #include "edge/dialect/find.h"
-#include "edge/exchange/bound_refusal.h"
 #include "edge/exchange/exchange_state.h"
-#include "edge/exchange/failure.h"
+#include "edge/exchange/failover/bound_refusal.h"
+#include "edge/exchange/failover/failure.h"
 #include "edge/exchange/learn.h"
 #include "edge/exchange/withhold.h"
 #include "edge/target/cause.h"

@@ -39,7 +39,7 @@ struct edge_request {
     const struct edge_alias *alias; /* of that name; NULL: none */
     bool falls_back;                /* no target takes the call's API: edge_dialect_falls_back */
     bool has_litellm_fields;        /* No provider gets them: edge/translate/litellm_fields.h. */
-    bool wants_cost;                /* The answer gets `usage.cost`: edge/exchange/usage_cost.h. */
+    bool wants_cost;                /* The answer gets `usage.cost`: edge/exchange/reply/usage_cost.h. */
     uint64_t conversation;          /* the same for all its turns; see edge_route_lot */
     const struct edge_route *route; /* the target; the exchange chooses it */
 };

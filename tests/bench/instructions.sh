@@ -60,7 +60,7 @@ count() { # NAME
         return
     fi
     # callgrind_annotate would count a call that began before the dump as its caller's own work.
-    awk '/^f[lie]=/ { ours = /[=\/](edge\/([a-z]+\/)?|proto\/http\/)[a-z_0-9]+\.[ch]$/ }
+    awk '/^f[lie]=/ { ours = /[=\/](edge\/(exchange\/)?([a-z]+\/)?|proto\/http\/)[a-z_0-9]+\.[ch]$/ }
          /^calls=/ { getline; next }
          ours && /^[0-9*+-]/ { sum += $2 }
          END { print sum + 0 }' "$work/edge.$((2 * ${edge_part[$1]}))"

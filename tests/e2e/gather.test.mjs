@@ -12,7 +12,7 @@ import { metricsOf, PRICE, startScripted } from './lib/scripted.mjs';
 import { chat, post, Tenant } from './lib/tenant.mjs';
 import { until, within } from './lib/wait.mjs';
 
-const [BUSY, QUIET] = ['BUSY_STREAMS', 'QUIET_STREAMS'].map((name) => Number(constant('edge/exchange/gather.c', name)));
+const [BUSY, QUIET] = ['BUSY_STREAMS', 'QUIET_STREAMS'].map((name) => Number(constant('edge/exchange/reply/gather.c', name)));
 const PAUSE_BYTES = Number(constant('edge/fetch/fetch.h', 'FETCH_IN_HIGH'));
 const HEAD_START = 200; // With so many events, a stream stays fast on a slow machine. They are not yet much data.
 const USAGE = { prompt_tokens: 3, completion_tokens: 2000 };

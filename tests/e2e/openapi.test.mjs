@@ -281,7 +281,7 @@ test('F17_failures_of_providers_are_as_documented', async () => {
 
 test('F27_every_error_in_the_source_is_in_the_document', () => {
     const source = ['edge/dialect', 'edge/exchange', 'edge/hold', 'edge/serve', 'edge/stage']
-        .flatMap((folder) => readdirSync(join(root, folder)).map((name) => join(root, folder, name)))
+        .flatMap((folder) => readdirSync(join(root, folder), { recursive: true }).map((name) => join(root, folder, name)))
         .filter((name) => name.endsWith('.c')).map((name) => readFileSync(name, 'utf8')).join('\n');
     const responses = Object.values(document.paths).flatMap((path) => Object.values(path))
         .flatMap((operation) => Object.entries(operation.responses))

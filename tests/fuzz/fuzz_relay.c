@@ -14,7 +14,7 @@
 #include "edge/dialect/gemini.h"
 #include "edge/exchange/answer.h"
 #include "edge/exchange/exchange_state.h"
-#include "edge/exchange/form.h"
+#include "edge/exchange/reply/form.h"
 #include "edge/exchange/retry.h"
 #include "edge/exchange/translate.h"
 #include "tests/fuzz/fuzz.h"

@@ -350,7 +350,8 @@ static void grow(struct call *c)
 
 _Static_assert((int)TICK_MS >= (int)EDGE_SWEEP_MS, "events must gather as long as at a real edge");
 
-/* Like a busy worker (edge/exchange/gather.h), this reads a whole tick's events and then decides. */
+/* Like a busy worker (edge/exchange/reply/gather.h), this reads a whole tick's events and then
+ * decides. */
 static void run(struct call *c)
 {
     const struct work *w = &c->work;

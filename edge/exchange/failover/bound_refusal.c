@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/exchange/failover/bound_refusal.h"
+
+#include "edge/dialect/amend.h"
+#include "edge/dialect/find.h"
+#include "edge/exchange/exchange_state.h"
+#include "edge/target/cause.h"
+
+/* Some providers count the bound against a quota or a balance. An error that says how high the bound
+ * may be is left to edge_call_amend, once. */
+bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, const char *words,
+                                   bool may_retry)
+{
+    static const char *const surely[] = {"request too large", "max_tokens", NULL};
+    static const char *const perhaps[] = {"token rate limit", "too many tokens", NULL};
+    char bound[EXCHANGE_NUMBER_TEXT];
+    if (x->bound.default_output == 0)
+        return false;
+    if (status == 402 || status == 429)
+        return edge_text_mentions(words, surely) ||
+               (edge_text_mentions(words, perhaps) && !may_retry);
+    if (status != 400 && status != 422)
+        return false;
+    if (edge_amend_is_about_bound(words))
+        return x->request.call.amends.lowered > 0;
+    return exchange_own_bound(x, bound) != NULL && strstr(words, bound) != NULL;
+}
+
+bool exchange_doubts_raised_bound(const struct edge_exchange *x, int status, const char *words)
+{
+    if (x->bound.default_output == 0 || x->reply.mode != RELAY_ERROR)
+        return false;
+    if ((status != 400 && status != 422) || edge_cause_of(status, words) != EDGE_CAUSE_NONE)
+        return false;
+    const struct edge_price *price = edge_prices_find(x->ctx->prices, x->bound.price_model);
+    return price != NULL && price->max_output == 0;
+}

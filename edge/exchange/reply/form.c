@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/exchange/reply/form.h"
+
+#include "edge/dialect/sse.h"
+#include "edge/exchange/exchange_state.h"
+#include "edge/translate/as_events.h"
+#include "edge/translate/failure.h"
+
+#include <stdio.h>
+#include <strings.h>
+
+static bool takes_any_form(const struct edge_dialect *dialect)
+{
+    return dialect->media != NULL || dialect->by_id;
+}
+
+/* In these APIs a model writes text, and the request tells whether it comes as a stream. */
+static bool writes_text(const struct edge_dialect *dialect)
+{
+    return dialect->bound_field != NULL;
+}
+
+static bool needs_events(const struct edge_call *call)
+{
+    return call->stream && writes_text(call->dialect);
+}
+
+bool exchange_takes_events(const struct edge_exchange *x)
+{
+    return x->request.call.stream || !writes_text(x->request.call.dialect);
+}
+
+/* Returns the answer without the byte-order mark and the blanks before it. */
+static struct proto_str json_of(struct exchange_reply *r)
+{
+    const struct proto_str all = edge_buf_str(&r->answer);
+    const size_t at = edge_json_skip_blanks(all.p, all.n, edge_sse_mark_bytes(all.p, all.n));
+    return (struct proto_str){all.p + at, all.n - (uint32_t)at};
+}
+
+/* ---- errors ---- */
+
+/* A failed answer may have an empty choice, and one of Responses repeats the request's `text`. */
+static bool has_result(const struct edge_exchange *x, yyjson_val *root)
+{
+    static const char *const names[] = {"choices", "content", "output", "candidates",
+                                        "data",    "results", "text"};
+    if (writes_text(x->upstream) && x->reply.meter.text_bytes == 0 && !x->reply.meter.generated)
+        return false;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (yyjson_get_len(yyjson_obj_get(root, names[i])) > 0)
+            return true;
+    return false;
+}
+
+/* A result beside an error stays the client's, but a translation keeps only the error. */
+static int status_of(const struct edge_exchange *x, yyjson_val *root, struct proto_str json)
+{
+    struct failure failure;
+    if (has_result(x, root) && x->upstream == x->request.call.dialect)
+        return 0;
+    if (failure_read(&failure, root, x->reply.status, json))
+        return failure.status;
+    const bool has_failed = yyjson_equals_str(yyjson_obj_get(root, "status"), "failed");
+    return has_failed || (x->reply.meter.failed && !has_result(x, root)) ? 502 : 0;
+}
+
+void exchange_find_error(struct edge_exchange *x)
+{
+    struct exchange_reply *r = &x->reply;
+    const struct proto_str json = json_of(r);
+    /* The meter of an API knows only that API's errors. */
+    const bool is_silent =
+        writes_text(x->upstream) && r->meter.text_bytes == 0 && json.n <= EDGE_ERROR_ANSWER_MAX;
+    if (x->request.call.dialect->by_id || !(r->meter.failed || is_silent))
+        return;
+    yyjson_doc *doc = edge_json_read_answer(json.p, json.n);
+    r->error_status = status_of(x, yyjson_doc_get_root(doc), json);
+    yyjson_doc_free(doc);
+    if (r->error_status == 401 || r->error_status == 403) /* The client's key is not at fault. */
+        r->error_status = 502;
+    r->meter.failed |= r->error_status != 0;
+}
+
+/* ---- responses ---- */
+
+/* Such a guardrail has an error code of its own for that. */
+static bool guard_refuses_unreadable(const struct edge_exchange *x)
+{
+    return exchange_guards_answer(x) && edge_policy_stops(x->guard->is.policy, PROTO_PLACE_output);
+}
+
+/* The type alone is not enough, because some servers call every answer HTML. */
+static bool is_page(const struct exchange_reply *r, struct proto_str body)
+{
+    static const char type[] = "text/html";
+    return body.n > 0 && body.p[0] == '<' && strncasecmp(r->content_type, type, strlen(type)) == 0;
+}
+
+bool exchange_answer_fits(struct edge_exchange *x)
+{
+    const struct edge_call *call = &x->request.call;
+    const struct proto_str json = json_of(&x->reply);
+    if (x->reply.error_status != 0)
+        return true;
+    if (takes_any_form(call->dialect))
+        return !is_page(&x->reply, json);
+    if (json.n == 0 || (json.p[0] != '{' && json.p[0] != '['))
+        return json.n > 0 && guard_refuses_unreadable(x);
+    if (!needs_events(call))
+        return true;
+    struct base_buf events = {.limit = EDGE_ANSWER_MAX};
+    const bool fits = edge_answer_as_events(call, json, &events);
+    base_buf_close(&events);
+    return fits;
+}
+
+static bool write_events(struct edge_exchange *x)
+{
+    struct exchange_reply *r = &x->reply;
+    struct base_buf events = {.limit = EDGE_ANSWER_MAX};
+    if (!edge_answer_as_events(&x->request.call, json_of(r), &events)) {
+        base_buf_close(&events);
+        x->finish = FINISH_ERROR;
+        return edge_error_no_memory(&x->error);
+    }
+    base_buf_close(&r->answer);
+    r->answer = events;
+    (void)snprintf(r->content_type, sizeof r->content_type, EXCHANGE_STREAM_TYPE);
+    return true;
+}
+
+bool exchange_give_form(struct edge_exchange *x)
+{
+    struct exchange_reply *r = &x->reply;
+    if (x->finish != FINISH_ANSWER || r->mode != RELAY_ANSWER)
+        return false;
+    if (r->error_status == 0)
+        return needs_events(&x->request.call) && write_events(x);
+    r->mode = RELAY_ERROR;
+    r->status = r->error_status;
+    return false;
+}
