@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A program in a sandbox (tools/ctl/setup/sandbox.h) cannot open a file that was added or replaced
+ * A program in a sandbox (tools/ctl/host/sandbox.h) cannot open a file that was added or replaced
  * beside a secret after its start. A *broker* outside the sandbox opens such a file for it. This file
  * has both ends of their socket.
  *

@@ -8,8 +8,8 @@
 #include "tools/certs/layout.h"
 #include "tools/certs/revoke.h"
 #include "tools/certs/show.h"
+#include "tools/ctl/host/owner.h"
 #include "tools/ctl/setup/machine_certs.h"
-#include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/renewal.h"
 
 #include <time.h>

@@ -4,7 +4,7 @@
 #include "tools/ctl/session_file.h"
 
 #include "proto/base/typed.h"
-#include "tools/ctl/setup/ask.h"
+#include "tools/ctl/host/ask.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "tools/ctl/price/price.h"
 
 #include "proto/admin/price.h"
-#include "tools/ctl/surplus.h"
+#include "tools/ctl/price/surplus.h"
 
 #include <stdio.h>
 

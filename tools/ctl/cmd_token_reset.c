@@ -6,7 +6,7 @@
 
 #include "proto/message/token_reset.h"
 #include "proto/net/ca_signature.h"
-#include "tools/ctl/setup/disk.h"
+#include "tools/ctl/host/disk.h"
 
 #include <libgen.h>
 #include <unistd.h>

@@ -6,7 +6,7 @@
 #include "tools/ctl/apply/commands.h"
 #include "tools/ctl/cmd_completion.h"
 #include "tools/ctl/daily/commands.h"
-#include "tools/ctl/setup/expose.h"
+#include "tools/ctl/expose/expose.h"
 #include "tools/ctl/provider/provider.h"
 #include "tools/ctl/suggest.h"
 

@@ -5,7 +5,7 @@
 
 #include "proto/base/log.h"
 #include "proto/base/shipped.h"
-#include "tools/ctl/own_edge.h"
+#include "tools/ctl/host/own_edge.h"
 #include "tools/ctl/terminal/answer.h"
 
 #include <stdio.h>

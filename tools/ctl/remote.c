@@ -7,7 +7,7 @@
 #include "proto/base/typed.h"
 #include "proto/base/url.h"
 #include "tools/request/request.h"
-#include "tools/ctl/own_edge.h"
+#include "tools/ctl/host/own_edge.h"
 #include "tools/ctl/session_file.h"
 #include "tools/ctl/terminal/answer.h"
 

@@ -2,9 +2,9 @@
 #include "tools/ctl/daily/backup_job.h"
 
 #include "tools/ctl/daily/folder.h"
-#include "tools/ctl/setup/ini.h"
-#include "tools/ctl/setup/rights.h"
-#include "tools/ctl/setup/sandbox.h"
+#include "tools/ctl/host/ini.h"
+#include "tools/ctl/host/rights.h"
+#include "tools/ctl/host/sandbox.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_DAILY_BACKUP_JOB_H
 #define HOLDFAST_TOOLS_CTL_DAILY_BACKUP_JOB_H
 
-#include "tools/ctl/daily/own_node.h"
+#include "tools/ctl/host/own_node.h"
 
 /* Runs the job with the options of `holdfastctl daily`, and returns its exit status. */
 int backup_job_run(struct ctl *c, const struct args *a);

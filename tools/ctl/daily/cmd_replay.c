@@ -3,8 +3,8 @@
  */
 #include "proto/base/check.h"
 #include "tools/ctl/daily/commands.h"
-#include "tools/ctl/daily/own_node.h"
-#include "tools/ctl/setup/rights.h"
+#include "tools/ctl/host/own_node.h"
+#include "tools/ctl/host/rights.h"
 #include "tools/replay/options.h"
 
 #include <dirent.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/daily/folder.h"
 
-#include "tools/ctl/setup/rights.h"
+#include "tools/ctl/host/rights.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>

@@ -4,7 +4,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_DAILY_FOLDER_H
 #define HOLDFAST_TOOLS_CTL_DAILY_FOLDER_H
 
-#include "tools/ctl/setup/child.h"
+#include "tools/ctl/host/child.h"
 
 /* Makes the folder at the absolute `path` for `user`, with its parents. Root acts only as far as
  * nobody else controls the path, and never changes a folder that exists. */

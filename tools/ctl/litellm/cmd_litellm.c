@@ -4,10 +4,10 @@
  */
 #include "proto/admin/import/csv.h"
 #include "proto/base/clock.h"
+#include "tools/ctl/host/disk.h"
 #include "tools/ctl/litellm/accounts.h"
 #include "tools/ctl/litellm/edge_file.h"
 #include "tools/ctl/price/price.h"
-#include "tools/ctl/setup/disk.h"
 
 #include <libgen.h>
 

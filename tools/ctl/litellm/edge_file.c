@@ -4,8 +4,8 @@
 #include "proto/base/check.h"
 #include "proto/base/file.h"
 #include "proto/base/typed.h"
-#include "tools/ctl/setup/ini.h"
-#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/host/ini.h"
+#include "tools/ctl/host/owner.h"
 
 #include <libgen.h>
 #include <stdlib.h>

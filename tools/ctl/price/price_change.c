@@ -11,7 +11,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/base/random.h"
-#include "tools/ctl/surplus.h"
+#include "tools/ctl/price/surplus.h"
 
 #include <stdio.h>
 #include <strings.h>

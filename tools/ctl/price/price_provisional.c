@@ -2,7 +2,7 @@
  * What `price list` and the commands that change prices say about provisional prices: which models
  * still need a price, and how the true price of the others differs from what was charged.
  */
-#include "tools/ctl/surplus.h"
+#include "tools/ctl/price/surplus.h"
 
 #include "proto/base/clock.h"
 #include "proto/base/shell.h"

@@ -6,7 +6,7 @@
  * with a surplus go first. So a command that is killed and repeated never forgets a shortfall that
  * it has not yet set against a surplus.
  */
-#include "tools/ctl/surplus.h"
+#include "tools/ctl/price/surplus.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

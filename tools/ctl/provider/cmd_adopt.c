@@ -5,10 +5,10 @@
  */
 #include "proto/base/str.h"
 #include "proto/base/typed.h"
+#include "tools/ctl/host/ini.h"
+#include "tools/ctl/host/rights.h"
 #include "tools/ctl/provider/movable.h"
 #include "tools/ctl/provider/provider.h"
-#include "tools/ctl/setup/ini.h"
-#include "tools/ctl/setup/rights.h"
 #include "tools/ctl/setup/setup.h"
 
 struct adopt {

@@ -7,8 +7,8 @@
 #include "proto/base/typed.h"
 #include "proto/message/providers.h"
 #include "proto/provider/schema.h"
+#include "tools/ctl/host/ask.h"
 #include "tools/ctl/provider/provider.h"
-#include "tools/ctl/setup/ask.h"
 #include "tools/ctl/setup/setup.h"
 
 #define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)

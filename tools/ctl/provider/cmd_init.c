@@ -7,13 +7,13 @@
  */
 #include "proto/base/typed.h"
 #include "proto/bounds.h"
+#include "tools/ctl/expose/expose.h"
+#include "tools/ctl/grow/handover.h"
+#include "tools/ctl/host/ini.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/rights.h"
 #include "tools/ctl/provider/provider.h"
 #include "tools/ctl/setup/document.h"
-#include "tools/ctl/setup/expose.h"
-#include "tools/ctl/setup/handover.h"
-#include "tools/ctl/setup/ini.h"
-#include "tools/ctl/setup/owner.h"
-#include "tools/ctl/setup/rights.h"
 
 #define NEW_KEY_FILE "providers.key.new"
 

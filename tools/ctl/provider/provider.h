@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_PROVIDER_PROVIDER_H
 #define HOLDFAST_TOOLS_CTL_PROVIDER_PROVIDER_H
 
-#include "tools/ctl/setup/disk.h"
+#include "tools/ctl/host/disk.h"
 
 extern const struct args_command cmd_provider, cmd_provider_add, cmd_provider_set,
     cmd_provider_route, cmd_provider_remove, cmd_provider_apply, cmd_provider_rollback,

@@ -5,9 +5,9 @@
 #include "proto/base/clock.h"
 #include "proto/base/typed.h"
 #include "proto/text/each.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/rights.h"
 #include "tools/ctl/reconcile/judge.h"
-#include "tools/ctl/setup/owner.h"
-#include "tools/ctl/setup/rights.h"
 
 #include <ctype.h>
 #include <fcntl.h>

@@ -11,7 +11,7 @@
 #define HOLDFAST_TOOLS_CTL_RECONCILE_ACCOUNT_H
 
 #include "proto/message/daily_bill.h"
-#include "tools/ctl/daily/own_node.h"
+#include "tools/ctl/host/own_node.h"
 #include "tools/ctl/reconcile/tally.h"
 
 enum { ACCOUNT_KEY_MAX = 512, ACCOUNT_URL_MAX = 256 };

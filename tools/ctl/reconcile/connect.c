@@ -4,11 +4,11 @@
 #include "proto/base/clock.h"
 #include "proto/base/typed.h"
 #include "proto/health.h"
+#include "tools/ctl/host/ask.h"
 #include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/charges.h"
 #include "tools/ctl/reconcile/download.h"
 #include "tools/ctl/reconcile/judge.h"
-#include "tools/ctl/setup/ask.h"
 
 #include <stdlib.h>
 

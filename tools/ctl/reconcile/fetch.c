@@ -4,12 +4,12 @@
 #include "proto/admin/health.h"
 #include "proto/base/clock.h"
 #include "proto/text/str.h"
+#include "tools/ctl/host/rights.h"
 #include "tools/ctl/price/price.h"
 #include "tools/ctl/reconcile/charges.h"
 #include "tools/ctl/reconcile/download.h"
 #include "tools/ctl/reconcile/findings.h"
 #include "tools/ctl/reconcile/settings.h"
-#include "tools/ctl/setup/rights.h"
 
 #include <sys/param.h>
 

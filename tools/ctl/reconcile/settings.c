@@ -4,9 +4,9 @@
 #include "proto/base/clock.h"
 #include "proto/base/typed.h"
 #include "proto/level.h"
+#include "tools/ctl/host/rights.h"
 #include "tools/ctl/price/price.h"
 #include "tools/ctl/setup/document.h"
-#include "tools/ctl/setup/rights.h"
 
 #include <sys/param.h>
 #include <sys/stat.h>

@@ -7,11 +7,11 @@
  */
 #include "proto/base/file.h"
 #include "proto/hash.h"
-#include "tools/ctl/setup/ini.h"
-#include "tools/ctl/setup/owner.h"
-#include "tools/ctl/setup/rights.h"
+#include "tools/ctl/host/ini.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/rights.h"
+#include "tools/ctl/host/units.h"
 #include "tools/ctl/setup/setup.h"
-#include "tools/ctl/setup/units.h"
 
 #include <stdlib.h>
 

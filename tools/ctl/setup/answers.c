@@ -2,7 +2,7 @@
  * What a new installation is to be: addresses, providers, organisation, budget and owner.
  */
 #include "proto/address.h"
-#include "tools/ctl/setup/ask.h"
+#include "tools/ctl/host/ask.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <arpa/inet.h>

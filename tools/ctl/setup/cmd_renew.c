@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfastctl certs renew: renews what is due (renewal.h), and reloads the programs.
  */
+#include "tools/ctl/host/rights.h"
+#include "tools/ctl/host/units.h"
 #include "tools/ctl/setup/keeper.h"
 #include "tools/ctl/setup/renewal.h"
-#include "tools/ctl/setup/rights.h"
-#include "tools/ctl/setup/units.h"
 
 static int reload(struct ctl *c, const struct place *p)
 {

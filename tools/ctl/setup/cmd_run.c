@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfastctl run: keeps the programs of `holdfastctl setup` running, where systemd does not.
  */
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/units.h"
 #include "tools/ctl/setup/keeper.h"
-#include "tools/ctl/setup/owner.h"
-#include "tools/ctl/setup/units.h"
 
 static int run(void *ctx, const struct args *a)
 {

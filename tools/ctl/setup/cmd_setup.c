@@ -4,9 +4,9 @@
  */
 #include "proto/base/clock.h"
 #include "proto/base/terminal.h"
-#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/units.h"
 #include "tools/ctl/setup/setup.h"
-#include "tools/ctl/setup/units.h"
 
 #include <unistd.h>
 

@@ -7,7 +7,7 @@
 #define HOLDFAST_TOOLS_CTL_SETUP_DOCUMENT_H
 
 #include "proto/providers_key.h"
-#include "tools/ctl/setup/disk.h"
+#include "tools/ctl/host/disk.h"
 
 #define DOCUMENT_KEY_FILE "providers.key"
 #define DOCUMENT_TOKEN_FILE "edit.token"

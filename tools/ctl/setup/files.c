@@ -2,8 +2,8 @@
  * The steps that write to the disk: the configuration and the node's data directory.
  */
 #include "proto/base/typed.h"
+#include "tools/ctl/host/owner.h"
 #include "tools/ctl/setup/document.h"
-#include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <dirent.h>

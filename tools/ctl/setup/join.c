@@ -4,10 +4,10 @@
 #include "proto/base/clock.h"
 #include "proto/base/str.h"
 #include "proto/net/dates.h"
-#include "tools/ctl/setup/ini.h"
+#include "tools/ctl/host/ini.h"
+#include "tools/ctl/host/owner.h"
 #include "tools/ctl/setup/machine_certs.h"
 #include "tools/ctl/setup/named_files.h"
-#include "tools/ctl/setup/owner.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <dirent.h>

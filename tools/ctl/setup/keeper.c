@@ -8,9 +8,9 @@
 
 #include "proto/base/clock.h"
 #include "proto/message/daily.h"
-#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/sandbox.h"
 #include "tools/ctl/setup/renewal.h"
-#include "tools/ctl/setup/sandbox.h"
 
 #include <errno.h>
 #include <fcntl.h>

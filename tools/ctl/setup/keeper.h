@@ -12,9 +12,9 @@
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_KEEPER_H
 #define HOLDFAST_TOOLS_CTL_SETUP_KEEPER_H
 
-#include "tools/ctl/setup/child.h"
+#include "tools/ctl/host/child.h"
+#include "tools/ctl/host/place.h"
 #include "tools/ctl/setup/delayed_log.h"
-#include "tools/ctl/setup/place.h"
 
 enum keeper_part { KEEPER_NODE, KEEPER_EDGE, KEEPER_PARTS };
 
@@ -40,7 +40,7 @@ struct keeper {
         uint64_t again_ms;   /* The child restarts at this time; 0 means no restart. */
         uint64_t stop_ms;    /* The child is killed if it takes longer than this to stop. */
         unsigned pause_ms, starts;
-        bool confined;   /* The child runs in a sandbox (sandbox.h). */
+        bool confined;   /* The child runs in a sandbox (tools/ctl/host/sandbox.h). */
         bool restarting; /* The child was told to stop, and will start again. */
     } child[KEEPER_PARTS];
 };

@@ -5,8 +5,8 @@
 #include "proto/net/revoked.h"
 #include "proto/net/tls.h"
 #include "tools/certs/renew.h"
-#include "tools/ctl/setup/owner.h"
-#include "tools/ctl/setup/rights.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/rights.h"
 
 #include <dirent.h>
 #include <fnmatch.h>

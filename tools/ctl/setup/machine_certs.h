@@ -10,7 +10,7 @@
 
 #include "tools/certs/layout.h"
 #include "tools/certs/revoke.h"
-#include "tools/ctl/setup/place.h"
+#include "tools/ctl/host/place.h"
 
 struct machine_cert {
     enum certs_kind kind;

@@ -5,7 +5,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_NAMED_FILES_H
 #define HOLDFAST_TOOLS_CTL_SETUP_NAMED_FILES_H
 
-#include "tools/ctl/setup/disk.h"
+#include "tools/ctl/host/disk.h"
 
 struct named_files {
     const char *from, *to; /* Both are folders. */

@@ -4,8 +4,8 @@
 #include "tools/ctl/setup/providers.h"
 
 #include "proto/base/typed.h"
-#include "tools/ctl/setup/ask.h"
-#include "tools/ctl/setup/reach.h"
+#include "tools/ctl/host/ask.h"
+#include "tools/ctl/host/reach.h"
 
 #include <arpa/inet.h>
 #include <fnmatch.h>

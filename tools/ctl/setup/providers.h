@@ -8,7 +8,7 @@
 #define HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
 
 #include "proto/provider/preset.h"
-#include "tools/ctl/setup/disk.h"
+#include "tools/ctl/host/disk.h"
 
 enum provider_id { PROVIDER_OPENAI, PROVIDER_ANTHROPIC, PROVIDER_LOCAL, PROVIDERS };
 enum {

@@ -2,10 +2,10 @@
  * setup --restore and --seed: the configuration is there, perhaps copied to a new machine, and the
  * node's data are lost. holdfast-ledger brings the data back, and the later steps start the programs.
  */
-#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/units.h"
 #include "tools/ctl/setup/restore.h"
 #include "tools/ctl/setup/setup.h"
-#include "tools/ctl/setup/units.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,7 @@
 #include "tools/ctl/setup/renewal.h"
 
 #include "tools/certs/renew.h"
-#include "tools/ctl/setup/rights.h"
+#include "tools/ctl/host/rights.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -7,7 +7,7 @@
 #define HOLDFAST_TOOLS_CTL_SETUP_RENEWAL_H
 
 #include "proto/net/expiry.h"
-#include "tools/ctl/setup/place.h"
+#include "tools/ctl/host/place.h"
 
 /* Renews what is due, and reports to stderr. Returns whether the programs need a reload. */
 bool renewal_run(const struct place *p);

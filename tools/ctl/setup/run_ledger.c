@@ -2,7 +2,7 @@
  * Runs holdfast-ledger as the service's user, for the steps that seed, back up or restore a node.
  */
 #include "proto/base/check.h"
-#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/host/owner.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <sys/wait.h>

@@ -5,18 +5,19 @@
  *
  * A setup can be killed at any point, and a second run continues it. The setup first writes all
  * configuration files to a draft folder, and moves them into place only when all are complete
- * (place.h). One of these files is the *record*: a JSON object with the user's answers to the
- * setup's questions. Each later step checks what is already done, and does only the rest. After the
- * last step, the record is renamed from setup.pending to setup.done. Running the setup again then
- * changes neither the files nor the ledger, except that it can add a provider (add_provider.c).
+ * (tools/ctl/host/place.h). One of these files is the *record*: a JSON object with the user's
+ * answers to the setup's questions. Each later step checks what is already done, and does only the
+ * rest. After the last step, the record is renamed from setup.pending to setup.done. Running the
+ * setup again then changes neither the files nor the ledger, except that it can add a provider
+ * (add_provider.c).
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
 #define HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
 
+#include "tools/ctl/host/reach.h"
 #include "tools/ctl/init.h"
 #include "tools/ctl/setup/keeper.h"
 #include "tools/ctl/setup/providers.h"
-#include "tools/ctl/setup/reach.h"
 
 /* The setup creates an API key, and keeps it in this file until it has been shown to the user. */
 #define SETUP_KEY_FILE "setup.key"

@@ -2,7 +2,7 @@
 #include "tools/ctl/setup/successor.h"
 
 #include "proto/client/recall.h"
-#include "tools/ctl/setup/ini.h"
+#include "tools/ctl/host/ini.h"
 
 #include <stdlib.h>
 #include <unistd.h>

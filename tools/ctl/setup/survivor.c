@@ -12,9 +12,9 @@
  * Step 3 decides. Before it, the old node can still run and store entries, so a second run begins
  * anew. From there to step 5 no node can start, and a second run does only the rest.
  */
-#include "tools/ctl/setup/owner.h"
+#include "tools/ctl/host/owner.h"
+#include "tools/ctl/host/units.h"
 #include "tools/ctl/setup/successor.h"
-#include "tools/ctl/setup/units.h"
 
 #include <fcntl.h>
 #include <sys/file.h>

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * `holdfastctl expose` opens the API and the dashboard of an installation to other machines.
+ * cmd_expose.c makes and checks the whole plan before it changes a file. The flags describe the
+ * result, and not a change, so the command can be repeated.
+ */
+#ifndef HOLDFAST_TOOLS_CTL_EXPOSE_EXPOSE_H
+#define HOLDFAST_TOOLS_CTL_EXPOSE_EXPOSE_H
+
+#include "tools/ctl/host/own_edge.h"
+#include "tools/ctl/setup/setup.h"
+
+#define EXPOSE_NGINX_FILE "nginx.conf"
+
+enum expose_mode { EXPOSE_OFF, EXPOSE_TLS, EXPOSE_PROXY };
+
+struct expose {
+    struct ctl *c;
+    const struct args *a;
+    struct place place;
+    yyjson_mut_val *record; /* The record of the setup. */
+    struct own_edge before;
+    /* The remaining fields are the plan. */
+    enum expose_mode mode;
+    bool in_container;
+    const char *listen;
+    uint16_t api_port, web_port;
+    struct disk_path url, api_url;
+    const char *trusted_proxies; /* NULL if the flags name none. */
+    char more_hosts[INIT_LIST_TEXT];
+    const char *host[SETUP_HOSTS_MAX + 2]; /* The names that the certificate needs. */
+    size_t n_hosts;
+    char *cert_pem, *key_pem;   /* The operator's certificate, or NULL. */
+    struct disk_path cert, key; /* For edge.conf. Both are "" without TLS. */
+};
+
+/* plan.c: fills the plan from the flags. */
+int expose_plan(struct expose *e);
+/* certificate.c: checks and reads --cert and --key, which may need root's rights. */
+int expose_read_certificate(struct expose *e);
+/* Copies the operator's certificate, or issues one. Sets `cert` and `key`. */
+int expose_write_certificate(struct expose *e);
+/* nginx.c: writes EXPOSE_NGINX_FILE. */
+int expose_write_nginx(const struct expose *e);
+/* cmd_expose.c: restarts the edge of a setup, and waits for it. *done is false if none runs. */
+int expose_restart_edge(struct ctl *c, const struct place *place, bool *done);
+
+extern const struct args_command cmd_expose;
+
+#endif

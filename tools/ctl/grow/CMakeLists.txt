@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+target_sources(holdfast_ctl PRIVATE cmd_add_edge.c cmd_grow.c edge_folder.c handover.c host_order.c)

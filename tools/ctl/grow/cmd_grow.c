@@ -1,0 +1,479 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * holdfastctl grow: makes the files for more machines, or for a replacement, on any machine that has
+ * the CA keys. It changes only files. `setup --join` on each new machine changes the cluster.
+ *
+ * The log keeps naming node 1 by its address on loopback. That does no harm: a node takes an
+ * address from the log only if it knows no other.
+ */
+#include "proto/client/recall.h"
+#include "tools/ctl/grow/handover.h"
+#include "tools/ctl/grow/host_order.h"
+#include "tools/ctl/host/ini.h"
+#include "tools/ctl/host/own_edge.h"
+#include "tools/ctl/host/rights.h"
+#include "tools/ctl/setup/machine_certs.h"
+#include "tools/ctl/setup/named_files.h"
+#include "tools/ctl/setup/setup.h"
+
+#include <stdlib.h>
+
+struct grow {
+    struct ctl *c;
+    const struct args *a;
+    struct place place;
+    struct init_plan plan;  /* hosts and ports */
+    yyjson_mut_val *record; /* of this machine's setup */
+    unsigned own;           /* this machine's node */
+    unsigned machine;       /* the node whose folder is being written */
+    bool on_loopback;       /* this machine's edge */
+    struct own_edge edge;   /* the same */
+    char public_host[2][REACH_HOST_MAX];
+    char hosts[INIT_LIST_TEXT], names[INIT_LIST_TEXT];
+    const char *name[INIT_LIST_MAX + 2]; /* of --web-hosts, and the public ones */
+    int n_names;
+    struct cluster_conf before; /* cluster.conf as it was found */
+    yyjson_mut_val *not_copied; /* as in tools/ctl/setup/named_files.h */
+};
+
+#define refuse(c, ...) ctl_fail(c, CTL_USAGE, "usage", __VA_ARGS__)
+
+/* ---- the plan ---- */
+
+/* A replacement must serve under the load balancer's name, also if nobody repeats that name. */
+static const char *read_web_hosts(struct grow *g)
+{
+    if (args_given(g->a, "web-hosts")) {
+        (void)yyjson_mut_obj_remove_key(g->record, "web_hosts");
+        out_text(g->c, g->record, "web_hosts", args_text(g->a, "web-hosts"));
+    }
+    return yyjson_mut_get_str(yyjson_mut_obj_get(g->record, "web_hosts"));
+}
+
+static int read_hosts(struct grow *g)
+{
+    const char *items[INIT_LIST_MAX];
+    const int n = init_split(args_text(g->a, "hosts"), g->hosts, items);
+    g->n_names = init_split(read_web_hosts(g), g->names, g->name);
+    if (n < 3 || n > LEDGER_NODES_MAX)
+        return refuse(g->c, "--hosts: expected 3 to %d addresses, in the order of the nodes",
+                      LEDGER_NODES_MAX);
+    if (g->n_names < 0 || g->n_names > SETUP_HOSTS_MAX)
+        return refuse(g->c, "--web-hosts: at most %d names", SETUP_HOSTS_MAX);
+    for (int i = 0; i < n; i++) {
+        if (!reach_is_host(items[i]) || reach_is_any(items[i]))
+            return refuse(g->c,
+                          "--hosts: expected addresses, or DNS names in lower case, without "
+                          "a port, not '%s'",
+                          items[i]);
+        for (int k = 0; k < i; k++)
+            if (strcmp(items[k], items[i]) == 0)
+                return refuse(g->c, "--hosts: %s stands there twice", items[i]);
+        g->plan.node_host[g->plan.nodes++] = items[i];
+    }
+    return CTL_OK;
+}
+
+/* Every machine gets the ports of this one. */
+static int read_ports(struct grow *g)
+{
+    struct base_conf *edge = NULL;
+    char why[BASE_CONF_ERROR], host[REACH_HOST_MAX];
+    uint16_t peer = 0, client = 0;
+    int rc = cluster_conf_load(&g->before, disk_path(g->place.dir, "cluster.conf").text, why);
+    if (rc == 0)
+        rc = base_conf_load(&edge, disk_path(g->place.dir, "edge.conf").text, why);
+    if (rc == 0)
+        rc = base_conf_address(edge, "web", "listen", host, sizeof host, &g->plan.web_port, why);
+    if (rc == 0)
+        rc = base_conf_address(edge, "edge", "listen", host, sizeof host, g->plan.edge_port, why);
+    base_conf_free(edge);
+    if (rc != 0)
+        return ctl_fail(g->c, CTL_USAGE, "config", "%s", why);
+    g->on_loopback = reach_is_loopback(host);
+    (void)base_address_split(g->before.nodes[0].peer, host, sizeof host, &peer);
+    (void)base_address_split(g->before.nodes[0].client, host, sizeof host, &client);
+    for (unsigned i = 0; i < g->plan.nodes; i++)
+        g->plan.peer_port[i] = peer, g->plan.client_port[i] = client;
+    return CTL_OK;
+}
+
+static int check_positions(struct grow *g)
+{
+    const struct host_order given = {&g->before, g->own, g->plan.node_host, g->plan.nodes};
+    const int rv = host_order_check(g->c, &g->place, &given);
+    if (rv != CTL_OK)
+        return rv;
+    const char *own = g->own <= g->plan.nodes ? g->plan.node_host[g->own - 1] : NULL;
+    const char *why = own ? reach_cannot_listen(own, 0) : "it is missing";
+    return why ? refuse(g->c, "--hosts: number %u must be this machine: %s", g->own, why) : CTL_OK;
+}
+
+/* Returns whether --hosts leaves this address of node `id` as it is. */
+static bool stays(const struct grow *g, uint32_t id, const char *address, const uint16_t *ports)
+{
+    return id <= g->plan.nodes &&
+           strcmp(address, reach_address("", g->plan.node_host[id - 1], ports[id - 1]).text) == 0;
+}
+
+/* cluster.conf is stale if a `grow` on another machine has moved or added a node. */
+static int check_moves(struct grow *g)
+{
+    if (g->before.n_nodes == 1 || args_given(g->a, "force"))
+        return CTL_OK;
+    struct cluster_conf known = g->before;
+    cluster_conf_recall(&known, disk_path(g->place.dir, "cluster.conf").text, NULL);
+    for (unsigned i = 0; i < known.n_nodes; i++) {
+        const struct cluster_node *node = &known.nodes[i];
+        if (!stays(g, node->id, node->peer, g->plan.peer_port) &&
+            !stays(g, node->id, node->announced_peer, g->plan.peer_port))
+            return ctl_fail(g->c, CTL_USAGE, "exists",
+                            "cluster.conf has node %u at %s. If it has a new address, add --force. "
+                            "A machine that stays must keep its position in --hosts",
+                            node->id, node->peer);
+    }
+    return CTL_OK;
+}
+
+static bool own_node_moves(const struct grow *g)
+{
+    const struct cluster_node *node = cluster_conf_node(&g->before, g->own);
+    return !node || !stays(g, g->own, node->peer, g->plan.peer_port) ||
+           !stays(g, g->own, node->client, g->plan.client_port);
+}
+
+/* An edge learns new addresses from any node that it still reaches. */
+static bool all_nodes_move(const struct grow *g)
+{
+    for (unsigned i = 0; i < g->before.n_nodes; i++)
+        if (stays(g, g->before.nodes[i].id, g->before.nodes[i].client, g->plan.client_port))
+            return false;
+    return true;
+}
+
+static const char *present_peer(const struct cluster_node *node)
+{
+    if (node->announced_peer[0])
+        return node->announced_peer;
+    return node->peer;
+}
+
+static bool is_planned(const struct grow *g, const char *address)
+{
+    for (uint32_t id = 1; id <= g->plan.nodes; id++)
+        if (stays(g, id, address, g->plan.peer_port))
+            return true;
+    return false;
+}
+
+/* If all machines move while an old one runs, this machine is a copy. A node that answers at its
+ * new address, too, only gets another name. */
+static int check_old_machines(struct grow *g)
+{
+    struct cluster_conf known = g->before;
+    cluster_conf_recall(&known, disk_path(g->place.dir, "cluster.conf").text, NULL);
+    const struct cluster_node *const end = known.nodes + known.n_nodes;
+    if (known.n_nodes == 1)
+        return CTL_OK;
+    for (const struct cluster_node *node = known.nodes; node < end; node++)
+        if (stays(g, node->id, present_peer(node), g->plan.peer_port))
+            return CTL_OK;
+    for (const struct cluster_node *node = known.nodes; node < end; node++) {
+        const char *old = present_peer(node);
+        const unsigned i = node->id - 1;
+        if (i >= g->plan.nodes || is_planned(g, old) || !reach_is_open(old) ||
+            reach_is_open(reach_address("", g->plan.node_host[i], g->plan.peer_port[i]).text))
+            continue;
+        return ctl_fail(g->c, CTL_REFUSED, "exists",
+                        "node %u still answers at %s. To move all machines, turn the old ones off "
+                        "first. For a rehearsal, see 'Make a test copy' in "
+                        "docs/operate/three-machines.md",
+                        node->id, old);
+    }
+    return CTL_OK;
+}
+
+/* Every edge's certificate gets the names by which colleagues call this one. */
+static int read_public_hosts(struct grow *g)
+{
+    char why[BASE_CONF_ERROR];
+    if (own_edge_read(&g->edge, g->place.dir, why) != 0)
+        return ctl_fail(g->c, CTL_USAGE, "config", "%s", why);
+    const char *const urls[] = {g->edge.web.url, g->edge.api.url};
+    for (unsigned i = 0; g->edge.exposed && i < 2; i++)
+        if (reach_host_of(urls[i], g->public_host[i]) && reach_is_host(g->public_host[i]))
+            g->name[g->n_names++] = g->public_host[i];
+    return CTL_OK;
+}
+
+/* ---- the files ---- */
+
+static int issue(struct grow *g, enum certs_kind kind, unsigned n)
+{
+    const char *hosts[SETUP_HOSTS_MAX + 3] = {g->plan.node_host[n - 1]};
+    memcpy((void *)(hosts + 1), (void *)g->name, (size_t)g->n_names * sizeof *hosts);
+    const struct machine_cert cert = {kind, n, n == g->own, hosts, 1 + (size_t)g->n_names};
+    return machine_certs_ensure(g->c, &g->place, &cert);
+}
+
+/* All certificates are made before the first folder, because --share-ca gives each folder all. The
+ * first machine uses ctl.pem, but its replacement will use ctl-1.pem. */
+static int issue_all(struct grow *g)
+{
+    int rv = CTL_OK;
+    if (args_given(g->a, "share-ca"))
+        rv = issue(g, CERTS_KIND_CTL, g->own);
+    for (unsigned n = 1; n <= g->plan.nodes; n++)
+        for (enum certs_kind kind = CERTS_KIND_NODE; kind <= CERTS_KIND_WEB; kind++)
+            if (rv == CTL_OK && n != g->own)
+                rv = issue(g, kind, n);
+    return rv;
+}
+
+/* A node that is known by an IP address listens there without a setting. */
+static int open_node(struct grow *g, const char *dir, unsigned n)
+{
+    const char *listen = handover_listen_host(g->plan.node_host[n - 1]);
+    if (!reach_is_any(listen))
+        return CTL_OK;
+    const struct disk_path peer = reach_address("", listen, g->plan.peer_port[n - 1]);
+    const struct disk_path client = reach_address("", listen, g->plan.client_port[n - 1]);
+    return INI_SET(g->c, dir, "node.conf", {"node", "client_listen", client.text},
+                   {"node", "peer_listen", peer.text});
+}
+
+/* Lets the edge of machine n serve API and dashboard to other machines, with TLS. The public URLs
+ * and the operator's certificate from `expose` stay. */
+static int open_edge(struct grow *g, const char *dir, unsigned n)
+{
+    const char *host = g->plan.node_host[n - 1];
+    const char *listen = handover_listen_host(host);
+    struct disk_path cert = disk_format("certs/edge-%u-web.crt", n);
+    struct disk_path key = disk_format("certs/edge-%u-web.key", n);
+    struct disk_path url = reach_address("https://", host, g->plan.web_port);
+    if (g->edge.exposed)
+        url = disk_format("%s", g->edge.web.url);
+    if (g->edge.exposed && strstr(g->edge.web.cert, "certs/" PLACE_PUBLIC_CERT))
+        cert = key = disk_path("certs", PLACE_PUBLIC_CERT);
+    const int rv = INI_SET(g->c, dir, "ctl.conf", {"web", "url", url.text});
+    if (rv != CTL_OK)
+        return rv;
+    return INI_SET(g->c, dir, "edge.conf",
+                   {"edge", "listen", reach_address("", listen, g->plan.edge_port[0]).text},
+                   {"web", "forwarded", NULL}, {"tls", "key", key.text}, {"tls", "cert", cert.text},
+                   {"web", "listen", reach_address("", listen, g->plan.web_port).text},
+                   {"web", "url", url.text}, {"web", "key", key.text}, {"web", "cert", cert.text});
+}
+
+static int write_members(struct grow *g, const char *dir)
+{
+    struct disk_path text[LEDGER_NODES_MAX][3];
+    struct ini_edit edits[2 * LEDGER_NODES_MAX + 1] = {{0}}, *edit = edits;
+    for (unsigned i = 0; i < g->plan.nodes; i++) {
+        text[i][0] = disk_format("node %u", i + 1);
+        text[i][1] = reach_address("", g->plan.node_host[i], g->plan.client_port[i]);
+        text[i][2] = reach_address("", g->plan.node_host[i], g->plan.peer_port[i]);
+        *edit++ = (struct ini_edit){text[i][0].text, "client", text[i][1].text};
+        *edit++ = (struct ini_edit){text[i][0].text, "peer", text[i][2].text};
+    }
+    return ini_set(g->c, dir, "cluster.conf", "cluster.conf", edits);
+}
+
+static int give_identity(struct grow *g, const char *dir, unsigned n)
+{
+    int rv = INI_SET(g->c, dir, "node.conf", {"node", "id", disk_format("%u", n).text},
+                     {"tls", "peer_cert", disk_format("certs/node-%u.pem", n).text},
+                     {"tls", "client_cert", disk_format("certs/node-%u-client.pem", n).text});
+    if (rv == CTL_OK)
+        rv = INI_SET(g->c, dir, "edge.conf",
+                     {"ledger", "cert", disk_format("certs/edge-%u.pem", n).text});
+    if (rv == CTL_OK)
+        rv = INI_SET(g->c, dir, "ctl.conf",
+                     {"ledger", "cert", disk_format("certs/ctl-%u.pem", n).text});
+    return rv;
+}
+
+static int write_record(struct grow *g, const char *dir, unsigned n)
+{
+    yyjson_mut_val *record = yyjson_mut_val_mut_copy(g->c->doc, g->record);
+    (void)yyjson_mut_obj_remove_key(record, "node");
+    (void)yyjson_mut_obj_remove_key(record, "timer");
+    (void)yyjson_mut_obj_remove_key(record, "has_data");
+    (void)yyjson_mut_obj_remove_key(record, "survivor");
+    (void)yyjson_mut_obj_remove_key(record, "seeds");
+    /* Only the founder of a cluster is sure to have the log from its first entry on. */
+    if (g->before.n_nodes > 1 || g->own > 1 || disk_has(g->place.data.text, "node/ORIGIN"))
+        out_bool(g->c, record, "seeds", true);
+    out_text(g->c, record, "node", disk_format("%u", n).text);
+    return setup_write_record(g->c, dir, record);
+}
+
+static int write_machine(void *ctx, const char *dir)
+{
+    static const char *const confs[] = {"node.conf", "edge.conf", "ctl.conf", "cluster.conf"};
+    static const char *const others[] = {"certs/web-ca.crt", "providers.env", "edit.token"};
+    struct grow *g = ctx;
+    const unsigned n = g->machine;
+    const struct named_files named = {g->place.dir, dir, g->not_copied};
+    int rv = disk_folders(g->c, dir);
+    for (size_t i = 0; rv == CTL_OK && i < sizeof confs / sizeof *confs; i++)
+        rv = disk_copy(g->c, g->place.dir, dir, confs[i]);
+    if (rv == CTL_OK)
+        rv = write_members(g, dir);
+    if (rv == CTL_OK)
+        rv = give_identity(g, dir, n);
+    if (rv == CTL_OK)
+        rv = open_node(g, dir, n);
+    if (rv == CTL_OK)
+        rv = open_edge(g, dir, n);
+    for (size_t i = 0; rv == CTL_OK && i < sizeof confs / sizeof *confs; i++)
+        rv = named_files_copy(g->c, &named, confs[i]);
+    for (size_t i = 0; rv == CTL_OK && i < sizeof others / sizeof *others; i++)
+        rv = disk_copy(g->c, g->place.dir, dir, others[i]);
+    if (rv == CTL_OK && args_given(g->a, "share-ca"))
+        rv = machine_certs_share(g->c, &g->place, dir);
+    if (rv == CTL_OK)
+        rv = write_record(g, dir, n);
+    return rv;
+}
+
+static int write_machines(struct grow *g)
+{
+    struct ctl *c = g->c;
+    const char *out = args_text(g->a, "out");
+    yyjson_mut_val *folders = out_list(c, "folders");
+    int rv = CTL_OK;
+    for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++)
+        if (n != g->own)
+            rv = handover_check_out(c, out, disk_format("machine-%u", n).text);
+    if (rv == CTL_OK)
+        rv = issue_all(g);
+    for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++) {
+        if (n == g->own)
+            continue;
+        const struct disk_path name = disk_format("machine-%u", n);
+        g->machine = n;
+        rv = handover_write(c, &(struct handover_folder){out, name.text, write_machine, g});
+        yyjson_mut_arr_add_strcpy(c->doc, folders, disk_path(out, name.text).text);
+    }
+    return rv;
+}
+
+static bool opens_own_edge(const struct grow *g)
+{
+    return args_given(g->a, "open-edge") && !g->edge.proxied &&
+           (g->on_loopback || args_given(g->a, "force"));
+}
+
+/* cluster.conf comes last, so that a repeated command still sees what moves. */
+static int write_own_files(struct grow *g)
+{
+    const char *dir = g->place.dir;
+    int rv = CTL_OK;
+    if (opens_own_edge(g))
+        rv = issue(g, CERTS_KIND_WEB, g->own);
+    rights_restore_for_top(&g->place);
+    if (rv == CTL_OK && opens_own_edge(g))
+        rv = open_edge(g, dir, g->own);
+    if (rv == CTL_OK && own_node_moves(g))
+        rv = open_node(g, dir, g->own);
+    if (rv == CTL_OK && args_given(g->a, "web-hosts"))
+        rv =
+            setup_update_record(&(struct setup){.c = g->c, .place = g->place, .record = g->record});
+    if (rv == CTL_OK)
+        rv = write_members(g, dir);
+    return rv;
+}
+
+/* ---- the command ---- */
+
+static void report_steps(struct grow *g)
+{
+    struct ctl *c = g->c;
+    const bool has_grown = g->before.n_nodes > 1, shares = args_given(g->a, "share-ca");
+    const bool only_moves = all_nodes_move(g) && g->plan.nodes <= g->before.n_nodes;
+    const bool joins = !only_moves, may_replace = has_grown && joins;
+    const struct disk_path reminder =
+        disk_format("Copy %s/certs/*-ca.key to a safe place, or repeat this with --share-ca. "
+                    "Without these keys, no other machine can replace a lost one",
+                    g->place.dir);
+    const struct {
+        bool applies;
+        const char *text;
+    } steps[] = {
+        {only_moves, "Repeat this command and the restart on each machine. None needs a folder"},
+        {joins, "Copy each folder to its machine. It has secrets"},
+        {joins && yyjson_mut_arr_size(g->not_copied) > 0, "Also bring the files under not_copied"},
+        {joins, "There, one machine at a time: sudo holdfastctl setup --join FOLDER"},
+        {g->edge.proxied, "This edge stays behind its proxy, which does not know the new edges. To "
+                          "give each a proxy, repeat 'holdfastctl expose' there"},
+        {may_replace, "Add --seed where a machine replaces a lost one"},
+        {may_replace && shares,
+         "A machine that has joined needs its folder only to get the CA keys"},
+        {may_replace && !shares, "A machine that has joined needs no folder"},
+        {true, "Delete all copies of the folders"},
+        {!shares, reminder.text},
+    };
+    yyjson_mut_val *next = out_list(c, "next");
+    if (!has_grown || own_node_moves(g) || opens_own_edge(g))
+        handover_step_restart(c, next, &g->place);
+    if (all_nodes_move(g) && place_next_edge(&g->place) > PLACE_FIRST_ADDED_EDGE)
+        handover_step_update_edges(c, next, &g->place);
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++)
+        if (steps[i].applies)
+            handover_step(c, next, steps[i].text);
+}
+
+static void report(struct grow *g)
+{
+    struct ctl *c = g->c;
+    yyjson_mut_val *edges = out_list(c, "edges");
+    for (unsigned i = 0; i < g->plan.nodes; i++)
+        if (opens_own_edge(g) || i + 1 != g->own)
+            yyjson_mut_arr_add_strcpy(
+                c->doc, edges,
+                reach_address("https://", g->plan.node_host[i], g->plan.edge_port[0]).text);
+    handover_out_not_copied(c, g->not_copied);
+    report_steps(g);
+    if (g->edge.exposed)
+        out_text(c, c->out, "url", g->edge.web.url);
+}
+
+static int run(void *ctx, const struct args *a)
+{
+    static int (*const steps[])(struct grow *) = {
+        read_hosts,         read_ports,        check_positions, check_moves,
+        check_old_machines, read_public_hosts, write_machines,  write_own_files};
+    static struct grow g;
+    struct ctl *c = ctx;
+    g = (struct grow){.c = c, .a = a, .not_copied = yyjson_mut_arr(c->doc)};
+    int rv = handover_open(c, a, &g.place, &g.record);
+    g.own = MAX(1, (unsigned)strtoul(setup_text(g.record, "node"), NULL, 10));
+    for (size_t i = 0; rv == CTL_OK && i < sizeof steps / sizeof *steps; i++)
+        rv = steps[i](&g);
+    (void)rights_restore();
+    if (rv == CTL_OK)
+        report(&g);
+    return rv;
+}
+
+static const struct args_option options[] = {
+    {"hosts", "A,B,C", .help = "each machine's name or address, in the order of nodes",
+     .required = true},
+    {"out", "DIR", .help = "where the folders machine-2, machine-3 ... are written", .preset = "."},
+    {"share-ca", .help = "give each machine the CA keys, so that it can replace any other"},
+    {"open-edge", .help = "move this machine's edge from loopback to its address, with TLS"},
+    {"web-hosts", "A,B", .help = "more names for the edges' certificates, as of a load balancer"},
+    {"force", .help = "give nodes other addresses than cluster.conf has"},
+    {PLACE_DIR_OPTION},
+    {0}};
+const struct args_command cmd_grow = {
+    .name = "grow",
+    .summary = "Makes the files for more machines, or for the replacement of a lost one.",
+    .run = run,
+    .options = options,
+    .notes = "Each new machine gets a node and an edge, with this machine's ports, providers and "
+             "operator token. This machine's node moves to its address when it is restarted. "
+             "With --share-ca, the theft of any machine means new CAs for all. "
+             "See docs/operate/three-machines.md.",
+    .example = "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --share-ca --open-edge\n"
+               "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.5 --share-ca --force"};

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The units are installed in PREFIX/lib/systemd/system. Below /usr and /usr/local systemd finds them
+ * there. For another prefix, or if they name other programs, a copy goes to /etc/systemd/system.
+ */
+#include "tools/ctl/host/units.h"
+
+#include "proto/base/file.h"
+#include "proto/base/str.h"
+#include "tools/ctl/host/child.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#define OWN_UNITS "/etc/systemd/system"
+#define MARK "# Written by holdfastctl setup, which may write it again. Use 'systemctl edit'.\n"
+
+static const char *const names[] = {UNITS_NODE,
+                                    UNITS_EDGE,
+                                    "holdfast-prices.service",
+                                    UNITS_TIMER,
+                                    "holdfast-certs.service",
+                                    "holdfast-certs.timer",
+                                    "holdfast-daily.service",
+                                    UNITS_DAILY};
+
+static struct disk_path shipped(const struct place *p)
+{
+    return disk_path(p->bin, "../lib/systemd/system");
+}
+
+bool units_possible(const struct place *p)
+{
+    return p->system && geteuid() == 0 && access("/run/systemd/system", F_OK) == 0;
+}
+
+bool units_active(const struct place *p)
+{
+    char said[CHILD_TAIL_MAX];
+    return units_possible(p) &&
+           child_run((const char *[]){"systemctl", "is-active", UNITS_NODE, UNITS_EDGE, NULL},
+                     (struct child_user){0}, said) == 0;
+}
+
+int units_check(struct ctl *c, const struct place *p)
+{
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (!disk_has(shipped(p).text, names[i]) && !disk_has(OWN_UNITS, names[i]))
+            return ctl_fail(c, CTL_USAGE, "programs",
+                            "%s/%s is missing. Install Holdfast first, or go without systemd: "
+                            "--run, or --dir DIR",
+                            shipped(p).text, names[i]);
+    if (strpbrk(p->bin, "\"'\\%$\n"))
+        return ctl_fail(c, CTL_USAGE, "programs",
+                        "a unit cannot name programs in %s. Move Holdfast to a folder such as "
+                        "/opt/holdfast",
+                        p->bin);
+    return CTL_OK;
+}
+
+/* "ExecStart=/usr/bin/holdfast-edge --config ..." gets the folder of this program. */
+static void print_line(FILE *f, const char *line, const char *bin)
+{
+    const char *program = base_starts_with(line, "Exec") ? strchr(line, '=') : NULL;
+    if (program)
+        program += 1 + strspn(program + 1, "-+!:");
+    const bool quoted = program && *program == '"';
+    const char *end =
+        program ? program + quoted + strcspn(program + quoted, quoted ? "\"" : " ") : NULL;
+    const char *name = end ? memrchr(program, '/', (size_t)(end - program)) : NULL;
+    const char *quote = strchr(bin, ' ') ? "\"" : "";
+    const bool in_home = base_starts_with(bin, "/home/") || base_starts_with(bin, "/root");
+    const bool in_tmp = base_starts_with(bin, "/tmp/") || base_starts_with(bin, "/var/tmp/");
+    if (name && base_starts_with(name, "/holdfast"))
+        disk_print(f, "%.*s%s%s%.*s%s%s\n", (int)(program - line), line, quote, bin,
+                   (int)(end - name), name, quote, end + (*end == '"'));
+    else if (in_home && base_starts_with(line, "ProtectHome="))
+        disk_print(f, "ProtectHome=read-only\n");
+    else if (!(in_tmp && base_starts_with(line, "PrivateTmp=")))
+        disk_print(f, "%s\n", line);
+}
+
+static char *adapted(const char *unit, const char *bin)
+{
+    struct disk_text t;
+    FILE *f = disk_text_open(&t);
+    disk_print(f, MARK);
+    for (size_t n; *unit; unit += n + (unit[n] != '\0')) {
+        char line[2 * CERTS_PATH_MAX];
+        n = strcspn(unit, "\n");
+        (void)snprintf(line, sizeof line, "%.*s", (int)n, unit);
+        print_line(f, line, bin);
+    }
+    return disk_text_close(&t);
+}
+
+/* A unit in /etc without the mark is the administrator's, and stays. */
+static int place_unit(struct ctl *c, const struct place *p, const char *name)
+{
+    char *unit = base_file_read(disk_path(shipped(p).text, name).text, DISK_FILE_MAX, NULL);
+    char *own = base_file_read(disk_path(OWN_UNITS, name).text, DISK_FILE_MAX, NULL);
+    char *text = unit && (!own || base_starts_with(own, MARK)) ? adapted(unit, p->bin) : NULL;
+    const bool found = strcmp(p->bin, "/usr/bin") == 0 || strcmp(p->bin, "/usr/local/bin") == 0;
+    int rv = CTL_OK;
+    if (text && found && strcmp(text + strlen(MARK), unit) == 0)
+        rv = disk_remove(c, OWN_UNITS, name);
+    else if (text && (!own || strcmp(own, text) != 0))
+        rv = disk_write(c, OWN_UNITS, name, text, 0644);
+    free(text);
+    free(own);
+    free(unit);
+    return rv;
+}
+
+int units_place(struct ctl *c, const struct place *p)
+{
+    int rv = CTL_OK;
+    for (size_t i = 0; rv == CTL_OK && i < sizeof names / sizeof *names; i++)
+        rv = place_unit(c, p, names[i]);
+    if (rv != CTL_OK)
+        return rv;
+    return child_need(c, (const char *[]){"systemctl", "daemon-reload", NULL},
+                      (struct child_user){0});
+}
+
+int units_enable(struct ctl *c, const char *unit)
+{
+    return child_need(c, (const char *[]){"systemctl", "enable", "--now", unit, NULL},
+                      (struct child_user){0});
+}
+
+int units_restart(struct ctl *c, const char *unit)
+{
+    return child_need(c, (const char *[]){"systemctl", "restart", unit, NULL},
+                      (struct child_user){0});
+}
+
+int units_reload(struct ctl *c)
+{
+    const char *argv[] = {"systemctl", "try-reload-or-restart", UNITS_NODE, UNITS_EDGE, NULL};
+    return child_need(c, argv, (struct child_user){0});
+}
