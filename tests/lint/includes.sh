@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Dependencies run one way. Each part below is a stack of folders: a file may include from its own
 # folder and from those before it, and from the parts that `uses` names. Reads every quoted #include.
+# A file that a stack names stands there, apart from its folder. An unnamed folder is part of its parent.
 set -euo pipefail
 . "$(dirname "$0")/files.sh"
 
@@ -9,7 +10,12 @@ declare -A stack=(
     [proto]='proto/base proto proto/prices proto/provider proto/args proto/admin proto/net proto/http proto/metrics proto/client'
     [ledger]='ledger/store ledger/core ledger/raft ledger/report ledger/usage ledger/attention ledger/node ledger/copy ledger/daily ledger/migrate ledger/server ledger'
     [edge]='edge/scan edge/web edge/fetch edge/journal edge/cloud edge/target edge/service edge/courier edge/oidc edge/base edge/shared edge/trace edge/audio edge/dialect edge/guard edge/translate edge/mirror edge/stage edge/cost edge/money edge/settle edge/hold edge/exchange edge/serve edge/batch/poller edge/batch edge/admin edge/people edge/billing edge/litellm edge/scim edge/probe edge/providers edge'
-    [tools]='tools/request tools/certs tools/hold tools/replay tools/ctl tools/run tools/bench tools/mock tools/demo'
+    [tools]='tools/request tools/certs tools/hold tools/replay
+        tools/ctl/ctl.h tools/ctl/init.h tools/ctl/notice.h tools/ctl/session_file.h
+        tools/ctl/yaml tools/ctl/terminal tools/ctl/host tools/ctl/setup tools/ctl/grow tools/ctl/expose
+        tools/ctl/provider tools/ctl/price tools/ctl/reconcile tools/ctl/daily tools/ctl/apply
+        tools/ctl/litellm tools/ctl
+        tools/run tools/bench tools/mock tools/demo'
     [tests]='tests'
 )
 declare -A uses=([proto]='' [ledger]='proto' [edge]='proto' [tools]='proto' [tests]='proto ledger edge tools')
@@ -22,7 +28,7 @@ level_of() {
     place='' height=0
     for folder in ${stack[$part]:-}; do
         level=$((level + 1))
-        if [[ $1 == "$folder"/* ]] && [ ${#folder} -ge ${#place} ]; then
+        if [[ $1/ == "$folder"/* ]] && [ ${#folder} -ge ${#place} ]; then
             place=$folder height=$level
         fi
     done

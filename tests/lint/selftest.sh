@@ -19,6 +19,7 @@ fresh() {
     rm -rf "${tree:?}"/*
     plant proto/a.h "$spdx" '#include <stdint.h>' '#include "proto/b.h"'
     plant ledger/core/hold.c "$spdx" '#include "proto/a.h"' '#include "budget.h"'
+    plant tools/ctl/host/disk.h "$spdx" '#include "tools/ctl/ctl.h"'
     plant tools/mock/main.c "$spdx" '#include "proto/http/server.h"'
     plant tools/run.sh '#!/bin/sh' '# SPDX-License-Identifier: Apache-2.0'
 }
@@ -61,6 +62,12 @@ fails includes.sh 'ledger/node/ may not include ledger/server/loop.h'
 fresh
 plant tools/ctl/main.c "$spdx" '#include "ledger/store/log.h"'
 fails includes.sh 'tools/ctl/ may not include ledger/store/log.h'
+fresh
+plant tools/ctl/host/disk.c "$spdx" '#include "tools/ctl/setup/setup.h"'
+fails includes.sh 'tools/ctl/host/ may not include tools/ctl/setup/setup.h'
+fresh
+plant tools/ctl/ctl.h "$spdx" '#include "tools/ctl/host/disk.h"'
+fails includes.sh 'tools/ctl/ctl.h:2: tools/ctl/ may not include tools/ctl/host/disk.h'
 fresh
 plant elsewhere/x.c "$spdx" '#include "proto/a.h"'
 fails includes.sh 'elsewhere/x.c:2: no stack of folders'
