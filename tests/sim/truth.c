@@ -11,6 +11,7 @@
 #include "ledger/core/restores.h"
 #include "proto/base/check.h"
 #include "proto/batch.h"
+#include "proto/budget.h"
 #include "proto/hash.h"
 #include "proto/level.h"
 #include "proto/message/private_budget.h"
@@ -409,6 +410,13 @@ void truth_applied(struct sim_node *n, uint64_t index)
 
 /* ---- replies ---- */
 
+static bool is_of_a_name(unsigned scope)
+{
+    return scope == PROTO_SCOPE_env || scope == PROTO_SCOPE_agent ||
+           scope == PROTO_SCOPE_customer || scope == PROTO_SCOPE_user ||
+           scope == PROTO_SCOPE_session;
+}
+
 static bool is_marked_private(struct proto_str told)
 {
     struct proto_result r;
@@ -424,7 +432,7 @@ static bool tells(const struct sim_rpc *rpc, struct proto_str told, const uint8_
     struct proto_writer wanted = proto_writer_over(bytes, sizeof bytes);
     CHECK(proto_result_get(logged, n, &r, NULL));
     if (rpc->version >= PROTO_LEVEL_SIGHT && r.shape == PROTO_SHAPE_refused &&
-        r.body.refused.subject == 0 && is_marked_private(told))
+        is_of_a_name(r.body.refused.scope) && is_marked_private(told))
         r.body.refused.subject = PROTO_SUBJECT_PRIVATE; /* Only replies have this mark. */
     if (rpc->version == 1 && r.shape == PROTO_SHAPE_settled)
         r.body.settled.by_option = false;

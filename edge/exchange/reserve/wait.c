@@ -6,6 +6,7 @@
 #include "edge/money/afford.h"
 #include "proto/budget.h"
 #include "proto/http/request.h"
+#include "proto/message/private_budget.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -43,7 +44,7 @@ static struct edge_wait_queue *queue_of(struct edge_exchange *x, const struct pr
     LIST_FOREACH(q, list, entry)
     {
         if (proto_uuid_eq(&q->org, org) && q->budget == e->budget.budget &&
-            q->child == e->budget.child && q->subject == e->budget.subject &&
+            q->child == e->budget.child && q->subject == proto_refused_subject(&e->budget) &&
             strcmp(q->instance, e->instance) == 0)
             return q;
     }
@@ -53,7 +54,7 @@ static struct edge_wait_queue *queue_of(struct edge_exchange *x, const struct pr
     *q = (struct edge_wait_queue){.org = *org,
                                   .budget = e->budget.budget,
                                   .child = e->budget.child,
-                                  .subject = e->budget.subject,
+                                  .subject = proto_refused_subject(&e->budget),
                                   .of_org = e->has_credit || e->budget.scope == PROTO_SCOPE_org ||
                                             e->budget.scope == PROTO_SCOPE_provider,
                                   .due_ms = uv_now(x->ctx->loop) + EXCHANGE_WAIT_ASK_MS};
