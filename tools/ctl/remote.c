@@ -6,10 +6,10 @@
 
 #include "proto/base/typed.h"
 #include "proto/base/url.h"
-#include "tools/request/request.h"
 #include "tools/ctl/host/own_edge.h"
 #include "tools/ctl/session_file.h"
 #include "tools/ctl/terminal/answer.h"
+#include "tools/request/request.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -178,7 +178,8 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
     const long status = r->request.status;
     if (status == 200 && r->exports)
         return CTL_OK;
-    yyjson_doc *doc = yyjson_read(base_buf_at(&r->request.response), base_buf_len(&r->request.response), 0);
+    yyjson_doc *doc =
+        yyjson_read(base_buf_at(&r->request.response), base_buf_len(&r->request.response), 0);
     yyjson_mut_val *v = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
     yyjson_doc_free(doc);
     if (status == 200 && yyjson_mut_is_obj(v)) {
@@ -213,7 +214,8 @@ static int change(struct remote *r, yyjson_mut_val *parameters, yyjson_mut_val *
     char *body = yyjson_mut_val_write(object, 0, NULL);
     if (!body)
         return ctl_fail(c, CTL_USAGE, "usage", "an option is not UTF-8");
-    r->message = (struct request_message){.headers = {field, "content-type: application/json", same_origin}, .body = body};
+    r->message = (struct request_message){
+        .headers = {field, "content-type: application/json", same_origin}, .body = body};
     int rv = perform(r, parameters, "outcome_unknown", &c->out);
     r->message = (struct request_message){.headers = {same_origin}};
     if (rv == CTL_UNAVAILABLE)
