@@ -30,8 +30,8 @@ const ROOM_FOR_ONE = '0.02';
 
 const sum = (amounts) => amounts.reduce((a, b) => a + b, 0);
 
-/** A block of a page in docs/clients, by default the first one. */
-export const blockOf = (page, n = 0) => [...readFileSync(join(root, `docs/clients/${page}.md`), 'utf8').matchAll(/^```\w+\n(.*?)\n```$/gms)][n][1];
+/** A block of code in a page of docs/clients, by default the first one. Settings in JSON do not count. */
+export const blockOf = (page, n = 0) => [...readFileSync(join(root, `docs/clients/${page}.md`), 'utf8').matchAll(/^```(?!json)\w+\n(.*?)\n```$/gms)][n][1];
 
 export class Trial {
     #billed = 0;
