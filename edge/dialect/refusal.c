@@ -357,7 +357,8 @@ void edge_error_word_outgrown(struct edge_error *e, int64_t held_nanos)
 {
     const struct proto_refused *r = &e->budget;
     struct proto_text t = proto_text_over(e->message, sizeof e->message);
-    if (e->has_budget && proto_budget_is_private(r)) {
+    const bool is_private = e->has_budget && proto_budget_is_private(r);
+    if (is_private) {
         name_budget(&t, e);
         proto_text_put(&t, " does not cover the rest of this call");
     } else if (e->has_budget) {
@@ -369,8 +370,12 @@ void edge_error_word_outgrown(struct edge_error *e, int64_t held_nanos)
     } else {
         proto_text_put(&t, "The organisation's balance does not cover the rest of this call");
     }
-    put_about(&t, ". The call holds ", held_nanos);
-    put_needed(&t, ", and needs ", e->has_budget ? r->needed : e->needed_nanos);
+    proto_text_put(&t, ". The call");
+    if (!is_private) { /* The hold is about what the budget had left. */
+        put_about(&t, " holds ", held_nanos);
+        proto_text_put(&t, ", and");
+    }
+    put_needed(&t, " needs ", e->has_budget ? r->needed : e->needed_nanos);
     proto_text_put(&t, " more.");
     if (e->has_budget) {
         const bool fits_next_window = held_nanos <= r->limit - r->needed;

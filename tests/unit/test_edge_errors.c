@@ -4,6 +4,7 @@
 #include "edge/dialect/openai.h"
 #include "edge/stage/stage.h"
 #include "proto/budget.h"
+#include "proto/message/private_budget.h"
 #include "proto/wire.h"
 
 #include <setjmp.h>
@@ -282,6 +283,24 @@ static void F17_F52_budgets_are_named_as_their_owner_knows_them(void **state)
                                    "the limit.");
 }
 
+/* A hold that cannot grow has taken what the budget had left. */
+static void a_cut_by_a_private_budget_does_not_tell_the_hold(void **state)
+{
+    (void)state;
+    for (int is_private = 0; is_private <= 1; is_private++) {
+        struct edge_error e;
+        struct proto_result r =
+            refused(PROTO_BUDGET_IN_FLIGHT, PROTO_SCOPE_user, PROTO_WINDOW_daily);
+        r.body.refused.subject = is_private ? PROTO_SUBJECT_PRIVATE : 0;
+        edge_error_of_result(&e, &r, 42);
+        edge_error_word_outgrown(&e, INT64_C(7350000000));
+        write_body(&e);
+        has("needs $0.02");
+        assert_int_equal(strstr(body, "7.35") == NULL, is_private);
+        assert_int_equal(strstr(body, "15.00") == NULL, is_private);
+    }
+}
+
 static void F17_the_third_shape(void **state)
 {
     (void)state;
@@ -417,6 +436,7 @@ int main(void)
         cmocka_unit_test(F52_the_docs_have_every_refusal),
         cmocka_unit_test(F17_F52_budgets_are_named_as_their_owner_knows_them),
         cmocka_unit_test(F17_the_third_shape),
+        cmocka_unit_test(a_cut_by_a_private_budget_does_not_tell_the_hold),
         cmocka_unit_test(F52_a_wait_is_a_minute_at_most),
         cmocka_unit_test(F17_every_code_has_a_body),
         cmocka_unit_test(F17_the_longest_names_fit),
