@@ -225,7 +225,8 @@ test('F33_a_member_works_from_a_terminal', async () => {
     const atCalls = await typed(['login', '--url', cluster.edgeUrl(1), '--email', email, '--password-file', file],
         { ...env, SSL_CERT_FILE: path(cluster.dir, files.webCa) });
     assert.match(atCalls.stderr, /address of the dashboard/);
-    await cy('login', '--link', (await tenant.ctl('member', 'link', '--member', email)).link);
+    const byLink = await cy('login', '--link', (await tenant.ctl('member', 'link', '--member', email)).link, '--password-file', file);
+    assert.match(byLink.stderr, /a link needs no --password-file/);
     const { method, name } = (await cy('whoami', '--url', url, '--json')).json;
     assert.deepEqual([method, name], ['operator', 'Cy']);
 });

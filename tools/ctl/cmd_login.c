@@ -114,6 +114,10 @@ static int login(void *ctx, const struct args *a)
     const char *route = "/admin/v1/sign-in/password", *token = getenv("HOLDFAST_TOKEN");
     if (args_given(a, "link") == args_given(a, "email"))
         return ctl_fail(c, CTL_USAGE, "usage", "give either --email or --link");
+    if (args_given(a, "link") && args_given(a, "password-file"))
+        (void)fputs("warning: a link needs no --password-file; 'holdfastctl account password' sets "
+                    "a password\n",
+                    stderr);
     int rv = args_given(a, "link") ? read_link(c, a, body, &route) : read_address(c, a, body);
     if (rv == CTL_OK)
         rv = sign_in(c, route, body);

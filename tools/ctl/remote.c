@@ -173,8 +173,10 @@ static int perform(struct remote *r, yyjson_mut_val *parameters, const char *los
     request_clear_query(&r->request);
     JSON_KEYS (name, parameters)
         add_parameter(&r->request, yyjson_mut_get_str(name), JSON_VALUE(name));
-    if (request_send(&r->request, &r->message) != REQUEST_ANSWERED)
-        return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s", c->url, r->request.cause);
+    const enum request_outcome outcome = request_send(&r->request, &r->message);
+    if (outcome != REQUEST_ANSWERED)
+        return ctl_fail(c, CTL_UNAVAILABLE, lost, "%s: %s%s", c->url, r->request.cause,
+                        outcome == REQUEST_UNTRUSTED ? ". $SSL_CERT_FILE can name its CA" : "");
     const long status = r->request.status;
     if (status == 200 && r->exports)
         return CTL_OK;

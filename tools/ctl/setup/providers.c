@@ -311,7 +311,7 @@ static int read_models(struct ctl *c, const struct args *a, bool asks, struct pr
     if (rv == CTL_OK && p->n_models == 0)
         return refuse(c,
                       "%s/models gives no models (%s). Start the server, or name a model with "
-                      "--local-model",
+                      "--local-model. If it wants a key, check --local-key-file",
                       url, why);
     return rv;
 }
