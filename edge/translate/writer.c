@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 static void put(struct edge_writer *w, const char *p, size_t n)
 {
@@ -56,6 +57,19 @@ static void put_argument(struct edge_writer *w, char kind, va_list *args)
     }
 }
 
+/* Writes a pattern up to its next argument, but at most one block. Returns how many bytes it took. */
+static size_t put_literal(struct edge_writer *w, const char *pattern)
+{
+    char block[EDGE_BLOCK] = {0};
+    const size_t length = (size_t)(strchrnul(pattern, '%') - pattern);
+    const size_t n = MIN(length, sizeof block);
+    memcpy(block, pattern, n);
+    for (size_t i = 0; i < sizeof block; i++) /* With a fixed count, the compiler uses vectors. */
+        block[i] = (char)(block[i] == '\'' ? '"' : block[i]);
+    put(w, block, n);
+    return n;
+}
+
 static bool is_first(const struct base_buf *out)
 {
     return base_buf_len(out) == 0 || out->base[out->end - 1] == '{' ||
@@ -64,21 +78,16 @@ static bool is_first(const struct base_buf *out)
 
 void edge_write(struct edge_writer *w, const char *pattern, ...)
 {
-    char plain[64];
-    size_t n = 0;
     va_list args;
     va_start(args, pattern);
-    for (const char *p = pattern + (*pattern == ',' && is_first(w->out)); *p != '\0'; p++) {
-        if (*p == '%' || n == sizeof plain) {
-            put(w, plain, n);
-            n = 0;
+    for (const char *p = pattern + (*pattern == ',' && is_first(w->out)); *p != '\0';) {
+        if (*p == '%') {
+            put_argument(w, p[1], &args);
+            p += 2;
+        } else {
+            p += put_literal(w, p);
         }
-        if (*p == '%')
-            put_argument(w, *++p, &args);
-        else
-            plain[n++] = (char)(*p == '\'' ? '"' : *p);
     }
-    put(w, plain, n);
     va_end(args);
 }
 
