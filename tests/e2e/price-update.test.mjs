@@ -357,6 +357,7 @@ test('a_bad_download_changes_nothing_and_says_why', async () => {
         [redirect('/again'), 3, /more than 5 times/],
         [text(good), 3, /certificate.*--ca-file/, '--ca-file', (await makeAuthority({ after })).ca],
         [text(good), 3, /none\.crt/, '--ca-file', join(cluster.dir, 'none.crt')],
+        [text(good), 3, /--ca-file.* no usable certificate/, '--ca-file', written(good)],
         [text(good), 3, /name/, '--from', `https://localhost:${securePort}/map.json`],
         [text(good), 2, /expected https:/, '--from', `file://localhost${written(good)}`],
         [text(good), 2, /expected https:/, '--from', `http://127.0.0.2:${elsewhere}`],

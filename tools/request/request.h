@@ -59,7 +59,7 @@ struct request_message {
 enum request_cas {
     REQUEST_CAS_USUAL,    /* The file replaces the system's bundle, but not its folder of CAs. */
     REQUEST_CAS_ONLY,     /* It replaces both. */
-    REQUEST_CAS_VERBATIM, /* As usual, but we wrote the file, so its text needs no tidying. */
+    REQUEST_CAS_VERBATIM, /* Like USUAL, but libcurl reads the file, which must be plain PEM. */
 };
 
 /* Returns NULL, or why libcurl cannot be used. request_close is safe in both cases. */

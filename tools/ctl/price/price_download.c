@@ -49,6 +49,9 @@ static int fetch(struct download *d)
     case REQUEST_UNTRUSTED:
         after = " (--ca-file names the authority of a server or proxy of your own)";
         break;
+    case REQUEST_BAD_CA_FILE:
+        after = " (--ca-file, $SSL_CERT_FILE or the system's bundle has no usable certificate)";
+        break;
     default:
         break;
     }
