@@ -287,7 +287,8 @@ test('F67_the_questions_on_a_terminal', async (t) => {
 });
 
 test('F67_run_keeps_the_programs_running', async (t) => {
-    const mock = await startMock(t), m = new Machine(t, mock, { OPENAI_API_KEY: PROVIDER_KEY, HOLDFAST_TOKEN: 'of-an-admin', ...inspectable() });
+    const secrets = { OPENAI_API_KEY: PROVIDER_KEY, GROQ_API_KEY: 'of-a-preset', HOLDFAST_TOKEN: 'of-an-admin' };
+    const mock = await startMock(t), m = new Machine(t, mock, { ...secrets, ...inspectable() });
     const early = m.start('run');
     await early.waitLine(/not set up in .*: run 'holdfastctl setup --dir/);
     await m.setup(...FREE_PORTS);
@@ -299,8 +300,9 @@ test('F67_run_keeps_the_programs_running', async (t) => {
         assert.match(second.story(), new RegExp(`another holdfastctl \\(process ${keeper.pid}\\) runs`));
     });
     await t.test('only the edge gets the keys of the environment, and none a token', () => {
-        const secretsOf = (name) => readFileSync(`/proc/${childrenOf(keeper.pid)[name]}/environ`, 'utf8').match(/sk-of-the-provider|of-an-admin/g);
-        assert.deepEqual([secretsOf('holdfast-ledger'), secretsOf('holdfast-edge')], [null, [PROVIDER_KEY]]);
+        const secretsOf = (name) => readFileSync(`/proc/${childrenOf(keeper.pid)[name]}/environ`, 'utf8')
+            .match(/sk-of-the-provider|of-a-preset|of-an-admin/g)?.sort();
+        assert.deepEqual([secretsOf('holdfast-ledger'), secretsOf('holdfast-edge')], [undefined, ['of-a-preset', PROVIDER_KEY]]);
     });
     await t.test('a program that dies is started again', async () => {
         for (const name of ['holdfast-edge', 'holdfast-ledger', 'holdfast-edge']) {

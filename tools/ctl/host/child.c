@@ -33,6 +33,13 @@ static struct groups groups_of(struct child_user user)
     return g;
 }
 
+static void unset_keys(void)
+{
+    for (const struct provider_preset *preset = provider_presets; preset->name; preset++)
+        if (preset->key_variable)
+            (void)unsetenv(preset->key_variable);
+}
+
 /* Returns only if it has failed. */
 static void become(const struct child *child, const struct groups *groups, pid_t parent)
 {
@@ -52,10 +59,8 @@ static void become(const struct child *child, const struct groups *groups, pid_t
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent)
         return;
     (void)unsetenv("HOLDFAST_TOKEN");
-    if (!child->keys) {
-        (void)unsetenv(provider_presets[PRESET_openai].key_variable);
-        (void)unsetenv(provider_presets[PRESET_anthropic].key_variable);
-    }
+    if (!child->keys)
+        unset_keys();
     if (child->sandbox && !sandbox_enter(child->sandbox))
         return;
     (void)sigprocmask(SIG_SETMASK, &blocked, NULL);

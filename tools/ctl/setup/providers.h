@@ -11,7 +11,6 @@
 #include "tools/ctl/host/disk.h"
 
 enum provider_id { PROVIDER_OPENAI, PROVIDER_ANTHROPIC, PROVIDER_LOCAL, PROVIDERS };
-_Static_assert(PROVIDERS == 3, "host/child.c must keep each provider's key from child processes");
 enum {
     PROVIDER_URL_MAX = 251,
     PROVIDER_KEY_MAX = 4096 /* This size includes the NUL. */,
