@@ -60,7 +60,8 @@ static void put_argument(struct edge_writer *w, char kind, va_list *args)
 /* Writes a pattern up to its next argument, but at most one block. Returns how many bytes it took. */
 static size_t put_literal(struct edge_writer *w, const char *pattern)
 {
-    char block[EDGE_BLOCK] = {0};
+    enum { BLOCK_BYTES = 64 };
+    char block[BLOCK_BYTES] = {0};
     const size_t length = (size_t)(strchrnul(pattern, '%') - pattern);
     const size_t n = MIN(length, sizeof block);
     memcpy(block, pattern, n);
