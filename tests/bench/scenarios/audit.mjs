@@ -33,7 +33,11 @@ async function timed(replay, ...args) {
 async function millionsIn(name, replay, data) {
     const { stderr } = await run('valgrind', ['--tool=callgrind', `--callgrind-out-file=${data}.callgrind.%p`, `--toggle-collect=${name}`,
         replay, '--data', data], { deadlineMs: DEADLINE_MS });
-    return Number(/Collected : ([1-9]\d*)/.exec(stderr)[1]) / 1e6;
+    const counted = /Collected : ([1-9]\d*)/.exec(stderr);
+    if (!counted) {
+        throw new Error(`${replay}: no instruction of ${name} was counted; was it renamed or inlined?`);
+    }
+    return Number(counted[1]) / 1e6;
 }
 
 /** Counts the execution of a log apart from the digest of its state, so that a gain in one cannot hide a loss in the other. */
@@ -49,6 +53,7 @@ async function countParts(ctx, data) {
         result.notes.push(`In a replay of ${figure(COUNTED_ENTRIES * CALLS_AN_ENTRY)} calls, callgrind counts ${figure(now)} million `
             + `instructions for the ${part}, and ${figure(before)} million with ${OLD_NAME}`);
     }
+    result.notes.push('These counts need valgrind. Under it, the hashes use neither AVX-512 nor the SHA instructions');
 }
 
 export default {
@@ -86,7 +91,7 @@ export default {
         result.columns = [{ key: 'ms', head: 'ms' }, { key: 'cpu_ms', head: 'CPU, ms' },
             { key: 'commands', head: 'commands', single: true }, { key: 'records', head: 'records', single: true }];
         if (!ctx.quick && ctx.peers.includes(OLD) && spawnSync('valgrind', ['--version']).status === 0) {
-            await countParts(ctx, join(place, 'counted'));
+            await countParts(ctx, join(place, 'counted')).catch(ctx.fail);
         }
         noteRuns(result);
     },
