@@ -43,7 +43,7 @@ async function millionsIn(name, replay, data) {
 /** Counts the execution of a log apart from the digest of its state, so that a gain in one cannot hide a loss in the other. */
 async function countParts(ctx, data) {
     const { result } = ctx;
-    // The fixture's files must name a map that fits into valgrind's address space.
+    // LMDB's default map is too large for valgrind. With this limit, the fixture chooses a smaller one.
     await run('prlimit', [`--as=${ADDRESS_BYTES}`, program('replay-fixture'), data, COUNTED_ENTRIES, CALLS_AN_ENTRY, 0].map(String));
     const replays = [program('holdfast-replay'), installed(OLD, 'bin/holdfast-replay')];
     result.parts = {};
