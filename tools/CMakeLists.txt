@@ -10,10 +10,13 @@ add_subdirectory(replay)
 add_subdirectory(demo)
 
 # The programs of the earlier releases, in build/old. Not part of `all`: they need the git history.
-add_custom_target(old-programs
-                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs b675346
-                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs de8a761
-                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs dafd1f6
-                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs 671ea86
-                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs c5cb549
-                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs 11b6b659 USES_TERMINAL)
+set(releases_file ${PROJECT_SOURCE_DIR}/tests/released/releases.txt)
+if(EXISTS ${releases_file})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${releases_file})
+    file(STRINGS ${releases_file} releases REGEX "^[^#]")
+    list(TRANSFORM releases REPLACE " .*" "")
+    foreach(release IN LISTS releases)
+        list(APPEND builds COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old-programs ${release})
+    endforeach()
+    add_custom_target(old-programs ${builds} USES_TERMINAL)
+endif()

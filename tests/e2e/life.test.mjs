@@ -4,9 +4,8 @@
 // lib/life has the events and these checks. tests/README.md says how to run other lives.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { LAST_RELEASE } from '../released/releases.mjs';
 import { check } from './lib/life/checks.mjs';
 import { EVENTS, canHappen, drawEvent } from './lib/life/events.mjs';
 import { Life } from './lib/life/life.mjs';
@@ -34,7 +33,7 @@ function plansOf(text) {
 
 /** A life with an odd seed begins on the last release, if the git history has it. */
 function firstPrograms(seed) {
-    const release = readFileSync(join(root, 'tests/released/releases.txt'), 'utf8').trim().split('\n').at(-1);
+    const release = LAST_RELEASE.commit;
     if (seed % 2 === 1 && spawnSync('git', ['-C', root, 'cat-file', '-e', `${release}^{commit}`]).status === 0) {
         return oldPrograms(release);
     }

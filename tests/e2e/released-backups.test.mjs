@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { chmodSync, copyFileSync, existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { program, root } from './lib/place.mjs';
+import { RELEASES } from '../released/releases.mjs';
+import { program } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { differences, oldPrograms, openFixture } from './lib/released.mjs';
 import { FREE_PORTS, Machine } from './lib/set-up.mjs';
 
-const RELEASES = readFileSync(join(root, 'tests/released/releases.txt'), 'utf8').trim().split('\n');
-const [FIRST, ...LATER] = RELEASES;
+const [FIRST, ...LATER] = RELEASES.map(({ commit }) => commit);
 /** Auditors keep digests, so this one must never change. */
 const PINNED = { release: '671ea86', digest: '1644:8e30e9bb39a333d6b80f5a99ee281a44acc56bcff1f56065037d1492d7632e81' };
 const SECRETS = ['operator.token', 'vault.key', 'providers.key', 'edit.token'];
@@ -37,7 +37,7 @@ async function backUp(cluster, n) {
     return to;
 }
 
-for (const release of RELEASES) {
+for (const release of [FIRST, ...LATER]) {
     test(`F87_the_backup_of_${release}_is_audited_and_not_changed`, async (t) => {
         const { cluster, stored: { head, replays } } = await openFixture(t, release);
         const backup = join(cluster.dir, 'backup'), before = changeTimes(backup);

@@ -43,7 +43,7 @@ build() {
     built+="$stage "
 }
 
-mapfile -t releases <tests/released/releases.txt
+mapfile -t releases < <(awk '/^[^#]/ { print $1 }' tests/released/releases.txt)
 
 has_history() { [ -e .git ] && git cat-file -e "${releases[0]}^{commit}" 2>/dev/null; }
 
