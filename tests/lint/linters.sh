@@ -46,7 +46,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 root=${here%/tests/lint}
 PATH=$root/build/tools/node/bin:$root/build/tools/ruff/bin:$PATH
 clang=19 # Debian 12 and 13 both have it. Other versions format and warn differently.
-last_release=${HOLDFAST_LINT_RELEASE:-90685687} # 0.21.0, the last version that clang-tidy has passed
+# clang-tidy has passed all code of a release.
+last_release=${HOLDFAST_LINT_RELEASE:-$(awk '/^[^#]/ { commit = $1 } END { print commit }' "$here/../released/releases.txt")}
 
 build='' format=no tidy_all=${HOLDFAST_TIDY_ALL:-0} paths=()
 while [ $# -gt 0 ]; do
