@@ -5,6 +5,7 @@ import { cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:f
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { concerned, faultsOf, readSchedule, testOf } from '../runner/schedule.mjs';
+import { shared } from '../samples/sets.mjs';
 import { program, root, temporary } from './lib/place.mjs';
 import { run } from './lib/process.mjs';
 import { until } from './lib/wait.mjs';
@@ -71,6 +72,15 @@ test('a choice of tests that makes no sense is refused before anything is built'
     }
 });
 
+/** Runs shell commands after tests/run's file for skips. Returns their lines, and then the number of failures. */
+async function withSkips(dir, expected, commands, env) {
+    const { stdout } = await run('bash', ['-uc', `. "$0"; logs=. stage=one expected_skips=$1 failed=0
+        count() { failed=$((failed + $2)); }
+        say() { echo "$1"; }
+        read_expected_skips; ${commands}; echo $failed`, join(root, 'tests/runner/skips.sh'), expected], { cwd: dir, env });
+    return stdout.trim().replaceAll(`${expected} does not expect the skip `, '').split(/\n */);
+}
+
 test('a skip of any kind fails the run unless it is expected', async (t) => {
     const dir = temporary(t);
     writeFileSync(join(dir, 'one.mjs'), "(await import('node:test')).test('a case', { skip: 'no tool' }, () => {});");
@@ -82,12 +92,20 @@ test('a skip of any kind fails the run unless it is expected', async (t) => {
         add_test(whole sh -c "exit 77")
         set_tests_properties(whole PROPERTIES SKIP_RETURN_CODE 77)`);
     writeFileSync(join(dir, 'expected'), '# A comment.\n\npart: a part\n');
-    const { stdout } = await run('bash', ['-c', `. "$0"; logs=. stage=one expected_skips=expected
-        count() { failed=$((failed + $2)); }
-        env -u NODE_TEST_CONTEXT ctest -V >out; judge_skips < <(list_skips out); echo $failed`, join(root, 'tests/runner/ctest.sh')], { cwd: dir });
-    assert.deepEqual(stdout.trim().replaceAll('expected does not expect the skip ', '').split(/\n */), [
+    assert.deepEqual(await withSkips(dir, 'expected', 'env -u NODE_TEST_CONTEXT ctest -V >out; judge_skips < <(list_skips out)'), [
         'FAILED: spec: a case # no tool', 'FAILED: tap: a case # no tool', 'FAILED: cmocka: a_case', 'skipped: part: a part',
         'FAILED: whole: the whole test', '4']);
+});
+
+test('CI expects the skips of the shared data only without that folder, and says so', async (t) => {
+    const dir = temporary(t);
+    const skips = ['unit.sse: F28_streams/shared', `e2e/prices: a map # ${shared.skipWithout('no-such-file')}`];
+    writeFileSync(join(dir, 'skips'), `${skips.join('\n')}\ne2e/shared-providers: it needs Chromium\n`);
+    const judge = (folder) => withSkips(dir, join(root, '.ci/skips.txt'), 'say_lacking | grep -o "without shared data"; judge_skips <skips',
+        { HOLDFAST_SHARED: folder });
+    const otherFails = 'FAILED: e2e/shared-providers: it needs Chromium';
+    assert.deepEqual(await judge(join(dir, 'none')), ['without shared data', ...skips.map((skip) => `skipped: ${skip}`), otherFails, '1']);
+    assert.deepEqual(await judge(dir), [...skips.map((skip) => `FAILED: ${skip}`), otherFails, '3']);
 });
 
 /** Runs shell commands in a tree, after tests/run's file for builds. */

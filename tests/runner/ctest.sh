@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash disable=SC2034,SC2154 # it shares its variables with tests/run
-# Runs ctest for tests/run, and reads its output: counts, failures, skips and times.
+# Runs ctest for tests/run, and reads its output: counts and failures.
 
 # Reads the output of `ctest -V` and prints "PASSED FAILED SKIPPED". A test of cmocka or node counts
 # as many cases as it ran, and as one failure more if it crashed between them. Any other test counts
@@ -49,35 +49,6 @@ show_failures() {
     /\[ RUN |\[ +OK +\]|^[0-9]+: ( *✔|# Subtest|ok [0-9]|  (---|\.\.\.|duration_ms|type:))/ { next }
     /^[0-9]+: / { test = $1; sub(":", "", test); if (test in bad) print "    " $0 }' "$1" "$1" |
         tail -n 400
-}
-
-# Reads the output of `ctest -V`, and prints a line "TEST: WHAT" for each skip.
-list_skips() {
-    awk '
-    function skip(what) { print names[test] ": " what; named[test] = 1 }
-    /^ +Start +[0-9]+: / { names[$2 + 0] = $3 }
-    /^[0-9]+: / { test = $1 + 0; line = $0; sub(/^[0-9]+: +/, "", line) }
-    /^[0-9]+: skipped: / { sub(/^skipped: /, "", line); skip(line) }
-    /^[0-9]+: +﹣ / { sub(/^﹣ /, "", line); sub(/ \([0-9.]+ms\)/, "", line); skip(line) }
-    /^[0-9]+: +ok [0-9]+ - .* # SKIP/ { sub(/^ok [0-9]+ - /, "", line); sub(/ SKIP/, "", line); skip(line) }
-    /^[0-9]+: .*\[ +SKIPPED +\] [^ ]+$/ { if (!seen[test, $NF]++) skip($NF) }
-    /^ *[0-9]+\/[0-9]+ +Test +#[0-9]+:.*(\*\*\*Skipped|\(Disabled\))/ {
-        test = substr($3, 2) + 0
-        if (!(test in named)) print $4 ": the whole test"
-    }' "$1"
-}
-
-# judge_skips: reads the lines of list_skips. With --expect-skips, any other skip is a failure.
-judge_skips() {
-    local line
-    while IFS= read -r line; do
-        if [ -z "$expected_skips" ] || grep -qFf <(grep '^[^#]' "$expected_skips") <<<"$line"; then
-            echo "    skipped: $line"
-        else
-            echo "    FAILED: $expected_skips does not expect the skip $line" | tee -a "$logs/$stage.skips"
-            count 0 1 0
-        fi
-    done
 }
 
 calendar=noon # or real, for stages that run compilers, package managers or other systems

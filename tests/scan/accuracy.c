@@ -276,7 +276,7 @@ int main(int argc, char **argv)
         try_sample();
     }
     if (!try_shared_data())
-        puts("skipped the rest: no data in ../shared/data/guardrails or under HOLDFAST_SHARED");
+        puts("skipped: shared data guardrails is not here (see HOLDFAST_SHARED)");
     edge_scanner_free(scanner);
     return failed ? 1 : 0;
 }

@@ -2,6 +2,7 @@
  * Families of models (F79), and how often a provisional price would have covered the true one.
  * `test_family CATALOGUE` prints that figure for any catalogue, with each model that is not covered.
  */
+#include "data_sets.h"
 #include "proto/family.h"
 #include "proto/message/provisional.h"
 #include "proto/prices/edit.h"
@@ -10,7 +11,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -128,16 +128,10 @@ static struct backtest backtest_of(const char *path, bool prints)
 
 static void F79_the_factor_would_have_covered_most_new_models(void **state)
 {
-    static const char *const paths[] = {
-        "../shared/data/prices/litellm_model_prices_2026-08-01.json",
-        "../shared/data/prices/genai_prices_v2_2026-08-21.json"};
-    (void)state;
-    for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {
-        if (access(paths[i], R_OK) != 0) {
-            print_message("skipped: there is no %s\n", paths[i]);
-            skip();
-        }
-        const struct backtest b = backtest_of(paths[i], false);
+    static const char *const names[] = {"prices/litellm_model_prices_2026-08-01.json",
+                                        "prices/genai_prices_v2_2026-08-21.json"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        const struct backtest b = backtest_of(data_path(state, names[i]), false);
         assert_true(b.models >= 50);
         assert_true(b.covered[PROTO_PROVISIONAL_FACTOR] * 100 >= b.models * 80);
     }
@@ -170,7 +164,7 @@ int main(int argc, char **argv)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F79_a_name_has_a_family_a_version_and_a_date),
         cmocka_unit_test(only_a_date_at_the_end_is_taken_off),
-        cmocka_unit_test(F79_the_factor_would_have_covered_most_new_models)};
+        DATA_TEST(F79_the_factor_would_have_covered_most_new_models, "shared")};
     if (argc > 1)
         return backtest_of(argv[1], true).models == 0;
     return cmocka_run_group_tests(tests, NULL, NULL);

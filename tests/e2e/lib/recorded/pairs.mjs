@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the recorded calls of real providers, which lie beside the source tree. A pair is a request with its answer.
+// Reads the recorded calls of real providers, which are part of the shared data. A pair is a request with its answer.
 // HOLDFAST_PAIRS takes a sample: `1/20` is each twentieth conversation, and `505,1299` those with these pairs.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { root } from '../place.mjs';
+import { readFileSync } from 'node:fs';
+import { shared } from '../../../samples/sets.mjs';
 
-const DATA = join(root, '../shared/data');
-const PAIRS = join(DATA, 'recorded/pairs.jsonl.xz');
-const PRICES = join(DATA, 'recorded/prices.jsonl');
+const PAIRS = 'recorded/pairs.jsonl.xz';
+const PRICES = 'recorded/prices.jsonl';
+const MAP = 'prices/litellm_model_prices_2026-08-01.json';
 const PAIRS_BYTES_MAX = 1 << 28;
 
 /** LiteLLM's price map of the month in which the newest pairs were recorded. */
-export const PRICE_MAP = join(DATA, 'prices/litellm_model_prices_2026-08-01.json');
+export const PRICE_MAP = shared.path(MAP);
 
-const missing = [PAIRS, PRICES, PRICE_MAP].find((file) => !existsSync(file));
 /** For a test's `skip` option: false, or why there is nothing to replay. */
-export const skipWithoutPairs = missing !== undefined && `the recorded calls are not here: no ${missing}`;
+export const skipWithoutPairs = shared.skipWithout(PAIRS) || shared.skipWithout(PRICES) || shared.skipWithout(MAP);
 
 /** Whether readPairs leaves some out. */
 export const isSample = Boolean(process.env.HOLDFAST_PAIRS);
@@ -74,9 +72,9 @@ function sampleOf(pairs, wish) {
  * the provider has reported, and `pricedNanos` the price by genai-prices. Either may be null.
  */
 export function readPairs() {
-    const prices = new Map(linesOf(readFileSync(PRICES, 'utf8')).map((price) => [price.id, price]));
+    const prices = new Map(linesOf(readFileSync(shared.path(PRICES), 'utf8')).map((price) => [price.id, price]));
     // The few answers without a row of prices are from other servers that speak a provider's API.
-    const lines = linesOf(unpack(PAIRS)).filter((line) => line.status !== 200 || prices.has(line.id));
+    const lines = linesOf(unpack(shared.path(PAIRS))).filter((line) => line.status !== 200 || prices.has(line.id));
     const pairs = lines.map((line) => pairOf(line, prices.get(line.id)));
     return isSample ? sampleOf(pairs, process.env.HOLDFAST_PAIRS) : pairs;
 }
