@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What tests/run promises: no skip goes unnoticed, the schedule is true, and the date is fixed.
 import assert from 'node:assert/strict';
-import { cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { concerned, faultsOf, readSchedule, testOf } from '../runner/schedule.mjs';
@@ -70,6 +70,36 @@ test('a choice of tests that makes no sense is refused before anything is built'
         assert.equal(status, 2);
         assert.match(stderr, /cannot be combined/);
     }
+});
+
+test('--changed --list prints its choice, and neither builds nor installs', async (t) => {
+    const dir = temporary(t);
+    await run('sh', ['-ec', `mkdir -p tests/chaos tests/e2e tests/install proto/base
+        cp -r "$0/tests/run" "$0/tests/runner" "$0/tests/schedule.txt" tests
+        touch tests/chaos/powercut.test.mjs tests/chaos/fair.test.mjs
+        git init -q && git add . && git -c user.name=test -c user.email=test@example.invalid commit -qm first
+        touch proto/base/atomic_file.c`, root], { cwd: dir, env: { GIT_CONFIG_GLOBAL: '/dev/null' } });
+    const chosen = (await run(join(dir, 'tests/run'), ['--changed', '--list'])).stdout.split('\n');
+    assert.deepEqual(['unit.atomic_file', 'chaos/powercut', 'chaos/fair', 'sim.node'].filter((name) => chosen.includes(name)),
+        ['unit.atomic_file', 'chaos/powercut']);
+    assert.ok(!existsSync(join(dir, 'build/test/logs')));
+});
+
+test('a test that runs ahead is judged once, and has a limit of CPU time instead of real time', async (t) => {
+    const dir = temporary(t);
+    mkdirSync(join(dir, 'build/test/release'), { recursive: true });
+    writeFileSync(join(dir, 'build/test/release/CTestTestfile.cmake'), `
+        add_test(sim.good sh -c "echo sim.good >>${dir}/ran")
+        add_test(sim.endless sh -c "while :; do :; done")
+        add_test(unit.other false)
+        set_tests_properties(sim.good sim.endless PROPERTIES TIMEOUT 0.001)`);
+    const { stdout } = await run('bash', ['-uc', `. "$0/ahead.sh"; . "$0/ctest.sh"; . "$0/skips.sh"
+        root=$PWD logs=$PWD hours= programs=release calendar=real test_limit_s=1 total_limit_s=600 end_s=600
+        tally() { echo "$2"; }
+        ctest_ahead sim release -R ^sim; finish_ctest sim release -R ^sim`, join(root, 'tests/runner')], { cwd: dir });
+    assert.match(stdout, /sim\.good .* Passed/);
+    assert.match(stdout, /\n1 1 0\n$/);
+    assert.equal(readFileSync(join(dir, 'ran'), 'utf8'), 'sim.good\n');
 });
 
 /** Runs shell commands after tests/run's file for skips. Returns their lines, and then the number of failures. */

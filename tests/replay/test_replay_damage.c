@@ -15,6 +15,16 @@ static size_t pick(size_t n)
     return (size_t)(seed >> 33) % n;
 }
 
+/* The run with little memory repeats the other one, and differs in how it keeps the state. So it
+ * tries as many records of the state, but only a sample of the log's entries and the files' bytes. */
+static unsigned sample_step(void)
+{
+    enum { WITH_LITTLE_MEMORY = 7 };
+    if (memory)
+        return WITH_LITTLE_MEMORY;
+    return 1;
+}
+
 /* Flips one bit in every stride-th record of the table, at another place each time. */
 static void flip_all(const struct damage_table *t, size_t records, size_t stride)
 {
@@ -37,7 +47,7 @@ static void F44_flipped_byte_of_an_entry_is_found(void **state)
 {
     (void)state;
     struct damage_table t = table(work, SEGMENT, "entries");
-    flip_all(&t, fixture.last, 1); /* the tail too */
+    flip_all(&t, fixture.last, sample_step()); /* the tail too */
 }
 
 /* With a checksum that is right again, only execution and the chain find the change. */
@@ -58,7 +68,7 @@ static void F44_forged_byte_of_an_entry_is_found(void **state)
 {
     (void)state;
     struct damage_table t = table(work, SEGMENT, "entries");
-    for (size_t i = 0; i < fixture.applied; i++) {
+    for (size_t i = 0; i < fixture.applied; i += sample_step()) {
         size_t klen, vlen;
         damage_lengths(&t, i, &klen, &vlen);
         if (vlen > 13)
@@ -72,7 +82,7 @@ static void F44_every_byte_of_some_entries_counts(void **state)
 {
     (void)state;
     struct damage_table t = table(work, SEGMENT, "entries");
-    for (size_t i = 0; i < fixture.applied; i += 31) {
+    for (size_t i = 0; i < fixture.applied; i += (size_t)31 * sample_step()) {
         size_t klen, vlen;
         damage_lengths(&t, i, &klen, &vlen);
         for (size_t offset = 13; offset < vlen; offset += offset < 96 ? 1 : 23)
@@ -178,13 +188,13 @@ static void flip_file(const char *part, unsigned times)
 static void F44_random_damage_of_the_log_never_crashes(void **state)
 {
     (void)state;
-    flip_file(SEGMENT, 250);
+    flip_file(SEGMENT, 250 / sample_step());
 }
 
 static void F44_random_damage_of_the_state_never_crashes(void **state)
 {
     (void)state;
-    flip_file("state", 250);
+    flip_file("state", 250 / sample_step());
 }
 
 static void F44_cut_files_never_crash(void **state)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash disable=SC2034,SC2154 # it shares its variables with tests/run
-# The builds of tests/run, and the work that it does ahead on idle cores.
+# The builds of tests/run, and their caches.
 
 built=' ' # the builds that this run has made
 
@@ -77,39 +77,3 @@ build_releases() {
         copy_release "build/old/$release" "$kept/$release"
     done
 }
-
-# --- work ahead ----------------------------------------------------------------------------------
-
-ahead='' # the process group that works ahead
-linted=$logs/ahead.ctest
-
-# work_ahead STAGE...: does what these stages can do early, whenever a core is idle. A build that
-# fails here fails again in its stage, which reports it. The work of a stage holds a lock until it
-# is done.
-work_ahead() {
-    local stage lock locks=()
-    for stage in "$@"; do
-        exec {lock}>"$logs/ahead.$stage.lock"
-        flock "$lock"
-        locks+=("$lock")
-    done
-    set -m
-    (
-        chrt --idle --pid 0 $BASHPID || exit
-        test_limit_s=$total_limit_s
-        for lock in "${locks[@]}"; do
-            case $1 in
-            lint) calendar=real ctest_of release -R '^lint\.' >"$linted" ;;
-            asan | tsan) "build_$1" ;;
-            esac
-            flock --unlock "$lock"
-            shift
-        done
-    ) </dev/null >"$logs/ahead.log" 2>&1 &
-    ahead=$!
-    set +m
-    for lock in "${locks[@]}"; do exec {lock}>&-; done
-    trap 'kill -- -"$ahead" 2>/dev/null' EXIT
-}
-
-finish_ahead() { flock "$logs/ahead.$1.lock" true; }

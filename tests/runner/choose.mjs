@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// usage: node choose.mjs changed|named|check BUILD <FILES
+// usage: node choose.mjs changed|named|check [BUILD] <FILES
 // Reads the names of files, one a line, and answers with the help of tests/schedule.txt:
 //   changed  "run TEST" for each test that these files concern, and "leave TEST" for the others
 //   named    "run TEST" for each file, which is the source of a test or its name
 //   check    the faults of the schedule, given all the files of the project
-// Exits with 1 after a fault.
+// Without a BUILD, the only known tests of ctest are those with a row. Exits with 1 after a fault.
 import { readFileSync } from 'node:fs';
 import { allTests, concerned, faultsOf, readSchedule, testOf } from './schedule.mjs';
 
 const [question, build] = process.argv.slice(2);
 const files = readFileSync(0, 'utf8').split('\n').filter(Boolean);
-const tests = allTests(build), rows = readSchedule();
+const rows = readSchedule(), tests = allTests(build, rows);
 
 function fail(text) {
     console.error(text);

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash disable=SC2034,SC2154 # it shares its variables with tests/run
-# `tests/run --changed` and `tests/run FILE...`: chosen tests, with the release build.
+# Chooses tests by what has changed or what is named, and runs them with the release build.
 
 choice=$logs/choice.txt
 
@@ -29,16 +29,37 @@ stage_named() {
     choose named "${named[@]}" && run_chosen named
 }
 
-# Prints the files that differ from `base`, committed or not. A moved file counts in both folders.
+# changed_files BASE: prints the files that differ from BASE, committed or not. A moved file counts in
+# both folders.
 changed_files() {
-    git -c core.quotePath=false diff --name-only --no-renames "$(git merge-base "$base" HEAD)"
-    git -c core.quotePath=false ls-files --others --exclude-standard
+    git -c core.quotePath=false diff --name-only --no-renames "$(git merge-base "$1" HEAD)" -- &&
+        git -c core.quotePath=false ls-files --others --exclude-standard
+}
+
+# Prints the tests that --changed would run. It also works outside Debian, with macOS's bash 3.2.
+list_changed() {
+    choose_programs
+    if ! command -v node >/dev/null; then
+        echo 'tests/run: --list needs Node.js 18 or newer' >&2
+        return 1
+    fi
+    changed_files "$base" | node tests/runner/choose.mjs changed | sed -n 's/^run //p' || return
+    echo 'The short tests of ctest that have no row in tests/schedule.txt always run, too.' >&2
+}
+
+# Prints the files with the mark on-change that no change since the last release concerns. Without the
+# git history it prints nothing, so all files run.
+unchanged_since_release() {
+    local files
+    has_history && files=$(changed_files "${releases[-1]}") || return 0
+    node tests/runner/choose.mjs changed <<<"$files" | sed -n 's|^leave \(.*\)|tests/\1.test.mjs|p' |
+        grep -xFf <(marked on-change)
 }
 
 stage_changed() {
     local files file present=() linters
     local -x HOLDFAST_SIM_BRIEF=1 HOLDFAST_CHAOS_BRIEF=1 HOLDFAST_PAIRS=1/10
-    mapfile -t files < <(changed_files)
+    mapfile -t files < <(changed_files "$base")
     say "changed: ${#files[@]} files differ from $base"
     choose changed "${files[@]}" || return
     for file in "${files[@]}"; do

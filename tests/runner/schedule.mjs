@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads tests/schedule.txt, and says which tests a change concerns. A file of Node.js tests is named
 // like e2e/ceiling, and a test of ctest like unit.money. Paths count from the root of the tree.
+// `tests/run --changed --list` installs nothing, so this file must work with Debian 12's Node.js 18.
 import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
-export const root = join(import.meta.dirname, '../..');
+export const root = fileURLToPath(new URL('../..', import.meta.url));
 
 const textOf = (path) => readFileSync(join(root, path), 'utf8');
 
@@ -45,11 +47,21 @@ export function testOf(file) {
     return source && file.replace(...source);
 }
 
-/** The tests of the build's ctest, and then the files of Node.js tests that --all runs. */
-export function allTests(build) {
+/** The tests of the build's ctest. Without a build, only those with a row are known. */
+function testsOfCtest(build, rows) {
+    if (!build) {
+        return [...rows.keys()].filter((name) => !name.includes('/'));
+    }
     const listed = execFileSync('ctest', ['--test-dir', build, '--show-only'], { encoding: 'utf8' });
-    const files = globSync('tests/{e2e,chaos,install}/*.test.mjs', { cwd: root });
-    return [...[...listed.matchAll(/Test +#\d+: (\S+)/g)].map(([, name]) => name), ...files.sort().map(testOf)];
+    return [...listed.matchAll(/Test +#\d+: (\S+)/g)].map(([, name]) => name);
+}
+
+/** The tests of ctest, and then the files of Node.js tests that --all runs. */
+export function allTests(build, rows) {
+    const files = ['tests/chaos', 'tests/e2e', 'tests/install']
+        .flatMap((folder) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`))
+        .filter((file) => file.endsWith('.test.mjs'));
+    return [...testsOfCtest(build, rows), ...files.sort().map(testOf)];
 }
 
 /** The file and the project's modules that it imports, directly or not. */

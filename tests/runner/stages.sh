@@ -25,6 +25,10 @@ stage_main() {
     HOLDFAST_CHAOS_BRIEF=1 run_node main "${files[@]}"
 }
 
+# The tests of the stage sim only compute, and ask no real clock.
+computing='^(sim[.]|replay[.]damage)'
+
+# Many of these tests wait, so one more runs than there are cores.
 stage_release() {
     local later
     build release || return
@@ -33,19 +37,17 @@ stage_release() {
     else
         read -ra later <<<"${stages#*release}"
         work_ahead "${later[@]}"
-        run_ctest release release -E '^lint\.'
+        slots=$(($(nproc) + 1)) run_ctest release release -E "^lint[.]|$computing"
     fi
 }
 
+ahead_sim() { ctest_ahead sim release -R "$computing"; }
+stage_sim() { build release && finish_ctest sim release -R "$computing"; }
+
+ahead_lint() { calendar=real ctest_ahead lint release -R '^lint\.'; }
 stage_lint() {
-    local calendar=real
-    finish_ahead lint
-    if [ -e "$linted" ]; then
-        judge_ctest lint release <"$linted"
-    else
-        [ -f build/test/release/build.ninja ] || build release || return
-        run_ctest lint release -R '^lint\.'
-    fi
+    [ -f build/test/release/build.ninja ] || build release || return
+    calendar=real finish_ctest lint release -R '^lint\.'
 }
 
 # brief_chaos STAGE: kills processes, cuts connections and lets a disk fail, with the programs of a
@@ -65,18 +67,33 @@ brief_chaos() {
     fi
 }
 
+set_asan_options() {
+    export ASAN_OPTIONS=verify_asan_link_order=0:allocator_may_return_null=1:strict_string_checks=1:detect_stack_use_after_return=1:check_initialization_order=1
+    export UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1
+}
+
+asan_sims=(asan asan -R '^sim\.' -E "$mutants")
+
 build_asan() { build asan "${light[@]}" -DHOLDFAST_SANITIZE=address,undefined; }
-build_tsan() { target=threaded build tsan "${light[@]}" -DHOLDFAST_SANITIZE=thread; }
+
+ahead_asan() {
+    local programs=asan
+    set_asan_options
+    build_asan && ctest_ahead "${asan_sims[@]}"
+}
 
 stage_asan() {
     local programs=asan
-    export ASAN_OPTIONS=verify_asan_link_order=0:allocator_may_return_null=1:strict_string_checks=1:detect_stack_use_after_return=1:check_initialization_order=1
-    export UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1
+    set_asan_options
     finish_ahead asan
     build_asan || return
-    run_ctest asan asan -R '^(unit|cases|sim|http|fuzz)\.' -E "$mutants"
+    finish_ctest "${asan_sims[@]}"
+    run_ctest asan asan -R '^(unit|cases|http|fuzz)\.'
     brief_chaos asan
 }
+
+build_tsan() { target=threaded build tsan "${light[@]}" -DHOLDFAST_SANITIZE=thread; }
+ahead_tsan() { build_tsan; }
 
 # The thread sanitizer cannot start where addresses have too many random bits, as in a container on
 # Ubuntu 24.04.
@@ -124,8 +141,11 @@ stage_valgrind() {
 }
 
 stage_e2e() {
-    local files
-    mapfile -t files < <(printf '%s\n' tests/e2e/*.test.mjs | grep -vxF tests/e2e/bench.test.mjs)
+    local files unchanged
+    mapfile -t unchanged < <(unchanged_since_release)
+    [ ${#unchanged[@]} = 0 ] || say "e2e: left out, because its paths are as in the last release: ${unchanged[*]}"
+    mapfile -t files < <(printf '%s\n' tests/e2e/*.test.mjs |
+        grep -vxFf <(printf '%s\n' tests/e2e/bench.test.mjs "${unchanged[@]}"))
     run_node e2e "${files[@]}"
 }
 
@@ -134,13 +154,17 @@ stage_install() { calendar=real run_node install tests/install/*.test.mjs; }
 
 stage_extra() {
     local -x HOLDFAST_MEMORY_FULL=1 HOLDFAST_LITELLM_COMPARE=1 HOLDFAST_LITELLM='' HOLDFAST_KUBERNETES=''
-    local -x HOLDFAST_PYTHON_SDK=''
+    local -x HOLDFAST_PYTHON_SDK='' HOLDFAST_CASES
+    local test_limit_s=1200 on_change
+    HOLDFAST_CASES=$(printf '%s\n' tests/cases/*.case | paste -sd ,)
+    mapfile -t on_change < <(marked on-change)
     say 'extra: fetching LiteLLM'
     ! tests/bench/peers litellm >>"$logs/extra.log" 2>&1 || HOLDFAST_LITELLM=$root/build/peers/litellm
     [ ! -d build/tools/kubernetes ] || HOLDFAST_KUBERNETES=$root/build/tools/kubernetes/bin
     say "extra: fetching OpenAI's Python SDK"
     ! tests/runner/python-sdk >>"$logs/extra.log" 2>&1 || HOLDFAST_PYTHON_SDK=$root/build/python-sdk/bin/python
-    run_node extra tests/e2e/{bench,memory,many-streams,import-compared,litellm-routes,kubernetes,python-sdk}.test.mjs
+    run_node extra "${on_change[@]}" \
+        tests/e2e/{bench,cases,memory,many-streams,import-compared,litellm-routes,kubernetes,python-sdk}.test.mjs
 }
 
 # The lock file stays as it is, and the next run without --newest-agents returns to it.

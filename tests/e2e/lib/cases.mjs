@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The files of tests/cases against the shipped programs: three nodes, and an edge with TLS.
 import { Provider } from '../../cases/lib/provider.mjs';
-import { EDGE_ENV, FILES, runFiles } from '../../cases/lib/run.mjs';
+import { EDGE_ENV, runFiles } from '../../cases/lib/run.mjs';
 import { Cluster } from './cluster.mjs';
 
 /** Each call is checked by a replay of the whole log. So each file has a cluster of its own, whose log stays short. */
@@ -29,10 +29,7 @@ async function startRig(t, provider) {
     };
 }
 
-/** Runs the first or the second half of the files. Together they would come near the time limit of a test file. */
-export async function runHalf(t, half) {
-    const middle = Math.ceil(FILES.length / 2);
-    const files = half === 1 ? FILES.slice(0, middle) : FILES.slice(middle);
+export async function runOnClusters(t, files) {
     const provider = await Provider.start(t);
     await runFiles(t, (ofFile) => startRig(ofFile, provider), provider, process.env.HOLDFAST_ALL_ROWS ? Infinity : 1, files);
 }
