@@ -22,7 +22,7 @@ list_skips() {
 # What a section "[without WHAT]" can name.
 has_shared_data() { [ -d "$HOLDFAST_SHARED" ]; }
 has_root() { [ "$(id -u)" = 0 ] && unshare --mount --net true 2>/dev/null; }
-has_conda() { type -P micromamba mamba conda | grep -q .; }
+has_conda() { [ -n "$(type -P micromamba mamba conda)" ]; }
 has_amd64() { [ "$(uname -m)" = x86_64 ]; }
 
 expected=() # a skip is expected if it contains one of these texts
