@@ -166,6 +166,25 @@ test('the builds need no $HOME', async () => {
     assert.match(stdout, /\.cache\/holdfast\n$/);
 });
 
+test('.ci/release publishes only for the tag of the version, and only the files of SHA256SUMS', async (t) => {
+    const dir = temporary(t), [, version] = /project\(holdfast VERSION (\S+)/.exec(text('../CMakeLists.txt'));
+    await run('sh', ['-ec', `mkdir -p bin docs/reference build/packages && cp -r "$0/.ci" "$0/CMakeLists.txt" .
+        echo '## ${version} (2027-01-01)' >docs/reference/changelog.md
+        cd build/packages && touch holdfast.deb holdfast.tar stray && sha256sum holdfast* >SHA256SUMS`, root], { cwd: dir });
+    writeFileSync(join(dir, 'bin/gh'), '#!/bin/sh\necho "gh $*"\n', { mode: 0o755 });
+    const publish = (tag, maintainer = 'Ann <ann@example.invalid>') => run(join(dir, '.ci/release'), ['publish', tag],
+        { check: false, env: { PATH: `${dir}/bin:${process.env.PATH}`, HOLDFAST_MAINTAINER: maintainer } });
+    const assertRefused = ({ status, stdout, stderr }, cause) => {
+        assert.match(stderr, cause);
+        assert.deepEqual([status, stdout.includes('gh ')], [1, false]);
+    };
+    assert.match((await publish(`v${version}`)).stdout, /^gh release create v[\d.]+ --verify-tag .* holdfast.deb holdfast.tar SHA256SUMS\n$/);
+    assertRefused(await publish(`v${version}1`), /but CMakeLists.txt has the version/);
+    assertRefused(await publish(`v${version}`, ''), /HOLDFAST_MAINTAINER/);
+    writeFileSync(join(dir, 'build/packages/holdfast.deb'), 'changed');
+    assertRefused(await publish(`v${version}`), /does not match its SHA256SUMS/);
+});
+
 test('under at-noon it is noon in the middle of a month', async () => {
     const { stdout } = await run(join(root, 'tests/at-noon'), [process.execPath, '-p', 'new Date()'],
         { env: { LD_PRELOAD: '', HOLDFAST_BIN: dirname(program('holdfastctl')) } });
