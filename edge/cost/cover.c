@@ -3,64 +3,99 @@
 
 #include "proto/price.h"
 
-#include <sys/param.h>
+/* ---- a call with rounds ---- */
 
-static int64_t output_nanos(const struct edge_cover *c, int64_t tokens)
+static int64_t rounds_input(const struct edge_cover_rounds *r, int64_t tokens)
 {
-    const int64_t all = c->most_nanos - c->input_nanos - c->late_nanos;
-    if (c->token_nanos > 0)
-        return tokens < all / c->token_nanos ? tokens * c->token_nanos : all;
-    return (int64_t)(((__int128)all * tokens + c->most - 1) / c->most);
+    return edge_rounds_input(&r->sizes, r->summaries + r->tools, tokens);
 }
+
+static int64_t nanos_with_rounds(const struct edge_cover *c, int64_t tokens)
+{
+    const struct edge_cover_rounds *r = &c->rounds;
+    const int64_t input = rounds_input(r, tokens);
+    const struct edge_rates *rates = input <= r->short_input ? &r->short_rates : &r->long_rates;
+    const __int128 nanos = c->input_nanos + (__int128)input * rates->input_nanos +
+                           (__int128)(tokens + c->beside) * rates->output_nanos +
+                           (__int128)MIN(r->tools, r->searches) * r->search_nanos;
+    return (int64_t)MIN(nanos, c->most_nanos);
+}
+
+/* The inverse of nanos_with_rounds, by bisection. */
+static int64_t tokens_with_rounds(const struct edge_cover *c, int64_t nanos)
+{
+    int64_t low = 0, high = c->most;
+    while (low < high) {
+        const int64_t middle = high - (high - low) / 2;
+        if (nanos_with_rounds(c, middle) <= nanos)
+            low = middle;
+        else
+            high = middle - 1;
+    }
+    return low;
+}
+
+int64_t edge_cover_input(const struct edge_cover *c)
+{
+    return rounds_input(&c->rounds, c->tokens);
+}
+
+void edge_cover_set_tools(struct edge_cover *c, int64_t tools)
+{
+    struct edge_cover_rounds *r = &c->rounds;
+    tools = MIN(tools, r->most_tools);
+    c->most += (tools - r->tools) * r->tool_output;
+    c->tokens = MIN(c->tokens, c->most);
+    r->tools = tools;
+}
+
+/* ---- any call ---- */
 
 int64_t edge_cover_nanos(const struct edge_cover *c, int64_t tokens)
 {
-    if (tokens >= c->most)
+    tokens = MIN(MAX(tokens, 0), c->most);
+    if (edge_cover_has_rounds(c))
+        return nanos_with_rounds(c, tokens);
+    if (tokens == c->most)
         return c->most_nanos;
-    if (tokens <= 0)
+    if (tokens == 0)
         return c->input_nanos;
-    const int64_t late_nanos = tokens > c->late_tokens ? c->late_nanos : 0;
-    return c->input_nanos + late_nanos + output_nanos(c, tokens);
-}
-
-void edge_cover_defer(struct edge_cover *c, int64_t tokens, int64_t nanos)
-{
-    c->late_tokens = tokens;
-    c->late_nanos = MIN(MAX(nanos, 0), c->input_nanos);
-    c->input_nanos -= c->late_nanos;
-}
-
-bool edge_cover_scale(struct edge_cover *c, uint32_t factor_ppm)
-{
-    return factor_ppm == 0 || (proto_fee(c->input_nanos, factor_ppm, &c->input_nanos) == 0 &&
-                               proto_fee(c->most_nanos, factor_ppm, &c->most_nanos) == 0 &&
-                               proto_fee(c->token_nanos, factor_ppm, &c->token_nanos) == 0);
-}
-
-int64_t edge_cover_next(const struct edge_cover *c)
-{
-    const int64_t next = c->tokens + c->first;
-    return c->tokens < c->late_tokens ? MIN(next, c->late_tokens) : next;
-}
-
-/* The inverse of output_nanos. */
-static int64_t output_tokens(const struct edge_cover *c, int64_t nanos)
-{
-    const int64_t all = c->most_nanos - c->input_nanos - c->late_nanos;
-    if (nanos <= 0)
-        return 0;
-    if (nanos >= all)
-        return c->most - 1;
-    if (c->token_nanos > 0)
-        return MIN(nanos / c->token_nanos, c->most - 1);
-    return (int64_t)((__int128)nanos * c->most / all);
+    const __int128 output_nanos = c->most_nanos - c->input_nanos;
+    return c->input_nanos + (int64_t)((output_nanos * tokens + c->most - 1) / c->most);
 }
 
 int64_t edge_cover_tokens(const struct edge_cover *c, int64_t nanos)
 {
     if (nanos >= c->most_nanos)
         return c->most;
-    const int64_t spare = nanos - c->input_nanos;
-    const int64_t early = MIN(output_tokens(c, spare), c->late_tokens);
-    return MAX(early, output_tokens(c, spare - c->late_nanos));
+    if (edge_cover_has_rounds(c))
+        return tokens_with_rounds(c, nanos);
+    if (nanos <= c->input_nanos)
+        return 0;
+    const __int128 spare_nanos = nanos - c->input_nanos;
+    return (int64_t)(spare_nanos * c->most / (c->most_nanos - c->input_nanos));
+}
+
+void edge_cover_fill(struct edge_cover *c)
+{
+    edge_cover_set_tools(c, c->rounds.most_tools);
+    c->tokens = c->most;
+}
+
+bool edge_cover_scale(struct edge_cover *c, uint32_t factor_ppm)
+{
+    if (factor_ppm == 0)
+        return true;
+    struct edge_cover_rounds *r = &c->rounds;
+    int64_t *const amounts[] = {&c->input_nanos,
+                                &c->most_nanos,
+                                &r->search_nanos,
+                                &r->short_rates.input_nanos,
+                                &r->short_rates.output_nanos,
+                                &r->long_rates.input_nanos,
+                                &r->long_rates.output_nanos};
+    for (size_t i = 0; i < sizeof amounts / sizeof *amounts; i++)
+        if (proto_fee(*amounts[i], factor_ppm, amounts[i]) != 0)
+            return false;
+    return true;
 }

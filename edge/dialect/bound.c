@@ -4,6 +4,7 @@
 #include "edge/dialect/cache_mark.h"
 #include "edge/dialect/body.h"
 #include "edge/dialect/hosts.h"
+#include "edge/dialect/rounds.h"
 
 #include <errno.h>
 #include <sys/param.h>
@@ -90,12 +91,9 @@ static int64_t image_tokens(const struct edge_call *call, const struct edge_rout
 int64_t edge_call_hosted_input(const struct edge_call *call, int64_t input, int64_t max_output,
                                uint32_t window)
 {
-    int64_t n = call->parts.hosted, most = input;
-    for (int64_t i = 1; i <= n; i++) {
-        int64_t next = input + i * (call->parts.found + max_output);
-        most += window > 0 && next > (int64_t)window ? (int64_t)window : next;
-    }
-    return most;
+    const struct edge_round_sizes sizes = {input, call->parts.found, max_output, window};
+    const int64_t output = call->bounds_round ? INT64_MAX : max_output;
+    return edge_rounds_input(&sizes, call->parts.hosted, output);
 }
 
 bool edge_grounds_once(const char *model)

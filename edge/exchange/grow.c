@@ -46,7 +46,8 @@ static void advise(struct edge_exchange *x, const struct proto_result *r)
         return;
     memmove(at, at + strlen(wait), strlen(at + strlen(wait)) + 1);
     if (e->budget.child == 0)
-        edge_error_add(e, " Ask an administrator to %s.", e->has_budget ? "raise the limit" : "top up");
+        edge_error_add(e, " Ask an administrator to %s.",
+                       e->has_budget ? "raise the limit" : "top up");
 }
 
 /* NULL: the ledger has not answered. */
@@ -69,12 +70,21 @@ static void explain(struct edge_exchange *x, const struct ledger_answer *a)
     }
 }
 
-static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void *x));
+static void extend(struct edge_exchange *x, struct edge_step step, void (*on_done)(void *x));
 
 static bool runs_out(const struct edge_exchange *x)
 {
     const struct edge_answer a = exchange_shown(x);
     return edge_grow_runs_out(&x->bound, &a, EDGE_GROW_ASK_MS);
+}
+
+/* Returns the step to all output that the covered tools allow, with a hold of this amount. */
+static struct edge_step all_output(const struct edge_exchange *x, int64_t nanos)
+{
+    const struct edge_cover *c = &x->bound.cover;
+    struct edge_step step = edge_grow_step(&x->bound, c->most, c->rounds.tools);
+    step.nanos = nanos;
+    return step;
 }
 
 static void on_extended(void *arg, const struct ledger_answer *a)
@@ -89,7 +99,7 @@ static void on_extended(void *arg, const struct ledger_answer *a)
         x->hold.extension.failed = !good;
         edge_metrics_hold(x->ctx->metrics, good ? EDGE_HOLD_EXTENDED : EDGE_HOLD_NOT_EXTENDED);
         if (good && e->whole_nanos > 0 && a->result->body.reserved.amount >= x->hold.grant.nanos)
-            e->step = (struct edge_step){x->bound.cover.most, e->whole_nanos}; /* It has stayed. */
+            e->step = all_output(x, e->whole_nanos); /* It has stayed. */
         if (good && e->whole_nanos > 0 && x->ctx->n_queued > 0)
             exchange_alert_queues(x);
         if (good) {
@@ -103,7 +113,7 @@ static void on_extended(void *arg, const struct ledger_answer *a)
         if (e->on_done != NULL)
             e->on_done(x);
         else if (good && !x->aside.busy && runs_out(x)) /* A burst needs several steps. */
-            extend(x, edge_cover_next(&x->bound.cover), NULL);
+            extend(x, edge_grow_next(&x->bound), NULL);
     }
     free(e);
 }
@@ -139,20 +149,15 @@ static void submit(struct edge_exchange *x, const struct proto_command *command,
     x->hold.extension.under_way = x->hold.extend != NULL;
 }
 
-static void extend_by(struct edge_exchange *x, struct edge_step step, void (*on_done)(void *x))
+static void extend(struct edge_exchange *x, struct edge_step step, void (*on_done)(void *x))
 {
     const int64_t tokens =
         x->state == EX_MODERATE ? exchange_likely_tokens(x) : x->bound.likely_input + step.tokens;
     struct proto_command command = exchange_extend_command(x);
     command.body.extend.amount = step.nanos - x->bound.amount_nanos;
-    command.body.extend.whole = step.tokens == x->bound.cover.most;
+    command.body.extend.whole = step.whole;
     command.body.extend.tokens = tokens < UINT32_MAX ? (uint32_t)tokens : UINT32_MAX;
     submit(x, &command, (struct exchange_extend){.on_done = on_done, .step = step});
-}
-
-static void extend(struct edge_exchange *x, int64_t output, void (*on_done)(void *x))
-{
-    extend_by(x, edge_grow_step(&x->bound, output), on_done);
 }
 
 static void shrink(struct edge_exchange *x, const struct edge_try *t, const struct edge_answer *a)
@@ -183,7 +188,7 @@ enum exchange_state exchange_grow(struct edge_exchange *x)
         (x->error.has_budget || x->error.has_credit))
         (void)exchange_count_late(x);
     if (growth == EDGE_GROW_EXTENDS)
-        extend(x, edge_cover_next(&x->bound.cover), NULL);
+        extend(x, edge_grow_next(&x->bound), NULL);
     if (growth == EDGE_GROW_EXTENDS || growth == EDGE_GROW_WAITS)
         return x->state;
     if (x->error.status == 0)
@@ -197,7 +202,7 @@ bool exchange_cover_request(struct edge_exchange *x, void (*on_done)(void *x))
     if ((x->bound.flags & (PROTO_RESERVE_FREE | PROTO_RESERVE_UNPRICED)) != 0 ||
         edge_cover_nanos(c, c->tokens) <= x->bound.amount_nanos)
         return false;
-    extend(x, c->tokens, on_done);
+    extend(x, edge_grow_step(&x->bound, c->tokens, c->rounds.tools), on_done);
     if (x->hold.extend == NULL)
         explain_silence(x);
     return true;
@@ -208,17 +213,21 @@ bool exchange_cover_request(struct edge_exchange *x, void (*on_done)(void *x))
 bool exchange_catch_up(struct edge_exchange *x, void (*on_done)(void *x))
 {
     const bool is_cut = x->finish == FINISH_CUT && !x->reply.at_bound;
-    if (!edge_bound_can_grow(&x->bound) || x->hold.extension.failed || is_cut || x->plan.ended)
+    if (!edge_bound_can_grow(&x->bound) || x->plan.ended)
         return false;
+    const bool stuck = is_cut || x->hold.extension.failed;
     const struct edge_try t = exchange_try(x);
     const struct edge_answer a = exchange_shown(x);
     /* The ledger has probably granted that step, and the money may not buy it twice. If it has not,
      * the report is charged all the same. */
-    if (x->hold.unanswered.tokens > x->bound.cover.tokens && edge_answer_is_reported(&t, &a))
-        edge_grow_take(&x->bound, x->hold.unanswered);
-    const int64_t tokens = edge_grow_catch_up(&t, &a);
-    if (tokens > 0)
-        extend(x, tokens, on_done);
+    const struct edge_step *asked = &x->hold.unanswered;
+    const struct edge_cover *c = &x->bound.cover;
+    const bool is_more = asked->tokens > c->tokens || asked->tools > c->rounds.tools;
+    if (!stuck && is_more && edge_answer_is_reported(&t, &a))
+        edge_grow_take(&x->bound, *asked);
+    struct edge_step step;
+    if (edge_grow_catch_up(&t, &a, stuck, &step))
+        extend(x, step, on_done);
     return x->hold.extend != NULL;
 }
 
@@ -229,6 +238,6 @@ bool exchange_name_ceiling(struct edge_exchange *x, void (*on_done)(void *x))
     if (!x->reply.at_bound || x->finish != FINISH_CUT || is_named || x->plan.ended ||
         wanted_nanos <= x->bound.amount_nanos)
         return false;
-    extend_by(x, (struct edge_step){x->bound.cover.most, wanted_nanos}, on_done);
+    extend(x, all_output(x, wanted_nanos), on_done);
     return x->hold.extend != NULL;
 }

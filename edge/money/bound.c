@@ -7,6 +7,7 @@
 enum {
     BYTES_PER_TOKEN = 4,  /* in a usual request */
     LONG_TOKEN_BYTES = 6, /* Hardly any request has more. */
+    SAMPLE_TOKENS = 1000, /* The price of output is found from the cost of so many. */
 };
 
 static void check_prices(struct edge_call *call, const struct edge_price *price)
@@ -57,28 +58,53 @@ static void find_output(struct edge_bound *b, const struct edge_call *call,
     b->most_output = MIN(b->allowed_output + learnt, most);
 }
 
-/* Each round between hosted tools may write max_output tokens, and each later round reads them
- * again. That is nearly all of the call's bound, and it never comes. So the cover counts the output
- * of all rounds, and a stream's hold grows with it. All tokens have the largest call's prices. */
+/* Finds the highest prices for an input of up to so many tokens. `call` has no costs beside its tokens
+ * and `fixed_nanos`. Returns false on overflow. */
+static bool find_rates(const struct edge_call *call, const struct edge_price *p, int64_t input,
+                       int64_t fixed_nanos, struct edge_rates *rates)
+{
+    int64_t read_nanos, written_nanos;
+    if (edge_call_bound(call, input, 0, p->points, p->n_points, &read_nanos) < 0 ||
+        edge_call_bound(call, input, SAMPLE_TOKENS, p->points, p->n_points, &written_nanos) < 0)
+        return false;
+    rates->input_nanos = (read_nanos - fixed_nanos) / input + 1;
+    rates->output_nanos = (written_nanos - read_nanos) / SAMPLE_TOKENS + 1;
+    return true;
+}
+
+/* Returns the longest input, up to `most`, that has the same prices as one of `least` tokens. */
+static int64_t end_of_tier(const struct edge_price *p, int64_t least, int64_t most)
+{
+    for (uint32_t i = 0; i < p->n_points; i++)
+        if (p->points[i].above >= least)
+            most = MIN(most, p->points[i].above);
+    return most;
+}
+
+/* The rounds after hosted tools are nearly all of a call's bound, and most of them never come. So the
+ * cover prices any number of them, with any output. In Messages, each may write max_output tokens. */
 static bool cover_rounds(struct edge_bound *b, struct edge_call call, const struct edge_price *p,
                          uint32_t window)
 {
     struct edge_cover *c = &b->cover;
-    const int64_t rounds = (call.parts.hosted - call.parts.summaries) * b->max_output;
-    const int64_t input = b->input_tokens, output = c->most + call.extra_output;
-    int64_t fixed, with_input;
-    c->most += rounds;
-    c->beside -= rounds;
-    call.extra_output = 0;
-    if (edge_call_bound(&call, 0, 0, p->points, p->n_points, &fixed) < 0 ||
-        edge_call_bound(&call, input, 0, p->points, p->n_points, &with_input) < 0)
-        return false;
-    const int64_t each_in = (with_input - fixed) / input + 1;
-    const int64_t each_out = (c->most_nanos - with_input) / output + 1;
-    const int64_t unwritten = edge_call_hosted_input(&call, b->round_input, 0, window);
-    c->input_nanos = MIN(fixed + unwritten * each_in + c->beside * each_out, c->most_nanos);
-    c->token_nanos = each_out + call.parts.hosted * each_in;
-    return true;
+    struct edge_cover_rounds *r = &c->rounds;
+    r->sizes = (struct edge_round_sizes){b->round_input, call.parts.found, b->max_output, window};
+    r->summaries = call.parts.summaries;
+    r->tools = r->most_tools = call.parts.hosted - call.parts.summaries;
+    r->searches = call.parts.searches;
+    if (edge_unit_price(p, PROTO_UNIT_web_search) > 0)
+        r->search_nanos = (edge_unit_price(p, PROTO_UNIT_web_search) - 1) / EDGE_PRICE_UNITS + 1;
+    r->tool_output = call.bounds_round ? b->max_output : 0;
+    c->most += r->tools * r->tool_output;
+    c->beside -= r->tools * r->tool_output;
+    const int64_t least = edge_rounds_input(&r->sizes, r->summaries + MIN(r->tools, 1), 0);
+    const int64_t most = edge_rounds_input(&r->sizes, call.parts.hosted, c->most);
+    r->short_input = end_of_tier(p, least, most);
+    call.choices = 1;
+    call.extra_output = call.parts.searches = 0;
+    return edge_call_bound(&call, 0, 0, p->points, p->n_points, &c->input_nanos) == 0 &&
+           find_rates(&call, p, r->short_input, c->input_nanos, &r->short_rates) &&
+           find_rates(&call, p, most, c->input_nanos, &r->long_rates);
 }
 
 bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
@@ -89,12 +115,12 @@ bool edge_bound_cover(struct edge_bound *b, const struct edge_call *call,
     find_output(b, call, route, price, learnt);
     const int64_t input = b->input_tokens, output = b->most_output;
     *c = (struct edge_cover){.beside = call->extra_output};
+    b->watch = (struct edge_round_watch){0};
     if (edge_call_bound(call, input, 0, price->points, price->n_points, &c->input_nanos) < 0 ||
         edge_call_bound(call, input, output, price->points, price->n_points, &c->most_nanos) < 0 ||
         __builtin_mul_overflow(call->choices, output, &c->most))
         return false;
-    const bool has_rounds = call->bounds_round && call->parts.hosted > call->parts.summaries;
-    if (has_rounds && output > 0 && !cover_rounds(b, *call, price, window))
+    if (call->parts.hosted > 0 && output > 0 && !cover_rounds(b, *call, price, window))
         return false;
     c->tokens = c->first = c->most;
     return true;

@@ -31,6 +31,14 @@ enum edge_hold_reason {
 #undef X
 };
 
+/* What a running stream has shown about its hosted tools (rounds.h). */
+struct edge_round_watch {
+    uint64_t lag_ms;     /* The edge has not read the stream for so long in all. */
+    uint64_t stalled_ms; /* The last tick was then, and found it unread. 0: it was read. */
+    int64_t wanted;      /* The hold lacks calls, and must grow to so many. 0: it lacks none. */
+    uint64_t wanted_ms;  /* It has lacked calls since then. */
+};
+
 /* This struct holds the upper bounds on a call's tokens, the name of the call's price row, and the
  * amount of money to hold. */
 struct edge_bound {
@@ -39,8 +47,6 @@ struct edge_bound {
     int64_t max_output;
     /* If max_output was raised for a stream, this is what it was before. Otherwise it is 0. */
     int64_t default_output;
-    /* input_tokens grows by this count when the hold grows beyond cover.late_tokens. */
-    int64_t late_input;
     /* This is max_output plus the reasoning tokens that the provider does not count against
      * max_output. */
     int64_t allowed_output;
@@ -75,6 +81,7 @@ struct edge_bound {
     struct edge_billed_call billed;
     /* `cover` tells how much money must be held for a given count of output tokens. */
     struct edge_cover cover;
+    struct edge_round_watch watch;
     char price_model[PROTO_NAME_MAX + 1]; /* This row of the catalogue prices the call. */
     char known_as[PROTO_NAME_MAX + 1];    /* API keys, budgets and reports use this model name. */
     bool needs_caps; /* price_model is the row of the vendor of a model at OpenRouter. */
@@ -133,6 +140,14 @@ static inline bool edge_bound_is_exact(const struct edge_bound *b)
 static inline bool edge_bound_can_grow(const struct edge_bound *b)
 {
     return (b->flags & PROTO_RESERVE_GROWS) != 0 && !edge_cover_is_whole(&b->cover);
+}
+
+/* Returns the tokens of input that the hold covers now. */
+static inline int64_t edge_bound_held_input(const struct edge_bound *b)
+{
+    if (!edge_cover_has_rounds(&b->cover) || edge_cover_is_whole(&b->cover))
+        return b->input_tokens;
+    return edge_cover_input(&b->cover);
 }
 
 /* Returns whether the provider gets an output bound that the edge has chosen. */

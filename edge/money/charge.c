@@ -54,7 +54,7 @@ int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *
         tokens = edge_may_be_provoked(a) ? INT64_MAX : usual_input(t, a);
     if (edge_broken_shows_tools(t, a))
         tokens = shown_input(t, a, MIN(tokens, t->bound->round_input));
-    return MIN(tokens, t->bound->input_tokens);
+    return MIN(tokens, edge_bound_held_input(t->bound));
 }
 
 /* Returns the part of the estimated input that is charged as a cache read. Later rounds have none. */

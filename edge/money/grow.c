@@ -4,6 +4,7 @@
 #include "edge/money/charge.h"
 #include "edge/money/hold.h"
 #include "edge/money/price.h"
+#include "edge/money/rounds.h"
 
 #include <sys/param.h>
 
@@ -13,13 +14,10 @@
  * the fewest tokens that its text usually has. */
 enum { LEAST_PART = 2 };
 
-/* Returns the money that the input does not need, now that it is reported or counted. The money for
- * hosted tools, compaction, other models and fees stays held. */
-static int64_t spare_nanos(const struct edge_try *t, const struct edge_answer *a)
+/* Returns the input as it is reported or counted. It has no tokens if neither has happened. */
+static struct proto_units known_input(const struct edge_try *t, const struct edge_answer *a)
 {
     const struct edge_bound *b = t->bound;
-    const struct edge_parts *parts = &t->call->parts;
-    struct proto_settle settle = {0};
     struct proto_units reported, input = {{0}};
     edge_usage_units(&a->meter->usage, &reported);
     for (unsigned unit = 0; unit < PROTO_UNIT_COUNT; unit++)
@@ -30,12 +28,21 @@ static int64_t spare_nanos(const struct edge_try *t, const struct edge_answer *a
         input.n[b->dearest.input] += MAX(edge_bound_least_input(b, t->call) / LEAST_PART - told, 0);
     else
         input.n[b->dearest.input] = edge_try_counted(t);
+    return input;
+}
+
+/* Returns the money that this input does not need. The money for other models and fees stays held. */
+static int64_t spare_nanos(const struct edge_try *t, const struct edge_answer *a)
+{
+    const struct edge_bound *b = t->bound;
+    struct proto_settle settle = {0};
+    const struct proto_units input = known_input(t, a);
     const int64_t tokens = edge_units_input(&input);
     const struct edge_price *price = edge_price_billed(t, &a->meter->usage, &settle);
     if (price == NULL || tokens == 0 || tokens > b->round_input)
         return 0;
-    /* Further rounds can raise the price of the first one, so only its unused tokens are spare. */
-    if (parts->hosted > 0 || parts->n_others > 0)
+    if (t->call->parts.n_others >
+        0) /* They can raise the price, so only unused tokens are spare. */
         return edge_unit_cost(price, b->dearest.input, b->round_input - tokens);
     const int64_t held = MIN(edge_unit_cost(price, b->dearest.input, b->round_input),
                              b->cover.input_nanos + b->cover.spared_nanos);
@@ -51,21 +58,33 @@ static void spare_input(const struct edge_try *t, const struct edge_answer *a, s
     c->spared_nanos += more;
 }
 
+/* Each round reads the request again, so each one needs less. This needs no prices. */
+static void spare_rounds(const struct edge_try *t, const struct edge_answer *a,
+                         struct edge_cover *c)
+{
+    const struct proto_units input = known_input(t, a);
+    const int64_t tokens = edge_units_input(&input);
+    if (tokens > 0)
+        c->rounds.sizes.request = MIN(tokens, t->bound->round_input);
+}
+
 /* The hold cannot grow by a whole step. What its input does not need may still cover more output. */
 static void use_own_hold(struct edge_bound *b)
 {
     const int64_t tokens = edge_cover_tokens(&b->cover, b->amount_nanos);
-    if (b->cover.spared_nanos > 0 && tokens > b->cover.tokens)
-        edge_grow_take(b, (struct edge_step){tokens, b->amount_nanos});
+    const bool has_spare = b->cover.spared_nanos > 0 || edge_cover_has_rounds(&b->cover);
+    if (has_spare && tokens > b->cover.tokens)
+        b->cover.tokens = tokens;
 }
 
 /* ---- the decision ---- */
 
 bool edge_grow_runs_out(const struct edge_bound *b, const struct edge_answer *a, int64_t ms)
 {
-    if (!edge_bound_can_grow(b) || a->meter->done)
+    if (!edge_bound_can_grow(b) || b->cover.tokens >= b->cover.most || a->meter->done)
         return false;
-    const int64_t left = b->cover.tokens - edge_output_tokens(a->output, a->until_ms);
+    const int64_t made = MIN(edge_output_tokens(a->output, a->until_ms), edge_rounds_output(a, b));
+    const int64_t left = b->cover.tokens - made;
     return left * 1000 < edge_output_pace(a->output, a->until_ms) * ms;
 }
 
@@ -89,12 +108,44 @@ static bool may_shrink(const struct edge_try *t, const struct edge_answer *a)
 struct edge_step edge_grow_shrink(const struct edge_try *t, const struct edge_answer *a,
                                   struct edge_bound *b)
 {
-    const int64_t tokens = small_cover(t, a);
-    const struct edge_step step = {tokens, edge_cover_nanos(&b->cover, tokens)};
+    struct edge_step step = edge_grow_step(b, small_cover(t, a), b->cover.rounds.tools);
+    step.nanos = edge_cover_nanos(&b->cover, step.tokens);
     b->flags |= PROTO_RESERVE_GROWS;
     b->cover.first = edge_hold_first_piece(t);
     edge_grow_take(b, step);
     return step;
+}
+
+/* Returns whether the hold lacks calls of hosted tools, even with what its input does not need. */
+static bool lacks_tools(const struct edge_try *t, const struct edge_answer *a, struct edge_bound *b)
+{
+    struct edge_round_watch *w = &b->watch;
+    const int64_t wanted = edge_rounds_watch(a, b);
+    if (wanted > b->cover.rounds.tools) {
+        spare_rounds(t, a, &b->cover);
+        const struct edge_step step = edge_grow_step(b, b->cover.tokens, wanted);
+        if (step.nanos == b->amount_nanos)
+            edge_grow_take(b, step);
+    }
+    if (w->wanted == 0)
+        w->wanted_ms = t->now_ms;
+    w->wanted = wanted > b->cover.rounds.tools ? wanted : 0;
+    return w->wanted > 0;
+}
+
+/* An earlier extend was for something else, so its failure cuts nothing here. */
+static enum edge_growth grow_tools(const struct edge_try *t, const struct edge_answer *a,
+                                   const struct edge_extension *last, const struct edge_bound *b)
+{
+    if (last->refused)
+        return EDGE_GROW_REFUSED;
+    const bool has_failed =
+        !last->under_way && last->failed && last->asked_ms >= b->watch.wanted_ms;
+    const bool is_behind = edge_rounds_begun(a) > b->cover.rounds.tools;
+    const uint64_t patience_ms = is_behind ? EDGE_GROW_ANSWER_MS : EDGE_GROW_ROUND_MS;
+    if (has_failed || t->now_ms - b->watch.wanted_ms >= patience_ms)
+        return EDGE_GROW_USED_UP;
+    return last->under_way ? EDGE_GROW_WAITS : EDGE_GROW_EXTENDS;
 }
 
 enum edge_growth edge_grow(const struct edge_try *t, const struct edge_answer *a,
@@ -103,10 +154,14 @@ enum edge_growth edge_grow(const struct edge_try *t, const struct edge_answer *a
 {
     if (may_shrink(t, a))
         return EDGE_GROW_SHRINKS;
+    if (edge_cover_has_rounds(&b->cover) && lacks_tools(t, a, b))
+        return grow_tools(t, a, last, b);
     if (!edge_grow_runs_out(b, a, EDGE_GROW_ASK_MS))
         return EDGE_GROW_COVERED;
     const bool fails = edge_grow_fails(last, t->now_ms);
-    if (same_prices)
+    if (edge_cover_has_rounds(&b->cover))
+        spare_rounds(t, a, &b->cover);
+    else if (same_prices)
         spare_input(t, a, &b->cover);
     if (fails)
         use_own_hold(b);
@@ -120,20 +175,32 @@ enum edge_growth edge_grow(const struct edge_try *t, const struct edge_answer *a
     return EDGE_GROW_EXTENDS;
 }
 
-struct edge_step edge_grow_step(const struct edge_bound *b, int64_t tokens)
+struct edge_step edge_grow_step(const struct edge_bound *b, int64_t tokens, int64_t tools)
 {
-    tokens = MIN(tokens, b->cover.most);
-    return (struct edge_step){tokens, MAX(edge_cover_nanos(&b->cover, tokens), b->amount_nanos)};
+    struct edge_cover c = b->cover;
+    edge_cover_set_tools(&c, tools);
+    c.tokens = MIN(tokens, c.most);
+    return (struct edge_step){.tokens = c.tokens,
+                              .tools = c.rounds.tools,
+                              .nanos = MAX(edge_cover_nanos(&c, c.tokens), b->amount_nanos),
+                              .whole = edge_cover_is_whole(&c)};
+}
+
+struct edge_step edge_grow_next(const struct edge_bound *b)
+{
+    const struct edge_cover *c = &b->cover;
+    if (b->watch.wanted > c->rounds.tools)
+        return edge_grow_step(b, c->tokens, b->watch.wanted);
+    return edge_grow_step(b, c->tokens + c->first, c->rounds.tools);
 }
 
 void edge_grow_take(struct edge_bound *b, struct edge_step step)
 {
-    b->amount_nanos = step.nanos;
+    if (step.tools > b->cover.rounds.tools) /* A further lack has its own time. */
+        b->watch.wanted = 0;
+    edge_cover_set_tools(&b->cover, step.tools);
     b->cover.tokens = step.tokens;
-    if (step.tokens > b->cover.late_tokens) {
-        b->input_tokens += b->late_input;
-        b->late_input = 0;
-    }
+    b->amount_nanos = step.nanos;
 }
 
 /* A report needs no hold. But the money buys the edge's own bound, so output within it is no overrun. */
@@ -149,13 +216,18 @@ static int64_t output_to_hold(const struct edge_try *t, const struct edge_answer
     return edge_units_output(&units);
 }
 
-int64_t edge_grow_catch_up(const struct edge_try *t, const struct edge_answer *a)
+bool edge_grow_catch_up(const struct edge_try *t, const struct edge_answer *a, bool stuck,
+                        struct edge_step *step)
 {
     const struct edge_cover *c = &t->bound->cover;
     if (!edge_bound_can_grow(t->bound))
-        return 0;
-    const int64_t tokens = output_to_hold(t, a) - c->beside;
-    return tokens > c->tokens ? tokens : 0;
+        return false;
+    const int64_t tokens = stuck ? c->tokens : MAX(output_to_hold(t, a) - c->beside, c->tokens);
+    int64_t tools = edge_rounds_charged(t, a, tokens);
+    if (stuck)
+        tools = MAX(MIN(tools, edge_rounds_begun(a)), c->rounds.tools);
+    *step = edge_grow_step(t->bound, tokens, tools);
+    return step->tokens > c->tokens || step->tools > c->rounds.tools;
 }
 
 bool edge_grow_is_past_hold(const struct edge_call *call, const struct edge_bound *b,

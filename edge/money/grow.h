@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Does a running stream grow, go on, or end? Its hold stays ahead of what the stream has cost (F53).
  * If the hold cannot grow, the stream is cut while there is still time to stop the provider. Once
- * its whole output bound is held, no estimate cuts it.
+ * its whole output bound is held, no estimate cuts it. The hold also stays ahead of the stream's hosted
+ * tools (rounds.h). If the ledger refuses that, the stream is cut at once.
  *
  * A stream at OpenRouter starts with its whole bound, because some hosts bill all of an answer. If
  * it names a host that cancels, its hold shrinks to a first piece, and grows like any other.
@@ -16,6 +17,8 @@ enum {
     EDGE_GROW_CUT_MS = 2500,   /* If that fails, the stream is cut when it lasts only so long. */
     EDGE_GROW_ANSWER_MS = 500, /* An extend without an answer has failed after this time. */
     EDGE_GROW_RETRY_MS = 250,  /* A failed extend is repeated after this time. */
+    /* A stream waits so long for a silent ledger, while its hold has the tools that have begun. */
+    EDGE_GROW_ROUND_MS = 2000,
 };
 
 /* How the last extend of a hold has fared. */
@@ -29,7 +32,7 @@ struct edge_extension {
 enum edge_growth {
     EDGE_GROW_COVERED, /* The hold is far enough ahead. */
     EDGE_GROW_WAITS,   /* It is not, but an extend is under way, or has just failed. */
-    EDGE_GROW_EXTENDS, /* Ask the ledger for edge_grow_step of edge_cover_next. */
+    EDGE_GROW_EXTENDS, /* Ask the ledger for edge_grow_next. */
     EDGE_GROW_SHRINKS, /* Ask the ledger to lower the hold to what edge_grow_shrink returns. */
     EDGE_GROW_REFUSED, /* Cut the stream, because its key or org may no longer spend. */
     EDGE_GROW_USED_UP, /* Cut the stream, because its hold ends soon and cannot grow. */
@@ -53,18 +56,24 @@ bool edge_grow_fails(const struct edge_extension *last, uint64_t now_ms);
 
 /* What a hold covers after an extend. */
 struct edge_step {
-    int64_t tokens, nanos;
+    int64_t tokens, tools, nanos;
+    bool whole; /* The hold needs no further step. */
 };
-struct edge_step edge_grow_step(const struct edge_bound *b, int64_t tokens);
+/* Returns the step to so many tokens of output and calls of hosted tools. */
+struct edge_step edge_grow_step(const struct edge_bound *b, int64_t tokens, int64_t tools);
+/* Returns the step to the calls that the hold lacks, or else to another piece of output. */
+struct edge_step edge_grow_next(const struct edge_bound *b);
 /* Lets a whole hold start small. `b` has the step at once, because a larger hold does no harm. */
 struct edge_step edge_grow_shrink(const struct edge_try *t, const struct edge_answer *a,
                                   struct edge_bound *b);
 /* The ledger has granted the step. */
 void edge_grow_take(struct edge_bound *b, struct edge_step step);
 
-/* The stream has ended, and its output may have come faster than its hold could grow. Returns the
- * tokens to which the hold must grow for the charge, or 0. */
-int64_t edge_grow_catch_up(const struct edge_try *t, const struct edge_answer *a);
+/* The stream has ended, and its output or its tools may have come faster than its hold could grow.
+ * Returns whether the hold must take `step` for the charge. stuck: the stream was cut, or its last
+ * extend has failed. Only tools that have begun are then worth another extend. */
+bool edge_grow_catch_up(const struct edge_try *t, const struct edge_answer *a, bool stuck,
+                        struct edge_step *step);
 /* Returns whether the text is surely more than the hold can ever cover. */
 bool edge_grow_is_past_hold(const struct edge_call *call, const struct edge_bound *b,
                             const struct edge_meter *meter);

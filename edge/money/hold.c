@@ -7,6 +7,7 @@
 #include "edge/money/others.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
+#include "edge/money/rounds.h"
 
 #include <sys/param.h>
 
@@ -109,7 +110,7 @@ void edge_hold_output(const struct edge_try *t, const struct edge_sizing *s,
     const uint32_t model_max = price != NULL ? price->max_output : 0;
     b->max_output = within_constraints(
         t, s, edge_call_max_output(t->call, t->route, t->config, model_max, b->window));
-    b->default_output = b->late_input = 0;
+    b->default_output = 0;
     if (!raises || price == NULL)
         return;
     const int64_t raised = within_constraints(
@@ -211,14 +212,17 @@ int64_t edge_hold_first_piece(const struct edge_try *t)
     return MIN(tokens, MAX(t->constraints->piece, least));
 }
 
+/* A raised bound starts with no more than the default one. */
 static void start_small(const struct edge_try *t, struct edge_bound *b)
 {
     struct edge_cover *c = &b->cover;
+    edge_cover_set_tools(c, edge_rounds_first(t));
     c->first = edge_hold_first_piece(t);
-    if (c->first < c->most) {
-        c->tokens = c->first;
+    if (b->default_output > 0)
+        c->first = MIN(c->first, b->default_output);
+    c->tokens = MIN(c->first, c->most);
+    if (!edge_cover_is_whole(c))
         b->flags |= PROTO_RESERVE_GROWS;
-    }
 }
 
 /* Text that the provider has not counted may have far fewer tokens than are held for it. So the
@@ -262,14 +266,6 @@ static bool size_priced(const struct edge_try *t, const struct edge_sizing *s,
     return true;
 }
 
-static void set_max_output(const struct edge_sizing *s, int64_t tokens)
-{
-    struct edge_call *call = s->call;
-    const int64_t rounds = call->bounds_round ? call->parts.hosted - call->parts.summaries : 0;
-    call->extra_output += rounds * (tokens - s->bound->max_output);
-    s->bound->max_output = tokens;
-}
-
 static size_t digits_of(int64_t n)
 {
     size_t digits = 1;
@@ -278,40 +274,12 @@ static size_t digits_of(int64_t n)
     return digits;
 }
 
-/* A raised bound starts with the hold of the default one, so the call is sized twice. The model reads
- * its output again after each hosted tool, so a higher bound also means more input. But that input
- * cannot come before the output does. */
-static bool size_raised(const struct edge_try *t, const struct edge_sizing *s,
-                        const struct edge_price *price, size_t bytes)
-{
-    struct edge_bound *b = s->bound;
-    struct edge_cover *c = &b->cover;
-    const int64_t raised = b->max_output;
-    bytes -= digits_of(raised) - digits_of(b->default_output);
-    set_max_output(s, b->default_output);
-    const bool ok = size_priced(t, s, price, bytes);
-    const int64_t first = MIN(c->tokens, b->most_output), first_nanos = b->amount_nanos;
-    const int64_t early_input = b->input_tokens, early_output = b->most_output;
-    set_max_output(s, raised);
-    if (!ok || !size_priced(t, s, price, bytes))
-        return false;
-    if (!edge_bound_is_exact(b) || early_output >= c->most)
-        return true;
-    b->flags |= PROTO_RESERVE_GROWS;
-    c->tokens = c->first = first;
-    edge_cover_defer(c, early_output, edge_cover_nanos(c, first) - first_nanos);
-    b->amount_nanos = edge_cover_nanos(c, first);
-    b->late_input = b->input_tokens - early_input;
-    b->input_tokens = early_input;
-    return true;
-}
-
 static enum edge_hold_reason size(const struct edge_try *t, const struct edge_sizing *s,
                                   const struct edge_price *price)
 {
     struct edge_bound *b = s->bound;
     /* A form's sound is no text. */
-    const size_t bytes = t->call->form == NULL ? s->body_bytes : t->call->body_len;
+    size_t bytes = t->call->form == NULL ? s->body_bytes : t->call->body_len;
     b->dearest = (struct edge_dearest){PROTO_UNIT_input, PROTO_UNIT_output};
     if (edge_bound_is_free(b)) {
         b->flags = PROTO_RESERVE_FREE;
@@ -325,8 +293,9 @@ static enum edge_hold_reason size(const struct edge_try *t, const struct edge_si
         b->amount_nanos = t->route->unpriced_hold_nanos;
         return EDGE_HOLDS_unpriced;
     }
-    const bool starts_unraised = b->default_output > 0 && !edge_try_is_unstoppable(t);
-    if (!(starts_unraised ? size_raised : size_priced)(t, s, price, bytes))
+    if (b->default_output > 0 && !edge_try_is_unstoppable(t)) /* No model reads the bound. */
+        bytes -= digits_of(b->max_output) - digits_of(b->default_output);
+    if (!size_priced(t, s, price, bytes))
         return EDGE_HOLDS_too_much;
     if (b->for_count)
         return EDGE_HOLDS_for_count;
@@ -345,7 +314,10 @@ enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizi
         b->flags = b->held_flags;
         b->amount_nanos = held_nanos;
         c->first = held.first;
-        c->tokens = edge_cover_is_whole(&held) ? c->most : MIN(held.tokens, c->most);
+        edge_cover_set_tools(c, held.rounds.tools);
+        c->tokens = MIN(held.tokens, c->most);
+        if (edge_cover_is_whole(&held))
+            edge_cover_fill(c);
     }
     return b->reason;
 }
@@ -363,7 +335,7 @@ void edge_hold_offer(const struct edge_bound *asked, struct edge_bound *cheaper)
 {
     if ((asked->flags & PROTO_RESERVE_GROWS) != 0 || cheaper->for_count)
         return;
-    cheaper->cover.tokens = cheaper->cover.most;
+    edge_cover_fill(&cheaper->cover);
     cheaper->amount_nanos = cheaper->cover.most_nanos;
     cheaper->flags = 0;
     cheaper->reason = EDGE_HOLDS_whole_bound;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What does a call hold? Its input at the price of a cache miss, all that is priced apart
  * (others.h), and its output: the whole bound, or a first piece if it is a stream that can be stopped.
+ * Such a stream also holds its hosted tools only as they come (rounds.h).
  *
  * The output bound is part of the body, and the body's size bounds the input. So a try is sized in
  * this order, and its caller does the steps in brackets:

@@ -64,7 +64,7 @@ static void check_count(const struct edge_try *t, int64_t input, struct edge_fin
 {
     int64_t counted = t->count.tokens;
     if (counted > 0 && t->call->parts.hosted > 0)
-        counted = t->bound->input_tokens + t->bound->late_input;
+        counted = t->bound->input_tokens;
     if (counted > 0 && input > counted)
         found->above_count = (struct edge_excess_tokens){input, counted};
 }
@@ -104,7 +104,7 @@ static int64_t excess_of_cost(const struct edge_try *t, const struct edge_usage 
 static bool is_absurd(const struct edge_bound *b, const struct proto_units *reported)
 {
     return b->window > 0 &&
-           edge_units_input(reported) > b->input_tokens + b->late_input + b->window;
+           edge_units_input(reported) > b->input_tokens + b->window;
 }
 
 static void learn_margin(const struct edge_try *t, const struct edge_usage *usage,

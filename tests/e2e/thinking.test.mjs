@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Streams that think and write at a model's pace, near the end of their money. The provider keeps its
-// own bill. ../cases/last-money.case has the bounds that the provider gets.
+// Streams that think, search and write at a model's pace, near the end of their money. The provider keeps
+// its own bill. ../cases/last-money.case has the bounds that the provider gets.
 import assert from 'node:assert/strict';
 import { on, once } from 'node:events';
 import { appendFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { FastClock } from './lib/fast-clock.mjs';
 import { Tenant, dollars, edgesReady, importPrices, nanos, priced } from './lib/tenant.mjs';
 import { until, within } from './lib/wait.mjs';
 
-const [WRITE_NANOS, OUTPUT_NANOS] = [6250, 25_000];
+const [WRITE_NANOS, OUTPUT_NANOS, SEARCH_NANOS] = [6250, 25_000, 10_000_000];
 const event = (data) => `data: ${JSON.stringify(data)}\n\n`;
 const start = (usage) => event({ type: 'message_start', message: { usage: { input_tokens: 1, output_tokens: 1, ...usage } } });
 const delta = (fields) => event({ type: 'content_block_delta', index: 0, delta: fields });
@@ -34,7 +34,8 @@ appendFileSync(join(cluster.dir, 'edge-1.conf'), ['',
     '[provider google]', `base_url = ${providerUrl}/v1beta`, 'dialects = gemini', '[route gemini]', 'provider = google', ''].join('\n'));
 await cluster.startAll();
 const price = priced({ input_cost_per_token: '0.000005', cache_creation_input_token_cost: dollars(WRITE_NANOS),
-    cache_read_input_token_cost: '0.0000005', output_cost_per_token: dollars(OUTPUT_NANOS), max_output_tokens: 64_000 });
+    cache_read_input_token_cost: '0.0000005', output_cost_per_token: dollars(OUTPUT_NANOS), max_output_tokens: 64_000,
+    search_context_cost_per_query: { search_context_size_high: SEARCH_NANOS / 1e9 } });
 await importPrices(cluster, { claude: price, gemini: price, plain: price });
 await edgesReady(cluster);
 
@@ -44,10 +45,14 @@ async function orgWith(limit) {
     const tenant = await Tenant.create(cluster, `org${++orgs}`, { deposit: '100' });
     const { api_key: key } = await tenant.key('k');
     await tenant.ctl('budget', 'put', '--scope', 'org', '--limit', limit);
+    const send = (path, body) => fetch(cluster.edgeUrl(1) + path, {
+        method: 'POST', headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' }, body: JSON.stringify(body),
+    });
     return {
-        call: (path, body) => fetch(cluster.edgeUrl(1) + path, {
-            method: 'POST', headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' }, body: JSON.stringify(body),
-        }).then((answer) => answer.text()),
+        tenant,
+        send,
+        call: (path, body) => send(path, body).then((answer) => answer.text()),
+        held: async () => (await tenant.show()).held_nanos,
         async spent() {
             await until('the holds to end', async () => (await tenant.show()).held_nanos === 0);
             return (await tenant.show()).usage_nanos;
@@ -126,3 +131,88 @@ test('F95_an_answer_that_fits_is_not_cut_although_its_own_bound_does_not_fit', a
     assert.doesNotMatch(await answer, /holdfast ended/);
     assert.equal(charged, billed);
 });
+
+// ---- hosted tools ----
+
+const FOUND = 20_000;
+const SEARCHES = { model: 'plain', stream: true, store: false, input: 'Search.', tools: [{ type: 'web_search' }], max_tool_calls: 8 };
+const SEARCH = event({ type: 'response.output_item.added', item: { type: 'web_search_call' } });
+const CREATED = event({ type: 'response.created', response: {} });
+const completed = (searches, input) => event({ type: 'response.completed', response: {
+    usage: { input_tokens: input, output_tokens: 10 }, tool_usage: { web_search: { num_requests: searches } },
+} });
+/** All eight searches of SEARCHES hold more than this. */
+const ALL_NANOS = 36 * FOUND * WRITE_NANOS;
+
+test('a stream with tool search and 100 deferred tools runs three searches under $5', async () => {
+    const deferred = Array.from({ length: 100 }, (_, i) => ({ name: `f${i}`, description: 'd'.repeat(600), defer_loading: true }));
+    const org = await orgWith('5');
+    const answer = org.call('/v1/messages', { ...messages('Find.'), tools: [{ type: 'tool_search_tool_bm25_20251119' }, ...deferred] });
+    const { response } = await nextTry();
+    assert.ok(await org.held() < nanos('1.4'));
+    response.write(start({ input_tokens: 700 }));
+    await clock.pass(9000, { stepMs: 3000, each() {
+        response.write(event({ type: 'content_block_start', content_block: { type: 'server_tool_use', name: 'tool_search_tool_bm25' } }));
+    } });
+    await until('a hold for four searches', async () => await org.held() > 10 * 65_000 * WRITE_NANOS);
+    response.end(end(100));
+    assert.doesNotMatch(await answer, /holdfast ended/);
+    assert.ok(await org.spent() < nanos('0.01'));
+});
+
+test('a stream that keeps searching is cut before its searches exceed the budget', async () => {
+    const org = await orgWith('1.2');
+    const answer = org.call('/v1/responses', SEARCHES);
+    const { response } = await nextTry();
+    let searches = 0, billed = 0;
+    for (; !response.destroyed; searches++) {
+        const held = await org.held();
+        response.write(SEARCH);
+        billed += SEARCH_NANOS + (searches + 1) * FOUND * WRITE_NANOS;
+        assert.ok(billed <= held, `search ${searches + 1} was held before it began`);
+        await until('a larger hold, or the cut', async () => response.destroyed || await org.held() > held + FOUND * WRITE_NANOS);
+    }
+    assert.match(await answer, /The model may call more hosted tools/);
+    assert.equal(searches, 3);
+    const charged = await org.spent();
+    assert.ok(billed <= charged && charged <= nanos('1.2'));
+});
+
+test('searches that come at once with their report are charged in full', async () => {
+    const org = await orgWith('5');
+    await org.tenant.ctl('org', 'set', '--overrun-limit', '0');
+    const answer = org.call('/v1/responses', SEARCHES);
+    (await nextTry()).response.end(SEARCH.repeat(4) + completed(4, 10 * FOUND));
+    assert.doesNotMatch(await answer, /holdfast ended/);
+    assert.equal(await org.spent(), 4 * SEARCH_NANOS + 10 * FOUND * 5000 + 10 * OUTPUT_NANOS);
+});
+
+/** Writes events without text until the edge no longer reads them. */
+function flood(response) {
+    const padding = event({ type: 'response.in_progress', padding: 'p'.repeat(60_000) });
+    const write = () => {
+        while (response.write(padding));
+    };
+    response.on('drain', write);
+    write();
+    return () => response.off('drain', write);
+}
+
+for (const cause of ['its headers are late', 'its client lags']) {
+    for (const [limit, result] of [['10', 'holds all its searches'], ['1.2', 'is cut unless the money buys all its searches']]) {
+        test(`a stream ${result} if ${cause}`, async () => {
+            const org = await orgWith(limit);
+            const answer = org.send('/v1/responses', SEARCHES);
+            const { response } = await nextTry();
+            await clock.pass(5000);
+            assert.ok(!response.destroyed && await org.held() < nanos('0.3'));
+            const stop = cause === 'its client lags' ? flood(response) : null;
+            await clock.pass(stop === null ? 5000 : 0);
+            await until('the whole hold, or the cut', async () => response.destroyed || await org.held() > ALL_NANOS);
+            assert.equal(response.destroyed, limit === '1.2');
+            stop?.();
+            response.end(CREATED + completed(0, 10));
+            assert.equal(/may call more hosted tools/.test(await (await answer).text()), limit === '1.2');
+        });
+    }
+}

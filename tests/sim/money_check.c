@@ -107,7 +107,7 @@ static int64_t excuses(const struct call *c)
     const struct work *w = &c->work;
     const bool is_held = edge_cover_is_whole(&c->bound.cover);
     const int64_t output_nanos = w->made * world.output_price;
-    int64_t most = 0;
+    int64_t most = rounds_excuse(c);
     if (w->hidden > 0)
         most += excuse(FIGURE_above_bound, w->hidden * world.input_price);
     if (may_pay_cache_reads(c))
@@ -132,7 +132,8 @@ static void check_ceiling(const struct call *c)
     const int64_t hidden_nanos = c->work.hidden * world.input_price;
     sums.billed_nanos += bill;
     sums.charged_nanos += c->cost_nanos;
-    if (edge_bounds(c->client) && with_fee(bill - hidden_nanos) > c->unspent_nanos)
+    const int64_t bounded = bill - hidden_nanos - rounds_later_bill(&c->work);
+    if (edge_bounds(c->client) && with_fee(bounded) > c->unspent_nanos)
         check_fail("ceiling: the edge's bound lets the provider bill $%.4f, and $%.4f were left",
                    dollars(bill), dollars(c->unspent_nanos));
     if (c->estimated && c->cost_nanos > MAX(hold, c->meter.usage.seen ? c->input_cost_nanos : 0))
@@ -179,7 +180,7 @@ static int64_t output_with_margin(const struct call *c, int64_t silent, int64_t 
         return client->own_bound;
     const int64_t pace = MAX(world.pace, ASSUMED_PACE);
     const int64_t silence = (silent / world.pace + 1) * pace;
-    return MIN(2 * wanted + silence + 12 * pace + LEAST_OUTPUT, client->own_bound);
+    return MIN(2 * wanted + silence + 12 * pace + LEAST_OUTPUT, rounds_own_bound(c, 6 * pace));
 }
 
 /* Returns the output that the call would have with any amount of money. */
@@ -197,11 +198,14 @@ static void check_lone_call(const struct call *c)
     const struct work *w = &c->work;
     const int64_t wanted = natural_output(c);
     const bool is_short = c->ending == ENDED_WHOLE && w->made < wanted;
-    const int64_t needed = with_fee(input_with_margin(c) +
-                                    output_with_margin(c, w->silent, wanted) * world.output_price);
+    const int64_t output = output_with_margin(c, w->silent, wanted);
+    int64_t needed = input_with_margin(c) + output * world.output_price;
+    if (c->client->searches > 0)
+        needed += rounds_needed(c, output);
+    needed = with_fee(needed);
     if (is_short && w->fault == FAULT_NONE && w->made != DEFAULT_OUTPUT)
         check_fail("harm: an answer that the money has shortened ends as a success");
-    if (c->client->searches > 0) /* Hosted tools need their bounds. */
+    if (c->client->searches > 0 && !c->client->streams) /* Its hosted tools need their bounds. */
         return;
     if (c->has_company || w->fault != FAULT_NONE || needed + ROUNDING_NANOS > c->unspent_nanos)
         return;

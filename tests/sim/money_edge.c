@@ -171,13 +171,12 @@ static struct proto_command extend_command(const struct call *c)
     return command;
 }
 
-static void extend(struct call *c, int64_t tokens)
+static void extend(struct call *c, struct edge_step step)
 {
-    const struct edge_step step = edge_grow_step(&c->bound, tokens);
     struct proto_command command = extend_command(c);
     command.body.extend.ttl_us = 1;
     command.body.extend.amount = step.nanos - c->bound.amount_nanos;
-    command.body.extend.whole = step.tokens == c->bound.cover.most;
+    command.body.extend.whole = step.whole;
     const unsigned code = money_send(&command)->code;
     c->extension = (struct edge_extension){.asked_ms = world.now_ms, .failed = code != PROTO_OK};
     if (code == PROTO_OK)
@@ -204,9 +203,9 @@ static void settle(struct call *c, enum ending ending)
     c->answer.running = false;
     count_late(c);
     const struct edge_try t = try_of(c);
-    const int64_t tokens = edge_grow_catch_up(&t, &c->answer);
-    if (tokens > 0 && !c->extension.failed && !c->client->is_neighbour)
-        extend(c, tokens);
+    struct edge_step step;
+    if (edge_grow_catch_up(&t, &c->answer, c->extension.failed, &step) && !c->client->is_neighbour)
+        extend(c, step);
     struct proto_command command = money_command(PROTO_CMD_settle);
     struct proto_settle *s = &command.body.settle;
     struct edge_uncounted unpriced;
@@ -258,7 +257,8 @@ static void meter_events(struct call *c, int64_t ms)
     if (thought * TOKEN_BYTES > c->meter.thought_bytes)
         meter_event(c, thought, 0);
     if (c->request.stream && provider_searches_by(&c->work, ms))
-        c->meter.usage.begun_tools = c->meter.usage.begun_searches = 1;
+        c->meter.usage.begun_tools = c->meter.usage.begun_searches =
+            1 + rounds_later_by(&c->work, ms);
     meter_event(c, thought, provider_text_by(&c->work, ms));
 }
 
@@ -281,10 +281,12 @@ static void take_end(struct call *c)
     meter_events(c, c->work.end_ms);
     meter_input(c);
     if (provider_searches_by(&c->work, c->work.end_ms)) {
-        c->meter.usage.searches = 1;
-        c->meter.usage.prompt += provider_search_input(&c->work);
+        const int64_t later = rounds_later_by(&c->work, c->work.end_ms);
+        const int64_t input = provider_search_input(&c->work) + rounds_later_input(&c->work, later);
+        c->meter.usage.searches = 1 + later;
+        c->meter.usage.prompt += input;
         if (world.cache == CACHE_WRITES)
-            c->meter.usage.cache_write += provider_search_input(&c->work);
+            c->meter.usage.cache_write += input;
     }
     c->meter.usage.completion = c->work.silent + c->work.text;
     c->meter.usage.reasoning = c->work.silent;
@@ -343,7 +345,7 @@ static void grow(struct call *c)
     if (growth == EDGE_GROW_SHRINKS)
         shrink(c, &t);
     else if (growth == EDGE_GROW_EXTENDS)
-        extend(c, edge_cover_next(&c->bound.cover));
+        extend(c, edge_grow_next(&c->bound));
     else if (growth == EDGE_GROW_REFUSED || growth == EDGE_GROW_USED_UP)
         close_call(c, ENDED_CUT);
 }

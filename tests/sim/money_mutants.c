@@ -6,6 +6,7 @@
 #include "edge/dialect/size.h"
 #include "edge/money/broken.h"
 #include "edge/money/charge.h"
+#include "edge/money/rounds.h"
 #include "tests/sim/wrap.h"
 
 #include <stdlib.h>
@@ -23,6 +24,8 @@ enum mutant {
     FREE_PROXY,
     OFFERED_TOOLS,
     NO_READING,
+    NO_ROUND,
+    ALL_ROUNDS,
     NO_MUTANT,
 };
 
@@ -39,6 +42,8 @@ const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [FREE_PROXY] = {"free_proxy", "a proxy's late error is free, unless it is a timeout", 2000},
     [OFFERED_TOOLS] = {"offered_tools", "a dropped stream pays for tools that never began", 8000},
     [NO_READING] = {"no_reading", "a stream is closed as soon as its client leaves", 2000},
+    [NO_ROUND] = {"no_round", "a hold does not grow when a hosted tool begins", 4000},
+    [ALL_ROUNDS] = {"all_rounds", "a stream holds all hosted tools from the start", 4000},
 };
 
 static enum mutant chosen = NO_MUTANT;
@@ -76,6 +81,16 @@ WRAP(enum edge_growth, edge_grow, const struct edge_try *t, const struct edge_an
 {
     const enum edge_growth growth = __real_edge_grow(t, a, last, same_prices, b);
     return chosen == NO_CUT && growth == EDGE_GROW_USED_UP ? EDGE_GROW_WAITS : growth;
+}
+
+WRAP(int64_t, edge_rounds_watch, const struct edge_answer *a, struct edge_bound *b)
+{
+    return chosen == NO_ROUND ? b->cover.rounds.tools : __real_edge_rounds_watch(a, b);
+}
+
+WRAP(int64_t, edge_rounds_first, const struct edge_try *t)
+{
+    return chosen == ALL_ROUNDS ? t->bound->cover.rounds.most_tools : __real_edge_rounds_first(t);
 }
 
 WRAP(void, edge_answer_expect, const struct edge_try *t, struct edge_output *o)

@@ -38,6 +38,8 @@ void provider_draw(struct work *w, const struct client *client)
         return;
     if (client->searches > 0 && sim_permille(r, 200))
         w->found = 1 + sim_below(r, FOUND_MAX);
+    if (client->searches > 1)
+        rounds_draw(w, client);
     w->status = statuses[sim_below(r, sizeof statuses / sizeof *statuses)];
     /* A provider that has dropped a request often drops it again. */
     if (client->was_dropped && sim_permille(r, 600))
@@ -68,6 +70,7 @@ void provider_take(struct work *w, int64_t max_output, bool streams)
         w->head_ms = MIN(ms_for(w->silent), w->end_ms);
     else if (streams)
         w->head_ms = MIN(READ_MS, w->end_ms);
+    rounds_take(w, ms_for(w->silent));
     w->fault_ms = NEVER;
     if (w->fault == FAULT_DROP) {
         w->fault_ms = sim_below(&world.random, (unsigned)w->end_ms);
@@ -146,6 +149,8 @@ void provider_close(struct work *w, int64_t ms, bool streams)
     else
         w->made = made_by(w, w->goes_on ? NEVER : ms + NOTICE_MS);
     w->searched = provider_searches_by(w, ms);
+    if (w->searched)
+        w->later.billed = rounds_later_by(w, w->goes_on ? NEVER : ms + NOTICE_MS);
 }
 
 int64_t provider_input_bill(const struct work *w)
@@ -158,5 +163,5 @@ int64_t provider_bill(const struct work *w)
     int64_t nanos = provider_input_bill(w) + w->made * world.output_price;
     if (w->searched)
         nanos += SEARCH_NANOS + provider_search_input(w) * world.input_price;
-    return nanos;
+    return nanos + rounds_later_bill(w);
 }

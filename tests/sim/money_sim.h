@@ -5,6 +5,7 @@
  *   money_sim.c        draws the world, and plays the clients
  *   money_edge.c       stands for the exchange: it asks the rules, and does what they say
  *   money_provider.c   answers, fails and bills; it knows nothing of the rules
+ *   money_rounds.c     further searches of that provider, and the promises about them
  *   money_ledger.c     the state machine
  *   money_check.c      the promises of docs/reference/charging.md
  *   money_early_end.c  the promise that an early end pays about its bill
@@ -49,6 +50,8 @@ enum {
     X(faster)                                                                                      \
     X(unstopped)                                                                                   \
     X(cache_read)                                                                                  \
+    X(quick_searches)                                                                              \
+    X(fewer_searches)                                                                              \
     X(late_head)                                                                                   \
     X(early_ends)                                                                                  \
     X(idle_time)                                                                                   \
@@ -99,6 +102,12 @@ struct work {
     int64_t made;  /* The output that is billed. */
     bool searched; /* The search is billed. */
     bool goes_on;  /* The provider has not stopped when its connection closed. */
+    /* The searches after the first one. */
+    struct {
+        int64_t wanted, billed;
+        int64_t first_ms, gap_ms; /* The first search begins then, and each other so much later. */
+        bool is_buffered;         /* A relay keeps back the whole answer. */
+    } later;
 };
 
 struct client {
@@ -217,6 +226,21 @@ void provider_close(struct work *w, int64_t ms, bool streams);
 int64_t provider_input_bill(const struct work *w);
 int64_t provider_bill(const struct work *w);
 
+/* money_rounds.c */
+void rounds_draw(struct work *w, const struct client *client);
+void rounds_take(struct work *w, int64_t first_ms);
+/* Returns the searches after the first one that have begun by then. */
+int64_t rounds_later_by(const struct work *w, int64_t ms);
+/* Returns the input of the rounds that follow so many of those searches. */
+int64_t rounds_later_input(const struct work *w, int64_t searches);
+int64_t rounds_later_bill(const struct work *w);
+/* Returns the bill of the searches that began before the edge could see and stop them. */
+int64_t rounds_excuse(const struct call *c);
+/* Returns the most output that a stream with its own bound may have to hold, so far ahead. */
+int64_t rounds_own_bound(const struct call *c, int64_t ahead);
+/* Returns the most that a call with searches and so much output may need for its input. */
+int64_t rounds_needed(const struct call *c, int64_t output);
+
 /* money_ledger.c */
 void money_ledger_open(void);
 void money_ledger_close(void);
@@ -225,7 +249,7 @@ struct proto_command money_command(unsigned kind);
 const struct proto_result *money_send(const struct proto_command *c);
 
 /* money_mutants.c */
-enum { MONEY_MUTANTS = 12 };
+enum { MONEY_MUTANTS = 14 };
 extern const struct campaign_mutant money_mutants[MONEY_MUTANTS];
 void money_mutant_choose(unsigned mutant);
 

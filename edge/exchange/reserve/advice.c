@@ -99,7 +99,7 @@ static const char *spend_less(const struct edge_exchange *x, int64_t room, const
         return ""; /* the hold of a model without a price is the same for all calls */
     if (!call->bounds_output && call->parts.windowed == NULL && x->bound.stored_tokens == 0)
         return "Send less";
-    const int64_t input = with_fee(x, c->input_nanos);
+    const int64_t input = with_fee(x, edge_cover_nanos(c, 0));
     const int64_t least = with_fee(x, edge_cover_nanos(c, call->choices * (beyond_bound(x) + 1)));
     /* A conversation that has nearly filled the room would get only a few tokens more. */
     const bool outgrown =
@@ -146,10 +146,11 @@ static const char *why_needed(const struct edge_exchange *x)
     if ((b->flags & PROTO_RESERVE_UNPRICED) != 0)
         return "";
     const int64_t half = b->amount_nanos / 2;
-    if (call->bounds_output && b->cover.input_nanos < half)
+    const int64_t unwritten = edge_cover_nanos(&b->cover, 0);
+    if (call->bounds_output && unwritten < half)
         return ", mostly for its output";
     const bool has_others = call->parts.n_others > 0 || call->parts.queries > 0;
-    const int64_t input = b->cover.input_nanos - b->margin_nanos - price_of_call(x);
+    const int64_t input = unwritten - b->margin_nanos - price_of_call(x);
     if (call->dialect->turns != NULL && !has_others && input >= half)
         return ", in case the provider's cache misses";
     return "";
@@ -214,7 +215,10 @@ void exchange_explain_extend(struct edge_exchange *x, const struct proto_result 
         return;
     edge_error_word_outgrown(e, (int64_t)own);
     const struct edge_call *call = &x->request.call;
-    if (x->state == EX_RELAY && call->max_output > 0)
+    if (x->bound.watch.wanted > 0)
+        edge_error_add(e, " The model may call more hosted tools, and reads its input again after "
+                          "each call.");
+    else if (x->state == EX_RELAY && call->max_output > 0)
         edge_error_add(e, " A lower %s may help: no estimate cuts a stream whose whole bound fits.",
                        call->dialect->bound_field);
 }

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * How many calls of hosted tools must a stream hold? A stream of Messages or Responses announces each
+ * call before the model reads its result. So a hold that can grow stays one call ahead of those that
+ * have begun. Summaries are not announced, so they are held from the start.
+ *
+ * The edge sees no call begin while it waits for the provider's headers, which a relay may keep back,
+ * or while it does not read because of a slow client. If either lasts, the stream must hold all calls.
+ *
+ * grow.h extends the hold, or cuts the stream. Calls that begin before the provider has stopped can
+ * exceed the hold. That is an exception to the standard ceiling.
+ */
+#ifndef HOLDFAST_EDGE_MONEY_ROUNDS_H
+#define HOLDFAST_EDGE_MONEY_ROUNDS_H
+
+#include "edge/money/answer.h"
+
+enum {
+    EDGE_ROUNDS_LATE_MS = 10000, /* Headers are late after this time. */
+    EDGE_ROUNDS_LAG_MS = 2000,   /* A client lags once it has paused its stream so long in all. */
+};
+
+/* Returns the calls with which a hold that can grow starts. */
+int64_t edge_rounds_first(const struct edge_try *t);
+/* Returns the calls that the stream has announced. */
+int64_t edge_rounds_begun(const struct edge_answer *a);
+/* Returns the calls that the running stream must hold now. Call it on every tick, because it keeps
+ * the times of b->watch. */
+int64_t edge_rounds_watch(const struct edge_answer *a, struct edge_bound *b);
+/* Returns the most tokens of output that the rounds so far allow. */
+int64_t edge_rounds_output(const struct edge_answer *a, const struct edge_bound *b);
+/* Returns the calls that the ended stream must hold for its charge, beside `tokens` of output. */
+int64_t edge_rounds_charged(const struct edge_try *t, const struct edge_answer *a, int64_t tokens);
+
+#endif

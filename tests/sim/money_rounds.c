@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Calls of money-sim with several searches: what the provider does after its first search, and the
+ * promises about such calls. Later searches begin at once, in quick succession, or seconds apart.
+ */
+#include "tests/sim/money_sim.h"
+
+#include <sys/param.h>
+
+enum {
+    /* An announcement takes a tick, a refused extend another one, and the provider 1.5 s to stop. */
+    STOPPED_MS = 2 * TICK_MS + 1500,
+    LATE_HEAD_MS = 10000,
+    TOOLS_TOKENS = 2048, /* The provider explains its tools in at most so many tokens. */
+};
+
+/* ---- the provider ---- */
+
+void rounds_draw(struct work *w, const struct client *client)
+{
+    static const int64_t gaps_ms[] = {0, 300, 2500, 2500, 4000, 9000};
+    struct sim_random r = {sim_random(&world.random)};
+    if (!sim_permille(&r, 500))
+        return;
+    w->found = FOUND_MAX - sim_below(&r, FOUND_MAX / 4);
+    w->later.wanted = sim_below(&r, (unsigned)client->searches);
+    w->later.gap_ms = gaps_ms[sim_below(&r, sizeof gaps_ms / sizeof *gaps_ms)];
+    w->later.is_buffered = world.has_relay && sim_permille(&r, 500);
+    w->wanted += w->later.wanted * w->later.gap_ms * world.pace / 1000;
+}
+
+void rounds_take(struct work *w, int64_t first_ms)
+{
+    w->later.first_ms = first_ms;
+    if (w->later.is_buffered && w->fault == FAULT_NONE)
+        w->head_ms = w->end_ms;
+}
+
+/* Search 0 is the first one. */
+static int64_t start_ms(const struct work *w, int64_t search)
+{
+    return w->later.first_ms + search * w->later.gap_ms;
+}
+
+int64_t rounds_later_by(const struct work *w, int64_t ms)
+{
+    int64_t n = 0;
+    if (!provider_searches_by(w, ms))
+        return 0;
+    while (n < w->later.wanted && start_ms(w, n + 1) <= MIN(ms, MIN(w->fault_ms, w->end_ms)))
+        n++;
+    return n;
+}
+
+static int64_t input_after(const struct work *w, int64_t search)
+{
+    return provider_search_input(w) + search * w->found;
+}
+
+int64_t rounds_later_input(const struct work *w, int64_t searches)
+{
+    int64_t tokens = 0;
+    for (int64_t search = 1; search <= searches; search++)
+        tokens += input_after(w, search);
+    return tokens;
+}
+
+int64_t rounds_later_bill(const struct work *w)
+{
+    const int64_t searches = w->later.billed;
+    return searches * SEARCH_NANOS + rounds_later_input(w, searches) * world.input_price;
+}
+
+/* ---- the promises ---- */
+
+int64_t rounds_excuse(const struct call *c)
+{
+    const struct work *w = &c->work;
+    int64_t nanos = 0;
+    if (!c->client->streams)
+        return 0;
+    for (int64_t search = 1; search <= w->later.billed; search++) {
+        const int64_t ms = start_ms(w, search);
+        const bool is_unseen = ms < MIN(w->head_ms, LATE_HEAD_MS) + STOPPED_MS;
+        if (w->later.gap_ms <= STOPPED_MS || is_unseen || w->goes_on)
+            nanos += SEARCH_NANOS + input_after(w, search) * world.input_price;
+    }
+    if (nanos > 0)
+        world.figures[FIGURE_quick_searches]++;
+    return nanos;
+}
+
+static int64_t searches_wanted(const struct work *w)
+{
+    return w->found > 0 ? 1 + w->later.wanted : 0;
+}
+
+/* In Messages, that bound applies to each round. Behind a relay, any number of them may have run. */
+int64_t rounds_own_bound(const struct call *c, int64_t ahead)
+{
+    const struct client *client = c->client;
+    if (world.vendor != VENDOR_MESSAGES || client->searches == 0)
+        return client->own_bound;
+    const int64_t searches = world.has_relay ? client->searches : searches_wanted(&c->work);
+    return (1 + searches) * client->own_bound + ahead;
+}
+
+int64_t rounds_needed(const struct call *c, int64_t output)
+{
+    const struct work *w = &c->work;
+    const struct client *client = c->client;
+    const int64_t request = check_bytes_bound(client) + TOOLS_TOKENS;
+    int64_t searches = client->searches;
+    if (client->streams && w->head_ms < LATE_HEAD_MS)
+        searches = MIN(searches, searches_wanted(w) + 1);
+    int64_t tokens = request;
+    for (int64_t i = 1; i <= searches; i++)
+        tokens += request + i * FOUND_MAX + output;
+    if (searches < client->searches)
+        world.figures[FIGURE_fewer_searches]++;
+    return searches * SEARCH_NANOS + tokens * (world.input_price + 1);
+}
