@@ -141,13 +141,15 @@
       "an admin must first give the team a hard budget on all models, with a window that is at "   \
       "least as long as the member's")                                                             \
     X(92, RAISED_BY_ADMIN, 403, "permission_error",                                                \
-      "an admin has raised this budget by more, and a lead cannot lower that raise")
+      "an admin has raised this budget by more, and a lead cannot lower that raise")               \
+    X(93, CEILING_CONFLICT, 409, "ceiling_conflict",                                               \
+      "the strict ceiling excludes the settings that let a bill exceed a budget")
 
 enum proto_code {
 #define X(number, name, http, type, text) PROTO_##name = number,
     PROTO_CODES(X)
 #undef X
-        PROTO_CODE_COUNT = 93
+        PROTO_CODE_COUNT = 94
 };
 
 /* Static text; "?" for an unknown number. */

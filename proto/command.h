@@ -18,6 +18,7 @@
 #include "proto/message/batches.h"
 #include "proto/message/billing.h"
 #include "proto/message/cause.h"
+#include "proto/message/ceiling.h"
 #include "proto/message/child.h"
 #include "proto/message/edges.h"
 #include "proto/message/head.h"
@@ -133,6 +134,7 @@ enum { PROTO_NEW_NAMES = 100000 };              /* a day */
  * credit_line: how much its calls may spend beyond its balance (ledger/core/credit.h).
  * provisional_prices: a reserve may name `like` (provisional.h).
  * models: the operator's list for the org (access.h).
+ * ceiling: enum proto_ceiling.
  * org_set changes the fields that are `given` (fields.h). For org_create the others are 0, but
  * billing_day is 1 and overrun_limit is PROTO_OVERRUN_LIMIT. */
 #define PROTO_FIELDS_org_create(F)                                                                 \
@@ -159,7 +161,9 @@ enum { PROTO_NEW_NAMES = 100000 };              /* a day */
     F(I64, credit_line, 0)                                                                         \
     F(LEVEL, provisional, PROTO_LEVEL_PROVISIONAL)                                                 \
     F(BOOL, provisional_prices, 0)                                                                 \
-    F(STR, models, PROTO_LIST_MAX)
+    F(STR, models, PROTO_LIST_MAX)                                                                 \
+    F(LEVEL, ceilings, PROTO_LEVEL_CEILING)                                                        \
+    F(U8, ceiling, 0)
 PROTO_DECLARE(org_create)
 #define PROTO_FIELDS_org_set(F) PROTO_FIELDS_org_create(F)
 PROTO_DECLARE(org_set)
@@ -559,6 +563,7 @@ enum proto_cost_source {
     PROTO_COST_PROVIDER = 1, /* `cost`, as the provider says; the units, if the org does not allow
                                 that */
     PROTO_COST_ESTIMATE = 2, /* the units, which the edge has estimated */
+    PROTO_COST_HOLD = 3,     /* the whole hold, or those units if they cost more; from level 18 */
 };
 /* How the provider answered; only for reports. status: of HTTP; 400 or more: the call failed.
  * took_ms, first_ms: until the answer's end, and until its first byte. 0 or empty: not known. */

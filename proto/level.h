@@ -71,7 +71,9 @@ enum {
     PROTO_LEVEL_LEADS = 17,         /* a team's lead sees it, gets its mails, raises its members */
     PROTO_LEVEL_BINDING = 17,       /* results and rows name the budget that binds a member */
     PROTO_LEVEL_SIGN_OUT = 17,      /* the key from a terminal's sign-in can revoke itself */
-    PROTO_LEVEL_LATEST = 17,
+    PROTO_LEVEL_CEILING = 18,       /* an org can have the strict ceiling */
+    PROTO_LEVEL_GROWTH_ROOM = 18,   /* a refusal names the room that is kept for running streams */
+    PROTO_LEVEL_LATEST = 18,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
 

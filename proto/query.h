@@ -180,7 +180,8 @@ PROTO_DECLARE(identity)
  * uncapped: its line is unlimited, and no budget of the whole org refuses calls.
  * title: as in people_set. A deleted org is `paused`, too. revision: as in a rebate.
  * debt: money that was taken back while calls hold it (ledger/core/billing/debt.h).
- * set_aside: the part of the balance that is kept for child keys (ledger/core/child/aside.h). */
+ * set_aside: the part of the balance that is kept for child keys (ledger/core/child/aside.h).
+ * ceiling: enum proto_ceiling. */
 #define PROTO_FIELDS_org_row(F)                                                                    \
     F(U32, number, 0)                                                                              \
     F(UUID, org, 0)                                                                                \
@@ -232,7 +233,9 @@ PROTO_DECLARE(identity)
     F(LEVEL, owed, PROTO_LEVEL_DEBT)                                                               \
     F(I64, debt, 0)                                                                                \
     F(LEVEL, child_keys, PROTO_LEVEL_CHILDREN)                                                     \
-    F(I64, set_aside, 0)
+    F(I64, set_aside, 0)                                                                           \
+    F(LEVEL, ceilings, PROTO_LEVEL_CEILING)                                                        \
+    F(U8, ceiling, 0)
 PROTO_DECLARE(org_row)
 
 #define PROTO_FIELDS_team_row(F)                                                                   \
@@ -406,13 +409,16 @@ PROTO_DECLARE(binding_row)
 
 /* version: a reserve names it as rules_version. downgrades: the models that the org's
  * auto_downgrade budgets name. binding: under this version, all keys of the org with this number
- * have this row. guardrails: those in force. prompt: those of org, team and key, joined. */
+ * have this row. guardrails: those in force. prompt: those of org, team and key, joined.
+ * ceiling: the org's enum proto_ceiling. */
 #define PROTO_FIELDS_rules_row(F)                                                                  \
     F(U32, version, 0)                                                                             \
     F(LIST, downgrades, allowed)                                                                   \
     F(U32, binding, 0)                                                                             \
     F(LIST, guardrails, guardrail_row)                                                             \
-    F(BIN, prompt, PROTO_ANSWER_MAX)
+    F(BIN, prompt, PROTO_ANSWER_MAX)                                                               \
+    F(LEVEL, ceilings, PROTO_LEVEL_CEILING)                                                        \
+    F(U8, ceiling, 0)
 PROTO_DECLARE(rules_row)
 
 /* name: of the team or key, or the selector. calls, tokens: in the last minute. open: calls that run

@@ -6,7 +6,7 @@
 #include "proto/result.h"
 
 /* A client cannot decode a result with a later code or shape. */
-_Static_assert(PROTO_CODE_COUNT == 93, "old_code must replace a new code by an old one");
+_Static_assert(PROTO_CODE_COUNT == 94, "old_code must replace a new code by an old one");
 
 static uint16_t old_code(const struct proto_writer *w, uint16_t code)
 {
@@ -21,11 +21,24 @@ static uint16_t old_code(const struct proto_writer *w, uint16_t code)
                                                                   : PROTO_FORBIDDEN;
 }
 
+/* A client of an earlier level knows no ceiling, but it shows a reason. */
+static struct proto_result early_conflict(uint8_t flags)
+{
+    static const char reason[] = "the organisation has the strict ceiling, which excludes this "
+                                 "setting. Version 0.22.0 of holdfastctl can change the ceiling";
+    return (struct proto_result){.code = PROTO_FORBIDDEN,
+                                 .flags = flags,
+                                 .shape = PROTO_SHAPE_because,
+                                 .body.because.reason = {reason, sizeof reason - 1}};
+}
+
 bool proto_reshape_result(struct proto_writer *w, struct proto_str result)
 {
     struct proto_result v;
     if (!proto_result_get(result.p, result.n, &v, NULL))
         return false;
+    if (v.code == PROTO_CEILING_CONFLICT && w->level != 0 && w->level < PROTO_LEVEL_CEILING)
+        v = early_conflict(v.flags);
     v.code = old_code(w, v.code);
     if (v.shape >= PROTO_SHAPE_stopped && w->level != 0 && w->level < PROTO_LEVEL_LEAVERS)
         v.shape = PROTO_SHAPE_empty;

@@ -11,6 +11,7 @@
 
 #include "proto/codes.h"
 #include "proto/fields.h"
+#include "proto/message/ceiling.h"
 
 enum { PROTO_RESULT_MAX = 1024 }; /* bytes of one encoded result */
 
@@ -122,7 +123,8 @@ PROTO_DECLARE(limited)
  * status: HTTP status that the budget sets, 402 or 429. narrowed: it counts only some models.
  * child: the budget is this child key's, and `budget` is 0. set_aside: the part of `held` that is
  * kept for other child keys.
- * ask_lead: a lead of the caller's team can raise it, and that would help. */
+ * ask_lead: a lead of the caller's team can raise it, and that would help.
+ * growth_room: what a new hold must leave free beside `held`, so that running streams can grow. */
 #define PROTO_FIELDS_refused(F)                                                                    \
     F(UUID, org, 0)                                                                                \
     F(U32, budget, 0)                                                                              \
@@ -147,7 +149,9 @@ PROTO_DECLARE(limited)
     F(U64, child, 0)                                                                               \
     F(I64, set_aside, 0)                                                                           \
     F(LEVEL, bound, PROTO_LEVEL_BINDING)                                                           \
-    F(BOOL, ask_lead, 0)
+    F(BOOL, ask_lead, 0)                                                                           \
+    F(LEVEL, growth, PROTO_LEVEL_GROWTH_ROOM)                                                      \
+    F(I64, growth_room, 0)
 PROTO_DECLARE(refused)
 /* INSUFFICIENT_CREDIT, CREDIT_IN_FLIGHT, CREDIT_UNCONFIRMED: the amount needed, and the balances.
  * unconfirmed: the part of `held` whose holds' deadlines have passed.
@@ -276,7 +280,8 @@ PROTO_DECLARE(because)
     X(14, stopped)                                                                                 \
     X(15, unlisted)                                                                                \
     X(16, cut)                                                                                     \
-    X(17, child_quota)
+    X(17, child_quota)                                                                             \
+    X(18, contradiction)
 
 enum proto_shape {
 #define X(number, name) PROTO_SHAPE_##name = number,

@@ -184,6 +184,7 @@ static void take(const struct edge_rules_read *read, struct proto_answer *answer
     edge_policy_release(o->rules.policy);
     *o = (struct copy){
         ++r->turn, owner, {.org = owner.org, .version = row.version, .policy = policy}};
+    o->rules.strict_ceiling = row.ceiling == PROTO_CEILING_strict;
     *key_place(r, &read->cred) = (struct key){r->turn, read->cred, owner, row.version};
     for (uint32_t i = 0; i < row.downgrades.n && i < EDGE_RULES_MODELS; i++) {
         const struct proto_str model = row.downgrades.e[i].model;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A worker's copy of what edges decide by for a key: the cheaper models that its org's budgets name
- * (F16), its guardrails and its prompts (F25). Of an org that has none of these nothing is known, and
- * its version is 0.
+ * (F16), its guardrails and its prompts (F25), and the org's ceiling. Of an org that has never had any
+ * of these, or the strict ceiling, nothing is known, and its version is 0.
  *
  * A reserve names the version of the copy. The ledger refuses an outdated one, and tells the key's
  * binding. Keys with the same binding share one set of rules, which the worker reads once for all calls
@@ -29,6 +29,7 @@ enum {
 struct edge_rule_set {
     struct proto_uuid org;
     uint32_t version;
+    bool strict_ceiling; /* The ledger confirms it by accepting a reserve that names `version`. */
     struct edge_policy *policy; /* NULL: there is no guardrail and no prompt */
     uint32_t n;
     char model[EDGE_RULES_MODELS][PROTO_NAME_MAX + 1];

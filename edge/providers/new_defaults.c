@@ -6,8 +6,6 @@
 
 #include "proto/provider/preset.h"
 
-#include <stdio.h>
-
 struct new_default {
     const char *key, *value;
     const char *first_build; /* the first version that loads the value */
@@ -27,20 +25,13 @@ static struct section *added_section(struct provider_job *j)
     return sections_find(&j->edited, &schema_provider, j->added);
 }
 
-static bool is_older(struct proto_str build, const char *than)
-{
-    char text[PROTO_NAME_MAX + 1];
-    (void)snprintf(text, sizeof text, "%.*s", (int)build.n, build.p);
-    return strverscmp(text, than) < 0;
-}
-
 static void on_edges(struct admin_call *c, const struct ledger_answer *a)
 {
     struct provider_job *j = c->own;
     const struct new_default *d = j->new_default;
     union admin_row row;
     while (admin_answer_row(a, PROTO_QUERY_edges, &row)) {
-        if (!row.edges.shares || !is_older(row.edges.build, d->first_build))
+        if (!row.edges.shares || !proto_edge_is_before(&row.edges, d->first_build))
             continue;
         provider_job_warn(j,
                           "calls to %s %s. To %s when all edges run %s or later, run 'holdfastctl "

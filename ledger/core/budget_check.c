@@ -469,7 +469,12 @@ enum proto_code core_budget_check(struct core_machine *m, const struct core_budg
         if (refuses(match, matches->running, needed) && (!tightest || tighter(match, tightest)))
             tightest = match;
     }
-    return tightest ? refuse(m, tightest, org, needed_of(tightest, amount), r) : PROTO_OK;
+    if (!tightest)
+        return PROTO_OK;
+    const enum proto_code code = refuse(m, tightest, org, needed_of(tightest, amount), r);
+    if (m->group.level >= PROTO_LEVEL_GROWTH_ROOM)
+        r->body.refused.growth_room = spared(matches->running, tightest);
+    return code;
 }
 
 struct core_budget_left core_budget_left_of(const struct core_budget_match *match)

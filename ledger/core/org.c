@@ -10,6 +10,7 @@
 #include "ledger/core/month.h"
 #include "ledger/core/billing/plan.h"
 #include "ledger/core/refusals.h"
+#include "ledger/core/rules.h"
 #include "ledger/core/billing/topup.h"
 #include "proto/level.h"
 
@@ -97,7 +98,7 @@ static enum proto_code org_check(const struct proto_command *c)
                          s.utc_offset >= CORE_UTC_OFFSET_MIN &&
                          s.utc_offset <= CORE_UTC_OFFSET_MAX && s.fee_ppm <= CORE_FEE_PPM_MAX &&
                          s.unconfirmed_s <= CORE_HOLD_LIFE_US / 1000000 && zone_is_valid(&s) &&
-                         proto_list_valid(s.models));
+                         proto_list_valid(s.models) && s.ceiling <= PROTO_CEILING_strict);
 }
 
 static void print_ceiling(struct proto_text *t, const char *name, uint32_t value)
@@ -148,6 +149,8 @@ static void print_org(struct core_machine *m, struct proto_text *t, const struct
         proto_text_money(t, o->credit_line);
     }
     proto_text_put(t, o->provisional_prices ? " provisional_prices" : "");
+    if (o->ceiling == PROTO_CEILING_strict)
+        proto_text_put(t, " ceiling=strict");
 }
 
 /* c->name may be a view of o->name. */
@@ -191,7 +194,34 @@ static struct proto_org_create settings(const struct core_org *o)
                                      .low_balance = o->low_balance,
                                      .credit_line = o->credit_line,
                                      .provisional_prices = o->provisional_prices,
+                                     .ceiling = o->ceiling,
                                      .utc_offset = o->utc_offset};
+}
+
+/* Refuses the command if the org would have the strict ceiling and a setting that contradicts it. */
+static bool refuse_contradiction(struct core_command *x, const struct proto_org_create *s)
+{
+    const bool is_loose =
+        s->allow_unpriced || s->provisional_prices || s->allow_unbounded || s->waive_unconfirmed;
+    if (s->ceiling != PROTO_CEILING_strict || !is_loose)
+        return false;
+    *x->r =
+        (struct proto_result){.code = PROTO_CEILING_CONFLICT, .shape = PROTO_SHAPE_contradiction};
+    x->r->body.contradiction =
+        (struct proto_contradiction){.allow_unpriced = s->allow_unpriced,
+                                     .provisional_prices = s->provisional_prices,
+                                     .allow_unbounded = s->allow_unbounded,
+                                     .waive_unconfirmed = s->waive_unconfirmed};
+    return true;
+}
+
+/* Edges learn the ceiling with the rules, so no hold is sized under the other one. */
+static void set_ceiling(struct core_machine *m, struct core_command *x, uint8_t ceiling)
+{
+    if (x->org->ceiling == ceiling)
+        return;
+    x->org->ceiling = ceiling;
+    core_rules_raise(m, x);
 }
 
 static void make(struct core_machine *m, struct core_command *x, const struct proto_org_create *s)
@@ -224,10 +254,13 @@ static void create_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_ORG_EXISTS);
         return;
     }
+    if (refuse_contradiction(x, &s))
+        return;
     make(m, x, &s);
     struct proto_org_create planned = settings(x->org); /* what is given comes before the plan */
     proto_org_create_merge(&planned, fields(x->c));
     fill_org(x->org, &planned);
+    set_ceiling(m, x, s.ceiling);
     print_org(m, &x->after, x->org);
     core_list_set(m, x, PROTO_LIST_operator, 0, s.models);
     core_answer_created(x, x->org->number);
@@ -242,6 +275,8 @@ static void set_run(struct core_machine *m, struct core_command *x)
         core_answer(x, PROTO_TOPUP_OR_CREDIT);
         return;
     }
+    if (refuse_contradiction(x, &s))
+        return;
     const struct core_zone *z = core_org_zone(m, x->org);
     if (z && s.zone.n == 0 && !is_given(x->c, offsetof(struct proto_org_set_nth, utc_offset))) {
         s.zone = core_str(z->name, z->name_n);
@@ -252,6 +287,7 @@ static void set_run(struct core_machine *m, struct core_command *x)
     core_month_after_calendar(m, &x->org_id, x->org);
     core_fee_set(m, x, s.fee_ppm);
     fill_org(x->org, &s);
+    set_ceiling(m, x, s.ceiling);
     core_touch(m, x->org);
     print_org(m, &x->after, x->org);
     if (CORE_GIVES(fields(x->c), org_set, models))

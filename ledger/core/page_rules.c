@@ -93,6 +93,7 @@ static bool rules_row(struct page *p)
     const struct core_rules *s = core_rules_get(p->m, &p->q->org);
     uint32_t bindings[PROTO_GUARD_LEVELS];
     struct proto_rules_row v = {.version = p->org->rules_version,
+                                .ceiling = p->org->ceiling,
                                 .binding =
                                     core_bindings_of(p->m, &p->q->org, p->who.key, bindings)};
     for (uint32_t i = 0; s && i < CORE_DOWNGRADES_MAX; i++)

@@ -427,6 +427,8 @@ struct core_org {
     struct core_aside aside;
     uint16_t provider_budgets; /* as budgets_in_scope */
     uint8_t pad3[6];
+    uint8_t ceiling; /* enum proto_ceiling, from PROTO_LEVEL_CEILING on */
+    uint8_t pad[7];
 };
 
 /* Sums of the transfers since the record was made. unpaid_usage: from writeoff to usage. */
@@ -1059,6 +1061,7 @@ struct core_audit {
  * nodes store equal bytes, and older programs can read them until the level is raised.
  * A record with a tail (key, hold, price, audit) cannot grow so: it gets a second table or tail. */
 #define CORE_GROWN(X)                                                                              \
+    X(org, core_org, PROTO_LEVEL_CEILING, 688)                                                     \
     X(counter, core_counter, PROTO_LEVEL_LEADS, 96)                                                \
     X(user, core_user, PROTO_LEVEL_SIGHT, 784)                                                     \
     X(counter, core_counter, PROTO_LEVEL_WRITE_OFFS, 88)                                           \
@@ -1112,7 +1115,7 @@ static inline size_t core_record_stored(unsigned table, const void *value, size_
 }
 
 _Static_assert(sizeof(struct core_group) == 384, "group record");
-_Static_assert(sizeof(struct core_org) == 688, "org record");
+_Static_assert(sizeof(struct core_org) == 696, "org record");
 _Static_assert(sizeof(struct core_month) == 160, "month record");
 _Static_assert(sizeof(struct core_zone) == 1096, "zone record");
 _Static_assert(sizeof(struct core_cred) == 32, "cred record");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What edges decide by for an org: the cheaper models that its auto_downgrade budgets name (F16),
- * its guardrails and its prompts (binding.h). Edges have a copy, and send the models as candidates.
+ * its guardrails, its prompts (binding.h) and its ceiling. Edges have a copy, and send the models as
+ * candidates.
  *
  * core_org.rules_version is raised when any of these changes, and by nothing else: amounts,
  * modes and limits are checked here. A reserve names the version of its edge's copy, and another

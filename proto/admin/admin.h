@@ -99,6 +99,7 @@ struct admin_field {
     bool log_id;        /* of a SEALED address: answers have its address_log_id instead */
     bool detail;        /* of a row: not a column of the table that people see */
     bool sparse;        /* of a row: people see it only if some row has a value */
+    bool names_zero;    /* of NAMED: 0 has a word, too */
     const char *words;  /* what is accepted, as "org|team". NULL: all; not for NAMED */
     const char *second; /* of NAMED: "a,b" gives b to this field, which is the next member */
     const char *preset; /* the value where the request has none, as an option's text */

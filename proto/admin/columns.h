@@ -23,8 +23,9 @@ static inline bool admin_is_fixed_column(const struct admin_operation *op,
 {
     switch (op->query) {
     case PROTO_QUERY_budgets:
-    case PROTO_QUERY_orgs:
         return strcmp(f->name, "set_aside") != 0;
+    case PROTO_QUERY_orgs:
+        return strcmp(f->name, "set_aside") != 0 && strcmp(f->name, "ceiling") != 0;
     case PROTO_QUERY_keys:
         return strcmp(f->name, "children") != 0 && strcmp(f->name, "has_children") != 0;
     case PROTO_QUERY_usage:

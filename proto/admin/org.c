@@ -49,6 +49,10 @@
         ADMIN(org_set, "credit_line", credit_line, MONEY,                                          \
               "what calls may spend beyond the balance, or 'unlimited'; at first 0",               \
               .max = PROTO_CREDIT_LINE_MAX),                                                       \
+        ADMIN(org_set, "ceiling", ceiling, NAMED,                                                  \
+              "strict: each call holds its worst case, and pays it if no usage is reported; at "   \
+              "first standard",                                                                    \
+              .name_of = proto_ceiling_name, .words = "strict|standard", .names_zero = true),      \
         ADMIN_MODEL_LIST(org_set, "the org, whatever its own lists say,")
 
 static const struct admin_field create[] = {
@@ -101,6 +105,8 @@ static const struct admin_field row[] = {
     ADMIN_DETAIL(org_row, models, LIST),
     ADMIN_DETAIL(org_row, debt, MONEY),
     ADMIN(org_row, "set_aside", set_aside, MONEY, NULL, .detail = true, .sparse = true),
+    ADMIN(org_row, "ceiling", ceiling, NAMED, NULL, .detail = true, .name_of = proto_ceiling_name,
+          .names_zero = true),
     {0}};
 
 static const struct admin_field pause[] = {ADMIN_REASON(org_pause), {0}};
@@ -294,6 +300,8 @@ const char *admin_too_early(const struct proto_command *c, uint32_t level)
         return "SCIM needs feature level 8: run 'holdfastctl cluster upgrade'";
     if (c->head.kind != PROTO_CMD_org_create && c->head.kind != PROTO_CMD_org_set)
         return NULL;
+    if (c->body.org_set.ceiling != PROTO_CEILING_standard && level < PROTO_LEVEL_CEILING)
+        return "the strict ceiling needs feature level 18: run 'holdfastctl cluster upgrade'";
     if (c->body.org_set.provisional_prices && level < PROTO_LEVEL_PROVISIONAL)
         return "provisional prices need feature level 8: run 'holdfastctl cluster upgrade'";
     if (c->body.org_set.credit_line > 0 && level < PROTO_LEVEL_CREDIT)

@@ -83,7 +83,7 @@ static bool read_word(struct admin_reader *r, const struct admin_field *f, struc
                       uint8_t *to)
 {
     s = proto_plain_word(f->words, s);
-    for (uint8_t n = 1; s.n > 0 && n < UINT8_MAX; n++)
+    for (uint8_t n = f->names_zero ? 0 : 1; s.n > 0 && n < UINT8_MAX; n++)
         if (proto_str_eq(proto_str_of(f->name_of(n)), s)) {
             *to = n;
             return true;

@@ -506,6 +506,61 @@ static bool conflict(struct refusal *r, const struct proto_command *c,
     return true;
 }
 
+/* ---- the ceiling ---- */
+
+/* Writes " --allow-unpriced no" for a command line, and " \"allow_unpriced\": false" for JSON. */
+static void say_switch(struct refusal *r, const char *name, bool on)
+{
+    if (*r->dashes == '\0') {
+        proto_text_printf(&r->text, " \"%s\": %s", name, on ? "true" : "false");
+        return;
+    }
+    proto_text_printf(&r->text, " %s", r->dashes);
+    for (const char *p = name; *p; p++)
+        proto_text_raw(&r->text, *p == '_' ? "-" : p, 1);
+    proto_text_put(&r->text, on ? " yes" : " no");
+}
+
+/* Says `before` and the settings of `all` that the command turns on, or with `on` false those that
+ * it leaves as they were. Returns false if there is none. */
+static bool say_settings(struct refusal *r, const char *before, const struct proto_org_set *c,
+                         const struct proto_contradiction *all, bool on)
+{
+#define SETTING(field) {#field, all->field && c->field == on}
+    const struct {
+        const char *name;
+        bool is_meant;
+    } settings[] = {SETTING(allow_unpriced), SETTING(provisional_prices), SETTING(allow_unbounded),
+                    SETTING(waive_unconfirmed)};
+#undef SETTING
+    bool any = false;
+    for (size_t i = 0; i < sizeof settings / sizeof *settings; i++) {
+        if (!settings[i].is_meant)
+            continue;
+        if (!any)
+            say_text(r, before);
+        else if (*r->dashes == '\0')
+            say_text(r, ",");
+        say_switch(r, settings[i].name, on);
+        any = true;
+    }
+    return any;
+}
+
+static bool contradiction(struct refusal *r, const struct proto_org_set *c,
+                          const struct proto_contradiction *all)
+{
+    if (c->ceiling != PROTO_CEILING_strict) {
+        say_settings(r, "the organisation has the strict ceiling, which excludes", c, all, true);
+        say_text(r, ". To give up that ceiling, add ");
+        return say_text(r, *r->dashes ? "@ceiling standard" : "\"ceiling\": \"standard\"");
+    }
+    say_text(r, proto_code_text(PROTO_CEILING_CONFLICT));
+    const bool has_given = say_settings(r, ": leave out", c, all, true);
+    say_settings(r, has_given ? ", and add" : ": add", c, all, false);
+    return true;
+}
+
 /* ---- values ---- */
 
 static bool malformed(struct refusal *r, const struct proto_command *c)
@@ -544,6 +599,8 @@ static bool look_closer(struct refusal *r, const struct proto_command *c,
 {
     if (result->shape == PROTO_SHAPE_parent)
         return conflict(r, c, &result->body.parent);
+    if (result->shape == PROTO_SHAPE_contradiction)
+        return contradiction(r, &c->body.org_set, &result->body.contradiction);
     if (result->shape == PROTO_SHAPE_short_of && c->head.kind == PROTO_CMD_refund)
         return short_of(r, &result->body.short_of);
     if (result->code == PROTO_FORBIDDEN)

@@ -163,8 +163,10 @@ void admin_write(yyjson_mut_doc *doc, yyjson_mut_val *to, const struct admin_fie
         v = yyjson_mut_strcpy(doc, text);
         break;
     case ADMIN_NAMED:
-        v = number_of(f, at) == 0 ? yyjson_mut_null(doc)
-                                  : yyjson_mut_strcpy(doc, f->name_of((unsigned)number_of(f, at)));
+        if (number_of(f, at) == 0 && !f->names_zero)
+            v = yyjson_mut_null(doc);
+        else
+            v = yyjson_mut_strcpy(doc, f->name_of((unsigned)number_of(f, at)));
         break;
     case ADMIN_SUBJECT:
         admin_put(doc, to, f->name, yyjson_mut_uint(doc, *(const uint32_t *)at));

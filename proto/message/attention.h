@@ -46,7 +46,9 @@
     X(30, refused_edge, warning)                                                                   \
     X(31, lost_setting, warning)                                                                   \
     X(32, lone_mail, notice)                                                                       \
-    X(33, stale_token, notice)
+    X(33, stale_token, notice)                                                                     \
+    X(34, old_edge, warning)                                                                       \
+    X(35, ceiling_conflict, warning)
 /* A notice is no fault: it does not fail `status --check`, and causes no alert. */
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)
 

@@ -79,6 +79,8 @@ const char *proto_edge_state_name(unsigned state);
     F(LEVEL, lone, PROTO_LEVEL_LONE_SETTINGS)                                                      \
     F(BIN, sightings, PROTO_EDGE_REPORT_MAX)
 PROTO_DECLARE(edge_row)
+/* Returns whether the edge runs a version before this one, such as "0.19.0". */
+bool proto_edge_is_before(const struct proto_edge_row *edge, const char *version);
 
 /* As `of` in the query `edges`: the lost edges follow the others. They have not signed off with
  * `stopping` before their reports were dropped. Their rows have no providers and no error. */

@@ -118,6 +118,31 @@ uint32_t shadow_org_add(struct shadow *s, unsigned org)
     return orgs;
 }
 
+/* Whether the command would leave the org strict, with a setting that lets a bill exceed a budget. */
+static bool contradicts(const struct shadow_org *o, const struct proto_org_set *v,
+                        struct proto_result *r)
+{
+    struct proto_contradiction with = {o->allow_unpriced, o->provisional_prices, o->allow_unbounded,
+                                       o->waive_unconfirmed};
+    bool strict = o->strict;
+    if (v->given && GIVES(v, ceiling))
+        strict = v->ceiling == 1;
+    if (GIVES(v, allow_unpriced))
+        with.allow_unpriced = v->allow_unpriced;
+    if (v->given && GIVES(v, provisional_prices))
+        with.provisional_prices = v->provisional_prices;
+    if (GIVES(v, allow_unbounded))
+        with.allow_unbounded = v->allow_unbounded;
+    if (GIVES(v, waive_unconfirmed))
+        with.waive_unconfirmed = v->waive_unconfirmed;
+    if (!strict || proto_zero((const uint8_t *)&with, sizeof with))
+        return false;
+    shadow_code(r, PROTO_CEILING_CONFLICT);
+    r->shape = PROTO_SHAPE_contradiction;
+    r->body.contradiction = with;
+    return true;
+}
+
 static void org_write(struct shadow *s, unsigned org, const struct proto_command *c,
                       struct proto_result *r)
 {
@@ -132,6 +157,8 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
         shadow_code(r, PROTO_TOPUP_OR_CREDIT);
         return;
     }
+    if (contradicts(o, &c->body.org_set, r))
+        return;
     const uint32_t number = create ? shadow_org_add(s, org) : 0;
     if (GIVES(v, name))
         o->name = shadow_name_of(v->name);
@@ -158,6 +185,11 @@ static void org_write(struct shadow *s, unsigned org, const struct proto_command
     TAKE(allow_unpriced);
     if (v->given && GIVES(v, provisional_prices))
         o->provisional_prices = v->provisional_prices;
+    if (v->given && GIVES(v, ceiling) && o->strict != (v->ceiling == 1)) {
+        o->strict = !o->strict;
+        o->rules_version++;
+    }
+    TAKE(allow_unbounded);
     TAKE(unconfirmed_s);
     TAKE(waive_unconfirmed);
     TAKE(overrun_limit);
@@ -234,6 +266,8 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_budget_put *budget = &c->body.budget_put;
     const struct proto_guardrail_put *guard = &c->body.guardrail_put;
     const struct proto_key_create *key = &c->body.key_create;
+    if (c->head.kind == PROTO_CMD_org_set && org->ceiling != 0)
+        return 18;
     if ((c->head.kind == PROTO_CMD_people_set && c->body.people_set.members_see) ||
         (c->head.kind == PROTO_CMD_member_set &&
          (c->body.member_set.lead || c->body.member_set.finance)))
@@ -517,6 +551,9 @@ static unsigned check_values(const struct proto_command *c)
             (c->body.org_set.given && GIVES(&c->body.org_set, credit_line) &&
              (uint64_t)c->body.org_set.credit_line > UINT64_C(1000000000000000000)))
             return PROTO_AMOUNT_INVALID;
+        if (c->body.org_set.given && GIVES(&c->body.org_set, ceiling) &&
+            c->body.org_set.ceiling > 1)
+            return PROTO_MALFORMED;
         return has_whole_zone(&c->body.org_set) ? PROTO_OK : PROTO_MALFORMED;
     case PROTO_CMD_deposit:
     case PROTO_CMD_grant:

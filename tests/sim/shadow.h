@@ -282,7 +282,7 @@ struct shadow_org {
     int64_t credit_line, drawn, repaid;
     int64_t debt, held_promo; /* see shadow_debt.c */
     uint32_t fee_ppm, rules_version, open, teams, keys, budgets, unconfirmed_s;
-    bool waive_unconfirmed, allow_provider_cost;
+    bool waive_unconfirmed, allow_provider_cost, allow_unbounded, strict;
     int64_t overrun_limit, overrun_today, overrun_day;
     int64_t max_rpm, max_tpm, max_parallel;
     unsigned billing_day;
@@ -715,8 +715,8 @@ bool shadow_collect_model(struct shadow *s, unsigned org, uint32_t key,
 /* Those of a candidate and of the other models. false: too many. */
 bool shadow_collect(struct shadow *s, unsigned org, uint32_t key, const struct proto_reserve *c,
                     uint32_t candidate, struct shadow_line *line, unsigned *n);
-unsigned shadow_check(const struct shadow_line *line, unsigned n, unsigned org, int64_t amount,
-                      bool running, struct proto_result *r);
+unsigned shadow_check(const struct shadow *s, const struct shadow_line *line, unsigned n,
+                      unsigned org, int64_t amount, bool running, struct proto_result *r);
 /* Whether a cheaper model may take the place of the one that was asked for; line: its budgets. */
 bool shadow_wants_cheaper(const struct shadow_line *line, unsigned n, int64_t amount);
 bool shadow_may_replace(const struct shadow_line *line, unsigned n,

@@ -73,7 +73,7 @@ unsigned shadow_child_check(const struct shadow *s, const struct shadow_child *c
                                      .end_us = INT64_MAX,
                                      .inside = inside,
                                      .kept = inside ? 0 : shadow_free_in_child(s, child)};
-    if (shadow_check(&line, 1, child->cred.org, amount, running, r) == PROTO_OK)
+    if (shadow_check(s, &line, 1, child->cred.org, amount, running, r) == PROTO_OK)
         return PROTO_OK;
     r->body.refused.label = r->body.refused.instance;
     r->body.refused.child = child->number;
@@ -105,7 +105,7 @@ unsigned shadow_check_tree(const struct shadow *s, unsigned org, const struct sh
         inside = k->set_aside;
     }
     shadow_aside_mark(s, org, shadow_is_inside(child), line, n);
-    if (shadow_check(line, n, org, amount, running, &one) != PROTO_OK)
+    if (shadow_check(s, line, n, org, amount, running, &one) != PROTO_OK)
         keep_tighter(&worst, &one);
     if (worst.code != PROTO_OK)
         *r = worst;

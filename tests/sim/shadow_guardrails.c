@@ -103,5 +103,5 @@ bool shadow_has_rules(const struct shadow_org *o, uint32_t key, const struct pro
             return false;
     }
     return n == row->guardrails.n && prompt == row->prompt.n && row->version == o->rules_version &&
-           row->binding == shadow_binding(o, key);
+           row->binding == shadow_binding(o, key) && row->ceiling == o->strict;
 }

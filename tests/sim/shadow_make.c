@@ -753,6 +753,8 @@ static void make_org(unsigned org)
             c.body.org_set.provisional_prices = !one_in(4);
             c.body.org_set.given |= 1u << offsetof(struct proto_org_set_nth, provisional_prices);
         }
+        if (later_field(18))
+            add_ceiling(&c.body.org_set);
     }
     send(&c);
 }

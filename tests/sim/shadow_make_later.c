@@ -100,6 +100,24 @@ void add_credit_line(struct proto_org_set *v)
     v->given |= (uint32_t)!one_in(10) << offsetof(struct proto_org_set_nth, credit_line);
 }
 
+#define ORG_BIT(field) (1u << offsetof(struct proto_org_set_nth, field))
+
+/* Most orgs stay standard, because the other draws need their calls without a price. */
+void add_ceiling(struct proto_org_set *v)
+{
+    v->allow_unbounded = one_in(6);
+    v->ceiling = one_in(3) ? PROTO_CEILING_strict : PROTO_CEILING_standard;
+    if (one_in(30))
+        v->ceiling = 2;
+    if (!one_in(10))
+        v->given |= ORG_BIT(ceiling);
+    if (v->ceiling != PROTO_CEILING_strict || one_in(2))
+        return;
+    v->allow_unpriced = v->provisional_prices = v->allow_unbounded = v->waive_unconfirmed = false;
+    v->given |= ORG_BIT(allow_unpriced) | ORG_BIT(provisional_prices) | ORG_BIT(allow_unbounded) |
+                ORG_BIT(waive_unconfirmed);
+}
+
 bool of_billing(void)
 {
     return w.seed % 4 == 1;

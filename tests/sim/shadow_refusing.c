@@ -27,11 +27,11 @@ static struct shadow_streak *streak_of(struct shadow *s, unsigned org, const str
     return &s->streak[s->streaks++];
 }
 
-static bool fits(struct shadow_line l, int64_t needed)
+static bool fits(const struct shadow *s, struct shadow_line l, int64_t needed)
 {
     struct proto_result unused;
     l.of_others = false;
-    return shadow_check(&l, 1, 0, needed, false, &unused) == PROTO_OK;
+    return shadow_check(s, &l, 1, 0, needed, false, &unused) == PROTO_OK;
 }
 
 static bool is_usual(int64_t needed, int64_t last_hold)
@@ -51,7 +51,7 @@ static void note(struct shadow *s, unsigned org, const struct shadow_line *l,
         k->last_hold = l->counter->last_hold;
         l->counter->last_hold = 0;
     }
-    if (admitted || r->limit > k->limit || fits(*l, k->least)) {
+    if (admitted || r->limit > k->limit || fits(s, *l, k->least)) {
         k->since_us = shadow_now(s);
         k->least = r->needed;
         k->calls = 0;
@@ -66,7 +66,7 @@ static void note(struct shadow *s, unsigned org, const struct shadow_line *l,
     int64_t little = r->limit / 10 + 1;
     if (k->last_hold == 0 && little < CENT_NANOS)
         little = CENT_NANOS;
-    if (!k->refusing && !fits(*l, little)) {
+    if (!k->refusing && !fits(s, *l, little)) {
         k->refusing = true;
         k->least = shadow_least(k->least, little);
     }
@@ -77,7 +77,7 @@ void shadow_streaks_note(struct shadow *s, unsigned org, const struct shadow_lin
 {
     struct proto_result r;
     for (unsigned i = 0; i < n && shadow_level(s) >= 12; i++)
-        if (shadow_check(&line[i], 1, org, amount, false, &r) != PROTO_OK)
+        if (shadow_check(s, &line[i], 1, org, amount, false, &r) != PROTO_OK)
             note(s, org, &line[i], &r.body.refused);
 }
 

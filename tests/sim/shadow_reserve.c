@@ -157,7 +157,7 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
             code = PROTO_MODEL_NOT_ALLOWED;
         else if (!ch->model[i] && !o->allow_unpriced && !free)
             code = PROTO_MODEL_UNPRICED;
-        else if (c->flags & PROTO_RESERVE_UNBOUNDED)
+        else if ((c->flags & PROTO_RESERVE_UNBOUNDED) && !o->allow_unbounded)
             code = PROTO_UNBOUNDED_REQUEST;
         else if (shadow_with_fee(o->fee_ppm, c->candidates.e[i].amount) > INT64_MAX)
             code = PROTO_AMOUNT_OVERFLOW;

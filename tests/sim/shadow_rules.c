@@ -355,22 +355,28 @@ bool shadow_tighter(const struct shadow_line *l, const struct shadow_line *other
                                                     : l->number < other->number;
 }
 
-unsigned shadow_check(const struct shadow_line *line, unsigned n, unsigned org, int64_t amount,
-                      bool running, struct proto_result *r)
+unsigned shadow_check(const struct shadow *s, const struct shadow_line *line, unsigned n,
+                      unsigned org, int64_t amount, bool running, struct proto_result *r)
 {
     const struct shadow_line *worst = NULL;
+    int64_t growth_room = 0;
     for (unsigned i = 0; i < n; i++) {
         const struct shadow_line *l = &line[i];
         /* A new call leaves half of what growing ones hold free for them. */
         int64_t free = running || l->inside || !l->counter ? 0 : l->counter->growing / 2;
         if (!blocks(l) || headroom(l) - free >= asked_of(l, amount) || asked_of(l, amount) == 0)
             continue;
-        if (shadow_tighter(l, worst))
+        if (shadow_tighter(l, worst)) {
             worst = l;
+            growth_room = free;
+        }
     }
-    if (worst)
-        refusal(worst, org, asked_of(worst, amount), r);
-    return worst ? r->code : PROTO_OK;
+    if (!worst)
+        return PROTO_OK;
+    refusal(worst, org, asked_of(worst, amount), r);
+    if (shadow_level(s) >= 18)
+        r->body.refused.growth_room = growth_room;
+    return r->code;
 }
 
 bool shadow_may_replace(const struct shadow_line *line, unsigned n,

@@ -117,7 +117,7 @@ static enum proto_code check_money(struct core_machine *m, struct core_command *
     const int64_t amount = x->c->body.child_create.budget;
     if (x->who.child) {
         const struct core_path parent = {.n = 1, .e = {x->who.child}};
-        return core_path_check(x, &parent, amount, true, PROTO_OK);
+        return core_path_check(m, x, &parent, amount, true, PROTO_OK);
     }
     const struct core_subject subject = {.org_id = x->org_id,
                                          .org = x->org,

@@ -49,10 +49,11 @@ static enum proto_code refuse(struct core_command *x, const struct core_child *c
     return code;
 }
 
-enum proto_code core_path_check(struct core_command *x, const struct core_path *path,
-                                int64_t amount, bool is_new, enum proto_code code)
+enum proto_code core_path_check(const struct core_machine *m, struct core_command *x,
+                                const struct core_path *path, int64_t amount, bool is_new,
+                                enum proto_code code)
 {
-    const struct proto_refused *named = &x->r->body.refused;
+    struct proto_refused *named = &x->r->body.refused;
     for (uint32_t i = path->n; amount > 0 && i-- > 0;) {
         const int64_t headroom = headroom_in(path, i);
         int64_t spared = 0;
@@ -60,9 +61,12 @@ enum proto_code core_path_check(struct core_command *x, const struct core_path *
             spared = path->e[i]->growing / 2;
         if (amount <= headroom - spared)
             continue;
-        if (code == PROTO_OK ||
-            headroom <= named->limit - core_add_capped(named->spent, named->held))
-            code = refuse(x, path->e[i], kept_in(path, i), amount);
+        if (code != PROTO_OK &&
+            headroom > named->limit - core_add_capped(named->spent, named->held))
+            continue;
+        code = refuse(x, path->e[i], kept_in(path, i), amount);
+        if (m->group.level >= PROTO_LEVEL_GROWTH_ROOM)
+            named->growth_room = spared;
     }
     return code;
 }

@@ -12,8 +12,9 @@
 
 /* Checks a hold or an extension against each child of the path. `code` and x->r are the verdict of
  * the budgets. Returns the refusal with the least headroom, which is then in x->r, or OK. */
-enum proto_code core_path_check(struct core_command *x, const struct core_path *path,
-                                int64_t amount, bool is_new, enum proto_code code);
+enum proto_code core_path_check(const struct core_machine *m, struct core_command *x,
+                                const struct core_path *path, int64_t amount, bool is_new,
+                                enum proto_code code);
 
 /* Checks an amount against the budgets, what is set aside in them, and the path. */
 static inline enum proto_code core_ceilings_check(struct core_machine *m, struct core_command *x,
@@ -25,7 +26,7 @@ static inline enum proto_code core_ceilings_check(struct core_machine *m, struct
     if (inside || x->org->aside.free != 0 || x->org->aside.running != 0)
         core_aside_mark(m, &x->org_id, x->org, inside, budgets);
     const enum proto_code code = core_budget_check(m, budgets, &x->org_id, amount, x->r);
-    return path->n > 0 ? core_path_check(x, path, amount, !budgets->running, code) : code;
+    return path->n > 0 ? core_path_check(m, x, path, amount, !budgets->running, code) : code;
 }
 
 /* Replaces *left if a child of the path has no more than that. */
