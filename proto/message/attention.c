@@ -6,7 +6,10 @@
 
 #include <stdlib.h>
 
-enum { LINES_MAX = ATTENTION_LONG_LIST + ATTENTION_KIND_END, UTF8_MAX = 4, FRAMING = 32 };
+/* A long list already has many kinds, and takes one more line of each other kind. */
+enum { LONG_LIST_KINDS = ATTENTION_LONG_LIST / ATTENTION_PER_KIND };
+enum { LINES_MAX = ATTENTION_LONG_LIST + ATTENTION_KIND_END - LONG_LIST_KINDS };
+enum { UTF8_MAX = 4, FRAMING = 32 };
 _Static_assert(LINES_MAX <= (int)PROTO_ANSWER_ROWS &&
                    LINES_MAX * (sizeof(struct attention_line) + FRAMING) < PROTO_ANSWER_MAX,
                "the longest list fits one answer");
