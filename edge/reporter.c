@@ -2,6 +2,7 @@
 #include "edge/reporter.h"
 
 #include "edge/base/novelty.h"
+#include "edge/ceiling_conflicts.h"
 #include "edge/certificate_names.h"
 #include "edge/cost/surcharge.h"
 #include "edge/expiry.h"
@@ -214,6 +215,7 @@ static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
     add_low_prices(&list, ctx);
     for (unsigned i = 0; i < targets->n_routes; i++)
         add_resold_prices(&list, ctx, &targets->routes[i]);
+    edge_ceiling_conflicts_list(&list, targets, r->name);
     add_clock(&list, r, ctx);
     attention_append(&list, &r->of_nodes);
     survey_expiry_line(&list, &expiry);

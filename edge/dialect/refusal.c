@@ -242,6 +242,20 @@ static void put_uses(struct proto_text *t, const struct proto_refused *r)
     proto_text_put(t, " is set aside for child keys.");
 }
 
+/* If the call would fit what is left, only the room for growth has kept it out. A ledger below
+ * PROTO_LEVEL_GROWTH_ROOM does not tell that amount. */
+static void put_growth_room(struct proto_text *t, const struct edge_error *e)
+{
+    const struct proto_refused *r = &e->budget;
+    if (r->needed > edge_error_left(e))
+        return;
+    if (r->growth_room > 0 && !proto_budget_is_private(r))
+        put_needed(t, " Another ", r->growth_room);
+    else
+        proto_text_put(t, " Some room");
+    proto_text_put(t, " is kept free, so that running streams can grow.");
+}
+
 #define WAIT " Try again shortly."
 #define UNTIL_CHILDREN_END " What those keys do not spend returns when they end."
 
@@ -262,7 +276,9 @@ static void refuse_budget(struct edge_error *e, unsigned code, const struct prot
         proto_text_put(&t, e->retry ? " is taken up by calls under way" : " is taken up");
         put_uses(&t, r);
         put_needed(&t, " This call can cost up to ", r->needed);
-        proto_text_put(&t, e->retry ? "." WAIT : "." UNTIL_CHILDREN_END);
+        proto_text_put(&t, ".");
+        put_growth_room(&t, e);
+        proto_text_put(&t, e->retry ? WAIT : UNTIL_CHILDREN_END);
     } else if (code == PROTO_BUDGET_UNCONFIRMED) {
         proto_text_put(&t, " is taken up by calls whose cost is not confirmed");
         if (!proto_budget_is_private(r)) {
@@ -405,6 +421,8 @@ void edge_error_word_order(struct edge_error *e, const char *verb)
         proto_text_put(&t, "The organisation's balance does not cover it");
         proto_text_put(&t, e->balance_set_aside ? " beside what child keys have set aside." : ".");
     }
+    if (e->has_budget)
+        put_growth_room(&t, e);
     if (e->retry)
         proto_text_put(&t, WAIT);
 }

@@ -80,20 +80,21 @@ static void add_edge(struct attention_list *list, const struct proto_edge_row *e
 }
 
 static void add_own_lines(struct attention_list *list, const struct proto_edge_row *edge,
-                          struct core_machine *m)
+                          struct core_machine *m, bool any_strict)
 {
     struct proto_reader in = proto_reader_over(edge->lines.p, edge->lines.n);
     struct proto_attention_row row;
     while (proto_attention_row_get(&in, &row)) {
         const bool is_priced = row.kind == ATTENTION_provisional_price &&
                                core_price_row(m, m->group.price_version, row.subject) != 0;
-        if (attention_is_of_cluster(row.kind) && !is_priced)
+        const bool is_harmless = row.kind == ATTENTION_ceiling_conflict && !any_strict;
+        if (attention_is_of_cluster(row.kind) && !is_priced && !is_harmless)
             attention_add(list, &row);
     }
 }
 
 void edge_lines_add(struct attention_list *list, const struct reports *reports,
-                    struct core_machine *m, bool complete)
+                    struct core_machine *m, bool complete, bool any_strict)
 {
     bool any_serves = false;
     add_providers(list, reports);
@@ -103,7 +104,7 @@ void edge_lines_add(struct attention_list *list, const struct reports *reports,
             continue;
         add_edge(list, edge);
         if (edge->state != PROTO_EDGE_silent)
-            add_own_lines(list, edge, m);
+            add_own_lines(list, edge, m, any_strict);
         if (edge->state == PROTO_EDGE_serving)
             any_serves = true;
     }

@@ -9,8 +9,9 @@
 #include "ledger/core/core.h"
 #include "proto/message/attention.h"
 
-/* `complete` says that every running edge has had the time to report to this leader. */
+/* `complete` says that every running edge has had the time to report to this leader.
+ * `any_strict` says that some org has the strict ceiling. */
 void edge_lines_add(struct attention_list *list, const struct reports *reports,
-                    struct core_machine *m, bool complete);
+                    struct core_machine *m, bool complete, bool any_strict);
 
 #endif

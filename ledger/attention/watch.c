@@ -41,13 +41,16 @@ static bool any_edge_reports(const struct reports *reports)
 static void look_at_cluster(struct watch *w, struct core_machine *m, const struct watch_now *now)
 {
     struct attention_list list = {0};
+    const bool is_complete = now->mono_ms >= now->leader_ms + WATCH_NEW_LEADER_MS;
     if (core_machine_level(m) >= PROTO_LEVEL_ATTENTION)
-        edge_lines_add(&list, &w->reports, m, now->mono_ms >= now->leader_ms + WATCH_NEW_LEADER_MS);
+        edge_lines_add(&list, &w->reports, m, is_complete, w->any_strict);
     else
         attention_say(&list, ATTENTION_level, "", 0,
                       "Upgrade all nodes and edges, and run 'holdfastctl cluster upgrade'.",
                       "Edges and providers are not watched below feature level %d.",
                       PROTO_LEVEL_ATTENTION);
+    if (w->any_strict)
+        old_edges_add(&list, &w->old_edges, &w->reports, now->mono_ms);
     add_courier(&list, m, now->wall_us);
     lone_settings_add(&w->lone, &list, &w->reports, m, now->mono_ms);
     price_lines_add(&list, m, &w->prices, now->wall_us);
@@ -64,6 +67,11 @@ static void look_at_cluster(struct watch *w, struct core_machine *m, const struc
     troubles_look(&w->troubles, m, &view);
 }
 
+static bool is_strict(const struct core_org *org)
+{
+    return org != NULL && org->ceiling == PROTO_CEILING_strict && org->paused != CORE_ORG_DELETED;
+}
+
 static void sweep_orgs(struct watch *w, struct core_machine *m, const struct watch_now *now)
 {
     const struct org_viewer viewer = {.rights = proto_role_rights(PROTO_ROLE_operator)};
@@ -74,9 +82,14 @@ static void sweep_orgs(struct watch *w, struct core_machine *m, const struct wat
             return;
         core_key_number(&k, CORE_TABLE_org_number, ++w->sweep.orgs);
         const struct proto_uuid *org = core_get(m, &k);
-        if (org != NULL)
-            w->sweep.records += org_lines_add(&w->sweep.found, m, org, viewer, now->wall_us);
+        if (org == NULL)
+            continue;
+        if (is_strict(core_org_get(m, org)))
+            w->any_strict = w->sweep.any_strict = true;
+        w->sweep.records += org_lines_add(&w->sweep.found, m, org, viewer, now->wall_us);
     }
+    w->any_strict = w->sweep.any_strict;
+    w->sweep.any_strict = false;
     attention_date(&w->sweep.found, &w->of_orgs, now->wall_us);
     attention_replace(&w->of_orgs, &w->sweep.found);
     w->sweep.next_ms = now->mono_ms + w->sweep.records * WATCH_REST_MS;
@@ -101,14 +114,30 @@ void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_n
 {
     if (now->leads && core_machine_initialised(m)) {
         reports_age(&w->reports, now->mono_ms);
-        look_at_cluster(w, m, now);
         if (w->sweep.orgs > 0 || now->mono_ms >= w->sweep.next_ms)
             sweep_orgs(w, m, now);
+        look_at_cluster(w, m, now);
         end_reading(m);
     } else {
         stop_watching(w);
     }
     w->next_ms = now->mono_ms + WATCH_EVERY_MS;
+}
+
+bool watch_refuses_strict(struct watch *w, const struct watch_now *now,
+                          char reason[PROTO_REASON_MAX])
+{
+    const uint64_t heard_ms = now->leader_ms + OLD_EDGES_HEARD_MS;
+    reports_age(&w->reports, now->mono_ms);
+    if (old_edges_refuse(&w->old_edges, &w->reports, now->mono_ms, reason))
+        return true;
+    if (now->mono_ms >= heard_ms)
+        return false;
+    (void)snprintf(reason, PROTO_REASON_MAX,
+                   "the leader is new, and does not know yet whether an older edge serves. Try "
+                   "again in %u s",
+                   (unsigned)((heard_ms - now->mono_ms + 999) / 1000));
+    return true;
 }
 
 unsigned watch_count(const struct watch *w, enum attention_kind kind)
@@ -152,12 +181,13 @@ static void list_lines(struct watch *w, struct page *p, const struct watch_now *
     struct attention_list list = {0};
     const bool of_all = proto_uuid_none(&p->q->org);
     p->who = core_authority_of(p->m, &p->q->cred);
+    if (of_all)
+        sweep_orgs(w, p->m, now);
     if (of_all || p->who.role == PROTO_ROLE_operator || p->q->of == PROTO_ATTENTION_WITH_CLUSTER) {
         look_at_cluster(w, p->m, now);
         attention_append(&list, &w->of_cluster);
     }
     if (of_all) {
-        sweep_orgs(w, p->m, now);
         attention_append(&list, &w->of_orgs);
     } else {
         const struct org_viewer viewer = {p->who.rights, p->who.user};

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/node/admission.h"
 
+#include "ledger/core/org.h"
 #include "ledger/core/team_default.h"
 #include "ledger/node/node_state.h"
 #include "proto/level.h"
@@ -118,6 +119,16 @@ static enum proto_code admit_budget_change(struct node *n, const struct request_
     return PROTO_MALFORMED;
 }
 
+/* An older edge would serve a strict org by the standard rules. */
+static enum proto_code admit_org(struct node *n, const struct request_command *c)
+{
+    struct proto_command command;
+    if (n->io.refuses_strict == NULL || !proto_command_get(c->p, c->n, &command, NULL) ||
+        !core_org_becomes_strict(n->machine, &command))
+        return PROTO_OK;
+    return n->io.refuses_strict(n->io.ctx, n->reason) ? PROTO_CLUSTER_NOT_READY : PROTO_OK;
+}
+
 /* Only a cluster below this program's level pays for decoding the command once more. */
 static uint32_t level_needed(const struct node *n, const struct request_command *c, unsigned kind)
 {
@@ -146,6 +157,8 @@ enum proto_code node_admit(void *ctx, const struct request_command *c, const cha
         return token_reset_admit(n, c);
     if (kind == PROTO_CMD_budget_put || kind == PROTO_CMD_budget_delete)
         return admit_budget_change(n, c);
+    if (kind == PROTO_CMD_org_create || kind == PROTO_CMD_org_set)
+        return admit_org(n, c);
     return proto_command_cluster(kind) ? admit_cluster(n, c) : PROTO_OK;
 }
 

@@ -3,6 +3,10 @@
  */
 #include "ledger/server/server_state.h"
 
+#include "proto/net/service.h"
+
+#include <string.h>
+
 static struct watch_now now_of(const struct view *v)
 {
     return (struct watch_now){.mono_ms = v->now.mono_ms,
@@ -16,6 +20,29 @@ void server_attention_query(void *ctx, const struct proto_query *q, struct proto
     struct server *s = ctx;
     const struct watch_now now = now_of(&s->node.view);
     watch_answer(&s->watch, s->node.machine, &now, q, answer);
+}
+
+bool server_attention_refuses_strict(void *ctx, char reason[PROTO_REASON_MAX])
+{
+    struct server *s = ctx;
+    const struct watch_now now = now_of(&s->node.view);
+    return watch_refuses_strict(&s->watch, &now, reason);
+}
+
+/* An edge that is too old to report shows itself when it asks for the version of the prices. Unlike
+ * a tool, it sends no credential with that query. */
+void server_attention_on_request(struct server *s, const struct request *r)
+{
+    struct proto_query q;
+    if (r->version >= PROTO_LEVEL_ATTENTION || r->kind != PROTO_REQUEST_QUERY ||
+        !proto_query_get(r->query.p, r->query.n, &q, NULL) || q.head.kind != PROTO_QUERY_totals ||
+        !proto_hash_none(&q.head.cred))
+        return;
+    const char *peer = net_service_peer(r->frame);
+    const char *port = strrchr(peer, ':');
+    if (port != NULL)
+        old_edges_note(&s->watch.old_edges, (struct proto_str){peer, (uint32_t)(port - peer)},
+                       server_now().mono_ms);
 }
 
 void server_attention_turn(struct server *s)

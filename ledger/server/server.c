@@ -127,6 +127,7 @@ static bool on_request(void *ctx, struct request *r)
     struct server *s = ctx;
     if (s->node.failed || s->ended)
         return false;
+    server_attention_on_request(s, r);
     node_on_request(&s->node, server_now(), r);
     return true;
 }

@@ -162,6 +162,8 @@ static void say_budget(const struct story *s)
     say_dollars(s, ", held ", c->held);
     say_dollars(s, ", left ", c->left);
     say_needed(s);
+    if (s->code == PROTO_BUDGET_IN_FLIGHT && c->needed <= c->left)
+        say(s, " Half of what running streams held was also kept free, so that they could grow.");
 }
 
 static void say_limit(const struct story *s)

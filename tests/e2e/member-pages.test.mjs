@@ -239,6 +239,24 @@ test('F46_only_the_operator_sets_the_time_zone', async () => {
     await look('settings');
 });
 
+test('the page Settings names the ceiling, and only the operator changes it', async () => {
+    await until('the leader to have heard the edges', async () => (await acme.tryCtl('org', 'set', '--ceiling', 'strict')).status === 0);
+    await acme.ctl('org', 'set', '--ceiling', 'standard', '--provisional-prices', 'yes');
+    await be(owner, 'settings');
+    await shows('sudo holdfastctl org set --org acme --ceiling strict --provisional-prices no');
+    await look('ceiling-of-owner');
+    await be(signedIn(url, await stranger(url).start((await cluster.ctl('web')).link)), 'settings?org=acme');
+    await fill('Change ceiling');
+    await dialog.getByText('This also switches off: provisional prices').waitFor();
+    await look('ceiling-form');
+    await finish();
+    await shows('The bill never exceeds a hard budget');
+    await look('ceiling-strict');
+    await act('Change ceiling');
+    const { ceiling, provisional_prices } = await acme.show();
+    assert.deepEqual([ceiling, provisional_prices], ['standard', false]);
+});
+
 test('F33_a_change_of_team_names_the_keys_that_stop_and_their_user_is_told_why', async () => {
     await be(admin, 'members');
     await fill(`Edit ${mia.email}`, { Team: 'No team' });

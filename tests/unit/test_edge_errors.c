@@ -301,6 +301,31 @@ static void a_cut_by_a_private_budget_does_not_tell_the_hold(void **state)
     }
 }
 
+static void a_refusal_names_the_room_for_growth_but_no_private_amount(void **state)
+{
+    static const struct {
+        uint32_t subject;
+        int64_t growth_room;
+        const char *words;
+    } cases[] = {{0, 630000000, " Another $0.63 is kept free"},
+                 {0, 0, " Some room is kept free"}, /* from a ledger below level 18 */
+                 {PROTO_SUBJECT_PRIVATE, 630000000, " Some room is kept free"}};
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct edge_error e;
+        struct proto_result r =
+            refused(PROTO_BUDGET_IN_FLIGHT, PROTO_SCOPE_user, PROTO_WINDOW_daily);
+        r.body.refused.subject = cases[i].subject;
+        r.body.refused.spent = INT64_C(13500000000);
+        r.body.refused.held = 1260000000;
+        r.body.refused.growth_room = cases[i].growth_room;
+        edge_error_of_result(&e, &r, 42);
+        assert_non_null(strstr(e.message, cases[i].words));
+        edge_error_word_order(&e, "held");
+        assert_non_null(strstr(e.message, cases[i].words));
+    }
+}
+
 static void F17_the_third_shape(void **state)
 {
     (void)state;
@@ -437,6 +462,7 @@ int main(void)
         cmocka_unit_test(F17_F52_budgets_are_named_as_their_owner_knows_them),
         cmocka_unit_test(F17_the_third_shape),
         cmocka_unit_test(a_cut_by_a_private_budget_does_not_tell_the_hold),
+        cmocka_unit_test(a_refusal_names_the_room_for_growth_but_no_private_amount),
         cmocka_unit_test(F52_a_wait_is_a_minute_at_most),
         cmocka_unit_test(F17_every_code_has_a_body),
         cmocka_unit_test(F17_the_longest_names_fit),

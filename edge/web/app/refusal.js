@@ -49,6 +49,10 @@ const heldAndNeeded = (refusal) => [
     ['The call needed', `up to ${exactDollars(refusal.needed_nanos)}`],
 ];
 
+/** Only that room keeps out a call that fits what is left of a budget. @param {Refusal} refusal */
+const growthRoom = ({ needed_nanos, left_nanos }) => ['Kept free',
+    needed_nanos > 0 && needed_nanos <= left_nanos && 'Half of what running streams held, so that they could grow'];
+
 /** @type {Record<string, { line: (call: Call, refusal: Refusal) => string, facts: (call: Call, refusal: Refusal) => unknown[][] }>} */
 const KINDS = {
     budget: {
@@ -60,6 +64,7 @@ const KINDS = {
             ['Limit', exactDollars(refusal.limit_nanos)],
             ['Spent', exactDollars(refusal.spent_nanos)],
             ...heldAndNeeded(refusal),
+            growthRoom(refusal),
         ],
     },
     child: {
@@ -69,6 +74,7 @@ const KINDS = {
             ['Limit', exactDollars(refusal.limit_nanos)],
             ['Spent', exactDollars(refusal.spent_nanos)],
             ...heldAndNeeded(refusal),
+            growthRoom(refusal),
         ],
     },
     limit: {

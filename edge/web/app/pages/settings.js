@@ -3,6 +3,7 @@
 import { get, post } from '../api.js';
 import { count, plural, word, zone } from '../format.js';
 import { link } from '../route.js';
+import { ceilingSetting } from '../ui/ceiling.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, numberField, secretBox, textField, toast, typeToConfirm } from '../ui/form.js';
 import { modelsField, onlyText, withModels } from '../ui/model-list.js';
@@ -144,6 +145,7 @@ export async function settingsPage({ org, me, can }) {
             setting('Title', org.title, ['Pages and mails show it. Commands and scripts use the name ', h('code', org.name), '.'],
                 change('Change the title', () => textField('title', 'Title', { value: org.title, required: true }))),
             zoneSetting(org, me),
+            ceilingSetting(org, me),
             modelsSetting(settings),
             setting('Invitations', `Work for ${plural(settings.invite_days, 'day')}`, 'A change applies to new invitations.',
                 change('Change how long invitations work', () => numberField('invite_days', 'Days', { value: settings.invite_days, max: 30, required: true })))),
