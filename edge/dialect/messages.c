@@ -2,9 +2,9 @@
  * POST /v1/messages, Anthropic's API, and /v1/messages/count_tokens.
  */
 #include "edge/dialect/anthropic.h"
+#include "edge/dialect/deferred.h"
 #include "edge/dialect/diagnostics.h"
 #include "edge/dialect/others.h"
-#include "edge/dialect/size.h"
 #include "edge/dialect/unsigned.h"
 #include "proto/text/each.h"
 
@@ -192,16 +192,6 @@ static void read_hosted(struct edge_call *call, yyjson_val *tool)
         parts->found = EDGE_FOUND_ANY;
 }
 
-/* Each round of a tool search may load all deferred tools. No earlier bill need include them. */
-static int64_t loadable_tokens(yyjson_val *tools)
-{
-    int64_t tokens = EDGE_OVERHEAD_TOKENS;
-    JSON_EACH_ITEM (tool, tools)
-        if (edge_json_given(yyjson_obj_get(tool, "defer_loading")))
-            tokens += edge_json_size(tool);
-    return tokens;
-}
-
 static bool read_tools(struct edge_call *call, struct edge_error *error)
 {
     yyjson_val *tools = yyjson_obj_get(call->root, "tools");
@@ -219,10 +209,10 @@ static bool read_tools(struct edge_call *call, struct edge_error *error)
             call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
     }
     if (call->parts.searches_tools)
-        call->parts.loadable = loadable_tokens(tools);
+        call->parts.loadable = edge_deferred_loadable(tools);
     if (edge_json_given(tools))
         call->parts.tokens += EDGE_TOOLS_OVERHEAD_TOKENS;
-    return true;
+    return edge_deferred_read_repeats(call, tools, error);
 }
 
 /* ---- the request ---- */
