@@ -82,7 +82,7 @@ test('F86_a_grown_cluster_shares_its_CAs_and_moves', async (t) => {
     });
 
     await t.test('all machines move at once', async () => {
-        await assert.rejects(first.shell('holdfastctl grow --dir holdfast --hosts 127.0.0.5,127.0.0.6,127.0.0.7 --force --out early'), /node 1 still answers at 127\.0\.0\.1:/);
+        await assert.rejects(first.shell('holdfastctl grow --dir holdfast --hosts 127.0.0.5,127.0.0.6,127.0.0.7 --force --out early'), /node 1 still answers at 127\.0\.0\.1:.* If that is this machine, stop its services first\./);
         await Promise.all(three.map(cutPower));
         await first.shell('mv machine-2 old-folder && rm -r machine-3');
         for (const machine of three) {

@@ -185,8 +185,8 @@ static int check_old_machines(struct grow *g)
             continue;
         return ctl_fail(g->c, CTL_REFUSED, "exists",
                         "node %u still answers at %s. To move all machines, turn the old ones off "
-                        "first. For a rehearsal, see 'Make a test copy' in "
-                        "docs/operate/three-machines.md",
+                        "first. If that is this machine, stop its services first. For a rehearsal, "
+                        "see 'Make a test copy' in docs/operate/three-machines.md",
                         node->id, old);
     }
     return CTL_OK;
