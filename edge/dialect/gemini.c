@@ -252,6 +252,7 @@ static const char *const no_fields[] = {NULL};
     .cut = edge_gemini_cut
 
 const struct edge_dialect edge_dialect_gemini = {ACTION(":generateContent"), GENERATE};
+const struct edge_dialect edge_dialect_gemini_as_event = {ACTION(":generateContent"), GENERATE};
 static const struct edge_dialect stream = {ACTION(":streamGenerateContent"), GENERATE,
                                            .always_streams = true};
 static const struct edge_dialect count = {ACTION(":countTokens"), .free = true, .read = read_count,

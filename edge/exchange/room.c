@@ -13,6 +13,7 @@
 #include "edge/exchange/room.h"
 
 #include "edge/exchange/exchange_state.h"
+#include "edge/exchange/reply/form.h"
 #include "proto/http/request.h"
 #include "proto/http/response.h"
 
@@ -43,7 +44,8 @@ static size_t answer_times(const struct edge_exchange *x)
     if (x->state != EX_RELAY && x->state != EX_REVIEW)
         return 1;
     const bool checked = x->guard != NULL && edge_guard_wants_answer(&x->guard->is);
-    const bool rewritten = x->request.call.stream && x->reply.mode == RELAY_ANSWER;
+    const bool rewritten =
+        exchange_asks_for_events(&x->request.call) && x->reply.mode == RELAY_ANSWER;
     if (checked || rewritten || x->upstream != x->request.call.dialect)
         return CHANGED_TIMES;
     return PLAIN_TIMES;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/stage/stage.h"
 
+#include "edge/dialect/gemini.h"
 #include "edge/dialect/path.h"
 #include "edge/translate/reshape.h"
 #include "proto/http/request.h"
@@ -15,10 +16,16 @@ static bool check_encoding(struct edge_request *r, struct edge_error *error)
     return false;
 }
 
+static bool asks_for_events(const struct edge_request *r)
+{
+    return proto_str_eq(edge_query_value(http_request_query(r->http), "alt"), proto_str_of("sse"));
+}
+
 static bool read_path(struct edge_request *r, struct edge_error *error)
 {
-    if (r->call.dialect->always_streams &&
-        !proto_str_eq(edge_query_value(http_request_query(r->http), "alt"), proto_str_of("sse")))
+    if (r->call.dialect == &edge_dialect_gemini && asks_for_events(r))
+        r->call.dialect = &edge_dialect_gemini_as_event;
+    if (r->call.dialect->always_streams && !asks_for_events(r))
         return edge_error_of_request(
             error, NULL, "not_served",
             "A stream is served only as server-sent events: add ?alt=sse to the address.");

@@ -6,6 +6,32 @@
 
 #include "edge/dialect/odd_error.h"
 
+/* A failed response of OpenAI has only a code, and neither a type nor a status. */
+bool failure_blames_request(yyjson_val *code)
+{
+    static const char *const codes[] = {"invalid_prompt",
+                                        "invalid_image",
+                                        "invalid_image_format",
+                                        "invalid_image_mode",
+                                        "invalid_image_url",
+                                        "invalid_base64_image",
+                                        "image_too_large",
+                                        "image_too_small",
+                                        "image_parse_error",
+                                        "image_content_policy_violation",
+                                        "image_file_too_large",
+                                        "image_file_not_found",
+                                        "empty_image_file",
+                                        "unsupported_image_media_type",
+                                        "failed_to_download_image",
+                                        "bio_policy",
+                                        "cyber_policy",
+                                        "content_filter",
+                                        "content_policy_violation",
+                                        NULL};
+    return edge_json_among(code, codes);
+}
+
 void failure_complete(struct failure *f, int status, struct proto_str json)
 {
     int64_t code;
@@ -18,7 +44,8 @@ void failure_complete(struct failure *f, int status, struct proto_str json)
         f->status = status;
     else if (edge_json_count(f->given_code, &code) && code >= 400 && code <= 599)
         f->status = (int)code;
-    else if (f->too_long || proto_str_eq(f->type, proto_str_of("invalid_request_error")))
+    else if (f->too_long || failure_blames_request(f->given_code) ||
+             proto_str_eq(f->type, proto_str_of("invalid_request_error")))
         f->status = 400;
     else
         f->status = 502;

@@ -20,6 +20,8 @@ struct failure {
 bool failure_read(struct failure *f, yyjson_val *root, int status, struct proto_str json);
 /* The same for an error of messages or responses in an odd shape, which lacks their field `type`. */
 bool failure_read_untyped(struct failure *f, yyjson_val *root, int status);
+/* Returns whether an error with this code, which may be NULL, is the fault of the request. */
+bool failure_blames_request(yyjson_val *code);
 /* Derives the status, the code and `too_long` from the other fields. */
 void failure_complete(struct failure *f, int status, struct proto_str json);
 

@@ -29,7 +29,7 @@ static bool read_failure(struct failure *f, yyjson_val *root, int status, struct
         f->message = edge_json_str(error);
     if (f->message.n == 0)
         f->message = proto_str_of("The response has failed.");
-    if (yyjson_equals_str(f->given_code, "invalid_prompt"))
+    if (failure_blames_request(f->given_code))
         f->type = proto_str_of("invalid_request_error");
     else if (f->type.n == 0 || edge_json_is(error, "error"))
         f->type = proto_str_of("provider_error");

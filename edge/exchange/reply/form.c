@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/reply/form.h"
 
+#include "edge/dialect/gemini.h"
 #include "edge/dialect/sse.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/translate/as_events.h"
@@ -20,14 +21,19 @@ static bool writes_text(const struct edge_dialect *dialect)
     return dialect->bound_field != NULL;
 }
 
+bool exchange_asks_for_events(const struct edge_call *call)
+{
+    return call->stream || call->dialect == &edge_dialect_gemini_as_event;
+}
+
 static bool needs_events(const struct edge_call *call)
 {
-    return call->stream && writes_text(call->dialect);
+    return exchange_asks_for_events(call) && writes_text(call->dialect);
 }
 
 bool exchange_takes_events(const struct edge_exchange *x)
 {
-    return x->request.call.stream || !writes_text(x->request.call.dialect);
+    return exchange_asks_for_events(&x->request.call) || !writes_text(x->request.call.dialect);
 }
 
 /* Returns the answer without the byte-order mark and the blanks before it. */

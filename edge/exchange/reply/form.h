@@ -17,6 +17,9 @@
 
 #define EXCHANGE_STREAM_TYPE "text/event-stream"
 
+struct edge_call;
+
+bool exchange_asks_for_events(const struct edge_call *call);
 /* Returns whether the client can get a provider's stream. */
 bool exchange_takes_events(const struct edge_exchange *x);
 /* Sets x->reply.error_status if x->reply.answer, which is metered and not yet translated, is an error.
