@@ -79,6 +79,48 @@ int64_t edge_profile_usual(const struct edge_profile *p)
     return class > 0 ? top_of(class - 1) : 0;
 }
 
+/* ---- speeds ---- */
+
+enum edge_speed edge_speed_asked(const struct edge_call *call)
+{
+    if (call->tier.unknown[0] != '\0' || call->speed_bytes > 0)
+        return EDGE_SPEED_OTHER;
+    return call->priority ? EDGE_SPEED_PRIORITY : EDGE_SPEED_STANDARD;
+}
+
+enum edge_speed edge_speed_reported(const struct edge_usage *u)
+{
+    const bool has_speed = u->speed[0] != '\0' && strcmp(u->speed, "standard") != 0;
+    if (u->tier.unknown[0] != '\0' || has_speed)
+        return EDGE_SPEED_OTHER;
+    return u->tier.class == PROTO_CLASS_priority ? EDGE_SPEED_PRIORITY : EDGE_SPEED_STANDARD;
+}
+
+/* Returns the caller's place, or else a free one, or else the last one. */
+static unsigned upgrade_of(const struct edge_profile_most *most, uint64_t caller)
+{
+    unsigned i = 0;
+    while (i < PROFILE_UPGRADES - 1 && most->upgrades[i].speed != EDGE_SPEED_STANDARD &&
+           most->upgrades[i].caller != caller)
+        i++;
+    return i;
+}
+
+static void learn_upgrade(struct edge_profile_most *most, const struct edge_profile_answer *a)
+{
+    struct edge_upgrade *e = &most->upgrades[upgrade_of(most, a->whose.caller)];
+    if (a->speed > a->whose.speed)
+        *e = (struct edge_upgrade){a->whose.caller, MAX(e->speed, a->speed)};
+}
+
+/* A caller that has got a higher speed without asking may get it again. */
+static enum edge_speed likely_speed(const struct edge_profile *p, struct edge_whose whose)
+{
+    const enum edge_speed now = p->most.upgrades[upgrade_of(&p->most, whose.caller)].speed;
+    const enum edge_speed before = p->before.upgrades[upgrade_of(&p->before, whose.caller)].speed;
+    return MAX(whose.speed, MAX(now, before));
+}
+
 /* ---- ratio and pace ---- */
 
 static int64_t pace_of(int64_t tokens, uint64_t ms)
@@ -155,13 +197,15 @@ void edge_profile_learn(struct edge_profile *p, const struct edge_profile_answer
     bool tells_ratio = shown >= PROFILE_LONG && a->text_bytes > 0;
     if (tells_ratio)
         count_report(p);
+    learn_upgrade(most, a);
     if (a->ms >= PACE_LEAST_MS) { /* A quicker answer may have come from a cache. */
+        const enum edge_speed speed = MAX(a->whose.speed, a->speed);
         int64_t pace = pace_of(a->tokens, a->ms);
         if (a->text_ms >= PACE_LEAST_MS)
             pace = MAX(pace, pace_of(after_burst(a, shown), a->text_ms));
-        learn_pace(most->paces[a->whose.priority], a->whose.org, pace);
+        learn_pace(most->paces[speed], a->whose.org, pace);
         if (tells_ratio)
-            most->timed++;
+            most->timed[speed]++;
     }
     learn_unseen(most, a, shown);
     if (tells_ratio)
@@ -226,21 +270,19 @@ static int64_t believed_pace(const struct edge_org_pace *paces, uint64_t org)
     return MAX(confirmed, MIN(highest, PROFILE_PACE_ASSUMED));
 }
 
-static int64_t pace_of_tier(const struct edge_profile *p, uint64_t org, bool priority)
-{
-    const int64_t now = believed_pace(p->most.paces[priority], org);
-    const int64_t before = believed_pace(p->before.paces[priority], org);
-    return MAX(now, before);
-}
-
-/* The priority tier is never slower than the standard one. It is too rare to become known. */
+/* A speed that calls ask for never becomes known, because a provider need not grant it. */
 int64_t edge_profile_pace(const struct edge_profile *p, struct edge_whose whose)
 {
-    const int64_t standard = pace_of_tier(p, whose.org, false);
-    const int64_t priority = whose.priority ? pace_of_tier(p, whose.org, true) : 0;
-    const bool is_known = p->most.timed + p->before.timed >= PROFILE_REPORTS;
-    const int64_t least = is_known && !whose.priority ? 1 : PROFILE_PACE_ASSUMED;
-    return MAX(MAX(standard, priority), least);
+    const enum edge_speed likely = likely_speed(p, whose);
+    const bool is_known = whose.speed == EDGE_SPEED_STANDARD &&
+                          p->most.timed[likely] + p->before.timed[likely] >= PROFILE_REPORTS;
+    int64_t pace = is_known ? 1 : PROFILE_PACE_ASSUMED;
+    for (unsigned speed = EDGE_SPEED_STANDARD; speed <= likely; speed++) {
+        const int64_t now = believed_pace(p->most.paces[speed], whose.org);
+        const int64_t before = believed_pace(p->before.paces[speed], whose.org);
+        pace = MAX(pace, MAX(now, before));
+    }
+    return pace;
 }
 
 int64_t edge_profile_unseen(const struct edge_profile *p, uint64_t ms, int64_t text_pace)

@@ -20,12 +20,28 @@ enum {
     PROFILE_LENGTHS = 128, /* classes of length: four for each power of two */
     PROFILE_MODELS = 64,   /* of a route; the last place is for all further ones */
     PROFILE_ORGS = 4,      /* The paces of so many orgs are kept: the fastest ones. */
+    PROFILE_UPGRADES = 16, /* The last place stands for all callers that have none. */
+};
+
+/* Each of these has its own pace, and is never taken to be slower than the ones before it. */
+enum edge_speed {
+    EDGE_SPEED_STANDARD,
+    EDGE_SPEED_PRIORITY,
+    EDGE_SPEED_OTHER, /* A tier with an unknown name, or a `speed` that is not "standard". */
+    EDGE_SPEEDS,
 };
 
 /* For whom a pace is learnt or assumed. */
 struct edge_whose {
     uint64_t org;
-    bool priority; /* The call runs in the priority tier, which has its own pace. */
+    uint64_t caller;       /* As edge_request.caller. */
+    enum edge_speed speed; /* The call asks for it. */
+};
+
+/* A provider has given this caller a higher speed than it had asked for. */
+struct edge_upgrade {
+    uint64_t caller;
+    enum edge_speed speed; /* EDGE_SPEED_STANDARD: the place is free. */
 };
 
 /* The two fastest answers that one org has got, in tokens a second. */
@@ -36,10 +52,11 @@ struct edge_org_pace {
 
 /* The highest figures of a span. */
 struct edge_profile_most {
-    int64_t per_1000_bytes; /* tokens, beyond PROFILE_MARKS, of 1,000 bytes of text */
-    int64_t unseen_percent; /* the pace of output that was not shown, by that of the text */
-    uint32_t timed;         /* Long answers that have shown a pace. */
-    struct edge_org_pace paces[2][PROFILE_ORGS]; /* by edge_whose.priority */
+    int64_t per_1000_bytes;      /* tokens, beyond PROFILE_MARKS, of 1,000 bytes of text */
+    int64_t unseen_percent;      /* the pace of output that was not shown, by that of the text */
+    uint32_t timed[EDGE_SPEEDS]; /* Long answers that have shown a pace. */
+    struct edge_org_pace paces[EDGE_SPEEDS][PROFILE_ORGS];
+    struct edge_upgrade upgrades[PROFILE_UPGRADES];
 };
 
 struct edge_profile {
@@ -68,6 +85,7 @@ const struct edge_profile *edge_profiles_read(const struct edge_profiles *t, con
 /* A whole answer, and what the provider reported of it. */
 struct edge_profile_answer {
     struct edge_whose whose;
+    enum edge_speed speed; /* The report names it. */
     int64_t tokens;        /* of output, with those that were not shown */
     int64_t hidden;        /* of those */
     int64_t text_bytes;    /* generated text and tool arguments */
@@ -78,6 +96,11 @@ struct edge_profile_answer {
     uint64_t silent_ms;    /* without text, for so long that the model may have worked unseen */
 };
 
+/* The call must have passed edge_call_fit. */
+enum edge_speed edge_speed_asked(const struct edge_call *call);
+enum edge_speed edge_speed_reported(const struct edge_usage *usage);
+
+/* An answer teaches the pace of the higher speed: the one that was asked for, or the reported one. */
 void edge_profile_learn(struct edge_profile *p, const struct edge_profile_answer *a);
 
 /* A text is given by its bytes, and how many of them are plain: ASCII letters and blanks. Any other

@@ -19,9 +19,9 @@ static int64_t learn_report(const struct edge_try *t, const struct edge_answer *
     const struct edge_usage *u = &a->meter->usage;
     const struct edge_output *o = a->output;
     const int64_t input = edge_units_input(units);
-    const bool priority = u->tier.named ? u->tier.class == PROTO_CLASS_priority : t->call->priority;
     const struct edge_profile_answer answer = {
-        .whose = {t->org, priority},
+        .whose = edge_try_whose(t),
+        .speed = edge_speed_reported(u),
         .tokens =
             units->n[PROTO_UNIT_output] + units->n[PROTO_UNIT_reasoning] - u->beside.completion,
         .hidden = units->n[PROTO_UNIT_reasoning],

@@ -70,7 +70,7 @@ static inline const struct edge_profile *edge_try_profile(const struct edge_try 
 
 static inline struct edge_whose edge_try_whose(const struct edge_try *t)
 {
-    return (struct edge_whose){t->org, t->call->priority};
+    return (struct edge_whose){t->org, t->caller, edge_speed_asked(t->call)};
 }
 
 /* Returns whether the call is a stream that may be billed in full after the edge has closed it, as

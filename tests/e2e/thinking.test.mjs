@@ -45,13 +45,13 @@ async function orgWith(limit) {
     const tenant = await Tenant.create(cluster, `org${++orgs}`, { deposit: '100' });
     const { api_key: key } = await tenant.key('k');
     await tenant.ctl('budget', 'put', '--scope', 'org', '--limit', limit);
-    const send = (path, body) => fetch(cluster.edgeUrl(1) + path, {
-        method: 'POST', headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' }, body: JSON.stringify(body),
+    const send = (path, body, by = key) => fetch(cluster.edgeUrl(1) + path, {
+        method: 'POST', headers: { authorization: `Bearer ${by}`, 'content-type': 'application/json' }, body: JSON.stringify(body),
     });
     return {
         tenant,
         send,
-        call: (path, body) => send(path, body).then((answer) => answer.text()),
+        call: (path, body, by) => send(path, body, by).then((answer) => answer.text()),
         held: async () => (await tenant.show()).held_nanos,
         async spent() {
             await until('the holds to end', async () => (await tenant.show()).held_nanos === 0);
@@ -216,3 +216,47 @@ for (const cause of ['its headers are late', 'its client lags']) {
         });
     }
 }
+
+// ---- fast tiers ----
+
+/** What a fast call asks for, and what its report says. Each way has a model, and so a pace, of its own. */
+const FAST_WAYS = {
+    'fast-asked': [{ service_tier: 'ultrafast' }, { service_tier: 'standard' }],
+    'fast-reported': [{}, { service_tier: 'ultrafast' }],
+    'fast-speed': [{ speed: 'fast' }, { speed: 'fast' }],
+    'fast-speed-reported': [{}, { speed: 'fast' }],
+};
+test('edge: a fast tier raises the estimates of its own calls, and not those of another key', async (t) => {
+    const [PACE, SECONDS] = [750, 5];
+    await importPrices(cluster, { ...Object.fromEntries(Object.keys(FAST_WAYS).map((model) => [model, price])), 'fast-speed@fast': price });
+    await edgesReady(cluster);
+    const org = await orgWith('100');
+    const { api_key: otherKey } = await org.tenant.key('other');
+    /** Returns the charged tokens of a stream that thinks in silence. Without `tokens`, it then breaks off. */
+    async function think(model, { asked, reported, key, tokens }) {
+        const before = await org.spent();
+        const answer = org.call('/v1/messages', { ...messages('Think.'), model, ...asked }, key);
+        const { response } = await nextTry();
+        await new Promise((resolve) => response.write(start(reported), resolve));
+        await clock.pass(SECONDS * 1000, { stepMs: 2500 });
+        if (tokens) {
+            response.end(end(tokens));
+        } else {
+            response.destroy();
+        }
+        await answer;
+        return Math.round((await org.spent() - before) / OUTPUT_NANOS);
+    }
+    const wrong = [];
+    for (const [model, [asked, reported]] of Object.entries(FAST_WAYS)) {
+        const fast = { asked, reported, tokens: PACE * SECONDS };
+        await think(model, fast);
+        await think(model, fast);
+        const [own, other] = [await think(model, { asked, reported }), await think(model, { key: otherKey })];
+        t.diagnostic(`${model}: a broken stream is charged ${own} tokens, and another key's standard one ${other}`);
+        if (own < fast.tokens || other > fast.tokens) {
+            wrong.push(model);
+        }
+    }
+    assert.deepEqual(wrong, []);
+});

@@ -254,13 +254,32 @@ static void F61_the_priority_tier_has_its_own_pace(void **state)
     (void)state;
     struct edge_profile p = {0};
     struct edge_profile_answer fast = usual;
-    fast.whose.priority = true;
+    fast.whose.speed = EDGE_SPEED_PRIORITY;
     fast.tokens = 2000;
     learn(&p, PROFILE_REPORTS, usual);
     assert_int_equal(edge_profile_pace(&p, fast.whose), PROFILE_PACE_ASSUMED);
     learn(&p, 2, fast);
     assert_int_equal(edge_profile_pace(&p, fast.whose), 200);
     assert_int_equal(edge_profile_pace(&p, anybody), 100);
+}
+
+static void profile_gives_a_reported_speed_only_to_the_callers_that_got_it(void **state)
+{
+    (void)state;
+    struct edge_profile p = {0};
+    struct edge_profile_answer fast = usual;
+    const struct edge_whose priority = {.speed = EDGE_SPEED_PRIORITY};
+    fast.whose.caller = 1;
+    fast.speed = EDGE_SPEED_OTHER;
+    fast.tokens = 7500;
+    learn(&p, PROFILE_REPORTS, fast);
+    assert_int_equal(edge_profile_pace(&p, fast.whose), 750);
+    assert_int_equal(edge_profile_pace(&p, anybody), PROFILE_PACE_ASSUMED);
+    assert_int_equal(edge_profile_pace(&p, priority), PROFILE_PACE_ASSUMED);
+    /* If very many callers get that speed, the provider gives it to all. */
+    for (; fast.whose.caller <= PROFILE_UPGRADES; fast.whose.caller++)
+        learn(&p, 1, fast);
+    assert_int_equal(edge_profile_pace(&p, anybody), 750);
 }
 
 static void F53_odd_answers_do_not_count_for_ever(void **state)
@@ -379,6 +398,7 @@ int main(void)
         cmocka_unit_test(F61_no_single_answer_or_org_sets_the_pace),
         cmocka_unit_test(F61_answers_that_come_at_once_neither_raise_nor_lower_the_pace),
         cmocka_unit_test(F61_the_priority_tier_has_its_own_pace),
+        cmocka_unit_test(profile_gives_a_reported_speed_only_to_the_callers_that_got_it),
         cmocka_unit_test(F53_odd_answers_do_not_count_for_ever),
         cmocka_unit_test(F61_a_whole_answer_without_a_report_can_have_unseen_output),
         cmocka_unit_test(F61_every_answer_asked_for_may_think_unseen),
