@@ -131,8 +131,9 @@ void exchange_learn(struct edge_exchange *x, const struct proto_settle *charge)
     tell_uncounted(x, &t);
     if (exchange_was_amended(x))
         learn_amends(x, &t);
-    if (x->reply.status / 100 == 2)
-        exchange_remember_missing_apis(x);
+    if (x->reply.status / 100 == 2) {
+        exchange_remember_apis(x);
+    }
     const struct edge_findings found = edge_learn(&t, &a, charge);
     if (found.reported)
         tell_obstacle(x);

@@ -2,6 +2,9 @@
  * Finds out that a provider without `dialects` lacks the API of messages or responses. After its 404,
  * the target ranks behind all others (edge/exchange/plan.c), and gets the call as a chat.
  *
+ * A target that has answered any key in an API has that API. Its 404 is then an ordinary failure of
+ * one call, as from one stale server behind a load balancer.
+ *
  * A client can provoke a 404. So the finding is remembered only for that client's key at that
  * target (repair_memory.h), and only if a chat has then been served.
  *
@@ -35,7 +38,7 @@ bool exchange_note_missing_api(struct edge_exchange *x);
 /* Returns whether this call, or an earlier one of its key, has found that the target lacks the API. */
 bool exchange_api_is_missing(const struct edge_exchange *x, const struct edge_route *route,
                              const char *model);
-/* The present target has accepted the call. */
-void exchange_remember_missing_apis(const struct edge_exchange *x);
+/* The present target has answered the call with a status of 2xx. */
+void exchange_remember_apis(const struct edge_exchange *x);
 
 #endif

@@ -73,3 +73,10 @@ void edge_repair_memory_add(uint64_t tag, unsigned bits, uint64_t now_ms)
     newest_until_ms = e->until_ms;
     pthread_mutex_unlock(&lock);
 }
+
+void edge_repair_memory_keep(uint64_t tag)
+{
+    pthread_mutex_lock(&lock);
+    *find(tag) = (struct entry){tag, UINT64_MAX, 1};
+    pthread_mutex_unlock(&lock);
+}

@@ -17,10 +17,12 @@ enum { EDGE_REPAIR_MEMORIES = 65536 };
 /* Hashes bytes with a secret of the process, so no client can aim at another one's entry. */
 uint64_t edge_repair_tag(const void *bytes, size_t n);
 
-/* Takes no lock. While it returns true, a call need not look anything up. */
+/* Takes no lock. While it returns true, a call need not look up any refusal. */
 bool edge_repair_memory_is_empty(uint64_t now_ms);
 /* Returns the tag's bits, or 0. */
 unsigned edge_repair_memory_get(uint64_t tag, uint64_t now_ms);
 void edge_repair_memory_add(uint64_t tag, unsigned bits, uint64_t now_ms);
+/* Gives the tag the bit 1 for as long as the process runs. edge_repair_memory_is_empty ignores it. */
+void edge_repair_memory_keep(uint64_t tag);
 
 #endif
