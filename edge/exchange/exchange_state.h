@@ -26,6 +26,7 @@
 #include "edge/exchange/room.h"
 #include "edge/hold/refusal.h"
 #include "edge/translate/betas.h"
+#include "edge/translate/marks.h"
 #include "proto/base/bytes.h"
 
 struct edge_exchange {
@@ -58,8 +59,9 @@ struct edge_exchange {
     struct proto_hash body_hash; /* of what is forwarded, if the provider's signature needs it */
     struct base_buf tools;       /* of a request that has become a chat */
     struct edge_losses losses;   /* The translation has left these out of `forwarded`. */
+    struct edge_marks marks;     /* The translation chooses its cache marks by this. */
     bool wants_base64;           /* The vectors of a translated embedding are to be encoded so. */
-    bool wants_format;         /* The translated call has an output format. */
+    bool wants_format;           /* The translated call has an output format. */
     struct edge_betas betas;
     struct edge_bound bound;
     struct edge_constraints constraints;

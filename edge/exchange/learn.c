@@ -133,6 +133,7 @@ void exchange_learn(struct edge_exchange *x, const struct proto_settle *charge)
         learn_amends(x, &t);
     if (x->reply.status / 100 == 2) {
         exchange_remember_apis(x);
+        edge_marks_learn(&x->marks);
     }
     const struct edge_findings found = edge_learn(&t, &a, charge);
     if (found.reported)

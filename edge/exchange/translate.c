@@ -7,6 +7,7 @@
 #include "edge/dialect/gemini.h"
 #include "edge/dialect/hosts.h"
 #include "edge/exchange/exchange_state.h"
+#include "edge/exchange/failover/repair_memory.h"
 #include "edge/target/request.h"
 #include "edge/translate/embedding.h"
 #include "edge/translate/enforcement.h"
@@ -70,11 +71,25 @@ static uint64_t conversation_to_name(const struct edge_request *r)
     return edge_conversation_of(r);
 }
 
+/* All workers share the memory, because a conversation's turns may reach any of them. */
+static struct edge_marks marks_of(const struct edge_exchange *x)
+{
+    static struct edge_marks_memory memory;
+    const struct edge_request *r = &x->request;
+    if (x->upstream->schema != EDGE_SCHEMA_MESSAGES)
+        return (struct edge_marks){0};
+    const uint64_t of[] = {base_get_le(r->cred.b, sizeof(uint64_t)),
+                           edge_repair_tag(r->call.model, strlen(r->call.model))};
+    return (struct edge_marks){
+        .memory = &memory, .seed = edge_repair_tag(of, sizeof of), .now_ms = x->started_ms};
+}
+
 static bool write_translation(struct edge_exchange *x)
 {
     const struct edge_request *r = &x->request;
     x->request.call.guarded = x->guard != NULL;
     x->wants_format = edge_answer_has_format(&r->call);
+    x->marks = marks_of(x);
     if (base_buf_reserve(&x->forwarded, r->call.body_len) < 0) /* so it seldom has to move */
         return edge_error_no_memory(&x->error);
     const struct edge_translation translation = {.call = &r->call,
@@ -83,7 +98,8 @@ static bool write_translation(struct edge_exchange *x)
                                                  .max_output = x->bound.max_output,
                                                  .tools = &x->tools,
                                                  .losses = &x->losses,
-                                                 .conversation = conversation_to_name(r)};
+                                                 .conversation = conversation_to_name(r),
+                                                 .marks = &x->marks};
     const bool ok = edge_translate_request(&translation, &x->forwarded, &x->error);
     if (ok && r->call.amends.unenforced &&
         !edge_enforcement_remove(&r->call, x->upstream, &x->forwarded, &x->losses))
@@ -144,6 +160,7 @@ static bool write_in_upstream(struct edge_exchange *x)
     x->losses.names[0] = '\0';
     x->losses.full = x->losses.told = false;
     x->losses.stand_in_bytes = 0;
+    x->marks = (struct edge_marks){0};
     if (edge_embedding_needs_gemini(&r->call, r->route))
         return write_embedding(x);
     if (translates(x) && !write_translation(x))

@@ -95,7 +95,7 @@ static bool translate(const struct edge_translation *t, bool is_excerpt, struct 
     if (upstream->schema == EDGE_SCHEMA_CHAT)
         prompt_to_chat(&p, t->route);
     else if (upstream->schema == EDGE_SCHEMA_MESSAGES)
-        prompt_to_messages(&p, t->route);
+        prompt_to_messages(&p, t->route, t->marks);
     else
         prompt_to_responses(&p);
     edge_write(&p.d.w, "}");

@@ -27,11 +27,10 @@ struct draft {
     const struct edge_dialect *upstream; /* The provider gets the request in this API. */
     const char *list; /* the member of the request whose item is translated; NULL: none */
     size_t item;
-    bool strict;     /* The provider has translate_strict. */
-    bool guarded;    /* Guardrails check the request. */
-    bool lacks_tool; /* A hosted tool was dropped. */
-    bool adds_marks; /* The edge chooses what Claude caches. */
-    bool for_claude; /* The model's name says that it is Claude. */
+    bool strict;        /* The provider has translate_strict. */
+    bool guarded;       /* Guardrails check the request. */
+    bool lacks_tool;    /* A hosted tool was dropped. */
+    bool for_claude;    /* The model's name says that it is Claude. */
     size_t merge_steps; /* The work that schema_merge.c has done for this request. */
     struct edge_losses *losses;
     struct base_buf words; /* A text while it is put together. */

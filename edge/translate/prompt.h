@@ -103,6 +103,10 @@ struct prompt {
     bool offers_deferred; /* The provider's tool search is dropped, so no tool waits for it. */
     bool has_marks;
     enum prompt_role role; /* Of the last head. */
+    struct {               /* The edge adds cache marks to these (marks.h). A block may be NULL. */
+        bool tools;
+        const struct block *system, *earlier, *last;
+    } marked;
     /* These belong to prompt.c. */
     struct base_buf kept;
     struct block spare;
@@ -126,10 +130,12 @@ void prompt_arrange(struct prompt *p);
 
 /* Each writer writes the fields that follow the model and its bound. `route` may be NULL. */
 void prompt_to_chat(struct prompt *p, const struct edge_route *route);
-void prompt_to_messages(struct prompt *p, const struct edge_route *route);
+void prompt_to_messages(struct prompt *p, const struct edge_route *route, struct edge_marks *marks);
 void prompt_to_responses(struct prompt *p);
 /* turns.c: writes `system` and `messages`. */
 void prompt_put_turns(struct prompt *p);
+/* turns.c: returns whether the block is written. */
+bool block_reaches_claude(const struct block *b);
 
 /* ---- blocks ---- */
 

@@ -97,7 +97,7 @@ static void put_tools(struct prompt *p)
     const struct prompt_tool *marked = NULL;
     if (!prompt_has_tools(p))
         return;
-    for (size_t i = 0; i < prompt_count_tools(p) && p->d.adds_marks; i++)
+    for (size_t i = 0; i < prompt_count_tools(p) && p->marked.tools; i++)
         if (prompt_tool_at(p, i)->offered && !prompt_tool_at(p, i)->late)
             marked = prompt_tool_at(p, i);
     edge_write(&p->d.w, ",'tools':[");
@@ -257,21 +257,13 @@ static void put_settings(struct prompt *p)
     put_user(d, safety.n > 0 ? safety : edge_json_str(s->user));
 }
 
-/* Such a prompt comes back in a later call. A single question would only pay for writing the cache. */
-static bool is_worth_caching(struct prompt *p)
-{
-    for (const struct block *b = prompt_first(p); b < prompt_end(p); b++)
-        if (b->role == PROMPT_ASSISTANT)
-            return true;
-    return prompt_has_tools(p);
-}
-
-void prompt_to_messages(struct prompt *p, const struct edge_route *route)
+void prompt_to_messages(struct prompt *p, const struct edge_route *route, struct edge_marks *marks)
 {
     /* OpenAI caches by itself, so its clients set no marks. A client of responses cannot. */
     const bool may_mark =
         p->call->dialect->schema == EDGE_SCHEMA_RESPONSES || route->provider->adds_cache_marks;
-    p->d.adds_marks = may_mark && !p->has_marks && is_worth_caching(p);
+    if (may_mark && !p->has_marks)
+        prompt_choose_marks(p, marks);
     put_settings(p);
     put_output(p);
     put_tools(p);

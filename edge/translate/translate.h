@@ -7,7 +7,7 @@
  *   from_responses.c ─┘   arrange.c     └─► to_responses.c
  *
  * A request is translated last, and its answer first (answers.h). So the rest of the edge sees the
- * client's API. The edge keeps no state: the client carries what the next turn needs (carried.h).
+ * client's API. The edge keeps no content: the client carries what the next turn needs (carried.h).
  *
  * What the provider would refuse for its form alone is fixed. What the edge does not know is dropped
  * and named (losses.h). Any other request that would change its meaning is refused, and the error
@@ -18,6 +18,7 @@
 
 #include "edge/dialect/dialect.h"
 #include "edge/translate/losses.h"
+#include "edge/translate/marks.h"
 
 struct edge_translation {
     const struct edge_call *call;
@@ -27,6 +28,7 @@ struct edge_translation {
     struct base_buf *tools; /* It gets the tools for the answer's translation. A chat needs none. */
     struct edge_losses *losses; /* It is empty before, and gets what was dropped. */
     uint64_t conversation;      /* Unless it is 0, it stands in for a missing prompt_cache_key. */
+    struct edge_marks *marks;   /* It tells of earlier calls, and may be NULL. */
 };
 
 /* As edge_call_edit, but `out` always gets a body. A call that only counts tokens becomes a chat,

@@ -24,10 +24,9 @@ struct turns {
     struct edge_writer *w;
     enum role open;      /* Of the last block that was written. */
     bool user_is_silent; /* A user's message had no text, and its turn is still missing. */
-    const struct block *marked[3]; /* The edge adds a cache mark to these. */
 };
 
-static bool is_written(const struct block *b)
+bool block_reaches_claude(const struct block *b)
 {
     if (b->kind == BLOCK_TEXT)
         return draft_trimmed(b->text).n > 0;
@@ -194,7 +193,7 @@ static void put_input(struct turns *t, const struct block *b)
 
 static void end_block(struct turns *t, const struct block *b)
 {
-    if (b == t->marked[0] || b == t->marked[1] || b == t->marked[2])
+    if (b == t->p->marked.system || b == t->p->marked.earlier || b == t->p->marked.last)
         edge_write(t->w, DRAFT_CACHE_MARK);
     else
         prompt_put_mark(t->p, b->mark);
@@ -237,37 +236,13 @@ static void put_result(struct turns *t, const struct block *result, const struct
         loads |= tool != NULL;
     }
     for (const struct block *b = result + 1; b < end && !loads; b++)
-        if (is_written(b))
+        if (block_reaches_claude(b))
             put_block(t, b);
     edge_write(t->w, "]");
     end_block(t, result);
 }
 
 /* ---- the conversation ---- */
-
-/* Returns the last block before `b` that can have a mark, or NULL if that is the assistant's. */
-static const struct block *last_before(const struct block *first, const struct block *b)
-{
-    while (b > first && (--b)->role != PROMPT_ASSISTANT)
-        if (b->kind == BLOCK_RESULT || (b->role != PROMPT_TOOL && is_written(b)))
-            return b;
-    return NULL;
-}
-
-/* Claude takes four marks, and the tools have one. The system prompt is shared with other
- * conversations. The last message is written for the next call. Claude looks back only 20 blocks from
- * there, so the end of the last call has a mark, too. */
-static void choose_marks(struct turns *t)
-{
-    struct block *first = prompt_first(t->p), *end = prompt_end(t->p), *turn = end;
-    while (turn > first && turn[-1].role != PROMPT_ASSISTANT)
-        turn--;
-    while (turn > first && turn[-1].role == PROMPT_ASSISTANT)
-        turn--;
-    t->marked[0] = last_before(first, prompt_role_end(t->p, first, PROMPT_SYSTEM));
-    t->marked[1] = last_before(first, turn);
-    t->marked[2] = last_before(first, end);
-}
 
 /* The provider refuses white space at the end of a last turn that is the assistant's. */
 static void trim_last_text(struct prompt *p)
@@ -276,7 +251,7 @@ static void trim_last_text(struct prompt *p)
         b--;
         if (b->role == PROMPT_USER || b->role == PROMPT_TOOL)
             return;
-        if (!is_written(b))
+        if (!block_reaches_claude(b))
             continue;
         const struct proto_str trimmed = draft_trimmed(b->text);
         if (b->kind == BLOCK_TEXT && b->role == PROMPT_ASSISTANT &&
@@ -289,15 +264,13 @@ static void trim_last_text(struct prompt *p)
 void prompt_put_turns(struct prompt *p)
 {
     struct turns t = {.p = p, .w = &p->d.w};
-    if (p->d.adds_marks)
-        choose_marks(&t);
     trim_last_text(p);
     p->d.list = p->call->dialect->turns;
     for (struct block *b = prompt_first(p), *next; b < prompt_end(p); b = next) {
         next = b + 1;
         if (b->kind == BLOCK_MESSAGE && b->role == PROMPT_USER)
             t.user_is_silent = t.open != USER;
-        if (!is_written(b))
+        if (!block_reaches_claude(b))
             continue;
         begin_turn(&t, b->role);
         if (b->kind == BLOCK_RESULT) {
