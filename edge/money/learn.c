@@ -103,8 +103,7 @@ static int64_t excess_of_cost(const struct edge_try *t, const struct edge_usage 
  * key's calls out. */
 static bool is_absurd(const struct edge_bound *b, const struct proto_units *reported)
 {
-    return b->window > 0 &&
-           edge_units_input(reported) > b->input_tokens + b->window;
+    return b->window > 0 && edge_units_input(reported) > b->input_tokens + b->window;
 }
 
 static void learn_margin(const struct edge_try *t, const struct edge_usage *usage,
