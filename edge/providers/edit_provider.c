@@ -85,22 +85,6 @@ static const struct edge_provider_kind *kind_of(const struct section *s, const c
     return strstr(url, "://") != NULL ? edge_kind_of_url(url) : NULL;
 }
 
-/* An edge before 0.17.0 cannot load a document with this key. The operator upgrades all edges before
- * raising the feature level to that of this version. */
-static void set_cap_hosts(struct provider_job *j, struct section *s, const char *kind)
-{
-    const struct provider_preset *preset = provider_preset_named(kind);
-    if (preset == NULL || !preset->caps_hosts || section_get(s, "cap_hosts") != NULL)
-        return;
-    if (ledger_client_level(j->ctx->ledger) >= PROTO_LEVEL_CAP_HOSTS)
-        section_set(s, "cap_hosts", "true");
-    else
-        provider_job_warn(j,
-                          "the prices of %s's hosts are not capped. When all edges run 0.17.0 or "
-                          "later, run 'holdfastctl provider set %s --set cap_hosts=true'",
-                          s->name, s->name);
-}
-
 /* With `translate = true`, the edge must know a relay's APIs. It takes those of the relay's kind. */
 static void complete_translate(struct section *s)
 {
@@ -111,9 +95,6 @@ static void complete_translate(struct section *s)
     if (kind != NULL && !edge_apis_are_default(kind, url) && section_get(s, "dialects") == NULL)
         section_set(s, "dialects", edge_apis_of_kind(kind, url));
 }
-
-/* The operator upgrades all edges before raising the feature level to that of their version. */
-enum { LEVEL_OF_0_20_0 = PROTO_LEVEL_MOVES };
 
 /* A relay at an unknown host may speak any API, and an edge from 0.20.0 finds out which ones it
  * lacks. No edge finds out a lack of chats, which a path with /anthropic/ shows. */
@@ -126,7 +107,7 @@ static void set_dialects(struct provider_job *j, struct section *s,
     const bool lacks_chats = preset->anthropic_apart && strstr(url, "/anthropic/") != NULL;
     if (edge_apis_are_default(kind, url))
         section_set(s, "dialects", preset->new_dialects);
-    else if (lacks_chats || ledger_client_level(j->ctx->ledger) < LEVEL_OF_0_20_0)
+    else if (lacks_chats || ledger_client_level(j->ctx->ledger) < PROVIDER_LEVEL_OF_0_20_0)
         section_set(s, "dialects", edge_apis_of_kind(kind, url));
 }
 
@@ -150,17 +131,12 @@ static bool add_section(struct provider_job *j, const char *name,
     const struct edge_provider_kind *kind = kind_of(s, url);
     if (kind == NULL)
         return true;
-    set_cap_hosts(j, s, kind->name);
     set_dialects(j, s, kind, url);
     complete_translate(s);
     if (kind->counters != 0 && section_get(s, "count_input") == NULL)
         section_set(s, "count_input", "all");
+    provider_new_defaults_add(j, s, kind);
     return true;
-}
-
-static void commit_added(struct provider_job *j)
-{
-    provider_change_commit(j, "add %s", j->added);
 }
 
 void provider_add(struct provider_job *j)
@@ -178,8 +154,7 @@ void provider_add(struct provider_job *j)
     else
         provider_usual_models_append(j, name, preset);
     j->checked = j->added = name;
-    const struct section *s = sections_find(&j->edited, &schema_provider, name);
-    provider_new_default_add(j, kind_of(s, section_get(s, "base_url")), commit_added);
+    provider_change_commit(j, "add %s", name);
 }
 
 /* ---- set and remove ---- */

@@ -14,12 +14,16 @@
 #include "edge/admin/call.h"
 #include "edge/exchange/context.h"
 #include "edge/shared/document.h"
+#include "proto/level.h"
 #include "proto/message/providers_audit.h"
 
 enum {
     PROVIDER_CHECK_MS = 10000, /* The time for all key checks of a request. */
     PROVIDER_NAME_MAX = 64,    /* Bytes of the name that `add` gives to a provider. */
 };
+
+/* The operator upgrades all edges before raising the feature level to that of their version. */
+enum { PROVIDER_LEVEL_OF_0_20_0 = PROTO_LEVEL_MOVES };
 
 struct provider_job;
 typedef void provider_step(struct provider_job *j);
@@ -29,7 +33,6 @@ struct provider_job {
     struct edge_context *ctx;
     struct edge_generation *generation; /* It keeps the targets of the edge's file alive. */
     provider_step *then;
-    const struct new_default *new_default; /* It waits for the list of edges: new_defaults.c. */
     struct edge_prices_waiter prices;
 
     /* The ledger's newest version. If this edge cannot read it, `before` is NULL. */
@@ -159,9 +162,12 @@ void provider_usual_models_append(struct provider_job *j, const char *name,
 void provider_usual_prices_write(struct provider_job *j);
 
 /* ---- new_defaults.c ---- */
-/* Gives the section of j->added the value that suits it, and calls `then`. `kind` may be NULL. */
-void provider_new_default_add(struct provider_job *j, const struct edge_provider_kind *kind,
-                              provider_step *then);
+/* Gives a new provider the defaults that wait for a feature level. Below that level, it warns. */
+void provider_new_defaults_add(struct provider_job *j, struct section *s,
+                               const struct edge_provider_kind *kind);
+/* Warns of each such value that j->edited has below its level. The operator may have typed the
+ * value, or a version from 0.19.0 to 0.21.0 has written it. */
+void provider_new_defaults_check(struct provider_job *j);
 
 /* ---- callable.c: a route without a job, for everybody who is signed in ---- */
 void provider_models_serve(struct admin_call *c);

@@ -1,81 +1,110 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Gives a new provider a value that an older edge cannot load, once no such edge reads the shared
- * document. A provider needs one such value at most.
+ * The defaults of a new provider that an older edge cannot load. One such value makes that edge
+ * refuse the whole shared document. Until the operator raises the feature level, any edge may go
+ * back to the release of the level in force. So each default waits for its level.
  */
 #include "edge/providers/job.h"
 
 #include "proto/provider/preset.h"
 
+#include <strings.h>
+
 struct new_default {
     const char *key, *value;
-    const char *first_build; /* the first version that loads the value */
-    /* For the warning: what calls do without the value, and what the value is for. */
-    const char *without, *purpose;
+    bool is_new_key; /* An older edge refuses the key with any value. */
+    uint32_t level;  /* The first feature level whose release loads the value. */
+    bool (*suits)(const struct section *s, const struct edge_provider_kind *kind);
+    /* The warning says what is missing, around the provider's name, and what the value is for. */
+    const char *before_name, *after_name, *purpose;
 };
 
-static const struct new_default trust_cost = {"trust_cost", "auto", "0.19.0",
-                                              .without = "pay at least the catalogue's price",
-                                              .purpose = "charge the reported cost"};
-static const struct new_default cache_marks = {"cache_marks", "add", "0.20.0",
-                                               .without = "get no cache marks if they are chats",
-                                               .purpose = "add them"};
-
-static struct section *added_section(struct provider_job *j)
+static bool has_hosts(const struct section *s, const struct edge_provider_kind *kind)
 {
-    return sections_find(&j->edited, &schema_provider, j->added);
+    (void)s;
+    const struct provider_preset *preset = provider_preset_named(kind->name);
+    return preset != NULL && preset->caps_hosts;
 }
 
-static void on_edges(struct admin_call *c, const struct ledger_answer *a)
+static bool reports_cost(const struct section *s, const struct edge_provider_kind *kind)
 {
-    struct provider_job *j = c->own;
-    const struct new_default *d = j->new_default;
-    union admin_row row;
-    while (admin_answer_row(a, PROTO_QUERY_edges, &row)) {
-        if (!row.edges.shares || !proto_edge_is_before(&row.edges, d->first_build))
+    (void)s;
+    return kind->reports_cost;
+}
+
+static bool serves_claude(const struct section *s, const struct edge_provider_kind *kind)
+{
+    return provider_preset_serves_claude(kind->name, section_get(s, "base_url"),
+                                         section_get(s, "dialects"));
+}
+
+static const struct new_default defaults[] = {
+    {.key = "cap_hosts",
+     .value = "true",
+     .is_new_key = true,
+     .level = PROTO_LEVEL_CAP_HOSTS,
+     .suits = has_hosts,
+     .before_name = "the prices of ",
+     .after_name = "'s hosts are not capped",
+     .purpose = "cap them"},
+    {.key = "trust_cost",
+     .value = "auto",
+     .level = PROVIDER_LEVEL_OF_0_20_0,
+     .suits = reports_cost,
+     .before_name = "calls to ",
+     .after_name = " pay at least the catalogue's price",
+     .purpose = "charge the reported cost"},
+    {.key = "cache_marks",
+     .value = "add",
+     .level = PROVIDER_LEVEL_OF_0_20_0,
+     .suits = serves_claude,
+     .before_name = "calls to ",
+     .after_name = " get no cache marks if they are chats",
+     .purpose = "add them"},
+};
+enum { DEFAULTS = sizeof defaults / sizeof *defaults };
+
+static bool is_in_force(const struct provider_job *j, const struct new_default *d)
+{
+    return ledger_client_level(j->ctx->ledger) >= d->level;
+}
+
+void provider_new_defaults_add(struct provider_job *j, struct section *s,
+                               const struct edge_provider_kind *kind)
+{
+    for (const struct new_default *d = defaults; d < defaults + DEFAULTS; d++) {
+        if (section_get(s, d->key) != NULL || !d->suits(s, kind))
             continue;
+        if (is_in_force(j, d))
+            section_set(s, d->key, d->value);
+        else
+            provider_job_warn(j,
+                              "%s%s%s. To %s when the feature level is %u or higher, run "
+                              "'holdfastctl provider set %s --set %s=%s'",
+                              d->before_name, s->name, d->after_name, d->purpose, d->level, s->name,
+                              d->key, d->value);
+    }
+}
+
+static void warn_if_early(struct provider_job *j, const struct section *s,
+                          const struct new_default *d)
+{
+    const char *value = section_get(s, d->key);
+    if (value == NULL || is_in_force(j, d))
+        return;
+    if (d->is_new_key || strcasecmp(value, d->value) == 0)
         provider_job_warn(j,
-                          "calls to %s %s. To %s when all edges run %s or later, run 'holdfastctl "
-                          "provider set %s --set %s=%s'",
-                          j->added, d->without, d->purpose, d->first_build, j->added, d->key,
-                          d->value);
-        j->then(j);
-        return;
-    }
-    c->query.head.after = a->answer->next;
-    if (a->answer->next != 0) {
-        admin_call_ask(c, on_edges);
-        return;
-    }
-    section_set(added_section(j), d->key, d->value);
-    j->then(j);
+                          "%s has %s = %s, so an edge from before feature level %u may load no "
+                          "provider. Before you go back to such a version, run 'holdfastctl "
+                          "provider set %s --set %s='",
+                          s->name, d->key, value, d->level, s->name, d->key);
 }
 
-static const struct new_default *default_for(const struct section *s,
-                                             const struct edge_provider_kind *kind)
+void provider_new_defaults_check(struct provider_job *j)
 {
-    if (kind == NULL)
-        return NULL;
-    if (kind->reports_cost)
-        return &trust_cost;
-    if (provider_preset_serves_claude(kind->name, section_get(s, "base_url"),
-                                      section_get(s, "dialects")))
-        return &cache_marks;
-    return NULL;
-}
-
-void provider_new_default_add(struct provider_job *j, const struct edge_provider_kind *kind,
-                              provider_step *then)
-{
-    const struct section *s = added_section(j);
-    const struct new_default *d = default_for(s, kind);
-    const bool wants_it = d != NULL && section_get(s, d->key) == NULL;
-    /* Below that level, no edge reports, and the ledger refuses the change. */
-    if (!wants_it || ledger_client_level(j->ctx->ledger) < PROTO_LEVEL_PROVIDERS) {
-        then(j);
-        return;
+    for (const struct section *s = j->edited.first; s != NULL; s = s->next) {
+        if (s->schema != &schema_provider)
+            continue;
+        for (const struct new_default *d = defaults; d < defaults + DEFAULTS; d++)
+            warn_if_early(j, s, d);
     }
-    j->new_default = d;
-    j->then = then;
-    j->call->query = (struct proto_query){.head.kind = PROTO_QUERY_edges};
-    admin_call_ask(j->call, on_edges);
 }

@@ -404,18 +404,12 @@ test('below the level, an edge serves its file and refuses changes', async (t) =
     assert.equal(await site.servedBy('other'), 'a');
 });
 
-test('F92 a new OpenRouter or xAI gets trust_cost = auto, and Claude cache_marks = add, unless an older edge could not load it', async (t) => {
-    const site = await start(t, { edges: 2 });
+test('F92 a new OpenRouter or xAI gets trust_cost = auto, and Claude cache_marks = add', async (t) => {
+    const site = await start(t);
     const tryAdding = async (name, setting = 'trust_cost') => {
         const { settings_changed: settings, warnings } = await site.editor.ok('provider/add', upstream.provider(name, { dry_run: true }));
         return [settings.some(({ key }) => key === setting), String(warnings).includes(`--set ${setting}=a`)];
     };
     assert.deepEqual([await tryAdding('openrouter'), await tryAdding('xai')], [[true, false], [true, false]]);
     assert.deepEqual([await tryAdding('anthropic', 'cache_marks'), await tryAdding('openai', 'cache_marks')], [[true, false], [false, false]]);
-    await site.cluster.endEdge(2);
-    site.cluster.bin = oldPrograms('11b6b659');
-    await site.cluster.startEdge(2);
-    await until('the older edge to report', async () => (await site.list()).edges.some(({ build }) => build === '0.18.0'));
-    assert.deepEqual([await tryAdding('openrouter'), await tryAdding('xai')], [[false, true], [false, true]]);
-    assert.deepEqual(await tryAdding('anthropic', 'cache_marks'), [false, true]);
 });
