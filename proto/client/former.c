@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-int former_read(struct former *f, struct base_conf *node, char error[BASE_CONF_ERROR])
+static int read_key(struct former *f, struct base_conf *node, char error[BASE_CONF_ERROR])
 {
     const char *text = base_conf_get(node, "node", "retires");
     if (!text)
@@ -20,6 +20,24 @@ int former_read(struct former *f, struct base_conf *node, char error[BASE_CONF_E
             return base_conf_fail(node, "node", "retires", error,
                                   "expected at most %d UUIDs, with commas between them",
                                   FORMER_MAX);
+        former_add(f, &cluster);
+    }
+    return 0;
+}
+
+int former_read(struct former *f, struct base_conf *node, char error[BASE_CONF_ERROR])
+{
+    const char *section;
+    const int rv = read_key(f, node, error);
+    if (rv != 0)
+        return rv;
+    for (unsigned i = 0; (section = base_conf_section(node, i)) != NULL; i++) {
+        struct proto_uuid cluster;
+        const char *name = base_conf_name(section, FORMER_SECTION);
+        if (!name)
+            continue;
+        if (!proto_uuid_parse(proto_str_of(name), &cluster))
+            return base_conf_fail(node, section, "", error, "expected the UUID of a cluster");
         former_add(f, &cluster);
     }
     return 0;
@@ -42,14 +60,4 @@ void former_add(struct former *f, const struct proto_uuid *cluster)
         memmove(f->cluster, f->cluster + 1, f->n * sizeof *f->cluster);
     }
     f->cluster[f->n++] = *cluster;
-}
-
-void former_print(const struct former *f, char out[FORMER_TEXT])
-{
-    struct proto_text t = proto_text_over(out, FORMER_TEXT);
-    for (unsigned i = 0; i < f->n; i++) {
-        if (i > 0)
-            proto_text_put(&t, ", ");
-        proto_text_uuid(&t, &f->cluster[i]);
-    }
 }

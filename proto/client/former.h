@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The *former* clusters, which a restore or a survivor has replaced by this one. `setup` lists their
- * UUIDs as `retires` in [node] of node.conf, and `grow` copies that file to each new machine. It is
- * not in cluster.conf, because edges of older releases read that file, and refuse unknown keys.
+ * The *former* clusters, which a restore or a survivor has replaced by this one. `setup` gives each
+ * an empty section [retires UUID] in node.conf, and `grow` copies that file to each new machine.
+ * Earlier releases ignore an empty section, but refuse an unknown key. So the node can still go back
+ * to the release of its feature level. 0.20.0 and 0.21.0 wrote the key `retires` of [node] instead.
  */
 #ifndef HOLDFAST_PROTO_CLIENT_FORMER_H
 #define HOLDFAST_PROTO_CLIENT_FORMER_H
@@ -9,10 +10,9 @@
 #include "proto/base/conf.h"
 #include "proto/types.h"
 
-enum {
-    FORMER_MAX = 16, /* A further cluster takes the place of the oldest. */
-    FORMER_TEXT = FORMER_MAX * 40,
-};
+#define FORMER_SECTION "retires"
+
+enum { FORMER_MAX = 16 }; /* A further cluster takes the place of the oldest. */
 
 /* All zero is the empty list. The oldest cluster comes first. */
 struct former {
@@ -26,7 +26,5 @@ __attribute__((warn_unused_result)) int former_read(struct former *f, struct bas
 bool former_has(const struct former *f, const struct proto_uuid *cluster);
 /* Does nothing if the list has that cluster. */
 void former_add(struct former *f, const struct proto_uuid *cluster);
-/* Writes the value for `retires`. */
-void former_print(const struct former *f, char out[FORMER_TEXT]);
 
 #endif

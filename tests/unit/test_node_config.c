@@ -82,6 +82,21 @@ static void F43_a_nodes_configuration_is_read_with_its_clusters(void **state)
     node_config_close(&c);
 }
 
+static void node_config_joins_the_key_and_the_sections_of_retired_clusters(void **state)
+{
+    (void)state;
+    struct node_config c;
+    char error[BASE_CONF_ERROR];
+    assert_int_equal(load(NODE "retires = 01900000-0000-7000-8000-0000000000a1\n" TLS
+                               "[retires 01900000-0000-7000-8000-0000000000a1]\n"
+                               "[retires 01900000-0000-7000-8000-0000000000a2]\n",
+                          &c, error),
+                     0);
+    assert_int_equal(c.former.n, 2);
+    assert_int_equal(c.former.cluster[1].b[15], 0xa2);
+    node_config_close(&c);
+}
+
 static void refused(const char *text, const char *words)
 {
     struct node_config c;
@@ -100,6 +115,7 @@ static void F43_what_is_wrong_with_it_is_named(void **state)
     refused("[node]\nid = 2\ncluster = cluster.conf\ndata = data\n" TLS, "node-1.conf:2");
     refused(NODE "metrics = everywhere\n" TLS, "metrics");
     refused(NODE TLS "[raft]\nheartbeat_ms = 400\n", "election_timeout_ms");
+    refused(NODE TLS "[retires old]\n", "[retires old]: expected the UUID");
     refused(NODE TLS "[limits]\nin_flite = 16\n", "in_flite");
     refused(NODE TLS "[limits]\nin_flight = many\n", "in_flight");
     refused(NODE TLS "[log]\ndisk_free_mb = 7\n", "disk_free_mb"); /* it stands in [limits] */
@@ -111,6 +127,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(F43_a_nodes_configuration_is_read_with_its_clusters, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(F43_what_is_wrong_with_it_is_named, setup, teardown),
+        cmocka_unit_test_setup_teardown(
+            node_config_joins_the_key_and_the_sections_of_retired_clusters, setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

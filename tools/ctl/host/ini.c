@@ -186,7 +186,8 @@ static void set_key(struct ini *ini, struct ini_edit edit)
         return;
     if (found == NULL)
         found = insert_header(new_paragraph(ini), edit.section);
-    (void)insert_setting(found, edit.key, edit.value);
+    if (edit.key[0] != '\0')
+        (void)insert_setting(found, edit.key, edit.value);
 }
 
 void ini_apply(struct ini *ini, struct ini_edit edit)

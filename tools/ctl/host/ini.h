@@ -9,7 +9,8 @@
 
 struct ini_edit {
     /* An edit sets `key = value` in [section]. If `value` is NULL, the edit removes that setting.
-     * If `key` is NULL, it removes the whole section, with the comments above its lines. */
+     * If `key` is NULL, it removes the whole section, with the comments above its lines.
+     * If `key` and `value` are "", it only adds a missing section. */
     const char *section, *key, *value;
 };
 

@@ -100,15 +100,27 @@ int successor_draft(struct successor *v, const char *data, const char *shared_uu
     return rv;
 }
 
+static int write_former(const struct successor *v)
+{
+    char uuid[PROTO_UUID_TEXT];
+    struct disk_path sections[FORMER_MAX];
+    struct ini_edit edits[FORMER_MAX + 1] = {{0}};
+    for (unsigned i = 0; i < v->former.n; i++) {
+        proto_uuid_print(&v->former.cluster[i], uuid);
+        sections[i] = disk_format(FORMER_SECTION " %s", uuid);
+        edits[i] = (struct ini_edit){sections[i].text, "", ""};
+    }
+    return ini_set(v->s->c, v->s->place.dir, "node.conf", "node.conf", edits);
+}
+
 int successor_install(struct successor *v)
 {
     struct ctl *c = v->s->c;
     const char *dir = v->s->place.dir;
-    char former[FORMER_TEXT], uuid[PROTO_UUID_TEXT];
-    former_print(&v->former, former);
+    char uuid[PROTO_UUID_TEXT];
     proto_uuid_print(&v->cluster.uuid, uuid);
     const struct disk_path before = disk_format("cluster.before-%s.conf", uuid);
-    int rv = INI_SET(c, dir, "node.conf", {"node", "retires", former});
+    int rv = write_former(v);
     if (rv == CTL_OK && v->cluster.n_nodes > 1)
         rv = ini_set(c, dir, "cluster.conf", before.text, no_edits);
     if (rv == CTL_OK)
