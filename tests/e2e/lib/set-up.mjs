@@ -45,6 +45,14 @@ export class Machine {
         this.home = temporary(t);
         this.dir = join(this.home, 'holdfast');
         this.env = { ...environmentFor(mock), ...env };
+        this.holdfastctl = program('holdfastctl');
+    }
+
+    /** Stops what runs, and takes the programs of that folder from now on. */
+    async install(bin) {
+        await Promise.all(this.started.splice(0).map((each) => each.end()));
+        this.holdfastctl = join(bin, 'holdfastctl');
+        this.env.PATH = `${bin}:${process.env.PATH}`;
     }
 
     file(name) {
@@ -59,16 +67,16 @@ export class Machine {
     }
 
     trySetup(args, env = {}, check = false) {
-        return run(program('holdfastctl'), ['setup', '--dir', this.dir, ...args],
+        return run(this.holdfastctl, ['setup', '--dir', this.dir, ...args],
             { cwd: this.home, env: { ...this.env, ...env }, check, deadlineMs: 90_000 });
     }
 
     async ctl(...args) {
-        return (await run(program('holdfastctl'), [...args, '--config', this.dir, '--json'], { env: this.env, deadlineMs: 90_000 })).json;
+        return (await run(this.holdfastctl, [...args, '--config', this.dir, '--json'], { env: this.env, deadlineMs: 90_000 })).json;
     }
 
     start(...args) {
-        this.started.push(new Program(program('holdfastctl'), [...args, '--dir', this.dir], { cwd: this.home, env: this.env }));
+        this.started.push(new Program(this.holdfastctl, [...args, '--dir', this.dir], { cwd: this.home, env: this.env }));
         return this.started.at(-1);
     }
 

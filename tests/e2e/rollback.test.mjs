@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// An installation is upgraded and used without `cluster upgrade`. It then goes back to its release, and serves calls.
+// So no command may write by itself what that release cannot read.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import test, { after } from 'node:test';
+import { releasesWithLevel } from '../released/releases.mjs';
+import { linesUnder } from './lib/manual.mjs';
+import { type } from './lib/pages.mjs';
+import { program } from './lib/place.mjs';
+import { oldPrograms } from './lib/released.mjs';
+import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
+import { priced } from './lib/tenant.mjs';
+
+const NEW = dirname(program('holdfastctl'));
+const PRICE = priced({ input_cost_per_token: '1e-6', output_cost_per_token: '2e-6', max_input_tokens: 100_000, max_output_tokens: 4096 });
+const mock = await startMock({ after });
+
+const EVERYDAY = `
+holdfastctl provider set openrouter-1 --set price_factor=2
+holdfastctl provider route best --to anthropic-1=anthropic-model,xai-1=xai-model --set price_model=gpt-4o-mini
+holdfastctl provider show > providers.conf
+holdfastctl provider apply providers.conf
+holdfastctl price set own --input 1 --output 2
+holdfastctl team create --name lab
+holdfastctl key create --label ci --team lab --budget 5
+holdfastctl member invite --email ann@example.com --team lab --mail no
+holdfastctl budget put --scope member --subject '*' --window monthly --limit 9
+holdfastctl limit put --scope team --subject lab --rpm 100
+holdfastctl guardrail put --name strict --pii redact
+holdfastctl export > org.yaml
+holdfastctl daily --dir holdfast
+holdfastctl backup --dir holdfast --to "$PWD/kept"`;
+
+/** They read what the new version has left. */
+const AFTERWARDS = `
+holdfastctl status --strict --wait 20
+holdfastctl provider set anthropic-1 --set price_factor=2
+holdfastctl apply org.yaml --dry-run
+holdfastctl daily --dir holdfast
+holdfast-replay --data kept
+holdfast-edge --config edge-10/edge.conf --check
+holdfast-edge --config machine-2/edge.conf --check
+mkdir machine-2/data
+holdfast-ledger --config machine-2/node.conf --check`;
+
+const commands = (machine, script) => machine.shell(script, { HOLDFAST_CTL_CONF: machine.dir });
+
+async function switchTo(machine, bin) {
+    await machine.install(bin);
+    await machine.run();
+}
+
+async function setUp(t, release) {
+    const machine = new Machine(t, mock);
+    await machine.install(oldPrograms(release));
+    await machine.setup(...FREE_PORTS);
+    writeFileSync(join(machine.home, 'provider.key'), PROVIDER_KEY);
+    return machine;
+}
+
+/** The provider gets the model PRESET-model. */
+function add(machine, preset, number = 1) {
+    return machine.ctl('provider', 'add', `${preset}-${number}`, '--preset', preset, '--base-url', `${mock}/v1`,
+        '--key-file', join(machine.home, 'provider.key'), '--models', `${preset}-model`);
+}
+
+async function assertServes(machine, models) {
+    for (const model of models) {
+        const response = await machine.call(model);
+        assert.equal(response.status, 200, `${model}: ${await response.text()}`);
+    }
+}
+
+/** The error for an unknown preset names all of them. */
+async function presetsOf(machine) {
+    const said = await commands(machine, 'holdfastctl provider add unknown 2>&1 || true');
+    return /one of ((?:\w+, )+\w+)/.exec(said)[1].split(', ');
+}
+
+for (const { commit, version, level } of releasesWithLevel(15)) {
+    test(`rollback to ${version} serves calls after each preset, the everyday commands and a restore`, async (t) => {
+        const machine = await setUp(t, commit);
+        await switchTo(machine, NEW);
+        const presets = await presetsOf(machine);
+        const models = [machine.stands.model, ...presets.map((preset) => `${preset}-model`)];
+        writeFileSync(join(machine.home, 'prices.json'), JSON.stringify(Object.fromEntries(models.map((model) => [model, PRICE]))));
+        await commands(machine, 'holdfastctl price import prices.json');
+        for (const preset of presets) {
+            await add(machine, preset);
+        }
+        await assertServes(machine, [machine.stands.model]);
+        await commands(machine, EVERYDAY);
+        await machine.install(NEW);
+        await commands(machine, `mv holdfast/data/node lost
+            holdfastctl setup --dir holdfast --restore kept
+            cp -r holdfast grown
+            holdfastctl grow --dir grown --hosts 127.0.0.1,127.0.0.2,127.0.0.3
+            holdfastctl add-edge --dir grown --host 127.0.0.4`);
+
+        await switchTo(machine, oldPrograms(commit));
+        assert.equal((await machine.ctl('cluster', 'status')).level, level);
+        await assertServes(machine, [...models, 'best']);
+        await commands(machine, AFTERWARDS);
+    });
+}
+
+test('provider changes warn of what 0.21.0 wrote at level 15, the manual removes it, and new defaults wait for level 16', async (t) => {
+    const machine = await setUp(t, '11b6b659');
+    const settings = async () => (await machine.ctl('provider', 'show')).text.match(/^(cache_marks|trust_cost) = .*/gm) ?? [];
+    const advice = ({ warnings }) => String(warnings).match(/provider set \S+ --set \w+=\w*/g) ?? [];
+    await switchTo(machine, oldPrograms('db718756'));
+    await add(machine, 'anthropic');
+    await add(machine, 'xai');
+
+    await switchTo(machine, NEW);
+    assert.deepEqual(advice(await add(machine, 'xai', 2)),
+        ['provider set xai-2 --set trust_cost=auto', 'provider set anthropic-1 --set cache_marks=', 'provider set xai-1 --set trust_cost=']);
+    assert.deepEqual(await settings(), ['cache_marks = add', 'trust_cost = auto'], 'an upgrade changes no setting');
+    for (const line of linesUnder('operate/upgrade.md', 'Go back')) {
+        await type([machine], line);
+    }
+    await switchTo(machine, oldPrograms('11b6b659'));
+    await assertServes(machine, [machine.stands.model]);
+
+    await switchTo(machine, NEW);
+    await machine.ctl('cluster', 'upgrade', '--level', '16');
+    assert.deepEqual([advice(await add(machine, 'anthropic', 2)), advice(await add(machine, 'xai', 3))], [[], []]);
+    assert.deepEqual(await settings(), ['cache_marks = add', 'trust_cost = auto']);
+});
