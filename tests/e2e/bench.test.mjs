@@ -145,7 +145,7 @@ test('no_p99_of_a_stalled_run_is_judged', async () => {
     assert.deepEqual((await judged('neighbours', { holdfast: [low, stalled], [OLD]: [high, high] })).met, [true]);
     const result = await judged('neighbours', { holdfast: [low, stalled], [OLD]: [stalled, stalled] });
     const text = plain({ ...result, columns: [{ key: 'rise', head: 'rise', tail: true, single: true }] });
-    assert.match(text, /^holdfast +1\n11b6b659 +90, stalled\n {2}not judged: .* 2 of 2 pairs were stalled$/m);
+    assert.match(text, new RegExp(`^holdfast +1\n${OLD} +90, stalled\n {2}not judged: .* 2 of 2 pairs were stalled$`, 'm'));
 });
 
 test('the_timer_reports_a_time_in_which_it_could_not_run', async () => {

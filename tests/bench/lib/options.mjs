@@ -20,7 +20,7 @@ options:
                      runs in a network namespace that has only loopback. The
                      earlier release runs only where a target needs it
   --with NAME[,...]  the same, with only these peers, in each scenario that
-                     suits them. dafd1f6 is a peer, too
+                     suits them. Each release from 0.8.0 on is a peer, too
   --runs N           measured runs of each row; the tables show the median, and
                      the lowest and highest run (default: ${RUNS}, or fewer).
                      Some rows that nothing is compared with have at most 3

@@ -6,10 +6,12 @@ import { join } from 'node:path';
 import { nginxCommand } from '../../e2e/lib/nginx.mjs';
 import { freePorts, program, root, temporary } from '../../e2e/lib/place.mjs';
 import { Program, run } from '../../e2e/lib/process.mjs';
+import { releasesWithLevel } from '../../released/releases.mjs';
 
-/** The versions of Holdfast's earlier releases, by their commits. The targets compare with OLD. */
-export const VERSIONS = { '11b6b659': '0.18.0', c5cb549: '0.15.0', '671ea86': '0.12.0', dafd1f6: '0.8.0' };
-export const RELEASES = Object.keys(VERSIONS);
+/** Holdfast's releases from 0.8.0 on, the last one first. The targets compare with that one, OLD. */
+const COMPARED = releasesWithLevel(7).reverse();
+export const VERSIONS = Object.fromEntries(COMPARED.map(({ commit, version }) => [commit, version]));
+export const RELEASES = COMPARED.map(({ commit }) => commit);
 export const [OLD] = RELEASES;
 export const OLD_NAME = VERSIONS[OLD];
 export const GATEWAYS = ['nginx', 'portkey', 'litellm'];

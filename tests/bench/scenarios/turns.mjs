@@ -47,6 +47,6 @@ export default {
         noteRuns(result);
     },
     judge(result) {
-        judge(result, `CPU for a whole turn: at most 0.6 times ${OLD_NAME}'s`, ratios(result, HOLDFAST, OLD, 'cpu'), { most: 0.6 });
+        judge(result, `CPU for a whole turn: at most 1.05 times ${OLD_NAME}'s`, ratios(result, HOLDFAST, OLD, 'cpu'), { most: 1.05 });
     },
 };
