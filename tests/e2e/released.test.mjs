@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { Direct } from '../released/direct.mjs';
 import { release as releaseOf, reserve, units } from '../released/holds.mjs';
+import { releasesWithLevel } from '../released/releases.mjs';
 import { Admin } from './lib/admin.mjs';
 import { signedIn, stranger } from './lib/people.mjs';
 import { run } from './lib/process.mjs';
@@ -15,13 +16,12 @@ import { startStripe } from './lib/stripe.mjs';
 import { chat, edgesReady, nanos, nodesAgree, readLog } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
-const LEVELS = { 'de8a761': 1, 'dafd1f6': 7, '671ea86': 9, 'c5cb549': 12, '11b6b659': 15 };
 const NODES = [1, 2, 3];
 /** These change while the test runs: a forecast, and the state of a channel whose courier has gone. */
 const BY_THE_CLOCK = /\.forecast(_nanos)?: was "?[\d.]+"?, is "?[\d.]+"?$|\.state: was "(failing|given_up)", is "unserved"$/;
 /** 671ea86 had called its courier gone. That is not stored: a new leader first gives a courier time to come. */
 const COURIER_GONE = /\.courier: was "gone"|\.notice: was "nothing delivers alerts: the courier does not run|\.state: was "unserved", is "(failing|given_up)"$/;
-/** The call of 11b6b659's killed edge counts as a parallel one until its lease lapses, about 40 seconds after the start. */
+/** From level 14 on, the call of a fixture's killed edge counts as a parallel one until its lease lapses, about 40 seconds after the start. */
 const LEASE_LAPSED = /^limit list .*\.running: was 2, is 1$/;
 
 async function succeeds(running) {
@@ -106,7 +106,7 @@ async function proveAll(cluster, stored) {
     }
 }
 
-for (const [release, level] of Object.entries(LEVELS)) {
+for (const { commit: release, level } of releasesWithLevel(1)) {
     test(`F44_the_log_of_${release}_replays_to_the_same_chain`, async (t) => {
         const { cluster, stored } = await openFixture(t, release);
         for (const n of NODES) {
@@ -211,13 +211,13 @@ async function storedStripe(t, { cluster, stored, clock }) {
     return Object.assign(stripe, { secretKey: secret('stripe.key'), webhookSecret: secret('stripe.whsec'), webhookUrl: `${cluster.made.web}/stripe/webhook` });
 }
 
-async function serviceGoesOn(t, release) {
+async function serviceGoesOn(t, release, level) {
     const opened = await openFixture(t, release), { cluster, stored, clock } = opened, { service, keys, holds } = stored, { web } = cluster.made;
     const stripe = await storedStripe(t, opened);
     const hooli = (...words) => cluster.ctl(...words, '--org', stored.orgs.hooli);
     const balance = async () => (await hooli('org', 'show')).balance_nanos;
     await start(cluster);
-    assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, NEW_LEVEL > LEVELS[release]);
+    assert.equal((await cluster.ctl('cluster', 'upgrade')).changed, NEW_LEVEL > level);
     await startEdge(cluster);
 
     await t.test('a session, a password, an invitation and a personal key work', async () => {
@@ -260,8 +260,8 @@ async function serviceGoesOn(t, release) {
     await proveAll(cluster, stored);
 }
 
-for (const release of ['dafd1f6', '671ea86', 'c5cb549', '11b6b659']) {
-    test(`F43_the_people_payments_and_batches_of_${release}_go_on_at_the_highest_level`, (t) => serviceGoesOn(t, release));
+for (const { commit: release, level } of releasesWithLevel(7)) {
+    test(`F43_the_people_payments_and_batches_of_${release}_go_on_at_the_highest_level`, (t) => serviceGoesOn(t, release, level));
 }
 
 test('F43_the_access_rules_provisional_prices_and_debts_of_671ea86_go_on_at_the_highest_level', async (t) => {
@@ -333,5 +333,31 @@ test('F43_the_team_defaults_write_offs_and_pools_of_11b6b659_go_on_at_the_highes
     for (const budget of [['all'], ['each-model', '--name', 'large']]) {
         assert.equal((await wayne('budget', 'show', '--budget', ...budget)).held_nanos, 0);
     }
+    await proveAll(cluster, stored);
+});
+
+test('F43_the_leads_sign_ins_and_restore_of_db718756_go_on_at_the_highest_level', async (t) => {
+    const { cluster, stored } = await openFixture(t, 'db718756'), { keys, orgs, service: { sessions } } = stored;
+    const [lead, dev, finance] = ['lead', 'dev', 'finance'].map((name) => new Admin(cluster.made.web, sessions[name]));
+    const tyrell = (...words) => cluster.ctl(...words, '--org', orgs.tyrell);
+    const raised = async () => (await tyrell('budget', 'show', '--budget', 'each', '--member', 'dev@example.com')).raised_nanos;
+    await start(cluster);
+    await cluster.ctl('cluster', 'upgrade');
+    await startEdge(cluster);
+
+    assert.deepEqual([(await call(cluster, keys['signed in'])).status, (await call(cluster, keys['signed out'])).status], [200, 401]);
+    assert.deepEqual([(await finance.send('statement')).status, (await dev.send('statement')).status], [200, 403]);
+    assert.equal(await raised(), nanos('0.50'));
+    await tyrell('team', 'create', '--name', 'blue');
+    await tyrell('member', 'set', '--member', 'dev@example.com', '--team', 'blue');
+    assert.equal(await raised(), 0, "the lead's stored raise ends when the member leaves the team");
+    await tyrell('member', 'set', '--member', 'dev@example.com', '--team', 'red');
+    const { budget } = await tyrell('budget', 'show', '--budget', 'each', '--member', 'dev@example.com');
+    await lead.ok('budget/raise', { budget, name: String((await dev.ok('whoami')).member), by: '0.60' });
+    assert.equal(await raised(), nanos('0.60'));
+
+    assert.equal((await cluster.ctl('status')).restores.length, 1);
+    const forget = async (setting) => (await cluster.tryCtl('cluster', 'forget', setting)).status;
+    assert.deepEqual([await forget('openai_reporting_key'), await forget('anthropic_reporting_key')], [0, 1]);
     await proveAll(cluster, stored);
 });

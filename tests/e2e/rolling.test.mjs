@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
+import { LAST_RELEASE, releasesWithLevel } from '../released/releases.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Load } from './lib/load.mjs';
 import { program } from './lib/place.mjs';
@@ -39,7 +40,7 @@ async function beginWith(t, release, initArgs = []) {
     cluster.bin = NEW;
     oldLevel = (await status()).level;
 }
-await beginWith({ after }, '11b6b659', ['--web-port', '0']); // an invitation needs the dashboard's address
+await beginWith({ after }, LAST_RELEASE.commit, ['--web-port', '0']); // an invitation needs the dashboard's address
 
 let drained = null; // an edge that gets no new calls
 const balancer = { size: { edges: 2 }, edgeUrl: (n) => cluster.edgeUrl(n === drained ? 3 - n : n) };
@@ -291,7 +292,7 @@ async function upgradeUnderLoad(t) {
     });
 }
 
-for (const release of ['c5cb549', '671ea86']) {
+for (const { commit: release } of releasesWithLevel(8).slice(0, -1)) {
     test(`F43_an_upgrade_from_${release}_skips_the_releases_between`, async (t) => {
         await beginWith(t, release, ['--web-port', '0']);
         await cluster.ctl('plan', 'create', '--name', 'basic', '--fee-ppm', '900');

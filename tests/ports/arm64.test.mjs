@@ -12,6 +12,7 @@ import { openFixture } from '../e2e/lib/released.mjs';
 import { Tenant, chat, importPrices, nodesAgree, post, priced } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { roots } from '../install/lib/machine.mjs';
+import { releasesWithLevel } from '../released/releases.mjs';
 
 const SLOW = { deadlineMs: 300_000 };
 const NAME = 'build-13-arm64';
@@ -66,7 +67,7 @@ test('F65_the_packages_are_for_arm64_with_any_size_of_page', async () => {
     }
 });
 
-for (const release of ['de8a761', 'dafd1f6', '671ea86', 'c5cb549', '11b6b659']) {
+for (const { commit: release } of releasesWithLevel(1)) {
     test(`F44_the_log_that_${release}_wrote_on_amd64_replays_on_arm64`, async (t) => {
         const { cluster, stored: { head } } = await openFixture(t, release);
         const args = ['--archive', join(cluster.dir, 'archive'), '--expect-head', `${head.index}:${head.chain}`];

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { mockStats } from '../e2e/lib/tenant.mjs';
 import { until } from '../e2e/lib/wait.mjs';
 import { CENT, HOUR_US, SECOND_US, extend, hold, release, reserve, settle, units } from './holds.mjs';
+import { lostMachine, restoreAndMove } from './recovery.mjs';
 import { paidService, replaceVault } from './service.mjs';
 
 const MODELS = ['small', 'large', 'mock/small', 'tiered', 'flat'];
@@ -314,6 +315,9 @@ async function leaveSettlement(w) {
 export async function history(w) {
     await importPrices(w, 1, 900); // several commands
     await replaceNode(w, 3);
+    if (w.level >= 16) {
+        await restoreAndMove(w);
+    }
     await w.lead(2);
     await makeOrgs(w);
     await makeBudgets(w);
@@ -383,6 +387,9 @@ export async function history(w) {
         await tokens(w);
         await w.ctl('acme', 'budget raise --budget tight --by 0.005');
         await w.ctl('globex', 'budget raise --budget 2 --name ann --by 1');
+    }
+    if (w.level >= 16) {
+        await lostMachine(w);
     }
     if (w.has('batch_open')) {
         await paidService(w);

@@ -15,6 +15,8 @@ import { BUDGET_READS } from './budgets.mjs';
 import { Direct } from './direct.mjs';
 import { history } from './history.mjs';
 import { LATER_READS } from './later.mjs';
+import { LEAD_READS } from './leads.mjs';
+import { RELEASES } from './releases.mjs';
 import { SERVICE_READS } from './service.mjs';
 
 const NODES = [1, 2, 3];
@@ -185,7 +187,7 @@ async function answers(w) {
         ...'team key customer user agent session env model provider'.split(' ').map((by) => `usage ${span} --by ${by}`)]) {
         await ask('acme', words);
     }
-    const readsFromLevel = [[7, SERVICE_READS], [9, LATER_READS], [12, AGENT_READS], [15, BUDGET_READS]];
+    const readsFromLevel = [[7, SERVICE_READS], [9, LATER_READS], [12, AGENT_READS], [15, BUDGET_READS], [17, LEAD_READS]];
     for (const [org, words] of readsFromLevel.filter(([level]) => w.level >= level).flatMap(([, reads]) => reads)) {
         await ask(org, words.replaceAll('YEAR', YEAR));
     }
@@ -248,8 +250,8 @@ function pack(dir, file) {
 }
 
 const release = process.argv[2];
-if (!/^[0-9a-f]{7,40}$/.test(release ?? '')) {
-    console.error('usage: node tests/released/make.mjs RELEASE\n\nRELEASE is its commit, as de8a761.');
+if (!RELEASES.some(({ commit }) => commit === release)) {
+    console.error('usage: node tests/released/make.mjs RELEASE\n\nRELEASE is a commit in tests/released/releases.txt.');
     process.exit(2);
 }
 const file = join(import.meta.dirname, release, 'cluster.tar.xz');

@@ -18,6 +18,7 @@ import { agentService, nameProvidersKey, outages } from './agents.mjs';
 import { budgetService } from './budgets.mjs';
 import { CENT, HOUR_US, about, hold, release, settle, units } from './holds.mjs';
 import { laterService } from './later.mjs';
+import { leadService } from './leads.mjs';
 
 const PASSWORD = 'a password for tests only';
 
@@ -184,6 +185,9 @@ export async function paidService(w) {
     stripe.webhookUrl = `${web}/stripe/webhook`;
     await addBilling(cluster, stripe);
     appendFileSync(conf, '\n[batches]\ntoken_file = batches.token\npoll_ms = 200\n[people]\ntoken_file = people.token\n');
+    if (w.level >= 17) {
+        appendFileSync(conf, 'terminal_sign_in = true\n');
+    }
     if (w.has('child_create')) {
         await w.ctl(null, 'provider init');
         nameProvidersKey(cluster);
@@ -209,6 +213,9 @@ export async function paidService(w) {
     }
     if (w.level >= 15) {
         await budgetService(w);
+    }
+    if (w.level >= 17) {
+        await leadService(w);
     }
     await cluster.endEdge(1);
     if (w.has('child_create')) {
