@@ -59,9 +59,11 @@ static uint64_t tag_of_tools(struct prompt *p, const struct edge_marks *m)
 /* Returns the last block before `b` that can have a mark, or NULL if that is the assistant's. */
 static const struct block *last_before(const struct block *first, const struct block *b)
 {
-    while (b > first && (--b)->role != PROMPT_ASSISTANT)
+    while (b > first && b[-1].role != PROMPT_ASSISTANT) {
+        b--;
         if (b->kind == BLOCK_RESULT || (b->role != PROMPT_TOOL && block_reaches_claude(b)))
             return b;
+    }
     return NULL;
 }
 
