@@ -10,6 +10,7 @@ enum {
     /* An announcement takes a tick, a refused extend another one, and the provider 1.5 s to stop. */
     STOPPED_MS = 2 * TICK_MS + 1500,
     LATE_HEAD_MS = 10000,
+    ROOM_S = 12,         /* A hold may be so far ahead of its stream. */
     TOOLS_TOKENS = 2048, /* The provider explains its tools in at most so many tokens. */
 };
 
@@ -104,6 +105,17 @@ int64_t rounds_own_bound(const struct call *c, int64_t ahead)
     return (1 + searches) * client->own_bound + ahead;
 }
 
+/* The edge's bound is what the money buys beside one search. Once a search has begun, the stream needs
+ * room for its estimate, like one that keeps its own bound. */
+static int64_t estimate_room(const struct call *c)
+{
+    const struct work *w = &c->work;
+    const int64_t pace = MAX(world.pace, c->output.route_pace);
+    if (c->client->own_bound > 0 || (w->found == 0 && w->head_ms < LATE_HEAD_MS))
+        return 0;
+    return w->wanted + (w->silent / world.pace + ROOM_S) * pace;
+}
+
 int64_t rounds_needed(const struct call *c, int64_t output)
 {
     const struct work *w = &c->work;
@@ -112,10 +124,11 @@ int64_t rounds_needed(const struct call *c, int64_t output)
     int64_t searches = client->searches;
     if (client->streams && w->head_ms < LATE_HEAD_MS)
         searches = MIN(searches, searches_wanted(w) + 1);
+    const int64_t room = estimate_room(c);
     int64_t tokens = request;
     for (int64_t i = 1; i <= searches; i++)
-        tokens += request + i * FOUND_MAX + output;
+        tokens += request + i * FOUND_MAX + output + room;
     if (searches < client->searches)
         world.figures[FIGURE_fewer_searches]++;
-    return searches * SEARCH_NANOS + tokens * (world.input_price + 1);
+    return searches * SEARCH_NANOS + tokens * (world.input_price + 1) + room * world.output_price;
 }
