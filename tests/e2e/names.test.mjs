@@ -2,11 +2,12 @@
 // A program that was written against a release keeps working: each name in tests/released/*/names.txt
 // still exists, with the same type.
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import { gather } from '../released/names/gather.mjs';
 import { Names, lost } from '../released/names/list.mjs';
+import { RELEASES } from '../released/releases.mjs';
 import { root } from './lib/place.mjs';
 
 /** Lines of "RELEASE [PLACE] NAME", in which * is any text. A comment above them gives the reason. */
@@ -19,9 +20,8 @@ function readExceptions() {
 }
 
 test('no_name_of_a_release_is_gone_or_has_another_type', async (t) => {
-    const releases = globSync(join(root, 'tests/released/*/names.txt'))
-        .map((path) => ({ release: basename(dirname(path)), names: Names.parse(readFileSync(path, 'utf8')) }));
-    assert.ok(releases.length >= 6, 'the lists of the releases are missing');
+    const releases = RELEASES.map(({ commit }) =>
+        ({ release: commit, names: Names.parse(readFileSync(join(root, 'tests/released', commit, 'names.txt'), 'utf8')) }));
     const today = await gather(t, { source: root, candidates: (place) => releases.flatMap(({ names }) => names.of(place)) });
     const losses = releases.flatMap(({ release, names }) => lost(names, today.names)
         .map(({ name, what }) => ({ name: `${release} ${name}`, what })));

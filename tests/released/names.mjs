@@ -9,6 +9,7 @@ import { root, temporary } from '../e2e/lib/place.mjs';
 import { oldPrograms } from '../e2e/lib/released.mjs';
 import { gather } from './names/gather.mjs';
 import { Names } from './names/list.mjs';
+import { RELEASES } from './releases.mjs';
 
 /** Commands without --json, and `plan all`, which aborts in dafd1f6. */
 const SILENT = /^(holdfastctl (run|plan all|completion \w+)|holdfast-(hold|run|mock|edge|bench|bench prepare|ledger|ledger (init|rebuild)))$/;
@@ -36,8 +37,8 @@ function candidatesOf(source) {
 }
 
 const [release] = process.argv.slice(2);
-if (!/^[0-9a-f]{7,40}$/.test(release)) {
-    console.error('usage: node tests/released/names.mjs RELEASE\n\nRELEASE is its commit, as de8a761.');
+if (!RELEASES.some(({ commit }) => commit === release)) {
+    console.error('usage: node tests/released/names.mjs RELEASE\n\nRELEASE is a commit in tests/released/releases.txt.');
     process.exit(2);
 }
 

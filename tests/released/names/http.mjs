@@ -8,7 +8,8 @@ const OWN_VALUES = ['le', 'version', 'peer', 'node', 'worker', 'provider', 'rout
 
 /** One request, a POST if there is a body. Returns {status, headers, text}. */
 export async function ask(names, place, url, { headers, body, method = body ? 'POST' : 'GET' } = {}) {
-    const answer = await fetch(url, body instanceof FormData ? { method, headers, body }
+    const isForm = body instanceof FormData || body instanceof URLSearchParams;
+    const answer = await fetch(url, isForm ? { method, headers, body }
         : { method, headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) });
     names.add(`head ${place}`, `status ${answer.status}`);
     [...answer.headers.keys()].filter((name) => !TRANSPORT.includes(name)).forEach((name) => names.add(`head ${place}`, name));

@@ -22,6 +22,7 @@ import { gatherChildren, gatherOrgFile, gatherProviders } from './agents.mjs';
 import { gatherBatches, gatherLaterApis, gatherLitellm } from './apis.mjs';
 import { gatherDailyJob, gatherLaterBudgets, gatherLaterPages } from './daily.mjs';
 import { addAnswer, ask, gatherMetrics } from './http.mjs';
+import { gatherLeads, gatherLostMachine, gatherTerminalSignIn } from './leads.mjs';
 import { PRICES, each } from './tour.mjs';
 
 const PASSWORD = 'a-password-for-tests-only';
@@ -33,6 +34,7 @@ export class ServiceTour {
         Object.assign(this, { t, commands, names: commands.names, cluster: commands.cluster });
         this.ctl = commands.ctl.bind(commands);
         this.hasDailyJob = this.names.has('commands', 'holdfastctl daily');
+        this.hasLeads = this.names.has('flags holdfastctl member set', '--lead');
     }
 
     write(name, text) {
@@ -66,6 +68,9 @@ export class ServiceTour {
         writeFileSync(conf, text + this.provider.section(text, 'org = acme\nmember = groups:staff'));
         appendFileSync(conf, `[people]\ntoken_file = people.token\nsign_up = open\nshow_links = true\n[batches]\ntoken_file = batches.token\npoll_ms = 100
 [otel]\nendpoint = http://127.0.0.1:9\nsample_percent = 0\n`);
+        if (this.hasLeads) {
+            appendFileSync(conf, '[people]\nterminal_sign_in = true\n');
+        }
         this.write('prices.json', JSON.stringify({
             ...PRICES, whisper: priced({ mode: 'audio_transcription', input_cost_per_second: 1e-4 }),
             rerank: priced({ mode: 'rerank', input_cost_per_token: 1e-6, max_input_tokens: 8000 }),
@@ -197,6 +202,10 @@ export class ServiceTour {
             await each(orgs, gatherLaterBudgets);
             await gatherLaterPages(this);
         }
+        if (this.hasLeads) {
+            await each(orgs, gatherLeads);
+            await gatherTerminalSignIn(this, orgs[1]);
+        }
         for (const { send, name } of orgs) {
             await cluster.ctl('org', 'create', '--name', `${name}-gone`);
             await send(`org delete --org ${name}-gone --confirm ${name}-gone`);
@@ -216,6 +225,9 @@ export class ServiceTour {
             `price update --from http://127.0.0.1:${catalogue.address().port}/prices.json --yes`, 'price rollback', 'price versions', 'heads close', 'heads'], this.ctl);
         const { heads } = addAnswer(this.names, 'dashboard GET /heads', (await ask(this.names, 'dashboard GET /heads', `${cluster.made.web}/heads`)).text);
         await cluster.endEdge(1);
+        if (this.hasLeads) {
+            await gatherLostMachine(this);
+        }
         await cluster.endNode(1);
         await commands.program(`holdfast-replay --data data/node-1 --prove ${this.receipt} --org ${this.proven} --out charge.proof`, ' --prove');
         await commands.program(`holdfast-replay --check-proof charge.proof --head ${heads.at(-1).hash}`, ' --check-proof');
@@ -242,5 +254,6 @@ export class ServiceTour {
         }
         await each(['grow --dir machine --hosts 127.0.0.1,127.0.0.2,127.0.0.3',
             'add-edge --dir machine --host 127.0.0.4', 'certs renew --dir machine', 'expose --dir machine --host localhost --listen 127.0.0.1'], this.ctl);
+        await this.ctl('certs renew --dir machine --name edge-10', ' --name');
     }
 }
