@@ -92,6 +92,8 @@ static uint32_t level_of_values(const struct proto_command *c)
         if (c->body.reserve.flags & PROTO_RESERVE_LEASED)
             return PROTO_LEVEL_LOST_EDGES;
         return c->body.reserve.flags & PROTO_RESERVE_TOOL ? PROTO_LEVEL_CHILDREN : 0;
+    case PROTO_CMD_settle:
+        return c->body.settle.source == PROTO_COST_HOLD ? PROTO_LEVEL_CEILING : 0;
     case PROTO_CMD_extend:
         return c->body.extend.ttl_us == 0 ? PROTO_LEVEL_LOST_EDGES : 0;
     default:

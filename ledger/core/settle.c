@@ -11,7 +11,7 @@
 static enum proto_code settle_check(const struct proto_command *c)
 {
     const struct proto_settle *v = &c->body.settle;
-    if (proto_uuid_none(&v->hold) || v->source > PROTO_COST_ESTIMATE ||
+    if (proto_uuid_none(&v->hold) || v->source > PROTO_COST_HOLD ||
         v->class >= PROTO_CLASS_COUNT || v->factor_ppm > PROTO_FACTOR_MAX ||
         !core_units_valid(v->units.e, v->units.n, v->option))
         return PROTO_MALFORMED;
@@ -74,7 +74,7 @@ static enum proto_code find_charge(struct core_machine *m, const struct core_com
     *ch = (struct core_charge){.cost = c->cost, .tokens = count_tokens(c)};
     if (h->rates != 0)
         ch->cached = count_cached(c, ch->tokens);
-    if (c->source == PROTO_COST_ESTIMATE)
+    if (c->source == PROTO_COST_ESTIMATE || c->source == PROTO_COST_HOLD)
         ch->flags |= PROTO_FLAG_ESTIMATED;
     if (c->source == PROTO_COST_PROVIDER && !told)
         ch->flags |= PROTO_FLAG_COST_REFUSED;
@@ -89,7 +89,8 @@ static enum proto_code find_charge(struct core_machine *m, const struct core_com
             return code;
         if (proto_fee(ch->cost, fee_ppm, &ch->fee))
             return PROTO_AMOUNT_OVERFLOW;
-        if (direct && ch->cost > core_hold_amount(h) - ch->fee)
+        const bool exceeds_hold = ch->cost > core_hold_amount(h) - ch->fee;
+        if ((direct && exceeds_hold) || (c->source == PROTO_COST_HOLD && !exceeds_hold))
             charge_held(fee_ppm, h, ch);
     }
     if (!core_charge_fits(org, ch->cost, ch->fee))

@@ -268,6 +268,8 @@ static uint32_t level_of_fields(const struct proto_command *c)
     const struct proto_key_create *key = &c->body.key_create;
     if (c->head.kind == PROTO_CMD_org_set && org->ceiling != 0)
         return 18;
+    if (c->head.kind == PROTO_CMD_settle && settle->source == PROTO_COST_HOLD)
+        return 18;
     if ((c->head.kind == PROTO_CMD_people_set && c->body.people_set.members_see) ||
         (c->head.kind == PROTO_CMD_member_set &&
          (c->body.member_set.lead || c->body.member_set.finance)))

@@ -357,7 +357,7 @@ static bool what_is_owed(const struct shadow *s, const struct shadow_hold *h,
     const struct shadow_org *o = &s->org[h->org];
     bool direct = h->model == SHADOW_TOLD;
     bool told = c->source == PROTO_COST_PROVIDER && (direct || o->allow_provider_cost);
-    *flags |= c->source == PROTO_COST_ESTIMATE ? PROTO_FLAG_ESTIMATED : 0;
+    *flags |= c->source >= PROTO_COST_ESTIMATE ? PROTO_FLAG_ESTIMATED : 0;
     *flags |= c->source == PROTO_COST_PROVIDER && !told ? PROTO_FLAG_COST_REFUSED : 0;
     *cost = c->cost;
     __int128 most = (__int128)shadow_amount(h) * 1000000 / (1000000 + h->fee_ppm);
@@ -374,7 +374,7 @@ static bool what_is_owed(const struct shadow *s, const struct shadow_hold *h,
         if (*cost > INT64_MAX)
             return false;
         *fee = (*cost * h->fee_ppm + 999999) / 1000000;
-        if (direct && *cost + *fee > shadow_amount(h)) {
+        if (*cost + *fee > shadow_amount(h) ? direct : c->source == PROTO_COST_HOLD) {
             *cost = most;
             *fee = shadow_amount(h) - most;
         }

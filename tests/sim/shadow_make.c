@@ -317,6 +317,8 @@ static void make_settle(unsigned org)
     v->hold = one_in(50) ? fresh_id(w.clock_us) : h->id;
     v->token = token_of(h);
     v->source = (uint8_t)rnd(3);
+    if (v->source == PROTO_COST_ESTIMATE && later_field(18))
+        v->source = PROTO_COST_HOLD;
     v->cost = amount();
     v->units.n = 2;
     v->units.e[0] = (struct proto_usage){PROTO_UNIT_input, (int64_t)rnd(2000000)};

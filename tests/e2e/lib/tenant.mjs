@@ -11,7 +11,7 @@ const DOLLAR = 1_000_000_000; // nano-dollars
 /** Of a result, in the log. */
 export const FLAG = { duplicate: 1, overrun: 2, late: 4, estimated: 8, override: 16 };
 /** Where the cost of a settle command came from. */
-export const SOURCE = { usage: 0, provider: 1, estimate: 2 };
+export const SOURCE = { usage: 0, provider: 1, estimate: 2, hold: 3 };
 export const RESERVE_TOOL = 32;
 /** What is counted, by the numbers in the log. */
 export const UNIT = { input: 0, output: 1, cacheRead: 2, reasoning: 10, request: 11 };
