@@ -15,6 +15,7 @@ enum {
     WAYS = 4,             /* entries in which a tag can be: a cache line */
     TOKEN_BYTES_MAX = 12, /* of a whole prompt, on average */
     CALLERS = 1 << 14,    /* places for margins; a new one replaces another in its place */
+    CACHED_LEAST_BYTES = 4096, /* Providers cache no prompt below 1,024 tokens. */
     STEPS = 32,           /* So many prefixes are looked up together. */
 };
 
@@ -246,16 +247,27 @@ struct steps {
     size_t n;
 };
 
+/* Returns whether the prefix's last message makes the provider's cache miss for the earlier ones.
+ * A provider that translates chats may move a system message to the beginning. A new image or document
+ * can change Claude's system prompt. */
+static bool rewrites(const struct edge_prefix *p, const struct edge_billed_target *target)
+{
+    const bool may_move = p->schema == EDGE_SCHEMA_CHAT && !target->is_translated;
+    const bool has_file = p->last.images > 0 || p->last.opaque;
+    return p->rewrites || (p->last.instructs && may_move) || (has_file && target->needs_marks);
+}
+
 /* Reads the next prefixes, and returns whether more follow. Their entries are seldom in the
  * processor's cache, and fetching them together takes little longer than fetching one. */
-static bool read_steps(struct edge_billed *t, struct edge_prefix *p, bool lossy,
-                       struct edge_billed_call *out, struct steps *steps)
+static bool read_steps(struct edge_billed *t, struct edge_prefix *p,
+                       const struct edge_billed_target *target, struct edge_billed_call *out,
+                       struct steps *steps)
 {
     bool more = true;
     for (steps->n = 0; more && steps->n < STEPS; steps->n++) {
         steps->e[steps->n] = (struct step){p->tag, p->size + p->unsteady, p->last.images,
-                                           p->last.opaque, p->rewrites};
-        keep(out, p, lossy);
+                                           p->last.opaque, rewrites(p, target)};
+        keep(out, p, target->lossy);
         more = edge_prefix_next(p);
     }
     for (size_t i = 0; i < steps->n; i++)
@@ -263,9 +275,32 @@ static bool read_steps(struct edge_billed *t, struct edge_prefix *p, bool lossy,
     return more;
 }
 
+/* `p` is the whole request. A top-level cache_control marks its end, and so may a translation. */
+static struct edge_cache_use cache_use_of(const struct edge_call *call, const struct edge_prefix *p,
+                                          const struct edge_billed_target *target, uint64_t earlier)
+{
+    if (target->edits_thinking)
+        return (struct edge_cache_use){0};
+    struct edge_cache_use use = {
+        .whole = p->tag,
+        .earlier = earlier,
+        .steering = edge_prefix_steering(p, call, target->headers, target->chooses_hosts),
+        .marked = p->marked};
+    bool caches = !edge_json_given(yyjson_obj_get(call->root, "prompt_cache_options"));
+    if (target->needs_marks) {
+        const bool marks_end = edge_json_given(yyjson_obj_get(call->root, "cache_control"));
+        caches = marks_end || p->marked == p->blocks;
+        if (caches || (target->is_translated && p->marked == 0))
+            use.marked = p->blocks;
+    }
+    use.caches_all = caches && p->size >= CACHED_LEAST_BYTES;
+    return use;
+}
+
 /* Goes from the first prefix to the last one, and sets out->bound by the best that is known. */
 static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
-                          struct edge_prefix *p, bool lossy, struct edge_billed_call *out)
+                          struct edge_prefix *p, const struct edge_billed_target *target,
+                          struct edge_billed_call *out)
 {
     struct known best = {0};          /* Only text follows it. */
     struct known before_images = {0}; /* Text and images follow it. */
@@ -274,7 +309,7 @@ static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
     size_t messages = 0;
     for (bool more = true; more;) {
         struct steps steps;
-        more = read_steps(t, p, lossy, out, &steps);
+        more = read_steps(t, p, target, out, &steps);
         for (const struct step *s = steps.e; s < steps.e + steps.n; s++) {
             if (s->opaque) /* only what came with its data tells what that costs */
                 before_images.tokens = 0;
@@ -305,7 +340,7 @@ static void read_prefixes(struct edge_billed *t, const struct edge_call *call,
         out->cache.earlier = 0;
         return;
     }
-    out->cache = (struct edge_cache_use){p->tag, out->cache.earlier, p->steering, p->marked};
+    out->cache = cache_use_of(call, p, target, out->cache.earlier);
     if (best.tokens > 0) {
         out->known = best.tokens;
         out->known_messages = best.messages;
@@ -325,7 +360,7 @@ int64_t edge_billed_bound(struct edge_billed *t, const struct edge_call *call,
     take_mix(call, &key, out);
     if (edge_prefix_first(&p, call, &key)) {
         add_edits(&p, &call->amends, target->terms);
-        read_prefixes(t, call, &p, target->lossy, out);
+        read_prefixes(t, call, &p, target, out);
     }
     name_obstacle(&p.obstacle, out);
     return out->bound > 0 ? out->bound : INT64_MAX;

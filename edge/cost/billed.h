@@ -30,6 +30,12 @@ struct edge_billed_target {
     size_t route;
     const struct edge_cloud_terms *terms;
     bool lossy; /* The edge may leave out thinking, or the setting that keeps it. */
+    /* The rest only tells how the call uses the provider's cache. */
+    const char *const *headers; /* The client's headers that the provider gets, or NULL. */
+    bool chooses_hosts;         /* The provider routes each request by its fields. */
+    bool needs_marks;           /* The model caches only up to a mark, as Claude does. */
+    bool is_translated;
+    bool edits_thinking; /* The edge lowers the thinking budget, which empties the cache. */
 };
 
 /* Of one call, until its bill is known. */

@@ -80,7 +80,10 @@ static const char *const fixed_members[] = {"tools",
 static const char *const steering_members[] = {
     "cache_control", "prompt_cache_key", "prompt_cache_options", "prompt_cache_retention",
     "user",          "metadata",         "safety_identifier",    "storage_routing",
-    "service_tier",  "serviceTier",      NULL};
+    "service_tier",  "serviceTier",      "store",                "safeguards",
+    "max_tool_calls", NULL};
+/* Of the free ones: those that choose no host. Agents change them from turn to turn. */
+static const char *const passing_members[] = {"client_metadata", "diagnostics", NULL};
 
 /* ---- the tag ---- */
 
@@ -158,9 +161,11 @@ static bool is_cache_mark(yyjson_val *name, yyjson_val *value)
     return true;
 }
 
-static void note_mark(struct edge_prefix *p)
+/* A provider may ignore a mark of another type. */
+static void note_mark(struct edge_prefix *p, yyjson_val *mark)
 {
-    p->marked = p->messages.idx + 1;
+    if (yyjson_equals_str(yyjson_obj_get(mark, "type"), "ephemeral"))
+        p->marked = p->blocks;
 }
 
 /* In Anthropic's API, a string is short for one text block. Claude Code writes the block only while
@@ -186,14 +191,13 @@ static void add_value(struct edge_prefix *p, yyjson_val *value, bool marks)
         add_word(p, '{');
         JSON_EACH_FIELD (name, item, value) {
             if (marks && is_cache_mark(name, item)) {
-                note_mark(p);
+                note_mark(p, item);
                 continue;
             }
             add_text(p, 'k', yyjson_get_str(name), yyjson_get_len(name));
             const bool is_content = marks && yyjson_equals_str(name, "content");
-            yyjson_val *first = yyjson_arr_get_first(item);
-            if (is_content && yyjson_is_obj(yyjson_obj_get(first, "cache_control")))
-                note_mark(p); /* The shortest form has no mark. */
+            if (is_content) /* The shortest form has no mark. */
+                note_mark(p, yyjson_obj_get(yyjson_arr_get_first(item), "cache_control"));
             if (is_content && p->schema == EDGE_SCHEMA_MESSAGES)
                 add_value(p, shortest_form(item), true);
             else
@@ -203,8 +207,11 @@ static void add_value(struct edge_prefix *p, yyjson_val *value, bool marks)
         p->size += BRACKET_TOKENS;
     } else if (yyjson_is_arr(value)) {
         add_word(p, '[');
-        JSON_EACH_ITEM (item, value)
+        JSON_EACH_ITEM (item, value) {
+            if (marks)
+                p->blocks++;
             add_value(p, item, marks);
+        }
         add_word(p, ']');
         p->size += BRACKET_TOKENS;
     } else if (yyjson_is_str(value)) {
@@ -243,6 +250,7 @@ bool edge_prefix_next(struct edge_prefix *p)
     p->last = edge_turn_read(message, p->schema);
     if (p->last.obstacle.place != NULL)
         p->obstacle = p->last.obstacle;
+    p->blocks++;
     add_value(p, message, true);
     p->size += EDGE_MESSAGE_OVERHEAD_TOKENS;
     if (p->last.adds_tools)
@@ -329,15 +337,27 @@ bool edge_prefix_ignores(yyjson_val *name)
     return edge_json_among(name, free_members);
 }
 
-static uint64_t steering_of(struct edge_prefix start, yyjson_val *root)
+static bool steers(yyjson_val *name, bool chooses_hosts)
 {
-    JSON_EACH_FIELD (name, value, root) {
-        if (!edge_json_among(name, steering_members))
+    if (chooses_hosts)
+        return edge_prefix_ignores(name) && !edge_json_among(name, passing_members);
+    return edge_json_among(name, steering_members);
+}
+
+uint64_t edge_prefix_steering(const struct edge_prefix *p, const struct edge_call *call,
+                              const char *const *headers, bool chooses_hosts)
+{
+    struct edge_prefix steering = *p;
+    steering.tag = 0;
+    JSON_EACH_FIELD (name, value, call->root) {
+        if (!steers(name, chooses_hosts))
             continue;
-        add_text(&start, 'k', yyjson_get_str(name), yyjson_get_len(name));
-        add_value(&start, value, false);
+        add_text(&steering, 'k', yyjson_get_str(name), yyjson_get_len(name));
+        add_value(&steering, value, false);
     }
-    return start.tag;
+    for (; headers != NULL && *headers != NULL; headers++)
+        add_text(&steering, 'h', *headers, strlen(*headers));
+    return steering.tag;
 }
 
 bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
@@ -354,7 +374,6 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
     memcpy(&point, key->b + sizeof p->tag, sizeof point);
     p->tag >>= 4;
     set_point(p, point >> 4);
-    p->steering = steering_of(*p, call->root);
     JSON_EACH_FIELD (name, value, call->root) {
         if (value == messages || edge_prefix_ignores(name))
             continue;

@@ -25,8 +25,8 @@ struct edge_prefix {
     struct edge_obstacle obstacle; /* The last one so far. */
     /* Its last message changes how the model reads earlier ones, so the provider's cache misses. */
     bool rewrites;
-    uint64_t steering; /* The tag of the request's fields that can choose a cache, or turn it off. */
-    size_t marked;     /* The place of its last cache mark: 1 is before the messages; 0: it has none. */
+    size_t blocks; /* Its messages, their blocks of content, and those of its system prompt. */
+    size_t marked; /* Its last cache mark is on this one of them, counted from 1; 0: it has none. */
     /* private */
     enum edge_schema schema;
     bool keeps_thinking;
@@ -42,6 +42,11 @@ bool edge_prefix_first(struct edge_prefix *p, const struct edge_call *call,
                        const struct proto_hash *key);
 /* Adds to the first prefix a setting that is not in the body, such as a header. */
 void edge_prefix_add_setting(struct edge_prefix *p, const void *bytes, size_t n);
+/* Returns a tag for all that can choose the provider's cache or turn it off, and is in no prefix: some
+ * fields of the request, and the `headers` that the provider gets, which end with NULL. If the
+ * provider chooses_hosts, any field can choose one of them, and so its cache. `p` gives the key. */
+uint64_t edge_prefix_steering(const struct edge_prefix *p, const struct edge_call *call,
+                              const char *const *headers, bool chooses_hosts);
 /* Goes on to the prefix with one more message. False: there is none, or last.outside is set. */
 bool edge_prefix_next(struct edge_prefix *p);
 /* Returns the most tokens of the messages that follow the first `known` ones: one for each byte of

@@ -231,6 +231,7 @@ static bool read_type(struct edge_turn *t, yyjson_val *item, yyjson_val *type)
 static bool read_role(struct edge_turn *t, yyjson_val *role)
 {
     t->by_model |= yyjson_equals_str(role, "assistant") || yyjson_equals_str(role, "model");
+    t->instructs |= yyjson_equals_str(role, "system") || yyjson_equals_str(role, "developer");
     return yyjson_equals_str(role, "tool");
 }
 

@@ -16,6 +16,7 @@ struct edge_obstacle {
 
 struct edge_turn {
     bool by_model;     /* The model wrote the message. */
+    bool instructs;    /* It has the role of a system prompt. */
     bool only_results; /* It has tool results, and nothing else. */
     bool thinking;     /* It has thinking, which a provider may leave out after the user's text. */
     bool unsteady;     /* It may be left out for another reason. */

@@ -5,6 +5,7 @@
 
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failover/failure.h"
+#include "edge/exchange/forward.h"
 #include "edge/exchange/learn.h"
 #include "edge/exchange/linger.h"
 #include "edge/exchange/price.h"
@@ -115,9 +116,14 @@ static bool measure_body(struct edge_exchange *x)
     edge_body_prepare(&sizing, r->route, names_stored ? exchange_stored_tokens(x) : 0);
     if (!exchange_write_body(x))
         return false;
+    struct fetch_request sent = {0};
+    struct exchange_header_lines lines;
+    if (r->http != NULL)
+        exchange_pass_headers(x, &sent, &lines);
     const struct edge_written written = {.route = r->route,
                                          .terms = &x->betas.terms,
                                          .cred = &r->cred,
+                                         .headers = &sent.fields[1],
                                          .is_translated = x->upstream != r->call.dialect,
                                          .translation = edge_buf_str(&x->forwarded),
                                          .has_losses = edge_losses_any(&x->losses),

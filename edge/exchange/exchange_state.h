@@ -48,6 +48,7 @@ struct edge_exchange {
     struct exchange_aside aside;
     struct exchange_plan plan;
     uint32_t rules_version;             /* of the rules by which it was checked */
+    bool strict_ceiling;                /* as those rules say */
     struct exchange_guard *guard;       /* NULL: the key has no guardrail and no prompt */
     struct exchange_question *question; /* to a moderator; NULL: none */
     struct exchange_trace *trace;       /* NULL: it has no spans */
@@ -113,6 +114,7 @@ static inline struct edge_try exchange_try(const struct edge_exchange *x)
         .caller = x->request.caller,
         .org = base_get_le(x->room.org.b + sizeof(uint64_t), sizeof(uint64_t)),
         .level = ledger_client_level(ctx->ledger),
+        .strict_ceiling = x->strict_ceiling,
         .now_ms = uv_now(ctx->loop),
     };
 }
@@ -127,7 +129,10 @@ static inline struct edge_answer exchange_shown(const struct edge_exchange *x)
         .status = r->status,
         .reported_bytes = r->reported_bytes,
         .until_ms = r->ended_ms != 0 ? r->ended_ms : uv_now(x->ctx->loop),
+        .error_after_ms = r->error_after_ms,
+        .left_cached = r->reading.cached,
         .end = r->end,
+        .error_has_report = r->error_has_report,
         .running = r->fetch != NULL,
         .is_stream = r->mode == RELAY_STREAM,
         .is_error = r->mode == RELAY_ERROR,

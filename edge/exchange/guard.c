@@ -197,6 +197,7 @@ enum exchange_state exchange_guard(struct edge_exchange *x, void (*on_checked)(v
     const struct edge_rule_set *rules = edge_rules_of(x->view->rules, &x->request.cred);
     struct exchange_guard *g = x->guard;
     x->rules_version = rules->version;
+    x->strict_ceiling = rules->strict_ceiling;
     if (rules->policy == (g != NULL ? g->is.policy : NULL))
         return EX_ESTIMATE;
     if (g != NULL && call->body != g->original.p && !use_body(x, g->original))

@@ -69,10 +69,10 @@ void exchange_blame_client(struct edge_exchange *x)
 static bool can_cancel(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
-    const struct edge_provider *provider = x->request.route->provider;
+    const struct edge_try t = exchange_try(x);
     const bool works = x->state == EX_FORWARD || x->reply.mode == RELAY_UNSURE;
-    return works && !call->stream && call->bounds_output && provider->kind->stops_at_close &&
-           !provider->bills_all;
+    return works && !call->stream && call->bounds_output &&
+           t.route->provider->kind->stops_at_close && !edge_try_goes_on(&t);
 }
 
 enum exchange_state exchange_left(struct edge_exchange *x)
@@ -80,6 +80,9 @@ enum exchange_state exchange_left(struct edge_exchange *x)
     if (exchange_lingers(x) || x->reply.meter.done)
         return x->state;
     const bool may_linger = fetch_was_sent(x->reply.fetch) && !can_cancel(x) && has_place(x);
+    const struct edge_try t = exchange_try(x);
+    const struct edge_answer a = exchange_shown(x);
+    x->reply.reading = edge_reading_begin(&t, &a);
     linger(x, EDGE_CLIENT_LEFT);
     if (can_cancel(x))
         exchange_note_close(x, EDGE_PROVIDER_CANCELLED);

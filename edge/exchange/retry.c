@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The end of a try: whether the target has failed, and whether the next one gets the call (F29). It
  * does only if the client has seen nothing, and nothing can have been billed. The exceptions are
- * retry_unknown, and the late error of a proxy (edge_may_be_given_up).
+ * retry_unknown, and an error that is charged although it shows no work (edge/money/error.h).
  *
  * A target that refuses what the edge has added to the request, or a beta, gets the call again, amended.
  * So does one that refuses another target's reasoning, a schema or a hint (repair.h).
@@ -190,14 +190,19 @@ static bool is_timeout(const struct edge_exchange *x)
     return x->reply.status == 504 || x->reply.status == 524;
 }
 
+static bool is_late_timeout(const struct edge_exchange *x)
+{
+    const uint64_t waited_ms = x->wait.waited_ms + x->count.waited_ms;
+    return is_timeout(x) && uv_now(x->ctx->loop) - x->started_ms - waited_ms >= RETRY_MS;
+}
+
 static bool wants_retry(const struct edge_exchange *x, enum verdict verdict, bool charged)
 {
     if (!is_failure(verdict))
         return false;
     if (charged)
         return (verdict == VERDICT_UNKNOWN || x->reply.status == 408) && may_pay_twice(x);
-    const uint64_t waited_ms = x->wait.waited_ms + x->count.waited_ms;
-    return !is_timeout(x) || uv_now(x->ctx->loop) - x->started_ms - waited_ms < RETRY_MS;
+    return !is_late_timeout(x);
 }
 
 void exchange_try_begins(struct edge_exchange *x)
@@ -440,8 +445,10 @@ static bool gives_way(const struct edge_exchange *x, enum verdict verdict, bool 
 
 void exchange_try_ends(struct edge_exchange *x, bool settles)
 {
-    /* A proxy's late error is settled, but only its timeout keeps the call from another try. */
-    const bool charged = settles && (!edge_end_is_given_up(x->reply.end) || is_timeout(x));
+    /* A doubtful error is settled, but only a late timeout keeps the call from another try. */
+    const bool is_doubtful =
+        edge_end_is_doubtful_error(x->reply.end) && x->reply.meter.text_bytes == 0;
+    const bool charged = settles && (!is_doubtful || is_late_timeout(x));
     enum verdict verdict = verdict_of(x);
     if (verdict != VERDICT_GOOD)
         x->reply.failure = exchange_failure_of(x);

@@ -200,7 +200,8 @@ static void put_settlement(struct otlp_message *m, const struct edge_exchange *x
 {
     static const char *const sources[] = {[PROTO_COST_USAGE] = "usage",
                                           [PROTO_COST_PROVIDER] = "provider",
-                                          [PROTO_COST_ESTIMATE] = "estimate"};
+                                          [PROTO_COST_ESTIMATE] = "estimate",
+                                          [PROTO_COST_HOLD] = "estimate"};
     const struct exchange_trace *t = x->trace;
     put_id(m, "holdfast.hold", &x->reserve.id);
     otlp_int(m, "holdfast.held_nanos", t->try.held_nanos);

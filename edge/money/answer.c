@@ -73,11 +73,28 @@ bool edge_answer_lacks_input(const struct edge_try *t, const struct edge_answer 
     return edge_units_input(units) == 0 && !zeros_are_true(t, a) && !a->meter->usage.waived;
 }
 
+/* Gemini's early reports have the input, but only its last one tells the cached part. */
+bool edge_answer_lacks_cache(const struct edge_try *t, const struct edge_answer *a,
+                             const struct proto_units *units)
+{
+    const bool tells_it_last = t->upstream->action != NULL && a->is_stream;
+    return edge_answer_lacks_input(t, a, units) ||
+           (tells_it_last && !a->whole && units->n[PROTO_UNIT_cache_read] == 0);
+}
+
+/* Some streams report a running total. The provider may have worked on after such a report. */
+static bool has_final_report(const struct edge_answer *a)
+{
+    if (!a->is_stream)
+        return true;
+    return a->meter->failed ? a->error_has_report : edge_meter_has_end(a->meter);
+}
+
 bool edge_answer_lacks_output(const struct edge_try *t, const struct edge_answer *a,
                               const struct proto_units *units)
 {
     const struct edge_usage *usage = &a->meter->usage;
-    if (!a->whole || !usage->seen)
+    if (!a->whole || !usage->seen || (t->strict_ceiling && !has_final_report(a)))
         return true;
     if (zeros_are_true(t, a) || usage->waived || usage->fallback.listed)
         return false;

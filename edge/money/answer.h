@@ -14,7 +14,10 @@ struct edge_answer {
     int status;             /* 0: no head has come. */
     int64_t reported_bytes; /* A stream had so much text when its last report came. */
     uint64_t until_ms;      /* The end of the call to the provider, or the present while it runs. */
+    uint64_t error_after_ms; /* An error's status or event came so long after the call was sent. */
+    int64_t left_cached;     /* As edge_reading.cached, once the client has left. */
     struct edge_end end;
+    bool error_has_report; /* A stream's last report came with its error event, or after it. */
     bool running;
     bool is_stream; /* The answer consists of events, whatever the client has asked for. */
     bool is_error;  /* It has an error's status. */
@@ -23,17 +26,6 @@ struct edge_answer {
     bool stalled;   /* The edge does not read it, because of a slow client or for lack of memory. */
     bool shut_down; /* The end of the edge has cut the call. */
 };
-
-enum { EDGE_GIVEN_UP_MS = 30000 };
-
-/* Returns whether a proxy has given up on an answer that the provider may still make and bill,
- * unless the body is the provider's own JSON error. `ms` is the time since the call was sent.
- * Such a try costs an estimate, whatever its status. After a 504 or 524 the call ends. After any
- * other status it fails over or is repeated as after a free error, and each try has its own hold. */
-static inline bool edge_may_be_given_up(int status, uint64_t ms)
-{
-    return (status == 408 || status >= 500) && ms >= EDGE_GIVEN_UP_MS;
-}
 
 /* The try is sent now. Starts the count of its output. */
 void edge_answer_expect(const struct edge_try *t, struct edge_output *o);
@@ -48,6 +40,9 @@ bool edge_answer_lacks_input(const struct edge_try *t, const struct edge_answer 
                              const struct proto_units *units);
 bool edge_answer_lacks_output(const struct edge_try *t, const struct edge_answer *a,
                               const struct proto_units *units);
+/* Returns whether no report tells which part of the input was read from the cache. */
+bool edge_answer_lacks_cache(const struct edge_try *t, const struct edge_answer *a,
+                             const struct proto_units *units);
 /* Returns whether the answer is whole, and its report can be true. */
 bool edge_answer_is_reported(const struct edge_try *t, const struct edge_answer *a);
 /* Returns whether the reports so far tell the input. */

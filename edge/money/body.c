@@ -34,6 +34,24 @@ static bool may_lose_thinking(const struct edge_written *w)
     return w->is_translated || w->has_losses;
 }
 
+static struct edge_billed_target target_of(const struct edge_sizing *s,
+                                           const struct edge_written *w)
+{
+    const struct edge_call *call = s->call;
+    const struct edge_bound *b = s->bound;
+    const bool is_claude = edge_call_upstream(call, w->route)->schema == EDGE_SCHEMA_MESSAGES ||
+                           strstr(edge_route_model(w->route, call->model), "claude") != NULL;
+    const bool is_unfit = b->thinking_budget > 0 && b->thinking_budget >= b->max_output;
+    return (struct edge_billed_target){.route = w->route->serial,
+                                       .terms = w->terms,
+                                       .lossy = may_lose_thinking(w),
+                                       .headers = w->headers,
+                                       .chooses_hosts = w->route->provider->kind->chooses_hosts,
+                                       .needs_marks = is_claude,
+                                       .is_translated = w->is_translated,
+                                       .edits_thinking = is_unfit && edge_bound_is_own(b, call)};
+}
+
 /* The provider gets the new messages in translation, so they hold what that adds to them. */
 static void hold_translated_turns(const struct edge_sizing *s, const struct edge_route *route)
 {
@@ -76,7 +94,7 @@ void edge_body_measure(const struct edge_sizing *s, const struct edge_written *w
     if (w->has_notes) { /* Earlier bills go by the client's bytes. */
         b->billed = (struct edge_billed_call){.obstacle = "translation"};
     } else if (!edge_bound_is_free(b)) {
-        const struct edge_billed_target target = {w->route->serial, w->terms, may_lose_thinking(w)};
+        const struct edge_billed_target target = target_of(s, w);
         (void)edge_billed_bound(billed, call, w->cred, &target, &b->billed);
         if (w->is_translated && b->billed.rest != 0)
             hold_translated_turns(s, w->route);

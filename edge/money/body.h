@@ -12,6 +12,7 @@ struct edge_written {
     const struct edge_route *route;
     const struct edge_cloud_terms *terms;
     const struct proto_hash *cred; /* The hash of the caller's key. */
+    const char *const *headers;    /* The client's headers that pass. NULL ends them. */
     bool is_translated;
     struct proto_str translation; /* If so, this is the body. */
     bool has_losses;              /* Something of the client's request was left out. */

@@ -1,31 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What does the input cost if the provider breaks off before it has reported it? A hold assumes a
- * cache miss, and that every hosted tool runs. Two rules make the charge more realistic. Neither
- * applies if the client has read slowly, if a proxy has given up, or if the edge has closed a live
- * call, as after the client has left. Only rule 1 applies to a call that a stopping edge has cut.
+ * What does the input cost if a try ends before its provider has reported it? A hold assumes a cache
+ * miss, and that every hosted tool runs. Two rules make the charge more realistic. Neither applies if
+ * the client has read slowly, if a proxy has given up, or if the provider is taken to go on
+ * (edge_try_goes_on).
  *
  * 1. Hosted tools. A stream of Messages or Responses announces each hosted tool that begins. Those
  *    that have not begun cost nothing. Each one that has begun adds the input again, with the most
- *    that it can find. Summaries are not announced, so they count as begun. This does not apply at a
- *    provider that may bill the whole answer, nor after 30 seconds without a head.
+ *    that it can find. Summaries are not announced, so they count as begun. This does not apply after
+ *    30 seconds without a head, or after 10 if the edge has closed the call.
  *
  * 2. The cache. The tokens that this key's last call in the conversation has reported as read from
- *    or written to this target's cache are charged as cache reads. The rest pays a cache miss. If
- *    the same request breaks off again, all its input is charged as cache reads. All this must hold:
- *    - The client has not left.
- *    - The connection has ended early, or an error event names a fault of the server. Any other
- *      error may be a refusal, which a client can choose.
- *    - That last call began at most five minutes before this one. Otherwise this call pays a miss,
- *      and its own repeats have five minutes.
- *    - The request repeats that call's messages, tools and settings, and the fields that can choose
- *      a cache, such as prompt_cache_key. It takes back no cache mark. It has no new summary, and no
- *      new text after which the model drops its earlier thinking.
- *    - No other call that relied on the same report has broken off since this one began.
+ *    or written to this target's cache are charged as cache reads. The rest pays a cache miss. This
+ *    applies in two cases:
+ *    - The provider has broken off: the connection has ended early, or an error event is late or
+ *      names a fault of the server. Any other error may be a refusal, which a client can choose. If
+ *      the same request breaks off again, all its input is charged as cache reads, also if it is a
+ *      first prompt.
+ *    - The client has left. A client can do that at will, so each complete report serves only once.
+ *    edge/cost/cached.h has the further conditions, which keep a client from causing a miss.
  *
- * Rule 2 is an exception to the ceiling, because the cache may have missed after all. The bill then
- * exceeds the charge by at most a cache miss less a cache read, for the tokens of one request. At $5
- * and $0.50 for a million, that is $0.45 for 100,000 tokens. It can happen again with each try that
- * breaks off in those five minutes, one after the other. The hold always covers the miss.
+ * Rule 2 is an exception to the standard ceiling, because the cache may have missed after all. The
+ * bill then exceeds the charge by at most a cache miss less a cache read, for the tokens of one
+ * request. At $5 and $0.50 for a million, that is $0.45 for 100,000 tokens. The hold always covers
+ * the miss.
  */
 #ifndef HOLDFAST_EDGE_MONEY_BROKEN_H
 #define HOLDFAST_EDGE_MONEY_BROKEN_H
@@ -40,7 +37,10 @@ bool edge_may_be_provoked(const struct edge_answer *a);
 
 /* Returns whether rule 1 applies: no hosted tool has run beyond those that the stream has shown. */
 bool edge_broken_shows_tools(const struct edge_try *t, const struct edge_answer *a);
-/* Returns how many of the estimated input tokens rule 2 charges as cache reads, at most. */
+/* The client has just left. Uses up the last call's report, and returns the tokens that rule 2 will
+ * charge as cache reads. Call it once for a try, and keep the result in a->left_cached. */
+int64_t edge_broken_claim(const struct edge_try *t, const struct edge_answer *a);
+/* Returns how many of the input tokens rule 2 charges as cache reads, at most. */
 int64_t edge_broken_cached(const struct edge_try *t, const struct edge_answer *a);
 /* Notes what an ended try shows about the cache. `units` are those of its report. */
 void edge_broken_learn(const struct edge_try *t, const struct edge_answer *a,

@@ -3,11 +3,18 @@
 
 #include "edge/dialect/counter.h"
 #include "edge/money/broken.h"
+#include "edge/money/error.h"
 #include "edge/money/others.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
 
 #include <sys/param.h>
+
+/* Returns whether the try pays its hold if any part of its cost has to be estimated. */
+static bool assumes_worst(const struct edge_try *t, const struct edge_answer *a)
+{
+    return t->strict_ceiling && !edge_answer_is_refusal(a) && !edge_reported_is_known(t, a);
+}
 
 /* ---- the input ---- */
 
@@ -51,7 +58,7 @@ int64_t edge_estimate_input(const struct edge_try *t, const struct edge_answer *
 {
     int64_t tokens = edge_try_counted(t);
     if (tokens == 0)
-        tokens = edge_may_be_provoked(a) ? INT64_MAX : usual_input(t, a);
+        tokens = edge_may_be_provoked(a) || t->strict_ceiling ? INT64_MAX : usual_input(t, a);
     if (edge_broken_shows_tools(t, a))
         tokens = shown_input(t, a, MIN(tokens, t->bound->round_input));
     return MIN(tokens, edge_bound_held_input(t->bound));
@@ -62,6 +69,18 @@ static int64_t cached_input(const struct edge_try *t, const struct edge_answer *
 {
     const int64_t cached = edge_broken_cached(t, a);
     return MIN(cached, MIN(input, t->bound->round_input));
+}
+
+/* A report may have the input without its cached part. Returns whether `units` have got one. */
+static bool split_reported_input(const struct edge_try *t, const struct edge_answer *a,
+                                 struct proto_units *units)
+{
+    if (!edge_answer_lacks_cache(t, a, units))
+        return false;
+    const int64_t cached = cached_input(t, a, units->n[PROTO_UNIT_input]);
+    units->n[PROTO_UNIT_input] -= cached;
+    units->n[PROTO_UNIT_cache_read] = cached;
+    return cached > 0;
 }
 
 /* Each hosted tool that has begun causes one more round. */
@@ -86,7 +105,7 @@ static bool goes_on_unread(const struct edge_answer *a)
  * is only assumed if its client can have made the edge give up. */
 static bool runs_to_end(const struct edge_try *t, const struct edge_answer *a)
 {
-    if (a->end.provider == EDGE_PROVIDER_PAST_BOUND)
+    if (a->end.provider == EDGE_PROVIDER_PAST_BOUND || assumes_worst(t, a))
         return true;
     if (a->whole)
         return false;
@@ -224,6 +243,7 @@ static enum edge_charge_reason charge_tokens(const struct edge_try *t, const str
     const int64_t input = lacks_input ? edge_estimate_input(t, a) : unreported_rounds(t, a, &units);
     const int64_t output = lacks_output ? unreported_output(t, a, &units) : 0;
     const int64_t cached = lacks_input ? cached_input(t, a, input) : 0;
+    const bool has_cache_read = cached > 0 || (!lacks_input && split_reported_input(t, a, &units));
     units.n[PROTO_UNIT_cache_read] += cached;
     units.n[dearest.input] += input - cached;
     units.n[dearest.output] += output;
@@ -238,7 +258,7 @@ static enum edge_charge_reason charge_tokens(const struct edge_try *t, const str
         add_error_fee(t, price, s->class, &units);
     const bool guessed = edge_others_charge(t, a, price, &units, out);
     edge_usage_list(&units, s);
-    if (cached > 0)
+    if (has_cache_read)
         return EDGE_CHARGED_repeat;
     if (lacks_output && runs_to_end(t, a))
         return EDGE_CHARGED_whole_bound;
@@ -268,9 +288,15 @@ enum edge_charge_reason edge_charge(const struct edge_try *t, const struct edge_
     /* The ledger needs the units in any case, because the org may not allow a provider's cost. */
     enum edge_charge_reason reason =
         t->call->by_piece ? charge_pieces(t, a, s) : charge_tokens(t, a, out);
-    if (s->source == PROTO_COST_PROVIDER)
+    if (s->source == PROTO_COST_PROVIDER) {
         reason = EDGE_CHARGED_provider_cost;
-    else if (reason == EDGE_CHARGED_report)
+    } else if (reason == EDGE_CHARGED_report) {
         s->source = PROTO_COST_USAGE;
+    } else if (assumes_worst(t, a)) {
+        reason = EDGE_CHARGED_whole_hold;
+        s->source = PROTO_COST_HOLD;
+        s->others_known = false; /* The budgets of other models keep what they have held. */
+        s->others.n = 0;
+    }
     return costs_nothing(t->bound, usage) ? EDGE_CHARGED_nothing : reason;
 }

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What is a try charged? The provider's report, and an estimate for each side of it, input or output,
  * that is missing or cannot be true. An estimate is rather too high than too low (F61). But it is
- * never above the hold or the output bound. broken.h has the rules for a provider that breaks off.
+ * never above the hold or the output bound. broken.h lowers it after a break, or if the client leaves.
+ *
+ * The strict ceiling trusts no estimate: a try without a complete report pays its hold. Only a refusal
+ * that its provider is known to bill keeps its estimate.
  */
 #ifndef HOLDFAST_EDGE_MONEY_CHARGE_H
 #define HOLDFAST_EDGE_MONEY_CHARGE_H
@@ -15,7 +18,8 @@
     X(guessed_part)  /* The report, and an estimate for another model or a tool. */                \
     X(estimate)      /* What the text and the time have shown. */                                  \
     X(repeat)        /* The same, but input that repeats a cached prefix is a cache read. */       \
-    X(whole_bound)   /* The provider may have gone on to the output bound. */
+    X(whole_bound)   /* The provider may have gone on to the output bound. */                      \
+    X(whole_hold)    /* The ceiling is strict, and a part of the report is missing. */
 
 enum edge_charge_reason {
 #define X(name) EDGE_CHARGED_##name,

@@ -21,7 +21,8 @@ enum edge_provider_end {
     EDGE_PROVIDER_CANCELLED, /* The edge has. That stops the provider, although it is no stream. */
     EDGE_PROVIDER_CLOSED,    /* The edge has. The provider may go on. */
     EDGE_PROVIDER_PAST_BOUND, /* The same, because the provider ignores the output bound. */
-    EDGE_PROVIDER_GIVEN_UP,   /* A proxy has. The provider may go on. */
+    EDGE_PROVIDER_GIVEN_UP,   /* An error has, which may be a proxy's. The provider may go on. */
+    EDGE_PROVIDER_FAILED,     /* A late error event has. The provider has broken off. */
 };
 
 /* A try begins with zeros. */
@@ -55,6 +56,12 @@ static inline bool edge_end_is_deserted(struct edge_end end)
 static inline bool edge_end_is_given_up(struct edge_end end)
 {
     return end.provider == EDGE_PROVIDER_GIVEN_UP;
+}
+
+/* Returns whether the try has ended with an error that is charged for unseen work (error.h). */
+static inline bool edge_end_is_doubtful_error(struct edge_end end)
+{
+    return end.provider == EDGE_PROVIDER_GIVEN_UP || end.provider == EDGE_PROVIDER_FAILED;
 }
 
 #endif

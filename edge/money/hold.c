@@ -69,7 +69,7 @@ static bool rests_on_bound(const struct edge_try *t)
 bool edge_hold_may_raise(const struct edge_try *t)
 {
     const struct edge_constraints *k = t->constraints;
-    if (!t->call->stream || t->call->choices != 1 || t->route->provider->bills_all)
+    if (!t->call->stream || t->call->choices != 1 || edge_try_goes_on(t))
         return false;
     return !k->unraised && !k->strict && has_default_bound(t) && !rests_on_bound(t);
 }

@@ -12,6 +12,10 @@
  * So tests/sim/money_sim.c can run them against a provider with a bill of its own.
  * docs/reference/charging.md states the same rules for users.
  *
+ * The strict ceiling assumes the worst of every provider. It differs from the standard one in three
+ * rules: no provider stops at a close (edge_try_goes_on), only a refusal is free (error.h), and a
+ * try without a report pays its hold (charge.h).
+ *
  * Call the rules on the thread that owns `prices` and `profiles`.
  */
 #ifndef HOLDFAST_EDGE_MONEY_TRY_H
@@ -56,9 +60,10 @@ struct edge_try {
     /* What earlier calls have shown. Only edge_learn changes it. */
     struct edge_profiles *profiles;
     struct edge_billed *billed;
-    uint64_t caller; /* The key with its root and children, as edge_request.caller. */
-    uint64_t org;    /* It stands for the org. 0: the key is new to this worker. */
-    uint32_t level;  /* The ledger's feature level. */
+    uint64_t caller;     /* The key with its root and children, as edge_request.caller. */
+    uint64_t org;        /* It stands for the org. 0: the key is new to this worker. */
+    uint32_t level;      /* The ledger's feature level. */
+    bool strict_ceiling; /* The org has chosen that ceiling. */
     uint64_t now_ms;
 };
 
@@ -73,12 +78,18 @@ static inline struct edge_whose edge_try_whose(const struct edge_try *t)
     return (struct edge_whose){t->org, t->caller, edge_speed_asked(t->call)};
 }
 
+/* Returns whether the provider is taken to bill the whole answer, whoever still listens. */
+static inline bool edge_try_goes_on(const struct edge_try *t)
+{
+    return t->strict_ceiling || t->route->provider->bills_all;
+}
+
 /* Returns whether the call is a stream that may be billed in full after the edge has closed it, as
  * at some of OpenRouter's hosts. Only its output bound can keep it within a budget. */
 static inline bool edge_try_is_unstoppable(const struct edge_try *t)
 {
-    const struct edge_provider *p = t->route->provider;
-    return t->call->stream && (p->bills_all || (p->may_bill_all && !t->bound->host_cancels));
+    const bool host_may_go_on = t->route->provider->may_bill_all && !t->bound->host_cancels;
+    return t->call->stream && (edge_try_goes_on(t) || host_may_go_on);
 }
 
 /* Returns whether the call's hold can grow, if the call has a price and an upper bound. */

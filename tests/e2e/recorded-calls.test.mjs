@@ -2,18 +2,19 @@
 // F92: recorded calls of real providers pass through a new installation, and cost what they should.
 // lib/recorded/pairs.mjs says where they lie, and how HOLDFAST_PAIRS takes a sample.
 // F89: a tenth of the answers also go to clients of the other APIs. In a sample all do, so HOLDFAST_PAIRS=1/1 translates each pair.
+// F98: HOLDFAST_CEILING=strict sends them under the strict ceiling.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { blocksOfAnswer, blocksOfRequest } from './lib/recorded/blocks.mjs';
 import { APIS, converse } from './lib/recorded/clients.mjs';
-import { ID_TAIL, Installation } from './lib/recorded/installation.mjs';
+import { ID_TAIL, Installation, isStrict } from './lib/recorded/installation.mjs';
 import { isSample, readPairs, skipWithoutPairs, valuesOf } from './lib/recorded/pairs.mjs';
 import { SOURCE, nanos, settlements } from './lib/tenant.mjs';
 
 /** Why the edge may refuse a call that the provider has accepted. `most` may only fall. */
 const REFUSALS = [
-    { reason: 'the model has no price', says: /The model '.+' has no price/, most: 104 },
+    { reason: 'the model has no price', says: /The model '.+' has no price/, most: isStrict ? 999 : 104 },
     { reason: 'the cost has no bound', says: /has no upper bound \(.+\)/, most: 72 },
     { reason: "it uses the provider's account", says: /'\w+' is not served: /, most: 63 },
     { reason: 'it continues a call that was not recorded', says: /has no stored response|needs its content, or the id/, most: 2 },
@@ -212,7 +213,7 @@ async function replayAll(installation) {
             held: reserves.get(hold)?.result.body.amount,
             cost: settle?.result.body.cost ?? 0,
             writtenOff: settle?.result.body.written_off ?? 0,
-            isEstimate: settle?.command.body.source === SOURCE.estimate,
+            isEstimate: settle?.command.body.source >= SOURCE.estimate,
         };
     };
     const translated = conversations.map((conversation) => ({ ...conversation, turns: conversation.turns.map(withMoney) }));

@@ -159,6 +159,9 @@ static void report(const struct campaign *c, double seconds)
                  c->program, c->first, done, failed, c->jobs, seconds, (double)done / seconds);
     for (unsigned i = 0; c->names[i]; i++)
         (void)printf(",\"%s\":%" PRIu64, c->names[i], figures[i]);
+    if (c->ratio.name && figures[c->ratio.divisor] > 0)
+        (void)printf(",\"%s\":%.3f", c->ratio.name,
+                     (double)figures[c->ratio.dividend] / (double)figures[c->ratio.divisor]);
     (void)printf("}\n");
     (void)fflush(stdout);
 }

@@ -18,6 +18,11 @@ struct campaign {
     /* One seed: true if it failed, and it has said how. Adds to its process's figures. */
     bool (*run)(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES]);
     const char *const *names; /* of the figures; NULL ends */
+    /* The last line also has the quotient of two figures, unless `name` is NULL. */
+    struct campaign_ratio {
+        const char *name;
+        unsigned dividend, divisor;
+    } ratio;
     /* The search for a rare mutant starts at a seed that is known to catch it, and then wraps
      * around. So an outdated hint only costs time. This list may be NULL; a NULL name ends it. */
     const struct campaign_hint {

@@ -169,6 +169,7 @@ int command_main(const struct command_program *p, int argc, char **argv)
     struct campaign c = {
         .program = p->name, .first = 1, .jobs = 1, .run = p->run, .names = p->figures};
     c.hints = p->hints;
+    c.ratio = p->ratio;
     program = p;
     if (!parse(argc, argv, &c)) {
         (void)fprintf(stderr, usage, p->name, p->about);

@@ -12,6 +12,7 @@ struct command_program {
     /* One seed: true if it failed, and command_failed has told how. */
     bool (*run)(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES]);
     const char *const *figures; /* names; NULL ends */
+    struct campaign_ratio ratio;
     const struct campaign_mutant *mutants;
     unsigned n_mutants;
     const struct campaign_hint *hints;

@@ -15,6 +15,8 @@ enum {
     OVERHEAD_TOKENS = 256, /* For the call, its new messages, and what the edge adds to the body. */
     MARGIN_MS = 3600000,
     ROUNDING_NANOS = 10000,
+    SEARCH_PROMPT_TOKENS = 10240, /* A provider may tell its model so much about a search. */
+    LONGEST_ANSWER = 6000,        /* Nearly all answers are shorter. */
 };
 
 static struct {
@@ -55,7 +57,7 @@ void check_reserve(struct call *c)
 
 static bool is_unstoppable(void)
 {
-    return world.vendor == VENDOR_BILLS_ALL || world.vendor == VENDOR_ROUTER;
+    return world.is_strict || world.vendor == VENDOR_BILLS_ALL || world.vendor == VENDOR_ROUTER;
 }
 
 /* Returns whether the edge may choose the bound that the provider gets. */
@@ -68,21 +70,6 @@ bool check_is_broken_off(const struct call *c)
 {
     return provider_breaks_off(&c->work) && c->ending == ENDED_FAILED &&
            !edge_end_is_deserted(c->answer.end);
-}
-
-int64_t check_cache_reads(const struct call *c)
-{
-    if (!check_is_broken_off(c) || c->meter.usage.seen ||
-        c->work.sent_ms >= c->client->reported.until_ms)
-        return 0;
-    return c->client->reported.in_cache;
-}
-
-static bool may_pay_cache_reads(const struct call *c)
-{
-    const struct client *client = c->client;
-    return check_is_broken_off(c) && !c->meter.usage.seen && client->has_used_cache &&
-           c->work.sent_ms - client->missed_ms < CACHE_MS;
 }
 
 int64_t check_bytes_bound(const struct client *client)
@@ -110,7 +97,12 @@ static int64_t excuses(const struct call *c)
     int64_t most = rounds_excuse(c);
     if (w->hidden > 0)
         most += excuse(FIGURE_above_bound, w->hidden * world.input_price);
-    if (may_pay_cache_reads(c))
+    if (c->ending == ENDED_FAILED && provider_error_is_free(w)) {
+        if (c->meter.text_bytes == 0)
+            return excuse(FIGURE_free_error, provider_bill(w));
+        most += excuse(FIGURE_free_error, w->silent * world.output_price);
+    }
+    if (cache_allows_reads(c))
         most += excuse(FIGURE_cache_read,
                        (w->input - w->cached) * (world.input_price - world.cached_price));
     if (is_held && !c->estimated)
@@ -130,8 +122,6 @@ static void check_ceiling(const struct call *c)
     const int64_t bill = provider_bill(&c->work), hold = c->bound.amount_nanos;
     const int64_t uncovered = bill - MIN(c->cost_nanos, hold);
     const int64_t hidden_nanos = c->work.hidden * world.input_price;
-    sums.billed_nanos += bill;
-    sums.charged_nanos += c->cost_nanos;
     const int64_t bounded = bill - hidden_nanos - rounds_later_bill(&c->work);
     if (edge_bounds(c->client) && with_fee(bounded) > c->unspent_nanos)
         check_fail("ceiling: the edge's bound lets the provider bill $%.4f, and $%.4f were left",
@@ -174,22 +164,25 @@ static int64_t input_with_margin(const struct call *c)
 static int64_t output_with_margin(const struct call *c, int64_t silent, int64_t wanted)
 {
     const struct client *client = c->client;
-    if (edge_bounds(client))
+    const bool rounds_take_money = client->streams && client->searches > 0;
+    if (edge_bounds(client) && !rounds_take_money)
         return MAX(wanted * 3 / 2, LEAST_OUTPUT);
     if (!client->streams)
         return client->own_bound;
     const int64_t pace = MAX(world.pace, ASSUMED_PACE);
     const int64_t silence = (silent / world.pace + 1) * pace;
-    return MIN(2 * wanted + silence + 12 * pace + LEAST_OUTPUT, rounds_own_bound(c, 6 * pace));
+    const int64_t estimate = 2 * wanted + silence + 12 * pace + LEAST_OUTPUT;
+    return client->own_bound > 0 ? MIN(estimate, rounds_own_bound(c, 6 * pace)) : estimate;
 }
 
 /* Returns the output that the call would have with any amount of money. */
 static int64_t natural_output(const struct call *c)
 {
     const struct client *client = c->client;
+    const bool goes_on = world.is_strict || world.vendor == VENDOR_BILLS_ALL;
     int64_t bound = client->own_bound;
     if (bound == 0)
-        bound = client->streams && world.vendor != VENDOR_BILLS_ALL ? NEVER : DEFAULT_OUTPUT;
+        bound = client->streams && !goes_on ? NEVER : DEFAULT_OUTPUT;
     return MIN(c->work.wanted, MIN(bound, world.model_output));
 }
 
@@ -205,8 +198,8 @@ static void check_lone_call(const struct call *c)
     needed = with_fee(needed);
     if (is_short && w->fault == FAULT_NONE && w->made != DEFAULT_OUTPUT)
         check_fail("harm: an answer that the money has shortened ends as a success");
-    if (c->client->searches > 0 && !c->client->streams) /* Its hosted tools need their bounds. */
-        return;
+    if (c->client->searches > 0 && (!c->client->streams || world.is_strict))
+        return; /* Its hosted tools need their bounds. */
     if (c->has_company || w->fault != FAULT_NONE || needed + ROUNDING_NANOS > c->unspent_nanos)
         return;
     world.figures[FIGURE_lone_and_fitting]++;
@@ -222,8 +215,8 @@ static void check_lone_call(const struct call *c)
  * buys one whole bound beside what the others need. */
 static void check_crowd(const struct call *c)
 {
-    if (world.vendor != VENDOR_ROUTER || !world.stops || world.fault_permille > 0 ||
-        c->ending != ENDED_REFUSED || !c->client->streams)
+    if (world.is_strict || world.vendor != VENDOR_ROUTER || !world.stops ||
+        world.fault_permille > 0 || c->ending != ENDED_REFUSED || !c->client->streams)
         return;
     int64_t needed =
         input_with_margin(c) + MAX(c->client->own_bound, DEFAULT_OUTPUT) * world.output_price;
@@ -244,14 +237,52 @@ static void check_failure(const struct call *c)
 {
     const struct work *w = &c->work;
     const int64_t output = (c->cost_nanos - c->input_cost_nanos) / world.output_price;
-    const int64_t reads = MIN(check_cache_reads(c), c->bound.input_tokens);
+    const int64_t reads = MIN(cache_due_reads(c), c->bound.round_input);
     const int64_t misses = c->bound.input_tokens - reads;
     if (reads > 0 && c->input_cost_nanos > reads * world.cached_price + misses * world.input_price)
-        check_fail("harm: a dropped request pays $%.4f for a cache miss",
-                   dollars(c->input_cost_nanos));
+        check_fail("harm: an early end pays $%.4f for a cache miss", dollars(c->input_cost_nanos));
     if (w->fault == FAULT_HANG && provider_promises_head(c->client->streams) &&
         check_is_broken_off(c) && output > 3 * MAX(c->output.route_pace, ASSUMED_PACE))
         check_fail("harm: a stream without a head pays for %lld tokens", (long long)output);
+}
+
+/* A stream that has shown no search pays for one round, with the provider's words about searching. */
+static void check_unused_search(const struct call *c)
+{
+    const bool ends_early = check_is_broken_off(c) || c->ending == ENDED_LEFT;
+    if (c->client->searches == 0 || !c->answer.is_stream || !ends_early || c->work.searched)
+        return;
+    const int64_t tokens = check_bytes_bound(c->client) + c->work.hidden + SEARCH_PROMPT_TOKENS;
+    if (c->input_cost_nanos > tokens * world.input_price)
+        check_fail("harm: $%.4f are charged for the input of a search that never began",
+                   dollars(c->input_cost_nanos));
+}
+
+/* Reading on may add at most half of what the prompt's bytes cost, and nothing after a short prompt.
+ * But it must spare a long prompt that nobody has counted its token for each byte. */
+static void check_reading(const struct call *c)
+{
+    const struct client *client = c->client;
+    const struct work *w = &c->work;
+    if (!client->streams || !edge_end_is_deserted(c->answer.end) || is_unstoppable())
+        return;
+    const int64_t read_ms = (int64_t)(world.now_ms - w->sent_ms) - c->leaves_ms;
+    const int64_t read =
+        provider_made_by(w, c->leaves_ms + read_ms) - provider_made_by(w, c->leaves_ms + TICK_MS);
+    const int64_t prompt_nanos = c->bound.round_input * world.input_price;
+    const bool is_short = prompt_nanos < 2 * LEAST_OUTPUT * world.output_price;
+    world.figures[FIGURE_read_on] += read_ms > TICK_MS;
+    if (is_short && read_ms > TICK_MS)
+        check_fail("harm: the edge reads on for %lld ms after a short prompt", (long long)read_ms);
+    if (world.pace <= ASSUMED_PACE && (read - world.pace) * world.output_price > prompt_nanos)
+        check_fail("harm: reading on has raised the bill by %lld tokens", (long long)read);
+
+    const bool is_uncounted = !provider_has_counter() && client->reported.tokens == 0;
+    const bool outweighs_answer = prompt_nanos / 4 > 2 * LONGEST_ANSWER * world.output_price;
+    const bool could_read = w->fault == FAULT_NONE && !c->extension.failed;
+    if (is_uncounted && outweighs_answer && could_read && c->estimated)
+        check_fail("harm: a left stream pays $%.4f for the bytes of a long prompt",
+                   dollars(c->input_cost_nanos));
 }
 
 void check_call(const struct call *c, int64_t paid_nanos)
@@ -268,9 +299,16 @@ void check_call(const struct call *c, int64_t paid_nanos)
             (long long)c->work.cached, (long long)c->work.hidden, (long long)c->work.made,
             (long long)c->work.wanted, (long long)c->work.silent);
     if (c->ending != ENDED_REFUSED) {
+        sums.billed_nanos += provider_bill(&c->work);
+        sums.charged_nanos += c->cost_nanos;
+    }
+    if (c->ending != ENDED_REFUSED && world.is_strict) {
+        check_strict(c, paid_nanos);
+    } else if (c->ending != ENDED_REFUSED) {
         check_ceiling(c);
         check_failure(c);
-        check_early_end(c);
+        check_unused_search(c);
+        check_reading(c);
     }
     check_lone_call(c);
     check_crowd(c);

@@ -8,6 +8,7 @@
 #include "edge/exchange/exchange.h"
 #include "edge/money/body.h"
 #include "edge/money/charge.h"
+#include "edge/money/error.h"
 #include "edge/money/learn.h"
 #include "edge/money/price.h"
 #include "proto/base/check.h"
@@ -95,6 +96,7 @@ static struct edge_try try_of(const struct call *c)
                              .caller = c->client->is_neighbour ? 2 : 1,
                              .org = c->client->is_neighbour ? 2 : 1,
                              .level = PROTO_LEVEL_LATEST,
+                             .strict_ceiling = world.is_strict && !c->client->is_neighbour,
                              .now_ms = world.now_ms};
 }
 
@@ -194,13 +196,18 @@ static int64_t input_cost(const struct proto_settle *s)
     return edge_units_cost(&edge.price, PROTO_CLASS_standard, &input);
 }
 
+static void end_fetch(struct call *c)
+{
+    provider_close(&c->work, (int64_t)(world.now_ms - c->work.sent_ms), c->request.stream);
+    c->answer.running = false;
+}
+
 static void settle(struct call *c, enum ending ending)
 {
 #define X(name) #name,
     static const char *const reasons[] = {EDGE_CHARGE_REASONS(X)};
 #undef X
-    provider_close(&c->work, (int64_t)(world.now_ms - c->work.sent_ms), c->request.stream);
-    c->answer.running = false;
+    end_fetch(c);
     count_late(c);
     const struct edge_try t = try_of(c);
     struct edge_step step;
@@ -220,7 +227,7 @@ static void settle(struct call *c, enum ending ending)
     s->token = token;
     const struct proto_result *r = money_send(&command);
     CHECK(r->code == PROTO_OK && r->shape == PROTO_SHAPE_settled);
-    c->estimated = s->source == PROTO_COST_ESTIMATE;
+    c->estimated = s->source == PROTO_COST_ESTIMATE || s->source == PROTO_COST_HOLD;
     c->cost_nanos = r->body.settled.cost;
     c->input_cost_nanos = input_cost(s);
     trace(c, "settle", reasons[reason], c->cost_nanos);
@@ -300,16 +307,48 @@ static void take_end(struct call *c)
     settle(c, edge_end_is_deserted(c->answer.end) ? ENDED_LEFT : ending);
 }
 
+static void take_error(struct call *c)
+{
+    const struct edge_try t = try_of(c);
+    const struct work *w = &c->work;
+    struct edge_answer *a = &c->answer;
+    if (a->status == 0)
+        edge_output_head(&c->output, w->status, world.now_ms);
+    a->status = w->status;
+    a->is_error = w->status != 200;
+    a->error_after_ms = world.now_ms - w->sent_ms;
+    c->meter.failed = !a->is_error;
+    a->error_has_report = w->has_zeros && !c->meter.usage.seen;
+    c->meter.usage.seen |= w->has_zeros;
+    const struct edge_error_body body = {.has_providers_format = w->has_format};
+    edge_end_note(&a->end, (struct edge_end){.provider = edge_error_end(&t, a, body)});
+    a->whole = !c->meter.opens && !edge_end_is_doubtful_error(a->end);
+    if (c->meter.usage.seen || c->meter.text_bytes > 0 || edge_end_is_doubtful_error(a->end)) {
+        settle(c, ENDED_FAILED);
+        return;
+    }
+    end_fetch(c);
+    release(c);
+    end(c, ENDED_FAILED, 0);
+}
+
 static void take_fault(struct call *c)
 {
-    if (c->work.fault == FAULT_PROXY) {
-        c->answer.status = c->work.status;
-        c->answer.is_error = true;
-        CHECK(edge_may_be_given_up(c->answer.status, world.now_ms - c->work.sent_ms));
-        edge_end_note(&c->answer.end, (struct edge_end){.provider = EDGE_PROVIDER_GIVEN_UP});
-        edge_output_head(&c->output, c->answer.status, world.now_ms);
-    }
-    settle(c, ENDED_FAILED);
+    if (c->work.fault == FAULT_PROXY || c->work.fault == FAULT_ERROR)
+        take_error(c);
+    else
+        settle(c, ENDED_FAILED);
+}
+
+static void leave(struct call *c)
+{
+    const struct edge_try t = try_of(c);
+    c->left_unreported = !c->meter.usage.seen;
+    c->reading = edge_reading_begin(&t, &c->answer);
+    c->answer.left_cached = c->reading.cached;
+    edge_end_note(&c->answer.end, (struct edge_end){.client = EDGE_CLIENT_LEFT});
+    if (c->request.stream)
+        count_late(c);
 }
 
 static void close_call(struct call *c, enum ending ending)
@@ -371,12 +410,11 @@ static void run(struct call *c)
         take_end(c);
         return;
     }
-    if (ms >= c->leaves_ms && !edge_end_is_deserted(c->answer.end)) {
-        edge_end_note(&c->answer.end, (struct edge_end){.client = EDGE_CLIENT_LEFT});
-        if (c->request.stream)
-            count_late(c);
-    }
-    if (has_read_enough(c))
+    if (ms >= c->leaves_ms && !edge_end_is_deserted(c->answer.end))
+        leave(c);
+    if (ms >= c->closes_ms)
+        close_call(c, ENDED_FAILED);
+    else if (has_read_enough(c))
         close_call(c, ENDED_LEFT);
     else if (edge_grow_applies(&c->bound) && !c->client->is_neighbour)
         grow(c);

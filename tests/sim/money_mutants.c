@@ -3,9 +3,12 @@
  */
 #include "tests/sim/money_sim.h"
 
+#include "edge/dialect/prefix.h"
 #include "edge/dialect/size.h"
 #include "edge/money/broken.h"
 #include "edge/money/charge.h"
+#include "edge/money/error.h"
+#include "edge/money/hold.h"
 #include "edge/money/rounds.h"
 #include "tests/sim/wrap.h"
 
@@ -26,6 +29,15 @@ enum mutant {
     NO_READING,
     NO_ROUND,
     ALL_ROUNDS,
+    ENDLESS_READING,
+    SHAPED_TIMEOUT,
+    FREE_EVENT,
+    LEFT_MISS,
+    EACH_LEFT_READS,
+    UNSTEERED,
+    STRICT_FREE_ERROR, /* This one and the following ones run under the strict ceiling. */
+    STRICT_ESTIMATE,
+    STRICT_PIECE,
     NO_MUTANT,
 };
 
@@ -41,9 +53,18 @@ const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [UNHELD_HEAD] = {"unheld_head", "the time before a head is not held", 2000},
     [FREE_PROXY] = {"free_proxy", "a proxy's late error is free, unless it is a timeout", 2000},
     [OFFERED_TOOLS] = {"offered_tools", "a dropped stream pays for tools that never began", 8000},
-    [NO_READING] = {"no_reading", "a stream is closed as soon as its client leaves", 2000},
+    [NO_READING] = {"no_reading", "a stream is closed as soon as its client leaves", 8000},
     [NO_ROUND] = {"no_round", "a hold does not grow when a hosted tool begins", 4000},
     [ALL_ROUNDS] = {"all_rounds", "a stream holds all hosted tools from the start", 4000},
+    [ENDLESS_READING] = {"endless_reading", "a left stream is always read to its end", 1000},
+    [SHAPED_TIMEOUT] = {"shaped_timeout", "a late timeout in a provider's format is free", 4000},
+    [FREE_EVENT] = {"free_event", "a late error event is free", 8000},
+    [LEFT_MISS] = {"left_miss", "a left stream always pays a cache miss", 2000},
+    [EACH_LEFT_READS] = {"each_left_reads", "one report serves any number of left streams", 8000},
+    [UNSTEERED] = {"unsteered", "a client chooses another cache, and keeps its discount", 8000},
+    [STRICT_FREE_ERROR] = {"strict_free_error", "strict: errors are as free as otherwise", 1000},
+    [STRICT_ESTIMATE] = {"strict_estimate", "strict: a try without a report is estimated", 1000},
+    [STRICT_PIECE] = {"strict_piece", "strict: a stream's hold starts small", 1000},
 };
 
 static enum mutant chosen = NO_MUTANT;
@@ -51,6 +72,16 @@ static enum mutant chosen = NO_MUTANT;
 void money_mutant_choose(unsigned mutant)
 {
     chosen = mutant;
+    world.is_strict |= mutant >= STRICT_FREE_ERROR;
+}
+
+/* Returns the try as if its ceiling were the standard one, if this mutant is chosen. */
+static struct edge_try lenient(const struct edge_try *t, enum mutant mutant)
+{
+    struct edge_try copy = *t;
+    if (chosen == mutant)
+        copy.strict_ceiling = false;
+    return copy;
 }
 
 WRAP(struct edge_remedy, edge_remedy_granted, const struct edge_try *t, const struct edge_grant *g)
@@ -130,7 +161,8 @@ WRAP(int64_t, edge_output_tokens, const struct edge_output *o, uint64_t ms)
 WRAP(enum edge_charge_reason, edge_charge, const struct edge_try *t, const struct edge_answer *a,
      const struct edge_charge *out)
 {
-    const enum edge_charge_reason reason = __real_edge_charge(t, a, out);
+    const struct edge_try seen = lenient(t, STRICT_ESTIMATE);
+    const enum edge_charge_reason reason = __real_edge_charge(&seen, a, out);
     if (chosen == FREE_PROXY && a->is_error && a->status != 504 && a->status != 524)
         *out->settle = (struct proto_settle){.source = PROTO_COST_USAGE};
     return reason;
@@ -144,6 +176,39 @@ WRAP(bool, edge_broken_shows_tools, const struct edge_try *t, const struct edge_
 WRAP(bool, edge_reads_on, const struct edge_try *t, const struct edge_answer *a,
      struct edge_reading *r)
 {
-    const bool reads_on = __real_edge_reads_on(t, a, r);
-    return reads_on && (chosen != NO_READING || r->basis == EDGE_READING_UNPLANNED);
+    if (chosen == NO_READING && !edge_try_is_unstoppable(t))
+        return false;
+    return chosen == ENDLESS_READING || __real_edge_reads_on(t, a, r);
+}
+
+WRAP(enum edge_provider_end, edge_error_end, const struct edge_try *t, const struct edge_answer *a,
+     struct edge_error_body body)
+{
+    if (chosen == SHAPED_TIMEOUT && a->is_error && body.has_providers_format)
+        return EDGE_PROVIDER_OWN_END;
+    if (chosen == FREE_EVENT && !a->is_error)
+        return EDGE_PROVIDER_OWN_END;
+    const struct edge_try seen = lenient(t, STRICT_FREE_ERROR);
+    return __real_edge_error_end(&seen, a, body);
+}
+
+WRAP(int64_t, edge_cached_claim, struct edge_cached *c, const struct edge_cache_use *use,
+     uint64_t sent_ms, uint64_t now_ms)
+{
+    if (chosen == EACH_LEFT_READS)
+        return __real_edge_cached_tokens(c, use, sent_ms);
+    return chosen == LEFT_MISS ? 0 : __real_edge_cached_claim(c, use, sent_ms, now_ms);
+}
+
+WRAP(uint64_t, edge_prefix_steering, const struct edge_prefix *p, const struct edge_call *call,
+     const char *const *headers, bool chooses_hosts)
+{
+    return chosen == UNSTEERED ? 0 : __real_edge_prefix_steering(p, call, headers, chooses_hosts);
+}
+
+WRAP(enum edge_hold_reason, edge_hold, const struct edge_try *t, const struct edge_sizing *s,
+     const struct edge_price *price)
+{
+    const struct edge_try seen = lenient(t, STRICT_PIECE);
+    return __real_edge_hold(&seen, s, price);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The provider of money-sim. It reads the input, thinks, may search, and then writes text, all at one
- * pace. It keeps to the output bound that it gets, and bills what it has made, whoever listens.
+ * pace. It keeps to the output bound that it gets, and bills what it has made, whoever listens. Under
+ * the strict ceiling it may go on after any error, and it bills all but a refusal.
  */
 #include "tests/sim/money_sim.h"
 
@@ -10,6 +11,8 @@ enum {
     NOTICE_MS = 1500, /* It notices a closed connection after this time. */
     PROXY_MS = 32000, /* A proxy in front of it gives up after this time without a head. */
     HANG_MS = 120000,
+    REFUSAL_MS = 5000, /* An error's status within this time is a refusal. */
+    LATE_MS = 30000,   /* The standard ceiling charges some errors after this time. */
     SUMMARY_MS = 1000, /* A summary of the thinking comes in one piece for this time, */
     SUMMARY_PART = 5,  /* ... and has this part of its tokens. */
 };
@@ -22,7 +25,6 @@ static int64_t draw_output(void)
 
 void provider_draw(struct work *w, const struct client *client)
 {
-    static const int statuses[] = {408, 500, 502, 503, 504, 520, 524};
     struct sim_random *r = &world.random;
     *w = (struct work){.wanted = draw_output()};
     if (world.hides_input && sim_permille(r, 333))
@@ -40,7 +42,6 @@ void provider_draw(struct work *w, const struct client *client)
         w->found = 1 + sim_below(r, FOUND_MAX);
     if (client->searches > 1)
         rounds_draw(w, client);
-    w->status = statuses[sim_below(r, sizeof statuses / sizeof *statuses)];
     /* A provider that has dropped a request often drops it again. */
     if (client->was_dropped && sim_permille(r, 600))
         w->fault = FAULT_DROP;
@@ -51,6 +52,33 @@ void provider_draw(struct work *w, const struct client *client)
 static int64_t ms_for(int64_t tokens)
 {
     return READ_MS + (tokens * 1000 + world.pace - 1) / world.pace;
+}
+
+static bool is_timeout(int status)
+{
+    return status == 408 || status == 504 || status == 524;
+}
+
+/* A proxy may send its timeout in a provider's format, as LiteLLM does. */
+static void draw_error(struct work *w, bool streams)
+{
+    static const int of_proxy[] = {408, 500, 502, 503, 504, 520, 524};
+    static const int of_any[] = {200, 400, 408, 429, 500, 503, 504, 529};
+    struct sim_random *r = &world.random;
+    if (w->fault == FAULT_PROXY) {
+        w->status = of_proxy[sim_below(r, sizeof of_proxy / sizeof *of_proxy)];
+        w->has_format = is_timeout(w->status) && sim_permille(r, 500);
+        return;
+    }
+    /* The edge sees an error at a tick, and its time decides. */
+    w->fault_ms = TICK_MS * (1 + (int64_t)sim_below(r, (unsigned)((w->end_ms - 1) / TICK_MS)));
+    w->status = of_any[sim_below(r, sizeof of_any / sizeof *of_any)];
+    if (streams && (w->fault_ms >= w->head_ms || w->status == 200)) {
+        w->status = 200;
+        w->head_ms = MIN(w->head_ms, w->fault_ms);
+    }
+    w->has_format = true;
+    w->has_zeros = w->status == 200 && sim_permille(r, 300);
 }
 
 static bool has_late_head(void)
@@ -78,8 +106,11 @@ void provider_take(struct work *w, int64_t max_output, bool streams)
         w->silent = w->text = w->found = 0;
         w->head_ms = w->end_ms = NEVER;
         w->fault_ms = HANG_MS;
+    } else if (w->fault == FAULT_ERROR) {
+        draw_error(w, streams);
     } else if (w->fault == FAULT_PROXY && w->head_ms > PROXY_MS) {
         w->fault_ms = PROXY_MS;
+        draw_error(w, streams);
     } else if (w->fault == FAULT_PROXY) {
         w->fault = FAULT_NONE;
     }
@@ -87,7 +118,22 @@ void provider_take(struct work *w, int64_t max_output, bool streams)
 
 bool provider_breaks_off(const struct work *w)
 {
-    return w->fault == FAULT_DROP || w->fault == FAULT_HANG;
+    const bool is_late_event =
+        w->fault == FAULT_ERROR && w->status == 200 && w->fault_ms >= LATE_MS;
+    return w->fault == FAULT_DROP || w->fault == FAULT_HANG || is_late_event;
+}
+
+bool provider_error_is_free(const struct work *w)
+{
+    const bool is_charged_late = w->status == 200 || is_timeout(w->status);
+    return w->fault == FAULT_ERROR && (w->fault_ms < LATE_MS || !is_charged_late);
+}
+
+static bool refuses(const struct work *w)
+{
+    const bool blames_request = w->status / 100 == 4 && w->status != 408;
+    return w->fault == FAULT_ERROR && w->status != 200 &&
+           (blames_request || w->fault_ms < REFUSAL_MS);
 }
 
 bool provider_has_counter(void)
@@ -105,7 +151,7 @@ int64_t provider_count(const struct work *w)
     return w->input - w->hidden;
 }
 
-static int64_t made_by(const struct work *w, int64_t ms)
+int64_t provider_made_by(const struct work *w, int64_t ms)
 {
     if (ms >= w->end_ms)
         return w->silent + w->text;
@@ -116,17 +162,17 @@ int64_t provider_thought_by(const struct work *w, int64_t ms)
 {
     ms = MIN(ms, w->fault_ms);
     if (world.thinking == THINKING_SHOWN)
-        return MIN(made_by(w, ms), w->silent);
+        return MIN(provider_made_by(w, ms), w->silent);
     if (world.thinking == THINKING_SILENT)
         return 0;
-    if (made_by(w, ms) < w->silent)
-        return made_by(w, ms - ms % SUMMARY_MS) / SUMMARY_PART;
+    if (provider_made_by(w, ms) < w->silent)
+        return provider_made_by(w, ms - ms % SUMMARY_MS) / SUMMARY_PART;
     return w->silent / SUMMARY_PART;
 }
 
 int64_t provider_text_by(const struct work *w, int64_t ms)
 {
-    return MAX(made_by(w, MIN(ms, w->fault_ms)) - w->silent, 0);
+    return MAX(provider_made_by(w, MIN(ms, w->fault_ms)) - w->silent, 0);
 }
 
 /* A stream announces the search when the thinking ends. */
@@ -142,15 +188,22 @@ int64_t provider_search_input(const struct work *w)
 
 void provider_close(struct work *w, int64_t ms, bool streams)
 {
-    const bool has_failed = w->fault != FAULT_PROXY && ms >= w->fault_ms;
+    const bool has_fault = ms >= w->fault_ms;
+    const bool is_given_up = w->fault == FAULT_PROXY || is_timeout(w->status);
+    const bool has_failed = has_fault && !is_given_up && (!world.is_strict || world.stops);
+    w->is_free = has_fault && refuses(w);
     w->goes_on = !has_failed && ms < w->end_ms && !(streams && world.stops);
     if (has_failed)
-        w->made = made_by(w, w->fault_ms);
+        w->made = provider_made_by(w, w->fault_ms);
     else
-        w->made = made_by(w, w->goes_on ? NEVER : ms + NOTICE_MS);
+        w->made = provider_made_by(w, w->goes_on ? NEVER : ms + NOTICE_MS);
     w->searched = provider_searches_by(w, ms);
     if (w->searched)
         w->later.billed = rounds_later_by(w, w->goes_on ? NEVER : ms + NOTICE_MS);
+    if (world.is_strict && w->goes_on && w->found > 0) {
+        w->searched = true;
+        w->later.billed = w->later.wanted;
+    }
 }
 
 int64_t provider_input_bill(const struct work *w)
@@ -160,6 +213,8 @@ int64_t provider_input_bill(const struct work *w)
 
 int64_t provider_bill(const struct work *w)
 {
+    if (w->is_free)
+        return 0;
     int64_t nanos = provider_input_bill(w) + w->made * world.output_price;
     if (w->searched)
         nanos += SEARCH_NANOS + provider_search_input(w) * world.input_price;

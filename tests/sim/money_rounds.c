@@ -79,9 +79,12 @@ int64_t rounds_excuse(const struct call *c)
     int64_t nanos = 0;
     if (!c->client->streams)
         return 0;
+    const int64_t ended_ms = (int64_t)(world.now_ms - w->sent_ms);
+    if (w->searched && c->answer.status == 0 && ended_ms < LATE_HEAD_MS)
+        nanos += SEARCH_NANOS + input_after(w, 0) * world.input_price;
     for (int64_t search = 1; search <= w->later.billed; search++) {
         const int64_t ms = start_ms(w, search);
-        const bool is_unseen = ms < MIN(w->head_ms, LATE_HEAD_MS) + STOPPED_MS;
+        const bool is_unseen = ms < MIN(w->head_ms, LATE_HEAD_MS) + STOPPED_MS || ms > ended_ms;
         if (w->later.gap_ms <= STOPPED_MS || is_unseen || w->goes_on)
             nanos += SEARCH_NANOS + input_after(w, search) * world.input_price;
     }

@@ -73,6 +73,14 @@ static void write_tools(struct proto_text *t, int64_t searches)
     }
 }
 
+static void write_cache_key(struct proto_text *t, unsigned key)
+{
+    const bool messages = world.vendor == VENDOR_MESSAGES;
+    proto_text_put(t, messages ? "\"metadata\":{\"user_id\":\"" : "\"prompt_cache_key\":\"");
+    proto_text_int(t, key);
+    proto_text_put(t, messages ? "\"}," : "\",");
+}
+
 static void write_body(struct client *client)
 {
     const bool responses = world.vendor == VENDOR_RESPONSES;
@@ -87,6 +95,7 @@ static void write_body(struct client *client)
         write_tools(&t, client->searches);
     if (world.cache == CACHE_WRITES)
         proto_text_put(&t, "\"cache_control\":{\"type\":\"ephemeral\"},");
+    write_cache_key(&t, client->cache_key);
     client->punctuation_bytes = 0;
     proto_text_put(&t, responses ? "\"store\":false,\"input\":[" : "\"messages\":[");
     for (unsigned i = 0; i < client->n_messages; i++) {
@@ -119,15 +128,18 @@ static void next_request(struct client *client)
         chance(80)) { /* It begins anew, or edits its start. */
         client->n_messages = is_full ? 1 : MAX(client->n_messages, 1);
         client->messages[0] = draw_message(MESSAGE_BYTES_MAX);
-        client->in_cache = client->reported.tokens = 0;
-        client->reported.in_cache = 0;
-        client->has_used_cache = false;
+        client->reported.tokens = 0;
+        cache_forget(client);
     } else {
         client->messages[client->n_messages++] = draw_message(200);
         client->messages[client->n_messages++] =
             draw_message(chance(200) ? MESSAGE_BYTES_MAX : 300);
     }
-    client->was_dropped = false;
+    if (chance(50)) {
+        client->cache_key++;
+        cache_forget(client);
+    }
+    client->was_dropped = client->was_unreported = false;
     write_body(client);
 }
 
@@ -135,35 +147,16 @@ static void begin_call(struct call *c, struct client *client)
 {
     memset(c, 0, sizeof *c);
     c->client = client;
-    c->leaves_ms = !client->is_neighbour && chance(60) ? below(20000) : NEVER;
+    c->leaves_ms = c->closes_ms = NEVER;
+    if (!client->is_neighbour && chance(world.leave_permille))
+        c->leaves_ms = below(20000);
+    if (!client->is_neighbour && world.is_strict && chance(50))
+        c->closes_ms = below(40000);
     provider_draw(&c->work, client);
     for (struct call *other = world.calls; other < world.calls + world.n_clients; other++)
         if (other->state != CALL_IDLE)
             other->has_company = c->has_company = true;
     client->calls_left--;
-}
-
-static void note_cache(struct client *client, const struct call *c)
-{
-    const struct work *w = &c->work;
-    const int64_t tokens = world.cache == CACHE_WRITES ? w->input : w->cached;
-    client->in_cache = w->input - w->hidden;
-    client->cached_ms = w->sent_ms;
-    if (c->meter.usage.seen && tokens > 0) {
-        client->has_used_cache = true;
-        client->missed_ms = w->sent_ms;
-    } else if (check_is_broken_off(c) && w->sent_ms - client->missed_ms >= CACHE_MS) {
-        client->missed_ms = w->sent_ms;
-    }
-    /* A repeat goes by its own opening report, which may lack the last turn's hidden input. */
-    if (c->ending == ENDED_FAILED && c->meter.usage.seen && tokens > 0)
-        client->reported.in_cache = MIN(client->reported.in_cache, tokens);
-    if (!c->answer.whole)
-        return;
-    /* A report adds up all rounds, and only a stream shows that there was just one. */
-    const bool has_one_round = client->searches == 0 || (client->streams && !w->searched);
-    client->reported.in_cache = has_one_round ? tokens : 0;
-    client->reported.until_ms = w->sent_ms + CACHE_MS;
 }
 
 static void take_ending(struct client *client, const struct call *c)
@@ -173,11 +166,7 @@ static void take_ending(struct client *client, const struct call *c)
         client->calls_left = 0;
         return;
     }
-    note_cache(client, c);
-    if (c->answer.whole) {
-        client->reported.tokens = c->work.input;
-        client->reported.bytes = (int64_t)client->body_bytes;
-    }
+    cache_note(client, c);
     if (c->ending != ENDED_FAILED)
         next_request(client);
     else if (provider_breaks_off(&c->work))
@@ -225,7 +214,6 @@ static void play_neighbour(void)
     client.own_bound = world.model_output;
     client.searches = 0;
     client.messages[0] = (struct message){.bytes = 40};
-    world.pace_is_known = n == KNOWN_ANSWERS;
     write_body(&client);
     for (unsigned i = 0; i < n; i++) {
         begin_call(c, &client);
@@ -271,6 +259,17 @@ static void draw_prices(void)
     world.row.points.n++;
 }
 
+/* It keeps only to the conditions of the strict promise, so it adds no input. */
+static void draw_worst_provider(void)
+{
+    if (chance(500))
+        world.pace = 10 + below(5000);
+    world.stops = world.stops && chance(300);
+    world.hides_input = false;
+    world.fault_permille = below(700);
+    world.miss_permille = below(1001);
+}
+
 static void draw_world(void)
 {
     static const unsigned cents[] = {30, 100, 300, 1000};
@@ -287,12 +286,14 @@ static void draw_world(void)
     world.stops = world.vendor != VENDOR_BILLS_ALL && chance(800);
     world.hides_input = chance(250);
     world.thinking = below(THINKINGS);
-    world.unmarked_percent = 0;
     world.has_relay = chance(200);
     world.fault_permille = chance(500) ? 200 : 0;
     world.miss_permille = chance(500) ? 200 : 0;
     world.silent_permille = chance(600) ? 600 : 0;
+    world.leave_permille = chance(850) ? 60 : 500;
     world.n_clients = chance(650) ? 1 : 2 + below(CLIENTS_MAX - 1);
+    if (world.is_strict)
+        draw_worst_provider();
 }
 
 static void trace_world(void)
@@ -300,11 +301,10 @@ static void trace_world(void)
     if (world.trace)
         (void)printf(
             "vendor %d, pace %lld, stops %d, limit $%.2f of kind %d, fee %u, %u clients; a "
-            "token costs %lld in and %lld out; thinking %d, cache %d, relay %d, known pace %d\n",
+            "token costs %lld in and %lld out; thinking %d, cache %d, relay %d\n",
             world.vendor, (long long)world.pace, world.stops, (double)world.limit_nanos / 1e9,
             world.limit, world.fee_ppm, world.n_clients, (long long)world.input_price,
-            (long long)world.output_price, world.thinking, world.cache, world.has_relay,
-            world.pace_is_known);
+            (long long)world.output_price, world.thinking, world.cache, world.has_relay);
 }
 
 /* Returns whether any client has work left. */
@@ -361,6 +361,19 @@ static bool run(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES])
     return world.failure[0] != '\0';
 }
 
+/* Removes the flag from the command line, and returns whether it was there. */
+static bool take_flag(int *argc, char **argv, const char *flag)
+{
+    for (int i = 1; i < *argc; i++) {
+        if (strcmp(argv[i], flag) != 0)
+            continue;
+        memmove(&argv[i], &argv[i + 1], (size_t)(*argc - i) * sizeof *argv);
+        (*argc)--;
+        return true;
+    }
+    return false;
+}
+
 int main(int argc, char **argv)
 {
 #define X(name) #name,
@@ -368,11 +381,14 @@ int main(int argc, char **argv)
 #undef X
     static const struct campaign_hint hints[] = {
         {"no_patience", 3498}, {"offered_tools", 2491}, {NULL, 0}};
+    world.is_strict = take_flag(&argc, argv, "--strict");
     const struct command_program program = {
-        .name = "money-sim",
-        .about = "Runs the edge's rules for money against a provider with a bill of its own.",
+        .name = world.is_strict ? "money-sim --strict" : "money-sim",
+        .about = "Runs the edge's rules for money against a provider with a bill of its own.\n"
+                 "  --strict          under the strict ceiling, against the worst provider",
         .run = run,
         .figures = figures,
+        .ratio = {"charged_per_billed", FIGURE_charged_cents, FIGURE_billed_cents},
         .mutants = money_mutants,
         .n_mutants = MONEY_MUTANTS,
         .hints = hints,

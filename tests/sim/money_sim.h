@@ -8,7 +8,8 @@
  *   money_rounds.c     further searches of that provider, and the promises about them
  *   money_ledger.c     the state machine
  *   money_check.c      the promises of docs/reference/charging.md
- *   money_early_end.c  the promise that an early end pays about its bill
+ *   money_cache.c      when an early end must pay cache reads, and when it may
+ *   money_strict.c     the promise of the strict ceiling, which has no exception
  */
 #ifndef HOLDFAST_TESTS_SIM_MONEY_SIM_H
 #define HOLDFAST_TESTS_SIM_MONEY_SIM_H
@@ -53,13 +54,8 @@ enum {
     X(quick_searches)                                                                              \
     X(fewer_searches)                                                                              \
     X(late_head)                                                                                   \
-    X(early_ends)                                                                                  \
-    X(idle_time)                                                                                   \
-    X(unseen_hit)                                                                                  \
-    X(uncounted_input)                                                                             \
-    X(unread_answer)                                                                               \
-    X(hosted_tools)                                                                                \
-    X(unmarked_thinking)                                                                           \
+    X(free_error)                                                                                  \
+    X(read_on)                                                                                     \
     X(billed_cents)                                                                                \
     X(charged_cents)
 
@@ -87,7 +83,14 @@ enum cache {
     CACHE_WRITES, /* They also name what was written, which costs more than other input. */
 };
 
-enum fault { FAULT_NONE, FAULT_DROP, FAULT_HANG, FAULT_PROXY, FAULT_INSTANT };
+enum fault {
+    FAULT_NONE,
+    FAULT_DROP,
+    FAULT_HANG,
+    FAULT_ERROR, /* Any error at any time. After a stream's head, it is an event. */
+    FAULT_PROXY, /* A proxy gives up after half a minute without a head. */
+    FAULT_INSTANT,
+};
 
 /* One call as the provider knows it. Its times count from sent_ms. */
 struct work {
@@ -97,11 +100,14 @@ struct work {
     int64_t silent, text;          /* The output that it writes within the bound. */
     int64_t found;                 /* A search adds so many tokens. 0: the model starts none. */
     enum fault fault;
-    int status; /* A proxy gives up with this status. */
+    int status;      /* The error has this status. 200: it is an event, or a failed response. */
+    bool has_format; /* Its body is in a provider's format. */
+    bool has_zeros;  /* It has a report of zeros. */
     int64_t head_ms, fault_ms, end_ms;
     int64_t made;  /* The output that is billed. */
     bool searched; /* The search is billed. */
     bool goes_on;  /* The provider has not stopped when its connection closed. */
+    bool is_free;  /* It has refused the call, and bills nothing. */
     /* The searches after the first one. */
     struct {
         int64_t wanted, billed;
@@ -116,6 +122,7 @@ struct client {
     int64_t own_bound; /* 0: its calls name none. */
     int64_t searches;  /* Its calls offer so many web searches. */
     unsigned calls_left;
+    unsigned cache_key; /* Its calls choose the provider's cache by this. */
     uint64_t next_ms;
     /* Its conversation. Each message is a piece of one long text. */
     unsigned n_messages;
@@ -132,11 +139,14 @@ struct client {
         int64_t tokens, bytes; /* 0: no turn was reported. */
         int64_t in_cache;      /* So many tokens were read from the cache, or written to it. */
         uint64_t until_ms;     /* The cache keeps them until then. */
+        unsigned n_messages;   /* That turn had so many. */
+        bool was_claimed;      /* A call that was left has relied on the report. */
     } reported;
     bool has_used_cache; /* Some report has named the cache. */
     uint64_t
         missed_ms; /* The last call that has reported the cache, or paid a miss, was sent then. */
-    bool was_dropped; /* The provider has dropped the present request before. */
+    bool was_dropped;    /* The provider has dropped the present request before. */
+    bool was_unreported; /* It has done so without a report, since missed_ms. */
 };
 
 enum ending { ENDED_WHOLE, ENDED_REFUSED, ENDED_CUT, ENDED_FAILED, ENDED_LEFT };
@@ -146,6 +156,7 @@ struct call {
     enum { CALL_IDLE, CALL_WAITS, CALL_RUNS } state;
     struct work work;
     int64_t leaves_ms; /* Its client leaves so long after it was sent. */
+    int64_t closes_ms; /* The edge has to close it then, as when it stops. */
     /* the edge's side */
     struct edge_call request;
     struct edge_bound bound;
@@ -166,6 +177,7 @@ struct call {
     bool has_company;      /* Another call has been open beside it. */
     enum ending ending;
     bool estimated;
+    bool left_unreported;                 /* Its client has left before the input was reported. */
     int64_t cost_nanos, input_cost_nanos; /* What it was charged, without the fee. */
 };
 
@@ -173,6 +185,7 @@ struct world {
     struct sim_random random;
     uint64_t now_ms;
     bool trace;
+    bool is_strict; /* The org has the strict ceiling, and the provider does its worst. */
     uint64_t *figures;
     char failure[256];
     /* Prices are nano-dollars for a token. input_price is that of a cache miss. */
@@ -189,11 +202,8 @@ struct world {
     bool hides_input;
     enum thinking thinking;
     enum cache cache;
-    bool has_relay;     /* A relay keeps a stream's head back until the thinking is over. */
-    bool pace_is_known; /* The edge has seen enough long answers. */
-    /* The most silent thinking that a report has let pass for text, in percent of that text. */
-    int64_t unmarked_percent;
-    unsigned fault_permille, miss_permille, silent_permille;
+    bool has_relay; /* A relay keeps a stream's head back until the thinking is over. */
+    unsigned fault_permille, miss_permille, silent_permille, leave_permille;
     unsigned n_clients;
     struct client clients[CLIENTS_MAX];
     struct call calls[CLIENTS_MAX];
@@ -210,7 +220,11 @@ void money_call_tick(struct call *c);
 /* money_provider.c. `ms` counts from the sending of the call. */
 void provider_draw(struct work *w, const struct client *client);
 void provider_take(struct work *w, int64_t max_output, bool streams);
+/* Returns whether the provider stops at the fault, without a report or with a late error event. */
 bool provider_breaks_off(const struct work *w);
+/* Returns whether the error is one that charging.md names as free under the standard ceiling. */
+bool provider_error_is_free(const struct work *w);
+int64_t provider_made_by(const struct work *w, int64_t ms);
 bool provider_has_counter(void);
 /* Returns whether the provider's kind says that a call's head comes before its output. */
 bool provider_promises_head(bool streams);
@@ -249,7 +263,7 @@ struct proto_command money_command(unsigned kind);
 const struct proto_result *money_send(const struct proto_command *c);
 
 /* money_mutants.c */
-enum { MONEY_MUTANTS = 14 };
+enum { MONEY_MUTANTS = 23 };
 extern const struct campaign_mutant money_mutants[MONEY_MUTANTS];
 void money_mutant_choose(unsigned mutant);
 
@@ -264,15 +278,23 @@ __attribute__((format(printf, 1, 2))) void check_fail(const char *format, ...);
 int64_t check_bytes_bound(const struct client *client);
 /* Returns whether the provider has broken off, while the client waited. */
 bool check_is_broken_off(const struct call *c);
-/* Returns the tokens of the input that must be charged as cache reads. */
-int64_t check_cache_reads(const struct call *c);
 
 static inline double dollars(int64_t nanos)
 {
     return (double)nanos / 1e9;
 }
 
-/* money_early_end.c */
-void check_early_end(const struct call *c);
+/* money_cache.c */
+/* Returns the tokens of the input that must be charged as cache reads. */
+int64_t cache_due_reads(const struct call *c);
+/* Returns whether the named exception lets the call pay cache reads, although it may have missed. */
+bool cache_allows_reads(const struct call *c);
+/* Takes what an ended call has changed. */
+void cache_note(struct client *client, const struct call *c);
+/* The client's next request shares no cache with its earlier ones. */
+void cache_forget(struct client *client);
+
+/* money_strict.c. The call was sent, and has ended. */
+void check_strict(const struct call *c, int64_t paid_nanos);
 
 #endif

@@ -69,5 +69,6 @@ export function worst() {
 export function costOf(points, { input, written, cached, output }) {
     const applying = points.filter((p) => p.class === 'standard' && (p.above ?? 0) < input + written + cached).toSorted((a, b) => (b.above ?? 0) - (a.above ?? 0));
     const units = Object.entries({ input, cache_write: written, cache_read: cached, output }).filter(([, tokens]) => tokens > 0);
-    return sum(units.map(([unit, tokens]) => tokens * applying.find((p) => p.unit === unit).dollars_per_million)) / 1e6;
+    const priceOf = (unit) => applying.find((p) => p.unit === unit);
+    return sum(units.map(([unit, tokens]) => tokens * (priceOf(unit) ?? priceOf('input')).dollars_per_million)) / 1e6;
 }

@@ -19,6 +19,8 @@ export const ID_TAIL = /_hf[0-9a-f]{32}/g;
 const ID_WITH_TAIL = new RegExp(`"([\\w-]+)(${ID_TAIL.source})"`, 'g');
 const WORD_IN_QUOTES = /(?<=")[\w-]+(?=")/g;
 
+export const isStrict = process.env.HOLDFAST_CEILING === 'strict';
+
 export class Installation {
     #agent = new Agent({ keepAlive: true, noDelay: true });
     #conversations = new Map();
@@ -34,6 +36,9 @@ export class Installation {
         await it.machine.setup(...FREE_PORTS, '--provider', 'none', '--budget', BUDGET);
         it.#keeper = await it.machine.run();
         await it.machine.ctl('price', 'update', '--from', it.replayer.pricesUrl, '--yes');
+        if (isStrict) {
+            await it.machine.ctl('org', 'set', '--ceiling', 'strict', '--provisional-prices', 'no');
+        }
         const { admin_token: token } = await it.machine.ctl('token', 'create', '--label', 'replay');
         it.#admin = new Admin(new URL(it.machine.stands.link).origin).bearer(token);
         writeFileSync(it.#keyFile, PROVIDER_KEY);

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/money/error.h"
+
+bool edge_answer_is_refusal(const struct edge_answer *a)
+{
+    const bool blames_request = a->status / 100 == 4 && a->status != 408;
+    return a->is_error && (blames_request || a->error_after_ms < EDGE_EARLY_ERROR_MS);
+}
+
+/* A relay that has no report of its provider may send zeros in its place. */
+static bool shows_cost(const struct edge_meter *meter)
+{
+    const struct edge_usage *usage = &meter->usage;
+    struct proto_units units;
+    edge_usage_units(usage, &units);
+    const bool has_tokens = edge_units_input(&units) + edge_units_output(&units) > 0;
+    return has_tokens || usage->cost_nanos > 0 || meter->generated;
+}
+
+static bool is_timeout(int status)
+{
+    return status == 408 || status == 504 || status == 524;
+}
+
+static enum edge_provider_end late_end(const struct edge_answer *a, struct edge_error_body body)
+{
+    if (is_timeout(a->status) || is_timeout(body.status))
+        return EDGE_PROVIDER_GIVEN_UP;
+    if (!a->is_error)
+        return EDGE_PROVIDER_FAILED;
+    if (a->status >= 500 && !body.has_providers_format)
+        return EDGE_PROVIDER_GIVEN_UP;
+    return EDGE_PROVIDER_OWN_END;
+}
+
+enum edge_provider_end edge_error_end(const struct edge_try *t, const struct edge_answer *a,
+                                      struct edge_error_body body)
+{
+    if ((!a->is_error && !a->meter->failed) || shows_cost(a->meter))
+        return EDGE_PROVIDER_OWN_END;
+    if (t->strict_ceiling)
+        return edge_answer_is_refusal(a) ? EDGE_PROVIDER_OWN_END : EDGE_PROVIDER_GIVEN_UP;
+    if (a->error_after_ms < EDGE_LATE_ERROR_MS)
+        return EDGE_PROVIDER_OWN_END;
+    return late_end(a, body);
+}
