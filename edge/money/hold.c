@@ -155,6 +155,18 @@ static int64_t input_for_count(const struct edge_try *t, size_t bytes)
     return MAX(text, 1);
 }
 
+/* One round may run any number of Claude's tool searches, and each may load all deferred tools again.
+ * So only the context window truly bounds a round. */
+static void assume_worst_search(const struct edge_try *t, struct edge_call *call)
+{
+    if (!t->strict_ceiling || !call->parts.searches_tools)
+        return;
+    if (t->bound->window > 0)
+        call->parts.found = EDGE_FOUND_ANY;
+    else if (call->unbounded == NULL)
+        call->unbounded = "a tool search, by a model whose context window is not known";
+}
+
 /* A count or an earlier bill can show that the input has fewer tokens than bytes. */
 static void size_input(const struct edge_try *t, const struct edge_sizing *s,
                        const struct edge_price *price, size_t bytes)
@@ -170,6 +182,7 @@ static void size_input(const struct edge_try *t, const struct edge_sizing *s,
         if (b->counted)
             known = MIN(known, t->count.tokens);
     }
+    assume_worst_search(t, s->call);
     edge_bound_input(b, s->call, t->route, price, bytes, known);
     if (s->beta_window > 0) /* The catalogue's window is too small for the rounds of tools. */
         b->input_tokens = edge_call_hosted_input(t->call, b->round_input, b->max_output, b->window);
