@@ -11,9 +11,6 @@
 #include "ledger/attention/reports.h"
 #include "proto/message/attention.h"
 
-/* A new leader has heard every running edge after this long. */
-enum { OLD_EDGES_HEARD_MS = 7000 };
-
 /* The edges that send no report. All zero is the empty list. */
 struct old_edges {
     struct old_edge {

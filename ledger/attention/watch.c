@@ -127,17 +127,8 @@ void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_n
 bool watch_refuses_strict(struct watch *w, const struct watch_now *now,
                           char reason[PROTO_REASON_MAX])
 {
-    const uint64_t heard_ms = now->leader_ms + OLD_EDGES_HEARD_MS;
     reports_age(&w->reports, now->mono_ms);
-    if (old_edges_refuse(&w->old_edges, &w->reports, now->mono_ms, reason))
-        return true;
-    if (now->mono_ms >= heard_ms)
-        return false;
-    (void)snprintf(reason, PROTO_REASON_MAX,
-                   "the leader is new, and does not know yet whether an older edge serves. Try "
-                   "again in %u s",
-                   (unsigned)((heard_ms - now->mono_ms + 999) / 1000));
-    return true;
+    return old_edges_refuse(&w->old_edges, &w->reports, now->mono_ms, reason);
 }
 
 unsigned watch_count(const struct watch *w, enum attention_kind kind)

@@ -57,8 +57,8 @@ void watch_refresh(struct watch *w, struct core_machine *m, const struct watch_n
  * allowed `edges` and `attention`. Its answer to `duty` lacks the troubles. */
 void watch_answer(struct watch *w, struct core_machine *m, const struct watch_now *now,
                   const struct proto_query *q, struct proto_writer *out);
-/* Returns whether an edge runs, or may run, that does not know the strict ceiling. `reason` then says
- * what to do. */
+/* Returns whether an edge runs that does not know the strict ceiling. `reason` then says what to do.
+ * An edge that a new leader has not heard yet needs attention a few seconds later. */
 bool watch_refuses_strict(struct watch *w, const struct watch_now *now,
                           char reason[PROTO_REASON_MAX]);
 /* Returns the number of lines of this kind. */

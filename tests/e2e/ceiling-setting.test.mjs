@@ -15,7 +15,6 @@ import { until } from './lib/wait.mjs';
 
 const LAST_WITHOUT_CEILING = 'db718756';
 const WITHOUT_REPORTS = 'de8a761';
-const NEW_LEADER_MS = 7000;
 const NEEDS_ATTENTION = 4; // the exit status of `status --check`
 const PRICES = { flat: priced({ input_cost_per_request: '1', input_cost_per_token: '0', output_cost_per_token: '1e-5', max_output_tokens: 100000 }) };
 const STRICT = ['org', 'set', '--ceiling', 'strict'];
@@ -54,7 +53,6 @@ before(async () => {
     await importPrices(cluster, PRICES);
     acme = await Tenant.create(cluster, 'acme', { deposit: '100', args: ['--provisional-prices', 'yes', '--allow-provider-cost', 'yes'] });
     key = (await acme.key('app')).api_key;
-    await clock.pass(NEW_LEADER_MS);
 });
 
 after(async () => {
@@ -171,14 +169,13 @@ for (const [release, text] of [[LAST_WITHOUT_CEILING, /^The edge \S+ runs versio
     });
 }
 
-test('a new leader refuses the strict ceiling until it has heard the edges', async () => {
+test('a new leader accepts the strict ceiling at once, as a script needs after setup', async () => {
     await acme.ctl(...STANDARD);
     await cluster.endNode(1);
     await cluster.startNode(1);
     await cluster.leader();
-    assert.match(await refusalOf(acme.tryCtl(...STRICT)), /the leader is new, .* Try again in \d s \(CLUSTER_NOT_READY\)$/);
-    await clock.pass(NEW_LEADER_MS);
     await acme.ctl(...STRICT);
+    assert.equal((await acme.ctl('org', 'show')).ceiling, 'strict');
     await acme.ctl(...STANDARD);
 });
 
