@@ -8,12 +8,26 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+static int64_t deferred_size(yyjson_val *tool)
+{
+    return edge_json_given(yyjson_obj_get(tool, "defer_loading")) ? edge_json_size(tool) : 0;
+}
+
 int64_t edge_deferred_loadable(yyjson_val *tools)
 {
+    int64_t largest[EDGE_DEFERRED_FOUND] = {0};
     int64_t tokens = EDGE_OVERHEAD_TOKENS;
-    JSON_EACH_ITEM (tool, tools)
-        if (edge_json_given(yyjson_obj_get(tool, "defer_loading")))
-            tokens += edge_json_size(tool);
+    JSON_EACH_ITEM (tool, tools) {
+        int64_t *smallest = largest;
+        for (size_t i = 1; i < EDGE_DEFERRED_FOUND; i++)
+            if (largest[i] < *smallest)
+                smallest = &largest[i];
+        const int64_t size = deferred_size(tool);
+        if (size > *smallest) {
+            tokens += size - *smallest;
+            *smallest = size;
+        }
+    }
     return tokens;
 }
 

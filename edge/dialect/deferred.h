@@ -7,8 +7,11 @@
 
 #include "edge/dialect/dialect.h"
 
-/* Returns the most tokens that one tool search loads. It returns five tools by default, but the model
- * can ask for 10,000, which is as many as a request may defer. No earlier bill need include them. */
+/* A tool search returns five tools by default, and the model seldom asks for more than this. */
+enum { EDGE_DEFERRED_FOUND = 10 };
+
+/* Returns the tokens of the EDGE_DEFERRED_FOUND largest deferred tools. The standard ceiling takes
+ * one search to load at most these. No earlier bill need include them. */
 int64_t edge_deferred_loadable(yyjson_val *tools);
 /* The body's bytes cover each definition once. Adds the tokens of further references in the messages
  * to call->parts. False: there is no memory, and error is set. */
