@@ -128,7 +128,7 @@ static void on_created(struct batch_job *j)
     batch_spool_close(&j->spool, j->ctx->loop);
     if (batch_call_succeeded(j) && take_id(j)) {
         note_id(j);
-    } else if (j->fetched == FETCH_NOT_SENT || j->status / 100 == 4) {
+    } else if (j->fetched == FETCH_NOT_SENT || (j->status / 100 == 4 && j->status != 408)) {
         release(j);
         if (!j->api->has_files)
             batch_give_back(j, j->id.batch, NULL);

@@ -393,11 +393,11 @@ test('F72_a_batch_is_created_once', async () => {
     await refused(order(openai, file, {}, { maxRetries: 0 }), 502, 'provider_misconfigured');
     await tenant.quiet();
     assert.equal(tries(), 2);
-    for (const unclear of [answer(500), (response) => response.destroy()]) {
+    for (const unclear of [answer(500), answer(408), (response) => response.destroy()]) {
         fault = unclear;
         await refused(order(openai, file), 502, 'batch_unclear');
     }
-    assert.deepEqual([tries(), (await tenant.show()).open_holds], [2, 2]);
+    assert.deepEqual([tries(), (await tenant.show()).open_holds], [3, 3]);
 
     let lost = 0; // the edge's first answer does not reach the SDK
     const losing = cluster.openai(2, key, { async fetch(...args) {
