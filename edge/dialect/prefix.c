@@ -251,6 +251,8 @@ bool edge_prefix_next(struct edge_prefix *p)
     if (p->last.obstacle.place != NULL)
         p->obstacle = p->last.obstacle;
     p->blocks++;
+    if (p->last.by_model && p->schema == EDGE_SCHEMA_CHAT) /* Each is a block for Claude. */
+        p->blocks += yyjson_arr_size(yyjson_obj_get(message, "tool_calls"));
     add_value(p, message, true);
     p->size += EDGE_MESSAGE_OVERHEAD_TOKENS;
     if (p->last.adds_tools)

@@ -25,7 +25,7 @@ struct edge_prefix {
     struct edge_obstacle obstacle; /* The last one so far. */
     /* Its last message changes how the model reads earlier ones, so the provider's cache misses. */
     bool rewrites;
-    size_t blocks; /* Its messages, their blocks of content, and those of its system prompt. */
+    size_t blocks; /* Its messages, tool calls and blocks of content, also of the system prompt. */
     size_t marked; /* Its last cache mark is on this one of them, counted from 1; 0: it has none. */
     /* private */
     enum edge_schema schema;

@@ -132,7 +132,7 @@ static inline struct edge_answer exchange_shown(const struct edge_exchange *x)
         .error_after_ms = r->error_after_ms,
         .left_cached = r->reading.cached,
         .end = r->end,
-        .error_has_report = r->error_has_report,
+        .end_has_report = r->end_has_report,
         .running = r->fetch != NULL,
         .is_stream = r->mode == RELAY_STREAM,
         .is_error = r->mode == RELAY_ERROR,

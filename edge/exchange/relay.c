@@ -514,11 +514,13 @@ static bool meter_event(void *arg, const char *data, size_t n)
     if (!hidden)
         x->reply.unjudged_before = x->reply.sse.unjudged;
     uint64_t now_ms = uv_now(x->ctx->loop);
-    if (x->reply.meter.failed && !had_failed)
+    if (x->reply.meter.failed && !had_failed) {
         note_error_time(x);
+        x->reply.end_has_report = false;
+    }
     if (x->reply.meter.usage.reports != reports) {
         x->reply.reported_bytes = x->reply.meter.text_bytes;
-        x->reply.error_has_report = x->reply.meter.failed;
+        x->reply.end_has_report = edge_meter_has_end(&x->reply.meter);
     }
     edge_output_meter(&x->reply.output, &x->reply.meter, now_ms);
     if (x->reply.meter.done && !was_done)

@@ -36,7 +36,7 @@ struct exchange_reply {
     bool lacked_memory;  /* the provider has been paused until there was memory */
     uint64_t delay_ms;   /* The error's body asks the edge to wait so long; 0: it does not. */
     uint64_t error_after_ms;     /* as in struct edge_answer */
-    bool error_has_report;       /* as in struct edge_answer */
+    bool end_has_report;         /* as in struct edge_answer */
     struct edge_reading reading; /* of a call without a client */
     int64_t reported_bytes;      /* of a stream's text, when its last report came */
     uint64_t head_due_ms; /* a stream waits in `answer` until then at most; 0: it does not wait */

@@ -85,9 +85,10 @@ bool edge_answer_lacks_cache(const struct edge_try *t, const struct edge_answer 
 /* Some streams report a running total. The provider may have worked on after such a report. */
 static bool has_final_report(const struct edge_answer *a)
 {
-    if (!a->is_stream)
+    const struct edge_meter *meter = a->meter;
+    if (!a->is_stream || a->end_has_report)
         return true;
-    return a->meter->failed ? a->error_has_report : edge_meter_has_end(a->meter);
+    return meter->done && !meter->failed && meter->text_bytes <= a->reported_bytes;
 }
 
 bool edge_answer_lacks_output(const struct edge_try *t, const struct edge_answer *a,

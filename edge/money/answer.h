@@ -17,7 +17,7 @@ struct edge_answer {
     uint64_t error_after_ms; /* An error's status or event came so long after the call was sent. */
     int64_t left_cached;     /* As edge_reading.cached, once the client has left. */
     struct edge_end end;
-    bool error_has_report; /* A stream's last report came with its error event, or after it. */
+    bool end_has_report; /* A stream's last report came with its end or its error, or later. */
     bool running;
     bool is_stream; /* The answer consists of events, whatever the client has asked for. */
     bool is_error;  /* It has an error's status. */

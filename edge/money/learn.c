@@ -111,7 +111,10 @@ static void learn_margin(const struct edge_try *t, const struct edge_usage *usag
                          const struct edge_findings *found)
 {
     const bool is_above = found->above_billed.bound > 0 || found->above_count.bound > 0;
-    const bool is_open = edge_try_has_open_cost(t) || t->route->provider->kind->reports_cost;
+    const bool has_unheld_tier =
+        !t->call->priority && usage->tier.named && usage->tier.class == PROTO_CLASS_priority;
+    const bool is_open =
+        edge_try_has_open_cost(t) || t->route->provider->kind->reports_cost || has_unheld_tier;
     if ((!is_above && !is_open) || is_absurd(t->bound, reported))
         return;
     struct proto_settle unused = *s;

@@ -14,7 +14,7 @@ import { SOURCE, nanos, settlements } from './lib/tenant.mjs';
 
 /** Why the edge may refuse a call that the provider has accepted. `most` may only fall. */
 const REFUSALS = [
-    { reason: 'the model has no price', says: /The model '.+' has no price/, most: isStrict ? 999 : 104 },
+    { reason: 'the model has no price', says: /The model '.+' has no price/, most: isStrict ? 105 : 104 },
     { reason: 'the cost has no bound', says: /has no upper bound \(.+\)/, most: 72 },
     { reason: "it uses the provider's account", says: /'\w+' is not served: /, most: 63 },
     { reason: 'it continues a call that was not recorded', says: /has no stored response|needs its content, or the id/, most: 2 },

@@ -318,7 +318,7 @@ static void take_error(struct call *c)
     a->is_error = w->status != 200;
     a->error_after_ms = world.now_ms - w->sent_ms;
     c->meter.failed = !a->is_error;
-    a->error_has_report = w->has_zeros && !c->meter.usage.seen;
+    a->end_has_report = w->has_zeros && !c->meter.usage.seen;
     c->meter.usage.seen |= w->has_zeros;
     const struct edge_error_body body = {.has_providers_format = w->has_format};
     edge_end_note(&a->end, (struct edge_end){.provider = edge_error_end(&t, a, body)});
