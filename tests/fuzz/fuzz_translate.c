@@ -49,7 +49,7 @@ static void request(const char *p, size_t n)
                      sent = {.dialect = &edge_dialect_messages};
     struct edge_error error = {0};
     struct base_buf out;
-    const struct edge_translation t = {&chat, sent.dialect, &route, OUTPUT, NULL, &losses, 0};
+    const struct edge_translation t = {&chat, sent.dialect, &route, OUTPUT, NULL, &losses, 0, NULL};
     base_buf_init(&out, 0);
     if (!edge_call_read(&chat, p, n, &error) || !edge_translate_request(&t, &out, &error)) {
         FUZZ_HOLDS(error.status == 400);
@@ -119,7 +119,7 @@ static void request_to_chat(const struct edge_dialect *dialect, const char *p, s
     struct edge_error error = {0};
     struct base_buf out = {0};
     struct edge_losses losses = {0};
-    const struct edge_translation t = {&asked, &edge_dialect_chat, chat_route(), OUTPUT, tools, &losses, 0};
+    const struct edge_translation t = {&asked, &edge_dialect_chat, chat_route(), OUTPUT, tools, &losses, 0, NULL};
     const bool valid = edge_call_read(&asked, p, n, &error);
     if (valid)
         check_edited(&asked);
@@ -266,7 +266,7 @@ static void request_onward(const struct edge_dialect *dialect, const struct edge
     struct edge_losses losses = {0};
     const struct edge_provider provider = {.kind = edge_kind_named("openai")};
     const struct edge_route route = {.provider = &provider};
-    const struct edge_translation t = {&asked, upstream, &route, OUTPUT, &tools, &losses, 1};
+    const struct edge_translation t = {&asked, upstream, &route, OUTPUT, &tools, &losses, 1, NULL};
     if (!edge_call_read(&asked, p, n, &error) || !edge_translate_request(&t, &out, &error)) {
         FUZZ_HOLDS(error.status == 400);
     } else if (edge_call_read(&sent, base_buf_at(&out), base_buf_len(&out), &error)) {
