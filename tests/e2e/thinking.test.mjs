@@ -144,17 +144,18 @@ const completed = (searches, input) => event({ type: 'response.completed', respo
 /** All eight searches of SEARCHES hold more than this. */
 const ALL_NANOS = 36 * FOUND * WRITE_NANOS;
 
-test('a stream with tool search and 100 deferred tools runs five searches under $5', async () => {
+test('a stream with tool search and 100 deferred tools runs nine searches under $5', async () => {
     const deferred = Array.from({ length: 100 }, (_, i) => ({ name: `f${i}`, description: 'd'.repeat(600), defer_loading: true }));
     const org = await orgWith('5');
     const answer = org.call('/v1/messages', { ...messages('Find.'), tools: [{ type: 'tool_search_tool_bm25_20251119' }, ...deferred] });
     const { response } = await nextTry();
-    assert.ok(await org.held() < nanos('1.1'));
+    const first = await org.held();
+    assert.ok(first < nanos('1'));
     response.write(start({ input_tokens: 700 }));
-    await clock.pass(15_000, { stepMs: 3000, each() {
+    await clock.pass(27_000, { stepMs: 3000, each() {
         response.write(event({ type: 'content_block_start', content_block: { type: 'server_tool_use', name: 'tool_search_tool_bm25' } }));
     } });
-    await until('a hold for six searches', async () => await org.held() > 7 * 65_000 * WRITE_NANOS);
+    await until('a hold for ten searches', async () => await org.held() > first + 45 * 6000 * WRITE_NANOS);
     response.end(end(100));
     assert.doesNotMatch(await answer, /holdfast ended/);
     assert.ok(await org.spent() < nanos('0.01'));
