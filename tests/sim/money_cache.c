@@ -29,7 +29,7 @@ bool cache_allows_reads(const struct call *c)
     if (!has_discount(c))
         return false;
     if (c->left_unreported)
-        return is_left_first(c) && client->reported.in_cache > 0;
+        return is_left_first(c) && client->has_used_cache;
     return check_is_broken_off(c) && (client->has_used_cache || client->was_unreported) &&
            c->work.sent_ms - client->missed_ms < CACHE_MS;
 }
@@ -92,7 +92,8 @@ void cache_note(struct client *client, const struct call *c)
     client->reported.in_cache = has_one_round ? tokens : 0;
     client->reported.until_ms = w->sent_ms + CACHE_MS;
     client->reported.n_messages = client->n_messages;
-    client->reported.was_claimed = false;
+    if (has_one_round)
+        client->reported.was_claimed = tokens == 0;
 }
 
 void cache_forget(struct client *client)

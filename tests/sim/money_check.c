@@ -123,7 +123,8 @@ static void check_ceiling(const struct call *c)
     const int64_t uncovered = bill - MIN(c->cost_nanos, hold);
     const int64_t hidden_nanos = c->work.hidden * world.input_price;
     const int64_t bounded = bill - hidden_nanos - rounds_later_bill(&c->work);
-    if (edge_bounds(c->client) && with_fee(bounded) > c->unspent_nanos)
+    /* A budget counts only a part of what the named exceptions have cost. */
+    if (edge_bounds(c->client) && with_fee(bounded - sums.excused_nanos) > c->unspent_nanos)
         check_fail("ceiling: the edge's bound lets the provider bill $%.4f, and $%.4f were left",
                    dollars(bill), dollars(c->unspent_nanos));
     if (c->estimated && c->cost_nanos > MAX(hold, c->meter.usage.seen ? c->input_cost_nanos : 0))
@@ -279,7 +280,8 @@ static void check_reading(const struct call *c)
 
     const bool is_uncounted = !provider_has_counter() && client->reported.tokens == 0;
     const bool outweighs_answer = prompt_nanos / 4 > 2 * LONGEST_ANSWER * world.output_price;
-    const bool could_read = w->fault == FAULT_NONE && !c->extension.failed;
+    const bool could_read =
+        w->fault == FAULT_NONE && !c->extension.failed && w->wanted <= LONGEST_ANSWER;
     if (is_uncounted && outweighs_answer && could_read && c->estimated)
         check_fail("harm: a left stream pays $%.4f for the bytes of a long prompt",
                    dollars(c->input_cost_nanos));
@@ -319,7 +321,7 @@ void check_call(const struct call *c, int64_t paid_nanos)
     /* Input that only exceeds the request's bytes teaches no margin (input_overhead_tokens). */
     const int64_t earlier = c->bound.counted ? 0 : c->bound.billed.bound;
     const int64_t expected = MAX(c->bound.input_tokens, earlier);
-    if (c->answer.whole && was_sized && c->work.input - expected > sums.excess) {
+    if (c->meter.done && was_sized && c->work.input - expected > sums.excess) {
         sums.excess = c->work.input - expected;
         sums.excess_ms = world.now_ms;
     }
