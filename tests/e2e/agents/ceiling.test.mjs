@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import test from 'node:test';
-import { DONE, TASK } from '../../bench/usable/conversations.mjs';
+import { DONE, TASK, shapes } from '../../bench/usable/conversations.mjs';
 import { Installation } from '../../bench/usable/installation.mjs';
 import { homeWithParts } from '../../bench/usable/real.mjs';
 import { TARGETS } from '../../bench/usable/runs.mjs';
@@ -35,11 +35,14 @@ async function personalKey(machine) {
 }
 
 /** Follows a recipe, and checks that the printed cost is that of the ledger and of the provider. */
-async function follow(t, heading, aside, prepare = () => {}) {
+async function follow(t, heading, aside, { prepare = () => {}, isStrict = false, taskTokens } = {}) {
     const site = await Installation.start(t);
+    if (isStrict) {
+        await until('the leader to know its edges', () => site.machine.ctl('org', 'set', '--ceiling', 'strict', '--provisional-prices', 'no'), { everyMs: 500 });
+    }
     const home = homeWithParts(t);
     let told;
-    const result = await site.spend({ key: await personalKey(site.machine), aside }, async ({ url, key }) => {
+    const result = await site.spend({ key: await personalKey(site.machine), aside, taskTokens }, async ({ url, key }) => {
         prepare({ home, url, key });
         told = await runAgent(home, [
             `export PATH=${dirname(program('holdfast-run'))}:$PATH HOLDFAST_CTL_CONF=none HOLDFAST_URL=${url} HOLDFAST_API_KEY=${key}`,
@@ -56,6 +59,15 @@ async function follow(t, heading, aside, prepare = () => {}) {
 }
 
 for (const [agent, heading] of [['claude_code', 'Claude Code'], ['codex', 'Codex']]) {
+    test(`holdfast-run lets ${heading} use three quarters of its budget under the strict ceiling`, { skip }, async (t) => {
+        const lead = ({ text }) => text.includes(PROMPT) && !text.includes('call_step_') && { call: { id: 'call_step_0', ...shapes[agent].tool(0) }, output: 100 };
+        const { status, stdout, name, calls, bill, warnings } = await follow(t, heading, lead, { isStrict: true, taskTokens: Infinity });
+        t.diagnostic(`$${bill} in ${calls} calls`);
+        assert.ok(bill >= BUDGET * 0.75 && bill <= BUDGET);
+        assert.deepEqual([status, warnings], [1, []]);
+        assert.match(stdout, new RegExp(`Child key '${name}' budget has .* again with a larger budget`));
+    });
+
     test(`F75_${agent}_and_its_subagents_stop_at_the_ceiling`, { skip }, async (t) => {
         let turns = 0;
         const lead = ({ text }) => text.includes(PROMPT) && { call: { id: `call_task_${turns}`, ...delegate[agent](turns++) }, output: 100 };
@@ -70,10 +82,11 @@ for (const [agent, heading] of [['claude_code', 'Claude Code'], ['codex', 'Codex
 }
 
 test('F75_claude_code_does_not_take_the_key_of_its_settings', { skip }, async (t) => {
-    const { status } = await follow(t, 'If your settings have a key', () => ({ text: DONE }), ({ home, url, key }) => {
+    const prepare = ({ home, url, key }) => {
         mkdirSync(`${home}/.claude`);
         writeFileSync(`${home}/.claude/settings.json`, JSON.stringify({ env: { ANTHROPIC_BASE_URL: url, ANTHROPIC_AUTH_TOKEN: key } }));
-    });
+    };
+    const { status } = await follow(t, 'If your settings have a key', () => ({ text: DONE }), { prepare });
     assert.equal(status, 0);
 });
 
