@@ -130,6 +130,11 @@ WRAP(const char *, http_request_header, const struct http_request *req, const ch
     return NULL;
 }
 
+WRAP(uint32_t, ledger_client_level, const struct ledger_client *client_of_ledger)
+{
+    return PROTO_LEVEL_LATEST;
+}
+
 WRAP(bool, exchange_has_room, struct edge_exchange *x)
 {
     return true;
