@@ -15,6 +15,9 @@
 #include "edge/money/body.h"
 #include "proto/text/each.h"
 
+/* No provider caches a shorter request, so its headers cannot choose a cache. */
+enum { CACHED_LEAST_BYTES = 1024 };
+
 static struct edge_sizing sizing_of(struct edge_exchange *x)
 {
     return (struct edge_sizing){.call = &x->request.call,
@@ -118,7 +121,7 @@ static bool measure_body(struct edge_exchange *x)
         return false;
     struct fetch_request sent = {0};
     struct exchange_header_lines lines;
-    if (r->http != NULL)
+    if (r->http != NULL && r->call.body_len >= CACHED_LEAST_BYTES)
         exchange_pass_headers(x, &sent, &lines);
     const struct edge_written written = {.route = r->route,
                                          .terms = &x->betas.terms,
