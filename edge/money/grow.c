@@ -41,8 +41,8 @@ static int64_t spare_nanos(const struct edge_try *t, const struct edge_answer *a
     const struct edge_price *price = edge_price_billed(t, &a->meter->usage, &settle);
     if (price == NULL || tokens == 0 || tokens > b->round_input)
         return 0;
-    if (t->call->parts.n_others >
-        0) /* They can raise the price, so only unused tokens are spare. */
+    /* Other models can raise the price, so only unused tokens are spare. */
+    if (t->call->parts.n_others > 0)
         return edge_unit_cost(price, b->dearest.input, b->round_input - tokens);
     const int64_t held = MIN(edge_unit_cost(price, b->dearest.input, b->round_input),
                              b->cover.input_nanos + b->cover.spared_nanos);
