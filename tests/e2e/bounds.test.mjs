@@ -138,10 +138,10 @@ for (const [host, closes] of [['Anthropic', true], ['Amazon Bedrock', false]]) {
 
 const TIMEOUTS = {
     'an_early_504_is_free': [504, 0, '<h1>Gateway Time-out</h1>', 0],
-    'a_late_504_of_the_provider_is_free': [504, 32_000, '{"error":{"message":"Deadline exceeded"}}', 0],
     'a_late_500_of_xai_is_free': [500, 32_000, '{"code":"Internal error","error":"Try again."}', 0],
     'a_late_500_of_vllm_is_free': [500, 32_000, '{"object":"error","message":"The engine is dead."}', 0],
     'a_late_429_of_a_proxy_is_free': [429, 32_000, '<h1>Too Many Requests</h1>', 0],
+    'a_late_504_of_the_provider_costs_the_output_bound': [504, 32_000, '{"error":{"message":"Deadline exceeded"}}', 4000],
     'a_late_408_of_a_proxy_costs_the_output_bound': [408, 32_000, '', 4000],
     'a_late_502_of_a_proxy_costs_the_output_bound': [502, 32_000, '{"message":"An invalid response"}', 4000],
     'a_late_524_of_a_proxy_costs_the_output_bound': [524, 32_000, '<h1>A timeout occurred</h1>', 4000],
