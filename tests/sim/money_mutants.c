@@ -43,7 +43,7 @@ enum mutant {
 
 const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [BIG_BOUND] = {"big_bound", "a granted stream keeps a bound that the money does not buy", 1000},
-    [NO_MARGIN] = {"no_margin", "an excess teaches nothing", 1000},
+    [NO_MARGIN] = {"no_margin", "an excess teaches nothing", 4000},
     [EACH_MISS] = {"each_miss", "each dropped try pays a cache miss", 1000},
     [NO_PATIENCE] = {"no_patience", "no stream waits for another one to name its host", 8000},
     [NO_CUT] = {"no_cut", "a stream goes on when its hold is used up", 1000},

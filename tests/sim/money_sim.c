@@ -380,7 +380,9 @@ int main(int argc, char **argv)
     static const char *const figures[] = {MONEY_FIGURES(X) NULL};
 #undef X
     static const struct campaign_hint hints[] = {
-        {"no_patience", 3498}, {"offered_tools", 2491}, {NULL, 0}};
+        {"no_margin", 1794},       {"no_patience", 4437}, {"free_proxy", 1095},
+        {"offered_tools", 2695},   {"no_reading", 3689},  {"free_event", 866},
+        {"each_left_reads", 4634}, {"unsteered", 755},    {NULL, 0}};
     world.is_strict = take_flag(&argc, argv, "--strict");
     const struct command_program program = {
         .name = world.is_strict ? "money-sim --strict" : "money-sim",
