@@ -78,15 +78,15 @@ void cache_note(struct client *client, const struct call *c)
     } else if (check_is_broken_off(c)) {
         note_break(client, c);
     }
+    /* A report adds up all rounds, and only a stream shows that there was just one. */
+    const bool has_one_round = client->searches == 0 || (client->streams && !w->searched);
     /* A repeat goes by its own opening report, which may lack the last turn's hidden input. */
     if (c->ending == ENDED_FAILED && has_report && tokens > 0) {
         client->reported.in_cache = MIN(client->reported.in_cache, tokens);
-        client->reported.was_claimed = true;
+        client->reported.was_claimed |= has_one_round;
     }
     if (!c->answer.whole || !has_report)
         return;
-    /* A report adds up all rounds, and only a stream shows that there was just one. */
-    const bool has_one_round = client->searches == 0 || (client->streams && !w->searched);
     client->reported.tokens = w->input;
     client->reported.bytes = (int64_t)client->body_bytes;
     client->reported.in_cache = has_one_round ? tokens : 0;
