@@ -87,7 +87,7 @@ test('F46_the_keyboard_reaches_the_tabs', async () => {
 
 test('F46_the_pages_show_what_sets_the_time_zone_and_the_mail_server', async () => {
     await visit(owner, 'Settings');
-    const command = await owner.locator('.secret code').textContent();
+    const command = await owner.locator('.secret code', { hasText: '--time-zone' }).textContent();
     await machine.ctl(...command.split(' ').slice(2));
     assert.equal((await machine.ctl('org', 'show')).time_zone, 'Europe/Amsterdam');
 
