@@ -97,7 +97,8 @@ test('F36_an_admin_changes_none_of_the_operators_terms', async () => {
     const { admin, token, tenant } = await found('terms');
     const { properties } = operations['org/set'].requestBody.content['application/json'].schema;
     for (const [name, { type }] of Object.entries(properties)) {
-        const { status } = await admin.send('org/set', { low_balance: '5', [name]: { integer: 1, boolean: true, string: '1', array: ['a'] }[type] });
+        const value = name === 'ceiling' ? 'standard' : { integer: 1, boolean: true, string: '1', array: ['a'] }[type];
+        const { status } = await admin.send('org/set', { low_balance: '5', [name]: value });
         assert.equal(status, name === 'low_balance' ? 200 : 403, name);
     }
     // At the ledger's own port, too; and a captured session of the operator cannot make itself last.

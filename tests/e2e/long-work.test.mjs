@@ -331,14 +331,14 @@ test('F53_a_stream_without_a_bound_goes_on_until_its_budget_is_used_up', async (
     assert.ok(tokens > 49_000 && tokens * 4000 <= cost && cost <= nanos('0.2'), `${tokens} tokens cost ${cost}`);
 });
 
-test('F53_past_the_default_bound_the_hold_covers_what_a_hosted_tool_reads_again', async () => {
+test('F53_the_hold_of_a_stream_without_headers_covers_what_all_hosted_tools_read_again', async () => {
     const body = { model: 'plain', input: 'hi', stream: true, store: false, tools: [{ type: 'web_search' }] };
     const call = await start(body, { path: '/v1/responses' });
-    const held = async () => nanos((await tenant.show()).held);
-    const first = await held();
     await clock.pass(3 * MINUTE_MS, COARSE);
-    const readAgain = (1 + 2 + 3) * (128_000 - 16_384); // tokens, in the rounds after three searches
-    assert.ok(await held() > first + readAgain * 1000);
+    const made = 3 * 60 * 150; // tokens, at the assumed pace
+    const readAgain = 3 * made + (1 + 2 + 3) * 16_384; // The round after each search reads the output and all results.
+    const held = nanos((await tenant.show()).held);
+    assert.ok(held > made * 4000 + readAgain * 1000 + 3 * nanos('0.01'), `${held} are held`);
     call.reply(400, { error: { message: 'No.' } });
     await call.ended();
 });
