@@ -280,6 +280,9 @@ struct edge_dialect {
     const char *request_id;    /* the header field of an answer that identifies the call */
     /* Gemini's API: what follows the model in the path, as ":generateContent". Else NULL. */
     const char *action;
+    /* The query alt=sse chooses this dialect instead. NULL: it chooses no other one. */
+    const struct edge_dialect *with_sse;
+    bool answers_as_event; /* The client gets a whole answer as events, and asks for no stream. */
     bool no_comments; /* its clients take a comment line in a stream for an error */
     /* The member with the conversation, which clients send again in each turn; NULL: there is none. */
     const char *turns;

@@ -251,8 +251,12 @@ static const char *const no_fields[] = {NULL};
     .swap = EDGE_SWAP_PROVIDER, .read = read_generate, .edit = edit_generate,                      \
     .cut = edge_gemini_cut
 
-const struct edge_dialect edge_dialect_gemini = {ACTION(":generateContent"), GENERATE};
-const struct edge_dialect edge_dialect_gemini_as_event = {ACTION(":generateContent"), GENERATE};
+/* The provider writes the whole answer before it sends any event, so the call is held and charged
+ * like one that does not stream. */
+static const struct edge_dialect as_event = {ACTION(":generateContent"), GENERATE,
+                                             .answers_as_event = true};
+const struct edge_dialect edge_dialect_gemini = {ACTION(":generateContent"), GENERATE,
+                                                 .with_sse = &as_event};
 static const struct edge_dialect stream = {ACTION(":streamGenerateContent"), GENERATE,
                                            .always_streams = true};
 static const struct edge_dialect count = {ACTION(":countTokens"), .free = true, .read = read_count,

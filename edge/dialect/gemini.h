@@ -26,9 +26,6 @@ enum {
 
 EDGE_DIALECT_DECLARE(gemini)
 EDGE_DIALECT_DECLARE(gemini_embeddings)
-/* This is :generateContent?alt=sse, whose client gets events. The provider writes the whole answer
- * before it sends any, so the call is held and charged like one that does not stream. */
-EDGE_DIALECT_DECLARE(gemini_as_event)
 /* A dialect describes how the edge handles one API endpoint. This NULL-terminated list has one
  * dialect for each action that can end a Gemini URL, such as ":countTokens". The general list
  * EDGE_DIALECTS does not include them. */

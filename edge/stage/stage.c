@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/stage/stage.h"
 
-#include "edge/dialect/gemini.h"
 #include "edge/dialect/path.h"
 #include "edge/translate/reshape.h"
 #include "proto/http/request.h"
@@ -23,8 +22,8 @@ static bool asks_for_events(const struct edge_request *r)
 
 static bool read_path(struct edge_request *r, struct edge_error *error)
 {
-    if (r->call.dialect == &edge_dialect_gemini && asks_for_events(r))
-        r->call.dialect = &edge_dialect_gemini_as_event;
+    if (r->call.dialect->with_sse != NULL && asks_for_events(r))
+        r->call.dialect = r->call.dialect->with_sse;
     if (r->call.dialect->always_streams && !asks_for_events(r))
         return edge_error_of_request(
             error, NULL, "not_served",

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "edge/exchange/reply/form.h"
 
-#include "edge/dialect/gemini.h"
 #include "edge/dialect/sse.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/translate/as_events.h"
@@ -19,11 +18,6 @@ static bool takes_any_form(const struct edge_dialect *dialect)
 static bool writes_text(const struct edge_dialect *dialect)
 {
     return dialect->bound_field != NULL;
-}
-
-bool exchange_asks_for_events(const struct edge_call *call)
-{
-    return call->stream || call->dialect == &edge_dialect_gemini_as_event;
 }
 
 static bool needs_events(const struct edge_call *call)

@@ -13,13 +13,16 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_REPLY_FORM_H
 #define HOLDFAST_EDGE_EXCHANGE_REPLY_FORM_H
 
+#include "edge/dialect/dialect.h"
 #include "edge/exchange/step.h"
 
 #define EXCHANGE_STREAM_TYPE "text/event-stream"
 
-struct edge_call;
+static inline bool exchange_asks_for_events(const struct edge_call *call)
+{
+    return call->stream || call->dialect->answers_as_event;
+}
 
-bool exchange_asks_for_events(const struct edge_call *call);
 /* Returns whether the client can get a provider's stream. */
 bool exchange_takes_events(const struct edge_exchange *x);
 /* Sets x->reply.error_status if x->reply.answer, which is metered and not yet translated, is an error.
