@@ -3,6 +3,7 @@
  */
 #include "ledger/server/server_state.h"
 
+#include "proto/base/clock.h"
 #include "proto/net/service.h"
 
 #include <string.h>
@@ -42,7 +43,7 @@ void server_attention_on_request(struct server *s, const struct request *r)
     const char *port = strrchr(peer, ':');
     if (port != NULL)
         old_edges_note(&s->watch.old_edges, (struct proto_str){peer, (uint32_t)(port - peer)},
-                       server_now().mono_ms);
+                       base_mono_ms());
 }
 
 void server_attention_turn(struct server *s)
