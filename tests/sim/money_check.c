@@ -271,7 +271,7 @@ static void check_reading(const struct call *c)
     const int64_t read =
         provider_made_by(w, c->leaves_ms + read_ms) - provider_made_by(w, c->leaves_ms + TICK_MS);
     const int64_t prompt_nanos = c->bound.round_input * world.input_price;
-    const bool is_short = prompt_nanos < 2 * LEAST_OUTPUT * world.output_price;
+    const bool is_short = prompt_nanos < world.output_price * 2 * LEAST_OUTPUT;
     world.figures[FIGURE_read_on] += read_ms > TICK_MS;
     if (is_short && read_ms > TICK_MS)
         check_fail("harm: the edge reads on for %lld ms after a short prompt", (long long)read_ms);
@@ -279,7 +279,7 @@ static void check_reading(const struct call *c)
         check_fail("harm: reading on has raised the bill by %lld tokens", (long long)read);
 
     const bool is_uncounted = !provider_has_counter() && client->reported.tokens == 0;
-    const bool outweighs_answer = prompt_nanos / 4 > 2 * LONGEST_ANSWER * world.output_price;
+    const bool outweighs_answer = prompt_nanos / 4 > world.output_price * 2 * LONGEST_ANSWER;
     const bool could_read =
         w->fault == FAULT_NONE && !c->extension.failed && w->wanted <= LONGEST_ANSWER;
     if (is_uncounted && outweighs_answer && could_read && c->estimated)

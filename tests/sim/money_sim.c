@@ -367,7 +367,8 @@ static bool take_flag(int *argc, char **argv, const char *flag)
     for (int i = 1; i < *argc; i++) {
         if (strcmp(argv[i], flag) != 0)
             continue;
-        memmove(&argv[i], &argv[i + 1], (size_t)(*argc - i) * sizeof *argv);
+        for (; i < *argc; i++)
+            argv[i] = argv[i + 1];
         (*argc)--;
         return true;
     }
