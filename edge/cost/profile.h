@@ -35,7 +35,7 @@ enum edge_speed {
 struct edge_whose {
     uint64_t org;
     uint64_t caller;       /* As edge_request.caller. */
-    enum edge_speed speed; /* The call asks for it. */
+    enum edge_speed speed; /* The speed tier that the request names. */
 };
 
 /* A provider has given this caller a higher speed than it had asked for. */

@@ -150,7 +150,7 @@ void server_daily_turn(struct server *s);
 /* Lowers `first`, from which retention keeps the log, if earlier entries would miss their backup. */
 uint64_t server_daily_keeps(struct server *s, uint64_t first);
 
-/* attention.c. The first two are node_io.attention_query and node_io.refuses_strict. */
+/* attention.c. The node calls the first two functions through struct node_io. */
 void server_attention_query(void *ctx, const struct proto_query *q, struct proto_writer *answer);
 bool server_attention_refuses_strict(void *ctx, char reason[PROTO_REASON_MAX]);
 void server_attention_on_request(struct server *s, const struct request *r);

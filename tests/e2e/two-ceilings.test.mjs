@@ -61,7 +61,7 @@ async function missAndBreak(t, fields) {
     assert.ok(bill > 0 && bill <= charge);
 }
 
-/** Starts 40 streams at once, whose events gather. The provider fills each bound. Returns the bill. */
+/** Starts 40 streams at once, so that the edge reads their events in batches. Each answer is as long as its bound allows. Returns the bill. */
 async function crowd(t, limit) {
     const { key, budget } = await site.conversation(short, limit);
     const running = [];

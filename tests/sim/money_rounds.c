@@ -109,7 +109,7 @@ int64_t rounds_own_bound(const struct call *c, int64_t ahead)
 }
 
 /* The edge's bound is what the money buys beside one search. Once a search has begun, the stream needs
- * room for its estimate, like one that keeps its own bound. */
+ * money for its estimated output, as a stream with the client's own bound does. */
 static int64_t estimate_room(const struct call *c)
 {
     const struct work *w = &c->work;

@@ -112,7 +112,7 @@ struct work {
     struct {
         int64_t wanted, billed;
         int64_t first_ms, gap_ms; /* The first search begins then, and each other so much later. */
-        bool is_buffered;         /* A relay keeps back the whole answer. */
+        bool is_buffered;         /* A proxy sends nothing until the answer is complete. */
     } later;
 };
 

@@ -31,7 +31,7 @@ static bool has_answered(const struct edge_exchange *x, const struct edge_dialec
     return edge_repair_memory_get(tag_of_answer(api, route, model), uv_now(x->ctx->loop)) != 0;
 }
 
-/* Every server has chats, and one with an API may still lack the paths below it. */
+/* A 404 never shows that the chat API is missing. Nor does a 404 for a sub-path of an API. */
 static bool may_be_missing(const struct edge_dialect *api, const struct edge_provider *provider)
 {
     return provider->dialects == 0 && api->translatable &&
