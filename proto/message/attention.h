@@ -48,7 +48,12 @@
     X(32, lone_mail, notice)                                                                       \
     X(33, stale_token, notice)                                                                     \
     X(34, old_edge, warning)                                                                       \
-    X(35, ceiling_conflict, warning)
+    X(35, ceiling_conflict, warning)                                                               \
+    X(36, local_backup, notice)                                                                    \
+    X(37, two_voters, warning)                                                                     \
+    X(38, unreachable_node, warning)                                                               \
+    X(39, archive, warning)                                                                        \
+    X(40, old_level, notice)
 /* A notice is no fault: it does not fail `status --check`, and causes no alert. */
 #define ATTENTION_SEVERITIES(X) X(1, critical) X(2, warning) X(3, notice)
 
