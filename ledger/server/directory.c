@@ -8,7 +8,9 @@
 #include "ledger/store/files.h"
 
 #include "ledger/copy/format.h"
+#include "ledger/core/restores.h"
 #include "ledger/store/diverged.h"
+#include "ledger/store/origin.h"
 #include "proto/base/log.h"
 
 #include <dirent.h>
@@ -138,6 +140,26 @@ int server_find_migration(struct server *s)
         return refuse(s, rv, why.text);
     (void)core_machine_expect_migration(s->node.machine, found.migration.last, found.migration.id);
     return 0;
+}
+
+/* A state that has recorded a restore explains another genesis, too. That completes the directories
+ * which have joined under an earlier release. */
+void server_origin_turn(struct server *s)
+{
+    struct core_machine *m = s->node.machine;
+    struct store_why why;
+    if (s->origin.is_settled || s->node.failed)
+        return;
+    if (!core_machine_initialised(m)) {
+        s->origin.began_empty = true;
+        return;
+    }
+    s->origin.is_settled = true;
+    if (!s->origin.began_empty && core_machine_restores(m).count == 0)
+        return;
+    const struct node_config *config = s->node.config;
+    if (origin_ensure(config->data, &config->cluster.uuid, core_machine_cluster(m), &why) != 0)
+        base_log(BASE_LOG_WARN, "ORIGIN cannot be written", BASE_S("cause", why.text), NULL);
 }
 
 void server_save_witness(const struct server *s)

@@ -93,6 +93,10 @@ struct server {
         struct proto_uuid cluster;
         uint64_t until_ms; /* The fault ends then. */
     } old_node;
+    struct {
+        bool began_empty; /* The node has run without a genesis, as after `init --join`. */
+        bool is_settled;
+    } origin;
     struct peers *peers;
     struct client_port *port;
     struct server_metrics *metrics; /* NULL: not configured */
@@ -112,6 +116,8 @@ __attribute__((warn_unused_result)) int server_open_state(struct server *s,
                                                           struct state_meta *meta);
 /* After node_open: a machine without records learns where the entries of b675346 end. */
 int server_find_migration(struct server *s);
+/* Writes ORIGIN (ledger/store/origin.h) once a node that has joined knows its genesis. */
+void server_origin_turn(struct server *s);
 /* Writes s->witness. A failure is only logged. Any thread. */
 void server_save_witness(const struct server *s);
 void server_close_directory(struct server *s);

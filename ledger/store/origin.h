@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * DIR/ORIGIN of a node that was restored from a backup: the UUID of the cluster that made the
  * backup. The genesis in its log names that cluster; the node's identity has the new one. Written
- * by the restore and by seeding, read by tools.
+ * by the restore, by seeding and by a node that has joined, and read by tools.
  */
 #ifndef HOLDFAST_LEDGER_STORE_ORIGIN_H
 #define HOLDFAST_LEDGER_STORE_ORIGIN_H

@@ -2,7 +2,7 @@
 // Backup of a cluster at work, and its restore to a new one (F45): every balance, open hold and
 // command id is there, and replay proves it. What damage does is tested in tests/unit.
 import assert from 'node:assert/strict';
-import { copyFileSync, existsSync, readFileSync, readdirSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
@@ -118,6 +118,19 @@ test('F40_F45_every_restored_node_has_the_usage_from_before_the_restore', async 
         const { usage } = await heir.ctl('usage', '--by', 'model');
         assert.deepEqual(usage.map((row) => [row.model, row.cost_nanos]), [['flat', (await heir.show()).usage_nanos]]);
     }
+});
+
+test('a node of the restored cluster is replaced with init --join, and replay still takes its data', async () => {
+    await until('node 1 to be removed', async () => (await renewed.tryCtl('cluster', 'remove', '--node', '1')).status === 0);
+    await renewed.endNode(1);
+    rmSync(renewed.dataDir(1), { recursive: true });
+    assert.equal((await renewed.ledger('init', 1, '--join')).status, 0);
+    await renewed.startNode(1);
+    await until('node 1 to be added', async () => (await renewed.tryCtl('cluster', 'add', '--node', '1')).status === 0);
+    await renewed.endNode(1);
+    const { status, stderr } = await renewed.replay(1);
+    assert.equal(status, 0, stderr);
+    await renewed.startNode(1);
 });
 
 test('F45_F44_replay_proves_the_new_cluster_after_its_work', async () => {
