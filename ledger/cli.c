@@ -3,6 +3,7 @@
 
 #include "ledger/copy/backup.h"
 #include "ledger/copy/format.h"
+#include "ledger/copy/inspect.h"
 #include "ledger/copy/rebuild.h"
 #include "ledger/copy/restore.h"
 #include "ledger/copy/seed_client.h"
@@ -10,7 +11,9 @@
 #include "ledger/raft/pump.h"
 #include "ledger/store/state_store.h"
 #include "proto/base/clock.h"
+#include "proto/message/lone.h"
 #include "proto/text.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -275,6 +278,7 @@ int cli_restore(void *config, const struct args *args)
                                            .usage = node->usage,
                                            .archive = args_text(args, "archive"),
                                            .survivor = args_given(args, "survivor"),
+                                           .again = args_given(args, "again"),
                                            .segment_bytes = node->segment_bytes};
     int rv = format_check(node->data, &why);
     if (rv == 0)
@@ -285,6 +289,57 @@ int cli_restore(void *config, const struct args *args)
            node->usage ? "To have them, restore into an empty directory with --archive and an "
                          "archive of the old log"
                        : NULL);
+    return NODE_EXIT_OK;
+}
+
+static void put_inspection_as_json(const char *dir, const struct inspection *found,
+                                   const char *clock)
+{
+    char name[8 * PROTO_NAME_MAX];
+    struct proto_text t = proto_text_over(name, sizeof name);
+    proto_text_json(&t, proto_str_of(found->org_name));
+    put_directory(dir);
+    if (proto_uuid_none(&found->org))
+        (void)printf(",\"org\":null,\"org_name\":null");
+    else
+        (void)printf(",\"org\":\"%s\",\"org_name\":%s", proto_uuid_string(&found->org).text, name);
+    (void)printf(",\"time\":\"%s\",\"group\":%u,\"level\":%u,\"last_service\":%u,"
+                 "\"providers_version\":%u,\"members\":%" PRIu64 ",\"channels\":%" PRIu64
+                 ",\"foreign_keys\":%" PRIu64 ",\"settings\":[",
+                 clock, found->manifest.taken_from.group, found->level, found->last_service,
+                 found->providers_version, found->members, found->channels, found->foreign_keys);
+    const char *comma = "";
+    for (enum lone_setting setting = 0; setting < LONE_SETTINGS; setting++) {
+        if (found->settings & 1u << setting) {
+            (void)printf("%s\"%s\"", comma, lone_setting_name(setting));
+            comma = ",";
+        }
+    }
+    (void)printf("]}\n");
+}
+
+int cli_inspect(void *unused, const struct args *args)
+{
+    const struct job job = {.args = args};
+    struct inspection found;
+    struct store_why why = {0};
+    char clock[40];
+    const char *from = args_text(args, "from");
+    (void)unused;
+    const int rv = inspect_backup(from, &found, &why);
+    if (rv)
+        return failed(&job, rv, &why);
+    struct proto_text t = proto_text_over(clock, sizeof clock);
+    proto_text_time(&t, found.manifest.time_us);
+    if (args->json) {
+        put_inspection_as_json(from, &found, clock);
+        return NODE_EXIT_OK;
+    }
+    (void)printf("%s\n  state    at entry %" PRIu64 " (%s), feature level %u\n"
+                 "  sealed   members: %" PRIu64 ", receivers of alerts: %" PRIu64
+                 ", keys from LiteLLM: %" PRIu64 "\n",
+                 from, found.manifest.index, clock, found.level, found.members, found.channels,
+                 found.foreign_keys);
     return NODE_EXIT_OK;
 }
 

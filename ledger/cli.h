@@ -16,5 +16,6 @@ int cli_restore(void *config, const struct args *args);
 int cli_seed(void *config, const struct args *args);
 int cli_rebuild(void *config, const struct args *args);
 int cli_archive(void *unused, const struct args *args);
+int cli_inspect(void *unused, const struct args *args);
 
 #endif

@@ -179,6 +179,7 @@ static const struct args_option restore_options[] = {
     {"from", "DIR", .help = "the backup; the same one on every node", .required = true},
     {"archive", "DIR", .help = "the old log, if restore says that reports would lack something"},
     {"survivor", .help = "audits name it a survivor; 'holdfastctl setup --survivor' gives this"},
+    {"again", .help = "replace an earlier restore for this uuid, if no node has run on it"},
     {OPTION_JSON},
     {OPTION_PROGRESS},
     {0}};
@@ -190,6 +191,17 @@ static const struct args_command restore_command = {
     .exits = command_exits,
     .notes = "The new cluster needs a uuid of its own in cluster.conf.",
     .example = "holdfast-ledger restore --config node-1.conf --from /backup/2026-11-22"};
+
+static const struct args_option inspect_options[] = {
+    {"from", "DIR", .help = "the backup", .required = true}, {OPTION_JSON}, {0}};
+static const struct args_command inspect_command = {
+    .name = "inspect",
+    .summary = "Shows a backup's feature level, and what the cluster's keys have sealed in it.",
+    .run = cli_inspect,
+    .options = inspect_options,
+    .exits = command_exits,
+    .notes = "It checks the hash of the state, but does not read the log.",
+    .example = "holdfast-ledger inspect --from /backup/2026-11-22"};
 
 static const struct args_option seed_options[] = {{OPTION_CONFIG},
                                                   {"timeout", "SECONDS",
@@ -236,8 +248,8 @@ static const struct args_command rebuild_command = {
     .example = "holdfast-ledger rebuild --config node-1.conf"};
 
 static const struct args_command *const commands[] = {
-    &init_command,    &backup_command,  &restore_command, &seed_command, &archive_command,
-    &rebuild_command, &migrate_command, &prepare_command, &daily_command, NULL};
+    &init_command,    &backup_command,  &inspect_command, &restore_command, &seed_command,
+    &archive_command, &rebuild_command, &migrate_command, &prepare_command, &daily_command, NULL};
 static const struct args_option run_options[] = {
     {OPTION_CONFIG},
     {"check", .help = "read configuration and certificates, say what is wrong, and exit"},
@@ -271,7 +283,7 @@ int main(int argc, char **argv)
         (void)pthread_sigmask(SIG_BLOCK, &hangup, NULL);
         base_conf_warn_in_log();
     }
-    if (args.command != &archive_command &&
+    if (args.command != &archive_command && args.command != &inspect_command &&
         node_config_load(&config, args_text(&args, "config"), error) != 0) {
         args_error(&args, "config", error);
         rv = NODE_EXIT_USAGE;

@@ -12,11 +12,6 @@ bool foreign_is_key(struct proto_str text)
            text.n <= FOREIGN_TEXT_MAX;
 }
 
-bool foreign_is_public(struct proto_str public_part)
-{
-    return public_part.n == PROTO_KEY_PUBLIC_LEN && proto_str_starts_with(public_part, "ll");
-}
-
 static bool is_well_known(const struct proto_hash *token)
 {
     static const uint64_t known[] = {

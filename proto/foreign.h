@@ -14,6 +14,7 @@
 #ifndef HOLDFAST_PROTO_FOREIGN_H
 #define HOLDFAST_PROTO_FOREIGN_H
 
+#include "proto/text/str.h"
 #include "proto/vault.h"
 
 enum { FOREIGN_TEXT_MAX = 256 }; /* A foreign key has at most this many bytes. */
@@ -31,7 +32,10 @@ struct foreign_key {
  * Holdfast's own prefix "sk-hf-". */
 bool foreign_is_key(struct proto_str text);
 /* Returns whether `public_part` is the public id of a foreign key. */
-bool foreign_is_public(struct proto_str public_part);
+static inline bool foreign_is_public(struct proto_str public_part)
+{
+    return public_part.n == PROTO_KEY_PUBLIC_LEN && proto_str_starts_with(public_part, "ll");
+}
 /* Derives a foreign key's credential and public id, and writes them to *out. `secret` is the HMAC
  * secret, and `token` is the SHA-256 of the API key. To get `token`, hash the API key with
  * proto_key_hash, or parse LiteLLM's hex value with proto_hex_parse. Returns false, without writing

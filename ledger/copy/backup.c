@@ -12,10 +12,12 @@
 #include "proto/client/recall.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -286,11 +288,36 @@ static int open_node(struct taking *k, const struct node_identity *want, struct 
     return log_store_open(&k->log, files_path(k->data, "log", path), LOG_STORE_LIVE, NULL, why);
 }
 
+/* A running backup locks its directory. Returns the descriptor, or -1, as on some NFS mounts. */
+static int lock_partial(const struct taking *k)
+{
+    const int fd = open(k->partial, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) == 0)
+        return fd;
+    (void)close(fd);
+    return -1;
+}
+
+/* Any other file keeps the directory, because somebody else has put it there. */
+static void remove_interrupted(const struct taking *k)
+{
+    static const char *const parts[] = {"MANIFEST", "state", "usage", "log", RECALL_FILE};
+    char path[PATH_MAX];
+    const int lock = lock_partial(k);
+    if (lock < 0)
+        return;
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        files_remove(files_path(k->partial, parts[i], path));
+    (void)rmdir(k->partial);
+    (void)close(lock);
+}
+
 static int take(struct taking *k, const char *to, struct store_why *why)
 {
     struct stat st;
     if (stat(to, &st) == 0)
         return store_why_set(why, -EEXIST, "%s exists: nothing was changed", to);
+    remove_interrupted(k);
     if (stat(k->partial, &st) == 0)
         return store_why_set(why, -EEXIST,
                              "%s was left by a backup that was interrupted: delete it, unless a "
@@ -304,13 +331,16 @@ static int take(struct taking *k, const char *to, struct store_why *why)
                             k->partial, strerror(-rv));
     if (rv)
         return rv == -ENOENT || rv == -ENOTDIR ? -EINVAL : rv;
+    const int lock = lock_partial(k);
     rv = fill(k, why);
     if (rv == 0 && rename(k->partial, to) != 0)
         rv = store_why_set(why, -errno, "rename %s: %s", k->partial, strerror(errno));
-    if (rv) {
+    if (rv)
         files_remove(k->partial);
+    if (lock >= 0)
+        (void)close(lock);
+    if (rv)
         return rv;
-    }
     char parent[PATH_MAX];
     return files_sync_dir(files_path(to, "..", parent), why);
 }

@@ -264,8 +264,10 @@ int restore_make(const char *from, const struct restore_config *config,
     int rv = backup_manifest_read(from, &k.m, why);
     if (rv == 0)
         rv = check_target(&k, why);
+    if (rv == 0 && config->again)
+        data_dir_abandon_unused(config->data, &config->id);
     if (rv == 0)
-        rv = data_dir_begin(config->data, &lock, why);
+        rv = data_dir_begin_anew(config->data, &lock, why);
     if (rv)
         return rv;
     rv = fill(&k, why);

@@ -13,7 +13,7 @@
 #include "ledger/copy/watch.h"
 
 struct restore_config {
-    const char *data;        /* must be missing or empty */
+    const char *data;        /* missing, empty, or left by a restore that was killed */
     struct node_identity id; /* of the new node */
     const void *conf;        /* the servers of its cluster (configuration_encode) */
     size_t conf_len;
@@ -21,6 +21,7 @@ struct restore_config {
     bool usage;             /* the node keeps usage (restore_usage.h) */
     const char *archive;    /* with the entries before the backup's log; NULL: none */
     bool survivor;          /* The log marks it as one (ledger/core/restores.h). */
+    bool again;             /* `data` may be this node's directory, if it has never run. */
 };
 
 /* from: a backup. watch may be NULL. -EEXIST: data is not empty. -EINVAL: the new cluster has the

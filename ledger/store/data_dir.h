@@ -42,6 +42,12 @@ __attribute__((warn_unused_result)) int data_dir_end(const char *dir, int lock_f
                                                      const struct node_identity *id,
                                                      const struct node_vote *vote, int rv,
                                                      struct store_why *why);
+/* As begin, but DIR may hold what a killed caller of this function has left. That is deleted. */
+__attribute__((warn_unused_result)) int data_dir_begin_anew(const char *dir, int *lock_fd,
+                                                            struct store_why *why);
+/* Turns the directory of node `id` into such a leftover, if that node has never been started. Any
+ * other directory stays as it is. */
+void data_dir_abandon_unused(const char *dir, const struct node_identity *id);
 /* As end with rv 0, but a failure deletes nothing, so that the caller can resume later. */
 __attribute__((warn_unused_result)) int data_dir_end_or_keep(const char *dir, int lock_fd,
                                                              const struct node_identity *id,

@@ -52,13 +52,66 @@ int data_dir_begin(const char *dir, int *lock_fd, struct store_why *why)
     return rv ? rv : data_dir_lock(dir, O_CREAT | O_EXCL, lock_fd, why);
 }
 
-static void remove_begun(const char *dir)
+static void remove_contents(const char *dir)
 {
-    static const char *const parts[] = {"vote.new",       "vote",   "log", "state",
-                                        "usage.restored", "ORIGIN", "roster", "LOCK"};
+    static const char *const parts[] = {"vote",           "log",    "state",      "state.new",
+                                        "usage.restored", "ORIGIN", "ORIGIN.new", "roster"};
     char path[PATH_MAX];
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
         files_remove(files_path(dir, parts[i], path));
+}
+
+static void remove_begun(const char *dir)
+{
+    char path[PATH_MAX];
+    remove_contents(dir);
+    files_remove(files_path(dir, "LOCK", path));
+    files_remove(files_path(dir, "vote.new", path));
+}
+
+static bool has_part(const char *dir, const char *name)
+{
+    char path[PATH_MAX];
+    return access(files_path(dir, name, path), F_OK) == 0;
+}
+
+/* vote.new is made first, and finally becomes the vote. So no node has run on a directory that has
+ * it. A node's directory that has lost its vote lacks it, and is refused. */
+int data_dir_begin_anew(const char *dir, int *lock_fd, struct store_why *why)
+{
+    char mark[PATH_MAX];
+    int rv = 0;
+    if (!has_part(dir, "vote.new") || has_part(dir, "seed")) {
+        rv = make_empty(dir, why);
+        if (rv == 0)
+            rv = files_make_dir(files_path(dir, "vote.new", mark), why);
+    }
+    if (rv == 0)
+        rv = data_dir_lock(dir, O_CREAT, lock_fd, why);
+    if (rv)
+        return rv;
+    if (has_part(dir, "vote")) {
+        data_dir_release(*lock_fd);
+        return store_why_set(why, -EEXIST, "%s is not empty: nothing was changed", dir);
+    }
+    remove_contents(dir);
+    return 0;
+}
+
+void data_dir_abandon_unused(const char *dir, const struct node_identity *id)
+{
+    char path[PATH_MAX], mark[PATH_MAX];
+    struct node_identity found;
+    struct node_vote vote;
+    struct store_why ignored;
+    int lock;
+    if (data_dir_lock(dir, 0, &lock, &ignored) != 0)
+        return;
+    if (vote_store_peek(files_path(dir, "vote", path), &found, &vote, &ignored) == 0 &&
+        proto_uuid_eq(&found.cluster, &id->cluster) && found.node == id->node &&
+        vote.incarnation == 0)
+        (void)rename(path, files_path(dir, "vote.new", mark));
+    data_dir_release(lock);
 }
 
 /* After a crash the vote is there completely, or not at all. */

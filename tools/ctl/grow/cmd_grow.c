@@ -299,6 +299,7 @@ static int write_record(struct grow *g, const char *dir, unsigned n)
     (void)yyjson_mut_obj_remove_key(record, "timer");
     (void)yyjson_mut_obj_remove_key(record, "has_data");
     (void)yyjson_mut_obj_remove_key(record, "survivor");
+    (void)yyjson_mut_obj_remove_key(record, "backup");
     (void)yyjson_mut_obj_remove_key(record, "seeds");
     /* Only the founder of a cluster is sure to have the log from its first entry on. */
     if (g->before.n_nodes > 1 || g->own > 1 || disk_has(g->place.data.text, "node/ORIGIN"))
@@ -336,17 +337,34 @@ static int write_machine(void *ctx, const char *dir)
     return rv;
 }
 
+typedef int folder_step(struct ctl *c, const char *out, const char *name);
+
+static int for_each_folder(struct grow *g, folder_step *step)
+{
+    int rv = CTL_OK;
+    for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++)
+        if (n != g->own)
+            rv = step(g->c, args_text(g->a, "out"), disk_format("machine-%u", n).text);
+    return rv;
+}
+
+static int finish_folders(struct grow *g)
+{
+    return for_each_folder(g, handover_mark_finished);
+}
+
 static int write_machines(struct grow *g)
 {
     struct ctl *c = g->c;
     const char *out = args_text(g->a, "out");
     yyjson_mut_val *folders = out_list(c, "folders");
-    int rv = CTL_OK;
-    for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++)
-        if (n != g->own)
-            rv = handover_check_out(c, out, disk_format("machine-%u", n).text);
+    int rv = for_each_folder(g, handover_remove_unfinished);
+    if (rv == CTL_OK)
+        rv = for_each_folder(g, handover_check_out);
     if (rv == CTL_OK)
         rv = issue_all(g);
+    if (rv == CTL_OK)
+        rv = for_each_folder(g, handover_mark_unfinished);
     for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++) {
         if (n == g->own)
             continue;
@@ -441,8 +459,8 @@ static void report(struct grow *g)
 static int run(void *ctx, const struct args *a)
 {
     static int (*const steps[])(struct grow *) = {
-        read_hosts,         read_ports,        check_positions, check_moves,
-        check_old_machines, read_public_hosts, write_machines,  write_own_files};
+        read_hosts,        read_ports,     check_positions, check_moves,   check_old_machines,
+        read_public_hosts, write_machines, write_own_files, finish_folders};
     static struct grow g;
     struct ctl *c = ctx;
     g = (struct grow){.c = c, .a = a, .not_copied = yyjson_mut_arr(c->doc)};

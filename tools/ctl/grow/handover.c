@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tools/ctl/grow/handover.h"
 
+#include "tools/ctl/host/child.h"
 #include "tools/ctl/host/rights.h"
 #include "tools/ctl/host/units.h"
 #include "tools/ctl/setup/setup.h"
@@ -160,6 +161,46 @@ int handover_write(struct ctl *c, const struct handover_folder *f)
         rv = write_as(c, f, user);
     else if (rv == CTL_OK)
         rv = write_directly(c, f);
+    rights_resume(user);
+    return rv;
+}
+
+static struct disk_path mark_of(const char *out, const char *name)
+{
+    return disk_format("%s/%s.unfinished", out, name);
+}
+
+int handover_mark_unfinished(struct ctl *c, const char *out, const char *name)
+{
+    const struct child_user user = rights_restore();
+    const struct disk_path mark = mark_of(out, name);
+    int rv = make_out(c, out);
+    if (rv == CTL_OK && mkdir(mark.text, 0700) != 0 && errno != EEXIST)
+        rv = disk_fail(c, "write to", out);
+    rights_resume(user);
+    return rv;
+}
+
+int handover_mark_finished(struct ctl *c, const char *out, const char *name)
+{
+    const struct child_user user = rights_restore();
+    const struct disk_path mark = mark_of(out, name);
+    const int rv = rmdir(mark.text) == 0 ? CTL_OK : disk_fail(c, "remove", mark.text);
+    rights_resume(user);
+    return rv;
+}
+
+/* Another user may control OUT. So only our own mark counts, and rm follows no link. */
+int handover_remove_unfinished(struct ctl *c, const char *out, const char *name)
+{
+    const struct child_user user = rights_restore();
+    const struct disk_path dir = disk_path(out, name);
+    const char *const argv[] = {"sh", "-c", "rm -rf -- \"$0\" \"$0\".partial-??????", dir.text,
+                                NULL};
+    struct stat st;
+    int rv = CTL_OK;
+    if (lstat(mark_of(out, name).text, &st) == 0 && st.st_uid == geteuid())
+        rv = child_need(c, argv, (struct child_user){0});
     rights_resume(user);
     return rv;
 }

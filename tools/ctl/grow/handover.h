@@ -27,6 +27,12 @@ struct handover_folder {
  * After a failure, the folder does not exist. */
 int handover_write(struct ctl *c, const struct handover_folder *f);
 
+/* A command that writes several folders marks each as *unfinished* until the command has done all
+ * its work. Its next run removes a marked folder, and refuses any other. */
+int handover_mark_unfinished(struct ctl *c, const char *out, const char *name);
+int handover_mark_finished(struct ctl *c, const char *out, const char *name);
+int handover_remove_unfinished(struct ctl *c, const char *out, const char *name);
+
 /* Appends a numbered step for the operator to the list `next`. */
 void handover_step(struct ctl *c, yyjson_mut_val *next, const char *text);
 /* Appends the step that restarts this machine's node and edge. */

@@ -94,13 +94,15 @@ const char *place_sudo_hint(void)
 
 /* The name of an entry that may be data; false: there is none. any: else only a node's directory,
  * which has a vote, counts. */
-static bool find_data(const char *dir, bool any, struct disk_path *found)
+static bool find_data(const struct place *p, const char *dir, bool any, struct disk_path *found)
 {
     DIR *d = opendir(dir);
     bool has = false;
     for (const struct dirent *e; d && !has && (e = readdir(d)) != NULL;) {
         const char *name = e->d_name;
         if (name[0] == '.' || strcmp(name, "run.lock") == 0 || strcmp(name, "lost+found") == 0)
+            continue;
+        if (p->restores && strcmp(name, PLACE_BACKUPS) == 0)
             continue;
         *found = disk_path(dir, name);
         has = any || strcmp(name, "vote") == 0 || disk_has(found->text, "vote");
@@ -123,7 +125,7 @@ static int refuse_remains(struct ctl *c, const struct place *p)
             "%s has a cluster of 'holdfastctl init', which setup and run do not manage. "
             "Name another folder with --dir",
             p->dir);
-    if (find_data(p->data.text, true, &found) || find_data(p->dir, false, &found))
+    if (find_data(p, p->data.text, true, &found) || find_data(p, p->dir, false, &found))
         return ctl_fail(c, CTL_USAGE, "exists",
                         "%s exists, but %s has no %s. Nothing was changed. Put the configuration "
                         "of these data back. To begin anew, move data and configuration away",

@@ -46,7 +46,8 @@ struct place {
     struct disk_path data;
     char bin[DISK_DIR_MAX]; /* This folder contains the running holdfastctl. */
     bool system;
-    bool usual; /* If true, holdfastctl finds the installation without --config. */
+    bool usual;    /* If true, holdfastctl finds the installation without --config. */
+    bool restores; /* If true, old backups in `data` do not keep a new installation out. */
 };
 
 enum place_holds {

@@ -190,6 +190,22 @@ static int read_owner(struct setup *s, bool asks)
                                  .take = take_owner, .ctx = s->record});
 }
 
+static int read_organisation(struct setup *s, bool asks)
+{
+    struct ctl *c = s->c;
+    const struct args *a = s->a;
+    int rv;
+    if (asks && !args_given(a, "org"))
+        rv = ask_line(c, (struct ask){"Name of your organisation", args_text(a, "org"),
+                                      .take = take_name, .ctx = s->record});
+    else
+        rv = take_name(c, args_text(a, "org"), s->record);
+    if (rv == CTL_OK && asks && !args_given(a, "budget"))
+        rv = ask_line(c, (struct ask){"Its hard budget, in dollars a month", args_text(a, "budget"),
+                                      .take = take_budget, .ctx = s->record});
+    return rv;
+}
+
 int setup_read_answers(struct setup *s)
 {
     struct ctl *c = s->c;
@@ -208,15 +224,10 @@ int setup_read_answers(struct setup *s)
                       s->place.dir, place_sudo_hint());
     if (rv == CTL_OK)
         rv = providers_read(c, a, asks, &s->providers);
-    if (rv == CTL_OK && asks && !args_given(a, "org"))
-        rv = ask_line(c, (struct ask){"Name of your organisation", args_text(a, "org"),
-                                      .take = take_name, .ctx = s->record});
-    else if (rv == CTL_OK)
-        rv = take_name(c, args_text(a, "org"), s->record);
-    if (rv == CTL_OK && asks && !args_given(a, "budget"))
-        rv = ask_line(c, (struct ask){"Its hard budget, in dollars a month", args_text(a, "budget"),
-                                      .take = take_budget, .ctx = s->record});
-    if (rv == CTL_OK)
+    if (rv == CTL_OK && !setup_backup(s))
+        rv = read_organisation(s, asks);
+    const bool has_org = !setup_backup(s) || setup_text(s->record, "org")[0];
+    if (rv == CTL_OK && has_org)
         rv = read_owner(s, asks);
     if (rv == CTL_OK && asks && s->systemd && !timer) {
         timer = true;

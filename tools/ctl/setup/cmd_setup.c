@@ -6,7 +6,7 @@
 #include "proto/base/terminal.h"
 #include "tools/ctl/host/owner.h"
 #include "tools/ctl/host/units.h"
-#include "tools/ctl/setup/setup.h"
+#include "tools/ctl/setup/from_backup.h"
 
 #include <unistd.h>
 
@@ -30,6 +30,7 @@ static int look(struct setup *s)
     int rv = place_find(c, args_text(s->a, "dir"), &s->place);
     if (rv == CTL_OK && access(s->place.dir, R_OK) == 0 && disk_has(s->place.dir, "."))
         rv = place_lock(c, &s->place, &s->lock);
+    s->place.restores = args_given(s->a, "restore");
     if (rv == CTL_OK)
         rv = place_inspect(c, &s->place, &s->found);
     c->url = NULL;
@@ -217,9 +218,12 @@ static int keep_running(struct setup *s)
 
 enum when {
     ALWAYS,
-    NEW,       /* nothing was there */
+    NEW, /* nothing was there */
+    NEW_FROM_BACKUP,
     OPEN,      /* new, or not finished */
-    FOUNDS,    /* open, and this is the first machine of its cluster */
+    FIRST,     /* open, and this is the first machine of its cluster */
+    FOUNDS,    /* first, and its ledger is new */
+    RESTORES,  /* first, and its ledger comes from a backup */
     JOINS,     /* open, and it has a further node */
     INSTALLED, /* finished before */
     HAD_DATA,  /* installed, or an earlier run has made the node's data */
@@ -236,29 +240,33 @@ static const struct {
     {setup_check_survivor_flags, ALWAYS},
     {setup_check_recovery, ALWAYS},
     {check_machine, ALWAYS},
+    {from_backup_begin, NEW_FROM_BACKUP},
     {read_wishes, NEW},
     {setup_write_files, NEW},
     {setup_place_files, OPEN},
     {read_record, ALWAYS},
+    {setup_check_unfinished, OPEN},
     {setup_check_join, ALWAYS},
     {setup_check_edge_flags, EDGE_ONLY},
     {setup_take_ca_keys, INSTALLED},
     {setup_survive, INSTALLED},
     {setup_check_data, HAD_DATA},
     {setup_add_providers, INSTALLED},
+    {from_backup_make_data, RESTORES},
     {open_keeper, ALWAYS},
     {setup_make_data, LACKS_DATA},
     {check_node, HAS_NODE},
     {place_units, ALWAYS},
     {start_node, HAS_NODE},
-    {await_leader, FOUNDS},
-    {setup_load_prices, FOUNDS},
-    {setup_make_services, FOUNDS},
-    {setup_share_providers, FOUNDS},
+    {await_leader, FIRST},
+    {from_backup_end_secrets, RESTORES},
+    {setup_load_prices, FIRST},
+    {setup_make_services, FIRST},
+    {setup_share_providers, FIRST},
     {setup_make_org, FOUNDS},
     {setup_make_budget, FOUNDS},
     {setup_make_key, FOUNDS},
-    {setup_invite_owner, FOUNDS},
+    {setup_invite_owner, FIRST},
     {add_node, JOINS},
     {start_edge, ALWAYS},
     {await_edge, OPEN},
@@ -274,11 +282,15 @@ static bool is_due(const struct setup *s, enum when when)
     const bool installed = s->found == PLACE_INSTALLED;
     const bool made_data = yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "has_data"));
     const bool has_node = !setup_is_edge_only(s);
+    const bool first = has_node && !installed && !setup_joins(s);
     const bool due[] = {
         [ALWAYS] = true,
         [NEW] = s->found == PLACE_NOTHING,
         [OPEN] = !installed,
-        [FOUNDS] = has_node && !installed && !setup_joins(s),
+        [NEW_FROM_BACKUP] = s->found == PLACE_NOTHING && args_given(s->a, "restore"),
+        [FIRST] = first,
+        [FOUNDS] = first && !setup_backup(s),
+        [RESTORES] = first && setup_backup(s),
         [JOINS] = !installed && setup_joins(s),
         [INSTALLED] = installed,
         [HAD_DATA] = has_node && (installed || made_data),
@@ -344,7 +356,7 @@ static const struct args_option options[] = {
     {"price-timer", .help = "let systemd run 'price update' regularly"},
     {"join", "DIR", .help = "join a cluster, with a folder from 'holdfastctl grow' or 'add-edge'"},
     {"restore", "DIR",
-     .help = "make a cluster of one from this backup and the copied configuration"},
+     .help = "make a cluster of one from this backup, and the copied configuration if you have it"},
     {"uuid", "UUID", .help = "with --restore: keep all nodes, and give each the same new one",
      ARGS_UUID},
     {"seed", .help = "copy the data from the other nodes, for a machine that has lost its own"},
@@ -362,6 +374,8 @@ const struct args_command cmd_setup = {
              "--preserve-env=OPENAI_API_KEY,ANTHROPIC_API_KEY'.\n\n"
              "As root it hands the programs to systemd. Otherwise 'holdfastctl run' keeps them "
              "running.\n\n"
+             "On an empty machine, --restore makes new CAs and tokens. It first lists what was "
+             "lost with the old ones, and needs your consent or --yes.\n\n"
              "A second setup finishes one that was interrupted. It changes nothing that stands, "
              "but it can add OpenAI or Anthropic from a key file.",
     .example = "holdfastctl setup\n"

@@ -46,8 +46,11 @@ static bool has_row(yyjson_mut_val *out, const char *list, const char *key, cons
     return false;
 }
 
-static int set_local_price(struct setup *s, const char *model)
+/* `kept` is the answer of `price list` with the models that keep their prices, or NULL. */
+static int set_local_price(struct setup *s, yyjson_mut_val *kept, const char *model)
 {
+    if (has_row(kept, "prices", "model", model))
+        return CTL_OK;
     return SETUP_CALL(s, NULL, "price", "set", model, "--input", setup_text(s->record, "input"),
                       "--output", setup_text(s->record, "output"));
 }
@@ -58,10 +61,26 @@ int setup_load_prices(struct setup *s)
     int rv = SETUP_CALL(s, &out, "price", "versions");
     if (rv == CTL_OK && !has_row(out, "versions", NULL, NULL))
         rv = SETUP_CALL(s, NULL, "price", "import", "--built-in");
+    /* A backup's own prices stay, unless --local-price names others. */
+    yyjson_mut_val *kept = NULL, *flags = yyjson_mut_obj_get(s->record, "flags");
+    if (rv == CTL_OK && models && setup_backup(s) && !yyjson_mut_obj_get(flags, "local-price"))
+        rv = SETUP_CALL(s, &kept, "price", "list");
     yyjson_mut_arr_iter each = yyjson_mut_arr_iter_with(models);
     while (rv == CTL_OK && (model = yyjson_mut_arr_iter_next(&each)) != NULL)
-        rv = set_local_price(s, yyjson_mut_get_str(model));
-    return rv == CTL_OK && models ? set_local_price(s, PROVIDER_LOCAL_ROW) : rv;
+        rv = set_local_price(s, kept, yyjson_mut_get_str(model));
+    return rv == CTL_OK && models ? set_local_price(s, kept, PROVIDER_LOCAL_ROW) : rv;
+}
+
+/* The services of a backup do not count, because they are revoked. */
+static bool has_service(const struct setup *s, yyjson_mut_val *out, const char *name)
+{
+    JSON_EACH (row, yyjson_mut_obj_get(out, "services")) {
+        const uint64_t number = yyjson_mut_get_uint(yyjson_mut_obj_get(row, "service"));
+        if (number > setup_backup_number(s, "last_service") &&
+            strcmp(setup_text(row, "name"), name) == 0)
+            return true;
+    }
+    return false;
 }
 
 /* The token was written with the other files, so it cannot be lost. */
@@ -73,7 +92,7 @@ static int make_service(struct setup *s, const char *name, const char *file, uin
     yyjson_mut_val *out;
     char why[BASE_TYPED_WHY];
     const int rv = SETUP_CALL(s, &out, "service", "list");
-    if (rv != CTL_OK || has_row(out, "services", "name", name))
+    if (rv != CTL_OK || has_service(s, out, name))
         return rv;
     const struct disk_path path = disk_path(s->place.dir, file);
     char *token = base_typed_key_file(path.text, DISK_FILE_MAX, why);
@@ -99,24 +118,33 @@ int setup_make_services(struct setup *s)
     return rv;
 }
 
+/* No edge can open the versions of a backup, so the next version follows them. */
+static int put_first_document(struct setup *s, const char *text)
+{
+    const char *dir = s->place.dir;
+    const uint32_t before = setup_backup_number(s, "providers_version");
+    struct proto_providers_row stored = {0};
+    struct vault key;
+    int rv = document_ensure_key(s->c, dir, DOCUMENT_KEY_FILE, &key);
+    if (rv == CTL_OK)
+        rv = document_get(s->c, &stored);
+    if (rv == CTL_OK && stored.version == before)
+        rv = document_put(s->c, dir, &key, (struct document_version){before + 1, text, "setup"});
+    vault_wipe(&key);
+    return rv;
+}
+
 int setup_share_providers(struct setup *s)
 {
     const char *dir = s->place.dir;
     char why[BASE_TYPED_WHY];
-    struct proto_providers_row stored = {0};
-    struct vault key;
     if (!disk_has(dir, SETUP_DOCUMENT_FILE))
-        return CTL_OK;
+        return setup_backup_number(s, "providers_version") > 0 ? put_first_document(s, "") : CTL_OK;
     const struct disk_path path = disk_path(dir, SETUP_DOCUMENT_FILE);
     char *text = base_typed_read(path.text, PROTO_PROVIDERS_TEXT_MAX, NULL, why);
     if (!text)
         return ctl_fail(s->c, CTL_USAGE, "files", "%s: %s", path.text, why);
-    int rv = document_ensure_key(s->c, dir, DOCUMENT_KEY_FILE, &key);
-    if (rv == CTL_OK)
-        rv = document_get(s->c, &stored);
-    if (rv == CTL_OK && stored.version == 0)
-        rv = document_put(s->c, dir, &key, (struct document_version){1, text, "setup"});
-    vault_wipe(&key);
+    const int rv = put_first_document(s, text);
     base_typed_free(text);
     return rv == CTL_OK ? disk_remove(s->c, dir, SETUP_DOCUMENT_FILE) : rv;
 }
@@ -184,5 +212,10 @@ int setup_invite_owner(struct setup *s)
         out_text(s->c, s->c->out, "owner", owner);
         out_text(s->c, s->c->out, "owner_link", setup_text(out, "link"));
     }
-    return rv;
+    if (rv != CTL_REFUSED || !setup_backup(s))
+        return rv;
+    /* A rule or quota of the restored organisation must not keep the edge from starting. */
+    (void)fprintf(stderr, "holdfastctl: warning: %s\n", s->c->error);
+    s->c->error[0] = '\0';
+    return CTL_OK;
 }

@@ -31,8 +31,10 @@ static void print_edge(FILE *f, const struct setup *s)
             f, "; the container's host publishes this port on its loopback\nforwarded = true\n");
     if (setup_web_has_tls(s))
         disk_print(f, "cert = certs/edge-1-web.crt\nkey = certs/edge-1-web.key\n");
-    disk_print(f, "; the owners of this organisation see the providers\noperator_org = %s\n",
-               setup_text(s->record, "org"));
+    const char *org = setup_text(s->record, "org");
+    if (org[0])
+        disk_print(f, "; the owners of this organisation see the providers\noperator_org = %s\n",
+                   org);
     disk_print(f, "; seals the addresses of people and of alerts\n"
                   "vault = vault.key\n"
                   "\n"
@@ -61,8 +63,10 @@ static void print_edge(FILE *f, const struct setup *s)
 static void print_ctl(FILE *f, const struct setup *s)
 {
     init_text_ctl_head(f);
-    disk_print(f, "; the organisation of commands without --org and $HOLDFAST_ORG\norg = %s\n",
-               setup_text(s->record, "org"));
+    const char *org = setup_text(s->record, "org");
+    if (org[0])
+        disk_print(f, "; the organisation of commands without --org and $HOLDFAST_ORG\norg = %s\n",
+                   org);
     print_web_url(f, s);
 }
 
@@ -132,7 +136,8 @@ static void complete_record(struct setup *s)
 {
     struct proto_uuid org;
     ledger_new_id(&org);
-    out_uuid(s->c, s->record, "org", &org);
+    if (!setup_backup(s))
+        out_uuid(s->c, s->record, "org", &org);
     if (s->providers.shares)
         out_bool(s->c, s->record, "shares", true);
     if (s->providers.n_models == 0)

@@ -110,8 +110,9 @@ static int check_cluster(struct setup *s, const char *dir, yyjson_mut_val **stat
         memcpy(cause, s->c->error, sizeof cause);
         return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
                         "the cluster does not answer. Was the first machine restarted after "
-                        "'holdfastctl grow', and does its firewall let this one in? If the "
-                        "majority is lost for good, see 'setup --survivor' (%s)",
+                        "'holdfastctl grow', and does its firewall let this one in? After a "
+                        "restore, make a new folder. If the majority is lost for good, see 'setup "
+                        "--survivor' (%s)",
                         cause);
     }
     yyjson_mut_val *row = member(*status, own_id(s));
@@ -147,7 +148,9 @@ static int check_ledger_answers(struct setup *s, const char *dir)
     yyjson_mut_val *node = yyjson_mut_arr_get_first(yyjson_mut_obj_get(status, "nodes"));
     return ctl_fail(s->c, CTL_UNAVAILABLE, "unavailable",
                     "the cluster does not answer. Does it run, was it restarted after 'add-edge "
-                    "--node-host', and does its firewall let this machine in? (%s: %s)",
+                    "--node-host', and does its firewall let this machine in? If it was restored "
+                    "since, this folder is outdated: make a new one with 'holdfastctl add-edge' "
+                    "(%s: %s)",
                     setup_text(node, "address"), setup_text(node, "detail"));
 }
 

@@ -338,7 +338,7 @@ static int read_local(struct ctl *c, const struct args *a, bool asks, bool named
         rv = check_clear_text(c, local);
     if (rv == CTL_OK)
         rv = read_models(c, a, asks, p);
-    if (rv == CTL_OK && asks && !args_given(a, "local-price"))
+    if (rv == CTL_OK && asks && !args_given(a, "local-price") && !args_given(a, "restore"))
         rv = ask_line(
             c, (struct ask){"Price of local models, in dollars for a million tokens: input,output",
                             args_text(a, "local-price"), .take = take_price, .ctx = p});

@@ -17,6 +17,8 @@ int setup_check_recovery(struct setup *s)
                         "--uuid needs --restore, which excludes --seed and --join");
     if (!setup_recovers(s) || (joins && s->found != PLACE_INSTALLED))
         return CTL_OK;
+    if (s->found != PLACE_INSTALLED && restores && !args_given(s->a, "uuid"))
+        return CTL_OK; /* See from_backup.h. */
     if (s->found != PLACE_INSTALLED)
         return ctl_fail(s->c, CTL_USAGE, "not_set_up",
                         "first copy the lost machine's configuration to %s", s->place.dir);
@@ -26,13 +28,23 @@ int setup_check_recovery(struct setup *s)
     return CTL_OK;
 }
 
+int setup_check_unfinished(struct setup *s)
+{
+    if (!args_given(s->a, "restore") || setup_backup(s))
+        return CTL_OK;
+    return ctl_fail(s->c, CTL_USAGE, "not_set_up",
+                    "--restore: %s has an unfinished setup. Finish that without --restore, or move "
+                    "its configuration and data away",
+                    s->place.dir);
+}
+
 /* The restore runs as the service's user, who controls the folder that it writes to. */
-static int check_backup(struct setup *s)
+int setup_check_backup_is_readable(struct setup *s, const char *backup)
 {
     char from[PATH_MAX], said[CHILD_TAIL_MAX];
     const char *argv[] = {"sh", "-c", "cd /; ! find \"$0\" ! -readable 2>&1 | grep .", from, NULL};
     const struct child_user user = owner_of(&s->place);
-    if (!user.other || !realpath(args_text(s->a, "restore"), from) || !child_run(argv, user, said))
+    if (!user.other || !realpath(backup, from) || !child_run(argv, user, said))
         return CTL_OK;
     const struct disk_path path = place_quoted(from), uid = disk_format("%u", user.uid);
     return ctl_fail(s->c, CTL_USAGE, "files",
@@ -44,12 +56,14 @@ static int check_backup(struct setup *s)
 /* The files of a copied configuration have the owners of another machine, or of whoever copied. */
 static int recover(struct setup *s, const char *data)
 {
-    if (disk_has(data, "vote"))
-        return ctl_fail(s->c, CTL_USAGE, "exists", "%s has data: first move that folder away",
+    if (disk_has(data, "vote") && !setup_restore_was_interrupted(s))
+        return ctl_fail(s->c, CTL_USAGE, "exists",
+                        "%s has data: first move that folder away. To keep these data, repeat "
+                        "'setup' without --restore and --seed",
                         data);
     int rv = owner_make_folders(s->c, &s->place);
     if (rv == CTL_OK && args_given(s->a, "restore"))
-        rv = check_backup(s);
+        rv = setup_check_backup_is_readable(s, args_text(s->a, "restore"));
     if (rv == CTL_OK && s->place.system)
         rv = owner_give_files(s->c, &s->place, s->place.dir);
     if (rv != CTL_OK)

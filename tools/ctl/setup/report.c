@@ -7,6 +7,7 @@
 
 #include "proto/base/terminal.h"
 #include "tools/ctl/setup/document.h"
+#include "tools/ctl/setup/losses.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -36,6 +37,18 @@ static bool is_monthly_ceiling(yyjson_mut_val *budget)
            !yyjson_mut_get_bool(yyjson_mut_obj_get(budget, "deleted"));
 }
 
+/* Any organisation of such a backup may be a tenant's. */
+static void add_operator_link(struct setup *s, yyjson_mut_val *notices)
+{
+    struct ctl *c = s->c;
+    yyjson_mut_val *out;
+    if (SETUP_CALL(s, &out, "web", "--expires", "1h") == CTL_OK)
+        out_text(c, c->out, "link", setup_text(out, "link"));
+    else
+        add_line(c, notices, "The ledger could not be asked. %s", c->error);
+    c->error[0] = '\0';
+}
+
 /* An installation that stands must start although its ledger has no majority yet. */
 static void ask_ledger(struct setup *s, yyjson_mut_val *notices)
 {
@@ -44,6 +57,8 @@ static void ask_ledger(struct setup *s, yyjson_mut_val *notices)
     const char *org = setup_text(s->record, "org");
     if (s->found == PLACE_INSTALLED && !args_given(s->a, "timeout"))
         c->timeout_ms = ASK_AGAIN_MS;
+    if (!org[0] && setup_backup(s))
+        add_operator_link(s, notices);
     if (!org[0])
         return;
     int rv = SETUP_CALL(s, &out, "org", "show", "--org", org);
@@ -183,7 +198,8 @@ static void add_clients(struct setup *s, const struct setup_stands *t)
 static void add_uuid_notice(struct setup *s, yyjson_mut_val *notices)
 {
     add_line(s->c, notices,
-             "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart it.",
+             "The cluster has a new UUID. Copy %s/cluster.conf to each added edge, and restart it. "
+             "An autoscaler needs a new folder from 'holdfastctl add-edge'.",
              s->place.dir);
 }
 
@@ -206,7 +222,55 @@ static void add_survivor_notices(struct setup *s, yyjson_mut_val *notices)
              place_command(&s->place, "outbox resume").text);
 }
 
-static void add_restore_notices(struct setup *s, yyjson_mut_val *notices)
+static void add_new_configuration_notices(struct setup *s, yyjson_mut_val *notices)
+{
+    struct ctl *c = s->c;
+    losses_list(s);
+    add_line(c, notices,
+             "The CAs and tokens are new. Keep the old machines off, because nothing retires them. "
+             "Make new folders for other machines with 'holdfastctl grow' or 'add-edge'.");
+    if (!setup_text(s->record, "org")[0])
+        add_line(c, notices,
+                 "The backup does not say which organisation is yours, so the link has all rights. "
+                 "Name yours as operator_org in [web] of edge.conf.");
+    if (setup_backup_number(s, "members") > 0 || setup_backup_number(s, "channels") > 0)
+        add_line(c, notices,
+                 "Invite the members again, and enter the receivers of alerts again. If you have "
+                 "the old vault.key, see docs/operate/backup.md first.");
+}
+
+/* The edge listens on all addresses, so the restore has not changed this one. */
+static void add_foreign_link_notice(struct setup *s, yyjson_mut_val *notices)
+{
+    char host[REACH_HOST_MAX];
+    const char *link = setup_text(s->c->out, "link");
+    if (reach_host_of(link, host) && reach_is_ip(host) && reach_cannot_listen(host, 0))
+        add_line(s->c, notices,
+                 "The dashboard's address %s is not this machine's. Unless it leads here, run: %s",
+                 host, place_command(&s->place, "expose --host NAME").text);
+}
+
+/* The restore does not make that folder, because its disk may not be mounted yet. */
+static void add_daily_folder_notice(struct setup *s, yyjson_mut_val *notices)
+{
+    struct base_conf *conf;
+    char why[BASE_CONF_ERROR];
+    bool daily = false;
+    if (base_conf_load(&conf, disk_path(s->place.dir, "node.conf").text, why) != 0)
+        return;
+    const char *folder = base_conf_get(conf, "backup", "folder");
+    const bool is_chosen =
+        folder && folder[0] == '/' && strcmp(folder, place_backups_setting(&s->place)) != 0;
+    if (is_chosen && !disk_has(folder, ".") &&
+        base_conf_bool(conf, "backup", "daily", &daily, why) == 0 && daily)
+        add_line(s->c, notices,
+                 "This machine lacks %s, the folder of the daily backups. Mount its disk, and "
+                 "run: %s",
+                 folder, place_command(&s->place, "backup --daily on").text);
+    base_conf_free(conf);
+}
+
+static void add_kept_configuration_notices(struct setup *s, yyjson_mut_val *notices)
 {
     struct ctl *c = s->c;
     const char *node = "1";
@@ -222,7 +286,18 @@ static void add_restore_notices(struct setup *s, yyjson_mut_val *notices)
                  "This machine lacks the old one's address, so Holdfast listens on 127.0.0.1. To "
                  "serve other machines, run 'holdfastctl grow' with --open-edge, or: %s",
                  place_command(&s->place, "expose --host NAME").text);
+    add_foreign_link_notice(s, notices);
+    add_daily_folder_notice(s, notices);
     add_uuid_notice(s, notices);
+}
+
+static void add_restore_notices(struct setup *s, yyjson_mut_val *notices)
+{
+    struct ctl *c = s->c;
+    if (setup_backup(s))
+        add_new_configuration_notices(s, notices);
+    else
+        add_kept_configuration_notices(s, notices);
     add_line(
         c, notices,
         "Keys, tokens and members that were revoked after the backup work: revoke them again.");
@@ -287,7 +362,7 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
     if (s->keeper.lock > 0 && !args_given(s->a, "run") && setup_joins(s))
         add_line(c, notices,
                  "The cluster counts on this node. With two nodes, it serves only while both run.");
-    if (args_given(s->a, "restore"))
+    if (args_given(s->a, "restore") || setup_backup(s))
         add_restore_notices(s, notices);
     if (args_given(s->a, "survivor"))
         add_survivor_notices(s, notices);

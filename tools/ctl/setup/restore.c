@@ -3,6 +3,7 @@
 
 #include "proto/client/recall.h"
 #include "tools/ctl/host/ini.h"
+#include "tools/ctl/host/own_edge.h"
 #include "tools/ctl/setup/successor.h"
 
 #include <sys/param.h>
@@ -155,6 +156,35 @@ static int move_to_loopback(struct setup *s, const char *name)
     return rv;
 }
 
+/* A DNS name may be about to point here. An address that the edge has not listened on may be that
+ * of a NAT gateway or a load balancer. So only the listener's own address moves with it. */
+static bool moves_with_listener(const struct own_port *port)
+{
+    char host[REACH_HOST_MAX];
+    return reach_host_of(port->url, host) && strcmp(host, port->listen) == 0 &&
+           reach_cannot_listen(host, 0);
+}
+
+static int move_urls_to_loopback(struct setup *s)
+{
+    const char *dir = s->place.dir;
+    struct own_edge edge;
+    char why[BASE_CONF_ERROR];
+    if (!disk_has(dir, "edge.conf"))
+        return CTL_OK;
+    if (own_edge_read(&edge, dir, why) != 0)
+        return ctl_fail(s->c, CTL_USAGE, "config", "%s", why);
+    if (!moves_with_listener(&edge.web))
+        return CTL_OK;
+    const char *scheme = edge.web.cert[0] ? "https://" : "http://";
+    const struct disk_path url = reach_address(scheme, "127.0.0.1", edge.web.port);
+    struct ini_edit edits[3] = {{"web", "url", url.text}};
+    const int rv = ini_set(s->c, dir, "ctl.conf", "ctl.conf", edits);
+    if (moves_with_listener(&edge.api))
+        edits[1] = (struct ini_edit){"web", "api_url", NULL};
+    return rv == CTL_OK ? ini_set(s->c, dir, "edge.conf", "edge.conf", edits) : rv;
+}
+
 /* A single node with listeners of its own may be behind NAT, or wait for a change of its DNS name. */
 static bool keeps_its_address(const struct restore *r)
 {
@@ -175,13 +205,17 @@ static int make_successor(struct restore *r)
 {
     struct setup *s = r->next.s;
     const bool is_alone = !r->shared_uuid || r->next.cluster.n_nodes == 1;
-    int rv = successor_draft(&r->next, r->next.data.text, r->shared_uuid);
+    /* The data of an interrupted run are recognised by the UUID in its drafts. */
+    const bool has_data = disk_has(r->next.data.text, "vote");
+    int rv = has_data ? CTL_OK : successor_draft(&r->next, r->next.data.text, r->shared_uuid);
     if (rv == CTL_OK && is_alone && !keeps_its_address(r))
         rv = move_to_loopback(s, NEXT_CLUSTER);
     if (rv == CTL_OK)
-        rv = SETUP_RUN_LEDGER(s, NEXT_NODE, "restore", "--from", r->backup);
+        rv = SETUP_RUN_LEDGER(s, NEXT_NODE, "restore", "--from", r->backup, "--again");
     if (rv == CTL_OK && is_alone)
         rv = move_to_loopback(s, "node.conf");
+    if (rv == CTL_OK && is_alone)
+        rv = move_urls_to_loopback(s);
     if (rv == CTL_OK && is_alone)
         rv = move_to_loopback(s, "edge.conf");
     if (rv == CTL_OK)
@@ -200,6 +234,23 @@ static int migrate(struct setup *s)
                     "the cause, and run this as the node's user: holdfast-ledger migrate --config "
                     "%s\nThen repeat 'setup' without --restore",
                     place_quoted(disk_path(s->place.dir, "node.conf").text).text);
+}
+
+bool setup_restore_was_interrupted(struct setup *s)
+{
+    const char *dir = s->place.dir, *shared_uuid = args_text(s->a, "uuid");
+    struct cluster_conf installed, draft;
+    struct proto_uuid wanted;
+    char why[BASE_CONF_ERROR];
+    if (!args_given(s->a, "restore") || !disk_has(dir, NEXT_NODE) ||
+        cluster_conf_load(&installed, disk_path(dir, "cluster.conf").text, why) != 0 ||
+        cluster_conf_load(&draft, disk_path(dir, NEXT_CLUSTER).text, why) != 0 ||
+        proto_uuid_eq(&installed.uuid, &draft.uuid))
+        return false;
+    if (!shared_uuid)
+        return draft.n_nodes == 1;
+    return proto_uuid_parse(proto_str_of(shared_uuid), &wanted) &&
+           proto_uuid_eq(&wanted, &draft.uuid);
 }
 
 int setup_restore(struct setup *s)

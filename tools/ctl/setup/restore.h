@@ -10,7 +10,9 @@
 
 #include "tools/ctl/setup/setup.h"
 
-/* The node's data directory must be missing or empty. */
+/* Returns whether the same restore was killed before it could replace cluster.conf. */
+bool setup_restore_was_interrupted(struct setup *s);
+/* The node's data directory must be missing or empty, or be left by an interrupted restore. */
 setup_step setup_restore;
 
 #endif

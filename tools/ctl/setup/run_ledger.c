@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Runs holdfast-ledger as the service's user, for the steps that seed, back up or restore a node.
+ * Runs holdfast-ledger as the service's user, for the steps that seed, back up or restore a node,
+ * or inspect a backup.
  */
 #include "proto/base/check.h"
 #include "tools/ctl/host/owner.h"
@@ -25,4 +26,35 @@ int setup_run_ledger(struct setup *s, const char *conf, const char *const *words
     if (pid > 0 && waitpid(pid, &waited, 0) == pid && child_status(waited) == 0)
         return CTL_OK;
     return ctl_fail(s->c, CTL_USAGE, "failed", "'holdfast-ledger %s' has failed", verb);
+}
+
+static yyjson_mut_val *read_answer(struct ctl *c, int fd)
+{
+    char text[16 * 1024];
+    const ssize_t n = pread(fd, text, sizeof text, 0);
+    if (n <= 0)
+        return NULL;
+    yyjson_doc *doc = yyjson_read(text, (size_t)n, 0);
+    yyjson_mut_val *answer = yyjson_val_mut_copy(c->doc, yyjson_doc_get_root(doc));
+    yyjson_doc_free(doc);
+    return answer;
+}
+
+int setup_inspect_backup(struct setup *s, const char *backup, yyjson_mut_val **facts)
+{
+    const struct disk_path path = disk_path(s->place.bin, "holdfast-ledger");
+    const char *argv[] = {path.text, "inspect", "--json", "--from", backup, NULL};
+    const int out = child_capture();
+    if (out < 0)
+        return disk_fail(s->c, "run", path.text);
+    const int status =
+        child_attend(&(struct child){argv, owner_of(&s->place), .out = out, .err = STDERR_FILENO});
+    *facts = read_answer(s->c, out);
+    (void)close(out);
+    if (status == 0 && *facts)
+        return CTL_OK;
+    const char *cause = setup_text(yyjson_mut_obj_get(*facts, "error"), "message");
+    if (cause[0] == '\0')
+        cause = "'holdfast-ledger inspect' has failed";
+    return ctl_fail(s->c, CTL_USAGE, "failed", "%s", cause);
 }

@@ -58,7 +58,8 @@ struct setup {
      * joins a cluster, `node` is its node id. `has_data` is set once the node's data directory
      * exists. An installation without a node has `edge`, the name of its edge. `seeds` says that
      * a joining node needs a copy of the state. `web_hosts` is that option of the last `grow`.
-     * `survivor` describes what `setup --survivor` has kept. */
+     * `survivor` describes what `setup --survivor` has kept. `backup` describes the backup from
+     * which this installation was made without its old configuration (from_backup.h). */
     yyjson_mut_val *record;
     /* This is the new API key to show to the user, or "" if there is none. */
     char key[PROTO_KEY_TEXT_LEN + 1];
@@ -93,6 +94,20 @@ static inline bool setup_shares(const struct setup *s)
 static inline bool setup_recovers(const struct setup *s)
 {
     return args_given(s->a, "restore") || args_given(s->a, "seed");
+}
+
+/* Returns NULL unless this run makes an installation from a backup alone (from_backup.h). */
+static inline yyjson_mut_val *setup_backup(const struct setup *s)
+{
+    if (s->found == PLACE_INSTALLED)
+        return NULL;
+    return yyjson_mut_obj_get(s->record, "backup");
+}
+
+/* Returns a number of that backup, or 0 without one. */
+static inline unsigned setup_backup_number(const struct setup *s, const char *key)
+{
+    return (unsigned)yyjson_mut_get_uint(yyjson_mut_obj_get(setup_backup(s), key));
 }
 
 static inline bool setup_has_added(const struct setup *s)
@@ -135,6 +150,10 @@ bool setup_edge_conf_is_noted(const struct setup *s);
 
 /* ---- recover.c: finds the node's data, or brings them back ---- */
 setup_step setup_check_recovery, setup_check_data;
+/* Fails if --restore meets an unfinished setup that is no restore. */
+setup_step setup_check_unfinished;
+/* Fails unless the service's user can read the whole backup. */
+int setup_check_backup_is_readable(struct setup *s, const char *backup);
 
 /* ---- run_ledger.c ---- */
 /* Runs `holdfast-ledger WORDS --config CONF`, and shows its progress and warnings on stderr. The
@@ -142,6 +161,8 @@ setup_step setup_check_recovery, setup_check_data;
 int setup_run_ledger(struct setup *s, const char *conf, const char *const *words);
 #define SETUP_RUN_LEDGER(s, conf, ...)                                                             \
     setup_run_ledger(s, conf, (const char *const[]){__VA_ARGS__, NULL})
+/* Gives the answer of `holdfast-ledger inspect`, which lives in c->doc. */
+int setup_inspect_backup(struct setup *s, const char *backup, yyjson_mut_val **facts);
 
 /* ---- survivor.c: makes a cluster of one from the last node of a cluster ---- */
 setup_step setup_check_survivor_flags, setup_survive;

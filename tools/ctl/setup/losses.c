@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/setup/losses.h"
+
+#include "proto/message/lone.h"
+
+static void add(const struct setup *s, yyjson_mut_val *list, const char *what, const char *how)
+{
+    yyjson_mut_val *row = out_row(s->c, list);
+    out_text(s->c, row, "what", what);
+    out_text(s->c, row, "how", how);
+}
+
+static void add_sealed(const struct setup *s, yyjson_mut_val *list)
+{
+    static const struct {
+        const char *count, *what, *how;
+    } sealed[] = {
+        {"members", "the addresses, names and passwords of the members",
+         "Invite them again. Their personal keys still work"},
+        {"channels", "the addresses of the receivers of alerts",
+         "Enter them again with 'holdfastctl channel put --channel'"},
+        {"foreign_keys", "the keys that were imported from LiteLLM",
+         "Rotate them, or put foreign.key back"},
+    };
+    for (size_t i = 0; i < sizeof sealed / sizeof *sealed; i++) {
+        const unsigned n = setup_backup_number(s, sealed[i].count);
+        if (n > 0)
+            add(s, list, disk_format("%s (%u)", sealed[i].what, n).text, sealed[i].how);
+    }
+}
+
+/* `status` asks for these settings, because the ledger remembers their names. */
+static void add_settings(const struct setup *s, yyjson_mut_val *list)
+{
+    static const struct {
+        const char *what, *how;
+    } texts[LONE_SETTINGS] = {
+        [LONE_MAIL_SERVER] = {"the mail server", "Add smtp to [courier] in edge.conf"},
+        [LONE_BACKUP_FOLDER] = {"the folder of the daily backups",
+                                "Run 'holdfastctl backup --daily on --to DIR'"},
+        [LONE_OPENAI_KEY] = {"the reporting key of OpenAI",
+                             "Run 'holdfastctl reconcile --connect openai'"},
+        [LONE_ANTHROPIC_KEY] = {"the reporting key of Anthropic",
+                                "Run 'holdfastctl reconcile --connect anthropic'"},
+    };
+    JSON_EACH (name, yyjson_mut_obj_get(setup_backup(s), "settings"))
+        for (enum lone_setting setting = 0; setting < LONE_SETTINGS; setting++)
+            if (yyjson_mut_equals_str(name, lone_setting_name(setting)))
+                add(s, list, texts[setting].what, texts[setting].how);
+}
+
+static yyjson_mut_val *collect(const struct setup *s)
+{
+    yyjson_mut_val *list = yyjson_mut_arr(s->c->doc);
+    add(s, list, "the CAs, the operator token, the edit token and the service tokens",
+        "This setup makes new ones, and the old ones end");
+    add(s, list, "the providers, with their keys and routes",
+        "This setup takes one. Add any others under their old names");
+    add_sealed(s, list);
+    add_settings(s, list);
+    add(s, list, "all other settings, such as TLS, SSO, payments and the log's retention",
+        "Set again those that you had");
+    return list;
+}
+
+void losses_say(const struct setup *s)
+{
+    yyjson_mut_val *backup = setup_backup(s);
+    disk_print(stderr, "%s has no configuration, so this restores the backup of %s alone.\n",
+               s->place.dir, setup_text(backup, "time"));
+    disk_print(stderr, "API keys, budgets, balances and reports go on from that time. These are "
+                       "lost:\n");
+    JSON_EACH (row, collect(s))
+        disk_print(stderr, "  - %s.\n    %s.\n", setup_text(row, "what"), setup_text(row, "how"));
+    disk_print(stderr,
+               "The new cluster cannot notice or retire the old machines. If one of them serves, "
+               "each budget\ncan be spent twice. If a node still has its data, 'setup --seed' or "
+               "'--survivor' loses less.\n\n");
+}
+
+void losses_list(const struct setup *s)
+{
+    yyjson_mut_obj_add_val(s->c->doc, s->c->out, "lost", collect(s));
+}
