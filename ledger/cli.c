@@ -9,6 +9,7 @@
 #include "ledger/copy/seed_client.h"
 #include "ledger/node/exit.h"
 #include "ledger/raft/pump.h"
+#include "ledger/store/archive_history.h"
 #include "ledger/store/state_store.h"
 #include "proto/base/clock.h"
 #include "proto/message/lone.h"
@@ -425,28 +426,46 @@ static bool on_verified(void *ctx, uint64_t last, uint64_t raw_bytes)
     return on_progress(ctx, "verified MB", raw_bytes >> 20, 0);
 }
 
+/* The sums over the folders of an archive. */
+struct verified {
+    struct job *job;
+    unsigned files;
+    uint64_t first, last, bytes;
+};
+
+static int verify_folder(void *ctx, const char *folder, struct store_why *why)
+{
+    struct verified *sum = ctx;
+    struct archive *a;
+    const struct archive_watch watch = {sum->job, on_verified};
+    int rv = archive_open(&a, folder, ARCHIVE_READ, why);
+    if (rv)
+        return rv;
+    if (format_check_archive(a, folder, why) == -ENOTSUP)
+        rv = -ENOTSUP;
+    else
+        rv = archive_verify(a, &watch, why);
+    for (unsigned i = 0; i < archive_files(a); i++) {
+        const struct log_file_facts *f = archive_facts(a, i);
+        if (sum->files++ == 0 || f->first < sum->first)
+            sum->first = f->first;
+        if (f->last > sum->last)
+            sum->last = f->last;
+        sum->bytes += f->file_bytes;
+    }
+    archive_close(a);
+    return rv;
+}
+
 int cli_archive(void *unused, const struct args *args)
 {
     struct job job = job_begin(args);
-    struct archive *a;
+    struct verified sum = {.job = &job};
     struct store_why why = {0};
-    const struct archive_watch watch = {&job, on_verified};
     const char *from = args_text(args, "from");
-    uint64_t bytes = 0;
     (void)unused;
-    int rv = archive_open(&a, from, ARCHIVE_READ, &why);
-    if (rv)
-        return failed(&job, rv, &why);
-    if (format_check_archive(a, from, &why) == -ENOTSUP)
-        rv = -ENOTSUP;
-    else
-        rv = archive_verify(a, &watch, &why);
-    uint64_t first = archive_first(a), last = archive_last(a);
-    unsigned files = archive_files(a);
-    for (unsigned i = 0; i < files; i++)
-        bytes += archive_facts(a, i)->file_bytes;
-    archive_close(a);
-    if (rv == 0 && files == 0) { /* a wrong folder must not pass for a sound archive */
+    int rv = archive_history_each_folder(from, verify_folder, &sum, &why);
+    if (rv == 0 && sum.files == 0) { /* a wrong folder must not pass for a sound archive */
         rv = -ENODATA;
         (void)snprintf(why.text, sizeof why.text, "%s holds no log files", from);
     }
@@ -459,10 +478,11 @@ int cli_archive(void *unused, const struct args *args)
     if (args->json) {
         (void)printf(",\"files\":%u,\"first\":%" PRIu64 ",\"last\":%" PRIu64 ",\"bytes\":%" PRIu64
                      "}\n",
-                     files, first, last, bytes);
+                     sum.files, sum.first, sum.last, sum.bytes);
     } else {
         (void)printf("%s\n  %u %s, entries %" PRIu64 " to %" PRIu64 ", %.1f MB: sound\n", from,
-                     files, files == 1 ? "file" : "files", first, last, (double)bytes / 1e6);
+                     sum.files, sum.files == 1 ? "file" : "files", sum.first, sum.last,
+                     (double)sum.bytes / 1e6);
     }
     return NODE_EXIT_OK;
 }

@@ -227,6 +227,8 @@ static const struct args_option archive_options[] = {
 static const struct args_command archive_command = {
     .name = "archive",
     .summary = "Reads an archive of the log and says whether it is sound.",
+    .notes = "It also reads the subfolders, to which restored clusters write. The numbers cover "
+             "all of them.",
     .run = cli_archive,
     .options = archive_options,
     .exits = command_exits,

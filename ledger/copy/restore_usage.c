@@ -3,6 +3,7 @@
 
 #include "ledger/copy/replayer.h"
 #include "ledger/copy/state_copy.h"
+#include "ledger/store/archive_history.h"
 #include "ledger/store/files.h"
 
 #include <errno.h>
@@ -55,7 +56,8 @@ static int open_archive(struct making *k, struct store_why *why)
     const struct restore_usage *r = k->r;
     if (!r->archive)
         return 0;
-    const int rv = archive_open(&k->replayer.log.archive, r->archive, ARCHIVE_READ, why);
+    const int rv = archive_history_of(&k->replayer.log.archive, r->archive,
+                                      &r->manifest->taken_from.cluster, r->log, why);
     if (rv || r->manifest->log_first == 1)
         return rv;
     const bool completes_log = archive_first(k->replayer.log.archive) == 1 &&

@@ -71,6 +71,8 @@ static void print_text(const struct daily_job *j)
         (void)printf("  fork      %s has entries that the log has lost\n", r->fork);
     if (r->state == DAILY_OFF)
         return;
+    if (r->archive_loss.text[0])
+        (void)printf("  archive   has lost its beginning: %s\n", r->archive_loss.text);
     (void)printf("  folder    %s\n", j->folder);
     if (r->backup[0])
         print_last_good(r);
@@ -123,7 +125,8 @@ static int update_record(struct daily_job *j, struct store_why *why)
         r->drift = (struct store_why){""};
     if (!on) {
         r->state = DAILY_OFF;
-        r->fork[0] = '\0'; /* No run would end it. */
+        r->fork[0] = '\0'; /* No run would end these. */
+        r->archive_damage = r->archive_loss = (struct store_why){""};
     } else if (r->running) {
         r->state = DAILY_FAILED;
         r->problem = (struct store_why){DAILY_INTERRUPTED};

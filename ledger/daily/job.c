@@ -8,19 +8,6 @@
 
 #include <errno.h>
 
-static void open_archive(struct daily_job *j)
-{
-    struct store_why ignored; /* The node itself reports an archive that fails. */
-    struct archive *a;
-    if (!j->config->archive || archive_open(&a, j->config->archive, ARCHIVE_READ, &ignored) != 0)
-        return;
-    if (archive_files(a) > 0 &&
-        proto_uuid_eq(&archive_facts(a, 0)->cluster, &j->config->cluster.uuid))
-        j->archive = a;
-    else
-        archive_close(a);
-}
-
 static int copy_node(struct daily_job *j, struct store_why *why)
 {
     const struct node_config *c = j->config;
@@ -46,7 +33,6 @@ static int back_up(struct daily_job *j, struct store_why *why)
     char path[PATH_MAX];
     int hold = -1;
     int rv = log_store_hold(files_path(j->config->data, "log", path), &hold, why);
-    open_archive(j);
     if (rv == 0)
         rv = daily_log_plan(j, daily_folder_scratch(j, path), why);
     if (rv == 0)
@@ -103,6 +89,7 @@ static int run_steps(struct daily_job *j, struct store_why *why)
     rv = back_up(j, why);
     if (rv)
         return rv;
+    daily_log_reread_archive(j);
     daily_forks_find(j);
     daily_folder_prune(j, DAILY_UNAUDITED);
     rv = daily_audit(j, &audit, why);

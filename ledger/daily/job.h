@@ -20,7 +20,7 @@
 enum {
     DAILY_FOLDER_MAX = DAILY_PATH_MAX - 128,
     DAILY_STARTS = 2,      /* An audit tries so many earlier backups as its start. */
-    DAILY_REREAD_MB = 512, /* of shared log files in a run, rounded up to a whole file */
+    DAILY_REREAD_MB = 512, /* of shared files in a run, and of the archive; in whole files */
     DAILY_AUDIT_MEMORY_MB = 64,
 };
 
@@ -79,11 +79,14 @@ enum daily_descent daily_log_descent(const struct daily_job *j, const struct dai
 /* Reads the whole log of j->fresh. -EUCLEAN: a file is damaged. The next run then rereads that file
  * first, and so does not share it. */
 int daily_log_reread(struct daily_job *j, struct store_why *why);
-/* Sets j->shared and j->log_bytes. It tries a hard link in the folder `scratch`. The caller holds
- * the log against trimming. */
+/* Reads the next files of the archive, and notes damage in the record and in j->flaw. The next run
+ * begins with a damaged file, so the finding stands until that file is replaced or gone. */
+void daily_log_reread_archive(struct daily_job *j);
+/* Sets j->archive, j->shared and j->log_bytes. It tries a hard link in the folder `scratch`. The
+ * caller holds the log against trimming. */
 int daily_log_plan(struct daily_job *j, const char *scratch, struct store_why *why);
 /* Returns whether j->fresh and the archive together have all entries from `first` on. It reads
- * those of the archive, and notes damage in j->flaw. */
+ * those of the archive, and notes damage as daily_log_reread_archive does. */
 bool daily_log_reaches(struct daily_job *j, uint64_t first);
 /* Returns whether each entry of the backup has another copy there. */
 bool daily_log_is_copied(const struct daily_job *j, const struct daily_backup *old);

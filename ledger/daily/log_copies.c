@@ -4,10 +4,13 @@
  *
  * A backup takes over the last one's files, also those whose entries the node has trimmed. It leaves
  * out only what has moved to the archive. Damage to a shared file would thus reach all later
- * backups, so each run rereads some of these files.
+ * backups, so each run rereads some of these files. It also rereads some of the archive, which may
+ * have the only copy.
  */
 #include "ledger/daily/job.h"
 
+#include "ledger/store/archive_history.h"
+#include "ledger/store/archive_mark.h"
 #include "ledger/store/files.h"
 
 #include <errno.h>
@@ -16,7 +19,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-enum { PAGE_ENTRIES = 4096, PAGE_BYTES = 4 << 20 };
+enum { PAGE_ENTRIES = 4096, PAGE_BYTES = 4 << 20, REREAD_BYTES = DAILY_REREAD_MB << 20 };
 
 static int open_log_of(const struct daily_backup *b, struct archive **out, struct store_why *why)
 {
@@ -39,6 +42,28 @@ static int reread(struct archive *a, uint64_t first, uint64_t last, struct store
     if (got == 0)
         return store_why_set(why, -EUCLEAN, "entries up to %" PRIu64 " are missing", last);
     return MIN(got, 0);
+}
+
+/* Goes round the files from number `oldest` on, beginning after entry *verified. It leaves
+ * *verified before a damaged file. */
+static int reread_in_turn(struct archive *a, unsigned oldest, uint64_t budget_bytes,
+                          int64_t *verified, struct store_why *why)
+{
+    const unsigned n = archive_files(a) - oldest;
+    unsigned start = 0;
+    uint64_t bytes = 0;
+    while (start < n && archive_facts(a, oldest + start)->last <= (uint64_t)*verified)
+        start++;
+    for (unsigned i = 0; i < n && bytes < budget_bytes; i++) {
+        const struct log_file_facts *f = archive_facts(a, oldest + (start + i) % n);
+        *verified = (int64_t)f->first - 1;
+        const int rv = reread(a, f->first, f->last, why);
+        if (rv)
+            return rv;
+        bytes += f->file_bytes;
+        *verified = (int64_t)f->last;
+    }
+    return 0;
 }
 
 /* Returns whether `other` is the backup's last entry. The bytes count too, because a machine that is
@@ -86,6 +111,53 @@ static int open_node_log(const struct daily_job *j, struct log_store **out, stru
     return log_store_open(out, files_path(j->config->data, "log", path), LOG_STORE_LIVE, NULL, why);
 }
 
+/* ---- the archive ---- */
+
+static void note_damage(struct daily_job *j, const struct store_why *why)
+{
+    (void)store_why_set(&j->flaw, 0, "the archive is damaged: %s", why->text);
+}
+
+/* The node itself publishes a loss, and why an archive cannot be opened. */
+static void open_archive(struct daily_job *j, struct log_store *log)
+{
+    const struct node_config *c = j->config;
+    struct store_why why;
+    j->record.archive_loss = (struct store_why){""};
+    if (!c->archive)
+        return;
+    const int rv = archive_history_of(&j->archive, c->archive, &c->cluster.uuid, log, &why);
+    if (rv == -EUCLEAN)
+        note_damage(j, &why);
+    if (rv == 0)
+        (void)archive_mark_finds_loss(c->data, c->archive, archive_first(j->archive),
+                                      log_store_first(log), &j->record.archive_loss);
+}
+
+void daily_log_reread_archive(struct daily_job *j)
+{
+    struct daily_record *r = &j->record;
+    r->archive_damage = (struct store_why){""};
+    if (j->archive &&
+        reread_in_turn(j->archive, 0, REREAD_BYTES, &r->archive_verified, &r->archive_damage) != 0)
+        note_damage(j, &r->archive_damage);
+}
+
+/* Makes a damaged file the next one in turn. */
+static bool reread_archived(struct daily_job *j, uint64_t first, uint64_t last)
+{
+    struct daily_record *r = &j->record;
+    for (unsigned i = 0; i < archive_files(j->archive); i++) {
+        const struct log_file_facts *f = archive_facts(j->archive, i);
+        if (reread(j->archive, MAX(first, f->first), MIN(last, f->last), &r->archive_damage) == 0)
+            continue;
+        r->archive_verified = (int64_t)f->first - 1;
+        note_damage(j, &r->archive_damage);
+        return false;
+    }
+    return true;
+}
+
 /* ---- sharing ---- */
 
 /* A seeded node's log may have grown at its front. Its files are then all written anew, because each
@@ -104,27 +176,6 @@ static bool can_link(const struct daily_job *j, const char *scratch)
                 files_path(scratch, "link", to)) == 0;
 }
 
-/* Goes round the files, from where the last run has stopped. */
-static int reread_shared(struct daily_job *j, uint64_t budget_bytes, struct store_why *why)
-{
-    const struct backup_shared *s = &j->shared;
-    const unsigned n = archive_files(s->files) - s->first;
-    unsigned start = 0;
-    uint64_t bytes = 0;
-    while (start < n &&
-           archive_facts(s->files, s->first + start)->last <= (uint64_t)j->record.verified)
-        start++;
-    for (unsigned i = 0; i < n && bytes < budget_bytes; i++) {
-        const struct log_file_facts *f = archive_facts(s->files, s->first + (start + i) % n);
-        const int rv = reread(s->files, f->first, f->last, why);
-        if (rv)
-            return rv;
-        bytes += f->file_bytes;
-        j->record.verified = (int64_t)f->last;
-    }
-    return 0;
-}
-
 static int share(struct daily_job *j, const char *scratch, uint64_t log_first,
                  struct store_why *why)
 {
@@ -138,10 +189,12 @@ static int share(struct daily_job *j, const char *scratch, uint64_t log_first,
         if (f->last >= log_first || !is_archived(j, f->first, f->last))
             break;
     }
-    if (can_link(j, scratch))
-        return reread_shared(j, (uint64_t)DAILY_REREAD_MB << 20, why);
-    j->log_bytes = j->earlier[0].m.log_bytes;
-    return reread_shared(j, UINT64_MAX, why);
+    uint64_t budget_bytes = REREAD_BYTES;
+    if (!can_link(j, scratch)) {
+        j->log_bytes = j->earlier[0].m.log_bytes;
+        budget_bytes = UINT64_MAX;
+    }
+    return reread_in_turn(s->files, s->first, budget_bytes, &j->record.verified, why);
 }
 
 /* An estimate that assumes entries of one size, and no compression. */
@@ -162,6 +215,7 @@ int daily_log_plan(struct daily_job *j, const char *scratch, struct store_why *w
     const int rv = open_node_log(j, &log, why);
     if (rv)
         return rv;
+    open_archive(j, log);
     if (j->n_earlier > 0 && is_continued_by(&j->earlier[0], log) &&
         share(j, scratch, log_store_first(log), why) != 0) {
         (void)store_why_set(&j->flaw, 0, "an earlier backup is damaged: %s", why->text);
@@ -179,16 +233,10 @@ int daily_log_plan(struct daily_job *j, const char *scratch, struct store_why *w
 /* The entries are read here, because replay reports a damaged file just as it reports drift. */
 bool daily_log_reaches(struct daily_job *j, uint64_t first)
 {
-    struct store_why why;
     const uint64_t last_left_out = j->fresh.m.log_first - 1;
     if (first > last_left_out)
         return true;
-    if (!is_archived(j, first, last_left_out))
-        return false;
-    if (reread(j->archive, first, last_left_out, &why) == 0)
-        return true;
-    (void)store_why_set(&j->flaw, 0, "the archive is damaged: %s", why.text);
-    return false;
+    return is_archived(j, first, last_left_out) && reread_archived(j, first, last_left_out);
 }
 
 int daily_log_reread(struct daily_job *j, struct store_why *why)

@@ -13,10 +13,14 @@
 #define FILE_NAME "DAILY"
 enum { FILE_MAX = 16384 };
 
-#define NUMBERS(X) X(due_us) X(began_us) X(backup_us) X(audited_us) X(index) X(assumed) X(verified)
+#define NUMBERS(X)                                                                                 \
+    X(due_us)                                                                                      \
+    X(began_us) X(backup_us) X(audited_us) X(index) X(assumed) X(verified) X(archive_verified)
 #define FLAGS(X) X(running) X(accepted) X(chosen_folder)
 #define TEXTS(X)                                                                                   \
-    X(problem, problem.text) X(backup, backup) X(digest, digest) X(drift, drift.text) X(fork, fork)
+    X(problem, problem.text)                                                                       \
+    X(backup, backup) X(digest, digest) X(drift, drift.text) X(fork, fork)                         \
+        X(archive_damage, archive_damage.text) X(archive_loss, archive_loss.text)
 
 static const char *text_of(yyjson_val *object, const char *key)
 {

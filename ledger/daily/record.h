@@ -21,10 +21,12 @@ struct daily_record {
     /* The last good backup. */
     char backup[DAILY_PATH_MAX], digest[DAILY_DIGEST_MAX];
     int64_t backup_us, audited_us, index;
-    int64_t assumed;           /* The audits took the state at this entry on trust; 0: none. */
-    bool accepted;             /* The operator chose that entry, so no audit goes back before it. */
-    int64_t verified;          /* The rereading of shared log files goes on after this entry. */
-    struct store_why drift;    /* the first finding that nobody has cleared */
+    int64_t assumed;          /* The audits took the state at this entry on trust; 0: none. */
+    bool accepted;            /* The operator chose that entry, so no audit goes back before it. */
+    int64_t verified;         /* The rereading of shared log files goes on after this entry. */
+    int64_t archive_verified; /* The same for the archive. */
+    struct store_why archive_damage, archive_loss; /* what the last reading of it has found */
+    struct store_why drift;                        /* the first finding that nobody has cleared */
     char fork[DAILY_PATH_MAX]; /* the newest backup that the log does not continue; "": none */
 };
 

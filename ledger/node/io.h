@@ -15,6 +15,7 @@
 #include "ledger/node/faults.h"
 #include "ledger/node/request.h"
 #include "ledger/store/state_store.h"
+#include "proto/message/archive.h"
 #include "proto/message/daily.h"
 #include "proto/message/refused_edges.h"
 #include "proto/net/expiry.h"
@@ -29,7 +30,8 @@ struct node_history {
     char trouble[PROTO_REASON_MAX]; /* why the fetching keeps failing; "": it does not */
     const char *archive;            /* its folder; NULL: it has none */
     bool archive_is_read;           /* The next two are known. */
-    uint64_t archive_first, archive_last; /* 0: the archive has no entries of this cluster */
+    uint64_t archive_first, archive_last; /* 0: the archive has no entries of this history */
+    struct archive_trouble archive_trouble;
 };
 
 struct node_io {

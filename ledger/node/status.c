@@ -147,6 +147,8 @@ static void put_archive(struct filling *f, const struct node_history *h)
         attention_copy_text(f->archive, sizeof f->archive, proto_str_of(h->archive));
         put_fact(f, "archive", (int64_t)h->archive_first, f->archive);
     }
+    if (h->archive_trouble.kind != ARCHIVE_SOUND)
+        put_fact(f, ARCHIVE_FACT_TROUBLE, h->archive_trouble.kind, h->archive_trouble.cause);
     if (h->archive && !h->archive_is_read)
         put_fact(f, "archive_last", -1, "");
     else if (h->archive || h->trims)

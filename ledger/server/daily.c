@@ -85,6 +85,7 @@ struct daily_facts server_daily(void *ctx, bool fresh)
         machine = base_folder_id(s->node.config->client_ca);
     s->daily.facts = facts_of(&r);
     s->daily.facts.machine = machine;
+    s->daily.archive_damage = r.archive_damage;
     for (enum daily_account account = 0; account < DAILY_ACCOUNTS; account++)
         read_bill(s->node.config->data, account, &s->daily.facts);
     return s->daily.facts;

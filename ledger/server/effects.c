@@ -157,6 +157,18 @@ static void faults(void *ctx, struct faults *f)
                    loses ? "is deleted without a copy" : "grows, and is not archived", why.text);
 }
 
+/* Only the daily job reads the contents of the archive's files. */
+static void describe_archive_trouble(struct server *s, struct archive_trouble *out)
+{
+    struct store_why why = {""};
+    out->kind = archive_thread_trouble(s->archiver, &why);
+    if (out->kind == ARCHIVE_SOUND && s->node.config->archive && s->daily.archive_damage.text[0]) {
+        out->kind = ARCHIVE_DAMAGED;
+        why = s->daily.archive_damage;
+    }
+    attention_copy_text(out->cause, sizeof out->cause, proto_str_of(why.text));
+}
+
 static void history(void *ctx, struct node_history *out)
 {
     struct server *s = ctx;
@@ -168,6 +180,7 @@ static void history(void *ctx, struct node_history *out)
     out->archive_is_read = range.is_read;
     out->archive_first = range.first;
     out->archive_last = range.last;
+    describe_archive_trouble(s, &out->archive_trouble);
 }
 
 static bool is_signed(void *ctx, const struct proto_operator_reset *reset)

@@ -74,6 +74,7 @@ struct server {
     struct refused_edges refused;
     struct {
         struct daily_facts facts;
+        struct store_why archive_damage; /* as in struct daily_record */
         int64_t first_due_us; /* of a job that has written no record yet */
         int64_t began_us;     /* of the last run that was seen */
         uint64_t wrote_ms;    /* when a run was last seen; 0: never */

@@ -69,6 +69,7 @@ static int open_archiver(struct server *s)
 {
     const struct node_config *c = s->node.config;
     const struct archive_thread_config config = {.archive = c->archive,
+                                                 .data = c->data,
                                                  .owner = {c->cluster.uuid, c->cluster.group},
                                                  .keep_bytes = c->keep_bytes,
                                                  .keep_s = c->keep_s,

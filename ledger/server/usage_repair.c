@@ -2,6 +2,7 @@
 #include "ledger/server/usage_repair.h"
 
 #include "ledger/copy/replayer.h"
+#include "ledger/store/archive_history.h"
 #include "ledger/store/files.h"
 #include "proto/base/log.h"
 
@@ -75,7 +76,8 @@ static int open_log(const struct usage_repair *r, struct whole_log *log, struct 
     int rv = 0;
     log->log = r->log;
     if (log_store_first(r->log) != 1 && r->config->archive)
-        rv = archive_open(&log->archive, r->config->archive, ARCHIVE_READ, why);
+        rv = archive_history_of(&log->archive, r->config->archive, &r->config->cluster.uuid, r->log,
+                                why);
     if (rv == 0 && whole_log_first(log) != 1)
         rv = store_why_set(why, -ERANGE,
                            "this node lacks the start of the log: seed it from a node without "

@@ -14,5 +14,6 @@ target_link_libraries(holdfast_store PUBLIC holdfast_term_runs holdfast_proto hf
 
 # The log as files: archives and backups.
 add_library(holdfast_archive STATIC
-    archive.c archive_thread.c log_file_codec.c log_file_read.c log_file_write.c)
+    archive.c archive_history.c archive_mark.c archive_thread.c
+    log_file_codec.c log_file_read.c log_file_write.c)
 target_link_libraries(holdfast_archive PUBLIC holdfast_store holdfast_proto PRIVATE hf::zstd)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "ledger/store/archive.h"
+#include "ledger/store/archive_state.h"
 
 #include "ledger/store/files.h"
 #include "proto/base/check.h"
@@ -22,39 +22,59 @@ enum {
 };
 #define SUFFIX ".hflog"
 
-struct archive {
-    char dir[PATH_MAX - 64];
-    int lock_fd;
-    struct log_file_facts *facts; /* in order */
-    unsigned n, cap;
-    struct log_file *file; /* the last one that was read; NULL: none */
-    unsigned open;         /* its number */
-};
-
 void archive_name(const struct archive *a, unsigned i, char out[32])
 {
-    (void)snprintf(out, 32, "%0*" PRIu64 SUFFIX, NAME_DIGITS, a->facts[i].first);
+    (void)snprintf(out, 32, "%0*" PRIu64 SUFFIX, NAME_DIGITS, a->files[i].facts.first);
 }
 
-static void path_of(const struct archive *a, uint64_t first, const char *suffix, char out[PATH_MAX])
+static void path_of(const char *dir, uint64_t first, const char *suffix, char out[PATH_MAX])
 {
-    (void)snprintf(out, PATH_MAX, "%s/%0*" PRIu64 SUFFIX "%s", a->dir, NAME_DIGITS, first, suffix);
+    (void)snprintf(out, PATH_MAX, "%s/%0*" PRIu64 SUFFIX "%s", dir, NAME_DIGITS, first, suffix);
 }
 
 /* ---- open ---- */
 
+static int no_memory(struct store_why *why)
+{
+    return store_why_set(why, -ENOMEM, "no memory for the archive's files");
+}
+
+static int make_room(struct archive *a, unsigned more, struct store_why *why)
+{
+    if (a->n + more <= a->cap)
+        return 0;
+    const unsigned cap = 2 * (a->n + more);
+    struct archive_file *files = realloc(a->files, cap * sizeof *files);
+    if (!files)
+        return no_memory(why);
+    a->files = files;
+    a->cap = cap;
+    return 0;
+}
+
 static int add_facts(struct archive *a, const struct log_file_facts *f, struct store_why *why)
 {
-    if (a->n == a->cap) {
-        unsigned cap = a->cap ? a->cap * 2 : 16;
-        struct log_file_facts *facts = realloc(a->facts, cap * sizeof *facts);
-        if (!facts)
-            return store_why_set(why, -ENOMEM, "no memory for the archive's files");
-        a->facts = facts;
-        a->cap = cap;
+    const int rv = make_room(a, 1, why);
+    if (rv == 0)
+        a->files[a->n++] = (struct archive_file){.facts = *f};
+    return rv;
+}
+
+int archive_put_before(struct archive *a, const struct archive *from, unsigned first, unsigned n,
+                       struct store_why *why)
+{
+    int rv = make_room(a, n, why);
+    if (rv)
+        return rv;
+    memmove(a->files + n, a->files, a->n * sizeof *a->files);
+    a->n += n;
+    a->open += n;
+    for (unsigned i = 0; i < n; i++) {
+        a->files[i] = (struct archive_file){from->files[first + i].facts, strdup(from->dir)};
+        if (!a->files[i].dir)
+            rv = no_memory(why);
     }
-    a->facts[a->n++] = *f;
-    return 0;
+    return rv;
 }
 
 static bool is_ours(const char *name, const char *suffix)
@@ -62,41 +82,56 @@ static bool is_ours(const char *name, const char *suffix)
     return strspn(name, "0123456789") == NAME_DIGITS && strcmp(name + NAME_DIGITS, suffix) == 0;
 }
 
-static int find_files(struct archive *a, struct store_why *why)
+bool archive_is_file_name(const char *name)
+{
+    return is_ours(name, SUFFIX);
+}
+
+static int find_file(struct archive *a, const char *name, struct store_why *why)
+{
+    char path[PATH_MAX];
+    struct log_file_facts f;
+    (void)snprintf(path, sizeof path, "%s/%.48s", a->dir, name);
+    if (a->lock_fd >= 0 && is_ours(name, SUFFIX ".new"))
+        (void)unlink(path); /* of a write that was interrupted */
+    if (!archive_is_file_name(name))
+        return 0;
+    const int rv = log_file_peek(path, &f, why);
+    if (rv)
+        return rv;
+    if (f.first != strtoull(name, NULL, 10))
+        return store_why_set(why, -EUCLEAN, "%s begins at entry %" PRIu64, path, f.first);
+    return add_facts(a, &f, why);
+}
+
+static int by_first(const void *x, const void *y)
+{
+    const struct archive_file *a = x, *b = y;
+    return a->facts.first < b->facts.first ? -1 : a->facts.first > b->facts.first;
+}
+
+int archive_find_files(struct archive *a, struct store_why *why)
 {
     DIR *d = opendir(a->dir);
     if (!d)
         return store_why_set(why, -errno, "open %s: %s", a->dir, strerror(errno));
     int rv = 0;
-    struct dirent *e;
-    while (rv == 0 && (e = readdir(d)) != NULL) {
-        char path[PATH_MAX];
-        struct log_file_facts f;
-        (void)snprintf(path, sizeof path, "%s/%.48s", a->dir, e->d_name);
-        if (a->lock_fd >= 0 && is_ours(e->d_name, SUFFIX ".new"))
-            (void)unlink(path); /* of a write that was interrupted */
-        if (!is_ours(e->d_name, SUFFIX))
-            continue;
-        rv = log_file_peek(path, &f, why);
-        if (rv == 0 && f.first != strtoull(e->d_name, NULL, 10))
-            rv = store_why_set(why, -EUCLEAN, "%s begins at entry %" PRIu64, path, f.first);
-        if (rv == 0)
-            rv = add_facts(a, &f, why);
+    for (const struct dirent *e; (e = readdir(d)) != NULL;) {
+        struct store_why cause;
+        const int found = find_file(a, e->d_name, &cause);
+        if (found && rv == 0)
+            rv = store_why_set(why, found, "%s", cause.text);
     }
     (void)closedir(d);
+    if (a->n > 1)
+        qsort(a->files, a->n, sizeof *a->files, by_first);
     return rv;
-}
-
-static int by_first(const void *x, const void *y)
-{
-    const struct log_file_facts *a = x, *b = y;
-    return a->first < b->first ? -1 : a->first > b->first;
 }
 
 static int check_chain(const struct archive *a, struct store_why *why)
 {
     for (unsigned i = 1; i < a->n; i++) {
-        const struct log_file_facts *f = &a->facts[i], *before = &a->facts[i - 1];
+        const struct log_file_facts *f = &a->files[i].facts, *before = &a->files[i - 1].facts;
         if (!proto_uuid_eq(&f->cluster, &before->cluster) || f->group != before->group)
             return store_why_set(why, -EUCLEAN,
                                  "%s: the file of entry %" PRIu64 " is of another cluster", a->dir,
@@ -129,23 +164,35 @@ static int take_lock(struct archive *a, struct store_why *why)
         return store_why_set(why, -EBUSY, "%s is being written by another process", a->dir);
     if (a->lock_fd < 0)
         return store_why_set(why, a->lock_fd, "open %s/LOCK: %s", a->dir, strerror(-a->lock_fd));
+    if (access(a->dir, W_OK) != 0) /* The next file may be days away. */
+        return store_why_set(why, -errno, "write to %s: %s", a->dir, strerror(errno));
+    return 0;
+}
+
+int archive_new(struct archive **out, const char *dir, struct store_why *why)
+{
+    struct archive *a = calloc(1, sizeof *a);
+    if (!a || snprintf(a->dir, sizeof a->dir, "%s", dir) >= (int)sizeof a->dir) {
+        free(a);
+        (void)store_why_set(why, 0, "no memory, or path too long: %s", dir);
+        return -ENOMEM;
+    }
+    a->lock_fd = -1;
+    *out = a;
     return 0;
 }
 
 int archive_open(struct archive **out, const char *dir, enum archive_mode mode,
                  struct store_why *why)
 {
-    struct archive *a = calloc(1, sizeof *a);
-    if (!a || snprintf(a->dir, sizeof a->dir, "%s", dir) >= (int)sizeof a->dir) {
-        free(a);
-        return store_why_set(why, -ENOMEM, "no memory, or path too long: %s", dir);
-    }
-    a->lock_fd = -1;
-    int rv = mode == ARCHIVE_WRITE ? take_lock(a, why) : 0;
+    struct archive *a;
+    int rv = archive_new(&a, dir, why);
+    if (rv)
+        return rv;
+    if (mode == ARCHIVE_WRITE)
+        rv = take_lock(a, why);
     if (rv == 0)
-        rv = find_files(a, why);
-    if (rv == 0 && a->n > 1)
-        qsort(a->facts, a->n, sizeof *a->facts, by_first);
+        rv = archive_find_files(a, why);
     if (rv == 0)
         rv = check_chain(a, why);
     if (rv) {
@@ -163,18 +210,20 @@ void archive_close(struct archive *a)
     log_file_close(a->file);
     if (a->lock_fd >= 0)
         (void)close(a->lock_fd);
-    free(a->facts);
+    for (unsigned i = 0; i < a->n; i++)
+        free(a->files[i].dir);
+    free(a->files);
     free(a);
 }
 
 uint64_t archive_first(const struct archive *a)
 {
-    return a->n > 0 ? a->facts[0].first : 0;
+    return a->n > 0 ? a->files[0].facts.first : 0;
 }
 
 uint64_t archive_last(const struct archive *a)
 {
-    return a->n > 0 ? a->facts[a->n - 1].last : 0;
+    return a->n > 0 ? a->files[a->n - 1].facts.last : 0;
 }
 
 unsigned archive_files(const struct archive *a)
@@ -184,7 +233,7 @@ unsigned archive_files(const struct archive *a)
 
 const struct log_file_facts *archive_facts(const struct archive *a, unsigned i)
 {
-    return &a->facts[i];
+    return &a->files[i].facts;
 }
 
 /* ---- read ---- */
@@ -196,7 +245,8 @@ static int open_file(struct archive *a, unsigned i, struct store_why *why)
         return 0;
     log_file_close(a->file);
     a->file = NULL;
-    path_of(a, a->facts[i].first, "", path);
+    const struct archive_file *file = &a->files[i];
+    path_of(file->dir ? file->dir : a->dir, file->facts.first, "", path);
     int rv = log_file_open(&a->file, path, why);
     if (rv) {
         a->file = NULL;
@@ -204,7 +254,7 @@ static int open_file(struct archive *a, unsigned i, struct store_why *why)
     }
     a->open = i;
     const struct log_file_facts *f = log_file_facts(a->file);
-    if (memcmp(&f->link, &a->facts[i].link, sizeof f->link) != 0)
+    if (memcmp(&f->link, &file->facts.link, sizeof f->link) != 0)
         return store_why_set(why, -EUCLEAN, "%s was replaced while it was read", path);
     return 0;
 }
@@ -215,8 +265,11 @@ int archive_read(struct archive *a, uint64_t first, unsigned max, size_t max_byt
     page->n = 0;
     page->used = 0;
     for (unsigned i = 0; i < a->n; i++) {
-        if (first < a->facts[i].first || first > a->facts[i].last)
+        if (first < a->files[i].facts.first || first > a->files[i].facts.last)
             continue;
+        const uint64_t left = a->files[i].facts.last - first + 1; /* The file may have more. */
+        if (left < max)
+            max = (unsigned)left;
         int rv = open_file(a, i, why);
         return rv ? rv : log_file_read(a->file, first, max, max_bytes, page, why);
     }
@@ -262,7 +315,7 @@ static int check_owner(const struct archive *a, struct log_store *log,
 {
     if (a->n == 0)
         return 0;
-    const struct log_file_facts *end = &a->facts[a->n - 1];
+    const struct log_file_facts *end = &a->files[a->n - 1].facts;
     if (!proto_uuid_eq(&end->cluster, &owner->cluster) || end->group != owner->group)
         return store_why_set(why, -EXDEV, "%s is the archive of another cluster", a->dir);
     uint64_t first = log_store_first(log);
@@ -321,11 +374,11 @@ int archive_add(struct archive *a, struct log_store *log, const struct archive_o
                                .group = owner->group,
                                .first = a->n > 0 ? archive_last(a) + 1 : log_store_first(log)};
     if (a->n > 0)
-        f.previous = a->facts[a->n - 1].link;
+        f.previous = a->files[a->n - 1].facts.link;
     if (f.first == 0 || last < f.first)
         return 0; /* the archive has all of it */
-    path_of(a, f.first, ".new", fresh);
-    path_of(a, f.first, "", path);
+    path_of(a->dir, f.first, ".new", fresh);
+    path_of(a->dir, f.first, "", path);
     rv = log_file_create(&w, fresh, &f, why);
     if (rv)
         return rv;

@@ -2,7 +2,8 @@
  * A directory of log files (log_file.h) that follow each other: DIR/<first index, 20 digits>.hflog.
  * Archives of a node's sealed segments and the logs of backups are such directories. A file is
  * written under another name and renamed when it is durable, so every file is complete. One owner
- * at a time; DIR/LOCK keeps other writers out.
+ * at a time; DIR/LOCK keeps other writers out. To read the archive of a node, which may span
+ * restores, use archive_history.h.
  */
 #ifndef HOLDFAST_LEDGER_STORE_ARCHIVE_H
 #define HOLDFAST_LEDGER_STORE_ARCHIVE_H
@@ -28,6 +29,8 @@ unsigned archive_files(const struct archive *a);
 const struct log_file_facts *archive_facts(const struct archive *a, unsigned i);
 /* Name of file i, without the directory. */
 void archive_name(const struct archive *a, unsigned i, char out[32]);
+/* Returns whether this is the name of a complete log file. */
+bool archive_is_file_name(const char *name);
 
 /* As log_store_read. */
 __attribute__((warn_unused_result)) int archive_read(struct archive *a, uint64_t first,

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/store/archive_thread.h"
 
+#include "ledger/store/archive_history.h"
+#include "ledger/store/archive_mark.h"
 #include "ledger/store/thread.h"
 #include "proto/batch.h"
 
@@ -12,16 +14,22 @@
 #include <string.h>
 #include <time.h>
 
-enum { NICE = 10 }; /* requests go first */
+enum {
+    NICE = 10,        /* requests go first */
+    BUSY_LOOKS = 120, /* Nodes that share an archive take turns. A longer wait is a failure. */
+};
 
 struct archive_thread {
     struct archive_thread_config config;
     struct log_store *log;
     struct thread thread;
     atomic_bool paused;
-    uint64_t applied;                    /* guarded by the thread's mutex, as are the next two */
+    uint64_t applied;                    /* guarded by the thread's mutex, as are the next four */
     struct archive_range range;
     struct store_why failure;            /* of the last try; "": it worked */
+    bool is_damaged;                     /* That failure is due to its files. */
+    struct store_why loss;               /* "": the archive has its beginning */
+    unsigned busy_looks;                 /* in a row; used by the thread only */
     char told[sizeof(struct store_why)]; /* the last reported failure; used by the thread only */
 };
 
@@ -47,28 +55,47 @@ uint64_t archive_wanted(struct log_store *log, const struct archive_thread_confi
 
 /* ---- the thread ---- */
 
-/* `a` may be NULL. */
-static void note_range(struct archive_thread *t, const struct archive *a)
+static struct archive_search search_of(const struct archive_thread *t)
+{
+    return (struct archive_search){
+        .dirs = &t->config.archive, .n_dirs = 1, .cluster = t->config.owner.cluster, .log = t->log};
+}
+
+static struct store_why loss_of(struct archive_thread *t, uint64_t first)
+{
+    const struct archive_thread_config *c = &t->config;
+    struct store_why loss = {""}, ignored;
+    /* A mark that cannot be written is written at a later look. */
+    if (c->data && archive_mark_note(c->data, c->archive, first, &ignored) == 0)
+        (void)archive_mark_finds_loss(c->data, c->archive, first, log_store_first(t->log), &loss);
+    return loss;
+}
+
+/* `history` is NULL if it cannot be read. */
+static void note_range(struct archive_thread *t, const struct archive *history)
 {
     struct archive_range range = {.is_read = true};
-    if (a && archive_files(a) > 0 &&
-        proto_uuid_eq(&archive_facts(a, 0)->cluster, &t->config.owner.cluster)) {
-        range.first = archive_first(a);
-        range.last = archive_last(a);
+    struct store_why loss = {""};
+    if (history) {
+        range.first = archive_first(history);
+        range.last = archive_last(history);
+        loss = loss_of(t, range.first);
     }
     thread_lock(&t->thread);
     t->range = range;
+    t->loss = loss;
     thread_unlock(&t->thread);
 }
 
 static void read_range(struct archive_thread *t)
 {
-    struct archive *a;
+    const struct archive_search search = search_of(t);
+    struct archive *history;
     struct store_why ignored;
-    if (!t->config.archive || archive_open(&a, t->config.archive, ARCHIVE_READ, &ignored) != 0)
-        a = NULL;
-    note_range(t, a);
-    archive_close(a);
+    if (!t->config.archive || archive_history_open(&history, &search, &ignored) != 0)
+        history = NULL;
+    note_range(t, history);
+    archive_close(history);
 }
 
 static bool go_on(void *ctx, uint64_t last, uint64_t raw_bytes)
@@ -117,28 +144,41 @@ static int check_cover(struct archive_thread *t, struct archive *a, struct store
                              "%s lacks entries %" PRIu64 " to %" PRIu64
                              ", which only a new archive can take",
                              c->archive, first, oldest->first - 1);
-    /* This adds nothing, but refuses the archive of another cluster or history. */
-    return archive_add(a, t->log, &c->owner, archive_last(a), NULL, why);
+    return 0;
 }
 
-/* Archives what it can. *archived: the last archived entry, also after a failure. */
-static int archive(struct archive_thread *t, uint64_t applied, uint64_t *archived,
-                   struct store_why *why)
+struct attempt {
+    uint64_t archived; /* the last archived entry, also after a failure */
+    bool is_damaged;
+    struct store_why why;
+};
+
+/* Archives what it can. */
+static int archive(struct archive_thread *t, uint64_t applied, struct attempt *out)
 {
+    const struct archive_thread_config *c = &t->config;
+    const struct archive_search search = search_of(t);
+    char folder[PATH_MAX];
     struct archive *a;
-    *archived = 0;
-    if (!t->config.archive)
+    struct store_why ignored;
+    if (!c->archive)
         return 0;
-    int rv = archive_open(&a, t->config.archive, ARCHIVE_WRITE, why);
+    (void)archive_history_folder(c->archive, &c->owner.cluster, folder);
+    int rv = archive_open(&a, folder, ARCHIVE_WRITE, &out->why);
     if (rv) {
+        out->is_damaged = rv == -EUCLEAN;
         read_range(t);
         return rv;
     }
-    rv = add_sealed(t, a, applied, why);
+    /* This adds nothing, but refuses an archive that the log does not continue. */
+    rv = archive_add(a, t->log, &c->owner, archive_last(a), NULL, &out->why);
     if (rv == 0)
-        rv = check_cover(t, a, why);
-    *archived = archive_last(a);
-    note_range(t, a);
+        rv = add_sealed(t, a, applied, &out->why);
+    if (rv == 0)
+        rv = check_cover(t, a, &out->why);
+    out->archived = archive_last(a);
+    if (archive_history_extend(a, &search, &ignored) == 0)
+        note_range(t, a);
     archive_close(a);
     return rv;
 }
@@ -170,25 +210,29 @@ static bool is_agreed(struct log_store *log, uint64_t applied)
 
 static void look(struct archive_thread *t, uint64_t applied)
 {
-    struct store_why why = {{0}};
-    uint64_t archived;
+    struct attempt attempt = {0};
     if (t->paused || !is_agreed(t->log, applied)) {
         read_range(t);
         return;
     }
     const uint64_t checked_from = log_store_first(t->log);
-    int rv = archive(t, applied, &archived, &why);
+    int rv = archive(t, applied, &attempt);
+    if (rv != -EBUSY)
+        t->busy_looks = 0;
+    else if (++t->busy_looks < BUSY_LOOKS)
+        return;
     thread_lock(&t->thread);
-    t->failure = rv ? why : (struct store_why){{0}};
+    t->failure = rv ? attempt.why : (struct store_why){{0}};
+    t->is_damaged = attempt.is_damaged;
     thread_unlock(&t->thread);
     if (rv)
-        tell_failure(t, rv, why.text);
+        tell_failure(t, rv, attempt.why.text);
     else
         t->told[0] = '\0';
     if (rv && !t->config.trim_unarchived)
         return;
     log_store_allow_trims(t->log, checked_from);
-    uint64_t first = archive_wanted(t->log, &t->config, archived, (int64_t)time(NULL));
+    uint64_t first = archive_wanted(t->log, &t->config, attempt.archived, (int64_t)time(NULL));
     if (first > 0)
         t->config.on_wanted(t->config.ctx, first);
 }
@@ -250,6 +294,21 @@ bool archive_thread_fails(struct archive_thread *t, struct store_why *why)
     *why = t->failure;
     thread_unlock(&t->thread);
     return why->text[0] != '\0';
+}
+
+enum archive_trouble_kind archive_thread_trouble(struct archive_thread *t, struct store_why *why)
+{
+    enum archive_trouble_kind kind = ARCHIVE_SOUND;
+    thread_lock(&t->thread);
+    if (t->failure.text[0]) {
+        kind = t->is_damaged ? ARCHIVE_DAMAGED : ARCHIVE_FAILS;
+        *why = t->failure;
+    } else if (t->loss.text[0]) {
+        kind = ARCHIVE_LACKS_START;
+        *why = t->loss;
+    }
+    thread_unlock(&t->thread);
+    return kind;
 }
 
 struct archive_range archive_thread_range(struct archive_thread *t)

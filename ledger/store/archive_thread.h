@@ -5,18 +5,20 @@
  *
  * A sealed segment may be deleted when it is archived (or with trim_unarchived), and when it is
  * older than keep_s or the log is larger than keep_bytes. If neither is set, nothing is deleted. If
- * archiving fails (the disk is full, the directory belongs to another cluster), each cause is
- * reported once, and the thread tries again. Until an operator acts the log grows; nothing is lost.
+ * archiving fails (the disk is full, a file is missing), each cause is reported once, and the
+ * thread tries again. Until an operator acts the log grows; nothing is lost.
  */
 #ifndef HOLDFAST_LEDGER_STORE_ARCHIVE_THREAD_H
 #define HOLDFAST_LEDGER_STORE_ARCHIVE_THREAD_H
 
 #include "ledger/store/archive.h"
+#include "proto/message/archive.h"
 
 enum { ARCHIVE_EVERY_MS = 5000 };
 
 struct archive_thread_config {
     const char *archive; /* the directory; NULL: nothing is archived */
+    const char *data;    /* the directory of the mark (archive_mark.h); NULL: none is kept */
     struct archive_owner owner;
     uint64_t keep_bytes, keep_s; /* 0: not set */
     bool trim_unarchived;
@@ -41,7 +43,9 @@ void archive_thread_applied(struct archive_thread *t, uint64_t index);
 void archive_thread_pause(struct archive_thread *t, bool paused);
 /* Whether the last try to archive has failed, and why. Any thread. */
 bool archive_thread_fails(struct archive_thread *t, struct store_why *why);
-/* The entries in the archive. It has none if it cannot be read, or is another cluster's. */
+/* What the last look has found. The thread reads only heads and trailers. Any thread. */
+enum archive_trouble_kind archive_thread_trouble(struct archive_thread *t, struct store_why *why);
+/* The entries of the cluster's history in the archive. It has none if it cannot be read. */
 struct archive_range {
     bool is_read; /* The thread has looked at least once. */
     uint64_t first, last;

@@ -66,6 +66,11 @@ static bool read_history(struct survey_log *log, const struct proto_fact *fact)
     } else if (proto_str_is(fact->name, "archive")) {
         log->archive.first = (uint64_t)fact->number;
         attention_copy_text(log->archive.folder, sizeof log->archive.folder, fact->text);
+    } else if (proto_str_is(fact->name, ARCHIVE_FACT_TROUBLE) && fact->number > ARCHIVE_SOUND &&
+               fact->number < ARCHIVE_TROUBLE_KINDS) {
+        struct archive_trouble *trouble = &log->archive.trouble;
+        trouble->kind = (enum archive_trouble_kind)fact->number;
+        attention_copy_text(trouble->cause, sizeof trouble->cause, fact->text);
     } else if (proto_str_is(fact->name, "archive_last")) {
         log->archive.told = true;
         log->archive.unread = fact->number < 0;

@@ -61,6 +61,30 @@ static void add_awaited_copy(struct attention_list *list, const struct survey_me
                       oldest, second - 1);
 }
 
+static void add_archive_trouble(struct attention_list *list, const char *id,
+                                const struct archive_trouble *trouble)
+{
+    static const struct {
+        const char *what, *advice;
+    } lines[ARCHIVE_TROUBLE_KINDS] = {
+        [ARCHIVE_FAILS] = {"cannot be written",
+                           "Remove the cause, and the node tries again by itself. Or name a new "
+                           "archive in [log], and restart the node."},
+        [ARCHIVE_DAMAGED] = {"is damaged",
+                             "Put a sound copy of the file back, and run 'holdfastctl daily' on "
+                             "its machine. If you have none, see the manual's page Backup and "
+                             "restore."},
+        [ARCHIVE_LACKS_START] = {"has lost its beginning",
+                                 "Put the files back. If they are gone for good, or you keep them "
+                                 "elsewhere, delete the file " ARCHIVE_MARK_FILE
+                                 " in the node's data directory."},
+    };
+    if (trouble->kind != ARCHIVE_SOUND)
+        attention_say(list, ATTENTION_archive, id, 0, lines[trouble->kind].advice,
+                      "The archive of node %s %s: %s.", id, lines[trouble->kind].what,
+                      trouble->cause);
+}
+
 void survey_history_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n)
 {
     const struct survey_members m = survey_members_of(nodes, n);
@@ -73,9 +97,10 @@ void survey_history_lines(struct attention_list *list, const struct survey_node 
         survey_last_copy_line(list, &part);
     for (unsigned i = 0; i < m.n; i++) {
         char id[16];
+        (void)snprintf(id, sizeof id, "%u", (unsigned)m.node[i]->id);
+        add_archive_trouble(list, id, &m.node[i]->log.archive.trouble);
         if (m.node[i]->log.trouble[0] == '\0')
             continue;
-        (void)snprintf(id, sizeof id, "%u", (unsigned)m.node[i]->id);
         attention_say(list, ATTENTION_history, id, 0,
                       "Remove the cause before you replace another node. It tries again by itself.",
                       "Node %s cannot fetch the history: %s.", id, m.node[i]->log.trouble);

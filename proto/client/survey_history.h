@@ -6,6 +6,7 @@
 #define HOLDFAST_PROTO_CLIENT_SURVEY_HISTORY_H
 
 #include "proto/envelope.h"
+#include "proto/message/archive.h"
 #include "proto/message/attention.h"
 
 struct survey_node;
@@ -23,6 +24,7 @@ struct survey_log {
         bool unread;          /* The node has just started, and has yet to read it. */
         uint64_t first, last; /* 0: it has no entries */
         char folder[PROTO_REASON_MAX + 1]; /* "": the node has none */
+        struct archive_trouble trouble;
     } archive;
 };
 
@@ -34,7 +36,7 @@ struct survey_history {
 };
 
 struct survey_history survey_history_of(const struct survey_node *nodes, unsigned n);
-/* Adds the lines of the kind `history`. */
+/* Adds the lines of the kinds `history` and `archive`. */
 void survey_history_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n);
 
 #endif

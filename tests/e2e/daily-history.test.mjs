@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // F87: the daily job on nodes whose log loses or gains its beginning.
 import assert from 'node:assert/strict';
-import { copyFileSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import test from 'node:test';
-import { Daily, FIRST_FILE, damage, reportOf } from './lib/daily.mjs';
+import { Daily, FIRST_FILE, SETTINGS, damage, reportOf } from './lib/daily.mjs';
 import { program } from './lib/place.mjs';
-import { Program } from './lib/process.mjs';
+import { Program, run } from './lib/process.mjs';
+import { files } from './lib/programs.mjs';
 import { nodesAgree } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
@@ -20,6 +21,16 @@ async function workUntil({ cluster }, what, condition) {
     await until(what, condition, { deadlineMs: 180_000 }).finally(() => load.kill());
 }
 const trimPast = (daily, index) => workUntil(daily, `entry ${index} to be trimmed`, () => segments(daily)[0] > index);
+
+/** Waits until the line of `status` about the archive matches. Only that line may fail `--check`. */
+async function archiveLineIs({ cluster }, pattern) {
+    await until(`the archive's line to match ${pattern}`, async () => {
+        const { status, json } = await cluster.tryCtl('status', '--check');
+        const line = json.attention.find(({ kind }) => kind === 'archive');
+        assert.ok(!line || status !== 0);
+        return pattern.test(line?.text ?? 'none');
+    });
+}
 
 test('F87_without_an_archive_the_backups_keep_what_is_trimmed', async (t) => {
     const daily = await Daily.start(t, { settings: `${TRIMS}trim_unarchived = true` });
@@ -41,7 +52,7 @@ test('F87_without_an_archive_the_backups_keep_what_is_trimmed', async (t) => {
 
 test('F87_an_archive_completes_the_backups', async (t) => {
     const daily = await Daily.start(t, { settings: `${TRIMS}archive = archive` });
-    const archived = join(daily.cluster.dir, FIRST_FILE.replace('log', 'archive'));
+    const archive = join(daily.cluster.dir, 'archive'), archived = join(daily.cluster.dir, FIRST_FILE.replace('log', 'archive'));
     const first = await daily.day();
     await trimPast(daily, first.index + 1);
     const second = await daily.day();
@@ -58,11 +69,55 @@ test('F87_an_archive_completes_the_backups', async (t) => {
         assert.ok(hasEntryOne(first));
         renameSync(`${archived}.away`, archived);
         damage(archived);
-        await daily.day();
+        await daily.work();
+        assert.equal((await daily.attempt()).state, 'flawed');
+        await archiveLineIs(daily, /^The archive of node 1 is damaged: .*01\.hflog/);
         assert.ok(hasEntryOne(first));
         damage(archived);
         await daily.day();
+        await archiveLineIs(daily, /^none/);
         assert.equal(daily.kept().length, 2);
+    });
+    await t.test('one audit reaches entry 1 after a restore, and the old cluster keeps its archive', async () => {
+        const restored = new Daily(), backup = await daily.day();
+        const sound = async (folder) => (await run(program('holdfast-ledger'), ['archive', '--from', folder, '--json'])).json;
+        restored.cluster = await daily.restore(backup);
+        copyFileSync(join(daily.cluster.dir, files.operatorToken), join(restored.cluster.dir, files.operatorToken));
+        appendFileSync(restored.conf(), `${SETTINGS}${TRIMS}archive = ${archive}\n`);
+        await restored.cluster.startAll();
+        await Promise.all([daily, restored].map((one) => trimPast(one, backup.index + 1)));
+        const { assumed, backup: folder } = await restored.attempt();
+        assert.deepEqual([assumed, reportOf({ backup: folder }).restores.length], [0, 1]);
+        await archiveLineIs(restored, /^none/);
+        await restored.cluster.endNode(1);
+        for (const { cluster } of [daily, restored]) {
+            assert.equal((await cluster.replay(1, '--archive', archive)).json.start.basis, 'genesis');
+        }
+        await daily.day();
+
+        const [own] = readdirSync(archive).filter((name) => name.includes('-')), apart = join(restored.cluster.dir, 'archive');
+        const { files: all } = await sound(archive);
+        renameSync(join(archive, own), apart); // Earlier releases asked for a new directory.
+        assert.ok((await sound(archive)).files < all);
+        assert.equal((await restored.cluster.replay(1, '--archive', apart)).json.reason, 'missing_history');
+        assert.equal((await restored.cluster.replay(1, '--archive', archive, '--archive', apart)).json.start.basis, 'genesis');
+    });
+    await t.test('status lists a lost beginning until the operator accepts it, and an archive that cannot be written', async () => {
+        const moved = join(archive, 'older'), away = join(daily.cluster.dir, 'older');
+        mkdirSync(away);
+        renameSync(archived, join(away, basename(archived)));
+        await archiveLineIs(daily, /^The archive of node 1 has lost its beginning: the entries 1 to \d+ are missing in /);
+        assert.match((await daily.day()).archive_loss, /^the entries 1 to/);
+        rmSync(join(daily.cluster.dataDir(1), 'ARCHIVED'));
+        await archiveLineIs(daily, /^none/);
+
+        renameSync(away, moved);
+        assert.equal((await daily.cluster.ctl('replay')).start.basis, 'genesis');
+        renameSync(join(moved, basename(archived)), archived);
+        renameSync(join(archive, 'LOCK'), join(moved, 'LOCK'));
+        mkdirSync(join(archive, 'LOCK')); // Permissions would not stop root.
+        await archiveLineIs(daily, /^The archive of node 1 cannot be written: open .*LOCK/);
+        rmSync(join(archive, 'LOCK'), { recursive: true });
     });
     await t.test('shared files leave the backups when the node has trimmed them', async () => {
         const filesOf = ({ backup }) => readdirSync(join(backup, 'log')).sort();

@@ -2,9 +2,11 @@
  * Log files and archives (F45): they return what was written, and every change, cut, missing or
  * added file is found.
  */
+#include "ledger/store/archive_history.h"
 #include "ledger/store/archive_thread.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -346,7 +348,7 @@ static void count_failure(void *ctx, const char *text)
 
 static void on_failed(void *ctx, const char *text)
 {
-    assert_non_null(strstr(text, "another cluster"));
+    assert_non_null(strstr(text, "are missing"));
     count_failure(ctx, text);
 }
 
@@ -378,8 +380,10 @@ static void F45_the_thread_archives_what_is_sealed_and_applied(void **state)
     pthread_mutex_unlock(&w.mutex);
     archive_thread_stop(t);
 
-    c.owner.cluster.b[0] =
-        1; /* the log of another cluster: reported once, and nothing is trimmed */
+    archive_sealed(dir, log);
+    char lost[PATH_MAX + 32]; /* a gap: reported once, and nothing is trimmed */
+    (void)snprintf(lost, sizeof lost, "%s/%020" PRIu64 ".hflog", dir, second.first);
+    assert_int_equal(unlink(lost), 0);
     w.wanted = 0;
     assert_int_equal(archive_thread_start(&t, log, &c), 0);
     archive_thread_applied(t, 120);
@@ -440,8 +444,97 @@ static void F87_files_that_were_moved_away_count_as_archived_and_foreign_ones_do
     assert_true(lets_trim(log, dir, owner));
     assert_int_equal(unlink(store_tmp_path("a8/00000000000000000001.hflog")), 0);
     assert_true(lets_trim(log, dir, owner));
-    assert_false(lets_trim(log, dir, (struct archive_owner){{{1}}, 0}));
+    const struct archive_owner stranger = {{{1}}, 0};
+    char folder[PATH_MAX];
+    struct archive *a;
+    struct store_why why;
+    assert_true(lets_trim(log, dir, stranger));
+    assert_string_not_equal(archive_history_folder(dir, &stranger.cluster, folder), dir);
+    assert_int_equal(archive_open(&a, folder, ARCHIVE_READ, &why), 0);
+    assert_int_equal(archive_first(a), 1);
+    archive_close(a);
     log_store_close(log);
+}
+
+/* ---- restores ---- */
+
+/* One letter for each entry names the cluster that has written it. All terms are equal. */
+static struct log_store *log_of(const char *name, const char *writers, uint64_t first)
+{
+    struct store_why why;
+    struct log_store *log;
+    assert_int_equal(log_store_open(&log, store_tmp_path(name), LOG_STORE_WRITE, NULL, &why), 0);
+    for (uint64_t i = first; i <= strlen(writers); i++) {
+        const uint8_t writer = (uint8_t)writers[i - 1];
+        const struct log_entry e = {
+            .index = i, .term = 1, .data = &writer, .len = 1, .kind = ENTRY_COMMAND};
+        const struct log_append append = {&e, 1};
+        assert_int_equal(log_store_append(log, &append, 1, &why), 0);
+    }
+    return log;
+}
+
+/* Archives the log in files of three entries. */
+static void archive_as(const char *dir, char cluster, struct log_store *log)
+{
+    const struct archive_owner of = {{{(uint8_t)cluster}}, 0};
+    char folder[PATH_MAX];
+    struct store_why why;
+    struct archive *a;
+    (void)archive_history_folder(dir, &of.cluster, folder);
+    assert_int_equal(archive_open(&a, folder, ARCHIVE_WRITE, &why), 0);
+    for (uint64_t last = log_store_first(log) + 2; last <= log_store_last(log); last += 3)
+        assert_int_equal(archive_add(a, log, &of, last, NULL, &why), 0);
+    archive_close(a);
+}
+
+static void assert_history(const char *dir, char cluster, struct log_store *log, const char *want)
+{
+    const struct proto_uuid uuid = {{(uint8_t)cluster}};
+    char writers[32] = "";
+    struct store_why why;
+    struct archive *a;
+    struct log_page page;
+    log_page_init(&page);
+    assert_int_equal(archive_history_of(&a, dir, &uuid, log, &why), 0);
+    for (uint64_t at = 1; archive_read(a, at, 100, 100, &page, &why) > 0; at += page.n)
+        for (unsigned i = 0; i < page.n; i++)
+            writers[at - 1 + i] = *(const char *)page.entries[i].data;
+    assert_string_equal(writers, want);
+    log_page_close(&page);
+    archive_close(a);
+}
+
+static void archive_history_follows_each_cluster_back_through_its_restores(void **state)
+{
+    (void)state;
+    char dir[PATH_MAX];
+    (void)snprintf(dir, sizeof dir, "%s/a9", store_tmp_root);
+    struct log_store *logs[] = {
+        log_of("first", "aaaaaaaaaaaa", 1),
+        log_of("rehearsal", "aaaaabbbbbbbbbbb", 5),
+        log_of("restored", "aaaaaaaaccccccc", 7),
+        log_of("restored again", "aaaaaaaaccccdddd", 11),
+        log_of("from the end of the archive", "aaaaaaaaaaaaaeee", 13),
+        log_of("stranger", "ffffffff", 5),
+    };
+    for (char cluster = 'a'; cluster <= 'c'; cluster++)
+        archive_as(dir, cluster, logs[cluster - 'a']);
+    assert_history(dir, 'd', logs[3], "aaaaaaaacc"); /* before it has archived anything */
+    assert_history(dir, 'e', logs[4], "aaaaaaaaaaaa");
+    assert_history(dir, 'f', logs[5], "");
+    archive_as(dir, 'd', logs[3]);
+    archive_as(dir, 'e', logs[4]);
+    assert_history(dir, 'a', NULL, "aaaaaaaaaaaa");
+    assert_history(dir, 'b', NULL, "aaaaabbbbbbbbbbb");
+    assert_history(dir, 'c', NULL, "aaaaaaaaccccccc");
+    assert_history(dir, 'd', NULL, "aaaaaaaaccccdddd");
+    assert_history(dir, 'e', NULL, "aaaaaaaaaaaaaee");
+
+    store_tmp_damage(store_tmp_path("a9/00000000000000000010.hflog"), 0, 3); /* after its fork */
+    assert_history(dir, 'd', NULL, "aaaaaaaaccccdddd");
+    for (size_t i = 0; i < sizeof logs / sizeof *logs; i++)
+        log_store_close(logs[i]);
 }
 
 int main(void)
@@ -457,6 +550,7 @@ int main(void)
         cmocka_unit_test(F45_the_thread_archives_what_is_sealed_and_applied),
         cmocka_unit_test(F87_entries_from_before_the_archive_are_not_trimmed),
         cmocka_unit_test(F87_files_that_were_moved_away_count_as_archived_and_foreign_ones_do_not),
+        cmocka_unit_test(archive_history_follows_each_cluster_back_through_its_restores),
     };
     return cmocka_run_group_tests(tests, store_tmp_setup, store_tmp_teardown);
 }

@@ -137,7 +137,8 @@ static bool form_type(const struct args_option *option, const char *text, int64_
 
 const struct args_option replay_options_table[] = {
     {"data", "DIR", .help = "a node's data directory, live or copied, or a backup"},
-    {"archive", "DIR", .help = "the archive of the log's first segments, or a backup; of any node"},
+    {"archive", "DIR", .help = "the archive of the log's first segments, or a backup; of any node",
+     .repeat = REPLAY_ARCHIVES_MAX},
     {"from-backup", "DIR",
      .help = "begin at this earlier backup, and execute only the entries after it"},
     {"expect-digest", "INDEX:HASH",
@@ -178,7 +179,6 @@ const struct args_option replay_options_table[] = {
 void replay_options_read(struct replay_options *o, const struct args *a)
 {
     *o = (struct replay_options){.dir = args_text(a, "data"),
-                                 .archive = args_text(a, "archive"),
                                  .old_programs = args_text(a, "old-programs"),
                                  .usage = args_text(a, "usage"),
                                  .memory_mib = (uint64_t)args_number(a, "memory"),
@@ -194,6 +194,9 @@ void replay_options_read(struct replay_options *o, const struct args *a)
                                  .since_us = args_number(a, "since"),
                                  .has_at = args_given(a, "at"),
                                  .at_us = args_number(a, "at")};
+    unsigned at = 0;
+    for (const char *dir; (dir = args_next(a, "archive", &at)) != NULL;)
+        o->archives[o->n_archives++] = dir;
     const char *org = args_text(a, "org"), *head = args_text(a, "expect-head"),
                *receipt = args_text(a, "verify-receipt");
     o->has_org = org && proto_uuid_parse(proto_str_of(org), &o->org);

@@ -7,6 +7,8 @@
 
 #include "proto/args/args.h"
 
+enum { REPLAY_ARCHIVES_MAX = 8 };
+
 /* What names a call: a place in the log, a hold, or the id of a row of `calls`. */
 struct replay_receipt {
     uint64_t index; /* 0: only the hold is known */
@@ -20,7 +22,8 @@ struct replay_receipt {
 struct replay_options {
     const char *dir;
     const char *old_programs; /* NULL: they are looked for */
-    const char *archive; /* NULL: the log is whole */
+    const char *archives[REPLAY_ARCHIVES_MAX];
+    unsigned n_archives; /* 0: the log is whole */
     const char *usage;   /* NULL: no usage store is made */
     uint64_t memory_mib;
     bool json, transactions, rates, log, progress, allow_empty, copy, spend;

@@ -54,15 +54,19 @@ static struct proto_printed date_of(struct proto_span day)
 static const char *fix_of(const struct replay *r)
 {
     static char command[TEXT_MAX];
-    char data[PATH_MAX] = "\"$DATA\"", archive[PATH_MAX] = "";
+    char data[PATH_MAX] = "\"$DATA\"", archives[PATH_MAX] = "";
+    struct proto_text t = proto_text_over(archives, sizeof archives);
     if (!replay_is_backup(r->o->dir))
         base_shell_quote(r->o->dir, data, sizeof data);
-    if (r->o->archive)
-        base_shell_quote(r->o->archive, archive, sizeof archive);
+    for (unsigned i = 0; i < r->o->n_archives; i++) {
+        char quoted[PATH_MAX];
+        base_shell_quote(r->o->archives[i], quoted, sizeof quoted);
+        proto_text_printf(&t, " --archive %s", quoted);
+    }
     (void)snprintf(command, sizeof command,
-                   "rm -rf %s/usage.new && holdfast-replay --data %s --usage %s/usage.new%s%s && "
+                   "rm -rf %s/usage.new && holdfast-replay --data %s --usage %s/usage.new%s && "
                    "rm -r %s/usage && mv -T %s/usage.new %s/usage",
-                   data, data, data, archive[0] ? " --archive " : "", archive, data, data, data);
+                   data, data, data, archives, data, data, data);
     return command;
 }
 

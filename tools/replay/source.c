@@ -2,6 +2,7 @@
 #include "tools/replay/source.h"
 
 #include "ledger/copy/format.h"
+#include "ledger/store/archive_history.h"
 #include "ledger/store/files.h"
 #include "tools/replay/backup.h"
 
@@ -110,8 +111,7 @@ uint64_t source_last(const struct replay_source *s)
 }
 
 /* The directory's own entries begin at `first`. They must continue where the archive ends, with the
- * same terms. But after a restore, the old cluster's archive may end with entries that this cluster
- * never had. They are not read. */
+ * same terms. Another cluster's archive may end with entries that this one never had. */
 static int check_archive(struct replay_source *s, uint64_t first, const char *dir,
                          struct replay_verdict *v)
 {
@@ -136,21 +136,36 @@ static int check_archive(struct replay_source *s, uint64_t first, const char *di
     return 0;
 }
 
-static int open_archive(struct replay_source *s, const char *dir, struct replay_verdict *v)
+static int open_archives(struct replay_source *s, const struct replay_options *o,
+                         struct replay_verdict *v)
 {
-    char path[PATH_MAX];
+    char paths[REPLAY_ARCHIVES_MAX][PATH_MAX];
+    const char *dirs[REPLAY_ARCHIVES_MAX] = {0};
     struct store_why why = {{0}};
     struct archive *archive;
     const uint64_t first = source_first(s);
-    if (replay_is_backup(dir))
-        dir = files_path(dir, "log", path);
-    const int rv = archive_open(&archive, dir, ARCHIVE_READ, &why);
+    for (unsigned i = 0; i < o->n_archives; i++) {
+        dirs[i] = o->archives[i];
+        if (replay_is_backup(dirs[i]))
+            dirs[i] = files_path(dirs[i], "log", paths[i]);
+    }
+    const char *last_dir = dirs[o->n_archives - 1];
+    const struct archive_search search = {.dirs = dirs,
+                                          .n_dirs = o->n_archives,
+                                          .cluster = s->identity.cluster,
+                                          .log = s->log,
+                                          .backup = s->part[0]};
+    int rv = archive_history_open(&archive, &search, &why);
+    if (rv == 0 && archive_files(archive) == 0) { /* The audit says why these files do not fit. */
+        archive_close(archive);
+        rv = archive_open(&archive, last_dir, ARCHIVE_READ, &why);
+    }
     if (rv)
         return replay_fail_store(v, rv, &why);
     s->part[1] = s->part[0];
     s->part[0] = archive;
     s->parts++;
-    return check_archive(s, first, dir, v);
+    return check_archive(s, first, last_dir, v);
 }
 
 /* ---- the directory ---- */
@@ -172,10 +187,10 @@ static int check_formats(const struct replay_options *o, struct replay_verdict *
 {
     struct store_why why = {{0}};
     int rv = o->copy ? format_check_copy(o->dir, &why) : format_check(o->dir, &why);
-    if (rv == 0 && o->archive) {
-        rv = format_check_copy(o->archive, &why);
+    for (unsigned i = 0; rv == 0 && i < o->n_archives; i++) {
+        rv = format_check_copy(o->archives[i], &why);
         if (rv == -ENOEXEC && format_is_migrated(o->dir, o->copy))
-            return 0;
+            rv = 0;
     }
     return rv ? replay_fail_store(v, rv, &why) : 0;
 }
@@ -222,7 +237,7 @@ int source_open(struct replay_source *s, const struct replay_options *o, struct 
     if (access(o->dir, F_OK) != 0)
         return replay_fail(v, REPLAY_UNUSABLE, 0, "open %s: %s", o->dir, strerror(errno));
     const int rv = replay_is_backup(o->dir) ? open_backup(s, o, v) : open_node(s, o, v);
-    return rv == 0 && o->archive ? open_archive(s, o->archive, v) : rv;
+    return rv == 0 && o->n_archives > 0 ? open_archives(s, o, v) : rv;
 }
 
 void source_close(struct replay_source *s)

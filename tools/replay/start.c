@@ -167,7 +167,7 @@ static bool check_options(struct replay *r)
 static bool check_history(struct replay *r, const struct audited *audited)
 {
     const uint64_t start = r->facts.start.index;
-    const char *name = r->o->archive ? "archive" : "log";
+    const char *name = r->o->n_archives > 0 ? "archive" : "log";
     uint64_t first = source_first(&r->source);
     if (first == 0) /* A seeded node may have a state, and no log yet. */
         first = audited->index + 1;

@@ -10,6 +10,8 @@ import { until } from './wait.mjs';
 
 export const HOUR_MS = 3_600_000;
 export const FIRST_FILE = 'log/00000000000000000001.hflog';
+export const SETTINGS = '\n[backup]\ndaily = true\nfolder = backups\n'
+    + '[limits]\ncheckpoint_ms = 50\nsegment_mb = 1\ndisk_free_mb = 8\ndisk_free_percent = 0\n';
 const NO_PROVIDER = 'http://127.0.0.1:9/v1';
 
 /** What holdfast-replay has said about a daily backup. */
@@ -34,8 +36,7 @@ export class Daily {
         daily.cluster = Cluster.make(t, { nodes, edges: 0, providerUrl: NO_PROVIDER, ...options });
         await daily.cluster.init();
         for (let n = 1; n <= nodes; n++) {
-            appendFileSync(daily.conf(n), '\n[backup]\ndaily = true\nfolder = backups\n'
-                + `[limits]\ncheckpoint_ms = 50\nsegment_mb = 1\ndisk_free_mb = 8\ndisk_free_percent = 0\n${settings}\n`);
+            appendFileSync(daily.conf(n), `${SETTINGS}${settings}\n`);
         }
         await daily.cluster.startAll();
         await daily.work();

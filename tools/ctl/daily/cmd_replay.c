@@ -32,7 +32,20 @@ void cmd_replay_init(void)
     }
 }
 
-/* Replay refuses an archive without files, and a whole log needs none. */
+static bool has_log_files(const char *folder)
+{
+    DIR *d = opendir(folder);
+    if (!d)
+        return false;
+    bool has_files = false;
+    for (const struct dirent *e; !has_files && (e = readdir(d)) != NULL;)
+        has_files = fnmatch("*.hflog", e->d_name, 0) == 0;
+    (void)closedir(d);
+    return has_files;
+}
+
+/* Replay refuses an archive without files, and a whole log needs none. The files may be in the
+ * archive itself, or in a subfolder. */
 static bool needs_archive(const struct own_node *node, const char *data)
 {
     if (disk_has(data, FIRST_SEGMENT) || disk_has(data, FIRST_SEGMENT ".hflog"))
@@ -42,7 +55,8 @@ static bool needs_archive(const struct own_node *node, const char *data)
         return false;
     bool has_files = false;
     for (const struct dirent *e; !has_files && (e = readdir(d)) != NULL;)
-        has_files = fnmatch("*.hflog", e->d_name, 0) == 0;
+        if (strcmp(e->d_name, "..") != 0)
+            has_files = has_log_files(disk_path(node->archive.text, e->d_name).text);
     (void)closedir(d);
     return has_files;
 }
@@ -60,7 +74,12 @@ static int run(void *ctx, const struct args *a)
             continue;
         const char *flag = ctl_copy(c, proto_str_of(disk_format("--%s", o->name).text));
         CHECK(flag != NULL);
-        own_node_add(&command, flag, o->value ? args_text(a, o->name) : NULL);
+        unsigned at = 0;
+        if (o->repeat == 0)
+            own_node_add(&command, flag, o->value ? args_text(a, o->name) : NULL);
+        else
+            for (const char *value; (value = args_next(a, o->name, &at)) != NULL;)
+                own_node_add(&command, flag, value);
     }
     const char *data = args_text(a, "data");
     if (!data) {

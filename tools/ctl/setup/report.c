@@ -215,9 +215,6 @@ static void add_survivor_notices(struct setup *s, yyjson_mut_val *notices)
              "that were revoked later work again.");
     add_line(c, notices, "The old data stay in %s.", setup_text(facts, "old_data"));
     add_uuid_notice(s, notices);
-    if (yyjson_mut_get_bool(yyjson_mut_obj_get(facts, "needs_new_archive")))
-        add_line(c, notices,
-                 "Name a new archive in node.conf, and restart the node. Keep the old one.");
     add_line(c, notices, "Alerts and card payments wait. Enter any lost payments, then run: %s",
              place_command(&s->place, "outbox resume").text);
 }

@@ -27,7 +27,6 @@ int successor_read(struct successor *v)
         data[n - 1] = '\0';
     former_add(&v->former, &v->cluster.uuid);
     v->id = (uint32_t)id;
-    v->has_archive = base_conf_get(conf, "log", "archive") != NULL;
     v->data = disk_format("%s", data);
     free(data);
     base_conf_free(conf);

@@ -19,7 +19,6 @@ struct successor {
     struct cluster_conf cluster;
     struct former former; /* It includes that cluster. */
     uint32_t id;
-    bool has_archive;
     struct disk_path data;
 };
 

@@ -2,7 +2,7 @@
 // What must hold after each event of a life.
 import assert from 'node:assert/strict';
 import { until } from '../wait.mjs';
-import { auditFromEntry1, auditFromFirstBackup } from './history.mjs';
+import { auditFromEntry1 } from './history.mjs';
 import { signIn } from './token.mjs';
 
 /** Each edge serves a call. The prompts differ in length, so that equal sums mean the same calls. */
@@ -53,15 +53,10 @@ function lossesAreNamed(life, { restores = [] }) {
 
 async function auditBeginsAtEntry1(life) {
     for (const machine of life.machines) {
-        const report = await auditFromEntry1(life, machine);
+        const report = await auditFromEntry1(machine);
         if (report) {
             assert.deepEqual([report.start.basis, report.drift_nanos], ['genesis', 0]);
             lossesAreNamed(life, report);
-            return;
-        }
-    }
-    for (const machine of life.machines) {
-        if (await auditFromFirstBackup(life, machine)) {
             return;
         }
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The log's history: a retention that trims it, the archives, and the audit from entry 1.
 import assert from 'node:assert/strict';
-import { appendFileSync, cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { program } from '../place.mjs';
 import { run } from '../process.mjs';
@@ -11,6 +11,7 @@ import { signIn } from './token.mjs';
 
 const KEPT_ENTRIES = 1000; // A node never trims its last entries.
 const COPIES_MAX = 6;
+const RETENTION = '\n[log]\narchive = data/archive\nkeep_mb = 1\n';
 const PATIENTLY = { deadlineMs: 1000 * PATIENCE_S };
 
 const archiveSetting = (machine) => /^archive = (.*)/m.exec(machine.read('node.conf'))?.[1];
@@ -18,19 +19,25 @@ const archiveOf = (machine) => machine.file(archiveSetting(machine));
 
 export const hasRetention = (life) => archiveSetting(life.machines[0]) !== undefined;
 
-/** A new cluster refuses the old one's archive. */
-export function nameNewArchive(life, machine) {
-    writeFileSync(machine.file('node.conf'), machine.read('node.conf').replace(/^archive = .*/m, `archive = data/archive-${life.story.length}`));
-}
-
-/** Returns the archives that the operator keeps elsewhere, with a new copy of this machine's. */
+/** Returns a copy of this machine's archive, which the operator keeps elsewhere, or null if it has none. */
 export function keepArchive(life, machine) {
     if (!hasRetention(life) || !existsSync(archiveOf(machine))) {
-        return life.keptArchives;
+        return null;
     }
     const copy = join(life.folder, `archive-${life.story.length}`);
     cpSync(archiveOf(machine), copy, { recursive: true });
-    return [...life.keptArchives, copy];
+    return copy;
+}
+
+/** Puts that copy on a machine that is about to be restored. */
+export function bringArchive(machine, copy) {
+    if (copy === null) {
+        return;
+    }
+    if (archiveSetting(machine) === undefined) {
+        appendFileSync(machine.file('node.conf'), RETENTION);
+    }
+    cpSync(copy, archiveOf(machine), { recursive: true });
 }
 
 /** Another organisation fills the log for a moment. With more clients, their commands would share few entries. */
@@ -39,7 +46,7 @@ const fillLog = (from) => run(program('holdfast-bench'), ['ledger', '--config', 
 
 async function setRetention(life, from) {
     for (const machine of life.machines) {
-        appendFileSync(machine.file('node.conf'), '\n[log]\narchive = data/archive\nkeep_mb = 1\n');
+        appendFileSync(machine.file('node.conf'), RETENTION);
         await machine.restart();
         await life.allWell(from);
     }
@@ -103,35 +110,12 @@ export async function awaitHistory(life, from) {
     assert.fail(`status still names a last copy after ${COPIES_MAX} of its advices`);
 }
 
-/** Returns the report of a replay, or null if it lacks entries. */
-async function audit(machine, words) {
-    const { status, json, stderr } = await machine.type(['replay', ...words], { check: false });
+/** Returns the report of an audit from entry 1 on this machine, or null if its log and its archive do not reach there. */
+export async function auditFromEntry1(machine) {
+    const { status, json, stderr } = await machine.type(['replay'], { check: false });
     if (json.reason === 'missing_history') {
         return null;
     }
-    assert.equal(status, 0, `the audit of ${machine.name} ${words.join(' ')}: ${stderr}${JSON.stringify(json)}`);
+    assert.equal(status, 0, `the audit of ${machine.name}: ${stderr}${JSON.stringify(json)}`);
     return json;
 }
-
-/** Returns the report of an audit from entry 1 on this machine, or null if its log and the archives do not reach there. */
-export async function auditFromEntry1(life, machine, words = []) {
-    let report = await audit(machine, words);
-    for (const archive of life.keptArchives) {
-        report ??= await audit(machine, [...words, '--archive', archive]);
-    }
-    return report;
-}
-
-/** An audit reads one archive. So a new cluster begins with an audited backup, at which later audits can begin. */
-export async function auditFirstBackup(life, machine) {
-    life.firstBackup = null;
-    if (life.keptArchives.length === 0 || life.hasLostHistory) {
-        return;
-    }
-    const { directory } = await machine.ctl('backup', '--to', join(life.folder, `first-backup-${life.story.length}`));
-    const report = await auditFromEntry1(life, machine, ['--data', directory]);
-    assert.ok(report, 'the first backup cannot be audited from entry 1');
-    life.firstBackup = ['--from-backup', directory, '--expect-digest', report.digest];
-}
-
-export const auditFromFirstBackup = (life, machine) => life.firstBackup && audit(machine, life.firstBackup);

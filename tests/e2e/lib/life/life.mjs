@@ -22,10 +22,6 @@ export class Life {
     /** Counts the UUIDs: each restore and survivor begins another cluster. */
     cluster = 1;
     backups = [];
-    /** The archives of the clusters before a restore or a survivor. */
-    keptArchives = [];
-    /** The options that let an audit begin at the present cluster's first backup. */
-    firstBackup = null;
     /** What has happened, a line for each event. */
     story = [];
     hasRotatedToken = false;

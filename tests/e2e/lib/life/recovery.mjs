@@ -7,7 +7,7 @@ import { GUIDE } from '../grown.mjs';
 import { until } from '../wait.mjs';
 import { callEach } from './checks.mjs';
 import { section } from './commands.mjs';
-import { auditFirstBackup, auditFromEntry1, keepArchive, nameNewArchive } from './history.mjs';
+import { auditFromEntry1, bringArchive, keepArchive } from './history.mjs';
 import { todaysPrograms } from './time.mjs';
 import { signIn } from './token.mjs';
 
@@ -22,14 +22,14 @@ function copyConfiguration(life, machine) {
 
 /** Returns what remains of the life if only this machine's data do. */
 async function remainsOf(life, machine) {
-    const hasLostHistory = !await auditFromEntry1(life, machine);
-    return { mark: life.books.mark(), keptArchives: keepArchive(life, machine), hasLostHistory, restores: life.restores };
+    const hasLostHistory = !await auditFromEntry1(machine);
+    return { mark: life.books.mark(), archive: keepArchive(life, machine), hasLostHistory, restores: life.restores };
 }
 
 /** A new cluster of this machine goes on from the remains. */
-function goOn(life, machine, kind, { mark, keptArchives, hasLostHistory, restores }) {
+function goOn(life, machine, kind, { mark, hasLostHistory, restores }) {
     life.books.goBackTo(mark);
-    Object.assign(life, { machines: [machine], cluster: life.cluster + 1, keptArchives, hasLostHistory, restores: [...restores, kind] });
+    Object.assign(life, { machines: [machine], cluster: life.cluster + 1, hasLostHistory, restores: [...restores, kind] });
 }
 
 /** Takes a backup, the configuration and the archive off one machine. */
@@ -54,6 +54,7 @@ export async function restore(life) {
     const machine = life.newMachine(configuration.id, configuration.address);
     life.tell(`the backup of event ${backup.event} as ${machine.name}`);
     cpSync(configuration.folder, machine.dir, { recursive: true });
+    bringArchive(machine, backup.remains.archive);
     const said = await machine.setUpAndRun(command('setup --restore', { restore: backup.folder }));
     assert.match(said, /revoke them again/, 'a restore says what it loses');
     goOn(life, machine, 'restore', backup.remains);
@@ -62,7 +63,6 @@ export async function restore(life) {
         await machine.ctl('cluster', 'upgrade');
     }
     await machine.ctl(...command('outbox resume'));
-    await auditFirstBackup(life, machine);
 }
 
 /** All machines but one are lost. That one may have been off for the last calls. */
@@ -81,10 +81,8 @@ export async function survive(life) {
         await callEach(life, others);
     }
     await life.lose('survived', others);
-    nameNewArchive(life, survivor);
     assert.match(await survivor.setUpAndRun([...command('setup --survivor'), '--timeout', '3']), / is lost: /, 'a survivor says what it loses');
     goOn(life, survivor, 'survivor', remains);
     await signIn(life, survivor);
     await survivor.ctl(...command('outbox resume'));
-    await auditFirstBackup(life, survivor);
 }
