@@ -247,9 +247,11 @@ static void compare_clocks(const struct edge_context *ctx, const struct survey_n
 
 static enum edge_stoppage stoppage_of(const struct survey_node *leader)
 {
-    if (leader->refusing)
-        return EDGE_STOPPAGE_DISK_SHORT;
-    return EDGE_STOPPAGE_NONE;
+    if (!leader->refusing)
+        return EDGE_STOPPAGE_NONE;
+    if (strcmp(leader->fault, "two_ledgers") == 0)
+        return EDGE_STOPPAGE_TWO_LEDGERS;
+    return EDGE_STOPPAGE_DISK_SHORT;
 }
 
 /* What a survey finds during an election is outdated before a leader can be told. The earlier

@@ -13,7 +13,7 @@ add_library(holdfast_node STATIC
     node/disk_space.c node/divergence.c node/exit.c node/faults.c node/crowd.c node/handover.c node/intake.c
     node/lanes.c node/lineage.c node/members.c node/node.c node/progress.c node/propose.c node/quarantine.c
     node/reads.c node/reply.c node/request.c node/round.c node/slow_disk.c node/status.c node/trim.c node/view.c
-    node/token_reset.c report/counters.c report/drift.c report/live.c)
+    node/tenure.c node/token_reset.c report/counters.c report/drift.c report/live.c)
 target_compile_definitions(holdfast_node PRIVATE HOLDFAST_VERSION="${PROJECT_VERSION}")
 target_link_libraries(holdfast_node PUBLIC holdfast_client holdfast_core holdfast_raft holdfast_store)
 

@@ -143,13 +143,16 @@
     X(92, RAISED_BY_ADMIN, 403, "permission_error",                                                \
       "an admin has raised this budget by more, and a lead cannot lower that raise")               \
     X(93, CEILING_CONFLICT, 409, "ceiling_conflict",                                               \
-      "the strict ceiling excludes the settings that let a bill exceed a budget")
+      "the strict ceiling excludes the settings that let a bill exceed a budget")                 \
+    X(94, TWO_LEDGERS, 503, "two_ledgers",                                                         \
+      "the cluster that this ledger has replaced still works, so no money is held here until the " \
+      "operator stops one of the two")
 
 enum proto_code {
 #define X(number, name, http, type, text) PROTO_##name = number,
     PROTO_CODES(X)
 #undef X
-        PROTO_CODE_COUNT = 94
+        PROTO_CODE_COUNT = 95
 };
 
 /* Static text; "?" for an unknown number. */

@@ -6,10 +6,12 @@
 #include "proto/result.h"
 
 /* A client cannot decode a result with a later code or shape. */
-_Static_assert(PROTO_CODE_COUNT == 94, "old_code must replace a new code by an old one");
+_Static_assert(PROTO_CODE_COUNT == 95, "old_code must replace a new code by an old one");
 
 static uint16_t old_code(const struct proto_writer *w, uint16_t code)
 {
+    if (code == PROTO_TWO_LEDGERS && w->level != 0 && w->level < PROTO_LEVEL_CEILING)
+        return PROTO_CLUSTER_NOT_READY;
     const uint32_t since = code < PROTO_TOPUP_OR_CREDIT ? PROTO_LEVEL_PEOPLE
                            : code < PROTO_BATCH_TAKEN   ? PROTO_LEVEL_BILLING
                            : code < PROTO_DEACTIVATED   ? PROTO_LEVEL_BATCHES

@@ -121,7 +121,7 @@ void edge_error_of_code(struct edge_error *e, unsigned code)
     e->retry = known.helps_to_wait;
     if (code == PROTO_QUOTA_EXCEEDED || e->retry)
         e->retry_after_s = 1;
-    else if (code == PROTO_NO_ROOM)
+    else if (code == PROTO_NO_ROOM || code == PROTO_TWO_LEDGERS)
         e->retry_after_s = 5;
     else if (e->status == 503)
         e->retry_after_s = 1;

@@ -74,10 +74,14 @@ static struct cause cause_of(const struct edge_context *ctx, bool ledger_answers
 
 static struct cause stoppage_of(const struct edge_context *ctx)
 {
-    for (unsigned i = 0; i < ctx->n_workers; i++)
+    for (unsigned i = 0; i < ctx->n_workers; i++) {
         if (ctx->workers[i]->gauges.stoppage == EDGE_STOPPAGE_DISK_SHORT)
             return (struct cause){"ledger_disk_nearly_full",
                                   "The ledger's nodes need more disk space."};
+        if (ctx->workers[i]->gauges.stoppage == EDGE_STOPPAGE_TWO_LEDGERS)
+            return (struct cause){"two_ledgers",
+                                  "The cluster that this ledger has replaced still works."};
+    }
     return (struct cause){0};
 }
 

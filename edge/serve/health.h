@@ -25,7 +25,7 @@ enum edge_fault { EDGE_FAULT_none, EDGE_FAULTS(X) };
 #undef X
 
 /* Why a ledger that answers takes no holds. One whose disk hangs does not answer. */
-enum edge_stoppage { EDGE_STOPPAGE_NONE, EDGE_STOPPAGE_DISK_SHORT };
+enum edge_stoppage { EDGE_STOPPAGE_NONE, EDGE_STOPPAGE_DISK_SHORT, EDGE_STOPPAGE_TWO_LEDGERS };
 
 /* Tells the other workers, by its gauges, whether this one is ready. */
 void edge_health_publish(const struct edge_context *ctx);

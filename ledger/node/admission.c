@@ -139,6 +139,15 @@ static uint32_t level_needed(const struct node *n, const struct request_command 
     return proto_level_of(kind);
 }
 
+bool node_yields(const struct node *n)
+{
+    const struct view *v = &n->view;
+    for (unsigned i = 0; i < v->n; i++)
+        if ((v->peer[i].flags & NOTICE_YIELDS) && view_heard(v, &v->peer[i], VIEW_SILENT_MS))
+            return true;
+    return n->hears_former_majority;
+}
+
 enum proto_code node_admit(void *ctx, const struct request_command *c, const char **reason)
 {
     struct node *n = ctx;
@@ -147,6 +156,8 @@ enum proto_code node_admit(void *ctx, const struct request_command *c, const cha
     *reason = n->reason;
     if (n->disk.refuses && proto_command_grows(kind))
         return PROTO_NO_ROOM;
+    if (kind == PROTO_CMD_reserve && node_yields(n))
+        return PROTO_TWO_LEDGERS;
     const uint32_t needed = level_needed(n, c, kind);
     if (needed > core_machine_level(n->machine)) {
         (void)snprintf(n->reason, sizeof n->reason, "level %u is needed, %u is in force",

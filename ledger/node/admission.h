@@ -14,6 +14,9 @@ struct node;
 
 /* As struct intake_calls.admit; ctx: the node. *reason lives until the next call. */
 enum proto_code node_admit(void *ctx, const struct request_command *c, const char **reason);
+/* Returns whether this node or a peer hears the majority of a cluster that this one has replaced. A
+ * leader then refuses new holds. */
+bool node_yields(const struct node *n);
 /* The level that a new cluster starts at: the highest that this node and those it hears know. */
 uint32_t node_first_level(const struct node *n);
 /* As struct intake_calls.refuses. */

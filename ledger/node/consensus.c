@@ -105,6 +105,8 @@ static void notice(void *ctx, uint64_t peer, struct notice *out)
         out->flags |= NOTICE_COURIER;
     if (n->slow_disk.ill)
         out->flags |= NOTICE_DISK_SLOW;
+    if (n->hears_former_majority)
+        out->flags |= NOTICE_YIELDS;
     out->client = proto_str_of(n->config->self->client);
     out->applied = at.index;
     out->index = divergence_index_for(&n->divergence, peer, at.index);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/node/faults.h"
 
+#include "ledger/node/admission.h"
 #include "ledger/node/node_state.h"
 
 #include <stdarg.h>
@@ -73,6 +74,10 @@ void node_faults(const struct node *n, struct faults *out)
                        ? "It waits for the other nodes: start all of them. If its copy names "
                          "nodes that have left the cluster, seed it"
                        : "It waits for a leader's log. If that no longer reaches back, seed it");
+    if (node_yields(n))
+        faults_set(out, FAULT_two_ledgers, FAULT_CAUSE,
+                   "this is the new ledger, but the cluster that it has replaced has never "
+                   "stopped working. New calls are refused here until one of the two is stopped");
     if (n->io.faults)
         n->io.faults(n->io.ctx, out);
 }

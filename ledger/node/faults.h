@@ -11,6 +11,7 @@
 
 /* The faults are listed from the most severe to the least severe. */
 #define NODE_FAULTS(X)                                                                             \
+    X(two_ledgers)                                                                                 \
     X(stalled)                                                                                     \
     X(gone_back)                                                                                   \
     X(duplicate)                                                                                   \

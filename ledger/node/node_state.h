@@ -63,6 +63,7 @@ struct node {
     struct slow_disk slow_disk;
     struct stall stall;
     struct token_reset token_reset;
+    bool hears_former_majority; /* The host sets this (ledger/server/retirement.h). */
     struct progress progress; /* of the followers, while we lead */
     uint64_t redial_ms;       /* the connections to the other nodes are checked next */
     struct {

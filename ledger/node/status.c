@@ -2,6 +2,7 @@
 #include "ledger/node/status.h"
 
 #include "ledger/core/restores.h"
+#include "ledger/node/admission.h"
 #include "ledger/node/answer.h"
 #include "ledger/node/node_state.h"
 #include "ledger/node/reply.h"
@@ -88,7 +89,16 @@ static void put_disk(struct filling *f, const struct disk_space *d)
     }
     if (d->fills)
         put_fact(f, "disk_fills", 1, "");
-    put_fact(f, "refusing", d->refuses, d->refuses ? "no majority has enough free disk space" : "");
+}
+
+static void put_refusing(struct filling *f, const struct node *n)
+{
+    const char *cause = "";
+    if (n->disk.refuses)
+        cause = "no majority has enough free disk space";
+    else if (n->view.role == PUMP_LEADER && node_yields(n))
+        cause = "the cluster that this one has replaced still works";
+    put_fact(f, "refusing", cause[0] != '\0', cause);
 }
 
 static void put_clock(struct filling *f, const struct node *n)
@@ -249,6 +259,7 @@ static void put_facts(struct filling *f, const struct node *n)
     put_fact(f, "level_known", proto_level_known(), "");
     put_faults(f, n);
     put_disk(f, &n->disk);
+    put_refusing(f, n);
     put_clock(f, n);
     if (!divergence_sound(&n->divergence))
         put_fact(f, n->divergence.verdict == DIVERGENCE_MINORITY ? "diverged" : "disputed", 1,

@@ -28,6 +28,7 @@ enum notice_flag {
     NOTICE_GONE_BACK = 8,  /* the sender has gone back to an old copy, and has not caught up */
     NOTICE_COURIER = 16,   /* the sender leads, and has just heard the idle courier */
     NOTICE_DISK_SLOW = 32, /* the sender's disk is slow or hangs (ledger/node/slow_disk.h) */
+    NOTICE_YIELDS = 64,    /* the sender hears the majority of a cluster that this one has replaced */
 };
 
 /* The last entry of a log. */

@@ -149,6 +149,7 @@ struct net_frame *server_gossip_with_client(void *ctx, const struct net_conn *co
 static void believe(struct server *s, const struct gossip_message *m)
 {
     gossip_merge(s->gossip.known, &m->roster);
+    retirement_on_gossip(s, m);
     follow_roster(s);
 }
 

@@ -63,6 +63,7 @@ void server_loop(struct server *s)
         server_origin_turn(s);
         server_daily_turn(s);
         server_expiry_turn(s);
+        retirement_turn(s);
         server_gossip_turn(s);
         server_attention_turn(s);
         server_usage_applied(s);

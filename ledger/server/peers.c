@@ -138,8 +138,9 @@ static void on_answer(void *ctx, struct net_conn *c, struct net_frame *f)
 {
     struct peer *q = ctx;
     const struct peers_config *config = &q->peers->config;
-    if (config->on_answer && c == net_dialer_conn(q->dialer))
-        config->on_answer(config->ctx, q->id, net_dialer_address(q->dialer), f);
+    if (config->on_answer && c == net_dialer_conn(q->dialer) &&
+        config->on_answer(config->ctx, q->id, net_dialer_address(q->dialer), f))
+        q->link.waiting = false;
     if (!take_answer(q, c, f))
         net_dialer_redial(q->dialer);
     net_frame_free(f);

@@ -44,9 +44,9 @@ struct peers_config {
     /* To be answered as in proto/net/service.h. NULL: requests are refused. */
     void (*on_request)(void *ctx, struct net_frame *request);
     void (*on_gone)(void *ctx, uint64_t id); /* our connection to it was lost; may be NULL */
-    /* Sees each frame that node `id` sends on the connection that we made to `address`. May be
-     * NULL. */
-    void (*on_answer)(void *ctx, uint64_t id, const char *address, const struct net_frame *f);
+    /* Sees each frame that node `id` sends on the connection that we made to `address`. After
+     * true, the frame counts as the answer to our gossip, so more gossip follows. May be NULL. */
+    bool (*on_answer)(void *ctx, uint64_t id, const char *address, const struct net_frame *f);
     net_service_at_once *at_once;            /* may be NULL */
     struct gossip *gossip;                   /* NULL: the peers are not asked for news */
     struct net_keyring *client_ring;         /* has the CA that signs revocations */

@@ -11,18 +11,54 @@
  * member, and must not have moved since. A rehearsal on a spare, removed or replaced machine
  * therefore retires nobody. Nor does one that takes the address of a member which the old node has
  * heard since that restore. To forge a notice takes a member's key, which can also forge votes.
+ *
+ * A node refuses the notice if its cluster has worked ever since before the successor was made
+ * (ledger/node/tenure.h), because it may have charges that the successor lacks. Its gossip then says
+ * so, and the successor takes no new holds while it hears that. Both have the fault `two_ledgers`,
+ * until the operator stops one of them.
  */
 #ifndef HOLDFAST_LEDGER_SERVER_RETIREMENT_H
 #define HOLDFAST_LEDGER_SERVER_RETIREMENT_H
 
 #include "ledger/node/faults.h"
-#include "proto/net/frame.h"
+#include "proto/client/gossip.h"
 
-/* The fault outlasts the last call by this long. An old node calls only once before it ends, and an
- * alert needs TROUBLE_LASTS_S. */
-enum { RETIREMENT_FAULT_S = 180 };
+enum {
+    /* A fault outlasts the last contact by this long, because an alert needs TROUBLE_LASTS_S. */
+    RETIREMENT_FAULT_S = 180,
+    /* A node obeys a notice after this long. If it has just started, it first needs the tenure from
+     * its peers. */
+    RETIREMENT_WAIT_S = 3,
+    /* The successor takes holds again when it has heard no refusal for this long. */
+    RETIREMENT_YIELD_S = 5,
+    RETIREMENT_TEXT_MAX = 2 * PROTO_NAME_MAX,
+};
+
+/* Zero-initialise this struct. Its times are in base_mono_ms. */
+struct retirement {
+    uint64_t look_ms; /* when retirement_turn works next */
+    struct gossip_tenure tenure;
+    /* The last node of a former cluster that has called this one. */
+    struct {
+        uint32_t id;
+        struct proto_uuid cluster;
+        uint64_t fault_until_ms, yield_until_ms;
+    } caller;
+    /* The last notice from the machine of a member. */
+    struct {
+        uint64_t id;
+        struct proto_uuid successor;
+        char cause[RETIREMENT_TEXT_MAX];
+        uint64_t obey_ms; /* This node retires then; 0: it does not. */
+        uint64_t fault_until_ms;
+    } told;
+};
 
 struct server;
+
+/* Call this in each turn of the loop, before gossip is sent. */
+void retirement_turn(struct server *s);
+void retirement_faults(const struct server *s, struct faults *f);
 
 /* ---- in the new cluster ---- */
 
@@ -30,12 +66,16 @@ struct server;
 struct net_frame *retirement_tell(struct server *s, const struct net_frame *request);
 /* Nodes of older releases ignore a notice, so their messages of Raft keep the fault up. */
 void retirement_on_message(struct server *s, const void *bytes, size_t n);
-void retirement_faults(const struct server *s, struct faults *f);
 
 /* ---- in the old cluster ---- */
 
 /* As peers_config.on_answer. */
-void retirement_on_answer(void *ctx, uint64_t id, const char *address, const struct net_frame *f);
+bool retirement_on_answer(void *ctx, uint64_t id, const char *address, const struct net_frame *f);
+/* Takes the tenure from a believed message of this cluster. */
+void retirement_on_gossip(struct server *s, const struct gossip_message *m);
+/* Returns whether the node is about to retire. It must take no message of Raft then, so that old
+ * machines commit nothing meanwhile. */
+bool retirement_is_pending(const struct server *s);
 /* Fails the node if its data directory is marked as retired. */
 __attribute__((warn_unused_result)) int retirement_refuse_start(struct server *s);
 

@@ -57,7 +57,7 @@ static void on_peer_message(void *ctx, const void *bytes, size_t n)
 {
     struct server *s = ctx;
     retirement_on_message(s, bytes, n);
-    if (!s->node.failed && !s->ended)
+    if (!s->node.failed && !s->ended && !retirement_is_pending(s))
         node_on_message(&s->node, server_now(), bytes, n);
 }
 

@@ -30,6 +30,7 @@
 #include "ledger/server/mailbox.h"
 #include "ledger/server/metrics.h"
 #include "ledger/server/peers.h"
+#include "ledger/server/retirement.h"
 #include "ledger/server/rivals.h"
 #include "ledger/server/usage_repair.h"
 #include "ledger/store/archive_thread.h"
@@ -90,14 +91,10 @@ struct server {
         struct claims claims;
     } gossip;
     struct {
-        uint32_t id; /* of the last one that has called */
-        struct proto_uuid cluster;
-        uint64_t until_ms; /* The fault ends then. */
-    } old_node;
-    struct {
         bool began_empty; /* The node has run without a genesis, as after `init --join`. */
         bool is_settled;
     } origin;
+    struct retirement retirement;
     struct peers *peers;
     struct client_port *port;
     struct server_metrics *metrics; /* NULL: not configured */

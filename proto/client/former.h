@@ -11,6 +11,8 @@
 #include "proto/types.h"
 
 #define FORMER_SECTION "retires"
+/* A retired node has this file in its data directory. Its line names the successor. */
+#define FORMER_MARK "RETIRED"
 
 enum { FORMER_MAX = 16 }; /* A further cluster takes the place of the oldest. */
 

@@ -23,13 +23,33 @@ enum {
 
 struct gossip {
     struct net_revoked *revoked;
-    pthread_mutex_t mutex; /* of `known` */
+    pthread_mutex_t mutex; /* of `known` and `standing` */
     struct gossip_message known;
+    struct gossip_standing standing;
     atomic_uint version;
     _Atomic uint64_t due_ms;
 };
 
 /* ---- messages ---- */
+
+static void put_standing(struct proto_writer *w, const struct gossip_standing *s)
+{
+    if (s->tenure.since_us <= 0)
+        return;
+    proto_put_uint(w, (uint64_t)s->tenure.since_us);
+    proto_put_uint(w, (uint64_t)s->tenure.until_us);
+    proto_put_bool(w, s->refuses_to_retire);
+}
+
+static struct gossip_standing get_standing(struct proto_reader *in)
+{
+    uint64_t since_us = 0, until_us = 0;
+    bool refuses = false;
+    if (!proto_get_uint(in, &since_us, INT64_MAX) || !proto_get_uint(in, &until_us, INT64_MAX) ||
+        !proto_get_bool(in, &refuses))
+        return (struct gossip_standing){0};
+    return (struct gossip_standing){{(int64_t)since_us, (int64_t)until_us}, refuses};
+}
 
 struct net_frame *gossip_encode(const struct gossip_message *m)
 {
@@ -46,6 +66,7 @@ struct net_frame *gossip_encode(const struct gossip_message *m)
     proto_put_uint(&w, m->cursor);
     proto_put_bin(&w, m->revocations.p, m->revocations.n);
     proto_put_str(&w, m->rivals);
+    put_standing(&w, &m->standing);
     CHECK(!w.full);
     f->len = (uint32_t)(MAGIC_BYTES + w.n);
     f->tag = GOSSIP_TAG;
@@ -57,12 +78,16 @@ bool gossip_decode(const void *bytes, size_t n, struct gossip_message *out)
     if (n < MAGIC_BYTES || memcmp(bytes, MAGIC, MAGIC_BYTES) != 0)
         return false;
     struct proto_reader in = proto_reader_over((const char *)bytes + MAGIC_BYTES, n - MAGIC_BYTES);
-    return proto_get_fixed(&in, out->cluster.b, sizeof out->cluster.b, false) &&
-           roster_claim_get(&in, &out->sender) && proto_get_uint(&in, &out->process, UINT64_MAX) &&
-           roster_get(&in, &out->roster) && proto_get_uint(&in, &out->cursor, NET_REVOKED_MAX) &&
-           proto_get_bin(&in, &out->revocations, NET_REVOKED_MAX * sizeof(struct net_revocation)) &&
-           out->revocations.n % sizeof(struct net_revocation) == 0 &&
-           proto_get_str(&in, &out->rivals, GOSSIP_RIVALS_MAX);
+    const bool is_whole =
+        proto_get_fixed(&in, out->cluster.b, sizeof out->cluster.b, false) &&
+        roster_claim_get(&in, &out->sender) && proto_get_uint(&in, &out->process, UINT64_MAX) &&
+        roster_get(&in, &out->roster) && proto_get_uint(&in, &out->cursor, NET_REVOKED_MAX) &&
+        proto_get_bin(&in, &out->revocations, NET_REVOKED_MAX * sizeof(struct net_revocation)) &&
+        out->revocations.n % sizeof(struct net_revocation) == 0 &&
+        proto_get_str(&in, &out->rivals, GOSSIP_RIVALS_MAX);
+    if (is_whole)
+        out->standing = get_standing(&in);
+    return is_whole;
 }
 
 /* ---- what a process knows ---- */
@@ -96,6 +121,21 @@ void gossip_claim(struct gossip *g, const struct roster_claim *own)
     g->known.sender = *own;
     (void)roster_merge_row(&g->known.roster, &(struct roster_row){.claim = *own});
     atomic_fetch_add(&g->version, 1);
+}
+
+void gossip_set_standing(struct gossip *g, const struct gossip_standing *own)
+{
+    pthread_mutex_lock(&g->mutex);
+    g->standing = *own;
+    pthread_mutex_unlock(&g->mutex);
+}
+
+static struct gossip_standing standing_of(struct gossip *g)
+{
+    pthread_mutex_lock(&g->mutex);
+    const struct gossip_standing own = g->standing;
+    pthread_mutex_unlock(&g->mutex);
+    return own;
 }
 
 void gossip_merge(struct gossip *g, const struct roster *from)
@@ -174,6 +214,7 @@ bool gossip_link_ask(struct gossip_link *l)
     if (!l->conn || l->waiting)
         return false;
     gossip_snapshot(l->gossip, &request);
+    request.standing = standing_of(l->gossip);
     request.cursor = l->cursor;
     request.revocations = next_page(l->gossip, &sent, page);
     struct net_frame *f = gossip_encode(&request);

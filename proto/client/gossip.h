@@ -26,6 +26,17 @@ enum {
 /* The tag of all requests and answers. No slot of a ledger client has it. */
 #define GOSSIP_TAG UINT32_MAX
 
+/* The time for which a cluster has had a majority (ledger/node/tenure.h). All zero: it has had none. */
+struct gossip_tenure {
+    int64_t since_us, until_us;
+};
+
+/* A node's requests say this, from 0.22.0 on. It is all zero in any other message. */
+struct gossip_standing {
+    struct gossip_tenure tenure;
+    bool refuses_to_retire; /* See ledger/server/retirement.h. */
+};
+
 struct gossip_message {
     struct proto_uuid cluster;
     struct roster_claim sender; /* all zero from an edge or a tool */
@@ -34,6 +45,7 @@ struct gossip_message {
     uint64_t cursor;              /* the asker's place in the answerer's revocations */
     struct proto_str revocations; /* an array of struct net_revocation */
     struct proto_str rivals;      /* in an answer: two machines that claim to be the asker */
+    struct gossip_standing standing;
 };
 
 /* Returns NULL if there is no memory. */
@@ -52,6 +64,7 @@ struct net_revoked *gossip_revoked(const struct gossip *g);
 
 /* A node calls this before it has connections. */
 void gossip_claim(struct gossip *g, const struct roster_claim *own);
+void gossip_set_standing(struct gossip *g, const struct gossip_standing *own);
 void gossip_merge(struct gossip *g, const struct roster *from);
 /* Counts the changes of the roster. It takes no lock. */
 unsigned gossip_version(const struct gossip *g);

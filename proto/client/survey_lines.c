@@ -34,8 +34,23 @@ struct refused_edges survey_refused_edges(const struct survey_node *nodes, unsig
     return all;
 }
 
-static const char *node_advice(const struct survey_node *node, const struct survey_health *health)
+static bool has_two_ledgers(const struct survey_node *nodes, unsigned n)
 {
+    for (unsigned i = 0; i < n; i++)
+        if (nodes[i].reachable && strcmp(nodes[i].fault, "two_ledgers") == 0)
+            return true;
+    return false;
+}
+
+/* With two ledgers, every other advice could make the operator give up the wrong one. */
+static const char *node_advice(const struct survey_node *node, const struct survey_health *health,
+                               bool two_ledgers)
+{
+    if (two_ledgers)
+        return "Keep one ledger, usually the old one: what only the other has charged is lost. On "
+               "every machine of the other, run 'sudo systemctl disable --now "
+               "holdfast-ledger.service holdfast-edge.service', or stop 'holdfastctl run'. Then "
+               "see 'Two ledgers' on the manual's page Backup and restore.";
     if (strcmp(health->word, "unreachable") != 0)
         return "The manual's page Troubleshooting has the steps for this state.";
     if (strstr(node->detail, "another cluster"))
@@ -47,10 +62,10 @@ static const char *node_advice(const struct survey_node *node, const struct surv
 }
 
 static void add_node(struct attention_list *list, const struct survey_node *node,
-                     const struct survey_health *health)
+                     const struct survey_health *health, bool two_ledgers)
 {
     char id[16];
-    const char *advice = node_advice(node, health);
+    const char *advice = node_advice(node, health, two_ledgers);
     (void)snprintf(id, sizeof id, "%u", (unsigned)node->id);
     if (!survey_is_well(health))
         attention_say(list, ATTENTION_node, id, 0, advice, "Node %s is %s: %s.", id, health->word,
@@ -68,13 +83,15 @@ void survey_lines(struct attention_list *list, const struct survey_node *nodes, 
 {
     const struct survey_node *leader = survey_leader(nodes, n);
     const struct refused_edges refused = survey_refused_edges(nodes, n);
+    const bool two_ledgers = has_two_ledgers(nodes, n);
     char clocks[SURVEY_CLOCKS_TEXT];
     for (unsigned i = 0; i < n; i++) {
         struct survey_health health;
         survey_judge(nodes, n, i, nodes[i].id, leader, &health);
-        add_node(list, &nodes[i], &health);
+        add_node(list, &nodes[i], &health, two_ledgers);
     }
-    refused_edges_lines(list, &refused);
+    if (!two_ledgers)
+        refused_edges_lines(list, &refused);
     survey_history_lines(list, nodes, n);
     survey_bill_lines(list, nodes, n);
     if (!survey_clocks_well(nodes, n, clocks))

@@ -36,6 +36,7 @@ const CASES = [
     ['NoRoom', { 'leader refusing': becomes(1) }],
     ['NoRoom', { '(leader|follower) room_short': becomes(1) }],
     ['DuplicateNode', { 'follower fault.*duplicate': becomes(1) }],
+    ['TwoLedgers', { 'follower fault.*two_ledgers': becomes(1) }],
     ['OldNodes', { 'follower fault.*old_nodes': becomes(1) }],
     ['MapFull', { 'follower fault.*map_full': becomes(1) }],
     ['DiskSlow', { 'follower fault.*slow_disk': becomes(1) }],

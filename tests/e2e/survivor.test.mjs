@@ -93,7 +93,7 @@ test('F86_the_last_of_three_machines_serves_alone_and_grows_again', async (t) =>
         assert.deepEqual([status.all_well, status.nodes[0].state], [false, 'old_nodes']);
         assert.match(status.attention.find((line) => line.severity === 'critical' && line.kind === 'node').text, new RegExp(`${oldUuid}.*spent twice`));
         const ofOld = JSON.parse(await first.shell('holdfastctl status --config holdfast --json --timeout 2 || true'));
-        assert.match(ofOld.attention.find((line) => line.subject === '2').advice, /turn the old machines off/);
+        assert.deepEqual(ofOld.attention.map((line) => /Do not start or replace.*turn the old machines off/.test(line.advice)), [true, true, true]);
         await Promise.all(keepers.map((keeper) => keeper.end()));
 
         await survivor.started.at(-1).end();

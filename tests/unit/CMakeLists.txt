@@ -6,7 +6,7 @@ set(one_thread admin args atomic_file backup billed captured_edge certs chat_bod
     edge_errors estimate family findings forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
     outline prices profile progress pump read_on redact refusal refusals scan sections sheet sse state_sweep stripe
-    health slices slow_disk targets typed usage usage_store usage_zones vote_store wire zone_data)
+    health slices slow_disk targets tenure typed usage usage_store usage_zones vote_store wire zone_data)
 
 # hf_unit_test(NOUN libs...): tests/unit/test_NOUN.c, run by ctest as unit.NOUN.
 function(hf_unit_test noun)
@@ -152,6 +152,7 @@ hf_unit_test(metrics holdfast_metrics)
 target_link_options(test_metrics PRIVATE -Wl,--wrap=calloc)
 hf_unit_test(divergence holdfast_node)
 hf_unit_test(disk_space holdfast_node)
+hf_unit_test(tenure holdfast_node)
 hf_unit_test(handover holdfast_node)
 hf_unit_test(slow_disk holdfast_node)
 hf_unit_test(members holdfast_node)

@@ -141,6 +141,10 @@ static const struct refusal {
     {PROTO_NO_ROOM, 503, "ledger_disk_nearly_full", "ledger_disk_nearly_full", "overloaded_error",
      EDGE_CEILING_none, NULL, 5,
      "The ledger's disks are nearly full: nothing new is taken, what is open is settled."},
+    {PROTO_TWO_LEDGERS, 503, "two_ledgers", "two_ledgers", "overloaded_error", EDGE_CEILING_none,
+     NULL, 5,
+     "The cluster that this ledger has replaced still works, so no money is held here until the "
+     "operator stops one of the two."},
 };
 
 /* As the ledger answers, with figures that must not be told for credit. */

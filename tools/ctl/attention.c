@@ -9,6 +9,7 @@
 #include "proto/client/survey_last_copy.h"
 #include "proto/message/tries.h"
 #include "proto/text/printed.h"
+#include "tools/ctl/nodes.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -77,6 +78,7 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
     const unsigned n = c->conf.ledger.cluster.n_nodes;
     const struct survey_node *leader = survey_leader(nodes, n);
     struct attention_list of_leader = {0};
+    ctl_nodes_add_retired(c, nodes, list);
     survey_lines(list, nodes, n);
     if (leader != NULL && leader->level > 0 && leader->level < PROTO_LEVEL_ATTENTION)
         attention_say(list, ATTENTION_level, "", 0,

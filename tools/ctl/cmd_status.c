@@ -338,7 +338,7 @@ const struct args_command cmd_status = {
         "does not follow the leader); unreachable; seeding; needs_seed; joining; disputed; "
         "diverged; leaderless; outside (in cluster.conf, but not in the cluster); disk_short; "
         "refusing; stalled (its disk finishes no write); slow_disk; "
-        "drifting; duplicate; old_nodes; gone_back (it was put back to "
+        "drifting; duplicate; old_nodes; two_ledgers; gone_back (it was put back to "
         "an old copy of its data); usage_damaged; usage_failing; "
         "unarchived (it deletes log that it could not archive). Only ok and "
         "outside are well.\n\n"

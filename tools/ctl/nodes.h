@@ -13,5 +13,9 @@
 int ctl_nodes_ask(struct ctl *c, struct survey_node nodes[LEDGER_NODES_MAX], unsigned timeout_ms);
 /* The end of a message: how to start the node of a ledger of one, if it is down. Else "". */
 const char *ctl_nodes_start_hint(const struct ctl *c, const struct survey_node *nodes);
+/* If the node on this machine is retired, adds the lines about the nodes that must stay off. Call it
+ * before survey_lines, which would advise to start or replace them. */
+void ctl_nodes_add_retired(const struct ctl *c, const struct survey_node *nodes,
+                           struct attention_list *list);
 
 #endif

@@ -60,6 +60,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A machine of the cluster that {{ $labels.instance }} has replaced runs again, so budgets can be spent twice. Turn it off"
+      - alert: HoldfastTwoLedgers
+        expr: holdfast_ledger_fault{name="two_ledgers"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster of {{ $labels.instance }} runs beside its successor or its predecessor. Stop one of the two; 'holdfastctl status' says how"
       - alert: HoldfastDuplicateNode
         expr: holdfast_ledger_fault{name="duplicate"} == 1
         labels: {severity: critical}

@@ -36,7 +36,7 @@ export async function type(machines, line, at = machines[0]) {
         await start(at);
         return '';
     }
-    if (line === 'sudo systemctl disable --now holdfast-edge.service') {
+    if (/^sudo systemctl disable --now (holdfast-ledger.service )?holdfast-edge.service$/.test(line)) {
         await at.started.at(-1).end();
         return '';
     }
