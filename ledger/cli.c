@@ -7,6 +7,7 @@
 #include "ledger/copy/rebuild.h"
 #include "ledger/copy/restore.h"
 #include "ledger/copy/seed_client.h"
+#include "ledger/daily/record.h"
 #include "ledger/node/exit.h"
 #include "ledger/raft/pump.h"
 #include "ledger/store/archive_history.h"
@@ -400,18 +401,47 @@ int cli_seed(void *config, const struct args *args)
     return NODE_EXIT_OK;
 }
 
+static void print_dropped(const struct dropped_charge *charges, size_t n)
+{
+    int64_t sum = 0;
+    const char *at_least = "";
+    (void)fputs("warning: the state that the log gives lacks these charges:\n", stderr);
+    for (const struct dropped_charge *c = charges; c < charges + n; c++) {
+        (void)fprintf(stderr, "  entry %" PRIu64 "  %s  org %s  hold %s  ", c->index,
+                      proto_timestamp(c->time_us).text, proto_uuid_string(&c->org).text,
+                      proto_uuid_string(&c->hold).text);
+        if (c->lost_nanos < 0) {
+            (void)fputs("amount not known\n", stderr);
+            at_least = "at least ";
+            continue;
+        }
+        (void)fprintf(stderr, "$%s\n", proto_dollars(c->lost_nanos).text);
+        if (__builtin_add_overflow(sum, c->lost_nanos, &sum))
+            sum = INT64_MAX;
+    }
+    (void)fprintf(stderr, "  %zu in all, %s$%s\n", n, at_least, proto_dollars(sum).text);
+}
+
 int cli_rebuild(void *config, const struct args *args)
 {
     const struct node_config *node = config;
     const struct job job = {.args = args};
     const char *head = args_text(args, "expect-head");
-    struct rebuild_head expected = {0};
+    struct rebuild_config rebuild = {.archive = node->archive,
+                                     .accepts_log = args_given(args, "accept-log"),
+                                     .on_dropped = print_dropped};
+    struct daily_record daily;
     struct store_why why = {0};
-    if (head && !rebuild_head_parse(head, &expected))
+    if (head && !rebuild_head_parse(head, &rebuild.expected))
         return fail(&job, NODE_EXIT_USAGE,
                     "--expect-head needs an index from 1 on, ':' and 64 hex digits");
     (void)signal(SIGXFSZ, SIG_IGN); /* a limit on files is a failed write, as a full disk is */
-    int rv = rebuild_state(node->data, &expected, &why);
+    int rv = rebuild_state(node->data, &rebuild, &why);
+    const bool lacks_entries = rv == -ENODATA || rv == -ERANGE;
+    if (lacks_entries && daily_record_read(node, &daily) == 0 && daily.backup[0]) {
+        rebuild.backup = daily.backup;
+        rv = rebuild_state(node->data, &rebuild, &why);
+    }
     if (rv == -EBUSY)
         return fail(&job, NODE_EXIT_DATA, why.text);
     if (rv)

@@ -237,16 +237,18 @@ static const struct args_command archive_command = {
 static const struct args_option rebuild_options[] = {
     {OPTION_CONFIG},
     {"expect-head", "INDEX:HASH", .help = "the chain at INDEX, from a node whose state is right"},
+    {"accept-log", .help = "go on if nothing confirms the log, and drop the charges that it lists"},
     {0}};
 static const struct args_command rebuild_command = {
     .name = "rebuild",
-    .summary = "Makes the state of a node that has diverged (exit status 4) from its log.",
+    .summary = "Makes the state of a node that has drifted or diverged from its log.",
     .run = cli_rebuild,
     .options = rebuild_options,
     .exits = command_exits,
-    .notes = "The log must begin with entry 1, and the node must not be running. The state is "
-             "replaced only if the log gives the chains that are on record. Until then the disk "
-             "holds both states.",
+    .notes =
+        "The node must not be running. The log and its archive must reach back to entry 1, or to "
+        "the last audited backup. The state is replaced only if the log gives the chains that "
+        "are on record, or with your consent. Until then the disk holds both states.",
     .example = "holdfast-ledger rebuild --config node-1.conf"};
 
 static const struct args_command *const commands[] = {

@@ -73,6 +73,7 @@ enum {
     PROTO_LEVEL_SIGN_OUT = 17,      /* the key from a terminal's sign-in can revoke itself */
     PROTO_LEVEL_CEILING = 18,       /* an org can have the strict ceiling */
     PROTO_LEVEL_GROWTH_ROOM = 18,   /* a refusal names the room that is kept for running streams */
+    PROTO_LEVEL_CHECKSUMS = 18,     /* each stored record of the state has a checksum */
     PROTO_LEVEL_LATEST = 18,
     PROTO_LEVEL_MAX = UINT16_MAX
 };

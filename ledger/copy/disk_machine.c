@@ -2,6 +2,7 @@
 #include "ledger/copy/disk_machine.h"
 
 #include "ledger/copy/format.h"
+#include "proto/level.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -178,7 +179,9 @@ static int add_live_change(void *ctx, const void *key, size_t klen, const void *
 static int checkpoint(struct disk_machine *m, core_change_visit *add, struct state_sweep *sweep,
                       struct store_why *why)
 {
-    const struct state_meta meta = {m->at.index, m->at.term, m->at.clock_us, m->at.chain, m->conf};
+    const bool has_checksums = core_machine_level(m->core) >= PROTO_LEVEL_CHECKSUMS;
+    const struct state_meta meta = {m->at.index, m->at.term, m->at.clock_us,
+                                    m->at.chain, m->conf,    has_checksums};
     state_changes_clear(&m->changes);
     int rv = core_machine_changes(m->core, add, m);
     if (rv)

@@ -8,7 +8,9 @@
 
 #include "ledger/copy/disk_machine.h"
 #include "ledger/copy/format.h"
+#include "ledger/copy/manifest.h"
 #include "ledger/copy/migrated.h"
+#include "ledger/copy/state_copy.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
@@ -27,13 +29,19 @@ enum {
 };
 
 struct rebuilding {
+    const struct rebuild_config *config;
     int lock;
     char scratch[PATH_MAX];
     bool marked; /* as diverged: the old state is known to be wrong */
-    struct rebuild_head old, mark, expected;
+    struct rebuild_head old, mark;
+    struct whole_log log;
+    struct backup_manifest start; /* all zero without a backup */
     struct disk_machine machine;
+    struct dropped dropped;
+    uint64_t target;     /* the entry at which the new state is to stand */
     uint64_t saved;      /* the entry at which the scratch state stands */
     uint64_t confirmed;  /* up to here somebody else has our chain */
+    uint64_t agreed;     /* the same, without the operator */
     uint64_t doubt;      /* the last entry at which a writer begins to differ; 0: none */
     uint64_t doubt_term; /* of the last leader that differs */
     const char *doubter;
@@ -102,6 +110,11 @@ static bool confirms(struct rebuilding *k, const struct rebuild_head *head,
     const bool same = memcmp(ours, &head->chain, sizeof *ours) == 0;
     if (same && head->index > k->confirmed)
         k->confirmed = head->index;
+    /* The operator's chain may come from this same log, so it says nothing about past results. */
+    if (same && head != &k->config->expected && head->index > k->agreed) {
+        k->agreed = head->index;
+        dropped_forget(&k->dropped, k->agreed);
+    }
     return same;
 }
 
@@ -131,11 +144,14 @@ static void compare_leader(struct rebuilding *k, const struct log_entry *e)
 static int compare_heads(struct rebuilding *k, struct store_why *why)
 {
     const struct core_position *at = &k->machine.at;
+    const struct rebuild_head *expected = &k->config->expected;
+    if (at->index == 0)
+        return 0;
     if (at->index == k->old.index && !confirms(k, &k->old, &at->chain) && !k->marked)
         doubt(k, at->index, "the state");
     if (at->index == k->mark.index)
         (void)confirms(k, &k->mark, &at->chain);
-    if (at->index == k->expected.index && !confirms(k, &k->expected, &at->chain))
+    if (at->index == expected->index && !confirms(k, expected, &at->chain))
         return store_why_set(why, -EUCLEAN,
                              "the log gives another chain at entry %" PRIu64 " than --expect-head",
                              at->index);
@@ -152,63 +168,136 @@ static int execute(void *ctx, const struct log_entry *e, struct store_why *why)
     int rv = disk_machine_apply(&k->machine, e, &out, why);
     if (rv == 0)
         rv = compare_heads(k, why);
-    if (rv || (e->index != k->old.index && disk_machine_changed(&k->machine) < CHANGED_MAX))
+    if (rv || (e->index != k->target && disk_machine_changed(&k->machine) < CHANGED_MAX))
         return rv == -EPROTO ? -EUCLEAN : rv;
     k->saved = e->index;
-    return disk_machine_checkpoint(&k->machine, why);
+    return disk_machine_sweep(&k->machine, why);
 }
 
-static int execute_log(struct rebuilding *k, struct log_store *log, struct store_why *why)
+/* The scratch state begins empty, or as a copy of the backup's. */
+static int begin_scratch(struct rebuilding *k, struct store_why *why)
 {
-    int rv =
-        whole_log_each(&(struct whole_log){.log = log}, 1, log_store_last(log), execute, k, why);
-    if (rv == 0 && k->doubt > k->confirmed)
-        rv = store_why_set(why, -EUCLEAN,
-                           "%s names a chain at entry %" PRIu64 " that the rules of this program "
-                           "do not give: the data was changed, or its writer had diverged or had "
-                           "other rules. Run holdfast-replay on it",
-                           k->doubter, k->doubt);
+    char from[PATH_MAX], to[PATH_MAX];
+    files_remove(k->scratch);
+    k->saved = k->start.index;
+    int rv = files_make_dir(k->scratch, why);
+    if (rv || !k->config->backup)
+        return rv;
+    rv = files_copy(files_path(k->config->backup, "state/data.mdb", from),
+                    files_path(k->scratch, "data.mdb", to), why);
+    if (rv == 0)
+        rv = state_copy_check(to, k->start.state_bytes, &k->start.state_sum, why);
+    if (rv == -EUCLEAN)
+        return store_why_set(why, rv, "%s is damaged", from);
     return rv;
 }
 
-static int check_reach(const struct rebuilding *k, const char *dir, struct log_store *log,
-                       struct store_why *why)
+static int expect_migration(struct rebuilding *k, struct store_why *why)
 {
-    const uint64_t first = log_store_first(log), last = log_store_last(log);
-    if (first != 1)
+    struct migrated found;
+    const int rv = migrated_find(&k->log, &found, why);
+    if (rv == 0)
+        (void)core_machine_expect_migration(k->machine.core, found.migration.last,
+                                            found.migration.id);
+    return rv;
+}
+
+static int fill_scratch(struct rebuilding *k, uint64_t last, struct store_why *why)
+{
+    struct disk_machine_config config = {
+        .observer = {.ctx = &k->dropped, .on_result = dropped_on_result},
+        .cache_records = CACHE_RECORDS};
+    int rv = begin_scratch(k, why);
+    if (rv == 0)
+        rv = state_store_open(&config.store, k->scratch, STATE_STORE_WRITE, NULL, why);
+    if (rv)
+        return rv;
+    rv = disk_machine_open(&k->machine, &config, why);
+    if (rv == 0 && !k->config->backup)
+        rv = expect_migration(k, why);
+    if (rv == 0)
+        rv = compare_heads(k, why);
+    if (rv == 0)
+        rv = whole_log_each(&k->log, k->start.index + 1, last, execute, k, why);
+    disk_machine_close(&k->machine);
+    state_store_close(config.store);
+    return rv;
+}
+
+static int judge(struct rebuilding *k, const char *dir, struct store_why *why)
+{
+    dropped_report *report = k->config->on_dropped;
+    if (report && k->doubt > k->agreed && dropped_tell(&k->dropped, dir, report) != 0)
+        return store_why_set(why, -ENOMEM, "no memory for the list of dropped charges");
+    if (k->doubt <= k->confirmed || k->config->accepts_log)
+        return 0;
+    return store_why_set(why, -EUCLEAN,
+                         "%s names a chain at entry %" PRIu64 " that the rules of this program "
+                         "do not give: the data was changed, or its writer had diverged or had "
+                         "other rules. Run holdfast-replay on it. If the state was wrong and no "
+                         "other node can seed this one, add --accept-log",
+                         k->doubter, k->doubt);
+}
+
+/* ---- where it begins and ends ---- */
+
+/* The log must have the backup's last entry, or begin right after it. */
+static int read_start(struct rebuilding *k, struct store_why *why)
+{
+    const char *backup = k->config->backup;
+    if (!backup)
+        return 0;
+    const int rv = backup_manifest_read(backup, &k->start, why);
+    if (rv)
+        return rv;
+    const uint64_t term = log_store_term(k->log.log, k->start.index);
+    if (k->start.index > log_store_last(k->log.log) || (term != 0 && term != k->start.term))
+        return store_why_set(why, -EUCLEAN, "the log does not continue %s", backup);
+    return 0;
+}
+
+static int check_reach(const struct rebuilding *k, const char *dir, struct store_why *why)
+{
+    const uint64_t first = whole_log_first(&k->log), last = log_store_last(k->log.log);
+    const uint64_t expected = k->config->expected.index;
+    if (first == 0 || first > k->start.index + 1)
         return store_why_set(why, -ENODATA,
                              "the log of %s begins with entry %" PRIu64
                              ", so the state cannot be made from it: seed the node",
                              dir, first);
-    if (last >= k->old.index && last >= k->expected.index)
+    if (expected > 0 && expected < k->start.index)
+        return store_why_set(why, -EUCLEAN, "--expect-head names an entry before the backup %s",
+                             k->config->backup);
+    if (last >= k->old.index && last >= expected)
         return 0;
     return store_why_set(why, -EUCLEAN, "the log of %s ends at entry %" PRIu64 ", before %s", dir,
                          last, last < k->old.index ? "its state: seed the node" : "--expect-head");
 }
 
-static int fill_scratch(struct rebuilding *k, struct log_store *log, struct store_why *why)
+/* The entries of the old state, of a backup and before the node's log are all committed. */
+static uint64_t target_of(const struct rebuilding *k)
 {
-    struct disk_machine_config config = {.cache_records = CACHE_RECORDS};
-    struct migrated found;
-    int rv = state_store_open(&config.store, k->scratch, STATE_STORE_WRITE, NULL, why);
+    uint64_t target = log_store_first(k->log.log) - 1;
+    if (target < k->old.index)
+        target = k->old.index;
+    if (target < k->start.index)
+        target = k->start.index;
+    return target;
+}
+
+static int replay(struct rebuilding *k, const char *dir, struct store_why *why)
+{
+    int rv = read_start(k, why);
+    if (rv == 0)
+        rv = check_reach(k, dir, why);
     if (rv)
         return rv;
-    rv = disk_machine_open(&k->machine, &config, why);
+    k->target = target_of(k);
+    rv = fill_scratch(k, log_store_last(k->log.log), why);
     if (rv == 0)
-        rv = migrated_find(&(struct whole_log){.log = log}, &found, why);
-    if (rv == 0) {
-        (void)core_machine_expect_migration(k->machine.core, found.migration.last,
-                                            found.migration.id);
-        rv = execute_log(k, log, why);
-    }
-    disk_machine_close(&k->machine);
-    state_store_close(config.store);
-    if (rv || k->saved == k->old.index)
-        return rv;
-    files_remove(k->scratch); /* it holds entries that may not be committed */
-    rv = state_store_open(&config.store, k->scratch, STATE_STORE_WRITE, NULL, why);
-    if (rv == 0)
-        state_store_close(config.store);
+        rv = judge(k, dir, why);
+    if (rv == 0 && k->saved != k->target) /* It holds entries that may not be committed. */
+        rv = fill_scratch(k, k->target, why);
     return rv;
 }
 
@@ -217,15 +306,18 @@ static int make_scratch(const char *dir, void *ctx, struct store_why *why)
 {
     struct rebuilding *k = ctx;
     char path[PATH_MAX];
-    struct log_store *log;
+    struct store_why ignored;
     (void)close(k->lock); /* the lock must end with the parent */
-    int rv = log_store_open(&log, files_path(dir, "log", path), LOG_STORE_COPY, NULL, why);
+    int rv = log_store_open(&k->log.log, files_path(dir, "log", path), LOG_STORE_COPY, NULL, why);
     if (rv)
         return rv;
-    rv = check_reach(k, dir, log, why);
-    if (rv == 0)
-        rv = fill_scratch(k, log, why);
-    log_store_close(log);
+    if (k->config->archive && log_store_first(k->log.log) > 1 &&
+        archive_open(&k->log.archive, k->config->archive, ARCHIVE_READ, &ignored) != 0)
+        k->log.archive = NULL;
+    rv = replay(k, dir, why);
+    dropped_close(&k->dropped);
+    archive_close(k->log.archive);
+    log_store_close(k->log.log);
     return rv;
 }
 
@@ -238,9 +330,10 @@ static int replace_state(const struct rebuilding *k, const char *dir, struct sto
     if (rv && rv != -EEXIST)
         return rv;
     (void)unlink(files_path(state, "lock.mdb", to)); /* it describes the old file */
-    if (rename(files_path(k->scratch, "data.mdb", from), files_path(state, "data.mdb", to)) != 0)
-        return store_why_set(why, -errno, "rename %s: %s", from, strerror(errno));
-    rv = files_sync_dir(state, why);
+    rv = files_move(files_path(k->scratch, "data.mdb", from), files_path(state, "data.mdb", to),
+                    why);
+    if (rv == 0)
+        rv = state_store_unmark(state, why);
     return rv ? rv : diverged_clear(dir, why);
 }
 
@@ -261,9 +354,9 @@ static int rebuild_locked(struct rebuilding *k, const char *dir, struct store_wh
     return rv;
 }
 
-int rebuild_state(const char *dir, const struct rebuild_head *expected, struct store_why *why)
+int rebuild_state(const char *dir, const struct rebuild_config *config, struct store_why *why)
 {
-    struct rebuilding k = {.expected = expected ? *expected : (struct rebuild_head){0}};
+    struct rebuilding k = {.config = config};
     int rv = data_dir_lock(dir, 0, &k.lock, why);
     if (rv)
         return rv;

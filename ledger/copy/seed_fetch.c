@@ -152,10 +152,8 @@ static int install(struct seed_run *r, struct store_why *why)
     rv = files_make_dir(files_path(r->config->data, "state", dir), why);
     if (rv == -EEXIST)
         rv = 0;
-    if (rv == 0 && rename(from, files_path(r->config->data, "state/data.mdb", to)) != 0)
-        rv = store_why_set(why, -errno, "rename %s: %s", from, strerror(errno));
     if (rv == 0)
-        rv = files_sync_dir(dir, why);
+        rv = files_move(from, files_path(r->config->data, "state/data.mdb", to), why);
     r->installed = rv == 0;
     return rv ? rv : save_progress(r, why);
 }

@@ -80,6 +80,29 @@ static int read_position(struct state_copy *c, const char *dir, struct store_why
     return rv;
 }
 
+static int check_copy(const char *dir, struct store_why *why)
+{
+    struct state_store *copy;
+    int rv = state_store_open(&copy, dir, STATE_STORE_COPY, NULL, why);
+    if (rv)
+        return rv;
+    rv = state_store_check(copy, UINT64_MAX, why);
+    state_store_close(copy);
+    return rv;
+}
+
+/* A copy keeps the checksums of its source. Its damage is the source's, or that of its own disk. */
+static int check_records(struct state_store *from, const char *dir, struct store_why *why)
+{
+    struct store_why of_source;
+    const int rv = check_copy(dir, why);
+    if (rv != -EUCLEAN || state_store_check(from, UINT64_MAX, &of_source) != -EUCLEAN)
+        return rv;
+    state_store_mark_damaged(from);
+    return store_why_set(why, rv, "%.400s: restart the node, which then makes its state again",
+                         of_source.text);
+}
+
 int state_copy_make(struct state_copy *out, struct state_store *from, const char *dir,
                     struct store_why *why)
 {
@@ -91,6 +114,8 @@ int state_copy_make(struct state_copy *out, struct state_store *from, const char
     int rv = state_store_copy(from, out->fd, why);
     if (rv == 0)
         rv = state_copy_sum(path, &out->bytes, &out->sum, why);
+    if (rv == 0)
+        rv = check_records(from, dir, why);
     if (rv == 0)
         rv = read_position(out, dir, why);
     if (rv) {

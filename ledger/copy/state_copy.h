@@ -20,7 +20,7 @@ struct state_copy {
 /* Writes the newest checkpoint of `from` to the new file DIR/data.mdb, then reads the file back.
  * DIR exists. The file is not synced. While it is written, one read transaction is open, so the
  * pages that a running node frees are not reused. On failure fd is -1, and a part of the file may
- * be left. */
+ * be left. -EUCLEAN: a record is damaged. If it is so in `from`, that store gets its mark. */
 __attribute__((warn_unused_result)) int state_copy_make(struct state_copy *out,
                                                         struct state_store *from, const char *dir,
                                                         struct store_why *why);

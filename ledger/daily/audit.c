@@ -114,6 +114,12 @@ static void note_reports(struct daily_job *j)
         (void)store_why_set(&j->flaw, 0, "the usage store is damaged; %s", advice);
 }
 
+/* A rebuild may have corrected the books that the operator had accepted. */
+static bool follows_whole_log(struct daily_job *j, struct store_why *why)
+{
+    return j->record.accepted && daily_log_reaches(j, 1) && daily_replay(j, NULL, "", why) == 0;
+}
+
 int daily_audit(struct daily_job *j, struct daily_audit *out, struct store_why *why)
 {
     *out = (struct daily_audit){0};
@@ -121,6 +127,10 @@ int daily_audit(struct daily_job *j, struct daily_audit *out, struct store_why *
     /* Replay reports a damaged file just as it reports drift, and a run rereads only some files. */
     if (rv == -EBADMSG && daily_log_reread(j, why) != 0)
         return -EUCLEAN;
+    if (rv == -EBADMSG && j->clears_drift && follows_whole_log(j, why)) {
+        *out = (struct daily_audit){0};
+        rv = 0;
+    }
     if (rv == -EBADMSG && j->clears_drift) {
         out->accepted = true;
         rv = from_itself(j, out, why);

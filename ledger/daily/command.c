@@ -152,6 +152,21 @@ static int plan(struct daily_job *j, struct store_why *why)
     return rv ? rv : daily_record_write(j->config, &j->record, why);
 }
 
+/* The audit that accepts the books begins at its own backup. */
+static void warn_of_acceptance(const struct daily_job *j, const struct daily_record *before,
+                               const struct args *args)
+{
+    const struct daily_record *r = &j->record;
+    if (!j->clears_drift || r->drift.text[0] || !r->accepted || r->assumed != r->index)
+        return;
+    (void)fprintf(
+        stderr,
+        "%s: warning: the drift is still there. Later audits accept these books, although "
+        "a limit or a balance in them may be wrong. To correct them, stop the node, and run "
+        "'holdfast-ledger rebuild'. The first finding was: %s\n",
+        args->path, before->drift.text);
+}
+
 static int run_locked(struct daily_job *j, const struct args *args)
 {
     struct store_why why;
@@ -169,8 +184,10 @@ static int run_locked(struct daily_job *j, const struct args *args)
     const bool on = j->record.state != DAILY_OFF;
     if (args_given(args, "if-due") && !(on && daily_is_due(j->config, &j->record, base_wall_us())))
         return args->json ? answer(j, args) : NODE_EXIT_OK;
+    const struct daily_record before = j->record;
     if (on && daily_supervise(j, &why) != 0)
         return fail(args, &why);
+    warn_of_acceptance(j, &before, args);
     return answer(j, args);
 }
 

@@ -179,7 +179,8 @@ static int apply(void *ctx, const struct log_entry *e)
 static int open_new_machine(struct migration *k)
 {
     const struct core_position *at = &k->proof.machine.at;
-    const struct state_meta meta = {at->index, at->term, at->clock_us, at->chain, k->proof.conf};
+    const struct state_meta meta = {at->index, at->term,      at->clock_us,
+                                    at->chain, k->proof.conf, false};
     const struct state_changes none = {0};
     int rv = state_store_open(&k->new_state, k->work, STATE_STORE_WRITE, NULL, k->why);
     if (rv == 0)

@@ -2,6 +2,7 @@
 #include "ledger/node/checkpoint.h"
 
 #include "proto/base/check.h"
+#include "proto/level.h"
 
 const struct state_sweep_rules checkpoint_sweep = {
     .ranges = CORE_DEAD_RANGES, .range = core_dead_range, .dead = core_record_dead};
@@ -100,7 +101,9 @@ int checkpoint_start(struct checkpoint *c, uint64_t mono_ms, const struct log_co
     struct state_meta meta = {.applied_index = at.index,
                               .applied_term = at.term,
                               .clock_us = at.clock_us,
-                              .chain = at.chain};
+                              .chain = at.chain,
+                              .has_checksums =
+                                  core_machine_level(c->machine) >= PROTO_LEVEL_CHECKSUMS};
     if (conf)
         meta.conf = *conf;
     rv = c->io->write_checkpoint(c->io->ctx, &c->changes, &meta);

@@ -2,6 +2,7 @@
  * The data directory: made by `init`, opened and checked at each start.
  */
 #include "ledger/copy/migrated.h"
+#include "ledger/server/repair.h"
 #include "ledger/server/retirement.h"
 #include "ledger/server/server.h"
 #include "ledger/server/server_state.h"
@@ -97,6 +98,9 @@ int server_open_directory(struct server *s, struct log_recovered *recovered)
         return refuse(s, rv, why.text);
     if (refuse_marked(s) != 0 || retirement_refuse_start(s) != 0)
         return -EIO;
+    rv = repair_if_damaged(config, &id, &why);
+    if (rv != 0)
+        return refuse(s, rv, why.text);
     s->dir_config = (struct data_dir_config){.log = {.segment_bytes = config->segment_bytes}};
     rv = data_dir_open(&s->dir, config->data, &id, &s->dir_config, &why);
     if (rv != 0)

@@ -77,17 +77,27 @@ static int write_checkpoint(void *ctx, const struct state_changes *changes,
     return rv;
 }
 
+/* The node ends before it answers. Its next start makes the state again (repair.h). */
+static int end_if_damaged(struct server *s, int rv)
+{
+    if (rv != -EUCLEAN)
+        return rv;
+    state_store_mark_damaged(s->dir.state);
+    return node_fail(&s->node, NODE_EXIT_FATAL, "state",
+                     "a record is damaged: the next start makes the state again");
+}
+
 static int get(void *ctx, const void *key, size_t klen, const void **value, size_t *vlen)
 {
     struct server *s = ctx;
-    return state_reader_get(&s->reader, key, klen, value, vlen);
+    return end_if_damaged(s, state_reader_get(&s->reader, key, klen, value, vlen));
 }
 
 static int scan(void *ctx, const void *prefix, size_t plen, const void *from, size_t flen,
                 state_visit *visit, void *arg)
 {
     struct server *s = ctx;
-    return state_reader_scan(&s->reader, prefix, plen, from, flen, visit, arg);
+    return end_if_damaged(s, state_reader_scan(&s->reader, prefix, plen, from, flen, visit, arg));
 }
 
 static int refresh(void *ctx)

@@ -48,6 +48,8 @@ static void run(void *arg)
         t->failed = rv != 0;
         t->changes = NULL; /* on_done may hand over the next one */
         thread_unlock(&t->thread);
+        if (rv == -EUCLEAN)
+            state_store_mark_damaged(t->store);
         if (rv) {
             t->calls.on_fatal(t->calls.ctx, why.text);
             return;

@@ -99,3 +99,9 @@ uint32_t entry_checksum_plain(const struct log_entry *e)
     (void)pthread_once(&once, prepare);
     return checksum(add, e);
 }
+
+uint32_t record_checksum(const void *key, size_t klen, const void *value, size_t vlen)
+{
+    (void)pthread_once(&once, prepare);
+    return ~best(best(UINT32_MAX, key, klen), value, vlen);
+}

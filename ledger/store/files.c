@@ -3,6 +3,7 @@
 
 #include "proto/base/atomic_file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
@@ -85,6 +86,43 @@ int files_copy_while(const char *from, const char *to, bool (*goes_on)(void *ctx
     if (out >= 0)
         (void)close(out);
     return rv;
+}
+
+static int copy_tree(const char *from, const char *to, struct store_why *why)
+{
+    char inner_from[PATH_MAX], inner_to[PATH_MAX];
+    DIR *d = opendir(from);
+    if (!d && errno == ENOTDIR)
+        return files_copy(from, to, why);
+    if (!d)
+        return fail(why, "open", from);
+    int rv = files_make_dir(to, why);
+    for (const struct dirent *e; rv == 0 && (e = readdir(d)) != NULL;)
+        if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0)
+            rv = copy_tree(files_path(from, e->d_name, inner_from),
+                           files_path(to, e->d_name, inner_to), why);
+    (void)closedir(d);
+    return rv ? rv : files_sync_dir(to, why);
+}
+
+int files_move(const char *from, const char *to, struct store_why *why)
+{
+    char path[PATH_MAX];
+    if (rename(from, to) != 0) {
+        if (errno != EXDEV)
+            return fail(why, "rename", from);
+        (void)snprintf(path, sizeof path, "%s.moving", to);
+        files_remove(path);
+        int rv = copy_tree(from, path, why);
+        if (rv == 0 && rename(path, to) != 0)
+            rv = fail(why, "rename", path);
+        if (rv) {
+            files_remove(path);
+            return rv;
+        }
+    }
+    (void)snprintf(path, sizeof path, "%s", to);
+    return files_sync_dir(dirname(path), why);
 }
 
 /* ---- locks ---- */

@@ -24,6 +24,10 @@ __attribute__((warn_unused_result)) int files_copy(const char *from, const char 
 __attribute__((warn_unused_result)) int files_copy_while(const char *from, const char *to,
                                                          bool (*goes_on)(void *ctx, size_t n),
                                                          void *ctx, struct store_why *why);
+/* Renames a file or a directory, durably. Landlock or another file system can forbid that. It is then
+ * copied, appears as `to` in one step, and also stays as `from`, which the caller deletes. */
+__attribute__((warn_unused_result)) int files_move(const char *from, const char *to,
+                                                   struct store_why *why);
 /* Deletes a file, or a directory with all that is in it. What cannot be deleted stays. */
 void files_remove(const char *path);
 

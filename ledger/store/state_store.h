@@ -3,6 +3,10 @@
  * LMDB transaction, which writes the changed records and that position together. So after a crash
  * the store stands at an applied index, and the log has the entries after it.
  *
+ * Checksums: once a checkpoint has asked for them, the store has them for good. Each checkpoint then
+ * gives them to STATE_ADOPTED more old records of each part, and to as many as it has changes.
+ * Whatever meets a damaged record, in reading or in writing, returns -EUCLEAN (state_sums.h).
+ *
  * Threads: one writer (the checkpoint thread). Each reading thread has its own struct state_reader.
  * A failed write is final: the process must end.
  */
@@ -13,6 +17,8 @@
 #include "ledger/store/state_sweep.h"
 #include "ledger/store/why.h"
 
+enum { STATE_ADOPTED = 20000 };
+
 /* The position of the records. All zero: nothing was written yet. */
 struct state_meta {
     uint64_t applied_index;
@@ -20,6 +26,7 @@ struct state_meta {
     int64_t clock_us;        /* replicated time */
     struct proto_hash chain; /* hash chain at applied_index */
     struct log_conf conf;    /* cluster configuration in force at applied_index */
+    bool has_checksums;      /* Programs before 0.22.0 cannot read such a store. */
 };
 
 struct state_store;
@@ -90,9 +97,19 @@ __attribute__((warn_unused_result)) int state_reader_scan(struct state_reader *r
  * meanwhile, but cannot reuse pages. */
 __attribute__((warn_unused_result)) int state_store_copy(struct state_store *s, int fd,
                                                          struct store_why *why);
-/* The approximate size of such a copy. */
+/* Reads the position and the first `limit` records with checksums of each part. -EUCLEAN: one of
+ * them is damaged, or a part that was read to its end lacks some. */
+__attribute__((warn_unused_result)) int state_store_check(struct state_store *s, uint64_t limit,
+                                                          struct store_why *why);
+/* The approximate size of a copy. */
 uint64_t state_store_copy_bytes(struct state_store *s);
 uint64_t state_store_records(struct state_store *s);
 uint64_t state_store_bytes(struct state_store *s);
+
+/* The file DAMAGED in the store's directory tells the node's next start to make the state again.
+ * Any thread or process may write it. If that fails, the damage is met and marked later. */
+void state_store_mark_damaged(struct state_store *s);
+bool state_store_is_marked(const char *dir);
+__attribute__((warn_unused_result)) int state_store_unmark(const char *dir, struct store_why *why);
 
 #endif

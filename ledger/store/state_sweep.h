@@ -50,10 +50,10 @@ void state_sweep_init(struct state_sweep *w, const struct state_sweep_rules *rul
 void state_sweep_close(struct state_sweep *w);
 
 /* For state_store.c: looks at the next pieces. txn, records: of LMDB. grown: by how many records
- * each table grew. 0, or a code of LMDB. */
+ * each table grew. summed: the tables have checksums (state_sums.h). 0, or a code of LMDB. */
 __attribute__((warn_unused_result)) int state_sweep_run(struct state_sweep *w, void *txn,
                                                         const unsigned records[STATE_PARTS],
-                                                        int64_t clock_us,
+                                                        bool summed, int64_t clock_us,
                                                         const int64_t grown[SWEEP_TABLES]);
 
 #endif

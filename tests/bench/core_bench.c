@@ -97,7 +97,8 @@ static void checkpoint(struct bench *b)
     struct state_meta meta = {.applied_index = at.index,
                               .applied_term = at.term,
                               .clock_us = at.clock_us,
-                              .chain = at.chain};
+                              .chain = at.chain,
+                              .has_checksums = true};
     if (state_store_checkpoint(b->store, &b->changes, &meta, &b->sweep, &why))
         scenario_die(why.text);
     int64_t t2 = cpu_ns();

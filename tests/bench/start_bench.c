@@ -91,7 +91,7 @@ static void checkpoint(struct maker *k)
     core_machine_position(k->machine, &at);
     state_changes_clear(&k->changes);
     need(core_machine_changes(k->machine, collect, &k->changes), "changes");
-    const struct state_meta meta = {at.index, at.term, at.clock_us, at.chain, k->conf};
+    const struct state_meta meta = {at.index, at.term, at.clock_us, at.chain, k->conf, true};
     need(state_store_checkpoint(k->dir.state, &k->changes, &meta, &k->sweep, &why), "checkpoint");
     core_machine_written(k->machine);
     need(state_reader_refresh(&k->reader), "refresh");

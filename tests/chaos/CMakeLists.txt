@@ -13,7 +13,7 @@ set_target_properties(holdfast-flushed PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIREC
 
 # Makes a node's state lie, for the tests of divergence.
 add_executable(spoil-state spoil.c)
-target_link_libraries(spoil-state PRIVATE holdfast_core hf::lmdb)
+target_link_libraries(spoil-state PRIVATE holdfast_core holdfast_store)
 
 # A client on libnng that lives through the death of leaders.
 add_executable(direct-spender spender.c)

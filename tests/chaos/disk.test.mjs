@@ -159,6 +159,12 @@ test('F43_F44_damaged_files_are_refused_with_their_reason', async (t) => {
             const kept = `${dir}.kept`;
             assert.equal(spawnSync('cp', ['-a', dir, kept]).status, 0);
             damage();
+            if (file === join(dir, 'state/data.mdb')) { // The node makes it again.
+                await cluster.startNode(n);
+                await nodesAgree(cluster, { deadlineMs: 60_000 });
+                assert.equal(spawnSync('rm', ['-r', kept]).status, 0);
+                continue;
+            }
             const started = spawnSync(program('holdfast-ledger'), ['--config', config],
                 { encoding: 'utf8', timeout: 20_000, env: { ...process.env, ...cluster.env } });
             assert.equal(spawnSync('rm', ['-r', dir]).status, 0);

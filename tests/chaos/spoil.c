@@ -1,66 +1,50 @@
 /* SPDX-License-Identifier: Apache-2.0
  * spoil-state DIR: makes the checkpoint of a stopped node lie: one nano-dollar more for every
- * organisation. The database stays sound, so only the chain can tell.
+ * organisation. The database and its checksums stay sound, so only the chain can tell.
  */
 #include "ledger/core/record.h"
+#include "ledger/store/files.h"
+#include "ledger/store/state_store.h"
 
-#include <lmdb.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { VALUE_MAX = CORE_VALUE_MAX };
-
-static int spoil(MDB_txn *txn, unsigned *n)
+static int spoil(void *changes, const void *key, size_t klen, const void *value, size_t vlen)
 {
-    MDB_dbi dbi;
-    MDB_cursor *c;
-    MDB_val key, value;
-    int rv = mdb_dbi_open(txn, "records", 0, &dbi);
-    if (rv == 0)
-        rv = mdb_cursor_open(txn, dbi, &c);
-    if (rv != 0)
-        return rv;
-    while ((rv = mdb_cursor_get(c, &key, &value, MDB_NEXT)) == 0) {
-        struct core_org org;
-        if (((const uint8_t *)key.mv_data)[0] != CORE_TABLE_org ||
-            core_record_whole(CORE_TABLE_org, value.mv_size) != sizeof org)
-            continue;
-        memcpy(&org, value.mv_data, value.mv_size);
-        org.account[0]++;
-        MDB_val next = {value.mv_size, &org};
-        rv = mdb_cursor_put(c, &key, &next, MDB_CURRENT);
-        if (rv != 0)
-            break;
-        ++*n;
-    }
-    mdb_cursor_close(c);
-    return rv == MDB_NOTFOUND ? 0 : rv;
+    struct core_org org;
+    if (core_record_whole(CORE_TABLE_org, vlen) != sizeof org)
+        return 0;
+    memcpy(&org, value, vlen);
+    org.account[0]++;
+    return state_changes_add(changes, key, klen, &org, vlen);
 }
 
 int main(int argc, char **argv)
 {
-    char path[4096];
-    MDB_env *env = NULL;
-    MDB_txn *txn;
-    unsigned n = 0;
+    const uint8_t table = CORE_TABLE_org;
+    char path[PATH_MAX];
+    struct state_store *state = NULL;
+    struct state_reader view = {0};
+    struct state_changes changes;
+    struct state_meta meta;
+    struct store_why why = {""};
     if (argc != 2)
         return 2;
-    (void)snprintf(path, sizeof path, "%s/state", argv[1]);
-    int rv = mdb_env_create(&env);
+    state_changes_init(&changes);
+    int rv =
+        state_store_open(&state, files_path(argv[1], "state", path), STATE_STORE_WRITE, NULL, &why);
     if (rv == 0)
-        rv = mdb_env_set_maxdbs(env, 4);
+        rv = state_reader_open(&view, state, &why);
     if (rv == 0)
-        rv = mdb_env_set_mapsize(env, (size_t)1 << 30);
+        rv = state_reader_meta(&view, &meta);
     if (rv == 0)
-        rv = mdb_env_open(env, path, 0, 0600);
+        rv = state_reader_scan(&view, &table, 1, NULL, 0, spoil, &changes);
+    state_reader_close(&view);
     if (rv == 0)
-        rv = mdb_txn_begin(env, NULL, 0, &txn);
-    if (rv == 0)
-        rv = spoil(txn, &n);
-    if (rv == 0)
-        rv = mdb_txn_commit(txn);
-    printf("%u organisations: %s\n", n, mdb_strerror(rv));
-    if (env)
-        mdb_env_close(env);
+        rv = state_store_write(state, &changes, &meta, &why);
+    const size_t n = changes.count;
+    printf("%zu organisations: %s %s\n", n, strerror(-rv), why.text);
+    state_changes_close(&changes);
+    state_store_close(state);
     return rv == 0 && n > 0 ? 0 : 1;
 }

@@ -10,6 +10,7 @@ import { Shim } from '../chaos/lib/shim.mjs';
 import { Daily, FIRST_FILE, HOUR_MS, damage, inodeOf, reportOf } from './lib/daily.mjs';
 import { program, temporary } from './lib/place.mjs';
 import { Program, run } from './lib/process.mjs';
+import { replaceInState } from './lib/state-file.mjs';
 import { until } from './lib/wait.mjs';
 
 const MB = 2 ** 20;
@@ -96,9 +97,8 @@ test('F87_each_day_continues_the_last_one', async (t) => {
 test('F87_drift_is_critical_until_it_is_cleared', async (t) => {
     const daily = await Daily.start(t);
     async function editState(from, to) {
-        const path = join(daily.cluster.dataDir(1), 'state/data.mdb');
         await daily.cluster.endNode(1);
-        writeFileSync(path, readFileSync(path, 'latin1').replaceAll(from, to), 'latin1');
+        replaceInState(daily.cluster.dataDir(1), from, to, { forge: true });
         await daily.cluster.startNode(1);
         await daily.cluster.leader();
     }

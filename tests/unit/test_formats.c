@@ -77,10 +77,18 @@ static void says_newer(void)
     assert_null(strstr(why.text, "damaged"));
 }
 
+static int rebuild(const struct rebuild_head *expected)
+{
+    struct rebuild_config config = {0};
+    if (expected)
+        config.expected = *expected;
+    return rebuild_state(node, &config, &why);
+}
+
 static void rebuild_refuses(int code, const struct rebuild_head *expected)
 {
     const struct stat before = state_file();
-    assert_int_equal(rebuild_state(node, expected, &why), code);
+    assert_int_equal(rebuild(expected), code);
     const struct stat after = state_file();
     assert_true(after.st_ino == before.st_ino && after.st_size == before.st_size);
     assert_int_not_equal(access(store_tmp_path("node/state.new"), F_OK), 0);
@@ -208,7 +216,7 @@ static void rebuild_gives(uint64_t index, const struct rebuild_head *expected)
 {
     struct data_dir d;
     char text[DIVERGED_MAX];
-    if (rebuild_state(node, expected, &why) != 0)
+    if (rebuild(expected) != 0)
         fail_msg("%s", why.text);
     const struct state_meta meta = position(&d);
     assert_int_equal(meta.applied_index, index);
@@ -216,7 +224,7 @@ static void rebuild_gives(uint64_t index, const struct rebuild_head *expected)
         assert_memory_equal(&meta.chain, &fixture.applied_chain, sizeof meta.chain);
     assert_int_equal(log_store_last(d.log), fixture.last);
     assert_false(diverged_read(node, text));
-    assert_int_equal(rebuild_state(node, NULL, &why), -EBUSY);
+    assert_int_equal(rebuild(NULL), -EBUSY);
     data_dir_close(&d);
 }
 
@@ -282,7 +290,7 @@ static void F50_rebuild_without_room_changes_nothing(void **state)
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &before), 0);
     (void)signal(SIGXFSZ, SIG_IGN);
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){32768, before.rlim_max}), 0);
-    const int rv = rebuild_state(node, NULL, &why);
+    const int rv = rebuild(NULL);
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &before), 0);
     assert_true(rv == -EFBIG || rv == -EIO); /* LMDB's code for a short write */
     says("nothing was changed");

@@ -7,6 +7,7 @@
 #include "tests/unit/store_tmp.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -271,6 +272,147 @@ static void F43_a_copy_reads_and_damage_is_refused(void **state)
     state_changes_close(&c);
 }
 
+/* ---- checksums ---- */
+
+enum { OLD_RECORDS = 2 * STATE_ADOPTED + 5000, VALUE_BYTES = 91 };
+
+static void write_numbered(struct state_store *s, unsigned first, unsigned step, unsigned end,
+                           char fill, bool has_checksums)
+{
+    struct state_changes c;
+    char key[16], value[VALUE_BYTES + 1] = "";
+    memset(value, fill, VALUE_BYTES);
+    state_changes_init(&c);
+    for (unsigned i = first; i < end; i += step) {
+        (void)snprintf(key, sizeof key, "<%08u", i);
+        put(&c, key, fill ? value : NULL);
+    }
+    const struct state_meta m = {.applied_index = 1, .has_checksums = has_checksums};
+    assert_int_equal(state_store_write(s, &c, &m, &why), 0);
+    state_changes_close(&c);
+}
+
+static int get_numbered(struct state_reader *r, unsigned i, char *fill)
+{
+    char key[16];
+    const void *value;
+    size_t n;
+    (void)snprintf(key, sizeof key, "<%08u", i);
+    const int rv = state_reader_get(r, key, strlen(key), &value, &n);
+    if (rv == 0) {
+        assert_int_equal(n, VALUE_BYTES);
+        *fill = *(const char *)value;
+    }
+    return rv;
+}
+
+static int count_record(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
+{
+    (void)key, (void)klen, (void)value;
+    assert_int_equal(vlen, VALUE_BYTES);
+    ++*(uint64_t *)ctx;
+    return 0;
+}
+
+static void old_records_get_checksums_while_they_are_used(void **state)
+{
+    struct state_store *s = open_state();
+    struct state_reader r;
+    struct state_meta m;
+    char fill = 0;
+    (void)state;
+    write_numbered(s, 0, 1, OLD_RECORDS, 'a', false);
+    const uint64_t before = state_store_copy_bytes(s);
+    for (unsigned round = 0; round < 3; round++) {
+        const bool deletes = round == 1;
+        uint64_t scanned = 0;
+        write_numbered(s, round, 1000, OLD_RECORDS, deletes ? 0 : 'b', round == 0);
+        assert_int_equal(state_reader_open(&r, s, &why), 0);
+        assert_int_equal(state_reader_meta(&r, &m), 0);
+        assert_true(m.has_checksums);
+        for (unsigned i = round; i < OLD_RECORDS; i += 1000) {
+            assert_int_equal(get_numbered(&r, i, &fill), deletes ? -ENOENT : 0);
+            assert_true(deletes || fill == 'b');
+            assert_int_equal(get_numbered(&r, i + 500, &fill), 0);
+            assert_int_equal(fill, 'a');
+        }
+        assert_int_equal(state_reader_scan(&r, "<", 1, NULL, 0, count_record, &scanned), 0);
+        assert_int_equal(scanned, OLD_RECORDS - (round > 0 ? OLD_RECORDS / 1000 : 0));
+        assert_int_equal(scanned, state_store_records(s));
+        state_reader_close(&r);
+    }
+    assert_in_range(state_store_copy_bytes(s), before + 1, before * 11 / 10);
+    assert_int_equal(state_store_check(s, UINT64_MAX, &why), 0);
+    state_store_close(s);
+}
+
+/* Returns whether the store has found damage. It must never give a wrong answer. */
+static bool finds_damage(struct state_store *s, unsigned end)
+{
+    struct state_reader r;
+    struct state_meta m;
+    assert_int_equal(state_reader_open(&r, s, &why), 0);
+    bool found = state_reader_meta(&r, &m) == -EUCLEAN;
+    assert_true(found || (m.applied_index == 1 && m.has_checksums));
+    for (unsigned i = 0; i < end; i++) {
+        char fill = 'a';
+        const int rv = get_numbered(&r, i, &fill);
+        if (rv == -EUCLEAN)
+            found = true;
+        else
+            assert_int_equal(rv, i % 2 ? -ENOENT : 0);
+        assert_int_equal(fill, 'a');
+    }
+    state_reader_close(&r);
+    return found;
+}
+
+static void flip(int fd, size_t bit)
+{
+    uint8_t byte;
+    assert_int_equal(pread(fd, &byte, 1, (off_t)(bit / 8)), 1);
+    byte ^= (uint8_t)(1 << bit % 8);
+    assert_int_equal(pwrite(fd, &byte, 1, (off_t)(bit / 8)), 1);
+}
+
+/* The keys are those of records and those in the pages above them. */
+static void no_flipped_bit_of_a_key_or_value_gives_a_wrong_answer(void **state)
+{
+    enum { END = 100, KEY_BYTES = 9, POSITION_BYTES = 2 + 72 + 4 };
+    static char file[1 << 17];
+    struct state_store *s = open_state();
+    unsigned keys = 0, positions = 0;
+    (void)state;
+    write_numbered(s, 0, 2, END, 'a', true);
+    const int fd = open(store_tmp_path("state/data.mdb"), O_RDWR);
+    const size_t size = (size_t)read(fd, file, sizeof file);
+    assert_in_range(size, 1, sizeof file - 1);
+    for (size_t at = 0; at + KEY_BYTES < size; at++) {
+        size_t bytes = 0;
+        bool is_record = true;
+        if (memcmp(file + at, "at\3\0\0\0", 6) == 0) {
+            bytes = POSITION_BYTES;
+            positions++;
+        } else if (memcmp(file + at, "<0000", 5) == 0) {
+            is_record = file[at + KEY_BYTES] == 'a';
+            bytes = KEY_BYTES;
+            if (is_record && keys % 16 == 0)
+                bytes += VALUE_BYTES + 4;
+            keys++;
+        }
+        for (size_t bit = 8 * at; bit < 8 * (at + bytes); bit++) {
+            flip(fd, bit);
+            assert_true(finds_damage(s, END) || !is_record);
+            assert_int_equal(state_store_check(s, UINT64_MAX, &why), is_record ? -EUCLEAN : 0);
+            flip(fd, bit);
+        }
+    }
+    assert_true(keys > END / 2 && positions == 1);
+    assert_false(finds_damage(s, END));
+    assert_int_equal(close(fd), 0);
+    state_store_close(s);
+}
+
 /* Keys of few different bytes: many share long beginnings, and many are equal. */
 static void F44_changes_are_sorted_by_key_and_then_by_their_coming(void **state)
 {
@@ -316,6 +458,10 @@ int main(void)
                                         store_tmp_setup, store_tmp_teardown),
         cmocka_unit_test_setup_teardown(F43_a_copy_reads_and_damage_is_refused, store_tmp_setup,
                                         store_tmp_teardown),
+        cmocka_unit_test_setup_teardown(old_records_get_checksums_while_they_are_used,
+                                        store_tmp_setup, store_tmp_teardown),
+        cmocka_unit_test_setup_teardown(no_flipped_bit_of_a_key_or_value_gives_a_wrong_answer,
+                                        store_tmp_setup, store_tmp_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

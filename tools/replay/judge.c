@@ -63,13 +63,13 @@ void judge_leaders(struct replay *r)
         return;
     r->verdict.set = false; /* this came first */
     r->facts.confirmed = l->good;
-    (void)replay_fail(&r->verdict, REPLAY_MISMATCH, l->good + 1,
-                      "chain at entry %" PRIu64 ": the leader of term %" PRIu64
-                      " says %s in entry %" PRIu64
-                      ", the log gives %s. Neither the state nor a later leader confirms the log: "
-                      "it was changed, or that leader had diverged",
-                      l->index, l->term, proto_hash_print(&l->theirs, theirs), l->first,
-                      proto_hash_print(&l->ours, ours));
+    (void)replay_fail(
+        &r->verdict, REPLAY_MISMATCH, l->good + 1,
+        "chain at entry %" PRIu64 ": the leader of term %" PRIu64 " says %s in entry %" PRIu64
+        ", the log gives %s. Neither the state nor a later leader confirms the log: "
+        "it was changed, or that leader had diverged. On a single node, suspect its state first",
+        l->index, l->term, proto_hash_print(&l->theirs, theirs), l->first,
+        proto_hash_print(&l->ours, ours));
 }
 
 void judge_rates(struct replay *r)

@@ -180,8 +180,8 @@ static int convert_state(struct state_store **out, struct state_reader *old,
 /* Converts the old machine's state and the backup's, to compare them like any others. */
 static int convert_both(struct replay *r, struct old_machine *m, struct store_why *why)
 {
-    const struct state_meta ours = {m->at.index, m->at.term, m->at.clock_us, m->at.chain,
-                                    r->machine.conf};
+    const struct state_meta ours = {m->at.index, m->at.term,      m->at.clock_us,
+                                    m->at.chain, r->machine.conf, false};
     struct state_store *converted = NULL;
     struct state_reader view;
     struct state_meta theirs;

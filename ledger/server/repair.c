@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ledger/server/repair.h"
+
+#include "ledger/copy/history.h"
+#include "ledger/copy/rebuild.h"
+#include "ledger/copy/restore_usage.h"
+#include "ledger/copy/seed_client.h"
+#include "ledger/daily/record.h"
+#include "ledger/store/data_dir.h"
+#include "ledger/store/files.h"
+#include "proto/base/log.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#define SEEDED "repair"           /* a second data directory, inside the node's */
+#define COMPLETE "COMPLETE"       /* in it: its parts are to replace the node's */
+#define OLD_LOG "log.before-seed" /* It may have the only copy of old entries. */
+
+struct repair {
+    const struct node_config *config;
+    const struct node_identity *id;
+    char seeded[PATH_MAX];
+};
+
+static bool has(const char *dir, const char *name)
+{
+    char path[PATH_MAX];
+    return access(files_path(dir, name, path), F_OK) == 0;
+}
+
+/* ---- finding damage ---- */
+
+/* In a child process. Nobody may repair the data of another node. */
+static int check_owner(const char *data, void *ctx, struct store_why *why)
+{
+    const struct repair *r = ctx;
+    char path[PATH_MAX];
+    struct node_identity have;
+    struct node_vote vote;
+    const int rv = vote_store_peek(files_path(data, "vote", path), &have, &vote, why);
+    if (rv)
+        return rv;
+    if (!proto_uuid_eq(&have.cluster, &r->id->cluster) || have.group != r->id->group ||
+        have.node != r->id->node)
+        return -EXDEV;
+    return 0;
+}
+
+/* In a child process. */
+static int check_state(const char *dir, void *unused, struct store_why *why)
+{
+    struct state_store *state;
+    (void)unused;
+    if (state_store_is_marked(dir))
+        return store_why_set(why, -EUCLEAN, "state %s has a damaged record", dir);
+    int rv = state_store_open(&state, dir, STATE_STORE_COPY, NULL, why);
+    if (rv)
+        return rv;
+    rv = state_store_check(state, REPAIR_CHECKED_AT_START, why);
+    state_store_close(state);
+    return rv;
+}
+
+static bool is_damaged(struct repair *r, struct store_why *why)
+{
+    char path[PATH_MAX];
+    struct store_why ignored;
+    const char *data = r->config->data;
+    return data_dir_apart(files_path(data, "state", path), check_state, NULL, why) == -EUCLEAN &&
+           data_dir_apart(data, check_owner, r, &ignored) == 0;
+}
+
+/* ---- from the other nodes ---- */
+
+/* In a child process, because the connections have threads. */
+static int seed(const char *dir, void *ctx, struct store_why *why)
+{
+    const struct repair *r = ctx;
+    struct seed_client client;
+    struct seed_facts facts;
+    struct seed_config config = {.data = dir,
+                                 .id = *r->id,
+                                 .segment_bytes = r->config->segment_bytes,
+                                 .usage = r->config->usage};
+    int rv = seed_client_open(&client, r->config, why);
+    if (rv == 0) {
+        config.link = seed_client_link(&client);
+        config.incarnation = seed_client_incarnation(&client, r->config);
+        config.n_others = client.n;
+        memcpy(config.others, client.node, sizeof config.others);
+        rv = seed_node(&config, &facts, why);
+    }
+    seed_client_close(&client);
+    return rv;
+}
+
+/* After an interruption, this runs again. */
+static int take_seeded_parts(const struct repair *r, struct store_why *why)
+{
+    static const char *const parts[] = {"log",          "state",  HISTORY_FOLDER,
+                                        RESTORED_USAGE, "ORIGIN", "vote"};
+    char from[PATH_MAX], to[PATH_MAX];
+    const char *data = r->config->data;
+    if (!has(data, OLD_LOG) &&
+        rename(files_path(data, "log", from), files_path(data, OLD_LOG, to)) != 0)
+        return store_why_set(why, -errno, "rename %s: %s", from, strerror(errno));
+    if (has(r->seeded, RESTORED_USAGE))
+        files_remove(files_path(data, "usage", to));
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        if (!has(r->seeded, parts[i]))
+            continue;
+        files_remove(files_path(data, parts[i], to));
+        const int rv = files_move(files_path(r->seeded, parts[i], from), to, why);
+        if (rv)
+            return rv;
+    }
+    if (unlink(files_path(r->seeded, COMPLETE, from)) != 0)
+        return store_why_set(why, -errno, "delete %s: %s", from, strerror(errno));
+    const int rv = files_sync_dir(r->seeded, why);
+    if (rv == 0)
+        files_remove(r->seeded);
+    return rv;
+}
+
+static int from_other_nodes(struct repair *r, struct store_why *why)
+{
+    char path[PATH_MAX];
+    int lock;
+    int rv = data_dir_lock(r->config->data, 0, &lock, why);
+    if (rv)
+        return rv;
+    if (has(r->seeded, "vote") || !has(r->seeded, "seed")) /* Only a seeding can be resumed. */
+        files_remove(r->seeded);
+    rv = data_dir_apart(r->seeded, seed, r, why);
+    if (rv == 0) {
+        files_remove(files_path(r->config->data, OLD_LOG, path));
+        rv = files_sync_dir(r->config->data, why);
+    }
+    if (rv == 0)
+        rv = files_write_text(r->seeded, COMPLETE, "", why);
+    if (rv == 0)
+        rv = take_seeded_parts(r, why);
+    data_dir_release(lock);
+    return rv;
+}
+
+/* ---- the whole ---- */
+
+/* Logs the outcome of one way. */
+static bool has_worked(int rv, const char *source, const struct store_why *why)
+{
+    if (rv == 0)
+        base_log(BASE_LOG_WARN, "the state was made again: check this disk", BASE_S("from", source),
+                 NULL);
+    else
+        base_log(BASE_LOG_WARN, "the state cannot be made from this source", BASE_S("from", source),
+                 BASE_S("cause", why->text), NULL);
+    return rv == 0;
+}
+
+static int make_again(struct repair *r, struct store_why *why)
+{
+    const struct node_config *c = r->config;
+    struct daily_record daily;
+    struct store_why cause;
+    struct rebuild_config rebuild = {.archive = c->archive};
+    if (daily_record_read(c, &daily) == 0 && daily.backup[0]) {
+        rebuild.backup = daily.backup;
+        if (has_worked(rebuild_state(c->data, &rebuild, &cause), daily.backup, &cause))
+            return 0;
+        rebuild.backup = NULL;
+    }
+    const int of_log = rebuild_state(c->data, &rebuild, &cause);
+    if (has_worked(of_log, "the log", &cause))
+        return 0;
+    const int of_nodes = from_other_nodes(r, &cause);
+    if (of_nodes != -EINVAL && has_worked(of_nodes, "the other nodes", &cause))
+        return 0;
+    int rv = -EUCLEAN;
+    if (of_nodes == -EAGAIN || of_nodes == -ESTALE)
+        rv = -EAGAIN;
+    else if (of_log == -ENOSPC || of_log == -ENOMEM)
+        rv = of_log;
+    return store_why_set(why, rv,
+                         "its state is damaged, and could not be made again. 'holdfast-ledger "
+                         "rebuild' says what is in the way. If that cannot be fixed, move this "
+                         "directory away, and run 'holdfast-ledger seed', or on a single machine "
+                         "'holdfastctl setup --restore BACKUP'");
+}
+
+/* The work may take long, and the node takes its signals only afterwards. */
+static int make_again_or_stop(struct repair *r, struct store_why *why)
+{
+    sigset_t stops, before;
+    sigemptyset(&stops);
+    sigaddset(&stops, SIGTERM);
+    sigaddset(&stops, SIGINT);
+    (void)pthread_sigmask(SIG_UNBLOCK, &stops, &before);
+    const int rv = make_again(r, why);
+    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    if (rv == 0)
+        files_remove(r->seeded); /* An earlier start may have begun to seed. */
+    return rv;
+}
+
+int repair_if_damaged(const struct node_config *config, const struct node_identity *id,
+                      struct store_why *why)
+{
+    struct repair r = {.config = config, .id = id};
+    struct store_why damage;
+    int lock, rv = 0;
+    (void)files_path(config->data, SEEDED, r.seeded);
+    if (data_dir_lock(config->data, 0, &lock, &damage) != 0)
+        return 0;
+    if (has(r.seeded, COMPLETE))
+        rv = take_seeded_parts(&r, why);
+    const bool damaged = rv == 0 && is_damaged(&r, &damage);
+    data_dir_release(lock);
+    if (!damaged)
+        return rv;
+    base_log(BASE_LOG_ERROR, "the state is damaged: the node makes it again",
+             BASE_S("cause", damage.text), NULL);
+    return make_again_or_stop(&r, why);
+}

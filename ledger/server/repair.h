@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Before a node opens its data, it makes a damaged state again. It takes the first way that works:
+ *
+ * 1. Its last audited backup, and the log after it.
+ * 2. The whole log, with the archive.
+ * 3. The other nodes. It seeds DATA/repair, and changes its own parts only when that has succeeded.
+ *
+ * None of these drops a charge: the first two must give the chains on record (rebuild.h), and
+ * seeding waits for all that the leader has. The node may be killed at any point.
+ */
+#ifndef HOLDFAST_LEDGER_SERVER_REPAIR_H
+#define HOLDFAST_LEDGER_SERVER_REPAIR_H
+
+#include "ledger/node/config.h"
+#include "ledger/store/vote_store.h"
+
+/* A start checks so many records of each part. Accounts, keys and budgets come first. */
+enum { REPAIR_CHECKED_AT_START = 100000 };
+
+/* Returns 0 also if the data have other faults, which data_dir_open then names. -EAGAIN: the other
+ * nodes may help later. The function forks, so call it before any thread is started. */
+__attribute__((warn_unused_result)) int repair_if_damaged(const struct node_config *config,
+                                                          const struct node_identity *id,
+                                                          struct store_why *why);
+
+#endif
