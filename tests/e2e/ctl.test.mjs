@@ -2,7 +2,7 @@
 // holdfastctl against a real cluster: what it says and does is what the calls then meet. Each action
 // by itself is tested in tests/cli.
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, cpSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, copyFileSync, cpSync, existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { sample, shared } from '../samples/sets.mjs';
@@ -228,6 +228,20 @@ test('F38_a_new_operator_token_ends_the_old_one', async () => {
     assert.equal(statSync(next).mode & 0o777, 0o600);
     renameSync(next, join(cluster.dir, 'operator.token'));
     await cluster.ctl('org', 'list');
+});
+
+test('token rotate without --out replaces the configured file, and leaves it alone if the ledger refuses', async () => {
+    const configured = join(cluster.dir, 'operator.token'), former = join(cluster.dir, 'former.token');
+    writeFileSync(former, cluster.operatorToken());
+    assert.equal((await cluster.ctl('token', 'rotate')).token_file, configured);
+    assert.equal(statSync(configured).mode & 0o777, 0o600);
+    await refused('UNAUTHENTICATED', cluster.tryCtl('token', 'rotate', '--token-file', former));
+    assert.equal((await cluster.ctl('whoami')).operator, true);
+    assert.equal(existsSync(`${configured}.pending`), false);
+
+    writeFileSync(`${configured}.pending`, 'perhaps the only valid token');
+    assert.match((await cluster.tryCtl('token', 'rotate')).json.error.message, /pending is left from an unfinished run/);
+    assert.equal(readFileSync(`${configured}.pending`, 'utf8'), 'perhaps the only valid token');
 });
 
 /** ofOptions: rows such as MODEL@fast, which have no entry of their own. cost: of 1 token of input and 8 of output. */

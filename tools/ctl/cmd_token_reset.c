@@ -6,7 +6,7 @@
 
 #include "proto/message/token_reset.h"
 #include "proto/net/ca_signature.h"
-#include "tools/ctl/host/disk.h"
+#include "tools/ctl/token_file.h"
 
 #include <libgen.h>
 #include <unistd.h>
@@ -70,11 +70,12 @@ static int send_signed(struct ctl *c, const struct net_identity *ca,
     }
 }
 
-static int reset_with(struct ctl *c, const struct net_identity *ca, const char *path)
+static int reset_with(struct ctl *c, const struct net_identity *ca, const struct args *a)
 {
+    struct token_file file;
     struct proto_hash secret;
     struct ctl_reply reply = {0};
-    int rv = ctl_new_token(c, path, proto_operator_make, &secret);
+    int rv = token_file_begin(c, a, &file, &secret);
     if (rv != CTL_OK)
         return rv;
     rv = send_signed(c, ca, &secret, &reply);
@@ -83,13 +84,12 @@ static int reset_with(struct ctl *c, const struct net_identity *ca, const char *
     } else if (reply.result.code == PROTO_KEY_EXISTS) { /* The first answer was lost. */
         rv = ctl_check_new_token(c, &secret);
     } else if (reply.result.code == PROTO_UNAUTHENTICATED) {
-        (void)unlink(path);
+        (void)unlink(file.written.text);
         return ctl_fail(c, CTL_REFUSED, proto_code_name(PROTO_UNAUTHENTICATED),
                         "the leader refuses the signature: this client-ca.key is not the key of "
                         "the cluster's client CA");
     }
-    out_text(c, c->out, "token_file", path);
-    return rv;
+    return token_file_end(c, &file, rv);
 }
 
 static int reset(void *ctx, const struct args *a)
@@ -102,13 +102,13 @@ static int reset(void *ctx, const struct args *a)
     if (rv == CTL_OK)
         rv = check_level(c);
     if (rv == CTL_OK)
-        rv = reset_with(c, &ca, args_text(a, "out"));
+        rv = reset_with(c, &ca, a);
     net_identity_close(&ca);
     return rv;
 }
 
 static const struct args_option options[] = {
-    {"out", "FILE", .help = "a new file for the new token", .required = true},
+    {TOKEN_FILE_OPTION},
     {"certs", "DIR",
      .help = "the folder with client-ca.crt and client-ca.key (default: that of ctl.conf's CA)"},
     {0}};
@@ -118,7 +118,6 @@ const struct args_command cmd_token_reset = {
     .run = reset,
     .options = options,
     .notes = "It needs no token. The old one is refused at once, the audit trail shows the reset, "
-             "and the operator's organisation gets an alert. Then put FILE in the place of "
-             "operator.token on each machine. If the outcome is unknown, 'holdfastctl whoami "
-             "--token-file FILE' tells whether the new token is valid.",
-    .example = "holdfastctl token reset --out new.token"};
+             "and the operator's organisation gets an alert. Then go on as after "
+             "'holdfastctl token rotate'.",
+    .example = "holdfastctl token reset"};

@@ -185,7 +185,7 @@ int ctl_print(struct ctl *c, int status);
 /* For a command with several tables. rows: objects. columns: ended by NULL. */
 void ctl_print_table(yyjson_mut_val *rows, const char *const *columns);
 
-/* ---- cmd_token.c ---- */
+/* ---- token_file.c ---- */
 /* Makes a token, writes it to a new file, and gives its hash for the ledger. */
 int ctl_new_token(struct ctl *c, const char *path, admin_token_text *make,
                   struct proto_hash *secret);

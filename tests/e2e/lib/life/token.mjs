@@ -1,18 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The operator's token. A rotation reaches only one machine, and the operator copies it nowhere.
 import assert from 'node:assert/strict';
-import { renameSync } from 'node:fs';
-import { join } from 'node:path';
 import { until } from '../wait.mjs';
 import { section } from './commands.mjs';
 
 const SECRETS = 'operate/stolen-secrets.md';
 const UNAVAILABLE = 3;
-
-async function replaceToken(machine, words) {
-    await machine.ctl(...words);
-    renameSync(join(machine.home, 'new.token'), machine.file('operator.token'));
-}
 
 /** Returns the machine, once the operator can give commands there. If its token has ended, the CA key makes a new one. */
 export async function signIn(life, machine) {
@@ -22,7 +15,7 @@ export async function signIn(life, machine) {
     });
     if (status !== 0) {
         assert.ok(life.hasRotatedToken, `${machine.name} has lost its token without a rotation: ${stderr}`);
-        await replaceToken(machine, section(SECRETS, 'Reset the operator token')('token reset', { certs: machine.file('certs') }));
+        await machine.ctl(...section(SECRETS, 'Reset the operator token')('token reset', { certs: machine.file('certs') }));
     }
     return machine;
 }
@@ -30,6 +23,6 @@ export async function signIn(life, machine) {
 export async function rotate(life) {
     const machine = await signIn(life, life.anyMachine());
     life.tell(`on ${machine.name}`);
-    await replaceToken(machine, section(SECRETS, "A captured operator's machine")('token rotate'));
+    await machine.ctl(...section(SECRETS, "A captured operator's machine")('token rotate'));
     life.hasRotatedToken = true;
 }
