@@ -3,7 +3,7 @@ add_subdirectory(scan)
 
 # One request's life and the calls to providers: everything of the edge but its main.
 add_library(holdfast_edge STATIC ceiling_conflicts.c certificate_names.c certificates.c curves.c expiry.c
-    name.c own_ca.c recovery.c reload.c reporter.c sightings.c worker.c)
+    missed_nodes.c name.c own_ca.c recovery.c reload.c reporter.c sightings.c worker.c)
 foreach(folder admin audio base batch billing cloud cost courier dialect exchange fetch guard hold journal
         litellm mirror money oidc people probe providers scim serve service settle shared stage target trace translate)
     add_subdirectory(${folder})

@@ -9,6 +9,7 @@
 #include "edge/mirror/list_price.h"
 #include "edge/mirror/own_price.h"
 #include "edge/mirror/unpriced.h"
+#include "edge/missed_nodes.h"
 #include "edge/probe/quote.h"
 #include "edge/serve/health.h"
 #include "edge/shared/inbox.h"
@@ -43,6 +44,7 @@ struct edge_reporter {
     struct survey_node nodes[LEDGER_NODES_MAX];
     unsigned n_nodes; /* of the survey under way; 0: there is none */
     struct attention_list of_nodes, lines;
+    struct edge_missed_nodes missed;
     struct edge_sightings sightings;
     uint8_t lists[PROTO_EDGE_REPORT_MAX - HEAD_BYTES], encoded[PROTO_EDGE_REPORT_MAX];
 };
@@ -217,7 +219,7 @@ static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
         add_resold_prices(&list, ctx, &targets->routes[i]);
     edge_ceiling_conflicts_list(&list, targets, r->name);
     add_clock(&list, r, ctx);
-    attention_append(&list, &r->of_nodes);
+    edge_missed_nodes_list(&list, &r->missed, &r->of_nodes, r->name);
     survey_expiry_line(&list, &expiry);
     edge_certificate_names_list(&list, ctx->view->generation->config, r->name);
     edge_novelties_list(&list);
@@ -261,6 +263,7 @@ static void survey_nodes(struct edge_reporter *r, const struct edge_context *ctx
     const struct ledger_node *nodes;
     if (r->n_nodes > 0 && r->survey.done) {
         const struct survey_node *leader = survey_leader(r->nodes, r->n_nodes);
+        edge_missed_nodes_take(&r->missed, r->nodes, r->n_nodes);
         if (leader != NULL) {
             compare_clocks(ctx, leader);
             edge_sightings_take(&r->sightings, r->nodes, r->n_nodes);
@@ -326,10 +329,11 @@ static void send_report(struct edge_reporter *r, const struct edge_context *ctx,
 {
     renew_lines(r, ctx);
     const struct proto_query q = {.head.kind = PROTO_QUERY_edges, .report = encode(r, ctx, error)};
+    const bool to_any_node = edge_missed_nodes_have_leader(&r->missed);
     r->report_ms = uv_now(ctx->loop) + REPORT_MS;
     if (r->sent.state == PROTO_EDGE_stopping)
         r->leaving = ledger_client_query(ctx->ledger, &q, false, FAREWELL_MS, on_farewell, r) == 0;
-    else if (ledger_client_query(ctx->ledger, &q, false, REPORT_MS, on_reported, r) == 0)
+    else if (ledger_client_query(ctx->ledger, &q, to_any_node, REPORT_MS, on_reported, r) == 0)
         r->under_way++;
 }
 

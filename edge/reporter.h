@@ -2,7 +2,8 @@
  * Sends this edge's report to the leader (proto/message/edges.h): every PROTO_EDGE_REPORT_S, and at
  * once when the edge's state or its version of the shared providers changes. It also surveys the
  * nodes, because the leader cannot see its followers' disks, stores and certificates. The survey
- * also shows whether the ledger accepts this machine's clock.
+ * also shows whether the ledger accepts this machine's clock, and which nodes this edge misses.
+ * An edge that misses the leader reports to another node (proto/message/risks.h).
  *
  * It runs on one worker, with that worker's ledger client. Free that client before the reporter.
  */

@@ -34,7 +34,7 @@ target_link_libraries(holdfast_ports PUBLIC holdfast_node)
 
 add_executable(holdfast-ledger
     cli.c copy/seed_client.c main.c migrate/command.c prepare.c
-    server/attention.c server/refused.c server/directory.c server/effects.c server/history_thread.c server/gossip.c server/rivals.c server/loop.c
+    server/attention.c server/refused.c server/risks.c server/directory.c server/effects.c server/history_thread.c server/gossip.c server/rivals.c server/loop.c
     daily/audit.c daily/command.c daily/folder.c daily/forks.c daily/job.c daily/log_copies.c daily/record.c
     daily/replay.c daily/room.c daily/schedule.c daily/supervisor.c server/daily.c
     server/certificates.c server/claims.c server/expiry.c server/key_members.c server/memory.c server/repair.c server/usage_repair.c

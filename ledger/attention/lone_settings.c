@@ -77,7 +77,8 @@ static void say_lost(struct attention_list *list, enum lone_setting setting,
     const char *name = lone_setting_name(setting);
     char place[PROTO_NAME_MAX + 1], advice[PROTO_ATTENTION_TEXT_MAX + 1];
     attention_copy_text(place, sizeof place, core_str(remembered->place, remembered->place_n));
-    if (attention_find(list, ATTENTION_node, place) != NULL)
+    if (attention_find(list, ATTENTION_node, place) != NULL ||
+        attention_find(list, ATTENTION_unreachable_node, place) != NULL)
         return;
     (void)snprintf(advice, sizeof advice,
                    "%s To do without it, run 'holdfastctl cluster forget %s'.",

@@ -72,7 +72,11 @@ static bool can_be_seen(const struct trouble *t, const struct troubles_view *v)
         return !t->is_partial;
     if (!v->edges_report || !attention_has_room(v->list, t->kind))
         return false;
-    if (needs_all_nodes && v->list->of_kind[ATTENTION_node] > 0)
+    if (needs_all_nodes &&
+        v->list->of_kind[ATTENTION_node] + v->list->of_kind[ATTENTION_unreachable_node] > 0)
+        return false;
+    if (t->kind != ATTENTION_node &&
+        attention_find(v->list, ATTENTION_unreachable_node, t->subject) != NULL)
         return false;
     return attention_find(v->list, ATTENTION_node, t->subject) == NULL &&
            attention_find(v->list, ATTENTION_edge, t->subject) == NULL;

@@ -69,6 +69,8 @@ static void print_text(const struct daily_job *j)
         (void)printf("  drift     %s\n", r->drift.text);
     if (r->fork[0])
         (void)printf("  fork      %s has entries that the log has lost\n", r->fork);
+    if (j->config->backup_copied)
+        (void)printf("  copied    by you, to another machine\n");
     if (r->state == DAILY_OFF)
         return;
     if (r->archive_loss.text[0])
@@ -113,10 +115,11 @@ static int update_record(struct daily_job *j, struct store_why *why)
     struct daily_record *r = &j->record;
     const bool on = j->folder[0] != '\0';
     const bool clears = !on && j->clears_drift;
-    const bool was_chosen = r->chosen_folder;
+    const bool was_chosen = r->chosen_folder, was_off_disk = r->off_disk;
     r->chosen_folder = on && daily_is_chosen_folder(j->config, j->folder);
+    r->off_disk = j->config->backup_copied || (on && daily_room_is_apart(j));
     if (on == (r->state != DAILY_OFF) && !r->running && !clears) {
-        if (r->chosen_folder == was_chosen)
+        if (r->chosen_folder == was_chosen && r->off_disk == was_off_disk)
             return 0;
         return daily_record_write(j->config, r, why);
     }

@@ -16,7 +16,7 @@ enum { FILE_MAX = 16384 };
 #define NUMBERS(X)                                                                                 \
     X(due_us)                                                                                      \
     X(began_us) X(backup_us) X(audited_us) X(index) X(assumed) X(verified) X(archive_verified)
-#define FLAGS(X) X(running) X(accepted) X(chosen_folder)
+#define FLAGS(X) X(running) X(accepted) X(chosen_folder) X(off_disk)
 #define TEXTS(X)                                                                                   \
     X(problem, problem.text)                                                                       \
     X(backup, backup) X(digest, digest) X(drift, drift.text) X(fork, fork)                         \

@@ -10,6 +10,8 @@
 #include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <libgen.h>
+#include <stdio.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -79,6 +81,16 @@ static bool has_ledger(const struct node_config *config, dev_t device)
         if (stat(files_path(config->data, parts[i], path), &st) == 0 && st.st_dev == device)
             return true;
     return false;
+}
+
+bool daily_room_is_apart(const struct daily_job *j)
+{
+    char path[PATH_MAX];
+    struct stat st;
+    (void)snprintf(path, sizeof path, "%s", j->folder);
+    if (stat(path, &st) != 0 && stat(dirname(path), &st) != 0)
+        return false;
+    return !has_ledger(j->config, st.st_dev);
 }
 
 int daily_room_check(const struct daily_job *j, const char *replaced, struct store_why *why)

@@ -167,6 +167,8 @@ static int read_backup(struct base_conf *f, struct node_config *c, char error[BA
     if (rv == 0)
         rv = base_conf_path_of(f, "backup", "folder", c->backup_daily, &c->backup_folder, error);
     if (rv == 0)
+        rv = base_conf_bool(f, "backup", "copied", &c->backup_copied, error);
+    if (rv == 0)
         rv = read_unsigned(f, "backup", "hour", 0, 23, 3, &c->backup_hour, error);
     return rv;
 }

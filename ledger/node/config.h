@@ -72,6 +72,7 @@ struct node_config {
     bool usage;
     int64_t calls_mb, backlog_mb;
     bool backup_daily;
+    bool backup_copied; /* The operator copies the backups to another machine. */
     char *backup_folder;
     unsigned backup_hour;
 };

@@ -18,6 +18,7 @@
 #include "proto/message/archive.h"
 #include "proto/message/daily.h"
 #include "proto/message/refused_edges.h"
+#include "proto/message/risks.h"
 #include "proto/net/expiry.h"
 
 /* How far back the node's log reaches, for its status. */
@@ -89,6 +90,8 @@ struct node_io {
     void (*history)(void *ctx, struct node_history *out);
     /* The outcome of the daily job. Unless `fresh`, it can be a second old. May be NULL. */
     struct daily_facts (*daily)(void *ctx, bool fresh);
+    /* What one more failure would cost. It follows `daily`. May be NULL. */
+    struct risk_facts (*risks)(void *ctx);
     /* Adds the faults that only the host knows. May be NULL. */
     void (*faults)(void *ctx, struct faults *f);
     /* The certificate that needs a warning first. May be NULL. */

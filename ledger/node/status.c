@@ -33,6 +33,7 @@ struct filling {
     char archive[PROTO_REASON_MAX];
     char restores[CORE_RESTORES_KEPT][64];
     struct daily_facts daily;
+    struct risk_facts risks;
 };
 
 static void put_peers(struct proto_node_status *s, const struct view *v)
@@ -241,6 +242,19 @@ static void put_machine(struct filling *f)
         put_fact(f, LONE_FACT_MACHINE, (int64_t)f->daily.machine, "");
 }
 
+static void put_risks(struct filling *f, const struct node_io *io)
+{
+    const struct risk_facts *risks = &f->risks;
+    if (io->risks)
+        f->risks = io->risks(io->ctx);
+    if (risks->local_backup)
+        put_fact(f, RISK_FACT_LOCAL_BACKUP, 1, "");
+    if (risks->upgraded_us != 0)
+        put_fact(f, RISK_FACT_UPGRADED, risks->upgraded_us, "");
+    if (risks->missed_node.id != 0)
+        put_fact(f, RISK_FACT_MISSED_NODE, risks->missed_node.id, risks->missed_node.text);
+}
+
 /* These facts come last, so that refused edges cannot push any other out of the list. */
 static void put_edges(struct filling *f, const struct node_io *io)
 {
@@ -284,6 +298,7 @@ static void put_facts(struct filling *f, const struct node *n)
         put_fact(f, "expiry", f->expiry.ends_s, f->expiry.text);
     put_history(f, &n->io);
     put_restores(f, n);
+    put_risks(f, &n->io);
     put_edges(f, &n->io);
 }
 

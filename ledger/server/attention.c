@@ -20,6 +20,8 @@ void server_attention_query(void *ctx, const struct proto_query *q, struct proto
 {
     struct server *s = ctx;
     const struct watch_now now = now_of(&s->node.view);
+    if (!now.leads && q->head.kind == PROTO_QUERY_edges && q->report.n > 0)
+        server_risks_on_report(s, q->report);
     watch_answer(&s->watch, s->node.machine, &now, q, answer);
 }
 

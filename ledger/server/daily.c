@@ -24,6 +24,8 @@ static void read_record(struct server *s, struct daily_record *r)
     const int rv = daily_record_read(config, r);
     if (s->daily.first_due_us == 0)
         s->daily.first_due_us = daily_next_start(config, base_wall_us());
+    if (rv != 0)
+        r->off_disk = config->backup_copied;
     if (rv == -ENOENT && config->backup_daily) {
         r->state = DAILY_WAITING;
         r->due_us = s->daily.first_due_us;
@@ -80,6 +82,7 @@ struct daily_facts server_daily(void *ctx, bool fresh)
     if (s->daily.wrote_ms != 0 && now_ms - s->daily.wrote_ms <= MEASURED_AFTER_MS)
         disk_space_restart_trend(&s->node.disk, now_ms);
     s->daily.began_us = r.began_us;
+    s->daily.off_disk = r.off_disk;
     uint64_t machine = s->daily.facts.machine;
     if (machine == 0)
         machine = base_folder_id(s->node.config->client_ca);

@@ -230,6 +230,7 @@ struct node_io server_io(struct server *s)
                             .history = history,
                             .is_signed = is_signed,
                             .daily = server_daily,
+                            .risks = server_risks,
                             .expiry = server_expiry,
                             .refused_edges = server_refused_edges,
                             .attention_query = server_attention_query,

@@ -281,6 +281,7 @@ enum node_exit server_run(const struct node_config *config)
     struct server *s = &server;
     *s = (struct server){.node = {.config = config, .exit = NODE_EXIT_OK}};
     if (open_all(s) == 0) {
+        server_risks_open(s);
         report_ready(config);
         server_loop(s);
     }

@@ -80,7 +80,14 @@ struct server {
         int64_t began_us;     /* of the last run that was seen */
         uint64_t wrote_ms;    /* when a run was last seen; 0: never */
         uint64_t look_ms;
+        bool off_disk; /* as in struct daily_record */
     } daily;
+    struct {
+        uint64_t level; /* The node has known this feature level since level_us. */
+        int64_t level_us;
+        struct risk_missed_node missed; /* from the latest report that has come to this follower */
+        uint64_t missed_until_ms;
+    } risks;
     struct {
         struct gossip *known;
         struct recall *recall;
@@ -153,6 +160,13 @@ struct daily_facts server_daily(void *ctx, bool fresh);
 void server_daily_turn(struct server *s);
 /* Lowers `first`, from which retention keeps the log, if earlier entries would miss their backup. */
 uint64_t server_daily_keeps(struct server *s, uint64_t first);
+
+/* risks.c. The first one is node_io.risks. */
+struct risk_facts server_risks(void *ctx);
+/* Reads or notes the time of an upgrade. It waits for the disk, so it comes before the loop. */
+void server_risks_open(struct server *s);
+/* Takes the report of an edge that could not reach the leader. */
+void server_risks_on_report(struct server *s, struct proto_str report);
 
 /* attention.c. The node calls the first two functions through struct node_io. */
 void server_attention_query(void *ctx, const struct proto_query *q, struct proto_writer *answer);

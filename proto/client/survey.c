@@ -82,6 +82,22 @@ static bool read_history(struct survey_log *log, const struct proto_fact *fact)
     return true;
 }
 
+/* Returns false if the fact is about something else. */
+static bool read_risk(struct risk_facts *risks, const struct proto_fact *f)
+{
+    if (proto_str_is(f->name, RISK_FACT_LOCAL_BACKUP)) {
+        risks->local_backup = true;
+    } else if (proto_str_is(f->name, RISK_FACT_UPGRADED)) {
+        risks->upgraded_us = f->number;
+    } else if (proto_str_is(f->name, RISK_FACT_MISSED_NODE)) {
+        risks->missed_node.id = (uint32_t)f->number;
+        attention_copy_text(risks->missed_node.text, sizeof risks->missed_node.text, f->text);
+    } else {
+        return false;
+    }
+    return true;
+}
+
 static void read_expiry(struct net_expiry *e, const struct proto_fact *f)
 {
     e->ends_s = f->number;
@@ -103,7 +119,7 @@ static void read_fact(struct survey_node *n, const struct proto_fact *f)
     size_t used = strlen(n->note);
     if (proto_str_is(f->name, "client"))
         return; /* the ledger client has read it */
-    if (survey_restores_read(&n->restores, f))
+    if (survey_restores_read(&n->restores, f) || read_risk(&n->risks, f))
         return;
     if (survey_daily_read(&n->daily, f) || read_history(&n->log, f) || read_fault(n, f))
         return;

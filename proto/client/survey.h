@@ -11,6 +11,7 @@
 #include "proto/message/daily.h"
 #include "proto/message/refused_edges.h"
 #include "proto/message/restores.h"
+#include "proto/message/risks.h"
 #include "proto/net/expiry.h"
 
 struct survey {
@@ -46,6 +47,7 @@ struct survey_node {
     struct daily_facts daily;
     struct survey_log log;
     struct restore_facts restores;
+    struct risk_facts risks;
     /* Its worst fault (ledger/node/faults.h); "": it has none. */
     char fault[32], fault_text[PROTO_REASON_MAX + 1];
     bool fault_is_cause; /* of whatever else is wrong with it */
@@ -94,7 +96,7 @@ bool survey_clocks_well(const struct survey_node *nodes, unsigned n, char text[S
 
 /* A node outside the cluster may be so on purpose: it joins later, or has been removed. */
 bool survey_is_well(const struct survey_health *h);
-/* Adds the lines about nodes, clocks, disks and the certificates that the nodes see. */
+/* Adds the lines about nodes, clocks, disks, risks and the certificates that the nodes see. */
 void survey_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n);
 /* Returns the edges that any of the nodes refuses. */
 struct refused_edges survey_refused_edges(const struct survey_node *nodes, unsigned n);

@@ -4,6 +4,7 @@
 #include "proto/client/survey.h"
 #include "proto/client/survey_bill.h"
 #include "proto/client/survey_daily.h"
+#include "proto/client/survey_risks.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -94,6 +95,7 @@ void survey_lines(struct attention_list *list, const struct survey_node *nodes, 
         refused_edges_lines(list, &refused);
     survey_history_lines(list, nodes, n);
     survey_bill_lines(list, nodes, n);
+    survey_risks_lines(list, nodes, n);
     if (!survey_clocks_well(nodes, n, clocks))
         attention_say(list, ATTENTION_clock, "", 0, "Run a time service on every node.",
                       "A clock is wrong: %s.", clocks);

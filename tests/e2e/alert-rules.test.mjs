@@ -80,6 +80,8 @@ const CASES = [
     ['AlertsWait', { 'leader alerts_dead': becomes(1) }, 18],
     ['NoCourier', { 'channels_unserved': becomes(1) }],
     ['HistoryAtRisk', { 'leader attention.*"history"': becomes(1) }, 18],
+    ['TwoVoters', { 'leader attention.*"two_voters"': becomes(1) }, 18],
+    ['EdgeMissesNode', { 'leader attention.*"unreachable_node"': becomes(1) }],
     ['CertificateName', { 'leader attention.*"certificate_name"': becomes(1) }],
     ['UnconfirmedHolds', { 'leader attention.*"unconfirmed_holds"': becomes(1) }],
     ['BillDiffers', { 'leader attention.*"bill"': becomes(1) }],

@@ -54,7 +54,7 @@ before(async () => {
     cluster = Cluster.make(file, { nodes: 1, edges: 2, initArgs: ['--web-port', '0'], env: { ...environment, ...clock.env } });
     await cluster.init();
     edit(cluster, 'node-1.conf', '[node]\n', '$&metrics = 127.0.0.1:0\n');
-    appendFileSync(path(cluster.dir, 'node-1.conf'), '[limits]\ndisk_free_percent = 0\ndisk_free_mb = 1\n');
+    appendFileSync(path(cluster.dir, 'node-1.conf'), '[limits]\ndisk_free_percent = 0\ndisk_free_mb = 1\n[backup]\ncopied = true\n');
     edit(cluster, 'edge-1.conf', '[web]\n', '$&operator_org = acme\n');
     await cluster.startNode(1);
     await cluster.leader();

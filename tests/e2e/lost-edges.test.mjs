@@ -23,7 +23,7 @@ after(() => cluster.stop());
 const clock = new FastClock({ after });
 cluster = Cluster.make({ after }, { nodes: 1, edges: 4, initArgs: ['--web-port', '0'], env: { ...environment, ...clock.env } });
 await cluster.init();
-appendFileSync(path(cluster.dir, 'node-1.conf'), '[limits]\ndisk_free_percent = 0\ndisk_free_mb = 1\n');
+appendFileSync(path(cluster.dir, 'node-1.conf'), '[limits]\ndisk_free_percent = 0\ndisk_free_mb = 1\n[backup]\ncopied = true\n');
 const conf = path(cluster.dir, 'edge-1.conf');
 writeFileSync(conf, readFileSync(conf, 'utf8').replace('[web]\n', '$&operator_org = ops\n'));
 await cluster.startNode(1);

@@ -47,29 +47,61 @@ static int read_lines(struct ctl *c, struct attention_list *list)
     return ctl_done(&at);
 }
 
+static const char *stale_token_advice(const struct survey_node *leader)
+{
+    if (leader->level < PROTO_LEVEL_NEW_TOKEN)
+        return "Copy the present token from the machine that has it, and raise the feature level "
+               "with 'holdfastctl cluster upgrade'. Until then, a lost token cannot be replaced.";
+    return "Copy the present token from the machine that has it. If it is lost, run "
+           "'holdfastctl token reset' where client-ca.key is. Then copy that machine's "
+           "operator.token to every other one.";
+}
+
 /* The ledger may refuse the list to a token that it knows, but it answers whoami. */
-static void add_stale_token(struct ctl *c, struct attention_list *list)
+static void add_stale_token(struct ctl *c, const struct survey_node *leader,
+                            struct attention_list *list)
 {
     if (c->token_file == NULL && ctl_probe(c, PROTO_QUERY_whoami) == CTL_REFUSED)
-        attention_say(list, ATTENTION_stale_token, "", base_wall_us(),
-                      "Copy the present token from the machine that has it. If it is lost, run "
-                      "'holdfastctl token reset --out new.token' where client-ca.key is. Then "
-                      "copy new.token over operator.token on every machine.",
+        attention_say(list, ATTENTION_stale_token, "", base_wall_us(), stale_token_advice(leader),
                       "This machine's operator token is stale: the ledger refuses %s.",
                       c->conf.token_file);
     c->error[0] = c->code[0] = '\0';
 }
 
-static bool ask_leader(struct ctl *c, struct attention_list *list)
+static bool ask_leader(struct ctl *c, const struct survey_node *leader, struct attention_list *list)
 {
     ctl_try_token(c);
     int rv = read_lines(c, list);
     if (rv == CTL_REFUSED && !proto_hash_none(&c->cred))
-        add_stale_token(c, list);
+        add_stale_token(c, leader, list);
     c->cred = (struct proto_hash){0};
     if (rv == CTL_REFUSED) /* The token is not the operator's. */
         rv = read_lines(c, list);
     return rv == CTL_OK;
+}
+
+/* Returns whether this tool's own survey, which has made `list`, knows better than the leader's row. */
+static bool is_surveyed(const struct attention_list *list, const struct proto_attention_row *row)
+{
+    switch (row->kind) {
+    case ATTENTION_clock: /* A line about the clock of an edge has that edge as its subject. */
+        return row->subject.n == 0;
+    case ATTENTION_unreachable_node: /* The node may have stopped since the edge's survey. */
+        return attention_find(list, ATTENTION_node, row->subject.p) != NULL;
+    case ATTENTION_node:
+    case ATTENTION_disk:
+    case ATTENTION_history:
+    case ATTENTION_backup:
+    case ATTENTION_drift:
+    case ATTENTION_bill:
+    case ATTENTION_refused_edge:
+    case ATTENTION_local_backup:
+    case ATTENTION_two_voters:
+    case ATTENTION_old_level:
+        return true;
+    default:
+        return false;
+    }
 }
 
 void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool leader_answers,
@@ -84,18 +116,14 @@ void ctl_attention_ask(struct ctl *c, const struct survey_node *nodes, bool lead
         attention_say(list, ATTENTION_level, "", 0,
                       "Upgrade all nodes and edges, and run 'holdfastctl cluster upgrade'.",
                       "Only the nodes are watched below feature level %d.", PROTO_LEVEL_ATTENTION);
-    else if (leader != NULL && !(leader_answers && can_ask(c, leader) && ask_leader(c, &of_leader)))
+    else if (leader != NULL &&
+             !(leader_answers && can_ask(c, leader) && ask_leader(c, leader, &of_leader)))
         attention_say(list, ATTENTION_level, "", 0,
                       "Ask again. If the leader runs a version before 0.14.0, upgrade it.",
                       "The leader has not said what needs attention.");
     for (unsigned i = 0; i < of_leader.n; i++) {
         const struct proto_attention_row row = attention_row(&of_leader, i);
-        /* A line about the clock of an edge has that edge as its subject. */
-        const bool of_node_clocks = row.kind == ATTENTION_clock && row.subject.n == 0;
-        if (row.kind != ATTENTION_node && !of_node_clocks && row.kind != ATTENTION_disk &&
-            row.kind != ATTENTION_history && row.kind != ATTENTION_backup &&
-            row.kind != ATTENTION_drift && row.kind != ATTENTION_bill &&
-            row.kind != ATTENTION_refused_edge)
+        if (!is_surveyed(list, &row))
             attention_add(list, &row);
     }
     if (list->of_kind[ATTENTION_certificate] == 0)

@@ -238,6 +238,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Only one node has a part of the history, or a node cannot fetch it: replace no machine, and see 'holdfastctl status'"
+      - alert: HoldfastTwoVoters
+        expr: max(holdfast_ledger_attention{kind="two_voters"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Only two nodes vote, so calls are refused if either stops: join a third machine"
+      - alert: HoldfastEdgeMissesNode
+        expr: max(holdfast_ledger_attention{kind="unreachable_node"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "An edge cannot reach a node, and refuses calls whenever that node leads: 'holdfastctl status' names both"
       - alert: HoldfastCertificateName
         expr: max(holdfast_ledger_attention{kind="certificate_name"}) > 0
         for: 5m

@@ -92,6 +92,16 @@ static int plan(struct ctl *c, const struct own_node *node)
     return run_confined(c, node, command);
 }
 
+static int write_conf(struct ctl *c, const struct own_node *node, const struct ini_edit *edits)
+{
+    int rv = rights_lower(c, &node->place);
+    rights_restore_for_top(&node->place);
+    if (rv == CTL_OK)
+        rv = ini_set(c, node->place.dir, "node.conf", "node.conf", edits);
+    (void)rights_restore();
+    return rv;
+}
+
 /* A folder within the installation stays relative, so that the installation can be moved. */
 static int write_settings(struct ctl *c, const struct own_node *node)
 {
@@ -99,13 +109,9 @@ static int write_settings(struct ctl *c, const struct own_node *node)
     const char *folder = node->backups.text;
     if (strncmp(folder, top.text, strlen(top.text)) == 0 && folder[strlen(top.text)] != '\0')
         folder += strlen(top.text);
-    int rv = rights_lower(c, &node->place);
-    rights_restore_for_top(&node->place);
-    if (rv == CTL_OK)
-        rv = INI_SET(c, node->place.dir, "node.conf", {"backup", "folder", folder},
-                     {"backup", "daily", node->daily ? "true" : "false"});
-    (void)rights_restore();
-    return rv;
+    const struct ini_edit edits[] = {
+        {"backup", "folder", folder}, {"backup", "daily", node->daily ? "true" : "false"}, {0}};
+    return write_conf(c, node, edits);
 }
 
 int backup_job_set(struct ctl *c, struct own_node *node, bool on, const char *to)
@@ -123,6 +129,30 @@ int backup_job_set(struct ctl *c, struct own_node *node, bool on, const char *to
         rv = plan(c, node);
     if (rv == CTL_OK)
         rv = write_settings(c, node);
+    if (lock >= 0)
+        (void)close(lock);
+    return rv;
+}
+
+/* Without the key, node.conf stays readable for earlier releases. */
+static int write_copied(struct ctl *c, const struct own_node *node, bool copied)
+{
+    struct ini_edit edit = {"backup", "copied", NULL};
+    if (copied)
+        edit.value = "true";
+    return write_conf(c, node, (const struct ini_edit[]){edit, {0}});
+}
+
+int backup_job_set_copied(struct ctl *c, struct own_node *node, bool copied)
+{
+    int lock = -1;
+    int rv = disk_check_writable(c, node->place.dir);
+    if (rv == CTL_OK)
+        rv = place_lock(c, &node->place, &lock);
+    if (rv == CTL_OK)
+        rv = write_copied(c, node, copied);
+    if (rv == CTL_OK)
+        rv = plan(c, node);
     if (lock >= 0)
         (void)close(lock);
     return rv;

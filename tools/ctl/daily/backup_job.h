@@ -11,5 +11,7 @@ int backup_job_run(struct ctl *c, const struct args *a);
 /* Turns the job on or off. `to` is the absolute path of a new folder, or NULL. Nothing is changed
  * unless the job can write to its folder. */
 int backup_job_set(struct ctl *c, struct own_node *node, bool on, const char *to);
+/* Notes whether the operator copies the backups to another machine. */
+int backup_job_set_copied(struct ctl *c, struct own_node *node, bool copied);
 
 #endif

@@ -68,6 +68,10 @@ static int run(void *ctx, const struct args *a)
         rv = make_absolute(c, args_text(a, "to"), &to);
     if (rv != CTL_OK)
         return rv;
+    if (args_given(a, "copied") && (args_given(a, "daily") || to.text[0]))
+        return ctl_fail(c, CTL_USAGE, "usage", "--copied takes neither --daily nor --to");
+    if (args_given(a, "copied"))
+        return backup_job_set_copied(c, &node, args_number(a, "copied") != 0);
     if (!args_given(a, "daily"))
         return back_up(c, &node, to);
     const bool on = strcmp(args_text(a, "daily"), "on") == 0;
@@ -80,6 +84,9 @@ static const struct args_option options[] = {
     {"to", "DIR",
      .help = "the new backup (default: beside the daily ones); with --daily: the folder for those"},
     {"daily", "on|off", .help = "take no backup now, but turn the daily one on or off", ARGS_WORD},
+    {"copied", "yes|no",
+     .help = "take no backup now, but say whether you copy the backups to another machine",
+     ARGS_YES_NO},
     {PLACE_DIR_OPTION},
     {0}};
 static const struct args_exit exits[] = {{0, "done"},

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/client/survey_risks.h"
+
+#include "proto/client/survey_members.h"
+#include "proto/level.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define DAY_US INT64_C(86400000000)
+
+/* ---- the loss of a machine ---- */
+
+/* With several voters, each charge is on another machine, so the backups' disk does not matter. */
+static void add_local_backup(struct attention_list *list, const struct survey_node *sole)
+{
+    const char *advice = "Name a folder on another disk: 'holdfastctl backup --daily on --to DIR'. "
+                         "If you copy the backups to another machine, say so: "
+                         "'holdfastctl backup --copied yes'.";
+    if (sole->risks.local_backup)
+        attention_say(list, ATTENTION_local_backup, "", 0, advice,
+                      "No backup is known to be off this machine's disk, so the books would be "
+                      "lost with it.");
+}
+
+static void add_voters(struct attention_list *list, const struct survey_node *leader)
+{
+    unsigned voters = 0;
+    for (unsigned i = 0; i < leader->n_members; i++)
+        if (leader->member[i].voter)
+            voters++;
+    if (voters == 1)
+        add_local_backup(list, leader);
+    if (voters == 2)
+        attention_say(list, ATTENTION_two_voters, "", 0,
+                      "Join a third machine, as the manual's page Three machines says.",
+                      "Only two nodes vote, so every call is refused if either of them stops.");
+}
+
+/* ---- an election ---- */
+
+void survey_missed_node_line(struct attention_list *list, const struct risk_missed_node *missed)
+{
+    char id[16];
+    (void)snprintf(id, sizeof id, "%u", (unsigned)missed->id);
+    attention_say(list, ATTENTION_unreachable_node, id, 0,
+                  "The node runs. That edge refuses every call whenever this node leads. Check the "
+                  "firewall and the network between them. Other edges may have the same fault.",
+                  "%s", missed->text);
+}
+
+/* A node that has stopped meanwhile has a line of its own. */
+static void add_missed_node(struct attention_list *list, const struct survey_members *m,
+                            const struct risk_missed_node *missed)
+{
+    for (unsigned i = 0; i < m->n; i++)
+        if (m->node[i]->id == missed->id && m->node[i]->reachable)
+            survey_missed_node_line(list, missed);
+}
+
+/* ---- the feature level ---- */
+
+/* Returns NULL if no member knows a higher level than the one in force. */
+static const struct survey_node *first_upgraded(const struct survey_members *m)
+{
+    const struct survey_node *first = NULL;
+    for (unsigned i = 0; i < m->n; i++) {
+        const int64_t upgraded_us = m->node[i]->risks.upgraded_us;
+        if (upgraded_us != 0 && (first == NULL || upgraded_us < first->risks.upgraded_us))
+            first = m->node[i];
+    }
+    return first;
+}
+
+/* Below PROTO_LEVEL_ATTENTION, the line of the kind `level` gives the same advice. */
+static void add_old_level(struct attention_list *list, const struct survey_node *node)
+{
+    const char *advice = "Once all nodes and edges are upgraded, and you will not go back, run "
+                         "'holdfastctl cluster upgrade'.";
+    const int64_t old_us = node->risks.upgraded_us + SURVEY_OLD_LEVEL_DAYS * DAY_US;
+    if (node->level < PROTO_LEVEL_ATTENTION)
+        return;
+    if (node->level < PROTO_LEVEL_NEW_TOKEN)
+        attention_say(list, ATTENTION_old_level, "", node->risks.upgraded_us, advice,
+                      "The feature level is still %" PRId64
+                      ", at which a lost operator token cannot be replaced.",
+                      node->level);
+    else if (node->clock_us > old_us)
+        attention_say(
+            list, ATTENTION_old_level, "", old_us, advice,
+            "The feature level is still %" PRId64
+            ", more than %d days after the upgrade. The new version's rules do not apply.",
+            node->level, SURVEY_OLD_LEVEL_DAYS);
+}
+
+void survey_risks_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n)
+{
+    const struct survey_node *leader = survey_leader(nodes, n);
+    if (leader == NULL)
+        return;
+    const struct survey_members m = survey_members_of(nodes, n);
+    const struct survey_node *upgraded = first_upgraded(&m);
+    add_voters(list, leader);
+    for (unsigned i = 0; i < m.n; i++)
+        add_missed_node(list, &m, &m.node[i]->risks.missed_node);
+    if (upgraded != NULL)
+        add_old_level(list, upgraded);
+}
