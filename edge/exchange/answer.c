@@ -76,7 +76,7 @@ static void write_comment(const struct edge_exchange *x, struct head *h)
 /* Like the other headers of the admin API, these do not follow header_prefix. */
 static void add_trial(const struct edge_exchange *x, struct head *h)
 {
-    proto_money_print(x->hold.grant.nanos, h->held);
+    proto_money_print(x->hold.granted_nanos, h->held);
     add(h, "x-holdfast-held", h->held);
     if (x->request.route != NULL)
         add(h, "x-holdfast-provider", x->request.route->provider->name);
@@ -113,10 +113,11 @@ static void answer_error(struct edge_exchange *x, struct head *h)
 {
     char body[EDGE_ERROR_BODY], request_id[PROTO_UUID_TEXT] = "";
     const struct proto_uuid id = exchange_report_refusal(x);
-    const struct edge_error *e = &x->error;
+    struct edge_error error = x->error;
+    const struct edge_error *e = &error;
     if (!proto_uuid_none(&id))
         proto_uuid_print(&id, request_id);
-    edge_key_advise(x->ctx->config, x->request.http, &x->error);
+    edge_key_advise(x->ctx->config, x->request.http, &error);
     add(h, "content-type", "application/json");
     add(h, x->request.call.dialect->request_id, request_id);
     add(h, "x-should-retry", forbids_retry(x) ? "false" : edge_error_should_retry(e));
@@ -126,7 +127,7 @@ static void answer_error(struct edge_exchange *x, struct head *h)
     add(h, "www-authenticate", e->status == 401 ? "Bearer" : NULL);
     add_charge(x, h);
     add_limits(x, e->status, h);
-    edge_error_word_stop(&x->error, edge_config_dashboard(x->ctx->config));
+    edge_error_word_stop(&error, edge_config_dashboard(x->ctx->config));
     size_t n = x->request.call.dialect->error(e, body, sizeof body);
     http_reply(x->request.http, e->status, h->field, h->n, body, n);
 }
@@ -203,7 +204,9 @@ static void end_stream(struct edge_exchange *x, struct head *h)
     bool aborts = early && (x->request.call.dialect->cut == NULL || x->reply.sse.passing ||
                             x->error.status == 0 || exchange_signal_of(x) == SIGNAL_ABORT);
     if (early && !aborts) {
-        edge_error_word_stop(&x->error, edge_config_dashboard(x->ctx->config));
+        struct edge_error error = x->error;
+        edge_error_word_stop(&error, edge_config_dashboard(x->ctx->config));
+        (void)exchange_record_error(x, &error);
         write_cut(x);
     }
     const struct edge_field_names *names = &x->ctx->config->fields;

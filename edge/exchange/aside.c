@@ -48,8 +48,9 @@ bool exchange_aside_left(struct edge_exchange *x)
 
 static bool read_request(struct edge_exchange *x, struct edge_scanner *scanner)
 {
+    struct edge_error error = {0};
     (void)scanner;
-    return edge_request_check_body(&x->request, &x->error);
+    return edge_request_check_body(&x->request, &error) || exchange_record_error(x, &error);
 }
 
 static enum exchange_state admitted(struct edge_exchange *x, bool ok)
@@ -58,12 +59,17 @@ static enum exchange_state admitted(struct edge_exchange *x, bool ok)
     return ok ? EX_PLAN : EX_DONE;
 }
 
+static bool check_head(struct edge_exchange *x)
+{
+    struct edge_error error = {0};
+    return edge_request_check_head(&x->request, &error) || exchange_record_error(x, &error);
+}
+
 enum exchange_state exchange_admit(struct edge_exchange *x)
 {
     size_t bytes;
     (void)http_request_body(x->request.http, &bytes);
-    if (x->room.since_ms == 0 &&
-        (!edge_request_check_head(&x->request, &x->error) || !exchange_take_room(x)))
+    if (x->room.since_ms == 0 && (!check_head(x) || !exchange_take_room(x)))
         return EX_DONE;
     if (bytes >= EDGE_LONG_BYTES && !exchange_has_room(x))
         return EX_ADMIT;
@@ -73,7 +79,7 @@ enum exchange_state exchange_admit(struct edge_exchange *x)
 static bool reopen(struct edge_exchange *x, struct edge_scanner *scanner)
 {
     (void)scanner;
-    return edge_call_reopen(&x->request.call, &x->error);
+    return exchange_open_call(x);
 }
 
 enum exchange_state exchange_reopen(struct edge_exchange *x, exchange_then *then)

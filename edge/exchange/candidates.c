@@ -5,6 +5,7 @@
  */
 #include "edge/exchange/exchange_state.h"
 
+#include "edge/dialect/identity.h"
 #include "edge/exchange/failover/provider_budget.h"
 #include "edge/exchange/reserve/others.h"
 #include "edge/money/others.h"
@@ -26,7 +27,7 @@ enum { ASKED = EDGE_RULES_MODELS };
 
 static void note(const struct edge_exchange *x, struct exchange_option *o)
 {
-    *o = (struct exchange_option){x->request.route, x->request.call, x->bound, 0};
+    *o = (struct exchange_option){x->request.route, x->request.call, x->money.bound, 0};
     o->call.doc = NULL; /* it is freed with that of x */
     o->call.root = NULL;
 }
@@ -39,7 +40,7 @@ static bool has_room(const struct edge_exchange *x)
     const struct edge_call *call = &x->request.call;
     const struct edge_price *p = edge_prices_of(x->ctx->prices, x->request.route, call->model);
     return p != NULL &&
-           (p->max_input == 0 || x->bound.likely_input <= (int64_t)p->max_input * 3 / 4) &&
+           (p->max_input == 0 || x->money.bound.likely_input <= (int64_t)p->max_input * 3 / 4) &&
            (p->max_output == 0 || call->max_output <= (int64_t)p->max_output);
 }
 
@@ -57,11 +58,11 @@ static int64_t price_of(const struct edge_exchange *x, const struct edge_route *
     const struct edge_try t = exchange_try(x);
     const struct edge_price *p = edge_prices_of(x->ctx->prices, route, call->model);
     if (p == NULL &&
-        edge_bound_is_provisional(&x->bound)) /* only the model that was asked for can be so */
+        edge_bound_is_provisional(&x->money.bound)) /* only the model that was asked for can be so */
         p = edge_prices_provisional(x->ctx->prices,
-                                    edge_prices_find(x->ctx->prices, x->bound.price_model),
+                                    edge_prices_find(x->ctx->prices, x->money.bound.price_model),
                                     edge_price_factor(&t));
-    return p != NULL ? edge_bound_cost(&x->bound, call, p) : x->bound.amount_nanos;
+    return p != NULL ? edge_bound_cost(&x->money.bound, call, p) : x->money.bound.amount_nanos;
 }
 
 /* Leaves out those that would cost as much. */
@@ -73,7 +74,7 @@ static void keep_cheaper(struct edge_exchange *x)
     unsigned n = 0;
     for (unsigned i = 0; i < x->estimate.n_options; i++) {
         struct exchange_option *o = &x->estimate.options[i];
-        edge_hold_offer(&x->bound, &o->bound);
+        edge_hold_offer(&x->money.bound, &o->bound);
         o->price_nanos = price_of(x, o->route, &o->call);
         const bool cheaper = o->price_nanos < most_nanos;
         /* If a model is offered and needed, and does not run, the ledger has refused it. */
@@ -90,17 +91,23 @@ static void keep_cheaper(struct edge_exchange *x)
 static enum exchange_state bounded(struct edge_exchange *x, bool ok)
 {
     if (edge_prices_version(x->ctx->prices) != x->estimate.price_version) {
-        x->error = (struct edge_error){0};
+        exchange_forget_error(x);
         return exchange_estimate(x); /* new prices came while a long body was read */
     }
-    const struct edge_try t = exchange_try(x);
-    if (edge_hold_must_unraise(&t, &x->constraints, ok && x->estimate.raised))
+    struct edge_event event = {.kind = EDGE_ON_sized,
+                               .sized = {.failed = !ok, .raised = x->estimate.raised}};
+    if (ok) {
+        event.sized.has_better_target = exchange_has_lossless_target(x);
+        event.sized.may_wait = exchange_may_queue(x);
+        event.sized.may_reroute = exchange_may_reroute(x);
+    }
+    const enum edge_action_kind action = exchange_tell(x, &event).kind;
+    if (action == EDGE_DO_size)
         return exchange_estimate(x);
-    if (!ok)
+    if (action == EDGE_DO_leave)
         return exchange_leave_target(x) ? EX_PLAN : EX_DONE;
-    x->plan.again = exchange_has_lossless_target(x);
-    if (x->plan.again)
-        return EX_PLAN;
+    if (action != EDGE_DO_reserve)
+        return exchange_state_for(x, action);
     keep_cheaper(x);
     edge_call_close(&x->request.call); /* until the ledger answers, the body's bytes are enough */
     return EX_RESERVE;
@@ -111,8 +118,8 @@ static enum exchange_state bound_next(struct edge_exchange *x);
 /* Notes the cheaper model that has just been bounded, or why it cannot run. */
 static void judge_cheaper(struct edge_exchange *x, bool ok)
 {
-    const uint32_t flags = (x->bound.flags & ~(uint32_t)PROTO_RESERVE_GROWS) |
-                           (edge_bound_is_provisional(&x->bound) ? PROTO_RESERVE_UNPRICED : 0);
+    const uint32_t flags = (x->money.bound.flags & ~(uint32_t)PROTO_RESERVE_GROWS) |
+                           (edge_bound_is_provisional(&x->money.bound) ? PROTO_RESERVE_UNPRICED : 0);
     if (ok && flags == 0 && has_room(x)) {
         note(x, &x->estimate.options[x->estimate.n_options++]);
         return;
@@ -135,7 +142,7 @@ static enum exchange_state cheaper_bounded(struct edge_exchange *x, bool ok)
         judge_cheaper(x, ok);
     x->request.route = x->estimate.options[ASKED].route;
     x->request.call = x->estimate.options[ASKED].call;
-    x->error = (struct edge_error){0};
+    exchange_forget_error(x);
     return bound_next(x);
 }
 
@@ -191,14 +198,51 @@ static enum exchange_state others_checked(struct edge_exchange *x, bool ok)
     return ok ? exchange_reopen(x, opened) : EX_DONE;
 }
 
+static void on_identity(void *arg, const struct ledger_answer *a)
+{
+    struct edge_exchange *x = arg;
+    const struct edge_try t = exchange_try(x);
+    struct proto_identity who;
+    struct edge_error error;
+    const bool is_known = edge_identity_read(a, &who, &error);
+    x->aside.asks = false;
+    x->aside.ok = is_known && exchange_may_use_others(&t, &who, &error);
+    if (!x->aside.ok)
+        (void)exchange_record_error(x, &error);
+    if (!x->aside.ok && is_known)
+        x->refusal.code = PROTO_MODEL_NOT_ALLOWED;
+    x->aside.on_done(x);
+}
+
+/* Asks the ledger whether the API key may use the other models that the call names. x->state does not
+ * change while the query is pending. */
+static enum exchange_state check_others(struct edge_exchange *x)
+{
+    edge_call_hold_as(&x->request.call, NULL); /* an earlier target may have left them out */
+    const struct edge_parts *parts = &x->request.call.parts;
+    const struct edge_dialect *dialect = x->request.call.dialect;
+    if ((parts->n_others == 0 && !parts->has_advisor) ||
+        edge_dialect_upstream(dialect, x->request.route) != dialect)
+        return others_checked(x, true);
+    struct proto_query query = {.head = {.kind = PROTO_QUERY_whoami, .cred = x->request.cred}};
+    if (ledger_client_query(x->ctx->ledger, &query, false,
+                            (unsigned)x->ctx->config->reserve_timeout_ms, on_identity, x) < 0) {
+        exchange_blame_ledger(x, LEDGER_UNAVAILABLE);
+        return EX_DONE;
+    }
+    x->aside.then = others_checked;
+    x->aside.busy = x->aside.asks = true;
+    return x->state;
+}
+
 enum exchange_state exchange_estimate(struct edge_exchange *x)
 {
     struct edge_context *ctx = x->ctx;
     if (!edge_prices_loaded(ctx->prices) || edge_settlements_full(ctx->settlements)) {
-        edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
+        exchange_blame_ledger(x, LEDGER_UNAVAILABLE);
         return EX_DONE;
     }
-    return exchange_check_others(x, others_checked);
+    return check_others(x);
 }
 
 static void add_model(const struct edge_try *t, const struct edge_route *route,
@@ -216,8 +260,8 @@ static void add_model(const struct edge_try *t, const struct edge_route *route,
 void exchange_name_models(const struct edge_exchange *x, struct edge_reserve_terms *terms)
 {
     const struct edge_try t = exchange_try(x);
-    terms->provisional = edge_bound_is_provisional(&x->bound);
-    add_model(&t, x->request.route, &x->request.call, &x->bound, terms);
+    terms->provisional = edge_bound_is_provisional(&x->money.bound);
+    add_model(&t, x->request.route, &x->request.call, &x->money.bound, terms);
     for (unsigned i = 0; i < x->estimate.n_options; i++)
         add_model(&t, x->estimate.options[i].route, &x->estimate.options[i].call,
                   &x->estimate.options[i].bound, terms);
@@ -229,13 +273,13 @@ bool exchange_take_model(struct edge_exchange *x, unsigned chosen)
 {
     struct edge_call *call = &x->request.call;
     if (chosen > x->estimate.n_options)
-        edge_error_of_ledger(&x->error, LEDGER_UNKNOWN);
+        exchange_blame_ledger(x, LEDGER_UNKNOWN);
     if (chosen == 0 || chosen > x->estimate.n_options)
         return chosen == 0;
     const struct exchange_option *o = &x->estimate.options[chosen - 1];
     memcpy(x->hold.downgraded_from, call->model, sizeof x->hold.downgraded_from);
     x->request.route = o->route;
     *call = o->call;
-    edge_hold_take(&x->bound, &o->bound);
+    edge_hold_take(&x->money.bound, &o->bound);
     return true;
 }

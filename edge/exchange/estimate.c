@@ -7,9 +7,8 @@
 #include "edge/exchange/failover/failure.h"
 #include "edge/exchange/forward.h"
 #include "edge/exchange/learn.h"
-#include "edge/exchange/linger.h"
 #include "edge/exchange/price.h"
-#include "edge/exchange/reserve/others.h"
+#include "edge/exchange/reserve/strict_limit.h"
 #include "edge/exchange/stored.h"
 #include "edge/exchange/translate.h"
 #include "edge/money/body.h"
@@ -21,8 +20,8 @@ enum { CACHED_LEAST_BYTES = 1024 };
 static struct edge_sizing sizing_of(struct edge_exchange *x)
 {
     return (struct edge_sizing){.call = &x->request.call,
-                                .bound = &x->bound,
-                                .constraints = &x->constraints,
+                                .bound = &x->money.bound,
+                                .constraints = &x->money.constraints,
                                 .body_bytes = exchange_body_bytes(x),
                                 .beta_window = x->betas.window,
                                 .has_hold = x->hold.open};
@@ -34,8 +33,9 @@ static bool find_amount(struct edge_exchange *x, const struct edge_price *price)
     const struct edge_sizing sizing = sizing_of(x);
     if (edge_hold(&t, &sizing, price) != EDGE_HOLDS_too_much)
         return true;
-    edge_error_of_code(&x->error, PROTO_AMOUNT_OVERFLOW);
-    return false;
+    struct edge_error error;
+    edge_error_of_code(&error, PROTO_AMOUNT_OVERFLOW);
+    return exchange_record_error(x, &error);
 }
 
 /* ---- the route's parameters ---- */
@@ -49,17 +49,22 @@ bool exchange_with_parameters(struct edge_exchange *x, bool (*work)(struct edge_
         return work == NULL || exchange_with_repairs(x, work);
     const struct edge_call sent = *call;
     struct base_buf body = {0};
-    bool ok = edge_call_add_parameters(call, route, "", &body, &x->error);
+    struct edge_error error = {0};
+    bool ok = edge_call_add_parameters(call, route, "", &body, &error);
     call->body = base_buf_at(&body);
     call->body_len = base_buf_len(&body);
     call->doc = NULL;
-    ok = ok && (work != NULL ? edge_call_reopen(call, &x->error) && exchange_with_repairs(x, work)
-                             : edge_call_read_again(call, edge_buf_str(&body), &x->error));
+    if (ok && work == NULL)
+        ok = edge_call_read_again(call, edge_buf_str(&body), &error);
+    if (!ok && work == NULL)
+        edge_error_add(&error, " The parameters of the model's route are part of the request.");
+    if (!ok)
+        (void)exchange_record_error(x, &error);
+    else if (work != NULL)
+        ok = exchange_open_call(x) && exchange_with_repairs(x, work);
     edge_call_close(call);
-    if (!ok && work == NULL) { /* The next target may take the call. */
+    if (!ok && work == NULL) /* The next target may take the call. */
         *call = sent;
-        edge_error_add(&x->error, " The parameters of the model's route are part of the request.");
-    }
     call->body = sent.body;
     call->body_len = sent.body_len;
     call->doc = sent.doc;
@@ -92,8 +97,10 @@ static bool read_parameters(struct edge_exchange *x, struct edge_scanner *scanne
 static bool begin(struct edge_exchange *x, const struct edge_price **found)
 {
     struct edge_call *call = &x->request.call;
+    struct edge_error error;
     edge_call_hold_as(call, NULL);
-    if (!edge_check_token(x->request.route->provider, &x->error)) {
+    if (!edge_check_token(x->request.route->provider, &error)) {
+        (void)exchange_record_error(x, &error);
         exchange_count_missing_token(x);
         return false;
     }
@@ -104,10 +111,10 @@ static bool begin(struct edge_exchange *x, const struct edge_price **found)
     edge_hold_begin(&t, &sizing, *found);
     call->amends = exchange_amends(x);
     const struct edge_recalled recalled = {
-        .strict_limit = edge_hold_may_raise(&t) && exchange_knows_strict_limit(x),
-        .needs_bounds = exchange_knows_need_of_bounds(x)};
+        .strict_limit = edge_hold_may_raise(&t) && exchange_knows_strict_limit(x->ctx, &x->request),
+        .needs_bounds = exchange_knows_need_of_bounds(x->ctx, &x->request)};
     edge_hold_output(&t, &sizing, *found, recalled);
-    x->estimate.raised |= x->bound.default_output > 0;
+    x->estimate.raised |= x->money.bound.default_output > 0;
     return true;
 }
 
@@ -177,44 +184,28 @@ enum exchange_state exchange_bound(struct edge_exchange *x, exchange_then *then)
     return exchange_aside(x, reads ? bytes : 0, read_parameters, bound_long);
 }
 
-static bool has_new_prices(const struct edge_exchange *x)
-{
-    return edge_prices_version(x->ctx->prices) != x->price_version;
-}
-
 bool exchange_bound_again(struct edge_exchange *x)
 {
-    if (has_new_prices(x)) { /* the hold has the old ones */
+    /* the hold has the old ones */
+    if (edge_prices_version(x->ctx->prices) != x->price_version) {
         edge_guard_fail(&x->guard->is, 503, "the prices have changed meanwhile");
-        x->error = x->guard->is.error;
-        return false;
+        return exchange_record_error(x, &x->guard->is.error);
     }
-    const bool ok = edge_call_reopen(&x->request.call, &x->error) && bound_at_once(x);
+    const bool ok = exchange_open_call(x) && bound_at_once(x);
     edge_call_close(&x->request.call);
     return ok;
 }
 
 /* ---- an output bound that the money does not buy ---- */
 
-/* The hold has the old prices, which the edge no longer knows. So a new reserve replaces it, as
- * after a count (count_hold.c). */
-static enum exchange_state reserve_anew(struct edge_exchange *x)
-{
-    edge_remedy_leave_target(&x->constraints);
-    x->count.hold = x->reserve.id;
-    return EX_RELEASE;
-}
-
 static enum exchange_state lowered(struct edge_exchange *x, bool ok)
 {
     edge_call_close(&x->request.call);
     if (x->client_gone) {
         exchange_blame_client(x);
-        return EX_RELEASE;
+        return exchange_give_up(x);
     }
-    if (has_new_prices(x))
-        return reserve_anew(x);
-    return ok ? EX_FORWARD : EX_RELEASE;
+    return exchange_report(x, &(struct edge_event){.kind = EDGE_ON_sized, .sized.failed = !ok});
 }
 
 static enum exchange_state reopened(struct edge_exchange *x, bool ok)
@@ -224,10 +215,8 @@ static enum exchange_state reopened(struct edge_exchange *x, bool ok)
 
 enum exchange_state exchange_cleared(struct edge_exchange *x)
 {
-    if (x->bound.for_count)
-        return EX_COUNT;
-    const struct edge_try t = exchange_try(x);
-    if (!edge_hold_must_lower(&t, &x->hold.grant, &x->constraints))
-        return EX_FORWARD;
-    return exchange_reopen(x, reopened);
+    const enum edge_action_kind action = exchange_tell_of(x, EDGE_ON_cleared).kind;
+    if (action == EDGE_DO_lower)
+        return exchange_reopen(x, reopened);
+    return exchange_state_for(x, action);
 }

@@ -17,7 +17,7 @@
  *   WAIT       between RESERVE and GUARD, if only open holds keep the call out: waits for its turn
  *   TOPUP      before DONE, if a reserve or an extend lacked credit: waits to hear how auto-topup stands
  *   MODERATE   between RESERVE and FORWARD, if there are guardrails: waits for their moderators
- *   COUNT      in place of FORWARD: waits for the provider's count of the input (count.h)
+ *   COUNT      in place of FORWARD: waits for the provider's count of the input (counting.h)
  *   FORWARD    waits for the head of the provider's answer
  *   RELAY      passes the answer on, waits for its end
  *   REVIEW     between RELAY and SETTLE, if moderators check answers: waits for them
@@ -26,7 +26,8 @@
  *   DELAY      after those two: waits before a repeat, or lets a client read its text before a cut
  *   DONE       answers the client
  *
- * RESERVE and TOPUP go back to ESTIMATE for a remedy (edge/money/remedy.h).
+ * These states tell what the exchange waits for. From ESTIMATE on, edge/money/machine.h chooses each
+ * move that concerns money. So RESERVE and TOPUP go back to ESTIMATE for a remedy.
  * With a long body or answer, the states that read it also wait for another thread (aside.c).
  * ADMIT, GUARD and RELAY may also wait for memory (room.c).
  *
@@ -40,6 +41,7 @@
 #include "edge/exchange/exchange_state.h"
 
 #include "edge/exchange/answer.h"
+#include "edge/exchange/counting.h"
 #include "edge/exchange/forward.h"
 #include "edge/exchange/linger.h"
 #include "edge/exchange/moderate.h"
@@ -110,24 +112,25 @@ static enum exchange_state guard_opened(struct edge_exchange *x, bool ok)
 }
 
 /* Lets one waiting call ask the ledger again. False: none is due. */
-static bool wake(struct edge_wait_list *list, uint64_t by_ms)
+static bool wake(struct edge_wait_list *list, uint64_t by_ms, uint64_t now_ms)
 {
-    struct edge_exchange *x = exchange_next_asker(list, by_ms);
+    struct edge_exchange *x = exchange_next_asker(list, by_ms, now_ms);
     if (x == NULL)
         return false;
-    run(x, EX_GUARD);
+    run(x, exchange_end_queueing(x, EDGE_ON_turn));
     return true;
 }
 
 static void on_reserved(void *arg, const struct ledger_answer *a)
 {
     struct edge_exchange *x = arg;
+    const uint64_t now_ms = uv_now(x->ctx->loop);
     struct edge_wait_list *list = NULL;
     if (x->wait.queue != NULL)
-        list = exchange_wait_list(x->ctx, &x->refusal.short_org);
+        list = exchange_wait_list(x->ctx, &x->refusal.topup.org);
     run(x, exchange_reserved(x, a));
     if (list != NULL)
-        (void)wake(list, 0);
+        (void)wake(list, 0, now_ms);
 }
 
 static void on_news(void *arg, bool ok)
@@ -136,17 +139,9 @@ static void on_news(void *arg, bool ok)
     run(x, exchange_repriced(x, ok));
 }
 
-static void on_told(void *arg)
+static void on_told(void *arg, const struct proto_topup_row *row)
 {
-    run(arg, exchange_topped_up(arg));
-}
-
-static void on_moderator(void *arg, struct fetch_call *call);
-
-static void on_covered(void *arg)
-{
-    struct edge_exchange *x = arg;
-    run(x, exchange_moderate(x, on_moderator, on_covered));
+    run(arg, exchange_topped_up(arg, row));
 }
 
 static void on_moderator(void *arg, struct fetch_call *call)
@@ -155,7 +150,7 @@ static void on_moderator(void *arg, struct fetch_call *call)
     (void)call; /* that of x->question */
     if (exchange_take_reply(x))
         run(x, x->state == EX_REVIEW ? exchange_review_next(x, on_moderator)
-                                     : exchange_moderate(x, on_moderator, on_covered));
+                                     : exchange_moderate(x, on_moderator));
 }
 
 static void on_progress(void *arg, struct fetch_call *call)
@@ -170,51 +165,67 @@ static void on_settled(void *arg, const struct edge_settled *settled)
 {
     struct edge_exchange *x = arg;
     /* A waiting call asks before this client can send its next one. A failover keeps its money. */
-    const bool goes_on = x->plan.failure != NULL || x->bound.for_count;
+    const bool goes_on = x->plan.failure != NULL || x->money.bound.for_count;
     if (x->ctx->n_queued > 0 && !goes_on && settled->result != NULL) {
-        exchange_alert_queues(x);
-        (void)wake(exchange_wait_list(x->ctx, &x->org), uv_now(x->ctx->loop));
+        const uint64_t now_ms = uv_now(x->ctx->loop);
+        exchange_alert_queues(x->ctx, &x->org, x->request.caller);
+        (void)wake(exchange_wait_list(x->ctx, &x->org), now_ms, now_ms);
     }
     run(x, exchange_settled(x, settled));
 }
 
-static void on_ceiling_named(void *arg)
+/* Returns the state for an action that has been started. In EX_SETTLE, it may be the charge. */
+static enum exchange_state follow(struct edge_exchange *x, enum edge_action_kind action)
+{
+    if (action == EDGE_DO_settle)
+        return exchange_settle(x, on_settled);
+    if (x->money.state == EDGE_IS_counting_late)
+        exchange_note_charge(x);
+    else if (x->state == EX_SETTLE) /* The charge does not wait for a count that is under way. */
+        exchange_counter_close(&x->counter);
+    return exchange_state_for(x, action);
+}
+
+static enum exchange_state finish(struct edge_exchange *x)
+{
+    struct edge_event event = {.kind = EDGE_ON_finished, .finished = EDGE_UNCUT};
+    if (x->finish == FINISH_CUT)
+        event.finished = x->reply.at_bound ? EDGE_CUT_AT_BOUND : EDGE_CUT_BY_EDGE;
+    return follow(x, exchange_start_action(x, exchange_tell(x, &event)));
+}
+
+/* While a stream runs, an answer leads at most to a further extend. So it starts no other step. */
+static void on_extended(void *arg, const struct ledger_answer *a)
 {
     struct edge_exchange *x = arg;
-    run(x, exchange_settle(x, on_settled));
+    const enum edge_action_kind action = exchange_extended(x, a);
+    if (x->state == EX_MODERATE && x->client_gone)
+        exchange_blame_client(x);
+    if (action == EDGE_DO_check)
+        run(x, exchange_moderate(x, on_moderator));
+    else if (x->state == EX_MODERATE || x->state == EX_SETTLE)
+        run(x, follow(x, action));
 }
 
-static enum exchange_state caught_up(struct edge_exchange *x)
+static enum exchange_state counted(struct edge_exchange *x, int64_t tokens)
 {
-    return exchange_name_ceiling(x, on_ceiling_named) ? EX_SETTLE : exchange_settle(x, on_settled);
-}
-
-static void on_caught_up(void *arg)
-{
-    run(arg, caught_up(arg));
-}
-
-static enum exchange_state settle(struct edge_exchange *x)
-{
-    if (exchange_has_time_to_count(x) && exchange_count_late(x)) {
-        exchange_note_charge(x);
-        return EX_SETTLE;
-    }
-    exchange_forget_count(x);
-    return exchange_catch_up(x, on_caught_up) ? EX_SETTLE : caught_up(x);
+    const struct edge_event event = {.kind = EDGE_ON_counted, .counted_tokens = tokens};
+    return follow(x, exchange_start_action(x, exchange_tell(x, &event)));
 }
 
 static void on_counted(void *arg, struct fetch_call *call)
 {
     struct edge_exchange *x = arg;
-    (void)call; /* that of x->count.request */
-    if (exchange_pause_count(x))
+    const uint64_t now_ms = uv_now(x->ctx->loop);
+    (void)call; /* that of x->counter */
+    if (x->state == EX_COUNT && exchange_counter_pause(&x->counter, now_ms, &x->until_ms))
         return;
-    exchange_take_count(x);
-    if (x->state == EX_COUNT)
-        run(x, EX_RELEASE);
-    else if (x->state == EX_SETTLE)
-        run(x, settle(x));
+    if (x->reply.fetch == NULL)
+        x->counter.waited_ms += now_ms - x->counter.since_ms;
+    const enum exchange_state next =
+        counted(x, exchange_counter_take(&x->counter, x->request.route, x->ctx->metrics));
+    if (x->state == EX_COUNT || x->state == EX_SETTLE)
+        run(x, next);
 }
 
 /* ---- the driver ---- */
@@ -253,8 +264,8 @@ static void end_call(struct edge_exchange *x, bool charged)
     x->reply.ended_ms = uv_now(x->ctx->loop);
     x->reply.ended_us = exchange_now_us();
     exchange_end_translation(x);
-    exchange_forget_renewal(x);
-    exchange_forget_extend(x);
+    exchange_extend_forget(&x->hold.deadline.renewal);
+    exchange_extend_forget(&x->extend);
 }
 
 static void move(struct edge_exchange *x, enum exchange_state next)
@@ -262,7 +273,8 @@ static void move(struct edge_exchange *x, enum exchange_state next)
     bool holds = next >= EX_MODERATE && next <= EX_RELEASE;
     CHECK((moves[x->state] & TO(next)) != 0);
     CHECK(!holds || x->hold.open);
-    CHECK(next != EX_FORWARD || !x->bound.for_count);
+    CHECK(next != EX_FORWARD || (x->money.state == EDGE_IS_running && !x->money.bound.for_count));
+    CHECK((next != EX_RELEASE && next != EX_DONE) || !edge_money_holds(&x->money));
     CHECK((next != EX_DONE && next != EX_PLAN) ||
           !x->hold.open); /* a settlement has taken the hold over */
     if (next != EX_RELAY)
@@ -271,9 +283,11 @@ static void move(struct edge_exchange *x, enum exchange_state next)
         exchange_end_wait(x);
     exchange_forget_question(x);
     if (x->state == EX_MODERATE)
-        exchange_forget_extend(x);
+        exchange_extend_forget(&x->extend);
+    if (x->state == EX_TOPUP)
+        exchange_topup_forget(&x->refusal.topup);
     if (next > EX_TOPUP)
-        exchange_leave_queue(x);
+        exchange_leave_queue(&x->wait, x->ctx);
     x->state = next;
     x->until_ms = 0;
 }
@@ -297,9 +311,9 @@ static enum exchange_state enter(struct edge_exchange *x)
     case EX_WAIT:
         return exchange_wait(x);
     case EX_TOPUP:
-        return exchange_topup(x, on_told) == EX_TOPUP ? EX_TOPUP : exchange_topped_up(x);
+        return exchange_topup(x);
     case EX_MODERATE:
-        return exchange_moderate(x, on_moderator, on_covered);
+        return exchange_moderate(x, on_moderator);
     case EX_COUNT:
         return exchange_count(x);
     case EX_FORWARD:
@@ -309,7 +323,7 @@ static enum exchange_state enter(struct edge_exchange *x)
     case EX_REVIEW:
         return exchange_review(x, on_moderator);
     case EX_SETTLE:
-        return settle(x);
+        return finish(x);
     case EX_RELEASE:
         return exchange_release(x, on_settled);
     case EX_DELAY:
@@ -338,7 +352,7 @@ static void log_request(const struct edge_exchange *x)
              BASE_S("model", x->request.call.model),
              BASE_I("status", x->finish == FINISH_ERROR ? x->error.status : x->reply.status),
              BASE_S("key", x->request.public_part), BASE_S("org", org), BASE_S("hold", hold),
-             BASE_S("held_for", held_for[x->bound.reason]),
+             BASE_S("held_for", held_for[x->money.bound.reason]),
              BASE_S("charged_for", x->hold.charged_for),
              BASE_I("charged_nanos", x->hold.charged_nanos), BASE_I("index", x->hold.index),
              BASE_I("client_gone", x->client_gone), BASE_S("error", x->error.code),
@@ -409,7 +423,10 @@ static void start(struct edge_context *ctx, struct http_request *req,
     x->request.targets = x->view->targets;
     x->reserve = edge_context_reserve(ctx, &x->request);
     x->aside.on_done = on_aside;
-    x->count.on_reply = on_counted;
+    x->counter = (struct exchange_counter){.on_reply = on_counted, .arg = x};
+    x->extend = (struct exchange_extend){.done = on_extended, .arg = x};
+    x->refusal.topup.on_told = on_told;
+    x->refusal.topup.arg = x;
     x->request.http = req;
     x->request.call.dialect = dialect;
     x->request.call.hosted_calls = ctx->config->hosted_calls;
@@ -457,7 +474,7 @@ void edge_exchange_client_gone(struct edge_exchange *x)
         exchange_blame_client(x);
         run(x, EX_DONE);
     } else if (x->state == EX_COUNT) {
-        run(x, EX_RELEASE);
+        run(x, exchange_give_up(x));
     } else if (x->state == EX_REPRICE || x->state == EX_DELAY) {
         run(x, EX_DONE);
     } else if (x->state == EX_FORWARD || x->state == EX_RELAY) {
@@ -497,7 +514,8 @@ static enum exchange_state time_is_up(struct edge_exchange *x)
     if (x->state == EX_DELAY)
         return exchange_tries_again(x) ? EX_PLAN : EX_DONE;
     if (x->state == EX_WAIT)
-        return exchange_stop_waiting(x);
+        return exchange_end_queueing(x, edge_context_hurries(x->ctx) ? EDGE_ON_given_up
+                                                                     : EDGE_ON_time);
     if (x->state == EX_COUNT)
         return exchange_count_again(x);
     return x->state == EX_RELAY ? exchange_stop(x) : exchange_settle_late(x);
@@ -507,13 +525,13 @@ static void sweep_queues(struct edge_context *ctx)
 {
     for (unsigned i = 0; ctx->n_queued > 0 && i < EDGE_WAIT_LISTS; i++)
         for (unsigned asks = 0; asks < EXCHANGE_WAIT_SWEEP_ASKS; asks++)
-            if (!wake(&ctx->wait_lists[i], uv_now(ctx->loop)))
+            if (!wake(&ctx->wait_lists[i], uv_now(ctx->loop), uv_now(ctx->loop)))
                 break;
 }
 
 void edge_exchange_sweep_one(struct edge_exchange *x)
 {
-    exchange_keep_lease(x);
+    exchange_keep_lease(&x->lease, &x->reserve, uv_now(x->ctx->loop));
     if (x->aside.busy)
         return;
     exchange_note_time(x);
@@ -551,7 +569,7 @@ static enum exchange_state cut(struct edge_exchange *x)
     case EX_MODERATE:
     case EX_COUNT:
         exchange_blame_shutdown(x);
-        return EX_RELEASE;
+        return exchange_give_up(x);
     case EX_FORWARD:
     case EX_RELAY:
         return exchange_shut_down(x);
@@ -561,8 +579,8 @@ static enum exchange_state cut(struct edge_exchange *x)
     case EX_RELEASE:
         if (x->hold.settlement != NULL)
             x->until_ms = MIN(x->until_ms, uv_now(x->ctx->loop) + CUT_SETTLE_WAIT_MS);
-        if (x->state == EX_SETTLE && x->count.request != NULL && !exchange_has_time_to_count(x))
-            return settle(x);
+        if (x->money.state == EDGE_IS_counting_late && !exchange_has_time_to_count(x))
+            return counted(x, 0);
         return x->state;
     case EX_TOPUP:
     case EX_DELAY:

@@ -2,18 +2,20 @@
  * The structure of an exchange. Private to this folder. Each part has a header with its fields and
  * its steps (step.h).
  *
- * An exchange moves bytes and states. It computes no amount: exchange_try and exchange_shown give
- * edge/money the facts, and the rules there decide.
+ * An exchange moves bytes and sends commands. It decides nothing about money: it reports events to
+ * the machine in `money` (money.h), and does what that returns.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_EXCHANGE_STATE_H
 #define HOLDFAST_EDGE_EXCHANGE_EXCHANGE_STATE_H
 
 #include "edge/dialect/pieces.h"
 #include "edge/exchange/aside.h"
+#include "edge/exchange/error.h"
 #include "edge/exchange/estimate.h"
 #include "edge/exchange/guard.h"
 #include "edge/exchange/hold.h"
 #include "edge/exchange/limits.h"
+#include "edge/exchange/money.h"
 #include "edge/exchange/permit.h"
 #include "edge/exchange/plan.h"
 #include "edge/exchange/relay.h"
@@ -43,7 +45,11 @@ struct edge_exchange {
     uint64_t started_ms;
     uint64_t asked_us; /* when the ledger, or the provider, was last asked; exchange_now_us */
     uint64_t until_ms; /* edge_exchange_sweep ends the state's wait then; 0: it does not */
-    struct edge_error error;
+    union {
+        const struct edge_error error;
+        struct edge_error recorded_error; /* Only exchange_record_error uses this name. */
+    };
+    struct edge_money money;
     struct exchange_room room;
     struct exchange_aside aside;
     struct exchange_plan plan;
@@ -64,12 +70,11 @@ struct edge_exchange {
     bool wants_base64;           /* The vectors of a translated embedding are to be encoded so. */
     bool wants_format;           /* The translated call has an output format. */
     struct edge_betas betas;
-    struct edge_bound bound;
-    struct edge_constraints constraints;
-    struct exchange_counts count;
+    struct exchange_counter counter;
     struct exchange_estimate estimate;
     /* its reserve */
     struct edge_reserve reserve;
+    struct proto_uuid replaces; /* The next reserve replaces this hold; none: it is the first. */
     struct proto_uuid org;
     uint32_t member; /* for whom ids are signed (stored.c); 0: for the whole org */
     uint64_t child;  /* If the key is a child, ids are signed for it alone. */
@@ -81,6 +86,7 @@ struct edge_exchange {
     struct exchange_hold failed_hold; /* of plan.failure, while a count has `hold` */
     /* The last try that got a hold. exchange_new_hold and exchange_new_try reset them. */
     struct exchange_hold hold;
+    struct exchange_extend extend;
     struct exchange_lease lease;
     struct exchange_reply reply;
 };
@@ -93,20 +99,23 @@ static inline struct edge_profiles *exchange_profiles(const struct edge_exchange
 /* What is known of the model that is called, on its route. */
 static inline const struct edge_profile *exchange_profile(const struct edge_exchange *x)
 {
-    return edge_profiles_read(exchange_profiles(x), edge_bound_profile_name(&x->bound));
+    return edge_profiles_read(exchange_profiles(x), edge_bound_profile_name(&x->money.bound));
 }
 
 /* The present try, for the rules of money. The call must have a target. */
 static inline struct edge_try exchange_try(const struct edge_exchange *x)
 {
     const struct edge_context *ctx = x->ctx;
+    struct edge_count count = {0};
+    if (x->money.counts.n > 0)
+        count = edge_counts_of(&x->money.counts, x->request.route, &x->request.call);
     return (struct edge_try){
         .call = &x->request.call,
         .route = x->request.route,
         .upstream = x->upstream,
-        .bound = &x->bound,
-        .constraints = &x->constraints,
-        .count = x->count.n > 0 ? exchange_count_of(x) : (struct edge_count){0},
+        .bound = &x->money.bound,
+        .constraints = &x->money.constraints,
+        .count = count,
         .config = ctx->config,
         .prices = ctx->prices,
         .profiles = exchange_profiles(x),
@@ -130,8 +139,8 @@ static inline struct edge_answer exchange_shown(const struct edge_exchange *x)
         .reported_bytes = r->reported_bytes,
         .until_ms = r->ended_ms != 0 ? r->ended_ms : uv_now(x->ctx->loop),
         .error_after_ms = r->error_after_ms,
-        .left_cached = r->reading.cached,
-        .end = r->end,
+        .left_cached = x->money.reading.cached,
+        .end = x->money.end,
         .end_has_report = r->end_has_report,
         .running = r->fetch != NULL,
         .is_stream = r->mode == RELAY_STREAM,
@@ -146,14 +155,15 @@ static inline struct edge_answer exchange_shown(const struct edge_exchange *x)
 /* Returns whether the call goes on without its client. */
 static inline bool exchange_lingers(const struct edge_exchange *x)
 {
-    return x->reply.fetch != NULL && x->reply.end.client != EDGE_CLIENT_WAITS;
+    return x->reply.fetch != NULL && x->money.end.client != EDGE_CLIENT_WAITS;
 }
 
-/* Notes why the edge closes the call to the provider, unless that call has ended by itself. */
-static inline void exchange_note_close(struct edge_exchange *x, enum edge_provider_end how)
+/* Of the body that the provider gets. */
+static inline size_t exchange_body_bytes(const struct edge_exchange *x)
 {
-    if (x->reply.fetch->end == FETCH_RUNNING)
-        edge_end_note(&x->reply.end, (struct edge_end){.provider = how});
+    if (x->pieces.list != NULL)
+        return x->pieces.bytes;
+    return base_buf_len(&x->forwarded) > 0 ? base_buf_len(&x->forwarded) : x->request.call.body_len;
 }
 
 /* Of the request as it is read. A form's file is not in the call's body. */
@@ -163,10 +173,17 @@ static inline size_t exchange_call_bytes(const struct edge_exchange *x)
     return call->form != NULL ? x->room.bytes : call->body_len;
 }
 
+/* Returns whether the call has time left to wait for open holds. */
+static inline bool exchange_may_queue(const struct edge_exchange *x)
+{
+    const struct edge_try t = exchange_try(x);
+    return !edge_context_hurries(x->ctx) && x->wait.waited_ms < edge_remedy_patience_ms(&t);
+}
+
 /* Forgets a refusal, because the call will ask again. */
 static inline void exchange_withdraw_refusal(struct edge_exchange *x)
 {
-    x->error = (struct edge_error){0};
+    exchange_forget_error(x);
     x->refusal.code = PROTO_OK;
     x->refusal.logged = false;
 }

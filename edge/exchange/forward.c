@@ -84,15 +84,15 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
                               .fields = {call->form != NULL ? call->form->content_type
                                                             : "Content-Type: application/json"},
                               .on_sending =
-                                  edge_bound_is_free(&x->bound) ? NULL : exchange_note_sent};
+                                  edge_bound_is_free(&x->money.bound) ? NULL : exchange_note_sent};
     struct exchange_header_lines lines;
     struct edge_gemini_way way;
     if (x->ctx->cuts) {
         exchange_blame_shutdown(x);
-        return EX_RELEASE;
+        return exchange_give_up(x);
     }
     if (exchange_count_here(x))
-        return EX_RELEASE;
+        return exchange_give_up(x);
     exchange_pass_headers(x, &r, &lines);
     if (x->upstream->action != NULL)
         edge_gemini_aim(x->request.route, call->model, x->upstream->action, call->stream, &way, &r);
@@ -120,17 +120,21 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
         x->reply.fetch->scarce = &x->ctx->memory->scarce;
         return EX_FORWARD;
     }
+    struct edge_error error;
     if (rc == -E2BIG)
-        edge_error_of_http(&x->error, 414, "the query has too many parameters");
-    else if (rc != -ENOKEY || edge_check_token(route->provider, &x->error))
-        edge_error_no_memory(&x->error);
-    return EX_RELEASE;
+        edge_error_of_http(&error, 414, "the query has too many parameters");
+    else if (rc != -ENOKEY || edge_check_token(route->provider, &error))
+        edge_error_no_memory(&error);
+    (void)exchange_record_error(x, &error);
+    return exchange_give_up(x);
 }
 
 void exchange_blame_timeout(struct edge_exchange *x)
 {
-    edge_error_set(&x->error, 504, "provider_error", "provider_timeout",
+    struct edge_error error;
+    edge_error_set(&error, 504, "provider_error", "provider_timeout",
                    "The provider did not answer in time (%s).", x->reply.fetch->why);
+    (void)exchange_record_error(x, &error);
 }
 
 static const char *advice_on_ca(struct fetch_fault fault)
@@ -149,20 +153,26 @@ enum exchange_state exchange_forwarded(struct edge_exchange *x)
         return EX_RELAY;
     if (up->end == FETCH_RUNNING)
         return EX_FORWARD;
-    if (up->timed_out)
+    if (up->timed_out) {
         exchange_blame_timeout(x);
-    else
-        edge_error_set(&x->error, 502, "provider_error", "provider_unreachable",
+    } else {
+        struct edge_error error;
+        edge_error_set(&error, 502, "provider_error", "provider_unreachable",
                        "The call to the provider failed (%s).%s", up->why, advice_on_ca(up->fault));
+        (void)exchange_record_error(x, &error);
+    }
     base_log_seldom(BASE_LOG_WARN, "provider_call_failed", x->request.route->provider->name,
                     BASE_S("why", up->why), BASE_I("sent", up->end == FETCH_UNKNOWN), NULL);
-    return up->end == FETCH_NOT_SENT ? EX_RELEASE : EX_SETTLE;
+    return exchange_report(
+        x, &(struct edge_event){.kind = EDGE_ON_ended, .end.was_unsent = up->end == FETCH_NOT_SENT});
 }
 
 void exchange_blame_shutdown(struct edge_exchange *x)
 {
     x->plan.ended = x->plan.shut_down = true;
-    edge_error_set(&x->error, 503, "server_error", "shutting_down",
+    struct edge_error error;
+    edge_error_set(&error, 503, "server_error", "shutting_down",
                    "The gateway is shutting down. Try again.");
-    x->error.retry_after_s = 1;
+    error.retry_after_s = 1;
+    (void)exchange_record_error(x, &error);
 }

@@ -79,7 +79,8 @@ static bool use_body(struct edge_exchange *x, struct proto_str body)
     if (body.n > LIKE_BYTES)
         edge_call_close(call);
     struct edge_call old = *call;
-    const bool ok = edge_call_read_again(call, body, &x->error);
+    struct edge_error error = {0};
+    const bool ok = edge_call_read_again(call, body, &error) || exchange_record_error(x, &error);
     edge_call_close(&old);
     return ok;
 }
@@ -205,8 +206,8 @@ enum exchange_state exchange_guard(struct edge_exchange *x, void (*on_checked)(v
     drop(x);
     if (rules->policy == NULL)
         return EX_ESTIMATE;
-    if (!edge_call_reopen(call, &x->error) || (g = calloc(1, sizeof *g)) == NULL) {
-        edge_error_no_memory(&x->error);
+    if (!exchange_open_call(x) || (g = calloc(1, sizeof *g)) == NULL) {
+        (void)exchange_fail_for_memory(x);
         return EX_DONE;
     }
     x->guard = g;
@@ -241,7 +242,7 @@ bool exchange_guard_redact(struct edge_exchange *x)
     struct base_buf body = {0};
     const bool changed =
         has_ranges(&g->is.passages) &&
-        edge_guard_check(&g->is, edge_call_reopen(call, &x->error) ? 0 : -ENOMEM) &&
+        edge_guard_check(&g->is, exchange_open_call(x) ? 0 : -ENOMEM) &&
         edge_guard_redact(&g->is, call, &body) && base_buf_len(&body) > 0;
     edge_passages_close(&g->is.passages);
     edge_call_close(call);

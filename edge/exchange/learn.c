@@ -54,7 +54,7 @@ struct edge_amends exchange_amends(const struct edge_exchange *x)
 static void tell_obstacle(const struct edge_exchange *x)
 {
     const char *provider = x->request.route->provider->name;
-    const char *field = x->bound.billed.obstacle;
+    const char *field = x->money.bound.billed.obstacle;
     if (*field != '\0' && edge_novelty_count(EDGE_NOVELTY_PREFIX_OFF, provider, field))
         base_log(BASE_LOG_INFO, "prefix_off", BASE_S("provider", provider), BASE_S("field", field),
                  BASE_S("hint", "earlier turns are held at a token a byte"), NULL);
@@ -75,7 +75,7 @@ static void tell_uncounted(struct edge_exchange *x, const struct edge_try *t)
     struct edge_usage *u = &x->reply.meter.usage;
     const bool unasked_speed = u->speed[0] != '\0' && strcmp(u->speed, "standard") != 0 &&
                                !u->fallback.ran && x->request.call.speed_bytes == 0;
-    if (unasked_speed && edge_row_at_speed(t, u, x->bound.price_model) == NULL)
+    if (unasked_speed && edge_row_at_speed(t, u, x->money.bound.price_model) == NULL)
         edge_uncounted_add(&u->uncounted, "usage.speed.", u->speed);
     edge_uncounted_merge(&u->uncounted, &x->reply.unpriced);
     edge_uncounted_tell(&u->uncounted, x->request.route->provider->name, x->request.call.model);

@@ -5,69 +5,20 @@
 #include "edge/exchange/limits.h"
 
 #include "edge/exchange/exchange_state.h"
+#include "edge/money/tokens.h"
 #include "proto/budget.h"
-
-#include <sys/param.h>
 
 enum {
     WHOLE_S = 61,              /* after its last call a limit is whole again */
-    USUAL_TOKEN_BYTES = 4,     /* of a request */
     /* Claude Code warns when it is told that one of these shares is used. */
     FIRST_WARNING_PERCENT = 75,
     LAST_WARNING_PERCENT = 95,
 };
 
-/* Of each of the call's answers so many. */
-static uint32_t with_answers(const struct edge_exchange *x, int64_t input, int64_t output)
+static struct proto_tokens tokens_of(const struct edge_exchange *x)
 {
-    int64_t sum;
-    if (__builtin_mul_overflow(output, x->request.call.choices, &output) ||
-        __builtin_add_overflow(input, output, &sum) || sum > UINT32_MAX)
-        return UINT32_MAX;
-    return (uint32_t)sum;
-}
-
-/* The ledger corrects it when the call has ended. */
-uint32_t exchange_likely_tokens(const struct edge_exchange *x)
-{
-    int64_t output = x->request.call.bounds_output ? edge_profile_usual(exchange_profile(x)) : 0;
-    if (x->bound.max_output > 0 && x->bound.max_output < output)
-        output = x->bound.max_output;
-    return with_answers(x, x->bound.likely_input, output);
-}
-
-uint32_t exchange_most_tokens(const struct edge_exchange *x)
-{
-    if ((x->bound.flags & PROTO_RESERVE_UNBOUNDED) != 0)
-        return UINT32_MAX;
-    return with_answers(x, x->bound.input_tokens + x->request.call.extra_output,
-                        x->bound.most_output);
-}
-
-/* What an earlier call has sent, the provider probably has in its cache. */
-static int64_t cached_input(const struct edge_exchange *x)
-{
-    const struct edge_bound *b = &x->bound;
-    if (b->billed.known == 0 || b->billed.known > b->likely_input)
-        return MIN(b->billed.known + b->stored_tokens / USUAL_TOKEN_BYTES, b->likely_input);
-    return b->likely_input - (b->likely_input - b->billed.known) / USUAL_TOKEN_BYTES;
-}
-
-struct proto_tokens exchange_tokens(const struct edge_exchange *x)
-{
-    const struct edge_call *call = &x->request.call;
-    struct proto_tokens t = {.likely = exchange_likely_tokens(x), .most = exchange_most_tokens(x)};
-    if (x->estimate.raised) /* Every strict limit refuses this (edge/money/remedy.c). */
-        t.most = UINT32_MAX;
-    if (ledger_client_level(x->ctx->ledger) < PROTO_LEVEL_TOKENS)
-        return t;
-    /* The client's own bound is no guess, if that is what counts. */
-    const bool named = t.likely == with_answers(x, x->bound.likely_input, call->max_output);
-    t.least =
-        with_answers(x, edge_bound_least_input(&x->bound, call), named ? call->max_output : 0);
-    t.cached = with_answers(x, cached_input(x), 0);
-    t.cacheable = call->bounds_output || call->dialect->writes_unbound;
-    return t;
+    const struct edge_try t = exchange_try(x);
+    return edge_tokens(&t, x->money.raised);
 }
 
 /* ---- refusals ---- */
@@ -76,7 +27,7 @@ struct proto_tokens exchange_tokens(const struct edge_exchange *x)
 static void name_calls(const struct edge_exchange *x, struct proto_hash *of)
 {
     const struct edge_request *r = &x->request;
-    const char *const names[] = {x->bound.price_model,
+    const char *const names[] = {x->money.bound.price_model,
                                  r->call.model,
                                  r->call.customer,
                                  r->user,
@@ -106,11 +57,7 @@ bool exchange_refused_lately(struct edge_exchange *x, struct edge_refusal *refus
     if (x->request.call.parts.loadable > 0) /* It may yet get a bound that fits the limit. */
         return false;
     name_calls(x, &of);
-    if (!edge_refusals_find(refusals, &of, exchange_tokens(x), now_ms, refusal))
-        return false;
-    edge_error_of_result(&x->error, &refusal->result, refusal->index);
-    x->refusal.code = refusal->result.code;
-    return true;
+    return edge_refusals_find(refusals, &of, tokens_of(x), now_ms, refusal);
 }
 
 /* Whether the limits would admit the same call again. */
@@ -135,7 +82,7 @@ void exchange_note_limits(struct edge_exchange *x, const struct ledger_answer *a
     uint64_t now_ms = uv_now(x->ctx->loop);
     if (!limited && !edge_refusals_any(refusals, now_ms))
         return;
-    const struct proto_tokens tokens = exchange_tokens(x);
+    const struct proto_tokens tokens = tokens_of(x);
     name_calls(x, &of);
     if (limited)
         edge_refusals_note(refusals, &of, tokens, r, a->index, now_ms);
@@ -293,9 +240,9 @@ void exchange_limit_fields(const struct edge_exchange *x, int status,
 
 const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT])
 {
-    if (!edge_bound_is_own(&x->bound, &x->request.call))
+    if (!edge_bound_is_own(&x->money.bound, &x->request.call))
         return NULL;
     struct proto_text t = proto_text_over(out, EXCHANGE_NUMBER_TEXT);
-    proto_text_int(&t, x->bound.max_output);
+    proto_text_int(&t, x->money.bound.max_output);
     return out;
 }

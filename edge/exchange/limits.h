@@ -18,13 +18,7 @@ struct exchange_limits {
     uint8_t window;                 /* of `binding`; 0: not known */
 };
 
-/* Input and output that the call is likely to need. */
-uint32_t exchange_likely_tokens(const struct edge_exchange *x);
-/* ... and can need at most. UINT32_MAX: there is no bound. */
-uint32_t exchange_most_tokens(const struct edge_exchange *x);
-/* Both, and what else a reserve says of them at the level in force. */
-struct proto_tokens exchange_tokens(const struct edge_exchange *x);
-/* The ledger has refused such a call a moment ago, and would refuse this one. Sets x->error. */
+/* The ledger has refused such a call a moment ago, and would refuse this one. */
 bool exchange_refused_lately(struct edge_exchange *x, struct edge_refusal *refusal);
 /* The ledger has decided: other calls need not ask, or may ask again. */
 void exchange_note_limits(struct edge_exchange *x, const struct ledger_answer *a);
@@ -47,16 +41,5 @@ void exchange_limit_fields(const struct edge_exchange *x, int status,
 enum { EXCHANGE_NUMBER_TEXT = 24 };
 /* The output bound that the edge has set, for a header field. NULL: it has set none. */
 const char *exchange_own_bound(const struct edge_exchange *x, char out[EXCHANGE_NUMBER_TEXT]);
-
-/* reserve/strict_limit.c: a worker remembers the keys under a strict limit, which saves them a
- * reserve. */
-bool exchange_knows_strict_limit(const struct edge_exchange *x);
-/* x->error is such a limit's refusal. */
-void exchange_note_strict_limit(struct edge_exchange *x);
-/* A reserve has been granted. Forgets the key's strict limit if no limit has counted tokens. */
-void exchange_review_strict_limit(struct edge_exchange *x);
-/* It also remembers the keys whose org allows no unbounded calls. */
-bool exchange_knows_need_of_bounds(const struct edge_exchange *x);
-void exchange_note_need_of_bounds(struct edge_exchange *x);
 
 #endif

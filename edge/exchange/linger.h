@@ -6,8 +6,6 @@
 
 #include "edge/exchange/step.h"
 
-/* Sets x->error: the client has left. */
-void exchange_blame_client(struct edge_exchange *x);
 /* The client has left: the call goes on without it, or is stopped. */
 enum exchange_state exchange_left(struct edge_exchange *x);
 /* The edge ends: sets the error that tells the client so. No further target is tried. */

@@ -9,7 +9,6 @@
 #include "edge/exchange/moderate.h"
 
 #include "edge/exchange/exchange_state.h"
-#include "edge/exchange/linger.h"
 
 #include <stdlib.h>
 
@@ -46,26 +45,27 @@ static bool ask_next(struct edge_exchange *x, bool ranges, unsigned *next, fetch
     return false;
 }
 
-enum exchange_state exchange_moderate(struct edge_exchange *x, fetch_progress *on_reply,
-                                      void (*on_covered)(void *x))
+enum exchange_state exchange_moderate(struct edge_exchange *x, fetch_progress *on_reply)
 {
     struct exchange_guard *g = x->guard;
-    if (x->client_gone)
+    if (x->client_gone) {
         exchange_blame_client(x);
-    if (x->client_gone || x->hold.extension.failed)
-        return EX_RELEASE;
+        return exchange_give_up(x);
+    }
     if (ask_next(x, true, &g->asked.for_ranges, on_reply))
         return EX_MODERATE;
     if (exchange_guard_redact(x)) {
         if (!exchange_bound_again(x))
-            return EX_RELEASE;
-        if (exchange_cover_request(x, on_covered))
-            return x->hold.extend != NULL ? EX_MODERATE : EX_RELEASE;
+            return exchange_give_up(x);
+        const enum edge_action_kind action =
+            exchange_start_action(x, exchange_tell_of(x, EDGE_ON_changed));
+        if (action != EDGE_DO_check)
+            return exchange_state_for(x, action);
     }
     if (ask_next(x, false, &g->asked.for_verdicts, on_reply))
         return EX_MODERATE;
     if (edge_guard_ok(&g->is))
         return exchange_cleared(x);
-    x->error = g->is.error;
-    return EX_RELEASE;
+    (void)exchange_record_error(x, &g->is.error);
+    return exchange_give_up(x);
 }

@@ -18,9 +18,8 @@ bool exchange_ask(struct edge_exchange *x, const struct edge_guardrail *rail,
 bool exchange_take_reply(struct edge_exchange *x);
 void exchange_forget_question(struct edge_exchange *x);
 
-/* moderate.c. It runs again after each question, and after on_covered. */
-enum exchange_state exchange_moderate(struct edge_exchange *x, fetch_progress *on_reply,
-                                      void (*on_covered)(void *x));
+/* moderate.c. It runs again after each question, and after an extend. */
+enum exchange_state exchange_moderate(struct edge_exchange *x, fetch_progress *on_reply);
 
 /* reply/kept.c */
 /* A moderator may redact or block the answer, so its events wait. */

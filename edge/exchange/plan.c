@@ -21,30 +21,20 @@
 #include "edge/exchange/stored.h"
 #include "edge/money/hold.h"
 #include "edge/target/request.h"
-#include "proto/base/bytes.h"
-#include "proto/hash.h"
 
 #include <sys/param.h>
 
 /* ---- targets that have had the call ---- */
 
-/* The targets of `*` serve many models, so the model is a part of it. */
-static uint64_t mark_of(const struct edge_route *route, const char *model)
-{
-    struct proto_hash hash;
-    proto_sha256_of(model, strlen(model), &hash);
-    return base_get_le(hash.b, sizeof(uint64_t)) ^ (uintptr_t)route;
-}
-
 uint64_t exchange_target_mark(const struct edge_exchange *x)
 {
-    return mark_of(x->request.route, x->request.call.model);
+    return edge_target_mark(x->request.route, x->request.call.model);
 }
 
 static bool is_passed(const struct edge_exchange *x, const struct edge_route *route,
                       const char *model)
 {
-    const uint64_t mark = x->plan.n_passed > 0 ? mark_of(route, model) : 0;
+    const uint64_t mark = x->plan.n_passed > 0 ? edge_target_mark(route, model) : 0;
     for (unsigned i = 0; i < x->plan.n_passed; i++)
         if (x->plan.passed[i] == mark)
             return true;
@@ -229,7 +219,7 @@ bool exchange_seek_larger_model(struct edge_exchange *x)
     if (x->request.alias == NULL || x->hold.downgraded_from[0] != '\0')
         return false;
     memcpy(x->plan.full.model, x->request.call.model, sizeof x->plan.full.model);
-    x->plan.full.window = MAX(x->plan.full.window, x->bound.window);
+    x->plan.full.window = MAX(x->plan.full.window, x->money.bound.window);
     return exchange_has_other_target(x);
 }
 
@@ -292,11 +282,13 @@ enum exchange_state exchange_plan(struct edge_exchange *x)
         return exchange_plan_stored(x);
     if (x->plan.begun && !x->plan.again) {
         exchange_skip_target(x);
-        edge_remedy_leave_target(&x->constraints);
         x->plan.passed[x->plan.n_passed++] = exchange_target_mark(x);
+        x->plan.may_move = true;
     }
+    if (x->plan.may_move)
+        (void)edge_money_step(&x->money, NULL, &(struct edge_event){.kind = EDGE_ON_moved});
     x->plan.begun = true;
-    x->plan.again = false;
+    x->plan.again = x->plan.may_move = false;
     const struct choice c = choose(x, false);
     if (c.route == NULL && x->plan.n_passed == 0) /* edge_model_find has checked all else */
         return exchange_miss_previous(x);
@@ -305,7 +297,7 @@ enum exchange_state exchange_plan(struct edge_exchange *x)
     r->route = c.route;
     x->plan.tries_before = x->plan.tries;
     memcpy(r->call.model, c.model, sizeof r->call.model);
-    edge_hold_forget(&x->bound);
-    x->error = (struct edge_error){0};
+    edge_hold_forget(&x->money.bound);
+    exchange_forget_error(x);
     return EX_GUARD;
 }

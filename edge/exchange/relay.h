@@ -7,7 +7,7 @@
 #include "edge/dialect/bedrock.h"
 #include "edge/dialect/sse.h"
 #include "edge/exchange/step.h"
-#include "edge/money/read_on.h"
+#include "edge/money/answer.h"
 #include "edge/translate/answers.h"
 
 enum relay_mode {
@@ -22,7 +22,6 @@ struct exchange_reply {
     struct fetch_call *fetch;           /* NULL: no call is under way */
     struct edge_translator *translator; /* It makes the client's stream, or is NULL. */
     enum relay_mode mode;
-    struct edge_end end;
     int status;
     int error_status;    /* The client gets this status for an error that came with 200; 0: none. */
     bool began;          /* the client gets this stream, so no other try can follow */
@@ -35,10 +34,9 @@ struct exchange_reply {
     bool client_is_slow; /* the provider is paused until edge_exchange_writable */
     bool lacked_memory;  /* the provider has been paused until there was memory */
     uint64_t delay_ms;   /* The error's body asks the edge to wait so long; 0: it does not. */
-    uint64_t error_after_ms;     /* as in struct edge_answer */
-    bool end_has_report;         /* as in struct edge_answer */
-    struct edge_reading reading; /* of a call without a client */
-    int64_t reported_bytes;      /* of a stream's text, when its last report came */
+    uint64_t error_after_ms; /* as in struct edge_answer */
+    bool end_has_report;     /* as in struct edge_answer */
+    int64_t reported_bytes;  /* of a stream's text, when its last report came */
     uint64_t head_due_ms; /* a stream waits in `answer` until then at most; 0: it does not wait */
     size_t unshown, unshown_most; /* bytes that a translator has taken since its last event */
     struct edge_output output;
@@ -74,6 +72,8 @@ enum exchange_state exchange_relayed(struct edge_exchange *x);
 enum exchange_state exchange_pass_reviewed(struct edge_exchange *x);
 /* Ends EX_FORWARD or EX_RELAY early: the hold is settled or released by what is known so far. */
 enum exchange_state exchange_stop(struct edge_exchange *x);
+/* The same, with a cause that the charge depends on. */
+enum exchange_state exchange_stop_for(struct edge_exchange *x, enum edge_provider_end cause);
 /* Stops the call. A stream ends in the way of its API: after a cut connection clients would repeat
  * the call. x->error tells why. */
 enum exchange_state exchange_cut(struct edge_exchange *x);

@@ -22,7 +22,7 @@ static uint16_t status_of(const struct edge_exchange *x)
     if (x->reply.status >= 400 ||
         (x->reply.status > 0 && (x->finish == FINISH_ANSWER || x->finish == FINISH_STREAM)))
         return (uint16_t)x->reply.status;
-    if (edge_end_is_deserted(x->reply.end) && edge_end_is_closed(x->reply.end))
+    if (edge_end_is_deserted(x->money.end) && edge_end_is_closed(x->money.end))
         return CLIENT_LEFT;
     return x->error.status >= 400 ? (uint16_t)x->error.status : 502;
 }
@@ -76,7 +76,7 @@ struct proto_uuid exchange_report_refusal(struct edge_exchange *x)
         return none;
     struct proto_tally call = edge_refusal_tally(r, e);
     call.code = x->refusal.code;
-    call.model = proto_str_of(x->bound.known_as);
+    call.model = proto_str_of(x->money.bound.known_as);
     if (has_code(e, "model_not_found") || has_code(e, "dialect_not_served"))
         call.model = proto_str_of(r->asked);
     if (lacks_token) {

@@ -5,27 +5,29 @@
 
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/failover/provider_budget.h"
-#include "edge/exchange/linger.h"
+#include "edge/exchange/reserve/advice.h"
 #include "edge/exchange/reserve/others.h"
+#include "edge/exchange/reserve/strict_limit.h"
 #include "edge/exchange/retry.h"
 #include "edge/exchange/stored.h"
 #include "edge/exchange/translate.h"
 #include "edge/money/others.h"
+#include "edge/money/tokens.h"
+#include "proto/base/clock.h"
 #include "proto/base/log.h"
 #include "proto/http/request.h"
 #include "proto/message/tentative.h"
 
 static bool is_tentative(const struct edge_exchange *x, const struct proto_result *r)
 {
-    return proto_is_tentative(r, x->refusal.announced.waits, x->refusal.announced.least_amount);
+    return proto_is_tentative(r, x->money.announced.waits, x->money.announced.least_amount);
 }
 
 /* ---- a refusal ---- */
 
-/* Tightens the call's constraints, and sizes it again. */
-static enum exchange_state ask_again(struct edge_exchange *x, struct edge_remedy m)
+/* The machine has tightened the call's constraints, so the call is sized again. */
+static enum exchange_state ask_again(struct edge_exchange *x)
 {
-    edge_remedy_take(&x->constraints, m);
     exchange_withdraw_refusal(x);
     return EX_ESTIMATE;
 }
@@ -34,136 +36,151 @@ static enum exchange_state wait_for_rules(struct edge_exchange *x, const struct 
 {
     if (!edge_reserve_may_repeat(&x->reserve, r, x->rules_version, uv_now(x->ctx->loop)))
         return EX_RESERVE;
-    if (r->body.versions.not_provisional)
-        edge_remedy_take(&x->constraints, (struct edge_remedy){.kind = EDGE_REMEDY_unpriced});
     x->refusal.stale = r->body.versions;
     return EX_REPRICE;
 }
 
-/* Returns EX_RESERVE if the call has used up what this remedy needs. */
-static enum exchange_state apply(struct edge_exchange *x, const struct edge_try *t,
-                                 const struct edge_denial *d, struct edge_remedy m)
+/* Returns EX_RESERVE if the call has used up what this action needs. */
+static enum exchange_state apply(struct edge_exchange *x, const struct proto_result *r,
+                                 enum edge_action_kind action)
 {
-    const struct proto_result *r = d->result;
-    switch (m.kind) {
-    case EDGE_REMEDY_other_provider:
+    const enum edge_remedy_kind remedy = x->money.remedy.kind;
+    switch (action) {
+    case EDGE_DO_reroute:
         return exchange_reroute(x, r, is_tentative(x, r)) ? EX_PLAN : EX_RESERVE;
-    case EDGE_REMEDY_wait:
-        return exchange_join_queue(x, r) ? EX_WAIT : EX_RESERVE;
-    case EDGE_REMEDY_top_up:
-        x->refusal.short_org = r->body.short_of.org;
-        x->refusal.after_topup = edge_remedy(t, d, m.kind + 1);
-        return EX_TOPUP;
-    case EDGE_REMEDY_strict_limit:
-        exchange_note_strict_limit(x);
-        return ask_again(x, m);
-    case EDGE_REMEDY_bound_search:
-        exchange_note_need_of_bounds(x);
-        return ask_again(x, m);
-    case EDGE_REMEDY_new_rules:
+    case EDGE_DO_wait:
+        return exchange_queue(x, r) ? EX_WAIT : EX_RESERVE;
+    case EDGE_DO_reload:
         return wait_for_rules(x, r);
-    case EDGE_REMEDY_unpriced:
-        edge_remedy_take(&x->constraints, m);
-        x->plan.again = true;
-        return EX_PLAN;
-    case EDGE_REMEDY_guardrail:
-        x->error = x->guard->is.error;
-        return EX_DONE;
-    case EDGE_REMEDY_other_target:
+    case EDGE_DO_leave:
         return exchange_leave_target(x) ? EX_PLAN : EX_RESERVE;
-    case EDGE_REMEDY_new_prices:
-        edge_remedy_take(&x->constraints, m);
-        return EX_REPRICE;
-    case EDGE_REMEDY_none:
-        return EX_DONE;
+    case EDGE_DO_top_up:
+        x->refusal.topup.org = r->body.short_of.org;
+        return EX_TOPUP;
+    case EDGE_DO_size:
+        if (remedy == EDGE_REMEDY_strict_limit)
+            exchange_note_strict_limit(x->ctx, &x->request, &x->error.limit);
+        if (remedy == EDGE_REMEDY_bound_search)
+            exchange_note_need_of_bounds(x->ctx, &x->request);
+        return ask_again(x);
     default:
-        return ask_again(x, m);
+        if (remedy == EDGE_REMEDY_guardrail)
+            (void)exchange_record_error(x, &x->guard->is.error);
+        return exchange_state_for(x, action);
     }
 }
 
-/* x->error tells the refusal `r`. Follows the first remedy from `from` on that the call can use. */
+/* x->error tells the refusal `r`. Follows the first remedy that the call can use. */
 static enum exchange_state remedy(struct edge_exchange *x, const struct proto_result *r,
-                                  enum edge_remedy_kind from)
+                                  bool is_remembered)
 {
 #define X(name) #name,
     static const char *const names[] = {EDGE_REMEDIES(X)};
 #undef X
-    const struct edge_try t = exchange_try(x);
-    const struct edge_denial d = {.result = r,
-                                  .error = &x->error,
-                                  .announced = x->refusal.announced,
-                                  .raised = x->estimate.raised,
-                                  .failed_before = x->plan.failure != NULL,
-                                  .guard_refuses = exchange_guard_refuses(x)};
-    struct edge_remedy m = edge_remedy(&t, &d, from);
+    const struct edge_denial denial = {.result = r,
+                                       .error = &x->error,
+                                       .failed_before = x->plan.failure != NULL,
+                                       .is_remembered = is_remembered,
+                                       .guard_refuses = exchange_guard_refuses(x)};
+    struct edge_event event = {.kind = EDGE_ON_refused, .denial = &denial};
     enum exchange_state next;
-    while ((next = apply(x, &t, &d, m)) == EX_RESERVE)
-        m = edge_remedy(&t, &d, m.kind + 1);
+    while ((next = apply(x, r, exchange_tell(x, &event).kind)) == EX_RESERVE)
+        event.kind = EDGE_ON_unable;
     base_log(BASE_LOG_DEBUG, "remedy", BASE_S("key", x->request.public_part),
-             BASE_S("refusal", proto_code_name(r->code)), BASE_S("remedy", names[m.kind]), NULL);
+             BASE_S("refusal", proto_code_name(r->code)),
+             BASE_S("remedy", names[x->money.remedy.kind]), NULL);
     return next;
 }
 
-enum exchange_state exchange_topped_up(struct edge_exchange *x)
+enum exchange_state exchange_topped_up(struct edge_exchange *x, const struct proto_topup_row *row)
 {
-    const struct edge_remedy m = x->refusal.after_topup;
-    const bool tops_up =
-        x->error.topup.state != NULL && strcmp(x->error.topup.state, "pending") == 0;
-    x->refusal.after_topup.tokens = 0;
-    if (m.tokens == 0 || tops_up || x->client_gone)
-        return EX_DONE;
-    return ask_again(x, m);
+    struct edge_error error = x->error;
+    edge_error_add_topup(&error, row, edge_config_dashboard(x->ctx->config), base_wall_us());
+    (void)exchange_record_error(x, &error);
+    const struct edge_event event = {
+        .kind = EDGE_ON_topup,
+        .topup_is_pending = error.topup.state != NULL && strcmp(error.topup.state, "pending") == 0};
+    return exchange_tell(x, &event).kind == EDGE_DO_size ? ask_again(x) : EX_DONE;
 }
 
-static enum exchange_state refused(struct edge_exchange *x, const struct ledger_answer *a)
+enum exchange_state exchange_topup(struct edge_exchange *x)
 {
-    exchange_advise(x, a->result);
-    edge_reserve_explain(&x->reserve, a, x->request.call.model, x->bound.known_as, &x->error);
+    struct proto_topup_row row;
+    if (exchange_topup_ask(&x->refusal.topup, x->ctx, &x->request.cred, &row))
+        return EX_TOPUP;
+    return exchange_topped_up(x, &row);
+}
+
+static void advise(const struct edge_exchange *x, const struct proto_result *r,
+                   struct edge_error *error)
+{
+    const struct edge_try t = exchange_try(x);
+    const struct exchange_refused call = {.t = &t,
+                                          .request = &x->request,
+                                          .error = error,
+                                          .raised = x->money.raised,
+                                          .holds_window_for_id = exchange_holds_window_for_id(x)};
+    exchange_advise(&call, r);
+}
+
+static enum exchange_state refused(struct edge_exchange *x, const struct ledger_answer *a,
+                                   struct edge_error *error)
+{
+    const struct edge_try t = exchange_try(x);
+    advise(x, a->result, error);
+    edge_reserve_explain(&x->reserve, a, t.call->model, t.bound->known_as, error);
     if (a->result->code == PROTO_QUOTA_EXCEEDED)
-        exchange_explain_quota(x);
+        exchange_explain_quota(&t, error);
+    (void)exchange_record_error(x, error);
     if (x->error.status == 401) { /* from now on its holder causes no more work than a stranger */
         edge_keys_forget(x->ctx->keys, &x->request.cred);
         edge_rules_forget(x->view->rules, &x->request.cred);
     }
-    return x->client_gone ? EX_DONE : remedy(x, a->result, EDGE_REMEDY_FIRST);
+    return x->client_gone ? EX_DONE : remedy(x, a->result, false);
+}
+
+static enum exchange_state refused_again(struct edge_exchange *x, const struct edge_refusal *lately)
+{
+    struct edge_error error;
+    edge_error_of_result(&error, &lately->result, lately->index);
+    advise(x, &lately->result, &error);
+    (void)exchange_record_error(x, &error);
+    x->refusal.code = lately->result.code;
+    return remedy(x, &lately->result, true);
 }
 
 /* ---- the reserve, and its hold ---- */
 
 enum exchange_state exchange_reserve(struct edge_exchange *x, ledger_done *on_reserved)
 {
-    struct edge_refusal lately;
-    struct proto_uuid replaces = x->count.hold;
-    if (proto_uuid_none(&replaces) && x->plan.failure != NULL)
-        replaces = x->plan.failure->hold;
-    if (proto_uuid_none(&replaces) && exchange_refused_lately(x, &lately)) {
-        exchange_advise(x, &lately.result);
-        return remedy(x, &lately.result, EDGE_REMEDY_strict_limit);
-    }
     const struct edge_try t = exchange_try(x);
-    struct edge_repeats *repeats = &x->refusal.announced;
-    *repeats = edge_remedy_announce(&t, exchange_may_wait(x));
-    repeats->reroutes = exchange_may_reroute(x);
+    const struct edge_repeats *repeats = &x->money.announced;
+    struct edge_refusal lately;
+    if (proto_uuid_none(&x->replaces) && exchange_refused_lately(x, &lately))
+        return refused_again(x, &lately);
     x->price_version = edge_prices_version(x->ctx->prices);
     x->asked_us = exchange_now_us();
     struct edge_reserve_terms terms = {
         .price_version = x->price_version,
         .rules_version = exchange_guard_refuses(x) ? PROTO_RULES_ASK : x->rules_version,
         .customer = x->request.call.customer,
-        .replaces = replaces,
+        .replaces = x->replaces,
         .leased = true,
         .waits = repeats->waits,
         .least_amount = repeats->least_amount,
         .reroutes = repeats->reroutes,
-        .tokens = exchange_tokens(x)};
+        .tokens = edge_tokens(&t, x->money.raised)};
     exchange_name_models(x, &terms);
     uint8_t others[PROTO_OTHERS_BYTES];
     struct proto_writer list = proto_writer_over(others, sizeof others);
-    if (edge_others_are_listed(&t) && !exchange_list_others(x, &terms, &list))
+    struct edge_error error;
+    if (edge_others_are_listed(&t) && !exchange_list_others(&t, &terms, &list, &error)) {
+        (void)exchange_record_error(x, &error);
         return EX_DONE;
+    }
     if (edge_reserve_send(&x->reserve, &terms, on_reserved, x))
         return EX_RESERVE;
-    edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
+    exchange_blame_ledger(x, LEDGER_UNAVAILABLE);
     return EX_DONE;
 }
 
@@ -173,7 +190,7 @@ static bool prepare(struct edge_exchange *x, struct edge_scanner *scanner)
     struct edge_call *call = &x->request.call;
     (void)scanner;
     const bool downgraded = x->hold.downgraded_from[0] != '\0';
-    if ((downgraded || call->diagnoses) && !edge_call_reopen(call, &x->error))
+    if ((downgraded || call->diagnoses) && !exchange_open_call(x))
         return false;
     call->owns_diagnosed = call->diagnoses && exchange_owns_diagnosed(x);
     bool ok = true;
@@ -189,22 +206,25 @@ static enum exchange_state prepared(struct edge_exchange *x, bool ok)
     if (x->client_gone)
         exchange_blame_client(x);
     if (x->client_gone || !ok)
-        return EX_RELEASE;
+        return exchange_give_up(x);
     return x->guard != NULL ? EX_MODERATE : exchange_cleared(x);
 }
 
 enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledger_answer *a)
 {
     metrics_histogram_add(&x->ctx->metrics->reserve, exchange_now_us() - x->asked_us);
-    const bool held = edge_reserve_answered(&x->reserve, a, &x->error);
-    if (a->outcome != LEDGER_ANSWERED || a->result == NULL)
+    struct edge_error error;
+    const bool held = edge_reserve_answered(&x->reserve, a, &error);
+    if (a->outcome != LEDGER_ANSWERED || a->result == NULL) {
+        (void)exchange_record_error(x, &error);
         return EX_DONE;
+    }
     exchange_note_limits(x, a);
     x->refusal.code = a->result->code == PROTO_STALE_CONFIG ? PROTO_OK : a->result->code;
     x->refusal.logged = x->refusal.code != PROTO_OK && x->refusal.code != PROTO_IDEMPOTENT_REPEAT &&
                         a->index != 0 && !is_tentative(x, a->result);
     if (!held)
-        return refused(x, a);
+        return refused(x, a, &error);
     const struct proto_reserved *r = &a->result->body.reserved;
     edge_keys_accepted(x->ctx->keys, &x->request.cred, &r->org, uv_now(x->ctx->loop));
     if (!x->is_trial)
@@ -213,7 +233,7 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
         edge_key_tell_stop(x->ctx->config, x->request.http, r->stops_us);
     exchange_new_hold(x);
     if (r->leased)
-        exchange_begin_lease(x);
+        exchange_begin_lease(&x->lease, uv_now(x->ctx->loop));
     x->permit.asked_ms = uv_now(x->ctx->loop);
     x->org = r->org;
     x->member = r->member;
@@ -221,7 +241,8 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     x->plan.skips.above_soft = r->above_soft;
     x->limits.n_rates = r->rates.n;
     memcpy(x->limits.rates, r->rates.e, sizeof x->limits.rates);
-    exchange_review_strict_limit(x);
+    if (x->money.constraints.strict)
+        exchange_review_strict_limit(x->ctx, &x->request, r);
     x->limits.budget = (struct exchange_budget){r->budget != 0, r->limit, r->left, r->reset_us};
     x->limits.binding = x->limits.budget;
     if (r->wider != 0)
@@ -230,13 +251,12 @@ enum exchange_state exchange_reserved(struct edge_exchange *x, const struct ledg
     x->limits.window = r->window;
     x->hold.index = a->index;
     const bool taken = exchange_take_model(x, r->candidate);
-    x->hold.first_nanos = x->bound.amount_nanos;
-    x->hold.grant = (struct edge_grant){r->amount, r->most};
-    const struct edge_try t = exchange_try(x);
-    edge_hold_granted(&t, &x->hold.grant, &x->bound);
-    if (!x->bound.for_count)
+    x->hold.granted_nanos = r->amount;
+    (void)exchange_tell(
+        x, &(struct edge_event){.kind = EDGE_ON_granted, .granted = {r->amount, r->most}});
+    if (!x->money.bound.for_count)
         exchange_new_try(x);
-    exchange_count_held(x, x->bound.amount_nanos);
+    exchange_count_held(x, x->money.bound.amount_nanos);
     if (r->price_version != x->price_version)
         edge_prices_refresh(x->ctx->prices);
     if (!taken || x->client_gone || !exchange_move_room(x, &r->org))
@@ -271,6 +291,6 @@ enum exchange_state exchange_repriced(struct edge_exchange *x, bool ok)
     x->refusal.stale.org = (struct proto_uuid){{0}};
     if (!ok || (!rules && edge_prices_version(x->ctx->prices) == x->price_version))
         return EX_DONE;
-    memset(&x->error, 0, sizeof x->error);
+    exchange_forget_error(x);
     return EX_GUARD;
 }

@@ -57,7 +57,7 @@ static bool left_in_silence(const struct edge_exchange *x)
     const struct fetch_server *server = &x->request.route->provider->server;
     const int64_t long_ms =
         x->reply.status == 0 ? server->first_byte_timeout_ms : server->idle_timeout_ms;
-    return x->request.call.stream && edge_end_is_deserted(x->reply.end) &&
+    return x->request.call.stream && edge_end_is_deserted(x->money.end) &&
            fetch_silent_ms(x->reply.fetch) >= long_ms;
 }
 
@@ -192,7 +192,7 @@ static bool is_timeout(const struct edge_exchange *x)
 
 static bool is_late_timeout(const struct edge_exchange *x)
 {
-    const uint64_t waited_ms = x->wait.waited_ms + x->count.waited_ms;
+    const uint64_t waited_ms = x->wait.waited_ms + x->counter.waited_ms;
     return is_timeout(x) && uv_now(x->ctx->loop) - x->started_ms - waited_ms >= RETRY_MS;
 }
 
@@ -268,12 +268,12 @@ static const char *change_additions(struct edge_exchange *x, const struct refusa
         (edge_amend_reads_body(r->status, text) && !edge_call_reopen(call, &error)))
         return NULL;
     if (exchange_refuses_raised_bound(x, r->status, r->words, exchange_may_retry(x))) {
-        amends->lower_bound = x->bound.default_output;
+        amends->lower_bound = x->money.bound.default_output;
         x->plan.n_repaired++; /* The default bound may need all the amendments that are left. */
         return "the default output bound";
     }
     const char *change =
-        edge_call_amend(call, x->request.route, x->bound.max_output, r->status, text, amends);
+        edge_call_amend(call, x->request.route, x->money.bound.max_output, r->status, text, amends);
     if (change != NULL)
         exchange_note_chat_hints(x, r->words, amends);
     return change;
@@ -300,7 +300,7 @@ static const char *find_change(struct edge_exchange *x, const struct refusal *r,
         change = exchange_repair_hint(x, r->words, amends);
     }
     if (change == NULL && exchange_doubts_raised_bound(x, r->status, r->words)) {
-        amends->lower_bound = x->bound.default_output;
+        amends->lower_bound = x->money.bound.default_output;
         change = "the default output bound";
     }
     if (change != NULL)
@@ -338,9 +338,9 @@ static void explain_compaction(struct edge_exchange *x)
     if (!exchange_follows_outage(x) || !edge_text_has(call->body, call->body_len, "\"compaction"))
         return;
     exchange_forget_outage(x);
-    edge_error_set(&x->error, 502, "provider_error", "provider_unreachable",
-                   "A provider has failed, and the next one cannot read the encrypted content of "
-                   "this conversation. Try again.");
+    exchange_fail(x, 502, "provider_error", "provider_unreachable",
+                  "A provider has failed, and the next one cannot read the encrypted content of "
+                  "this conversation. Try again.");
     x->finish = FINISH_ERROR;
 }
 
@@ -353,7 +353,7 @@ static void plan_translation(struct edge_exchange *x)
                     BASE_S("next_try", "as a chat, if no other target serves it"), NULL);
     plan->again = true;
     if (exchange_has_other_target(x)) {
-        edge_remedy_leave_target(&x->constraints);
+        plan->may_move = true;
         plan->n_limited++;
     } else {
         plan->n_amended++;
@@ -447,14 +447,14 @@ void exchange_try_ends(struct edge_exchange *x, bool settles)
 {
     /* A doubtful error is settled, but only a late timeout keeps the call from another try. */
     const bool is_doubtful =
-        edge_end_is_doubtful_error(x->reply.end) && x->reply.meter.text_bytes == 0;
+        edge_end_is_doubtful_error(x->money.end) && x->reply.meter.text_bytes == 0;
     const bool charged = settles && (!is_doubtful || is_late_timeout(x));
     enum verdict verdict = verdict_of(x);
     if (verdict != VERDICT_GOOD)
         x->reply.failure = exchange_failure_of(x);
     const bool again = is_refused(x) && weigh_refusal(x, charged, &verdict);
     tell_breaker(x, verdict);
-    if ((settles || is_timeout(x)) && !edge_bound_is_free(&x->bound))
+    if ((settles || is_timeout(x)) && !edge_bound_is_free(&x->money.bound))
         x->plan.may_be_billed = true;
     const bool failed = is_failure(verdict);
     x->plan.failed |= failed;
@@ -476,24 +476,15 @@ void exchange_try_ends(struct edge_exchange *x, bool settles)
     if (failed && verdict != VERDICT_NOT_HERE)
         exchange_keep_outage(x);
     x->finish = FINISH_ERROR;
-    x->count.hold = (struct proto_uuid){{0}};
     /* The settled try has the Idempotency-Key, and keeps repeats away. The next one needs another. */
     if (settles && !proto_hash_none(&x->request.idempotency))
         x->request.idempotency.b[0]++;
-    edge_remedy_renew(&x->constraints);
     x->reserve.stale_until_ms = 0;
 }
 
 bool exchange_tries_again(const struct edge_exchange *x)
 {
-    return x->plan.failure != NULL && !x->bound.for_count && !x->client_gone && !x->plan.ended &&
-           x->hold.decided && x->hold.code == PROTO_OK;
-}
-
-enum exchange_state exchange_hold_ended(const struct edge_exchange *x)
-{
-    const bool is_due = uv_now(x->ctx->loop) >= x->plan.repeat_at_ms;
-    return is_due && exchange_tries_again(x) ? EX_PLAN : EX_DELAY;
+    return x->money.state == EDGE_IS_sizing && !x->client_gone && !x->plan.ended;
 }
 
 void exchange_reset_reply(struct exchange_reply *reply)
@@ -531,5 +522,5 @@ void exchange_recall_failure(struct edge_exchange *x)
     exchange_skip_target(x);
     x->reserve.id = f->hold;
     x->finish = f->finish;
-    x->error = f->error;
+    (void)exchange_record_error(x, &f->error);
 }

@@ -15,8 +15,6 @@ void exchange_watch_headers(struct edge_exchange *x);
 bool exchange_try_is_late(struct edge_exchange *x);
 /* Before x->reply.fetch is freed. Sets x->plan.failure if the next target is to get the call. */
 void exchange_try_ends(struct edge_exchange *x, bool settles);
-/* What follows EX_SETTLE and EX_RELEASE. */
-enum exchange_state exchange_hold_ended(const struct edge_exchange *x);
 /* Returns whether the call gets another try, now that its hold has ended. */
 bool exchange_tries_again(const struct edge_exchange *x);
 void exchange_new_hold(struct edge_exchange *x);       /* for a try, or for a count */

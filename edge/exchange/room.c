@@ -68,8 +68,7 @@ static size_t kept(const struct edge_exchange *x)
                           (r->mode != RELAY_STREAM || r->review.due ? came : 0);
     size_t bytes = x->forwarded.end + x->tools.end + (answer > 0 ? answer_times(x) * answer : 0);
     bytes += x->request.reshaped.end;
-    if (x->count.request != NULL)
-        bytes += exchange_count_memory(x);
+    bytes += exchange_counter_memory(&x->counter);
     if (r->fetch != NULL)
         bytes += r->fetch->in.cap;
     if (r->translator != NULL)
@@ -200,6 +199,13 @@ bool exchange_has_room(struct edge_exchange *x)
     return false;
 }
 
+static void refuse(struct edge_exchange *x)
+{
+    struct edge_error error;
+    edge_refuse_memory(x->ctx, &error);
+    (void)exchange_record_error(x, &error);
+}
+
 /* An answer may wait as long as its call may take, because its hold lasts that long. It gives up sooner
  * if it has a loan and needs more. Else it would keep others waiting. A stream has a few events queued
  * before it shows that its client does not read. If many of those fill the budget, they end at once. */
@@ -216,7 +222,7 @@ bool exchange_lacks_room(struct edge_exchange *x)
                             http_memory_is_full(x->ctx->memory) && !x->reply.meter.done;
     if (uv_now(x->ctx->loop) < until_ms && !in_the_way)
         return false;
-    edge_refuse_memory(x->ctx, &x->error);
+    refuse(x);
     return true;
 }
 
@@ -242,7 +248,7 @@ static bool admit(struct edge_exchange *x, size_t bytes)
         http_claim_set(claim, bytes, 0);
         return true;
     }
-    edge_refuse_memory(x->ctx, &x->error);
+    refuse(x);
     return false;
 }
 

@@ -8,12 +8,53 @@
 
 #include "edge/exchange/learn.h"
 #include "edge/exchange/report.h"
-#include "edge/exchange/retry.h"
 #include "proto/base/log.h"
 #include "proto/message/release_reason.h"
 #include "proto/money.h"
 
 #include <sys/param.h>
+
+/* The hold has served for a count, or its prices are gone. A new reserve is to replace it. */
+static bool is_replaced(const struct edge_exchange *x)
+{
+    return x->money.state == EDGE_IS_replacing;
+}
+
+/* If the next reserve is refused, the client gets no receipt for this hold. */
+static void forget_hold(struct edge_exchange *x)
+{
+    x->hold = (struct exchange_hold){0};
+    if (x->plan.failure != NULL) {
+        x->hold = x->failed_hold;
+        x->plan.charged_nanos -= x->hold.charged_nanos;
+    }
+    if (x->plan.tries == 0)
+        x->org = (struct proto_uuid){{0}};
+    x->reserve.stale_until_ms = 0;
+}
+
+static enum exchange_state report_decision(struct edge_exchange *x)
+{
+    const bool was_replaced = is_replaced(x);
+    const struct edge_event event = {
+        .kind = EDGE_ON_decided,
+        .decided = {.is_ok = x->hold.decided && x->hold.code == PROTO_OK,
+                    .has_other_try = x->plan.failure != NULL}};
+    const enum edge_action_kind action = exchange_tell(x, &event).kind;
+    if (action != EDGE_DO_answer)
+        x->replaces = x->reserve.id;
+    if (action == EDGE_DO_replan) {
+        forget_hold(x);
+        return exchange_state_for(x, action);
+    }
+    if (action == EDGE_DO_retry && uv_now(x->ctx->loop) >= x->plan.repeat_at_ms)
+        return EX_PLAN;
+    if (was_replaced && x->client_gone)
+        exchange_blame_client(x);
+    else if (was_replaced && x->error.status == 0)
+        exchange_blame_ledger(x, LEDGER_UNAVAILABLE);
+    return EX_DELAY;
+}
 
 static enum exchange_state done(struct edge_exchange *x)
 {
@@ -24,16 +65,14 @@ static enum exchange_state done(struct edge_exchange *x)
         metrics_histogram_add(&m->settle, exchange_now_us() - x->asked_us);
     edge_metrics_add(&m->charged_nanos, (uint64_t)x->hold.charged_nanos);
     exchange_trace_try(x);
-    if (proto_uuid_eq(&x->count.hold, &x->reserve.id))
-        return exchange_count_hold_ended(x);
-    return exchange_hold_ended(x);
+    return report_decision(x);
 }
 
 /* After a count or an amendment, no response waits. The call's next hold needs this decision. */
 static int64_t patience_ms(const struct edge_exchange *x)
 {
     const struct edge_config *config = x->ctx->config;
-    if (x->plan.again || proto_uuid_eq(&x->count.hold, &x->reserve.id))
+    if (x->plan.again || is_replaced(x))
         return MAX(config->settle_wait_ms, config->reserve_timeout_ms);
     return config->settle_wait_ms;
 }
@@ -41,11 +80,11 @@ static int64_t patience_ms(const struct edge_exchange *x)
 static enum exchange_state start(struct edge_exchange *x, struct edge_settlement_request *r,
                                  edge_settlement_done *on_settled)
 {
-    exchange_forget_count(x);
+    exchange_counter_close(&x->counter);
     r->command.head.org = x->org;
     x->until_ms = uv_now(x->ctx->loop) + (uint64_t)patience_ms(x);
     x->hold.open = false; /* the settlement has it now */
-    exchange_end_lease(x);
+    exchange_end_lease(&x->lease);
     x->asked_us = exchange_now_us();
     exchange_report_ending(x, &r->command, x->asked_us);
     x->hold.settlement = edge_reserve_end(&x->reserve, r, on_settled, x);
@@ -90,7 +129,7 @@ enum exchange_state exchange_release(struct edge_exchange *x, edge_settlement_do
     struct edge_settlement_request r = {.command.head.kind = PROTO_CMD_release};
     r.command.body.release =
         (struct proto_release){.hold = x->reserve.id, .token = x->reserve.token};
-    if (x->bound.for_count && proto_uuid_eq(&x->count.hold, &x->reserve.id))
+    if (x->money.bound.for_count && is_replaced(x))
         r.command.body.release.reason = PROTO_RELEASE_COUNT;
     edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_RELEASED);
     return start(x, &r, on_settled);
@@ -109,7 +148,7 @@ static void note_overrun(const struct edge_exchange *x, const struct proto_resul
     edge_metrics_overrun(x->ctx->metrics, x->request.route);
     base_log_seldom(BASE_LOG_WARN, "overrun", x->request.route->model,
                     BASE_S("provider", x->request.route->provider->name), BASE_S("hold", hold),
-                    BASE_I("held_nanos", x->bound.amount_nanos), BASE_I("cost_nanos", cost_nanos),
+                    BASE_I("held_nanos", x->money.bound.amount_nanos), BASE_I("cost_nanos", cost_nanos),
                     NULL);
 }
 

@@ -151,8 +151,8 @@ static void put_request(struct otlp_message *m, const struct edge_exchange *x, c
     otlp_text(m, "gen_ai.provider.name", provider_of(provider));
     otlp_text(m, "gen_ai.request.model", model);
     otlp_bool(m, "gen_ai.request.stream", x->request.call.stream);
-    if (x->request.call.bounds_output && x->bound.max_output > 0)
-        otlp_int(m, "gen_ai.request.max_tokens", x->bound.max_output);
+    if (x->request.call.bounds_output && x->money.bound.max_output > 0)
+        otlp_int(m, "gen_ai.request.max_tokens", x->money.bound.max_output);
     if (x->request.call.choices > 1)
         otlp_int(m, "gen_ai.request.choice.count", x->request.call.choices);
     otlp_text(m, "holdfast.provider", provider->name);

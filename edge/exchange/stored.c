@@ -172,7 +172,7 @@ int64_t exchange_stored_tokens(struct edge_exchange *x)
             hold_window(&call->parts, ITEM);
     if (call->parts.windows > 0 && call->parts.outside)
         return 0;
-    return x->bound.window > 0 ? MIN(tokens, x->bound.window) : tokens;
+    return x->money.bound.window > 0 ? MIN(tokens, x->money.bound.window) : tokens;
 }
 
 bool exchange_holds_window_for_id(const struct edge_exchange *x)
@@ -185,14 +185,14 @@ bool exchange_holds_window_for_id(const struct edge_exchange *x)
 static int64_t tokens_kept(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
-    const struct edge_bound *b = &x->bound;
+    const struct edge_bound *b = &x->money.bound;
     const bool windowed = call->parts.windows > 0 && (!b->counted || b->truncates);
     struct proto_units units;
     if (call->parts.hosted > 0 || call->parts.unbounded != NULL ||
         (windowed && !exchange_holds_window_for_id(x)))
         return 0;
     /* The provider keeps what it has left out of the input, too. */
-    if (b->truncates && (windowed || b->input_tokens >= x->bound.window))
+    if (b->truncates && (windowed || b->input_tokens >= x->money.bound.window))
         return 0;
     if (x->reply.mode != RELAY_STREAM) {
         edge_usage_units(&x->reply.meter.usage, &units);
@@ -209,7 +209,7 @@ static uint32_t context_of_answer(const struct edge_exchange *x)
 {
     if (x->request.call.dialect->by_id)
         return context_of(x, proto_str_of(x->request.call.previous));
-    const int64_t tokens = x->bound.tells_context ? tokens_kept(x) : 0;
+    const int64_t tokens = x->money.bound.tells_context ? tokens_kept(x) : 0;
     if (tokens == 0 || tokens > CONTEXT_TOKENS_MAX)
         return 0;
     return (uint32_t)tokens << MODEL_BITS | model_bits(x);
@@ -227,16 +227,27 @@ bool exchange_finds_previous(const struct edge_exchange *x, const struct edge_ro
 
 static bool miss_item(struct edge_exchange *x, const char *id)
 {
-    return edge_error_of_request(
-        &x->error, "input", "item_not_found",
-        "The organisation has no stored item '%s' at this model's providers.", id);
+    struct edge_error error;
+    edge_error_of_request(&error, "input", "item_not_found",
+                          "The organisation has no stored item '%s' at this model's providers.", id);
+    return exchange_record_error(x, &error);
 }
 
 static bool miss_response(struct edge_exchange *x, const char *param, const char *id)
 {
-    return edge_error_of_request(
-        &x->error, param, "previous_response_not_found",
+    struct edge_error error;
+    edge_error_of_request(
+        &error, param, "previous_response_not_found",
         "The organisation has no stored response '%s' at this model's providers.", id);
+    return exchange_record_error(x, &error);
+}
+
+static void miss_id(struct edge_exchange *x, const char *id)
+{
+    struct edge_error error;
+    edge_error_set(&error, 404, "invalid_request_error", "response_not_found",
+                   "The organisation has no stored response '%s'.", id);
+    (void)exchange_record_error(x, &error);
 }
 
 static bool miss_compared(struct edge_exchange *x)
@@ -257,8 +268,7 @@ enum exchange_state exchange_miss_previous(struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
     if (call->dialect->by_id)
-        edge_error_set(&x->error, 404, "invalid_request_error", "response_not_found",
-                       "The organisation has no stored response '%s'.", call->previous);
+        miss_id(x, call->previous);
     else if (compares_elsewhere(call))
         miss_compared(x);
     else if (call->previous[0] == '\0')
@@ -309,7 +319,7 @@ static bool owns(struct edge_exchange *x, struct proto_str id)
 static bool owns_items(struct edge_exchange *x)
 {
     struct edge_call *call = &x->request.call;
-    bool ok = edge_call_reopen(call, &x->error);
+    bool ok = exchange_open_call(x);
     yyjson_val *input = yyjson_obj_get(call->root, "input");
     JSON_EACH_ITEM (item, input) {
         const struct proto_str id = edge_json_str(yyjson_obj_get(item, "id"));
@@ -349,7 +359,9 @@ enum exchange_state exchange_plan_stored(struct edge_exchange *x)
     snprintf(r->call.previous, sizeof r->call.previous, "%.*s", PROTO_NAME_MAX, id);
     x->plan.ended = true;
     if (strlen(http_request_query(r->http)) > QUERY_MAX) {
-        edge_error_of_http(&x->error, 414, "the query is too long");
+        struct edge_error error;
+        edge_error_of_http(&error, 414, "the query is too long");
+        (void)exchange_record_error(x, &error);
         return EX_DONE;
     }
     for (unsigned i = 0; i < targets->n_providers; i++)

@@ -41,7 +41,7 @@ static struct edge_answer_source source_of(struct edge_exchange *x)
 }
 
 /* The provider bills what it gets. So a body whose parts may differ is read again. */
-static bool read_translation(struct edge_exchange *x)
+static bool read_translation(struct edge_exchange *x, struct edge_error *error)
 {
     struct edge_call *call = &x->request.call;
     struct edge_call sent = {.dialect = x->upstream, .hosted_calls = call->hosted_calls};
@@ -51,7 +51,7 @@ static bool read_translation(struct edge_exchange *x)
     if (yyjson_arr_size(yyjson_obj_get(call->root, "input")) == 0 && call->dialect->free &&
         yyjson_obj_get(call->root, "messages") == NULL)
         return true; /* such a count has no parts, and may have no message */
-    const bool ok = edge_call_read(&sent, body.p, body.n, &x->error);
+    const bool ok = edge_call_read(&sent, body.p, body.n, error);
     edge_call_close(&sent);
     if (ok)
         edge_call_hold_as(call, &sent);
@@ -84,33 +84,33 @@ static struct edge_marks marks_of(const struct edge_exchange *x)
         .memory = &memory, .seed = edge_repair_tag(of, sizeof of), .now_ms = x->started_ms};
 }
 
-static bool write_translation(struct edge_exchange *x)
+static bool write_translation(struct edge_exchange *x, struct edge_error *error)
 {
     const struct edge_request *r = &x->request;
     x->request.call.guarded = x->guard != NULL;
     x->wants_format = edge_answer_has_format(&r->call);
     x->marks = marks_of(x);
     if (base_buf_reserve(&x->forwarded, r->call.body_len) < 0) /* so it seldom has to move */
-        return edge_error_no_memory(&x->error);
+        return edge_error_no_memory(error);
     const struct edge_translation translation = {.call = &r->call,
                                                  .upstream = x->upstream,
                                                  .route = r->route,
-                                                 .max_output = x->bound.max_output,
+                                                 .max_output = x->money.bound.max_output,
                                                  .tools = &x->tools,
                                                  .losses = &x->losses,
                                                  .conversation = conversation_to_name(r),
                                                  .marks = &x->marks};
-    const bool ok = edge_translate_request(&translation, &x->forwarded, &x->error);
+    const bool ok = edge_translate_request(&translation, &x->forwarded, error);
     if (ok && r->call.amends.unenforced &&
         !edge_enforcement_remove(&r->call, x->upstream, &x->forwarded, &x->losses))
-        return edge_error_no_memory(&x->error);
+        return edge_error_no_memory(error);
     const bool differs = edge_losses_any(&x->losses) || r->call.parts.windows > 0 ||
                          edge_dialect_is_composed(r->call.dialect, x->upstream) ||
                          x->upstream->schema == EDGE_SCHEMA_RESPONSES;
     x->plan.lossy |= !ok || edge_losses_any(&x->losses);
-    if (!ok || (differs && !read_translation(x)))
+    if (!ok || (differs && !read_translation(x, error)))
         return false;
-    return edge_hosts_append(&r->call, r->route, &x->forwarded) || edge_error_no_memory(&x->error);
+    return edge_hosts_append(&r->call, r->route, &x->forwarded) || edge_error_no_memory(error);
 }
 
 static void choose_betas(struct edge_exchange *x)
@@ -136,13 +136,13 @@ static bool counts_here(const struct edge_exchange *x)
     return x->request.call.dialect->free && (at_bedrock || translates(x));
 }
 
-static bool write_embedding(struct edge_exchange *x)
+static bool write_embedding(struct edge_exchange *x, struct edge_error *error)
 {
     const struct edge_request *r = &x->request;
     x->upstream = &edge_dialect_gemini_embeddings;
     x->wants_base64 = edge_embedding_wants_base64(&r->call);
     choose_betas(x);
-    return edge_embedding_request(&r->call, r->route, &x->forwarded, &x->losses, &x->error);
+    return edge_embedding_request(&r->call, r->route, &x->forwarded, &x->losses, error);
 }
 
 /* Google's errors have their message where OpenAI's clients look for it. */
@@ -154,7 +154,7 @@ static bool translate_embedding(struct edge_exchange *x)
                                  &r->answer);
 }
 
-static bool write_in_upstream(struct edge_exchange *x)
+static bool write_in_upstream(struct edge_exchange *x, struct edge_error *error)
 {
     const struct edge_request *r = &x->request;
     x->losses.names[0] = '\0';
@@ -162,8 +162,8 @@ static bool write_in_upstream(struct edge_exchange *x)
     x->losses.stand_in_bytes = 0;
     x->marks = (struct edge_marks){0};
     if (edge_embedding_needs_gemini(&r->call, r->route))
-        return write_embedding(x);
-    if (translates(x) && !write_translation(x))
+        return write_embedding(x, error);
+    if (translates(x) && !write_translation(x, error))
         return false;
     if (edge_losses_any(&r->reshape_losses))
         edge_losses_merge(&x->losses, &r->reshape_losses);
@@ -174,16 +174,9 @@ static bool write_in_upstream(struct edge_exchange *x)
      * fields: pieces would point into a copy that repaired_body.c frees before they are sent. */
     if (x->betas.terms.n_removed == 0 && !edge_cloud_edits(&r->call, r->route) && !counts_here(x) &&
         !r->has_litellm_fields)
-        return edge_call_edit_pieces(&r->call, r->route, x->bound.max_output, &x->forwarded,
-                                     &x->pieces, &x->error);
-    return edge_call_edit(&r->call, r->route, x->bound.max_output, &x->forwarded, &x->error);
-}
-
-size_t exchange_body_bytes(const struct edge_exchange *x)
-{
-    if (x->pieces.list != NULL)
-        return x->pieces.bytes;
-    return base_buf_len(&x->forwarded) > 0 ? base_buf_len(&x->forwarded) : x->request.call.body_len;
+        return edge_call_edit_pieces(&r->call, r->route, x->money.bound.max_output, &x->forwarded,
+                                     &x->pieces, error);
+    return edge_call_edit(&r->call, r->route, x->money.bound.max_output, &x->forwarded, error);
 }
 
 void exchange_drop_body(struct edge_exchange *x)
@@ -211,9 +204,10 @@ bool exchange_write_body(struct edge_exchange *x)
     const struct edge_request *r = &x->request;
     x->upstream = edge_call_upstream(&r->call, r->route);
     exchange_drop_body(x);
-    if (!write_in_upstream(x) ||
-        !edge_cloud_edit(&r->call, r->route, &x->betas.terms, &x->forwarded, &x->error))
-        return false;
+    struct edge_error error = {0};
+    if (!write_in_upstream(x, &error) ||
+        !edge_cloud_edit(&r->call, r->route, &x->betas.terms, &x->forwarded, &error))
+        return exchange_record_error(x, &error);
     if (edge_provider_signs(r->route->provider))
         hash_body(x);
     return true;
@@ -230,7 +224,7 @@ bool exchange_count_here(struct edge_exchange *x)
                                       : (struct proto_str){call->body, (uint32_t)call->body_len};
     exchange_note_losses(x, false);
     if (!edge_to_chat_count(call, body, &reply->answer)) {
-        edge_error_no_memory(&x->error);
+        (void)exchange_fail_for_memory(x);
         return true;
     }
     (void)snprintf(reply->content_type, sizeof reply->content_type, "application/json");

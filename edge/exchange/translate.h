@@ -9,9 +9,8 @@
 
 bool exchange_becomes_chat(const struct edge_exchange *x); /* at its present target */
 /* Sets x->upstream and x->forwarded for x->request.route. False: x->error is set. */
-bool exchange_write_body(struct edge_exchange *x);         /* any thread */
-size_t exchange_body_bytes(const struct edge_exchange *x); /* that are forwarded */
-void exchange_drop_body(struct edge_exchange *x);          /* frees what was written */
+bool exchange_write_body(struct edge_exchange *x); /* any thread */
+void exchange_drop_body(struct edge_exchange *x);  /* frees what was written */
 /* True: the call counts tokens and the provider cannot, so it is not asked. The answer or error is set. */
 bool exchange_count_here(struct edge_exchange *x);
 /* Bring x->reply.fetch->in, or x->reply.answer, into the client's API. False: that is not possible.

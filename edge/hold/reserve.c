@@ -111,7 +111,8 @@ bool edge_reserve_answered(struct edge_reserve *h, const struct ledger_answer *a
         edge_error_of_result(error, a->result, a->index);
         return false;
     }
-    edge_note_held(h->note, &a->result->body.reserved.org);
+    h->org = a->result->body.reserved.org;
+    edge_note_held(h->note, &h->org);
     edge_metrics_hold(h->metrics, EDGE_HOLD_RESERVED);
     return true;
 }

@@ -34,7 +34,8 @@ struct edge_reserve {
     struct edge_journal_part *journal;
     struct edge_settlements *settlements;
     struct edge_metrics *metrics;
-    struct proto_uuid id; /* The reserve command and its hold have this id. */
+    struct proto_uuid id;  /* The reserve command and its hold have this id. */
+    struct proto_uuid org; /* The ledger has granted the hold for this org. */
     /* Later commands about the hold must include this secret. */
     struct proto_hash token;
     /* This is the hold's entry in the journal. It is NULL once a settlement has taken over the

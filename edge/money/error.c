@@ -44,3 +44,18 @@ enum edge_provider_end edge_error_end(const struct edge_try *t, const struct edg
         return EDGE_PROVIDER_OWN_END;
     return late_end(a, body);
 }
+
+bool edge_meter_shows_nothing(const struct edge_meter *meter)
+{
+    return meter->failed && !meter->usage.seen && !meter->usage.has_cost && meter->text_bytes == 0;
+}
+
+bool edge_answer_is_charged(const struct edge_meter *meter, struct edge_end end)
+{
+    return !edge_meter_shows_nothing(meter) || meter->generated || edge_end_is_doubtful_error(end);
+}
+
+bool edge_answer_hides_output(const struct edge_meter *meter, struct edge_end end)
+{
+    return edge_end_is_doubtful_error(end) || (edge_meter_shows_nothing(meter) && meter->generated);
+}

@@ -88,6 +88,13 @@ bool edge_grow_runs_out(const struct edge_bound *b, const struct edge_answer *a,
     return left * 1000 < edge_output_pace(a->output, a->until_ms) * ms;
 }
 
+/* A refusal for money may pass; any other one stands. */
+bool edge_grow_refusal_may_pass(unsigned code)
+{
+    return proto_code_http(code) == 402 || proto_code_http(code) == 503 ||
+           code == PROTO_COMMAND_TOO_OLD;
+}
+
 bool edge_grow_fails(const struct edge_extension *last, uint64_t now_ms)
 {
     return last->under_way ? now_ms - last->asked_ms >= EDGE_GROW_ANSWER_MS : last->failed;

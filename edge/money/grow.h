@@ -51,6 +51,8 @@ static inline bool edge_grow_applies(const struct edge_bound *b)
 
 /* Returns whether the hold can grow, and the stream will use it up within this time. */
 bool edge_grow_runs_out(const struct edge_bound *b, const struct edge_answer *a, int64_t ms);
+/* Returns whether an extend that was refused with this code may be granted later. */
+bool edge_grow_refusal_may_pass(unsigned code);
 /* Returns whether the last extend counts as failed. */
 bool edge_grow_fails(const struct edge_extension *last, uint64_t now_ms);
 

@@ -8,7 +8,6 @@
  *
  *   edge_price_find -> edge_hold_begin -> (choose the amends) -> edge_hold_output
  *                   -> edge_body_prepare -> (write the body) -> edge_body_measure -> edge_hold
- *                   -> (reserve) -> edge_hold_granted
  *
  * Only functions of edge/money change a bound or its constraints.
  *
@@ -52,14 +51,6 @@ enum edge_hold_reason edge_hold(const struct edge_try *t, const struct edge_sizi
 /* A bound is raised only if its hold grows. `raised` tells whether the bound of any of the call's
  * models is raised. Returns true if the call must be sized again without that. */
 bool edge_hold_must_unraise(const struct edge_try *t, struct edge_constraints *k, bool raised);
-/* The ledger has granted the hold. If the money does not buy the whole output bound, the hold may
- * serve for a count instead: b->for_count says so. */
-void edge_hold_granted(const struct edge_try *t, const struct edge_grant *grant,
-                       struct edge_bound *b);
-/* The call is about to be sent. Returns true if it must first be sized again under its hold, with
- * the lower output bound that the money buys. */
-bool edge_hold_must_lower(const struct edge_try *t, const struct edge_grant *grant,
-                          struct edge_constraints *k);
 
 /* One reserve offers cheaper models beside the one that was asked for, and has one flag for growth.
  * These fit a cheaper model's bound to that reserve, and take it if the ledger has chosen it. */

@@ -80,6 +80,7 @@ struct edge_denial {
     struct edge_repeats announced;
     bool raised;        /* The reserve has claimed unlimited tokens for a raised bound. */
     bool failed_before; /* An earlier try has failed, so the client would get that error. */
+    bool is_remembered; /* No reserve was sent, because the ledger has just refused a like one. */
     bool guard_refuses; /* The reserve has only asked whether the guardrails are current. */
 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The edge's rules for money. Begin here. A try is one call at one target, and four functions
- * decide about its money:
+ * The edge's rules for money. A try is one call at one target, and four functions decide about its
+ * amounts. machine.h decides when each of them applies.
  *
  *   edge_hold     hold.h     What does the call hold?
  *   edge_remedy   remedy.h   What can help after the ledger has refused that?
@@ -46,6 +46,7 @@ struct edge_constraints {
 struct edge_count {
     int64_t tokens; /* The most tokens of the first round, with the margin. 0: there is no count. */
     bool asked;     /* The target was asked, or the call may ask no further one. */
+    bool failed;    /* The target was asked, and has given no count so far. */
 };
 
 struct edge_try {

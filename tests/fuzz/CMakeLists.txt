@@ -66,7 +66,7 @@ hf_fuzz(proof holdfast_proof)
 # This target replaces the client's socket, the memory budget and the search for another target.
 add_library(fuzz_relay_wraps INTERFACE)
 foreach(name http_begin http_write http_end http_abort http_reply http_reply_buf http_request_header
-        exchange_has_room exchange_has_other_target ledger_client_level)
+        exchange_has_room exchange_has_other_target ledger_client_level edge_prices_version)
     target_link_options(fuzz_relay_wraps INTERFACE -Wl,--wrap=${name})
 endforeach()
 hf_fuzz(relay holdfast_edge fuzz_relay_wraps)

@@ -140,6 +140,11 @@ WRAP(bool, exchange_has_room, struct edge_exchange *x)
     return true;
 }
 
+WRAP(uint32_t, edge_prices_version, const struct edge_prices *prices)
+{
+    return 1;
+}
+
 WRAP(bool, exchange_has_other_target, const struct edge_exchange *x)
 {
     return (client.options & HAS_OTHER) != 0;
@@ -187,7 +192,8 @@ static void read_request(struct edge_exchange *x, const struct api *api)
         stream = "";
     }
     (void)snprintf(body, sizeof body, "{\"model\":\"m\",%s%s}", api->fields, stream);
-    FUZZ_HOLDS(edge_call_read(call, body, strlen(body), &x->error) && call->stream == streams);
+    struct edge_error error;
+    FUZZ_HOLDS(edge_call_read(call, body, strlen(body), &error) && call->stream == streams);
 }
 
 static void guard_request(struct edge_exchange *x)
@@ -204,12 +210,14 @@ static void begin_call(struct edge_exchange *x, unsigned api, unsigned upstream)
     static const struct edge_profile profile;
     x->ctx = context();
     x->state = EX_FORWARD;
+    x->money.state = EDGE_IS_running;
+    x->hold.open = true;
     x->request.http = (struct http_request *)&client;
     x->request.route = route();
     x->plan.tries = 1;
-    x->bound.max_output = x->bound.most_output = 9;
+    x->money.bound.max_output = x->money.bound.most_output = 9;
     if ((client.options & LOWERED) != 0)
-        x->constraints.wanted_nanos = x->constraints.output = x->bound.max_output;
+        x->money.constraints.wanted_nanos = x->money.constraints.output = x->money.bound.max_output;
     read_request(x, &apis[api]);
     x->upstream = api < TRANSLATED_APIS ? apis[upstream].dialect : x->request.call.dialect;
     if ((client.options & GUARDED) != 0)

@@ -77,4 +77,16 @@ if (cd "$lint_root" && lint_files | grep -E '^edge/(cost|money)/' | xargs -r -d 
     echo 'edge/cost and edge/money may use no loop, clock, ledger client, log or metric'
     status=1
 fi
+
+# A part in edge/exchange/reserve/ gets its own state, and never the whole exchange.
+whole='exchange_state\.h|exchange/step\.h|struct edge_exchange\b'
+if (cd "$lint_root" && lint_files | grep '^edge/exchange/reserve/' | xargs -r -d '\n' grep -nHE "$whole"); then
+    echo 'edge/exchange/reserve/ may not see struct edge_exchange'
+    status=1
+fi
+if (cd "$lint_root" && lint_files | grep '^edge/' | grep -vE '^edge/exchange/(error\.c|exchange_state\.h)$' |
+    xargs -r -d '\n' grep -nH recorded_error); then
+    echo "only exchange_record_error may write a call's error"
+    status=1
+fi
 exit $status

@@ -75,15 +75,15 @@ add_test(NAME sim.billing COMMAND ${run_seeds} $<TARGET_FILE:billing-sim> ${bill
 add_test(NAME sim.billing_fails_at_level_8 COMMAND billing-sim --all-mutations)
 set_tests_properties(sim.billing sim.billing_fails_at_level_8 PROPERTIES TIMEOUT 300)
 
-# The edge's rules for money, against a provider's own bill. More: bin/money-sim --seeds 100000
-add_executable(money-sim campaign.c command.c events.c money_cache.c money_check.c money_edge.c
-                         money_ledger.c money_mutants.c money_provider.c money_rounds.c money_sim.c
-                         money_strict.c secrets.c)
+# The edge's machine for money, against a provider's own bill. More: bin/money-sim --seeds 100000
+add_executable(money-sim campaign.c command.c events.c money_answer.c money_cache.c money_check.c
+                         money_edge.c money_ledger.c money_mutants.c money_provider.c money_rounds.c
+                         money_sim.c money_strict.c secrets.c)
 target_link_libraries(money-sim PRIVATE holdfast_edge holdfast_core)
 foreach(name edge_prices_find edge_prices_row base_random edge_remedy_granted edge_billed_margin
              edge_cached_tokens edge_remedy_patience_ms edge_grow edge_answer_expect edge_json_size
              edge_output_meter edge_output_tokens edge_charge edge_broken_shows_tools edge_reads_on
-             edge_rounds_watch edge_rounds_first
+             edge_rounds_watch edge_rounds_first edge_money_step
              edge_error_end edge_cached_claim edge_prefix_steering edge_hold)
     target_link_options(money-sim PRIVATE -Wl,--wrap=${name})
 endforeach()

@@ -53,6 +53,14 @@ void check_reserve(struct call *c)
     c->excess_before = world.now_ms - sums.excess_ms < MARGIN_MS ? sums.excess : 0;
     if (++c->reserves > RESERVES_MAX)
         check_fail("remedies: they do not end");
+    if (c->has_hold)
+        check_fail("order: a call asks for a second hold while its first one is open");
+}
+
+void check_shown(const struct call *c)
+{
+    if (!c->has_hold && !c->client->is_neighbour)
+        check_fail("order: the provider gets a prompt for which the ledger holds nothing");
 }
 
 static bool is_unstoppable(void)
@@ -69,7 +77,7 @@ static bool edge_bounds(const struct client *client)
 bool check_is_broken_off(const struct call *c)
 {
     return provider_breaks_off(&c->work) && c->ending == ENDED_FAILED &&
-           !edge_end_is_deserted(c->answer.end);
+           !edge_end_is_deserted(c->money.end);
 }
 
 int64_t check_bytes_bound(const struct client *client)
@@ -92,7 +100,7 @@ static int64_t excuse(enum figure exception, int64_t most_nanos)
 static int64_t excuses(const struct call *c)
 {
     const struct work *w = &c->work;
-    const bool is_held = edge_cover_is_whole(&c->bound.cover);
+    const bool is_held = edge_cover_is_whole(&c->money.bound.cover);
     const int64_t output_nanos = w->made * world.output_price;
     int64_t most = rounds_excuse(c);
     if (w->hidden > 0)
@@ -119,7 +127,7 @@ static int64_t excuses(const struct call *c)
 
 static void check_ceiling(const struct call *c)
 {
-    const int64_t bill = provider_bill(&c->work), hold = c->bound.amount_nanos;
+    const int64_t bill = provider_bill(&c->work), hold = c->held_nanos;
     const int64_t uncovered = bill - MIN(c->cost_nanos, hold);
     const int64_t hidden_nanos = c->work.hidden * world.input_price;
     const int64_t bounded = bill - hidden_nanos - rounds_later_bill(&c->work);
@@ -130,7 +138,7 @@ static void check_ceiling(const struct call *c)
     if (c->estimated && c->cost_nanos > MAX(hold, c->meter.usage.seen ? c->input_cost_nanos : 0))
         check_fail("estimate: $%.4f exceed the hold of $%.4f", dollars(c->cost_nanos),
                    dollars(hold));
-    if (c->work.input <= c->bound.input_tokens + 2 * c->excess_before &&
+    if (c->work.input <= c->money.bound.input_tokens + 2 * c->excess_before &&
         provider_input_bill(&c->work) > hold)
         check_fail("cover: the hold of $%.4f has no margin for an excess", dollars(hold));
     if (c->output.route_pace < MIN(world.pace / 2, ASSUMED_PACE))
@@ -238,8 +246,8 @@ static void check_failure(const struct call *c)
 {
     const struct work *w = &c->work;
     const int64_t output = (c->cost_nanos - c->input_cost_nanos) / world.output_price;
-    const int64_t reads = MIN(cache_due_reads(c), c->bound.round_input);
-    const int64_t misses = c->bound.input_tokens - reads;
+    const int64_t reads = MIN(cache_due_reads(c), c->money.bound.round_input);
+    const int64_t misses = c->money.bound.input_tokens - reads;
     if (reads > 0 && c->input_cost_nanos > reads * world.cached_price + misses * world.input_price)
         check_fail("harm: an early end pays $%.4f for a cache miss", dollars(c->input_cost_nanos));
     if (w->fault == FAULT_HANG && provider_promises_head(c->client->streams) &&
@@ -265,12 +273,12 @@ static void check_reading(const struct call *c)
 {
     const struct client *client = c->client;
     const struct work *w = &c->work;
-    if (!client->streams || !edge_end_is_deserted(c->answer.end) || is_unstoppable())
+    if (!client->streams || !edge_end_is_deserted(c->money.end) || is_unstoppable())
         return;
     const int64_t read_ms = (int64_t)(world.now_ms - w->sent_ms) - c->leaves_ms;
     const int64_t read =
         provider_made_by(w, c->leaves_ms + read_ms) - provider_made_by(w, c->leaves_ms + TICK_MS);
-    const int64_t prompt_nanos = c->bound.round_input * world.input_price;
+    const int64_t prompt_nanos = c->money.bound.round_input * world.input_price;
     const bool is_short = prompt_nanos < world.output_price * 2 * LEAST_OUTPUT;
     world.figures[FIGURE_read_on] += read_ms > TICK_MS;
     if (is_short && read_ms > TICK_MS)
@@ -281,7 +289,7 @@ static void check_reading(const struct call *c)
     const bool is_uncounted = !provider_has_counter() && client->reported.tokens == 0;
     const bool outweighs_answer = prompt_nanos / 4 > world.output_price * 2 * LONGEST_ANSWER;
     const bool could_read =
-        w->fault == FAULT_NONE && !c->extension.failed && w->wanted <= LONGEST_ANSWER;
+        w->fault == FAULT_NONE && !c->money.held.extension.failed && w->wanted <= LONGEST_ANSWER;
     if (is_uncounted && outweighs_answer && could_read && c->estimated)
         check_fail("harm: a left stream pays $%.4f for the bytes of a long prompt",
                    dollars(c->input_cost_nanos));
@@ -289,6 +297,8 @@ static void check_reading(const struct call *c)
 
 void check_call(const struct call *c, int64_t paid_nanos)
 {
+    if (c->has_hold)
+        check_fail("order: a call ends while its hold is open");
     world.figures[FIGURE_calls]++;
     world.figures[FIGURE_refused] += c->ending == ENDED_REFUSED;
     world.figures[FIGURE_cut] += c->ending == ENDED_CUT;
@@ -317,10 +327,10 @@ void check_call(const struct call *c, int64_t paid_nanos)
     sums.paid_nanos += paid_nanos;
     if (c->meter.usage.seen)
         sums.most_hidden = MAX(sums.most_hidden, c->work.hidden);
-    const bool was_sized = c->bound.counted || c->bound.billed.bound > 0;
+    const bool was_sized = c->money.bound.counted || c->money.bound.billed.bound > 0;
     /* Input that only exceeds the request's bytes teaches no margin (input_overhead_tokens). */
-    const int64_t earlier = c->bound.counted ? 0 : c->bound.billed.bound;
-    const int64_t expected = MAX(c->bound.input_tokens, earlier);
+    const int64_t earlier = c->money.bound.counted ? 0 : c->money.bound.billed.bound;
+    const int64_t expected = MAX(c->money.bound.input_tokens, earlier);
     if (c->meter.done && was_sized && c->work.input - expected > sums.excess) {
         sums.excess = c->work.input - expected;
         sums.excess_ms = world.now_ms;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Bugs that are planted in the rules for money. The checks must find each of them.
+ * Bugs that are planted in the rules for money, and in the order of the machine's steps. The checks
+ * must find each of them.
  */
 #include "tests/sim/money_sim.h"
 
@@ -35,6 +36,12 @@ enum mutant {
     LEFT_MISS,
     EACH_LEFT_READS,
     UNSTEERED,
+    EARLY_FORWARD, /* These six each change one move of the machine. */
+    SECOND_HOLD,
+    COUNT_HOLD_PAYS,
+    LATE_LOWERING,
+    EARLY_COVER,
+    EARLY_SETTLE,
     STRICT_FREE_ERROR, /* This one and the following ones run under the strict ceiling. */
     STRICT_ESTIMATE,
     STRICT_PIECE,
@@ -62,6 +69,13 @@ const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [LEFT_MISS] = {"left_miss", "a left stream always pays a cache miss", 2000},
     [EACH_LEFT_READS] = {"each_left_reads", "one report serves any number of left streams", 8000},
     [UNSTEERED] = {"unsteered", "a client chooses another cache, and keeps its discount", 8000},
+    [EARLY_FORWARD] = {"early_forward", "a call is forwarded before its grant", 1000},
+    [SECOND_HOLD] = {"second_hold", "the reserve after a count comes before the release", 1000},
+    [COUNT_HOLD_PAYS] = {"count_hold_pays", "a counted call is sent under its count hold", 1000},
+    [LATE_LOWERING] = {"late_lowering", "a call is sent before its bound is lowered", 1000},
+    [EARLY_COVER] = {"early_cover", "a stream uses an extend before the ledger grants it", 1000},
+    [EARLY_SETTLE] = {"early_settle", "the charge comes before the count and the last extend",
+                      4000},
     [STRICT_FREE_ERROR] = {"strict_free_error", "strict: errors are as free as otherwise", 1000},
     [STRICT_ESTIMATE] = {"strict_estimate", "strict: a try without a report is estimated", 1000},
     [STRICT_PIECE] = {"strict_piece", "strict: a stream's hold starts small", 1000},
@@ -82,6 +96,30 @@ static struct edge_try lenient(const struct edge_try *t, enum mutant mutant)
     if (chosen == mutant)
         copy.strict_ceiling = false;
     return copy;
+}
+
+static struct edge_action move(struct edge_money *m, enum edge_action_kind action,
+                               enum edge_money_state next)
+{
+    m->state = next;
+    return (struct edge_action){.kind = action};
+}
+
+WRAP(struct edge_action, edge_money_step, struct edge_money *m, struct edge_facts *facts,
+     const struct edge_event *event)
+{
+    if (chosen == EARLY_SETTLE && event->kind == EDGE_ON_finished)
+        return move(m, EDGE_DO_settle, EDGE_IS_ending);
+    const struct edge_action action = __real_edge_money_step(m, facts, event);
+    if ((chosen == EARLY_FORWARD && action.kind == EDGE_DO_reserve) ||
+        (chosen == COUNT_HOLD_PAYS && m->state == EDGE_IS_replacing) ||
+        (chosen == LATE_LOWERING && action.kind == EDGE_DO_lower))
+        return move(m, EDGE_DO_forward, EDGE_IS_running);
+    if (chosen == SECOND_HOLD && m->state == EDGE_IS_replacing)
+        return move(m, EDGE_DO_size, EDGE_IS_sizing);
+    if (chosen == EARLY_COVER && action.kind == EDGE_DO_extend)
+        edge_grow_take(&m->bound, m->held.asked);
+    return action;
 }
 
 WRAP(struct edge_remedy, edge_remedy_granted, const struct edge_try *t, const struct edge_grant *g)

@@ -336,6 +336,7 @@ static bool run(uint64_t seed, uint64_t figures[CAMPAIGN_FIGURES])
     world.figures = figures;
     world.failure[0] = '\0';
     draw_world();
+    world.ledger_is_slow = seed % 3 == 0;
     check_begin();
     money_edge_open();
     money_ledger_open();
@@ -387,7 +388,7 @@ int main(int argc, char **argv)
     world.is_strict = take_flag(&argc, argv, "--strict");
     const struct command_program program = {
         .name = world.is_strict ? "money-sim --strict" : "money-sim",
-        .about = "Runs the edge's rules for money against a provider with a bill of its own.\n"
+        .about = "Runs the edge's machine for money against a provider with a bill of its own.\n"
                  "  --strict          under the strict ceiling, against the worst provider",
         .run = run,
         .figures = figures,

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * money-sim runs the edge's rules for money (edge/money) and the ledger's state machine against a
+ * money-sim runs the edge's machine for money (edge/money) and the ledger's state machine against a
  * provider that keeps a bill of its own. It has no sockets, and everything follows from the seed.
  *
  *   money_sim.c        draws the world, and plays the clients
- *   money_edge.c       stands for the exchange: it asks the rules, and does what they say
+ *   money_edge.c       drives the edge's machine, in the place of the exchange
+ *   money_answer.c     meters the provider's answer
  *   money_provider.c   answers, fails and bills; it knows nothing of the rules
  *   money_rounds.c     further searches of that provider, and the promises about them
  *   money_ledger.c     the state machine
@@ -14,9 +15,7 @@
 #ifndef HOLDFAST_TESTS_SIM_MONEY_SIM_H
 #define HOLDFAST_TESTS_SIM_MONEY_SIM_H
 
-#include "edge/money/grow.h"
-#include "edge/money/read_on.h"
-#include "edge/money/remedy.h"
+#include "edge/money/machine.h"
 #include "tests/sim/campaign.h"
 #include "tests/sim/events.h"
 
@@ -159,18 +158,19 @@ struct call {
     int64_t closes_ms; /* The edge has to close it then, as when it stops. */
     /* the edge's side */
     struct edge_call request;
-    struct edge_bound bound;
-    struct edge_constraints constraints;
-    struct edge_count count;
+    struct edge_money money;
     struct edge_meter meter;
     struct edge_output output;
     struct edge_answer answer;
-    struct edge_extension extension;
-    struct edge_reading reading;
     struct proto_uuid hold;
-    struct edge_grant grant;
+    struct proto_result result; /* The ledger's last answer, */
+    struct edge_error error;    /* ... and the error that tells it. */
+    struct edge_denial denial;
+    bool awaits_extend, has_left;
     uint64_t began_ms, ask_ms;
     /* for the checks */
+    bool has_hold;         /* By the ledger's answers, and not by what the machine believes. */
+    int64_t held_nanos;    /* The same. It is without the fee. */
     unsigned reserves;     /* Since its last wait. */
     int64_t unspent_nanos; /* When it got its hold, or was refused. */
     int64_t excess_before; /* The largest recent excess of input then, in tokens. */
@@ -179,6 +179,7 @@ struct call {
     bool estimated;
     bool left_unreported;                 /* Its client has left before the input was reported. */
     int64_t cost_nanos, input_cost_nanos; /* What it was charged, without the fee. */
+    int64_t paid_nanos;                   /* What the ledger has taken, with the fee. */
 };
 
 struct world {
@@ -195,6 +196,7 @@ struct world {
     int64_t limit_nanos;
     enum { LIMIT_KEY, LIMIT_ORG, LIMIT_BALANCE, LIMITS } limit;
     int64_t hold_wait_ms;
+    bool ledger_is_slow; /* It answers a running stream's extend only at the next tick. */
     /* the provider */
     enum vendor vendor;
     int64_t pace;
@@ -216,6 +218,12 @@ void money_edge_open(void);
 void money_edge_close(void);
 void money_call_begin(struct call *c);
 void money_call_tick(struct call *c);
+
+/* money_answer.c. `ms` counts from the sending of the call. */
+void answer_take_head(struct call *c);
+void answer_take_events(struct call *c, int64_t ms);
+void answer_take_end(struct call *c);
+void answer_take_error(struct call *c);
 
 /* money_provider.c. `ms` counts from the sending of the call. */
 void provider_draw(struct work *w, const struct client *client);
@@ -263,13 +271,15 @@ struct proto_command money_command(unsigned kind);
 const struct proto_result *money_send(const struct proto_command *c);
 
 /* money_mutants.c */
-enum { MONEY_MUTANTS = 23 };
+enum { MONEY_MUTANTS = 29 };
 extern const struct campaign_mutant money_mutants[MONEY_MUTANTS];
 void money_mutant_choose(unsigned mutant);
 
 /* money_check.c */
 void check_begin(void);
 void check_reserve(struct call *c);
+/* The provider or its counter gets the prompt. */
+void check_shown(const struct call *c);
 /* The call has ended. paid_nanos is what the ledger has taken, with the fee. */
 void check_call(const struct call *c, int64_t paid_nanos);
 void check_end(void);

@@ -10,18 +10,18 @@ void check_strict(const struct call *c, int64_t paid_nanos)
     const struct work *w = &c->work;
     const int64_t bill = provider_bill(w);
     const bool is_reported = c->meter.done && !c->meter.failed;
-    if (bill > c->bound.amount_nanos || bill > c->cost_nanos)
+    if (bill > c->held_nanos || bill > c->cost_nanos)
         check_fail("strict: the provider bills $%.4f (ending %d, fault %d), and $%.4f are charged "
                    "of $%.4f held",
                    dollars(bill), c->ending, w->fault, dollars(c->cost_nanos),
-                   dollars(c->bound.amount_nanos));
+                   dollars(c->held_nanos));
     if (is_reported || w->is_free) {
         if (c->cost_nanos != bill)
             check_fail("strict: $%.4f are charged for a known bill of $%.4f",
                        dollars(c->cost_nanos), dollars(bill));
-    } else if (paid_nanos != c->grant.nanos) {
+    } else if (paid_nanos != c->money.held.grant.nanos) {
         check_fail("strict: a try without a report pays $%.4f, and not its hold of $%.4f",
-                   dollars(paid_nanos), dollars(c->grant.nanos));
+                   dollars(paid_nanos), dollars(c->money.held.grant.nanos));
     }
     if (!is_reported && w->fault == FAULT_NONE && c->closes_ms == NEVER)
         check_fail("strict: the edge has closed a call that it could have read to its end");

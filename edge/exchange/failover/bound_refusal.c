@@ -14,7 +14,7 @@ bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, co
     static const char *const surely[] = {"request too large", "max_tokens", NULL};
     static const char *const perhaps[] = {"token rate limit", "too many tokens", NULL};
     char bound[EXCHANGE_NUMBER_TEXT];
-    if (x->bound.default_output == 0)
+    if (x->money.bound.default_output == 0)
         return false;
     if (status == 402 || status == 429)
         return edge_text_mentions(words, surely) ||
@@ -28,10 +28,10 @@ bool exchange_refuses_raised_bound(const struct edge_exchange *x, int status, co
 
 bool exchange_doubts_raised_bound(const struct edge_exchange *x, int status, const char *words)
 {
-    if (x->bound.default_output == 0 || x->reply.mode != RELAY_ERROR)
+    if (x->money.bound.default_output == 0 || x->reply.mode != RELAY_ERROR)
         return false;
     if ((status != 400 && status != 422) || edge_cause_of(status, words) != EDGE_CAUSE_NONE)
         return false;
-    const struct edge_price *price = edge_prices_find(x->ctx->prices, x->bound.price_model);
+    const struct edge_price *price = edge_prices_find(x->ctx->prices, x->money.bound.price_model);
     return price != NULL && price->max_output == 0;
 }

@@ -39,7 +39,7 @@ enum proto_failure exchange_failure_of(struct edge_exchange *x)
         return PROTO_FAILURE_timeout;
     if (up->end == FETCH_UNKNOWN)
         return PROTO_FAILURE_broken_answer;
-    return edge_end_is_deserted(x->reply.end) ? PROTO_FAILURE_client_left : PROTO_FAILURE_NONE;
+    return edge_end_is_deserted(x->money.end) ? PROTO_FAILURE_client_left : PROTO_FAILURE_NONE;
 }
 
 void exchange_count_failure(struct edge_exchange *x, struct proto_str error)

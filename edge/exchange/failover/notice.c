@@ -152,7 +152,7 @@ void exchange_notices(const struct edge_exchange *x, const char *guardrail,
     add(notices, names->model, x->plan.ran);
     add(notices, names->tries, notices->tries);
     add(notices, names->price,
-        x->plan.tries > 0 && edge_bound_is_provisional(&x->bound) ? "provisional" : NULL);
+        x->plan.tries > 0 && edge_bound_is_provisional(&x->money.bound) ? "provisional" : NULL);
     add(notices, names->dropped, x->plan.dropped.names);
     add(notices, names->skipped, notices->skipped.names);
     add(notices, names->max_tool_calls, notices->tool_calls);

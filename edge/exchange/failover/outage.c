@@ -57,10 +57,10 @@ void exchange_recall_outage(struct edge_exchange *x)
     if (o == NULL || !x->reply.gives_way)
         return;
     x->finish = o->failure.finish;
-    x->error = o->failure.error;
+    (void)exchange_record_error(x, &o->failure.error);
     if (x->finish == FINISH_ANSWER && !copy_answer(&x->reply, &o->reply)) {
         x->finish = FINISH_ERROR;
-        edge_error_no_memory(&x->error);
+        (void)exchange_fail_for_memory(x);
     }
 }
 

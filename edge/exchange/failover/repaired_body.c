@@ -48,7 +48,8 @@ static bool work_on(struct edge_exchange *x, struct proto_str body,
     const struct edge_call own = *call;
     struct edge_call repaired = own;
     repaired.doc = NULL;
-    bool ok = edge_call_read_again(&repaired, body, &x->error);
+    struct edge_error error = {0};
+    bool ok = edge_call_read_again(&repaired, body, &error) || exchange_record_error(x, &error);
     if (ok) {
         if (!call->own.kept) /* After the reserve, the call keeps the parts of its hold. */
             edge_call_hold_as(call, &repaired);
@@ -80,7 +81,7 @@ bool exchange_with_repairs(struct edge_exchange *x, bool (*work)(struct edge_exc
     struct base_buf body = {0};
     struct edge_losses losses = {0};
     if (repairs && !write_repaired(x, &body, &losses))
-        return edge_error_no_memory(&x->error);
+        return exchange_fail_for_memory(x);
     x->losses.hints = 0;
     const bool changed = base_buf_len(&body) > 0;
     const bool ok = changed ? work_on(x, edge_buf_str(&body), work) : work(x);

@@ -122,7 +122,7 @@ static bool write_events(struct edge_exchange *x)
     if (!edge_answer_as_events(&x->request.call, json_of(r), &events)) {
         base_buf_close(&events);
         x->finish = FINISH_ERROR;
-        return edge_error_no_memory(&x->error);
+        return exchange_fail_for_memory(x);
     }
     base_buf_close(&r->answer);
     r->answer = events;

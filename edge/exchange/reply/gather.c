@@ -48,8 +48,8 @@ static bool is_fast(const struct edge_exchange *x, uint64_t now_ms)
 static bool nears_bound(const struct edge_exchange *x)
 {
     const struct edge_call *call = &x->request.call;
-    return call->bounds_output && edge_meter_least_output(call, &x->bound, &x->reply.meter) >
-                                      edge_call_all_output(call, x->bound.most_output) / 2;
+    return call->bounds_output && edge_meter_least_output(call, &x->money.bound, &x->reply.meter) >
+                                      edge_call_all_output(call, x->money.bound.most_output) / 2;
 }
 
 static bool may_gather(const struct edge_exchange *x)

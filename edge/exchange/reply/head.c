@@ -14,8 +14,8 @@
 
 #include "edge/exchange/agent.h"
 #include "edge/exchange/exchange_state.h"
-#include "edge/exchange/price.h"
 #include "edge/exchange/reply/form.h"
+#include "edge/exchange/reserve/provisional.h"
 #include "edge/exchange/retry.h"
 #include "edge/exchange/withhold.h"
 #include "proto/http/request.h"
@@ -139,7 +139,8 @@ void exchange_read_head(struct edge_exchange *x)
     r->status = r->fetch->status;
     r->first_byte_us = exchange_now_us();
     edge_output_head(&r->output, r->status, uv_now(x->ctx->loop));
-    exchange_count_provisional(x);
+    if (x->reply.status < 300)
+        exchange_count_provisional(&x->request, &x->money.bound);
     edge_metrics_first_byte(x->ctx->metrics, x->request.route->provider,
                             r->first_byte_us - x->asked_us);
     copy_field(x, "content-type", r->content_type, sizeof r->content_type);

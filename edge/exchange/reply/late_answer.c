@@ -40,13 +40,15 @@ static void take_provider_error(struct edge_exchange *x)
     const char *type = copy_word(yyjson_obj_get(error, "type"), x->head.type, "provider_error");
     const char *code = copy_word(yyjson_obj_get(error, "code"), x->head.code, type);
     const int status = x->reply.status >= 400 ? x->reply.status : 502;
+    struct edge_error told;
     if (message != NULL)
-        edge_error_set(&x->error, status, type, code, "%s", message);
+        edge_error_set(&told, status, type, code, "%s", message);
     else
-        edge_error_set(&x->error, status, type, code, "The provider answered with status %d.",
+        edge_error_set(&told, status, type, code, "The provider answered with status %d.",
                        x->reply.status);
-    x->error.retry_after_s = (unsigned)strtoul(x->reply.retry_after, NULL, 10);
-    x->error.no_retry = strcmp(code, "insufficient_quota") == 0;
+    told.retry_after_s = (unsigned)strtoul(x->reply.retry_after, NULL, 10);
+    told.no_retry = strcmp(code, "insufficient_quota") == 0;
+    (void)exchange_record_error(x, &told);
     yyjson_doc_free(doc);
 }
 

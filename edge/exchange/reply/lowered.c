@@ -6,7 +6,7 @@
 
 static bool is_below_bound(const struct edge_exchange *x)
 {
-    return edge_meter_is_below_bound(&x->request.call, &x->bound, &x->reply.meter);
+    return edge_meter_is_below_bound(&x->request.call, &x->money.bound, &x->reply.meter);
 }
 
 bool exchange_hide_lowered_end(struct edge_exchange *x, const char *data, size_t n)
@@ -24,7 +24,7 @@ bool exchange_hide_lowered_end(struct edge_exchange *x, const char *data, size_t
 
 /* A non-streaming answer passes as it is, because it names its bound in a header. Only the reports
  * count it as cut. A stream gets this error unless the ledger names the ceiling
- * (exchange_name_ceiling). */
+ * (edge/money/machine.c). */
 void exchange_end_lowered(struct edge_exchange *x)
 {
     struct exchange_reply *r = &x->reply;
@@ -36,17 +36,18 @@ void exchange_end_lowered(struct edge_exchange *x)
         r->at_bound = false;
     /* Some providers name another reason, for example within a tool call. More tokens than the bound
      * show only that it has not stopped the answer. */
-    r->at_bound |= r->meter.usage.completion == call->choices * x->bound.max_output;
+    r->at_bound |= r->meter.usage.completion == call->choices * x->money.bound.max_output;
     if (!r->at_bound || x->finish != FINISH_STREAM)
         return;
     x->finish = FINISH_CUT;
     edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_CUT);
-    edge_error_of_code(&x->error, PROTO_BUDGET_EXCEEDED);
-    const struct edge_error usual = x->error;
-    edge_error_set(&x->error, usual.status, usual.type, usual.code,
+    struct edge_error usual, error;
+    edge_error_of_code(&usual, PROTO_BUDGET_EXCEEDED);
+    edge_error_set(&error, usual.status, usual.type, usual.code,
                    "The answer ends after %lld tokens, because the money did not cover more when "
                    "it began.",
-                   (long long)x->bound.max_output);
-    x->error.ceiling = usual.ceiling;
-    x->error.no_retry = true;
+                   (long long)x->money.bound.max_output);
+    error.ceiling = usual.ceiling;
+    error.no_retry = true;
+    (void)exchange_record_error(x, &error);
 }

@@ -1,13 +1,10 @@
-/* SPDX-License-Identifier: Apache-2.0
- * Why a call does not fit a ceiling or has no bound, and what can help. edge/dialect/refusal.c knows
- * only the ledger's figures; here the call's parts choose the remedy.
- */
-#include "edge/exchange/exchange_state.h"
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/exchange/reserve/advice.h"
 
 #include "edge/exchange/agent.h"
-#include "edge/exchange/price.h"
-#include "edge/exchange/stored.h"
+#include "edge/exchange/reserve/provisional.h"
 #include "edge/money/afford.h"
+#include "edge/money/tokens.h"
 #include "proto/base/shell.h"
 #include "proto/message/private_budget.h"
 #include "proto/text/printed.h"
@@ -21,24 +18,25 @@ enum {
 };
 
 /* Ends a sentence about the input with what makes it large. Returns the remedy. */
-static const char *blame_input(const struct edge_exchange *x, struct proto_text *t)
+static const char *blame_input(const struct exchange_refused *x, struct proto_text *t)
 {
-    const struct edge_parts *parts = &x->request.call.parts;
-    const bool is_sized = x->bound.for_count || x->bound.counted || x->bound.billed.bound > 0;
+    const struct edge_parts *parts = &x->t->call->parts;
+    const bool is_sized =
+        x->t->bound->for_count || x->t->bound->counted || x->t->bound->billed.bound > 0;
     if (parts->windowed != NULL && !is_sized) {
         proto_text_put(t, ": the model's whole context window counts for ");
         proto_text_put(t, parts->windowed);
         proto_text_put(t, ".");
-        return exchange_holds_window_for_id(x) ? "Send the conversation itself in 'input'"
-                                               : "Leave that part out";
+        return x->holds_window_for_id ? "Send the conversation itself in 'input'"
+                                      : "Leave that part out";
     }
     if (parts->hosted > parts->summaries) {
         proto_text_put(t, ": the model reads it again after each call of a hosted tool.");
         return "Allow fewer calls of hosted tools";
     }
-    if (x->bound.stored_tokens > x->bound.input_tokens / 2) {
+    if (x->t->bound->stored_tokens > x->t->bound->input_tokens / 2) {
         proto_text_put(t, ", with up to ");
-        proto_text_int(t, x->bound.stored_tokens);
+        proto_text_int(t, x->t->bound->stored_tokens);
         proto_text_put(t, " tokens of stored context.");
         return "Start a new conversation";
     }
@@ -47,25 +45,25 @@ static const char *blame_input(const struct edge_exchange *x, struct proto_text 
 }
 
 /* Tokens of each answer that are held whatever max_tokens is. */
-static int64_t beyond_bound(const struct edge_exchange *x)
+static int64_t beyond_bound(const struct exchange_refused *x)
 {
-    return edge_bound_beyond(&x->bound, &x->request.call);
+    return edge_bound_beyond(x->t->bound, x->t->call);
 }
 
 /* ---- money ---- */
 
 /* A part of the hold, with its share of the fee. */
-static int64_t with_fee(const struct edge_exchange *x, int64_t nanos)
+static int64_t with_fee(const struct exchange_refused *x, int64_t nanos)
 {
-    const int64_t needed = edge_refusal_needed(&x->error);
-    const int64_t held = MAX(x->bound.amount_nanos, 1);
+    const int64_t needed = edge_refusal_needed(x->error);
+    const int64_t held = MAX(x->t->bound->amount_nanos, 1);
     return (int64_t)((__int128)MIN(nanos, held) * needed / held);
 }
 
 /* What the model costs for each call, whatever its size. */
-static int64_t price_of_call(const struct edge_exchange *x)
+static int64_t price_of_call(const struct exchange_refused *x)
 {
-    const struct edge_price *p = edge_prices_find(x->ctx->prices, x->bound.price_model);
+    const struct edge_price *p = edge_prices_find(x->t->prices, x->t->bound->price_model);
     return p != NULL ? edge_unit_price(p, PROTO_UNIT_request) / EDGE_PRICE_UNITS : 0;
 }
 
@@ -90,20 +88,20 @@ static void begin_sentence(struct proto_text *t)
         proto_text_put(t, " ");
 }
 
-static const char *spend_less(const struct edge_exchange *x, int64_t room, const char *lower,
+static const char *spend_less(const struct exchange_refused *x, int64_t room, const char *lower,
                               struct proto_text *cause)
 {
-    const struct edge_call *call = &x->request.call;
-    const struct edge_cover *c = &x->bound.cover;
-    if ((x->bound.flags & PROTO_RESERVE_UNPRICED) != 0 || room < EDGE_NOTHING_NANOS)
+    const struct edge_call *call = x->t->call;
+    const struct edge_cover *c = &x->t->bound->cover;
+    if ((x->t->bound->flags & PROTO_RESERVE_UNPRICED) != 0 || room < EDGE_NOTHING_NANOS)
         return ""; /* the hold of a model without a price is the same for all calls */
-    if (!call->bounds_output && call->parts.windowed == NULL && x->bound.stored_tokens == 0)
+    if (!call->bounds_output && call->parts.windowed == NULL && x->t->bound->stored_tokens == 0)
         return "Send less";
     const int64_t input = with_fee(x, edge_cover_nanos(c, 0));
     const int64_t least = with_fee(x, edge_cover_nanos(c, call->choices * (beyond_bound(x) + 1)));
     /* A conversation that has nearly filled the room would get only a few tokens more. */
     const bool outgrown =
-        x->bound.stored_tokens > x->bound.input_tokens / 2 && input > room / 10 * 9;
+        x->t->bound->stored_tokens > x->t->bound->input_tokens / 2 && input > room / 10 * 9;
     if (call->bounds_output && least <= room && !outgrown)
         return lower;
     if (call->bounds_output && least - input + with_fee(x, price_of_call(x)) > room)
@@ -115,32 +113,32 @@ static const char *spend_less(const struct edge_exchange *x, int64_t room, const
     return others ? blame_others(&call->parts, cause) : blame_input(x, cause);
 }
 
-static int64_t affordable_output(const struct edge_exchange *x, int64_t nanos)
+static int64_t affordable_output(const struct exchange_refused *x, int64_t nanos)
 {
-    const int64_t needed = edge_refusal_needed(&x->error);
+    const int64_t needed = edge_refusal_needed(x->error);
     if (nanos >= needed)
         return 0;
-    const int64_t cover = edge_afford_cover(&x->bound, needed, nanos);
-    return edge_afford_bound(&x->bound, &x->request.call, cover);
+    const int64_t cover = edge_afford_cover(x->t->bound, needed, nanos);
+    return edge_afford_bound(x->t->bound, x->t->call, cover);
 }
 
 /* What the smallest call to this model holds. */
-static int64_t smallest_hold(const struct edge_exchange *x)
+static int64_t smallest_hold(const struct exchange_refused *x)
 {
-    const struct edge_call *call = &x->request.call;
-    const struct edge_price *p = edge_prices_find(x->ctx->prices, x->bound.price_model);
+    const struct edge_call *call = x->t->call;
+    const struct edge_price *p = edge_prices_find(x->t->prices, x->t->bound->price_model);
     if (call->by_piece && call->pieces > 0)
-        return with_fee(x, x->bound.amount_nanos / call->pieces);
+        return with_fee(x, x->t->bound->amount_nanos / call->pieces);
     const int64_t each = p != NULL ? MAX(edge_unit_price(p, PROTO_UNIT_input), 0) : 0;
-    const int64_t tokens = MIN(x->bound.input_tokens, SHORTEST_TOKENS);
+    const int64_t tokens = MIN(x->t->bound->input_tokens, SHORTEST_TOKENS);
     return with_fee(x, price_of_call(x) + each / EDGE_PRICE_UNITS * tokens);
 }
 
 /* Ends a sentence about the hold with the part that makes up most of it. */
-static const char *why_needed(const struct edge_exchange *x)
+static const char *why_needed(const struct exchange_refused *x)
 {
-    const struct edge_call *call = &x->request.call;
-    const struct edge_bound *b = &x->bound;
+    const struct edge_call *call = x->t->call;
+    const struct edge_bound *b = x->t->bound;
     if (b->for_count)
         return " before its input can be counted";
     if ((b->flags & PROTO_RESERVE_UNPRICED) != 0)
@@ -157,24 +155,24 @@ static const char *why_needed(const struct edge_exchange *x)
 }
 
 /* Says what is left, and why the call needs more. Returns a remedy that helps with what is left. */
-static const char *explain_money(struct edge_exchange *x, const struct proto_result *r,
+static const char *explain_money(const struct exchange_refused *x, const struct proto_result *r,
                                  const char *lower, struct proto_text *cause)
 {
-    struct edge_error *e = &x->error;
-    const struct edge_call *call = &x->request.call;
+    struct edge_error *e = x->error;
+    const struct edge_call *call = x->t->call;
     const int64_t room = edge_refusal_left(e, r);
     edge_error_word_left(e, r->code, why_needed(x));
     const bool tells_room = e->has_budget && !proto_budget_is_private(&e->budget);
     if (tells_room && r->code == PROTO_REQUEST_EXCEEDS_BUDGET && room < e->budget.limit)
         proto_text_printf(cause, "$%s of the budget is left.",
                           proto_dollars(room - room % EDGE_NOTHING_NANOS).text);
-    if (x->bound.for_count) { /* The input is not known, so no bound is sure to fit. */
+    if (x->t->bound->for_count) { /* The input is not known, so no bound is sure to fit. */
         edge_error_word_least(e);
         return "";
     }
     if (room < smallest_hold(x))
         return "";
-    if (exchange_count_failed(x))
+    if (x->t->count.failed)
         edge_error_add(e, " The provider's count of the input failed. With a count, another try "
                           "may need less.");
     /* The figure would show the room. With hosted tools or fallbacks, it is not exact. */
@@ -184,7 +182,7 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
     if (remedy == lower && fits > 0) {
         begin_sentence(cause);
         proto_text_printf(cause, "It holds %lld tokens of output, and a bound of %lld fits.",
-                          (long long)x->bound.cover.tokens, (long long)fits);
+                          (long long)x->t->bound->cover.tokens, (long long)fits);
     }
     const int64_t rounds = call->parts.hosted - call->parts.summaries;
     if (remedy == lower && call->bounds_round && rounds > 0) {
@@ -197,50 +195,23 @@ static const char *explain_money(struct edge_exchange *x, const struct proto_res
     return remedy;
 }
 
-void exchange_explain_extend(struct edge_exchange *x, const struct proto_result *r)
+static void name_allowance(const struct exchange_refused *x)
 {
-    struct edge_error *e = &x->error;
-    const struct proto_short_of *s = &r->body.short_of;
-    if (x->ctx->config->nm_budget_errors || (!e->has_budget && !e->has_credit))
-        return;
-    const __int128 own =
-        (__int128)x->bound.amount_nanos * x->hold.grant.nanos / MAX(x->hold.first_nanos, 1);
-    __int128 spare; /* after the extension, if nothing were held */
-    if (e->has_budget)
-        spare =
-            (__int128)e->budget.limit - e->budget.spent - e->budget.set_aside - e->budget.needed;
-    else
-        spare = (__int128)edge_refusal_left(e, r) + s->held - s->needed;
-    if (own <= spare)
-        return;
-    edge_error_word_outgrown(e, (int64_t)own);
-    const struct edge_call *call = &x->request.call;
-    if (x->bound.watch.wanted > 0)
-        edge_error_add(e, " The model may call more hosted tools, and reads its input again after "
-                          "each call.");
-    else if (x->state == EX_RELAY && call->max_output > 0)
-        edge_error_add(e, " A lower %s may help: no estimate cuts a stream whose whole bound fits.",
-                       call->dialect->bound_field);
-}
-
-static void name_allowance(struct edge_exchange *x)
-{
-    if (beyond_bound(x) > 0 && x->request.call.bounds_output &&
-        edge_cover_is_whole(&x->bound.cover))
-        edge_error_add(&x->error,
+    if (beyond_bound(x) > 0 && x->t->call->bounds_output &&
+        edge_cover_is_whole(&x->t->bound->cover))
+        edge_error_add(x->error,
                        " This model can write more than max_tokens, so %lld more tokens are held.",
                        (long long)beyond_bound(x));
 }
 
 /* ---- tokens ---- */
 
-static const char *need_less(const struct edge_exchange *x, const char *lower,
+static const char *need_less(const struct exchange_refused *x, const char *lower,
                              struct proto_text *cause)
 {
-    char own[EXCHANGE_NUMBER_TEXT];
-    const struct edge_call *call = &x->request.call;
-    const struct proto_limited *l = &x->error.limit;
-    const struct proto_tokens t = exchange_tokens(x);
+    const struct edge_call *call = x->t->call;
+    const struct proto_limited *l = &x->error->limit;
+    const struct proto_tokens t = edge_tokens(x->t, x->raised);
     const bool strict = l->strict || (t.least == 0 && l->needed != t.likely);
     if (l->needed == UINT32_MAX && call->unbounded != NULL) {
         proto_text_put(cause, "The cause is ");
@@ -252,9 +223,9 @@ static const char *need_less(const struct edge_exchange *x, const char *lower,
         proto_text_put(cause, ".");
         return "Leave that out";
     }
-    const int64_t input = strict         ? x->bound.input_tokens + call->extra_output
-                          : t.least != 0 ? edge_bound_least_input(&x->bound, call)
-                                         : x->bound.likely_input;
+    const int64_t input = strict         ? x->t->bound->input_tokens + call->extra_output
+                          : t.least != 0 ? edge_bound_least_input(x->t->bound, call)
+                                         : x->t->bound->likely_input;
     const int64_t beyond = strict ? call->choices * beyond_bound(x) : 0;
     if (strict)
         proto_text_put(cause, l->skip_cache_reads
@@ -263,9 +234,9 @@ static const char *need_less(const struct edge_exchange *x, const char *lower,
                                   : "The limit is strict, so it counts the most that a call can "
                                     "need. ");
     if (call->bounds_output && input + beyond + call->choices <= l->limit) {
-        if (strict && exchange_own_bound(x, own) != NULL) {
+        if (strict && edge_bound_is_own(x->t->bound, call)) {
             proto_text_put(cause, "This call names no bound of its output, and gets ");
-            proto_text_put(cause, own);
+            proto_text_int(cause, x->t->bound->max_output);
             proto_text_put(cause, ". ");
         }
         proto_text_put(cause, "A bound of ");
@@ -286,19 +257,19 @@ static const char *need_less(const struct edge_exchange *x, const char *lower,
 
 /* ---- no bound ---- */
 
-static void explain_unbounded(struct edge_exchange *x)
+static void explain_unbounded(const struct exchange_refused *x)
 {
-    struct edge_error *e = &x->error;
-    const struct edge_call *call = &x->request.call;
-    const bool lacks_window = x->bound.window == 0 && call->parts.unbounded == NULL &&
+    struct edge_error *e = x->error;
+    const struct edge_call *call = x->t->call;
+    const bool lacks_window = x->t->bound->window == 0 && call->parts.unbounded == NULL &&
                               (call->parts.windowed != NULL || call->parts.found == EDGE_FOUND_ANY);
-    const char *remedy = exchange_holds_window_for_id(x) && lacks_window
+    const char *remedy = x->holds_window_for_id && lacks_window
                              ? "Send the conversation itself in 'input'"
                          : call->amends.endless ? "Name a bound of the output"
                                                 : "Leave that out";
     char way_out[sizeof(struct base_shell_word) + 96] =
         "allow it: holdfastctl org set --allow-unbounded yes";
-    const struct edge_price *row = edge_prices_find(x->ctx->prices, x->bound.price_model);
+    const struct edge_price *row = edge_prices_find(x->t->prices, x->t->bound->price_model);
     const bool lacks_search =
         call->parts.searches > 0 && row != NULL && edge_unit_price(row, PROTO_UNIT_web_search) < 0;
     if (lacks_search)
@@ -307,7 +278,7 @@ static void explain_unbounded(struct edge_exchange *x)
                        base_shell_word(row->model).text);
     else if (lacks_window)
         (void)snprintf(way_out, sizeof way_out, "%s",
-                       edge_bound_is_provisional(&x->bound)
+                       edge_bound_is_provisional(x->t->bound)
                            ? "price this new model: holdfastctl price update"
                            : "add the window to the model's price (--max-input).");
     char culprit[EDGE_CULPRIT_BYTES];
@@ -321,27 +292,27 @@ static void explain_unbounded(struct edge_exchange *x)
 }
 
 /* A person can seldom change max_tokens. Programs can, and may know the order of the sentences. */
-static bool is_read_by_person(const struct edge_exchange *x)
+static bool is_read_by_person(const struct exchange_refused *x)
 {
-    if (!x->error.has_budget || x->ctx->config->nm_budget_errors)
+    if (!x->error->has_budget || x->t->config->nm_budget_errors)
         return false;
-    const unsigned scope = x->error.budget.scope;
+    const unsigned scope = x->error->budget.scope;
     return scope == PROTO_SCOPE_member || scope == PROTO_SCOPE_team ||
-           exchange_agent_of(x->request.http) != AGENT_OTHER;
+           exchange_agent_of(x->request->http) != AGENT_OTHER;
 }
 
-void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
+void exchange_advise(const struct exchange_refused *x, const struct proto_result *r)
 {
     char text[CAUSE_BYTES] = "", lower[CAUSE_BYTES] = "";
     struct proto_text cause = proto_text_over(text, sizeof text);
-    struct edge_error *e = &x->error;
+    struct edge_error *e = x->error;
     const uint64_t index = e->ledger_index;
-    if (x->request.call.bounds_output)
-        (void)snprintf(lower, sizeof lower, "Lower %s", x->request.call.dialect->bound_field);
-    if (r->code == PROTO_UNBOUNDED_REQUEST && x->request.call.unbounded != NULL) {
+    if (x->t->call->bounds_output)
+        (void)snprintf(lower, sizeof lower, "Lower %s", x->t->call->dialect->bound_field);
+    if (r->code == PROTO_UNBOUNDED_REQUEST && x->t->call->unbounded != NULL) {
         explain_unbounded(x);
     } else if (r->code == PROTO_MODEL_UNPRICED) {
-        exchange_refuse_unpriced(x);
+        exchange_refuse_unpriced(x->t, x->request, e);
     } else if (r->code == PROTO_REQUEST_EXCEEDS_LIMIT) {
         edge_error_advise(e, text, need_less(x, lower, &cause), false);
     } else if (e->has_budget && r->body.refused.of_others) {
@@ -351,15 +322,72 @@ void exchange_advise(struct edge_exchange *x, const struct proto_result *r)
     } else if (e->has_budget || e->has_credit) {
         /* The clients of nm_budget_errors know the text, so only the remedy depends on the call. */
         const char *remedy = "";
-        if (!e->has_budget || !x->ctx->config->nm_budget_errors)
+        if (!e->has_budget || !x->t->config->nm_budget_errors)
             remedy = explain_money(x, r, lower, &cause);
         else if (edge_refusal_left(e, r) >= smallest_hold(x))
             remedy = spend_less(x, edge_refusal_left(e, r), lower, &cause);
         if (is_read_by_person(x))
-            edge_error_advise_person(e, text, remedy, x->ctx->config->batches.enabled);
+            edge_error_advise_person(e, text, remedy, x->t->config->batches.enabled);
         else
-            edge_error_advise(e, text, remedy, x->ctx->config->batches.enabled);
+            edge_error_advise(e, text, remedy, x->t->config->batches.enabled);
         name_allowance(x);
     }
     e->ledger_index = index; /* A new message has reset it. */
+}
+
+/* ---- an extend ---- */
+
+/* A lower bound would only end the call sooner. Waiting does not help if its own hold is in the way. */
+static void advise_extend(const struct edge_try *t, const struct proto_result *r,
+                          struct edge_error *e)
+{
+    static const char wait[] = " Try again shortly.";
+    const struct proto_short_of *s = &r->body.short_of;
+    edge_error_advise(e, "", "", false);
+    char *at = e->has_budget || e->has_credit ? strstr(e->message, wait) : NULL;
+    if (at == NULL)
+        return;
+    const __int128 room =
+        e->has_budget ? (__int128)e->budget.limit - e->budget.spent - e->budget.needed
+                      : (__int128)s->available + s->promo + s->credit_left + s->held - s->needed;
+    if (t->bound->amount_nanos <= room)
+        return;
+    memmove(at, at + strlen(wait), strlen(at + strlen(wait)) + 1);
+    if (e->budget.child == 0)
+        edge_error_add(e, " Ask an administrator to %s.",
+                       e->has_budget ? "raise the limit" : "top up");
+}
+
+/* Words the refusal anew if other calls are not to blame. */
+static void explain_extend(const struct edge_try *t, const struct edge_held *held, bool streams,
+                           const struct proto_result *r, struct edge_error *e)
+{
+    const struct proto_short_of *s = &r->body.short_of;
+    if (t->config->nm_budget_errors || (!e->has_budget && !e->has_credit))
+        return;
+    const __int128 own =
+        (__int128)t->bound->amount_nanos * held->grant.nanos / MAX(held->first_nanos, 1);
+    __int128 spare; /* after the extension, if nothing were held */
+    if (e->has_budget)
+        spare =
+            (__int128)e->budget.limit - e->budget.spent - e->budget.set_aside - e->budget.needed;
+    else
+        spare = (__int128)edge_refusal_left(e, r) + s->held - s->needed;
+    if (own <= spare)
+        return;
+    edge_error_word_outgrown(e, (int64_t)own);
+    const struct edge_call *call = t->call;
+    if (t->bound->watch.wanted > 0)
+        edge_error_add(e, " The model may call more hosted tools, and reads its input again after "
+                          "each call.");
+    else if (streams && call->max_output > 0)
+        edge_error_add(e, " A lower %s may help: no estimate cuts a stream whose whole bound fits.",
+                       call->dialect->bound_field);
+}
+
+void exchange_advise_extend(const struct edge_try *t, const struct edge_held *held, bool streams,
+                            const struct proto_result *r, struct edge_error *e)
+{
+    advise_extend(t, r, e);
+    explain_extend(t, held, streams, r, e);
 }

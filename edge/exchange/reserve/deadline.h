@@ -6,17 +6,21 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_RESERVE_DEADLINE_H
 #define HOLDFAST_EDGE_EXCHANGE_RESERVE_DEADLINE_H
 
-#include "edge/exchange/step.h"
+#include "edge/exchange/reserve/lease.h"
 
 struct exchange_deadline {
-    uint64_t at_ms, asked_ms;         /* the deadline, and the last try to move it */
-    struct exchange_renewal *renewal; /* under way; NULL: none */
-    unsigned refusal;                 /* why it cannot be moved; PROTO_OK: it can */
+    uint64_t at_ms, asked_ms;       /* the deadline, and the last try to move it */
+    struct exchange_extend renewal; /* Its owner forgets it when the call ends. */
+    struct exchange_lease *lease;   /* Each renewal also renews this lease. */
+    unsigned refusal;               /* why it cannot be moved; PROTO_OK: it can */
 };
 
-/* Runs on each sweep while the provider has the call. Returns the next state, or the same one. */
-enum exchange_state exchange_keep_deadline(struct edge_exchange *x);
-/* The call to the provider has ended. A later answer of the ledger is ignored. */
-void exchange_forget_renewal(struct edge_exchange *x);
+/* The reserve has asked for a hold that lets its call run until runs_until_ms. */
+void exchange_begin_deadline(struct exchange_deadline *d, struct exchange_lease *lease,
+                             uint64_t runs_until_ms);
+/* Runs on each sweep while the provider has the call. Returns false, and sets *error, if the call
+ * must be stopped. */
+bool exchange_keep_deadline(struct exchange_deadline *d, const struct edge_reserve *hold,
+                            uint64_t now_ms, struct edge_error *error);
 
 #endif

@@ -6,20 +6,22 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_RESERVE_LEASE_H
 #define HOLDFAST_EDGE_EXCHANGE_RESERVE_LEASE_H
 
-#include "edge/exchange/step.h"
+#include "edge/exchange/reserve/extend.h"
 
 struct exchange_lease {
-    uint64_t due_ms;                        /* of the next renewal; 0: the hold has no lease */
-    struct exchange_lease_renewal *renewal; /* under way; NULL: none */
+    uint64_t due_ms;   /* of the next renewal; 0: the hold has no lease */
+    uint64_t asked_ms; /* The last renewal was sent then. */
+    struct exchange_extend renewal;
 };
 
 /* The call's new hold has a lease. */
-void exchange_begin_lease(struct edge_exchange *x);
+void exchange_begin_lease(struct exchange_lease *lease, uint64_t now_ms);
 /* Runs on each sweep, in every state, also while another thread works on the call. */
-void exchange_keep_lease(struct edge_exchange *x);
+void exchange_keep_lease(struct exchange_lease *lease, const struct edge_reserve *hold,
+                         uint64_t now_ms);
 /* The ledger has accepted an extend that was sent at asked_ms. */
-void exchange_lease_renewed(struct edge_exchange *x, uint64_t asked_ms);
+void exchange_lease_renewed(struct exchange_lease *lease, uint64_t asked_ms);
 /* A settlement has taken the hold over. A later answer of the ledger is ignored. */
-void exchange_end_lease(struct edge_exchange *x);
+void exchange_end_lease(struct exchange_lease *lease);
 
 #endif

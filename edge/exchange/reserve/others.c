@@ -2,8 +2,7 @@
 #include "edge/exchange/reserve/others.h"
 
 #include "edge/dialect/allowed.h"
-#include "edge/dialect/identity.h"
-#include "edge/exchange/exchange_state.h"
+#include "edge/hold/refusal.h"
 #include "edge/money/others.h"
 #include "proto/bounds.h"
 
@@ -12,12 +11,10 @@
 /* ---- the lists of models: the ledger checks only the model of a hold ---- */
 
 /* model "": it is not known. param: the field that names it. */
-static bool may_use(struct edge_exchange *x, const struct proto_identity *who, const char *model,
-                    const char *param)
+static bool may_use(const struct edge_try *t, const struct proto_identity *who, const char *model,
+                    const char *param, struct edge_error *e)
 {
-    const struct edge_try t = exchange_try(x);
-    struct edge_error *e = &x->error;
-    const struct edge_price *row = *model != '\0' ? edge_other_row(&t, model) : NULL;
+    const struct edge_price *row = *model != '\0' ? edge_other_row(t, model) : NULL;
     const unsigned owner = edge_allowed_lacks(who, model, row != NULL ? row->model : "");
     if (owner == 0)
         return true;
@@ -29,45 +26,17 @@ static bool may_use(struct edge_exchange *x, const struct proto_identity *who, c
         edge_allowed_tell(e, owner, who->team_name);
     }
     e->param = param;
-    x->refusal.code = PROTO_MODEL_NOT_ALLOWED;
     return false;
 }
 
-static bool may_use_others(struct edge_exchange *x, const struct proto_identity *who)
+bool exchange_may_use_others(const struct edge_try *t, const struct proto_identity *who,
+                             struct edge_error *e)
 {
-    const struct edge_parts *parts = &x->request.call.parts;
+    const struct edge_parts *parts = &t->call->parts;
     for (const struct edge_other *o = parts->others; o < parts->others + parts->n_others; o++)
-        if (!may_use(x, who, o->model, parts->image_calls > 0 ? "tools" : "fallbacks"))
+        if (!may_use(t, who, o->model, parts->image_calls > 0 ? "tools" : "fallbacks", e))
             return false;
-    return !parts->has_advisor || may_use(x, who, parts->advisor, "tools");
-}
-
-static void on_identity(void *arg, const struct ledger_answer *a)
-{
-    struct edge_exchange *x = arg;
-    struct proto_identity who;
-    x->aside.asks = false;
-    x->aside.ok = edge_identity_read(a, &who, &x->error) && may_use_others(x, &who);
-    x->aside.on_done(x);
-}
-
-enum exchange_state exchange_check_others(struct edge_exchange *x, exchange_then *then)
-{
-    edge_call_hold_as(&x->request.call, NULL); /* an earlier target may have left them out */
-    const struct edge_parts *parts = &x->request.call.parts;
-    const struct edge_dialect *dialect = x->request.call.dialect;
-    if ((parts->n_others == 0 && !parts->has_advisor) ||
-        edge_dialect_upstream(dialect, x->request.route) != dialect)
-        return then(x, true);
-    struct proto_query query = {.head = {.kind = PROTO_QUERY_whoami, .cred = x->request.cred}};
-    if (ledger_client_query(x->ctx->ledger, &query, false,
-                            (unsigned)x->ctx->config->reserve_timeout_ms, on_identity, x) < 0) {
-        edge_error_of_ledger(&x->error, LEDGER_UNAVAILABLE);
-        return then(x, false);
-    }
-    x->aside.then = then;
-    x->aside.busy = x->aside.asks = true;
-    return x->state;
+    return !parts->has_advisor || may_use(t, who, parts->advisor, "tools", e);
 }
 
 /* ---- their budgets (ledger/core/budget_others.h) ---- */
@@ -104,38 +73,36 @@ static int64_t most_of(const struct edge_reserve_terms *terms, unsigned i)
     return most;
 }
 
-bool exchange_list_others(struct edge_exchange *x, struct edge_reserve_terms *terms,
-                          struct proto_writer *w)
+bool exchange_list_others(const struct edge_try *t, struct edge_reserve_terms *terms,
+                          struct proto_writer *w, struct edge_error *e)
 {
-    const struct edge_try t = exchange_try(x);
-    const struct edge_parts *parts = &x->request.call.parts;
+    const struct edge_parts *parts = &t->call->parts;
     for (unsigned i = 0; i < parts->n_others; i++) {
         const int64_t nanos = most_of(terms, i);
-        list_possible(&t, w, parts->others[i].model, nanos);
+        list_possible(t, w, parts->others[i].model, nanos);
         if (parts->image_calls > 0) /* All image tools share these calls. */
             terms->others_amount = MAX(terms->others_amount, nanos);
         else
             terms->others_amount = edge_sum(terms->others_amount, nanos);
     }
     if (parts->has_advisor) { /* It has no bound. */
-        list_possible(&t, w, parts->advisor, INT64_MAX);
+        list_possible(t, w, parts->advisor, INT64_MAX);
         terms->others_amount = INT64_MAX;
     }
     terms->others = (struct proto_str){(const char *)w->base, (uint32_t)w->n};
     if (w->full)
-        edge_error_set(&x->error, 400, "unbounded_request", "unbounded_request",
+        edge_error_set(e, 400, "unbounded_request", "unbounded_request",
                        "The provider could choose among too many models. Name the models in "
                        "'fallbacks', and the same model in all advisors.");
     return !w->full;
 }
 
-void exchange_explain_quota(struct edge_exchange *x)
+void exchange_explain_quota(const struct edge_try *t, struct edge_error *e)
 {
-    const struct edge_try t = exchange_try(x);
-    const struct edge_parts *parts = &x->request.call.parts;
-    if (!edge_others_are_listed(&t) || parts->n_others == 0 || parts->others[0].model[0] != '\0')
+    const struct edge_parts *parts = &t->call->parts;
+    if (!edge_others_are_listed(t) || parts->n_others == 0 || parts->others[0].model[0] != '\0')
         return;
-    edge_error_add(&x->error,
+    edge_error_add(e,
                    " With the budgets of its fallbacks, a call can have %d. A default fallback "
                    "needs those of all Claude models, so name the models in 'fallbacks'.",
                    CORE_HOLD_COUNTERS_ALL);

@@ -1,11 +1,7 @@
-/* SPDX-License-Identifier: Apache-2.0
- * Calls of models without a price (F79): what the operator is told about a provisional price, and
- * the advice in a refusal. edge/money/price.h finds that price.
- */
-#include "edge/exchange/exchange_state.h"
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/exchange/reserve/provisional.h"
 
 #include "edge/base/novelty.h"
-#include "edge/exchange/price.h"
 #include "edge/mirror/like.h"
 #include "proto/base/log.h"
 #include "proto/base/shell.h"
@@ -13,20 +9,21 @@
 #include <stdio.h>
 
 /* Copies a row's name without the option that the request has chosen. */
-static void name_model(const struct edge_exchange *x, const char *row, char out[PROTO_NAME_MAX + 1])
+static void name_model(const struct edge_request *r, const struct edge_bound *b, const char *row,
+                       char out[PROTO_NAME_MAX + 1])
 {
-    const size_t option = x->bound.by_option ? 1 + strlen(x->request.call.option) : 0;
+    const size_t option = b->by_option ? 1 + strlen(r->call.option) : 0;
     (void)snprintf(out, PROTO_NAME_MAX + 1, "%.*s", (int)(strlen(row) - option), row);
 }
 
-void exchange_count_provisional(const struct edge_exchange *x)
+void exchange_count_provisional(const struct edge_request *r, const struct edge_bound *b)
 {
     char model[PROTO_NAME_MAX + 1], like[PROTO_NAME_MAX + 1];
     char hint[2 * sizeof(struct base_shell_word) + 128];
-    if (!edge_bound_is_provisional(&x->bound) || x->reply.status >= 300)
+    if (!edge_bound_is_provisional(b))
         return;
-    name_model(x, x->bound.lacking, model);
-    name_model(x, x->bound.price_model, like);
+    name_model(r, b, b->lacking, model);
+    name_model(r, b, b->price_model, like);
     if (!edge_novelty_count(EDGE_NOVELTY_PROVISIONAL, model, like))
         return;
     (void)snprintf(hint, sizeof hint,
@@ -34,16 +31,15 @@ void exchange_count_provisional(const struct edge_exchange *x)
                    "the prices that differ",
                    base_shell_word(model).text, base_shell_word(like).text);
     base_log(BASE_LOG_WARN, "provisional_price", BASE_S("model", model), BASE_S("like", like),
-             BASE_S("provider", x->request.route->provider->name), BASE_S("hint", hint), NULL);
+             BASE_S("provider", r->route->provider->name), BASE_S("hint", hint), NULL);
 }
 
 /* Returns the model that the client has probably meant, if that is served. Else it returns NULL. */
-static const char *meant_model(const struct edge_exchange *x)
+static const char *meant_model(const struct edge_try *t, const struct edge_request *r)
 {
-    const struct edge_request *r = &x->request;
     if (r->alias != NULL || !r->route->wild) /* The configuration has this name. */
         return NULL;
-    const char *meant = edge_like_spelling(x->ctx->prices, r->call.model);
+    const char *meant = edge_like_spelling(t->prices, r->call.model);
     if (meant == NULL || edge_targets_route(r->targets, meant) == NULL)
         return NULL;
     return meant;
@@ -52,33 +48,33 @@ static const char *meant_model(const struct edge_exchange *x)
 /* The vendor's row prices no search at OpenRouter. The new row has the provider's name in front,
  * because a provider named `openai` would also take a row `openai/MODEL`. Returns false if the
  * model lacks more than that price. */
-static bool refuse_search(struct edge_exchange *x)
+static bool refuse_search(const struct edge_try *t, const struct edge_request *r,
+                          struct edge_error *e)
 {
-    const struct edge_request *r = &x->request;
-    const struct edge_price *vendor = edge_prices_row(x->ctx->prices, r->route, r->call.model);
+    const struct edge_price *vendor = edge_prices_row(t->prices, r->route, r->call.model);
     if (r->call.parts.searches == 0 || vendor == NULL ||
-        !edge_prices_need_caps(x->ctx->prices, r->route, r->call.model))
+        !edge_prices_need_caps(t->prices, r->route, r->call.model))
         return false;
     char name[2 * (PROTO_NAME_MAX + 1)];
     (void)snprintf(name, sizeof name, "%s/%s", r->route->provider->name, r->call.model);
-    edge_error_set(&x->error, x->error.status, x->error.type, x->error.code,
+    edge_error_set(e, e->status, e->type, e->code,
                    "The model '%s' has no price for a web search. Leave the search out, or ask the "
                    "operator to add that price: holdfastctl price set %s --like %s --per-search "
                    "DOLLARS",
                    r->call.model, base_shell_word(name).text, base_shell_word(vendor->model).text);
-    x->error.param = "model";
+    e->param = "model";
     return true;
 }
 
-void exchange_refuse_unpriced(struct edge_exchange *x)
+void exchange_refuse_unpriced(const struct edge_try *t, const struct edge_request *r,
+                              struct edge_error *e)
 {
-    if (refuse_search(x))
+    if (refuse_search(t, r, e))
         return;
-    struct edge_error *e = &x->error;
-    const char *own = x->request.call.model, *other = x->request.route->price_model;
+    const char *own = r->call.model, *other = r->route->price_model;
     const bool two = other[0] != '\0' && strcmp(own, other) != 0;
-    const struct edge_like like = edge_like_find(x->ctx->prices, x->request.route, own);
-    const char *meant = meant_model(x);
+    const struct edge_like like = edge_like_find(t->prices, r->route, own);
+    const char *meant = meant_model(t, r);
     edge_error_set(e, e->status, e->type, e->code,
                    "The model '%s'%s%s%s has no price and cannot be budgeted.", own,
                    two ? " (its price_model: '" : "", two ? other : "", two ? "')" : "");
@@ -92,12 +88,12 @@ void exchange_refuse_unpriced(struct edge_exchange *x)
                    base_shell_word(like.name).text,
                    base_shell_word(like.row != NULL ? like.row->model : "SIMILAR_MODEL").text);
     e->param = "model";
-    if (x->constraints.no_provisional && like.provisional)
+    if (t->constraints->no_provisional && like.provisional)
         edge_error_add(e, ". Or serve new models at a provisional price: holdfastctl org set "
                           "--provisional-prices yes");
     /* Other gateways take the provider as a part of the model's name. OpenRouter needs it. */
     const bool has_vendor = strncmp(own, "openai/", 7) == 0 || strncmp(own, "anthropic/", 10) == 0;
-    if (!two && has_vendor && !x->request.route->provider->kind->chooses_hosts)
+    if (!two && has_vendor && !r->route->provider->kind->chooses_hosts)
         edge_error_add(e, ". If the provider knows it as '%s', send that name",
                        strchr(own, '/') + 1);
 }

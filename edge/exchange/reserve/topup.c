@@ -6,25 +6,18 @@
  */
 #include "edge/exchange/reserve/topup.h"
 
-#include "edge/exchange/exchange_state.h"
-#include "proto/base/clock.h"
+#include "edge/exchange/context.h"
 
 #include <stdlib.h>
 
 struct question {
     struct edge_context *ctx;
     struct proto_uuid org;
-    void (*on_told)(void *x);
 };
 
 static struct edge_topup *place_of(struct edge_context *ctx, const struct proto_uuid *org)
 {
     return &ctx->topups.orgs[org->b[sizeof org->b - 1] % EDGE_TOPUP_ORGS];
-}
-
-static void tell(struct edge_exchange *x, const struct proto_topup_row *row)
-{
-    edge_error_add_topup(&x->error, row, edge_config_dashboard(x->ctx->config), base_wall_us());
 }
 
 struct proto_topup_row edge_topup_row_of(const struct ledger_answer *a)
@@ -37,50 +30,76 @@ struct proto_topup_row edge_topup_row_of(const struct ledger_answer *a)
     return proto_topup_row_get(&r, &row) ? row : unknown;
 }
 
+void exchange_topup_forget(struct exchange_topup *topup)
+{
+    if (topup->waits)
+        LIST_REMOVE(topup, entry);
+    topup->waits = false;
+}
+
+/* A call that is told may ask again. So the calls leave the list first, which also puts them in the
+ * order of their arrival. */
+static void tell(struct edge_context *ctx, const struct proto_uuid *org,
+                 const struct proto_topup_row *row)
+{
+    struct exchange_topup_list told = LIST_HEAD_INITIALIZER(told);
+    struct exchange_topup *topup, *next;
+    for (topup = LIST_FIRST(&ctx->topups.waiting); topup != NULL; topup = next) {
+        next = LIST_NEXT(topup, entry);
+        if (proto_uuid_eq(&topup->org, org)) {
+            LIST_REMOVE(topup, entry);
+            LIST_INSERT_HEAD(&told, topup, entry);
+        }
+    }
+    while ((topup = LIST_FIRST(&told)) != NULL) {
+        exchange_topup_forget(topup);
+        topup->on_told(topup->arg, row);
+    }
+}
+
 static void on_answer(void *arg, const struct ledger_answer *a)
 {
     struct question *q = arg;
-    struct edge_exchange *x, *next;
     const struct proto_topup_row row = edge_topup_row_of(a);
     *place_of(q->ctx, &q->org) = (struct edge_topup){
         .org = q->org, .until_ms = uv_now(q->ctx->loop) + EDGE_TOPUP_MS, .row = row};
-    for (x = TAILQ_FIRST(&q->ctx->exchanges); x != NULL; x = next) {
-        next = TAILQ_NEXT(x, entry);
-        if (x->state == EX_TOPUP && proto_uuid_eq(&x->refusal.short_org, &q->org)) {
-            tell(x, &row);
-            q->on_told(x);
-        }
-    }
+    tell(q->ctx, &q->org, &row);
     free(q);
 }
 
-static bool ask(struct edge_exchange *x, void (*on_told)(void *x))
+static bool ask(struct edge_context *ctx, const struct proto_uuid *org,
+                const struct proto_hash *cred)
 {
     const struct proto_query query = {
-        .head = {.kind = PROTO_QUERY_topup, .org = x->refusal.short_org, .cred = x->request.cred}};
+        .head = {.kind = PROTO_QUERY_topup, .org = *org, .cred = *cred}};
+    if (ledger_client_level(ctx->ledger) < PROTO_LEVEL_BILLING)
+        return false;
     struct question *q = malloc(sizeof *q);
     if (q == NULL)
         return false;
-    *q = (struct question){x->ctx, x->refusal.short_org, on_told};
-    if (ledger_client_query(x->ctx->ledger, &query, false, EDGE_TOPUP_MS, on_answer, q) == 0)
-        return true;
-    free(q);
-    return false;
+    *q = (struct question){ctx, *org};
+    if (ledger_client_query(ctx->ledger, &query, false, EDGE_TOPUP_MS, on_answer, q) < 0) {
+        free(q);
+        return false;
+    }
+    *place_of(ctx, org) = (struct edge_topup){.org = *org, .asking = true};
+    return true;
 }
 
-enum exchange_state exchange_topup(struct edge_exchange *x, void (*on_told)(void *x))
+bool exchange_topup_ask(struct exchange_topup *topup, struct edge_context *ctx,
+                        const struct proto_hash *cred, struct proto_topup_row *row)
 {
-    struct edge_topup *known = place_of(x->ctx, &x->refusal.short_org);
-    const bool ours = proto_uuid_eq(&known->org, &x->refusal.short_org);
-    if (ours && known->asking)
-        return EX_TOPUP;
+    const struct edge_topup *known = place_of(ctx, &topup->org);
+    const bool ours = proto_uuid_eq(&known->org, &topup->org);
+    *row = (struct proto_topup_row){0};
     /* The state `on` is not reused, because this very refusal may have started a payment. */
-    if (ours && uv_now(x->ctx->loop) < known->until_ms && known->row.state != PROTO_TOPUP_on) {
-        tell(x, &known->row);
-        return EX_DONE;
+    if (ours && uv_now(ctx->loop) < known->until_ms && known->row.state != PROTO_TOPUP_on) {
+        *row = known->row;
+        return false;
     }
-    if (ledger_client_level(x->ctx->ledger) < PROTO_LEVEL_BILLING || !ask(x, on_told))
-        return EX_DONE;
-    *known = (struct edge_topup){.org = x->refusal.short_org, .asking = true};
-    return EX_TOPUP;
+    if (!(ours && known->asking) && !ask(ctx, &topup->org, cred))
+        return false;
+    LIST_INSERT_HEAD(&ctx->topups.waiting, topup, entry);
+    topup->waits = true;
+    return true;
 }

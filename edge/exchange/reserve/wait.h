@@ -14,37 +14,37 @@
 #ifndef HOLDFAST_EDGE_EXCHANGE_RESERVE_WAIT_H
 #define HOLDFAST_EDGE_EXCHANGE_RESERVE_WAIT_H
 
-#include "edge/exchange/step.h"
+#include "edge/exchange/context.h"
 
 enum {
     EXCHANGE_WAIT_ASK_MS = 500,
     EXCHANGE_WAIT_SWEEP_ASKS = 8, /* A sweep lets at most so many queues of one list ask. */
 };
 
+/* A call's place in a queue. Its owner sets the first two fields. */
 struct exchange_wait {
+    void *call;
+    uint64_t caller;               /* As edge_request.caller. */
+    int64_t needed_nanos;          /* Its last reserve has needed so much. */
     struct edge_wait_queue *queue; /* NULL: the call is in none. */
-    TAILQ_ENTRY(edge_exchange) entry;
+    TAILQ_ENTRY(exchange_wait) entry;
     uint64_t since_ms;  /* in that queue */
     uint64_t waited_ms; /* in queues that it has left */
 };
 
-/* x->error tells the refusal `r` by open holds. Returns true if the call has a place in a queue, and must go to
- * EX_WAIT. */
-bool exchange_join_queue(struct edge_exchange *x, const struct proto_result *r);
+/* `e` tells the refusal `r` by open holds of this org. Returns whether the call has a place. */
+bool exchange_join_queue(struct exchange_wait *w, struct edge_context *ctx,
+                         const struct proto_uuid *org, const struct proto_result *r,
+                         const struct edge_error *e);
 /* Call this when the call has its hold, or ends. It may be in no queue. */
-void exchange_leave_queue(struct edge_exchange *x);
-enum exchange_state exchange_wait(struct edge_exchange *x);
+void exchange_leave_queue(struct exchange_wait *w, struct edge_context *ctx);
 
 /* Returns the list that has the org's queues. Several orgs can share a list. */
 struct edge_wait_list *exchange_wait_list(struct edge_context *ctx, const struct proto_uuid *org);
-/* The call's hold has ended or shrunk. The queues that it has probably kept waiting become due. */
-void exchange_alert_queues(const struct edge_exchange *x);
-/* Returns a call of the queue that is due longest at `by_ms`, or NULL. The caller must move it to
- * EX_GUARD. If by_ms is 0, only a queue that goes on after an answer of the ledger is due. */
-struct edge_exchange *exchange_next_asker(struct edge_wait_list *list, uint64_t by_ms);
-/* Returns whether the call has time left to wait. */
-bool exchange_may_wait(const struct edge_exchange *x);
-/* The call's time is up. If its refusal was tentative, it asks a last time, so that one counts. */
-enum exchange_state exchange_stop_waiting(struct edge_exchange *x);
+/* A caller's hold has ended or shrunk. The queues that it has probably kept waiting become due. */
+void exchange_alert_queues(struct edge_context *ctx, const struct proto_uuid *org, uint64_t caller);
+/* Returns a call of the queue that is due longest at `by_ms`, or NULL. That call must now ask the
+ * ledger. If by_ms is 0, only a queue that goes on after an answer of the ledger is due. */
+void *exchange_next_asker(struct edge_wait_list *list, uint64_t by_ms, uint64_t now_ms);
 
 #endif

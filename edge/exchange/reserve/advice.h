@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Why a call does not fit a ceiling or has no bound, and what can help. edge/dialect/refusal.c knows
+ * only the ledger's figures; here the call's parts choose the advice.
+ */
+#ifndef HOLDFAST_EDGE_EXCHANGE_RESERVE_ADVICE_H
+#define HOLDFAST_EDGE_EXCHANGE_RESERVE_ADVICE_H
+
+#include "edge/money/machine.h"
+#include "edge/stage/stage.h"
+
+/* A call whose reserve is refused. */
+struct exchange_refused {
+    const struct edge_try *t;
+    const struct edge_request *request;
+    struct edge_error *error; /* It tells the refusal, and gets the advice. */
+    bool raised;              /* As in struct edge_money. */
+    bool holds_window_for_id; /* It holds the context window because it names a stored response. */
+};
+
+/* Adds the cause of the refusal `r`, and keeps only the advice that can help. */
+void exchange_advise(const struct exchange_refused *x, const struct proto_result *r);
+/* The same for *e, which tells the refusal of an extend. `streams`: the answer has begun. */
+void exchange_advise_extend(const struct edge_try *t, const struct edge_held *held, bool streams,
+                            const struct proto_result *r, struct edge_error *e);
+
+#endif

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/money/count.h"
+
+#include "edge/money/hold.h"
+#include "proto/base/bytes.h"
+#include "proto/base/check.h"
+#include "proto/hash.h"
+
+#include <sys/param.h>
+
+/* The targets of `*` serve many models, so the model is a part of the mark. */
+uint64_t edge_target_mark(const struct edge_route *route, const char *model)
+{
+    struct proto_hash hash;
+    proto_sha256_of(model, strlen(model), &hash);
+    return base_get_le(hash.b, sizeof(uint64_t)) ^ (uintptr_t)route;
+}
+
+/* New guardrails can change the request after its count. What they add counts by its bytes. */
+struct edge_count edge_counts_of(const struct edge_counts *counts, const struct edge_route *route,
+                                 const struct edge_call *call)
+{
+    const uint64_t target = edge_target_mark(route, call->model);
+    for (const struct edge_target_count *c = counts->asked; c < counts->asked + counts->n; c++) {
+        if (c->target != target)
+            continue;
+        if (c->tokens == 0)
+            return (struct edge_count){.asked = true, .failed = true};
+        const int64_t added = MAX((int64_t)call->body_len - c->body_bytes, 0);
+        return (struct edge_count){.tokens = c->tokens + added, .asked = true};
+    }
+    return (struct edge_count){.asked = counts->n == EDGE_COUNTS_MAX};
+}
+
+void edge_counts_begin(struct edge_counts *counts, const struct edge_try *t)
+{
+    CHECK(counts->n < EDGE_COUNTS_MAX);
+    counts->asked[counts->n++] =
+        (struct edge_target_count){.target = edge_target_mark(t->route, t->call->model),
+                                   .body_bytes = (int64_t)t->call->body_len};
+    counts->under_way = true;
+}
+
+void edge_counts_take(struct edge_counts *counts, int64_t tokens)
+{
+    CHECK(counts->under_way);
+    counts->asked[counts->n - 1].tokens = tokens;
+    counts->under_way = false;
+}
+
+bool edge_count_is_wanted(const struct edge_try *t, const struct edge_answer *a)
+{
+    return edge_try_counts_whole_input(t) && t->bound->input_tokens > EDGE_COUNT_LEAST &&
+           edge_hold_may_count(t) && !edge_answer_has_input(t, a);
+}
