@@ -428,6 +428,7 @@ int cli_rebuild(void *config, const struct args *args)
     const struct job job = {.args = args};
     const char *head = args_text(args, "expect-head");
     struct rebuild_config rebuild = {.archive = node->archive,
+                                     .cluster = node->cluster.uuid,
                                      .accepts_log = args_given(args, "accept-log"),
                                      .on_dropped = print_dropped};
     struct daily_record daily;

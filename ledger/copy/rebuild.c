@@ -11,6 +11,7 @@
 #include "ledger/copy/manifest.h"
 #include "ledger/copy/migrated.h"
 #include "ledger/copy/state_copy.h"
+#include "ledger/store/archive_history.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/diverged.h"
 #include "ledger/store/files.h"
@@ -312,7 +313,8 @@ static int make_scratch(const char *dir, void *ctx, struct store_why *why)
     if (rv)
         return rv;
     if (k->config->archive && log_store_first(k->log.log) > 1 &&
-        archive_open(&k->log.archive, k->config->archive, ARCHIVE_READ, &ignored) != 0)
+        archive_history_of(&k->log.archive, k->config->archive, &k->config->cluster, k->log.log,
+                           &ignored) != 0)
         k->log.archive = NULL;
     rv = replay(k, dir, why);
     dropped_close(&k->dropped);

@@ -34,6 +34,7 @@ bool rebuild_head_parse(const char *text, struct rebuild_head *out);
 struct rebuild_config {
     const char *backup;           /* The replay begins at its state. */
     const char *archive;          /* of the node; it is used if it can be read */
+    struct proto_uuid cluster;    /* whose history is read from the archive */
     struct rebuild_head expected; /* a chain hash that the operator knows to be right */
     bool accepts_log;             /* The log counts, even if no recorded hash confirms it. */
     /* Runs in a child process, before the state is replaced or the rebuild is refused. May be NULL. */

@@ -166,7 +166,7 @@ static int make_again(struct repair *r, struct store_why *why)
     const struct node_config *c = r->config;
     struct daily_record daily;
     struct store_why cause;
-    struct rebuild_config rebuild = {.archive = c->archive};
+    struct rebuild_config rebuild = {.archive = c->archive, .cluster = c->cluster.uuid};
     if (daily_record_read(c, &daily) == 0 && daily.backup[0]) {
         rebuild.backup = daily.backup;
         if (has_worked(rebuild_state(c->data, &rebuild, &cause), daily.backup, &cause))

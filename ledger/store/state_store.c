@@ -575,7 +575,7 @@ static int check_table(struct state_reader *r, MDB_dbi table, uint64_t limit)
 
 int state_store_check(struct state_store *s, uint64_t limit, struct store_why *why)
 {
-    struct state_reader r;
+    struct state_reader r = {0};
     struct state_meta meta;
     int rv = state_reader_open(&r, s, why);
     if (rv)
