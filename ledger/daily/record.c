@@ -19,8 +19,10 @@ enum { FILE_MAX = 16384 };
 #define FLAGS(X) X(running) X(accepted) X(chosen_folder) X(off_disk)
 #define TEXTS(X)                                                                                   \
     X(problem, problem.text)                                                                       \
-    X(backup, backup) X(digest, digest) X(drift, drift.text) X(fork, fork)                         \
-        X(archive_damage, archive_damage.text) X(archive_loss, archive_loss.text)
+    X(backup, backup)                                                                              \
+    X(digest, digest)                                                                              \
+    X(drift, drift.text)                                                                           \
+    X(fork, fork) X(archive_damage, archive_damage.text) X(archive_loss, archive_loss.text)
 
 static const char *text_of(yyjson_val *object, const char *key)
 {
