@@ -363,14 +363,13 @@ static int write_machines(struct grow *g)
         rv = for_each_folder(g, handover_check_out);
     if (rv == CTL_OK)
         rv = issue_all(g);
-    if (rv == CTL_OK)
-        rv = for_each_folder(g, handover_mark_unfinished);
     for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++) {
         if (n == g->own)
             continue;
         const struct disk_path name = disk_format("machine-%u", n);
         g->machine = n;
-        rv = handover_write(c, &(struct handover_folder){out, name.text, write_machine, g});
+        rv = handover_write_unfinished(c,
+                                       &(struct handover_folder){out, name.text, write_machine, g});
         yyjson_mut_arr_add_strcpy(c->doc, folders, disk_path(out, name.text).text);
     }
     return rv;

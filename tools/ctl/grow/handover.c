@@ -170,14 +170,21 @@ static struct disk_path mark_of(const char *out, const char *name)
     return disk_format("%s/%s.unfinished", out, name);
 }
 
-int handover_mark_unfinished(struct ctl *c, const char *out, const char *name)
+int handover_write_unfinished(struct ctl *c, const struct handover_folder *f)
 {
     const struct child_user user = rights_restore();
-    const struct disk_path mark = mark_of(out, name);
-    int rv = make_out(c, out);
+    const struct disk_path mark = mark_of(f->out, f->name);
+    int rv = make_out(c, f->out);
     if (rv == CTL_OK && mkdir(mark.text, 0700) != 0 && errno != EEXIST)
-        rv = disk_fail(c, "write to", out);
+        rv = disk_fail(c, "write to", f->out);
     rights_resume(user);
+    if (rv == CTL_OK)
+        rv = handover_write(c, f);
+    if (rv != CTL_OK) {
+        (void)rights_restore();
+        (void)rmdir(mark.text);
+        rights_resume(user);
+    }
     return rv;
 }
 

@@ -29,7 +29,7 @@ int handover_write(struct ctl *c, const struct handover_folder *f);
 
 /* A command that writes several folders marks each as *unfinished* until the command has done all
  * its work. Its next run removes a marked folder, and refuses any other. */
-int handover_mark_unfinished(struct ctl *c, const char *out, const char *name);
+int handover_write_unfinished(struct ctl *c, const struct handover_folder *f);
 int handover_mark_finished(struct ctl *c, const char *out, const char *name);
 int handover_remove_unfinished(struct ctl *c, const char *out, const char *name);
 
