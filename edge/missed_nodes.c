@@ -21,7 +21,8 @@ static bool hears(const struct survey_node *witness, uint32_t id)
     return false;
 }
 
-/* Returns the node that should hear node `id`: the leader, or else one of that node's followers. */
+/* Returns the node that should hear node `id`: the leader, or else one of that node's followers.
+ * An edge that misses a majority cannot tell who has one, so it believes the node that it reaches. */
 static const struct survey_node *witness_of(const struct survey_node *nodes, unsigned n,
                                             uint32_t id)
 {
@@ -29,7 +30,7 @@ static const struct survey_node *witness_of(const struct survey_node *nodes, uns
     if (leader != NULL)
         return leader;
     for (unsigned i = 0; i < n; i++)
-        if (nodes[i].reachable && nodes[i].s.leader == id)
+        if (nodes[i].reachable && (nodes[i].s.leader == id || nodes[i].s.leader == nodes[i].id))
             return &nodes[i];
     return NULL;
 }

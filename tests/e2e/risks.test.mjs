@@ -69,15 +69,17 @@ test('status --check fails while edges cannot reach a node, also the leader, and
     for (const n of [1, 2, 3]) {
         apart.edit(`node-${n}.conf`, /\[raft]\nelection.*\n|$/, '[raft]\nelection_timeout_ms = 2000\n[limits]\ndisk_free_percent = 0\n');
     }
-    // These edges end each handshake with node 3.
-    for (const n of [2, 3]) {
-        apart.edit(`edge-${n}/cluster.conf`, 'node-3.ledger.holdfast', 'wrong.example');
+    // An edge that expects another name ends each handshake with that node.
+    for (const [edge, node] of [[2, 3], [3, 2], [3, 3]]) {
+        apart.edit(`edge-${edge}/cluster.conf`, `node-${node}.ledger.holdfast`, 'wrong.example');
     }
     await cluster.startAll();
     await cluster.lead(1);
     await cluster.ctl('org', 'create', '--name', 'acme');
     await importPrices(cluster, { flat: priced({ input_cost_per_token: '1e-6', output_cost_per_token: '1e-6' }) });
 
+    await listed(['unreachable_node 2', 'unreachable_node 3']);
+    await cluster.endEdge(3);
     const status = await listed(['unreachable_node 3']);
     assert.match(status.attention[0].text, /^The edge \S+ cannot reach node 3: \w/);
     assert.deepEqual([status.all_well, await exitOf('--strict'), await exitOf('--check')], [true, 0, NEEDS_ATTENTION]);

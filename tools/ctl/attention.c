@@ -91,6 +91,7 @@ static bool is_surveyed(const struct attention_list *list, const struct proto_at
     case ATTENTION_node:
     case ATTENTION_disk:
     case ATTENTION_history:
+    case ATTENTION_archive:
     case ATTENTION_backup:
     case ATTENTION_drift:
     case ATTENTION_bill:
