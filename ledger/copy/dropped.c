@@ -40,6 +40,8 @@ void dropped_on_result(void *dropped, uint64_t index, uint32_t ordinal, int64_t 
 
 static struct list list_of(struct dropped *d)
 {
+    if (!d->charges.base)
+        return (struct list){0};
     return (struct list){(void *)base_buf_at(&d->charges),
                          base_buf_len(&d->charges) / sizeof(struct dropped_charge)};
 }
