@@ -174,7 +174,8 @@ static void on_settled(void *arg, const struct edge_settled *settled)
     run(x, exchange_settled(x, settled));
 }
 
-/* Returns the state for an action that has been started. In EX_SETTLE, it may be the charge. */
+/* Returns the state for an action that has been started. In EX_SETTLE, it sends the charge. While the
+ * charge waits for a count, the journal gets the estimate, in case the edge dies. */
 static enum exchange_state follow(struct edge_exchange *x, enum edge_action_kind action)
 {
     if (action == EDGE_DO_settle)

@@ -41,7 +41,7 @@ static void part(struct edge_exchange *x)
 }
 
 /* Reports an event of the running call, and does what follows. */
-static enum exchange_state follow(struct edge_exchange *x, const struct edge_event *event)
+static enum exchange_state report_and_act(struct edge_exchange *x, const struct edge_event *event)
 {
     const bool had_client = !exchange_lingers(x);
     const enum edge_action_kind action = exchange_start_action(x, exchange_tell(x, event));
@@ -63,7 +63,8 @@ static enum exchange_state follow(struct edge_exchange *x, const struct edge_eve
 enum exchange_state exchange_left(struct edge_exchange *x)
 {
     const bool may_read_on = fetch_was_sent(x->reply.fetch) && has_place(x);
-    return follow(x, &(struct edge_event){.kind = EDGE_ON_left, .parting = {may_read_on, false}});
+    const struct edge_event event = {.kind = EDGE_ON_left, .parting.may_read_on = may_read_on};
+    return report_and_act(x, &event);
 }
 
 enum exchange_state exchange_shut_down(struct edge_exchange *x)
@@ -82,7 +83,7 @@ static enum exchange_state dismiss(struct edge_exchange *x, enum edge_event_kind
         .kind = kind,
         .parting = {.may_read_on = fetch_body_sent(x->reply.fetch) && has_place(x),
                     .is_revoked = x->permit.barred == PROTO_KEY_REVOKED}};
-    return follow(x, &event);
+    return report_and_act(x, &event);
 }
 
 /* The provider has missed a deadline. */
@@ -136,9 +137,11 @@ static enum exchange_state keep_deadline(struct edge_exchange *x)
 /* Returns whether the forwarded body must stay, because a count may need it. */
 static bool may_be_counted(const struct edge_exchange *x)
 {
+    if (!exchange_may_count_late(x))
+        return false;
     const struct edge_try t = exchange_try(x);
     const struct edge_answer a = exchange_shown(x);
-    return exchange_may_count_late(x) && edge_count_is_wanted(&t, &a);
+    return edge_count_is_wanted(&t, &a);
 }
 
 enum exchange_state exchange_watch(struct edge_exchange *x)
@@ -159,5 +162,7 @@ enum exchange_state exchange_watch(struct edge_exchange *x)
     if (!exchange_lingers(x))
         exchange_ask_permit(x);
     const enum exchange_state next = keep_deadline(x);
-    return next != x->state ? next : follow(x, &(struct edge_event){.kind = EDGE_ON_time});
+    if (next != x->state)
+        return next;
+    return report_and_act(x, &(struct edge_event){.kind = EDGE_ON_time});
 }

@@ -283,12 +283,12 @@ enum exchange_state exchange_plan(struct edge_exchange *x)
     if (x->plan.begun && !x->plan.again) {
         exchange_skip_target(x);
         x->plan.passed[x->plan.n_passed++] = exchange_target_mark(x);
-        x->plan.may_move = true;
+        x->plan.moves = true;
     }
-    if (x->plan.may_move)
+    if (x->plan.moves)
         (void)edge_money_step(&x->money, NULL, &(struct edge_event){.kind = EDGE_ON_moved});
     x->plan.begun = true;
-    x->plan.again = x->plan.may_move = false;
+    x->plan.again = x->plan.moves = false;
     const struct choice c = choose(x, false);
     if (c.route == NULL && x->plan.n_passed == 0) /* edge_model_find has checked all else */
         return exchange_miss_previous(x);

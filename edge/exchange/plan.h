@@ -56,7 +56,7 @@ struct exchange_plan {
     struct exchange_way_back way_back;
     struct exchange_outage *outage; /* The first failure that may pass; NULL: there was none. */
     bool again;                     /* it is not passed over */
-    bool may_move;                  /* ... but another target may get the call first */
+    bool moves;                     /* The next choice may be another target. */
     bool lossy;                     /* A translation drops something of the call, or refuses it. */
     bool failed;                    /* A target has failed. */
     bool ignores_breakers;          /* See exchange_seek_paused_target. */

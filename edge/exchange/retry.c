@@ -353,7 +353,7 @@ static void plan_translation(struct edge_exchange *x)
                     BASE_S("next_try", "as a chat, if no other target serves it"), NULL);
     plan->again = true;
     if (exchange_has_other_target(x)) {
-        plan->may_move = true;
+        plan->moves = true;
         plan->n_limited++;
     } else {
         plan->n_amended++;
@@ -482,6 +482,7 @@ void exchange_try_ends(struct edge_exchange *x, bool settles)
     x->reserve.stale_until_ms = 0;
 }
 
+/* After a hold has ended, only the action `retry` leaves the machine in this state. */
 bool exchange_tries_again(const struct edge_exchange *x)
 {
     return x->money.state == EDGE_IS_sizing && !x->client_gone && !x->plan.ended;

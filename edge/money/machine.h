@@ -25,8 +25,8 @@
  * release. A call that no remedy helps goes to `over`. machine.c has the table of all moves, and
  * aborts at an event that the table does not allow.
  *
- * The ledger holds money from `held` to `naming`. In any other state, the driver may end the call
- * without telling the machine.
+ * The states are listed in the order of a call. From `held` to `naming`, a hold is open and no action
+ * has ended it. In any other state, the driver may end the call without telling the machine.
  */
 #ifndef HOLDFAST_EDGE_MONEY_MACHINE_H
 #define HOLDFAST_EDGE_MONEY_MACHINE_H

@@ -13,6 +13,7 @@ enum {
     ASSUMED_PACE = 150,
     LEAST_OUTPUT = 1024,
     OVERHEAD_TOKENS = 256, /* For the call, its new messages, and what the edge adds to the body. */
+    UNCOUNTED_TOKENS = 1024, /* An input of at most so many tokens is not counted later. */
     MARGIN_MS = 3600000,
     ROUNDING_NANOS = 10000,
     SEARCH_PROMPT_TOKENS = 10240, /* A provider may tell its model so much about a search. */
@@ -255,6 +256,18 @@ static void check_failure(const struct call *c)
         check_fail("harm: a stream without a head pays for %lld tokens", (long long)output);
 }
 
+/* A provider with a counter is asked before the input is estimated. A client that leaves a call
+ * without a stream takes the request with it, so that call cannot be counted later. */
+static void check_counted(const struct call *c)
+{
+    const bool is_lost = !c->client->streams && edge_end_is_deserted(c->money.end);
+    if (!c->estimated || !provider_has_counter() || c->client->searches > 0 || is_lost)
+        return;
+    if (c->input_cost_nanos > MAX(input_with_margin(c), UNCOUNTED_TOKENS * world.input_price))
+        check_fail("harm: $%.4f are charged for an input that could have been counted",
+                   dollars(c->input_cost_nanos));
+}
+
 /* A stream that has shown no search pays for one round, with the provider's words about searching. */
 static void check_unused_search(const struct call *c)
 {
@@ -319,6 +332,7 @@ void check_call(const struct call *c, int64_t paid_nanos)
     } else if (c->ending != ENDED_REFUSED) {
         check_ceiling(c);
         check_failure(c);
+        check_counted(c);
         check_unused_search(c);
         check_reading(c);
     }

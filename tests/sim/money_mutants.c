@@ -75,7 +75,7 @@ const struct campaign_mutant money_mutants[MONEY_MUTANTS] = {
     [LATE_LOWERING] = {"late_lowering", "a call is sent before its bound is lowered", 1000},
     [EARLY_COVER] = {"early_cover", "a stream uses an extend before the ledger grants it", 1000},
     [EARLY_SETTLE] = {"early_settle", "the charge comes before the count and the last extend",
-                      4000},
+                      1000},
     [STRICT_FREE_ERROR] = {"strict_free_error", "strict: errors are as free as otherwise", 1000},
     [STRICT_ESTIMATE] = {"strict_estimate", "strict: a try without a report is estimated", 1000},
     [STRICT_PIECE] = {"strict_piece", "strict: a stream's hold starts small", 1000},

@@ -18,25 +18,25 @@ enum {
 };
 
 /* Ends a sentence about the input with what makes it large. Returns the remedy. */
-static const char *blame_input(const struct exchange_refused *x, struct proto_text *t)
+static const char *blame_input(const struct exchange_refused *f, struct proto_text *t)
 {
-    const struct edge_parts *parts = &x->t->call->parts;
+    const struct edge_parts *parts = &f->t->call->parts;
     const bool is_sized =
-        x->t->bound->for_count || x->t->bound->counted || x->t->bound->billed.bound > 0;
+        f->t->bound->for_count || f->t->bound->counted || f->t->bound->billed.bound > 0;
     if (parts->windowed != NULL && !is_sized) {
         proto_text_put(t, ": the model's whole context window counts for ");
         proto_text_put(t, parts->windowed);
         proto_text_put(t, ".");
-        return x->holds_window_for_id ? "Send the conversation itself in 'input'"
+        return f->holds_window_for_id ? "Send the conversation itself in 'input'"
                                       : "Leave that part out";
     }
     if (parts->hosted > parts->summaries) {
         proto_text_put(t, ": the model reads it again after each call of a hosted tool.");
         return "Allow fewer calls of hosted tools";
     }
-    if (x->t->bound->stored_tokens > x->t->bound->input_tokens / 2) {
+    if (f->t->bound->stored_tokens > f->t->bound->input_tokens / 2) {
         proto_text_put(t, ", with up to ");
-        proto_text_int(t, x->t->bound->stored_tokens);
+        proto_text_int(t, f->t->bound->stored_tokens);
         proto_text_put(t, " tokens of stored context.");
         return "Start a new conversation";
     }
@@ -45,25 +45,25 @@ static const char *blame_input(const struct exchange_refused *x, struct proto_te
 }
 
 /* Tokens of each answer that are held whatever max_tokens is. */
-static int64_t beyond_bound(const struct exchange_refused *x)
+static int64_t beyond_bound(const struct exchange_refused *f)
 {
-    return edge_bound_beyond(x->t->bound, x->t->call);
+    return edge_bound_beyond(f->t->bound, f->t->call);
 }
 
 /* ---- money ---- */
 
 /* A part of the hold, with its share of the fee. */
-static int64_t with_fee(const struct exchange_refused *x, int64_t nanos)
+static int64_t with_fee(const struct exchange_refused *f, int64_t nanos)
 {
-    const int64_t needed = edge_refusal_needed(x->error);
-    const int64_t held = MAX(x->t->bound->amount_nanos, 1);
+    const int64_t needed = edge_refusal_needed(f->error);
+    const int64_t held = MAX(f->t->bound->amount_nanos, 1);
     return (int64_t)((__int128)MIN(nanos, held) * needed / held);
 }
 
 /* What the model costs for each call, whatever its size. */
-static int64_t price_of_call(const struct exchange_refused *x)
+static int64_t price_of_call(const struct exchange_refused *f)
 {
-    const struct edge_price *p = edge_prices_find(x->t->prices, x->t->bound->price_model);
+    const struct edge_price *p = edge_prices_find(f->t->prices, f->t->bound->price_model);
     return p != NULL ? edge_unit_price(p, PROTO_UNIT_request) / EDGE_PRICE_UNITS : 0;
 }
 
@@ -88,57 +88,57 @@ static void begin_sentence(struct proto_text *t)
         proto_text_put(t, " ");
 }
 
-static const char *spend_less(const struct exchange_refused *x, int64_t room, const char *lower,
+static const char *spend_less(const struct exchange_refused *f, int64_t room, const char *lower,
                               struct proto_text *cause)
 {
-    const struct edge_call *call = x->t->call;
-    const struct edge_cover *c = &x->t->bound->cover;
-    if ((x->t->bound->flags & PROTO_RESERVE_UNPRICED) != 0 || room < EDGE_NOTHING_NANOS)
+    const struct edge_call *call = f->t->call;
+    const struct edge_cover *c = &f->t->bound->cover;
+    if ((f->t->bound->flags & PROTO_RESERVE_UNPRICED) != 0 || room < EDGE_NOTHING_NANOS)
         return ""; /* the hold of a model without a price is the same for all calls */
-    if (!call->bounds_output && call->parts.windowed == NULL && x->t->bound->stored_tokens == 0)
+    if (!call->bounds_output && call->parts.windowed == NULL && f->t->bound->stored_tokens == 0)
         return "Send less";
-    const int64_t input = with_fee(x, edge_cover_nanos(c, 0));
-    const int64_t least = with_fee(x, edge_cover_nanos(c, call->choices * (beyond_bound(x) + 1)));
+    const int64_t input = with_fee(f, edge_cover_nanos(c, 0));
+    const int64_t least = with_fee(f, edge_cover_nanos(c, call->choices * (beyond_bound(f) + 1)));
     /* A conversation that has nearly filled the room would get only a few tokens more. */
     const bool outgrown =
-        x->t->bound->stored_tokens > x->t->bound->input_tokens / 2 && input > room / 10 * 9;
+        f->t->bound->stored_tokens > f->t->bound->input_tokens / 2 && input > room / 10 * 9;
     if (call->bounds_output && least <= room && !outgrown)
         return lower;
-    if (call->bounds_output && least - input + with_fee(x, price_of_call(x)) > room)
+    if (call->bounds_output && least - input + with_fee(f, price_of_call(f)) > room)
         return "";
     const bool others = call->parts.n_others > 0 || call->parts.queries > 0;
     begin_sentence(cause);
     proto_text_put(cause, others ? "It holds $" : "Its input alone can cost up to $");
     proto_text_money(cause, input + (EDGE_NOTHING_NANOS - 1 - (input - 1) % EDGE_NOTHING_NANOS));
-    return others ? blame_others(&call->parts, cause) : blame_input(x, cause);
+    return others ? blame_others(&call->parts, cause) : blame_input(f, cause);
 }
 
-static int64_t affordable_output(const struct exchange_refused *x, int64_t nanos)
+static int64_t affordable_output(const struct exchange_refused *f, int64_t nanos)
 {
-    const int64_t needed = edge_refusal_needed(x->error);
+    const int64_t needed = edge_refusal_needed(f->error);
     if (nanos >= needed)
         return 0;
-    const int64_t cover = edge_afford_cover(x->t->bound, needed, nanos);
-    return edge_afford_bound(x->t->bound, x->t->call, cover);
+    const int64_t cover = edge_afford_cover(f->t->bound, needed, nanos);
+    return edge_afford_bound(f->t->bound, f->t->call, cover);
 }
 
 /* What the smallest call to this model holds. */
-static int64_t smallest_hold(const struct exchange_refused *x)
+static int64_t smallest_hold(const struct exchange_refused *f)
 {
-    const struct edge_call *call = x->t->call;
-    const struct edge_price *p = edge_prices_find(x->t->prices, x->t->bound->price_model);
+    const struct edge_call *call = f->t->call;
+    const struct edge_price *p = edge_prices_find(f->t->prices, f->t->bound->price_model);
     if (call->by_piece && call->pieces > 0)
-        return with_fee(x, x->t->bound->amount_nanos / call->pieces);
+        return with_fee(f, f->t->bound->amount_nanos / call->pieces);
     const int64_t each = p != NULL ? MAX(edge_unit_price(p, PROTO_UNIT_input), 0) : 0;
-    const int64_t tokens = MIN(x->t->bound->input_tokens, SHORTEST_TOKENS);
-    return with_fee(x, price_of_call(x) + each / EDGE_PRICE_UNITS * tokens);
+    const int64_t tokens = MIN(f->t->bound->input_tokens, SHORTEST_TOKENS);
+    return with_fee(f, price_of_call(f) + each / EDGE_PRICE_UNITS * tokens);
 }
 
 /* Ends a sentence about the hold with the part that makes up most of it. */
-static const char *why_needed(const struct exchange_refused *x)
+static const char *why_needed(const struct exchange_refused *f)
 {
-    const struct edge_call *call = x->t->call;
-    const struct edge_bound *b = x->t->bound;
+    const struct edge_call *call = f->t->call;
+    const struct edge_bound *b = f->t->bound;
     if (b->for_count)
         return " before its input can be counted";
     if ((b->flags & PROTO_RESERVE_UNPRICED) != 0)
@@ -148,41 +148,41 @@ static const char *why_needed(const struct exchange_refused *x)
     if (call->bounds_output && unwritten < half)
         return ", mostly for its output";
     const bool has_others = call->parts.n_others > 0 || call->parts.queries > 0;
-    const int64_t input = unwritten - b->margin_nanos - price_of_call(x);
+    const int64_t input = unwritten - b->margin_nanos - price_of_call(f);
     if (call->dialect->turns != NULL && !has_others && input >= half)
         return ", in case the provider's cache misses";
     return "";
 }
 
 /* Says what is left, and why the call needs more. Returns a remedy that helps with what is left. */
-static const char *explain_money(const struct exchange_refused *x, const struct proto_result *r,
+static const char *explain_money(const struct exchange_refused *f, const struct proto_result *r,
                                  const char *lower, struct proto_text *cause)
 {
-    struct edge_error *e = x->error;
-    const struct edge_call *call = x->t->call;
+    struct edge_error *e = f->error;
+    const struct edge_call *call = f->t->call;
     const int64_t room = edge_refusal_left(e, r);
-    edge_error_word_left(e, r->code, why_needed(x));
+    edge_error_word_left(e, r->code, why_needed(f));
     const bool tells_room = e->has_budget && !proto_budget_is_private(&e->budget);
     if (tells_room && r->code == PROTO_REQUEST_EXCEEDS_BUDGET && room < e->budget.limit)
         proto_text_printf(cause, "$%s of the budget is left.",
                           proto_dollars(room - room % EDGE_NOTHING_NANOS).text);
-    if (x->t->bound->for_count) { /* The input is not known, so no bound is sure to fit. */
+    if (f->t->bound->for_count) { /* The input is not known, so no bound is sure to fit. */
         edge_error_word_least(e);
         return "";
     }
-    if (room < smallest_hold(x))
+    if (room < smallest_hold(f))
         return "";
-    if (x->t->count.failed)
+    if (f->t->count.failed)
         edge_error_add(e, " The provider's count of the input failed. With a count, another try "
                           "may need less.");
     /* The figure would show the room. With hosted tools or fallbacks, it is not exact. */
     const bool names_bound = tells_room && call->parts.hosted == 0 && call->parts.n_others == 0;
-    const int64_t fits = names_bound ? affordable_output(x, room) : 0;
-    const char *remedy = spend_less(x, room, lower, cause);
+    const int64_t fits = names_bound ? affordable_output(f, room) : 0;
+    const char *remedy = spend_less(f, room, lower, cause);
     if (remedy == lower && fits > 0) {
         begin_sentence(cause);
         proto_text_printf(cause, "It holds %lld tokens of output, and a bound of %lld fits.",
-                          (long long)x->t->bound->cover.tokens, (long long)fits);
+                          (long long)f->t->bound->cover.tokens, (long long)fits);
     }
     const int64_t rounds = call->parts.hosted - call->parts.summaries;
     if (remedy == lower && call->bounds_round && rounds > 0) {
@@ -195,23 +195,23 @@ static const char *explain_money(const struct exchange_refused *x, const struct 
     return remedy;
 }
 
-static void name_allowance(const struct exchange_refused *x)
+static void name_allowance(const struct exchange_refused *f)
 {
-    if (beyond_bound(x) > 0 && x->t->call->bounds_output &&
-        edge_cover_is_whole(&x->t->bound->cover))
-        edge_error_add(x->error,
+    if (beyond_bound(f) > 0 && f->t->call->bounds_output &&
+        edge_cover_is_whole(&f->t->bound->cover))
+        edge_error_add(f->error,
                        " This model can write more than max_tokens, so %lld more tokens are held.",
-                       (long long)beyond_bound(x));
+                       (long long)beyond_bound(f));
 }
 
 /* ---- tokens ---- */
 
-static const char *need_less(const struct exchange_refused *x, const char *lower,
+static const char *need_less(const struct exchange_refused *f, const char *lower,
                              struct proto_text *cause)
 {
-    const struct edge_call *call = x->t->call;
-    const struct proto_limited *l = &x->error->limit;
-    const struct proto_tokens t = edge_tokens(x->t, x->raised);
+    const struct edge_call *call = f->t->call;
+    const struct proto_limited *l = &f->error->limit;
+    const struct proto_tokens t = edge_tokens(f->t, f->raised);
     const bool strict = l->strict || (t.least == 0 && l->needed != t.likely);
     if (l->needed == UINT32_MAX && call->unbounded != NULL) {
         proto_text_put(cause, "The cause is ");
@@ -223,10 +223,10 @@ static const char *need_less(const struct exchange_refused *x, const char *lower
         proto_text_put(cause, ".");
         return "Leave that out";
     }
-    const int64_t input = strict         ? x->t->bound->input_tokens + call->extra_output
-                          : t.least != 0 ? edge_bound_least_input(x->t->bound, call)
-                                         : x->t->bound->likely_input;
-    const int64_t beyond = strict ? call->choices * beyond_bound(x) : 0;
+    const int64_t input = strict         ? f->t->bound->input_tokens + call->extra_output
+                          : t.least != 0 ? edge_bound_least_input(f->t->bound, call)
+                                         : f->t->bound->likely_input;
+    const int64_t beyond = strict ? call->choices * beyond_bound(f) : 0;
     if (strict)
         proto_text_put(cause, l->skip_cache_reads
                                   ? "The limit is strict, so it counts the most that a call can "
@@ -234,9 +234,9 @@ static const char *need_less(const struct exchange_refused *x, const char *lower
                                   : "The limit is strict, so it counts the most that a call can "
                                     "need. ");
     if (call->bounds_output && input + beyond + call->choices <= l->limit) {
-        if (strict && edge_bound_is_own(x->t->bound, call)) {
+        if (strict && edge_bound_is_own(f->t->bound, call)) {
             proto_text_put(cause, "This call names no bound of its output, and gets ");
-            proto_text_int(cause, x->t->bound->max_output);
+            proto_text_int(cause, f->t->bound->max_output);
             proto_text_put(cause, ". ");
         }
         proto_text_put(cause, "A bound of ");
@@ -250,26 +250,26 @@ static const char *need_less(const struct exchange_refused *x, const char *lower
     }
     proto_text_put(cause, "Its input is too large");
     if (strict || t.least == 0)
-        return blame_input(x, cause);
+        return blame_input(f, cause);
     proto_text_put(cause, "."); /* only its text has counted */
     return "Send less";
 }
 
 /* ---- no bound ---- */
 
-static void explain_unbounded(const struct exchange_refused *x)
+static void explain_unbounded(const struct exchange_refused *f)
 {
-    struct edge_error *e = x->error;
-    const struct edge_call *call = x->t->call;
-    const bool lacks_window = x->t->bound->window == 0 && call->parts.unbounded == NULL &&
+    struct edge_error *e = f->error;
+    const struct edge_call *call = f->t->call;
+    const bool lacks_window = f->t->bound->window == 0 && call->parts.unbounded == NULL &&
                               (call->parts.windowed != NULL || call->parts.found == EDGE_FOUND_ANY);
-    const char *remedy = x->holds_window_for_id && lacks_window
+    const char *remedy = f->holds_window_for_id && lacks_window
                              ? "Send the conversation itself in 'input'"
                          : call->amends.endless ? "Name a bound of the output"
                                                 : "Leave that out";
     char way_out[sizeof(struct base_shell_word) + 96] =
         "allow it: holdfastctl org set --allow-unbounded yes";
-    const struct edge_price *row = edge_prices_find(x->t->prices, x->t->bound->price_model);
+    const struct edge_price *row = edge_prices_find(f->t->prices, f->t->bound->price_model);
     const bool lacks_search =
         call->parts.searches > 0 && row != NULL && edge_unit_price(row, PROTO_UNIT_web_search) < 0;
     if (lacks_search)
@@ -278,7 +278,7 @@ static void explain_unbounded(const struct exchange_refused *x)
                        base_shell_word(row->model).text);
     else if (lacks_window)
         (void)snprintf(way_out, sizeof way_out, "%s",
-                       edge_bound_is_provisional(x->t->bound)
+                       edge_bound_is_provisional(f->t->bound)
                            ? "price this new model: holdfastctl price update"
                            : "add the window to the model's price (--max-input).");
     char culprit[EDGE_CULPRIT_BYTES];
@@ -292,29 +292,29 @@ static void explain_unbounded(const struct exchange_refused *x)
 }
 
 /* A person can seldom change max_tokens. Programs can, and may know the order of the sentences. */
-static bool is_read_by_person(const struct exchange_refused *x)
+static bool is_read_by_person(const struct exchange_refused *f)
 {
-    if (!x->error->has_budget || x->t->config->nm_budget_errors)
+    if (!f->error->has_budget || f->t->config->nm_budget_errors)
         return false;
-    const unsigned scope = x->error->budget.scope;
+    const unsigned scope = f->error->budget.scope;
     return scope == PROTO_SCOPE_member || scope == PROTO_SCOPE_team ||
-           exchange_agent_of(x->request->http) != AGENT_OTHER;
+           exchange_agent_of(f->request->http) != AGENT_OTHER;
 }
 
-void exchange_advise(const struct exchange_refused *x, const struct proto_result *r)
+void exchange_advise(const struct exchange_refused *f, const struct proto_result *r)
 {
     char text[CAUSE_BYTES] = "", lower[CAUSE_BYTES] = "";
     struct proto_text cause = proto_text_over(text, sizeof text);
-    struct edge_error *e = x->error;
+    struct edge_error *e = f->error;
     const uint64_t index = e->ledger_index;
-    if (x->t->call->bounds_output)
-        (void)snprintf(lower, sizeof lower, "Lower %s", x->t->call->dialect->bound_field);
-    if (r->code == PROTO_UNBOUNDED_REQUEST && x->t->call->unbounded != NULL) {
-        explain_unbounded(x);
+    if (f->t->call->bounds_output)
+        (void)snprintf(lower, sizeof lower, "Lower %s", f->t->call->dialect->bound_field);
+    if (r->code == PROTO_UNBOUNDED_REQUEST && f->t->call->unbounded != NULL) {
+        explain_unbounded(f);
     } else if (r->code == PROTO_MODEL_UNPRICED) {
-        exchange_refuse_unpriced(x->t, x->request, e);
+        exchange_refuse_unpriced(f->t, f->request, e);
     } else if (r->code == PROTO_REQUEST_EXCEEDS_LIMIT) {
-        edge_error_advise(e, text, need_less(x, lower, &cause), false);
+        edge_error_advise(e, text, need_less(f, lower, &cause), false);
     } else if (e->has_budget && r->body.refused.of_others) {
         edge_error_advise(e, "", "", false);
         edge_error_add(e, " The budget counts a fallback or tool model of this call. Without that "
@@ -322,15 +322,15 @@ void exchange_advise(const struct exchange_refused *x, const struct proto_result
     } else if (e->has_budget || e->has_credit) {
         /* The clients of nm_budget_errors know the text, so only the remedy depends on the call. */
         const char *remedy = "";
-        if (!e->has_budget || !x->t->config->nm_budget_errors)
-            remedy = explain_money(x, r, lower, &cause);
-        else if (edge_refusal_left(e, r) >= smallest_hold(x))
-            remedy = spend_less(x, edge_refusal_left(e, r), lower, &cause);
-        if (is_read_by_person(x))
-            edge_error_advise_person(e, text, remedy, x->t->config->batches.enabled);
+        if (!e->has_budget || !f->t->config->nm_budget_errors)
+            remedy = explain_money(f, r, lower, &cause);
+        else if (edge_refusal_left(e, r) >= smallest_hold(f))
+            remedy = spend_less(f, edge_refusal_left(e, r), lower, &cause);
+        if (is_read_by_person(f))
+            edge_error_advise_person(e, text, remedy, f->t->config->batches.enabled);
         else
-            edge_error_advise(e, text, remedy, x->t->config->batches.enabled);
-        name_allowance(x);
+            edge_error_advise(e, text, remedy, f->t->config->batches.enabled);
+        name_allowance(f);
     }
     e->ledger_index = index; /* A new message has reset it. */
 }

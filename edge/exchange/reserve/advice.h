@@ -8,7 +8,7 @@
 #include "edge/money/machine.h"
 #include "edge/stage/stage.h"
 
-/* A call whose reserve is refused. */
+/* The facts about a call whose reserve is refused. */
 struct exchange_refused {
     const struct edge_try *t;
     const struct edge_request *request;
@@ -18,7 +18,7 @@ struct exchange_refused {
 };
 
 /* Adds the cause of the refusal `r`, and keeps only the advice that can help. */
-void exchange_advise(const struct exchange_refused *x, const struct proto_result *r);
+void exchange_advise(const struct exchange_refused *f, const struct proto_result *r);
 /* The same for *e, which tells the refusal of an extend. `streams`: the answer has begun. */
 void exchange_advise_extend(const struct edge_try *t, const struct edge_held *held, bool streams,
                             const struct proto_result *r, struct edge_error *e);
