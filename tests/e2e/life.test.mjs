@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// F93, F94: an operator's life. Ordinary events follow each other, with only the manual's commands.
+// F93, F94, F99: an operator's life. Ordinary events follow each other, with only the manual's commands.
 // After each one, calls are served, a key can be revoked, the charges equal the bill, and an audit begins at entry 1.
+// While `status` lists no fault, a cluster of three also loses a machine, and no charge.
 // lib/life has the events and these checks. tests/README.md says how to run other lives.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -14,8 +15,8 @@ import { root } from './lib/place.mjs';
 import { oldPrograms } from './lib/released.mjs';
 
 const FIXED_LIVES = [
-    '1:grow,backup,upgrade,replace,boot-old,boot-copy,move,restore,months',
-    '2:retention,grow,rotate,survivor,boot-old,grow,shrink',
+    '1:grow,backup,upgrade,replace,boot-old,boot-copy,move,cut-edge,restore,months,lose-config',
+    '2:retention,grow,rotate,survivor,boot-old,grow,shrink,flip',
 ];
 const DRAWN_EVENTS = 10;
 const LIVES_AT_ONCE = 2;
@@ -62,6 +63,7 @@ async function live(t, { seed, events }, bin) {
         throw new Error([`the life with the seed ${seed} has failed:`, ...life.story, error.message, ...logs].join('\n'), { cause: error });
     }
     life.story.forEach((line) => t.diagnostic(line));
+    assert.ok(process.env.HOLDFAST_LIVES || life.lossesSurvived > 0, 'status has always listed a fault, so no loss was tried');
 }
 
 describe('F93_F94_an_operators_life', { concurrency: LIVES_AT_ONCE }, () => {

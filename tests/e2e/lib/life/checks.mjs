@@ -51,8 +51,8 @@ function lossesAreNamed(life, { restores = [] }) {
     }
 }
 
-async function auditBeginsAtEntry1(life) {
-    for (const machine of life.machines) {
+async function auditBeginsAtEntry1(life, machines) {
+    for (const machine of machines) {
         const report = await auditFromEntry1(machine);
         if (report) {
             assert.deepEqual([report.start.basis, report.drift_nanos], ['genesis', 0]);
@@ -63,6 +63,32 @@ async function auditBeginsAtEntry1(life) {
     assert.ok(life.hasLostHistory, 'no machine can be audited from entry 1');
 }
 
+/**
+ * If `status` lists no fault, one machine loses its power right after a call. The others must serve, and have every charge and the
+ * whole history. The machines take turns. Nothing is drawn here, because the list can depend on timing.
+ */
+export async function survivesALossIfAllIsWell(life, from) {
+    const { json: { attention } } = await from.type(['status'], { check: false });
+    const faults = attention.filter((line) => line.severity !== 'notice');
+    if (faults.length > 0) {
+        life.tell(`status lists ${faults.map((line) => line.kind).join(' and ')}`);
+        return;
+    }
+    const lost = life.machines[life.story.length % life.machines.length], others = life.machines.filter((machine) => machine !== lost);
+    life.tell(`without machine ${lost.id}`);
+    await lost.serves();
+    life.books.enter(await lost.callWith(life.key));
+    await lost.cutPower();
+    await signIn(life, others[0]);
+    await others[0].serves();
+    life.books.enter(await others[0].callWith(life.key));
+    await chargesEqualTheBill(life, others[0]);
+    await auditBeginsAtEntry1(life, others);
+    lost.start('run');
+    await life.allWell(others[0]);
+    life.lossesSurvived++;
+}
+
 export async function check(life) {
     const from = await signIn(life, life.anyMachine());
     await membersAreTheMachines(life, from);
@@ -70,5 +96,8 @@ export async function check(life) {
     await chargesEqualTheBill(life, from);
     await operatorRevokesAKey(life, from);
     await chargesEqualTheBill(life, from);
-    await auditBeginsAtEntry1(life);
+    await auditBeginsAtEntry1(life, life.machines);
+    if (life.machines.length === 3 && life.isUpgraded) {
+        await survivesALossIfAllIsWell(life, from);
+    }
 }

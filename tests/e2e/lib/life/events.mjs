@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // The events of a life, and when each can happen. A life draws among those, or is given their names.
+import { cutEdge, flipBit } from './faults.mjs';
 import { bootCopy, bootOld, bootable } from './ghosts.mjs';
 import { hasRetention, retain } from './history.mjs';
 import { grow, move, replace, shrink } from './members.mjs';
-import { backUp, restore, survive } from './recovery.mjs';
-import { letMonthsPass, todaysPrograms, upgrade } from './time.mjs';
+import { backUp, loseConfiguration, restore, survive } from './recovery.mjs';
+import { letMonthsPass, upgrade } from './time.mjs';
 import { rotate } from './token.mjs';
 
 const always = () => true;
 const hasSeveral = (life) => life.machines.length > 1;
-const isUpgraded = (life) => life.bin === todaysPrograms();
 // The last release does not warn of an archive's last copy.
-const canLoseOne = (life) => hasSeveral(life) && (isUpgraded(life) || !hasRetention(life));
+const canLoseOne = (life) => hasSeveral(life) && (life.isUpgraded || !hasRetention(life));
 
 /** `early`: it can also happen before the upgrade. `weight`: how often it is drawn, if not once. */
 export const EVENTS = {
@@ -21,18 +21,21 @@ export const EVENTS = {
     'move': { happen: move, early: true, when: hasSeveral },
     'backup': { happen: backUp, early: true, weight: () => 2, when: always },
     'restore': { happen: restore, weight: () => 2, when: (life) => life.backups.length > 0 },
+    'lose-config': { happen: loseConfiguration, when: (life) => life.backups.length > 0 },
     'survivor': { happen: survive, when: hasSeveral },
     'boot-old': { happen: bootOld, weight: () => 2, when: (life) => bootable(life).length > 0 },
     'boot-copy': { happen: bootCopy, when: hasSeveral },
+    'flip': { happen: flipBit, when: always },
+    'cut-edge': { happen: cutEdge, when: hasSeveral },
     'rotate': { happen: rotate, when: always },
     'retention': { happen: retain, early: true, when: always },
-    'upgrade': { happen: upgrade, early: true, weight: () => 4, when: (life) => !isUpgraded(life) },
+    'upgrade': { happen: upgrade, early: true, weight: () => 4, when: (life) => !life.isUpgraded },
     'months': { happen: letMonthsPass, early: true, when: always },
 };
 
 export function canHappen(life, name) {
     const { early, when } = EVENTS[name];
-    return (early || isUpgraded(life)) && when(life);
+    return (early || life.isUpgraded) && when(life);
 }
 
 export function drawEvent(life) {

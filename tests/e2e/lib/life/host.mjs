@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A machine in an operator's life. It has an address, and the programs of one release.
 // `holdfastctl run` stands in for systemd.
-import { readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cutPower } from '../grown.mjs';
 import { Program, run } from '../process.mjs';
@@ -61,6 +61,12 @@ export class Host extends Machine {
     async setUpAndRun(words) {
         await this.start(...words, '--run').waitLine(/runs until/, { deadlineMs: 1000 * PATIENCE_S });
         return this.keeper.lines.join('\n');
+    }
+
+    /** A retention then trims soon. */
+    runWithSmallSegments() {
+        appendFileSync(this.file('node.conf'), '\n[limits]\nsegment_mb = 1\n');
+        this.start('run');
     }
 
     async restart() {

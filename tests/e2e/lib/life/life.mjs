@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The state of an operator's life: the machines, the calendar, the books and the backups.
 // The same seed gives the same life, so no draw may depend on timing or on which node leads.
-import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { chance } from '../../../chaos/lib/chance.mjs';
 import { temporary } from '../place.mjs';
@@ -9,6 +8,7 @@ import { FREE_PORTS, PROVIDER_KEY, startMock } from '../set-up.mjs';
 import { Books } from './books.mjs';
 import { Calendar } from './calendar.mjs';
 import { Host, PATIENCE_S } from './host.mjs';
+import { todaysPrograms } from './time.mjs';
 
 let lives = 0;
 
@@ -21,7 +21,11 @@ export class Life {
     restores = [];
     /** Counts the UUIDs: each restore and survivor begins another cluster. */
     cluster = 1;
+    /** The number of the event that has made the present CAs and keys, or 0. */
+    secrets = 0;
     backups = [];
+    /** How often a machine was lost while `status` listed no fault. */
+    lossesSurvived = 0;
     /** What has happened, a line for each event. */
     story = [];
     hasRotatedToken = false;
@@ -40,8 +44,7 @@ export class Life {
         const first = this.newMachine(1);
         first.env.OPENAI_API_KEY = PROVIDER_KEY;
         this.key = (await first.ctl('setup', ...FREE_PORTS)).api_key;
-        appendFileSync(first.file('node.conf'), '\n[limits]\nsegment_mb = 1\n'); // A retention then trims soon.
-        first.start('run');
+        first.runWithSmallSegments();
         this.machines = [first];
     }
 
@@ -52,6 +55,10 @@ export class Life {
 
     newMachine(id, address = this.newAddress()) {
         return Object.assign(new Host(this.t, this.mock, { address, bin: this.bin, calendar: this.calendar }), { id });
+    }
+
+    get isUpgraded() {
+        return this.bin === todaysPrograms();
     }
 
     anyMachine() {

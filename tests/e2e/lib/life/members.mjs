@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The events of docs/operate/three-machines.md that change the machines of a running cluster.
 import { GUIDE } from '../grown.mjs';
+import { survivesALossIfAllIsWell } from './checks.mjs';
 import { section } from './commands.mjs';
 import { awaitHistory } from './history.mjs';
 import { signIn } from './token.mjs';
@@ -40,6 +41,10 @@ export async function grow(life) {
     }
     for (const machine of all.filter((one) => !life.machines.includes(one))) {
         await join(life, from, machine, command);
+        if (life.machines.length === 2 && life.isUpgraded) {
+            await life.allWell(from);
+            await survivesALossIfAllIsWell(life, from);
+        }
     }
     await from.shell('rm -r machine-*');
     await awaitHistory(life, from);

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The events of a backup, and of the two ways back when the majority is lost.
+// The events of a backup, and of the ways back when the majority is lost.
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { GUIDE } from '../grown.mjs';
+import { FREE_PORTS, PROVIDER_KEY } from '../set-up.mjs';
 import { until } from '../wait.mjs';
 import { callEach } from './checks.mjs';
 import { section } from './commands.mjs';
 import { auditFromEntry1, bringArchive, keepArchive } from './history.mjs';
-import { todaysPrograms } from './time.mjs';
 import { signIn } from './token.mjs';
 
 const BACKUP = 'operate/backup.md';
@@ -17,7 +17,7 @@ const BACKUP = 'operate/backup.md';
 function copyConfiguration(life, machine) {
     const folder = join(life.folder, `configuration-${life.story.length}`);
     cpSync(machine.dir, folder, { recursive: true, filter: (path) => path !== machine.file('data') });
-    return { folder, id: machine.id, address: machine.address };
+    return { folder, id: machine.id, address: machine.address, secrets: life.secrets };
 }
 
 /** Returns what remains of the life if only this machine's data do. */
@@ -38,7 +38,16 @@ export async function backUp(life) {
     life.tell(machine.name);
     await machine.ctl(...section(BACKUP, 'Back up')('backup', { to: folder }));
     const configuration = copyConfiguration(life, machine);
-    life.backups.push({ event, folder, configuration, isOld: life.bin !== todaysPrograms(), remains: await remainsOf(life, machine) });
+    life.backups.push({ event, folder, configuration, isOld: !life.isUpgraded, remains: await remainsOf(life, machine) });
+}
+
+async function goOnFromBackup(life, machine, backup, command) {
+    goOn(life, machine, 'restore', backup.remains);
+    await signIn(life, machine);
+    if (backup.isOld) {
+        await machine.ctl('cluster', 'upgrade');
+    }
+    await machine.ctl(...command('outbox resume'));
 }
 
 /** All machines are lost. A new one gets any of the backups, with the configuration from then or with a present one. */
@@ -46,7 +55,7 @@ export async function restore(life) {
     const backup = life.draw.of(life.backups), command = section(BACKUP, 'Restore');
     let { configuration } = backup;
     const needsItsToken = backup.isOld && life.hasRotatedToken; // Its feature level has no `token reset`.
-    if (life.draw.below(2) && !needsItsToken) {
+    if (life.draw.below(2) && !needsItsToken && configuration.secrets === life.secrets) {
         life.tell('with a present configuration');
         configuration = copyConfiguration(life, life.anyMachine());
     }
@@ -57,12 +66,25 @@ export async function restore(life) {
     bringArchive(machine, backup.remains.archive);
     const said = await machine.setUpAndRun(command('setup --restore', { restore: backup.folder }));
     assert.match(said, /revoke them again/, 'a restore says what it loses');
-    goOn(life, machine, 'restore', backup.remains);
-    await signIn(life, machine);
-    if (backup.isOld) {
-        await machine.ctl('cluster', 'upgrade');
-    }
-    await machine.ctl(...command('outbox resume'));
+    life.secrets = configuration.secrets;
+    await goOnFromBackup(life, machine, backup, command);
+}
+
+/** All machines are lost, and so is every copy of the configuration. The operator sets the retention again. */
+export async function loseConfiguration(life) {
+    const backup = life.draw.of(life.backups), command = section(BACKUP, 'Disaster recovery');
+    await life.lose('restored', life.machines);
+    const machine = life.newMachine(1);
+    life.tell(`the backup of event ${backup.event} as ${machine.name}`);
+    machine.env.OPENAI_API_KEY = PROVIDER_KEY;
+    const said = await machine.setUpAndRun([...command('setup --restore', { restore: backup.folder }), '--yes', ...FREE_PORTS]);
+    assert.match(said, /cannot notice or retire the old machines/, 'a restore says what it cannot do');
+    await machine.keeper.end();
+    bringArchive(machine, backup.remains.archive);
+    machine.runWithSmallSegments();
+    life.secrets = life.story.length;
+    await goOnFromBackup(life, machine, backup, command);
+    await machine.ctl(...command('backup --daily', { to: join(machine.home, 'other-disk') }));
 }
 
 /** All machines but one are lost. That one may have been off for the last calls. */
