@@ -9,6 +9,8 @@
 #include <sys/param.h>
 
 enum {
+    /* Two nodes vote between the joins of `grow`, and while a machine is replaced. */
+    TWO_VOTERS_LAST_MINUTES = 15,
     LASTS_MS = TROUBLE_LASTS_S * 1000,
     ENDS_MS = TROUBLE_ENDS_S * 1000,
     ENDS_MAX_MS = TROUBLE_ENDS_MAX_S * 1000,
@@ -90,6 +92,13 @@ static bool needs_a_call(const struct trouble *t, struct core_machine *m)
     return t->kind == ATTENTION_uncounted_usage;
 }
 
+static uint64_t lasts_ms(const struct trouble *t)
+{
+    if (t->kind == ATTENTION_two_voters)
+        return TWO_VOTERS_LAST_MINUTES * UINT64_C(60000);
+    return LASTS_MS;
+}
+
 static void advance(struct trouble *t, struct core_machine *m, const struct troubles_view *v,
                     uint64_t step_ms)
 {
@@ -97,7 +106,7 @@ static void advance(struct trouble *t, struct core_machine *m, const struct trou
     if (t->was_open && !t->is_open)
         t->ends_after_ms = MIN(10 * t->ends_after_ms, ENDS_MAX_MS);
     if (attention_find(v->list, t->kind, t->subject) != NULL) {
-        t->listed_ms = MIN(t->listed_ms + step_ms, LASTS_MS);
+        t->listed_ms = MIN(t->listed_ms + step_ms, lasts_ms(t));
         t->absent_ms = 0;
     } else {
         t->listed_ms -= MIN(t->listed_ms, step_ms);
@@ -147,7 +156,7 @@ static void tell(const struct trouble *t, const struct attention_list *list,
         return;
     }
     const struct attention_line *line = attention_find(list, t->kind, t->subject);
-    if (line == NULL || t->listed_ms < LASTS_MS || t->is_partial)
+    if (line == NULL || t->listed_ms < lasts_ms(t) || t->is_partial)
         return;
     if (t->kind == ATTENTION_certificate) {
         duty->expiry = verdict.subject; /* The courier makes a weekly reminder of it. */

@@ -160,11 +160,10 @@ test('F91 a finding alerts once although two machines compare the bill, and eith
         const { bill } = await reconcile(n, '--connect', 'openai', '--key-file', 'admin.key', '--base-url', mock, '--ours', 'key_1', '--provider', 'mock');
         assert.equal(bill, 'differs');
     }
-    const alerts = () => told('acme').filter(({ trouble }) => trouble !== 'two_voters');
-    const began = await passUntil('the alert', () => alerts()[0]);
+    const began = await passUntil('the alert', () => told('acme')[0]);
     assert.deepEqual([began.trouble, began.title], ['bill', 'Warning: The bill of openai has spend of another key']);
     await pass(MINUTE_MS / 4);
     await reconcile(2, '--accept', began.name);
     const { bill, attention } = await cluster.ctl('status');
-    assert.deepEqual([bill, attention.filter(({ kind }) => kind === 'bill'), alerts().length], ['tolerated', [], 1]);
+    assert.deepEqual([bill, attention.filter(({ kind }) => kind === 'bill'), told('acme').length], ['tolerated', [], 1]);
 });

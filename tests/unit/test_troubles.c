@@ -104,6 +104,8 @@ static void F86_each_kind_without_an_alert_of_its_own_begins_and_ends_once(void 
         if (!attention_is_of_cluster(kind))
             continue;
         list_only(kind, "x");
+        if (kind == ATTENTION_two_voters)
+            assert_int_equal(pass(g, 14 * MINUTE), 0);
         assert_int_equal(pass(g, MINUTE), 0);
         assert_int_equal(pass(g, 5 * SECOND), is_told);
         assert_int_equal(last_is(g, PROTO_ALERT_trouble, attention_kind_name(kind)), is_told);
