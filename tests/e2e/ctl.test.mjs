@@ -244,6 +244,13 @@ test('token rotate without --out replaces the configured file, and leaves it alo
     assert.equal(readFileSync(`${configured}.pending`, 'utf8'), 'perhaps the only valid token');
 });
 
+test('token rotate leaves no draft while the ledger is down, so it can be repeated', async (t) => {
+    const down = Cluster.make(t, { nodes: 1, edges: 0 });
+    await down.init();
+    assert.equal((await down.tryCtl('token', 'rotate', '--timeout', '1')).json.error.code, 'unavailable');
+    assert.equal(existsSync(join(down.dir, 'operator.token.pending')), false);
+});
+
 /** ofOptions: rows such as MODEL@fast, which have no entry of their own. cost: of 1 token of input and 8 of output. */
 async function importWhole(set, { map, entries, ofOptions, genaiRows, droppedNames, model, cost }) {
     const org = await Tenant.create(cluster, `prices-${set.name}`, { deposit: '10' });

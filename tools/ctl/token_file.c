@@ -43,7 +43,8 @@ static int name_draft(struct ctl *c, struct token_file *file)
     if (access(file->written.text, F_OK) == 0)
         return ctl_fail(c, CTL_USAGE, "files",
                         "%s is left from an unfinished run. If 'holdfastctl whoami --token-file' "
-                        "accepts it, move it over the token file. Otherwise delete it",
+                        "accepts it, move it over the token file. Delete it only if the answer "
+                        "is UNAUTHENTICATED",
                         file->written.text);
     return CTL_OK;
 }
