@@ -19,12 +19,17 @@ void tenure_merge(struct gossip_tenure *t, const struct gossip_tenure *other, in
 }
 
 /* The time at which a message was sent counts. It may arrive much later, if this machine was
- * suspended. */
+ * suspended. But it was not sent after it arrived, even if the peer's clock is ahead. */
+static int64_t last_sent_us(const struct pump_peer *p)
+{
+    return MIN(p->clock_us, p->clock_here_us);
+}
+
 static bool has_majority_since(const struct view *v, int64_t time_us)
 {
     unsigned heard = 1;
     for (unsigned i = 0; i < v->n; i++)
-        if (v->peer[i].voter && v->peer[i].clock_us >= time_us)
+        if (v->peer[i].voter && last_sent_us(&v->peer[i]) >= time_us)
             heard++;
     return heard > (1 + view_other_voters(v)) / 2;
 }
@@ -34,7 +39,7 @@ void tenure_observe(struct gossip_tenure *t, const struct view *v)
     if (v->membership != VIEW_VOTER)
         return;
     for (unsigned i = 0; i < v->n; i++) {
-        const int64_t sent_us = MIN(v->peer[i].clock_us, v->now.wall_us);
+        const int64_t sent_us = MIN(last_sent_us(&v->peer[i]), v->now.wall_us);
         if (sent_us > 0 && has_majority_since(v, sent_us))
             tenure_merge(t, &(struct gossip_tenure){sent_us, sent_us}, v->now.wall_us);
     }

@@ -201,6 +201,7 @@ struct net_frame *gossip_answer(struct gossip *g, struct net_keyring *ring,
     answer.revocations = next_page(g, &cursor, page);
     answer.cursor = cursor;
     answer.rivals = proto_str_of(rivals);
+    answer.standing = standing_of(g);
     return gossip_encode(&answer);
 }
 

@@ -31,7 +31,7 @@ struct gossip_tenure {
     int64_t since_us, until_us;
 };
 
-/* A node's requests say this, from 0.22.0 on. It is all zero in any other message. */
+/* A node's requests and answers say this, from 0.22.0 on. It is all zero in other messages. */
 struct gossip_standing {
     struct gossip_tenure tenure;
     bool refuses_to_retire; /* See ledger/server/retirement.h. */

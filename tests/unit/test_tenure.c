@@ -22,8 +22,10 @@ static void observe(struct gossip_tenure *t, int now, unsigned heard, int sent)
     struct view v = {.now = {.wall_us = minute(now)}, .membership = VIEW_VOTER, .n = 4};
     for (unsigned i = 0; i < v.n; i++)
         v.peer[i].voter = true;
-    for (unsigned i = 0; i < heard; i++)
+    for (unsigned i = 0; i < heard; i++) {
         v.peer[i].clock_us = minute(sent);
+        v.peer[i].clock_here_us = minute(now);
+    }
     tenure_observe(t, &v);
 }
 
@@ -59,11 +61,44 @@ static void tenure_outlasts_a_reboot_but_no_long_pause(void **state)
     assert_false(tenure_spans(&rebooted, minute(50), minute(late)));
 }
 
+static void tenure_ends_although_the_clock_of_a_lost_peer_was_ahead(void **state)
+{
+    struct gossip_tenure t = {0};
+    struct view v = {.membership = VIEW_VOTER, .n = 2};
+    (void)state;
+    v.peer[0].voter = v.peer[1].voter = true;
+    v.peer[0].clock_us = minute(400);
+    v.peer[0].clock_here_us = minute(100);
+    for (int now = 100; now <= 103; now++) {
+        v.now.wall_us = minute(now);
+        tenure_observe(&t, &v);
+    }
+    assert_true(tenure_spans(&t, minute(100) + 1, minute(100)));
+    assert_false(tenure_spans(&t, minute(102), minute(103)));
+}
+
+/* A node that has restarted dials its peers at once. They may find it only much later. */
+static void tenure_comes_with_the_first_answer_of_a_peer(void **state)
+{
+    const struct gossip_standing own = {.tenure = {minute(1), minute(100)}};
+    struct gossip_message request = {.cluster = {{1}}}, answer = {0};
+    struct gossip *peer = gossip_new(&request.cluster, NULL);
+    (void)state;
+    gossip_set_standing(peer, &own);
+    struct net_frame *f = gossip_answer(peer, NULL, &request, "");
+    assert_true(gossip_decode(f->bytes, f->len, &answer));
+    assert_true(tenure_spans(&answer.standing.tenure, minute(50), minute(100)));
+    net_frame_free(f);
+    gossip_free(peer);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(tenure_spans_a_restore_only_with_a_majority_before_and_after),
         cmocka_unit_test(tenure_outlasts_a_reboot_but_no_long_pause),
+        cmocka_unit_test(tenure_ends_although_the_clock_of_a_lost_peer_was_ahead),
+        cmocka_unit_test(tenure_comes_with_the_first_answer_of_a_peer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
