@@ -142,10 +142,9 @@ static bool has_outlived(const struct server *s, uint64_t id, const struct proto
            peers_alive_us(s->peers, id) / 1000 > made_us(successor) / 1000;
 }
 
-static bool refuses_notice(const struct server *s)
+static bool refuses(const struct server *s, const struct proto_uuid *successor)
 {
-    const struct retirement *r = &s->retirement;
-    return tenure_spans(&r->tenure, made_us(&r->told.successor), base_wall_us());
+    return tenure_spans(&s->retirement.tenure, made_us(successor), base_wall_us());
 }
 
 bool retirement_on_answer(void *ctx, uint64_t id, const char *address, const struct net_frame *f)
@@ -157,17 +156,20 @@ bool retirement_on_answer(void *ctx, uint64_t id, const char *address, const str
     if (s->node.failed || s->ended || !decode(f, &notice) ||
         !proto_uuid_eq(&notice.former, &s->node.config->cluster.uuid))
         return false;
-    if (!is_machine_of_member(s, id, address, &notice) || has_outlived(s, id, &notice.successor)) {
+    const bool is_refused = refuses(s, &notice.successor);
+    if (!is_machine_of_member(s, id, address, &notice) ||
+        (!is_refused && has_outlived(s, id, &notice.successor))) {
         base_log_seldom(BASE_LOG_WARN, "retirement_ignored", address, BASE_I("node", id), NULL);
         return false;
     }
     r->told.id = id;
+    r->told.alive_us = peers_alive_us(s->peers, id);
     r->told.successor = notice.successor;
     proto_uuid_print(&notice.successor, uuid);
     (void)snprintf(r->told.cause, sizeof r->told.cause,
                    "node %u at %s says that the cluster %s has replaced this one", (unsigned)id,
                    address, uuid);
-    if (refuses_notice(s)) {
+    if (is_refused) {
         r->told.fault_until_ms = in_seconds(RETIREMENT_FAULT_S);
         base_log_seldom(BASE_LOG_ERROR, "retirement_refused", r->told.cause, NULL);
     } else if (r->told.obey_ms == 0) {
@@ -201,7 +203,7 @@ static bool has_refused_lately(const struct server *s)
 {
     const struct retirement *r = &s->retirement;
     return base_mono_ms() < r->told.fault_until_ms &&
-           !has_outlived(s, r->told.id, &r->told.successor);
+           peers_alive_us(s->peers, r->told.id) <= r->told.alive_us;
 }
 
 int retirement_refuse_start(struct server *s)
@@ -224,7 +226,7 @@ void retirement_turn(struct server *s)
     r->look_ms = now_ms + LOOK_MS;
     s->node.hears_former_majority = now_ms < r->caller.yield_until_ms;
     tenure_observe(&r->tenure, &s->node.view);
-    if (refuses_notice(s))
+    if (refuses(s, &r->told.successor))
         r->told.obey_ms = 0;
     gossip_set_standing(s->gossip.known,
                         &(struct gossip_standing){r->tenure, has_refused_lately(s)});

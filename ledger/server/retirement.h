@@ -47,6 +47,7 @@ struct retirement {
     /* The last notice from the machine of a member. */
     struct {
         uint64_t id;
+        int64_t alive_us; /* The real member had last answered then, by the wall clock. */
         struct proto_uuid successor;
         char cause[RETIREMENT_TEXT_MAX];
         uint64_t obey_ms; /* This node retires then; 0: it does not. */

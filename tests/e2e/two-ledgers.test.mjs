@@ -23,6 +23,7 @@ async function surviveCutOff(t, machines) {
     const third = machines[2], [hidden] = await freePorts(1);
     const port = Number(/^peer = 127.0.0.3:(\d+)/m.exec(textOf(third, 'cluster.conf'))[1]);
     await cutPower(third);
+    await third.shell('rm -rf aside && cp -a holdfast aside');
     await third.shell("sed -i 's/127.0.0.1:/127.0.1.1:/; s/127.0.0.2:/127.0.1.2:/' holdfast/cluster.conf && find holdfast -name 'roster*' -delete");
     appendFileSync(third.file('node.conf'), `\n[node]\npeer_listen = 127.0.0.3:${hidden}\n`);
     await type(machines, 'sudo holdfastctl setup --survivor --others-are-off-for-good --timeout 1', third);
@@ -34,6 +35,13 @@ async function surviveCutOff(t, machines) {
     });
     t.after(() => link.close());
     return () => once(link.listen(port, '127.0.0.3'), 'listening');
+}
+
+/** Machine 3 runs as the old member in place of the survivor, or the other way round. */
+async function swapLedgers(third) {
+    await cutPower(third);
+    await third.shell('mv holdfast leaving && mv aside holdfast && mv leaving aside');
+    third.start('run');
 }
 
 /** Waits until each node of the machine's cluster that answers has the critical alert, with the manual's command. */
@@ -91,7 +99,12 @@ test('F99_a_working_majority_does_not_retire_and_the_operator_keeps_either_ledge
     });
 
     await t.test('the new ledger is kept, and the old machines retire when they return', async (step) => {
-        await (await surviveCutOff(step, machines))();
+        const reconnect = await surviveCutOff(step, machines);
+        await swapLedgers(third); // The real member still runs after the restore, as beside a rehearsal.
+        await first.ctl('status', '--strict', '--wait', '60');
+        await swapLedgers(third);
+        await reconnect();
+        await alerts(first, /this is the old ledger/);
         await alerts(third, /this is the new ledger/);
         await Promise.all([first, second].map((old) => type(machines, GIVE_UP, old)));
         await until('the new ledger to serve', async () => await callAt(first, 3) === 200);
