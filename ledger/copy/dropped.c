@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/copy/dropped.h"
 
+#include "ledger/core/hold.h"
 #include "ledger/core/record.h"
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
@@ -21,12 +22,19 @@ void dropped_on_result(void *dropped, uint64_t index, uint32_t ordinal, int64_t 
     (void)ordinal;
     if (!command || result->flags & PROTO_FLAG_DUPLICATE)
         return;
-    if (command->head.kind == PROTO_CMD_settle)
+    charge.is_refusal = command->head.kind == PROTO_CMD_reserve && result->code != PROTO_OK;
+    if (charge.is_refusal)
+        charge.hold = command->head.id;
+    else if (command->head.kind == PROTO_CMD_settle)
         charge.hold = command->body.settle.hold;
     else if (command->head.kind == PROTO_CMD_batch_settle)
         charge.hold = command->body.batch_settle.hold;
+    else if (command->head.kind == PROTO_CMD_hold_end)
+        charge.hold = command->body.hold_end.hold;
     else
         return;
+    if (charge.is_refusal)
+        charge.lost_nanos = 0;
     if (result->code == PROTO_OK) {
         const struct proto_settled *settled = &result->body.settled;
         charge.kept_nanos = settled->cost - settled->written_off + settled->fee;
@@ -72,6 +80,33 @@ static void read_amount(struct state_reader *old, struct dropped_charge *charge)
         charge->lost_nanos = charged - charge->kept_nanos;
 }
 
+/* The old state has granted the hold that the new one refuses, and nobody has settled it. */
+static int note_hold(void *ctx, const void *key, size_t klen, const void *value, size_t vlen)
+{
+    struct dropped_charge *charge = ctx;
+    struct core_hold hold;
+    if (!core_key_of_hold(key, klen) || vlen < sizeof hold)
+        return 0;
+    memcpy(&hold, value, sizeof hold);
+    if (hold.index != charge->index || hold.state == CORE_HOLD_WAIVED)
+        return 0;
+    core_key_hold_parts(key, &charge->org, &charge->hold);
+    charge->lost_nanos = -1;
+    if (hold.state == CORE_HOLD_ASSUMED)
+        charge->lost_nanos = core_hold_amount(&hold);
+    return 0;
+}
+
+/* An edge's reserve names no org, so the search leaves out that last part of the key. */
+static void read_hold(struct state_reader *old, struct dropped_charge *charge)
+{
+    struct core_key key;
+    core_key_hold(&key, CORE_TABLE_hold, &charge->org, &charge->hold);
+    if (state_reader_scan(old, key.b, key.n - sizeof charge->org.b, NULL, 0, note_hold, charge) !=
+        0)
+        charge->lost_nanos = -1;
+}
+
 /* In a child process, because the old state may be damaged. */
 static int read_amounts(const char *dir, void *list, struct store_why *why)
 {
@@ -83,8 +118,12 @@ static int read_amounts(const char *dir, void *list, struct store_why *why)
     if (rv)
         return rv;
     rv = state_reader_open(&old, state, why);
-    for (size_t i = 0; rv == 0 && i < all->n; i++)
-        read_amount(&old, &all->charges[i]);
+    for (size_t i = 0; rv == 0 && i < all->n; i++) {
+        if (all->charges[i].is_refusal)
+            read_hold(&old, &all->charges[i]);
+        else
+            read_amount(&old, &all->charges[i]);
+    }
     state_reader_close(&old);
     state_store_close(state);
     return rv;

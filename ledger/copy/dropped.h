@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The charges that a rebuild drops. A wrong state may have admitted calls that the right state
  * refuses. Their settlements are in the log, but charge nothing or less when it is executed again.
+ * A call without a settlement is found by its hold, which only the old state has.
  * Up to an entry whose chain is on record, the results are the same as before, so nothing is dropped.
  */
 #ifndef HOLDFAST_LEDGER_COPY_DROPPED_H
@@ -11,9 +12,10 @@
 #include "proto/result.h"
 
 struct dropped_charge {
-    uint64_t index; /* of the settlement's entry */
+    uint64_t index; /* of the settlement's entry, or of the reserve's */
     int64_t time_us;
     struct proto_uuid org, hold;
+    bool is_refusal;    /* The new state refuses this reserve. */
     bool is_settled;    /* in the new state */
     int64_t kept_nanos; /* what the new state charges, with the fee */
     int64_t lost_nanos; /* what the old state has charged beyond that; -1: not known */
