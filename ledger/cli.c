@@ -442,6 +442,11 @@ int cli_rebuild(void *config, const struct args *args)
     if (lacks_entries && daily_record_read(node, &daily) == 0 && daily.backup[0]) {
         rebuild.backup = daily.backup;
         rv = rebuild_state(node->data, &rebuild, &why);
+        if (rv == 0 && daily.accepted)
+            (void)fprintf(stderr,
+                          "warning: the log does not reach back to entry 1, so the books that "
+                          "'daily --clear-drift' has accepted stay as they are in %s\n",
+                          daily.backup);
     }
     if (rv == -EBUSY)
         return fail(&job, NODE_EXIT_DATA, why.text);

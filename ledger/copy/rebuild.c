@@ -208,6 +208,8 @@ static int fill_scratch(struct rebuilding *k, uint64_t last, struct store_why *w
     struct disk_machine_config config = {
         .observer = {.ctx = &k->dropped, .on_result = dropped_on_result},
         .cache_records = CACHE_RECORDS};
+    if (k->config->cache_records > 0 && k->config->cache_records < CACHE_RECORDS)
+        config.cache_records = k->config->cache_records;
     int rv = begin_scratch(k, why);
     if (rv == 0)
         rv = state_store_open(&config.store, k->scratch, STATE_STORE_WRITE, NULL, why);
@@ -327,13 +329,8 @@ static int make_scratch(const char *dir, void *ctx, struct store_why *why)
 
 static int replace_state(const struct rebuilding *k, const char *dir, struct store_why *why)
 {
-    char state[PATH_MAX], from[PATH_MAX], to[PATH_MAX];
-    int rv = files_make_dir(files_path(dir, "state", state), why);
-    if (rv && rv != -EEXIST)
-        return rv;
-    (void)unlink(files_path(state, "lock.mdb", to)); /* it describes the old file */
-    rv = files_move(files_path(k->scratch, "data.mdb", from), files_path(state, "data.mdb", to),
-                    why);
+    char state[PATH_MAX];
+    int rv = data_dir_replace_store(k->scratch, files_path(dir, "state", state), why);
     if (rv == 0)
         rv = state_store_unmark(state, why);
     return rv ? rv : diverged_clear(dir, why);

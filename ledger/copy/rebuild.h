@@ -37,6 +37,7 @@ struct rebuild_config {
     struct proto_uuid cluster;    /* whose history is read from the archive */
     struct rebuild_head expected; /* a chain hash that the operator knows to be right */
     bool accepts_log;             /* The log counts, even if no recorded hash confirms it. */
+    uint64_t cache_records;       /* The cache is no larger than this; 0: no such limit. */
     /* Runs in a child process, before the state is replaced or the rebuild is refused. May be NULL. */
     dropped_report *on_dropped;
 };

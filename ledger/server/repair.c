@@ -13,6 +13,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define SEEDED "repair"           /* a second data directory, inside the node's */
@@ -97,11 +98,19 @@ static int seed(const char *dir, void *ctx, struct store_why *why)
     return rv;
 }
 
+/* The folder is never missing meanwhile. `prepare` starts no node whose directory lacks the vote. */
+static int take_store(const struct repair *r, const char *name, struct store_why *why)
+{
+    char from[PATH_MAX], to[PATH_MAX];
+    if (!has(files_path(r->seeded, name, from), "data.mdb"))
+        return 0;
+    return data_dir_replace_store(from, files_path(r->config->data, name, to), why);
+}
+
 /* After an interruption, this runs again. */
 static int take_seeded_parts(const struct repair *r, struct store_why *why)
 {
-    static const char *const parts[] = {"log",          "state",  HISTORY_FOLDER,
-                                        RESTORED_USAGE, "ORIGIN", "vote"};
+    static const char *const parts[] = {"log", HISTORY_FOLDER, RESTORED_USAGE, "ORIGIN"};
     char from[PATH_MAX], to[PATH_MAX];
     const char *data = r->config->data;
     if (!has(data, OLD_LOG) &&
@@ -109,36 +118,68 @@ static int take_seeded_parts(const struct repair *r, struct store_why *why)
         return store_why_set(why, -errno, "rename %s: %s", from, strerror(errno));
     if (has(r->seeded, RESTORED_USAGE))
         files_remove(files_path(data, "usage", to));
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+    int rv = 0;
+    for (size_t i = 0; rv == 0 && i < sizeof parts / sizeof *parts; i++) {
         if (!has(r->seeded, parts[i]))
             continue;
         files_remove(files_path(data, parts[i], to));
-        const int rv = files_move(files_path(r->seeded, parts[i], from), to, why);
-        if (rv)
-            return rv;
+        rv = files_move(files_path(r->seeded, parts[i], from), to, why);
     }
+    if (rv == 0)
+        rv = take_store(r, "state", why);
+    if (rv == 0)
+        rv = state_store_unmark(files_path(data, "state", to), why);
+    if (rv == 0)
+        rv = take_store(r, "vote", why);
+    if (rv)
+        return rv;
     if (unlink(files_path(r->seeded, COMPLETE, from)) != 0)
         return store_why_set(why, -errno, "delete %s: %s", from, strerror(errno));
-    const int rv = files_sync_dir(r->seeded, why);
+    rv = files_sync_dir(r->seeded, why);
     if (rv == 0)
         files_remove(r->seeded);
     return rv;
 }
 
-static int from_other_nodes(struct repair *r, struct store_why *why)
+/* A mount point cannot be renamed, and the new log would not be on the disk of a link. */
+static int check_log_folder(const char *data, struct store_why *why)
 {
     char path[PATH_MAX];
+    struct stat of_data, of_log;
+    if (stat(data, &of_data) != 0 || lstat(files_path(data, "log", path), &of_log) != 0)
+        return store_why_set(why, -errno, "stat %s/log: %s", data, strerror(errno));
+    if (S_ISLNK(of_log.st_mode) || of_log.st_dev != of_data.st_dev)
+        return store_why_set(
+            why, -EXDEV, "%s is a link or a mount point, which the node does not replace", path);
+    return 0;
+}
+
+/* The log that an earlier repair has left gets the first free number. */
+static int keep_older_log(const char *data, struct store_why *why)
+{
+    char name[64], from[PATH_MAX], to[PATH_MAX];
+    unsigned number = 0;
+    if (!has(data, OLD_LOG))
+        return files_sync_dir(data, why);
+    do
+        (void)snprintf(name, sizeof name, OLD_LOG ".%u", ++number);
+    while (has(data, name));
+    return files_move(files_path(data, OLD_LOG, from), files_path(data, name, to), why);
+}
+
+static int from_other_nodes(struct repair *r, struct store_why *why)
+{
     int lock;
-    int rv = data_dir_lock(r->config->data, 0, &lock, why);
+    int rv = check_log_folder(r->config->data, why);
+    if (rv == 0)
+        rv = data_dir_lock(r->config->data, 0, &lock, why);
     if (rv)
         return rv;
     if (has(r->seeded, "vote") || !has(r->seeded, "seed")) /* Only a seeding can be resumed. */
         files_remove(r->seeded);
     rv = data_dir_apart(r->seeded, seed, r, why);
-    if (rv == 0) {
-        files_remove(files_path(r->config->data, OLD_LOG, path));
-        rv = files_sync_dir(r->config->data, why);
-    }
+    if (rv == 0)
+        rv = keep_older_log(r->config->data, why);
     if (rv == 0)
         rv = files_write_text(r->seeded, COMPLETE, "", why);
     if (rv == 0)
@@ -166,7 +207,8 @@ static int make_again(struct repair *r, struct store_why *why)
     const struct node_config *c = r->config;
     struct daily_record daily;
     struct store_why cause;
-    struct rebuild_config rebuild = {.archive = c->archive, .cluster = c->cluster.uuid};
+    struct rebuild_config rebuild = {
+        .archive = c->archive, .cluster = c->cluster.uuid, .cache_records = c->cache_records};
     if (daily_record_read(c, &daily) == 0 && daily.backup[0]) {
         rebuild.backup = daily.backup;
         if (has_worked(rebuild_state(c->data, &rebuild, &cause), daily.backup, &cause))

@@ -113,6 +113,17 @@ void data_dir_close(struct data_dir *d)
     *d = (struct data_dir){.lock_fd = -1};
 }
 
+int data_dir_replace_store(const char *from, const char *to, struct store_why *why)
+{
+    char source[PATH_MAX], target[PATH_MAX];
+    const int rv = files_make_dir(to, why);
+    if (rv && rv != -EEXIST)
+        return rv;
+    (void)unlink(files_path(to, "lock.mdb", target)); /* It describes the old file. */
+    return files_move(files_path(from, "data.mdb", source), files_path(to, "data.mdb", target),
+                      why);
+}
+
 /* ---- recover ---- */
 
 int data_dir_recover(struct data_dir *d, const struct data_dir_config *config,

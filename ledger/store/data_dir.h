@@ -42,6 +42,10 @@ __attribute__((warn_unused_result)) int data_dir_end(const char *dir, int lock_f
                                                      const struct node_identity *id,
                                                      const struct node_vote *vote, int rv,
                                                      struct store_why *why);
+/* Moves the file of the store FROM into the folder TO, in one step. That folder stays in its place,
+ * so it may be a link or a mount point. No writer may have either store open. */
+__attribute__((warn_unused_result)) int data_dir_replace_store(const char *from, const char *to,
+                                                               struct store_why *why);
 /* As begin, but DIR may hold what a killed caller of this function has left. That is deleted. */
 __attribute__((warn_unused_result)) int data_dir_begin_anew(const char *dir, int *lock_fd,
                                                             struct store_why *why);

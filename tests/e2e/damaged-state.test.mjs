@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // A node never decides with a damaged record, and the manual's repair of drift says what it drops.
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+    appendFileSync, existsSync, lstatSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { Cluster } from './lib/cluster.mjs';
 import { editRecords, flipStateBit, replaceInState } from './lib/state-file.mjs';
-import { Tenant, chat, edgesReady, importPrices, nodesAgree, post, priced } from './lib/tenant.mjs';
+import { Tenant, chat, edgesReady, importPrices, mockStats, nodesAgree, post, priced } from './lib/tenant.mjs';
 import { until } from './lib/wait.mjs';
 
 const LIMIT_NANOS = 3_500_000n; // for three calls
@@ -32,7 +34,7 @@ async function start(t, nodes) {
     const tenant = await Tenant.create(cluster, 'acme', { deposit: '100' });
     const budget = await tenant.budget('org', null, '0.0035');
     const { api_key: apiKey } = await tenant.key('k');
-    const call = async () => (await post(cluster.edgeUrl(1), apiKey, chat('flat'))).status;
+    const call = async (metadata) => (await post(cluster.edgeUrl(1), apiKey, chat('flat', { metadata }))).status;
     await edgesReady(cluster);
     assert.deepEqual([await call(), await call()], [200, 200]);
     await tenant.quiet();
@@ -121,13 +123,27 @@ test('a single node makes a damaged state again, and keeps every charge', async 
 });
 
 test('a node whose log cannot give its state takes it from the other nodes', async (t) => {
-    const { cluster, call, data, books, restart, sources } = await start(t, 3);
+    const { cluster, call, data, books, restart, sources, logged } = await start(t, 3);
+    const elsewhere = (part) => join(cluster.dir, `elsewhere-${part}`);
     await nodesAgree(cluster);
-    await restart(() => {
+    await restart(async () => {
         damageLog(data);
         raiseLimit(data);
+        mkdirSync(join(data, 'log.before-seed/earlier'), { recursive: true });
+        for (const part of ['log', 'state', 'vote']) {
+            renameSync(join(data, part), elsewhere(part));
+            symlinkSync(elsewhere(part), join(data, part));
+        }
+        await assert.rejects(cluster.startNode(1), /holdfast-ledger seed/);
+        assert.match(logged(), /log is a link or a mount point/);
+        rmSync(join(data, 'log'));
+        renameSync(elsewhere('log'), join(data, 'log'));
     });
     assert.deepEqual(sources(), ['the other nodes']);
+    assert.ok(existsSync(join(data, 'log.before-seed.1/earlier')), 'the log of an earlier repair stays');
+    for (const part of ['state', 'vote']) {
+        assert.ok(lstatSync(join(data, part)).isSymbolicLink(), `the folder ${part} stays in its place`);
+    }
     await cluster.lead(1);
     assert.deepEqual(await books(), SOUND);
     assert.deepEqual([await call(), await call()], [200, 402]);
@@ -181,5 +197,17 @@ test('rebuild lists the charges that it would drop, and needs consent', async (t
         await repair();
         assert.equal((await daily()).status, 4);
         await clear();
+    });
+    await t.test('the list has a call that has not ended yet', async () => {
+        await restart(() => raiseLimit(data, { forge: true }));
+        const { received } = await mockStats(cluster);
+        const hanging = assert.rejects(call({ mock_hang: '1' }));
+        await until('the call', async () => (await mockStats(cluster)).received > received);
+        await cluster.killEdge(1);
+        await hanging;
+        await cluster.endNode(1);
+        const refused = await cluster.ledger('rebuild', 1);
+        assert.equal(refused.status, 3);
+        assert.match(refused.stderr, new RegExp(`org ${tenant.org} .* amount not known\\n {2}1 in all`));
     });
 });
