@@ -30,20 +30,6 @@ static int open_log_of(const struct daily_backup *b, struct archive **out, struc
     return rv;
 }
 
-/* Reading checks the hash of each block. */
-static int reread(struct archive *a, uint64_t first, uint64_t last, struct store_why *why)
-{
-    struct log_page page;
-    int got = 1;
-    log_page_init(&page);
-    for (uint64_t at = first; at <= last && got > 0; at += page.n)
-        got = archive_read(a, at, PAGE_ENTRIES, PAGE_BYTES, &page, why);
-    log_page_close(&page);
-    if (got == 0)
-        return store_why_set(why, -EUCLEAN, "entries up to %" PRIu64 " are missing", last);
-    return MIN(got, 0);
-}
-
 /* Goes round the files from number `oldest` on, beginning after entry *verified. It leaves
  * *verified before a damaged file. */
 static int reread_in_turn(struct archive *a, unsigned oldest, uint64_t budget_bytes,
@@ -57,7 +43,7 @@ static int reread_in_turn(struct archive *a, unsigned oldest, uint64_t budget_by
     for (unsigned i = 0; i < n && bytes < budget_bytes; i++) {
         const struct log_file_facts *f = archive_facts(a, oldest + (start + i) % n);
         *verified = (int64_t)f->first - 1;
-        const int rv = reread(a, f->first, f->last, why);
+        const int rv = archive_reread(a, f->first, f->last, why);
         if (rv)
             return rv;
         bytes += f->file_bytes;
@@ -91,7 +77,7 @@ static bool is_archived(const struct daily_job *j, uint64_t first, uint64_t last
 static bool has_sound_archive(const struct daily_job *j, uint64_t first, uint64_t last)
 {
     struct store_why why;
-    return is_archived(j, first, last) && reread(j->archive, first, last, &why) == 0;
+    return is_archived(j, first, last) && archive_reread(j->archive, first, last, &why) == 0;
 }
 
 static bool log_has_last_entry(struct log_store *log, const struct daily_backup *b)
@@ -126,20 +112,30 @@ static void open_archive(struct daily_job *j, struct log_store *log)
     j->record.archive_loss = (struct store_why){""};
     if (!c->archive)
         return;
-    const int rv = archive_history_of(&j->archive, c->archive, &c->cluster.uuid, log, &why);
+    const char *dir = c->archive;
+    const struct archive_search search = {
+        .dirs = &dir, .n_dirs = 1, .cluster = c->cluster.uuid, .log = log};
+    const int rv = archive_history_open(&j->archive, &search, &why);
     if (rv == -EUCLEAN)
         note_damage(j, &why);
     if (rv == 0)
-        (void)archive_mark_finds_loss(c->data, c->archive, archive_first(j->archive),
-                                      log_store_first(log), &j->record.archive_loss);
+        (void)archive_mark_finds_loss(c->data, dir, &c->cluster.uuid, archive_first(j->archive),
+                                      log, &j->record.archive_loss);
 }
 
 void daily_log_reread_archive(struct daily_job *j)
 {
     struct daily_record *r = &j->record;
     r->archive_damage = (struct store_why){""};
-    if (j->archive &&
-        reread_in_turn(j->archive, 0, REREAD_BYTES, &r->archive_verified, &r->archive_damage) != 0)
+    if (!j->archive)
+        return;
+    uint64_t first = archive_first(j->archive);
+    if (first == 0)
+        first = j->fresh.m.log_first;
+    int rv = reread_in_turn(j->archive, 0, REREAD_BYTES, &r->archive_verified, &r->archive_damage);
+    if (rv == 0)
+        rv = archive_history_check_start(j->config->archive, first, &r->archive_damage);
+    if (rv)
         note_damage(j, &r->archive_damage);
 }
 
@@ -149,7 +145,8 @@ static bool reread_archived(struct daily_job *j, uint64_t first, uint64_t last)
     struct daily_record *r = &j->record;
     for (unsigned i = 0; i < archive_files(j->archive); i++) {
         const struct log_file_facts *f = archive_facts(j->archive, i);
-        if (reread(j->archive, MAX(first, f->first), MIN(last, f->last), &r->archive_damage) == 0)
+        if (archive_reread(j->archive, MAX(first, f->first), MIN(last, f->last),
+                           &r->archive_damage) == 0)
             continue;
         r->archive_verified = (int64_t)f->first - 1;
         note_damage(j, &r->archive_damage);
@@ -246,7 +243,7 @@ int daily_log_reread(struct daily_job *j, struct store_why *why)
     int rv = open_log_of(&j->fresh, &a, &cause);
     for (unsigned i = 0; rv == 0 && i < archive_files(a); i++) {
         const struct log_file_facts *f = archive_facts(a, i);
-        rv = reread(a, f->first, f->last, &cause);
+        rv = archive_reread(a, f->first, f->last, &cause);
         if (rv)
             j->record.verified = (int64_t)f->first - 1;
     }

@@ -88,6 +88,9 @@ struct daily_facts server_daily(void *ctx, bool fresh)
         machine = base_folder_id(s->node.config->client_ca);
     s->daily.facts = facts_of(&r);
     s->daily.facts.machine = machine;
+    const bool is_new_damage = strcmp(r.archive_damage.text, s->daily.archive_damage.text) != 0;
+    if (s->archiver && r.archive_damage.text[0] && is_new_damage)
+        archive_thread_suspect(s->archiver, (uint64_t)r.archive_verified + 1);
     s->daily.archive_damage = r.archive_damage;
     for (enum daily_account account = 0; account < DAILY_ACCOUNTS; account++)
         read_bill(s->node.config->data, account, &s->daily.facts);

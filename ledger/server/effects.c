@@ -167,7 +167,7 @@ static void faults(void *ctx, struct faults *f)
                    loses ? "is deleted without a copy" : "grows, and is not archived", why.text);
 }
 
-/* Only the daily job reads the contents of the archive's files. */
+/* Only the daily job reads the archived entries that the log no longer has. */
 static void describe_archive_trouble(struct server *s, struct archive_trouble *out)
 {
     struct store_why why = {""};

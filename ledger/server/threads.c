@@ -59,6 +59,12 @@ static void on_archived(void *ctx, uint64_t first, uint64_t last)
     base_log(BASE_LOG_INFO, "log archived", BASE_I("first", first), BASE_I("last", last), NULL);
 }
 
+static void on_archive_rewritten(void *ctx, const char *damage)
+{
+    (void)ctx;
+    base_log(BASE_LOG_WARN, "archive_file_rewritten", BASE_S("cause", damage), NULL);
+}
+
 static void on_archive_failed(void *ctx, const char *why)
 {
     (void)ctx;
@@ -78,6 +84,7 @@ static int open_archiver(struct server *s)
                                                  .ctx = s,
                                                  .on_wanted = on_wanted,
                                                  .on_archived = on_archived,
+                                                 .on_rewritten = on_archive_rewritten,
                                                  .on_failed = on_archive_failed};
     if (!c->archive && !c->trim_unarchived)
         return 0;

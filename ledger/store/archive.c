@@ -276,6 +276,19 @@ int archive_read(struct archive *a, uint64_t first, unsigned max, size_t max_byt
     return 0;
 }
 
+int archive_reread(struct archive *a, uint64_t first, uint64_t last, struct store_why *why)
+{
+    struct log_page page;
+    int got = 1;
+    log_page_init(&page);
+    for (uint64_t at = first; at <= last && got > 0; at += page.n)
+        got = archive_read(a, at, PAGE_ENTRIES, PAGE_BYTES, &page, why);
+    log_page_close(&page);
+    if (got == 0)
+        return store_why_set(why, -EUCLEAN, "entries up to %" PRIu64 " are missing", last);
+    return got < 0 ? got : 0;
+}
+
 int archive_verify(struct archive *a, const struct archive_watch *watch, struct store_why *why)
 {
     struct log_page page;
@@ -361,11 +374,37 @@ static int copy_entries(struct log_file_writer *w, struct log_store *log, uint64
     return rv;
 }
 
+/* Writes the file that *f begins, under its temporary name, and completes *f. */
+static int write_fresh(const struct archive *a, struct log_store *log, struct log_file_facts *f,
+                       uint64_t last, const struct archive_watch *watch, struct store_why *why)
+{
+    char fresh[PATH_MAX];
+    struct log_file_writer *w;
+    path_of(a->dir, f->first, ".new", fresh);
+    int rv = log_file_create(&w, fresh, f, why);
+    if (rv)
+        return rv;
+    rv = copy_entries(w, log, f->first, last, watch, why);
+    if (rv) {
+        log_file_abandon(w);
+        return rv;
+    }
+    return log_file_finish(w, f, why);
+}
+
+static int name_fresh(const struct archive *a, uint64_t first, struct store_why *why)
+{
+    char fresh[PATH_MAX], path[PATH_MAX];
+    path_of(a->dir, first, ".new", fresh);
+    path_of(a->dir, first, "", path);
+    if (rename(fresh, path) != 0)
+        return store_why_set(why, -errno, "rename %s: %s", fresh, strerror(errno));
+    return files_sync_dir(a->dir, why);
+}
+
 int archive_add(struct archive *a, struct log_store *log, const struct archive_owner *owner,
                 uint64_t last, const struct archive_watch *watch, struct store_why *why)
 {
-    char fresh[PATH_MAX], path[PATH_MAX];
-    struct log_file_writer *w;
     CHECK(a->lock_fd >= 0);
     int rv = check_owner(a, log, owner, why);
     if (rv)
@@ -377,20 +416,30 @@ int archive_add(struct archive *a, struct log_store *log, const struct archive_o
         f.previous = a->files[a->n - 1].facts.link;
     if (f.first == 0 || last < f.first)
         return 0; /* the archive has all of it */
-    path_of(a->dir, f.first, ".new", fresh);
-    path_of(a->dir, f.first, "", path);
-    rv = log_file_create(&w, fresh, &f, why);
+    rv = write_fresh(a, log, &f, last, watch, why);
+    if (rv == 0)
+        rv = name_fresh(a, f.first, why);
+    return rv ? rv : add_facts(a, &f, why);
+}
+
+int archive_rewrite(struct archive *a, unsigned i, struct log_store *log,
+                    const struct archive_watch *watch, struct store_why *why)
+{
+    CHECK(a->lock_fd >= 0);
+    struct log_file_facts *old = &a->files[i].facts, f = *old;
+    if (f.first < log_store_first(log) || f.last > log_store_last(log))
+        return store_why_set(why, -ERANGE, "the log lacks some of its entries");
+    int rv = write_fresh(a, log, &f, old->last, watch, why);
     if (rv)
         return rv;
-    rv = copy_entries(w, log, f.first, last, watch, why);
-    if (rv) {
-        log_file_abandon(w);
+    /* Another version of zstd may give other bytes. The next archive_open deletes the new file. */
+    if (i + 1 < a->n && memcmp(&f.link, &old->link, sizeof f.link) != 0)
+        return store_why_set(why, -EXDEV, "a new copy does not fit to the next file");
+    rv = name_fresh(a, f.first, why);
+    if (rv)
         return rv;
-    }
-    rv = log_file_finish(w, &f, why);
-    if (rv == 0 && rename(fresh, path) != 0)
-        rv = store_why_set(why, -errno, "rename %s: %s", fresh, strerror(errno));
-    if (rv == 0)
-        rv = files_sync_dir(a->dir, why);
-    return rv ? rv : add_facts(a, &f, why);
+    *old = f;
+    log_file_close(a->file);
+    a->file = NULL;
+    return 0;
 }

@@ -56,6 +56,15 @@ struct archive_owner {
 __attribute__((warn_unused_result)) int
 archive_add(struct archive *a, struct log_store *log, const struct archive_owner *owner,
             uint64_t last, const struct archive_watch *watch, struct store_why *why);
+/* Reads the entries from `first` to `last`, which checks the hash of each block. */
+__attribute__((warn_unused_result)) int archive_reread(struct archive *a, uint64_t first,
+                                                       uint64_t last, struct store_why *why);
+/* Writes file i again from the log. -ERANGE: the log lacks some of its entries. -EXDEV: the result
+ * is not the file to which the next one is linked. The old file stays after a failure. */
+__attribute__((warn_unused_result)) int archive_rewrite(struct archive *a, unsigned i,
+                                                        struct log_store *log,
+                                                        const struct archive_watch *watch,
+                                                        struct store_why *why);
 /* Reads every entry, and checks hashes, order and terms. */
 __attribute__((warn_unused_result)) int
 archive_verify(struct archive *a, const struct archive_watch *watch, struct store_why *why);

@@ -209,7 +209,59 @@ int archive_history_extend(struct archive *a, const struct archive_search *s, st
     return rv;
 }
 
+static int check_file_before(void *ctx, const char *folder, struct store_why *why)
+{
+    const uint64_t *first = ctx;
+    char name[32] = "", path[PATH_MAX];
+    struct log_file *file;
+    struct store_why cause;
+    DIR *d = opendir(folder);
+    if (!d)
+        return 0;
+    for (const struct dirent *e; (e = readdir(d)) != NULL;)
+        if (archive_is_file_name(e->d_name) && strtoull(e->d_name, NULL, 10) < *first &&
+            strcmp(e->d_name, name) > 0)
+            (void)snprintf(name, sizeof name, "%.31s", e->d_name);
+    (void)closedir(d);
+    if (!name[0])
+        return 0;
+    const int rv = log_file_open(&file, files_path(folder, name, path), &cause);
+    if (rv == 0)
+        log_file_close(file);
+    if (rv == -EUCLEAN || rv == -EIO)
+        return store_why_set(why, rv, "%s", cause.text);
+    return 0;
+}
+
+int archive_history_check_start(const char *dir, uint64_t first, struct store_why *why)
+{
+    return archive_history_each_folder(dir, check_file_before, &first, why);
+}
+
 /* ---- open ---- */
+
+static int prefer_older(struct archive **a, const struct archive_search *s, struct store_why *why)
+{
+    struct archive *older;
+    uint64_t start = 0;
+    if (s->log)
+        start = log_store_first(s->log);
+    else if (s->backup)
+        start = archive_first(s->backup);
+    if (start <= 1 || archive_first(*a) <= start)
+        return 0;
+    int rv = archive_new(&older, (*a)->dir, why);
+    if (rv)
+        return rv;
+    rv = archive_history_extend(older, s, why);
+    if (rv || older->n == 0) {
+        archive_close(older);
+        return rv;
+    }
+    archive_close(*a);
+    *a = older;
+    return 0;
+}
 
 static int open_own(struct archive **out, const char *dir, const struct proto_uuid *cluster,
                     struct store_why *why)
@@ -240,6 +292,8 @@ int archive_history_open(struct archive **out, const struct archive_search *s,
     }
     if (rv == 0)
         rv = archive_history_extend(newest, s, why);
+    if (rv == 0 && s->completes)
+        rv = prefer_older(&newest, s, why);
     if (rv) {
         archive_close(newest);
         return rv;
@@ -251,6 +305,7 @@ int archive_history_open(struct archive **out, const struct archive_search *s,
 int archive_history_of(struct archive **out, const char *dir, const struct proto_uuid *cluster,
                        struct log_store *log, struct store_why *why)
 {
-    const struct archive_search s = {.dirs = &dir, .n_dirs = 1, .cluster = *cluster, .log = log};
+    const struct archive_search s = {
+        .dirs = &dir, .n_dirs = 1, .cluster = *cluster, .log = log, .completes = true};
     return archive_history_open(out, &s, why);
 }

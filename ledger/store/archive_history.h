@@ -27,6 +27,9 @@ struct archive_search {
      * those of a node's log, or else those of a backup. Both may be NULL. */
     struct log_store *log;
     struct archive *backup;
+    /* The caller needs only what comes before those entries. So if the cluster's files begin later
+     * than they do, an older history that leads to them takes their place. */
+    bool completes;
 };
 
 /* Gives the folder in which the cluster has its files, or is to write them. It may be missing. */
@@ -37,7 +40,7 @@ const char *archive_history_folder(const char *dir, const struct proto_uuid *clu
  * are those of archive_open for the cluster's own folder. Damage elsewhere only shortens it. */
 __attribute__((warn_unused_result)) int
 archive_history_open(struct archive **out, const struct archive_search *s, struct store_why *why);
-/* Does the same for one directory and a node's log. */
+/* Does the same for one directory, to complete a node's log. */
 __attribute__((warn_unused_result)) int archive_history_of(struct archive **out, const char *dir,
                                                            const struct proto_uuid *cluster,
                                                            struct log_store *log,
@@ -45,6 +48,11 @@ __attribute__((warn_unused_result)) int archive_history_of(struct archive **out,
 /* Turns the open archive of the cluster's own folder into its history. Add nothing afterwards. */
 __attribute__((warn_unused_result)) int
 archive_history_extend(struct archive *a, const struct archive_search *s, struct store_why *why);
+
+/* A history that begins at `first` may do so only because the file before it is damaged. Checks the
+ * file of each folder that could be that one. -EUCLEAN, -EIO: *why names it. */
+__attribute__((warn_unused_result)) int archive_history_check_start(const char *dir, uint64_t first,
+                                                                    struct store_why *why);
 
 /* Calls `visit` for DIR and for each subfolder that can be listed, until it returns an error. */
 __attribute__((warn_unused_result)) int

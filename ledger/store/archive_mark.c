@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ledger/store/archive_mark.h"
 
+#include "ledger/store/archive_history.h"
 #include "ledger/store/files.h"
 #include "proto/message/archive.h"
 
@@ -33,15 +34,30 @@ int archive_mark_note(const char *data, const char *dir, uint64_t first, struct 
     return files_write_text(data, ARCHIVE_MARK_FILE, line, why);
 }
 
-bool archive_mark_finds_loss(const char *data, const char *dir, uint64_t first, uint64_t log_first,
-                             struct store_why *loss)
+/* The archive may still have all that is older than the log, in the folders of other clusters. */
+static uint64_t first_missing(const char *dir, const struct proto_uuid *cluster,
+                              struct log_store *log, uint64_t marked)
+{
+    struct archive *older;
+    struct store_why ignored;
+    uint64_t missing = marked;
+    if (archive_history_of(&older, dir, cluster, log, &ignored) != 0)
+        return marked;
+    if (archive_files(older) > 0 && archive_first(older) <= marked)
+        missing = log_store_first(log);
+    archive_close(older);
+    return missing;
+}
+
+bool archive_mark_finds_loss(const char *data, const char *dir, const struct proto_uuid *cluster,
+                             uint64_t first, struct log_store *log, struct store_why *loss)
 {
     const uint64_t marked = read_mark(data, dir);
     if (first == 0)
-        first = log_first;
+        first = log_store_first(log);
     if (marked == 0 || first <= marked)
         return false;
-    (void)store_why_set(loss, 0, "the entries %" PRIu64 " to %" PRIu64 " are missing in %s", marked,
-                        first - 1, dir);
+    (void)store_why_set(loss, 0, "the entries %" PRIu64 " to %" PRIu64 " are missing in %s",
+                        first_missing(dir, cluster, log, marked), first - 1, dir);
     return true;
 }

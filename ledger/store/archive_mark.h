@@ -12,8 +12,8 @@
 __attribute__((warn_unused_result)) int archive_mark_note(const char *data, const char *dir,
                                                           uint64_t first, struct store_why *why);
 /* Returns whether the archive has lost its beginning, and then names the entries in *loss. `first`
- * is 0 if it has no files. It is then made again from the log, which begins at log_first. */
-bool archive_mark_finds_loss(const char *data, const char *dir, uint64_t first, uint64_t log_first,
-                             struct store_why *loss);
+ * is 0 if it has no files. It is then made again from the log. */
+bool archive_mark_finds_loss(const char *data, const char *dir, const struct proto_uuid *cluster,
+                             uint64_t first, struct log_store *log, struct store_why *loss);
 
 #endif

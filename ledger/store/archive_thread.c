@@ -12,11 +12,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 enum {
     NICE = 10,        /* requests go first */
     BUSY_LOOKS = 120, /* Nodes that share an archive take turns. A longer wait is a failure. */
+    REREAD_BYTES = 64 << 20, /* One look begins no further file after this many. */
+    REST_BYTES = 4 << 20,    /* While a trim is held back, this many are reread for each look. */
 };
 
 struct archive_thread {
@@ -24,12 +27,15 @@ struct archive_thread {
     struct log_store *log;
     struct thread thread;
     atomic_bool paused;
-    uint64_t applied;                    /* guarded by the thread's mutex, as are the next four */
+    _Atomic uint64_t suspect; /* an entry; 0: none */
+    uint64_t applied;         /* guarded by the thread's mutex, as are the next four */
     struct archive_range range;
     struct store_why failure;            /* of the last try; "": it worked */
     bool is_damaged;                     /* That failure is due to its files. */
     struct store_why loss;               /* "": the archive has its beginning */
     unsigned busy_looks;                 /* in a row; used by the thread only */
+    uint64_t reread_from;                /* the log's first entry at the last rereading; likewise */
+    uint64_t rest_looks;                 /* until the same entries are reread; likewise */
     char told[sizeof(struct store_why)]; /* the last reported failure; used by the thread only */
 };
 
@@ -67,7 +73,7 @@ static struct store_why loss_of(struct archive_thread *t, uint64_t first)
     struct store_why loss = {""}, ignored;
     /* A mark that cannot be written is written at a later look. */
     if (c->data && archive_mark_note(c->data, c->archive, first, &ignored) == 0)
-        (void)archive_mark_finds_loss(c->data, c->archive, first, log_store_first(t->log), &loss);
+        (void)archive_mark_finds_loss(c->data, c->archive, &c->owner.cluster, first, t->log, &loss);
     return loss;
 }
 
@@ -148,10 +154,71 @@ static int check_cover(struct archive_thread *t, struct archive *a, struct store
 }
 
 struct attempt {
-    uint64_t archived; /* the last archived entry, also after a failure */
+    uint64_t archived; /* The archive is sound up to this entry, as far as retention needs it. */
     bool is_damaged;
     struct store_why why;
 };
+
+/* Reads those entries of file i that the log has, too, and writes the file again if that fails. */
+static int mend_file(struct archive_thread *t, struct archive *a, unsigned i, struct attempt *out)
+{
+    const struct archive_watch watch = {t, go_on};
+    const struct log_file_facts *f = archive_facts(a, i);
+    struct store_why damage, cause;
+    if (archive_reread(a, MAX(f->first, log_store_first(t->log)), f->last, &damage) == 0)
+        return 0;
+    const int rv = archive_rewrite(a, i, t->log, &watch, &cause);
+    if (rv) {
+        out->is_damaged = true;
+        return store_why_set(&out->why, rv, "%s; %s", damage.text, cause.text);
+    }
+    if (t->config.on_rewritten)
+        t->config.on_rewritten(t->config.ctx, damage.text);
+    return 0;
+}
+
+static int mend_suspect(struct archive_thread *t, struct archive *a, struct attempt *out)
+{
+    const uint64_t index = atomic_exchange(&t->suspect, 0);
+    if (index < log_store_first(t->log))
+        return 0;
+    for (unsigned i = 0; i < archive_files(a); i++)
+        if (archive_facts(a, i)->first <= index && index <= archive_facts(a, i)->last)
+            return mend_file(t, a, i, out);
+    return 0;
+}
+
+/* Mends the files whose entries retention would delete now, and ends out->archived where it stops.
+ * A follower or a backup can hold a trim back for days, so the same files are read at a low pace. */
+static int mend_before_trim(struct archive_thread *t, struct archive *a, struct attempt *out)
+{
+    const uint64_t first = log_store_first(t->log);
+    const uint64_t wanted = archive_wanted(t->log, &t->config, archive_last(a), time(NULL));
+    uint64_t bytes = 0;
+    if (first == t->reread_from && t->rest_looks > 0) {
+        t->rest_looks--;
+        return 0;
+    }
+    for (unsigned i = 0; i < archive_files(a) && first < wanted; i++) {
+        const struct log_file_facts *f = archive_facts(a, i);
+        struct log_span oldest;
+        if (f->last < first)
+            continue;
+        const bool frees_segment = log_store_span(t->log, 0, &oldest) && f->first > oldest.last;
+        if (f->first >= wanted || (bytes >= REREAD_BYTES && frees_segment)) {
+            out->archived = f->first - 1;
+            break;
+        }
+        const int rv = mend_file(t, a, i, out);
+        if (rv)
+            return rv;
+        bytes += f->raw_bytes;
+        out->archived = f->last;
+    }
+    t->reread_from = first;
+    t->rest_looks = bytes / REST_BYTES;
+    return 0;
+}
 
 /* Archives what it can. */
 static int archive(struct archive_thread *t, uint64_t applied, struct attempt *out)
@@ -176,7 +243,10 @@ static int archive(struct archive_thread *t, uint64_t applied, struct attempt *o
         rv = add_sealed(t, a, applied, &out->why);
     if (rv == 0)
         rv = check_cover(t, a, &out->why);
-    out->archived = archive_last(a);
+    if (rv == 0)
+        rv = mend_suspect(t, a, out);
+    if (rv == 0)
+        rv = mend_before_trim(t, a, out);
     if (archive_history_extend(a, &search, &ignored) == 0)
         note_range(t, a);
     archive_close(a);
@@ -286,6 +356,11 @@ void archive_thread_applied(struct archive_thread *t, uint64_t index)
 void archive_thread_pause(struct archive_thread *t, bool paused)
 {
     t->paused = paused;
+}
+
+void archive_thread_suspect(struct archive_thread *t, uint64_t index)
+{
+    t->suspect = index;
 }
 
 bool archive_thread_fails(struct archive_thread *t, struct store_why *why)

@@ -7,6 +7,9 @@
  * older than keep_s or the log is larger than keep_bytes. If neither is set, nothing is deleted. If
  * archiving fails (the disk is full, a file is missing), each cause is reported once, and the
  * thread tries again. Until an operator acts the log grows; nothing is lost.
+ *
+ * Each time before it lets entries go, it reads their archived copy. It writes a damaged file again
+ * from the log. If it cannot, that is such a failure.
  */
 #ifndef HOLDFAST_LEDGER_STORE_ARCHIVE_THREAD_H
 #define HOLDFAST_LEDGER_STORE_ARCHIVE_THREAD_H
@@ -28,6 +31,7 @@ struct archive_thread_config {
     /* All are called on the archive thread. */
     void (*on_wanted)(void *ctx, uint64_t first); /* entries before may be deleted */
     void (*on_archived)(void *ctx, uint64_t first, uint64_t last);
+    void (*on_rewritten)(void *ctx, const char *damage); /* may be NULL */
     void (*on_failed)(void *ctx, const char *why);
 };
 
@@ -41,9 +45,11 @@ archive_thread_start(struct archive_thread **out, struct log_store *log,
 void archive_thread_applied(struct archive_thread *t, uint64_t index);
 /* While the thread is paused, it archives nothing and lets nothing be deleted. Any thread. */
 void archive_thread_pause(struct archive_thread *t, bool paused);
+/* The file with this entry is said to be damaged, so the next look mends it if it can. Any thread. */
+void archive_thread_suspect(struct archive_thread *t, uint64_t index);
 /* Whether the last try to archive has failed, and why. Any thread. */
 bool archive_thread_fails(struct archive_thread *t, struct store_why *why);
-/* What the last look has found. The thread reads only heads and trailers. Any thread. */
+/* What the last look has found. Of trimmed entries it reads only heads and trailers. Any thread. */
 enum archive_trouble_kind archive_thread_trouble(struct archive_thread *t, struct store_why *why);
 /* The entries of the cluster's history in the archive. It has none if it cannot be read. */
 struct archive_range {
@@ -51,7 +57,7 @@ struct archive_range {
     uint64_t first, last;
 };
 struct archive_range archive_thread_range(struct archive_thread *t); /* Any thread. */
-void archive_thread_stop(struct archive_thread *t); /* cancels a copy under way */
+void archive_thread_stop(struct archive_thread *t);                  /* cancels a copy under way */
 
 /* The first entry that the log must keep by these rules; 0: all. archived: the last archived entry.
  * now_s: Unix time. */

@@ -7,13 +7,13 @@
 
 #include <sys/param.h>
 
+#define FLAWED_ADVICE "See the manual's page Backup and restore. The next good run ends this line."
+
 /* The first clause of a line becomes the title of its alert, so it must name the trouble. */
 static const struct {
     const char *what, *advice;
 } lines[DAILY_STATES] = {
-    [DAILY_FLAWED] =
-        {"has found a problem, although the new backup is good",
-         "See the manual's page Backup and restore. The next good run ends this line."},
+    [DAILY_FLAWED] = {"has found a problem, although the new backup is good", FLAWED_ADVICE},
     [DAILY_SKIPPED] = {"was skipped", "Make room, or name another disk on its machine: "
                                       "'holdfastctl backup --daily on --to DIR'."},
     [DAILY_FAILED] = {"has failed", "Fix the cause, and run 'holdfastctl daily' on its machine."},
@@ -80,6 +80,14 @@ struct daily_facts survey_daily_of(const struct survey_node *nodes, unsigned n)
     return all;
 }
 
+const char *survey_daily_archive_damage(const struct daily_facts *daily)
+{
+    static const char start[] = "the archive is damaged: "; /* Released nodes send these words. */
+    if (daily->state != DAILY_FLAWED || strncmp(daily->problem, start, strlen(start)) != 0)
+        return NULL;
+    return daily->problem + strlen(start);
+}
+
 void survey_daily_lines(struct attention_list *list, const char *id,
                         const struct daily_facts *daily)
 {
@@ -92,10 +100,13 @@ void survey_daily_lines(struct attention_list *list, const char *id,
                       "The log of node %s does not continue one of its backups, although there was "
                       "no restore.",
                       id);
+    const char *advice = lines[daily->state].advice;
+    if (survey_daily_archive_damage(daily))
+        advice = FLAWED_ADVICE " The node writes the file again if its log still has the entries. "
+                               "Otherwise take them from a copy or a backup.";
     if (lines[daily->state].what && !is_only_forked)
-        attention_say(list, ATTENTION_backup, id, 0, lines[daily->state].advice,
-                      "The daily backup of node %s %s: %s.", id, lines[daily->state].what,
-                      daily->problem);
+        attention_say(list, ATTENTION_backup, id, 0, advice, "The daily backup of node %s %s: %s.",
+                      id, lines[daily->state].what, daily->problem);
     if (daily->drift)
         attention_say(list, ATTENTION_drift, id, 0,
                       "'holdfastctl daily' on its machine shows the finding. The manual's page "

@@ -13,5 +13,7 @@ struct daily_facts survey_daily_of(const struct survey_node *nodes, unsigned n);
 /* Adds the lines of the kinds `backup` and `drift`. Their subject is `id`. */
 void survey_daily_lines(struct attention_list *list, const char *id,
                         const struct daily_facts *daily);
+/* Returns the damage of the archive that the node's line `backup` names, or NULL. */
+const char *survey_daily_archive_damage(const struct daily_facts *daily);
 
 #endif

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "proto/client/survey_history.h"
 
+#include "proto/client/survey_daily.h"
 #include "proto/client/survey_last_copy.h"
 #include "proto/client/survey_members.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/param.h>
 
 static bool will_fetch(const struct survey_log *log, uint64_t oldest)
@@ -70,10 +72,10 @@ static void add_archive_trouble(struct attention_list *list, const char *id,
         [ARCHIVE_FAILS] = {"cannot be written",
                            "Remove the cause, and the node tries again by itself. Or name a new "
                            "archive in [log], and restart the node."},
-        [ARCHIVE_DAMAGED] = {"is damaged",
-                             "Put a sound copy of the file back, and run 'holdfastctl daily' on "
-                             "its machine. If you have none, see the manual's page Backup and "
-                             "restore."},
+        [ARCHIVE_DAMAGED] =
+            {"is damaged", "The node writes the file again if its log still has the entries. "
+                           "Otherwise take them from a copy or a backup, as the manual's page "
+                           "Backup and restore says. Then run 'holdfastctl daily' on its machine."},
         [ARCHIVE_LACKS_START] = {"has lost its beginning",
                                  "Put the files back. If they are gone for good, or you keep them "
                                  "elsewhere, delete the file " ARCHIVE_MARK_FILE
@@ -83,6 +85,15 @@ static void add_archive_trouble(struct attention_list *list, const char *id,
         attention_say(list, ATTENTION_archive, id, 0, lines[trouble->kind].advice,
                       "The archive of node %s %s: %s.", id, lines[trouble->kind].what,
                       trouble->cause);
+}
+
+/* The daily job's text has less room for the cause, so it may be cut. */
+static bool is_in_backup_line(const struct survey_node *node)
+{
+    const struct archive_trouble *trouble = &node->log.archive.trouble;
+    const char *damage = survey_daily_archive_damage(&node->daily);
+    return damage && trouble->kind == ARCHIVE_DAMAGED &&
+           strncmp(damage, trouble->cause, strlen(damage)) == 0;
 }
 
 void survey_history_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n)
@@ -98,7 +109,8 @@ void survey_history_lines(struct attention_list *list, const struct survey_node 
     for (unsigned i = 0; i < m.n; i++) {
         char id[16];
         (void)snprintf(id, sizeof id, "%u", (unsigned)m.node[i]->id);
-        add_archive_trouble(list, id, &m.node[i]->log.archive.trouble);
+        if (!is_in_backup_line(m.node[i]))
+            add_archive_trouble(list, id, &m.node[i]->log.archive.trouble);
         if (m.node[i]->log.trouble[0] == '\0')
             continue;
         attention_say(list, ATTENTION_history, id, 0,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // F87: the daily job on nodes whose log loses or gains its beginning.
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { appendFileSync, copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import test from 'node:test';
 import { Daily, FIRST_FILE, SETTINGS, damage, reportOf } from './lib/daily.mjs';
@@ -71,7 +71,9 @@ test('F87_an_archive_completes_the_backups', async (t) => {
         damage(archived);
         await daily.work();
         assert.equal((await daily.attempt()).state, 'flawed');
-        await archiveLineIs(daily, /^The archive of node 1 is damaged: .*01\.hflog/);
+        await until('the line about the damage', async () => /the archive is damaged: .*01\.hflog/.test(await daily.attention()));
+        const { status, json } = await daily.cluster.tryCtl('status', '--check');
+        assert.deepEqual([status, json.attention.filter(({ text }) => text.includes('damaged')).length], [4, 1]);
         assert.ok(hasEntryOne(first));
         damage(archived);
         await daily.day();
@@ -111,7 +113,12 @@ test('F87_an_archive_completes_the_backups', async (t) => {
         rmSync(join(daily.cluster.dataDir(1), 'ARCHIVED'));
         await archiveLineIs(daily, /^none/);
 
+        const { size } = statSync(join(away, basename(archived)));
+        appendFileSync(join(away, basename(archived)), 'x'); // No history leads through a file without a trailer.
         renameSync(away, moved);
+        assert.match((await daily.attempt()).problem, /^the archive is damaged: .*older\/0+1\.hflog/);
+        truncateSync(join(moved, basename(archived)), size);
+        await daily.day();
         assert.equal((await daily.cluster.ctl('replay')).start.basis, 'genesis');
         renameSync(join(moved, basename(archived)), archived);
         renameSync(join(archive, 'LOCK'), join(moved, 'LOCK'));

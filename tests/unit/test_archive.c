@@ -456,6 +456,36 @@ static void F87_files_that_were_moved_away_count_as_archived_and_foreign_ones_do
     log_store_close(log);
 }
 
+static void archive_thread_writes_a_damaged_file_again_before_it_lets_the_log_go(void **state)
+{
+    (void)state;
+    struct store_why why;
+    struct log_span second;
+    struct log_store *log = make_log("log10", 120);
+    char dir[PATH_MAX], file[PATH_MAX + 32];
+    (void)snprintf(dir, sizeof dir, "%s/a10", store_tmp_root);
+    archive_sealed(dir, log);
+    assert_true(log_store_span(log, 1, &second));
+    (void)snprintf(file, sizeof file, "%s/%020" PRIu64 ".hflog", dir, second.first);
+    store_tmp_damage(file, 400, 3);
+    assert_true(lets_trim(log, dir, owner));
+    assert_int_equal(read_all(file), 0);
+    log_store_close(log);
+
+    /* This log has only the end of that file, so it cannot write it again. */
+    assert_int_equal(log_store_open(&log, store_tmp_path("log11"), LOG_STORE_WRITE,
+                                    &(struct log_store_config){.segment_bytes = 256 * 1024}, &why),
+                     0);
+    for (uint64_t i = second.first + 1; i <= 120; i++) {
+        const struct log_entry e = entry(i);
+        assert_int_equal(log_store_append(log, &(struct log_append){&e, 1}, 1, &why), 0);
+    }
+    assert_true(lets_trim(log, dir, owner));
+    store_tmp_damage(file, 400, 3);
+    assert_false(lets_trim(log, dir, owner));
+    log_store_close(log);
+}
+
 /* ---- restores ---- */
 
 /* One letter for each entry names the cluster that has written it. All terms are equal. */
@@ -531,8 +561,20 @@ static void archive_history_follows_each_cluster_back_through_its_restores(void 
     assert_history(dir, 'd', NULL, "aaaaaaaaccccdddd");
     assert_history(dir, 'e', NULL, "aaaaaaaaaaaaaee");
 
+    struct store_why why;
+    char folder[PATH_MAX], file[PATH_MAX + 32];
+    struct log_store *longer = log_of("longer", "aaaaaaaaggggggggg", 7);
+    archive_as(dir, 'g', longer);
+    (void)snprintf(file, sizeof file, "%s/00000000000000000007.hflog",
+                   archive_history_folder(dir, &(struct proto_uuid){{'g'}}, folder));
+    assert_int_equal(unlink(file), 0); /* Only the log has the entries 7 to 9 now. */
+    assert_history(dir, 'g', longer, "aaaaaa");
+    log_store_close(longer);
+
     store_tmp_damage(store_tmp_path("a9/00000000000000000010.hflog"), 0, 3); /* after its fork */
     assert_history(dir, 'd', NULL, "aaaaaaaaccccdddd");
+    assert_int_equal(archive_history_check_start(dir, 10, &why), 0);
+    assert_int_equal(archive_history_check_start(dir, 13, &why), -EUCLEAN);
     for (size_t i = 0; i < sizeof logs / sizeof *logs; i++)
         log_store_close(logs[i]);
 }
@@ -550,6 +592,7 @@ int main(void)
         cmocka_unit_test(F45_the_thread_archives_what_is_sealed_and_applied),
         cmocka_unit_test(F87_entries_from_before_the_archive_are_not_trimmed),
         cmocka_unit_test(F87_files_that_were_moved_away_count_as_archived_and_foreign_ones_do_not),
+        cmocka_unit_test(archive_thread_writes_a_damaged_file_again_before_it_lets_the_log_go),
         cmocka_unit_test(archive_history_follows_each_cluster_back_through_its_restores),
     };
     return cmocka_run_group_tests(tests, store_tmp_setup, store_tmp_teardown);

@@ -154,7 +154,8 @@ static int open_archives(struct replay_source *s, const struct replay_options *o
                                           .n_dirs = o->n_archives,
                                           .cluster = s->identity.cluster,
                                           .log = s->log,
-                                          .backup = s->part[0]};
+                                          .backup = s->part[0],
+                                          .completes = true};
     int rv = archive_history_open(&archive, &search, &why);
     if (rv == 0 && archive_files(archive) == 0) { /* The audit says why these files do not fit. */
         archive_close(archive);
