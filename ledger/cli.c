@@ -5,6 +5,7 @@
 #include "ledger/copy/format.h"
 #include "ledger/copy/inspect.h"
 #include "ledger/copy/rebuild.h"
+#include "ledger/server/repair.h"
 #include "ledger/copy/restore.h"
 #include "ledger/copy/seed_client.h"
 #include "ledger/daily/record.h"
@@ -422,6 +423,24 @@ static void print_dropped(const struct dropped_charge *charges, size_t n)
     (void)fprintf(stderr, "  %zu in all, %s$%s\n", n, at_least, proto_dollars(sum).text);
 }
 
+static bool lacks_source(int rv)
+{
+    return rv == -ENODATA || rv == -ERANGE;
+}
+
+static enum node_exit fail_without_source(const struct job *job, const struct node_config *node,
+                                          const char *backup, const struct store_why *of_log,
+                                          const struct store_why *of_backup)
+{
+    char text[REPAIR_TEXT_MAX];
+    struct proto_text t = proto_text_over(text, sizeof text);
+    proto_text_printf(&t, "%s.", of_log->text);
+    if (backup)
+        proto_text_printf(&t, " The last backup does not help: %s.", of_backup->text);
+    repair_advise(&t, node, backup, "repeat this command");
+    return fail(job, NODE_EXIT_DATA, text);
+}
+
 int cli_rebuild(void *config, const struct args *args)
 {
     const struct node_config *node = config;
@@ -438,8 +457,8 @@ int cli_rebuild(void *config, const struct args *args)
                     "--expect-head needs an index from 1 on, ':' and 64 hex digits");
     (void)signal(SIGXFSZ, SIG_IGN); /* a limit on files is a failed write, as a full disk is */
     int rv = rebuild_state(node->data, &rebuild, &why);
-    const bool lacks_entries = rv == -ENODATA || rv == -ERANGE;
-    if (lacks_entries && daily_record_read(node, &daily) == 0 && daily.backup[0]) {
+    const struct store_why of_log = why;
+    if (lacks_source(rv) && daily_record_read(node, &daily) == 0 && daily.backup[0]) {
         rebuild.backup = daily.backup;
         rv = rebuild_state(node->data, &rebuild, &why);
         if (rv == 0 && daily.accepted)
@@ -448,6 +467,8 @@ int cli_rebuild(void *config, const struct args *args)
                           "'daily --clear-drift' has accepted stay as they are in %s\n",
                           daily.backup);
     }
+    if (lacks_source(rv))
+        return fail_without_source(&job, node, rebuild.backup, &of_log, &why);
     if (rv == -EBUSY)
         return fail(&job, NODE_EXIT_DATA, why.text);
     if (rv)

@@ -189,7 +189,7 @@ static int begin_scratch(struct rebuilding *k, struct store_why *why)
     if (rv == 0)
         rv = state_copy_check(to, k->start.state_bytes, &k->start.state_sum, why);
     if (rv == -EUCLEAN)
-        return store_why_set(why, rv, "%s is damaged", from);
+        return store_why_set(why, -ENODATA, "%s is damaged", from);
     return rv;
 }
 
@@ -251,6 +251,10 @@ static int read_start(struct rebuilding *k, struct store_why *why)
     if (!backup)
         return 0;
     const int rv = backup_manifest_read(backup, &k->start, why);
+    if (rv == -ENOENT)
+        return store_why_set(why, -ENODATA, "%s is missing, or has no MANIFEST", backup);
+    if (rv == -EUCLEAN)
+        return -ENODATA;
     if (rv)
         return rv;
     const uint64_t term = log_store_term(k->log.log, k->start.index);
@@ -266,7 +270,7 @@ static int check_reach(const struct rebuilding *k, const char *dir, struct store
     if (first == 0 || first > k->start.index + 1)
         return store_why_set(why, -ENODATA,
                              "the log of %s begins with entry %" PRIu64
-                             ", so the state cannot be made from it: seed the node",
+                             ", so the state cannot be made from it",
                              dir, first);
     if (expected > 0 && expected < k->start.index)
         return store_why_set(why, -EUCLEAN, "--expect-head names an entry before the backup %s",

@@ -45,7 +45,7 @@ struct rebuild_config {
 /* Rebuilds the state in `dir`. The function forks, so call it before any thread is started. Its
  * errors include:
  *   -EBUSY              The node is running.
- *   -ENODATA            The log does not reach back to entry 1, or to the backup.
+ *   -ENODATA            The log does not reach back to entry 1, or to a sound backup.
  *   -EUCLEAN            The log is damaged, or does not reproduce the recorded hashes.
  *   -ENOEXEC, -ENOTSUP  The data is too old or too new (see format.h). */
 __attribute__((warn_unused_result)) int

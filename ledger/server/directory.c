@@ -98,9 +98,11 @@ int server_open_directory(struct server *s, struct log_recovered *recovered)
         return refuse(s, rv, why.text);
     if (refuse_marked(s) != 0 || retirement_refuse_start(s) != 0)
         return -EIO;
-    rv = repair_if_damaged(config, &id, &why);
+    char text[REPAIR_TEXT_MAX] = "";
+    struct proto_text failure = proto_text_over(text, sizeof text);
+    rv = repair_if_damaged(config, &id, &failure);
     if (rv != 0)
-        return refuse(s, rv, why.text);
+        return refuse(s, rv, text);
     s->dir_config = (struct data_dir_config){.log = {.segment_bytes = config->segment_bytes}};
     rv = data_dir_open(&s->dir, config->data, &id, &s->dir_config, &why);
     if (rv != 0)

@@ -9,6 +9,7 @@
 #include "ledger/store/data_dir.h"
 #include "ledger/store/files.h"
 #include "proto/base/log.h"
+#include "proto/text/printed.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -202,46 +203,72 @@ static bool has_worked(int rv, const char *source, const struct store_why *why)
     return rv == 0;
 }
 
-static int make_again(struct repair *r, struct store_why *why)
+void repair_advise(struct proto_text *t, const struct node_config *config, const char *backup,
+                   const char *retry)
+{
+    const char *archive = config->archive;
+    if (backup || archive) {
+        proto_text_put(t, " To lose nothing, put a sound copy of ");
+        if (backup)
+            proto_text_printf(t, "the last backup at %s, ", backup);
+        if (backup && archive)
+            proto_text_put(t, "or of ");
+        if (archive)
+            proto_text_printf(t, "the archive at %s, ", archive);
+        proto_text_printf(t, "and %s.", retry);
+    }
+    proto_text_put(t, " If nothing else helps, move the data directory away, and seed the node "
+                      "with 'holdfast-ledger seed'. On a single machine, run 'holdfastctl setup "
+                      "--restore BACKUP' instead, which drops all charges after that backup");
+}
+
+static int make_again(struct repair *r, struct proto_text *failure)
 {
     const struct node_config *c = r->config;
     struct daily_record daily;
     struct store_why cause;
     struct rebuild_config rebuild = {
         .archive = c->archive, .cluster = c->cluster.uuid, .cache_records = c->cache_records};
-    if (daily_record_read(c, &daily) == 0 && daily.backup[0]) {
-        rebuild.backup = daily.backup;
-        if (has_worked(rebuild_state(c->data, &rebuild, &cause), daily.backup, &cause))
+    const char *backup = NULL;
+    if (daily_record_read(c, &daily) == 0 && daily.backup[0])
+        backup = daily.backup;
+    proto_text_put(failure, "its state is damaged, and could not be made again.");
+    if (backup) {
+        rebuild.backup = backup;
+        if (has_worked(rebuild_state(c->data, &rebuild, &cause), backup, &cause))
             return 0;
+        proto_text_printf(failure, " From the backup: %s.", cause.text);
         rebuild.backup = NULL;
     }
     const int of_log = rebuild_state(c->data, &rebuild, &cause);
     if (has_worked(of_log, "the log", &cause))
         return 0;
+    proto_text_printf(failure, " From the log: %s.", cause.text);
     const int of_nodes = from_other_nodes(r, &cause);
     if (of_nodes != -EINVAL && has_worked(of_nodes, "the other nodes", &cause))
         return 0;
-    int rv = -EUCLEAN;
-    if (of_nodes == -EAGAIN || of_nodes == -ESTALE)
-        rv = -EAGAIN;
-    else if (of_log == -ENOSPC || of_log == -ENOMEM)
-        rv = of_log;
-    return store_why_set(why, rv,
-                         "its state is damaged, and could not be made again. 'holdfast-ledger "
-                         "rebuild' says what is in the way. If that cannot be fixed, move this "
-                         "directory away, and run 'holdfast-ledger seed', or on a single machine "
-                         "'holdfastctl setup --restore BACKUP'");
+    if (of_nodes == -EAGAIN || of_nodes == -ESTALE) {
+        proto_text_put(failure, " The other nodes may help at its next start.");
+        repair_advise(failure, c, backup, "start the node again");
+        return -EAGAIN;
+    }
+    if (of_log == -ENOSPC || of_log == -ENOMEM) {
+        proto_text_put(failure, " To lose nothing, make room, and start the node again");
+        return of_log;
+    }
+    repair_advise(failure, c, backup, "start the node again");
+    return -EUCLEAN;
 }
 
 /* The work may take long, and the node takes its signals only afterwards. */
-static int make_again_or_stop(struct repair *r, struct store_why *why)
+static int make_again_or_stop(struct repair *r, struct proto_text *failure)
 {
     sigset_t stops, before;
     sigemptyset(&stops);
     sigaddset(&stops, SIGTERM);
     sigaddset(&stops, SIGINT);
     (void)pthread_sigmask(SIG_UNBLOCK, &stops, &before);
-    const int rv = make_again(r, why);
+    const int rv = make_again(r, failure);
     (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
     if (rv == 0)
         files_remove(r->seeded); /* An earlier start may have begun to seed. */
@@ -249,21 +276,23 @@ static int make_again_or_stop(struct repair *r, struct store_why *why)
 }
 
 int repair_if_damaged(const struct node_config *config, const struct node_identity *id,
-                      struct store_why *why)
+                      struct proto_text *failure)
 {
     struct repair r = {.config = config, .id = id};
-    struct store_why damage;
+    struct store_why damage, why;
     int lock, rv = 0;
     (void)files_path(config->data, SEEDED, r.seeded);
     if (data_dir_lock(config->data, 0, &lock, &damage) != 0)
         return 0;
     if (has(r.seeded, COMPLETE))
-        rv = take_seeded_parts(&r, why);
+        rv = take_seeded_parts(&r, &why);
     const bool damaged = rv == 0 && is_damaged(&r, &damage);
     data_dir_release(lock);
+    if (rv)
+        proto_text_put(failure, why.text);
     if (!damaged)
         return rv;
     base_log(BASE_LOG_ERROR, "the state is damaged: the node makes it again",
              BASE_S("cause", damage.text), NULL);
-    return make_again_or_stop(&r, why);
+    return make_again_or_stop(&r, failure);
 }

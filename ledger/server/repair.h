@@ -13,14 +13,22 @@
 
 #include "ledger/node/config.h"
 #include "ledger/store/vote_store.h"
+#include "proto/text.h"
 
 /* A start checks so many records of each part. Accounts, keys and budgets come first. */
 enum { REPAIR_CHECKED_AT_START = 100000 };
+
+enum { REPAIR_TEXT_MAX = 4096 }; /* for the causes of a failure, and the advice */
 
 /* Returns 0 also if the data have other faults, which data_dir_open then names. -EAGAIN: the other
  * nodes may help later. The function forks, so call it before any thread is started. */
 __attribute__((warn_unused_result)) int repair_if_damaged(const struct node_config *config,
                                                           const struct node_identity *id,
-                                                          struct store_why *why);
+                                                          struct proto_text *failure);
+
+/* Adds what to do when no source gives the state, beginning with the way that loses nothing.
+ * `backup` is the last audited one, or NULL. `retry` says how to try again. */
+void repair_advise(struct proto_text *t, const struct node_config *config, const char *backup,
+                   const char *retry);
 
 #endif

@@ -58,8 +58,8 @@ static const char *node_advice(const struct survey_node *node, const struct surv
         return "Another cluster answers at its address. After a restore or 'setup --survivor', "
                "turn the old machines off, and give added edges the new cluster.conf. Otherwise "
                "check the UUID and the addresses in cluster.conf.";
-    return "Start the node, or check the network to it. If its machine is lost, replace it as the "
-           "manual's page Three machines says.";
+    return "Start the node, or check the network to it. If it does not start, its log says why, "
+           "and what to do. If its machine is lost, replace it as the manual's page Three machines says.";
 }
 
 static void add_node(struct attention_list *list, const struct survey_node *node,

@@ -113,12 +113,21 @@ test('a single node makes a damaged state again, and keeps every charge', async 
         assert.deepEqual(await books(), { ...SOUND, spent: 3_000_000 });
         assert.equal(await call(), 402);
     });
-    await t.test('without any source, the node stops and names the commands', async () => {
-        await cluster.endNode(1);
-        rmSync(join(cluster.dir, 'backups'), { recursive: true });
-        raiseLimit(data);
-        await assert.rejects(cluster.startNode(1), /holdfast-ledger rebuild.*setup --restore/);
-        assert.match(logged(), /could not be made again.*"exit":3/);
+    await t.test('without any source, the node stops, and its first advice loses nothing', async () => {
+        const backup = sources().at(-1), away = join(cluster.dir, 'away');
+        const advice = new RegExp(`${backup} is missing.*To lose nothing, put a sound copy of the last backup at ${backup}, .*`
+            + 'setup --restore.*drops all charges after that backup');
+        await restart(async () => {
+            renameSync(backup, away);
+            raiseLimit(data);
+            await assert.rejects(cluster.startNode(1), advice);
+            assert.match(logged(), /could not be made again.*"exit":3/);
+            const refused = await cluster.ledger('rebuild', 1);
+            assert.equal(refused.status, 3);
+            assert.match(refused.stderr, advice);
+            renameSync(away, backup);
+        });
+        assert.deepEqual(await books(), { ...SOUND, spent: 3_000_000 });
     });
 });
 
