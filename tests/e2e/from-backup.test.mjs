@@ -82,6 +82,12 @@ test('setup --restore makes a working installation from a backup alone', async (
     await old.ctl('budget', 'put', '--scope', 'key', '--subject', 'poor', '--window', 'monthly', '--mode', 'hard_block', '--limit', '0.000000001');
     await old.ctl('backup', '--daily', 'on', '--to', join(old.home, 'disk'));
     await old.ctl('org', 'create', '--name', 'tenant');
+    await old.ctl('org', 'create', '--name', 'gone');
+    const invitations = [];
+    for (const org of ['acme', 'gone', 'tenant']) {
+        invitations.push((await old.ctl('member', 'invite', '--org', org, '--email', `owner@${org}.example`, '--role', 'owner', '--mail', 'no')).link);
+    }
+    await old.ctl('org', 'delete', '--org', 'gone', '--confirm', 'gone');
     const { link: oldLink } = await old.ctl('web');
     const before = { usage: (await old.ctl('usage', '--by', 'key')).usage, keys: (await old.ctl('key', 'list')).keys };
     const fresh = await emptyWithBackup(old, mock);
@@ -95,7 +101,7 @@ test('setup --restore makes a working installation from a backup alone', async (
 
     await t.test('it lists the losses, and writes nothing without consent', async () => {
         const said = await refuses(fresh, restore, /add --yes.*first copy the lost machine's configuration/);
-        assert.match(said, /operator token[^]*providers[^]*members \(1\)[^]*cannot notice or retire the old machines/);
+        assert.match(said, /operator token[^]*invitations[^]*providers[^]*members \(1\)[^]*cannot notice or retire the old machines/);
         await refuses(fresh, [...restore, '--yes', '--budget', '5'], /budgets from the backup/);
         await refuses(fresh, ['--restore', 'backup', '--yes'], /MANIFEST|no backup/);
         const { shown } = await onTerminal('holdfastctl', ['setup', '--dir', fresh.dir, ...restore],
@@ -136,6 +142,9 @@ test('setup --restore makes a working installation from a backup alone', async (
             await fresh.ctl('whoami', '--token-file', fresh.file(name));
         }
         assert.equal((await new Admin(new URL(fresh.stands.link).origin).start(oldLink)).status, 401);
+        for (const link of invitations) {
+            await assert.rejects(accept(new URL(fresh.stands.link).origin + link.slice(new URL(link).origin.length)), /INVITE_ENDED/);
+        }
     });
 
     await t.test('the new token and CA open nothing in the cluster that made the backup', async () => {

@@ -187,12 +187,46 @@ static int revoke_old_services(struct setup *s)
     return rv == CTL_OK ? listed : rv;
 }
 
+/* An invitation that is void now could become pending again. */
+static int revoke_invitations_of(struct ctl *c, const struct proto_uuid *org)
+{
+    struct ctl_reply reply;
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_invites, org);
+    int rv = CTL_OK;
+    while (rv == CTL_OK && ctl_next(&at)) {
+        const struct proto_invite_row *row = &at.row.invites;
+        if (row->state != PROTO_INVITE_pending && row->state != PROTO_INVITE_void)
+            continue;
+        struct proto_command revoke = {
+            .head = {.kind = PROTO_CMD_invite_revoke, .org = *org},
+            .body.invite_revoke = {.invite = row->invite, .reason = proto_str_of(REASON)}};
+        rv = ctl_command(c, &revoke, &reply);
+    }
+    const int listed = ctl_done(&at);
+    return rv == CTL_OK ? listed : rv;
+}
+
+/* The lost operator token may have made an invitation, and the lost vault key gives its link.
+ * Whoever accepted one would also be a member without an address, who cannot sign in again. */
+static int revoke_invitations(struct ctl *c)
+{
+    struct ctl_cursor at = ctl_cursor(c, PROTO_QUERY_orgs, NULL);
+    int rv = CTL_OK;
+    while (rv == CTL_OK && ctl_next(&at))
+        if (!at.row.orgs.deleted)
+            rv = revoke_invitations_of(c, &at.row.orgs.org);
+    const int listed = ctl_done(&at);
+    return rv == CTL_OK ? listed : rv;
+}
+
 int from_backup_end_secrets(struct setup *s)
 {
     const struct disk_path vault = disk_path(s->place.dir, "vault.key");
     int rv = reset_operator_token(s);
     if (rv == CTL_OK)
         rv = revoke_old_services(s);
+    if (rv == CTL_OK)
+        rv = revoke_invitations(s->c);
     if (rv == CTL_OK)
         rv = SETUP_CALL(s, NULL, "vault", "replace", "--from", vault.text, "--reason", REASON);
     return rv;

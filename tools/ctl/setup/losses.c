@@ -54,6 +54,8 @@ static yyjson_mut_val *collect(const struct setup *s)
     yyjson_mut_val *list = yyjson_mut_arr(s->c->doc);
     add(s, list, "the CAs, the operator token, the edit token and the service tokens",
         "This setup makes new ones, and the old ones end");
+    add(s, list, "all open invitations, also the first owner's link",
+        "This setup revokes them. Invite those people again");
     add(s, list, "the providers, with their keys and routes",
         "This setup takes one. Add any others under their old names");
     add_sealed(s, list);
