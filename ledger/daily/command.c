@@ -117,7 +117,7 @@ static int update_record(struct daily_job *j, struct store_why *why)
     const bool clears = !on && j->clears_drift;
     const bool was_chosen = r->chosen_folder, was_off_disk = r->off_disk;
     r->chosen_folder = on && daily_is_chosen_folder(j->config, j->folder);
-    r->off_disk = j->config->backup_copied || (on && daily_room_is_apart(j));
+    r->off_disk = daily_room_is_off_disk(j);
     if (on == (r->state != DAILY_OFF) && !r->running && !clears) {
         if (r->chosen_folder == was_chosen && r->off_disk == was_off_disk)
             return 0;

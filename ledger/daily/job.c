@@ -69,6 +69,7 @@ static void note_success(struct daily_job *j, const struct daily_audit *audit)
     r->problem = j->flaw;
     r->due_us = daily_next_start(j->config, base_wall_us());
     memcpy(r->backup, j->fresh.path, sizeof r->backup);
+    r->off_disk = daily_room_is_off_disk(j);
     memcpy(r->digest, audit->digest, sizeof r->digest);
     r->backup_us = m->taken_us;
     r->audited_us = m->current ? m->taken_us : m->time_us;

@@ -97,8 +97,9 @@ bool daily_log_is_at_hand(const struct daily_job *j, const struct daily_backup *
 /* room.c. Both return -ENOSPC if the run is to be skipped. `replaced` is the path of a backup
  * that would be deleted first, or NULL. */
 int daily_room_check(const struct daily_job *j, const char *replaced, struct store_why *why);
-/* Returns whether the folder is on another file system than the ledger, or would be made there. */
-bool daily_room_is_apart(const struct daily_job *j);
+/* Returns whether the operator copies the backups, or both the folder and the last good backup
+ * exist on another file system than the ledger. */
+bool daily_room_is_off_disk(const struct daily_job *j);
 /* Call this repeatedly during a run. *most_free begins as 0. */
 int daily_room_watch(const struct node_config *config, uint64_t *most_free, struct store_why *why);
 

@@ -18,7 +18,7 @@ struct daily_record {
     int64_t due_us, began_us; /* of the next run; of the last attempt */
     bool running;             /* That attempt has not recorded its end. */
     bool chosen_folder;       /* as daily_is_chosen_folder says of the present settings */
-    bool off_disk;            /* The backups go to another file system, or are copied. */
+    bool off_disk;            /* as daily_room_is_off_disk says */
     /* The last good backup. */
     char backup[DAILY_PATH_MAX], digest[DAILY_DIGEST_MAX];
     int64_t backup_us, audited_us, index;

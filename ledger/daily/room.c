@@ -10,8 +10,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <libgen.h>
-#include <stdio.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -83,14 +81,17 @@ static bool has_ledger(const struct node_config *config, dev_t device)
     return false;
 }
 
-bool daily_room_is_apart(const struct daily_job *j)
+static bool is_apart(const struct node_config *config, const char *path)
 {
-    char path[PATH_MAX];
     struct stat st;
-    (void)snprintf(path, sizeof path, "%s", j->folder);
-    if (stat(path, &st) != 0 && stat(dirname(path), &st) != 0)
-        return false;
-    return !has_ledger(j->config, st.st_dev);
+    return stat(path, &st) == 0 && !has_ledger(config, st.st_dev);
+}
+
+bool daily_room_is_off_disk(const struct daily_job *j)
+{
+    if (j->config->backup_copied)
+        return true;
+    return is_apart(j->config, j->folder) && is_apart(j->config, j->record.backup);
 }
 
 int daily_room_check(const struct daily_job *j, const char *replaced, struct store_why *why)

@@ -15,6 +15,7 @@
 static void add_local_backup(struct attention_list *list, const struct survey_node *sole)
 {
     const char *advice = "Name a folder on another disk: 'holdfastctl backup --daily on --to DIR'. "
+                         "Then make the first backup there: 'holdfastctl daily'. "
                          "If you copy the backups to another machine, say so: "
                          "'holdfastctl backup --copied yes'.";
     if (sole->risks.local_backup)

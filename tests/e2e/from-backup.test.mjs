@@ -111,14 +111,16 @@ test('setup --restore makes a working installation from a backup alone', async (
     });
 
     await t.test('after the commands of the manual, the links sign in, and keys, budgets and reports go on', async () => {
-        const [chown, setup, daily, resume, ...more] = linesUnder('operate/backup.md', 'Disaster recovery');
+        const [chown, setup, resume, folder, daily, ...more] = linesUnder('operate/backup.md', 'Disaster recovery');
         assert.deepEqual(more, []);
         fresh.stands = old.stands;
         await type([fresh], chown);
         const said = await type([fresh], `${setup} --yes --json ${FREE_PORTS.join(' ')} --provider openai --owner ann@example.com`);
         fresh.stands = JSON.parse(said);
-        await type([fresh], daily.replace('/mnt', fresh.home));
         await type([fresh], resume);
+        await type([fresh], folder.replace('/mnt', fresh.home));
+        await type([fresh], daily);
+        assert.equal(readdirSync(join(fresh.home, 'backup/node-1')).length, 1);
         assert.deepEqual([fresh.stands.org, fresh.stands.org_name, fresh.stands.api_key], [old.stands.org, 'acme', null]);
         assert.deepEqual({ usage: (await fresh.ctl('usage', '--by', 'key')).usage, keys: (await fresh.ctl('key', 'list')).keys }, before);
         assert.equal((await fresh.call()).status, 200);
@@ -129,7 +131,6 @@ test('setup --restore makes a working installation from a backup alone', async (
         assert.deepEqual((await admin.ok('provider/list')).providers.map((provider) => provider.name), ['openai']);
         await accept(fresh.stands.owner_link);
         await fresh.ctl('provider', 'add', 'ollama', '--base-url', `${mock}/v1`);
-        await fresh.ctl('daily');
         await fresh.ctl('status', '--check', '--strict', '--wait', '20');
     });
 

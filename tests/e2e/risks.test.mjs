@@ -46,6 +46,8 @@ test('status notes a single machine\'s backups until they are on another file sy
     await m.ctl('backup', '--daily', 'on', '--to', m.file('same disk'));
     assert.equal(await isNoted(), true);
     await m.ctl('backup', '--daily', 'on', '--to', otherDisk);
+    assert.equal(await isNoted(), true, 'the new folder is still empty');
+    await m.ctl('daily');
     assert.equal(await isNoted(), false);
     await m.ctl('backup', '--daily', 'off');
     assert.equal(await isNoted(), true);
