@@ -96,6 +96,8 @@ bool survey_clocks_well(const struct survey_node *nodes, unsigned n, char text[S
 
 /* A node outside the cluster may be so on purpose: it joins later, or has been removed. */
 bool survey_is_well(const struct survey_health *h);
+/* Returns what stands between "node 1" and the state's word in a sentence. */
+const char *survey_verb(const struct survey_health *h);
 /* Adds the lines about nodes, clocks, disks, risks and the certificates that the nodes see. */
 void survey_lines(struct attention_list *list, const struct survey_node *nodes, unsigned n);
 /* Returns the edges that any of the nodes refuses. */

@@ -14,6 +14,13 @@ bool survey_is_well(const struct survey_health *h)
     return strcmp(h->word, "ok") == 0 || strcmp(h->word, "outside") == 0;
 }
 
+const char *survey_verb(const struct survey_health *h)
+{
+    if (strcmp(h->word, "two_ledgers") == 0)
+        return "has the state";
+    return "is";
+}
+
 void survey_expiry_line(struct attention_list *list, const struct net_expiry *e)
 {
     char advice[PROTO_ATTENTION_TEXT_MAX] =
@@ -69,7 +76,7 @@ static void add_node(struct attention_list *list, const struct survey_node *node
     const char *advice = node_advice(node, health, two_ledgers);
     (void)snprintf(id, sizeof id, "%u", (unsigned)node->id);
     if (!survey_is_well(health))
-        attention_say(list, ATTENTION_node, id, 0, advice, "Node %s is %s: %s.", id, health->word,
+        attention_say(list, ATTENTION_node, id, 0, advice, "Node %s %s %s: %s.", id, survey_verb(health), health->word,
                       health->text);
     if (node->disk_fills && !node->disk_short)
         attention_say(list, ATTENTION_disk, id, 0,

@@ -49,6 +49,7 @@ function alerts(machine, text) {
     return until('the alert two_ledgers', async () => {
         const { nodes, attention } = await statusOf(machine), lines = attention.filter((line) => line.kind === 'node');
         assert.deepEqual([...new Set(nodes.filter((node) => node.reachable).map((node) => node.state))], ['two_ledgers']);
+        assert.match(lines[0].text, /^Node \d has the state two_ledgers: /);
         assert.match(lines[0].text, text);
         return lines.every((line) => line.severity === 'critical' && line.advice.includes(GIVE_UP));
     });

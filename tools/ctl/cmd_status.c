@@ -120,7 +120,7 @@ static bool judge(struct ctl *c, const struct survey_node *nodes, const struct s
     for (unsigned i = 0; i < cluster->n_nodes; i++) {
         survey_judge(nodes, cluster->n_nodes, i, cluster->nodes[i].id, leader, &health[i]);
         if (!survey_is_well(&health[i]))
-            proto_text_printf(&t, "%snode %u is %s: %s", t.n > 0 ? "; " : "", cluster->nodes[i].id,
+            proto_text_printf(&t, "%snode %u %s %s: %s", t.n > 0 ? "; " : "", cluster->nodes[i].id, survey_verb(&health[i]),
                               health[i].word, health[i].text);
     }
     proto_text_put(&t, ctl_nodes_start_hint(c, nodes));

@@ -356,7 +356,8 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "warns of it until you trust %s.",
                  t->own_ca ? "The API and the dashboard have" : "The dashboard has",
                  setup_text(c->out, "ca"));
-    if (s->keeper.lock > 0 && !args_given(s->a, "run") && setup_joins(s))
+    const bool is_alone = args_given(s->a, "survivor") || s->left_others;
+    if (s->keeper.lock > 0 && !args_given(s->a, "run") && setup_joins(s) && !is_alone)
         add_line(c, notices,
                  "The cluster counts on this node. With two nodes, it serves only while both run.");
     if (args_given(s->a, "restore") || setup_backup(s))
