@@ -197,6 +197,8 @@ static int expect_migration(struct rebuilding *k, struct store_why *why)
 {
     struct migrated found;
     const int rv = migrated_find(&k->log, &found, why);
+    if (rv == -EUCLEAN) /* The first entries are damaged, but a backup does without them. */
+        return -ENODATA;
     if (rv == 0)
         (void)core_machine_expect_migration(k->machine.core, found.migration.last,
                                             found.migration.id);

@@ -45,8 +45,8 @@ struct rebuild_config {
 /* Rebuilds the state in `dir`. The function forks, so call it before any thread is started. Its
  * errors include:
  *   -EBUSY              The node is running.
- *   -ENODATA            The log does not reach back to entry 1, or to a sound backup.
- *   -EUCLEAN            The log is damaged, or does not reproduce the recorded hashes.
+ *   -ENODATA            No sound log reaches back to entry 1, or to a sound backup.
+ *   -EUCLEAN            The log does not give the recorded hashes, or is damaged later on.
  *   -ENOEXEC, -ENOTSUP  The data is too old or too new (see format.h). */
 __attribute__((warn_unused_result)) int
 rebuild_state(const char *dir, const struct rebuild_config *config, struct store_why *why);

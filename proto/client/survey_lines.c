@@ -66,7 +66,8 @@ static const char *node_advice(const struct survey_node *node, const struct surv
                "turn the old machines off, and give added edges the new cluster.conf. Otherwise "
                "check the UUID and the addresses in cluster.conf.";
     return "Start the node, or check the network to it. If it does not start, its log says why, "
-           "and what to do. If its machine is lost, replace it as the manual's page Three machines says.";
+           "and what to do. If its machine is lost, replace it as the manual's page Three machines "
+           "says.";
 }
 
 static void add_node(struct attention_list *list, const struct survey_node *node,
@@ -76,8 +77,8 @@ static void add_node(struct attention_list *list, const struct survey_node *node
     const char *advice = node_advice(node, health, two_ledgers);
     (void)snprintf(id, sizeof id, "%u", (unsigned)node->id);
     if (!survey_is_well(health))
-        attention_say(list, ATTENTION_node, id, 0, advice, "Node %s %s %s: %s.", id, survey_verb(health), health->word,
-                      health->text);
+        attention_say(list, ATTENTION_node, id, 0, advice, "Node %s %s %s: %s.", id,
+                      survey_verb(health), health->word, health->text);
     if (node->disk_fills && !node->disk_short)
         attention_say(list, ATTENTION_disk, id, 0,
                       "Make room on the disk of its data directory, or archive and trim its log.",

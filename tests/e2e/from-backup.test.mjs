@@ -84,8 +84,9 @@ test('setup --restore makes a working installation from a backup alone', async (
     await old.ctl('org', 'create', '--name', 'tenant');
     await old.ctl('org', 'create', '--name', 'gone');
     const invitations = [];
-    for (const org of ['acme', 'gone', 'tenant']) {
-        invitations.push((await old.ctl('member', 'invite', '--org', org, '--email', `owner@${org}.example`, '--role', 'owner', '--mail', 'no')).link);
+    for (const [org, refusal] of [['acme', /INVITE_ENDED/], ['gone', /UNAUTHENTICATED/], ['tenant', /INVITE_ENDED/]]) {
+        const { link } = await old.ctl('member', 'invite', '--org', org, '--email', `owner@${org}.example`, '--role', 'owner', '--mail', 'no');
+        invitations.push({ link, refusal });
     }
     await old.ctl('org', 'delete', '--org', 'gone', '--confirm', 'gone');
     const { link: oldLink } = await old.ctl('web');
@@ -143,8 +144,8 @@ test('setup --restore makes a working installation from a backup alone', async (
             await fresh.ctl('whoami', '--token-file', fresh.file(name));
         }
         assert.equal((await new Admin(new URL(fresh.stands.link).origin).start(oldLink)).status, 401);
-        for (const link of invitations) {
-            await assert.rejects(accept(new URL(fresh.stands.link).origin + link.slice(new URL(link).origin.length)), /INVITE_ENDED/);
+        for (const { link, refusal } of invitations) {
+            await assert.rejects(accept(new URL(fresh.stands.link).origin + link.slice(new URL(link).origin.length)), refusal);
         }
     });
 

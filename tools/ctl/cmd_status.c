@@ -120,8 +120,8 @@ static bool judge(struct ctl *c, const struct survey_node *nodes, const struct s
     for (unsigned i = 0; i < cluster->n_nodes; i++) {
         survey_judge(nodes, cluster->n_nodes, i, cluster->nodes[i].id, leader, &health[i]);
         if (!survey_is_well(&health[i]))
-            proto_text_printf(&t, "%snode %u %s %s: %s", t.n > 0 ? "; " : "", cluster->nodes[i].id, survey_verb(&health[i]),
-                              health[i].word, health[i].text);
+            proto_text_printf(&t, "%snode %u %s %s: %s", t.n > 0 ? "; " : "", cluster->nodes[i].id,
+                              survey_verb(&health[i]), health[i].word, health[i].text);
     }
     proto_text_put(&t, ctl_nodes_start_hint(c, nodes));
     if (!survey_clocks_well(nodes, cluster->n_nodes, clocks))
@@ -326,7 +326,8 @@ static const struct args_option options[] = {
      ARGS_TIME(1000, 3600000)},
     {"strict", .help = "end with status 4 if a node is not well, or nothing delivers to a channel"},
     {"check", .help = "end with status 4 if anything needs attention"},
-    {"history", .help = "end with status 4 if a node is down, fetches, or has the only copy of entries"},
+    {"history",
+     .help = "end with status 4 if a node is down, fetches, or has the only copy of entries"},
     {0}};
 const struct args_command cmd_status = {
     .name = "status",
