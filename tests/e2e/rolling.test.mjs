@@ -266,11 +266,11 @@ test('F43_leadership_goes_where_it_is_sent', async (t) => {
     assert.notEqual(noToken.status, 0);
 });
 
-async function oldNodeRefuses() {
+async function oldNodeRefuses(cause = /state was written by a newer version \(format 3;.*run a newer version/) {
     await cluster.endNode(2);
     const old = await run(join(OLD, 'holdfast-ledger'), ['--config', join(cluster.dir, 'node-2.conf')], { check: false });
     assert.equal(old.status, 3, old.stdout + old.stderr);
-    assert.match(old.stdout + old.stderr, /feature level in force is above what this program knows: run a newer version/);
+    assert.match(old.stdout + old.stderr, cause);
     await cluster.startNode(2);
     await nodesAgree(cluster);
 }
@@ -325,7 +325,7 @@ test('F43_an_upgrade_from_de8a761_skips_the_releases_between', async (t) => {
     await administer(OLD, 'old-tools');
     // The channels without a courier did not stop the upgrade. At the new level they are a fault.
     assert.match((await cluster.tryCtl('status', '--strict')).json.unwell, /nothing delivers alerts/);
-    await oldNodeRefuses();
+    await oldNodeRefuses(/state: Operation not supported/); // This release has no text for a newer format.
 });
 
 // In the programs of tests/level, the next one brings `cluster transfer`.
