@@ -159,7 +159,8 @@ static const struct args_command init_command = {
     .example = "holdfast-ledger init --config node-1.conf"};
 
 static const struct args_option backup_options[] = {
-    {OPTION_CONFIG},
+    {"config", "FILE", .help = "the node's configuration, as node-1.conf"},
+    {"data", "DIR", .help = "the node's data, if --config is lost; implies --uncommitted"},
     {"to", "DIR", .help = "the new directory, which must not exist", .required = true},
     {"uncommitted", .help = "take every stored entry; for the last node of a lost cluster"},
     {OPTION_JSON},
@@ -270,6 +271,13 @@ static const struct args_program program = {
                 .commands = commands,
                 .example = "holdfast-ledger --config node-1.conf --init-if-empty"}};
 
+static bool reads_config(const struct args *args)
+{
+    if (args->command == &backup_command)
+        return args_given(args, "config");
+    return args->command != &archive_command && args->command != &inspect_command;
+}
+
 int main(int argc, char **argv)
 {
     struct node_config config = {0};
@@ -287,8 +295,7 @@ int main(int argc, char **argv)
         (void)pthread_sigmask(SIG_BLOCK, &hangup, NULL);
         base_conf_warn_in_log();
     }
-    if (args.command != &archive_command && args.command != &inspect_command &&
-        node_config_load(&config, args_text(&args, "config"), error) != 0) {
+    if (reads_config(&args) && node_config_load(&config, args_text(&args, "config"), error) != 0) {
         args_error(&args, "config", error);
         rv = NODE_EXIT_USAGE;
     } else {

@@ -158,6 +158,18 @@ test('setup --restore makes a working installation from a backup alone', async (
     });
 });
 
+test('setup --restore keeps every charge if only the configuration is lost', async (t) => {
+    const mock = await startMock(t);
+    const machine = await startOld(t, mock);
+    await machine.started.at(-1).end();
+    await machine.shell('find holdfast -mindepth 1 -maxdepth 1 ! -name data -exec rm -r {} +');
+    await refuses(machine, FREE_PORTS, /holdfast-ledger backup --data/);
+    await machine.shell('holdfast-ledger backup --data holdfast/data/node --to last && mv holdfast lost');
+    machine.stands = await machine.setup('--restore', 'last', '--yes', ...FREE_PORTS);
+    await machine.run();
+    await charged(machine, 1);
+});
+
 test('setup --restore takes a backup of the last release alone, keeps its prices, and survives kills', async (t) => {
     const mock = await startMock(t);
     const local = ['--local-url', `${mock}/v1`, '--local-model', 'small'];

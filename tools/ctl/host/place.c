@@ -126,11 +126,13 @@ static int refuse_remains(struct ctl *c, const struct place *p)
             "Name another folder with --dir",
             p->dir);
     if (find_data(p, p->data.text, true, &found) || find_data(p, p->dir, false, &found))
-        return ctl_fail(c, CTL_USAGE, "exists",
-                        "%s exists, but %s has no %s. Nothing was changed. Put the configuration "
-                        "of these data back. To begin anew, move data and configuration away",
-                        found.text, p->dir,
-                        disk_has(p->dir, "node.conf") ? "cluster.conf" : "node.conf");
+        return ctl_fail(
+            c, CTL_USAGE, "exists",
+            "%s exists, but %s has no %s. Nothing was changed. Put the configuration "
+            "of these data back. To begin anew, move data and configuration away.\n"
+            "If the configuration is lost, first keep all charges for 'setup --restore': "
+            "holdfast-ledger backup --data NODE_FOLDER --to NEW_BACKUP",
+            found.text, p->dir, disk_has(p->dir, "node.conf") ? "cluster.conf" : "node.conf");
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++)
         if (disk_has(p->dir, ours[i]))
             return ctl_fail(c, CTL_USAGE, "exists",
