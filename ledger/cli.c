@@ -224,38 +224,16 @@ static struct node_identity identity_of(const struct node_config *c)
         .cluster = c->cluster.uuid, .group = c->cluster.group, .node = c->id};
 }
 
-static int take_backup(const struct node_config *node, struct job *job, struct backup_manifest *m,
-                       struct store_why *why)
+static int take_backup(const struct args *args, const char *data, const struct node_identity *id,
+                       const struct committed_sources *sources, bool has_reports)
 {
-    const struct args *args = job->args;
-    const struct copy_watch watch = {job, on_progress};
-    const char *to = args_text(args, "to");
-    if (args_given(args, "data")) { /* Without a configuration, no other node can be asked. */
-        const struct committed_sources alone = {.takes_all = true};
-        return backup_take(args_text(args, "data"), to, NULL, &alone, &watch, m, why);
-    }
-    const struct node_identity id = identity_of(node);
-    struct seed_client client;
-    if (seed_client_open_all(&client, node, why) != 0)
-        seed_client_close(&client); /* A backup also works without certificates: it asks nobody. */
-    const struct committed_sources sources = {seed_client_link(&client), client.node, client.n,
-                                              args_given(args, "uncommitted")};
-    const int rv = backup_take(node->data, to, &id, &sources, &watch, m, why);
-    seed_client_close(&client);
-    return rv;
-}
-
-int cli_backup(void *config, const struct args *args)
-{
-    const struct node_config *node = config;
     struct job job = job_begin(args);
     struct backup_manifest m;
     struct store_why why = {0};
+    const struct copy_watch watch = {&job, on_progress};
     const char *to = args_text(args, "to");
-    if (args_given(args, "config") == args_given(args, "data"))
-        return fail(&job, NODE_EXIT_USAGE, "give --config FILE, or --data DIR if that is lost");
     state_store_set_map(0); /* the setting is for the node's state, not for this copy of it */
-    const int rv = take_backup(node, &job, &m, &why);
+    const int rv = backup_take(data, to, id, sources, &watch, &m, &why);
     if (rv == -EEXIST) /* the directory that --to names */
         return fail(&job, NODE_EXIT_USAGE, why.text);
     if (rv)
@@ -268,10 +246,32 @@ int cli_backup(void *config, const struct args *args)
     copied(
         &job, to, &m, "To use this backup, restore it, and then run migrate.",
         backup_usage_is_whole(&m) || m.log_first == 1,
-        node->usage
+        has_reports
             ? "Back up a node without gaps, or keep an archive of the log for 'restore --archive'"
             : NULL);
     return NODE_EXIT_OK;
+}
+
+int cli_backup(void *config, const struct args *args)
+{
+    const struct node_config *node = config;
+    const struct node_identity id = identity_of(node);
+    struct store_why why;
+    struct seed_client client;
+    if (seed_client_open_all(&client, node, &why) != 0)
+        seed_client_close(&client); /* A backup also works without certificates: it asks nobody. */
+    const struct committed_sources sources = {seed_client_link(&client), client.node, client.n,
+                                              args_given(args, "uncommitted")};
+    const int status = take_backup(args, node->data, &id, &sources, node->usage);
+    seed_client_close(&client);
+    return status;
+}
+
+int cli_salvage(void *config, const struct args *args)
+{
+    const struct committed_sources alone = {.takes_all = true};
+    (void)config;
+    return take_backup(args, args_text(args, "data"), NULL, &alone, true);
 }
 
 int cli_restore(void *config, const struct args *args)

@@ -12,6 +12,7 @@
 
 /* config: a struct node_config. All return an enum node_exit. */
 int cli_backup(void *config, const struct args *args);
+int cli_salvage(void *config, const struct args *args);
 int cli_restore(void *config, const struct args *args);
 int cli_seed(void *config, const struct args *args);
 int cli_rebuild(void *config, const struct args *args);

@@ -159,8 +159,7 @@ static const struct args_command init_command = {
     .example = "holdfast-ledger init --config node-1.conf"};
 
 static const struct args_option backup_options[] = {
-    {"config", "FILE", .help = "the node's configuration, as node-1.conf"},
-    {"data", "DIR", .help = "the node's data, if --config is lost; implies --uncommitted"},
+    {OPTION_CONFIG},
     {"to", "DIR", .help = "the new directory, which must not exist", .required = true},
     {"uncommitted", .help = "take every stored entry; for the last node of a lost cluster"},
     {OPTION_JSON},
@@ -174,6 +173,21 @@ static const struct args_command backup_command = {
     .exits = command_exits,
     .notes = "The directory appears under its name when all of it is durable.",
     .example = "holdfast-ledger backup --config node-1.conf --to /backup/2026-11-22"};
+
+static const struct args_option salvage_options[] = {
+    {"data", "DIR", .help = "the node's data directory", .required = true},
+    {"to", "DIR", .help = "the new directory, which must not exist", .required = true},
+    {OPTION_JSON},
+    {OPTION_PROGRESS},
+    {0}};
+static const struct args_command salvage_command = {
+    .name = "salvage",
+    .summary = "Backs up a node whose configuration is lost.",
+    .run = cli_salvage,
+    .options = salvage_options,
+    .exits = command_exits,
+    .notes = "It takes every stored entry, because it can ask no other node.",
+    .example = "holdfast-ledger salvage --data /var/lib/holdfast/node --to /backup/last"};
 
 static const struct args_option restore_options[] = {
     {OPTION_CONFIG},
@@ -253,8 +267,9 @@ static const struct args_command rebuild_command = {
     .example = "holdfast-ledger rebuild --config node-1.conf"};
 
 static const struct args_command *const commands[] = {
-    &init_command,    &backup_command,  &inspect_command, &restore_command, &seed_command,
-    &archive_command, &rebuild_command, &migrate_command, &prepare_command, &daily_command, NULL};
+    &init_command,    &backup_command,  &salvage_command, &inspect_command,
+    &restore_command, &seed_command,    &archive_command, &rebuild_command,
+    &migrate_command, &prepare_command, &daily_command,   NULL};
 static const struct args_option run_options[] = {
     {OPTION_CONFIG},
     {"check", .help = "read configuration and certificates, say what is wrong, and exit"},
@@ -273,9 +288,8 @@ static const struct args_program program = {
 
 static bool reads_config(const struct args *args)
 {
-    if (args->command == &backup_command)
-        return args_given(args, "config");
-    return args->command != &archive_command && args->command != &inspect_command;
+    return args->command != &archive_command && args->command != &inspect_command &&
+           args->command != &salvage_command;
 }
 
 int main(int argc, char **argv)

@@ -163,8 +163,8 @@ test('setup --restore keeps every charge if only the configuration is lost', asy
     const machine = await startOld(t, mock);
     await machine.started.at(-1).end();
     await machine.shell('find holdfast -mindepth 1 -maxdepth 1 ! -name data -exec rm -r {} +');
-    await refuses(machine, FREE_PORTS, /holdfast-ledger backup --data/);
-    await machine.shell('holdfast-ledger backup --data holdfast/data/node --to last && mv holdfast lost');
+    await refuses(machine, FREE_PORTS, /holdfast-ledger salvage --data/);
+    await machine.shell('holdfast-ledger salvage --data holdfast/data/node --to last && mv holdfast lost');
     machine.stands = await machine.setup('--restore', 'last', '--yes', ...FREE_PORTS);
     await machine.run();
     await charged(machine, 1);

@@ -131,7 +131,7 @@ static int refuse_remains(struct ctl *c, const struct place *p)
             "%s exists, but %s has no %s. Nothing was changed. Put the configuration "
             "of these data back. To begin anew, move data and configuration away.\n"
             "If the configuration is lost, first keep all charges for 'setup --restore': "
-            "holdfast-ledger backup --data NODE_FOLDER --to NEW_BACKUP",
+            "holdfast-ledger salvage --data NODE_FOLDER --to NEW_BACKUP",
             found.text, p->dir, disk_has(p->dir, "node.conf") ? "cluster.conf" : "node.conf");
     for (size_t i = 0; i < sizeof ours / sizeof *ours; i++)
         if (disk_has(p->dir, ours[i]))
