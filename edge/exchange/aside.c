@@ -48,7 +48,7 @@ bool exchange_aside_left(struct edge_exchange *x)
 
 static bool read_request(struct edge_exchange *x, struct edge_scanner *scanner)
 {
-    struct edge_error error = {0};
+    struct edge_error error;
     (void)scanner;
     return edge_request_check_body(&x->request, &error) || exchange_record_error(x, &error);
 }
@@ -61,7 +61,7 @@ static enum exchange_state admitted(struct edge_exchange *x, bool ok)
 
 static bool check_head(struct edge_exchange *x)
 {
-    struct edge_error error = {0};
+    struct edge_error error;
     return edge_request_check_head(&x->request, &error) || exchange_record_error(x, &error);
 }
 

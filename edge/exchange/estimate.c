@@ -49,7 +49,7 @@ bool exchange_with_parameters(struct edge_exchange *x, bool (*work)(struct edge_
         return work == NULL || exchange_with_repairs(x, work);
     const struct edge_call sent = *call;
     struct base_buf body = {0};
-    struct edge_error error = {0};
+    struct edge_error error;
     bool ok = edge_call_add_parameters(call, route, "", &body, &error);
     call->body = base_buf_at(&body);
     call->body_len = base_buf_len(&body);

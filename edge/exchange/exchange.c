@@ -282,12 +282,13 @@ static void move(struct edge_exchange *x, enum exchange_state next)
         end_call(x, next == EX_REVIEW || next == EX_SETTLE);
     if (x->room.since_ms != 0)
         exchange_end_wait(x);
-    exchange_forget_question(x);
+    if (x->question != NULL)
+        exchange_forget_question(x);
     if (x->state == EX_MODERATE)
         exchange_extend_forget(&x->extend);
     if (x->state == EX_TOPUP)
         exchange_topup_forget(&x->refusal.topup);
-    if (next > EX_TOPUP)
+    if (x->wait.queue != NULL && next > EX_TOPUP)
         exchange_leave_queue(&x->wait, x->ctx);
     x->state = next;
     x->until_ms = 0;
@@ -381,7 +382,7 @@ static void free_exchange(struct edge_exchange *x)
     edge_call_close(&x->request.call);
     edge_form_close(&x->request.form);
     base_buf_close(&x->request.reshaped);
-    exchange_reset_reply(&x->reply);
+    exchange_close_reply(&x->reply);
     http_discard(x->ctx->loop, x->ctx->memory, &x->forwarded);
     exchange_drop_body(x);
     base_buf_close(&x->tools);

@@ -18,14 +18,14 @@ void exchange_blame_silence(struct edge_exchange *x)
                   "The ledger cannot be reached, so no more money can be held for this call.");
 }
 
-static bool send_extend(struct edge_exchange *x, const struct proto_extend *extend)
+static bool send_extend(struct edge_exchange *x)
 {
     unsigned try_ms = LAST_TRY_MS;
     if (x->state == EX_MODERATE)
         try_ms = FIRST_TRY_MS;
     else if (x->state != EX_SETTLE)
         try_ms = TRY_MS;
-    if (exchange_extend_send(&x->extend, &x->reserve, *extend, try_ms))
+    if (exchange_extend_send(&x->extend, &x->reserve, x->money.held.command, try_ms))
         return true;
     if (x->state == EX_MODERATE)
         exchange_blame_silence(x);
@@ -39,7 +39,7 @@ enum edge_action_kind exchange_start_action(struct edge_exchange *x, struct edge
         if (next.kind != EDGE_DO_go_on)
             action = next;
     }
-    while (action.kind == EDGE_DO_extend && !send_extend(x, &action.extend))
+    while (action.kind == EDGE_DO_extend && !send_extend(x))
         action = exchange_tell_of(x, EDGE_ON_unable);
     return action.kind;
 }

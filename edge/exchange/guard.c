@@ -79,7 +79,7 @@ static bool use_body(struct edge_exchange *x, struct proto_str body)
     if (body.n > LIKE_BYTES)
         edge_call_close(call);
     struct edge_call old = *call;
-    struct edge_error error = {0};
+    struct edge_error error;
     const bool ok = edge_call_read_again(call, body, &error) || exchange_record_error(x, &error);
     edge_call_close(&old);
     return ok;

@@ -19,9 +19,10 @@ bool exchange_may_count_late(const struct edge_exchange *x)
 
 /* A client that leaves before its body is sent keeps its request, and its call is counted later. */
 static void add_answer(const struct edge_exchange *x, enum edge_event_kind kind,
-                       struct edge_facts *facts)
+                       struct edge_facts *facts, struct edge_answer *answer)
 {
-    facts->answer = exchange_shown(x);
+    *answer = exchange_shown(x);
+    facts->answer = answer;
     facts->works = x->state == EX_FORWARD || x->reply.mode == RELAY_UNSURE;
     facts->has_time = exchange_has_time_to_count(x);
     facts->may_count =
@@ -30,14 +31,17 @@ static void add_answer(const struct edge_exchange *x, enum edge_event_kind kind,
 
 struct edge_action exchange_tell(struct edge_exchange *x, const struct edge_event *event)
 {
-    struct edge_facts facts = {.try = exchange_try(x),
-                               .same_prices =
-                                   edge_prices_version(x->ctx->prices) == x->price_version,
-                               .lacks_money = x->error.has_budget || x->error.has_credit,
-                               .client_gone = x->client_gone,
-                               .is_last_try = x->plan.ended};
+    struct edge_facts facts; /* An initialiser would first clear all of it, for each event. */
+    facts.try = exchange_try(x);
+    facts.answer = NULL;
+    facts.same_prices = x->hold.open && edge_prices_version(x->ctx->prices) == x->price_version;
+    facts.lacks_money = x->error.has_budget || x->error.has_credit;
+    facts.works = facts.may_count = facts.has_time = false;
+    facts.client_gone = x->client_gone;
+    facts.is_last_try = x->plan.ended;
+    struct edge_answer answer;
     if (x->money.state >= EDGE_IS_running && x->hold.open && !x->aside.busy)
-        add_answer(x, event->kind, &facts);
+        add_answer(x, event->kind, &facts, &answer);
     return edge_money_step(&x->money, &facts, event);
 }
 

@@ -488,7 +488,7 @@ bool exchange_tries_again(const struct edge_exchange *x)
     return x->money.state == EDGE_IS_sizing && !x->client_gone && !x->plan.ended;
 }
 
-void exchange_reset_reply(struct exchange_reply *reply)
+void exchange_close_reply(struct exchange_reply *reply)
 {
     CHECK(reply->fetch == NULL && reply->translator == NULL);
     edge_sse_close(&reply->sse);
@@ -496,8 +496,6 @@ void exchange_reset_reply(struct exchange_reply *reply)
     base_buf_close(&reply->out);
     base_buf_close(&reply->answer);
     base_buf_close(&reply->review.events);
-    *reply = (struct exchange_reply){0};
-    base_buf_init(&reply->answer, EDGE_ANSWER_MAX);
 }
 
 void exchange_new_hold(struct edge_exchange *x)
@@ -512,7 +510,11 @@ void exchange_new_try(struct edge_exchange *x)
 {
     free(x->plan.failure);
     x->plan.failure = NULL;
-    exchange_reset_reply(&x->reply);
+    if (x->plan.tries > 0) { /* Otherwise it is still empty. */
+        exchange_close_reply(&x->reply);
+        x->reply = (struct exchange_reply){0};
+    }
+    base_buf_init(&x->reply.answer, EDGE_ANSWER_MAX);
 }
 
 void exchange_recall_failure(struct edge_exchange *x)

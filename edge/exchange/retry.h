@@ -20,7 +20,7 @@ bool exchange_tries_again(const struct edge_exchange *x);
 void exchange_new_hold(struct edge_exchange *x);       /* for a try, or for a count */
 void exchange_new_try(struct edge_exchange *x);        /* the next try has its hold */
 void exchange_recall_failure(struct edge_exchange *x); /* it got none: the failure is the answer */
-/* Frees the answer's memory, and leaves an empty answer. The call must have ended. */
-void exchange_reset_reply(struct exchange_reply *reply);
+/* Frees the answer's memory. The call must have ended. */
+void exchange_close_reply(struct exchange_reply *reply);
 
 #endif

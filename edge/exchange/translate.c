@@ -204,7 +204,7 @@ bool exchange_write_body(struct edge_exchange *x)
     const struct edge_request *r = &x->request;
     x->upstream = edge_call_upstream(&r->call, r->route);
     exchange_drop_body(x);
-    struct edge_error error = {0};
+    struct edge_error error;
     if (!write_in_upstream(x, &error) ||
         !edge_cloud_edit(&r->call, r->route, &x->betas.terms, &x->forwarded, &error))
         return exchange_record_error(x, &error);

@@ -47,7 +47,7 @@ static enum edge_money_state release(struct step *s)
 static void note_end(struct step *s, struct edge_end event)
 {
     edge_end_note(&s->m->end, event);
-    s->facts->answer.end = s->m->end;
+    s->facts->answer->end = s->m->end;
 }
 
 /* ---- the reserve ---- */
@@ -179,10 +179,10 @@ static enum edge_money_state extend(struct step *s, struct edge_step step,
     int64_t tokens = b->likely_input + step.tokens;
     if (next == EDGE_IS_covering)
         tokens = edge_tokens_likely(s->t);
-    s->action.extend = (struct proto_extend){.amount = step.nanos - b->amount_nanos,
-                                             .ttl_us = 1,
-                                             .whole = step.whole,
-                                             .tokens = (uint32_t)MIN(tokens, UINT32_MAX)};
+    s->m->held.command = (struct proto_extend){.amount = step.nanos - b->amount_nanos,
+                                               .ttl_us = 1,
+                                               .whole = step.whole,
+                                               .tokens = (uint32_t)MIN(tokens, UINT32_MAX)};
     s->m->held.whole_nanos = 0;
     return send_extend(s, step, next);
 }
@@ -192,7 +192,7 @@ static enum edge_money_state shrink(struct step *s, const struct edge_answer *a)
     struct edge_money *m = s->m;
     m->held.whole_nanos = m->bound.amount_nanos;
     const struct edge_step step = edge_grow_shrink(s->t, a, &m->bound);
-    s->action.extend =
+    s->m->held.command =
         (struct proto_extend){.shrink_from = m->held.grant.nanos, .shrink_to = step.nanos};
     return send_extend(s, step, EDGE_IS_running);
 }
@@ -319,7 +319,7 @@ static bool has_read_enough(struct step *s, const struct edge_answer *a)
 static enum edge_money_state on_tick(struct step *s)
 {
     struct edge_money *m = s->m;
-    const struct edge_answer *a = &s->facts->answer;
+    const struct edge_answer *a = s->facts->answer;
     if (has_read_enough(s, a))
         return act(s, EDGE_DO_stop, EDGE_IS_running);
     if (!edge_grow_applies(&m->bound))
@@ -344,8 +344,8 @@ static enum edge_money_state on_tick(struct step *s)
 static enum edge_money_state on_grown(struct step *s)
 {
     const struct edge_bound *b = &s->m->bound;
-    const struct edge_answer *a = &s->facts->answer;
-    if (take_extension(s) && a->meter != NULL && edge_grow_runs_out(b, a, EDGE_GROW_ASK_MS))
+    const struct edge_answer *a = s->facts->answer;
+    if (take_extension(s) && a != NULL && edge_grow_runs_out(b, a, EDGE_GROW_ASK_MS))
         return extend(s, edge_grow_next(b), EDGE_IS_running);
     return go_on(s);
 }
@@ -361,7 +361,7 @@ static bool can_cancel(const struct step *s)
 static enum edge_money_state on_left(struct step *s)
 {
     struct edge_money *m = s->m;
-    struct edge_answer *a = &s->facts->answer;
+    struct edge_answer *a = s->facts->answer;
     if (m->end.client != EDGE_CLIENT_WAITS || a->meter->done)
         return go_on(s);
     m->reading = edge_reading_begin(s->t, a);
@@ -376,7 +376,7 @@ static enum edge_money_state on_left(struct step *s)
 
 static enum edge_money_state on_dismissed(struct step *s)
 {
-    const struct edge_answer *shown = &s->facts->answer;
+    const struct edge_answer *shown = s->facts->answer;
     if (shown->is_error || shown->meter->done || !s->event->parting.may_read_on)
         return act(s, EDGE_DO_stop, EDGE_IS_running);
     note_end(s, (struct edge_end){.client = EDGE_CLIENT_DISMISSED});
@@ -406,14 +406,14 @@ static void note_close(struct step *s, enum edge_provider_end how)
 /* Notes the end of a try whose error is charged for unseen work (error.h). */
 static void judge_error(struct step *s)
 {
-    note_close(s, edge_error_end(s->t, &s->facts->answer, s->event->end.error));
+    note_close(s, edge_error_end(s->t, s->facts->answer, s->event->end.error));
 }
 
 /* The first cause counts, so the special ones come before the general one. */
 static enum edge_money_state on_closed(struct step *s)
 {
     const bool was_open = s->event->end.was_open;
-    const bool is_unwanted = edge_end_is_deserted(s->m->end) || s->facts->answer.shut_down;
+    const bool is_unwanted = edge_end_is_deserted(s->m->end) || s->facts->answer->shut_down;
     if (was_open)
         note_close(s, s->event->end.cause);
     if (was_open && is_unwanted && can_cancel(s))
@@ -426,7 +426,7 @@ static enum edge_money_state on_closed(struct step *s)
 
 static bool is_charged(const struct step *s)
 {
-    const struct edge_answer *a = &s->facts->answer;
+    const struct edge_answer *a = s->facts->answer;
     if (a->is_error)
         return s->event->end.error_is_billed || edge_end_is_doubtful_error(a->end);
     return edge_answer_is_charged(a->meter, a->end);
@@ -467,7 +467,7 @@ static enum edge_money_state name_ceiling(struct step *s)
 static enum edge_money_state catch_up(struct step *s)
 {
     struct edge_money *m = s->m;
-    const struct edge_answer *a = &s->facts->answer;
+    const struct edge_answer *a = s->facts->answer;
     if (!edge_bound_can_grow(&m->bound) || s->facts->is_last_try)
         return name_ceiling(s);
     const bool stuck = m->held.cut == EDGE_CUT_BY_EDGE || m->held.extension.failed;
@@ -486,7 +486,7 @@ static enum edge_money_state catch_up(struct step *s)
 
 static enum edge_money_state on_finished(struct step *s)
 {
-    const struct edge_answer *a = &s->facts->answer;
+    const struct edge_answer *a = s->facts->answer;
     s->m->held.cut = s->event->finished;
     if (!s->facts->has_time)
         return catch_up(s);

@@ -95,7 +95,7 @@
     X(count)   /* Ask the provider's counter. */                                                   \
     X(lower)   /* Size the call again under its hold. */                                           \
     X(forward) /* Send the call to the provider. */                                                \
-    X(extend)  /* Send the action's `extend`, with the hold's id and token. */                     \
+    X(extend)  /* Send held.command, with the hold's id and token. */                              \
     X(read_on) /* Complete the client's request, and read the answer without the client. */        \
     X(stop)    /* Stop the call to the provider. */                                                \
     X(cut)     /* The same, and tell the client why its stream ends. */                            \
@@ -178,8 +178,8 @@ struct edge_event {
 /* What the driver knows when an event happens. */
 struct edge_facts {
     struct edge_try try; /* Its bound and constraints are the machine's own. */
-    /* The machine reads this from `running` on. Its meter is NULL while another thread has it. */
-    struct edge_answer answer;
+    /* The machine reads this from `running` on. It is NULL while another thread has it. */
+    struct edge_answer *answer;
     bool same_prices; /* The catalogue is still that of the hold. */
     bool lacks_money; /* The call's error is the refusal of a budget or of the balance. */
     bool works;       /* The provider has not begun its answer. */
@@ -192,7 +192,6 @@ struct edge_facts {
 struct edge_action {
     enum edge_action_kind kind;
     bool counts; /* First ask the provider's counter about the input. `counted` follows later. */
-    struct proto_extend extend;
 };
 
 /* A hold, from its grant to its end. */
@@ -200,6 +199,7 @@ struct edge_held {
     struct edge_grant grant;
     int64_t first_nanos; /* The reserve has asked for this amount. */
     struct edge_extension extension;
+    struct proto_extend command; /* The action `extend` sends this. */
     struct edge_step asked;      /* The last extend has asked for this step. */
     int64_t whole_nanos;         /* That extend shrinks the hold from this amount. 0: it grows. */
     struct edge_step unanswered; /* An extend for this step was under way when the call ended. */

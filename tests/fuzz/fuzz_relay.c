@@ -222,7 +222,7 @@ static void begin_call(struct edge_exchange *x, unsigned api, unsigned upstream)
     x->upstream = api < TRANSLATED_APIS ? apis[upstream].dialect : x->request.call.dialect;
     if ((client.options & GUARDED) != 0)
         guard_request(x);
-    exchange_reset_reply(&x->reply);
+    base_buf_init(&x->reply.answer, EDGE_ANSWER_MAX);
     edge_output_begin(&x->reply.output, &profile, (struct edge_whose){0}, uv_now(x->ctx->loop));
     if ((client.options & LATE) != 0)
         exchange_keep_stream(x);
@@ -330,7 +330,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
     exchange_answer(x);
     check_response();
     exchange_guard_close(x);
-    exchange_reset_reply(&x->reply);
+    exchange_close_reply(&x->reply);
     edge_call_close(&x->request.call);
     base_buf_close(&x->tail.events);
     base_buf_close(&client.body);

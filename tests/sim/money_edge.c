@@ -105,19 +105,18 @@ static struct edge_try try_of(const struct call *c)
 }
 
 /* The request ends when its client leaves, so no later count can follow. */
-static struct edge_facts facts_of(const struct call *c)
+static struct edge_facts facts_of(struct call *c)
 {
-    struct edge_facts facts = {.try = try_of(c),
-                               .answer = c->answer,
+    c->answer.end = c->money.end;
+    c->answer.left_cached = c->money.reading.cached;
+    return (struct edge_facts){.try = try_of(c),
+                               .answer = &c->answer,
                                .same_prices = true,
                                .lacks_money = c->error.has_budget || c->error.has_credit,
                                .works = c->answer.status == 0,
                                .may_count = !c->has_left,
                                .has_time = true,
                                .client_gone = c->has_left};
-    facts.answer.end = c->money.end;
-    facts.answer.left_cached = c->money.reading.cached;
-    return facts;
 }
 
 static void trace(const struct call *c, const char *what, const char *why, int64_t nanos)
@@ -288,8 +287,8 @@ static void settle(struct call *c)
     struct proto_settle *s = &command.body.settle;
     struct edge_uncounted unpriced;
     const enum edge_charge_reason reason = edge_charge(
-        &facts.try, &facts.answer, &(struct edge_charge){.settle = s, .unpriced = &unpriced});
-    (void)edge_learn(&facts.try, &facts.answer, s);
+        &facts.try, facts.answer, &(struct edge_charge){.settle = s, .unpriced = &unpriced});
+    (void)edge_learn(&facts.try, facts.answer, s);
     if (c->client->is_neighbour)
         return;
     s->hold = c->hold;
@@ -343,9 +342,9 @@ static bool wait_for_holds(struct call *c)
 }
 
 /* Does the action. Returns whether *next answers it at once. */
-static bool perform(struct call *c, const struct edge_action *action, struct edge_event *next)
+static bool perform(struct call *c, enum edge_action_kind action, struct edge_event *next)
 {
-    switch (action->kind) {
+    switch (action) {
     case EDGE_DO_size:
     case EDGE_DO_replan:
     case EDGE_DO_reprice:
@@ -364,7 +363,7 @@ static bool perform(struct call *c, const struct edge_action *action, struct edg
     case EDGE_DO_reload:
     case EDGE_DO_wait:
         *next = (struct edge_event){.kind = EDGE_ON_unable, .denial = &c->denial};
-        return action->kind != EDGE_DO_wait || !wait_for_holds(c);
+        return action != EDGE_DO_wait || !wait_for_holds(c);
     case EDGE_DO_top_up:
         *next = (struct edge_event){.kind = EDGE_ON_topup};
         return true;
@@ -375,7 +374,7 @@ static bool perform(struct call *c, const struct edge_action *action, struct edg
         *next = count(c);
         return true;
     case EDGE_DO_extend:
-        send_extend(c, &action->extend);
+        send_extend(c, &c->money.held.command);
         c->awaits_extend = world.ledger_is_slow && c->answer.running;
         if (!c->awaits_extend)
             *next = extended(c);
@@ -389,7 +388,7 @@ static bool perform(struct call *c, const struct edge_action *action, struct edg
         return true;
     case EDGE_DO_settle:
     case EDGE_DO_release:
-        if (action->kind == EDGE_DO_settle)
+        if (action == EDGE_DO_settle)
             settle(c);
         else
             release(c);
@@ -422,7 +421,7 @@ static void report(struct call *c, struct edge_event event)
         }
         if (action.kind != EDGE_DO_go_on)
             trace(c, events[event.kind], actions[action.kind], c->money.bound.amount_nanos);
-        goes_on = perform(c, &action, &event);
+        goes_on = perform(c, action.kind, &event);
     }
 }
 

@@ -48,7 +48,7 @@ static bool work_on(struct edge_exchange *x, struct proto_str body,
     const struct edge_call own = *call;
     struct edge_call repaired = own;
     repaired.doc = NULL;
-    struct edge_error error = {0};
+    struct edge_error error;
     bool ok = edge_call_read_again(&repaired, body, &error) || exchange_record_error(x, &error);
     if (ok) {
         if (!call->own.kept) /* After the reserve, the call keeps the parts of its hold. */
