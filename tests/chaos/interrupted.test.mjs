@@ -76,7 +76,7 @@ const renewed = new Cluster(join(place, 'renewed'), { nodes: 3, edges: 0, provid
 test('F45_a_backup_that_is_interrupted_is_none_and_can_be_taken_again', { skip, timeout: 240_000 }, async (t) => {
     const { calls, status, said } = await ledger(0, 'backup', ...config(2), '--to', join(place, 'counted'));
     assert.equal(status, 0, said);
-    const count = { refused: 0, whole: 0 };
+    const count = { removed: 0, whole: 0 };
     for (const at of points(calls)) {
         const to = join(place, `backup-${at}`);
         const answer = await ledger(at, 'backup', ...config(2), '--to', to);
@@ -86,12 +86,12 @@ test('F45_a_backup_that_is_interrupted_is_none_and_can_be_taken_again', { skip, 
         if (at === points(calls)[4]) {
             await powerCut();
         }
+        const hasLeftover = existsSync(`${to}.partial`);
         const again = await ledger(null, 'backup', ...config(2), '--to', to);
-        if (existsSync(`${to}.partial`)) {
-            refused(again, /left by a backup that was interrupted/, 2);
-            clear(`${to}.partial`);
-            await whole(ledger(null, 'backup', ...config(2), '--to', to));
-            count.refused++;
+        assert.ok(!existsSync(`${to}.partial`), again.said);
+        if (hasLeftover) {
+            assert.equal(again.status, 0, again.said);
+            count.removed++;
         } else {
             count.whole += again.status === 0 || /exists/.test(again.said) ? 1 : 0;
         }
@@ -99,7 +99,7 @@ test('F45_a_backup_that_is_interrupted_is_none_and_can_be_taken_again', { skip, 
         await whole(ledger(null, 'archive', '--from', join(to, 'log')));
     }
     t.diagnostic(`${calls} calls; ${JSON.stringify(count)}`);
-    assert.ok(count.refused > 0);
+    assert.ok(count.removed > 0);
     await whole(ledger(null, 'backup', ...config(2), '--to', backup));
     await nodesAgree(cluster);
 });
@@ -119,19 +119,17 @@ test('F45_a_restore_that_is_interrupted_gives_no_node_and_can_be_repeated', { sk
         }
         assert.equal(answer.signal, 'SIGKILL', answer.said);
         const left = existsSync(data) ? readdirSync(data) : [];
-        const again = await restore(null);
-        if (left.length === 0) {
-            assert.equal(again.status, 0, again.said);
-        } else {
-            refused(again, /not empty/);
-        }
         if (left.includes('vote')) { // the last that is made: all is there
-            await run(program('holdfast-replay'), ['--data', data, '--json', '--archive', join(backup, 'log')]);
+            refused(await restore(null), /not empty/);
             count.whole++;
-        } else if (left.length > 0) {
-            refused(await ledger(null, ...config(1, renewed)), /"cause":/); // no node starts on it
-            count.refused++;
+        } else {
+            if (left.length > 0) {
+                refused(await ledger(null, ...config(1, renewed)), /"cause":/); // no node starts on it
+                count.refused++;
+            }
+            await whole(restore(null));
         }
+        await run(program('holdfast-replay'), ['--data', data, '--json', '--archive', join(backup, 'log')]);
     }
     t.diagnostic(`${calls} calls; ${JSON.stringify(count)}`);
     assert.ok(count.refused > 0);
