@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A call's hold at the ledger: the commands that extend and end it, and what the client is told.
+ * Sends the commands that extend and end a call's hold. Keeps their results for the client's receipt.
  */
 #ifndef HOLDFAST_EDGE_EXCHANGE_HOLD_H
 #define HOLDFAST_EDGE_EXCHANGE_HOLD_H

@@ -213,7 +213,7 @@ struct edge_money {
     struct edge_bound bound;
     struct edge_constraints constraints;
     struct edge_counts counts;
-    bool raised; /* As in the last event `sized`. */
+    bool raised; /* One of the call's models has a raised output bound. */
     struct edge_repeats announced;
     struct edge_remedy remedy;      /* The machine has chosen it for the last refusal. */
     struct edge_remedy after_topup; /* It follows if no top-up is under way. */

@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #define SEEDED "repair"           /* a second data directory, inside the node's */
-#define COMPLETE "COMPLETE"       /* in it: its parts are to replace the node's */
+#define COMPLETE "COMPLETE"       /* This file in SEEDED says that seeding has succeeded. */
 #define OLD_LOG "log.before-seed" /* It may have the only copy of old entries. */
 
 struct repair {

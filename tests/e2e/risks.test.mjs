@@ -71,7 +71,7 @@ test('status --check fails while edges cannot reach a node, also the leader, and
     for (const n of [1, 2, 3]) {
         apart.edit(`node-${n}.conf`, /\[raft]\nelection.*\n|$/, '[raft]\nelection_timeout_ms = 2000\n[limits]\ndisk_free_percent = 0\n');
     }
-    // An edge that expects another name ends each handshake with that node.
+    // The edge gets a wrong TLS name for the node, so each of its connections there fails.
     for (const [edge, node] of [[2, 3], [3, 2], [3, 3]]) {
         apart.edit(`edge-${edge}/cluster.conf`, `node-${node}.ledger.holdfast`, 'wrong.example');
     }

@@ -13,7 +13,7 @@ struct exchange_refused {
     const struct edge_try *t;
     const struct edge_request *request;
     struct edge_error *error; /* It tells the refusal, and gets the advice. */
-    bool raised;              /* As in struct edge_money. */
+    bool raised;              /* One of the call's models has a raised output bound. */
     bool holds_window_for_id; /* It holds the context window because it names a stored response. */
 };
 

@@ -150,7 +150,7 @@ bool setup_edge_conf_is_noted(const struct setup *s);
 
 /* ---- recover.c: finds the node's data, or brings them back ---- */
 setup_step setup_check_recovery, setup_check_data;
-/* Fails if --restore meets an unfinished setup that is no restore. */
+/* Refuses --restore if an ordinary setup was begun in the folder and has not finished. */
 setup_step setup_check_unfinished;
 /* Fails unless the service's user can read the whole backup. */
 int setup_check_backup_is_readable(struct setup *s, const char *backup);
