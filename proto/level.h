@@ -74,6 +74,8 @@ enum {
     PROTO_LEVEL_CEILING = 18,       /* an org can have the strict ceiling */
     PROTO_LEVEL_GROWTH_ROOM = 18,   /* a refusal names the room that is kept for running streams */
     PROTO_LEVEL_CHECKSUMS = 18,     /* each stored record of the state has a checksum */
+    PROTO_LEVEL_KEY_PATTERNS = 18,  /* the model lists of keys and child keys take patterns */
+    PROTO_LEVEL_RATE_MODELS = 18,   /* a rate limit can bind certain models, or a provider */
     PROTO_LEVEL_LATEST = 18,
     PROTO_LEVEL_MAX = UINT16_MAX
 };
