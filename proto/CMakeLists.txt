@@ -11,7 +11,7 @@ add_library(holdfast_proto STATIC access.c alert.c batch.c budget.c chain.c chil
 target_link_libraries(holdfast_proto PUBLIC holdfast_base hf::nettle hf::msgpack)
 
 # For programs that seal or open what the ledger may only keep. The ledger does not link it.
-add_library(holdfast_vault STATIC address.c foreign.c providers_key.c vault.c)
+add_library(holdfast_vault STATIC address.c alias.c foreign.c providers_key.c vault.c)
 target_link_libraries(holdfast_vault PUBLIC holdfast_proto PRIVATE hf::sodium)
 
 add_subdirectory(provider)

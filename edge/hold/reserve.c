@@ -2,7 +2,7 @@
 #include "edge/hold/reserve.h"
 
 #include "edge/hold/refusal.h"
-#include "edge/mirror/alias.h"
+#include "proto/alias.h"
 #include "proto/base/log.h"
 
 enum {
@@ -22,7 +22,7 @@ static const char *second_name(const struct edge_bound *b, const char *model)
 {
     if (strcmp(b->known_as, model) != 0)
         return model;
-    return edge_vendor_alias(model);
+    return proto_counted_alias(model);
 }
 
 static struct proto_candidate candidate(const struct edge_bound *b, const char *model)

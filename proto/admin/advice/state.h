@@ -119,6 +119,8 @@ struct admin_advice {
     struct admin_names *reading;
     bool narrowed;
 
+    uint32_t open_aliases; /* aliases.c has a bit for each name that it seeks in the catalogue. */
+
     struct advice_risk *risk; /* risk.c keeps its state here. */
 
     /* ---- state of spent.c ---- */
@@ -191,6 +193,8 @@ bool advice_risk(struct admin_advice *a);
 
 /* Warns of each model pattern of the budget that matches no model in the price catalogue. */
 bool advice_patterns(struct admin_advice *a);
+/* Names the known aliases of the budget's models that the budget does not count. */
+bool advice_aliases(struct admin_advice *a);
 /* Warns if the default budget for the org's members does not apply to a member, because that member
  * has a budget of their own. */
 bool advice_defaults(struct admin_advice *a);
