@@ -4,9 +4,10 @@
 #include "edge/base/novelty.h"
 #include "edge/ceiling_conflicts.h"
 #include "edge/certificate_names.h"
+#include "edge/cost/redirect.h"
 #include "edge/cost/surcharge.h"
 #include "edge/expiry.h"
-#include "edge/mirror/list_price.h"
+#include "edge/mirror/answer_row.h"
 #include "edge/mirror/own_price.h"
 #include "edge/mirror/unpriced.h"
 #include "edge/missed_nodes.h"
@@ -160,37 +161,37 @@ static void add_low_prices(struct attention_list *list, const struct edge_contex
     }
 }
 
-static void add_missed_row(struct attention_list *list, const struct edge_context *ctx,
-                           const struct edge_route *route, const char *model)
+/* Returns the row of the answer's model, while a target of the model has a lower price. A model with a
+ * provisional price has its own line. */
+static const struct edge_price *redirected_row(const struct edge_context *ctx,
+                                               const struct edge_redirect *r)
 {
-    const struct edge_price *resold = edge_resold_row_missed(ctx->prices, route, model);
-    if (resold == NULL)
-        return;
-    attention_say(
-        list, ATTENTION_low_price, resold->model, 0,
-        "Give that model a route with that row as its price_model. Check with "
-        "'holdfastctl price show' that the row prices the searches and tiers that you use.",
-        "The provider %s is charged the vendor's price for %s, but the row %s is more "
-        "expensive. So the bill can pass a budget.",
-        route->provider->name, model, resold->model);
+    for (const struct edge_route *route = edge_targets_route(ctx->view->targets, r->model);
+         route != NULL; route = route->next) {
+        const bool is_same = strcmp(route->provider->name, r->provider) == 0 &&
+                             strcmp(edge_route_model(route, r->model), r->sent) == 0;
+        if (is_same && edge_prices_row(ctx->prices, route, r->model) != NULL)
+            return edge_answer_row(ctx->prices, route, r->model, r->told);
+    }
+    return NULL;
 }
 
-/* A pattern stands for all models of the catalogue that it serves. */
-static void add_resold_prices(struct attention_list *list, const struct edge_context *ctx,
-                              const struct edge_route *route)
+static void add_redirects(struct attention_list *list, const struct edge_context *ctx)
 {
-    if (!edge_route_resells(route))
-        return;
-    if (!route->wild) {
-        add_missed_row(list, ctx, route, route->model);
-        return;
+    struct edge_redirect r;
+    for (unsigned i = 0; i < EDGE_REDIRECTS; i++) {
+        if (!edge_redirect_lasts(edge_billed_redirects(ctx->billed), i, uv_now(ctx->loop), &r))
+            continue;
+        const struct edge_price *row = redirected_row(ctx, &r);
+        if (row != NULL)
+            attention_say(list, ATTENTION_low_price, r.sent, 0,
+                          "Copy that price with 'holdfastctl price set --like', so that every hold "
+                          "covers it. To keep a price of your own, name its row in the route's "
+                          "price_model.",
+                          "The provider %s answers %s with a more expensive model, so such calls "
+                          "pay the price of %s.",
+                          r.provider, r.sent, row->model);
     }
-    const struct edge_targets *targets = ctx->view->targets;
-    const struct edge_route *first = edge_targets_route(targets, route->model);
-    const struct edge_price *row;
-    for (uint32_t i = 0; (row = edge_prices_at(ctx->prices, i)) != NULL; i++)
-        if (edge_targets_route(targets, row->model) == first)
-            add_missed_row(list, ctx, route, row->model);
 }
 
 static void add_clock(struct attention_list *list, const struct edge_reporter *r,
@@ -215,8 +216,7 @@ static void renew_lines(struct edge_reporter *r, const struct edge_context *ctx)
     for (unsigned i = 0; i < targets->n_routes; i++)
         add_own_price(&list, ctx, &targets->routes[i]);
     add_low_prices(&list, ctx);
-    for (unsigned i = 0; i < targets->n_routes; i++)
-        add_resold_prices(&list, ctx, &targets->routes[i]);
+    add_redirects(&list, ctx);
     edge_ceiling_conflicts_list(&list, targets, r->name);
     add_clock(&list, r, ctx);
     edge_missed_nodes_list(&list, &r->missed, &r->of_nodes, r->name);

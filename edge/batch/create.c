@@ -295,7 +295,7 @@ static bool reserve(struct batch_job *j, struct creation *c)
         .customer = c->terms.customer,
         .n_models = 1,
         .models = {{c->terms.model, &c->target.bound, c->target.route->provider}}};
-    c->target.bound.amount_nanos = c->terms.amount_nanos;
+    c->target.bound.amount_nanos = batch_amount_to_hold(j, &c->terms, c->target.route);
     c->target.bound.flags = c->terms.unbounded_line != 0 ? PROTO_RESERVE_UNBOUNDED : 0;
     c->waiting = !j->desk->closing && edge_reserve_send(&c->reserve, &terms, on_reserved, j);
     return c->waiting > 0;

@@ -202,6 +202,9 @@ void batch_job_free(struct batch_job *j);
  * j->id.provider, terms->model and terms->price_mark. Returns false and sets `error` on refusal. */
 bool batch_find_target(struct batch_job *j, const char *asked, struct batch_terms *terms,
                        struct batch_target *target, struct edge_error *error);
+/* Returns the amount of the terms, raised to the expected floor (edge/money/floor_row.h). */
+int64_t batch_amount_to_hold(const struct batch_job *j, const struct batch_terms *terms,
+                             const struct edge_route *route);
 
 /* ---- shown.c ---- */
 

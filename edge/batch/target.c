@@ -5,6 +5,7 @@
 #include "edge/batch/job.h"
 
 #include "edge/dialect/allowed.h"
+#include "edge/money/floor_row.h"
 #include "edge/target/request.h"
 #include "edge/translate/betas.h"
 #include "proto/base/bytes.h"
@@ -52,7 +53,8 @@ static uint64_t mark_of(const struct batch_target *t)
 static bool find_prices(struct edge_prices *prices, const char *model, struct batch_target *t,
                         struct edge_error *error)
 {
-    const struct edge_price *price = edge_prices_of(prices, t->route, model);
+    const struct edge_price *price =
+        edge_prices_scaled(prices, edge_prices_row(prices, t->route, model), t->route->factor_ppm);
     if (price == NULL || edge_prices_need_caps(prices, t->route, model)) {
         edge_prices_refresh(prices); /* for the next try: our copy may be out of date */
         edge_refuse_unpriced(error, model);
@@ -156,4 +158,49 @@ bool batch_find_target(struct batch_job *j, const char *asked, struct batch_term
     j->id.provider = t.route->provider;
     *target = t;
     return true;
+}
+
+/* Returns the ratio of floor and price for one unit, after so many tokens of input. */
+static uint32_t ratio_at(const struct edge_price *price, const struct edge_price *floor,
+                         unsigned unit, int64_t input)
+{
+    const unsigned class =
+        edge_row_has_class(floor, PROTO_CLASS_batch) ? PROTO_CLASS_batch : PROTO_CLASS_standard;
+    const int64_t due = proto_price_of(floor->points, floor->n_points, class, unit, input);
+    return edge_floor_factor(0, proto_price_of(price->points, price->n_points, class, unit, input),
+                             MAX(due, 0));
+}
+
+/* A batch's sum does not tell its kinds of tokens, so the highest ratio counts. */
+static uint32_t highest_ratio(const struct edge_price *price, const struct edge_price *floor)
+{
+    uint32_t highest_ppm = PROTO_FACTOR_ONE;
+    for (const struct proto_point *p = floor->points; p < floor->points + floor->n_points; p++) {
+        const bool is_held =
+            p->unit != PROTO_UNIT_cache_read && p->unit != PROTO_UNIT_audio_cache_read;
+        const uint32_t ppm = ratio_at(price, floor, p->unit, (int64_t)p->above + 1);
+        if (is_held && ppm > highest_ppm)
+            highest_ppm = ppm;
+    }
+    return highest_ppm;
+}
+
+/* Edges expect different floors, so a file's terms leave the floor out. */
+int64_t batch_amount_to_hold(const struct batch_job *j, const struct batch_terms *terms,
+                             const struct edge_route *route)
+{
+    const struct edge_floor_calls calls = {.prices = j->ctx->prices,
+                                           .redirects = edge_billed_redirects(j->ctx->billed),
+                                           .route = route,
+                                           .model = terms->model,
+                                           .caller = j->request.caller,
+                                           .now_ms = uv_now(j->ctx->loop)};
+    const struct edge_price *price = edge_prices_row(calls.prices, route, terms->model);
+    const struct edge_price *floor = edge_floor_row_expected(&calls);
+    int64_t nanos;
+    if (price == NULL || floor == NULL)
+        return terms->amount_nanos;
+    if (proto_fee(terms->amount_nanos, highest_ratio(price, floor), &nanos) != 0)
+        return INT64_MAX;
+    return nanos;
 }

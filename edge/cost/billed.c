@@ -2,6 +2,7 @@
 #include "edge/cost/billed.h"
 
 #include "edge/cost/margin.h"
+#include "edge/cost/redirect.h"
 #include "edge/cost/surcharge.h"
 #include "edge/dialect/body.h"
 #include "edge/dialect/prefix.h"
@@ -48,6 +49,7 @@ struct edge_billed {
     struct density densities[EDGE_BILLED_DENSITIES];
     struct edge_cached cached;
     struct edge_surcharges surcharges;
+    struct edge_redirects redirects;
     struct entry entries[];
 };
 
@@ -64,6 +66,7 @@ struct edge_billed *edge_billed_new(unsigned workers)
     pthread_mutex_init(&t->lock, NULL);
     pthread_mutex_init(&t->cached.lock, NULL);
     pthread_mutex_init(&t->surcharges.lock, NULL);
+    pthread_mutex_init(&t->redirects.lock, NULL);
     return t;
 }
 
@@ -74,12 +77,18 @@ void edge_billed_free(struct edge_billed *t)
     pthread_mutex_destroy(&t->lock);
     pthread_mutex_destroy(&t->cached.lock);
     pthread_mutex_destroy(&t->surcharges.lock);
+    pthread_mutex_destroy(&t->redirects.lock);
     free(t);
 }
 
 struct edge_surcharges *edge_billed_surcharges(struct edge_billed *t)
 {
     return &t->surcharges;
+}
+
+struct edge_redirects *edge_billed_redirects(struct edge_billed *t)
+{
+    return &t->redirects;
 }
 
 struct edge_cached *edge_billed_cached(struct edge_billed *t)

@@ -65,6 +65,8 @@ struct edge_billed *edge_billed_new(unsigned workers);
 void edge_billed_free(struct edge_billed *t);
 /* Returns the models that have cost more than their price (surcharge.h). */
 struct edge_surcharges *edge_billed_surcharges(struct edge_billed *t);
+/* Returns the models that were answered with more expensive ones (redirect.h). */
+struct edge_redirects *edge_billed_redirects(struct edge_billed *t);
 struct edge_cached *edge_billed_cached(struct edge_billed *t);
 
 /* The most input tokens that the call can cost by what is known; INT64_MAX: nothing is. The call

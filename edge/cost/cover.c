@@ -99,3 +99,22 @@ bool edge_cover_scale(struct edge_cover *c, uint32_t factor_ppm)
             return false;
     return true;
 }
+
+static void raise_rates(struct edge_rates *rates, const struct edge_rates *other)
+{
+    rates->input_nanos = MAX(rates->input_nanos, other->input_nanos);
+    rates->output_nanos = MAX(rates->output_nanos, other->output_nanos);
+}
+
+bool edge_cover_raise(struct edge_cover *c, const struct edge_cover *other)
+{
+    struct edge_cover_rounds *r = &c->rounds;
+    const int64_t rest_nanos =
+        MAX(c->most_nanos - c->input_nanos, other->most_nanos - other->input_nanos);
+    c->input_nanos = MAX(c->input_nanos, other->input_nanos);
+    r->search_nanos = MAX(r->search_nanos, other->rounds.search_nanos);
+    r->short_input = MIN(r->short_input, other->rounds.short_input);
+    raise_rates(&r->short_rates, &other->rounds.short_rates);
+    raise_rates(&r->long_rates, &other->rounds.long_rates);
+    return !__builtin_add_overflow(c->input_nanos, rest_nanos, &c->most_nanos);
+}

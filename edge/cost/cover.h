@@ -49,6 +49,9 @@ void edge_cover_set_tools(struct edge_cover *c, int64_t tools);
 void edge_cover_fill(struct edge_cover *c);
 /* Multiplies a new cover by so many millionths, unless they are 0. Returns false on overflow. */
 bool edge_cover_scale(struct edge_cover *c, uint32_t factor_ppm);
+/* Raises a new cover to the prices of `other`, which is a new cover of the same tokens. Returns false
+ * on overflow. */
+bool edge_cover_raise(struct edge_cover *c, const struct edge_cover *other);
 
 static inline bool edge_cover_has_rounds(const struct edge_cover *c)
 {

@@ -82,6 +82,7 @@ static void meter_stop(struct edge_meter *meter, yyjson_val *end)
 /* The provider may send a request straight to its fallback model. */
 static void meter_model(const struct edge_call *call, struct edge_meter *meter, yyjson_val *message)
 {
+    edge_usage_name(meter->model, yyjson_obj_get(message, "model"));
     if (call->parts.n_others > 0)
         edge_usage_name(meter->usage.fallback.last, yyjson_obj_get(message, "model"));
 }

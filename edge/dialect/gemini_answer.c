@@ -191,6 +191,8 @@ static void meter_object(const struct edge_call *call, struct edge_meter *meter,
     meter_candidates(call, meter, root);
     meter->done |= edge_gemini_get(edge_gemini_get(root, "promptFeedback"), "blockReason") != NULL;
     const bool last = whole || meter->done;
+    if (last || meter->model[0] == '\0')
+        edge_usage_name(meter->model, edge_gemini_get(root, "modelVersion"));
     read_tier(&meter->usage.tier, report);
     edge_uncounted_find(&meter->usage.uncounted, EDGE_REPORT_GEMINI, report);
     if ((last || !has_media(call)) && read_report(&call->parts, &meter->usage, report))

@@ -222,7 +222,10 @@ static yyjson_doc *meter_json(struct edge_meter *meter, const char *text, size_t
     yyjson_val *root = yyjson_doc_get_root(doc);
     if (doc == NULL)
         return NULL;
+    const unsigned reports = meter->usage.reports;
     meter_usage(meter, root);
+    if (meter->model[0] == '\0' || meter->usage.reports != reports)
+        edge_usage_name(meter->model, yyjson_obj_get(root, "model"));
     yyjson_val *choices = yyjson_obj_get(root, "choices");
     meter_choices(meter, choices, own);
     meter_error(meter, root);

@@ -443,6 +443,7 @@ static void meter_response(struct edge_meter *meter, yyjson_val *response)
     const bool unseen = meter->text_bytes == 0; /* no event has brought the text */
     yyjson_val *output = yyjson_obj_get(response, "output");
     yyjson_val *tools = yyjson_obj_get(response, "tool_usage");
+    edge_usage_name(meter->model, yyjson_obj_get(response, "model"));
     edge_tier_read(&u->tier, response);
     edge_usage_read(u, yyjson_obj_get(response, "usage"));
     edge_uncounted_find(&u->uncounted, EDGE_REPORT_TOOLS, tools);
@@ -495,6 +496,8 @@ static bool event_responses(const struct edge_call *call, struct edge_meter *met
     yyjson_doc *doc = parse(call, meter, data, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     yyjson_val *type = yyjson_obj_get(root, "type");
+    if (meter->model[0] == '\0')
+        edge_usage_name(meter->model, yyjson_obj_get(yyjson_obj_get(root, "response"), "model"));
     if (yyjson_equals_str(type, "response.reasoning_summary_text.delta"))
         edge_meter_thought(meter, yyjson_obj_get(root, "delta"));
     else

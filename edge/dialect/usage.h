@@ -116,6 +116,8 @@ struct edge_meter {
     bool own_fault;      /* A stream's error says that the provider is at fault, not the request. */
     bool by_program;     /* the model's program has called a tool, so the model may not have run */
     bool stored;         /* the last event, or the answer, is a JSON object of a stored response */
+    /* The model that the answer names first, or beside its last report. "": it names none. */
+    char model[PROTO_NAME_MAX + 1];
     struct edge_outline *outline; /* set while a long answer is read: outline.h */
     struct edge_summary *summary; /* This is NULL unless the call is traced. */
 };

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* All workers share this table. It stays empty if there is no memory for it. */
 static struct prices built_in;
@@ -48,19 +49,35 @@ static bool costs_the_same(const struct edge_price *a, const struct edge_price *
 
 /* A public catalogue repeats a bare row under its vendor's prefix, and `price set` changes only one
  * of the two. */
-bool prices_is_list_price(const struct edge_prices *prices, const struct edge_price *row)
+enum prices_origin prices_origin_of(const struct edge_prices *prices, const struct edge_price *row)
 {
+    enum prices_origin origin = PRICES_ORIGIN_UNKNOWN;
     const struct proto_price *known = edge_built_in_row(row->model);
     if (known != NULL) {
         const struct edge_price listed = {.points = known->points.e, .n_points = known->points.n};
         if (costs_the_same(row, &listed))
-            return true;
+            return PRICES_ORIGIN_VENDOR;
+        origin = PRICES_ORIGIN_OPERATOR;
     }
     for (const struct provider_preset *vendor = provider_presets; vendor->name != NULL; vendor++) {
         const struct edge_price *twin = find_under(prices, vendor->name, row->model);
         if (twin != NULL && costs_the_same(row, twin))
-            return true;
+            return PRICES_ORIGIN_VENDOR;
+        if (twin != NULL && vendor != &provider_presets[PRESET_azure])
+            origin = PRICES_ORIGIN_OPERATOR;
     }
+    return origin;
+}
+
+bool prices_cost_more(const struct edge_price *a, const struct edge_price *b)
+{
+    static const int64_t inputs[] = {0, UINT32_MAX};
+    for (size_t i = 0; i < sizeof inputs / sizeof *inputs; i++)
+        for (unsigned unit = PROTO_UNIT_input; unit <= PROTO_UNIT_output; unit++)
+            if (proto_price_of(a->points, a->n_points, PROTO_CLASS_standard, unit, inputs[i]) >
+                MAX(proto_price_of(b->points, b->n_points, PROTO_CLASS_standard, unit, inputs[i]),
+                    0))
+                return true;
     return false;
 }
 
@@ -100,5 +117,5 @@ bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_
     if (resold == NULL || edge_price_blended(resold) <= 0 || !serves_as_much(resold, row))
         return false;
     /* At the same price, the vendor's row is better: it has more classes, tiers and options. */
-    return !costs_the_same(resold, row) && prices_is_list_price(prices, row);
+    return !costs_the_same(resold, row) && prices_origin_of(prices, row) == PRICES_ORIGIN_VENDOR;
 }

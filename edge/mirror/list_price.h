@@ -16,9 +16,10 @@ bool edge_route_resells(const struct edge_route *route);
  * output, the searches and the classes that `row` prices. `resold` may be NULL. */
 bool edge_resold_row_counts(const struct edge_prices *prices, const struct edge_price *resold,
                             const struct edge_price *row);
-/* Returns such a provider's row if it is more expensive than the list price that the model has at
- * this target. Otherwise it returns NULL. */
+/* Returns such a provider's row if it is more expensive than `row`, which prices a model at this
+ * target and is not the operator's. Otherwise it returns NULL. The call pays at least that price. */
 const struct edge_price *edge_resold_row_missed(const struct edge_prices *prices,
-                                                const struct edge_route *route, const char *model);
+                                                const struct edge_route *route,
+                                                const struct edge_price *row);
 
 #endif

@@ -31,7 +31,7 @@ static bool is_own_server(const struct edge_provider *p)
 }
 
 /* A server of the kind `other` may be the operator's own. Nobody can bill calls without a key. */
-static bool sends_a_bill(const struct edge_provider *p)
+bool edge_provider_sends_bill(const struct edge_provider *p)
 {
     if (p->kind->generic)
         return p->server.credential != NULL || p->credential != NULL;
@@ -70,7 +70,7 @@ struct edge_own_price edge_own_price_of(const struct edge_prices *prices,
                                         const struct edge_route *paid)
 {
     struct edge_own_price found = {0};
-    if (paid->price_model[0] != '\0' || !sends_a_bill(paid->provider))
+    if (paid->price_model[0] != '\0' || !edge_provider_sends_bill(paid->provider))
         return found;
     for (const struct edge_route *own = edge_targets_route(targets, paid->model); own != NULL;
          own = own->next) {

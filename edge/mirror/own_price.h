@@ -15,6 +15,8 @@ struct edge_own_price {
     const char *to_price;               /* This names the target that should get a price_model. */
 };
 
+/* Returns false for the operator's own server. */
+bool edge_provider_sends_bill(const struct edge_provider *p);
 /* Tells whether `paid`, which is one of `targets`, sends a bill and has an own server's price. */
 struct edge_own_price edge_own_price_of(const struct edge_prices *prices,
                                         const struct edge_targets *targets,

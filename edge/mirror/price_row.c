@@ -108,19 +108,19 @@ bool edge_prices_need_caps(const struct edge_prices *p, const struct edge_route 
 const struct edge_price *edge_prices_of(const struct edge_prices *p, const struct edge_route *route,
                                         const char *model)
 {
-    return edge_prices_scaled(p, edge_prices_row(p, route, model), route->factor_ppm);
+    const struct edge_price *row = edge_prices_row(p, route, model);
+    const struct edge_price *resold = edge_resold_row_missed(p, route, row);
+    return edge_prices_scaled(p, resold != NULL ? resold : row, route->factor_ppm);
 }
 
 const struct edge_price *edge_resold_row_missed(const struct edge_prices *prices,
-                                                const struct edge_route *route, const char *model)
+                                                const struct edge_route *route,
+                                                const struct edge_price *row)
 {
-    const struct edge_price *row = edge_prices_row(prices, route, model);
-    if (row == NULL || route->price_model[0] != '\0')
+    if (row == NULL || !edge_route_resells(route) || !prices_go_by_model(prices, route))
         return NULL;
-    const struct edge_price *resold = find_prefixed(prices, "azure", row->model);
-    if (resold == NULL)
-        resold = find_prefixed(prices, PRICES_FOUNDRY, row->model);
-    if (resold == NULL || edge_price_blended(resold) <= edge_price_blended(row))
+    const struct edge_price *resold = find_by_kind(prices, route, row->model);
+    if (resold == NULL || edge_price_blended(row) <= 0 || !prices_cost_more(resold, row))
         return NULL;
-    return prices_is_list_price(prices, row) ? resold : NULL;
+    return prices_origin_of(prices, row) != PRICES_ORIGIN_OPERATOR ? resold : NULL;
 }

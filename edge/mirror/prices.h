@@ -71,7 +71,8 @@ const struct edge_price *edge_prices_scaled(const struct edge_prices *prices,
 const struct edge_price *edge_prices_provisional(const struct edge_prices *prices,
                                                  const struct edge_price *price,
                                                  uint32_t factor_ppm);
-/* What a model costs on its route: edge_prices_row, with the route's factor. */
+/* What a model costs on its route: edge_prices_row, or Azure's more expensive row (list_price.h),
+ * with the route's factor. */
 const struct edge_price *edge_prices_of(const struct edge_prices *prices,
                                         const struct edge_route *route, const char *model);
 /* Compares models: the price of four parts of input and one of output. NULL gives INT64_MAX. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Private to edge/mirror: what price_row.c needs from prices.c and list_price.c.
+ * Private to edge/mirror: what the files that choose a row share.
  */
 #ifndef HOLDFAST_EDGE_MIRROR_PRICES_INT_H
 #define HOLDFAST_EDGE_MIRROR_PRICES_INT_H
@@ -11,7 +11,14 @@
 
 /* Returns whether the target's row is found by its model, as it names no price_model. */
 bool prices_go_by_model(const struct edge_prices *p, const struct edge_route *route);
-/* Returns whether the row costs what its vendor is known to ask. */
-bool prices_is_list_price(const struct edge_prices *prices, const struct edge_price *row);
+
+enum prices_origin {
+    PRICES_ORIGIN_VENDOR,   /* The row costs what its vendor is known to ask. */
+    PRICES_ORIGIN_OPERATOR, /* The vendor is known to ask another price. */
+    PRICES_ORIGIN_UNKNOWN,
+};
+enum prices_origin prices_origin_of(const struct edge_prices *prices, const struct edge_price *row);
+/* Returns whether input or output costs more by `a`, after a short or a long prompt. */
+bool prices_cost_more(const struct edge_price *a, const struct edge_price *b);
 
 #endif

@@ -85,6 +85,8 @@ struct edge_bound {
     char price_model[PROTO_NAME_MAX + 1]; /* This row of the catalogue prices the call. */
     char known_as[PROTO_NAME_MAX + 1];    /* API keys, budgets and reports use this model name. */
     bool needs_caps; /* price_model is the row of the vendor of a model at OpenRouter. */
+    bool has_floor;  /* The hold covers a more expensive row than price_model (floor.h). */
+    bool resold;     /* The provider sells other vendors' models at prices of its own. */
     bool by_option;  /* price_model has the form MODEL@OPTION. */
     /* If the catalogue lacks the call's row, the call may get a provisional price, derived from a
      * similar row. `lacking` is then the name of the missing row. Otherwise it is "". */

@@ -4,6 +4,7 @@
 #include "edge/dialect/counter.h"
 #include "edge/money/broken.h"
 #include "edge/money/error.h"
+#include "edge/money/floor.h"
 #include "edge/money/others.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
@@ -250,6 +251,9 @@ static enum edge_charge_reason charge_tokens(const struct edge_try *t, const str
     if (!a->whole || lacks_input)
         units.n[PROTO_UNIT_web_search] = MAX(units.n[PROTO_UNIT_web_search], usage->begun_searches);
     s->class = class_of(t, a, price, &units);
+    struct edge_price_copy raised;
+    if (price != NULL && edge_floor_may_apply(t, a))
+        price = edge_floor_charge(t, a, price, &units, s, &raised);
     if (price != NULL && input + output > 0) {
         fit_hold(t, price, s->class, dearest.output, output, &units);
         fit_hold(t, price, s->class, dearest.input, input - cached, &units);

@@ -2,6 +2,7 @@
 #include "edge/money/grow.h"
 
 #include "edge/money/charge.h"
+#include "edge/money/floor.h"
 #include "edge/money/hold.h"
 #include "edge/money/price.h"
 #include "edge/money/rounds.h"
@@ -44,9 +45,11 @@ static int64_t spare_nanos(const struct edge_try *t, const struct edge_answer *a
     /* Other models can raise the price, so only unused tokens are spare. */
     if (t->call->parts.n_others > 0)
         return edge_unit_cost(price, b->dearest.input, b->round_input - tokens);
-    const int64_t held = MIN(edge_unit_cost(price, b->dearest.input, b->round_input),
-                             b->cover.input_nanos + b->cover.spared_nanos);
-    return held - edge_units_cost(price, PROTO_CLASS_standard, &input);
+    struct proto_units most = {{0}};
+    most.n[b->dearest.input] = b->round_input;
+    const int64_t most_nanos = edge_floor_units_cost(t, a, price, PROTO_CLASS_standard, &most);
+    const int64_t held = MIN(most_nanos, b->cover.input_nanos + b->cover.spared_nanos);
+    return held - edge_floor_units_cost(t, a, price, PROTO_CLASS_standard, &input);
 }
 
 static void spare_input(const struct edge_try *t, const struct edge_answer *a, struct edge_cover *c)

@@ -3,6 +3,7 @@
 
 #include "edge/dialect/counter.h"
 #include "edge/dialect/hosts.h"
+#include "edge/money/floor.h"
 #include "edge/money/grow.h"
 #include "edge/money/others.h"
 #include "edge/money/price.h"
@@ -265,7 +266,12 @@ static bool size_priced(const struct edge_try *t, const struct edge_sizing *s,
     edge_call_dearest(t->call, b->input_tokens, price->points, price->n_points, &b->dearest);
     const int64_t learnt = edge_habits_allowance(&profile->habits, t->caller, t->now_ms);
     if (!edge_bound_cover(b, t->call, t->route, price, b->window, learnt) ||
-        !edge_cover_scale(&b->cover, b->surcharge_ppm) || !add_others(t, s, price))
+        !edge_cover_scale(&b->cover, b->surcharge_ppm))
+        return false;
+    b->has_floor = false;
+    if (edge_floor_may_be_held(t) && !edge_floor_hold(t, b, price, learnt))
+        return false;
+    if (!add_others(t, s, price))
         return false;
     if (edge_try_may_grow(t) && b->flags == 0) {
         start_small(t, b);

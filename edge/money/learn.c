@@ -2,6 +2,7 @@
 #include "edge/money/learn.h"
 
 #include "edge/money/broken.h"
+#include "edge/money/floor.h"
 #include "edge/money/price.h"
 #include "edge/money/reported.h"
 
@@ -149,6 +150,8 @@ struct edge_findings edge_learn(const struct edge_try *t, const struct edge_answ
     if (bounded)
         learn_margin(t, &a->meter->usage, &units, s, &found);
     edge_reported_learn(t, a);
+    if (edge_floor_may_apply(t, a))
+        edge_floor_learn(t, a);
     edge_broken_learn(t, a, &units);
     return found;
 }

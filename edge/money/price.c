@@ -147,12 +147,13 @@ static bool name_row(const struct edge_try *t, struct edge_bound *b, const struc
                         strcmp(name + plain + 1, call->option) == 0 &&
                         strlen(name + plain) <= PROTO_OPTION_MAX &&
                         strchr(b->lacking, '@') == strrchr(b->lacking, '@');
+    b->resold = edge_route_resells(route);
     b->plain_bytes = splits ? (uint8_t)plain : 0;
     if (edge_bound_is_provisional(t->bound))
         return true;
     const bool is_renamed = route->upstream_model[0] != '\0' || b->needs_caps;
     const struct edge_price *named = NULL;
-    if (price != NULL && (is_renamed || edge_route_resells(route)))
+    if (price != NULL && (is_renamed || b->resold))
         named = edge_prices_named(t->prices, route, call->model);
     if (price != NULL && (is_renamed || named != NULL)) {
         name = named != NULL ? named->model : call->model;

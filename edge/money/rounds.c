@@ -2,6 +2,7 @@
 #include "edge/money/rounds.h"
 
 #include "edge/money/charge.h"
+#include "edge/money/floor.h"
 #include "edge/money/price.h"
 
 enum { TOOLS_AHEAD = 1 };
@@ -66,7 +67,7 @@ static int64_t charge_unlimited(const struct edge_try *t, const struct edge_answ
     for (uint32_t i = 0; i < settle.units.n; i++)
         units->n[settle.units.e[i].unit] = settle.units.e[i].n;
     const struct edge_price *price = edge_price_billed(t, &a->meter->usage, &settle);
-    return price != NULL ? edge_units_cost(price, settle.class, units) : INT64_MAX;
+    return price != NULL ? edge_floor_units_cost(t, a, price, settle.class, units) : INT64_MAX;
 }
 
 /* A report is usually far below the bounds of the calls that have begun. It may need no more money. */

@@ -71,9 +71,10 @@ static struct offer offer_of_model(const struct listing *l, const struct proto_i
         if (is_gemini(l) && !edge_dialect_reaches(&edge_dialect_gemini, o.route))
             continue;
         o.price = edge_prices_of(l->ctx->prices, o.route, model);
+        const struct edge_price *row = edge_prices_row(l->ctx->prices, o.route, model);
         const struct edge_price *named = edge_prices_named(l->ctx->prices, o.route, model);
         if (edge_allowed_lacks(who, named != NULL ? named->model : model,
-                               o.price != NULL ? o.price->model : "") == 0)
+                               row != NULL ? row->model : "") == 0)
             break;
     }
     return o;

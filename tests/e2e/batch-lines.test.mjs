@@ -18,6 +18,7 @@ const models = {
     plain: PRICE, newer: PRICE, strict: PRICE, wordy: PRICE, doubled: PRICE, tokenless: PRICE,
     // The import derives the price of the 12-hour cache for the first of these. The second is like a row of an earlier release.
     'gpt-6-new': CACHING, 'gpt-stored': CACHING,
+    moving: PRICE, successor: priced({ input_cost_per_token: '0.000003', output_cost_per_token: '0.00003' }),
     'grok-short': { ...PRICE, max_output_tokens: 1000 },
 };
 const sections = (url) => `
@@ -40,6 +41,8 @@ const openai = await clientOf('all');
 let received;
 /** If it is set, each batch has one result with this report. */
 let report;
+/** The model that such a result names. */
+let answering;
 rig.meddle = async (from, response) => {
     const reply = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     if (from.url.includes('/nowhere')) {
@@ -47,7 +50,7 @@ rig.meddle = async (from, response) => {
         return true;
     }
     if (report && from.url.endsWith('/content')) {
-        reply(200, { custom_id: 'a', response: { status_code: 200, body: { usage: report } } });
+        reply(200, { custom_id: 'a', response: { status_code: 200, body: { model: answering, usage: report } } });
         return true;
     }
     if (from.url !== CHAT) {
@@ -134,4 +137,20 @@ test('F72_cache_writes_of_a_batch_are_charged_by_their_lifetime', async () => {
         }
     }
     report = undefined;
+});
+
+test('a batch pays for the model that its results name, and the next batch holds that price', async () => {
+    const payer = await Tenant.create(cluster, 'moving', { deposit: '10' });
+    const client = cluster.openai(1, (await payer.key('k')).api_key, { maxRetries: 0 });
+    const file = await upload(client, chat('moving', { max_tokens: 1000 }));
+    report = { prompt_tokens: 10, completion_tokens: 10 };
+    for (const [model, sum] of [['successor', 330_000], ['moving', 440_000]]) {
+        answering = model;
+        await client.batches.create({ input_file_id: file.id, endpoint: CHAT, completion_window: '24h' });
+        assert.equal((await payer.quiet()).usage_nanos, sum, model);
+    }
+    const reserves = (await readLog(cluster, 1)).commands.filter(({ command }) => command.command === 'reserve');
+    const [first, second] = reserves.slice(-2).map(({ command }) => command.body.candidates[0].amount);
+    assert.equal(second, 3 * first);
+    report = answering = undefined;
 });

@@ -207,10 +207,10 @@ test('F80_check_warns_of_a_fallback_without_its_route', async () => {
 });
 
 test('F92 after setup, hosts are capped, a call costs what xAI and OpenRouter report, and a low price is noticed', async (t) => {
-    let reported;
+    let reported, answering;
     const server = createServer((request, response) => request.resume().on('end', () => {
         response.setHeader('content-type', 'application/json');
-        response.end(JSON.stringify({ choices: [], usage: { prompt_tokens: 10, completion_tokens: 10, ...reported } }));
+        response.end(JSON.stringify({ model: answering, choices: [], usage: { prompt_tokens: 10, completion_tokens: 10, ...reported } }));
     })).listen(0, '127.0.0.1');
     await once(server, 'listening');
     t.after(() => server.close().closeAllConnections());
@@ -273,10 +273,32 @@ test('F92 after setup, hosts are capped, a call costs what xAI and OpenRouter re
         assert.equal(await adviceOn(row), undefined);
     }
 
-    // Azure's row does not count, because it lacks the price of a search.
-    await machine.ctl('price', 'set', 'azure/gpt-5.6-luna', '--input', '50', '--output', '50');
+    // Azure's row counts, although it lacks the price of a search.
+    await machine.ctl('price', 'set', 'azure/gpt-5.6-luna', '--input', '1', '--output', '6');
     await machine.ctl('provider', 'add', 'foundry', '--preset', 'azure', ...at, '--models', 'gpt-5.6*');
-    assert.match((await until('the notice', notice)).text, /foundry .* the row azure\/gpt-5.6-luna is more expensive/);
-    await machine.ctl('provider', 'route', 'gpt-5.6-luna', '--to', 'foundry', '--set', 'price_model=azure/gpt-5.6-luna');
+    assert.equal(await costOf('gpt-5.6-luna', { machine }), 0.00007);
+
+    // A notice names a model that is answered with a more expensive one, until its advice is followed.
+    answering = 'gpt-5.6-terra';
+    assert.equal(await costOf('gpt-5.6-luna', { machine }), 0.00014);
+    assert.match((await until('the notice', notice)).text, /foundry answers gpt-5.6-luna with .* price of gpt-5.6-terra/);
+    await machine.ctl('price', 'set', 'azure/gpt-5.6-luna', '--like', 'gpt-5.6-terra');
     await until('the end of the notice', async () => await notice() === undefined);
+});
+
+test('budget put names the known aliases that the budget does not count', async () => {
+    const uncounted = async (...which) => {
+        const { notice = '' } = await m.ctl('budget', 'put', ...which, '--window', 'daily', '--limit', '5');
+        return [...notice.matchAll(/does not count '(.+?)'/g)].map(([, name]) => name);
+    };
+    const ofModel = (name) => uncounted('--scope', 'model', '--subject', name);
+    assert.deepEqual(await ofModel('gemini-3.1-pro-preview'), ['gemini-3.1-pro-preview-customtools', 'gemini-3-pro-preview']);
+    assert.deepEqual(await ofModel('deepseek-flash'), ['deepseek-v4-flash']);
+    assert.deepEqual(await uncounted('--scope', 'org', '--models', 'deepseek-v4-*'), ['deepseek-flash']);
+    assert.deepEqual(await uncounted('--scope', 'org', '--models', 'deepseek-*'), []);
+    for (const name of ['gpt-5.6-sol', 'gpt-5.1', '*']) {
+        assert.deepEqual(await ofModel(name), [], name);
+    }
+    await m.ctl('price', 'set', 'openai/gpt-5.6', '--like', 'gpt-5.6');
+    assert.deepEqual(await ofModel('gpt-5.6-sol'), ['gpt-5.6']);
 });

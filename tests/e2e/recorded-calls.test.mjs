@@ -22,7 +22,7 @@ const REFUSALS = [
 
 /** The models for which our catalogue and genai-prices disagree, with the least and the most of our price divided by theirs. */
 const DISAGREEING = {
-    'deepseek deepseek-reasoner': [0.19, 1.56], // They have the price of the model that answers.
+    'deepseek deepseek-reasoner': [0.19, 2.001], // They have an older model's price. An answer of deepseek-v4-flash costs as below.
     'deepseek deepseek-v4-flash': [2, 2], // We have the price of the peak hours.
     'gemini gemini-1.5-flash': [0.04, 0.29], // LiteLLM lists this retired model as one of embeddings, with free output.
     'gemini gemini-3.6-flash': [2, 2], // They have a discount that ends with 2026.

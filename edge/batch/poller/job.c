@@ -2,6 +2,7 @@
 #include "edge/batch/poller/job.h"
 
 #include "edge/dialect/json.h"
+#include "edge/money/floor_row.h"
 #include "edge/target/request.h"
 #include "proto/base/clock.h"
 #include "proto/base/format.h"
@@ -157,6 +158,51 @@ void poller_job_settle(struct poller_job *j)
     poller_job_send(j, &c, on_settled);
 }
 
+/* ---- floors ---- */
+
+/* Returns the model's target at the batch's provider, if it still has the batch's row and factor. */
+static const struct edge_route *find_route(const struct poller_job *j, const char *model)
+{
+    const struct edge_context *ctx = j->poller->ctx;
+    for (const struct edge_route *r = edge_targets_route(ctx->view->targets, model); r != NULL;
+         r = r->next) {
+        const struct edge_price *row = edge_prices_row(ctx->prices, r, model);
+        if (strcmp(r->provider->name, j->provider->name) == 0 && row != NULL &&
+            proto_str_eq(proto_str_of(row->model), j->row.price) &&
+            r->factor_ppm == j->row.factor_ppm)
+            return r;
+    }
+    return NULL;
+}
+
+/* The poller does not know the batch's root key, so a redirect counts for all keys. */
+static void on_line(void *arg, const struct edge_meter *meter, const struct proto_units *units,
+                    struct poller_group *group)
+{
+    const struct poller_job *j = arg;
+    const struct edge_context *ctx = j->poller->ctx;
+    char model[PROTO_NAME_MAX + 1];
+    (void)snprintf(model, sizeof model, "%.*s", (int)j->row.model.n,
+                   j->row.model.n > 0 ? j->row.model.p : "");
+    const struct edge_floor_calls calls = {.prices = ctx->prices,
+                                           .redirects = edge_billed_redirects(ctx->billed),
+                                           .route = find_route(j, model),
+                                           .model = model,
+                                           .caller = EDGE_REDIRECT_FOR_ALL,
+                                           .now_ms = uv_now(ctx->loop)};
+    if (calls.route == NULL)
+        return;
+    const struct edge_price *price = edge_prices_row(ctx->prices, calls.route, model);
+    const struct edge_price *floor = edge_floor_row(&calls, edge_floor_told(meter));
+    int64_t nanos = edge_units_cost(price, PROTO_CLASS_batch, units);
+    group->nanos = edge_sum(group->nanos, nanos);
+    if (floor != NULL) {
+        nanos = edge_floor_cost(price, floor, PROTO_CLASS_batch, units);
+        edge_floor_note(&calls, edge_floor_told(meter));
+    }
+    group->due_nanos = edge_sum(group->due_nanos, nanos);
+}
+
 /* ---- the provider ---- */
 
 /* Ends the job if the call has failed. No text of the provider is logged: it may quote the key. */
@@ -238,6 +284,10 @@ void poller_job_fetch(struct poller_job *j, bool post, const char *rest, poller_
 void poller_job_download(struct poller_job *j, const struct poller_remote *of, poller_step *then)
 {
     char path[FETCH_URL_MAX];
+    if (!edge_prices_loaded(j->poller->ctx->prices)) { /* The lines would miss their floors. */
+        poller_job_end(j, POLLER_waiting);
+        return;
+    }
     if (!j->api->has_files)
         (void)snprintf(path, sizeof path, "%s/%s/results", j->api->path, of->id);
     else
@@ -246,6 +296,8 @@ void poller_job_download(struct poller_job *j, const struct poller_remote *of, p
     if (j->results.kind == NULL) {
         poller_results_close(&j->results);
         poller_results_init(&j->results, j->dialect, &j->row);
+        j->results.on_line = on_line;
+        j->results.arg = j;
     }
     j->read = NULL;
     j->then = then;

@@ -3,6 +3,7 @@
 
 #include "edge/batch/poller/cache_terms.h"
 #include "edge/dialect/json.h"
+#include "edge/money/floor_row.h"
 #include "edge/money/region.h"
 #include "edge/target/errors.h"
 
@@ -68,6 +69,8 @@ static bool meter_answer(struct poller_results *r, yyjson_val *answer)
     for (unsigned i = 0; g != NULL && i < PROTO_UNIT_COUNT; i++)
         if (__builtin_add_overflow(g->units.n[i], units.n[i], &g->units.n[i]))
             g->units.n[i] = INT64_MAX;
+    if (g != NULL && r->on_line != NULL)
+        r->on_line(r->arg, &meter, &units, g);
     return g != NULL || (meter.usage.waived && input == 0);
 }
 
@@ -141,6 +144,11 @@ static void put_group(struct proto_writer *w, const struct proto_batch_row *row,
         (void)snprintf(option, sizeof option, "%c%s", further ? '+' : '@', g->region);
         v.option = proto_str_of(option);
         v.factor_ppm = edge_region_factor(g->region, row->factor_ppm);
+    }
+    if (g->due_nanos > g->nanos) { /* The ledger ignores a group's factor beside an option's row. */
+        v.option = proto_str_of("");
+        v.factor_ppm =
+            edge_floor_factor(MAX(v.factor_ppm, row->factor_ppm), g->nanos, g->due_nanos);
     }
     struct proto_units units = g->units;
     if (units.n[PROTO_UNIT_cache_write_1h] > 0 && batch_cache_of(row->file) == BATCH_CACHE_DOUBLED)

@@ -25,6 +25,8 @@ struct poller_group {
     uint32_t input; /* The group's first line has this many input tokens. */
     char region[sizeof((struct edge_usage *)0)->region];
     struct proto_units units;
+    /* What the lines cost by the batch's row, and with their floors (edge/money/floor_row.h). */
+    int64_t nanos, due_nanos;
 };
 
 struct poller_results {
@@ -38,6 +40,10 @@ struct poller_results {
      * that the client gave its requests (custom_id). It is computed only for Anthropic. */
     uint64_t marks;
     struct edge_uncounted uncounted;
+    /* If the caller sets `on_line`, it is called for each line that joins a group. */
+    void (*on_line)(void *arg, const struct edge_meter *meter, const struct proto_units *units,
+                    struct poller_group *group);
+    void *arg;
     uint32_t n_groups;
     struct poller_group group[POLLER_GROUPS_MAX];
     /* The remaining fields are private. */

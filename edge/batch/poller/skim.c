@@ -6,9 +6,9 @@
 /* The way to the answer in both providers' lines, and there to reports and searches. */
 static const char *const ways[] = {"\"response\"", "\"body\"",    "\"result\"", "\"message\"",
                                    "\"output\"",   "\"choices\"", "\"x_groq\"", NULL};
-static const char *const wholes[] = {
-    "\"usage\"",       "\"tool_usage\"",   "\"status_code\"", "\"type\"",
-    "\"stop_reason\"", "\"stop_details\"", "\"error\"",       NULL};
+static const char *const wholes[] = {"\"usage\"", "\"tool_usage\"",  "\"status_code\"",
+                                     "\"type\"",  "\"stop_reason\"", "\"stop_details\"",
+                                     "\"error\"", "\"model\"",       NULL};
 static const char *const ids[] = {"\"custom_id\"", NULL};
 
 void poller_skim_next(struct poller_skim *s)
