@@ -89,13 +89,35 @@ static const struct edge_price *find_own(const struct edge_prices *p,
     return price;
 }
 
+static bool costs_more(const struct edge_price *a, const struct edge_price *b, unsigned unit)
+{
+    return proto_price_of(a->points, a->n_points, PROTO_CLASS_standard, unit, 0) >
+           proto_price_of(b->points, b->n_points, PROTO_CLASS_standard, unit, 0);
+}
+
+/* OpenRouter's name of a model can also be the vendor's own row, such as deepseek/deepseek-chat.
+ * A cap below OpenRouter's price finds no host, so OpenRouter's row counts if it costs more. */
+static const struct edge_price *at_least_listed(const struct edge_prices *p,
+                                                const struct edge_route *route,
+                                                const struct edge_price *row)
+{
+    const struct edge_price *listed = find_by_kind(p, route, row->model);
+    if (listed == NULL)
+        return row;
+    if (costs_more(listed, row, PROTO_UNIT_input) || costs_more(listed, row, PROTO_UNIT_output))
+        return listed;
+    return row;
+}
+
 const struct edge_price *edge_prices_row(const struct edge_prices *p,
                                          const struct edge_route *route, const char *model)
 {
     const struct edge_price *price = find_own(p, route, model);
-    if (price == NULL && route->provider->caps_hosts && prices_go_by_model(p, route))
-        price = find_at_vendor(p, edge_route_model(route, model));
-    return price;
+    if (!route->provider->caps_hosts || !prices_go_by_model(p, route))
+        return price;
+    if (price == NULL)
+        return find_at_vendor(p, edge_route_model(route, model));
+    return at_least_listed(p, route, price);
 }
 
 bool edge_prices_need_caps(const struct edge_prices *p, const struct edge_route *route,

@@ -38,6 +38,8 @@ static int64_t find_date(struct core_machine *m)
         char source[PROTO_NAME_MAX + 1];
         const struct proto_str tagged = core_str(a->text + a->before_n + a->after_n, a->reason_n);
         attention_copy_text(source, sizeof source, prices_without_tag(tagged));
+        if (base_ends_with(source, PRICE_FOR_OPENROUTER))
+            continue;
         const char *built = base_after(source, PRICE_BUILT_IN);
         const char *restored = base_after(source, PRICE_ROLLBACK);
         int64_t date_us;

@@ -15,6 +15,10 @@ enum { PRICE_OLD_DAYS = 60 }; /* The operator is told of prices that are older. 
 /* The date of the built-in prices follows this prefix. */
 #define PRICE_BUILT_IN "built-in prices of "
 #define PRICE_UPDATE "update from " /* The catalogue's URL follows this prefix. */
+/* An update's source ends with one of these texts if it has read OpenRouter's list: together with a
+ * catalogue, or alone. The list alone leaves the age of the other prices as it is. */
+#define PRICE_AND_OPENROUTER " and OpenRouter"
+#define PRICE_FOR_OPENROUTER " for OpenRouter"
 /* The source of a rollback is this text and the restored version's number. Existing ledgers contain
  * the text, so it must not change. */
 #define PRICE_ROLLBACK "rollback to "

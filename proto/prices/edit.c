@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 enum { STANDARD = PROTO_CLASS_standard };
 
@@ -123,6 +124,17 @@ static int put_model(struct prices *p, const struct proto_price *now)
             return -E2BIG;
     }
     return prices_put(p, now);
+}
+
+void prices_remove(struct prices *p, uint32_t at)
+{
+    if (p->twice == p->rows[at].price.model.p) {
+        p->twice = NULL;
+        p->n_twice = 0;
+    }
+    free((char *)p->rows[at].price.model.p);
+    p->n_rows--;
+    memmove(&p->rows[at], &p->rows[at + 1], (p->n_rows - at) * sizeof *p->rows);
 }
 
 /* A model comes before its options, so an option that `more` has gets the prices of `more`. */

@@ -29,6 +29,8 @@ struct prices_edit {
 
 /* Inserts a copy of the row, or replaces the row that has the same name. */
 __attribute__((warn_unused_result)) int prices_put(struct prices *p, const struct proto_price *row);
+/* Removes the row at this position. */
+void prices_remove(struct prices *p, uint32_t at);
 /* Applies the edit, and adds the model if it is new. If the edit does not set a price that was
  * derived from the model's other prices, that price is derived again. All remaining prices stay as
  * they are. */

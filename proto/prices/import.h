@@ -19,7 +19,10 @@ enum {
 #define PRICES_FREE_TOKENS "a price of $0 per token"
 #define PRICES_NOT_METERED "priced only in units that are not metered"
 #define PRICES_NO_ROOM "more price points than a row can hold"
-/* The names of genai-prices that say that a model is free of charge, for prices_among(). */
+#define PRICES_BAD_NUMBER "a price that is negative, too large or no number"
+#define PRICES_PER_MILLION "a cent or more for one token: is it the price of a million?"
+#define PRICES_CENT_A_TOKEN (PRICES_DOLLAR_A_MILLION * 10000)
+/* The names that say that a model is free of charge, for prices_among(). */
 #define PRICES_FREE_NAMES "?*:free"
 
 /* Adds a copy of the row under that name. A name that is not valid is added to the skips instead.
@@ -69,6 +72,15 @@ __attribute__((warn_unused_result)) int prices_import_litellm(struct prices *p, 
 __attribute__((warn_unused_result)) int prices_import_genai(struct prices *p, yyjson_val *root);
 /* The first model of a provider of genai-prices whose rule matches the name; NULL: none. */
 yyjson_val *prices_genai_model(yyjson_val *provider, struct proto_str name);
+
+/* Whether the model searches the web in each call. Its usage does not report that, but the search
+ * is billed. */
+bool prices_always_searches(struct proto_str name);
+
+/* ---- openrouter.c ---- */
+bool prices_is_openrouter(yyjson_val *root);
+__attribute__((warn_unused_result)) int prices_import_openrouter(struct prices *p,
+                                                                 yyjson_val *root);
 
 /* ---- table.c ---- */
 /* Whether the text begins as a table of Holdfast's own format. */

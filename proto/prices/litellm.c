@@ -61,9 +61,8 @@ static int pixel_price(struct proto_str name, yyjson_val *v, struct proto_price 
     return prices_point(price, PROTO_CLASS_standard, PROTO_UNIT_image, 0, whole);
 }
 
-/* Whether the model searches the web in each call. Its usage does not report that, but the search
- * is billed. "research" is another word. */
-static bool always_searches(struct proto_str name)
+/* "search" must begin a word, so "research" does not count. */
+bool prices_always_searches(struct proto_str name)
 {
     for (uint32_t i = 0; i + 6 <= name.n; i++)
         if (memcmp(name.p + i, "search", 6) == 0 &&
@@ -75,7 +74,7 @@ static bool always_searches(struct proto_str name)
 /* {"search_context_size_low": …}: a call does not say its size, so the highest price counts. */
 static int search_price(struct proto_str name, yyjson_val *sizes, struct proto_price *price)
 {
-    unsigned unit = always_searches(name) ? PROTO_UNIT_request : PROTO_UNIT_web_search;
+    unsigned unit = prices_always_searches(name) ? PROTO_UNIT_request : PROTO_UNIT_web_search;
     int rv = 0;
     JSON_EACH_FIELD (key, v, sizes) {
         int64_t value;
@@ -174,7 +173,7 @@ static const char *unusable(const struct proto_price *price, struct proto_str na
                 proto_str_is(mode, "responses");
     bool tokens =
         mode.n == 0 || chat || proto_str_is(mode, "embedding") || proto_str_is(mode, "realtime");
-    if (chat && !request && always_searches(name))
+    if (chat && !request && prices_always_searches(name))
         return no_search_price;
     if (!tokens || request)
         return NULL;
@@ -215,7 +214,7 @@ static int entry_import(struct prices *p, struct proto_str name, yyjson_val *ent
         if (rv == -E2BIG)
             return prices_skip(p, name, PRICES_NO_ROOM);
         if (rv)
-            return prices_skip(p, name, "a price that is negative, too large or no number");
+            return prices_skip(p, name, PRICES_BAD_NUMBER);
         notes = notes || proto_str_contains(prices_str(key), "cost");
     }
     const char *why = unusable(&row.price, name, mode, notes);
@@ -315,8 +314,7 @@ int prices_import_litellm(struct prices *p, yyjson_val *root, char error[PRICES_
         } else if (wrong_key) {
             if (wrong++ == 0)
                 tell_wrong_unit(name, wrong_key, error);
-            rv =
-                prices_skip(p, name, "a cent or more for one token: is it the price of a million?");
+            rv = prices_skip(p, name, PRICES_PER_MILLION);
             if (rv == 0)
                 p->skips[p->n_skips - 1].per_million = true;
         } else {

@@ -38,7 +38,7 @@ static enum prices_format format_of(yyjson_val *root)
     JSON_EACH_FIELD (key, entry, root)
         if (prices_is_litellm(entry))
             return PRICES_LITELLM;
-    return PRICES_UNKNOWN;
+    return prices_is_openrouter(root) ? PRICES_OPENROUTER : PRICES_UNKNOWN;
 }
 
 /* Columns count characters, as editors do. */
@@ -56,7 +56,7 @@ static void not_json(const char *text, size_t n, const yyjson_read_err *bad,
 
 const char *prices_format_name(enum prices_format format)
 {
-    static const char *const names[] = {"?", "litellm", "genai-prices", "holdfast"};
+    static const char *const names[] = {"?", "litellm", "genai-prices", "holdfast", "openrouter"};
     return names[format];
 }
 
@@ -76,6 +76,8 @@ static int import_json(struct prices *p, const void *text, size_t n, char error[
         rv = prices_import_litellm(p, root, error);
     else if (p->format == PRICES_GENAI)
         rv = prices_import_genai(p, root);
+    else if (p->format == PRICES_OPENROUTER)
+        rv = prices_import_openrouter(p, root);
     else
         fail(error, rv,
              "neither the LiteLLM price map nor the genai-prices catalogue: expected {\"MODEL\": "

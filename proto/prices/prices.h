@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads price catalogues: the LiteLLM price map, the genai-prices catalogue and our own table. They
- * become valid rows (struct proto_price), sorted by name, each name once. A name without a row is
- * listed with the reason, and nothing unknown is priced at zero. Decimals are read as text and
- * rounded up once, to nano-dollars per 10^9 units; no float touches a price. Prices that the
- * catalogue lacks are derived (derive.c). One thread.
+ * Reads price catalogues: the LiteLLM price map, the genai-prices catalogue, OpenRouter's list and
+ * our own table. They become valid rows (struct proto_price), sorted by name, each name once. A
+ * name without a row is listed with the reason, and nothing unknown is priced at zero. Decimals are
+ * read as text and rounded up once, to nano-dollars per 10^9 units; no float touches a price.
+ * Prices that the catalogue lacks are derived (derive.c). One thread.
  */
 #ifndef HOLDFAST_PROTO_PRICES_PRICES_H
 #define HOLDFAST_PROTO_PRICES_PRICES_H
@@ -23,7 +23,10 @@ enum {
 #define PRICES_TOO_CHEAP (PRICES_DOLLAR_A_MILLION / 1000)
 #define PRICES_TOO_DEAR (PRICES_DOLLAR_A_MILLION * 1000)
 
-enum prices_format { PRICES_UNKNOWN, PRICES_LITELLM, PRICES_GENAI, PRICES_TABLE };
+enum prices_format { PRICES_UNKNOWN, PRICES_LITELLM, PRICES_GENAI, PRICES_TABLE, PRICES_OPENROUTER };
+
+/* Each row from OpenRouter's list has this prefix. */
+#define PRICES_OPENROUTER_PREFIX "openrouter/"
 
 /* from: the position of its entry in the catalogue. rank: of several rows with one name, the
  * highest one counts. */
@@ -88,6 +91,8 @@ const struct proto_price *prices_find(const struct prices *p, struct proto_str m
 bool prices_has_row(const struct prices *p, const struct proto_price *row);
 /* Splits PROVIDER/MODEL, and returns MODEL. *provider is empty if the name has no slash. */
 struct proto_str prices_split(struct proto_str name, struct proto_str *provider);
+/* Whether the name ends with `:free`, as those of OpenRouter's free models do. */
+bool prices_is_named_free(struct proto_str name);
 const char *prices_format_name(enum prices_format format);
 /* What the ledger finds for a call of just more than `above` input units. Negative: nothing. */
 int64_t prices_at(const struct proto_price *price, unsigned class, unsigned unit, uint32_t above);

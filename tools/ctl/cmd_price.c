@@ -377,7 +377,8 @@ static const struct args_command price_import = {
     .options = import_options,
     .operand = "[FILE]",
     .notes =
-        "FILE is the LiteLLM price map, the genai-prices catalogue, or a table as "
+        "FILE is the LiteLLM price map, the genai-prices catalogue, OpenRouter's list of models, "
+        "or a table as "
         "docs/providers/catalogues.md describes it. Without --merge it "
         "replaces the whole catalogue: a model that FILE lacks has no price afterwards. Prices are "
         "rounded up to nano-dollars per 10^9 units. Prices that the catalogue lacks are derived. "

@@ -30,6 +30,9 @@ enum {
 
 #define PRICE_DRY_RUN "dry-run", .help = "show what would change, and change nothing"
 #define PRICE_YES "yes", .help = "do not ask on a terminal before models lose their price"
+#define PRICE_NO_OPENROUTER "OpenRouter's own prices were not read"
+#define PRICE_OPENROUTER_ADVICE                                                                    \
+    "Most of its models need them: run 'holdfastctl price update' on the server."
 
 /* Clears the error in `c`, after an optional step has failed. */
 static inline void price_forgive(struct ctl *c)
@@ -89,7 +92,7 @@ struct price_change {
     bool confirms;
     char source[PROTO_NAME_MAX + 16];
     /* price_change() sets the remaining fields. */
-    bool dry_run, yes;
+    bool dry_run, yes, is_silent;
     uint32_t active;
     struct prices old, next;
     struct price_use use;
@@ -97,6 +100,21 @@ struct price_change {
 /* Builds the next version, sends it to the ledger and prints the differences. The command must
  * define the option --dry-run, and also --yes if it may ask for confirmation. */
 int price_change(struct ctl *c, const struct args *a, struct price_change *change);
+/* Makes an edit as a step of another command. It asks nothing and prints no differences. */
+int price_change_silently(struct ctl *c, struct price_change *change);
+
+/* ---- price_update.c ---- */
+/* Loads the prices of a new provider of the kind openrouter, with the checks of `price update`.
+ * `config` is the place of ctl.conf. `note` gets a sentence for the operator. Returns false if that
+ * sentence is a warning. `c` gets no error and no output. */
+bool price_update_openrouter(const struct ctl *c, const char *config, const char *base_url,
+                             char note[PRICE_NOTE_MAX]);
+
+/* ---- price_openrouter.c ---- */
+/* If OpenRouter is a provider, this downloads its list into *list, and puts those rows into
+ * `catalogue`. A failed download only warns, and leaves *list empty. The caller must close *list. */
+int price_openrouter_add(struct ctl *c, const char *authority, struct prices *catalogue,
+                         struct prices *list);
 
 /* ---- price_remote.c ---- */
 /* Sends `set` or `rollback` to the admin API at c->url, and prints the changes. */
@@ -134,6 +152,8 @@ void price_history_close(struct price_history *h);
 /* Returns the date of the built-in prices that the active version is based on. Returns NULL if the
  * active version is based on another catalogue. */
 const char *price_history_built_in(const struct price_history *h);
+/* Returns whether the active version is based on an update that has read OpenRouter's list. */
+bool price_history_has_openrouter(const struct price_history *h);
 /* Copies `source`, the user's description of a manual price edit, to change->source. If the
  * description looks like a source that holdfastctl generates (PRICE_BUILT_IN, PRICE_UPDATE or
  * PRICE_ROLLBACK), the function puts the word `verb` in front. Without that word, `price update`
@@ -149,6 +169,10 @@ int price_by_hand(struct ctl *c, const struct prices *active, struct prices *out
  * *out has at least one row. The caller must close *out, even after a failure. */
 int price_download(struct ctl *c, const char *address, const char *authority, struct prices *out,
                    char shown[PRICE_URL_SHOWN]);
+/* The same for OpenRouter's list, below a provider's base URL. The list is public, so no key is
+ * sent. `authority` may be that of the operator's own catalogue, so the system's CAs count too. */
+int price_download_openrouter(struct ctl *c, const char *base_url, const char *authority,
+                              struct prices *out, char shown[PRICE_URL_SHOWN]);
 
 /* ---- price_diff.c: what a change does, for people and for scripts ---- */
 struct price_counts {

@@ -65,6 +65,8 @@ static bool drops_matter(const struct price_change *change, const struct price_c
 
 static void tell(struct ctl *c, const struct price_change *change, const struct price_counts *n)
 {
+    if (change->is_silent)
+        return;
     price_tell(c, change);
     if (!change->use.whole)
         price_notice(c, "the usage of some orgs could not be read: more models may be in use");
@@ -135,7 +137,7 @@ static int carry_out(struct ctl *c, struct price_change *change)
         return rv;
     if (!tells_first)
         tell(c, change, &n);
-    if (needless)
+    if (needless && !change->is_silent)
         price_notice(c, "%s: version %u stays active",
                      change->confirms ? "no price changes" : "the prices are so already",
                      change->active);
@@ -171,7 +173,7 @@ static int read_and_change(struct ctl *c, struct price_change *change, bool *com
                        change->active);
         if (rv == CTL_OK)
             rv = make_next(c, change);
-        if (rv == CTL_OK && !use_read) {
+        if (rv == CTL_OK && !use_read && !change->is_silent) {
             price_use_read(c, &change->use);
             use_read = true;
         }
@@ -189,6 +191,15 @@ static int read_and_change(struct ctl *c, struct price_change *change, bool *com
         yyjson_mut_doc_set_root(c->doc, c->out = out_before);
         pause_at_random(c);
     }
+}
+
+int price_change_silently(struct ctl *c, struct price_change *change)
+{
+    bool compared;
+    change->yes = true;
+    change->is_silent = true;
+    const int rv = ctl_open(c, true);
+    return rv == CTL_OK ? read_and_change(c, change, &compared) : rv;
 }
 
 int price_change(struct ctl *c, const struct args *a, struct price_change *change)

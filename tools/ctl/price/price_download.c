@@ -3,7 +3,9 @@
  */
 #include "tools/ctl/price/price.h"
 
+#include "proto/base/str.h"
 #include "proto/base/typed.h"
+#include "tools/ctl/host/disk.h"
 #include "tools/request/request.h"
 
 #include <stdio.h>
@@ -14,13 +16,14 @@ enum { REDIRECTS_MAX = 5, HTTP_OK = 200 };
 struct download {
     struct ctl *c;
     struct request request;
-    char *shown; /* PRICE_URL_SHOWN bytes: the address without its secrets */
+    char *shown;        /* PRICE_URL_SHOWN bytes: the address without its secrets */
+    bool is_openrouter; /* Only OpenRouter's list is accepted, and a failure ends no update. */
 };
 
 static int failed(struct download *d, int status, const char *why)
 {
-    return ctl_fail(d->c, status, status == CTL_USAGE ? "catalogue" : "download",
-                    "%s: %s. No price was changed", d->shown, why);
+    return ctl_fail(d->c, status, status == CTL_USAGE ? "catalogue" : "download", "%s: %s%s",
+                    d->shown, why, d->is_openrouter ? "" : ". No price was changed");
 }
 
 static int fetch(struct download *d)
@@ -64,7 +67,10 @@ static int download(struct download *d, const char *address, const char *authori
     const char *missing = request_open(&d->request);
     if (missing)
         return ctl_fail(d->c, CTL_USAGE, "config", "price update needs libcurl: %s", missing);
-    if (!request_set_url(&d->request, address))
+    const bool is_safe = request_set_url(&d->request, address);
+    if (!is_safe && d->is_openrouter)
+        return ctl_fail(d->c, CTL_USAGE, "config", "the provider's base URL does not use HTTPS");
+    if (!is_safe)
         return ctl_fail(d->c, CTL_USAGE, "usage",
                         "--from or $HOLDFAST_PRICES_URL: expected https://HOST/PATH, or http:// on "
                         "loopback. For a file, use 'price import'");
@@ -72,7 +78,8 @@ static int download(struct download *d, const char *address, const char *authori
     if (!request_show_url(&d->request, d->shown, PRICE_URL_SHOWN))
         (void)snprintf(d->shown, PRICE_URL_SHOWN, "the catalogue");
     if (authority && authority[0])
-        request_trust(&d->request, authority, REQUEST_CAS_ONLY);
+        request_trust(&d->request, authority,
+                      d->is_openrouter ? REQUEST_CAS_USUAL : REQUEST_CAS_ONLY);
     return fetch(d);
 }
 
@@ -85,7 +92,7 @@ static int read_body(struct download *d, struct prices *out)
         base_typed_trim(&first, &n);
     if (n == 0)
         return failed(d, CTL_USAGE, "the answer is empty");
-    if (first[0] == '<')
+    if (first[0] == '<' && !d->is_openrouter)
         return failed(d, CTL_USAGE, "the answer is a web page. Give the address of the raw file");
     if (first[0] == '\x1f')
         return failed(d, CTL_USAGE, "the answer is packed, but lacks Content-Encoding: gzip");
@@ -97,6 +104,8 @@ static int read_body(struct download *d, struct prices *out)
     const int error = prices_open(out, text, n, today, why);
     const bool cut = !error && out->format == PRICES_TABLE && text[n - 1] != '\n';
     free(text);
+    if (d->is_openrouter && out->format != PRICES_OPENROUTER)
+        return failed(d, CTL_USAGE, "the answer is not a list of models with their prices");
     if (error)
         return failed(d, CTL_USAGE, why);
     if (cut) /* "output 1" may be the beginning of "output 15" */
@@ -104,21 +113,35 @@ static int read_body(struct download *d, struct prices *out)
     return out->n_rows > 0 ? CTL_OK : failed(d, CTL_USAGE, "no model has a usable price");
 }
 
+static int download_and_read(struct download *d, const char *address, const char *authority,
+                             struct prices *out)
+{
+    d->request = (struct request){.connect_ms = (long)d->c->timeout_ms,
+                                  .idle_s = ((long)d->c->timeout_ms + 999) / 1000,
+                                  .total_ms = PRICE_DOWNLOAD_MS,
+                                  .redirects_max = REDIRECTS_MAX,
+                                  .is_download = true,
+                                  .response.limit = PRICES_FILE_MAX};
+    int rv = download(d, address, authority);
+    if (rv == CTL_OK)
+        rv = read_body(d, out);
+    request_close(&d->request);
+    return rv;
+}
+
 int price_download(struct ctl *c, const char *address, const char *authority, struct prices *out,
                    char shown[PRICE_URL_SHOWN])
 {
-    struct download d = {.c = c,
-                         .shown = shown,
-                         .request = {.connect_ms = (long)c->timeout_ms,
-                                     .idle_s = ((long)c->timeout_ms + 999) / 1000,
-                                     .total_ms = PRICE_DOWNLOAD_MS,
-                                     .redirects_max = REDIRECTS_MAX,
-                                     .is_download = true,
-                                     .response.limit = PRICES_FILE_MAX}};
+    struct download d = {.c = c, .shown = shown};
     shown[0] = '\0';
-    int rv = download(&d, address, authority);
-    if (rv == CTL_OK)
-        rv = read_body(&d, out);
-    request_close(&d.request);
-    return rv;
+    return download_and_read(&d, address, authority, out);
+}
+
+int price_download_openrouter(struct ctl *c, const char *base_url, const char *authority,
+                              struct prices *out, char shown[PRICE_URL_SHOWN])
+{
+    struct download d = {.c = c, .shown = shown, .is_openrouter = true};
+    const char *slash = base_ends_with(base_url, "/") ? "" : "/";
+    shown[0] = '\0';
+    return download_and_read(&d, disk_format("%s%smodels", base_url, slash).text, authority, out);
 }

@@ -75,7 +75,7 @@ const char *price_history_built_in(const struct price_history *h)
 {
     uint64_t restored = UINT64_MAX;
     for (const struct price_version *v = h->versions; h->n > 0 && v < h->versions + h->n; v++) {
-        if (v->number > restored)
+        if (v->number > restored || base_ends_with(v->source, PRICE_FOR_OPENROUTER))
             continue;
         if (base_after(v->source, PRICE_BUILT_IN) || is_update(v) || v->whole)
             return base_after(v->source, PRICE_BUILT_IN);
@@ -83,6 +83,24 @@ const char *price_history_built_in(const struct price_history *h)
             restored = restored_by(v);
     }
     return NULL;
+}
+
+bool price_history_has_openrouter(const struct price_history *h)
+{
+    uint64_t restored = UINT64_MAX;
+    for (uint32_t i = 0; i < h->n; i++) {
+        const struct price_version *v = &h->versions[i];
+        if (v->number > restored)
+            continue;
+        if (v->whole)
+            return false;
+        if (is_update(v) && (base_ends_with(v->source, PRICE_AND_OPENROUTER) ||
+                             base_ends_with(v->source, PRICE_FOR_OPENROUTER)))
+            return true;
+        if (restored_by(v) > 0)
+            restored = restored_by(v);
+    }
+    return false;
 }
 
 /* ---- prices that were set by hand ---- */

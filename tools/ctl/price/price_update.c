@@ -6,6 +6,7 @@
 
 #include "proto/admin/price.h"
 #include "proto/prices/doubt.h"
+#include "proto/text/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +15,8 @@
     "https://raw.githubusercontent.com/BerriAI/litellm/main/model_prices_and_context_window.json"
 
 enum { ACCEPTED_MAX = 32, SHOWN_IN_USE = 50, SHOWN_OTHERS = 10, REASON_MAX = 384 };
+/* A source with so many bytes of a URL still has room for its ending and its tag. */
+enum { SOURCE_URL_MAX = 91 };
 
 /* A row of the catalogue that is not taken. */
 struct left {
@@ -24,9 +27,10 @@ struct left {
 };
 
 struct update {
-    const struct args *a;
+    const struct args *a; /* NULL: the update is a step of another command. */
     struct prices catalogue, built_in;
-    struct left *left; /* has room for each row of the catalogue */
+    struct prices openrouter; /* OpenRouter's list, if its rows were added to the catalogue */
+    struct left *left;        /* has room for each row of the catalogue */
     uint32_t n_left;
 };
 
@@ -55,10 +59,34 @@ static bool is_named(struct proto_str model, const char *name)
 static bool is_accepted(const struct update *u, struct proto_str model)
 {
     const char *name;
-    for (unsigned at = 0; (name = args_next(u->a, "accept", &at));)
+    for (unsigned at = 0; u->a && (name = args_next(u->a, "accept", &at));)
         if (is_named(model, name))
             return true;
     return false;
+}
+
+static bool is_from_openrouter(const struct update *u, struct proto_str model)
+{
+    return u->catalogue.format == PRICES_OPENROUTER || prices_find(&u->openrouter, model);
+}
+
+static struct prices_doubt doubt_of(const struct update *u, const struct proto_price *row,
+                                    const struct proto_price *old)
+{
+    const bool accepts_all = u->a && args_given(u->a, "accept-all");
+    const bool is_free = prices_is_named_free(row->model) && is_from_openrouter(u, row->model);
+    if (accepts_all || (is_free && !old))
+        return (struct prices_doubt){.kind = PRICES_CREDIBLE};
+    return prices_doubt(row, old, row_for(&u->built_in, row->model));
+}
+
+/* OpenRouter lists the longest answer of a model's first host, which changes. So a doubtful fall of
+ * that limit keeps the old limit, but does not hold the prices back. */
+static bool keeps_max_output(const struct update *u, const struct proto_price *row,
+                             const struct proto_price *old)
+{
+    return is_from_openrouter(u, row->model) && !is_accepted(u, row->model) &&
+           doubt_of(u, row, old).kind == PRICES_OUTPUT_SHRINKS;
 }
 
 static int sort_row(struct update *u, const struct proto_price *given, const struct prices *active,
@@ -72,6 +100,8 @@ static int sort_row(struct update *u, const struct proto_price *given, const str
         row.max_output = row.max_output ? row.max_output : old->max_output;
         if (prices_keep_pieces(&row, old))
             return 0; /* the old row stays */
+        if (keeps_max_output(u, &row, old))
+            row.max_output = old->max_output;
     } else if (prices_inherit_search(&row, active) != 0) {
         row = *given;
     }
@@ -79,8 +109,8 @@ static int sort_row(struct update *u, const struct proto_price *given, const str
         return 0;
     if (!is_accepted(u, row.model)) {
         left.by_hand = old && prices_find(by_hand, old->model);
-        if (!left.by_hand && !args_given(u->a, "accept-all"))
-            left.doubt = prices_doubt(&row, old, row_for(&u->built_in, row.model));
+        if (!left.by_hand)
+            left.doubt = doubt_of(u, &row, old);
     }
     if (!left.by_hand && left.doubt.kind == PRICES_CREDIBLE)
         return prices_put(taken, &row);
@@ -245,26 +275,55 @@ static int check_accepted(struct ctl *c, const struct update *u)
     return CTL_OK;
 }
 
-static int merge(struct ctl *c, struct update *u, const char *from)
+static void name_source(const struct update *u, const char *from, struct price_change *change)
 {
-    struct price_change change = {.kind = PRICE_EDIT,
-                                  .make = make_update,
-                                  .advise = advise_update,
-                                  .ctx = u,
-                                  .confirms = true};
-    int rv = check_accepted(c, u);
-    if (rv == CTL_OK)
-        rv = price_built_in_open(c, &u->built_in, &change);
+    const char *ending = "";
+    if (u->catalogue.format == PRICES_OPENROUTER)
+        ending = PRICE_FOR_OPENROUTER;
+    else if (u->openrouter.n_rows > 0)
+        ending = PRICE_AND_OPENROUTER;
+    size_t n = strnlen(from, ending[0] ? SOURCE_URL_MAX : PROTO_NAME_MAX);
+    while (!proto_utf8_clean((struct proto_str){from, (uint32_t)n}) && n > 0)
+        n--;
+    (void)snprintf(change->source, sizeof change->source, PRICE_UPDATE "%.*s%s", (int)n, from,
+                   ending);
+}
+
+static int prepare(struct ctl *c, struct update *u, const char *from, struct price_change *change)
+{
+    *change = (struct price_change){.kind = PRICE_EDIT,
+                                    .make = make_update,
+                                    .advise = advise_update,
+                                    .ctx = u,
+                                    .confirms = true};
+    const int rv = price_built_in_open(c, &u->built_in, change);
     if (rv != CTL_OK)
         return rv;
-    u->left = calloc(u->catalogue.n_rows, sizeof *u->left);
-    if (!u->left)
-        return ctl_fail(c, CTL_USAGE, "catalogue", "no memory");
-    (void)snprintf(change.source, sizeof change.source, PRICE_UPDATE "%.120s", from);
+    name_source(u, from, change);
+    u->left = calloc(u->catalogue.n_rows + 1, sizeof *u->left);
+    return u->left ? CTL_OK : ctl_fail(c, CTL_USAGE, "catalogue", "no memory");
+}
+
+static void close_update(struct update *u)
+{
+    prices_close(&u->catalogue);
+    prices_close(&u->built_in);
+    prices_close(&u->openrouter);
+    free(u->left);
+}
+
+static int merge(struct ctl *c, struct update *u, const char *from)
+{
+    struct price_change change;
+    int rv = check_accepted(c, u);
+    if (rv == CTL_OK)
+        rv = prepare(c, u, from, &change);
+    if (rv != CTL_OK)
+        return rv;
     out_text(c, c->out, "from", from);
     out_text(c, c->out, "format", prices_format_name(u->catalogue.format));
     out_uint(c, c->out, "rows", u->catalogue.n_rows);
-    out_uint(c, c->out, "skipped", u->catalogue.n_skips);
+    out_uint(c, c->out, "skipped", u->catalogue.n_skips + u->openrouter.n_skips);
     return price_change(c, u->a, &change);
 }
 
@@ -281,16 +340,58 @@ static int update(void *ctx, const struct args *a)
     struct update u = {.a = a};
     char from[PRICE_URL_SHOWN];
     const char *address = option_or(a, "from", "HOLDFAST_PRICES_URL");
+    const char *authority = option_or(a, "ca-file", "SSL_CERT_FILE");
     int rv = ctl_open(c, true);
     if (rv == CTL_OK)
-        rv = price_download(c, address ? address : DEFAULT_URL,
-                            option_or(a, "ca-file", "SSL_CERT_FILE"), &u.catalogue, from);
+        rv = price_download(c, address ? address : DEFAULT_URL, authority, &u.catalogue, from);
+    if (rv == CTL_OK && u.catalogue.format != PRICES_OPENROUTER)
+        rv = price_openrouter_add(c, authority, &u.catalogue, &u.openrouter);
     if (rv == CTL_OK)
         rv = merge(c, &u, from);
-    prices_close(&u.catalogue);
-    prices_close(&u.built_in);
-    free(u.left);
+    close_update(&u);
     return rv;
+}
+
+static void describe_loaded(const struct update *u, struct proto_text *note)
+{
+    const unsigned n = u->catalogue.n_rows - u->n_left;
+    proto_text_printf(note, "OpenRouter's prices of %u model%s are loaded.", n, n == 1 ? "" : "s");
+    if (u->n_left > 0)
+        proto_text_printf(
+            note,
+            " Doubtful or set by hand, and so not changed: %u. See 'holdfastctl price "
+            "update'.",
+            (unsigned)u->n_left);
+}
+
+bool price_update_openrouter(const struct ctl *c, const char *config, const char *base_url,
+                             char note[PRICE_NOTE_MAX])
+{
+    struct ctl own = {.json = true,
+                      .config = config,
+                      .timeout_ms = c->timeout_ms,
+                      .doc = c->doc,
+                      .out = yyjson_mut_obj(c->doc)};
+    struct update u = {0};
+    struct price_change change;
+    char from[PRICE_URL_SHOWN];
+    int rv = ctl_open(&own, true);
+    if (rv == CTL_OK)
+        rv = price_download_openrouter(&own, base_url, getenv("SSL_CERT_FILE"), &u.catalogue, from);
+    if (rv == CTL_OK)
+        rv = prepare(&own, &u, from, &change);
+    if (rv == CTL_OK)
+        rv = price_change_silently(&own, &change);
+    yyjson_mut_doc_set_root(c->doc, c->out); /* A change that is tried again sets its own root. */
+
+    struct proto_text text = proto_text_over(note, PRICE_NOTE_MAX);
+    if (rv == CTL_OK)
+        describe_loaded(&u, &text);
+    else
+        proto_text_printf(&text, PRICE_NO_OPENROUTER ": %s. " PRICE_OPENROUTER_ADVICE, own.error);
+    close_update(&u);
+    ctl_close(&own);
+    return rv == CTL_OK;
 }
 
 static const struct args_option options[] = {
@@ -311,6 +412,7 @@ const struct args_command cmd_price_update = {
     .notes = "It asks on a terminal. Elsewhere it changes prices only with --yes. Models that the "
              "catalogue lacks and prices that were set by hand stay. A doubtful change is held "
              "back, such as a price that falls to less than half. It uses $https_proxy and "
-             "$no_proxy. LiteLLM's map comes from raw.githubusercontent.com.",
+             "$no_proxy. LiteLLM's map comes from raw.githubusercontent.com. If OpenRouter is a "
+             "provider, its own list gives the prices of its models.",
     .example = "holdfastctl price update --dry-run\n"
                "holdfastctl price update --yes"};

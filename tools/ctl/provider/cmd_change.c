@@ -8,6 +8,7 @@
 #include "proto/message/providers.h"
 #include "proto/provider/schema.h"
 #include "tools/ctl/host/ask.h"
+#include "tools/ctl/price/price.h"
 #include "tools/ctl/provider/provider.h"
 #include "tools/ctl/setup/setup.h"
 
@@ -221,6 +222,40 @@ static bool may_offer_prices(const struct ctl *c, const struct args *a)
            yyjson_mut_arr_size(yyjson_mut_obj_get(c->out, "usual_unpriced")) > 0;
 }
 
+static const char *openrouter_url(const struct args *a)
+{
+    const char *url = args_text(a, "base-url"), *setting;
+    for (unsigned at = 0; (setting = args_next(a, "set", &at)) != NULL;)
+        if (base_starts_with(setting, "base_url="))
+            url = base_after(setting, "base_url=");
+    return url ? url : provider_presets[PRESET_openrouter].base_url;
+}
+
+/* The prices come before the provider, so that no call and no warning finds them missing. A dry run
+ * comes first, so that a refused provider changes no price. */
+static int add_openrouter(struct ctl *c, const struct args *a, yyjson_mut_val *body)
+{
+    char note[PRICE_NOTE_MAX] = PRICE_NO_OPENROUTER ". " PRICE_OPENROUTER_ADVICE;
+    bool is_loaded = false;
+    if (c->url == c->conf.web_url) {
+        yyjson_mut_val *trial = yyjson_mut_val_mut_copy(c->doc, body);
+        out_bool(c, trial, "dry_run", true);
+        const int rv = provider_post(c, "add", trial);
+        if (rv != CTL_OK)
+            return rv;
+        (void)yyjson_mut_obj_clear(c->out);
+        is_loaded = price_update_openrouter(c, c->config, openrouter_url(a), note);
+    }
+    const int rv = provider_change(c, a, "add", body);
+    if (rv != CTL_OK && rv != CTL_UNWELL)
+        return rv;
+    if (is_loaded)
+        provider_notice(c, note);
+    else
+        yyjson_mut_arr_add_strcpy(c->doc, yyjson_mut_obj_get(c->out, "warnings"), note);
+    return rv;
+}
+
 static int add(void *ctx, const struct args *a)
 {
     struct ctl *c = ctx;
@@ -240,7 +275,9 @@ static int add(void *ctx, const struct args *a)
         rv = provider_open(c);
     if (rv == CTL_OK)
         rv = put_first_key(c, a, preset, body);
-    if (rv == CTL_OK)
+    if (rv == CTL_OK && preset == &provider_presets[PRESET_openrouter] && !args_given(a, "dry-run"))
+        rv = add_openrouter(c, a, body);
+    else if (rv == CTL_OK)
         rv = provider_change(c, a, "add", body);
     const bool needs_any_route = !preset->models || preset == &provider_presets[PRESET_openai];
     if (rv == CTL_OK && needs_any_route && !preset->self_hosted && !args_given(a, "dry-run"))

@@ -4,6 +4,7 @@
  */
 #include "proto/base/check.h"
 #include "proto/base/typed.h"
+#include "tools/ctl/price/price.h"
 #include "tools/ctl/setup/document.h"
 #include "tools/ctl/setup/setup.h"
 
@@ -55,12 +56,21 @@ static int set_local_price(struct setup *s, yyjson_mut_val *kept, const char *mo
                       "--output", setup_text(s->record, "output"));
 }
 
+static void load_openrouter_prices(struct setup *s)
+{
+    char note[PRICE_NOTE_MAX];
+    (void)price_update_openrouter(s->c, s->place.dir, s->providers.of_preset.url, note);
+    s->price_note = ctl_copy(s->c, proto_str_of(note));
+}
+
 int setup_load_prices(struct setup *s)
 {
     yyjson_mut_val *out, *model, *models = yyjson_mut_obj_get(s->record, "models");
     int rv = SETUP_CALL(s, &out, "price", "versions");
     if (rv == CTL_OK && !has_row(out, "versions", NULL, NULL))
         rv = SETUP_CALL(s, NULL, "price", "import", "--built-in");
+    if (rv == CTL_OK && s->providers.preset == &provider_presets[PRESET_openrouter])
+        load_openrouter_prices(s);
     /* A backup's own prices stay, unless --local-price names others. */
     yyjson_mut_val *kept = NULL, *flags = yyjson_mut_obj_get(s->record, "flags");
     if (rv == CTL_OK && models && setup_backup(s) && !yyjson_mut_obj_get(flags, "local-price"))

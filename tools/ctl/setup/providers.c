@@ -437,7 +437,7 @@ static int read_preset(struct ctl *c, const struct args *a, bool asks, struct pr
 void providers_wipe(struct providers *p)
 {
     explicit_bzero(p->one, sizeof p->one);
-    explicit_bzero(&p->of_preset, sizeof p->of_preset);
+    explicit_bzero(p->of_preset.key, sizeof p->of_preset.key);
 }
 
 int providers_read(struct ctl *c, const struct args *a, bool asks, struct providers *p)

@@ -19,12 +19,13 @@ import { withModels } from '../ui/model-list.js';
 /** @param {string[]} providers */
 const inOrder = (providers) => providers.join(', then ') || 'no provider';
 
+const updateAdvice = () => [h('p.muted', 'To download today’s prices, run this on the server:'), secretBox('sudo holdfastctl price update')];
+
 /** @param {Change} change */
 const effectsOf = ({ moved, unpriced, usual_unpriced = [], warnings }) => [
     warnings.map((text) => h('p.consequence.warn', sentence(text.replace(/ 'holdfastctl price update'.*/, '')))),
     unpriced.length > 0 && h('p.consequence.warn', `These models have no price yet, so their calls may be refused: ${unpriced.join(', ')}.`),
-    usual_unpriced.length + unpriced.length > 0
-        && [h('p.muted', 'To download today’s prices, run this on the server:'), secretBox('sudo holdfastctl price update')],
+    usual_unpriced.length + unpriced.length > 0 && updateAdvice(),
     moved.length > 0 && h('ul.verdicts', { tabindex: 0, 'aria-label': 'Models that move' },
         moved.map(({ model, from, to }) => h('li', h('p.name', model), h('p.muted', `${inOrder(from)} → ${inOrder(to)}`)))),
 ];
@@ -37,6 +38,12 @@ const report = (message) => (/** @type {Change} */ change) => {
         toast(change.changed ? `${message}.` : 'Nothing was changed.');
     }
 };
+
+/** An edge downloads no prices. @param {Change} change */
+function reportOpenRouter(change) {
+    const hasAdvice = change.unpriced.length > 0 || Boolean(change.usual_unpriced?.length);
+    tell('Provider added', 'Most of OpenRouter’s models are refused until its own prices are loaded.', [effectsOf(change), !hasAdvice && updateAdvice()]);
+}
 
 /** @param {object} more */
 const keyField = (more) => textField('api_key', 'API key', { ...SECRET, ...more });
@@ -91,6 +98,7 @@ async function sendNewProvider({ routes }, request) {
 
 export async function addProvider() {
     const [{ presets }, list] = await Promise.all([get('provider/presets', NO_ORG), get('provider/list', NO_ORG)]);
+    let isOpenRouter = false;
     ask({
         title: 'Add a provider',
         about: 'All edges get it. If another provider serves a model already, the new one becomes its fallback.',
@@ -102,8 +110,11 @@ export async function addProvider() {
             moreFields(),
         ],
         submit: 'Add provider',
-        send: (/** @type {Values} */ values) => sendNewProvider(list, requestOf(values)),
-        done: report('Provider added'),
+        send(/** @type {Values} */ values) {
+            isOpenRouter = values.preset === 'openrouter';
+            return sendNewProvider(list, requestOf(values));
+        },
+        done: (/** @type {Change} */ change) => (isOpenRouter ? reportOpenRouter(change) : report('Provider added')(change)),
     });
 }
 

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+// F100: `setup`, `provider add` and `price update` read OpenRouter's own list of prices. A server on loopback stands for OpenRouter.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import test, { after } from 'node:test';
+import { shared } from '../samples/sets.mjs';
+import { FREE_PORTS, Machine, PROVIDER_KEY } from './lib/set-up.mjs';
+
+const REAL_LIST = 'prices/openrouter_models_2026-08.json';
+const REAL_MAP = 'prices/litellm_model_prices_2026-08-01.json';
+const COST = 0.000001;
+
+/** These three take dollars per million tokens. */
+const rates = (prompt, completion, more) => ({ prompt: `${prompt}e-6`, completion: `${completion}e-6`, ...more });
+const listed = (id, ...prices) => ({ id, context_length: 200_000, top_provider: { max_completion_tokens: 8000 }, pricing: rates(...prices) });
+const mapped = (input, output) => ({ mode: 'chat', input_cost_per_token: `${input}e-6`, output_cost_per_token: `${output}e-6` });
+
+const UNBOUNDED = [listed('acme/router', -1, -1), listed('acme/songs', 0, 0), listed('acme/half', 1, 0), listed('acme/typo', 20_000, 1),
+    listed('acme/odd-hours', 1, 2, { overrides: [rates(-1, -1, { utc_start: 100, utc_end: 400 })] })];
+const MODELS = [
+    listed('acme/plain', 1, 2, { request: '0', internal_reasoning: '0' }),
+    listed('acme/plain:free', 0, 0),
+    listed('acme/fees', 1, 2, { request: '0.002', web_search: '0.01', input_cache_read: '1e-7', input_cache_write: '2.5e-7' }),
+    listed('acme/sonar', 1, 2, { web_search: '0.005' }),
+    listed('acme/peak', 1, 2, { overrides: [rates(2, 4, { utc_start: 100, utc_end: 400 }), rates(0.5, 1, { utc_start: 400, utc_end: 100 }),
+        { min_prompt_tokens: 32_000, prompt: '3e-6' }] }),
+    ...UNBOUNDED,
+];
+
+const site = { list: { data: MODELS }, map: {}, caps: null };
+async function answerTo(request) {
+    if (request.method === 'POST') {
+        site.caps = (await json(request)).provider?.max_price;
+        return [200, { choices: [], usage: { prompt_tokens: 10, completion_tokens: 10, cost: site.caps?.prompt === 0 ? 0 : COST } }];
+    }
+    if (request.url === '/api/v1/key') {
+        return [request.headers.authorization.endsWith(PROVIDER_KEY) ? 200 : 401, {}];
+    }
+    const body = { '/api/v1/models': site.list, '/map.json': site.map }[request.url];
+    return body ? [200, body] : [503, {}];
+}
+const server = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
+    const [status, body] = await answerTo(request);
+    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+});
+await once(server.listen(0, '127.0.0.1'), 'listening');
+after(() => server.close().closeAllConnections());
+const SITE = `http://127.0.0.1:${server.address().port}`;
+
+const m = new Machine({ after }, SITE, { HOLDFAST_PRICES_URL: `${SITE}/map.json` });
+function access(key = PROVIDER_KEY) {
+    writeFileSync(join(m.home, 'key'), key);
+    return ['--base-url', `${SITE}/api/v1`, '--key-file', join(m.home, 'key')];
+}
+await m.setup(...FREE_PORTS, '--provider', 'openrouter', ...access(), '--budget', '1000');
+await m.run();
+
+const update = (...more) => m.ctl('price', 'update', '--yes', ...more);
+const namesOf = (rows) => rows.map(({ model }) => model).sort();
+
+async function pricesOf(model) {
+    const { points } = await m.ctl('price', 'show', `openrouter/${model}`);
+    return Object.fromEntries(points.map(({ unit, above, dollars_per_million: dollars }) => [above ? `${unit} ${above}` : unit, Number(dollars)]));
+}
+
+/** Returns the code of the refusal, or the caps that OpenRouter has got. */
+async function outcomeOf(model) {
+    const { error } = await (await m.call(model, { max_tokens: 16 })).json();
+    return error?.code ?? site.caps;
+}
+
+/** An edge reads the newest prices before it lists the providers. */
+const refreshEdge = () => m.ctl('provider', 'list');
+
+async function startAgain() {
+    const [{ name }] = (await m.ctl('provider', 'list')).providers;
+    await m.ctl('provider', 'remove', name);
+    await m.ctl('price', 'import', '--built-in');
+}
+
+test('setup loads the list with its overrides and fees, and a call pays the reported cost', async () => {
+    assert.match(m.stands.notices.join(), /OpenRouter's prices of 5 models are loaded/);
+    assert.deepEqual(await pricesOf('acme/plain'), { input: 1, output: 2 });
+    assert.deepEqual(await pricesOf('acme/peak'), { input: 2, output: 4, 'input 32000': 3, 'output 32000': 4 });
+    assert.deepEqual(await pricesOf('acme/sonar'), { input: 1, output: 2, request: 5000 });
+    assert.deepEqual(await pricesOf('acme/fees'),
+        { input: 1, output: 2, cache_read: 0.1, cache_write: 1.25, cache_write_1h: 2, request: 2000, web_search: 10_000 });
+    const row = await m.ctl('price', 'show', 'openrouter/acme/plain');
+    assert.deepEqual([row.max_input, row.max_output], [200_000, 8000]);
+    assert.deepEqual(await outcomeOf('acme/fees'), { prompt: 1, completion: 2, request: 0.002 });
+    assert.deepEqual(await outcomeOf('acme/plain:free'), { prompt: 0, completion: 0, request: 0 });
+    assert.equal(Number((await m.call('acme/plain')).headers.get('x-holdfast-request-cost')), COST);
+    assert.ok((await m.ctl('price', 'list')).built_in, 'the other prices keep their date');
+});
+
+test('price update takes from the map only what the list lacks, and a model without a bound stays refused', async () => {
+    site.map = { 'openrouter/acme/plain': mapped(0.8, 1.5), 'openrouter/acme/router': mapped(1, 1), 'openrouter/acme/unlisted': mapped(1, 1) };
+    assert.deepEqual(namesOf((await update()).changes), ['openrouter/acme/unlisted']);
+    await refreshEdge();
+    for (const { id } of UNBOUNDED) {
+        assert.equal(await outcomeOf(id), 'model_unpriced', id);
+    }
+});
+
+test('price update only warns without the list or an edge, and the map still replaces no row of the list', async (t) => {
+    const expectWarning = async (model, warning) => {
+        site.map[model] = mapped(1, 1);
+        const { changes, warnings } = await update();
+        assert.deepEqual(namesOf(changes), [model]);
+        assert.match(warnings.join(), warning);
+    };
+    site.list = null;
+    await expectWarning('first', /OpenRouter's own prices were not read: .*503$/);
+    site.list = { 'gpt-4o': mapped(2, 9) };
+    await expectWarning('second', /not a list of models/);
+    renameSync(m.file('edit.token'), m.file('moved'));
+    t.after(() => renameSync(m.file('moved'), m.file('edit.token')));
+    await expectWarning('third', /no edge has listed the providers/);
+
+    site.list = { data: [listed('acme/plain', 1.5, 2)] };
+    assert.deepEqual(namesOf((await update('--from', `${SITE}/api/v1/models`)).changes), ['openrouter/acme/plain']);
+});
+
+test('price update holds doubtful prices of the list back, and keeps those that were set by hand', async () => {
+    await m.ctl('price', 'set', 'openrouter/acme/sonar', '--input', '7');
+    site.map = {};
+    site.list = { data: [listed('acme/plain', 0.1, 2), listed('acme/sonar', 6, 2), listed('acme/dust', 0.0001, 1), listed('acme/new', 1, 1)] };
+    const { changes, held_back: held, kept } = await update();
+    assert.deepEqual([namesOf(changes), namesOf(held), kept],
+        [['openrouter/acme/new'], ['openrouter/acme/dust', 'openrouter/acme/plain'], ['openrouter/acme/sonar']]);
+    assert.deepEqual(namesOf((await update('--accept', 'openrouter/acme/plain')).changes), ['openrouter/acme/plain']);
+});
+
+test('provider add only warns without the list, and the map then gives the prices', async () => {
+    await startAgain();
+    site.list = null;
+    site.map = { 'openrouter/acme/plain': mapped(0.8, 1.5) };
+    assert.match((await m.ctl('provider', 'add', 'openrouter', ...access())).warnings.join(), /were not read: .*503.*price update/);
+    await update();
+    assert.deepEqual(await pricesOf('acme/plain'), { input: 0.8, output: 1.5 });
+});
+
+test('provider add loads the list for a provider of any name, unless it adds nothing', async () => {
+    await startAgain();
+    site.list = { data: MODELS };
+    site.map = { 'acme/plain': mapped(0.8, 1.5) };
+    assert.deepEqual(namesOf((await update()).changes), ['acme/plain']);
+    const add = (...more) => m.ctl('provider', 'add', 'hub', '--preset', 'openrouter', '--models', 'acme/fees,acme/*', ...more);
+    const before = await m.ctl('price', 'versions');
+    await add(...access(), '--dry-run');
+    await assert.rejects(add(...access('sk-of-somebody-else')), /401/);
+    assert.deepEqual(await m.ctl('price', 'versions'), before);
+
+    const { unpriced, warnings } = await add(...access());
+    assert.deepEqual([unpriced, warnings], [[], []]);
+    assert.deepEqual(await outcomeOf('acme/plain'), { prompt: 1, completion: 2, request: 0 });
+    await m.ctl('budget', 'put', '--org', m.stands.org, '--scope', 'org', '--window', 'daily', '--models', 'acme/plain', '--limit', '0.000000001');
+    assert.match(await outcomeOf('acme/plain'), /budget/);
+});
+
+const skip = shared.skipWithout(REAL_LIST) || shared.skipWithout(REAL_MAP);
+test('each text model of the real list that has a bound is served, with caps that reach its price', { skip }, async (t) => {
+    await startAgain();
+    [site.list, site.map] = [REAL_LIST, REAL_MAP].map((file) => JSON.parse(readFileSync(shared.path(file))));
+    await update(); // An older installation has the map's rows already.
+    await m.ctl('provider', 'add', 'openrouter', ...access());
+    await update();
+    await refreshEdge();
+
+    const models = site.list.data.filter(({ architecture }) => architecture.output_modalities.join() === 'text');
+    const refused = [];
+    const cappedTooLow = [];
+    for (const { id, pricing } of models) {
+        const outcome = await outcomeOf(id);
+        if (typeof outcome === 'string') {
+            refused.push(id);
+        } else if (['prompt', 'completion'].some((unit) => outcome[unit] < Number(`${pricing[unit]}e6`))) {
+            cappedTooLow.push(id);
+        }
+    }
+    t.diagnostic(`${models.length - refused.length} of ${models.length} models are served, ${cappedTooLow.length} with a cap below their price`);
+    assert.deepEqual(refused.sort(), ['bodybuilder', 'free', 'fusion', 'pareto-code'].map((router) => `openrouter/${router}`));
+    assert.deepEqual(cappedTooLow, []);
+});
