@@ -127,7 +127,7 @@ test('price update only warns without the list or an edge, and the map still rep
 
 test('price update holds doubtful prices of the list back, and keeps those that were set by hand', async () => {
     await m.ctl('price', 'set', 'openrouter/acme/sonar', '--input', '7');
-    site.map = {};
+    site.map = { first: mapped(1, 1) };
     site.list = { data: [listed('acme/plain', 0.1, 2), listed('acme/sonar', 6, 2), listed('acme/dust', 0.0001, 1), listed('acme/new', 1, 1)] };
     const { changes, held_back: held, kept } = await update();
     assert.deepEqual([namesOf(changes), namesOf(held), kept],
@@ -139,7 +139,8 @@ test('provider add only warns without the list, and the map then gives the price
     await startAgain();
     site.list = null;
     site.map = { 'openrouter/acme/plain': mapped(0.8, 1.5) };
-    assert.match((await m.ctl('provider', 'add', 'openrouter', ...access())).warnings.join(), /were not read: .*503.*price update/);
+    const { warnings, notices } = await m.ctl('provider', 'add', 'openrouter', ...access());
+    assert.match(`${warnings} ${notices}`, /were not read: .*503.*price update/);
     await update();
     assert.deepEqual(await pricesOf('acme/plain'), { input: 0.8, output: 1.5 });
 });

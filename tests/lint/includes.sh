@@ -12,8 +12,8 @@ declare -A stack=(
     [edge]='edge/scan edge/web edge/fetch edge/journal edge/cloud edge/target edge/service edge/courier edge/oidc edge/base edge/shared edge/trace edge/audio edge/dialect edge/guard edge/translate edge/mirror edge/stage edge/cost edge/money edge/settle edge/hold edge/exchange edge/serve edge/batch/poller edge/batch edge/admin edge/people edge/billing edge/litellm edge/scim edge/probe edge/providers edge'
     [tools]='tools/request tools/certs tools/hold tools/replay
         tools/ctl/ctl.h tools/ctl/init.h tools/ctl/notice.h tools/ctl/session_file.h
-        tools/ctl/yaml tools/ctl/terminal tools/ctl/host tools/ctl/setup tools/ctl/grow tools/ctl/expose
-        tools/ctl/provider tools/ctl/price tools/ctl/reconcile tools/ctl/daily tools/ctl/apply
+        tools/ctl/yaml tools/ctl/terminal tools/ctl/host tools/ctl/price tools/ctl/setup tools/ctl/grow
+        tools/ctl/expose tools/ctl/provider tools/ctl/reconcile tools/ctl/daily tools/ctl/apply
         tools/ctl/litellm tools/ctl
         tools/run tools/bench tools/mock tools/demo'
     [tests]='tests'

@@ -31,8 +31,6 @@ enum {
 #define PRICE_DRY_RUN "dry-run", .help = "show what would change, and change nothing"
 #define PRICE_YES "yes", .help = "do not ask on a terminal before models lose their price"
 #define PRICE_NO_OPENROUTER "OpenRouter's own prices were not read"
-#define PRICE_OPENROUTER_ADVICE                                                                    \
-    "Most of its models need them: run 'holdfastctl price update' on the server."
 
 /* Clears the error in `c`, after an optional step has failed. */
 static inline void price_forgive(struct ctl *c)

@@ -4,8 +4,8 @@
  */
 #include "proto/provider/preset.h"
 #include "proto/text/str.h"
+#include "tools/ctl/host/edit_token.h"
 #include "tools/ctl/price/price.h"
-#include "tools/ctl/provider/provider.h"
 
 #include <sys/param.h>
 
@@ -17,7 +17,8 @@ static yyjson_mut_val *list_providers(const struct ctl *c, char why[CTL_ERROR_MA
                       .timeout_ms = MIN(c->timeout_ms, PRICE_PATIENCE_MS),
                       .doc = c->doc,
                       .out = yyjson_mut_obj(c->doc)};
-    if (provider_open(&own) != CTL_OK || provider_get(&own, "list", NULL, &list) != CTL_OK)
+    if (provider_open(&own) != CTL_OK ||
+        ctl_remote_get(&own, "/admin/v1/provider/list", NULL, &list) != CTL_OK)
         list = NULL;
     yyjson_mut_doc_set_root(c->doc, c->out); /* The request has set its own root. */
     memcpy(why, own.error, CTL_ERROR_MAX);

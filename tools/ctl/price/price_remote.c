@@ -3,8 +3,8 @@
  * Without --url, `price set` only asks it for advice.
  */
 #include "proto/base/str.h"
+#include "tools/ctl/host/edit_token.h"
 #include "tools/ctl/price/price.h"
-#include "tools/ctl/provider/provider.h"
 
 #include <inttypes.h>
 #include <sys/param.h>

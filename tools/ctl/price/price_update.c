@@ -388,7 +388,7 @@ bool price_update_openrouter(const struct ctl *c, const char *config, const char
     if (rv == CTL_OK)
         describe_loaded(&u, &text);
     else
-        proto_text_printf(&text, PRICE_NO_OPENROUTER ": %s. " PRICE_OPENROUTER_ADVICE, own.error);
+        proto_text_printf(&text, PRICE_NO_OPENROUTER ": %s", own.error);
     close_update(&u);
     ctl_close(&own);
     return rv == CTL_OK;

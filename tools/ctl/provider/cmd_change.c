@@ -235,7 +235,7 @@ static const char *openrouter_url(const struct args *a)
  * comes first, so that a refused provider changes no price. */
 static int add_openrouter(struct ctl *c, const struct args *a, yyjson_mut_val *body)
 {
-    char note[PRICE_NOTE_MAX] = PRICE_NO_OPENROUTER ". " PRICE_OPENROUTER_ADVICE;
+    char note[PRICE_NOTE_MAX] = PRICE_NO_OPENROUTER ", because --url was given";
     bool is_loaded = false;
     if (c->url == c->conf.web_url) {
         yyjson_mut_val *trial = yyjson_mut_val_mut_copy(c->doc, body);
@@ -249,10 +249,13 @@ static int add_openrouter(struct ctl *c, const struct args *a, yyjson_mut_val *b
     const int rv = provider_change(c, a, "add", body);
     if (rv != CTL_OK && rv != CTL_UNWELL)
         return rv;
-    if (is_loaded)
+    if (is_loaded) {
         provider_notice(c, note);
-    else
-        yyjson_mut_arr_add_strcpy(c->doc, yyjson_mut_obj_get(c->out, "warnings"), note);
+        return rv;
+    }
+    yyjson_mut_arr_add_strcpy(c->doc, yyjson_mut_obj_get(c->out, "warnings"), note);
+    provider_notice(c, "Most of OpenRouter's models need those prices: run 'holdfastctl price "
+                       "update' on the server.");
     return rv;
 }
 

@@ -6,7 +6,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_PROVIDER_PROVIDER_H
 #define HOLDFAST_TOOLS_CTL_PROVIDER_PROVIDER_H
 
-#include "tools/ctl/host/disk.h"
+#include "tools/ctl/host/edit_token.h"
 
 extern const struct args_command cmd_provider, cmd_provider_add, cmd_provider_set,
     cmd_provider_route, cmd_provider_remove, cmd_provider_apply, cmd_provider_rollback,
@@ -21,12 +21,6 @@ extern const struct args_command cmd_provider, cmd_provider_add, cmd_provider_se
 /* ---- request.c ---- */
 extern const struct args_exit provider_exits[];
 
-/* Finds the edge's address and the edit token. Call it first. */
-int provider_open(struct ctl *c);
-/* Returns the folder of a file. */
-struct disk_path provider_folder_of(const char *path);
-/* Returns the folder of providers.key and edit.token, which is that of the operator token. */
-struct disk_path provider_secrets_folder(const struct ctl *c);
 /* Sends a GET. `parameters` may be NULL. */
 int provider_get(struct ctl *c, const char *verb, yyjson_mut_val *parameters, yyjson_mut_val **out);
 /* Sends a POST, whose response becomes c->out. */

@@ -59,7 +59,8 @@ static int set_local_price(struct setup *s, yyjson_mut_val *kept, const char *mo
 static void load_openrouter_prices(struct setup *s)
 {
     char note[PRICE_NOTE_MAX];
-    (void)price_update_openrouter(s->c, s->place.dir, s->providers.of_preset.url, note);
+    s->has_own_prices =
+        price_update_openrouter(s->c, s->place.dir, s->providers.of_preset.url, note);
     s->price_note = ctl_copy(s->c, proto_str_of(note));
 }
 

@@ -7,10 +7,9 @@
 #define HOLDFAST_TOOLS_CTL_SETUP_DOCUMENT_H
 
 #include "proto/providers_key.h"
-#include "tools/ctl/host/disk.h"
+#include "tools/ctl/host/edit_token.h"
 
 #define DOCUMENT_KEY_FILE "providers.key"
-#define DOCUMENT_TOKEN_FILE "edit.token"
 #define DOCUMENT_SERVICE "providers" /* The edit token belongs to a service of this name. */
 
 /* Reads the key DIR/NAME, and makes that file first if it is missing. Wipe *key afterwards. */

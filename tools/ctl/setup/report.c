@@ -324,8 +324,9 @@ static void add_price_notice(struct setup *s, yyjson_mut_val *notices)
         return;
     if (s->price_note)
         add_line(s->c, notices, "%s", s->price_note);
-    else if (lacks_built_in_price(preset->example_model) ||
-             lacks_built_in_price(preset->usual_models))
+    if (s->has_own_prices)
+        return;
+    if (lacks_built_in_price(preset->example_model) || lacks_built_in_price(preset->usual_models))
         add_line(s->c, notices, "Usual models of %s have no price yet. Before a call, run: %s",
                  preset->title, place_command(&s->place, "price update").text);
 }

@@ -38,6 +38,7 @@ struct setup {
     struct providers providers; /* The providers that this run writes. */
     bool added[PROVIDERS];      /* A second setup has added these. */
     const char *price_note;     /* What became of the provider's own prices, or NULL. */
+    bool has_own_prices;        /* Those prices were loaded. */
     size_t n_nodes;             /* The size of the cluster, if this run has joined one. */
     bool left_others;           /* A restore has taken the other nodes out of cluster.conf. */
     bool moved_to_loopback;     /* A restore has found addresses of another machine. */
