@@ -30,6 +30,8 @@ static const struct edge_price *find_by_kind(const struct edge_prices *p,
 {
     const struct provider_preset *preset = provider_preset_named(route->provider->kind->name);
     const char *list = preset != NULL ? preset->price_prefix : NULL;
+    if (route->provider->kind->layout == EDGE_LAYOUT_VERTEX) /* Vertex has no preset. */
+        list = "vertex_ai";
     const struct edge_price *price = NULL;
     char prefix[32];
     for (int n = 0; price == NULL && list != NULL && sscanf(list, "%31s%n", prefix, &n) == 1;
