@@ -308,16 +308,44 @@ static void add_sign(struct walk *w, struct edge_text *t)
  * But the edge gives Claude's signed thinking to a client of Responses as a summary. */
 static bool signs_summary(yyjson_val *reasoning)
 {
-    static const char *const tags[] = {EDGE_TAG_THINKING, NULL};
-    return yyjson_get_len(yyjson_obj_get(reasoning, "signature")) > 0 ||
-           edge_json_begins(yyjson_obj_get(reasoning, "encrypted_content"), tags);
+    struct proto_str signature = edge_json_text(reasoning, "signature");
+    (void)edge_seal_untag(yyjson_obj_get(reasoning, "encrypted_content"), EDGE_TAG_THINKING,
+                          &signature);
+    return signature.n > 0;
 }
 
-/* Returns whether the object is an item of reasoning with neither a signature nor a ciphertext. */
-static bool is_bare_reasoning(yyjson_val *object)
+static bool has_seal(yyjson_val *reasoning)
 {
-    return edge_json_is(object, "reasoning") && !signs_summary(object) &&
-           yyjson_get_len(yyjson_obj_get(object, "encrypted_content")) == 0;
+    return edge_json_text(reasoning, "signature").n > 0 ||
+           edge_json_text(reasoning, "encrypted_content").n > 0 ||
+           edge_json_text(reasoning, "data").n > 0;
+}
+
+/* Returns whether nothing signs this reasoning. `outer` has the traits of what contains it. In an
+ * answer, the signature of a block may still follow in a later event. */
+static bool is_unsigned(yyjson_val *reasoning, uint32_t outer)
+{
+    const bool is_whole =
+        (outer & (ANSWER | EDGE_TEXT_FIXED)) == 0 || edge_json_is(reasoning, "reasoning");
+    return edge_is_unsigned(reasoning) || (is_whole && !has_seal(reasoning));
+}
+
+/* A client may keep a stream's pieces of reasoning apart. Only the last one has their signature. */
+static bool has_signed_piece(yyjson_val *list)
+{
+    JSON_EACH_ITEM (piece, list)
+        if (edge_json_text(piece, "signature").n > 0 && !edge_is_unsigned(piece))
+            return true;
+    return false;
+}
+
+/* Returns whether nothing signs this field, which is in reasoning or is a chat's list of that. */
+static bool is_unsigned_field(yyjson_val *object, yyjson_val *name, yyjson_val *value,
+                              uint32_t outer)
+{
+    if ((outer & (ANSWER | EDGE_TEXT_FIXED)) == 0)
+        return !has_signed_piece(value);
+    return yyjson_equals_str(name, "summary") && !signs_summary(object);
 }
 
 static void mark_unsigned(struct edge_text *t)
@@ -359,11 +387,12 @@ static void read_object(yyjson_val *object, uint32_t depth, struct edge_text *t)
         return; /* It is not signed thinking, though its name fits that rule. */
     if (proto_str_eq(type, proto_str_of("reasoning_text")))
         return; /* It is signed only if its item is. */
+    const uint32_t outer = t->traits;
     apply_first(by_whole_type, type, t);
     for (const struct rule *r = by_type; r->name != NULL; r++)
         if (strstr(type.p, r->name) != NULL)
             (void)apply(r, t);
-    if ((t->traits & EDGE_TEXT_FIXED) != 0 && (edge_is_unsigned(object) || is_bare_reasoning(object)))
+    if ((t->traits & EDGE_TEXT_FIXED) != 0 && is_unsigned(object, outer))
         mark_unsigned(t);
 }
 
@@ -397,8 +426,7 @@ static void walk_object(struct walk *w, yyjson_val *object, struct edge_text *t,
                      (yyjson_is_obj(value) ? OBJECT : 0u);
         if (named || (t->traits & CONTENT) != 0 || in.member[0] == '$')
             apply_first(named ? by_member : by_keyword, edge_json_str(name), &in);
-        if ((in.traits & EDGE_TEXT_FIXED) != 0 && yyjson_equals_str(name, "summary") &&
-            !signs_summary(object))
+        if ((in.traits & EDGE_TEXT_FIXED) != 0 && is_unsigned_field(object, name, value, t->traits))
             mark_unsigned(&in);
         w->object = object;
         in.traits &= ~(uint32_t)(TOP | STRING | OBJECT);

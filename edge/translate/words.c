@@ -112,7 +112,8 @@ struct proto_str draft_tell(struct draft *d, const char *place, yyjson_val *obje
         return proto_str_of("");
     edge_write(&w, "[%r", label_of(d, yyjson_obj_get(object, "type"), "item"));
     const size_t head = base_buf_len(&d->words);
-    put_lines(d, &w, proto_str_of("text"), object);
+    if (always || !edge_json_is(object, "thinking")) /* The model would imitate told thinking. */
+        put_lines(d, &w, proto_str_of("text"), object);
     const bool silent = base_buf_len(&d->words) == head;
     edge_write(&w, silent ? ", left out]" : "]");
     d->w.failed |= w.failed;

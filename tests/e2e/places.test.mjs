@@ -19,8 +19,8 @@ const WORDS = [CARD, 'kestrel', ['ghp', 'Zq8vR2mT7xKc4LbN9wYd3HfJ6sPa1GeU5oXi'].
 
 // These places are exempt on purpose. docs/guides/guardrails.md sums them up.
 const EXEMPT = [
-    // The provider signs the model's thinking.
-    { path: /\[(thinking|redacted_thinking|reasoning)\]/ },
+    // The provider signs the model's thinking, but not its summary.
+    { path: /\[(thinking|redacted_thinking|reasoning)\](?!\.summary)/ },
     // The provider needs them to reach an MCP server.
     { path: /(mcp_servers\[url\]|tools\[mcp\]|streamableHttpTransport)\.(url|server_url|headers|authorization|authorization_token)$/ },
     // These settings have an open type, but their names are the API's or numbers of tokens.
