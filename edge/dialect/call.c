@@ -32,22 +32,6 @@ static bool parse(struct edge_call *call, const struct edge_parsed *like, struct
     return edge_body_object(call, call->root, NULL, EDGE_JSON_MEMBERS_MAX, error);
 }
 
-static bool read_model(struct edge_call *call, struct edge_error *error)
-{
-    yyjson_val *model = yyjson_obj_get(call->root, "model");
-    const char *otherwise = call->dialect->default_model;
-    if (call->named_by_path)
-        return true;
-    if (model == NULL && otherwise != NULL) {
-        memcpy(call->model, otherwise, strlen(otherwise) + 1);
-        return true;
-    }
-    if (!yyjson_is_str(model) || yyjson_get_len(model) == 0)
-        return edge_error_of_request(error, "model", "missing_required_parameter",
-                                     "You must provide a model: 'model' is a string.");
-    return edge_body_name(model, "model", call->model, error);
-}
-
 static bool read_option(struct edge_call *call, const char *name, struct edge_error *error)
 {
     static const char *const usual[] = {"standard", "global", NULL};
@@ -120,6 +104,25 @@ static bool read_members(struct edge_call *call, struct edge_error *error)
     return true;
 }
 
+static bool read_model(struct edge_call *call, struct edge_error *error)
+{
+    yyjson_val *model = yyjson_obj_get(call->root, "model");
+    const char *otherwise = call->dialect->default_model;
+    if (call->named_by_path)
+        return true;
+    if (model == NULL && otherwise != NULL) {
+        memcpy(call->model, otherwise, strlen(otherwise) + 1);
+        return true;
+    }
+    if (!yyjson_is_str(model) || yyjson_get_len(model) == 0) {
+        if (!read_members(call, error)) /* A stored prompt needs no model, but is not served. */
+            return false;
+        return edge_error_of_request(error, "model", "missing_required_parameter",
+                                     "You must provide a model: 'model' is a string.");
+    }
+    return edge_body_name(model, "model", call->model, error);
+}
+
 bool edge_call_read(struct edge_call *call, const char *body, size_t n, struct edge_error *error)
 {
     return edge_call_read_like(call, body, n, NULL, error);
@@ -164,11 +167,14 @@ void edge_call_hold_as(struct edge_call *call, const struct edge_call *sent)
         call->own.parts = call->parts;
         call->own.choices = call->choices;
         call->own.lifted_output = call->lifted_output;
+        call->own.extra_output = call->extra_output;
     }
     call->own.kept = sent != NULL;
     call->parts = sent != NULL ? sent->parts : call->own.parts;
     call->choices = sent != NULL ? sent->choices : call->own.choices;
     call->lifted_output = sent != NULL ? 0 : call->own.lifted_output;
+    if (call->dialect->schema == EDGE_SCHEMA_CHAT) /* A dropped prediction is not billed. */
+        call->extra_output = sent != NULL ? sent->extra_output : call->own.extra_output;
 }
 
 void edge_call_close(struct edge_call *call)

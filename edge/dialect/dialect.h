@@ -213,7 +213,7 @@ struct edge_call {
     struct {
         bool kept;
         struct edge_parts parts;
-        int64_t choices, lifted_output;
+        int64_t choices, lifted_output, extra_output;
     } own;
     struct edge_amends amends; /* set them before edge_call_max_output */
     struct edge_host_prices host_prices; /* set them before edge_call_fit */

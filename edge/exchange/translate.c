@@ -104,7 +104,8 @@ static bool write_translation(struct edge_exchange *x, struct edge_error *error)
     if (ok && r->call.amends.unenforced &&
         !edge_enforcement_remove(&r->call, x->upstream, &x->forwarded, &x->losses))
         return edge_error_no_memory(error);
-    const bool differs = edge_losses_any(&x->losses) || r->call.parts.windows > 0 ||
+    const bool differs = edge_losses_any(&x->losses) || x->losses.recast ||
+                         r->call.parts.windows > 0 ||
                          edge_dialect_is_composed(r->call.dialect, x->upstream) ||
                          x->upstream->schema == EDGE_SCHEMA_RESPONSES;
     x->plan.lossy |= !ok || edge_losses_any(&x->losses);
@@ -158,7 +159,7 @@ static bool write_in_upstream(struct edge_exchange *x, struct edge_error *error)
 {
     const struct edge_request *r = &x->request;
     x->losses.names[0] = '\0';
-    x->losses.full = x->losses.told = false;
+    x->losses.full = x->losses.told = x->losses.recast = false;
     x->losses.stand_in_bytes = 0;
     x->marks = (struct edge_marks){0};
     if (edge_embedding_needs_gemini(&r->call, r->route))

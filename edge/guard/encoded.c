@@ -18,13 +18,9 @@ enum { HEAD_BYTES = 256 }; /* So many bytes tell what a string or a file is. */
 
 #define BASE64 "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/-_=\r\n"
 
-static bool is_text(const char *type, struct proto_str base64)
+static bool begins_as_text(struct proto_str base64)
 {
-    static const char *const texts[] = {"text/", "/json", "+json", "/xml", "+xml", "yaml", NULL};
-    static const char *const media[] = {"image/", "audio/", "video/", NULL};
     char head[HEAD_BYTES];
-    if (edge_text_mentions(type, texts) || edge_text_mentions(type, media))
-        return edge_text_mentions(type, texts);
     const size_t n = edge_data_decode(base64, head, sizeof head);
     if (n >= 2 && (memcmp(head, "\xff\xfe", 2) == 0 || memcmp(head, "\xfe\xff", 2) == 0))
         return true; /* UTF-16 */
@@ -40,6 +36,30 @@ static bool is_text(const char *type, struct proto_str base64)
         whole--;
     const bool is_utf8 = whole > 0 && n - whole < 4, mostly_ascii = beyond_ascii < n / 8;
     return n > 0 && memmem(head, n, "%PDF-", 5) == NULL && (is_utf8 || mostly_ascii);
+}
+
+static bool is_readable(const char *bytes, size_t n)
+{
+    return edge_is_utf8(bytes, n) && memchr(bytes, 0, n) == NULL; /* UTF-16 has zeros. */
+}
+
+/* Without memory, the file counts as text, so that it cannot pass unchecked. */
+static bool is_all_text(struct proto_str base64)
+{
+    char *bytes = malloc(base64.n);
+    const bool all = bytes == NULL || is_readable(bytes, edge_data_decode(base64, bytes, base64.n));
+    free(bytes);
+    return all;
+}
+
+/* A media type can be wrong: browsers call TypeScript video/mp2t. But raw sound may begin as text. */
+static bool is_text(const char *type, struct proto_str base64)
+{
+    static const char *const texts[] = {"text/", "/json", "+json", "/xml", "+xml", "yaml", NULL};
+    static const char *const media[] = {"image/", "audio/", "video/", NULL};
+    if (edge_text_mentions(type, texts))
+        return true;
+    return begins_as_text(base64) && (!edge_text_mentions(type, media) || is_all_text(base64));
 }
 
 enum edge_encoded edge_encoded_kind(struct proto_str *string, yyjson_val *attachment)
@@ -121,8 +141,7 @@ bool edge_encoded_decode(struct edge_texts *texts)
         if ((e->traits & EDGE_TEXT_BASE64) == 0)
             continue;
         const size_t n = edge_data_decode(e->text, out, e->text.n);
-        const bool utf8 = edge_is_utf8(out, n) && memchr(out, 0, n) == NULL; /* UTF-16 has zeros. */
-        e->text = (struct proto_str){out, utf8 ? (uint32_t)n : 0};
+        e->text = (struct proto_str){out, is_readable(out, n) ? (uint32_t)n : 0};
         out += n;
     }
     return true;

@@ -2,7 +2,8 @@
  * Guardrails scan requests for content such as secrets. This code lets them read text files that a
  * request carries as plain base64 or in a data URL. A file counts as text if its media type says
  * so. A file without a known media type counts as text if its first bytes look like text and it is
- * not a PDF. This code does no I/O.
+ * not a PDF. With the type of an image, audio or video, all its bytes must be text. Translation
+ * makes text of the same files. This code does no I/O.
  */
 #ifndef HOLDFAST_EDGE_GUARD_ENCODED_H
 #define HOLDFAST_EDGE_GUARD_ENCODED_H

@@ -78,6 +78,7 @@ struct edge_provider_kind {
      * reasoning_content. */
     bool exact_chat;
     bool cache_marks; /* The provider's chat API accepts Anthropic's cache_control. */
+    bool file_urls;   /* The provider's chat API accepts a URL as a file's `file_data`. */
     /* If a request has tools, each assistant message must have the field reasoning_content. */
     bool wants_reasoning;
     /* The provider's Gemini models refuse a conversation in which a tool call has no thought

@@ -41,6 +41,15 @@ static const char *mark_of(const struct prompt *p, const struct edge_provider *p
     return prompt_takes_hint(p, hint) ? name : NULL;
 }
 
+/* Bedrock and Vertex AI take only the bytes of a document. */
+static bool takes_file_urls(const struct edge_provider_kind *kind, enum edge_schema schema)
+{
+    if (schema == EDGE_SCHEMA_CHAT)
+        return kind->file_urls;
+    return schema == EDGE_SCHEMA_RESPONSES ||
+           (kind->layout != EDGE_LAYOUT_BEDROCK && kind->layout != EDGE_LAYOUT_VERTEX);
+}
+
 static void put_bound(struct prompt *p, const struct edge_translation *t)
 {
     const struct edge_dialect *upstream = p->d.upstream;
@@ -77,6 +86,7 @@ static bool translate(const struct edge_translation *t, bool is_excerpt, struct 
         .is_openai = upstream->schema != EDGE_SCHEMA_MESSAGES && provider->kind->exact_chat,
         .keeps_custom = call->dialect->schema == EDGE_SCHEMA_CHAT,
         .is_excerpt = is_excerpt,
+        .takes_file_urls = takes_file_urls(provider->kind, t->upstream->schema),
         .names = t->tools,
     };
     p.mark = mark_of(&p, provider);

@@ -129,10 +129,9 @@ void draft_tolerate(struct draft *d, yyjson_val *object, const char *place,
     d->strict = strict;
 }
 
-/* These fields of OpenAI's API ask for something that the provider cannot do. */
-static const char *const refused[] = {
-    "n",     "logprobs",   "top_logprobs", "logit_bias",    "audio", "modalities",
-    "store", "prediction", "functions",    "function_call", NULL};
+/* Without one of these fields of OpenAI's API, the client would get an answer of another form. */
+static const char *const refused[] = {"n",          "logprobs",  "top_logprobs",  "audio",
+                                      "modalities", "functions", "function_call", NULL};
 
 /* Many clients send these with the value that asks for nothing. */
 static bool is_neutral(yyjson_val *name, yyjson_val *value)

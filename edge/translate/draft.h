@@ -2,9 +2,9 @@
  * Private to this folder: a request while it is translated. A refusal does not stop the work. The
  * first one is kept, and the text is thrown away at the end.
  *
- * What the edge knows and cannot translate is refused. What it does not know is dropped, and so are
- * old items of the history and hosted tools: they are named in the losses. A strict draft refuses
- * these, too.
+ * A field that cannot be translated is refused if it carries history, a region, a forced tool, the
+ * form of the answer or a price. Hints and unknown fields are dropped, and so are old items of the
+ * history and hosted tools: they are named in the losses. A strict draft refuses these, too.
  */
 #ifndef HOLDFAST_EDGE_TRANSLATE_DRAFT_H
 #define HOLDFAST_EDGE_TRANSLATE_DRAFT_H

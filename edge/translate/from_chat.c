@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads a request of chat completions into a prompt.
  */
-#include "edge/translate/prompt.h"
+#include "edge/translate/attachments.h"
 #include "proto/text/each.h"
 
 static bool is_for_messages(const struct prompt *p)
@@ -17,22 +17,25 @@ static yyjson_val *inner_of(yyjson_val *object)
 
 /* ---- content ---- */
 
-static void read_image(struct prompt *p, yyjson_val *image)
+static void read_image(struct prompt *p, yyjson_val *part)
 {
-    yyjson_val *url = yyjson_is_str(image) ? image : yyjson_obj_get(image, "url");
-    draft_allow(&p->d, image, "content.image_url.", DRAFT_NAMES("url", "detail"));
-    prompt_media(p, BLOCK_IMAGE, edge_json_str(url))->media.detail =
-        yyjson_obj_get(image, "detail");
+    yyjson_val *image = yyjson_obj_get(part, "image_url");
+    struct attachment a = {
+        .kind = BLOCK_IMAGE, .object = part, .place = "content.", .field = "image_url"};
+    if (yyjson_is_obj(image)) {
+        a.object = image;
+        a.place = "content.image_url.";
+        a.field = "url";
+        a.detail = yyjson_obj_get(image, "detail");
+        draft_allow(&p->d, image, a.place, DRAFT_NAMES("url", "detail"));
+    }
+    prompt_attach(p, &a);
 }
 
 static void read_file(struct prompt *p, yyjson_val *file)
 {
-    const struct proto_str data = edge_json_text(file, "file_data");
-    draft_forbid(&p->d, file, "content.file.", DRAFT_NAMES("file_url"));
-    draft_allow(&p->d, file, "content.file.", DRAFT_NAMES("file_data", "filename"));
-    if (data.n == 0)
-        draft_refuse(&p->d, "content.file.", "file_data");
-    prompt_media(p, BLOCK_FILE, data)->media.name = yyjson_obj_get(file, "filename");
+    draft_allow(&p->d, file, "content.file.", DRAFT_NAMES("file_data", "file_url", "filename"));
+    prompt_attach_file(p, file, "content.file.");
 }
 
 static void read_unknown(struct prompt *p, yyjson_val *part, const char *name)
@@ -61,7 +64,7 @@ static void read_part(struct prompt *p, yyjson_val *part)
             draft_refuse(&p->d, "", "content");
         prompt_text(p, edge_json_str(held))->said.is_part = true;
     } else if (yyjson_equals_str(type, "image_url") && !by_model) {
-        read_image(p, held);
+        read_image(p, part);
     } else if (yyjson_equals_str(type, "file") && !by_model) {
         read_file(p, held);
     } else {

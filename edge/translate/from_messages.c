@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads a request of Anthropic's messages into a prompt.
  */
-#include "edge/translate/prompt.h"
+#include "edge/translate/attachments.h"
 #include "proto/text/each.h"
 
 /* ---- tools ---- */
@@ -70,23 +70,35 @@ static void read_choice(struct prompt *p, yyjson_val *choice)
 
 static void read_content(struct prompt *p, yyjson_val *content, bool nested);
 
+/* The source has a URL or base64. `type` is that of struct attachment. */
+static void attach(struct prompt *p, enum block_kind kind, yyjson_val *source, const char *type)
+{
+    const bool is_base64 = edge_json_is(source, "base64");
+    prompt_attach(p, &(struct attachment){.kind = kind,
+                                          .object = source,
+                                          .place = "content.source.",
+                                          .field = is_base64 ? "data" : "url",
+                                          .is_base64 = is_base64,
+                                          .type = type});
+}
+
+static bool is_attached(yyjson_val *source)
+{
+    return edge_json_is(source, "base64") ||
+           (edge_json_is(source, "url") && attachment_is_on_web(edge_json_text(source, "url")));
+}
+
 static void read_image(struct prompt *p, yyjson_val *block)
 {
+    const char *const *types = DRAFT_NAMES("image/png", "image/jpeg", "image/gif", "image/webp");
     yyjson_val *source = yyjson_obj_get(block, "source");
-    yyjson_val *media = yyjson_obj_get(source, "media_type");
+    yyjson_val *type = yyjson_obj_get(source, "media_type");
     draft_allow(&p->d, block, "content.", DRAFT_NAMES("type", "source", "cache_control"));
     draft_tolerate(&p->d, source, "content.source.", SOURCE_FIELDS);
-    if (edge_json_is(source, "url") &&
-        edge_json_begins(yyjson_obj_get(source, "url"), DRAFT_NAMES("https://", "http://"))) {
-        prompt_media(p, BLOCK_IMAGE, edge_json_text(source, "url"));
-    } else if (edge_json_is(source, "base64") &&
-               edge_json_among(media,
-                               DRAFT_NAMES("image/png", "image/jpeg", "image/gif", "image/webp"))) {
-        prompt_media(p, BLOCK_IMAGE, edge_json_text(source, "data"))->media.type =
-            yyjson_get_str(media);
-    } else {
+    if (is_attached(source))
+        attach(p, BLOCK_IMAGE, source, edge_json_among(type, types) ? yyjson_get_str(type) : NULL);
+    else
         draft_refuse(&p->d, "content.", "source");
-    }
 }
 
 static void read_document(struct prompt *p, yyjson_val *block)
@@ -104,8 +116,8 @@ static void read_document(struct prompt *p, yyjson_val *block)
         prompt_text_of(p, source, "content.source.", "data");
     else if (edge_json_is(source, "content"))
         read_content(p, yyjson_obj_get(source, "content"), true);
-    else if (edge_json_is(source, "base64"))
-        prompt_media(p, BLOCK_FILE, edge_json_text(source, "data"))->media.type = "application/pdf";
+    else if (is_attached(source))
+        attach(p, BLOCK_FILE, source, ATTACHMENT_PDF);
     else
         draft_refuse_type(&p->d, "content.source.", source);
 }

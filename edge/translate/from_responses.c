@@ -2,7 +2,7 @@
  * Reads a request of OpenAI's responses into a prompt.
  */
 #include "edge/dialect/body.h"
-#include "edge/translate/prompt.h"
+#include "edge/translate/attachments.h"
 #include "proto/text/each.h"
 
 /* Of any item: they tell the model nothing. */
@@ -106,16 +106,16 @@ static void read_part(struct prompt *p, yyjson_val *part, const char *place)
     } else if (edge_json_is(part, "input_image")) {
         draft_allow(&p->d, part, place,
                     DRAFT_NAMES("type", "image_url", "detail", "prompt_cache_breakpoint"));
-        if (edge_json_text(part, "image_url").n == 0)
-            draft_refuse(&p->d, place, "image_url");
-        prompt_media(p, BLOCK_IMAGE, edge_json_text(part, "image_url"))->media.detail =
-            yyjson_obj_get(part, "detail");
+        prompt_attach(p, &(struct attachment){.kind = BLOCK_IMAGE,
+                                              .object = part,
+                                              .place = place,
+                                              .field = "image_url",
+                                              .detail = yyjson_obj_get(part, "detail")});
     } else if (edge_json_is(part, "input_file")) {
-        draft_forbid(&p->d, part, place, DRAFT_NAMES("file_url"));
-        draft_allow(&p->d, part, place,
-                    DRAFT_NAMES("type", "file_data", "filename", "prompt_cache_breakpoint"));
-        prompt_media(p, BLOCK_FILE, edge_json_text(part, "file_data"))->media.name =
-            yyjson_obj_get(part, "filename");
+        draft_allow(
+            &p->d, part, place,
+            DRAFT_NAMES("type", "file_data", "file_url", "filename", "prompt_cache_breakpoint"));
+        prompt_attach_file(p, part, place);
     } else if (edge_json_is(part, "input_audio")) {
         draft_refuse_type(&p->d, place, part);
     } else if (edge_json_is(part, "encrypted_content") && !p->d.strict &&
@@ -346,7 +346,9 @@ static void read_settings(struct prompt *p, yyjson_val *root)
     struct prompt_settings *s = &p->settings;
     yyjson_val *reasoning = yyjson_obj_get(root, "reasoning"), *text = yyjson_obj_get(root, "text");
     check_state(p, root);
-    draft_forbid(&p->d, root, "", DRAFT_NAMES("context_management", "speed", "inference_geo"));
+    draft_forbid(&p->d, root, "", DRAFT_NAMES("context_management"));
+    draft_allow_only(&p->d, root, "", "speed", DRAFT_NAMES("standard"));
+    draft_allow_only(&p->d, root, "", "inference_geo", DRAFT_NAMES("global"));
     draft_allow(&p->d, root, "",
                 DRAFT_NAMES("model", "input", "instructions", "max_output_tokens", "stream",
                             "stream_options", "metadata", "user", "safety_identifier", "tools",
@@ -358,7 +360,9 @@ static void read_settings(struct prompt *p, yyjson_val *root)
                 DRAFT_NAMES("effort", "summary", "generate_summary", "context", "mode"));
     draft_allow(&p->d, text, "text.", DRAFT_NAMES("format", "verbosity"));
     draft_allow_only(&p->d, reasoning, "reasoning.", "mode", DRAFT_NAMES("standard"));
-    draft_allow_only(&p->d, root, "", "truncation", DRAFT_NAMES("disabled"));
+    draft_allow_only(&p->d, root, "", "truncation", DRAFT_NAMES("disabled", "auto"));
+    if (yyjson_equals_str(yyjson_obj_get(root, "truncation"), "auto"))
+        draft_drop(&p->d, "", proto_str_of("truncation"));
     check_extras(p, root);
     s->temperature = yyjson_obj_get(root, "temperature");
     s->top_p = yyjson_obj_get(root, "top_p");

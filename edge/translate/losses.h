@@ -30,6 +30,8 @@ struct edge_losses {
     /* Some content was replaced by a plain-text description, which can be longer than the
      * original. */
     bool told;
+    /* An image or a file has become another kind of block, so it needs another hold. */
+    bool recast;
     /* The stand-ins of an interrupted history add at most so many bytes. An earlier bill may lack
      * them, even if it covers their calls. */
     int64_t stand_in_bytes;

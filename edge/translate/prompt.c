@@ -93,20 +93,6 @@ struct block *prompt_text_of(struct prompt *p, yyjson_val *object, const char *p
     return prompt_text(p, edge_json_str(text));
 }
 
-struct block *prompt_media(struct prompt *p, enum block_kind kind, struct proto_str url)
-{
-    /* Both APIs of OpenAI have the same parts in a system message as in a user's. */
-    const bool within_openai = p->call->dialect->schema == EDGE_SCHEMA_CHAT &&
-                               p->d.upstream->schema == EDGE_SCHEMA_RESPONSES;
-    if (p->role == PROMPT_ASSISTANT || (p->role == PROMPT_SYSTEM && !within_openai))
-        draft_refuse(&p->d, "", "content");
-    if (kind == BLOCK_FILE && p->call->dialect->free && p->d.strict) /* Its count is a guess. */
-        draft_refuse(&p->d, "", "content");
-    struct block *b = prompt_add(p, kind);
-    b->text = url;
-    return b;
-}
-
 void prompt_tell(struct prompt *p, const char *place, yyjson_val *part)
 {
     prompt_text(p, prompt_keep(p, draft_tell(&p->d, place, part, p->role != PROMPT_ASSISTANT)));
@@ -192,8 +178,8 @@ void prompt_put_output(struct prompt *p)
 
 void prompt_put_url(struct prompt *p, const struct block *media)
 {
-    if (media->media.type != NULL)
-        edge_write(&p->d.w, "'data:%r;base64,%e'", proto_str_of(media->media.type), media->text);
+    if (media->media.form == MEDIA_BASE64)
+        edge_write(&p->d.w, "'data:%e;base64,%e'", media->media.type, media->text);
     else
         edge_write(&p->d.w, "%s", media->text);
 }

@@ -33,7 +33,7 @@ struct block {
     } kind;
     enum prompt_role role;
     uint32_t item;         /* The index of the client's message or item. */
-    struct proto_str text; /* Of a text or of reasoning. An image or a file has its URL here. */
+    struct proto_str text; /* Of a text or of reasoning. For an image or a file, see `form`. */
     yyjson_val *mark;      /* The cache mark, or NULL. */
     union {
         bool by_developer; /* A system message has the role `developer`. */
@@ -41,8 +41,10 @@ struct block {
             enum carried_phase phase;
             bool is_part; /* The client has sent it as a part of OpenAI's, so it stays one. */
         } said;
-        struct {
-            const char *type; /* If this media type is set, `text` is base64, and no URL. */
+        struct block_media {
+            /* `text` is a URL as the client wrote it, base64, or the text of a document. */
+            enum { MEDIA_URL, MEDIA_BASE64, MEDIA_TEXT } form;
+            struct proto_str type; /* The media type of base64. */
             yyjson_val *detail, *name;
         } media;
         struct carried_seal seal;
@@ -95,6 +97,8 @@ struct prompt {
     bool defers;       /* It can load a tool in the middle of a conversation. */
     bool keeps_custom; /* A custom tool stays one. Otherwise it becomes a function. */
     bool is_excerpt;   /* The request has only the new messages of a call: new_turns.h. */
+    bool takes_file_urls; /* The provider fetches a file by its URL. */
+    bool keeps_files;     /* A file of text stays a file, because guardrails have yet to see it. */
     /* The reader sets these. */
     struct prompt_settings settings;
     struct base_buf blocks, tools;
@@ -170,7 +174,6 @@ struct block *prompt_add(struct prompt *p, enum block_kind kind);
 struct block *prompt_begin(struct prompt *p, enum prompt_role role);
 void prompt_begin_result(struct prompt *p, yyjson_val *call_id);
 struct block *prompt_text(struct prompt *p, struct proto_str text); /* It adds no empty text. */
-struct block *prompt_media(struct prompt *p, enum block_kind kind, struct proto_str url);
 /* Adds the text in the object's field `name`, which must be a string. `place` is the object's path. */
 struct block *prompt_text_of(struct prompt *p, yyjson_val *object, const char *place,
                              const char *name);

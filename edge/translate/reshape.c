@@ -227,7 +227,9 @@ static bool write_chat(const struct edge_call *response, struct base_buf *out,
                              .root = response->root},
                        .call = response,
                        .names = &tools,
-                       .keeps_custom = true};
+                       .keeps_custom = true,
+                       .takes_file_urls = true,
+                       .keeps_files = true};
     struct edge_writer *w = &p.d.w;
     prompt_read(&p);
     edge_write(w, "{'model':%s", proto_str_of(response->model));

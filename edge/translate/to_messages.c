@@ -145,7 +145,7 @@ static const char *effort_of(struct prompt *p)
         return yyjson_get_str(effort);
     if (edge_json_given(effort) &&
         (!yyjson_equals_str(effort, "none") || edge_json_given(p->settings.thinking)))
-        draft_refuse(&p->d, "", "reasoning_effort");
+        draft_drop(&p->d, "", proto_str_of("reasoning_effort"));
     return NULL;
 }
 
@@ -204,8 +204,10 @@ static void put_sequence(struct draft *d, yyjson_val *sequence)
 {
     if (draft_trimmed(edge_json_str(sequence)).n > 0)
         edge_write(&d->w, ",%v", sequence);
-    else if (!yyjson_equals_str(sequence, ""))
+    else if (!yyjson_is_str(sequence))
         draft_refuse(d, "", "stop");
+    else if (yyjson_get_len(sequence) > 0)
+        draft_drop(d, "", proto_str_of("stop"));
 }
 
 static void put_stop(struct draft *d, yyjson_val *stop)

@@ -2,6 +2,7 @@
  * Writes a prompt as a request of OpenAI's responses. The provider stores nothing, so the model's
  * reasoning comes encrypted, and the client sends it back (carried.h).
  */
+#include "edge/translate/attachments.h"
 #include "edge/translate/call_ids.h"
 
 /* ---- tools ---- */
@@ -74,6 +75,9 @@ static void put_part(struct prompt *p, const struct block *b)
     struct edge_writer *w = &p->d.w;
     if (b->kind == BLOCK_TEXT) {
         edge_write(w, ",{'type':'input_text','text':%s", b->text);
+    } else if (b->kind == BLOCK_FILE && b->media.form == MEDIA_URL &&
+               attachment_is_on_web(b->text)) { /* OpenAI refuses a name beside a URL. */
+        edge_write(w, ",{'type':'input_file','file_url':%s", b->text);
     } else if (b->kind == BLOCK_FILE) {
         edge_write(w, ",{'type':'input_file','filename':%s,'file_data':", block_file_name(b));
         prompt_put_url(p, b);

@@ -4,11 +4,7 @@
  * user's. Texts of white space alone are left out, because the provider refuses them.
  */
 #include "edge/dialect/body.h"
-#include "edge/dialect/data.h"
-#include "edge/dialect/unescape.h"
 #include "edge/translate/call_ids.h"
-
-#include <strings.h>
 
 enum role { NOBODY, PREAMBLE, USER, ASSISTANT };
 
@@ -81,90 +77,21 @@ static void begin_turn(struct turns *t, enum prompt_role speaker)
     t->open = role;
 }
 
-/* ---- images and files ---- */
-
-/* Returns the media type in a data URL. */
-static struct proto_str label_of(struct proto_str url)
-{
-    const char *label = url.p + strlen("data:");
-    return (struct proto_str){label, (uint32_t)strcspn(label, ";")};
-}
-
-static bool has_label(struct proto_str url, const char *type)
-{
-    const struct proto_str label = label_of(url);
-    return label.n == strlen(type) && strncasecmp(label.p, type, label.n) == 0;
-}
-
-/* OpenAI goes by an image's bytes. Anthropic refuses a label that does not fit them. */
-static struct proto_str image_type(struct proto_str url, struct proto_str base64)
-{
-    struct edge_data data = {.text = base64};
-    if (edge_data_is(&data, 0, "\x89PNG"))
-        return proto_str_of("image/png");
-    if (edge_data_is(&data, 0, "\xff\xd8\xff"))
-        return proto_str_of("image/jpeg");
-    if (edge_data_is(&data, 0, "GIF8"))
-        return proto_str_of("image/gif");
-    if (edge_data_is(&data, 0, "RIFF") && edge_data_is(&data, 8, "WEBP"))
-        return proto_str_of("image/webp");
-    return label_of(url);
-}
+/* ---- blocks ---- */
 
 /* Claude has one level of detail. */
-static void put_image(struct turns *t, const struct block *b)
+static void put_media(struct edge_writer *w, const struct block *b)
 {
-    const struct proto_str data = edge_data_url(b->text);
-    if (data.p != NULL)
-        edge_write(t->w, ",{'type':'image','source':{'type':'base64','media_type':%s,'data':%s}",
-                   image_type(b->text, data), data);
+    edge_write(w, b->kind == BLOCK_IMAGE ? ",{'type':'image'" : ",{'type':'document'");
+    if (b->media.form == MEDIA_BASE64)
+        edge_write(w, ",'source':{'type':'base64','media_type':%s,'data':%s}", b->media.type,
+                   b->text);
+    else if (b->media.form == MEDIA_TEXT)
+        edge_write(w, ",'source':{'type':'text','media_type':'text/plain','data':%s}", b->text);
     else
-        edge_write(t->w, ",{'type':'image','source':{'type':'url','url':%s}", b->text);
+        edge_write(w, ",'source':{'type':'url','url':%s}", b->text);
+    edge_write_member(w, "title", b->media.name);
 }
-
-static void refuse_file(struct turns *t, const char *why)
-{
-    const bool of_chat = t->p->call->dialect->schema == EDGE_SCHEMA_CHAT;
-    const char *place = of_chat ? "content.file." : "content.";
-    if (why != NULL)
-        draft_refuse_because(&t->p->d, place, "file_data", "%s", why);
-    else
-        draft_refuse(&t->p->d, place, "file_data");
-}
-
-static void put_plain_text(struct turns *t, struct proto_str base64)
-{
-    struct base_buf *words = &t->p->d.words;
-    base_buf_clear(words);
-    if (base_buf_reserve(words, (size_t)base64.n + 1) < 0) {
-        t->w->failed = true;
-        return;
-    }
-    words->end += edge_data_decode(base64, words->base + words->end, base64.n);
-    const struct proto_str text = edge_buf_str(words);
-    if (edge_is_utf8(text.p, text.n))
-        edge_write(t->w, ",'source':{'type':'text','media_type':'text/plain','data':%s}", text);
-    else
-        refuse_file(t, "the text is not UTF-8");
-}
-
-static void put_file(struct turns *t, const struct block *b)
-{
-    struct edge_data data = {.text = edge_data_url(b->text)};
-    edge_write(t->w, ",{'type':'document'");
-    if (data.text.p == NULL)
-        refuse_file(t, NULL);
-    else if (has_label(b->text, "application/pdf") || edge_data_is(&data, 0, "%PDF-"))
-        edge_write(t->w, ",'source':{'type':'base64','media_type':'application/pdf','data':%s}",
-                   data.text);
-    else if (has_label(b->text, "text/plain"))
-        put_plain_text(t, data.text);
-    else
-        refuse_file(t, "only application/pdf and text/plain are taken");
-    edge_write_member(t->w, "title", b->media.name);
-}
-
-/* ---- blocks ---- */
 
 /* The arguments become part of the body, so they must be one object. A model may have written
  * something else, or have been cut off. That text goes into an object. */
@@ -209,10 +136,8 @@ static void put_block(struct turns *t, const struct block *b)
     }
     if (b->kind == BLOCK_TEXT) {
         edge_write(t->w, ",{'type':'text','text':%s", b->text);
-    } else if (b->kind == BLOCK_IMAGE) {
-        put_image(t, b);
-    } else if (b->kind == BLOCK_FILE) {
-        put_file(t, b);
+    } else if (block_is_media(b)) {
+        put_media(t->w, b);
     } else {
         edge_write(t->w, ",{'type':'tool_use'");
         call_ids_write(t->w, "id", b);

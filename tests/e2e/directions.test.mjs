@@ -133,6 +133,66 @@ for (const [from, to, model] of WAYS) {
     }
 }
 
+const LINK = 'http://127.0.0.1:9/plan';
+const NOTES = '# Fähren, north pier';
+const urlOf = ({ url, type, data }) => url ?? `data:${type};base64,${data}`;
+const sourceOf = ({ url, type, data }) => (url ? { type: 'url', url } : { type: 'base64', media_type: type, data });
+
+/** For each API: its parts for an image, a file and a file of text. */
+const PARTS = {
+    chat: {
+        image: (file) => ({ type: 'image_url', image_url: { url: urlOf(file) } }),
+        file: (file) => ({ type: 'file', file: { file_data: urlOf(file) } }),
+        text: () => `<file>\n${NOTES}\n</file>`,
+    },
+    messages: {
+        image: (file) => ({ type: 'image', source: sourceOf(file) }),
+        file: (file) => ({ type: 'document', source: sourceOf(file) }),
+        text: () => ({ type: 'document', source: { type: 'text', media_type: 'text/plain', data: NOTES } }),
+    },
+    responses: {
+        image: (file) => ({ type: 'input_image', image_url: urlOf(file), detail: 'auto' }),
+        file: (file) => ({ type: 'input_file', [file.url ? 'file_url' : 'file_data']: urlOf(file) }),
+        text: () => ({ type: 'input_text', text: PARTS.chat.text() }),
+    },
+};
+
+/** Each row has a file, the parts in which a client attaches it, and the part that the provider must get. */
+const ATTACHED = [
+    [{ type: 'image/png', data: PNG }, ['image', 'file'], 'image'],
+    [{ type: 'application/pdf', data: PDF }, ['image', 'file'], 'file'],
+    ...['text/markdown', 'text/html', 'text/x-python', 'text/csv', 'application/json']
+        .map((type) => [{ type, data: Buffer.from(NOTES).toString('base64') }, ['file'], 'text']),
+    [{ url: LINK }, ['image'], 'image'],
+    [{ url: LINK }, ['file'], 'file'],
+];
+
+/** Returns the first part of the user's message in the last call, without the edge's file name and cache mark. */
+function lastAttached() {
+    const body = JSON.parse(provider.served.at(-1).text, (name, value) => (['filename', 'cache_control'].includes(name) ? undefined : value));
+    const { content } = (body.messages ?? body.input).at(-1);
+    return Array.isArray(content) ? content[0] : content;
+}
+
+for (const from of APIS) {
+    for (const to of APIS.filter((api) => api !== from)) {
+        test(`F89_the_sdk_of_${from}_attaches_each_kind_of_file_for_${to}`, async () => {
+            for (const [file, parts, expected] of ATTACHED) {
+                for (const part of parts) {
+                    const asked = CLIENTS[from].ask(to, [{ role: 'user', content: [PARTS[from][part](file)] }], false);
+                    if (to === 'chat' && part === 'file' && file.url) {
+                        await assert.rejects(asked, /takes no file by its URL/);
+                    } else {
+                        assert.equal((await asked).call.port, PORTS[0]);
+                        assert.deepEqual(lastAttached(), PARTS[to][expected](file));
+                    }
+                }
+            }
+            assert.equal((await tenant.quiet()).balance_nanos, nanos('10') - provider.served.length * COST_NANOS, 'the charge is the bill');
+        });
+    }
+}
+
 test('F89_the_second_turn_of_vercels_sdk_names_its_remedies_and_both_work', async () => {
     const vercel = createOpenAI(settings);
     async function twoTurns(model, providerOptions) {

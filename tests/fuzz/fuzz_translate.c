@@ -36,7 +36,7 @@ static bool has_losses(const struct edge_losses *losses)
 {
     for (const char *p = losses->names; *p != '\0'; p++)
         FUZZ_HOLDS(*p >= ' ' && *p <= '~' && *p != '"' && *p != '\\');
-    return edge_losses_any(losses);
+    return edge_losses_any(losses) || losses->recast;
 }
 
 static void request(const char *p, size_t n)
