@@ -160,6 +160,9 @@ static bool names_bound(const char *words)
                                         "token limit",
                                         "too many tokens",
                                         NULL};
+    /* OpenAI has then accepted the bound, and the model has run. A lower bound cannot help. */
+    if (strstr(words, "output limit was reached") != NULL)
+        return false;
     return edge_text_mentions(words, bound);
 }
 
