@@ -255,6 +255,17 @@ test('F74_a_key_opens_its_tree_and_revoking_a_child_returns_what_is_set_aside', 
     }
 });
 
+test('F100_a_new_OpenRouter_names_the_command_that_loads_its_prices', async (t) => {
+    const { url } = await startKeyedProvider(t, FIRST_KEY);
+    await visit(page, 'Providers');
+    await press('Add provider');
+    await submit('Add a provider', { Kind: 'OpenRouter', 'API key': FIRST_KEY, 'Base URL': `${url}/v1`, Models: 'openai/*' });
+    await shows('until its own prices are loaded', dialog('Provider added'));
+    await shows('sudo holdfastctl price update', dialog('Provider added'));
+    await submit('Provider added');
+    await noDialog();
+});
+
 test('F46_sign_out_stays_in_view_and_the_operator_gets_the_only_org_but_not_the_token', async () => {
     await page.setViewportSize({ width: DESKTOP.width, height: 600 });
     const { y, height } = await page.getByRole('button', { name: 'Sign out' }).boundingBox();
