@@ -94,6 +94,18 @@ static int check_courier(const char *file, enum edge_certificates_use use, char 
     return rc;
 }
 
+/* A bad file could fail every call, so a reload does not switch to one. */
+static int check_outbound(const char *file, const char *running_file, char *error)
+{
+    if (*file == '\0' || strcmp(file, running_file) == 0)
+        return 0;
+    const char *fault = fetch_trust_file_fault(file);
+    if (fault == NULL)
+        return 0;
+    (void)snprintf(error, BASE_CONF_ERROR, "%.400s: %s", file, fault);
+    return -EINVAL;
+}
+
 int edge_certificates_load(struct edge_certificates *c, struct edge_config *config,
                            enum edge_certificates_use use, const struct edge_config *running,
                            char error[BASE_CONF_ERROR])
@@ -117,6 +129,10 @@ int edge_certificates_load(struct edge_certificates *c, struct edge_config *conf
         rc = load_server(&config->targets.providers[i].server, use, running, error);
     for (unsigned i = 0; rc == 0 && i < config->guard.n_moderators; i++)
         rc = load_server(&config->guard.moderators[i].provider.server, use, running, error);
+    if (rc == 0 && use == EDGE_CERTIFICATES_RELOAD)
+        rc = check_outbound(config->outbound.extra_ca, running->outbound.extra_ca, error);
+    if (rc == 0 && use == EDGE_CERTIFICATES_RELOAD)
+        rc = check_outbound(config->outbound.proxy.ca_file, running->outbound.proxy.ca_file, error);
     return rc < 0 ? rc : check_courier(config->courier.ca_file, use, error);
 }
 

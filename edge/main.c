@@ -11,6 +11,7 @@
 #include "edge/cost/billed.h"
 #include "edge/courier/courier.h"
 #include "edge/expiry.h"
+#include "edge/fetch/outbound.h"
 #include "edge/journal/journal.h"
 #include "edge/mirror/refusals.h"
 #include "edge/name.h"
@@ -27,11 +28,11 @@
 #include "proto/args/args.h"
 #include "proto/base/descriptors.h"
 #include "proto/base/log.h"
+#include "proto/client/recall.h"
 #include "proto/http/server.h"
 #include "proto/http/server_tls.h"
 #include "proto/metrics/port.h"
 #include "proto/net/keyring.h"
-#include "proto/client/recall.h"
 #include "proto/net/revoked.h"
 
 #include <curl/curl.h>
@@ -429,7 +430,9 @@ static int run(void *ctx, const struct args *args)
         args_error(args, "config", error);
         return ARGS_WRONG;
     }
-    if (args_given(args, "check")) {
+    if (fetch_outbound_set(&edge->config->outbound) < 0) {
+        status = fail("no memory");
+    } else if (args_given(args, "check")) {
         struct edge_merged *merged = NULL;
         status = check_files(edge->config, args, &merged);
         if (status == EXIT_SUCCESS && args_given(args, "probe"))

@@ -2,6 +2,7 @@
 #include "edge/reload.h"
 
 #include "edge/courier/courier.h"
+#include "edge/fetch/outbound.h"
 #include "edge/worker.h"
 #include "proto/base/log.h"
 #include "proto/http/server_tls.h"
@@ -92,6 +93,9 @@ static int read_and_publish(struct edge_reload *r, char error[BASE_CONF_ERROR])
         rc = merge_shared(r, config, &merged, error);
     if (rc == 0) {
         (void)snprintf(error, BASE_CONF_ERROR, "out of memory");
+        rc = fetch_outbound_set(&config->outbound); /* The new tokens may need the new proxy. */
+    }
+    if (rc == 0) {
         g = edge_generation_merged(config, merged, r->generation, r->n_workers);
         rc = g != NULL ? await_tokens(r, g->targets, TOKENS_WAIT_MS) : -ENOMEM;
     }

@@ -421,6 +421,8 @@ static int read_all(struct base_conf *conf, struct edge_config *c, char *error)
     if (rc == 0)
         rc = read_ledger(conf, c, error);
     if (rc == 0)
+        rc = base_outbound_read(&c->outbound, conf, error);
+    if (rc == 0)
         rc = edge_targets_read(&c->targets, conf, error);
     if (rc == 0)
         rc = edge_guard_config_read(&c->guard, conf, error);
@@ -495,6 +497,7 @@ void edge_config_free(struct edge_config *c)
     edge_origins_close(&c->origins);
     vault_wipe(&c->foreign_secret);
     vault_wipe(&c->providers_key);
+    explicit_bzero(&c->outbound, sizeof c->outbound);
     free(c->state_dir);
     free(c->spool_dir);
     free(c->tls_cert);

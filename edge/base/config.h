@@ -16,6 +16,7 @@
 #include "edge/oidc/sso_config.h"
 #include "edge/service/token.h"
 #include "edge/target/targets.h"
+#include "proto/base/outbound.h"
 #include "proto/client/cluster_conf.h"
 
 enum {
@@ -108,6 +109,7 @@ struct edge_config {
     struct ledger_conf ledger;
     struct ledger_client_config link; /* points into `ledger`; each worker sets its own loop */
     int64_t reserve_timeout_ms;
+    struct base_outbound outbound; /* It counts after fetch_outbound_set. */
     /* [provider], [route]: only those of the file. Calls use the targets of their view. */
     struct edge_targets targets;
     struct edge_guard_config guard;

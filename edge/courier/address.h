@@ -6,19 +6,16 @@
 #ifndef HOLDFAST_EDGE_COURIER_ADDRESS_H
 #define HOLDFAST_EDGE_COURIER_ADDRESS_H
 
+#include "proto/base/range.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/socket.h>
 
 enum { ADDRESS_RANGES_MAX = 32 };
 
-struct address_range {
-    uint8_t first[16]; /* an IPv4 address as ::ffff:a.b.c.d */
-    unsigned bits;     /* of 128 */
-};
-
 struct address_list {
-    struct address_range range[ADDRESS_RANGES_MAX];
+    struct base_range range[ADDRESS_RANGES_MAX];
     unsigned n;
 };
 

@@ -2,6 +2,7 @@
 #include "edge/courier/config.h"
 
 #include "edge/service/section.h"
+#include "proto/base/hosts.h"
 #include "proto/base/url.h"
 
 #include <errno.h>
@@ -132,15 +133,36 @@ static int read_web(struct base_conf *conf, struct courier_config *c, char *erro
     return 0;
 }
 
+static int read_allowed(struct base_conf *conf, struct courier_config *c, char *error)
+{
+    char entry[BASE_HOSTS_ENTRY_MAX];
+    const char *list = base_conf_get(conf, section, "allowed");
+    if (list == NULL)
+        return 0;
+    c->allowed_names = calloc(1, strlen(list) + sizeof ",");
+    if (c->allowed_names == NULL)
+        return -ENOMEM;
+    for (char *end = c->allowed_names; base_hosts_next(&list, entry);) {
+        if (base_hosts_kind_of(entry) == BASE_HOSTS_NAME) {
+            end = stpcpy(end, entry);
+            *end++ = ',';
+        } else if (c->allowed.n == ADDRESS_RANGES_MAX ||
+                   !base_range_read(&c->allowed.range[c->allowed.n++], entry)) {
+            return base_conf_fail(conf, section, "allowed", error,
+                                  "expected at most %d addresses or ranges, as 10.1.0.0/16, ::1, "
+                                  "or host names",
+                                  ADDRESS_RANGES_MAX);
+        }
+    }
+    return 0;
+}
+
 static int read_receivers(struct base_conf *conf, struct courier_config *c, char *error)
 {
-    const char *allowed = base_conf_get(conf, section, "allowed");
     const struct base_conf_number timeout = {"timeout_ms", &c->timeout_ms, 10000, 100, 60000};
-    if (allowed != NULL && !address_list_read(&c->allowed, allowed))
-        return base_conf_fail(conf, section, "allowed", error,
-                              "expected at most %d addresses or ranges, as 10.1.0.0/16, ::1",
-                              ADDRESS_RANGES_MAX);
-    int rc = base_conf_path_of(conf, section, "ca", false, &c->ca_file, error);
+    int rc = read_allowed(conf, c, error);
+    if (rc == 0)
+        rc = base_conf_path_of(conf, section, "ca", false, &c->ca_file, error);
     return rc == 0 ? base_conf_ints(conf, section, &timeout, 1, error) : rc;
 }
 
@@ -188,16 +210,28 @@ bool courier_config_allows(const struct courier_config *c, const char *url,
            (strncmp(url, "https://", 8) == 0 && address_is_public(address));
 }
 
+/* A customer cannot point one of these names at a private address. */
+bool courier_config_allows_proxy(const struct courier_config *c, const char *url)
+{
+    static const char slack_and_teams[] = "hooks.slack.com, hooks.slack-gov.com, "
+                                          "*.environment.api.powerplatform.com, "
+                                          "*.logic.azure.com, *.webhook.office.com";
+    if (strncmp(url, "https://", 8) != 0)
+        return false;
+    if (c->allowed_names != NULL && base_hosts_match(c->allowed_names, url, BASE_HOSTS_EXACT))
+        return true;
+    return base_hosts_match(slack_and_teams, url, BASE_HOSTS_EXACT);
+}
+
 struct courier_config *courier_config_copy(const struct courier_config *from)
 {
     struct courier_config *c = malloc(sizeof *c);
     if (c == NULL)
         return NULL;
     *c = *from;
-    char **const texts[] = {&c->files.vault,  &c->files.smtp_password,
-                            &c->files.heads,  &c->smtp,
-                            &c->smtp_user,    &c->from,
-                            &c->from_address, &c->ca_file};
+    char **const texts[] = {
+        &c->files.vault, &c->files.smtp_password, &c->files.heads, &c->smtp,         &c->smtp_user,
+        &c->from,        &c->from_address,        &c->ca_file,     &c->allowed_names};
     bool whole = true;
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         if (*texts[i] == NULL)
@@ -229,4 +263,5 @@ void courier_config_close(struct courier_config *c)
     free(c->from);
     free(c->from_address);
     free(c->ca_file);
+    free(c->allowed_names);
 }

@@ -10,7 +10,8 @@
  *   smtp_plain = true                          no TLS, for a relay on this machine
  *   from = Holdfast <alerts@example.com>
  *   url = https://holdfast.example.com         of the dashboard, for links; default: that of [web]
- *   allowed = 10.1.0.0/16, 127.0.0.1           private addresses that webhooks may use, also by http
+ *   allowed = 10.1.0.0/16, 127.0.0.1           private addresses that webhooks may use, also by http;
+ *                                              and names that they may reach through the proxy
  *   ca = ca.crt                                authorities of receivers; without it the system's
  *   heads_url = https://example.com/heads      a webhook that gets each head
  *   heads_secret_file = heads.secret           signs these posts
@@ -35,6 +36,7 @@ struct courier_config {
     char url[256];      /* "": not known */
     char operator_org[PROTO_NAME_MAX + 1]; /* of [web]; it gets the alerts on providers */
     struct address_list allowed;
+    char *allowed_names; /* The names in `allowed`, as a list of proto/base/hosts.h, or NULL. */
     char heads_url[512]; /* "": heads are not posted */
     char *ca_file;
     int64_t timeout_ms;
@@ -48,6 +50,8 @@ void courier_config_close(struct courier_config *c); /* wipes the secrets */
 /* Returns whether the courier may post to `url` if its host has this address. */
 bool courier_config_allows(const struct courier_config *c, const char *url,
                            const struct sockaddr *address);
+/* Returns whether the courier may post to `url` through a proxy, where it sees no address. */
+bool courier_config_allows_proxy(const struct courier_config *c, const char *url);
 /* Returns a copy that outlives a reload, or NULL if memory runs out. */
 struct courier_config *courier_config_copy(const struct courier_config *from);
 void courier_config_free(struct courier_config *c); /* Frees a copy, which may be NULL. */

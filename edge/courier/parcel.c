@@ -191,6 +191,7 @@ static int post(struct parcel *p, const char *id, const struct format_signature 
         return -EINVAL;
     snprintf(field, sizeof field, "webhook-id: %s", id);
     p->server.base_url = p->address;
+    p->server.is_direct = !courier_config_allows_proxy(p->sender->config, p->address);
     p->server.may_connect = may_connect;
     p->server.may_arg = p;
     if (!copy_ca_file(p))

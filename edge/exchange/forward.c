@@ -137,12 +137,20 @@ void exchange_blame_timeout(struct edge_exchange *x)
     (void)exchange_record_error(x, &error);
 }
 
-static const char *advice_on_ca(struct fetch_fault fault)
+static const char *advice_on(const struct fetch_server *server, struct fetch_fault fault)
 {
+    const bool uses_outbound = server->proxy.url == NULL && fetch_server_proxy(server) != NULL;
+    if (fault.cause == FETCH_UNRESOLVED)
+        return " If the edge needs a proxy, set 'proxy' in [outbound].";
+    if (uses_outbound &&
+        (fault.cause == FETCH_PROXY_FORBIDS || fault.cause == FETCH_PROXY_NO_ROUTE))
+        return " If the provider is in your own network, add it to 'no_proxy' in [outbound].";
     if (fault.cause != FETCH_UNTRUSTED)
         return "";
     if (fault.at_proxy)
         return " If the proxy has a private CA, set 'proxy_ca' to its file.";
+    if (uses_outbound && server->ca_file == NULL)
+        return " If the proxy inspects TLS, set 'extra_ca' in [outbound] to its CA.";
     return " If the provider has a private CA, set its 'ca' to that file.";
 }
 
@@ -158,7 +166,8 @@ enum exchange_state exchange_forwarded(struct edge_exchange *x)
     } else {
         struct edge_error error;
         edge_error_set(&error, 502, "provider_error", "provider_unreachable",
-                       "The call to the provider failed (%s).%s", up->why, advice_on_ca(up->fault));
+                       "The call to the provider failed (%s).%s", up->why,
+                       advice_on(&x->request.route->provider->server, up->fault));
         (void)exchange_record_error(x, &error);
     }
     base_log_seldom(BASE_LOG_WARN, "provider_call_failed", x->request.route->provider->name,

@@ -261,10 +261,12 @@ void fetch_call_expire(struct fetch_call *call, uint64_t now_ms)
         return; /* Those bytes may have come in time. fetch_gather_read checks again. */
     call->timed_out = true;
     snprintf(call->why, sizeof call->why, "%s", why);
-    if (!fetch_was_sent(call))
-        end(call, FETCH_NOT_SENT, why);
-    else
+    if (fetch_was_sent(call)) {
         mark(call);
+        return;
+    }
+    end(call, FETCH_NOT_SENT, why);
+    fetch_connect_advise(call, call->why, sizeof call->why);
 }
 
 void fetch_call_resume(struct fetch_call *call)

@@ -3,7 +3,7 @@
  */
 #include "edge/fetch/fetch_state.h"
 
-#include "proto/base/check.h"
+#include "edge/fetch/outbound.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -18,24 +18,32 @@ static bool begins(const char *text, const char *start)
     return text != NULL && strncmp(text, start, strlen(start)) == 0;
 }
 
-bool fetch_connect_has_tls(const struct fetch_server *server)
+static bool speaks_tls(const struct fetch_proxy *proxy)
 {
-    return begins(server->base_url, "https:") || begins(server->proxy.url, "https:");
+    return proxy != NULL && begins(proxy->url, "https:");
 }
 
-static const char *ca_file_of(const struct fetch_server *server)
+bool fetch_connect_has_tls(const struct fetch_call *call)
 {
-    if (server->ca_file == NULL && server->trusts_variables)
-        return fetch_trust_with_variables();
-    return server->ca_file;
+    return begins(call->server->base_url, "https:") || speaks_tls(call->proxy);
+}
+
+const struct fetch_proxy *fetch_server_proxy(const struct fetch_server *server)
+{
+    if (server->proxy.url != NULL)
+        return &server->proxy;
+    if (server->is_direct)
+        return NULL;
+    return fetch_outbound_proxy(server->base_url);
 }
 
 void fetch_server_preload(const struct fetch_server *server)
 {
+    const struct fetch_proxy *proxy = fetch_server_proxy(server);
     if (begins(server->base_url, "https:"))
-        fetch_trust_preload(ca_file_of(server));
-    if (begins(server->proxy.url, "https:"))
-        fetch_trust_preload(server->proxy.ca_file);
+        fetch_trust_preload(server->ca_file);
+    if (speaks_tls(proxy))
+        fetch_trust_preload(proxy->ca_file);
 }
 
 /* A proxy's CONNECT does not count. */
@@ -57,7 +65,8 @@ static curl_socket_t on_open(void *arg, curlsocktype purpose, struct curl_sockad
     }
     call->link = 0;
     call->handshakes = 0;
-    if (server->may_connect != NULL && !server->may_connect(server->may_arg, &a->addr)) {
+    const bool asks = server->may_connect != NULL && call->proxy == NULL;
+    if (asks && !server->may_connect(server->may_arg, &a->addr)) {
         call->address_refused = true;
         return CURL_SOCKET_BAD;
     }
@@ -69,7 +78,7 @@ static curl_socket_t on_open(void *arg, curlsocktype purpose, struct curl_sockad
 /* The first handshake on a socket is the proxy's, if that speaks TLS. */
 static bool shakes_with_proxy(const struct fetch_call *call)
 {
-    return call->handshakes == 1 && begins(call->server->proxy.url, "https:");
+    return call->handshakes == 1 && speaks_tls(call->proxy);
 }
 
 static CURLcode on_handshake(CURL *easy, void *ssl_ctx, void *arg)
@@ -79,32 +88,20 @@ static CURLcode on_handshake(CURL *easy, void *ssl_ctx, void *arg)
     call->handshakes++;
     const bool proxy = shakes_with_proxy(call);
     const CURLcode code =
-        fetch_trust_apply(easy, ssl_ctx, proxy ? server->proxy.ca_file : ca_file_of(server));
+        fetch_trust_apply(easy, ssl_ctx, proxy ? call->proxy->ca_file : server->ca_file);
     if (code != CURLE_SSL_CACERT_BADFILE)
         return code;
-    return fetch_authorities_apply(proxy ? server->proxy.authorities : server->authorities,
-                                   ssl_ctx);
-}
-
-/* Always a tunnel, also for http://: so no answer of the proxy's can pass for the server's. */
-static bool set_proxy(CURL *e, const struct fetch_proxy *proxy)
-{
-    /* The empty texts switch off the environment's http_proxy and no_proxy. */
-    if (proxy->url == NULL)
-        return curl_easy_setopt(e, CURLOPT_PROXY, "") == CURLE_OK;
-    curl_easy_setopt(e, CURLOPT_HTTPPROXYTUNNEL, 1L);
-    curl_easy_setopt(e, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
-    return curl_easy_setopt(e, CURLOPT_PROXY, proxy->url) == CURLE_OK &&
-           curl_easy_setopt(e, CURLOPT_NOPROXY, "") == CURLE_OK &&
-           curl_easy_setopt(e, CURLOPT_PROXYUSERNAME, proxy->user) == CURLE_OK &&
-           curl_easy_setopt(e, CURLOPT_PROXYPASSWORD, proxy->password) == CURLE_OK;
+    return fetch_authorities_apply(proxy ? call->proxy->authorities : server->authorities, ssl_ctx);
 }
 
 int fetch_connect_prepare(struct fetch_call *call)
 {
     const struct fetch_server *server = call->server;
     CURL *e = call->easy;
-    CHECK(server->may_connect == NULL || server->proxy.url == NULL);
+    const char *proxy_cas = NULL;
+    call->proxy = fetch_server_proxy(server);
+    if (call->proxy != NULL)
+        proxy_cas = fetch_authorities_name(call->proxy->authorities, call->proxy->ca_file);
     call->opened[0] = call->opened[1] = CURL_SOCKET_BAD;
     fetch_sockets_use(&call->lane->sockets, e);
     curl_easy_setopt(e, CURLOPT_OPENSOCKETFUNCTION, on_open);
@@ -116,11 +113,10 @@ int fetch_connect_prepare(struct fetch_call *call)
     curl_easy_setopt(e, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(e, CURLOPT_TCP_KEEPIDLE, (long)PROBE_AFTER_S);
     curl_easy_setopt(e, CURLOPT_TCP_KEEPINTVL, (long)PROBE_EVERY_S);
-    fetch_trust_prepare(e, fetch_authorities_name(server->authorities, ca_file_of(server)),
-                        fetch_authorities_name(server->proxy.authorities, server->proxy.ca_file));
+    fetch_trust_prepare(e, fetch_authorities_name(server->authorities, server->ca_file), proxy_cas);
     curl_easy_setopt(e, CURLOPT_SSL_CTX_FUNCTION, on_handshake);
     curl_easy_setopt(e, CURLOPT_SSL_CTX_DATA, call);
-    return set_proxy(e, &server->proxy) ? 0 : -ENOMEM;
+    return fetch_proxy_apply(e, call->proxy) ? 0 : -ENOMEM;
 }
 
 static enum fetch_cause cause_of_tunnel(long status)
@@ -130,6 +126,21 @@ static enum fetch_cause cause_of_tunnel(long status)
     if (status == 403)
         return FETCH_PROXY_FORBIDS;
     return status >= 500 ? FETCH_PROXY_NO_ROUTE : FETCH_OTHER_CAUSE;
+}
+
+void fetch_connect_advise(const struct fetch_call *call, char *why, size_t cap)
+{
+    const struct fetch_server *server = call->server;
+    const bool is_webhook = server->may_connect != NULL;
+    const size_t n = strlen(why);
+    if (call->proxy != NULL || call->link != 0 || call->address_refused)
+        return;
+    if (is_webhook && fetch_outbound_proxy(server->base_url) != NULL)
+        (void)snprintf(why + n, cap - n,
+                       "; to use the proxy, a webhook needs https and its host name in the edge's "
+                       "'allowed'");
+    else if (is_webhook || !server->is_direct)
+        fetch_outbound_name_ignored(server->base_url, why, cap);
 }
 
 /* Clients read these texts, so they name no host, file or login. */
@@ -158,10 +169,14 @@ void fetch_connect_fault(struct fetch_call *call, CURLcode code, char *why, size
         call->fault.cause = FETCH_BAD_CA_FILE;
     } else if (code == CURLE_SSL_CONNECT_ERROR) {
         call->fault.cause = FETCH_NO_HANDSHAKE;
+    } else if (code == CURLE_COULDNT_RESOLVE_HOST) {
+        call->fault.cause = FETCH_UNRESOLVED;
     }
-    const bool at_proxy = call->server->proxy.url != NULL && call->link == 0 && tunnel == 0 &&
+    const bool at_proxy = call->proxy != NULL && call->link == 0 && tunnel == 0 &&
                           (call->handshakes == 0 || of_proxy);
     call->fault.at_proxy = at_proxy;
     (void)snprintf(why, cap, "%s%s%s%s", at_proxy ? "at the proxy: " : "", cause,
                    detail != NULL ? ": " : "", detail != NULL ? detail : "");
+    if (detail == NULL)
+        fetch_connect_advise(call, why, cap);
 }

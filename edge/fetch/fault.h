@@ -17,6 +17,7 @@ struct fetch_fault {
         FETCH_OTHER_NAME,     /* The certificate is for another host. */
         FETCH_UNTRUSTED,      /* The certificate has another fault. */
         FETCH_BAD_CA_FILE,
+        FETCH_UNRESOLVED, /* DNS does not know the server's name. */
     } cause;
     bool at_proxy;
 };

@@ -83,7 +83,7 @@ static void on_worked(void *arg)
 
 static bool begin(struct fetcher *f, struct fetch_call *call)
 {
-    if (!fetch_connect_has_tls(call->server))
+    if (!fetch_connect_has_tls(call))
         return add(call);
     call->is_waiting = true;
     TAILQ_INSERT_TAIL(&f->waiting, call, waiting);

@@ -69,9 +69,9 @@ struct fetch_server {
     /* What ca_file held earlier (trust.h). They count while the file cannot be read. NULL: none */
     struct fetch_authorities *authorities;
     char *credential;         /* a request field that holds a secret: never log it. NULL: none */
-    struct fetch_proxy proxy; /* never with may_connect, which would see the proxy's address */
+    struct fetch_proxy proxy; /* It overrides the proxy of the process (outbound.h). */
     bool http2;
-    bool trusts_variables; /* Without ca_file, $SSL_CERT_FILE and $SSL_CERT_DIR add CAs. */
+    bool is_direct; /* The proxy of the process is not used. */
     int64_t connect_timeout_ms;
     int64_t first_byte_timeout_ms; /* to the answer's head; not counted while paused */
     int64_t idle_timeout_ms;       /* without a byte of the body; not counted while paused */
@@ -82,7 +82,8 @@ struct fetch_server {
     } patient; /* They replace the three timeouts above for a request that is `patient`. */
     /* Whether the first two deadlines hold for a whole answer too: see fetch_request.whole. */
     bool first_byte_for_whole, idle_for_whole;
-    /* Whether it may connect to an address that the name has led to. NULL: to any. */
+    /* Whether it may connect to an address that the name has led to. NULL: to any. It is not
+     * asked about a call through a proxy, which hides the address; see is_direct. */
     bool (*may_connect)(void *arg, const struct sockaddr *address);
     void *may_arg;
     /* Set if requests bring their own `proof`. It gets the start time of each call that is answered
@@ -130,6 +131,7 @@ struct fetch_call {
     void *easy; /* CURL */
     struct curl_slist *fields;
     const struct fetch_server *server;
+    const struct fetch_proxy *proxy; /* NULL: the call is direct. */
     struct fetch_timeouts timeouts;
     fetch_progress *on_progress;
     fetch_progress *done; /* Only fetch_collect sets this and most_bytes. */
@@ -160,6 +162,8 @@ struct fetch_call {
     LIST_ENTRY(fetch_call) in_lane;
 };
 
+/* Returns the proxy that a call to the server would use now, or NULL. */
+const struct fetch_proxy *fetch_server_proxy(const struct fetch_server *server);
 /* Parses the server's CAs before its first call needs them. That is slow, so call it outside the
  * loops. */
 void fetch_server_preload(const struct fetch_server *server);

@@ -43,7 +43,9 @@ void fetch_call_clean(struct fetch_call *call);  /* takes it off the dirty list 
 
 /* Sets up call->easy for it. 0 or -ENOMEM. */
 __attribute__((warn_unused_result)) int fetch_connect_prepare(struct fetch_call *call);
-bool fetch_connect_has_tls(const struct fetch_server *server);
+bool fetch_connect_has_tls(const struct fetch_call *call);
+/* For a call that got no connection, appends to `why` what has kept the call from a proxy. */
+void fetch_connect_advise(const struct fetch_call *call, char *why, size_t cap);
 /* Writes why a call has ended with this code, and sets call->fault. */
 void fetch_connect_fault(struct fetch_call *call, CURLcode code, char *why, size_t cap);
 

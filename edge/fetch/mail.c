@@ -4,8 +4,10 @@
  */
 #include "edge/fetch/mail.h"
 
+#include "edge/fetch/outbound.h"
 #include "edge/fetch/trust.h"
 #include "proto/base/clock.h"
+#include "proto/base/str.h"
 #include "proto/text/str.h"
 
 #include <errno.h>
@@ -27,6 +29,8 @@ struct fetch_mail {
     curl_mime *mime;
     struct curl_slist *fields, *recipients;
     char *ca_file;
+    const struct fetch_proxy *proxy; /* NULL: none */
+    unsigned handshakes;
     uint64_t until_ms;
     bool reply_open;  /* more lines of this reply follow */
     bool has_content; /* the server has asked for it */
@@ -110,7 +114,28 @@ static int on_progress(void *arg, curl_off_t a, curl_off_t b, curl_off_t c, curl
 static CURLcode on_handshake(CURL *easy, void *ssl_ctx, void *arg)
 {
     struct fetch_mail *m = arg;
+    m->handshakes++;
+    if (m->handshakes == 1 && m->proxy != NULL && base_starts_with(m->proxy->url, "https:"))
+        return fetch_trust_apply(easy, ssl_ctx, m->proxy->ca_file);
     return fetch_trust_apply(easy, ssl_ctx, m->ca_file);
+}
+
+/* Returns whether the mail has failed at an HTTP proxy. Most of them allow only port 443. */
+static bool explain_proxy(struct fetch_mail *m, CURLcode code)
+{
+    long status = 0;
+    curl_easy_getinfo(m->easy, CURLINFO_HTTP_CONNECTCODE, &status);
+    if (m->proxy == NULL || !base_starts_with(m->proxy->url, "http") || status / 100 == 2)
+        return false;
+    if (status == 0)
+        (void)snprintf(m->end.words, sizeof m->end.words, "at the proxy: %s",
+                       curl_easy_strerror(code));
+    else
+        (void)snprintf(m->end.words, sizeof m->end.words,
+                       "the proxy answered with status %ld. Allow the mail port there, or add the "
+                       "server to no_proxy in [outbound]",
+                       status);
+    return true;
 }
 
 static void explain(struct fetch_mail *m, CURLcode code)
@@ -130,6 +155,10 @@ static void explain(struct fetch_mail *m, CURLcode code)
     }
     (void)snprintf(m->end.words, sizeof m->end.words, "%s%s%s", cause, detail != NULL ? ": " : "",
                    detail != NULL ? detail : "");
+    const char *url = NULL;
+    curl_easy_getinfo(m->easy, CURLINFO_EFFECTIVE_URL, &url);
+    if (url != NULL && (code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_CONNECT))
+        fetch_outbound_name_ignored(url, m->end.words, sizeof m->end.words);
 }
 
 static void run(void *arg)
@@ -138,7 +167,7 @@ static void run(void *arg)
     const CURLcode code = curl_easy_perform(m->easy);
     if (m->mime == NULL)
         m->end.taken = code == CURLE_OK;
-    if (!m->end.taken && m->end.code == 0)
+    if (!m->end.taken && m->end.code == 0 && !explain_proxy(m, code))
         explain(m, code);
     uv_async_send(&m->over);
 }
@@ -221,9 +250,9 @@ static int set_server(struct fetch_mail *m, const struct fetch_mail_request *r)
 {
     CURL *e = m->easy;
     m->ca_file = r->ca_file != NULL ? strdup(r->ca_file) : NULL;
-    /* The empty text switches off the environment's proxies. */
+    m->proxy = fetch_outbound_proxy(r->server);
     if ((r->ca_file != NULL && m->ca_file == NULL) || !set_text(e, CURLOPT_URL, r->server) ||
-        !set_text(e, CURLOPT_PROTOCOLS_STR, "smtp,smtps") || !set_text(e, CURLOPT_PROXY, "") ||
+        !set_text(e, CURLOPT_PROTOCOLS_STR, "smtp,smtps") || !fetch_proxy_apply(e, m->proxy) ||
         (r->user != NULL &&
          !(set_text(e, CURLOPT_USERNAME, r->user) && set_text(e, CURLOPT_PASSWORD, r->password))))
         return -ENOMEM;

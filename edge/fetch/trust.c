@@ -32,6 +32,7 @@ struct fetch_trust {
     struct stamps {
         struct stamp file, folder;
         struct stamp added_file, added_folders; /* of SSL_CERT_FILE and SSL_CERT_DIR */
+        struct stamp extra_file;
     } stamps;
     char name[]; /* of the file; empty: the system's */
 };
@@ -39,6 +40,7 @@ struct fetch_trust {
 /* The cache has one entry for each CA file, and lives as long as the process. */
 static struct fetch_trust *cache;
 static pthread_mutex_t cache_mutex = PTHREAD_MUTEX_INITIALIZER;
+static const char *extra_file = ""; /* cache_mutex guards it. */
 
 static struct stamp stamp_of(const char *path)
 {
@@ -150,10 +152,7 @@ const char *fetch_trust_file_fault(const char *file)
     return fault;
 }
 
-/* ---- the CAs that the environment adds ---- */
-
-/* This stands for a file's name, in the cache and for libcurl. */
-static const char WITH_VARIABLES[] = "$SSL_CERT_FILE:$SSL_CERT_DIR";
+/* ---- the CAs that the environment and [outbound] add ---- */
 
 static const char *variable(const char *name)
 {
@@ -161,11 +160,11 @@ static const char *variable(const char *name)
     return value != NULL ? value : "";
 }
 
-const char *fetch_trust_with_variables(void)
+void fetch_trust_set_extra(const char *file)
 {
-    if (*variable("SSL_CERT_FILE") == '\0' && *variable("SSL_CERT_DIR") == '\0')
-        return NULL;
-    return WITH_VARIABLES;
+    pthread_mutex_lock(&cache_mutex);
+    extra_file = file;
+    pthread_mutex_unlock(&cache_mutex);
 }
 
 /* Takes the next folder from a list with colons. Returns false at the list's end. */
@@ -178,9 +177,10 @@ static bool next_folder(const char **list, char folder[PATH_MAX])
     return n > 0;
 }
 
-static void stamp_variables(struct stamps *s)
+static void stamp_added(struct stamps *s)
 {
     char folder[PATH_MAX];
+    s->extra_file = stamp_of(extra_file);
     s->added_file = stamp_of(variable("SSL_CERT_FILE"));
     for (const char *list = variable("SSL_CERT_DIR"); next_folder(&list, folder);) {
         const struct stamp one = stamp_of(folder);
@@ -220,33 +220,35 @@ static bool is_usable(const char *name, const char *path, const char *fault)
     char cause[PATH_MAX + 160];
     if (fault == NULL)
         return true;
-    (void)snprintf(cause, sizeof cause, "$%s adds no CA from %s: %s", name, path, fault);
+    (void)snprintf(cause, sizeof cause, "%s adds no CA from %s: %s", name, path, fault);
     base_log(BASE_LOG_WARN, "config_warning", BASE_S("cause", cause), NULL);
     return false;
 }
 
-/* Returns whether the variables have added anything. */
-static bool load_variables(X509_STORE *store)
+/* Returns whether these sources have added anything. */
+static bool load_added(X509_STORE *store)
 {
     char folder[PATH_MAX];
     const char *file = variable("SSL_CERT_FILE");
-    bool added = *file != '\0' && is_usable("SSL_CERT_FILE", file, load_regular_file(store, file));
+    bool added = *file != '\0' && is_usable("$SSL_CERT_FILE", file, load_regular_file(store, file));
     for (const char *list = variable("SSL_CERT_DIR"); next_folder(&list, folder);)
-        added |= is_usable("SSL_CERT_DIR", folder, load_folder(store, folder));
+        added |= is_usable("$SSL_CERT_DIR", folder, load_folder(store, folder));
+    if (*extra_file != '\0')
+        added |= is_usable("extra_ca", extra_file, load_regular_file(store, extra_file));
     return added;
 }
 
 /* ---- the cache ---- */
 
 /* A certificate of a folder is read when a connection first needs it. NULL: nothing is usable. */
-static X509_STORE *read_store(const char *file, const char *folder, bool with_variables)
+static X509_STORE *read_store(const char *file, const char *folder, bool with_added)
 {
     X509_STORE *store = new_store();
     if (store == NULL)
         return NULL;
     bool has_file = file != NULL && load_file(store, file) == NULL;
     bool has_folder = folder != NULL && X509_STORE_load_path(store, folder) == 1;
-    bool has_added = with_variables && load_variables(store);
+    bool has_added = with_added && load_added(store);
     ERR_clear_error();
     if (!has_file && !has_folder && !has_added) {
         X509_STORE_free(store);
@@ -274,19 +276,19 @@ static const struct fetch_trust *current_entry(CURL *easy, const char *file)
     struct fetch_trust *t = entry_of(file != NULL ? file : "");
     if (t == NULL)
         return NULL;
-    const bool with_variables = file == WITH_VARIABLES;
-    if (file == NULL || with_variables)
+    const bool with_added = file == NULL;
+    if (with_added)
         file = base_shipped_authorities();
     if (file == NULL) { /* these two tell libcurl's defaults, whatever is set */
         curl_easy_getinfo(easy, CURLINFO_CAINFO, &file);
         curl_easy_getinfo(easy, CURLINFO_CAPATH, &folder);
     }
     struct stamps now = {.file = stamp_of(file), .folder = stamp_of(folder)};
-    if (with_variables)
-        stamp_variables(&now);
+    if (with_added)
+        stamp_added(&now);
     if (t->store == NULL || memcmp(&now, &t->stamps, sizeof now) != 0) {
         X509_STORE_free(t->store); /* open connections keep their reference */
-        t->store = read_store(file, folder, with_variables);
+        t->store = read_store(file, folder, with_added);
         t->stamps = now;
     }
     return t;

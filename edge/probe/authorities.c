@@ -8,7 +8,7 @@
 
 const char *probe_authorities_fault(const char *file)
 {
-    return file != NULL ? fetch_trust_file_fault(file) : NULL;
+    return file != NULL && *file != '\0' ? fetch_trust_file_fault(file) : NULL;
 }
 
 static void warn(const char *section, const char *key, const char *file)
@@ -36,4 +36,6 @@ void probe_authorities_warn(const struct edge_config *config)
     for (unsigned i = 0; i < config->guard.n_moderators; i++)
         warn_of_server("moderator", &config->guard.moderators[i].provider);
     warn("courier", "ca", config->courier.ca_file);
+    warn(BASE_OUTBOUND, "extra_ca", config->outbound.extra_ca);
+    warn(BASE_OUTBOUND, "proxy_ca", config->outbound.proxy.ca_file);
 }

@@ -5,6 +5,7 @@
 #include "edge/probe/services.h"
 
 #include "edge/courier/smtp.h"
+#include "edge/fetch/outbound.h"
 #include "edge/probe/print.h"
 #include "proto/base/url.h"
 
@@ -61,9 +62,17 @@ static bool find_heads(const struct courier_config *c)
     bool allowed = false;
     if (!base_url_host(c->heads_url, host, sizeof host) || strchr(c->heads_url, '@') != NULL)
         return true;
+    const bool has_proxy = fetch_outbound_proxy(c->heads_url) != NULL;
+    if (has_proxy && courier_config_allows_proxy(c, c->heads_url)) {
+        probe_print("  ok        heads_url       ", "The courier may post to %s, by the proxy.",
+                    host);
+        return true;
+    }
     const int unknown = getaddrinfo(host, NULL, NULL, &list);
     if (unknown) {
-        probe_print("  FAILED    heads_url       ", "%s: %s", host, gai_strerror(unknown));
+        probe_print("  FAILED    heads_url       ", "%s: %s%s", host, gai_strerror(unknown),
+                    has_proxy ? ".\nFix: for the proxy, add this name to allowed in [courier]."
+                              : "");
         return false;
     }
     for (const struct addrinfo *a = list; a != NULL; a = a->ai_next)

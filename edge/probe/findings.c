@@ -88,12 +88,13 @@ static void say_no_answer(struct findings *f, const char *finding, const char *s
 {
     const char *file = c->fault.cause == FETCH_BAD_CA_FILE ? probe_fix_authorities(c) : NULL;
     const char *fault = probe_authorities_fault(file);
+    const char *where = probe_fix_is_in_outbound(c) ? "[outbound]" : f->at_provider;
     if (fault != NULL)
         say(f, finding, PROBE_FAILED, "%s: the authorities cannot be read: %s: %s.\nFix: %s in %s.",
-            subject, file, fault, probe_fix_connection(c), f->at_provider);
+            subject, file, fault, probe_fix_connection(c), where);
     else
         say(f, finding, PROBE_FAILED, "%s: %s.\nFix: %s in %s.", subject, c->why,
-            probe_fix_connection(c), f->at_provider);
+            probe_fix_connection(c), where);
 }
 
 static bool find_reachable(struct findings *f, const struct probe_call *c)

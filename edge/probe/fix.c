@@ -20,7 +20,16 @@ static bool is_https(const char *url)
 const char *probe_fix_authorities(const struct probe_call *c)
 {
     const struct fetch_server *server = &c->route->provider->server;
-    return c->fault.at_proxy ? server->proxy.ca_file : server->ca_file;
+    const struct fetch_proxy *proxy = fetch_server_proxy(server);
+    return c->fault.at_proxy && proxy != NULL ? proxy->ca_file : server->ca_file;
+}
+
+bool probe_fix_is_in_outbound(const struct probe_call *c)
+{
+    const struct fetch_server *server = &c->route->provider->server;
+    if (server->proxy.url != NULL || fetch_server_proxy(server) == NULL)
+        return false;
+    return c->fault.at_proxy || (c->fault.cause == FETCH_UNTRUSTED && server->ca_file == NULL);
 }
 
 /* A server without TLS answers a handshake with an error, or waits for the end of a request. */
@@ -31,6 +40,12 @@ static bool may_lack_tls(const struct probe_call *c, const char *url)
 
 static const char *fix_of_proxy(const struct probe_call *c)
 {
+    const struct fetch_proxy *proxy = fetch_server_proxy(&c->route->provider->server);
+    const bool is_refused =
+        c->fault.cause == FETCH_PROXY_FORBIDS || c->fault.cause == FETCH_PROXY_NO_ROUTE;
+    if (is_refused && probe_fix_is_in_outbound(c))
+        return "check base_url, and let the proxy reach that host and port; or add the host to "
+               "no_proxy";
     if (c->fault.cause == FETCH_PROXY_LOGIN)
         return "check the proxy's login: the user in proxy, and the password there or in "
                "proxy_password_file,";
@@ -44,7 +59,7 @@ static const char *fix_of_proxy(const struct probe_call *c)
         return "use the certificate's host name for proxy";
     if (fetch_blames_certificate(c->fault))
         return "set proxy_ca to the file of the certificate's authority";
-    if (may_lack_tls(c, c->route->provider->server.proxy.url))
+    if (proxy != NULL && may_lack_tls(c, proxy->url))
         return "if the proxy's port has no TLS, use http://; else check host and port of proxy";
     return "check that the proxy runs, and check scheme, port and login of proxy";
 }
@@ -54,6 +69,10 @@ const char *probe_fix_connection(const struct probe_call *c)
     const char *url = c->route->provider->server.base_url;
     if (c->fault.at_proxy)
         return fix_of_proxy(c);
+    if (probe_fix_is_in_outbound(c))
+        return "set extra_ca to the CA of the provider, or of a proxy that inspects TLS,";
+    if (c->fault.cause == FETCH_UNRESOLVED)
+        return "if this machine needs a proxy, set proxy in [outbound]; else check base_url";
     if (c->fault.cause == FETCH_OTHER_NAME)
         return "use the certificate's host name for base_url";
     if (fetch_blames_certificate(c->fault))

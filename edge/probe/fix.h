@@ -23,5 +23,7 @@ const char *probe_fix_request(const struct probe_call *c);
 
 /* Returns the CA file that the failed TLS handshake used, or NULL if it used the system's CAs. */
 const char *probe_fix_authorities(const struct probe_call *c);
+/* Returns whether the keys that probe_fix_connection names are those of [outbound]. */
+bool probe_fix_is_in_outbound(const struct probe_call *c);
 
 #endif

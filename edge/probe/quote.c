@@ -47,7 +47,8 @@ static size_t run_of_pass(struct proto_str text, size_t at, struct edge_credenti
 static size_t secret_at(const struct edge_provider *provider, struct proto_str text, size_t at)
 {
     const struct edge_extras *extras = &provider->extras;
-    const char *password = provider->server.proxy.password;
+    const struct fetch_proxy *proxy = fetch_server_proxy(&provider->server);
+    const char *password = proxy != NULL ? proxy->password : NULL;
     size_t n = run_of_field(text, at, provider->server.credential);
     n = MAX(n, run_of_pass(text, at, provider->credential));
     for (unsigned i = 0; i < extras->n_fields; i++)

@@ -2,16 +2,14 @@
 #include "edge/target/connection.h"
 
 #include "edge/fetch/trust.h"
+#include "proto/base/proxy.h"
 #include "proto/base/typed.h"
 
 #include <arpa/inet.h>
-#include <curl/curl.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-enum { PASSWORD_MAX = 4096 };
 
 /* Providers' docs often show the whole address of a call. */
 static void warn_of_path(struct base_conf *conf, const char *section, const char *url, size_t n)
@@ -83,98 +81,26 @@ int edge_connection_check(const struct fetch_server *server, struct base_conf *c
                           "https://, or set allow_plain_http = true if you trust that network");
 }
 
-/* ---- the proxy. No error quotes its URL, which may hold a password. ---- */
+/* ---- the proxy ---- */
 
-/* A part of the URL, for the caller to free. NULL: it has none. */
-static char *part_of(CURLU *url, CURLUPart part)
+/* An empty text leaves *out NULL. Returns false if memory runs out. */
+static bool keep(char **out, const char *text)
 {
-    char *text = NULL;
-    if (curl_url_get(url, part, &text, CURLU_URLDECODE) != CURLUE_OK)
-        return NULL;
-    char *copy = strdup(text);
-    explicit_bzero(text, strlen(text));
-    curl_free(text);
-    return copy;
-}
-
-/* false: the text is no URL of a proxy. */
-static bool split_proxy(const char *text, struct fetch_proxy *proxy)
-{
-    if (strncmp(text, "http://", 7) != 0 && strncmp(text, "https://", 8) != 0 &&
-        strncmp(text, "socks5h://", 10) != 0)
-        return false;
-    const char *host = strstr(text, "://") + 3, *at = strrchr(host, '@');
-    const int scheme_len = (int)(host - text);
-    const char *path = host + strcspn(host, "/?#");
-    CURLU *url = curl_url();
-    char *port = NULL;
-    bool ok = url != NULL && (*path == '\0' || strcmp(path, "/") == 0) &&
-              curl_url_set(url, CURLUPART_URL, text, CURLU_NON_SUPPORT_SCHEME) == CURLUE_OK &&
-              (port = part_of(url, CURLUPART_PORT)) != NULL;
-    if (ok) {
-        proxy->user = part_of(url, CURLUPART_USER);
-        proxy->password = part_of(url, CURLUPART_PASSWORD);
-        ok = asprintf(&proxy->url, "%.*s%s", scheme_len, text, at != NULL ? at + 1 : host) >= 0;
-        if (!ok)
-            proxy->url = NULL;
-    }
-    free(port);
-    curl_url_cleanup(url);
-    return ok;
-}
-
-/* A password may really begin or end with blanks or quotes, so they stay. */
-static void keep_first_line(char *password, struct base_conf *conf, const char *section,
-                            const char *key)
-{
-    const char *p = password;
-    const size_t line = strcspn(p, "\n");
-    size_t n = line;
-    explicit_bzero(password + line, strlen(password + line));
-    base_typed_trim(&p, &n);
-    if (n == 0)
-        base_conf_warn(conf, section, key, "the first line of the file has no password");
-    else if (n < line || base_typed_unquote(&p, &n))
-        base_conf_warn(conf, section, key,
-                       "the blanks or quotes at the ends of the file's first line count as part of "
-                       "the password");
-}
-
-static int read_password(struct base_conf *conf, const char *section, struct fetch_proxy *proxy,
-                         char *error)
-{
-    static const char key[] = "proxy_password_file";
-    char *file, why[BASE_TYPED_WHY];
-    int rc = base_conf_path_of(conf, section, key, false, &file, error);
-    if (rc < 0 || file == NULL)
-        return rc;
-    if (proxy->user == NULL || proxy->password != NULL) {
-        free(file);
-        return base_conf_fail(
-            conf, section, key, error,
-            "expected a proxy with a user and no password: http://USER@HOST:PORT");
-    }
-    proxy->password = base_typed_read_loose(file, PASSWORD_MAX, NULL, why);
-    if (proxy->password == NULL)
-        rc = base_conf_fail(conf, section, key, error, "%s: %s", file, why);
-    else
-        keep_first_line(proxy->password, conf, section, key);
-    free(file);
-    return rc;
+    if (*text == '\0')
+        return true;
+    *out = strdup(text);
+    return *out != NULL;
 }
 
 int edge_connection_read_proxy(struct fetch_proxy *proxy, struct base_conf *conf,
                                const char *section, char error[BASE_CONF_ERROR])
 {
-    const char *text = base_conf_get(conf, section, "proxy");
-    if (text != NULL && !split_proxy(text, proxy))
-        return base_conf_fail(conf, section, "proxy", error,
-                              "expected http://, https:// or socks5h://, and then "
-                              "[USER[:PASSWORD]@]HOST:PORT with the login percent-encoded");
-    int rc = base_conf_path_of(conf, section, "proxy_ca", false, &proxy->ca_file, error);
-    if (rc == 0 && proxy->ca_file != NULL && (text == NULL || strncmp(text, "https:", 6) != 0))
-        return base_conf_fail(conf, section, "proxy_ca", error, "expected a proxy with https://");
-    return rc == 0 ? read_password(conf, section, proxy, error) : rc;
+    struct base_proxy read = {0};
+    const int rc = base_proxy_read(&read, conf, section, error);
+    const bool kept = keep(&proxy->url, read.url) && keep(&proxy->ca_file, read.ca_file) &&
+                      keep(&proxy->user, read.user) && keep(&proxy->password, read.password);
+    explicit_bzero(&read, sizeof read);
+    return kept ? rc : -ENOMEM;
 }
 
 /* ---- the section ---- */
@@ -209,7 +135,6 @@ int edge_connection_read(struct fetch_server *server, const struct schema_provid
                          struct base_conf *conf, const char *section, char error[BASE_CONF_ERROR])
 {
     server->http2 = v->http2.number;
-    server->trusts_variables = true;
     set_timeouts(server, v);
     const int rc = read_url(conf, section, v->base_url.text, &server->base_url, error);
     if (rc < 0)

@@ -151,7 +151,8 @@ static int read_token_way(const struct reading *r)
     struct fetch_server *server = &r->credential->token_server;
     struct schema_value timeout = {0};
     int rc = base_conf_path_of(r->conf, r->section, "token_ca", false, &server->ca_file, r->error);
-    if (rc == 0 && !cloud_source_asks_metadata(r->source))
+    server->is_direct = cloud_source_asks_metadata(r->source);
+    if (rc == 0 && !server->is_direct)
         rc = edge_connection_read_proxy(&server->proxy, r->conf, r->section, r->error);
     if (rc == 0)
         rc = read_key(r, "token_timeout_ms", &timeout);

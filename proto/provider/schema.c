@@ -177,6 +177,9 @@ static const char *fault_of_shared(const struct base_conf_entry *e)
     if (row->flags & (SCHEMA_FILE | SCHEMA_VARIABLE))
         return "the shared document names no file and no variable. Write a secret itself, as in "
                "api_key, or keep this provider in edge.conf";
+    if (strcmp(e->key, "proxy") == 0)
+        return "this key cannot be shared. Keep this provider in edge.conf, or give the whole edge "
+               "a proxy with 'holdfastctl setup --proxy URL'";
     return "this key cannot be shared. Keep this provider in edge.conf";
 }
 

@@ -5,7 +5,7 @@ set(one_thread admin args atomic_file backup billed captured_edge certs chat_bod
     cluster_conf conf corrections courier crowd data_dir dead_reader disk_space divergence drift edge_config
     edge_errors estimate family findings forecast formats guard handover histogram http_memory http_parser
     http_rules http_server intake journal load log long_texts members message money node node_config
-    outline prices profile progress pump read_on redact refusal refusals scan sections sheet sse state_sweep stripe
+    outbound outline prices profile progress pump read_on redact refusal refusals scan sections sheet sse state_sweep stripe
     health slices slow_disk targets tenure typed usage usage_store usage_zones vote_store wire zone_data)
 
 # hf_unit_test(NOUN libs...): tests/unit/test_NOUN.c, run by ctest as unit.NOUN.
@@ -135,6 +135,7 @@ hf_unit_test(edge_config holdfast_edge)
 hf_unit_test(tally holdfast_edge)
 hf_unit_test(targets holdfast_edge)
 hf_unit_test(courier holdfast_edge)
+hf_unit_test(outbound holdfast_edge)
 hf_unit_test(courier_outage hf_edge_rig)
 hf_unit_test(journal holdfast_edge)
 hf_unit_test(edge_name holdfast_edge)

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "edge/fetch/outbound.h"
+
+#include "edge/fetch/trust.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* A version is never changed or freed, so that a call needs no lock and no reference count. Only a
+ * reload that changes the settings adds a version. */
+struct version {
+    struct base_outbound settings;
+    struct fetch_proxy proxy; /* It points into `settings`. */
+    const struct version *earlier;
+};
+
+static const struct version *_Atomic newest;
+
+int fetch_outbound_set(const struct base_outbound *settings)
+{
+    const struct version *earlier = newest;
+    if (earlier == NULL && settings->proxy.url[0] == '\0' && settings->extra_ca[0] == '\0')
+        return 0;
+    if (earlier != NULL && memcmp(&earlier->settings, settings, sizeof *settings) == 0)
+        return 0;
+    struct version *v = calloc(1, sizeof *v);
+    if (v == NULL)
+        return -ENOMEM;
+    v->settings = *settings;
+    v->earlier = earlier;
+    struct base_proxy *proxy = &v->settings.proxy;
+    v->proxy.url = proxy->url;
+    if (proxy->user[0] != '\0' || proxy->password[0] != '\0') {
+        v->proxy.user = proxy->user;
+        v->proxy.password = proxy->password;
+    }
+    if (proxy->ca_file[0] != '\0')
+        v->proxy.ca_file = proxy->ca_file;
+    fetch_trust_set_extra(v->settings.extra_ca);
+    newest = v;
+    return 0;
+}
+
+const struct fetch_proxy *fetch_outbound_proxy(const char *url)
+{
+    const struct version *v = newest;
+    if (v == NULL || !base_outbound_is_proxied(&v->settings, url))
+        return NULL;
+    return &v->proxy;
+}
+
+void fetch_outbound_name_ignored(const char *url, char *why, size_t cap)
+{
+    const struct version *v = newest;
+    const bool has_proxy = v != NULL && v->proxy.url[0] != '\0';
+    const char *variable = base_outbound_variable();
+    if (variable == NULL || has_proxy || base_outbound_is_local(url))
+        return;
+    const size_t n = strlen(why);
+    (void)snprintf(why + n, cap - n, "; the edge ignores $%s, and [outbound] has no proxy",
+                   variable);
+}
+
+/* Always a tunnel, also for http://: so no answer of the proxy's can pass for the server's. */
+bool fetch_proxy_apply(CURL *easy, const struct fetch_proxy *proxy)
+{
+    /* The empty texts switch off the environment's http_proxy and no_proxy. */
+    if (proxy == NULL)
+        return curl_easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK;
+    curl_easy_setopt(easy, CURLOPT_HTTPPROXYTUNNEL, 1L);
+    curl_easy_setopt(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+    return curl_easy_setopt(easy, CURLOPT_PROXY, proxy->url) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_NOPROXY, "") == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_PROXYUSERNAME, proxy->user) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_PROXYPASSWORD, proxy->password) == CURLE_OK;
+}

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "proto/base/proxy.h"
+
+#include "proto/base/str.h"
+#include "proto/base/typed.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* ---- the URL ---- */
+
+/* A percent sign without two hex digits stands for itself. */
+static void decode(char *out, const char *p, const char *end)
+{
+    while (p < end) {
+        if (*p == '%' && end - p > 2 && isxdigit((unsigned char)p[1]) &&
+            isxdigit((unsigned char)p[2])) {
+            *out++ = (char)strtol((const char[]){p[1], p[2], '\0'}, NULL, 16);
+            p += 3;
+        } else {
+            *out++ = *p++;
+        }
+    }
+    *out = '\0';
+}
+
+static bool is_host_and_port(const char *p, const char *end)
+{
+    char address[BASE_PROXY_TEXT_MAX + 1], host[sizeof address];
+    uint16_t port;
+    (void)snprintf(address, sizeof address, "%.*s", (int)(end - p), p);
+    return base_address_split(address, host, sizeof host, &port) &&
+           strpbrk(host, "\"';,\\<>") == NULL;
+}
+
+bool base_proxy_parse(struct base_proxy *p, const char *text)
+{
+    if (!base_starts_with(text, "http://") && !base_starts_with(text, "https://") &&
+        !base_starts_with(text, "socks5h://"))
+        return false;
+    for (size_t i = 0; text[i] != '\0'; i++)
+        if (i == BASE_PROXY_TEXT_MAX || (unsigned char)text[i] <= ' ')
+            return false;
+    const char *login = strstr(text, "://") + strlen("://");
+    const char *end = login + strcspn(login, "/?#");
+    if (*end != '\0' && strcmp(end, "/") != 0)
+        return false;
+    const char *at = strrchr(login, '@');
+    const char *host = at != NULL ? at + 1 : login;
+    if (!is_host_and_port(host, end))
+        return false;
+    (void)snprintf(p->url, sizeof p->url, "%.*s%.*s", (int)(login - text), text, (int)(end - host),
+                   host);
+    if (at != NULL) {
+        const char *user_end = MIN(login + strcspn(login, ":"), at);
+        decode(p->user, login, user_end);
+        decode(p->password, user_end + 1, at);
+    }
+    return true;
+}
+
+bool base_proxy_parse_loose(struct base_proxy *p, const char *text)
+{
+    char url[BASE_PROXY_TEXT_MAX + 2]; /* A cut URL is still too long. */
+    if (strstr(text, "://") != NULL)
+        return base_proxy_parse(p, text);
+    const bool ok = snprintf(url, sizeof url, "http://%s", text) > 0 && base_proxy_parse(p, url);
+    explicit_bzero(url, sizeof url);
+    return ok;
+}
+
+/* ---- the keys ---- */
+
+/* A password may really begin or end with blanks or quotes, so they stay. */
+static void keep_first_line(char *password, struct base_conf *conf, const char *section,
+                            const char *key)
+{
+    const char *p = password;
+    const size_t line = strcspn(p, "\n");
+    size_t n = line;
+    explicit_bzero(password + line, strlen(password + line));
+    base_typed_trim(&p, &n);
+    if (n == 0)
+        base_conf_warn(conf, section, key, "the first line of the file has no password");
+    else if (n < line || base_typed_unquote(&p, &n))
+        base_conf_warn(conf, section, key,
+                       "the blanks or quotes at the ends of the file's first line count as part of "
+                       "the password");
+}
+
+static int read_password(struct base_proxy *p, struct base_conf *conf, const char *section,
+                         char *error)
+{
+    static const char key[] = "proxy_password_file";
+    char *file, why[BASE_TYPED_WHY];
+    int rc = base_conf_path_of(conf, section, key, false, &file, error);
+    if (rc < 0 || file == NULL)
+        return rc;
+    const char *url = base_conf_get(conf, section, "proxy");
+    if (url == NULL || strchr(url, '@') == NULL || p->password[0] != '\0') {
+        free(file);
+        return base_conf_fail(
+            conf, section, key, error,
+            "expected a proxy with a user and no password: http://USER@HOST:PORT");
+    }
+    char *password = base_typed_read_loose(file, BASE_PROXY_TEXT_MAX, NULL, why);
+    if (password == NULL) {
+        rc = base_conf_fail(conf, section, key, error, "%s: %s", file, why);
+    } else {
+        keep_first_line(password, conf, section, key);
+        (void)snprintf(p->password, sizeof p->password, "%s", password);
+    }
+    base_typed_free(password);
+    free(file);
+    return rc;
+}
+
+int base_proxy_read(struct base_proxy *p, struct base_conf *conf, const char *section,
+                    char error[BASE_CONF_ERROR])
+{
+    char *ca_file = NULL;
+    const char *text = base_conf_get(conf, section, "proxy");
+    if (text != NULL && !base_proxy_parse(p, text))
+        return base_conf_fail(conf, section, "proxy", error, BASE_PROXY_EXPECTED);
+    const int rc = base_conf_path_of(conf, section, "proxy_ca", false, &ca_file, error);
+    if (rc < 0)
+        return rc;
+    if (ca_file != NULL)
+        (void)snprintf(p->ca_file, sizeof p->ca_file, "%s", ca_file);
+    free(ca_file);
+    if (p->ca_file[0] != '\0' && !base_starts_with(p->url, "https:"))
+        return base_conf_fail(conf, section, "proxy_ca", error, "expected a proxy with https://");
+    return read_password(p, conf, section, error);
+}
