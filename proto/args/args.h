@@ -23,7 +23,7 @@
 enum {
     ARGS_RUN = -1,  /* no exit status: the command is to be run */
     ARGS_WRONG = 2, /* exit status: the command line cannot be understood */
-    ARGS_OPTIONS_MAX = 40,
+    ARGS_OPTIONS_MAX = 48,
     ARGS_REPEATED_MAX = 64, /* values of all options that may be given several times */
     ARGS_OPERANDS_MAX = 1000,
     ARGS_EXPECTED_MAX = 160,

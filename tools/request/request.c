@@ -5,12 +5,15 @@
 #include "tools/request/request.h"
 
 #include "proto/base/clock.h"
+#include "proto/base/outbound.h"
+#include "proto/base/shipped.h"
 #include "proto/base/typed.h"
 #include "proto/net/pem.h"
 
 #include <curl/curl.h>
 #include <dlfcn.h>
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -56,6 +59,9 @@ void request_close(struct request *r)
         libcurl.easy_cleanup(r->easy);
     if (r->url)
         libcurl.url_cleanup(r->url);
+    if (r->outbound)
+        explicit_bzero(r->outbound, sizeof *r->outbound);
+    free(r->outbound);
     base_buf_close(&r->response);
 }
 
@@ -136,6 +142,7 @@ void request_set_cookie(struct request *r, const char *cookie)
 void request_trust(struct request *r, const char *file, enum request_cas how)
 {
     char why[BASE_TYPED_WHY], *pem = NULL;
+    r->ca_file = file;
     if (how != REQUEST_CAS_VERBATIM)
         pem = pem_text_read(file, PEM_BUNDLE_BYTES_MAX, why);
     struct curl_blob blob = {pem, pem ? strlen(pem) : 0, CURL_BLOB_COPY};
@@ -154,6 +161,82 @@ const char *request_system_cas(void)
         libcurl.easy_getinfo(r.easy, CURLINFO_CAINFO, &path);
     request_close(&r);
     return path;
+}
+
+/* ---- the machine's proxy and CAs ---- */
+
+/* Returns whether the file has added certificates. `file` may be NULL or "". */
+static bool append_cas(struct base_buf *all, const char *file)
+{
+    char why[BASE_TYPED_WHY];
+    if (!file || !file[0])
+        return false;
+    char *pem = pem_text_read(file, PEM_BUNDLE_BYTES_MAX, why);
+    const bool added = pem && strstr(pem, "CERTIFICATE-----") &&
+                       base_buf_add(all, pem, strlen(pem)) == 0 && base_buf_add(all, "\n", 1) == 0;
+    base_typed_free(pem);
+    return added;
+}
+
+/* libcurl takes only one file of CAs, so the files are joined. */
+static void add_cas(struct request *r)
+{
+    struct base_buf all = {0};
+    const char *usual = r->ca_file;
+    bool adds = append_cas(&all, r->outbound->extra_ca);
+    if (!usual) {
+        adds |= append_cas(&all, getenv("SSL_CERT_FILE"));
+        usual = base_shipped_authorities();
+    }
+    if (!usual)
+        usual = request_system_cas();
+    if (adds) {
+        (void)append_cas(&all, usual);
+        struct curl_blob blob = {all.base, all.end, CURL_BLOB_COPY};
+        libcurl.easy_setopt(r->easy, CURLOPT_CAINFO_BLOB, &blob);
+        if (!r->outbound->proxy.ca_file[0])
+            libcurl.easy_setopt(r->easy, CURLOPT_PROXY_CAINFO_BLOB, &blob);
+    } else if (usual && r->outbound->proxy.url[0]) {
+        libcurl.easy_setopt(r->easy, CURLOPT_PROXY_CAINFO, usual);
+    }
+    base_buf_close(&all);
+}
+
+bool request_set_outbound(struct request *r, const struct base_outbound *outbound)
+{
+    const struct base_proxy *proxy = &outbound->proxy;
+    r->outbound = malloc(sizeof *r->outbound);
+    if (!r->outbound)
+        return false;
+    *r->outbound = *outbound;
+    add_cas(r);
+    if (!proxy->url[0])
+        return true;
+    libcurl.easy_setopt(r->easy, CURLOPT_NOPROXY, ""); /* $no_proxy does not count. */
+    libcurl.easy_setopt(r->easy, CURLOPT_HTTPPROXYTUNNEL, 1L);
+    if (proxy->user[0] || proxy->password[0]) {
+        libcurl.easy_setopt(r->easy, CURLOPT_PROXYUSERNAME, proxy->user);
+        libcurl.easy_setopt(r->easy, CURLOPT_PROXYPASSWORD, proxy->password);
+    }
+    if (proxy->ca_file[0]) {
+        libcurl.easy_setopt(r->easy, CURLOPT_PROXY_CAINFO, proxy->ca_file);
+        libcurl.easy_setopt(r->easy, CURLOPT_PROXY_CAPATH, NULL);
+    }
+    return true;
+}
+
+/* Returns the proxy for the present URL: "" for none, and NULL for the environment's. */
+static const char *proxy_of(const struct request *r)
+{
+    char *url = NULL;
+    if (r->is_loopback)
+        return "";
+    if (!r->outbound || !r->outbound->proxy.url[0])
+        return r->is_direct ? "" : NULL;
+    libcurl.url_get(r->url, CURLUPART_URL, &url, 0);
+    const bool is_proxied = !url || base_outbound_is_proxied(r->outbound, url);
+    libcurl.free(url);
+    return is_proxied ? r->outbound->proxy.url : "";
 }
 
 /* ---- sending ---- */
@@ -177,8 +260,7 @@ static void set_options(struct request *r, const struct request_message *m)
     libcurl.easy_setopt(r->easy, CURLOPT_CONNECTTIMEOUT_MS, r->connect_ms);
     libcurl.easy_setopt(r->easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
     libcurl.easy_setopt(r->easy, CURLOPT_LOW_SPEED_TIME, r->idle_s);
-    /* NULL stands for the environment's proxy. */
-    libcurl.easy_setopt(r->easy, CURLOPT_PROXY, r->is_direct || r->is_loopback ? "" : NULL);
+    libcurl.easy_setopt(r->easy, CURLOPT_PROXY, proxy_of(r));
     libcurl.easy_setopt(r->easy, CURLOPT_SSL_VERIFYPEER, r->is_unverified ? 0L : 1L);
     libcurl.easy_setopt(r->easy, CURLOPT_SSL_VERIFYHOST, r->is_unverified ? 0L : 2L);
     if (r->on_header) {

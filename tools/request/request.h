@@ -27,6 +27,8 @@ enum request_outcome {
     REQUEST_FAILED, /* for any other cause */
 };
 
+struct base_outbound;
+
 struct request {
     /* The caller sets these. 0 and NULL mean none. */
     long connect_ms, idle_s, total_ms; /* Timeouts. The total includes all redirects. */
@@ -47,6 +49,8 @@ struct request {
 
     /* These are private. */
     void *easy, *url;
+    const char *ca_file;
+    struct base_outbound *outbound;
     bool is_loopback, has_secret, is_too_large;
 };
 
@@ -80,6 +84,10 @@ void request_set_token(struct request *r, const char *token);
 void request_set_cookie(struct request *r, const char *cookie);
 /* Trusts the CAs in `file`. If the file is unreadable or invalid, request_send fails. */
 void request_trust(struct request *r, const char *file, enum request_cas how);
+/* Takes a copy of a machine's settings. Their proxy, if they have one, replaces the environment's.
+ * Their extra CAs are added to those of an earlier request_trust, whose file name must still be
+ * valid, or else to those of the system and $SSL_CERT_FILE. Returns false if memory runs out. */
+bool request_set_outbound(struct request *r, const struct base_outbound *outbound);
 /* Returns the path of the system's bundle of CAs, or NULL. */
 const char *request_system_cas(void);
 

@@ -145,7 +145,7 @@ function numericKeys() {
 
 /** Each key that the code reads by a literal name is on the page, and each key of the page's tables is in the code. */
 function checkKeys(page) {
-    const source = globSync(['{edge,ledger/node}/**/*.c', 'proto/client/*.c'], { cwd: root }).map(code)
+    const source = globSync(['{edge,ledger/node}/**/*.c', 'proto/client/*.c', 'proto/base/{outbound,proxy}.c'], { cwd: root }).map(code)
         .filter((text) => text.includes('base_conf')).join('\n');
     const named = all(page, /`(\w+)[` ]/g);
     const read = all(source, /base_conf_(?:get|need|int|text|bool|path_of|address)\([^,]+,\s+(?!"cluster")[^,]+,\s+"(\w+)"/g);

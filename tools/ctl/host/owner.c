@@ -107,6 +107,8 @@ int owner_give_file(struct ctl *c, const struct place *p, const char *path)
         return CTL_OK;
     if (!user.other)
         return chmod(path, mode) == 0 ? CTL_OK : disk_fail(c, "set the mode of", path);
+    if (p->system && strcmp(name, OWNER_PROXY_PASSWORD) == 0)
+        return give(c, path, 0, user.gid, 0640);
     const bool of_root = p->system && (open || fnmatch(of_operator, name, FNM_EXTMATCH) == 0);
     return give(c, path, of_root ? 0 : user.uid, user.gid, mode);
 }

@@ -10,6 +10,9 @@
 #include "tools/ctl/host/child.h"
 #include "tools/ctl/host/place.h"
 
+/* The edge reads this secret, and so does a timer that runs as root without capabilities. */
+#define OWNER_PROXY_PASSWORD "outbound.password"
+
 /* Returns the user that runs the node and the edge. If holdfastctl does not run as root, that is
  * the current user. If it runs as root, that is the user "holdfast" for a system installation, and
  * the owner of the data folder for any other installation. */

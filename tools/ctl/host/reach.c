@@ -133,6 +133,10 @@ static bool send_get(struct request *r, const struct reach_get *get, char why[RE
     (void)request_set_url(r, get->url);
     if (authorities)
         request_trust(r, authorities, REQUEST_CAS_USUAL);
+    if (get->outbound && !request_set_outbound(r, get->outbound)) {
+        (void)snprintf(why, REACH_WHY_MAX, "no memory");
+        return false;
+    }
     if (get->key)
         request_set_token(r, get->key);
     const enum request_outcome outcome = request_send(r, &(struct request_message){0});

@@ -42,8 +42,9 @@ struct reach_get {
     const char *authorities; /* This PEM file has the CAs to trust. NULL means the system's CAs. */
     /* If not NULL, this receives whether the server's certificate was rejected. */
     bool *untrusted;
+    const struct base_outbound *outbound; /* NULL: no proxy is used. */
 };
-/* Sends a GET request without a proxy, and waits at most 5 seconds. For status 200 it returns the
+/* Sends a GET request, and waits at most 5 seconds. For status 200 it returns the
  * body, which the caller must free. Otherwise it returns NULL and writes the cause to `why`. */
 char *reach_get(struct reach_get get, char why[REACH_WHY_MAX]);
 

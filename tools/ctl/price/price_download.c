@@ -6,7 +6,7 @@
 #include "proto/base/str.h"
 #include "proto/base/typed.h"
 #include "tools/ctl/host/disk.h"
-#include "tools/request/request.h"
+#include "tools/ctl/host/own_outbound.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -80,7 +80,8 @@ static int download(struct download *d, const char *address, const char *authori
     if (authority && authority[0])
         request_trust(&d->request, authority,
                       d->is_openrouter ? REQUEST_CAS_USUAL : REQUEST_CAS_ONLY);
-    return fetch(d);
+    const int rv = own_outbound_apply(d->c, &d->request);
+    return rv == CTL_OK ? fetch(d) : rv;
 }
 
 static int read_body(struct download *d, struct prices *out)

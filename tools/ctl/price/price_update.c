@@ -412,7 +412,8 @@ const struct args_command cmd_price_update = {
     .notes = "It asks on a terminal. Elsewhere it changes prices only with --yes. Models that the "
              "catalogue lacks and prices that were set by hand stay. A doubtful change is held "
              "back, such as a price that falls to less than half. It uses $https_proxy and "
-             "$no_proxy. LiteLLM's map comes from raw.githubusercontent.com. If OpenRouter is a "
+             "$no_proxy, or else the proxy in edge.conf. "
+             "LiteLLM's map comes from raw.githubusercontent.com. If OpenRouter is a "
              "provider, its own list gives the prices of its models.",
     .example = "holdfastctl price update --dry-run\n"
                "holdfastctl price update --yes"};

@@ -3,7 +3,7 @@
 
 #include "proto/base/format.h"
 #include "proto/base/typed.h"
-#include "tools/request/request.h"
+#include "tools/ctl/host/own_outbound.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -111,7 +111,9 @@ static int download_open(struct download *d, struct ctl *c, const struct account
                                        .is_download = true,
                                        .response.limit = BILL_FILE_MAX}};
     const char *missing = request_open(&d->request);
-    return missing ? ctl_fail(c, CTL_USAGE, "config", "this needs libcurl: %s", missing) : CTL_OK;
+    if (missing)
+        return ctl_fail(c, CTL_USAGE, "config", "this needs libcurl: %s", missing);
+    return own_outbound_apply(c, &d->request);
 }
 
 static enum request_outcome send_with_key(struct download *d)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The one change that a second setup makes: it adds OpenAI or Anthropic to an installation that
+ * A second setup adds OpenAI or Anthropic to an installation that
  * lacks it. The routes become those of a first setup with both.
  *
  * The record has a hash of edge.conf. If anybody else has changed that file, it stays as it is, and

@@ -240,6 +240,7 @@ static const struct {
     {setup_check_survivor_flags, ALWAYS},
     {setup_check_recovery, ALWAYS},
     {check_machine, ALWAYS},
+    {setup_read_outbound, ALWAYS},
     {from_backup_begin, NEW_FROM_BACKUP},
     {read_wishes, NEW},
     {setup_write_files, NEW},
@@ -252,6 +253,7 @@ static const struct {
     {setup_survive, INSTALLED},
     {setup_check_data, HAD_DATA},
     {setup_add_providers, INSTALLED},
+    {setup_change_outbound, ALWAYS},
     {from_backup_make_data, RESTORES},
     {open_keeper, ALWAYS},
     {setup_make_data, LACKS_DATA},
@@ -312,6 +314,7 @@ static int run(void *ctx, const struct args *a)
             rv = steps[i].run(&s);
     keeper_close(&s.keeper);
     providers_wipe(&s.providers);
+    explicit_bzero(&s.outbound, sizeof s.outbound);
     return rv;
 }
 
@@ -340,6 +343,13 @@ static const struct args_option options[] = {
      .repeat = PROVIDER_MODELS_MAX},
     {"local-price", "IN,OUT", .help = "dollars for a million of its tokens", .preset = "0.10,0.40"},
     {"local-key-file", "FILE", .help = "has its key, if it needs one"},
+    {"proxy", "URL",
+     .help = "the proxy for all outbound connections, or none (default: $https_proxy)"},
+    {"proxy-password-file", "FILE", .help = "has the password for --proxy http://USER@HOST:PORT"},
+    {"no-proxy", "A,B", ARGS_TEXT(0, BASE_NO_PROXY_MAX),
+     .help = "names, addresses and ranges that need no proxy (default: $no_proxy)"},
+    {"extra-ca", "FILE",
+     .help = "further CAs for outbound connections (default with a proxy: $SSL_CERT_FILE)"},
     {"listen", "ADDRESS",
      .help = "where API and dashboard listen; beyond loopback they speak TLS; 0.0.0.0: everywhere",
      .preset = "127.0.0.1"},
@@ -371,13 +381,14 @@ const struct args_command cmd_setup = {
     .options = options,
     .notes = "On a terminal it asks for what flags and environment leave open. sudo drops the "
              "providers' variables: type the keys when it asks, or use 'sudo "
-             "--preserve-env=OPENAI_API_KEY,ANTHROPIC_API_KEY'.\n\n"
+             "--preserve-env=OPENAI_API_KEY,ANTHROPIC_API_KEY'. It also drops $https_proxy: give "
+             "--proxy.\n\n"
              "As root it hands the programs to systemd. Otherwise 'holdfastctl run' keeps them "
              "running.\n\n"
              "On an empty machine, --restore makes new CAs and tokens. It first lists what was "
              "lost with the old ones, and needs your consent or --yes.\n\n"
              "A second setup finishes one that was interrupted. It changes nothing that stands, "
-             "but it can add OpenAI or Anthropic from a key file.",
+             "but it can add OpenAI or Anthropic from a key file, and change the proxy.",
     .example = "holdfastctl setup\n"
                "holdfastctl setup --provider gemini --key-file gemini.key\n"
                "holdfastctl setup --yes --run --local-url http://127.0.0.1:11434/v1"};

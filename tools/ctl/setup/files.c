@@ -168,6 +168,8 @@ static int write_new(struct setup *s, const char *draft)
         rv = disk_write(s->c, draft, texts[i].name, disk_text_close(&text), 0644);
         free(text.p);
     }
+    if (rv == CTL_OK)
+        rv = setup_write_outbound(s, draft);
     setup_note_edge_conf(s, draft);
     return rv == CTL_OK ? write_certs(s, draft) : rv;
 }
@@ -198,6 +200,8 @@ int setup_write_files(struct setup *s)
         rv = disk_folders(s->c, draft.text);
     if (rv == CTL_OK)
         rv = args_given(s->a, "join") ? setup_copy_join(s, draft.text) : write_new(s, draft.text);
+    if (rv == CTL_OK && args_given(s->a, "join"))
+        rv = setup_write_outbound(s, draft.text);
     providers_wipe(&s->providers);
     yyjson_mut_obj_put(s->record, yyjson_mut_str(s->c->doc, "flags"), setup_flags(s));
     if (rv == CTL_OK)

@@ -251,6 +251,25 @@ static const struct provider *local_server(const struct providers *p)
     return p->preset ? &p->of_preset : &p->one[PROVIDER_LOCAL];
 }
 
+/* A server of one's own seldom needs the proxy, so the direct way is tried first. */
+static char *get_by_any_way(struct providers *p, struct reach_get get, char why[REACH_WHY_MAX])
+{
+    struct base_outbound direct = {0};
+    char proxy_why[REACH_WHY_MAX];
+    memcpy(direct.extra_ca, p->outbound->extra_ca, sizeof direct.extra_ca);
+    if (direct.extra_ca[0])
+        get.outbound = &direct;
+    p->direct_url = local_server(p)->url;
+    char *text = reach_get(get, why);
+    if (text || *get.untrusted || !base_outbound_is_proxied(p->outbound, get.url))
+        return text;
+    get.outbound = p->outbound;
+    text = reach_get(get, proxy_why);
+    if (text)
+        p->direct_url = NULL;
+    return text;
+}
+
 /* A service does not inherit $SSL_CERT_FILE, so the edge gets a copy. A copy gets no updates, so the
  * system's authorities are tried first. */
 static char *get_models(struct providers *p, char why[REACH_WHY_MAX])
@@ -259,10 +278,10 @@ static char *get_models(struct providers *p, char why[REACH_WHY_MAX])
     const struct disk_path url = disk_path(local->url, "models");
     bool untrusted = false;
     struct reach_get get = {url.text, local->key[0] ? local->key : NULL, .untrusted = &untrusted};
-    char *text = reach_get(get, why);
+    char *text = get_by_any_way(p, get, why);
     get.authorities = untrusted ? variable("SSL_CERT_FILE") : NULL;
     if (get.authorities)
-        text = reach_get(get, why);
+        text = get_by_any_way(p, get, why);
     if (untrusted)
         (void)snprintf(why, REACH_WHY_MAX,
                        "its certificate is not trusted, or is for another name; $SSL_CERT_FILE "

@@ -7,6 +7,7 @@
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
 #define HOLDFAST_TOOLS_CTL_SETUP_PROVIDERS_H
 
+#include "proto/base/outbound.h"
 #include "proto/provider/preset.h"
 #include "tools/ctl/host/disk.h"
 
@@ -38,7 +39,9 @@ struct providers {
     } one[PROVIDERS], of_preset;
     const struct provider_preset *preset; /* of --provider, or NULL */
     bool shares; /* The providers go into the shared document, and not into edge.conf. */
+    const struct base_outbound *outbound; /* The caller sets the machine's proxy and CAs. */
     /* The remaining fields describe the local server. */
+    const char *direct_url; /* Its URL if it needs no proxy, or else NULL. */
     /* This is the kind of server, such as "vllm". If `kind` is NULL, the edge guesses the kind. */
     const char *kind;
     /* This CA file verifies the server's certificate. NULL means the system's CAs. */

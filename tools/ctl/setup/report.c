@@ -341,6 +341,7 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "output.",
                  setup_text(s->record, "input"), setup_text(s->record, "output"));
     add_price_notice(s, notices);
+    setup_report_outbound(s, notices);
     if (t->has_no_provider && !setup_is_edge_only(s))
         add_line(c, notices,
                  "There is no provider yet. Add one on the dashboard's page Providers, with the "
@@ -414,7 +415,7 @@ static void say_facts(const struct setup *s, yyjson_mut_val *out)
 {
     const bool changed =
         setup_recovers(s) || setup_has_added(s) || s->took_ca_keys || args_given(s->a, "survivor");
-    if (s->found == PLACE_INSTALLED && !changed)
+    if (s->found == PLACE_INSTALLED && !changed && !setup_has_outbound_flags(s))
         say("Holdfast is set up already in %s. That stays as it is.\n\n", s->place.dir);
     else
         say("Holdfast is set up in %s.\n\n", s->place.dir);
@@ -440,6 +441,10 @@ static void say_facts(const struct setup *s, yyjson_mut_val *out)
             setup_text(out, "budget"));
     JSON_EACH (row, yyjson_mut_obj_get(out, "providers"))
         say("  Provider      %s at %s\n", setup_text(row, "name"), setup_text(row, "base_url"));
+    if (setup_text(out, "proxy")[0])
+        say("  Proxy         %s\n", setup_text(out, "proxy"));
+    if (setup_text(out, "no_proxy")[0])
+        say("                except for %s\n", setup_text(out, "no_proxy"));
 }
 
 static void say_clients(yyjson_mut_val *out)

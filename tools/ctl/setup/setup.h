@@ -9,7 +9,7 @@
  * answers to the setup's questions. Each later step checks what is already done, and does only the
  * rest. After the last step, the record is renamed from setup.pending to setup.done. Running the
  * setup again then changes neither the files nor the ledger, except that it can add a provider
- * (add_provider.c).
+ * (add_provider.c) and change the proxy (outbound.c).
  */
 #ifndef HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
 #define HOLDFAST_TOOLS_CTL_SETUP_SETUP_H
@@ -43,6 +43,8 @@ struct setup {
     bool left_others;           /* A restore has taken the other nodes out of cluster.conf. */
     bool moved_to_loopback;     /* A restore has found addresses of another machine. */
     bool took_ca_keys;          /* A second join has brought them. */
+    struct base_outbound outbound; /* What this run writes into [outbound]. */
+    const char *extra_cas;         /* The text of outbound.extra_ca, or NULL. */
     /* The fields from here to `forwarded` are set only for a new installation. */
     struct init_plan plan;
     const char *provider_sections; /* The end of edge.conf. */
@@ -149,6 +151,15 @@ int setup_reload_edge(struct ctl *c, const struct place *p, bool *done);
 void setup_note_edge_conf(struct setup *s, const char *dir);
 /* Returns whether edge.conf still has that hash. */
 bool setup_edge_conf_is_noted(const struct setup *s);
+
+/* ---- outbound.c: the machine's proxy ---- */
+setup_step setup_read_outbound;
+bool setup_has_outbound_flags(const struct setup *s);
+/* Edits the edge.conf in `dir`, and writes the files that [outbound] names. */
+int setup_write_outbound(struct setup *s, const char *dir);
+/* Applies the flags to an installation that an earlier run has written, and reloads its edge. */
+setup_step setup_change_outbound;
+void setup_report_outbound(struct setup *s, yyjson_mut_val *notices);
 
 /* ---- recover.c: finds the node's data, or brings them back ---- */
 setup_step setup_check_recovery, setup_check_data;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A second setup can only add a provider. This says which of its flags and keys were left aside,
- * and how these things are changed instead.
+ * A second setup can only add a provider or change the proxy. This says which of its flags and keys
+ * were left aside, and how these things are changed instead.
  */
 #include "proto/base/conf.h"
 #include "proto/base/typed.h"
