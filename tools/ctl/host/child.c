@@ -47,17 +47,21 @@ static void become(const struct child *child, const struct groups *groups, pid_t
     (void)sigemptyset(&blocked);
     (void)sigaddset(&blocked, SIGHUP); /* one that comes before the program is ready must wait */
     (void)signal(SIGPIPE, SIG_DFL);
-    (void)setsid(); /* Ctrl-C must reach only the parent, which knows the order to stop in */
-    const int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
-    if ((nothing >= 0 && dup2(nothing, 0) < 0) || dup2(child->out, 1) < 0 ||
-        dup2(child->err, 2) < 0 || (child->lock > 0 && fcntl(child->lock, F_SETFD, 0) != 0))
+    if (!child->keeps_terminal)
+        (void)setsid(); /* Ctrl-C must reach only the parent, which knows the order to stop in */
+    const int input = child->in > 0 ? child->in : open("/dev/null", O_RDONLY | O_CLOEXEC);
+    if ((input >= 0 && dup2(input, 0) < 0) || dup2(child->out, 1) < 0 || dup2(child->err, 2) < 0 ||
+        (child->lock > 0 && fcntl(child->lock, F_SETFD, 0) != 0))
         return;
     if (child->user.other && (setgroups((size_t)groups->n, groups->id) != 0 ||
                               setgid(child->user.gid) != 0 || setuid(child->user.uid) != 0))
         return;
     /* After setuid(), which clears it. The parent may have ended before. */
-    if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent)
+    const int last_signal = child->keeps_terminal ? SIGTERM : SIGKILL;
+    if (prctl(PR_SET_PDEATHSIG, last_signal) != 0 || getppid() != parent)
         return;
+    if (child->environment)
+        environ = child->environment;
     (void)unsetenv("HOLDFAST_TOKEN");
     if (!child->keys)
         unset_keys();

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Runs other programs as child processes of holdfastctl. A child has no terminal and no input. It
- * is killed when holdfastctl ends, even if holdfastctl crashes.
+ * Runs other programs as child processes of holdfastctl. By default, a child has no terminal and no
+ * input. It is killed when holdfastctl ends, even if holdfastctl crashes.
  */
 #ifndef HOLDFAST_TOOLS_CTL_HOST_CHILD_H
 #define HOLDFAST_TOOLS_CTL_HOST_CHILD_H
@@ -29,6 +29,11 @@ struct child {
     /* If true, the child inherits the environment variables with the providers' API keys. */
     bool keys;
     const struct sandbox *sandbox; /* This is NULL if the child runs in none. */
+    int in;                        /* The descriptor for the child's stdin, or 0 for no input. */
+    char **environment;            /* NULL: the child gets the variables of holdfastctl. */
+    /* If true, the child can ask questions on /dev/tty, and gets the terminal's signals. When
+     * holdfastctl ends, this child gets SIGTERM, so that it can turn the echo on again. */
+    bool keeps_terminal;
 };
 
 /* Starts the child and returns its process id. On failure it returns -1 and sets errno. */
