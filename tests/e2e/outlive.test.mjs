@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// F86, F87: a cluster from the README's commands outlives a hung disk and all three of its machines. Meanwhile, clients
+// F86, F87: a cluster from the manual's commands outlives a hung disk and all three of its machines. Meanwhile, clients
 // call an added edge that nobody touches.
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
@@ -10,12 +10,11 @@ import { Shim } from '../chaos/lib/shim.mjs';
 import { GUIDE, RESTART, callAt, cutPower, edgeUrl, replay, textOf } from './lib/grown.mjs';
 import { Load } from './lib/load.mjs';
 import { linesUnder } from './lib/manual.mjs';
-import { follow, type } from './lib/pages.mjs';
+import { growWithEdge, type } from './lib/pages.mjs';
 import { temporary, trust } from './lib/place.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { until } from './lib/wait.mjs';
 
-const README = '../README.md';
 const NANOS_PER_TOKEN = [100, 400]; // These are setup's prices for a local server.
 const SERVED_AGAIN_MS = 5000;
 
@@ -26,8 +25,7 @@ test('F86_F87_a_cluster_outlives_a_hung_disk_and_all_its_machines', async (t) =>
     disks.forEach((disk, i) => Object.assign(machines[i].env, disk.env));
     await first.setup(...FREE_PORTS, '--local-url', `${mock}/v1`);
     await first.run();
-    await follow(README, 'Grow to three nodes', machines);
-    await follow(README, 'Add an edge', machines);
+    await growWithEdge(machines);
     await Promise.all(machines.map((machine) => machine.shell('rm -rf machine-* edge-*')));
     trust(first.file('certs/web-ca.crt'));
 
@@ -56,7 +54,7 @@ test('F86_F87_a_cluster_outlives_a_hung_disk_and_all_its_machines', async (t) =>
             rmSync(machineOf(node).dir, { recursive: true, maxRetries: 3 });
             hosts[node - 1] = 4 + node;
             const survivor = machineOf(next(node));
-            for (const line of linesUnder(GUIDE, 'Replace a lost machine')) {
+            for (const line of linesUnder(GUIDE, 'Replace it by hand')) {
                 const ours = line.replaceAll('machine-3', `machine-${node}`).replaceAll('10.0.0.5', `10.0.0.${4 + node}`)
                     .replace(/--hosts \S+/, `--hosts ${hosts.map((n) => `10.0.0.${n}`)}`);
                 await type(machines, ours, survivor);

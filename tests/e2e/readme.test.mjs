@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The README's commands run as written, and print what it shows. They run without sudo, in folders, and on free ports.
+// ssh.test.mjs runs the commands with --ssh.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { linesUnder } from './lib/manual.mjs';
-import { assertShows, checkpointed, follow, type } from './lib/pages.mjs';
+import { assertShows, checkpointed, follow, growWithEdge, type } from './lib/pages.mjs';
 import { root } from './lib/place.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 
@@ -27,8 +28,7 @@ test('F49_F67_the_readme_leads_to_a_call_and_a_refusal', async (t) => {
     await first.run();
     assertShows(await type(machines, calls.join('\n')), linesUnder(README, 'A call and its 402', 'text'));
 
-    await t.test('three nodes', () => follow(README, 'Grow to three nodes', machines));
-    await t.test('one more edge', () => follow(README, 'Add an edge', machines));
+    await t.test('three nodes and one more edge', () => growWithEdge(machines));
     await t.test('replay', async () => {
         await checkpointed(first);
         await follow(README, 'Audit the books', machines);

@@ -5,7 +5,7 @@ import { appendFileSync, copyFileSync, mkdirSync, readdirSync, writeFileSync } f
 import { join } from 'node:path';
 import test from 'node:test';
 import { GUIDE, RESTART, callAt, cutPower, grow, replay, textOf } from './lib/grown.mjs';
-import { follow, type } from './lib/pages.mjs';
+import { follow, growWithEdge, type } from './lib/pages.mjs';
 import { preloading, trust } from './lib/place.mjs';
 import { FREE_PORTS, Machine, startMock } from './lib/set-up.mjs';
 import { until } from './lib/wait.mjs';
@@ -36,8 +36,7 @@ test('F86_the_last_of_three_machines_serves_alone_and_grows_again', async (t) =>
     await first.setup(...FREE_PORTS);
     await refuses(first, SURVIVE, /names no other node/);
     await first.run();
-    await follow('../README.md', 'Grow to three nodes', machines);
-    await follow('../README.md', 'Add an edge', machines);
+    await growWithEdge(machines);
     trust(first.file('certs/web-ca.crt'));
     const { cluster: oldUuid } = await survivor.ctl('status');
 

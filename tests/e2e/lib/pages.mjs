@@ -72,6 +72,14 @@ export async function follow(page, heading, machines, at = machines[0]) {
     return said;
 }
 
+/** Grows to three machines, and adds an edge on a fourth. These machines have no sshd, so it takes the steps by hand. */
+export async function growWithEdge(machines) {
+    await follow('operate/three-machines.md', 'Grow by hand', machines);
+    for (const line of linesUnder('operate/add-edge.md', 'Add it by hand').filter((one) => !one.includes('systemctl'))) {
+        await type(machines, line.replace(/ --node-host \S+/, ''));
+    }
+}
+
 /** Waits until the first node's checkpoint has all that is committed, so that replay has no tail. */
 export async function checkpointed(machine) {
     const goal = Math.max(...(await machine.ctl('status')).nodes.map((node) => node.commit_index));

@@ -12,7 +12,7 @@ enter() {
     local node
     ip link set lo up
     hostname localhost
-    mount --bind "$1" "$1"
+    mount --rbind "$1" "$1"
     cd "$1"
     mount -t proc proc proc
     mount --bind -o ro proc/sys proc/sys
@@ -48,7 +48,8 @@ fi
 group=$(findmnt -n -o TARGET -t cgroup2 | head -n 1)$(sed -n 's/^0:://p' /proc/self/cgroup)/holdfast-test-$$
 mkdir "$group"
 (echo 0 >"$group/cgroup.procs" &&
-    exec unshare --mount --pid --net --uts --ipc --cgroup --kill-child "$0" --inside "$@") &
+    exec setpriv --pdeathsig KILL unshare --mount --pid --net --uts --ipc --cgroup --kill-child \
+        "$0" --inside "$@") &
 child=$!
 trap 'kill -KILL $child' TERM INT
 while kill -0 $child 2>/dev/null; do wait $child || true; done

@@ -3,14 +3,16 @@
  *
  * It works on files alone. The ledger keeps no list of edges: it serves whoever has a certificate
  * of its client CA. The installation gains the new certificates, so that they can be revoked. With
- * --node-host, its cluster.conf changes, too.
+ * --node-host, its cluster.conf changes, too. With --ssh, it also runs the join (ssh_edge.h).
  */
 #include "proto/base/loopback.h"
 #include "tools/certs/revoke.h"
 #include "tools/ctl/grow/edge_folder.h"
 #include "tools/ctl/grow/handover.h"
+#include "tools/ctl/grow/ssh_edge.h"
 #include "tools/ctl/host/ini.h"
 #include "tools/ctl/host/rights.h"
+#include "tools/ctl/setup/machine_certs.h"
 #include "tools/ctl/setup/setup.h"
 
 #include <ctype.h>
@@ -24,6 +26,7 @@ struct add_edge {
     struct place place;
     yyjson_mut_val *record; /* The record of this machine's setup. */
     struct edge_folder folder;
+    const char *out; /* The folder is written into this one. */
     unsigned number;
     struct disk_path url;
     struct certs_keys keys; /* By its key, any machine can revoke the new certificate. */
@@ -64,6 +67,8 @@ static int read_hosts(struct add_edge *e)
     e->hosts[0] = host;
     e->n_hosts = 1 + (size_t)n;
     e->folder.same_machine = reach_cannot_listen(host, 0) == NULL;
+    if (e->folder.same_machine && args_given(e->a, "ssh"))
+        return refuse(e->c, "--ssh needs --host, with the address of another machine");
     e->folder.tls = !reach_is_loopback(host) && !args_given(e->a, "plain-http");
     if (n > 0 && !e->folder.tls)
         return refuse(e->c, "--web-hosts needs TLS: give --host, and no --plain-http");
@@ -167,8 +172,7 @@ static int plan_node(struct add_edge *e)
 static int plan_folder(struct add_edge *e)
 {
     struct edge_folder *f = &e->folder;
-    const char *out = args_text(e->a, "out");
-    e->number = place_next_edge(&e->place);
+    const char *out = e->out;
     f->from = e->place.dir;
     f->name = disk_format("edge-%u", e->number);
     f->dir = disk_path(out, f->name.text);
@@ -186,20 +190,23 @@ static int issue_certificates(struct add_edge *e)
     struct certs_error why;
     const char *name = e->folder.name.text;
     const struct disk_path dir = disk_path(e->place.dir, "certs");
-    const struct certs_options for_ledger = {.dir = dir.text, .days = CERTS_DAYS_DEFAULT};
+    const struct machine_cert for_ledger = {.kind = CERTS_KIND_EDGE, .machine = e->number};
     const struct certs_options for_clients = {.dir = dir.text,
                                               .hosts = e->hosts,
                                               .n_hosts = e->n_hosts,
                                               .days = CERTS_DAYS_DEFAULT,
                                               .force = true};
-    int rc = 0;
-    if (e->folder.tls)
-        rc = certs_layout_issue(&for_clients, CERTS_KIND_WEB, name, &files, &why);
-    if (rc == 0)
-        rc = certs_layout_issue(&for_ledger, CERTS_KIND_EDGE, name, &files, &why);
-    if (rc == 0)
-        rc = certs_keys_find(dir.text, disk_path(dir.text, files.name[0]).text, &e->keys, &why);
-    if (rc != 0)
+    if (e->folder.tls && certs_layout_issue(&for_clients, CERTS_KIND_WEB, name, &files, &why) != 0)
+        return ctl_fail(e->c, CTL_USAGE, "files", "%s", why.text);
+    return machine_certs_ensure(e->c, &e->place, &for_ledger);
+}
+
+static int find_key(struct add_edge *e)
+{
+    struct certs_error why;
+    const struct disk_path dir = disk_path(e->place.dir, "certs");
+    const struct disk_path file = disk_format("%s/edge-%u.pem", dir.text, e->number);
+    if (certs_keys_find(dir.text, file.text, &e->keys, &why) != 0)
         return ctl_fail(e->c, CTL_USAGE, "files", "%s", why.text);
     return CTL_OK;
 }
@@ -238,8 +245,7 @@ static int fill_folder(void *ctx, const char *dir)
 
 static int write_files(struct add_edge *e)
 {
-    const struct handover_folder folder = {args_text(e->a, "out"), e->folder.name.text, fill_folder,
-                                           e};
+    const struct handover_folder folder = {e->out, e->folder.name.text, fill_folder, e};
     int rv = handover_write(e->c, &folder);
     if (rv != CTL_OK)
         return rv;
@@ -250,10 +256,22 @@ static int write_files(struct add_edge *e)
     return rv;
 }
 
+static int make_folder(struct add_edge *e)
+{
+    int rv = plan_folder(e);
+    if (rv == CTL_OK)
+        rv = issue_certificates(e);
+    if (rv == CTL_OK)
+        rv = find_key(e);
+    if (rv == CTL_OK)
+        rv = write_files(e);
+    return rv;
+}
+
 /* ---- the command ---- */
 
 /* On another machine, a provider or moderator on loopback is not the same server. */
-static void report_loopback_urls(struct add_edge *e, yyjson_mut_val *next)
+static void report_loopback_urls(struct add_edge *e, yyjson_mut_val *next, const char *dir)
 {
     char host[REACH_HOST_MAX];
     const char *section;
@@ -261,9 +279,8 @@ static void report_loopback_urls(struct add_edge *e, yyjson_mut_val *next)
         const char *url = base_conf_get(e->folder.conf, section, "base_url");
         if (!url || !reach_host_of(url, host) || !reach_is_loopback(host))
             continue;
-        const struct disk_path step =
-            disk_format("[%s] is on loopback: run it there, too, or change it in %s/edge.conf",
-                        section, e->folder.dir.text);
+        const struct disk_path step = disk_format(
+            "[%s] is on loopback: run it there, too, or change it in %s/edge.conf", section, dir);
         handover_step(e->c, next, step.text);
     }
 }
@@ -284,7 +301,7 @@ static void report_steps(struct add_edge *e)
         join = disk_format("Here: holdfastctl setup --join %s --dir holdfast-%s --run",
                            place_quoted(f->dir.text).text, f->name.text);
     } else {
-        report_loopback_urls(e, next);
+        report_loopback_urls(e, next, f->dir.text);
         handover_step(c, next, "Copy the folder to its machine. It has secrets");
         join = disk_format("There: sudo holdfastctl setup --join %s", f->name.text);
     }
@@ -304,17 +321,91 @@ static int report(struct add_edge *e)
     return CTL_OK;
 }
 
+static int add_by_hand(struct add_edge *e)
+{
+    e->out = args_text(e->a, "out");
+    e->number = place_next_edge(&e->place);
+    const int rv = make_folder(e);
+    if (rv != CTL_OK)
+        return rv;
+    return report(e);
+}
+
+static void report_joined(struct add_edge *e)
+{
+    struct ctl *c = e->c;
+    out_text(c, c->out, "url", e->url.text);
+    out_text(c, c->out, "key_id", e->keys.one[0].key);
+    yyjson_mut_obj_add_val(c->doc, c->out, "left_out", e->folder.left_out);
+    handover_out_not_copied(c, e->folder.not_copied);
+    yyjson_mut_val *next = out_list(c, "next");
+    if (e->node_moves && e->number > PLACE_FIRST_ADDED_EDGE)
+        handover_step_update_edges(c, next, &e->place);
+    report_loopback_urls(e, next, "that machine's " CTL_CONF_SYSTEM_DIR);
+    if (e->folder.tls)
+        handover_step(c, next, HANDOVER_STEP_TRUST);
+}
+
+static int join_by_ssh(struct add_edge *e, struct ssh_edge *ssh)
+{
+    e->out = SSH_LOCAL_OUT;
+    e->number = ssh->number;
+    int rv = ssh_local_begin_folders(&ssh->local);
+    if (rv == CTL_OK && e->node_moves)
+        rv = ssh_local_plan_restart(&ssh->local, true);
+    if (rv == CTL_OK)
+        rv = make_folder(e);
+    if (rv == CTL_OK)
+        rv = ssh_edge_pack(ssh);
+    if (rv != CTL_OK)
+        return rv;
+    ssh_machine_say_not_copied(&ssh->machine, e->folder.not_copied);
+    rv = ssh_edge_finish(ssh);
+    if (rv == CTL_OK)
+        report_joined(e);
+    return rv;
+}
+
+/* An interrupted command has not printed the key's id. */
+static int finish_by_ssh(struct add_edge *e, struct ssh_edge *ssh)
+{
+    int rv = ssh_edge_finish(ssh);
+    if (rv != CTL_OK || !ssh->has_our_key)
+        return rv;
+    e->number = ssh->number;
+    rv = find_key(e);
+    if (rv == CTL_OK)
+        out_text(e->c, e->c->out, "key_id", e->keys.one[0].key);
+    return rv;
+}
+
+static int add_by_ssh(struct add_edge *e)
+{
+    const unsigned node = (unsigned)strtoul(setup_text(e->record, "node"), NULL, 10);
+    struct ssh_edge ssh = {.host = e->hosts[0], .own_node = MAX(1, node)};
+    int rv = ssh_local_open(&ssh.local, e->c, e->a, &e->place);
+    if (rv == CTL_OK)
+        rv = ssh_edge_check(&ssh, e->node_moves ? e->node_address.text : NULL);
+    if (rv == CTL_OK) {
+        out_text(e->c, e->c->out, "edge", disk_format("edge-%u", ssh.number).text);
+        rv = ssh.machine.holds == PLACE_NOTHING ? join_by_ssh(e, &ssh) : finish_by_ssh(e, &ssh);
+    }
+    ssh_edge_close(&ssh);
+    return rv;
+}
+
 static int run(void *ctx, const struct args *a)
 {
-    static int (*const steps[])(struct add_edge *) = {read_hosts,  read_proxies, plan_address,
-                                                      plan_node,   plan_folder,  issue_certificates,
-                                                      write_files, report};
+    static int (*const steps[])(struct add_edge *) = {read_hosts, read_proxies, plan_address,
+                                                      plan_node};
     struct add_edge e = {.c = ctx, .a = a};
     int rv = handover_open(e.c, a, &e.place, &e.record);
     if (rv == CTL_OK)
         rv = rights_lower_or_refuse(e.c, &e.place);
     for (size_t i = 0; rv == CTL_OK && i < sizeof steps / sizeof *steps; i++)
         rv = steps[i](&e);
+    if (rv == CTL_OK)
+        rv = args_given(a, "ssh") ? add_by_ssh(&e) : add_by_hand(&e);
     (void)rights_restore();
     base_conf_free(e.folder.conf);
     return rv;
@@ -324,6 +415,7 @@ static const struct args_option options[] = {
     {"host", "ADDRESS",
      .help = "the new edge's address or name; with a name, many machines can use the folder",
      .preset = "127.0.0.1"},
+    {"ssh", .help = "also check and join that machine, with your ssh login and its sudo"},
     {"port", "N", .help = "its port for calls (default: that of this machine's edge)",
      ARGS_NUMBER(1, 65535)},
     {"node-host", "ADDRESS",
@@ -342,7 +434,9 @@ const struct args_command cmd_add_edge = {
     .options = options,
     .notes = "Run it on the machine of a setup, and give the new folder to 'holdfastctl setup "
              "--join'. The edge gets this machine's providers and routes, but no dashboard, vault "
-             "or operator token. Beyond loopback it speaks TLS. See docs/operate/add-edge.md.",
-    .example = "holdfastctl add-edge --host 10.0.0.4 --node-host 10.0.0.1\n"
+             "or operator token. Beyond loopback it speaks TLS. --ssh does the join, and leaves no "
+             "folder. Repeat it to finish an interrupted join, or to renew the edge's "
+             "certificates. See docs/operate/add-edge.md.",
+    .example = "holdfastctl add-edge --host 10.0.0.4 --node-host 10.0.0.1 --ssh\n"
                "holdfastctl add-edge --host edges.example.com --trusted-proxies 10.0.0.2\n"
                "holdfastctl add-edge --port 7416"};

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * holdfastctl grow: makes the files for more machines, or for a replacement, on any machine that has
  * the CA keys. It changes only files. `setup --join` on each new machine changes the cluster.
+ * With --ssh, the command also runs those joins (ssh_grow.h).
  *
  * The log keeps naming node 1 by its address on loopback. That does no harm: a node takes an
  * address from the log only if it knows no other.
@@ -8,6 +9,7 @@
 #include "proto/client/recall.h"
 #include "tools/ctl/grow/handover.h"
 #include "tools/ctl/grow/host_order.h"
+#include "tools/ctl/grow/ssh_grow.h"
 #include "tools/ctl/host/ini.h"
 #include "tools/ctl/host/own_edge.h"
 #include "tools/ctl/host/rights.h"
@@ -21,6 +23,7 @@ struct grow {
     struct ctl *c;
     const struct args *a;
     struct place place;
+    const char *out;        /* where the folders are written */
     struct init_plan plan;  /* hosts and ports */
     yyjson_mut_val *record; /* of this machine's setup */
     unsigned own;           /* this machine's node */
@@ -344,7 +347,7 @@ static int for_each_folder(struct grow *g, folder_step *step)
     int rv = CTL_OK;
     for (unsigned n = 1; rv == CTL_OK && n <= g->plan.nodes; n++)
         if (n != g->own)
-            rv = step(g->c, args_text(g->a, "out"), disk_format("machine-%u", n).text);
+            rv = step(g->c, g->out, disk_format("machine-%u", n).text);
     return rv;
 }
 
@@ -356,7 +359,7 @@ static int finish_folders(struct grow *g)
 static int write_machines(struct grow *g)
 {
     struct ctl *c = g->c;
-    const char *out = args_text(g->a, "out");
+    const char *out = g->out;
     yyjson_mut_val *folders = out_list(c, "folders");
     int rv = for_each_folder(g, handover_remove_unfinished);
     if (rv == CTL_OK)
@@ -381,6 +384,11 @@ static bool opens_own_edge(const struct grow *g)
            (g->on_loopback || args_given(g->a, "force"));
 }
 
+static bool needs_restart(const struct grow *g)
+{
+    return g->before.n_nodes == 1 || own_node_moves(g) || opens_own_edge(g);
+}
+
 /* cluster.conf comes last, so that a repeated command still sees what moves. */
 static int write_own_files(struct grow *g)
 {
@@ -401,14 +409,50 @@ static int write_own_files(struct grow *g)
     return rv;
 }
 
+static int write_files(struct grow *g)
+{
+    int rv = write_machines(g);
+    if (rv == CTL_OK)
+        rv = write_own_files(g);
+    if (rv == CTL_OK)
+        rv = finish_folders(g);
+    return rv;
+}
+
 /* ---- the command ---- */
+
+static int grow_by_ssh(struct grow *g)
+{
+    static struct ssh_grow ssh;
+    const bool has_grown = g->before.n_nodes > 1;
+    if (has_grown && own_node_moves(g))
+        return refuse(g->c, "--ssh cannot move this machine's node: run this without --ssh");
+    ssh = (struct ssh_grow){
+        .plan = &g->plan, .own = g->own, .seeds = has_grown, .not_copied = g->not_copied};
+    g->out = SSH_LOCAL_OUT;
+    int rv = ssh_local_open(&ssh.local, g->c, g->a, &g->place);
+    if (rv == CTL_OK)
+        rv = ssh_grow_check(&ssh);
+    if (rv == CTL_OK)
+        rv = ssh_local_begin_folders(&ssh.local);
+    if (rv == CTL_OK && needs_restart(g))
+        rv = ssh_local_plan_restart(&ssh.local, !has_grown);
+    if (rv == CTL_OK)
+        rv = write_files(g);
+    (void)yyjson_mut_obj_remove_key(g->c->out, "folders");
+    if (rv == CTL_OK)
+        rv = ssh_grow_join(&ssh);
+    ssh_grow_close(&ssh);
+    return rv;
+}
 
 static void report_steps(struct grow *g)
 {
     struct ctl *c = g->c;
     const bool has_grown = g->before.n_nodes > 1, shares = args_given(g->a, "share-ca");
     const bool only_moves = all_nodes_move(g) && g->plan.nodes <= g->before.n_nodes;
-    const bool joins = !only_moves, may_replace = has_grown && joins;
+    const bool by_hand = !args_given(g->a, "ssh");
+    const bool joins = by_hand && !only_moves, may_replace = has_grown && joins;
     const struct disk_path reminder =
         disk_format("Copy %s/certs/*-ca.key to a safe place, or repeat this with --share-ca. "
                     "Without these keys, no other machine can replace a lost one",
@@ -427,11 +471,12 @@ static void report_steps(struct grow *g)
         {may_replace && shares,
          "A machine that has joined needs its folder only to get the CA keys"},
         {may_replace && !shares, "A machine that has joined needs no folder"},
-        {true, "Delete all copies of the folders"},
+        {by_hand, "Delete all copies of the folders"},
+        {!by_hand && !g->edge.exposed, HANDOVER_STEP_TRUST},
         {!shares, reminder.text},
     };
     yyjson_mut_val *next = out_list(c, "next");
-    if (!has_grown || own_node_moves(g) || opens_own_edge(g))
+    if (by_hand && needs_restart(g))
         handover_step_restart(c, next, &g->place);
     if (all_nodes_move(g) && place_next_edge(&g->place) > PLACE_FIRST_ADDED_EDGE)
         handover_step_update_edges(c, next, &g->place);
@@ -443,9 +488,11 @@ static void report_steps(struct grow *g)
 static void report(struct grow *g)
 {
     struct ctl *c = g->c;
+    const bool was_open = !g->on_loopback && g->edge.api.cert[0];
+    const bool lists_own = opens_own_edge(g) || (was_open && args_given(g->a, "ssh"));
     yyjson_mut_val *edges = out_list(c, "edges");
     for (unsigned i = 0; i < g->plan.nodes; i++)
-        if (opens_own_edge(g) || i + 1 != g->own)
+        if (lists_own || i + 1 != g->own)
             yyjson_mut_arr_add_strcpy(
                 c->doc, edges,
                 reach_address("https://", g->plan.node_host[i], g->plan.edge_port[0]).text);
@@ -457,16 +504,19 @@ static void report(struct grow *g)
 
 static int run(void *ctx, const struct args *a)
 {
-    static int (*const steps[])(struct grow *) = {
-        read_hosts,        read_ports,     check_positions, check_moves,   check_old_machines,
-        read_public_hosts, write_machines, write_own_files, finish_folders};
+    static int (*const steps[])(struct grow *) = {read_hosts,         read_ports,
+                                                  check_positions,    check_moves,
+                                                  check_old_machines, read_public_hosts};
     static struct grow g;
     struct ctl *c = ctx;
-    g = (struct grow){.c = c, .a = a, .not_copied = yyjson_mut_arr(c->doc)};
+    g = (struct grow){
+        .c = c, .a = a, .out = args_text(a, "out"), .not_copied = yyjson_mut_arr(c->doc)};
     int rv = handover_open(c, a, &g.place, &g.record);
     g.own = MAX(1, (unsigned)strtoul(setup_text(g.record, "node"), NULL, 10));
     for (size_t i = 0; rv == CTL_OK && i < sizeof steps / sizeof *steps; i++)
         rv = steps[i](&g);
+    if (rv == CTL_OK)
+        rv = args_given(a, "ssh") ? grow_by_ssh(&g) : write_files(&g);
     (void)rights_restore();
     if (rv == CTL_OK)
         report(&g);
@@ -476,6 +526,7 @@ static int run(void *ctx, const struct args *a)
 static const struct args_option options[] = {
     {"hosts", "A,B,C", .help = "each machine's name or address, in the order of nodes",
      .required = true},
+    {"ssh", .help = "also check and join the machines, with your ssh login and their sudo"},
     {"out", "DIR", .help = "where the folders machine-2, machine-3 ... are written", .preset = "."},
     {"share-ca", .help = "give each machine the CA keys, so that it can replace any other"},
     {"open-edge", .help = "move this machine's edge from loopback to its address, with TLS"},
@@ -490,7 +541,9 @@ const struct args_command cmd_grow = {
     .options = options,
     .notes = "Each new machine gets a node and an edge, with this machine's ports, providers and "
              "operator token. This machine's node moves to its address when it is restarted. "
+             "--ssh does that restart, leaves no folder, and waits until all nodes are well. "
+             "Repeat it if it is interrupted. "
              "With --share-ca, the theft of any machine means new CAs for all. "
              "See docs/operate/three-machines.md.",
-    .example = "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --share-ca --open-edge\n"
-               "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.5 --share-ca --force"};
+    .example = "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --share-ca --open-edge --ssh\n"
+               "holdfastctl grow --hosts 10.0.0.1,10.0.0.2,10.0.0.5 --share-ca --force --ssh"};

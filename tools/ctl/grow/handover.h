@@ -33,6 +33,7 @@ int handover_write_unfinished(struct ctl *c, const struct handover_folder *f);
 int handover_mark_finished(struct ctl *c, const char *out, const char *name);
 int handover_remove_unfinished(struct ctl *c, const char *out, const char *name);
 
+#define HANDOVER_STEP_TRUST "Clients must trust " CTL_CONF_SYSTEM_DIR "/certs/web-ca.crt"
 /* Appends a numbered step for the operator to the list `next`. */
 void handover_step(struct ctl *c, yyjson_mut_val *next, const char *text);
 /* Appends the step that restarts this machine's node and edge. */

@@ -42,8 +42,9 @@ const struct args_command cmd_certs_renew = {
         "It keeps their names and keys, and reloads the node and the edge. It needs the "
         "files *-ca.key in the folder certs. holdfast-certs.timer and 'holdfastctl run' do "
         "this by themselves. A short-lived certificate waits for the last third of its life.\n\n"
-        "An added edge has no such keys. Run this with --name on the machine that made it, "
-        "copy the renewed files into its folder certs, and reload it. In a cluster without "
+        "An added edge has no such keys. On the machine that made it, repeat 'add-edge --ssh'. "
+        "Or run this there with --name, copy the renewed files into the edge's folder certs, and "
+        "reload the edge. In a cluster without "
         "'setup', use 'certs issue --force'.",
     .example = "holdfastctl certs renew\n"
                "holdfastctl certs renew --name edge-10"};

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+// F101: with --ssh, grow and add-edge take one command. The commands of README.md and the manual run as written, with the
+// real ssh, ssh-agent, sshd, sudo and systemd. HOLDFAST_SHOW=1 prints their output.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { linesUnder } from './lib/manual.mjs';
+import { assertShows } from './lib/pages.mjs';
+import { program } from './lib/place.mjs';
+import { PASSWORD, bootMachines, whyNoMachines } from './lib/ssh-machines.mjs';
+import { until } from './lib/wait.mjs';
+
+const README = '../README.md', THREE = 'operate/three-machines.md', EDGE = 'operate/add-edge.md';
+const [GROW] = linesUnder(README, 'Grow to three nodes'), [ADD_EDGE] = linesUnder(README, 'Add an edge');
+const [REPLACE] = linesUnder(THREE, 'Replace a lost machine');
+const FILES = 'cd /etc/holdfast && cksum *.conf certs/*';
+const PIDS = 'systemctl show -p MainPID holdfast-ledger holdfast-edge';
+const SECRET_FOLDERS = 'find /srv ~ /tmp /var/tmp /run /dev/shm -name "*.pem" -o -name "*.key"';
+const skip = await whyNoMachines();
+
+function show(text) {
+    if (process.env.HOLDFAST_SHOW) {
+        console.log(text);
+    }
+    return text;
+}
+
+async function follow(machine, page, heading) {
+    const { stdout } = await machine.type(linesUnder(page, heading).join('\n'));
+    assertShows(show(stdout), linesUnder(page, heading, 'text'));
+    return stdout;
+}
+
+async function assertFails(machine, line, message) {
+    const { status, stderr } = await machine.type(line, { check: false });
+    assert.match(show(stderr), message);
+    assert.notEqual(status, 0);
+}
+
+async function assertNoFolders(machines) {
+    for (const machine of machines) {
+        assert.equal(await machine.sh(SECRET_FOLDERS), '', machine.address);
+    }
+}
+
+/** Sets the first machine up. Returns a function that makes a call to a machine's edge. */
+async function setUp([first, ...others]) {
+    await first.startAgent(others);
+    first.knows(others);
+    const { api_key: key } = (await first.type('sudo holdfastctl setup --local-url http://127.0.0.1:8400/v1 --json')).json;
+    return async ({ address }) => {
+        const answer = await first.call(`https://${address}:7406/v1`, key, {}, ['--cacert', first.path('/etc/holdfast/certs/web-ca.crt')]);
+        assert.equal(answer.status, 200, `${address}: ${answer.body}`);
+    };
+}
+
+/** Runs `action` between two scripts of root on that machine. */
+async function during(machine, [change, undo], action) {
+    await machine.sh(change);
+    try {
+        await action();
+    } finally {
+        await machine.sh(undo);
+    }
+}
+
+const moved = (path) => [`mv ${path} ${path}.away`, `mv ${path}.away ${path}`];
+const replaced = (path, script) => [`printf '#!/bin/sh\\n%s\\n' '${script}' >/tmp/other && chmod 755 /tmp/other && mount --bind /tmp/other ${path}`,
+    `umount ${path}`];
+const blocked = (address, port) => ['add', 'del'].map((verb) => `ip rule ${verb} to ${address} dport ${port} prohibit`);
+const NEEDS_PASSWORD = ['sed -i s/NOPASSWD/PASSWD/ /etc/sudoers', 'sed -i s/PASSWD/NOPASSWD/ /etc/sudoers'];
+
+test('F101_one_command_grows_adds_renews_and_replaces', { skip }, async (t) => {
+    const machines = await bootMachines(t, 5), [first, second, third, fourth, fifth] = machines;
+    const assertServes = await setUp(machines);
+    await first.type('echo StrictHostKeyChecking no >.ssh/config');
+    await second.type('echo "echo Welcome" >.bashrc');
+
+    await t.test('grow names what a machine lacks, and changes nothing', async () => {
+        const before = await first.sh(`${FILES} && ${PIDS}`), known = '/srv/anna/.ssh/known_hosts';
+        await assertFails(first, `${GROW} --out here`, /takes no --out/);
+        await assertFails(first, `SSH_AUTH_SOCK= ${GROW}`, /10.0.0.2: cannot log in.*user anna.*Permission denied/s);
+        for (const [machine, fault, message] of [
+            [first, moved(known), /10.0.0.2: cannot log in.*Host key verification failed/s],
+            [first, [`sed -i.old '1d; s/^10.0.0.3/10.0.0.2/' ${known}`, `mv ${known}.old ${known}`], /Host key for 10.0.0.2 has changed/],
+            [second, NEEDS_PASSWORD, /10.0.0.2: 'sudo sh' fails.*on a terminal.*password is required/s],
+            [second, replaced('/usr/local/bin/holdfastctl', 'echo holdfastctl 0.1.0'), /10.0.0.2 has Holdfast 0.1.0, and this machine/],
+            [second, ['mount -t tmpfs none /usr/local/bin', 'umount /usr/local/bin'], /10.0.0.2: sudo finds no holdfastctl/],
+            [second, moved('/run/systemd/system'), /10.0.0.2 has no systemd/],
+            [second, ['mkdir -p /var/lib/holdfast/node', 'rm -r /var/lib/holdfast'], /10.0.0.2 has another installation/],
+            [third, blocked('10.0.0.2', 7400), /10.0.0.3 cannot reach 10.0.0.2:7400/],
+        ]) {
+            await during(machine, fault, () => assertFails(first, GROW, message));
+        }
+        assert.equal(await first.sh(`${FILES} && ${PIDS}`), before);
+    });
+
+    await t.test('grow asks for a new host key and a password, and joins both machines', () => during(third, NEEDS_PASSWORD, async () => {
+        first.knows([second, fourth, fifth]);
+        const { shown, status, unasked } = await first.onTerminal(GROW,
+            [['continue connecting', 'yes\n'], ['sudo on 10.0.0.3', 'wrong\n'], ['sudo on 10.0.0.3', `${PASSWORD}\n`]]);
+        assert.deepEqual([status, unasked], [0, []], show(shown));
+        assert.ok(!shown.includes(PASSWORD.trim()));
+        assert.deepEqual(linesUnder(THREE, 'Grow from one to three'), [GROW]);
+        assertShows(shown, linesUnder(THREE, 'Grow from one to three', 'text'));
+        assertShows(shown, linesUnder(README, 'Grow to three nodes', 'text'));
+        await Promise.all([first, second, third].map(assertServes));
+        await assertNoFolders(machines);
+        assert.equal(await first.sh('find /tmp -name "holdfast-ssh*"'), '');
+    }));
+
+    await t.test('add-edge keeps its number after a failed join', async () => {
+        await assertFails(first, ADD_EDGE.replace('10.0.0.4', '10.0.0.2'), /10.0.0.2 has node 2 of this cluster/);
+        await during(fourth, blocked('10.0.0.3', 7401), () => assertFails(first, ADD_EDGE, /10.0.0.4 cannot reach 10.0.0.3:7401/));
+        await during(fourth, replaced('/usr/local/bin/holdfast-edge', 'false'), () => assertFails(first, ADD_EDGE, /10.0.0.4: cannot join/));
+        await assertNoFolders([first, fourth]);
+        await follow(first, README, 'Add an edge');
+        await assertServes(fourth);
+    });
+
+    await t.test('add-edge renews an edge without a restart', async () => {
+        const OWNERS = `stat -c '%n %U %a' /etc/holdfast/certs/* && ${PIDS}`, CERTS = 'cd /etc/holdfast/certs && cat edge-10.pem edge-10-web.crt';
+        const servedEnd = () => first.sh('openssl s_client -connect 10.0.0.4:7406 </dev/null | openssl x509 -noout -enddate');
+        assert.equal((await first.type(`${ADD_EDGE} --json`)).json.renewed, false);
+        // Both machines get certificates that were issued 800 days ago.
+        const before = await fourth.sh(OWNERS), young = await servedEnd();
+        first.put(program('holdfast-calendar.so'), '/tmp/calendar.so');
+        await first.sh(`export LD_PRELOAD=/tmp/calendar.so HOLDFAST_CALENDAR_S=-${800 * 86400} && cd /etc/holdfast/certs
+            holdfastctl certs issue --kind edge --name edge-10 --out . --force
+            holdfastctl certs issue --kind web --name edge-10 --host 10.0.0.4 --out . --force`);
+        await assertFails(first, ADD_EDGE, /10.0.0.4 has edge-10, but this machine lacks that edge's key/);
+        for (const name of ['edge-10.pem', 'edge-10-web.crt', 'edge-10-web.key']) {
+            await fourth.sh(`echo '${await first.sh(`cat /etc/holdfast/certs/${name}`)}' >/etc/holdfast/certs/${name}`);
+        }
+        await follow(first, EDGE, 'Renew its certificates');
+        assert.equal(await fourth.sh(CERTS), await first.sh(CERTS));
+        assert.equal(await fourth.sh(OWNERS), before);
+        const renewed = await first.sh('openssl x509 -in /etc/holdfast/certs/edge-10-web.crt -noout -enddate');
+        assert.ok(Date.parse(renewed.split('=')[1]) >= Date.parse(young.split('=')[1]), renewed);
+        await until('the edge to serve its new certificate', async () => await servedEnd() === renewed);
+        await assertServes(fourth);
+        await assertNoFolders([first, fourth]);
+    });
+
+    await t.test('grow on the second machine replaces the third, but only after its end', async () => {
+        await second.startAgent([first, fifth]);
+        second.knows([first, fifth]);
+        await second.type('printf "Host 10.0.0.5\\nUser root\\n" >.ssh/config');
+        await assertFails(second, REPLACE, /node 3 still answers at 10.0.0.3:7400/);
+        await third.cutPower();
+        const before = await second.sh(PIDS);
+        assert.match(await follow(second, THREE, 'Replace a lost machine'), /10.0.0.5: node 3 has joined.*whole history.*all 3 nodes are well/s);
+        assert.equal(await second.sh(PIDS), before);
+        assert.equal((await fifth.type('sudo holdfastctl status --json')).json.history_copies, 3);
+        await assertServes(fifth);
+        await assertNoFolders([first, second, fifth]);
+    });
+});
+
+test('F101_a_repeated_command_finishes_an_interrupted_one', { skip }, async (t) => {
+    const machines = await bootMachines(t, 4), [first, second, third, fourth] = machines;
+    const assertServes = await setUp(machines);
+    const NO_SYSTEMCTL = replaced('/usr/bin/systemctl', 'false'), WITHOUT_CA = GROW.replace(' --share-ca', '');
+
+    await t.test('add-edge, before the restart and within the join', async () => {
+        const [line] = linesUnder(EDGE, 'On another machine');
+        await during(first, NO_SYSTEMCTL, () => assertFails(first, line, /'systemctl restart' failed/));
+        await follow(first, EDGE, 'On another machine');
+        await during(fourth, ['sed -i.old "s/^uuid = ./uuid = f/" /etc/holdfast/cluster.conf', 'cd /etc/holdfast && mv cluster.conf.old cluster.conf'],
+            () => assertFails(first, line, /10.0.0.4 has another installation/));
+        await fourth.sh('systemctl kill -s KILL holdfast-edge && systemctl disable --now holdfast-edge && rm -r /etc/holdfast');
+        await during(fourth, NO_SYSTEMCTL, () => assertFails(first, line, /10.0.0.4: cannot join/));
+        assert.match(show((await first.type(line)).stdout), /has begun to join.*edge-11 is in the cluster.*key_id/s);
+        await assertServes(fourth);
+    });
+
+    await t.test('grow, before the restart, after Ctrl-C and within a join', async () => {
+        await during(first, NO_SYSTEMCTL, () => assertFails(first, WITHOUT_CA, /'systemctl restart' failed/));
+        // The second machine's join waits for a line from this pipe, so the join outlives the command.
+        await second.sh(`mkfifo -m 666 /run/go && mkdir /etc/systemd/system/holdfast-edge.service.d
+            printf '[Service]\\nExecStartPre=head -n 1 /run/go\\n' >/etc/systemd/system/holdfast-edge.service.d/wait.conf`);
+        const interrupted = first.type(`exec setsid -w sh -c 'echo $$ >/tmp/group && exec ${WITHOUT_CA}'`, { check: false }).catch(() => {});
+        await until('the join to start its edge', () => second.sh('systemctl is-active holdfast-edge | grep activating'), { deadlineMs: 120e3 });
+        await first.sh('kill -INT -$(cat /tmp/group)');
+        await interrupted;
+        await assertNoFolders([first]);
+        await during(third, NO_SYSTEMCTL, async () => {
+            const repeated = first.type(`${WITHOUT_CA} >/tmp/said 2>&1 || cat /tmp/said`);
+            await until('the command to wait', () => first.sh('grep "10.0.0.2: waiting for the last step" /tmp/said'));
+            await second.sh('echo >/run/go');
+            assert.match(show((await repeated).stdout), /10.0.0.3: cannot join/);
+        });
+        const before = await first.sh(PIDS);
+        assert.match(show((await first.type(WITHOUT_CA)).stdout), /10.0.0.3: .*has begun to join.*all 3 nodes are well/s);
+        assert.equal(await first.sh(PIDS), before);
+        await Promise.all(machines.map(assertServes));
+        await assertNoFolders(machines);
+    });
+
+    await t.test('grow shares the CA keys later, and finds a node that does not listen', async () => {
+        const KEYS = 'find /etc/holdfast -name "*-ca.key" -user root | wc -l';
+        assert.equal(await third.sh(KEYS), '0');
+        assert.equal((await first.type(`${GROW} --json`)).json.edges.length, 3);
+        assert.equal(await third.sh(KEYS), '3');
+        await third.sh('systemctl stop holdfast-ledger');
+        await assertFails(first, GROW, /this machine cannot reach 10.0.0.3:7400: Connection refused/);
+        await assertFails(third, GROW, /holdfast-ledger.service does not run/);
+    });
+});

@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tools/ctl/grow/ssh_machine.h"
+
+#include "proto/base/str.h"
+#include "proto/text/printed.h"
+#include "tools/ctl/setup/setup.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { PORT_S = 5 };
+
+/* ---- what the machine has ---- */
+
+/* Prints lines of NAME=VALUE, and then the record of the setup. The states are those of
+ * place_inspect(). The files of an interrupted setup may still be in PLACE_WRITTEN. */
+static const char inspect[] = SSH_MACHINE_PATH
+    "set +e; echo; "
+    "echo version=$(holdfastctl --version | cut -d' ' -f2); "
+    "[ -d /run/systemd/system ] && echo systemd=yes; "
+    "ls " PLACE_SYSTEM_DATA " | grep -qvxF -e run.lock -e lost+found && echo used=yes; "
+    "cd " CTL_CONF_SYSTEM_DIR " || exit 0; "
+    "for name in " PLACE_WRITTEN " cluster.conf node.conf edge.conf ctl.conf certs keys; do "
+    "[ -e $name ] && echo used=yes; done; "
+    "[ -e " PLACE_WRITTEN " ] || [ -e " PLACE_PENDING " ] && echo unfinished=yes; "
+    "ls certs/peer-ca.key certs/client-ca.key certs/web-ca.key && echo ca_keys=yes; "
+    "cat cluster.conf " PLACE_WRITTEN "/cluster.conf | tr -d ' \\t\\r' | grep ^uuid=; "
+    "cat " PLACE_WRITTEN "/" PLACE_PENDING " || cat " PLACE_PENDING " || cat " PLACE_DONE "; true";
+
+/* Returns "" if the output of `inspect` has no such line. */
+static struct disk_path fact(const struct ssh_machine *m, const char *name)
+{
+    const struct disk_path start = disk_format("\n%s=", name);
+    const char *line = strstr(m->ssh.output, start.text);
+    const char *value = line ? line + strlen(start.text) : "";
+    return disk_format("%.*s", (int)strcspn(value, ";\n"), value);
+}
+
+static bool has_fact(const struct ssh_machine *m, const char *name)
+{
+    return fact(m, name).text[0] != '\0';
+}
+
+static yyjson_mut_val *record_of(const struct ssh_machine *m)
+{
+    const char *text = strstr(m->ssh.output, "\n{");
+    if (!text)
+        return NULL;
+    yyjson_doc *doc = yyjson_read(text, strlen(text), YYJSON_READ_STOP_WHEN_DONE);
+    yyjson_mut_val *record = yyjson_val_mut_copy(m->ssh.c->doc, yyjson_doc_get_root(doc));
+    yyjson_doc_free(doc);
+    return record;
+}
+
+static int check_identity(struct ssh_machine *m, const struct ssh_local *l, unsigned wanted)
+{
+    yyjson_mut_val *record = record_of(m);
+    if (!record || strcasecmp(fact(m, "uuid").text, proto_uuid_string(&l->cluster.uuid).text) != 0)
+        return ctl_fail(l->c, CTL_USAGE, "exists",
+                        "%s has another installation. If nothing needs it, stop its services, and "
+                        "move " CTL_CONF_SYSTEM_DIR " and " PLACE_SYSTEM_DATA " away there",
+                        m->ssh.host);
+    const char *edge = setup_text(record, "edge"), *node = setup_text(record, "node");
+    if (base_starts_with(edge, "edge-"))
+        m->edge = (unsigned)strtoul(edge + strlen("edge-"), NULL, 10);
+    /* The record of a cluster's first machine names no node, and that machine takes no --join. */
+    m->can_take_ca_keys = node[0] && !has_fact(m, "ca_keys");
+    const unsigned id = MAX(1, (unsigned)strtoul(node, NULL, 10));
+    const bool is_edge = m->edge >= PLACE_FIRST_ADDED_EDGE;
+    if (is_edge && wanted != 0)
+        return ctl_fail(l->c, CTL_USAGE, "exists", "%s has edge-%u of this cluster already",
+                        m->ssh.host, m->edge);
+    if (!is_edge && wanted != id)
+        return ctl_fail(l->c, CTL_USAGE, "exists", "%s has node %u of this cluster already",
+                        m->ssh.host, id);
+    return CTL_OK;
+}
+
+/* A machine that has joined may run another version, as during an upgrade. */
+static int check_programs(const struct ssh_machine *m)
+{
+    struct ctl *c = m->ssh.c;
+    const char *host = m->ssh.host;
+    const struct disk_path version = fact(m, "version");
+    if (!version.text[0])
+        return ctl_fail(c, CTL_USAGE, "programs",
+                        "%s: sudo finds no holdfastctl. Install Holdfast " HOLDFAST_VERSION
+                        " there, without 'setup'",
+                        host);
+    if (m->holds != PLACE_INSTALLED && strcmp(version.text, HOLDFAST_VERSION) != 0)
+        return ctl_fail(c, CTL_USAGE, "programs",
+                        "%s has Holdfast %s, and this machine has " HOLDFAST_VERSION
+                        ". Install the same version on both",
+                        host, version.text);
+    if (!has_fact(m, "systemd"))
+        return ctl_fail(c, CTL_USAGE, "programs",
+                        "%s has no systemd to keep Holdfast running. Without --ssh, this command "
+                        "lists the steps",
+                        host);
+    return CTL_OK;
+}
+
+int ssh_machine_open(struct ssh_machine *m, const struct ssh_local *l, const char *host,
+                     unsigned node)
+{
+    static const char *const states[] = {[PLACE_NOTHING] = "is not set up yet",
+                                         [PLACE_UNFINISHED] = "has begun to join",
+                                         [PLACE_INSTALLED] = "has joined before"};
+    m->ssh = (struct ssh){.c = l->c, .caller = &l->caller, .host = host};
+    int rv = ssh_open(&m->ssh);
+    if (rv == CTL_OK)
+        rv = ssh_run(&m->ssh, "look for an installation",
+                     &(struct ssh_script){inspect, .as_root = true});
+    if (rv == CTL_OK && has_fact(m, "used")) {
+        m->holds = has_fact(m, "unfinished") ? PLACE_UNFINISHED : PLACE_INSTALLED;
+        rv = check_identity(m, l, node);
+    }
+    if (rv == CTL_OK)
+        rv = check_programs(m);
+    if (rv == CTL_OK)
+        ssh_say(l->c, host, "login and sudo work; Holdfast %s %s", fact(m, "version").text,
+                states[m->holds]);
+    return rv;
+}
+
+void ssh_machine_close(struct ssh_machine *m)
+{
+    if (m->archive)
+        (void)close(m->archive);
+    ssh_close(&m->ssh);
+}
+
+/* ---- joining ---- */
+
+int ssh_machine_join(struct ssh_machine *m, bool seeds)
+{
+    struct ssh_script script = {SSH_MACHINE_PATH "holdfastctl setup --dir " CTL_CONF_SYSTEM_DIR
+                                                 " \"$@\" >/dev/null",
+                                .as_root = true, .shows_progress = true, .archive = m->archive};
+    const char **word = script.words;
+    if (seeds)
+        *word++ = "--seed";
+    if (m->archive)
+        *word = "--join";
+    return ssh_run(&m->ssh, "join", &script);
+}
+
+void ssh_machine_say_not_copied(const struct ssh_machine *m, yyjson_mut_val *files)
+{
+    JSON_EACH (file, files)
+        ssh_say(m->ssh.c, m->ssh.host, "needs a file that you must copy yourself: %s",
+                yyjson_mut_get_str(file));
+}
+
+/* ---- ports ---- */
+
+/* The script prints "open", or the text of the error, or nothing after a timeout. */
+static struct disk_path connect_script(void)
+{
+    return disk_format(
+        "LC_ALL=C timeout %d bash --norc -c 'exec 3<>\"/dev/tcp/$0/$1\" && echo open' "
+        "\"$@\" 2>&1 | sed -n '1{s/.*: //;p;}'",
+        PORT_S);
+}
+
+int ssh_machine_check_port(struct ctl *c, struct ssh_machine *from, const char *address,
+                           enum ssh_port wanted)
+{
+    char host[REACH_HOST_MAX] = "", result[CHILD_TAIL_MAX];
+    uint16_t number = 0;
+    (void)base_address_split(address, host, sizeof host, &number);
+    const struct disk_path script = connect_script(), port = disk_format("%u", number);
+    if (from) {
+        const int rv = ssh_run(&from->ssh, "try a port",
+                               &(struct ssh_script){script.text, .words = {host, port.text}});
+        if (rv != CTL_OK)
+            return rv;
+        (void)snprintf(result, sizeof result, "%s", from->ssh.output);
+    } else {
+        const char *const argv[] = {"sh", "-c", script.text, "sh", host, port.text, NULL};
+        (void)child_run(argv, (struct child_user){0}, result);
+    }
+    result[strcspn(result, "\n")] = '\0';
+    if (strcmp(result, "open") == 0)
+        return CTL_OK;
+    if (wanted == SSH_PORT_NOT_BLOCKED && strcmp(result, "Connection refused") == 0)
+        return CTL_OK;
+    return ctl_fail(c, CTL_UNAVAILABLE, "ports",
+                    "%s cannot reach %s: %s. Check the firewalls%s, and repeat this command",
+                    from ? from->ssh.host : SSH_LOCAL_NAME, address,
+                    result[0] ? result : "No answer",
+                    wanted == SSH_PORT_OPEN ? " and that the node runs" : "");
+}
