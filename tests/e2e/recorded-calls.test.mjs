@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // F92: recorded calls of real providers pass through a new installation, and cost what they should.
 // lib/recorded/pairs.mjs says where they lie, and how HOLDFAST_PAIRS takes a sample.
-// F89: a tenth of the answers also go to clients of the other APIs. In a sample all do, so HOLDFAST_PAIRS=1/1 translates each pair.
+// F89: a tenth of the first set's answers also go to clients of the other APIs. With HOLDFAST_PAIRS, all chosen ones do.
 // F98: HOLDFAST_CEILING=strict sends them under the strict ceiling.
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -9,15 +9,16 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { blocksOfAnswer, blocksOfRequest } from './lib/recorded/blocks.mjs';
 import { APIS, converse } from './lib/recorded/clients.mjs';
 import { ID_TAIL, Installation, isStrict } from './lib/recorded/installation.mjs';
-import { isSample, readPairs, skipWithoutPairs, valuesOf } from './lib/recorded/pairs.mjs';
+import { FIRST_SET, SECOND_SET, isChosen, isSample, readPairs, skipWithout, valuesOf } from './lib/recorded/pairs.mjs';
 import { SOURCE, nanos, settlements } from './lib/tenant.mjs';
 
-/** Why the edge may refuse a call that the provider has accepted. `most` may only fall. */
+/** Why the edge may refuse a call that the provider has accepted. `most` has a number for each set, which may only fall. */
 const REFUSALS = [
-    { reason: 'the model has no price', says: /The model '.+' has no price/, most: isStrict ? 105 : 104 },
-    { reason: 'the cost has no bound', says: /has no upper bound \(.+\)/, most: 72 },
-    { reason: "it uses the provider's account", says: /'\w+' is not served: /, most: 63 },
-    { reason: 'it continues a call that was not recorded', says: /has no stored response|needs its content, or the id/, most: 2 },
+    { reason: 'the model has no price', says: /The model '.+' has no price/, most: [isStrict ? 104 : 103, 267] },
+    { reason: 'the cost has no bound', says: /has no upper bound \(.+\)/, most: [72, 10] },
+    { reason: "it uses the provider's account", says: /'\w+' is not served: /, most: [63, 1] },
+    { reason: 'it continues a call that was not recorded', says: /has no stored response|needs its content, or the id/, most: [2, 0] },
+    { reason: 'it asks for a stream as a JSON array', says: /only as server-sent events/, most: [0, 1] },
 ];
 
 /** The models for which our catalogue and genai-prices disagree, with the least and the most of our price divided by theirs. */
@@ -32,7 +33,24 @@ const DISAGREEING = {
     'openai gpt-5.6': [1.2, 1.5], // LiteLLM's map of August has an older price.
     'openai gpt-5.6-sol': [1.2, 1.5],
     'openrouter mistralai/mistral-small': [0.5, 0.5], // We have the vendor's price, and cap the hosts at it.
-    'openrouter z-ai/glm-4.6': [1, 1.01], // They have another host's price.
+    'openrouter z-ai/glm-4.6': [1.14, 1.15], // We have OpenRouter's listed price, and they have another host's.
+};
+
+/** The same for the second set. An alias then stood for another model, whose price genai-prices takes. */
+const DISAGREEING_IN_SECOND = {
+    'baseten zai-org/GLM-5.2': [1.37, 1.53], // The price is provisional.
+    'cerebras gpt-oss-120b': [1, 1.06], // Two totals exceed input plus output, and we count the excess as output.
+    'deepseek deepseek-chat': [0.85, 0.87], // It is an alias.
+    'deepseek deepseek-v4-flash': [2, 2], // We have the price of the peak hours.
+    'deepseek deepseek-v4-pro': [2, 2],
+    'gemini gemini-3.6-flash': [2, 2], // They have a discount that ends with 2026.
+    'gemini gemini-3.7-flash': [2, 2],
+    'gemini gemini-flash-latest': [0.96, 1.001], // LiteLLM has a lower price for the sound of the model that answers.
+    'gemini gemini-flash-lite-latest': [1, 1.67], // The alias costs more than the model that answers.
+    'gemini gemini-pro-latest': [1, 2.26], // The alias has a higher price for a search.
+    'mistral mistral-large-latest': [0.25, 0.25], // They have older models under these two names.
+    'mistral mistral-small-latest': [1.53, 1.99],
+    'openai gpt-5.6-sol': [1.12, 1.46], // LiteLLM's map of August has an older price.
 };
 
 /** The nano-dollars by which a bill differs from genai-prices, because that library misreads the report. */
@@ -54,17 +72,23 @@ const CORRECTIONS = {
 const breaksOff = ({ answer }) => answer.includes('"failed_generation"');
 
 /** These answers report no usage, or only zeros. So they are estimated. */
-const isUnreported = ({ id, path, answer }) => id === 1277
+const isUnreported = ({ id, path, answer }) => [1277, 12270, 12306].includes(id)
     || (path.endsWith(':batchEmbedContents') && !answer.includes('usageMetadata'))
     || breaksOff({ answer });
+
+/** OpenRouter gave these errors with the status 200. They cost nothing, and get their own status unless they are streams. */
+const isLateError = ({ id }) => [12383, 12395, 12407, 12418].includes(id);
+
+/** Baseten's rows lack the longest answer. So the edge repeats a refused stream once, in case its own bound was too high. */
+const triesOf = ({ id }) => ([11696, 11703, 11716, 11721, 11722].includes(id) ? 2 : 1);
 
 /** Its ciphertexts were replaced by short words after the recording, so the request is shorter than the bill says. */
 const SHORTENED = 2171;
 /** It made ten searches, where the edge would have allowed three. */
 const TEN_SEARCHES = 505;
 
-/** A provider's refusal of the gateway's key is no fault of the client, and becomes a 502. */
-const refusesKey = ({ status, answer }) => status === 401 || (status === 400 && /API_KEY_INVALID|Incorrect API key/.test(answer));
+/** A provider's refusal of the gateway's key or account is no fault of the client, and becomes a 502. */
+const refusesKey = ({ status, answer }) => status === 401 || status === 403 || (status === 400 && /API_KEY_INVALID|Incorrect API key/.test(answer));
 
 const BRIEFLY = { maxStringLength: 60, breakLength: Infinity, compact: true };
 
@@ -81,8 +105,8 @@ function billOf({ id, reportedNanos, pricedNanos }) {
 }
 
 /** The least and the most that the pair may cost, for each nano-dollar of billOf. */
-function factorsOf(pair) {
-    return (pair.reportedNanos === null && DISAGREEING[modelOf(pair)]) || [1, 1];
+function factorsOf(pair, disagreeing) {
+    return (pair.reportedNanos === null && disagreeing[modelOf(pair)]) || [1, 1];
 }
 
 /** Fails with a line for each call for which `faultOf` returns one. */
@@ -91,23 +115,39 @@ function assertNoFault(calls, faultOf) {
     assert.deepEqual(faults.map(([call, fault]) => `${nameOf(call)}: ${fault}`), []);
 }
 
+/** The status and the answer that the client should get. */
+function expectedOf(pair) {
+    const { provider, status, answer, isStream } = pair;
+    if (isLateError(pair) && !isStream) {
+        return { status: JSON.parse(answer).error.code, answer };
+    }
+    if (provider === 'bedrock-claude' && status === 400) {
+        return { status, answer: JSON.stringify({ type: 'error', error: { type: 'invalid_request_error', ...JSON.parse(answer) } }) };
+    }
+    if (provider === 'together_ai' && isStream) { // The client has not asked for the chunk with the usage.
+        return { status, answer: answer.replace(/^data: .*"choices":\[\],.*"usage":\{.*\n\n/m, '') };
+    }
+    return pair;
+}
+
 function changeOf({ pair, status, text }) {
     if (refusesKey(pair)) {
         return status !== 502 && `status ${status} for a refused key`;
     }
     const arrived = text.replaceAll(ID_TAIL, '').replace(/: holdfast .*\n\n$/, '');
-    if (status === pair.status && arrived === pair.answer) {
+    const expected = expectedOf(pair);
+    if (status === expected.status && arrived === expected.answer) {
         return false;
     }
     let at = 0;
-    while (at < arrived.length && arrived[at] === pair.answer[at]) {
+    while (at < arrived.length && arrived[at] === expected.answer[at]) {
         at++;
     }
-    const [was, is] = [pair.answer, arrived].map((whole) => JSON.stringify(whole.slice(at, at + 80)));
+    const [was, is] = [expected.answer, arrived].map((whole) => JSON.stringify(whole.slice(at, at + 80)));
     return `${pair.status} ${was} became ${status} ${is}, at character ${at}`;
 }
 
-function wrongChargeOf({ pair, cost, writtenOff, isEstimate }) {
+function wrongChargeOf({ pair, cost, writtenOff, isEstimate }, disagreeing) {
     if (writtenOff > 0 && pair.id !== TEN_SEARCHES) {
         return `${writtenOff} of ${cost} were written off`;
     }
@@ -117,11 +157,11 @@ function wrongChargeOf({ pair, cost, writtenOff, isEstimate }) {
     if (isEstimate) {
         return `${cost} is an estimate`;
     }
-    const bill = pair.status === 200 ? billOf(pair) : 0;
+    const bill = pair.status === 200 && !isLateError(pair) ? billOf(pair) : 0;
     if (bill === null) {
         return cost === 0 && 'it was free';
     }
-    const [least, most] = factorsOf(pair).map((factor) => factor * bill);
+    const [least, most] = factorsOf(pair, disagreeing).map((factor) => factor * bill);
     const rounding = 1;
     return (cost < least - rounding || cost > most + rounding) && `${cost} for a bill of ${bill}`;
 }
@@ -171,7 +211,7 @@ function changedBlockOf(conversation) {
 function chosenToTranslate(pairs) {
     const shapeOf = (pair) => [pair.isStream, ...blocksOfAnswer(pair).map(({ type, phase }) => phase ?? type)].join();
     const firsts = [...Map.groupBy(pairs, shapeOf).values()].map(([first]) => first);
-    return pairs.filter((pair, i) => isSample || i % 10 === 0 || firsts.includes(pair));
+    return pairs.filter((pair, i) => isChosen || i % 10 === 0 || firsts.includes(pair));
 }
 
 /** Gives the answers of a provider to clients of the other APIs. Returns {pair, client, turns, error} for each conversation. */
@@ -192,15 +232,17 @@ async function translate(installation, provider, answers) {
 }
 
 /** Sends all pairs, and returns what the client got for each, with what the ledger's log says about its money. */
-async function replayAll(installation) {
+async function replayAll(installation, { pairs: all, translates }) {
     const answers = [];
     const conversations = [];
-    for (const [provider, pairs] of Map.groupBy(readPairs(), (pair) => pair.provider)) {
+    for (const [provider, pairs] of Map.groupBy(all, (pair) => pair.provider)) {
         await installation.useProvider(provider);
         for (const pair of pairs) {
             answers.push({ pair, ...await installation.replay(pair) });
         }
-        conversations.push(...await translate(installation, provider, answers.slice(-pairs.length)));
+        if (translates) {
+            conversations.push(...await translate(installation, provider, answers.slice(-pairs.length)));
+        }
     }
     const log = await installation.readLog();
     const settled = settlements(log);
@@ -220,40 +262,7 @@ async function replayAll(installation) {
     return { calls: answers.map(withMoney), translated, report: log.report };
 }
 
-test('F92_recorded_calls_of_real_providers', { skip: skipWithoutPairs }, async (t) => {
-    const installation = await Installation.start(t);
-    const { calls, translated, report } = await replayAll(installation);
-    const sent = calls.filter((call) => call.received.length > 0);
-    const refused = calls.filter((call) => call.received.length === 0);
-
-    await t.test('each_answer_arrives_as_it_was', () => {
-        assertNoFault(sent, changeOf);
-        assertNoFault(sent, ({ received }) => received.length > 1 && `it was sent ${received.length} times`);
-    });
-
-    await t.test('the_charge_is_the_reported_cost_or_else_the_independent_price', () => {
-        assertNoFault(sent, wrongChargeOf);
-    });
-
-    await t.test('the_hold_covers_the_bill_of_each_call_that_is_no_stream', () => {
-        assertNoFault(sent.filter(({ pair }) => !pair.isStream && pair.id !== SHORTENED), ({ pair, held, cost }) => {
-            const bill = Math.max(cost, modelOf(pair) in DISAGREEING ? 0 : billOf(pair));
-            return !(held >= bill) && `${held} were held for ${bill}`;
-        });
-    });
-
-    await t.test('each_refusal_has_a_named_reason_and_their_number_only_falls', () => {
-        const reasonOf = ({ text }) => REFUSALS.find(({ says }) => says.test(JSON.parse(text).error.message));
-        assertNoFault(refused, (call) => (call.status !== 400 || call.held !== undefined || !reasonOf(call)) && `${call.status} ${call.text}`);
-        const accepted = refused.filter(({ pair }) => pair.status === 200);
-        const counted = REFUSALS.map((row) => ({ ...row, count: accepted.filter((call) => reasonOf(call) === row).length }));
-        counted.forEach(({ count, reason }) => t.diagnostic(`${count} refused: ${reason}`));
-        for (const { count, reason, most } of counted) {
-            assert.ok(count <= most, `${count} calls were refused because ${reason}, and only ${most} may be`);
-            assert.ok(isSample || count === most, `only ${count} calls were refused because ${reason}: lower \`most\``);
-        }
-    });
-
+async function checkTranslations(t, sent, translated) {
     await t.test('F89_the_official_SDKs_read_each_translated_answer_and_can_go_on', () => {
         assertNoFault(translated, wrongEndOf);
         t.diagnostic(`${translated.length} conversations were translated, ${translated.filter(({ pair }) => pair.isStream).length} as streams`);
@@ -270,6 +279,46 @@ test('F92_recorded_calls_of_real_providers', { skip: skipWithoutPairs }, async (
             return other && `${other.cost} instead of ${costs.get(pair)}`;
         });
     });
+}
+
+async function checkSet(t, trial) {
+    const installation = await Installation.start(t);
+    const { calls, translated, report } = await replayAll(installation, trial);
+    const sent = calls.filter((call) => call.received.length > 0);
+    const refused = calls.filter((call) => call.received.length === 0);
+
+    await t.test('each_answer_arrives_as_it_was', () => {
+        assertNoFault(sent, changeOf);
+        assertNoFault(sent, ({ pair, received }) => received.length > triesOf(pair) && `it was sent ${received.length} times`);
+        assertNoFault(sent, ({ pair, received: [{ path }] }) => pair.cloudPath && !decodeURIComponent(path).includes(pair.cloudPath) && `it went to ${path}`);
+    });
+
+    await t.test('the_charge_is_the_reported_cost_or_else_the_independent_price', () => {
+        assertNoFault(sent, (call) => wrongChargeOf(call, trial.disagreeing));
+    });
+
+    await t.test('the_hold_covers_the_bill_of_each_call_that_is_no_stream', () => {
+        assertNoFault(sent.filter(({ pair }) => !pair.isStream && pair.id !== SHORTENED), ({ pair, held, cost }) => {
+            const bill = Math.max(cost, modelOf(pair) in trial.disagreeing ? 0 : billOf(pair));
+            return !(held >= bill) && `${held} were held for ${bill}`;
+        });
+    });
+
+    await t.test('each_refusal_has_a_named_reason_and_their_number_only_falls', () => {
+        const reasonOf = ({ text }) => REFUSALS.find(({ says }) => says.test(JSON.parse(text).error.message));
+        assertNoFault(refused, (call) => (call.status !== 400 || call.held !== undefined || !reasonOf(call)) && `${call.status} ${call.text}`);
+        const accepted = refused.filter(({ pair }) => pair.status === 200);
+        const counted = REFUSALS.map((row) => ({ ...row, most: row.most[trial.column], count: accepted.filter((call) => reasonOf(call) === row).length }));
+        counted.forEach(({ count, reason }) => t.diagnostic(`${count} refused: ${reason}`));
+        for (const { count, reason, most } of counted) {
+            assert.ok(count <= most, `${count} calls were refused because ${reason}, and only ${most} may be`);
+            assert.ok(isSample(trial.set) || count === most, `only ${count} calls were refused because ${reason}: lower \`most\``);
+        }
+    });
+
+    if (trial.translates) {
+        await checkTranslations(t, sent, translated);
+    }
 
     await t.test('the_books_add_up', async () => {
         assertNoFault(sent, wrongReportOf);
@@ -281,4 +330,16 @@ test('F92_recorded_calls_of_real_providers', { skip: skipWithoutPairs }, async (
         assert.deepEqual([books.spend_nanos, org.usage_nanos], [cost - writtenOff, cost]);
         t.diagnostic(`${sent.length} of ${calls.length} calls were sent, and cost $${sum(sent.map((call) => call.cost)) / 1e9}`);
     });
-});
+}
+
+const TRIALS = [
+    { name: 'F92_recorded_calls_of_real_providers', set: FIRST_SET, disagreeing: DISAGREEING, translates: true },
+    { name: 'F100_recorded_calls_of_further_providers_and_clouds', set: SECOND_SET, disagreeing: DISAGREEING_IN_SECOND, translates: false },
+].map((trial, column) => ({ ...trial, column, skip: skipWithout(trial.set) }))
+    .map((trial) => ({ ...trial, pairs: trial.skip ? [] : readPairs(trial.set) }))
+    .filter(({ skip, pairs }) => skip || pairs.length > 0);
+
+assert.ok(TRIALS.length > 0, `HOLDFAST_PAIRS=${process.env.HOLDFAST_PAIRS} names no pair: expected ids as 505,1299, or a share as 1/20`);
+for (const trial of TRIALS) {
+    test(trial.name, { skip: trial.skip }, (t) => checkSet(t, trial));
+}

@@ -19,6 +19,17 @@ export const ID_TAIL = /_hf[0-9a-f]{32}/g;
 const ID_WITH_TAIL = new RegExp(`"([\\w-]+)(${ID_TAIL.source})"`, 'g');
 const WORD_IN_QUOTES = /(?<=")[\w-]+(?=")/g;
 
+const VERTEX = ['/v1/projects/p/locations/global', '--set', 'kind=vertex'];
+/** The path of a provider's base URL, and further options of `provider add`. The others have /v1, and none. */
+const ACCESS = {
+    gemini: ['/v1beta/openai'],
+    openrouter: ['/api/v1'],
+    perplexity: ['/v1', '--set', 'trust_cost=auto'],
+    vertex: VERTEX,
+    'vertex-claude': [...VERTEX, '--set', 'dialects=messages'],
+    'bedrock-claude': ['/anthropic/v1', '--preset', 'bedrock'],
+};
+
 export const isStrict = process.env.HOLDFAST_CEILING === 'strict';
 
 export class Installation {
@@ -49,14 +60,15 @@ export class Installation {
         return join(this.machine.home, 'provider.key');
     }
 
-    /** Makes this preset the only provider, so that it gets every model. `options` are those of `provider add`. */
-    async useProvider(preset, ...options) {
+    /** Makes this the only provider, so that it gets every model. `options` are those of `provider add`. */
+    async useProvider(name, ...options) {
         if (this.#provider !== null) {
             await this.machine.ctl('provider', 'remove', this.#provider);
         }
-        const url = this.replayer.url + (preset === 'gemini' ? '/v1beta/openai' : '/v1');
-        await this.machine.ctl('provider', 'add', preset, '--base-url', url, '--key-file', this.#keyFile, ...options);
-        this.#provider = preset;
+        const [path, ...own] = ACCESS[name] ?? ['/v1'];
+        this.replayer.play(null);
+        await this.machine.ctl('provider', 'add', name, '--base-url', this.replayer.url + path, '--key-file', this.#keyFile, ...own, ...options);
+        this.#provider = name;
     }
 
     /** The edge learns margins for each key. So each conversation has its own, and cannot raise another's hold. */

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// A provider on loopback that answers with a recording, one call at a time. It also serves the price map.
+// A provider on loopback that answers with a recording, one call at a time. It also serves the prices.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { PRICE_MAP, valuesOf } from './pairs.mjs';
+import { OPENROUTER_LIST, PRICE_MAP, usageOf } from './pairs.mjs';
 
 const JSON_TYPE = 'application/json';
-const COUNTER = /count_tokens|input_tokens|:countTokens/;
+const FILES = { '/prices.json': PRICE_MAP, '/api/v1/models': OPENROUTER_LIST };
+const COUNTER = /count[_-]tokens|input_tokens|:countTokens/;
 const INPUT_FIELDS = ['prompt_tokens', 'promptTokenCount', 'input_tokens', 'cache_read_input_tokens', 'cache_creation_input_tokens'];
 
 /** No count was recorded, so the counter tells the input that the answer reports. */
 function countOf(pair) {
-    const reports = valuesOf(pair).map((value) => value.usage ?? value.usageMetadata ?? (value.response ?? value.message)?.usage);
-    const usage = Object.assign({}, ...reports);
+    const usage = usageOf(pair);
     const tokens = INPUT_FIELDS.reduce((sum, field) => sum + (usage[field] ?? 0), 0);
-    return JSON.stringify({ input_tokens: tokens, totalTokens: tokens });
+    return JSON.stringify({ input_tokens: tokens, totalTokens: tokens, inputTokens: tokens });
 }
 
 export class Replayer {
@@ -35,7 +35,7 @@ export class Replayer {
         return replayer;
     }
 
-    /** Answers the following calls with this pair. Returns a list that gets {path, headers, body} of each. */
+    /** Answers the following calls with this pair. Returns a list that gets {path, headers, body} of each. With null, calls only check a key. */
     play(pair) {
         this.#pair = pair;
         this.#received = [];
@@ -44,12 +44,15 @@ export class Replayer {
 
     #answerTo({ method, url: path, headers }, body) {
         if (method === 'GET') {
-            return { status: 200, type: JSON_TYPE, answer: path === '/prices.json' ? readFileSync(PRICE_MAP) : '{"data":[]}' };
+            return { status: 200, type: JSON_TYPE, answer: path in FILES ? readFileSync(FILES[path]) : '{"data":[]}' };
+        }
+        if (this.#pair === null) {
+            return { status: 400, type: JSON_TYPE, answer: '{}' };
         }
         if (COUNTER.test(path)) {
             return { status: 200, type: JSON_TYPE, answer: countOf(this.#pair) };
         }
         this.#received.push({ path, headers, body });
-        return this.#pair;
+        return { ...this.#pair, ...this.#pair.wire };
     }
 }
