@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // F49: every command of docs/start/first-week.md runs, in the page's order, and does what the page says.
-// The mock stands in for both providers, localhost for the company's name, and a script for Claude Code.
+// The mock stands in for both providers, localhost for the company's name, and scripts for certbot and Claude Code.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -26,6 +26,9 @@ curl -fsS --noproxy '*' --cacert "$NODE_EXTRA_CA_CERTS" "$ANTHROPIC_BASE_URL/v1/
     -H 'anthropic-version: 2023-06-01' --json '${JSON.stringify(chat('claude-haiku-4-5', { max_tokens: 10 }))}'
 echo`;
 
+// certbot gives its last argument, the hook, to a shell.
+const CERTBOT = 'apt() { :; }; certbot() { RENEWED_LINEAGE=$PWD sh -c "${!#}"; }';
+
 const field = (name, printed) => new RegExp(`^${name} +(\\S+)$`, 'm').exec(printed)[1];
 
 /** Stands in for Slack. Returns its URL, its CA and the bodies that it has got. */
@@ -43,7 +46,7 @@ async function startSlack(t) {
 test('F49_the_first_week_as_written', async (t) => {
     const mock = await startMock(t, '--api-key', PROVIDER_KEY, '--admin-key', ADMIN_KEY), slack = await startSlack(t);
     const m = new Machine(t, mock);
-    const headings = readFileSync(join(root, 'docs', PAGE), 'utf8').match(/(?<=^## ).*/gm);
+    const headings = readFileSync(join(root, 'docs', PAGE), 'utf8').match(/(?<=^###? ).*/gm);
 
     /** Runs the next section in one shell, checks the output that the page shows, and returns the whole output. */
     async function step(topic, edit = (script) => script) {
@@ -64,7 +67,13 @@ test('F49_the_first_week_as_written', async (t) => {
     writeFileSync(join(m.home, 'anthropic.key'), PROVIDER_KEY);
     assert.match(await step(/provider/, (script) => `${script} --base-url ${mock}/v1 --key-file anthropic.key`), /claude-\* goes to anthropic/);
 
-    await step(/colleagues/);
+    const issued = await makeAuthority(t);
+    copyFileSync(issued.cert, join(m.home, 'fullchain.pem'));
+    copyFileSync(issued.key, join(m.home, 'privkey.pem'));
+    const api = field('api_url', await step(/colleagues/, (script) => `${CERTBOT}\n${script}`));
+    await m.shell(`curl -fsS --noproxy '*' --cacert ${issued.ca} ${api}/readyz`);
+
+    await step(/own CA/);
     trust(join(m.home, 'holdfast-ca.crt'));
     const call = (model) => m.call(model, {}, `https://localhost:${new URL(m.stands.url).port}/v1`);
     await step(/budgets/);
@@ -73,7 +82,8 @@ test('F49_the_first_week_as_written', async (t) => {
     const ann = signedIn(web, await stranger(web).send('invite/accept', { token: secretOf(link) }));
 
     writeFileSync(join(m.home, 'claude'), CLAUDE, { mode: 0o755 });
-    const onLaptop = (script) => `export HOME=$PWD PATH=$PWD:$PATH NO_PROXY='*'; unset CURL_CA_BUNDLE SSL_CERT_DIR\n{ ${script}; } 2>&1 | tee screen`;
+    const onLaptop = (script) => `export HOME=$PWD PATH=$PWD:$PATH NO_PROXY='*'; unset CURL_CA_BUNDLE SSL_CERT_DIR
+        export SSL_CERT_FILE=~/holdfast-ca.crt\n{ ${script}; } 2>&1 | tee screen`;
     const [screen] = await Promise.all([step(/developer/, onLaptop), confirmSignIn(ann, () => readFileSync(join(m.home, 'screen'), 'utf8'))]);
     assert.match(screen, /hold fast[^]*hold fast[^]*spent \$0\.0*[1-9]\d* of \$5\.00; calls: 1,/);
     m.key = (await m.shell('sh holdfast.sh key', { HOME: m.home })).trim();
