@@ -2,6 +2,7 @@
 #include "proto/budget.h"
 
 #include "proto/fields.h"
+#include "proto/text/str.h"
 
 PROTO_DEFINE_NAME(proto_scope_name, PROTO_SCOPES)
 PROTO_DEFINE_NAME(proto_window_name, PROTO_WINDOWS)
@@ -15,35 +16,41 @@ unsigned proto_scope_parse(struct proto_str s)
     return 0;
 }
 
-static bool matches_whole(struct proto_str pattern, const char *p, const char *end)
+static bool has_at(struct proto_str text, uint32_t at, struct proto_str part)
 {
-    const char *retry = NULL; /* where the text of the last `*` ends */
-    uint32_t i = 0, after_star = 0;
-    while (p < end) {
-        if (i < pattern.n && pattern.p[i] == '*') {
-            after_star = ++i;
-            retry = p;
-        } else if (i < pattern.n && pattern.p[i] == *p) {
-            i++;
-            p++;
-        } else if (retry) {
-            i = after_star;
-            p = ++retry;
-        } else {
-            return false;
-        }
-    }
-    while (i < pattern.n && pattern.p[i] == '*')
-        i++;
-    return i == pattern.n;
+    return part.n <= text.n - at && proto_str_eq((struct proto_str){text.p + at, part.n}, part);
 }
 
+/* `rest` is what follows the first `*` of a pattern. Each part between two stars takes its first
+ * place from `at` on, and the last part must end the name. */
+static bool matches_rest(struct proto_str rest, struct proto_str model, uint32_t at)
+{
+    while (memchr(rest.p, '*', rest.n) != NULL) {
+        const struct proto_str part = proto_str_take(&rest, '*');
+        for (; !has_at(model, at, part); at++)
+            if (at == model.n)
+                return false;
+        at += part.n;
+    }
+    return rest.n <= model.n - at && has_at(model, model.n - rest.n, rest);
+}
+
+/* The holder of a key chooses the patterns of its children, so no pattern may be slow. Only the
+ * first start that fits is tried, because the `*` also covers the text up to any later start. */
 bool proto_model_matches(struct proto_str pattern, struct proto_str model)
 {
-    for (uint32_t i = 0; i < model.n; i++)
-        if ((i == 0 || model.p[i - 1] == '/') &&
-            matches_whole(pattern, model.p + i, model.p + model.n))
+    if (pattern.n == 0)
+        return false;
+    struct proto_str rest = pattern;
+    const struct proto_str start = proto_str_take(&rest, '*');
+    for (uint32_t i = 0; i < model.n; i++) {
+        if ((i > 0 && model.p[i - 1] != '/') || !has_at(model, i, start))
+            continue;
+        if (start.n < pattern.n)
+            return matches_rest(rest, model, i + start.n);
+        if (i + start.n == model.n)
             return true;
+    }
     return false;
 }
 

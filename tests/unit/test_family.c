@@ -3,10 +3,12 @@
  * `test_family CATALOGUE` prints that figure for any catalogue, with each model that is not covered.
  */
 #include "data_sets.h"
+#include "proto/budget.h"
 #include "proto/family.h"
 #include "proto/message/provisional.h"
 #include "proto/prices/edit.h"
 
+#include <fnmatch.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -159,11 +161,38 @@ static void only_a_date_at_the_end_is_taken_off(void **state)
     }
 }
 
+/* The numbers below SHORT_TEXTS give all texts of up to five of these four characters. */
+enum { SHORT_TEXTS = 1365 };
+
+static void write_short_text(unsigned number, char *text)
+{
+    for (; number > 0; number = (number - 1) / 4)
+        *text++ = "ab/*"[(number - 1) % 4];
+    *text = '\0';
+}
+
+static void a_pattern_matches_as_fnmatch_does_from_the_start_or_a_slash(void **state)
+{
+    char pattern[8], model[8];
+    (void)state;
+    for (unsigned pair = 0; pair < SHORT_TEXTS * SHORT_TEXTS; pair++) {
+        write_short_text(pair / SHORT_TEXTS, pattern);
+        write_short_text(pair % SHORT_TEXTS, model);
+        bool expected = false;
+        for (const char *p = model; *p != '\0'; p++)
+            if ((p == model || p[-1] == '/') && fnmatch(pattern, p, 0) == 0)
+                expected = true;
+        if (proto_model_matches(proto_str_of(pattern), proto_str_of(model)) != expected)
+            fail_msg("'%s' with '%s'", pattern, model);
+    }
+}
+
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(F79_a_name_has_a_family_a_version_and_a_date),
         cmocka_unit_test(only_a_date_at_the_end_is_taken_off),
+        cmocka_unit_test(a_pattern_matches_as_fnmatch_does_from_the_start_or_a_slash),
         DATA_TEST(F79_the_factor_would_have_covered_most_new_models, "shared")};
     if (argc > 1)
         return backtest_of(argv[1], true).models == 0;
