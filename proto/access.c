@@ -17,9 +17,16 @@ bool proto_list_next(struct proto_str *list, struct proto_str *entry)
     return true;
 }
 
-static bool is_pattern(struct proto_str entry, unsigned owner)
+bool proto_entry_is_pattern(struct proto_str entry)
 {
-    return owner != PROTO_LIST_key && memchr(entry.p, '*', entry.n) != NULL;
+    return entry.n > 0 && memchr(entry.p, '*', entry.n) != NULL;
+}
+
+bool proto_entry_allows(struct proto_str entry, struct proto_str model, struct proto_str price)
+{
+    if (proto_entry_is_pattern(entry))
+        return proto_model_matches(entry, model) || proto_model_matches(entry, price);
+    return entry.n > 0 && (proto_str_eq(entry, model) || proto_str_eq(entry, price));
 }
 
 bool proto_list_valid(struct proto_str list)
@@ -30,20 +37,17 @@ bool proto_list_valid(struct proto_str list)
     while (valid && proto_list_next(&list, &entry)) {
         valid = entry.n > 0 && entry.n <= PROTO_NAME_MAX;
         entries++;
-        patterns += is_pattern(entry, PROTO_LIST_org);
+        patterns += proto_entry_is_pattern(entry);
     }
     return valid && entries <= PROTO_LIST_ENTRIES && patterns <= PROTO_LIST_PATTERNS;
 }
 
-bool proto_list_allows(struct proto_str list, unsigned owner, struct proto_str model,
-                       struct proto_str price)
+bool proto_list_allows(struct proto_str list, struct proto_str model, struct proto_str price)
 {
     struct proto_str entry;
     bool found = list.n == 0;
     while (!found && proto_list_next(&list, &entry))
-        found = is_pattern(entry, owner)
-                    ? proto_model_matches(entry, model) || proto_model_matches(entry, price)
-                    : entry.n > 0 && (proto_str_eq(entry, model) || proto_str_eq(entry, price));
+        found = proto_entry_allows(entry, model, price);
     return found;
 }
 
@@ -61,7 +65,7 @@ unsigned proto_lists_refuse(struct proto_str lists, struct proto_str model, stru
 {
     struct proto_str list;
     unsigned owner = proto_lists_next(&lists, &list);
-    while (owner != 0 && proto_list_allows(list, owner, model, price))
+    while (owner != 0 && proto_list_allows(list, model, price))
         owner = proto_lists_next(&lists, &list);
     return owner;
 }
@@ -81,14 +85,12 @@ static bool is_repeated(struct proto_str lists, struct proto_str entry)
 bool proto_lists_common(struct proto_lists_walk *w, struct proto_str *entry)
 {
     for (;;) {
-        while (!proto_list_next(&w->list, entry)) {
-            w->owner = proto_lists_next(&w->rest, &w->list);
-            if (w->owner == 0)
+        while (!proto_list_next(&w->list, entry))
+            if (proto_lists_next(&w->rest, &w->list) == 0)
                 return false;
-        }
         if (entry->n > 0 && !is_repeated(w->lists, *entry) &&
             (proto_lists_refuse(w->lists, *entry, proto_str_of("")) == 0 ||
-             (w->allows && !is_pattern(*entry, w->owner) && w->allows(w->arg, *entry))))
+             (w->allows && !proto_entry_is_pattern(*entry) && w->allows(w->arg, *entry))))
             return true;
     }
 }

@@ -9,7 +9,8 @@
  *
  * A list is a string of comma-separated entries. An empty list allows all models. An entry with a
  * `*` is a wildcard pattern, matched as for budgets (proto_model_matches). Any other entry must
- * equal the whole name.
+ * equal the whole name. Below PROTO_LEVEL_KEY_PATTERNS, the ledger admits no call by a pattern in
+ * the list of an API key or a child key.
  *
  * A call has a model name, such as "gpt-4o". It is priced by a row of the price catalogue, whose
  * name may differ, such as "azure/gpt-4o". A list allows the call if it allows either name. In
@@ -33,8 +34,7 @@ enum {
 #define PROTO_NO_MODEL "(none)"
 
 /* A list's *owner* says what the list belongs to. The owners are given in the order in which their
- * lists are checked. Their numbers are stored in the log, so never reuse one. An API key's own list
- * has no patterns. */
+ * lists are checked. Their numbers are stored in the log, so never reuse one. */
 #define PROTO_LIST_OWNERS(X) X(1, key) X(2, member) X(3, team) X(4, org) X(5, operator)
 #define X(number, name) PROTO_LIST_##name = (number),
 enum proto_list_owner { PROTO_LIST_OWNERS(X) };
@@ -47,10 +47,11 @@ bool proto_list_next(struct proto_str *list, struct proto_str *entry);
 /* Returns whether the list stays within PROTO_LIST_MAX, PROTO_LIST_ENTRIES and PROTO_LIST_PATTERNS,
  * and each entry has from 1 to PROTO_NAME_MAX bytes. */
 bool proto_list_valid(struct proto_str list);
-/* Returns whether the list allows the model under either of its names. `price` is the name of the
- * model's price row, or is empty. An empty name matches no entry. */
-bool proto_list_allows(struct proto_str list, unsigned owner, struct proto_str model,
-                       struct proto_str price);
+bool proto_entry_is_pattern(struct proto_str entry);
+/* These return whether one entry, or a list, allows the model under either of its names. `price` is
+ * the name of the model's price row, or is empty. An empty name matches no entry. */
+bool proto_entry_allows(struct proto_str entry, struct proto_str model, struct proto_str price);
+bool proto_list_allows(struct proto_str list, struct proto_str model, struct proto_str price);
 
 /* Moves the first list of *lists to *list and returns its owner, or returns 0 if no list is left.
  * In *lists, each list is encoded as one byte for its owner, the list's text and a line feed. */
@@ -62,7 +63,6 @@ unsigned proto_lists_refuse(struct proto_str lists, struct proto_str model, stru
  * lists, and leave `list` empty. */
 struct proto_lists_walk {
     struct proto_str lists, rest, list;
-    unsigned owner;
     /* This optional callback is called for each entry that some list forbids, unless the entry is a
      * pattern. If the callback returns true, proto_lists_common returns the entry anyway. */
     bool (*allows)(void *arg, struct proto_str name);

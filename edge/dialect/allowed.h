@@ -20,8 +20,7 @@ static inline unsigned edge_allowed_lacks(const struct proto_identity *who, cons
     if (who->lists.n > 0)
         return proto_lists_refuse(who->lists, proto_str_of(model), proto_str_of(price));
     for (uint32_t i = 0; i < who->models.n; i++)
-        if (proto_str_eq(who->models.e[i].model, proto_str_of(model)) ||
-            proto_str_eq(who->models.e[i].model, proto_str_of(price)))
+        if (proto_entry_allows(who->models.e[i].model, proto_str_of(model), proto_str_of(price)))
             return 0;
     return who->models.n > 0 ? PROTO_LIST_key : 0;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The list of models of a key or team. At LiteLLM it has the names that clients use. The ledger knows
  * a call by the row of its target in the price catalogue, so each name is replaced by those of its
- * targets. A team's pattern stays, and the routes that it matches add their rows.
+ * targets. A pattern stays, and the routes that it matches add their rows.
  */
 #include "edge/exchange/context.h"
 #include "edge/litellm/job.h"
@@ -90,6 +90,13 @@ static bool add_targets(const struct naming *n, const char *model)
 
 static bool add_pattern(const struct naming *n, const char *pattern)
 {
+    if (!n->j->request.of_team &&
+        ledger_client_level(n->j->call->port->ledger) < PROTO_LEVEL_KEY_PATTERNS) {
+        litellm_fail(n->j, 400, LITELLM_models,
+                     ": a key's pattern needs feature level 18: run 'holdfastctl cluster upgrade', "
+                     "or name each model");
+        return false;
+    }
     bool ok = add(n->j, pattern);
     for (unsigned i = 0; ok && i < n->targets->n_routes; i++) {
         const struct edge_route *r = &n->targets->routes[i];
@@ -97,8 +104,7 @@ static bool add_pattern(const struct naming *n, const char *pattern)
         if (admin_litellm_matches(pattern, r->model)) {
             ok = r->wild || r->next != NULL || add_targets(n, r->model);
         } else if (!r->wild && !is_fallback(n, r) && !is_asked(n, r->model) &&
-                   proto_list_allows(proto_str_of(pattern), PROTO_LIST_team,
-                                     proto_str_of(known_as(n, r, r->model)),
+                   proto_list_allows(proto_str_of(pattern), proto_str_of(known_as(n, r, r->model)),
                                      proto_str_of(priced != NULL ? priced->model : ""))) {
             litellm_fail(n->j, 400, LITELLM_models,
                          ": '%s' also matches the price of '%s'. Name that too", pattern, r->model);

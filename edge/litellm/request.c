@@ -187,12 +187,8 @@ static bool read_models(struct litellm_request *r, struct litellm_value *v)
     if (yyjson_mut_arr_size(v->json) > litellm_models_max(r))
         return refuse(r, ": a %s can name at most %u models", r->of_team ? "team" : "key",
                       litellm_models_max(r));
-    JSON_EACH (one, v->json) {
-        const struct proto_str model = admin_text(one);
-        if (!r->of_team && memchr(model.p, '*', model.n) != NULL)
-            return refuse(r, ": a pattern has no counterpart in Holdfast: name each model");
-        r->models[r->n_models++].model = model;
-    }
+    JSON_EACH (one, v->json)
+        r->models[r->n_models++].model = admin_text(one);
     return true;
 }
 

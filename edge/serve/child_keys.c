@@ -186,10 +186,10 @@ void edge_child_keys_cut(struct edge_context *ctx, struct http_request *req, con
     proto_key_hash(proto_str_of(key), &cut->secret);
     sodium_memzero(key, sizeof key);
     cut->idempotency = edge_order_idempotency(o);
-    if (edge_child_models_have_pattern(cut))
-        ask_for_parent(o);
-    else
+    if (edge_child_models_prepare(cut, ledger_client_level(ctx->ledger)))
         edge_order_submit(o, on_cut);
+    else
+        ask_for_parent(o);
 }
 
 /* ---- one child ---- */

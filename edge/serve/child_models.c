@@ -19,33 +19,30 @@ struct search {
     bool found, overflows;
 };
 
-static bool is_pattern(struct proto_str entry)
+bool edge_child_models_prepare(struct proto_child_create *cut, uint32_t level)
 {
-    return proto_str_contains(entry, "*");
-}
-
-bool edge_child_models_have_pattern(const struct proto_child_create *cut)
-{
-    for (uint32_t i = 0; i < cut->models.n; i++)
-        if (is_pattern(cut->models.e[i].model))
+    bool has_pattern = false;
+    for (uint32_t i = 0; i < cut->models.n; i++) {
+        if (proto_str_is(cut->models.e[i].model, "*")) {
+            cut->models.n = 0;
             return true;
-    return false;
+        }
+        has_pattern |= proto_entry_is_pattern(cut->models.e[i].model);
+    }
+    return !has_pattern || level >= PROTO_LEVEL_KEY_PATTERNS;
 }
 
-/* Moves the patterns out of the list. Returns false if one of them allows every model. */
-static bool take_patterns(struct search *s)
+/* Moves the patterns out of the list. */
+static void take_patterns(struct search *s)
 {
     struct proto_allowed *list = s->cut->models.e;
     for (uint32_t i = 0; i < s->cut->models.n; i++) {
-        if (proto_str_is(list[i].model, "*"))
-            return false;
-        if (is_pattern(list[i].model))
+        if (proto_entry_is_pattern(list[i].model))
             s->patterns[s->n_patterns++] = list[i].model;
         else
             list[s->n_whole++] = list[i];
     }
     s->cut->models.n = s->n_whole;
-    return true;
 }
 
 static bool matches(const struct search *s, const char *name)
@@ -149,10 +146,9 @@ bool edge_child_models_expand(struct edge_order *o, const struct proto_identity 
 {
     struct proto_child_create *cut = &o->command.body.child_create;
     struct search s = {.ctx = o->ctx, .parent = parent, .cut = cut};
-    if (!take_patterns(&s)) {
-        cut->models.n = 0;
-        return true;
-    }
+    if (ledger_client_level(o->ctx->ledger) >= PROTO_LEVEL_KEY_PATTERNS)
+        return true; /* The reply about the parent has brought the news of a raise. */
+    take_patterns(&s);
     const uint64_t now_ms = uv_now(o->ctx->loop);
     if (edge_pace_too_fast(&o->ctx->listings, &parent->org, now_ms))
         return refuse_for_now(o);

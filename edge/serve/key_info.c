@@ -185,6 +185,12 @@ static bool is_offered(void *arg, struct proto_str entry)
     return edge_models_offer(i->ctx, i->who, name);
 }
 
+static void add_offered(void *arg, const char *name)
+{
+    const struct info *i = arg;
+    yyjson_mut_arr_add_strcpy(i->doc, i->models, name);
+}
+
 static void add_lists(struct info *i, const struct proto_identity *who)
 {
     struct proto_lists_walk walk = {
@@ -196,6 +202,9 @@ static void add_lists(struct info *i, const struct proto_identity *who)
     for (struct proto_str entry; proto_lists_common(&walk, &entry);)
         yyjson_mut_arr_add_strncpy(i->doc, i->models, entry.p, entry.n);
     i->who = NULL;
+    /* Patterns such as claude-* and *-haiku-* share models, although neither contains the other. */
+    if (yyjson_mut_arr_size(i->models) == 0)
+        edge_models_each_offered(i->ctx, who, add_offered, i);
     if (yyjson_mut_arr_size(i->models) == 0)
         yyjson_mut_arr_add_str(i->doc, i->models, PROTO_NO_MODEL);
 }

@@ -235,6 +235,19 @@ static void find_names(struct names *names, const struct listing *l,
             add_name(names, price->model);
 }
 
+void edge_models_each_offered(struct edge_context *ctx, const struct proto_identity *who,
+                              void (*take)(void *arg, const char *name), void *arg)
+{
+    const struct listing l = {.ctx = ctx, .view = ctx->view};
+    struct names names = {0};
+    find_names(&names, &l, who);
+    const char **name = (const char **)(void *)base_buf_at(&names.pointers);
+    for (size_t i = 0; i < base_buf_len(&names.pointers) / sizeof *name; i++)
+        if (edge_models_offer(ctx, who, name[i]))
+            take(arg, name[i]);
+    base_buf_close(&names.pointers);
+}
+
 /* Other programs may take a model by its place in the list, so their order must not change. */
 static bool is_for_claude_code(const struct listing *l)
 {

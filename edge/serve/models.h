@@ -25,5 +25,8 @@ bool edge_models_is_option(const char *row);
 /* Whether the name has a target that the lists of this key allow. */
 bool edge_models_offer(struct edge_context *ctx, const struct proto_identity *who,
                        const char *name);
+/* Calls `take` with each name for which edge_models_offer holds. */
+void edge_models_each_offered(struct edge_context *ctx, const struct proto_identity *who,
+                              void (*take)(void *arg, const char *name), void *arg);
 
 #endif

@@ -38,6 +38,15 @@ void core_list_drop(struct core_machine *m, const struct proto_uuid *org,
         core_drop(m, list);
 }
 
+/* Compares patterns as text, too. An empty list has every entry. */
+static bool has_entry(struct proto_str list, struct proto_str wanted)
+{
+    bool found = list.n == 0;
+    for (struct proto_str entry; !found && proto_list_next(&list, &entry);)
+        found = proto_str_eq(entry, wanted);
+    return found;
+}
+
 /* The audit trail cuts a long text off, so the entries that the other list lacks come first. */
 static void print_list(struct proto_text *t, struct proto_str list, struct proto_str other)
 {
@@ -47,7 +56,7 @@ static void print_list(struct proto_text *t, struct proto_str list, struct proto
         proto_text_put(t, " models=*");
     for (int shared = 0; shared < 2; shared++)
         for (struct proto_str rest = list; !t->full && proto_list_next(&rest, &entry);) {
-            if (proto_list_allows(other, PROTO_LIST_key, entry, entry) != shared)
+            if (has_entry(other, entry) != shared)
                 continue;
             proto_text_put(t, before);
             proto_text_json(t, entry);
@@ -94,7 +103,7 @@ unsigned core_lists_refuse(struct core_machine *m, const struct core_command *x,
                            const struct core_apikey *key, const struct proto_candidate *model)
 {
     for (unsigned owner = PROTO_LIST_member; owner <= PROTO_LIST_operator; owner++)
-        if (!proto_list_allows(list_for(m, &x->org_id, x->org, owner, key->team, key->user), owner,
+        if (!proto_list_allows(list_for(m, &x->org_id, x->org, owner, key->team, key->user),
                                model->model, model->price))
             return owner;
     return 0;

@@ -138,7 +138,8 @@ static bool answer_again(struct core_machine *m, struct core_command *x)
 
 /* ---- the checks, in their order ---- */
 /* p, bytes: the list of a key or child key, which is not empty. */
-static bool model_allowed(const uint8_t *p, size_t bytes, const struct proto_reserve *c, uint32_t i)
+static bool model_allowed(const struct core_machine *m, const uint8_t *p, size_t bytes,
+                          const struct proto_reserve *c, uint32_t i)
 {
     const uint8_t *end = p + bytes;
     const struct proto_candidate v = plain(c, i);
@@ -147,6 +148,9 @@ static bool model_allowed(const uint8_t *p, size_t bytes, const struct proto_res
     for (; p < end && end - p > p[0]; p += 1 + p[0]) {
         const struct proto_str listed = core_str((const char *)p + 1, p[0]);
         if (proto_str_eq(listed, v.model) || (v.price.n > 0 && proto_str_eq(listed, v.price)))
+            return true;
+        if (m->group.level >= PROTO_LEVEL_KEY_PATTERNS &&
+            proto_entry_allows(listed, v.model, v.price))
             return true;
     }
     return false;
@@ -158,11 +162,11 @@ static unsigned refusing_list(struct core_machine *m, const struct core_command 
 {
     const struct core_apikey *key = a->key;
     const struct proto_reserve *c = &x->c->body.reserve;
-    if (key->models > 0 && !model_allowed(key->allowed, key->models_bytes, c, i))
+    if (key->models > 0 && !model_allowed(m, key->allowed, key->models_bytes, c, i))
         return PROTO_LIST_key;
     for (uint32_t k = 0; k < a->path.n; k++) {
         const struct core_child *child = a->path.e[k];
-        if (child->models_bytes > 0 && !model_allowed(child->tail, child->models_bytes, c, i))
+        if (child->models_bytes > 0 && !model_allowed(m, child->tail, child->models_bytes, c, i))
             return PROTO_LIST_key;
     }
     if (!core_lists_any(x->org))

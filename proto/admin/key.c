@@ -12,7 +12,8 @@
         ADMIN(message, "expires", expires_us, TIME,                                                \
               "a date, a time, 30d, 12h, or never, as at first"),                                  \
         ADMIN(message, "models", models, MODELS,                                                   \
-              "the models it may use, as the catalogue names them; *, as at first: all",           \
+              "the models it may use, as the catalogue names them or as claude-*; *, as at "       \
+              "first: all",                                                                        \
               .empty_is_all = (is_new))
 #define CHILDREN(message)                                                                          \
     ADMIN(message, "children", children, NUMBER,                                                   \

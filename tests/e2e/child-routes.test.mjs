@@ -90,19 +90,32 @@ test('F74_a_call_counts_in_all_ancestors_and_a_refusal_names_the_full_one', asyn
     assert.equal((await ok(root, 'GET /v1/key')).spent, '1.00');
 });
 
-test('F74_a_pattern_becomes_the_models_that_the_parent_may_use', async () => {
-    const { root } = await newRoot();
-    const made = async (parent, ...models) => {
-        const child = await cut(parent, '5', { models });
-        return [child.models.sort(), child.notice?.split(',')[0]];
-    };
-    assert.deepEqual(await made(root, 'lon*', 'flat'), [['flat', 'lonely', 'long'], undefined]);
-    assert.deepEqual(await made(root, 'flat', '*'), [[], undefined]);
-    const { api_key: narrow } = await cut(root, '5', { models: ['flat', 'long'] });
-    assert.deepEqual(await made(narrow, 'lon*'), [['long'], undefined]);
-    assert.deepEqual(await made(narrow, 'wor*'), [['(none)'], 'No model that the parent key can call matches the pattern.']);
-    const named = Array.from({ length: 15 }, (_, i) => `a${i}`);
-    assert.deepEqual(await made(root, ...named, 'lon*'), [[...named, 'long'].sort(), 'A child key has at most 16 models']);
+test('a key and its children take patterns, and a call must match the list of every ancestor', async () => {
+    const { org } = await newRoot();
+    const { api_key: root, notice } = await org.key('patterns', '--models', 'lon*,fl*,*ted');
+    assert.doesNotMatch(`${notice} ${JSON.stringify(await org.ctl('key', 'list'))}`, /not a pattern/);
+    async function served(key) {
+        const names = [];
+        for (const model of ['flat', 'lonely', 'long', 'routed', 'wordy']) {
+            const answer = await send(key, CHAT, chat(model, { max_tokens: 20 }));
+            if (answer.http === 200) {
+                names.push(model);
+            } else {
+                assert.equal(refusal(answer), '403 model_not_allowed');
+            }
+        }
+        const listed = (await ok(key, 'GET /v1/models')).data.map(({ id }) => id);
+        assert.deepEqual(listed.filter((id) => id !== 'either').sort(), names);
+        return names;
+    }
+    assert.deepEqual(await served(root), ['flat', 'lonely', 'long', 'routed']);
+    const child = await cut(root, '9', { models: ['*o*'] });
+    assert.deepEqual([child.models, child.notice], [['*o*'], undefined]);
+    assert.deepEqual(await served(child.api_key), ['lonely', 'long', 'routed']);
+    const grandchild = await cut(child.api_key, '5', { models: ['*t*', 'wordy'] });
+    assert.deepEqual(await served(grandchild.api_key), ['routed']);
+    assert.deepEqual((await ok(grandchild.api_key, 'GET /v1/key')).models, ['routed']);
+    assert.deepEqual((await cut(root, '5', { models: ['flat', '*'] })).models, []);
     const again = () => cut(root, '5', { models: ['fl*'] }, { headers: { 'idempotency-key': 'pattern' } });
     assert.equal((await again()).api_key, (await again()).api_key);
 });

@@ -265,6 +265,12 @@ test('F58_what_cannot_be_imported_is_named', async (t) => {
     assert.doesNotMatch(JSON.stringify(json), /sk-hidden/);
 });
 
+test('import litellm keeps the pattern of a key that may use more models than its list can name', async (t) => {
+    const dir = temporary(t);
+    const { json } = await planOf(dir, write(dir, { 'keys.json': [key('wide', { models: ['gpt-*'] })] }));
+    assert.match(said(json, 'add'), /^wide: .*only gpt-\*/m);
+});
+
 test('F58_a_table_from_a_spreadsheet_gives_the_same_plan', async (t) => {
     const dir = temporary(t);
     const added = async (text) => said((await planOf(dir, write(dir, { 'teams.csv': text }))).json, 'add');

@@ -127,6 +127,9 @@ test('F58_a_keys_models_are_the_names_that_clients_use', async () => {
     assert.equal((await client(`ad-hf-${'0'.repeat(12)}-${'A'.repeat(43)}`).send('/key/generate', { models: ['east'] })).status, 401);
     await api.ok('/key/update', { key, models: ['east', 'west'] });
     assert.deepEqual([await call(key, { model: 'best' }), await call(key, { model: 'east' })], ['model_not_allowed', 200]);
+    assert.deepEqual(await api.refused('/key/update', { key, models: ['ea*'] }), [400, 'models'], 'west has the same price row');
+    await api.ok('/key/update', { key, models: ['fl*', 'best', 'deployed'] });
+    assert.deepEqual([await call(key, { model: 'flat' }), await call(key, { model: 'east' })], [200, 'model_not_allowed']);
 });
 
 test('F58_a_key_with_its_own_text_is_blocked_until_it_is_complete', async () => {
@@ -294,7 +297,7 @@ test('F58_what_has_no_counterpart_is_refused_by_name', async () => {
     const { api, tenant } = await found('refusals');
     for (const [field, value] of Object.entries({ guardrails: ['pii'], aliases: { a: 'b' }, model_max_budget: { flat: 1 }, auto_rotate: true,
         key_type: 'management', a_later_field: 0, budget_duration: '3d', duration: '1y', max_budget: -1, rpm_limit: 0, tpm_limit: 1.5,
-        models: ['openai/*'], metadata: { model_rpm_limit: { flat: 1 } }, key_alias: 'x'.repeat(129) })) {
+        metadata: { model_rpm_limit: { flat: 1 } }, key_alias: 'x'.repeat(129) })) {
         assert.deepEqual(await api.refused('/key/generate', { [field]: value }), [400, field]);
     }
     assert.deepEqual(await api.refused('/key/generate', { metadata: { a: 'x'.repeat(1024) } }), [400, 'metadata']);

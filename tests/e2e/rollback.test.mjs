@@ -10,6 +10,7 @@ import { linesUnder } from './lib/manual.mjs';
 import { type } from './lib/pages.mjs';
 import { program } from './lib/place.mjs';
 import { oldPrograms } from './lib/released.mjs';
+import { sendRoute } from './lib/routes.mjs';
 import { FREE_PORTS, Machine, PROVIDER_KEY, startMock } from './lib/set-up.mjs';
 import { priced } from './lib/tenant.mjs';
 
@@ -128,4 +129,27 @@ test('provider changes warn of what 0.21.0 wrote at level 15, the manual removes
     await machine.ctl('cluster', 'upgrade', '--level', '16');
     assert.deepEqual([advice(await add(machine, 'anthropic', 2)), advice(await add(machine, 'xai', 3))], [[], []]);
     assert.deepEqual(await settings(), ['cache_marks = add', 'trust_cost = auto']);
+});
+
+test("below level 18 a child's patterns become names, and a key's pattern works from the raise on", async (t) => {
+    const machine = await setUp(t, 'db718756'), root = machine.key;
+    await switchTo(machine, NEW);
+    async function cut(parent, ...models) {
+        const route = { method: 'POST', path: '/v1/keys', body: { budget: '1', models } };
+        return JSON.parse((await sendRoute(new URL(machine.stands.base_url).origin, parent, route)).text);
+    }
+    const { api_key: narrow } = await cut(root, 'gpt-4o', 'gpt-4o-mini');
+    assert.deepEqual((await cut(narrow, '*-mini')).models, ['gpt-4o-mini']);
+    const none = await cut(narrow, 'o1*');
+    assert.deepEqual([none.models, none.notice], [['(none)'], 'No model that the parent key can call matches the pattern.']);
+    const named = Array.from({ length: 15 }, (_, i) => `a${i}`), full = await cut(root, ...named, 'gpt-4o*');
+    assert.deepEqual([full.models, full.notice.split(',')[0]], [[...named, 'gpt-4o'], 'A child key has at most 16 models']);
+
+    const key = await machine.ctl('key', 'create', '--label', 'pattern', '--models', 'gpt-4o*');
+    assert.match(key.notice, /until 'holdfastctl cluster upgrade'/);
+    machine.key = key.api_key;
+    assert.equal((await machine.call('gpt-4o-mini')).status, 403);
+    await machine.ctl('cluster', 'upgrade');
+    assert.deepEqual((await cut(narrow, '*-mini')).models, ['*-mini']);
+    await assertServes(machine, ['gpt-4o-mini']);
 });

@@ -72,7 +72,8 @@ struct shadow_key {
     struct shadow_binding binding;
     uint32_t team, user;  /* user 0: it is shared */
     uint32_t maker;       /* of a shared key: the user who has made its newest secret */
-    bool revoked, only_a; /* only_a: it may use "model-a" only */
+    bool revoked;
+    struct shadow_key_list only;
     bool blocked;
     bool watched; /* a stop of it is noticed: it has set money aside at level 15 or later */
     int64_t expires_us, spent;
@@ -324,7 +325,8 @@ struct shadow_cred {
 
 /* See shadow_children.h. */
 struct shadow_child {
-    bool set_aside, revoked, only_a;
+    bool set_aside, revoked;
+    struct shadow_key_list only;
     bool queued;   /* It is set aside, and has neither expired nor been revoked itself. */
     bool released; /* Its root was stopped since it was set aside. */
     bool promised; /* Its root's budgets and the balance keep room for it. */

@@ -171,3 +171,28 @@ unsigned shadow_access_lacks(const struct shadow_org *o, uint32_t key,
             return i;
     return 0;
 }
+
+struct shadow_key_list shadow_only_entry(uint32_t n, const struct proto_allowed *models)
+{
+    struct shadow_key_list entry = {""};
+    if (n > 0)
+        (void)snprintf(entry.s, sizeof entry.s, "%.*s", (int)models->model.n, models->model.p);
+    return entry;
+}
+
+static bool entry_allows(const struct shadow *s, const char *entry,
+                         const struct proto_candidate *model)
+{
+    if (strchr(entry, '*') && shadow_level(s) < 18)
+        return false;
+    return !entry[0] || has(entry, model->model) || has(entry, model->price);
+}
+
+bool shadow_key_allows(const struct shadow *s, const struct shadow_key *key,
+                       const struct shadow_child *child, const struct proto_candidate *model)
+{
+    for (; child; child = child->parent)
+        if (!entry_allows(s, child->only.s, model))
+            return false;
+    return entry_allows(s, key->only.s, model);
+}

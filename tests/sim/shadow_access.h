@@ -21,7 +21,14 @@ struct shadow_access {
     struct shadow_bars of_operator, of_org, team[SHADOW_HOLDERS], member[SHADOW_HOLDERS];
 };
 
+/* The simulator gives a key or child key a list of at most one entry. */
+struct shadow_key_list {
+    char s[16]; /* Empty: the key has no list. */
+};
+
 struct shadow;
+struct shadow_child;
+struct shadow_key;
 struct shadow_org;
 struct shadow_sender;
 
@@ -40,5 +47,9 @@ void shadow_access_take(struct shadow_org *o, const struct proto_command *c);
  * forbids the model, such as the team's (enum proto_list_owner). */
 unsigned shadow_access_lacks(const struct shadow_org *o, uint32_t key,
                              const struct proto_candidate *model);
+struct shadow_key_list shadow_only_entry(uint32_t n, const struct proto_allowed *models);
+/* Returns whether the lists of the key, of its child (or NULL) and of all between allow `model`. */
+bool shadow_key_allows(const struct shadow *s, const struct shadow_key *key,
+                       const struct shadow_child *child, const struct proto_candidate *model);
 
 #endif

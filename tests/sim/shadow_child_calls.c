@@ -44,14 +44,6 @@ void shadow_child_rename(const struct shadow_child *child, struct proto_reserve 
                 *names[i] = proto_str_of(k->name[i].s);
 }
 
-bool shadow_child_only_a(const struct shadow_child *child)
-{
-    for (const struct shadow_child *k = child; k; k = k->parent)
-        if (k->only_a)
-            return true;
-    return false;
-}
-
 /* A child's budget refuses like an absolute budget of its root. */
 unsigned shadow_child_check(const struct shadow *s, const struct shadow_child *child,
                             int64_t amount, bool inside, bool running, struct proto_result *r)

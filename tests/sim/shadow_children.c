@@ -343,7 +343,7 @@ static void add(struct shadow *s, const struct shadow_cred *who, const struct pr
         .set_aside = v->set_aside,
         .queued = v->set_aside,
         .promised = v->set_aside && !who->child,
-        .only_a = v->models.n > 0,
+        .only = shadow_only_entry(v->models.n, v->models.e),
         .label = shadow_name_of(v->label),
         .name = {shadow_name_of(v->customer), shadow_name_of(v->user), shadow_name_of(v->agent),
                  shadow_name_of(v->session), shadow_name_of(v->env)}};

@@ -52,7 +52,6 @@ void shadow_children(struct shadow *s, unsigned org, const struct shadow_cred *w
 struct shadow_sums shadow_child_sums(const struct shadow_child *child);
 int64_t shadow_child_left(const struct shadow_child *child);
 void shadow_child_rename(const struct shadow_child *child, struct proto_reserve *v);
-bool shadow_child_only_a(const struct shadow_child *child);
 /* Checks the child's own budget. inside: the amount was set aside in it. */
 unsigned shadow_child_check(const struct shadow *s, const struct shadow_child *child,
                             int64_t amount, bool inside, bool running, struct proto_result *r);

@@ -156,7 +156,7 @@ static void key_create(struct shadow *s, unsigned org, const struct shadow_sende
     o->key[++o->keys] = (struct shadow_key){.team = user ? team_of(o, user) : v->team,
                                             .user = user,
                                             .blocked = v->blocked,
-                                            .only_a = v->models.n > 0,
+                                            .only = shadow_only_entry(v->models.n, v->models.e),
                                             .expires_us = v->expires_us,
                                             .env = shadow_name_of(v->env),
                                             .label = shadow_name_of(v->label)};
@@ -243,7 +243,7 @@ static void key_set(struct shadow *s, unsigned org, const struct proto_key_set *
     if (c->given == 0 || c->given & 8)
         k->expires_us = c->expires_us;
     if (c->given == 0 || c->given & 16)
-        k->only_a = c->models.n > 0;
+        k->only = shadow_only_entry(c->models.n, c->models.e);
 }
 
 /* These streams delete no team that has limits, rules, or other budgets than defaults. */

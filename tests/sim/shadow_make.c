@@ -669,7 +669,7 @@ void make_key(unsigned org)
                                                 .expires_us = one_in(6) ? w.clock_us + 20 * DAY : 0,
                                                 .given = one_in(2) ? (uint32_t)rnd(32) : 0};
         c.body.key_set.models.n = one_in(4);
-        c.body.key_set.models.e[0].model = proto_str_of("model-a");
+        c.body.key_set.models.e[0].model = proto_str_of(w.shadow.index % 2 ? "model-a" : "*-a");
     } else if (one_in(3)) {
         c = command(PROTO_CMD_key_revoke, org, w.operator);
         c.body.key_revoke.key = any_key(org) + one_in(10);

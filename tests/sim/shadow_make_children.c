@@ -172,7 +172,7 @@ static void make_cut(const struct shadow_cred *parent)
     v->session = rare_name("s1", "s2");
     v->env = rare_name("prod", "dev");
     v->models.n = one_in(12);
-    v->models.e[0].model = proto_str_of("model-a");
+    v->models.e[0].model = proto_str_of(w.shadow.index % 2 ? "model-a" : "model-*");
     if (w.shadow.children < SHADOW_CHILDREN / 2) /* The rest is for commands that come again. */
         make_send(&c);
 }

@@ -35,12 +35,6 @@ struct proto_candidate shadow_plain(const struct proto_reserve *c, uint32_t i)
     return v;
 }
 
-static bool is_model_a(const struct proto_reserve *c, uint32_t i)
-{
-    const struct proto_candidate v = shadow_plain(c, i);
-    return shadow_model(v.model) == 1 || shadow_model(v.price) == 1;
-}
-
 static uint32_t priced(const struct shadow *s, uint32_t version, struct proto_str model)
 {
     uint32_t n = shadow_model(model);
@@ -122,10 +116,9 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
     const struct shadow_org *o = &s->org[org];
     bool free = (c->flags & PROTO_RESERVE_FREE) != 0, named = c->candidates.e[0].model.n > 0;
     const bool tool = (c->flags & PROTO_RESERVE_TOOL) != 0;
-    bool only_a = (o->key[key].only_a || shadow_child_only_a(ch->child)) && (named || !free);
-    if (only_a && !is_model_a(c, 0))
-        return PROTO_MODEL_NOT_ALLOWED;
     const struct proto_candidate asked = shadow_plain(c, 0);
+    if ((named || !free) && !shadow_key_allows(s, &o->key[key], ch->child, &asked))
+        return PROTO_MODEL_NOT_ALLOWED;
     const unsigned owner = named || !free ? shadow_access_lacks(o, key, &asked) : 0;
     if (owner) {
         *r = (struct proto_result){.code = PROTO_MODEL_NOT_ALLOWED, .shape = PROTO_SHAPE_unlisted};
@@ -153,7 +146,8 @@ static unsigned check_models(struct shadow *s, unsigned org, uint32_t key,
         if (tool)
             ch->model[i] = SHADOW_TOLD;
         const struct proto_candidate known = shadow_plain(c, i);
-        if ((only_a && !is_model_a(c, i)) || (i > 0 && shadow_access_lacks(o, key, &known)))
+        if (((named || !free) && !shadow_key_allows(s, &o->key[key], ch->child, &known)) ||
+            (i > 0 && shadow_access_lacks(o, key, &known)))
             code = PROTO_MODEL_NOT_ALLOWED;
         else if (!ch->model[i] && !o->allow_unpriced && !free)
             code = PROTO_MODEL_UNPRICED;

@@ -215,7 +215,7 @@ static const struct args_option options[] = {
     {"url", "URL", .help = "the API, if not $HOLDFAST_URL or this machine's installation",
      .preset = "http://127.0.0.1:7406"},
     {"expires", "TIME", .help = "when the key ends at the latest", .preset = "12h"},
-    {"models", "LIST", .help = "the models that it may use (default: all)"},
+    {"models", "LIST", .help = "the models that it may use, such as claude-* (default: all)"},
     {"child", .help = "use a child of $HOLDFAST_API_KEY, even with an admin's rights"},
     {"set-aside", .help = "keep the whole budget for this run, or do not start"},
     {"label", "TEXT",

@@ -252,10 +252,12 @@ static void tell_similar(struct admin_advice *a, const struct advice_subject *s,
 
 static void tell_star(struct admin_advice *a, const struct advice_subject *s)
 {
-    const bool takes_star = s->role == ADVICE_BUDGET || s->role == ADVICE_LIMIT ||
-                            (s->role == ADVICE_KEY && s->dimension == PROTO_BY_model);
-    advice_say(a, s->object, "'%.*s' is one name, not a pattern: %s", ADVICE_STR(s->name),
-               takes_star ? "* must stand alone" : "* has no meaning here");
+    const char *why = "* has no meaning here";
+    if (s->role == ADVICE_BUDGET || s->role == ADVICE_LIMIT)
+        why = "* must stand alone";
+    else if (s->role == ADVICE_KEY && s->dimension == PROTO_BY_model)
+        why = "* must stand alone until 'holdfastctl cluster upgrade'";
+    advice_say(a, s->object, "'%.*s' is one name, not a pattern: %s", ADVICE_STR(s->name), why);
 }
 
 static void tell_unused(struct admin_advice *a, const struct advice_subject *s)

@@ -162,11 +162,11 @@ static yyjson_mut_val *interim_limit(struct apply *a, const struct apply_change 
 /* Adds the entries of `list` that `other` allows. A pattern that matches the text of another one
  * matches all names that the other one does. */
 static void add_allowed(struct apply *a, yyjson_mut_val *to, yyjson_mut_val *list,
-                        yyjson_mut_val *other, unsigned owner)
+                        yyjson_mut_val *other)
 {
     const struct proto_str allowed = proto_str_of(tree_join(a->doc, other, ","));
     JSON_EACH (entry, list)
-        if (proto_list_allows(allowed, owner, admin_text(entry), proto_str_of("")))
+        if (proto_list_allows(allowed, admin_text(entry), proto_str_of("")))
             tree_add(a->doc, to, yyjson_mut_get_str(entry));
 }
 
@@ -176,10 +176,9 @@ static yyjson_mut_val *interim_list(struct apply *a, const struct apply_change *
     yyjson_mut_val *before = yyjson_mut_obj_get(change->before, "models");
     yyjson_mut_val *after = yyjson_mut_obj_get(change->after, "models");
     yyjson_mut_val *common = yyjson_mut_arr(a->doc);
-    const unsigned owner = org_is(interim, "scope", "key") ? PROTO_LIST_key : PROTO_LIST_org;
     const char *field;
-    add_allowed(a, common, before, after, owner);
-    add_allowed(a, common, after, before, owner);
+    add_allowed(a, common, before, after);
+    add_allowed(a, common, after, before);
     if (!tree_says(common) && (tree_says(before) || tree_says(after)))
         tree_add(a->doc, common, PROTO_NO_MODEL); /* An empty list would allow all. */
     tree_put(a->doc, interim, "models", org_models(a->doc, common));

@@ -131,7 +131,8 @@ static const char *list_of_team(struct import *im, const struct subject *s,
     yyjson_mut_doc *doc = im->plan->doc;
     if (models_are_all(row->models))
         return NULL;
-    const struct models models = models_resolve_team(im->config, row->models);
+    const struct models named = models_resolve(im->config, row->models, NULL);
+    const struct models models = models_keep_patterns(im->config, named, row->models);
     const char *list = tree_join(doc, models.names, ",");
     bool fits = strlen(list) <= PROTO_LIST_MAX;
     JSON_EACH (name, models.names)
@@ -249,7 +250,11 @@ static struct models models_of(struct import *im, const struct key *key)
     yyjson_mut_val *known = yyjson_mut_obj_get(im->lists, name);
     if (known)
         return (struct models){yyjson_mut_arr_get(known, 0), yyjson_mut_arr_get(known, 1)};
-    const struct models found = models_resolve(im->config, key->row->models, other);
+    struct models found = models_resolve(im->config, key->row->models, other);
+    /* A pattern would also match later models, which the other list may forbid. */
+    if (yyjson_mut_arr_size(found.names) > PROTO_MAX_allowed && models_are_all(other) &&
+        im->site->level >= PROTO_LEVEL_KEY_PATTERNS)
+        found = models_keep_patterns(im->config, found, key->row->models);
     known = yyjson_mut_obj_add_arr(doc, im->lists, name);
     (void)yyjson_mut_arr_append(known, found.names);
     (void)yyjson_mut_arr_append(known, found.opens);

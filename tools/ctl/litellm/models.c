@@ -148,9 +148,8 @@ static yyjson_mut_val *sift(struct config *k, yyjson_mut_val *names, const char 
     return kept;
 }
 
-struct models models_resolve_team(struct config *k, yyjson_mut_val *list)
+struct models models_keep_patterns(struct config *k, struct models named, yyjson_mut_val *list)
 {
-    const struct models named = models_resolve(k, list, NULL);
     struct models found = named;
     JSON_EACH (each, list) {
         const char *pattern = yyjson_mut_get_str(each);

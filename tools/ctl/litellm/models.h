@@ -27,10 +27,9 @@ bool models_are_all(yyjson_mut_val *list);
  * the list of the key's team or user, or NULL. The function also works if no config.yaml was
  * imported, so that k->targets is empty. */
 struct models models_resolve(struct config *k, yyjson_mut_val *own, yyjson_mut_val *other);
-/* Returns the models that a team's list allows. A wildcard such as "gpt-*" stays in the result if
- * that is safe. It is unsafe if it matches the name under which the price catalogue lists a model
- * that the team must not call. An unsafe wildcard is replaced by the names of the allowed
- * models. */
-struct models models_resolve_team(struct config *k, yyjson_mut_val *list);
+/* Returns `named`, a result of models_resolve, with each safe wildcard of `list` in the place of
+ * the names that it matches. A wildcard such as "gpt-*" is unsafe if it matches the name under which
+ * the price catalogue lists a model that `named` lacks. */
+struct models models_keep_patterns(struct config *k, struct models named, yyjson_mut_val *list);
 
 #endif

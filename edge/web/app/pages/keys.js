@@ -9,7 +9,7 @@ import { isRunName } from '../runs.js';
 import { spentInAll } from '../sight.js';
 import { h } from '../ui/dom.js';
 import { ask, askWhy, checkField, choiceField, moneyField, onlyIf, sideBySide, textField, typeToConfirm } from '../ui/form.js';
-import { withModels } from '../ui/model-list.js';
+import { modelsField, withModels } from '../ui/model-list.js';
 import { doneWithNotice, memberField, nameField, nameWarning, secondName } from '../ui/names.js';
 import { showKey } from '../ui/new-key.js';
 import { addButton, badge, card, empty, heading, isFound, muted, named, oneLine, picker, rowActions, searchBox, table } from '../ui/parts.js';
@@ -31,7 +31,7 @@ const settingsFields = (key, expiry) => [
     sideBySide(
         choiceField('expires', 'Expires', expiry),
         nameField('env', 'Environment', 'env', { value: key.env, placeholder: 'Optional, such as prod' })),
-    nameField('models', 'Allowed models', 'model', { value: key.models?.join(', '), placeholder: 'All', hint: 'Names with commas between them.' }),
+    modelsField(key.models),
     checkField('may_cut', 'Allow child keys and paid tools, which agents use. Turn this off for a key in a web page', key.children !== 0),
 ];
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The lists of models of the organisation, a team or a member: their field, their words, and what they allow.
+// The lists of models of the organisation, a team, a member or a key: their field, their words, and what they allow.
 import { nameField } from './names.js';
 
 /** @param {string[]} [models] */
