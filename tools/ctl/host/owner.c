@@ -94,7 +94,8 @@ int owner_give_file(struct ctl *c, const struct place *p, const char *path)
 {
     static const char no_secret[] = "@(*.conf|*.crt|revoked.txt)";
     static const char of_operator[] =
-        "@(operator.token*|edit.token|ctl*.pem|*-ca.key|*-reporting.key*|setup.*|*.env)";
+        "@(operator.token*|edit.token|ctl*.pem|*-ca.key|*-reporting.key*|setup.*|*.env|"
+        "price-timer)";
     struct stat st;
     const char *name = strrchr(path, '/') + 1;
     const struct child_user user = owner_of(p);

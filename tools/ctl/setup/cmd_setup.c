@@ -202,7 +202,9 @@ static int start_timer(struct setup *s)
     const bool chosen = yyjson_mut_get_bool(yyjson_mut_obj_get(s->record, "timer"));
     const bool is_new = s->found != PLACE_INSTALLED || setup_recovers(s);
     const bool wanted = args_given(s->a, "price-timer") || (chosen && is_new);
-    return wanted && s->systemd ? units_enable(s->c, UNITS_TIMER) : CTL_OK;
+    if (!wanted)
+        return CTL_OK;
+    return s->systemd ? units_enable(s->c, UNITS_TIMER) : price_timer_enable(s->c, &s->place);
 }
 
 static int keep_running(struct setup *s)
@@ -363,7 +365,7 @@ static const struct args_option options[] = {
     {"web-port", "N", .help = "of the dashboard; 0: a free one", PORT, .preset = "7480"},
     {"ledger-port", "N", .help = "the node takes this port and the next; 0: free ones", PORT,
      .preset = "7400"},
-    {"price-timer", .help = "let systemd run 'price update' regularly"},
+    {"price-timer", .help = "run 'price update' each week"},
     {"join", "DIR", .help = "join a cluster, with a folder from 'holdfastctl grow' or 'add-edge'"},
     {"restore", "DIR",
      .help = "make a cluster of one from this backup, and the copied configuration if you have it"},

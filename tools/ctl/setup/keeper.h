@@ -3,7 +3,8 @@
  * systemd. It starts and restarts two child processes: the *node* (holdfast-ledger) and the *edge*
  * (holdfast-edge, the gateway). An installation has at most one keeper. All functions run on one
  * thread. The keeper also renews certificates (renewal.h), at its start and once a day. It starts
- * `holdfastctl daily --if-due` every ten minutes, as holdfast-daily.timer would.
+ * `holdfastctl daily --if-due` every ten minutes, as holdfast-daily.timer would, and the weekly
+ * price update (price_timer.h).
  *
  * keeper_open() blocks SIGTERM, SIGINT, SIGHUP, SIGUSR1 and SIGCHLD. keeper_watch() and
  * keeper_keep() then wait for these signals explicitly. This works even if the keeper is process 1
@@ -15,6 +16,7 @@
 #include "tools/ctl/host/child.h"
 #include "tools/ctl/host/place.h"
 #include "tools/ctl/setup/delayed_log.h"
+#include "tools/ctl/setup/price_timer.h"
 
 enum keeper_part { KEEPER_NODE, KEEPER_EDGE, KEEPER_PARTS };
 
@@ -33,6 +35,7 @@ struct keeper {
         uint64_t first_ms; /* It does not start before this time. */
         int64_t tick;      /* It last started in this period of DAILY_TICK_S. */
     } daily;
+    struct price_timer prices;
     struct keeper_child {
         pid_t pid;           /* The pid is 0 while the child is not running. */
         int status;          /* The child last exited with this status. */

@@ -382,8 +382,8 @@ static void add_notices(struct setup *s, const struct setup_stands *t, yyjson_mu
                  "The edge listens on all addresses. From another machine, put this "
                  "one's name or address into the URLs.");
     if (timer && !s->systemd)
-        add_line(c, notices, "--price-timer needs systemd. Let cron run this instead: %s",
-                 place_command(&s->place, "price update --yes").text);
+        add_line(c, notices, "Prices are updated each week, while the file %s exists.",
+                 disk_path(s->place.dir, PRICE_TIMER_FILE).text);
     if (!setup_is_edge_only(s) && strstr(place_command(&s->place, "status").text, " --config "))
         add_line(c, notices, "For commands without --config: export HOLDFAST_CTL_CONF=%s",
                  place_quoted(s->place.dir).text);

@@ -56,7 +56,7 @@ struct setup {
      * loopback address to the container. */
     bool forwarded;
     /* `record` is the JSON object with the user's answers. Its fields `org` (a UUID), `name`,
-     * `budget` and `owner` describe the first organisation. `timer` says whether a systemd timer
+     * `budget` and `owner` describe the first organisation. `timer` says whether a weekly timer
      * updates the prices. `flags` holds the command line. If the user runs a local model server,
      * `models` lists its models, and `input` and `output` are its token prices. If this machine
      * joins a cluster, `node` is its node id. `has_data` is set once the node's data directory
