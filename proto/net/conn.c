@@ -284,11 +284,13 @@ static void on_alloc(uv_handle_t *handle, size_t hint, uv_buf_t *buf)
                        c->state == HANDSHAKE ? HANDSHAKE_READ_BYTES : NET_READ_BYTES);
 }
 
-/* BearSSL refuses a certificate without sending an alert: its peer sees the connection end. */
+/* BearSSL refuses a certificate without sending an alert: its peer sees the connection end. A
+ * handshake that the other side gives up on a busy machine looks the same. */
 static const char *read_error(const struct net_conn *c, int error)
 {
     if (c->state == HANDSHAKE)
-        return "closed by the other side in the handshake: it may not accept our certificate";
+        return "closed by the other side in the handshake: it may not accept our certificate, "
+               "or has timed out";
     return error == UV_EOF ? "closed by the other side" : uv_strerror(error);
 }
 

@@ -234,7 +234,7 @@ static void F32_another_CA_is_refused_by_both(void **state)
                  "node-1.peer.holdfast", "not signed by our CA");
     /* an edge's certificate on the peers' port */
     expect_cause(world_new(tls("peer-ca.crt", "node-1.pem"), tls("peer-ca.crt", "edge-1.pem")),
-                 "node-1.peer.holdfast", "may not accept our certificate");
+                 "node-1.peer.holdfast", "may not accept our certificate, or has timed out");
 }
 
 static void F32_files_that_do_not_belong_together_are_named(void **state)
