@@ -17,6 +17,7 @@ import { until } from './lib/wait.mjs';
 process.env.PATH = `${root}/build/tools/kubernetes-helm/bin:${root}/build/tools/docker-compose/bin:${process.env.PATH}:/usr/sbin`;
 const CHART = join(root, 'tools/packaging/containers/helm/holdfast');
 const DATA = '/var/lib/holdfast';
+const NO_CATALOGUE = 'http://127.0.0.1:9/';
 const place = temporary({ after });
 const BATCH = join(place, 'batch.jsonl');
 writeFileSync(BATCH, JSON.stringify({ custom_id: 'a', method: 'POST', url: '/v1/embeddings', body: { model: 'text-embedding-3-small', input: 'Hello' } }));
@@ -99,7 +100,7 @@ async function oneMachine(t) {
         const network = await engine.network();
         await network.startMock();
         const container = engine.run({ hostname, network, mounts, command: [...config.Entrypoint, '--budget', '5'],
-            env: { OPENAI_API_KEY: 'sk-of-the-provider', OPENAI_BASE_URL: PROVIDER_URL, HOLDFAST_PRICES_URL: 'http://127.0.0.1:9/' } });
+            env: { OPENAI_API_KEY: 'sk-of-the-provider', OPENAI_BASE_URL: PROVIDER_URL, HOLDFAST_PRICES_URL: NO_CATALOGUE } });
         await healthy(container, config.Healthcheck.Test);
         const ports = Object.keys(config.ExposedPorts).map((port) => parseInt(port, 10));
         return { container, published: ports.flatMap((port) => ['--connect-to', `127.0.0.1:${port}:${network.address}:${port}`]) };
@@ -142,6 +143,8 @@ async function composeFile(t) {
     const edgeConf = join(dir, 'conf/edge.conf');
     writeFileSync(edgeConf, readFileSync(edgeConf, 'utf8').replace(/https:\/\/api\S+/g, PROVIDER_URL));
     const project = (await run('docker-compose', ['config', '--format', 'json'], { cwd: dir, env: { OPENAI_API_KEY: 'sk-of-the-provider' } })).json;
+    assert.doesNotMatch(readFileSync(edgeConf, 'utf8'), /^drain_/m, 'nothing replaces an edge while it drains');
+    assert.equal(project.services['node-1'].volumes.find(({ source }) => source === 'backups').bind, undefined);
     const engine = await Engine.start(t, image, place);
     const compose = new Compose(engine, project);
     const service = (name) => compose.containers.get(name);
@@ -179,6 +182,7 @@ async function composeFile(t) {
     assert.equal(await stateWith('off'), 'off');
     rmSync(join(compose.volumes.get('secret-nodes'), 'daily-backup')); // An upgraded cluster lacks this file.
     assert.deepEqual([await stateWith(''), await stateWith('on')], ['off', 'waiting']);
+    assert.doesNotMatch(service('ctl').process.lines.join('\n'), /weekly price update/);
     await compose.down();
 
     // The restore of docs/operate/containers.md.
@@ -218,7 +222,7 @@ async function chartText() {
     assert.notDeepEqual(template(changed, 'Deployment', 'hf-edge'), template(usual, 'Deployment', 'hf-edge'));
     assert.deepEqual(template(changed, 'StatefulSet', 'hf-node'), nodes.spec.template);
     assert.equal(find(changed, 'Deployment', 'hf-edge').spec.replicas, undefined);
-    assert.equal(find(changed, 'ConfigMap', 'hf-new-ledger').data.until, '');
+    assert.equal(find(changed, 'ConfigMap', 'hf-new-ledger').data, undefined);
     const { containers: [node], volumes } = template(await render('--set', 'node.dailyBackup=on,node.backupClaim=nfs'), 'StatefulSet', 'hf-node').spec;
     const named = (list, name) => list.find((one) => one.name === name);
     assert.equal(named(node.env, 'HOLDFAST_DAILY_BACKUP').value, 'on');
@@ -233,7 +237,7 @@ async function chartLife(t) {
     const engine = await Engine.start(t, image, place);
     const cluster = new Kubernetes(engine);
     const values = join(place, 'values.json');
-    writeFileSync(values, JSON.stringify({ edge: {
+    writeFileSync(values, JSON.stringify({ prices: { timer: 'on', url: NO_CATALOGUE }, edge: {
         config: `[provider openai]\nbase_url = ${PROVIDER_URL}\napi_key_file = ../providers/openai\n[route *]\nprovider = openai\n`,
         settings: { max_body: 8388608 },
         sharedProviders: true,
@@ -261,6 +265,8 @@ async function chartLife(t) {
         assert.equal(await edges[0].passes('readiness'), false);
         nodes.forEach((pod) => cluster.publish(pod));
         await allReady([...nodes, ctl, ...edges]);
+        await ctl.container.process.waitLine(/weekly price update failed/);
+        assert.ok(ctl.container.process.lines.some((line) => line.includes(NO_CATALOGUE)));
         key = (await ctlIn(ctl.container, 'key', 'create', '--org', 'main', '--label', 'first')).api_key;
         await callAll();
         await upload(engine, edges[0].url('api', '/v1'), key);
@@ -328,11 +334,16 @@ async function chartLife(t) {
 
     await t.test('empty volumes wait for a restore', async () => {
         [...cluster.claims.keys()].forEach((claim) => cluster.deleteClaim(claim));
+        async function assertWaiting(...args) {
+            cluster.apply([...objectsOf(await script('secrets', 'hf')), ...await render('-f', values, ...args)]);
+            nodes = await Promise.all(cluster.podNames(set).map(startNode));
+            await nodes[0].container.process.waitLine(/no node has a ledger/);
+            assert.ok(![...cluster.claims.values()].some((dir) => existsSync(join(dir, 'node'))));
+        }
+        await assertWaiting('--set', 'newLedger=false'); // The Secret still allows a new ledger.
+        await Promise.all(nodes.map((pod) => pod.delete('kill')));
         await script('new-uuid', 'hf');
-        cluster.apply([...objectsOf(await script('secrets', 'hf')), ...await render('-f', values, '--set', 'newLedger=false')]);
-        nodes = await Promise.all(cluster.podNames(set).map(startNode));
-        await nodes[0].container.process.waitLine(/no node has a ledger/);
-        assert.ok(![...cluster.claims.values()].some((dir) => existsSync(join(dir, 'node'))));
+        await assertWaiting();
         for (const pod of nodes.slice(0, 2)) {
             await pod.container.exec(['holdfast-container', 'restore'], { from: join(place, 'helm.tar') });
         }

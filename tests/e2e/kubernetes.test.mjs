@@ -71,10 +71,10 @@ test('Kubernetes takes the Secrets and the chart, under its restricted pod secur
     }
     const newUntil = async () => (await (await ask('/api/v1/namespaces/llm/configmaps/hf-new-ledger')).json()).data.until;
 
-    assert.match(await helm('install', 'hf'), /kubectl -n llm exec deploy\/hf-ctl -- holdfastctl key create/);
+    assert.match(await helm('install', 'hf', '--set', 'newLedger=true'), /kubectl -n llm exec deploy\/hf-ctl -- holdfastctl key create/);
     const first = await newUntil();
     assert.ok(Date.parse(first) > Date.now());
-    await helm('upgrade', 'hf', '--set', 'image.tag=next');
+    await helm('upgrade', 'hf', '--set', 'image.tag=next,newLedger=true');
     assert.equal(await newUntil(), first);
     await helm('upgrade', 'hf', '--set', 'newLedger=false');
     await helm('upgrade', 'hf', '--set', 'newLedger=true');

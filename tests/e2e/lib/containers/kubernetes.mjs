@@ -55,7 +55,10 @@ class Pod {
 
     #valueOf({ value, valueFrom }, env) {
         if (valueFrom?.configMapKeyRef) {
-            return this.cluster.get('ConfigMap', valueFrom.configMapKeyRef.name).data[valueFrom.configMapKeyRef.key];
+            const { name, key, optional } = valueFrom.configMapKeyRef;
+            const found = this.cluster.get('ConfigMap', name).data?.[key];
+            assert.ok(optional || found !== undefined, `the ConfigMap ${name} lacks ${key}`);
+            return found;
         }
         return valueFrom ? { 'metadata.name': this.name }[valueFrom.fieldRef.fieldPath] : value.replace(/\$\((\w+)\)/g, (_, name) => env[name]);
     }
@@ -64,7 +67,12 @@ class Pod {
     run(container = this.main) {
         const { runAsUser, runAsGroup } = this.spec.securityContext;
         const env = {};
-        container.env?.forEach((variable) => Object.assign(env, { [variable.name]: this.#valueOf(variable, env) }));
+        for (const variable of container.env ?? []) {
+            const value = this.#valueOf(variable, env);
+            if (value !== undefined) {
+                env[variable.name] = value;
+            }
+        }
         assert.equal(container.image, this.cluster.engine.image.name);
         this.container = this.cluster.engine.run({
             hostname: this.name, network: this.network, env, user: `${runAsUser}:${runAsGroup}`, command: [...container.command, ...container.args],

@@ -30,13 +30,13 @@ x-node-environment: &node-environment
   HOLDFAST_BACKUP_FOLDER: /mnt/backups
 
 # The volume `backups`, or a folder of the host that the user 7400 may write.
-x-backups: &backups "${HOLDFAST_BACKUPS:-backups}:/mnt/backups:z"
+x-backups: &backups "${HOLDFAST_BACKUPS:-backups}:/mnt/backups${HOLDFAST_BACKUPS:+:z}"
 
 x-edge: &edge
   <<: *common
   command: [edge]
   restart: unless-stopped
-  stop_grace_period: 16m # more than drain_delay_ms and drain_timeout_ms in conf/edge.conf
+  stop_grace_period: 16m # An edge drains for 30 s, unless conf/edge.conf raises drain_timeout_ms.
   depends_on:
     ctl: {condition: service_healthy}
   environment:
@@ -102,6 +102,8 @@ services:
       HOLDFAST_CTL_CONF: /etc/holdfast/conf/ctl.conf
       HOLDFAST_FIRST_ORG: ${HOLDFAST_FIRST_ORG-main}
       HOLDFAST_FIRST_BUDGET: ${HOLDFAST_FIRST_BUDGET:-100} # dollars a month
+      HOLDFAST_PRICE_TIMER: ${HOLDFAST_PRICE_TIMER:-off} # on: update the prices each week
+      HOLDFAST_PRICES_URL: ${HOLDFAST_PRICES_URL:-}
     volumes: ["secret-ctl:/etc/holdfast/secret:ro", "./conf:/etc/holdfast/conf:ro,z"]
     healthcheck:
       test: [CMD, test, -e, /tmp/ready]

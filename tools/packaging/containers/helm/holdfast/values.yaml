@@ -8,17 +8,39 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: [] # [{name: ...}]
 
-# In the hour after `helm install`, nodes that are all empty begin a ledger. Set it to false to
-# restore a backup. A tool that uses `helm template` starts that hour again with each run: there,
-# set it to false after the first start.
-newLedger: true
+# Nodes that are all empty begin a ledger only in the 24 hours after `secrets RELEASE --new`. Later
+# they wait for a restore. With false, they always wait. With true, they begin a ledger in the hour
+# after each `helm install`, even over a lost one; `helm template` ignores true.
+newLedger: null
 
 # A new ledger gets this organisation, with a budget in dollars a month. An empty name: none.
 firstOrg:
   name: main
   budget: 100
 
+prices:
+  timer: "off" # "on": the pod RELEASE-ctl runs `holdfastctl price update` at its start and each week
+  url: "" # the catalogue; default: LiteLLM's price map
+
+# The keys of [outbound], for the edges and the price update, as
+# {proxy: "http://proxy.internal:3128", no_proxy: ".svc, .cluster.local"}.
+outbound: {}
+outboundSecret: "" # a Secret for proxy_password_file and extra_ca. Each entry is a file in ../outbound
+
 listenAddress: 0.0.0.0 # "[::]" where pods have IPv6 only
+
+# For all pods. null removes a field: on OpenShift, do that with runAsUser, runAsGroup and fsGroup.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 7400
+  runAsGroup: 7400
+  fsGroup: 7400
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+# Further objects, such as an Ingress or a NetworkPolicy. An object is taken as it is, and a string
+# is a Helm template. See examples/ingress-and-monitors.yaml.
+extraObjects: []
 
 node:
   count: 3 # 3 or 5, as given to `holdfast-container secrets`. It cannot be changed later.
@@ -36,6 +58,7 @@ node:
   podAnnotations: {}
   podLabels: {}
   nodeSelector: {}
+  affinity: {}
   tolerations: []
   priorityClassName: ""
 
@@ -72,7 +95,8 @@ edge:
   people: {} # more keys of [people], as {show_links: true}. Sections [sso NAME] go into `config`
   workers: 2 # threads of each edge. Each can use 768 MiB, so a memory limit needs 1Gi for each
   # How long running calls may go on when a pod is stopped. With 0, a new installation gets 900, and
-  # an upgrade keeps its value.
+  # an upgrade keeps its value. Keep it 35 seconds below the shortest notice that your machines get,
+  # such as a spot machine's. The holds of a pod that is killed are charged in full.
   drainSeconds: 0
   tlsSecret: "" # a Secret of the type kubernetes.io/tls. An empty name: plain HTTP.
   trustedProxies: [] # addresses or ranges whose X-Forwarded-For counts
@@ -85,6 +109,7 @@ edge:
   podAnnotations: {}
   podLabels: {}
   nodeSelector: {}
+  affinity: {}
   tolerations: []
   priorityClassName: ""
 
@@ -99,5 +124,6 @@ ctl:
   podAnnotations: {}
   podLabels: {}
   nodeSelector: {}
+  affinity: {}
   tolerations: []
   priorityClassName: ""

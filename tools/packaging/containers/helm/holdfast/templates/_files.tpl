@@ -27,6 +27,13 @@ probe.conf: |
   cert = ../secret/probe.pem
 {{- end }}
 
+{{- define "holdfast.outbound" -}}
+[outbound]
+{{- range $key, $value := . }}
+{{ $key }} = {{ include "holdfast.text" $value }}
+{{- end }}
+{{- end }}
+
 {{- define "holdfast.edge.files" -}}
 {{- $edge := .Values.edge -}}
 {{- $url := .Values.dashboard.url -}}
@@ -56,6 +63,9 @@ edge.conf: |
   {{- end }}
   {{- range $key, $value := $edge.settings }}
   {{ $key }} = {{ include "holdfast.text" $value }}
+  {{- end }}
+  {{- with .Values.outbound }}
+  {{ include "holdfast.outbound" . | nindent 2 }}
   {{- end }}
   {{- if $edge.tlsSecret }}
 
@@ -110,4 +120,9 @@ ctl.conf: |
 
   [web]
   url = {{ .Values.dashboard.url | default "http://127.0.0.1:7480" }}
+{{- with .Values.outbound }}
+edge.conf: |
+  ; holdfastctl reads this section for its downloads.
+  {{- include "holdfast.outbound" . | nindent 2 }}
+{{- end }}
 {{- end }}

@@ -33,12 +33,17 @@ spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
   securityContext:
+    {{- if hasKey $root.Values "podSecurityContext" }}
+    {{- toYaml $root.Values.podSecurityContext | nindent 4 }}
+    {{- else }}
+    {{- /* `helm upgrade --reuse-values` from 0.21.0 or earlier lacks the defaults of values.yaml. */}}
     runAsNonRoot: true
     runAsUser: 7400
     runAsGroup: 7400
     fsGroup: 7400
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: {type: RuntimeDefault}
+    {{- end }}
   {{- with $root.Values.image.pullSecrets }}
   imagePullSecrets: {{ toJson . }}
   {{- end }}
@@ -86,6 +91,27 @@ topologyKey: kubernetes.io/hostname
 labelSelector:
   matchLabels:
     {{- include "holdfast.selector" . | nindent 4 }}
+{{- end }}
+
+{{/* Takes the root, "required" or "preferred", and the part. The operator's podAntiAffinity wins. */}}
+{{- define "holdfast.affinity" -}}
+{{- $given := (get (first .).Values (last .)).affinity | default dict -}}
+affinity:
+  {{- with $given }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+  {{- if not (hasKey $given "podAntiAffinity") }}
+  podAntiAffinity:
+    {{- if eq (index . 1) "required" }}
+    requiredDuringSchedulingIgnoredDuringExecution:
+      - {{ include "holdfast.apart" . | indent 8 | trim }}
+    {{- else }}
+    preferredDuringSchedulingIgnoredDuringExecution:
+      - weight: 100
+        podAffinityTerm:
+          {{- include "holdfast.apart" . | nindent 10 }}
+    {{- end }}
+  {{- end }}
 {{- end }}
 
 {{- define "holdfast.spread" -}}

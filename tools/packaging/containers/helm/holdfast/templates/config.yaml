@@ -11,17 +11,22 @@ metadata:
 data:
   {{- include (printf "holdfast.%s.files" $part) $ | nindent 2 }}
 {{- end }}
-{{- /* Until when empty nodes may begin a ledger. An upgrade keeps the time of the install. */}}
-{{- $until := "" }}
-{{- if and .Values.newLedger .Release.IsInstall }}
-{{- $until = dateInZone "2006-01-02T15:04:05Z" (now | dateModify "1h") "UTC" }}
-{{- else if .Values.newLedger }}
-{{- $until = lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-new-ledger" .Release.Name) | dig "data" "until" "" }}
+{{- /* Until when empty nodes may begin a ledger. Without `until`, the nodes' Secret decides.
+`helm template` cannot tell a first start from lost volumes, and must not read the clock. There,
+`lookup` returns nothing, not even an empty list. An upgrade keeps the time of the install. */}}
+{{- $data := dict }}
+{{- if eq (toString .Values.newLedger) "false" }}
+{{- $data = dict "until" "" }}
+{{- else if and .Values.newLedger .Release.IsUpgrade }}
+{{- $data = lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-new-ledger" .Release.Name) | dig "data" dict }}
+{{- else if and .Values.newLedger (lookup "v1" "ConfigMap" .Release.Namespace "") }}
+{{- $data = dict "until" (dateInZone "2006-01-02T15:04:05Z" (now | dateModify "1h") "UTC") }}
 {{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "holdfast.metadata" (list . "new-ledger") | nindent 2 }}
-data:
-  until: {{ $until | quote }}
+{{- with $data }}
+data: {{ toJson . }}
+{{- end }}

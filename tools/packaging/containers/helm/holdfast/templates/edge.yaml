@@ -2,7 +2,7 @@
 {{- $part := list . "edge" -}}
 {{- $edge := .Values.edge -}}
 {{- $scheme := empty $edge.tlsSecret | ternary "HTTP" "HTTPS" -}}
-{{- $secrets := dict "providers" $edge.providerSecret "tls" $edge.tlsSecret -}}
+{{- $secrets := dict "providers" $edge.providerSecret "tls" $edge.tlsSecret "outbound" .Values.outboundSecret -}}
 {{- $account := $edge.serviceAccount | default dict -}}
 {{- $accountName := $account.name | default (empty $account.create | ternary "" (print .Release.Name "-edge")) -}}
 {{- if $account.create -}}
@@ -27,6 +27,19 @@ spec:
     {{- include "holdfast.selector" $part | nindent 4 }}
   ports:
     - {name: api, port: {{ $edge.service.port }}, targetPort: api}
+---
+# The metrics have no password, so they are not in the Service above, which may be a LoadBalancer.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "holdfast.metadata" (list . "edge-metrics") | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "holdfast.selector" $part | nindent 4 }}
+  ports:
+    - {name: metrics, port: 9464, targetPort: metrics}
 {{- if .Values.dashboard.url }}
 ---
 apiVersion: v1
@@ -62,12 +75,7 @@ spec:
       # The wait of preStop, drain_delay_ms, the running calls, and 25 s for the settlements.
       terminationGracePeriodSeconds: {{ add 5 (div (add $delayMs 999) 1000) (include "holdfast.drainSeconds" .) 25 }}
       {{- include "holdfast.spread" $part | nindent 6 }}
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                {{- include "holdfast.apart" $part | nindent 16 }}
+      {{- include "holdfast.affinity" (list . "preferred" "edge") | nindent 6 }}
       containers:
         - name: edge
           args: [edge]

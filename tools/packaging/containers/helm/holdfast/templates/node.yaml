@@ -8,7 +8,7 @@ env:
   - {name: HOLDFAST_NODE_CONF, value: /etc/holdfast/conf/$(POD).conf}
   - {name: HOLDFAST_CTL_CONF, value: /etc/holdfast/conf/probe.conf}
   - name: HOLDFAST_NEW_UNTIL
-    valueFrom: {configMapKeyRef: {name: {{ .Release.Name }}-new-ledger, key: until}}
+    valueFrom: {configMapKeyRef: {name: {{ .Release.Name }}-new-ledger, key: until, optional: true}}
   - {name: HOLDFAST_DAILY_BACKUP, value: {{ get .Values.node "dailyBackup" | toString | quote }}}
   {{- if .Values.node.backupClaim }}
   - {name: HOLDFAST_BACKUP_FOLDER, value: /mnt/backups}
@@ -51,17 +51,7 @@ spec:
     {{- include "holdfast.pod" $part | nindent 4 }}
       terminationGracePeriodSeconds: 30
       {{- include "holdfast.spread" $part | nindent 6 }}
-      affinity:
-        podAntiAffinity:
-          {{- if eq .Values.node.antiAffinity "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - {{ include "holdfast.apart" $part | indent 14 | trim }}
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                {{- include "holdfast.apart" $part | nindent 16 }}
-          {{- end }}
+      {{- include "holdfast.affinity" (list . .Values.node.antiAffinity "node") | nindent 6 }}
       initContainers:
         # Fills an empty volume. It has no probe, so seeding may take as long as it needs.
         - name: prepare
