@@ -91,7 +91,8 @@ static void meter_model(const struct edge_call *call, struct edge_meter *meter, 
 static void meter_start(const struct edge_call *call, struct edge_meter *meter, yyjson_val *message)
 {
     if (meter->done) /* a further message has counters of its own; the SDKs keep the last one */
-        meter->usage = (struct edge_usage){.may_fall = meter->usage.may_fall};
+        meter->usage = (struct edge_usage){.may_fall = meter->usage.may_fall,
+                                           .completion_is_all = meter->usage.completion_is_all};
     meter_model(call, meter, message);
     meter_new_block(meter, yyjson_arr_get_first(yyjson_obj_get(message, "content")));
     if (meter_usage(call, meter, yyjson_obj_get(message, "usage")) &&

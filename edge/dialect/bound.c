@@ -58,6 +58,13 @@ int64_t edge_call_max_output(const struct edge_call *call, const struct edge_rou
     return edge_call_own_bound(call, route, bound, window);
 }
 
+/* OpenRouter may pass the call on to DashScope. Qwen's instruct and coder models do not think. */
+static bool may_think_at_dashscope(const struct edge_route *route, const char *upstream)
+{
+    return route->provider->kind->chooses_hosts && strcasestr(upstream, "qwen/") != NULL &&
+           strstr(upstream, "-instruct") == NULL && strstr(upstream, "-coder") == NULL;
+}
+
 /* xAI's models have this habit at every host that passes calls on to xAI. */
 int64_t edge_call_allowance(const struct edge_call *call, const struct edge_route *route,
                             const char *name)
@@ -68,7 +75,8 @@ int64_t edge_call_allowance(const struct edge_call *call, const struct edge_rout
     if (route->reasoning_allowance >= 0)
         return route->reasoning_allowance;
     const bool beyond = route->provider->kind->reasons_beyond || strstr(name, "grok-") != NULL ||
-                        strstr(upstream, "grok-") != NULL;
+                        strstr(upstream, "grok-") != NULL ||
+                        may_think_at_dashscope(route, upstream);
     return beyond && strstr(upstream, "non-reasoning") == NULL ? EDGE_ALLOWANCE_TOKENS : 0;
 }
 

@@ -69,7 +69,7 @@ static const struct known usage[] = {
     {"server_side_tool_usage_details", xai_tools}, {"iterations", iterations},
     NUMBER("prompt_cache_hit_tokens"), NUMBER("cached_tokens"), NUMBER("num_cached_tokens"),
     NUMBER("cache_write_tokens"), NUMBER("reasoning_tokens"), NUMBER("seconds"),
-    NUMBER("prompt_audio_seconds"), NUMBER("search_units"), NUMBER("cost"),
+    NUMBER("prompt_audio_seconds"), NUMBER("search_units"), {"cost", any},
     /* These repeat other counts, or are times and sums of money. */
     NUMBER("prompt_cache_miss_tokens"), NUMBER("num_server_side_tools_used"), NUMBER("queue_time"),
     NUMBER("prompt_time"), NUMBER("completion_time"), NUMBER("total_time"),

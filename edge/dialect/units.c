@@ -67,7 +67,8 @@ void edge_usage_units(const struct edge_usage *u, struct proto_units *units)
     int64_t input = input_of(u);
     int64_t output = u->completion;
     /* xAI counts reasoning beside the completion. */
-    if (u->reasoning > u->completion || u->total == input + u->completion + u->reasoning)
+    if ((u->reasoning > u->completion && !u->completion_is_all) ||
+        u->total == input + u->completion + u->reasoning)
         output += u->reasoning;
     /* Tokens that only the total counts are billed, so they are charged: as input if none is
      * reported (embeddings), else as output (thinking that is not counted as completion). */
@@ -80,7 +81,7 @@ void edge_usage_units(const struct edge_usage *u, struct proto_units *units)
     split_input(u, input, n);
     n[PROTO_UNIT_audio_output] = u->audio_output;
     n[PROTO_UNIT_image_output] = u->image_output;
-    n[PROTO_UNIT_reasoning] = u->reasoning;
+    n[PROTO_UNIT_reasoning] = MIN(u->reasoning, output);
     n[PROTO_UNIT_output] = rest_of(output, u->audio_output + u->image_output + u->reasoning);
     edge_usage_add_beside(&u->beside, units);
     n[PROTO_UNIT_web_search] = u->searches;

@@ -338,6 +338,8 @@ static bool read_cost(struct edge_usage *u, yyjson_val *object)
 {
     int64_t nanos = 0;
     yyjson_val *cost = yyjson_obj_get(object, "cost");
+    if (yyjson_is_obj(cost)) /* Perplexity lists the parts of its cost. */
+        cost = yyjson_obj_get(cost, "total_cost");
     const bool in_dollars = yyjson_is_raw(cost) || yyjson_is_str(cost);
     if (!(in_dollars ? read_dollars(object, cost, &nanos) : read_ticks(object, &nanos)))
         return in_dollars;

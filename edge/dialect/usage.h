@@ -57,6 +57,7 @@ struct edge_usage {
     bool seen;        /* tokens were reported, not only a cost */
     unsigned reports; /* how often */
     bool may_fall;    /* set it before the first report: that one is only a guess */
+    bool completion_is_all; /* As in struct edge_provider_kind. Set it before the first report. */
     bool cache_apart; /* cached and written tokens are not part of the prompt */
     int64_t prompt, completion, total;      /* total: of the last report; 0: it had none */
     int64_t cached, cache_write;            /* part of the prompt, unless cache_apart */

@@ -112,6 +112,7 @@ enum exchange_state exchange_forward(struct edge_exchange *x, fetch_progress *on
     const struct edge_try t = exchange_try(x);
     edge_answer_expect(&t, &x->reply.output);
     x->reply.meter.usage.may_fall = x->request.route->provider->kind->guesses_input;
+    x->reply.meter.usage.completion_is_all = x->request.route->provider->kind->completion_is_all;
     const int rc =
         edge_provider_fetch(route->provider, x->ctx->fetcher, &r, on_progress, x, &x->reply.fetch);
     if (r.credential == way.credential)

@@ -31,13 +31,33 @@ static bool has_place(const struct edge_exchange *x)
 }
 
 /* Completes the client's request now, which also frees its body: that was sent. */
-static void part(struct edge_exchange *x)
+static void part(struct edge_exchange *x, enum exchange_finish of_stream)
 {
-    x->finish = x->reply.began ? FINISH_BROKEN : FINISH_ERROR;
+    x->finish = x->reply.began ? of_stream : FINISH_ERROR;
     x->hold.pending = x->plan.may_be_billed = true;
     exchange_answer(x);
     x->hold.pending = false;
     x->client_gone = true;
+}
+
+bool exchange_reads_past_cut(struct edge_exchange *x, bool awaits_review)
+{
+    const bool had_client = !exchange_lingers(x);
+    const struct edge_event event = {
+        .kind = EDGE_ON_cut,
+        .parting = {.may_read_on = had_client && fetch_body_sent(x->reply.fetch) && has_place(x),
+                    .awaits_review = awaits_review}};
+    if (exchange_start_action(x, exchange_tell(x, &event)) == EDGE_DO_stop)
+        return false;
+    if (!exchange_lingers(x)) {
+        exchange_forget_error(x);
+    } else if (had_client) {
+        x->ctx->n_lingering++;
+        if (!exchange_guard_refuses(x))
+            edge_metrics_hold(x->ctx->metrics, EDGE_HOLD_CUT);
+        part(x, x->error.status == 503 ? FINISH_BROKEN : FINISH_CUT);
+    }
+    return true;
 }
 
 /* Reports an event of the running call, and does what follows. */
@@ -51,12 +71,12 @@ static enum exchange_state report_and_act(struct edge_exchange *x, const struct 
         return exchange_stop(x);
     if (action == EDGE_DO_cut && x->error.status == 0)
         exchange_blame_silence(x);
-    if (action == EDGE_DO_cut)
+    if (action == EDGE_DO_cut && !exchange_reads_past_cut(x, false))
         return exchange_cut(x);
     if (action == EDGE_DO_read_on && event->kind == EDGE_ON_left)
         exchange_blame_client(x);
     if (action == EDGE_DO_read_on && fetch_body_sent(x->reply.fetch))
-        part(x);
+        part(x, FINISH_BROKEN);
     return x->state;
 }
 

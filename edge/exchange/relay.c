@@ -12,6 +12,7 @@
 #include "edge/dialect/transcription.h"
 #include "edge/exchange/exchange_state.h"
 #include "edge/exchange/forward.h"
+#include "edge/exchange/linger.h"
 #include "edge/exchange/moderate.h"
 #include "edge/exchange/note.h"
 #include "edge/exchange/reply/form.h"
@@ -326,7 +327,7 @@ static enum exchange_state end_stream(struct edge_exchange *x)
  * brings the text that the model has generated, or an empty one in its place. */
 static bool error_costs(struct edge_exchange *x)
 {
-    struct edge_meter m = {0};
+    struct edge_meter m = {.usage.completion_is_all = x->reply.meter.usage.completion_is_all};
     size_t n = base_buf_len(&x->reply.answer);
     x->upstream->answer(&x->request.call, &m, n > 0 ? base_buf_at(&x->reply.answer) : "", n);
     if (!m.usage.seen && m.usage.cost_nanos == 0 && !m.generated && !(m.failed && m.text_bytes > 0))
@@ -554,7 +555,17 @@ static enum exchange_state report_output(struct edge_exchange *x)
         return EX_RELAY;
     exchange_fail(x, 502, "provider_error", "output_above_bound",
                   "The provider does not keep to the output bound, so the answer ends here.");
+    if (exchange_reads_past_cut(x, x->reply.review.due))
+        return EX_RELAY;
     return cut_for(x, EDGE_PROVIDER_PAST_BOUND);
+}
+
+static enum exchange_state end_for_guard(struct edge_exchange *x)
+{
+    (void)exchange_record_error(x, &x->guard->is.error);
+    if (exchange_reads_past_cut(x, false))
+        return EX_RELAY;
+    return exchange_stop(x);
 }
 
 static enum exchange_state pass_events(struct edge_exchange *x)
@@ -574,7 +585,7 @@ static enum exchange_state pass_events(struct edge_exchange *x)
         x->reply.output.behind = x->reply.client_is_slow = true;
     }
     if (exchange_guard_refuses(x))
-        return exchange_stop(x);
+        return end_for_guard(x);
     if (x->reply.fetch->end == FETCH_RUNNING && !x->reply.meter.done)
         return report_output(x);
     return EX_RELAY;

@@ -396,6 +396,28 @@ static enum edge_money_state on_barred(struct step *s)
     return on_dismissed(s);
 }
 
+/* Returns whether a close would leave output unpaid, and would not stop the provider. OpenRouter
+ * names its host in the first event. Under `bills_all`, a closed stream pays its whole bound. */
+static bool outlives_cut(const struct edge_try *t, const struct edge_answer *a)
+{
+    if (!t->call->stream)
+        return false;
+    if (t->route->provider->bills_all)
+        return edge_grow_is_past_hold(t->call, t->bound, a->meter);
+    const bool has_begun = a->passed || a->meter->text_bytes > 0;
+    return t->route->provider->may_bill_all && has_begun && !t->bound->host_cancels;
+}
+
+/* Only the end of such a stream tells its cost, so the edge reads on without the client. */
+static enum edge_money_state on_cut(struct step *s)
+{
+    if (!outlives_cut(s->t, s->facts->answer))
+        return act(s, EDGE_DO_stop, EDGE_IS_running);
+    if (s->m->end.client != EDGE_CLIENT_WAITS || s->event->parting.awaits_review)
+        return go_on(s);
+    return on_dismissed(s);
+}
+
 /* ---- the end of the call ---- */
 
 static void note_close(struct step *s, enum edge_provider_end how)
@@ -584,6 +606,7 @@ static const struct move {
     IN(running, left) = {on_left, TO(running)},
     IN(running, dismissed) = {on_dismissed, TO(running)},
     IN(running, barred) = {on_barred, TO(running)},
+    IN(running, cut) = {on_cut, TO(running)},
     IN(running, closed) = {on_closed, TO(running)},
     IN(running, ended) = {on_ended, TO(finishing) | TO(ending)},
 

@@ -75,6 +75,7 @@
     X(left)      /* The client has left. */                                                        \
     X(dismissed) /* The client has waited too long, and gets an error. */                          \
     X(barred)    /* The key or its org may no longer spend. */                                     \
+    X(cut)       /* The driver is about to end the client's stream early. */                       \
     X(closed)    /* The driver stops the call to the provider. `ended` follows. */                 \
     X(ended)     /* Nothing more comes from the provider. */                                       \
     X(finished)  /* This answers `finish`. */                                                      \
@@ -98,7 +99,7 @@
     X(extend)  /* Send held.command, with the hold's id and token. */                              \
     X(read_on) /* Complete the client's request, and read the answer without the client. */        \
     X(stop)    /* Stop the call to the provider. */                                                \
-    X(cut)     /* The same, and tell the client why its stream ends. */                            \
+    X(cut)     /* Report `cut`, and tell the client why its stream ends. */                        \
     X(finish)  /* Close the connection, and let moderators see the answer. */                      \
     X(settle)  /* Charge what edge_charge returns. */                                              \
     X(release) /* End the hold without a charge. */                                                \
@@ -153,10 +154,11 @@ struct edge_event {
             const struct edge_meter *meter;
         } output;
         const struct proto_result *extended; /* NULL: the ledger has not answered. */
-        /* For `left`, `dismissed` and `barred`. */
+        /* For `left`, `dismissed`, `barred` and `cut`. */
         struct {
             bool may_read_on; /* The call is sent, and the driver has room for it. */
             bool is_revoked;
+            bool awaits_review; /* The client gets no text before the whole answer has ended. */
         } parting;
         /* For `closed` and `ended`. */
         struct {

@@ -180,7 +180,8 @@ static void begin_fetch(struct probe_call *c, struct fetch_request r)
     c->server.refused_ms = NULL; /* the token stays, so that it is hidden if an error quotes it */
     r.server = &c->server;
     c->status = 0;
-    c->meter = (struct edge_meter){.usage.may_fall = provider->kind->guesses_input};
+    c->meter = (struct edge_meter){.usage.may_fall = provider->kind->guesses_input,
+                                   .usage.completion_is_all = provider->kind->completion_is_all};
     base_buf_close(&c->answer);
     base_buf_init(&c->answer, EDGE_LISTED_BYTES);
     edge_sse_init(&c->sse, on_event, c);

@@ -58,7 +58,7 @@ static const struct edge_provider_kind kinds[] = {
      .refuses_metadata = true, .least_seconds = 10},
     {"openrouter", "openrouter.ai", .bound_member = EDGE_BOUND_AS_SENT, .cache_marks = true,
      .file_urls = true, .cache_header = "x-session-id", .chooses_hosts = true,
-     .reports_cost = true},
+     .reports_cost = true, .completion_is_all = true},
     {"ollama", "ollama.com *:11434", .bound_member = EDGE_BOUND_MAX_TOKENS, .guesses_input = true},
     {"vllm", "", .bound_member = EDGE_BOUND_AS_SENT, .stops_at_close = true},
     {"llamacpp", "", .bound_member = EDGE_BOUND_MAX_TOKENS, .stops_at_close = true},

@@ -59,6 +59,8 @@ struct edge_provider_kind {
     bool generic;
     bool own_batches;    /* The provider's batch API is neither OpenAI's nor Anthropic's. */
     bool reasons_beyond; /* The limit on output tokens does not count the model's reasoning. */
+    /* The reported completion includes all reasoning, even if the count of reasoning is higher. */
+    bool completion_is_all;
     /* The provider accepts the request field `metadata` only if the request also lets it store the
      * response. */
     bool refuses_metadata;

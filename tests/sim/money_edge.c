@@ -379,8 +379,10 @@ static bool perform(struct call *c, enum edge_action_kind action, struct edge_ev
         if (!c->awaits_extend)
             *next = extended(c);
         return !c->awaits_extend;
-    case EDGE_DO_stop:
     case EDGE_DO_cut:
+        *next = (struct edge_event){.kind = EDGE_ON_cut, .parting.may_read_on = true};
+        return true;
+    case EDGE_DO_stop:
         *next = stop(c, ENDED_CUT);
         return true;
     case EDGE_DO_finish:
