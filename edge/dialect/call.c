@@ -245,7 +245,7 @@ bool edge_call_edit(const struct edge_call *call, const struct edge_route *route
                     int64_t max_output, struct base_buf *out, struct edge_error *error)
 {
     struct edge_edits edits;
-    if (call->dialect->write != NULL)
+    if (call->form != NULL)
         return call->dialect->write(call, edge_route_model(route, call->model), out) == 0 ||
                edge_error_no_memory(error);
     edge_edits_init(&edits, out);

@@ -99,7 +99,7 @@ struct edge_parts {
     X(input_tokens)                                                                                \
     X(compact)                                                                                     \
     X(images) X(speech) X(moderations) X(transcriptions) X(translations) X(rerank_v2) X(rerank_v1) \
-        X(rerank) X(search)
+        X(rerank) X(search) X(image_edits)
 
 enum {
     EDGE_PRICE_UNITS = 1000000000, /* that a price is for */
@@ -273,6 +273,13 @@ enum edge_schema {
     EDGE_SCHEMAS
 };
 
+/* The files that an API takes in a body of multipart/form-data: form.h. */
+enum edge_upload {
+    EDGE_UPLOAD_NONE,
+    EDGE_UPLOAD_RECORDING,
+    EDGE_UPLOAD_IMAGES, /* The body may be JSON instead. */
+};
+
 struct edge_dialect {
     const char *path;          /* at the edge: "/v1/chat/completions" */
     const char *upstream_path; /* at the provider, behind its base_url */
@@ -289,7 +296,7 @@ struct edge_dialect {
     /* Providers bill nothing. A call holds and costs $0, and counts as a call where calls are limited. */
     bool free;
     bool unless_priced; /* ... but some do: a model with a price for input is charged */
-    bool takes_form;                /* the body is multipart/form-data: form.h */
+    enum edge_upload upload;
     const char *default_model;      /* NULL: a request must name one */
     const struct edge_media *media; /* NULL: the output is text */
 
@@ -334,7 +341,7 @@ struct edge_dialect {
      * there are none. `members` are the places of the body's members. */
     void (*edit)(const struct edge_call *call, const struct edge_route *route, int64_t max_output,
                  const struct edge_members *members, struct edge_edits *edits);
-    /* Writes the provider's body if that is not JSON. 0 or -ENOMEM. NULL: it is the edited JSON. */
+    /* Writes the provider's body for a call that has a form. Returns 0 or -ENOMEM. */
     int (*write)(const struct edge_call *call, const char *model, struct base_buf *out);
     /* Meters the data of one event; sets meter->done at the one that ends the stream. True: the
      * event is hidden from this client. */
@@ -432,7 +439,7 @@ int64_t edge_call_allowance(const struct edge_call *call, const struct edge_rout
  * be forwarded. False: no memory; error is set. */
 bool edge_call_edit(const struct edge_call *call, const struct edge_route *route,
                     int64_t max_output, struct base_buf *out, struct edge_error *error);
-/* The edits that make that body, for a dialect without `write`. False: error is set, and none is added. */
+/* The edits that make that body, for a call without a form. False: error is set, and none is added. */
 bool edge_call_find_edits(const struct edge_call *call, const struct edge_route *route,
                           int64_t max_output, struct edge_edits *edits, struct edge_error *error);
 /* The input that is billed if the provider calls its own tools as often as the call allows. input:

@@ -4,6 +4,7 @@
 #include "edge/dialect/multipart.h"
 #include "proto/base/random.h"
 #include "proto/text/each.h"
+#include "proto/text/str.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -14,31 +15,91 @@
 
 /* ---- from the client ---- */
 
-/* Providers choose their decoder by it. Browsers often name the wrong one, or none. */
-static void name_extension(struct edge_form *form, struct proto_str filename)
+static const struct upload {
+    const char *field;       /* Errors name the files by this field. */
+    const char *content;     /* What that field must have. */
+    const char *placeholder; /* The JSON field that stands for the files. */
+    const char *stem;        /* The provider gets each file under this name. */
+} uploads[] = {
+    [EDGE_UPLOAD_RECORDING] = {"file", "a recording", EDGE_FORM_RECORDING, "audio"},
+    [EDGE_UPLOAD_IMAGES] = {"image", "an image", EDGE_FORM_IMAGES, "image"},
+};
+
+/* Clients write a list of images as `image`, `image[]`, `image[0]` or `image.0`. */
+static bool is_file(const struct edge_form *form, struct proto_str name)
+{
+    if (form->upload == EDGE_UPLOAD_RECORDING)
+        return proto_str_eq(name, proto_str_of("file"));
+    if (proto_str_eq(name, proto_str_of("mask")) || proto_str_eq(name, proto_str_of("markup")))
+        return true;
+    while (name.n > 0 && strchr("[].0123456789", name.p[name.n - 1]) != NULL)
+        name.n--;
+    return proto_str_eq(name, proto_str_of("image"));
+}
+
+/* Returns the media type that the first bytes show, or NULL. */
+static const char *type_of_image(struct proto_str bytes)
+{
+    if (proto_str_starts_with(bytes, "\x89PNG"))
+        return "image/png";
+    if (proto_str_starts_with(bytes, "\xff\xd8"))
+        return "image/jpeg";
+    if (proto_str_starts_with(bytes, "GIF8"))
+        return "image/gif";
+    if (bytes.n >= 12 && memcmp(bytes.p + 8, "WEBP", 4) == 0)
+        return "image/webp";
+    return NULL;
+}
+
+/* Providers choose their decoder by it. Browsers often name the wrong one, or none. `known` is the
+ * extension that the bytes show, or NULL. */
+static void name_extension(struct edge_form_file *file, const char *known,
+                           struct proto_str filename)
 {
     uint32_t at = filename.n;
     while (at > 0 && isalnum((unsigned char)filename.p[at - 1]))
         at--;
     struct proto_str name = proto_str_of("bin");
-    if (form->recording.extension != NULL)
-        name = proto_str_of(form->recording.extension);
+    if (known != NULL)
+        name = proto_str_of(known);
     else if (at > 0 && filename.p[at - 1] == '.')
         name = (struct proto_str){filename.p + at, filename.n - at};
-    (void)snprintf(form->extension, sizeof form->extension, "%.*s", (int)name.n, name.p);
+    (void)snprintf(file->extension, sizeof file->extension, "%.*s", (int)name.n, name.p);
+}
+
+/* The client's type could name another decoder, a sample rate, or a form inside the file. */
+static void find_format(struct edge_form *form, struct edge_form_file *file,
+                        struct proto_str filename)
+{
+    const char *extension = NULL;
+    if (form->upload == EDGE_UPLOAD_RECORDING) {
+        edge_recording_read(&form->recording, file->bytes.p, file->bytes.n);
+        file->type = form->recording.type;
+        extension = form->recording.extension;
+    } else {
+        file->type = type_of_image(file->bytes);
+        if (file->type != NULL)
+            extension = file->type + strlen("image/");
+    }
+    if (file->type == NULL)
+        file->type = "application/octet-stream";
+    name_extension(file, extension, filename);
 }
 
 static bool take_file(struct edge_form *form, const struct edge_form_part *part,
                       struct edge_error *error)
 {
-    if (form->file.p != NULL)
+    if (form->upload == EDGE_UPLOAD_RECORDING && form->n_files > 0)
         return edge_error_of_request(error, "file", "duplicate_key", "The form has two files.");
-    form->file = (struct proto_str){part->bytes, (uint32_t)part->n};
-    edge_recording_read(&form->recording, part->bytes, part->n);
-    /* The client's type could name another decoder, a sample rate, or a form inside the file. */
-    form->file_type = proto_str_of(form->recording.type != NULL ? form->recording.type
-                                                                : "application/octet-stream");
-    name_extension(form, part->filename);
+    if (form->upload == EDGE_UPLOAD_IMAGES && part->n == 0)
+        return true; /* A browser sends an empty part for a file that was not chosen. */
+    struct edge_form_file *files = reallocarray(form->files, form->n_files + 1, sizeof *files);
+    if (files == NULL)
+        return edge_error_no_memory(error);
+    form->files = files;
+    struct edge_form_file *file = &files[form->n_files++];
+    *file = (struct edge_form_file){.field = part->name, .bytes = {part->bytes, (uint32_t)part->n}};
+    find_format(form, file, part->filename);
     return true;
 }
 
@@ -61,18 +122,19 @@ static bool add_member(yyjson_mut_doc *doc, const struct edge_form_part *part)
 static bool read_parts(struct edge_form *form, struct edge_multipart *m, yyjson_mut_doc *doc,
                        struct edge_error *error)
 {
+    const struct upload *upload = &uploads[form->upload];
     struct edge_form_part part;
     size_t text = 0;
     while (edge_multipart_next(m, &part)) {
-        const bool is_file = proto_str_eq(part.name, proto_str_of("file"));
-        text += is_file ? 0 : part.n;
-        if (is_file) {
+        const bool has_file = is_file(form, part.name);
+        text += has_file ? 0 : part.n;
+        if (has_file) {
             if (!take_file(form, &part, error))
                 return false;
         } else if (text > EDGE_FORM_TEXT_MAX) {
             return edge_error_of_request(
                 error, NULL, "invalid_form",
-                "The fields beside 'file' are too long: the limit is %d MiB.",
+                "The fields beside '%s' are too long: the limit is %d MiB.", upload->field,
                 EDGE_FORM_TEXT_MAX >> 20);
         } else if (!add_member(doc, &part)) {
             return edge_error_no_memory(error);
@@ -81,21 +143,24 @@ static bool read_parts(struct edge_form *form, struct edge_multipart *m, yyjson_
     if (m->why != NULL)
         return edge_error_of_request(error, NULL, "invalid_form", "The form is not valid: %s.",
                                      m->why);
-    if (form->file.n == 0)
-        return edge_error_of_request(error, "file", "missing_required_parameter",
-                                     "'file' must be a recording that is not empty.");
+    if (form->n_files == 0 || form->files[0].bytes.n == 0)
+        return edge_error_of_request(error, upload->field, "missing_required_parameter",
+                                     "'%s' must be %s that is not empty.", upload->field,
+                                     upload->content);
     return true;
 }
 
 static bool write_json(struct edge_form *form, yyjson_mut_doc *doc, struct edge_error *error)
 {
+    const struct upload *upload = &uploads[form->upload];
     yyjson_write_err fault;
-    if (!yyjson_mut_obj_add_str(doc, yyjson_mut_doc_get_root(doc), EDGE_FORM_FILE, "file"))
+    if (!yyjson_mut_obj_add_str(doc, yyjson_mut_doc_get_root(doc), upload->placeholder, "file"))
         return edge_error_no_memory(error);
     form->json = yyjson_mut_write_opts(doc, 0, NULL, &form->json_len, &fault);
     if (form->json == NULL && fault.code == YYJSON_WRITE_ERROR_INVALID_STRING)
         return edge_error_of_request(error, NULL, "invalid_form",
-                                     "The form is not valid: a field beside 'file' is not UTF-8.");
+                                     "The form is not valid: a field beside '%s' is not UTF-8.",
+                                     upload->field);
     return form->json != NULL || edge_error_no_memory(error);
 }
 
@@ -120,7 +185,42 @@ bool edge_form_read(struct edge_form *form, const char *content_type, const char
 void edge_form_close(struct edge_form *form)
 {
     free(form->json);
+    free(form->files);
     form->json = NULL;
+    form->files = NULL;
+    form->n_files = 0;
+}
+
+/* Web frameworks read `model[]`, `model[0]`, `[model]` or `model.x` as `model`, and `response.format` as
+ * `response_format`. Some ignore case. */
+static bool may_mean(const char *field, const char *name)
+{
+    field += strspn(field, "[].");
+    for (; *name != '\0'; field++, name++)
+        if (*name == '_' ? *field == '\0' || isalnum((unsigned char)*field)
+                         : tolower((unsigned char)*field) != *name)
+            return false;
+    return !isalnum((unsigned char)*field) && *field != '_' && *field != '-';
+}
+
+bool edge_form_check_names(struct edge_call *call, const char *but, struct edge_error *error)
+{
+    const struct edge_cost_member *members = call->dialect->cost_members;
+    JSON_EACH_FIELD (key, value, call->root) {
+        const char *field = yyjson_get_str(key);
+        for (const struct edge_cost_member *m = members; m->name != NULL; m++) {
+            if (m->kind == EDGE_COST_FREE || strcmp(field, m->name) == 0 ||
+                !may_mean(field, m->name) || may_mean(but, m->name))
+                continue;
+            if (m->kind != EDGE_COST_UNBOUNDED)
+                return edge_error_of_request(error, m->name, "duplicate_key",
+                                             "A provider could read the field '%.64s' as '%s'. "
+                                             "Send it once, under that name.",
+                                             field, m->name);
+            call->parts.unbounded = m->name;
+        }
+    }
+    return true;
 }
 
 /* ---- to the provider ---- */
@@ -160,12 +260,25 @@ int edge_form_add_member(const struct edge_form *form, const char *name, yyjson_
     return rc;
 }
 
-int edge_form_add_file(const struct edge_form *form, struct base_buf *out)
+static int add_file(const struct edge_form *form, const struct edge_form_file *file,
+                    struct base_buf *out)
 {
-    const struct proto_str pieces[] = {BEGIN(form),        S("file\"; filename=\"audio."),
-                                       S(form->extension), S("\"\r\nContent-Type: "),
-                                       form->file_type,    S("\r\n\r\n"),
-                                       form->file,         S("\r\n"),
-                                       BOUNDARY(form),     S("--\r\n")};
+    char head[128];
+    (void)snprintf(head, sizeof head, "\"; filename=\"%s.%s\"\r\nContent-Type: %s\r\n\r\n",
+                   uploads[form->upload].stem, file->extension, file->type);
+    const struct proto_str pieces[] = {BEGIN(form), file->field, S(head), file->bytes, S("\r\n")};
     return add_all(out, pieces, sizeof pieces / sizeof *pieces);
+}
+
+int edge_form_add_files(const struct edge_form *form, struct base_buf *out)
+{
+    enum { FRAME_BYTES = 256 }; /* A file's boundaries and headers take fewer bytes. */
+    size_t bytes = 0;
+    for (unsigned i = 0; i < form->n_files; i++)
+        bytes += (size_t)FRAME_BYTES + form->files[i].field.n + form->files[i].bytes.n;
+    int rc = base_buf_reserve(out, bytes);
+    for (unsigned i = 0; rc == 0 && i < form->n_files; i++)
+        rc = add_file(form, &form->files[i], out);
+    const struct proto_str end[] = {BOUNDARY(form), S("--\r\n")};
+    return rc < 0 ? rc : add_all(out, end, sizeof end / sizeof *end);
 }

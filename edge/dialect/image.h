@@ -10,6 +10,9 @@
 enum {
     EDGE_IMAGE_TOKENS_LEAST = 1200,
     EDGE_IMAGE_TOKENS_MAX = 16384, /* providers scale larger images down */
+    /* An image model bills at most so many tokens for an image that it reads. The image's size says
+     * little, because high input fidelity adds up to 6,240 tokens even to a small one. */
+    EDGE_IMAGE_INPUT_TOKENS = 8192,
 };
 
 /* An upper bound of the tokens of an image of w times h pixels. */

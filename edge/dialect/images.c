@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * POST /v1/images/generations. A model is priced by the image, or by the tokens of its images.
+ * POST /v1/images/generations and /v1/images/edits. A model is priced by the image, or by the tokens
+ * of its images. An edit also reads images, which come in a form (form.h), or as URLs in JSON.
  * A stream of partial images is passed on, but is never cut short: its provider bills whole images.
  */
+#include "edge/dialect/data.h"
+#include "edge/dialect/form.h"
+#include "edge/dialect/image.h"
 #include "edge/dialect/openai.h"
+#include "proto/text/each.h"
 
 #include <stdlib.h>
 
@@ -14,9 +19,23 @@ enum {
 
 #define USUAL_SIZE "1024x1024"
 
-/* Every member of the official SDK's request type is here; a test compares the two. */
+/* Every member of the official SDK's request types is here; a test compares the two. */
+enum { EDIT_MEMBERS = 11 }; /* So many rows at the beginning apply only to edits. */
 static const struct edge_cost_member members[] = {
-    {"model", EDGE_COST_READ},
+    {"image", EDGE_COST_READ},
+    {"images", EDGE_COST_READ},
+    {"mask", EDGE_COST_READ},
+    {"markup", EDGE_COST_READ},
+    {"input_fidelity", EDGE_COST_FREE}, /* EDGE_IMAGE_INPUT_TOKENS has room for it */
+    /* other providers' ways to name an input image */
+    {"url", EDGE_COST_UNBOUNDED},
+    {"image_url", EDGE_COST_UNBOUNDED},
+    {"image_urls", EDGE_COST_UNBOUNDED},
+    {"mask_url", EDGE_COST_UNBOUNDED},
+    {"file_id", EDGE_COST_REFUSED},
+    {"file_ids", EDGE_COST_REFUSED},
+
+    [EDIT_MEMBERS] = {"model", EDGE_COST_READ},
     {"prompt", EDGE_COST_READ},
     {"n", EDGE_COST_READ},
     {"quality", EDGE_COST_READ},
@@ -92,20 +111,35 @@ static void read_look(struct edge_call *call)
     proto_text_put(&t, setting(call->root, "size", USUAL_SIZE));
 }
 
+/* Reads `n`. In a form, the number is a string. */
+static bool read_count(struct edge_call *call, struct edge_error *error)
+{
+    const struct proto_str text = edge_json_str(yyjson_obj_get(call->root, "n"));
+    call->pieces = 1;
+    if (call->form != NULL && text.n > 0 && strspn(text.p, "0123456789") == text.n) {
+        call->pieces = strtoll(text.p, NULL, 10);
+        if (call->pieces >= 1 && call->pieces <= IMAGES_MAX)
+            return true;
+    }
+    return edge_body_number(call, "n", 1, IMAGES_MAX, &call->pieces, error);
+}
+
 static bool read_images(struct edge_call *call, struct edge_error *error)
 {
+    static const char *const no[] = {"false", "False", "0", "", NULL};
     yyjson_val *stream = yyjson_obj_get(call->root, "stream");
-    if (edge_json_given(stream) && !yyjson_is_bool(stream))
+    bool streams = yyjson_is_true(stream);
+    if (call->form != NULL)
+        streams = stream != NULL && !edge_json_among(stream, no);
+    else if (edge_json_given(stream) && !yyjson_is_bool(stream))
         return edge_error_of_request(error, "stream", "invalid_type",
                                      "'stream' must be a boolean.");
-    call->pieces = 1;
-    if (!edge_openai_read(call, error) ||
-        !edge_body_number(call, "n", 1, IMAGES_MAX, &call->pieces, error))
+    if (!edge_openai_read(call, error) || !read_count(call, error))
         return false;
     if (!yyjson_is_str(yyjson_obj_get(call->root, "prompt")))
         return edge_error_of_request(error, "prompt", "missing_required_parameter",
                                      "'prompt' must be a string.");
-    if (call->pieces > 1 && yyjson_is_true(stream))
+    if (call->pieces > 1 && streams)
         return edge_error_of_request(error, "n", "invalid_value", "'n' must be 1 in a stream.");
     read_look(call);
     return true;
@@ -124,7 +158,76 @@ const struct edge_dialect edge_dialect_images = {
     EDGE_OPENAI_MEDIA,
     .path = "/v1/images/generations",
     .upstream_path = "/images/generations",
-    .cost_members = members,
+    .cost_members = members + EDIT_MEMBERS,
     .media = &media,
     .read = read_images,
+};
+
+/* ---- edits ---- */
+
+/* An input image is a URL, or an object that has one as `image_url` or, at xAI, as `url`. */
+static bool read_input(struct edge_call *call, yyjson_val *image, struct edge_error *error)
+{
+    while (yyjson_is_obj(image)) {
+        if (!edge_body_object(call, image, "images", EDGE_PART_MEMBERS_MAX, error) ||
+            !edge_body_own(image, "file_id", error))
+            return false;
+        yyjson_val *url = yyjson_obj_get(image, "image_url");
+        image = edge_json_given(url) ? url : yyjson_obj_get(image, "url");
+    }
+    if (!yyjson_is_str(image))
+        return edge_error_of_request(error, "images", "invalid_type",
+                                     "Each image and mask must have a URL in 'image_url'.");
+    call->parts.images++;
+    call->parts.tokens -= edge_data_url(edge_json_str(image)).n; /* These bytes are not text. */
+    return true;
+}
+
+static bool read_inputs(struct edge_call *call, struct edge_error *error)
+{
+    static const char *const fields[] = {"images", "image", "mask", "markup"};
+    if (call->form != NULL) {
+        call->parts.images = call->form->n_files;
+        return edge_form_check_names(call, "", error);
+    }
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
+        if (!edge_body_each(call, yyjson_obj_get(call->root, fields[i]), read_input, error))
+            return false;
+    if (call->parts.images == 0 && call->parts.unbounded == NULL)
+        return edge_error_of_request(error, "images", "missing_required_parameter",
+                                     "'images' must be an array that is not empty.");
+    return true;
+}
+
+/* A provider may bill the whole input once for each image that it makes. */
+static bool read_edit(struct edge_call *call, struct edge_error *error)
+{
+    if (!read_images(call, error) || !read_inputs(call, error))
+        return false;
+    struct edge_parts *parts = &call->parts;
+    parts->sized_tokens = call->pieces * parts->images * EDGE_IMAGE_INPUT_TOKENS;
+    parts->tokens += (call->pieces - 1) * edge_json_str(yyjson_obj_get(call->root, "prompt")).n;
+    return true;
+}
+
+static int write_form(const struct edge_call *call, const char *model, struct base_buf *out)
+{
+    static const char *const left_out[] = {"model", EDGE_FORM_IMAGES, NULL};
+    int rc = edge_form_add_field(call->form, "model", proto_str_of(model), out);
+    JSON_EACH_FIELD (name, value, call->root) {
+        if (rc == 0 && !edge_json_among(name, left_out))
+            rc = edge_form_add_member(call->form, yyjson_get_str(name), value, out);
+    }
+    return rc < 0 ? rc : edge_form_add_files(call->form, out);
+}
+
+const struct edge_dialect edge_dialect_image_edits = {
+    EDGE_OPENAI_MEDIA,
+    .path = "/v1/images/edits",
+    .upstream_path = "/images/edits",
+    .cost_members = members,
+    .media = &media,
+    .upload = EDGE_UPLOAD_IMAGES,
+    .read = read_edit,
+    .write = write_form,
 };

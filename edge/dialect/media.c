@@ -49,13 +49,18 @@ static void meter_usage(const struct edge_call *call, struct edge_usage *u, yyjs
     const bool images = call->dialect->media->token == PROTO_UNIT_image_output;
     if (edge_usage_read(u, report) && u->image_output + u->audio_output == 0)
         *(images ? &u->image_output : &u->audio_output) = u->completion;
+    /* Without its parts, the input of an edit may be all images. */
+    if (call->parts.images > 0 && yyjson_is_obj(report) && u->image_input == 0 &&
+        !yyjson_is_obj(yyjson_obj_get(report, "input_tokens_details")))
+        u->image_input = u->prompt;
 }
 
 /* Meters an event or an answer, which may be sound and not JSON. True: it ends a stream. */
 static bool meter_json(const struct edge_call *call, struct edge_meter *meter, const char *text,
                        size_t n)
 {
-    static const char *const last[] = {"image_generation.completed", "speech.audio.done", NULL};
+    static const char *const last[] = {"image_generation.completed", "image_edit.completed",
+                                       "speech.audio.done", NULL};
     yyjson_doc *doc = edge_json_parse(text, n);
     yyjson_val *root = yyjson_doc_get_root(doc);
     meter_usage(call, &meter->usage, yyjson_obj_get(root, "usage"));

@@ -259,8 +259,9 @@ void edge_outline_meter(const struct edge_dialect *dialect, const struct edge_ca
                         struct edge_meter *meter, struct proto_str answer)
 {
     /* A transcript may be subtitles, and is then searched for its times. */
-    struct outline *o =
-        answer.n >= EDGE_OUTLINE_BYTES && !dialect->takes_form ? outline_new(answer) : NULL;
+    struct outline *o = NULL;
+    if (answer.n >= EDGE_OUTLINE_BYTES && dialect->upload != EDGE_UPLOAD_RECORDING)
+        o = outline_new(answer);
     meter->outline = o != NULL && !o->failed ? &o->is : NULL;
     const struct proto_str text = meter->outline != NULL ? edge_buf_str(&o->text) : answer;
     dialect->answer(call, meter, text.n > 0 ? text.p : "", text.n);

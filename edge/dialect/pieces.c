@@ -42,7 +42,7 @@ bool edge_call_edit_pieces(const struct edge_call *call, const struct edge_route
                            struct edge_error *error)
 {
     struct edge_edits edits;
-    if (call->body_len < BYTES_MIN || call->dialect->write != NULL || call->has_parameters ||
+    if (call->body_len < BYTES_MIN || call->form != NULL || call->has_parameters ||
         edge_repairs_any(&call->amends.repairs))
         return edge_call_edit(call, route, max_output, out, error);
     edge_edits_init(&edits, out);

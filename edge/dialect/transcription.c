@@ -12,7 +12,6 @@
 #include "proto/money.h"
 #include "proto/text/each.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -61,38 +60,6 @@ static void read_samples(struct edge_parts *parts, yyjson_val *samples)
     }
 }
 
-/* Web frameworks read `model[]`, `model[0]`, `[model]` or `model.x` as `model`, and `response.format` as
- * `response_format`. Some ignore case. */
-static bool may_mean(const char *field, const char *name)
-{
-    field += strspn(field, "[].");
-    for (; *name != '\0'; field++, name++)
-        if (*name == '_' ? *field == '\0' || isalnum((unsigned char)*field)
-                         : tolower((unsigned char)*field) != *name)
-            return false;
-    return !isalnum((unsigned char)*field) && *field != '_' && *field != '-';
-}
-
-/* A field that decides the cost has one spelling. Samples of speakers cost no more than their bytes. */
-static bool check_names(struct edge_call *call, struct edge_error *error)
-{
-    JSON_EACH_FIELD (key, value, call->root) {
-        const char *field = yyjson_get_str(key);
-        for (const struct edge_cost_member *m = members; m->name != NULL; m++) {
-            if (m->kind == EDGE_COST_FREE || strcmp(field, m->name) == 0 ||
-                !may_mean(field, m->name) || may_mean(SAMPLES, m->name))
-                continue;
-            if (m->kind != EDGE_COST_UNBOUNDED)
-                return edge_error_of_request(error, m->name, "duplicate_key",
-                                             "A provider could read the field '%.64s' as '%s'. "
-                                             "Send it once, under that name.",
-                                             field, m->name);
-            call->parts.unbounded = m->name;
-        }
-    }
-    return true;
-}
-
 static void read_format(struct edge_call *call)
 {
     static const char *const formats[] = {"json", "text", "srt", "vtt", "verbose_json"};
@@ -125,12 +92,13 @@ static bool read_transcription(struct edge_call *call, struct edge_error *error)
     call->parts.audio_in = true;
     call->parts.tokens += recording->most_seconds * HEARD_TOKENS;
     read_samples(&call->parts, yyjson_obj_get(call->root, SAMPLES));
-    return check_names(call, error) && edge_openai_read(call, error);
+    /* Samples of speakers cost no more than their bytes, however their field is spelled. */
+    return edge_form_check_names(call, SAMPLES, error) && edge_openai_read(call, error);
 }
 
 void edge_transcript_fit(struct edge_call *call, const struct edge_route *route)
 {
-    call->verbose = call->by_piece && call->form != NULL &&
+    call->verbose = call->by_piece && call->dialect->upload == EDGE_UPLOAD_RECORDING &&
                     call->format < EDGE_TRANSCRIPT_VERBOSE &&
                     (call->dialect->all_verbose ||
                      strcasestr(edge_route_model(route, call->model), "whisper") != NULL ||
@@ -151,7 +119,7 @@ static int64_t tokens_of_transcript(const struct edge_call *call, const struct e
 /* `user` is for the edge: the API has no such field, and some providers refuse it. */
 static int write_form(const struct edge_call *call, const char *model, struct base_buf *out)
 {
-    static const char *const left_out[] = {"model", "user", EDGE_FORM_FILE, NULL};
+    static const char *const left_out[] = {"model", "user", EDGE_FORM_RECORDING, NULL};
     int rc = edge_form_add_field(call->form, "model", proto_str_of(model), out);
     const bool text = yyjson_equals_str(yyjson_obj_get(call->root, "response_format"), "text");
     const char *format = asks_verbose(call) ? "verbose_json" : text ? "json" : NULL;
@@ -162,7 +130,7 @@ static int write_form(const struct edge_call *call, const char *model, struct ba
     }
     if (rc == 0 && format != NULL)
         rc = edge_form_add_field(call->form, "response_format", proto_str_of(format), out);
-    return rc < 0 ? rc : edge_form_add_file(call->form, out);
+    return rc < 0 ? rc : edge_form_add_files(call->form, out);
 }
 
 /* ---- the answer ---- */
@@ -360,8 +328,9 @@ static const struct edge_media media = {PROTO_UNIT_second, PROTO_UNIT_audio_inpu
 
 #define TRANSCRIPTION(name)                                                                        \
     EDGE_OPENAI_HTTP, .path = "/v1/audio/" name, .upstream_path = "/audio/" name,                  \
-        .cost_members = members, .media = &media, .takes_form = true, .read = read_transcription,  \
-        .write = write_form, .event = meter_event, .answer = meter_answer, .cut = cut_stream
+        .cost_members = members, .media = &media, .upload = EDGE_UPLOAD_RECORDING,                 \
+        .read = read_transcription, .write = write_form, .event = meter_event,                     \
+        .answer = meter_answer, .cut = cut_stream
 
 const struct edge_dialect edge_dialect_transcriptions = {TRANSCRIPTION("transcriptions")};
 const struct edge_dialect edge_dialect_translations = {TRANSCRIPTION("translations"),

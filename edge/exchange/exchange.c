@@ -542,6 +542,8 @@ void edge_exchange_sweep_one(struct edge_exchange *x)
         run(x, time_is_up(x));
     else if (x->room.since_ms != 0)
         look_for_room(x);
+    else if (x->reply.client_is_slow && exchange_lingers(x)) /* That client has had its answer. */
+        edge_exchange_writable(x);
     else if (x->state == EX_FORWARD || x->state == EX_RELAY)
         run(x, exchange_watch(x));
     else if (x->state == EX_WAIT || x->state == EX_MODERATE || x->plan.tries > 0)

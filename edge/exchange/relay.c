@@ -82,6 +82,10 @@ static size_t pass_guarded(struct edge_exchange *x, bool last)
 
 static size_t pass_out(struct edge_exchange *x, bool last)
 {
+    if (exchange_lingers(x) && exchange_guard_refuses(x)) { /* Only the report is of use now. */
+        base_buf_clear(&x->reply.out);
+        return 0;
+    }
     exchange_keep_events(x);
     return pass_guarded(x, last);
 }
@@ -648,7 +652,9 @@ enum exchange_state exchange_relayed(struct edge_exchange *x)
 enum exchange_state exchange_relay(struct edge_exchange *x)
 {
     edge_sse_init(&x->reply.sse, on_event, x);
-    if (x->request.call.parts.image_calls > 0)
+    const struct edge_media *media = x->request.call.dialect->media;
+    if (x->request.call.parts.image_calls > 0 ||
+        (media != NULL && media->piece == PROTO_UNIT_image))
         x->reply.sse.event_max = EDGE_SSE_IMAGES_MAX;
     exchange_guard_try(x);
     exchange_read_head(x);

@@ -60,6 +60,8 @@ struct rule {
 #define ACCESS(text) RULE(text, .when = SERVER, .traits = SKIP)
 #define THINKING(text) RULE(text, .when = EDGE_TEXT_MODELS, .traits = EDGE_TEXT_FIXED)
 #define ATTACHMENT(text) RULE(text, .unless = ATTACHED, .traits = ATTACHED | EDGE_TEXT_ATTACHMENT)
+#define UPLOAD(text)                                                                               \
+    RULE(text, .when = TOP, .unless = ANSWER, .traits = ATTACHED | EDGE_TEXT_ATTACHMENT)
 
 /* clang-format off */
 static const struct rule by_member[] = {
@@ -141,6 +143,8 @@ static const struct rule by_member[] = {
     IS("parametersJsonSchema", DATA | SCHEMA), IS("parameters_json_schema", DATA | SCHEMA),
     IS("responseSchema", DATA | SCHEMA), IS("response_schema", DATA | SCHEMA),
     IS("responseJsonSchema", DATA | SCHEMA), IS("response_json_schema", DATA | SCHEMA),
+    /* An image edit has these inputs. */
+    UPLOAD("images"), UPLOAD("image"), UPLOAD("mask"), UPLOAD("markup"),
     {0}};
 
 /* Inside DATA, no name hides a text. A schema is not valid with a placeholder for its URLs. */
@@ -236,7 +240,7 @@ static bool is_setting(const struct edge_text *t)
         "ttl", "prompt_cache_retention", "inference_geo", "speed", "verbosity", "modalities",
         "include", "truncation", "summary", "display", "phase", "detail", "format",
         "encoding_format", "search_context_size", "size", "quality", "style", "background",
-        "output_format", "moderation", "stream_format"};
+        "output_format", "moderation", "stream_format", "input_fidelity"};
     /* clang-format on */
     for (size_t i = 0; (t->traits & DATA) == 0 && i < sizeof names / sizeof *names; i++)
         if (strcmp(t->member, names[i]) == 0)

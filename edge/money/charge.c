@@ -208,6 +208,8 @@ static enum edge_charge_reason charge_pieces(const struct edge_try *t, const str
         .n = {[PROTO_UNIT_input] = a->meter->usage.prompt, [PROTO_UNIT_request] = 1}};
     units.n[media->piece] = edge_media_pieces(t->call, a->meter->pieces);
     const struct edge_usage *usage = &a->meter->usage;
+    units.n[PROTO_UNIT_image_input] = MIN(usage->image_input, usage->prompt);
+    units.n[PROTO_UNIT_input] -= units.n[PROTO_UNIT_image_input];
     const struct edge_price *price = edge_price_billed(t, usage, s);
     s->class = class_of(t, a, price, &units);
     if (price != NULL && usage->has_cost && edge_reported_is_least(t))

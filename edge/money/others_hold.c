@@ -4,6 +4,7 @@
 #include "edge/money/others.h"
 
 #include "edge/dialect/hosts.h"
+#include "edge/dialect/image.h"
 #include "edge/mirror/like.h"
 #include "edge/money/region.h"
 #include "proto/message/provisional.h"
@@ -13,8 +14,7 @@
 
 enum {
     IMAGE_PROMPT_TOKENS = 32000, /* an image model takes so many characters */
-    IMAGE_INPUTS_MAX = 16,       /* ... and so many images, */
-    IMAGE_INPUT_TOKENS = 8192,   /* each of at most so many tokens */
+    IMAGE_INPUTS_MAX = 16,       /* ... and so many images */
 };
 
 /* ---- rows ---- */
@@ -129,7 +129,7 @@ int64_t edge_other_images_bound(const struct edge_try *t, const struct edge_othe
     struct proto_units most = {{0}};
     for (int64_t i = 0; i < images; i++)
         most.n[PROTO_UNIT_image_input] +=
-            IMAGE_INPUT_TOKENS *
+            EDGE_IMAGE_INPUT_TOKENS *
             (unseen ? IMAGE_INPUTS_MAX
                     : MIN(call->parts.images + tool->masks + i, IMAGE_INPUTS_MAX));
     most.n[PROTO_UNIT_input] = images * MIN(t->bound->max_output, IMAGE_PROMPT_TOKENS);
@@ -226,5 +226,8 @@ int64_t edge_others_bound(const struct edge_try *t, const struct edge_sizing *s,
     if (parts->windows > 0) /* such a part may be a video */
         nanos = edge_sum(nanos, edge_unit_cost(edge_part_price(t, price, "video"), PROTO_UNIT_input,
                                                t->bound->input_tokens));
+    /* xAI's reported cost has a fee for each input image, which is below the price of a new image. */
+    if (call->by_piece && t->route->provider->kind->reports_cost)
+        nanos = edge_sum(nanos, edge_unit_cost(price, PROTO_UNIT_image, parts->images));
     return edge_sum(nanos, edge_hosts_fees(call, t->route));
 }

@@ -31,9 +31,18 @@ static bool read_path(struct edge_request *r, struct edge_error *error)
     return edge_path_read_model(http_request_path(r->http), &r->call, error);
 }
 
+static bool has_form(const struct edge_request *r)
+{
+    if (r->call.dialect->upload != EDGE_UPLOAD_IMAGES)
+        return r->call.dialect->upload != EDGE_UPLOAD_NONE;
+    const char *type = http_request_header(r->http, "content-type");
+    return type != NULL && strncasecmp(type, "multipart/", strlen("multipart/")) == 0;
+}
+
 static bool read_form(struct edge_request *r, const char *body, size_t n, struct edge_error *error)
 {
     r->call.form = &r->form;
+    r->form.upload = r->call.dialect->upload;
     return edge_form_read(&r->form, http_request_header(r->http, "content-type"), body, n, error) &&
            edge_call_read(&r->call, r->form.json, r->form.json_len, error);
 }
@@ -79,8 +88,7 @@ bool edge_request_check_body(struct edge_request *r, struct edge_error *error)
     if (r->call.dialect->by_id) /* it has neither a body nor a model */
         return edge_call_read(&r->call, "{}", 2, error);
     const char *body = http_request_body(r->http, &n);
-    if (!(r->call.dialect->takes_form ? read_form(r, body, n, error)
-                                      : read_json(r, body, n, error)))
+    if (!(has_form(r) ? read_form(r, body, n, error) : read_json(r, body, n, error)))
         return false;
     for (size_t i = 0; i < STAGES; i++)
         if (stages[i].body != NULL && !stages[i].body(r, error))

@@ -35,6 +35,9 @@ await importPrices(cluster, {
     gpt: priced({ input_cost_per_token: '0.000001', output_cost_per_token: '0.000005', cache_read_input_token_cost: '0.0000001', max_input_tokens: 1000 }),
     'dall-e-3': { mode: 'image_generation', input_cost_per_image: '0.04' },
     'gpt-image': { mode: 'image_generation', input_cost_per_token: '0.000005', output_cost_per_image_token: '0.00004' },
+    'gpt-editor': {
+        mode: 'image_generation', input_cost_per_token: '0.000005', input_cost_per_image_token: '0.00001', output_cost_per_image_token: '0.00004',
+    },
     'tts-1': { mode: 'audio_speech', input_cost_per_character: '0.000015' },
 });
 const { api_key: apiKey } = await (await Tenant.create(cluster, 'acme', { deposit: '10' })).key('main');
@@ -52,6 +55,23 @@ test('F27_images_speech_and_moderations', async () => {
     const { results } = await openai.moderations.create({ input: ['hello', 'mock_flag'] });
     assert.deepEqual(results.map((result) => result.flagged), [false, true]);
     await assert.rejects(openai.files.list(), { status: 404, code: 'not_served' });
+});
+
+test('images.edit pays for its prompt, its input images and its output', async () => {
+    const made = await openai.images.generate({ model: 'gpt-editor', prompt: 'a cat' });
+    const png = Buffer.from(made.data[0].b64_json, 'base64');
+    const small = new File([png], 'cat.png');
+    const large = new File([png, Buffer.alloc(3 << 20, 0xff)], 'photo.png'); // As text, it would hold over $30.
+    for (const [inputs, tokens, cost] of [
+        [{ image: small, n: 1 }, 200, '0.00217'],
+        [{ image: [small, large], mask: small, n: 2, input_fidelity: 'high' }, 400, '0.00433'],
+    ]) {
+        const { data, response } = await openai.images.edit({ model: 'gpt-editor', prompt: 'a hat', ...inputs }).withResponse();
+        assert.deepEqual([data.data.length, data.usage.input_tokens_details.image_tokens, costOf(response)], [inputs.n, tokens, cost]);
+    }
+    const images = [{ image_url: `data:image/png;base64,${Buffer.from(await large.arrayBuffer()).toString('base64')}` }];
+    const { response } = await openai.post('/images/edits', { body: { model: 'gpt-editor', prompt: 'a hat', images } }).withResponse();
+    assert.equal(costOf(response), '0.00217');
 });
 
 test('F27_a_stored_response_is_read_compacted_and_deleted', async () => {

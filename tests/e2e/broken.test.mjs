@@ -151,3 +151,11 @@ test('F61_a_stream_at_openrouter_is_read_on_when_its_key_is_revoked', async () =
     await clock.pass(20_000);
     assert.match(await answer.text(), /key_revoked[^]*settlement=pending/);
 });
+
+test('a stream at OpenRouter is read on when a pause cuts it', async () => {
+    const paused = await Tenant.create(cluster, 'paused', { deposit: '1' });
+    const answer = await streamAtOpenRouter((await paused.key('main')).api_key, { max_tokens: 16_000 });
+    await paused.ctl('org', 'pause');
+    await clock.pass(20_000);
+    assert.match(await answer.text(), /ended=\w*paused[^]*settlement=pending/);
+});

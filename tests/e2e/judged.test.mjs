@@ -14,7 +14,10 @@ const types = {
         ['openai/resources/embeddings.d.ts', 'EmbeddingCreateParams'],
         ['openai/resources/moderations.d.ts', 'ModerationCreateParams'],
     ],
-    'images.c': [['openai/resources/images.d.ts', 'ImageGenerateParamsBase']],
+    'images.c': [
+        ['openai/resources/images.d.ts', 'ImageGenerateParamsBase'],
+        ['openai/resources/images.d.ts', 'ImageEditParamsBase'],
+    ],
     'speech.c': [['openai/resources/audio/speech.d.ts', 'SpeechCreateParams']],
     'transcription.c': [
         ['openai/resources/audio/transcriptions.d.ts', 'TranscriptionCreateParamsBase'],

@@ -165,6 +165,7 @@ test('F27_answers_are_as_documented', async () => {
         ['/v1/messages', { messages }], ['/v1/messages/count_tokens', { messages }],
         ['/v1/responses', { input: 'hi' }], ['/v1/responses/input_tokens', { input: 'hi' }],
         ['/v1/responses/compact', { input: 'hi' }], ['/v1/images/generations', { prompt: 'hi' }],
+        ['/v1/images/edits', { prompt: 'hi', images: [{ image_url: 'data:image/png;base64,AAAA' }] }],
     ]) {
         await expect(200, undefined, path, 'post', call('POST', path, { body: { model: 'flat', ...body } }));
         await expect(400, undefined, path, 'post', call('POST', path, { body: { ...body } }));

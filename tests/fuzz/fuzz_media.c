@@ -41,13 +41,13 @@ static void typed_form(const char *p, size_t n)
     free(type);
 }
 
-static void same_fields(yyjson_val *sent, yyjson_val *got)
+static void same_fields(enum edge_upload upload, yyjson_val *sent, yyjson_val *got)
 {
     static const char *const changed[] = {"user", "response_format", NULL};
     size_t i, n;
     yyjson_val *name, *value;
-    FUZZ_HOLDS(yyjson_obj_size(got) + (yyjson_obj_get(sent, "user") != NULL) ==
-               yyjson_obj_size(sent));
+    const bool loses_user = upload == EDGE_UPLOAD_RECORDING && yyjson_obj_get(sent, "user") != NULL;
+    FUZZ_HOLDS(yyjson_obj_size(got) + loses_user == yyjson_obj_size(sent));
     yyjson_obj_foreach(sent, i, n, name, value)
     {
         FUZZ_HOLDS(edge_json_among(name, changed) ||
@@ -58,7 +58,7 @@ static void same_fields(yyjson_val *sent, yyjson_val *got)
 static void forward_form(const struct edge_call *call)
 {
     const struct edge_route route = {.provider = &provider};
-    struct edge_form form = {0};
+    struct edge_form form = {.upload = call->dialect->upload};
     struct edge_call again = {.dialect = call->dialect, .form = &form};
     struct edge_error error;
     struct base_buf out = {0};
@@ -66,8 +66,10 @@ static void forward_form(const struct edge_call *call)
     if (edge_form_read(&form, strchr(call->form->content_type, ' ') + 1, base_buf_at(&out),
                        base_buf_len(&out), &error)) {
         FUZZ_HOLDS(edge_call_read(&again, form.json, form.json_len, &error));
-        FUZZ_HOLDS(proto_str_eq(form.file, call->form->file) && again.pieces == call->pieces);
-        same_fields(call->root, again.root);
+        FUZZ_HOLDS(form.n_files == call->form->n_files && again.pieces == call->pieces);
+        for (unsigned i = 0; i < form.n_files; i++)
+            FUZZ_HOLDS(proto_str_eq(form.files[i].bytes, call->form->files[i].bytes));
+        same_fields(form.upload, call->root, again.root);
     } else {
         FUZZ_HOLDS(strstr(error.message, "4096 bytes") != NULL); /* our heads can be longer */
     }
@@ -76,18 +78,24 @@ static void forward_form(const struct edge_call *call)
     base_buf_close(&out);
 }
 
-static void form(const char *p, size_t n)
+static void form_of(const struct edge_dialect *dialect, const char *p, size_t n)
 {
-    struct edge_form f = {0};
-    struct edge_call call = {.dialect = &edge_dialect_transcriptions, .form = &f};
+    struct edge_form f = {.upload = dialect->upload};
+    struct edge_call call = {.dialect = dialect, .form = &f};
     struct edge_error error = {0};
-    walk(TYPE, p, n);
     if (edge_form_read(&f, TYPE, p, n, &error) && edge_call_read(&call, f.json, f.json_len, &error))
         forward_form(&call);
     else
         FUZZ_HOLDS(error.status == 400 && error.message[0] != '\0');
     edge_call_close(&call);
     edge_form_close(&f);
+}
+
+static void form(const char *p, size_t n)
+{
+    walk(TYPE, p, n);
+    form_of(&edge_dialect_transcriptions, p, n);
+    form_of(&edge_dialect_image_edits, p, n);
 }
 
 static void recording(const char *p, size_t n)

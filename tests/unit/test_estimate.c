@@ -390,13 +390,15 @@ static void F54_another_model_has_no_bound_in_any_api(void **state)
                                          "\"provider\":{\"only\":[\"a\"]}",
                                          "\"plugins\":[{\"id\":\"web\"}]"};
     for (const struct edge_dialect *const *api = edge_dialects; *api != NULL; api++)
-        for (size_t i = 0; i < sizeof others / sizeof *others && !(*api)->takes_form; i++) {
+        for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+            if ((*api)->upload == EDGE_UPLOAD_RECORDING)
+                continue;
             char body[256];
             struct edge_call call = {.dialect = *api};
             snprintf(body, sizeof body,
                      "{\"model\":\"m\",\"messages\":[{}],\"input\":\"i\",\"query\":\"q\","
                      "\"documents\":[\"d\"],\"prompt\":%s,%s}",
-                     *api == &edge_dialect_images ? "\"p\"" : "null", others[i]);
+                     (*api)->media == edge_dialect_images.media ? "\"p\"" : "null", others[i]);
             assert_true(edge_call_read(&call, body, strlen(body), &error));
             edge_call_fit(&call, &route, "m", 1000000, 10);
             assert_non_null(call.unbounded);

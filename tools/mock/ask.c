@@ -155,7 +155,7 @@ static void read_caller(struct mock_ask *ask, yyjson_val *root)
 static const char *const INPUTS[MOCK_ENDPOINTS] = {
     "messages", "prompt",   "input",  "messages", "messages", "input",
     "input",    "input",    "prompt", "input",    "input",    [MOCK_TRANSCRIPTIONS] = "prompt",
-    "prompt",   "documents"};
+    "prompt",   "documents", "prompt"};
 
 static void moderate(struct mock_ask *ask, yyjson_val *input)
 {
@@ -173,6 +173,14 @@ static void moderate(struct mock_ask *ask, yyjson_val *input)
         if (strstr(text, "mock_hang") != NULL)
             ask->hang = true;
     }
+}
+
+/* Returns false if the edit has no image. */
+static bool read_images(struct mock_ask *ask, yyjson_val *root)
+{
+    ask->seen = (uint32_t)yyjson_arr_size(yyjson_obj_get(root, "images")) * MOCK_INPUT_IMAGE_TOKENS;
+    ask->prompt_tokens += ask->seen;
+    return ask->seen > 0;
 }
 
 /* Results of tools in the request. */
@@ -310,6 +318,10 @@ static int read_root(struct mock_ask *ask, const struct mock_options *options, y
                      json_size(options, yyjson_obj_get(root, "tools"));
     choose_tool(ask, options, root, input);
     ask->prompt_tokens = (uint32_t)((bytes + BYTES_PER_TOKEN - 1) / BYTES_PER_TOKEN);
+    if (ask->endpoint == MOCK_IMAGE_EDITS && !read_images(ask, root)) {
+        *message = "an edit needs an image";
+        return 400;
+    }
     uint64_t tokens = options->tokens;
     uint64_t max_tokens = field(root, "max_tokens", TOKENS_MAX, TOKENS_MAX);
     max_tokens = field(root, "max_completion_tokens", TOKENS_MAX, max_tokens);

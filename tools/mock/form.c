@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Reads the form of a transcription (transcription.c).
+ * Reads the form of a transcription (transcription.c) or of an image edit (media.c).
  *
  * The mock decodes nothing. A recording lasts as long as the field mock_seconds says, else a second for
  * each 8,000 bytes. The fields mock_* and user_id stand for those of `metadata` in the other APIs.
@@ -15,7 +15,7 @@ enum { SECOND_BYTES = 8000, SECOND_TOKENS = 10, SECONDS_MAX = 100000 };
 
 struct form {
     yyjson_mut_doc *doc;
-    yyjson_mut_val *fields;
+    yyjson_mut_val *fields, *images;
     size_t file_bytes;
 };
 
@@ -30,7 +30,9 @@ static void read_part(struct form *f, const char *part, const char *end)
     yyjson_mut_val *key = yyjson_mut_strncpy(f->doc, name + 8, (size_t)(quote - name - 8));
     if (yyjson_mut_equals_str(key, "file"))
         f->file_bytes = n;
-    else
+    else if (yyjson_mut_equals_str(key, "image") || yyjson_mut_equals_str(key, "image[]"))
+        yyjson_mut_arr_add_obj(f->doc, f->images);
+    else if (!yyjson_mut_equals_str(key, "mask") && !yyjson_mut_equals_str(key, "markup"))
         yyjson_mut_obj_add(f->fields, key, yyjson_mut_strncpy(f->doc, body + 4, n));
 }
 
@@ -66,22 +68,29 @@ static void hear(struct mock_ask *ask, const struct form *f)
     ask->prompt_tokens += ask->heard;
 }
 
-int mock_transcription_read(struct mock_ask *ask, const struct mock_options *options,
-                            enum mock_endpoint endpoint, const char *type, const char *body,
-                            size_t len, const char **message)
+int mock_form_read(struct mock_ask *ask, const struct mock_options *options,
+                   enum mock_endpoint endpoint, const char *type, const char *body, size_t len,
+                   const char **message)
 {
     struct form f = {.doc = yyjson_mut_doc_new(NULL)};
     yyjson_mut_val *root = yyjson_mut_obj(f.doc);
     f.fields = yyjson_mut_obj(f.doc);
+    f.images = yyjson_mut_arr(f.doc);
     read_form(&f, type, body, len);
     yyjson_mut_obj_add_str(f.doc, root, "model", field(&f, "model", ""));
     yyjson_mut_obj_add_str(f.doc, root, "prompt", field(&f, "prompt", ""));
     yyjson_mut_obj_add_val(f.doc, root, "metadata", f.fields);
+    const bool is_edit = endpoint == MOCK_IMAGE_EDITS;
+    if (is_edit) {
+        yyjson_mut_obj_add_val(f.doc, root, "images", f.images);
+        yyjson_mut_obj_add_uint(f.doc, root, "n", strtoull(field(&f, "n", "1"), NULL, 10));
+    }
     char *json = yyjson_mut_val_write(root, 0, &len);
     *message = "the body is not a form with a file";
-    const int status =
-        json && f.file_bytes > 0 ? mock_ask_read(ask, options, endpoint, json, len, message) : 400;
-    if (status == 0)
+    int status = 400;
+    if (json && (is_edit || f.file_bytes > 0))
+        status = mock_ask_read(ask, options, endpoint, json, len, message);
+    if (status == 0 && !is_edit)
         hear(ask, &f);
     free(json);
     yyjson_mut_doc_free(f.doc);

@@ -17,8 +17,9 @@ static int end_images(struct base_buf *out, const struct mock_ask *ask)
         return mock_printf(out, "}");
     return mock_printf(out,
                        ",\"usage\":{\"input_tokens\":%u,\"input_tokens_details\":{\"text_tokens\":"
-                       "%u,\"image_tokens\":0},\"output_tokens\":%llu,\"total_tokens\":%llu}}",
-                       ask->prompt_tokens, ask->prompt_tokens, output, ask->prompt_tokens + output);
+                       "%u,\"image_tokens\":%u},\"output_tokens\":%llu,\"total_tokens\":%llu}}",
+                       ask->prompt_tokens, ask->prompt_tokens - ask->seen, ask->seen, output,
+                       ask->prompt_tokens + output);
 }
 
 int mock_images_answer(struct base_buf *out, const struct mock_answer *answer)

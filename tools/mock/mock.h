@@ -106,6 +106,7 @@ enum {
     MOCK_IMAGE_TOKENS = 4160, /* ... and that it writes */
     MOCK_FOUND_TOKENS = 5000, /* that Gemini's grounding finds; they are not billed */
     MOCK_SUMMARY_TOKENS = 10,
+    MOCK_INPUT_IMAGE_TOKENS = 200, /* An edit bills so many for each image that it reads. */
 };
 
 enum mock_endpoint {
@@ -126,6 +127,7 @@ enum mock_endpoint {
     MOCK_TRANSCRIPTIONS,
     MOCK_TRANSLATIONS,
     MOCK_RERANK,
+    MOCK_IMAGE_EDITS,
     MOCK_ENDPOINTS
 };
 
@@ -211,6 +213,7 @@ struct mock_ask {
     struct mock_extras extras;
     uint32_t units;  /* seconds of a recording, or search units, if the model bills those; else 0 */
     uint32_t heard;  /* part of prompt_tokens: sound */
+    uint32_t seen;   /* part of prompt_tokens: the images of an edit */
     char format[16]; /* of a transcript */
     const char *tool; /* that the answer calls; NULL: none */
     const char *batch; /* the id of the batch that it is a line of; NULL: none */
@@ -334,9 +337,9 @@ int mock_moderations_answer(struct base_buf *out, const struct mock_answer *answ
 
 /* ---- form.c ---- */
 /* Reads a form, as mock_ask_read reads JSON. type: its Content-Type; NULL: none. */
-int mock_transcription_read(struct mock_ask *ask, const struct mock_options *options,
-                            enum mock_endpoint endpoint, const char *type, const char *body,
-                            size_t len, const char **message);
+int mock_form_read(struct mock_ask *ask, const struct mock_options *options,
+                   enum mock_endpoint endpoint, const char *type, const char *body, size_t len,
+                   const char **message);
 
 /* ---- transcription.c ---- */
 int mock_transcription_answer(struct base_buf *out, const struct mock_answer *answer);

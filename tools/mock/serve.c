@@ -16,6 +16,14 @@ static bool is_gemini(const struct http_request *req)
     return mock_gemini_endpoint(http_request_path(req)) != MOCK_ENDPOINTS;
 }
 
+static bool has_form(const struct http_request *req, enum mock_endpoint endpoint)
+{
+    if (endpoint != MOCK_IMAGE_EDITS)
+        return endpoint == MOCK_TRANSCRIPTIONS || endpoint == MOCK_TRANSLATIONS;
+    const char *type = http_request_header(req, "content-type");
+    return type != NULL && strstr(type, "multipart/") == type;
+}
+
 /* The header field that may have the key in place of Authorization; NULL: none. */
 static const char *key_field(const struct mock_kind *kind, const struct http_request *req)
 {
@@ -63,13 +71,14 @@ static void serve_call(struct mock_worker *worker, struct http_request *req,
         return;
     }
     char *body = http_request_body(req, &len);
-    const bool is_form = endpoint == MOCK_TRANSCRIPTIONS || endpoint == MOCK_TRANSLATIONS;
-    int status =
-        is_form
-            ? mock_transcription_read(&ask, worker->options, endpoint,
-                                      http_request_header(req, "content-type"), body, len, &message)
-        : is_gemini(req) ? mock_gemini_read(&ask, worker->options, req, &message)
-                         : mock_ask_read(&ask, worker->options, endpoint, body, len, &message);
+    int status;
+    if (has_form(req, endpoint))
+        status = mock_form_read(&ask, worker->options, endpoint,
+                                http_request_header(req, "content-type"), body, len, &message);
+    else if (is_gemini(req))
+        status = mock_gemini_read(&ask, worker->options, req, &message);
+    else
+        status = mock_ask_read(&ask, worker->options, endpoint, body, len, &message);
     ask.key = mock_account_key(worker, req);
     if (status) {
         mock_count(&mock_stats.failed, 1);

@@ -27,6 +27,8 @@ const struct mock_shape mock_shapes[MOCK_ENDPOINTS] = {
                       .error = mock_openai_error},
     [MOCK_IMAGES] = {"/v1/images/generations", "img", .answer = mock_images_answer,
                      .error = mock_openai_error},
+    [MOCK_IMAGE_EDITS] = {"/v1/images/edits", "img", .answer = mock_images_answer,
+                          .error = mock_openai_error},
     [MOCK_SPEECH] = {"/v1/audio/speech", "speech", .answer = mock_speech_answer,
                      .error = mock_openai_error},
     [MOCK_GEMINI] = {":generateContent", "gem", mock_gemini_answer, mock_gemini_events,

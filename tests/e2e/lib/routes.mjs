@@ -42,6 +42,7 @@ const BODIES = {
     '/v1/responses/input_tokens': { model, input: 'hi' },
     '/v1/responses/compact': { model, input: 'hi' },
     '/v1/images/generations': { model, prompt: 'hi' },
+    '/v1/images/edits': { model, prompt: 'hi', images: [{ image_url: 'data:image/png;base64,AAAA' }] },
     '/v1/audio/transcriptions': form({ model }, wav(), 'a.wav'),
     '/v1/audio/translations': form({ model }, wav(), 'a.wav'),
     '/v1/audio/speech': { model, input: 'hi', voice: 'alloy' },
