@@ -91,12 +91,6 @@ static const struct edge_price *find_own(const struct edge_prices *p,
     return price;
 }
 
-static bool costs_more(const struct edge_price *a, const struct edge_price *b, unsigned unit)
-{
-    return proto_price_of(a->points, a->n_points, PROTO_CLASS_standard, unit, 0) >
-           proto_price_of(b->points, b->n_points, PROTO_CLASS_standard, unit, 0);
-}
-
 /* OpenRouter's name of a model can also be the vendor's own row, such as deepseek/deepseek-chat.
  * A cap below OpenRouter's price finds no host, so OpenRouter's row counts if it costs more. */
 static const struct edge_price *at_least_listed(const struct edge_prices *p,
@@ -104,9 +98,7 @@ static const struct edge_price *at_least_listed(const struct edge_prices *p,
                                                 const struct edge_price *row)
 {
     const struct edge_price *listed = find_by_kind(p, route, row->model);
-    if (listed == NULL)
-        return row;
-    if (costs_more(listed, row, PROTO_UNIT_input) || costs_more(listed, row, PROTO_UNIT_output))
+    if (listed != NULL && prices_cost_more(listed, row))
         return listed;
     return row;
 }
